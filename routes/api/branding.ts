@@ -19,7 +19,7 @@ import { type Route, route, type Uses } from "../server/table.ts";
 
 /** Characters of the data URL. The logo is part of every page, and of a row that the store has to take. */
 export const MAX_LOGO_CHARS = 40_000;
-const MAX_EMBED_ORIGINS = 20;
+const MAX_EMBED_ORIGINS = 20, MAX_ORIGIN_CHARS = 300;
 
 const DATA_URL = /^data:image\/(png|webp|svg\+xml);base64,([A-Za-z0-9+/]+={0,2})$/;
 /** How the bytes of each kind of image begin, or what they hold. */
@@ -48,6 +48,12 @@ function isPageUrl(text: string): boolean {
 const isOrigin = (text: string): boolean =>
   isPageUrl(text) && new URL(text).origin === text && /^[a-z0-9.:/[\]-]+$/.test(text);
 
+/** An address bar adds a slash, and people type capitals or the default port. Any other URL is left to be refused. */
+function asOrigin(text: string): string {
+  const url = text.length > MAX_ORIGIN_CHARS ? null : URL.parse(text);
+  return url !== null && url.href === `${url.origin}/` ? url.origin : text;
+}
+
 const fields = {
   name: text(80).meta({ description: "Your application's name, as your customers know it." }),
   logo: z.string().max(MAX_LOGO_CHARS)
@@ -66,7 +72,10 @@ const fields = {
     .refine((text) => MAIL.test(text) || isHttps(text), "must be a mail address or an https URL")
     .nullable().default(null).meta({ description: "Your support contact, shown to customers." }),
   embed_origins: z.array(
-    z.string().max(300).refine(isOrigin, "must be an origin: https://, a host, and no path"),
+    z.string().max(MAX_ORIGIN_CHARS).overwrite(asOrigin).refine(
+      isOrigin,
+      "must be an origin: https://, a host, and no path",
+    ),
   ).max(MAX_EMBED_ORIGINS).default([])
     .meta({ description: "The origins that may embed the portal in an iframe: `https://app.example.com`." }),
 };

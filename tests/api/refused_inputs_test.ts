@@ -103,7 +103,7 @@ const TABLE: Record<string, Case[]> = {
     [
       "a frame on every page",
       {
-        embed_origins: ["*", "https://a.example/", "http://a.example", "https://a.example; script-src *"],
+        embed_origins: ["*", "https://a.example/app", "http://a.example", "https://a.example; script-src *"],
       },
       Object.fromEntries([0, 1, 2, 3].map((i) => [
         `embed_origins.${i}`,

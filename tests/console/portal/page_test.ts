@@ -10,7 +10,7 @@ Deno.test(
   "Portal page: saves branding and options, and keeps what was typed after an error",
   withApi(async (api) => {
     const { platform: key } = await world(api), operator = await signedIn(api, key);
-    const form = { name: "Northwind", embed_origins: "https://a.example, https://b.example" };
+    const form = { name: "Northwind", embed_origins: "https://a.example/, https://B.example:443" };
     const refused = await operator.post("/console/platform/branding", { ...form, color: "teal" });
     assert.equal(refused.status, 400);
     assert.match(refused.text, /value="Northwind".*value="teal"[^>]*aria-invalid="true"/s);
