@@ -1,4 +1,5 @@
 /** Reads the payload excerpts of a page of events. */
+import { typeSent } from "../../lib/events/bare_body.ts";
 import { type EventKey, idOfKey, ulidOfEventId } from "../../lib/ids.ts";
 import { type Excerpt, excerptOf } from "../../lib/search/excerpt.ts";
 import type { StoredRow } from "../../lib/store/events/event_row.ts";
@@ -25,7 +26,10 @@ export async function readExcerpts(kv: Kv, events: readonly ListedEvent[]): Prom
     excerpts.set(
       key,
       body
-        ? excerptOf(body, lead)
+        ? {
+          ...excerptOf(body, lead),
+          ...row.type === "webhook.test" && { typeSent: typeSent({ type: row.type, body }) },
+        }
         : { lead, rest: isLarge ? `(${byteSize(row.bodyBytes)})` : "(payload erased)" },
     );
   }

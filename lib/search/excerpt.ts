@@ -6,6 +6,8 @@ export interface Excerpt {
   /** The event's owner, or else its first value if that is an id. May be empty. */
   lead: string;
   rest: string;
+  /** Only for a test: the type whose example it sent. */
+  typeSent?: string;
 }
 
 const DECODED_BYTES = 1_536, MAX_VALUE_CHARS = 48, MAX_REST_CHARS = 120;

@@ -1,10 +1,11 @@
 /** The Events page: its filters, what its rows show, and the URLs that it replaces. */
 import assert from "node:assert/strict";
+import { withApi } from "../../api/support.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { siteOf } from "../../accounts/deletion/support.ts";
 import { pickyEndpoint, refusedEvents } from "../../delivery/failures/support.ts";
 import { type World, world } from "../../support/world.ts";
-import { Visitor } from "../support.ts";
+import { signedIn, Visitor } from "../support.ts";
 
 const found = (html: string, pattern: RegExp): string[] =>
   Array.from(html.matchAll(pattern), ([, text]) => text!.replaceAll("&amp;", "&"));
@@ -151,3 +152,15 @@ Deno.test("event page: Resend reaches an endpoint that was added later, and is n
     await w.advance(MINUTE_MS);
     assert.deepEqual(statusesOn(await read(page)), ["delivered", "delivered", "delivered"]);
   }));
+
+Deno.test(
+  "failed attempts: a key that cannot read events exports them from the endpoints",
+  withApi(async (api) => {
+    const visitor = await signedIn(api, (await api.key({ permissions: ["webhooks:read"] })).secret);
+    const [href] = found(
+      (await visitor.get("/console/platform/endpoints")).text,
+      /href="([^"]*attempts\/export[^"]*)/g,
+    );
+    assert.match((await visitor.get(href!)).headers.get("content-type")!, /text\/csv/);
+  }),
+);

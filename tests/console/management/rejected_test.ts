@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { withApi } from "../../api/support.ts";
 import { BAD, scene } from "../../ingest/rejections/support.ts";
+import { customerOf } from "../portal/support.ts";
 import { type Got, signedIn, Visitor } from "../support.ts";
 
 const TAB = "/console/platform/events/rejected";
@@ -42,5 +43,23 @@ Deno.test(
     assert.equal((await portal.get(`${base}/rejected`)).status, 404);
     const events = await portal.get(base);
     assert.deepEqual([events.status, /rejected/i.test(events.text)], [200, false]);
+  }),
+);
+
+Deno.test(
+  "console rejected: a search of events links to the rejected ones that it matches, within the key's reach",
+  withApi(async (api) => {
+    const { send, platform, p, loneKey } = await scene(api), visitor = await signedIn(api, platform);
+    for (const owner of ["order-GB1", "order-FR2"]) await send({ ...BAD, tenant: p.tenant, owner });
+    const linkOn = ({ text }: Got): string | undefined =>
+      /1 rejected event matches.*?href="([^"]+)/.exec(text)?.[1];
+    const find = "/console/find?q=order-GB1", list = "/console/platform/events?q=order-GB1";
+    for (const path of [find, list]) {
+      assert.equal(idsOn(await visitor.get(linkOn(await visitor.get(path))!)).length, 1);
+    }
+    assert.ok((await visitor.get("/console/platform/events?q=none")).text.includes(`${TAB}?q=none`));
+    for (const other of [await signedIn(api, loneKey), await customerOf(api, platform, p.tenant)]) {
+      assert.equal(linkOn(await other.get(find)), undefined);
+    }
   }),
 );

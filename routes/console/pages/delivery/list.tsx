@@ -13,6 +13,7 @@ import { toInputTime } from "../../time/input.ts";
 import { Empty, Field, Icon, Live, Moment, SearchBox, StatusBadge, statusWord, Tabs } from "../../ui/kit.ts";
 import { mayManage } from "../endpoint/acts.tsx";
 import { baseOf, type EndpointProps } from "../endpoint/frame.tsx";
+import { TypeName } from "../events/cells.tsx";
 import { ExportMenu } from "../export/menu.tsx";
 import { listHref, paneHref } from "./links.ts";
 import { DeliveryPane, deliveryStatus } from "./pane.tsx";
@@ -78,7 +79,14 @@ export function Deliveries(p: ListProps): Html {
               <Icon name="chevronLeft" />Deliveries
             </a>
             {open
-              ? <DeliveryPane c={c} endpoint={endpoint} delivery={open} />
+              ? (
+                <DeliveryPane
+                  c={c}
+                  endpoint={endpoint}
+                  delivery={open}
+                  typeSent={list.excerpts.get(open.key)?.typeSent}
+                />
+              )
               : (
                 <Empty title="Delivery not found">
                   The event has expired, or it was not for this endpoint.
@@ -157,7 +165,7 @@ function Row({ c, endpoint, list, open, delivery }: ListProps & { delivery: List
         </span>
         <span class="grow">
           <b class="clip">
-            <code>{row.type}</code>
+            <TypeName type={row.type} sent={list.excerpts.get(key)?.typeSent} />
           </b>
           <small class="clip">{escapeBidi([lead, rest].filter(Boolean).join(" · ")) || id}</small>
         </span>

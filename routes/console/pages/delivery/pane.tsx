@@ -13,7 +13,7 @@ import type { Html } from "../../table.ts";
 import { Code, Form, Icon, Moment, type Status, StatusBadge } from "../../ui/kit.ts";
 import { mayManage } from "../endpoint/acts.tsx";
 import { baseOf, type EndpointProps } from "../endpoint/frame.tsx";
-import { STATUS_OF } from "../events/cells.tsx";
+import { STATUS_OF, TypeName } from "../events/cells.tsx";
 import { AttemptDetails, type AttemptProps, unsentAdvice } from "./exchange.tsx";
 import { paneHref } from "./links.ts";
 import { envelopeOf, hasRequest } from "./sent.ts";
@@ -28,7 +28,7 @@ export const deliveryStatus = (endpoint: EndpointRow, { status }: Progress): Sta
     ? "cancelled"
     : STATUS_OF[status];
 
-export function DeliveryPane(p: DeliveryProps): Html {
+export function DeliveryPane(p: DeliveryProps & { typeSent: string | undefined }): Html {
   const { c, endpoint, delivery } = p, { id, givenId, row: event, attempts } = delivery;
   const status = deliveryStatus(endpoint.row, delivery);
   const chosen = attempts.find(({ attempt }) => String(attempt) === c.query.get("attempt")) ??
@@ -43,7 +43,7 @@ export function DeliveryPane(p: DeliveryProps): Html {
         <div class="grow">
           <div class="row wrap">
             <h2>
-              <code>{event.type}</code>
+              <TypeName type={event.type} sent={p.typeSent} />
             </h2>
             <span role="status">
               <StatusBadge status={status} />

@@ -31,6 +31,7 @@ import {
 } from "../../ui/kit.ts";
 import { explain, failureOf, typesText } from "../dashboard/causes.ts";
 import { endpointsText, linkOf } from "../dashboard/incidents.tsx";
+import { ExportMenu } from "../export/menu.tsx";
 import { ResendNote } from "../resend/progress.tsx";
 import { StorageWarning, storedAt } from "../system/storage.tsx";
 import { limitNote } from "./add/limit.tsx";
@@ -80,6 +81,10 @@ export async function endpointList(c: ConsoleContext): Promise<PageView> {
             look && look.name !== PLAIN.name ? `${look.name} sends your events` : "your events are sent"
           }.`}
       >
+        {/* Other keys have this export on the Events page. */}
+        {!holds(key, "events:read") && offers(c, "export") && (
+          <ExportMenu list={`/console/${place.path}/attempts`} query={[]} what="All failed attempts" />
+        )}
         {all.length > 0 && atLimit === null && <AddEndpoint c={c} place={place} />}
       </Head>
       {c.query.get("done") === "deleted" && <Note tone="ok" title="The endpoint is deleted." />}

@@ -1,4 +1,5 @@
 /** The page of one event: what became of it at every endpoint in reach, and its envelope. */
+import { typeSent } from "../../../../lib/events/bare_body.ts";
 import { pretty } from "../../../../lib/json/json.ts";
 import { isInternalId } from "../../../../lib/search/excerpt.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
@@ -23,12 +24,15 @@ import {
   toneOf,
 } from "../../ui/kit.ts";
 import { eraseMenu } from "../erasure/links.tsx";
+import { TypeName } from "../events/cells.tsx";
 import { typePath } from "../types.ts";
 import { DeliveryTable, type NamedDelivery } from "./deliveries.tsx";
 import { isOpen, statusOf, worstStatus } from "./states.ts";
 import { TracePicture } from "./trace_picture.tsx";
 
 const LIVE_MS = 2_000;
+/** The start of an envelope, which has its type. */
+const HEAD_CHARS = 1_024;
 
 export async function eventPage(c: ConsoleContext): Promise<PageView> {
   const reach = { kv: c.services.kv, key: c.visitor.key }, params = { event_id: c.params.event_id! };
@@ -49,11 +53,12 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
     const status = statusOf(one);
     return { ...one, tone: toneOf(status ?? "skipped"), word: status ? statusWord(status) : "Expired" };
   });
+  const head = envelope === null ? null : new TextEncoder().encode(envelope.slice(0, HEAD_CHARS));
   return page(
     event.type,
     <>
       <Head
-        title={<code>{event.type}</code>}
+        title={<TypeName type={event.type} sent={typeSent({ type: event.type, body: head })} />}
         badge={
           <span id="event-status" data-with="deliveries">{status && <StatusBadge status={status} />}</span>
         }

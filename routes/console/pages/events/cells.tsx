@@ -24,3 +24,19 @@ export const ExcerptText = ({ lead, rest }: Excerpt): Html => (
 /** The endpoint's page, with this attempt of the event open. */
 export const deliveryPath = (endpoint: string, event: string, { attempt }: { attempt: number }): string =>
   `/console/endpoints/${endpoint}?event=${event}&attempt=${attempt}#detail`;
+
+/** Looks like `evt_…2PA2NQ`. Its text, which a click selects, is the whole id. */
+export const ShortId = ({ id }: { id: string }): Html => (
+  <code class="muted short-id" title={id}>
+    {id.slice(0, 4)}
+    <span>
+      <span>{id.slice(4, -6)}</span>
+    </span>
+    {id.slice(-6)}
+  </code>
+);
+
+/** A test is stored as a `webhook.test`, whichever type's example it has `sent`. */
+export const TypeName = ({ type, sent = type }: { type: string; sent: string | undefined }): Html => (
+  <code>{sent === type ? type : `${sent} (test)`}</code>
+);

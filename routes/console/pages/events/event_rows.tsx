@@ -5,7 +5,7 @@ import { escapeBidi, zoneLabel } from "../../format.ts";
 import { HttpStatus } from "../../parts/attempt_status.tsx";
 import type { ConsoleContext, Html } from "../../table.ts";
 import { Moment, StatusBadge, Table, Th } from "../../ui/kit.ts";
-import { deliveryPath, ExcerptText, STATUS_OF } from "./cells.tsx";
+import { deliveryPath, ExcerptText, ShortId, STATUS_OF, TypeName } from "./cells.tsx";
 import type { Results } from "./results.ts";
 
 export function EventRows(
@@ -32,7 +32,7 @@ export function EventRows(
           <td data-at="title">
             <a class="row-link clip" href={`/console/events/${event.id}`} title={event.type}>
               <b>
-                <code>{event.type}</code>
+                <TypeName type={event.type} sent={excerpts.get(event.id)?.typeSent} />
               </b>
             </a>
           </td>
@@ -51,7 +51,7 @@ export function EventRows(
             <Endpoints event={event} isLinked={holds(c.visitor.key, "webhooks:read")} />
           </td>
           <td class="optional">
-            <code class="muted">{event.id.slice(0, 4)}…{event.id.slice(-6)}</code>
+            <ShortId id={event.id} />
           </td>
           <td class="num muted" data-at="aside">
             <Moment at={Date.parse(event.occurred_at)} now={c.now} seconds />

@@ -9,16 +9,19 @@ interface EventsHeadProps {
   tab: "accepted" | "rejected";
   /** The number of recently rejected events. Null: the visitor may not see them, so there are no tabs. */
   rejected: number | null;
+  /** The searched words, which the other tab keeps. */
+  search: string | null;
   /** The page's actions. */
   children?: Html;
 }
 
-export function EventsHead({ place, tab, rejected, children }: EventsHeadProps): Html {
-  const list = `/console/${place.path}/events`;
+export function EventsHead({ place, tab, rejected, search, children }: EventsHeadProps): Html {
+  const list = `/console/${place.path}/events`,
+    query = search ? `?${new URLSearchParams({ q: search })}` : "";
   const badge = rejected ? <span class="count bad">{count(rejected)}</span> : null;
   const tabs = [
-    { href: list, text: "Accepted", current: tab === "accepted" },
-    { href: `${list}/rejected`, text: <>Rejected {badge}</>, current: tab === "rejected" },
+    { href: list + query, text: "Accepted", current: tab === "accepted" },
+    { href: `${list}/rejected${query}`, text: <>Rejected {badge}</>, current: tab === "rejected" },
   ];
   return (
     <div>

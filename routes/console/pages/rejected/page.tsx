@@ -9,6 +9,7 @@ import {
   summaryOf,
 } from "../../../../actors/ingest/rejections/read.ts";
 import { notFound } from "../../../../lib/errors.ts";
+import { withoutInvisible } from "../../../../lib/json/invisible.ts";
 import { DAY_MS } from "../../../../lib/limits.ts";
 import { type Rejection, REJECTIONS_KEPT_MS } from "../../../../lib/store/rows/rejections.ts";
 import { count, escapeBidi, moment, plural } from "../../format.ts";
@@ -23,6 +24,7 @@ import {
   Live,
   MAX_SEARCH_CHARS,
   Moment,
+  Note,
   pager,
   SearchBox,
   StatusBadge,
@@ -58,22 +60,41 @@ async function withNames(reach: Reach, entries: Rejection[]): Promise<Named[]> {
   }));
 }
 
+const searchOf = (c: ConsoleContext): string =>
+  withoutInvisible((c.query.get("q") ?? "").slice(0, MAX_SEARCH_CHARS)).trim();
+
+const matching = async (reach: Reach, entries: Rejection[], search: string): Promise<Named[]> =>
+  (await withNames(reach, entries)).filter((one) =>
+    matchesSearch(one, search, [one.tenantName ?? "", one.keyName])
+  );
+
+/** Tells a search of accepted events what the same words find here. */
+export async function rejectedMatches(c: ConsoleContext, place: Place): Promise<Html> {
+  const { services, visitor: { key } } = c, q = searchOf(c);
+  if (q === "" || c.query.has("cursor") || !seesRejections(key)) return null;
+  const { entries } = await readRejections(services, key, place.scope);
+  const found = countOf(await matching({ kv: services.kv, key }, entries, q));
+  return found > 0 && (
+    <Note tone="warn" title={`${plural(found, "rejected event matches", "rejected events match")}.`}>
+      <a href={`/console/${place.path}/events/rejected?${new URLSearchParams({ q })}`}>See why</a>
+    </Note>
+  );
+}
+
 export async function rejectedPage(c: ConsoleContext): Promise<PageView> {
   const { key } = c.visitor,
     reach = { kv: c.services.kv, key },
     place = await placeOf(reach, c.params.scope!);
   if (!seesRejections(key)) throw notFound("route");
   const all = await readRejections(c.services, key, place.scope), cursor = c.query.get("cursor");
-  const search = (c.query.get("q") ?? "").slice(0, MAX_SEARCH_CHARS).trim();
-  const matches = (one: Named): boolean => matchesSearch(one, search, [one.tenantName ?? "", one.keyName]);
-  const found = search ? (await withNames(reach, all.entries)).filter(matches) : all.entries;
+  const search = searchOf(c), found = search ? await matching(reach, all.entries, search) : all.entries;
   const rest = found.filter(({ id }) => !cursor || id < cursor);
   const chosen = found.find(({ id }) => id === c.query.get("id")) ?? rest[0];
   const [open, ...rows] = await withNames(reach, chosen ? [chosen, ...rest.slice(0, PAGE_ROWS)] : []);
   return page(
     "Rejected events",
     <div class="stack" id="rejected" data-live="5000">
-      <EventsHead place={place} tab="rejected" rejected={all.count}>
+      <EventsHead place={place} tab="rejected" search={search} rejected={all.count}>
         <Live id="rejected" />
       </EventsHead>
       <form class="toolbar" role="search" aria-label="Rejected events">

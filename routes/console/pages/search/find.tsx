@@ -15,6 +15,7 @@ import { Card, Head, SearchBox } from "../../ui/kit.ts";
 import { EventActions, EventsCard } from "../events/events_card.tsx";
 import { readResults, type Results } from "../events/results.ts";
 import { AudienceMark } from "../../parts/audience.tsx";
+import { rejectedMatches } from "../rejected/page.tsx";
 import { toolbar } from "../events/toolbar.tsx";
 
 /** So many of a kind are shown. */
@@ -63,6 +64,7 @@ export async function find(c: ConsoleContext): Promise<View> {
       )}
       <Hits title="Tenants" found={tenants.length}>{tenantHits}</Hits>
       <Hits title="Endpoints" found={endpoints.length}>{endpointHits}</Hits>
+      {results && await rejectedMatches(c, place)}
       {results && <EventsCard c={c} results={results} />}
       {!complete && <small>{CUT}</small>}
       {complete && hasNoNames && holds(key, "webhooks:read") && (
