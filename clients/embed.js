@@ -24,15 +24,27 @@
     frame.contentWindow.postMessage({ type: "portal.scheme", scheme }, "*");
   }
 
+  /** Scrolls to a point `top` px down the frame, unless it is already in the upper half of the window. */
+  function reveal(frame, top) {
+    const y = frame.getBoundingClientRect().top + top, { scrollMarginTop } = frame.style;
+    if (y >= 0 && y < innerHeight / 2) return;
+    // Unlike `scrollBy`, this also scrolls the containers around the frame, and keeps the page's room for a fixed header.
+    frame.style.scrollMarginTop = `${parseFloat(getComputedStyle(frame).scrollMarginTop) - top}px`;
+    frame.scrollIntoView();
+    frame.style.scrollMarginTop = scrollMarginTop;
+  }
+
   addEventListener("message", ({ source, data }) => {
     const frame = portals().find(({ contentWindow }) => contentWindow === source);
     if (!frame || data?.type !== "svix.iframe-resizer-height") return;
     frame.style.height = `${Number(data.payload.contentHeight)}px`;
-    if (!data.payload.isNewPage) return;
+    const { isNewPage, hasAnchor, anchorTop } = data.payload, isInUse = document.activeElement === frame;
+    if (isInUse && Number.isFinite(anchorTop)) reveal(frame, anchorTop);
+    if (!isNewPage) return;
     colours.delete(frame);
     sendScheme(frame);
     // A link at the end of a long page leads to the start of the next one.
-    if (document.activeElement === frame && frame.getBoundingClientRect().top < 0) frame.scrollIntoView();
+    if (isInUse && !hasAnchor && frame.getBoundingClientRect().top < 0) frame.scrollIntoView();
   });
   portals().forEach(sendScheme);
   setInterval(() => portals().forEach(sendScheme), POLL_MS);

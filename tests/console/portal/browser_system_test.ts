@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import type { Frame, Locator, Page } from "playwright-core";
 import { Webhook } from "standardwebhooks";
+import { portalSnippet } from "../../../clients/portal_snippet.ts";
 import { eventually } from "../../support/within.ts";
 import { faults, withPage } from "../browser/page.ts";
 import { inBrowser, newPage, shoot, signIn } from "../browser/support.ts";
@@ -49,6 +50,17 @@ inBrowser(
       const { body, headers } = served.requests[served.received.indexOf("/first")]!;
       assert.deepEqual((new Webhook(secret).verify(body, headers) as { data: unknown }).data, TYPE.example);
       assert.equal(await frame.locator(".brand, [action$=sign-out]").count(), 0);
+
+      // The test is listed by the type that it sent, and its shortened id is copied whole.
+      await link(frame, "Events").press("Enter");
+      await frame.locator(".short-id").first().click();
+      await page.keyboard.press("Control+C");
+      await page.getByLabel("Notes").clear();
+      await page.getByLabel("Notes").press("Control+V");
+      assert.equal(await page.getByLabel("Notes").inputValue(), headers["webhook-id"]);
+      await shoot(page, "embedded-events");
+      await link(frame, "account.paid (test)").press("Enter");
+      await frame.getByRole("heading", { name: "account.paid (test)" }).waitFor();
     });
   },
 );
@@ -206,6 +218,53 @@ inBrowser(
       assert.equal(await name.inputValue(), "Northwind");
       assert.deepEqual(await faults(page, "portal-page", LOOKS), []);
       assert.match(await page.title(), /Pylota/, "operators keep their own console");
+    });
+  },
+);
+
+inBrowser(
+  "embedded portal on a phone: help opens over the form, and the page scrolls to anchors",
+  async (browser, served) => {
+    await using app = await startApplication(served);
+    const tenant = await app.customer("retail"), viewport = { width: 390, height: 750 };
+    const endpoint = { url: `${served.receiver}/in`, events: ["*"], description: "Orders" };
+    await app.call("POST", `/v1/tenants/${tenant}/webhooks`, endpoint);
+    for (let i = 0; i < 30; i++) {
+      await app.call("POST", "/v1/events", { tenant, type: "account.paid", data: {} });
+    }
+    await eventually(
+      "all are delivered",
+      () => served.received.filter((path) => path === "/in").length === 30,
+    );
+    await withPage(browser, { viewport }, async (page) => {
+      const footer = '<div style="height: 1000px"></div>';
+      const frame = (await app.show(page, [tenant], portalSnippet(served.origin) + footer))[0]!;
+      async function follow(control: Locator, url: RegExp, target: string): Promise<void> {
+        await control.press("Enter");
+        await frame.waitForURL(url);
+        await eventually(`${target} is in the upper half of the window at ${url}`, async () => {
+          const box = await frame.locator(target).boundingBox();
+          return box !== null && box.y > -2 && box.y < viewport.height / 2;
+        });
+      }
+      await follow(link(frame, "Add endpoint"), /new$/, "h1");
+      await frame.getByText("Advanced", { exact: true }).click();
+      await frame.getByLabel("Payload filter").fill('{"a":1}');
+      await follow(link(frame, "Docs: Filter syntax"), /new$/, "dialog");
+      assert.match(await frame.locator("dialog").innerText(), /\$startsWith/);
+      await shoot(page, "embedded-help");
+      await link(frame, "Done").press("Enter");
+      assert.equal(await frame.getByLabel("Payload filter").inputValue(), '{"a":1}');
+
+      await follow(link(frame, "Cancel"), /endpoints$/, "h1");
+      await follow(frame.getByRole("link", { name: "Orders" }), /whk_/, "h1");
+      await follow(frame.locator("#deliveries .items a").last(), /#detail/, "#detail");
+      await follow(link(frame, "Deliveries"), /#deliveries/, "#deliveries");
+      await follow(link(frame, "Older"), /cursor=/, "#deliveries");
+      await follow(link(frame, "Retrying"), /status=retrying/, "#deliveries");
+      await follow(frame.getByRole("searchbox"), /q=/, "#deliveries");
+      await follow(link(frame, "Docs"), /help$/, "h1");
+      await follow(frame.locator('.help a[href^="#"]').first(), /help#/, ":target");
     });
   },
 );

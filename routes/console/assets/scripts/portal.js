@@ -1,19 +1,27 @@
+// deno-lint-ignore-file layers/effects -- it runs in the browser
 // The portal's side of a frame, and the console's preview. `frame-ancestors` has already refused any other parent.
 
 function embed(root) {
   const hasOwnScheme = "scheme" in root.dataset;
   root.classList.add("embedded");
   /** `height` is for svix-react, `contentHeight` for embed.js. An open dialog or menu makes room for itself. */
-  function reportHeight(isNewPage = false) {
+  function reportHeight(news = {}) {
     const bottoms = [...document.querySelectorAll("dialog[open], :popover-open")]
       .map((box) => Math.max(0, box.offsetTop) + box.scrollHeight + 24);
     const contentHeight = Math.max(root.offsetHeight + 1, ...bottoms);
-    const payload = { height: Math.max(650, contentHeight), contentHeight, isNewPage };
+    const payload = { height: Math.max(650, contentHeight), contentHeight, ...news };
     parent.postMessage({ type: "svix.iframe-resizer-height", payload }, "*");
   }
   const sizes = new ResizeObserver(() => reportHeight());
   sizes.observe(root);
-  reportHeight(true);
+  // The frame is as tall as its content, so only the application's page can scroll to an anchor.
+  const anchor = () => document.getElementById(location.hash.slice(1));
+  function reportAnchor() {
+    if (anchor()) reportHeight({ anchorTop: anchor().getBoundingClientRect().top + scrollY });
+  }
+  reportHeight({ isNewPage: true, hasAnchor: anchor() !== null });
+  // `:target`, which changes a phone's layout, is set after these events.
+  for (const type of ["load", "popstate"]) addEventListener(type, () => setTimeout(reportAnchor));
   document.addEventListener("toggle", ({ target }) => {
     if (target.matches("dialog, [popover]")) sizes.observe(target.firstElementChild);
     if (target.matches(":popover-open")) target.scrollIntoView({ block: "nearest" });
