@@ -4,7 +4,6 @@
  */
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
-import { storedBytes } from "../../lib/store/commit/measure.ts";
 import { getAll, type Kv, type KvListSelector } from "../../lib/store/kv.ts";
 import {
   readType,
@@ -40,23 +39,16 @@ export interface ListDeps {
 /** A row may hold 64 KiB of small values, which take a millisecond to decode. */
 const TYPES_PER_READ = 25;
 
-/** Small rows share a round of the event loop up to this size, since a pause takes longer than their read. */
-const BYTES_PER_ROUND = 256 * 1024;
-
-/** Rows of types. A quick store can answer many reads in one round of the event loop, so large ones end it (L1). */
+/** Rows of types. A quick store can answer many reads in one round of the event loop, so each ends it (L1). */
 export async function* typeRows(
   { kv, timers }: ListDeps,
   selector: KvListSelector<EventTypeRow>,
   reverse = false,
 ): AsyncGenerator<TypeEntry, undefined> {
-  let count = 0, bytes = 0;
+  let count = 0;
   for await (const entry of kv.list(selector, { reverse, batchSize: TYPES_PER_READ })) {
     yield entry;
-    if (timers === undefined) continue;
-    if (bytes < BYTES_PER_ROUND) bytes += storedBytes(entry.value);
-    if (++count % TYPES_PER_READ !== 0 || bytes < BYTES_PER_ROUND) continue;
-    bytes = 0;
-    await pause(0, timers);
+    if (++count % TYPES_PER_READ === 0 && timers !== undefined) await pause(0, timers);
   }
 }
 

@@ -3,7 +3,7 @@ import type { TenantId } from "../../lib/ids.ts";
 import type { Scope } from "../../lib/store/rows/tenants.ts";
 import type { IncidentDeps } from "./deps.ts";
 import { nowOf } from "./incidents.ts";
-import { type Cause, eventsOf } from "./trouble.ts";
+import { type Cause, eventsOf, isIncident } from "./trouble.ts";
 
 const WORST_FIRST = [
   "failing",
@@ -55,7 +55,7 @@ export async function healthOfTenants(d: IncidentDeps, scope: Scope): Promise<Te
   const health = new Map<TenantId, TenantHealth>();
   for (const [tenant, troubles] of Map.groupBy(found, ({ row }) => row.tenant_id)) {
     if (tenant === null) continue;
-    const statuses = new Set(troubles.map(({ cause }) => STATUS_BY_CAUSE[cause]));
+    const statuses = new Set(troubles.filter(isIncident).map(({ cause }) => STATUS_BY_CAUSE[cause]));
     health.set(tenant, {
       status: WORST_FIRST.find((status) => statuses.has(status)) ?? "healthy",
       undelivered: troubles.reduce((sum, trouble) => sum + eventsOf(trouble), 0),

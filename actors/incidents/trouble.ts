@@ -80,7 +80,7 @@ export interface Troubles {
   found: Trouble[];
   /** Events on their way to any endpoint of the place, also to those that need nobody. */
   waiting: number;
-  /** Of those, the ones that have had an attempt. */
+  /** Of those, the ones that have had an attempt and will get another. */
   retrying: number;
   /** False: more endpoints than were looked at have something. */
   complete: boolean;
@@ -149,7 +149,7 @@ export async function troubleIn(
     found,
     waiting: here.reduce((sum, { waiting }) => sum + waiting, 0) +
       recovered.reduce((sum, { missed }) => sum + missed, 0),
-    retrying: here.reduce((sum, { retrying = 0 }) => sum + retrying, 0),
+    retrying: here.reduce((sum, { retrying = 0, target }) => sum + (target.row.enabled ? retrying : 0), 0),
     complete: candidates.length <= MAX_LOOKED_AT,
   };
 }

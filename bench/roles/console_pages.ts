@@ -1,19 +1,38 @@
 /** The pages that the console's benchmark times, below `/console`. */
 
 const below = (base: string, paths: readonly string[]): string[] => paths.map((path) => base + path);
-const STATUSES: readonly string[] = ["", ...below("?status=", ["delivered", "pending", "retrying", "failed"])];
+const STATUSES: readonly string[] = [
+  "",
+  ...below("?status=", ["delivered", "pending", "retrying", "failed"]),
+];
 
 export const PORTAL_PAGES: readonly string[] = [
-  ...below("/{tenant}", ["/endpoints", "/endpoints/new", "/event-types/view/{type}", "/email-alerts", "/verify"]),
+  ...below("/{tenant}", [
+    "/endpoints",
+    "/endpoints/new",
+    "/event-types/view/{type}",
+    "/email-alerts",
+    "/verify",
+  ]),
   ...below("/{tenant}/events", [...STATUSES, "?q=order-7"]),
-  ...below("/endpoints/{endpoint}", [...STATUSES, "?range=month", "/activity", "/settings", "/test", "/resend", "/cancel"]),
+  ...below("/endpoints/{endpoint}", [
+    ...STATUSES,
+    "?range=month",
+    "/activity",
+    "/settings",
+    "/test",
+    "/resend",
+    "/cancel",
+  ]),
   "/events/{event}",
   "/help",
 ];
 
 export const CONSOLE_PAGES: readonly string[] = [
   ...PORTAL_PAGES,
-  ...["/{tenant}", "/platform"].flatMap((scope) => below(scope, ["", "?range=month", "/activity", "/event-types", "/portal", "/keys", "/audit"])),
+  ...["/{tenant}", "/platform"].flatMap((scope) =>
+    below(scope, ["", "?range=month", "/activity", "/event-types", "/portal", "/keys", "/audit"])
+  ),
   ...below("/platform/events", [...STATUSES, "/rejected"]),
   ...below("/platform/endpoints", ["", "?state=failing", "?q=hooks77", "/new"]),
   "/{tenant}/settings",

@@ -7,6 +7,7 @@ import { consoleKeys } from "../../lib/store/rows/console.ts";
 import { consoleRows } from "../../routes/console/rows.ts";
 import { type Api, type Json, URL_OK, withApi } from "../api/support.ts";
 import { mailWordsOutsideGroup } from "../support/mail_words.ts";
+import { followed } from "./endpoint/support.ts";
 import { signedIn, Visitor } from "./support.ts";
 
 const RUN = "7ZZZZZZZZZZZZZZZZZZZZZZZZZ";
@@ -79,7 +80,7 @@ Deno.test(
             /\{([a-z_]+)\}/g,
             (_, name) => name === "scope" ? scope : things[name]!,
           );
-          const { status, text } = await visitor.get(address);
+          const { status, text } = await followed(visitor, address);
           api.now += 500; // the rate of one key
           if (status !== 200) continue;
           assert.deepEqual(mailWordsOutsideGroup(text), [], address);
@@ -90,7 +91,7 @@ Deno.test(
         }
       }
     }
-    assert.deepEqual([...unseen], ["/console"], "it leads to another page");
+    assert.deepEqual([...unseen], []);
   }),
 );
 
@@ -119,7 +120,7 @@ Deno.test(
   "without mail: a customer in the portal is shown the shop's types and what his endpoints tell, and no others",
   withApi(async (api) => {
     const { tenant, platform, customer } = await shop(api);
-    for (const name of ["event-types", "endpoints/new", "start"]) {
+    for (const name of ["event-types", "endpoints/new", "verify"]) {
       const path = `/console/${tenant}/${name}`, { text } = await customer.get(path);
       assert.match(text, /order\.paid/, path);
       assert.doesNotMatch(text, /message\.received|member\.joined|billing\.|data-mail/, path);

@@ -118,7 +118,7 @@ Deno.test(
     const admin = await signedIn(t.api, t.w.p.tenantKey);
     assert.ok((await admin.get(`/console/${t.id}/endpoints?cursor=50`)).text.includes(oldest.id));
     assert.ok((await admin.get(`/console/${t.id}/endpoints?q=oldest`)).text.includes(oldest.id));
-    assert.match((await admin.get(`/console/${t.id}`)).text, /The newest 20 of 56/);
+    assert.match((await admin.get(`/console/${t.id}/endpoints`)).text, /56 endpoints/);
   }),
 );
 

@@ -31,7 +31,7 @@ Deno.test(
     await visitor.post(`${base}/settings/request`, { body: "envelope", svix_headers: "false" });
     assert.deepEqual(await read(), ["envelope", false]);
     assert.doesNotMatch((await visitor.get(start)).text, /webhook-event-type/);
-    const { text } = await visitor.post(`${home}/verify`, { listen: "1", endpoint: id });
+    const { text } = await visitor.post(start, { listen: "1" });
     assert.match(text, /pylota listen .* --body envelope --svix-headers off/);
   }, { endpoint_defaults: { body: "data", svix_headers: true } }),
 );

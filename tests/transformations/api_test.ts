@@ -81,7 +81,7 @@ Deno.test(
 
 Deno.test("L1: a string without its last quote is marked by one search, not by one from each quote in it", async () => {
   const html = String(await JsonText({ text: '\\"'.repeat(9_999) }));
-  assert.equal(html, `\\<span class="text">&quot;${"\\&quot;".repeat(9_998)}</span>`);
+  assert.equal(html, `\\<span class="string">&quot;${"\\&quot;".repeat(9_998)}</span>`);
 });
 
 Deno.test("transformation: what a version changed, line by line", () => {

@@ -10,6 +10,7 @@ const MAX_TYPES = 30, MAX_WITH_FAILING = 50;
 export interface TypeResult {
   /** Null: all further types together. */
   type: string | null;
+  /** As in the totals, an event that is delivered again counts again. */
   delivered: number;
   /** Pending or retrying now, or failed within the hours and not resent. */
   undelivered: number;
@@ -32,8 +33,8 @@ export function countType(
     if (counts === undefined) types.push(counts = { type, delivered: 0, failed: 0, last });
   }
   if (last.at >= counts.last.at) counts.last = last;
-  if (before?.succeeded) return;
   if (error === null) counts.delivered++;
+  if (before?.succeeded) return;
   if (before?.status === "dead" && item.attempt === item.first) counts.failed--;
   if (gaveUp) counts.failed++;
 }

@@ -14,12 +14,28 @@ import python from "highlight.js/lib/languages/python";
 import ruby from "highlight.js/lib/languages/ruby";
 import sql from "highlight.js/lib/languages/sql";
 import typescript from "highlight.js/lib/languages/typescript";
+import xml from "highlight.js/lib/languages/xml";
 import yaml from "highlight.js/lib/languages/yaml";
 
 /** Grammars are regular expressions, and the example of an event type is untrusted input (L1). */
 const MAX_CODE_CHARS = 4_000;
 
-const GRAMMARS = { bash, go, http, java, javascript, json, nginx, php, python, ruby, sql, typescript, yaml };
+const GRAMMARS = {
+  bash,
+  go,
+  http,
+  java,
+  javascript,
+  json,
+  nginx,
+  php,
+  python,
+  ruby,
+  sql,
+  typescript,
+  xml,
+  yaml,
+};
 for (const [name, grammar] of Object.entries(GRAMMARS)) hljs.registerLanguage(name, grammar);
 
 export function highlight(code, language) {

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { stdout } from "node:process";
 import { Line, readLine } from "../../../cli/command.ts";
 import { COMMANDS } from "../../../cli/commands/all.ts";
+import { followed } from "../../console/endpoint/support.ts";
 import { signedIn } from "../../console/support.ts";
 import { type Api, withApi } from "../support.ts";
 import { paid, shop } from "./support.ts";
@@ -73,7 +74,7 @@ Deno.test(
       const range = page.endsWith("deliveries")
         ? `after=${TODAY}&before=${TODAY}`
         : `what=dead&since=${TODAY}&until=${TODAY}`;
-      const { status, text } = await visitor.get(`/console/${page}?${range}`);
+      const { status, text } = await followed(visitor, `/console/${page}?${range}`);
       assert.ok(status === 200 && /name="(until|before)"[^>]* value="2026-10-10T00:00"/.test(text), page);
     }
     assert.match(

@@ -1,5 +1,6 @@
 /** The dashboard and the portal's list of endpoints in each state of an outage. */
 import assert from "node:assert/strict";
+import { healthOfTenants } from "../../../actors/incidents/tenant_health.ts";
 import { NO_ROUTE } from "../../../lib/http/guard/request.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import { response } from "../../support/network.ts";
@@ -72,6 +73,10 @@ for (const [ordering, states] of [[null, []], ["owner", [["retrying", 3]]]]) {
       await p.w.jump(6 * MINUTE_MS);
       const page = await look(p);
       assert.deepEqual(page.states, states);
+      assert.equal(
+        (await p.w.done(healthOfTenants(p.api.services, { level: "platform" }))).troubled.length,
+        states.length,
+      );
       assert.equal(page.figures.undelivered, ordering ? "3 1 retrying · 2 pending" : "1 1 retrying");
     }),
   );
@@ -97,6 +102,7 @@ Deno.test(
       const [{ status, next, html }] = (await look(p)).rows;
       assert.deepEqual([status, next, /whk_\w+\/(\w+)"/.exec(html)![1]], expected);
     }
+    assert.equal((await look(p)).figures.undelivered, "3 3 failed");
   }),
 );
 

@@ -66,7 +66,10 @@ Deno.test(
   "console: the audit trail does not link a type that is named like an endpoint",
   withApi(async (api) => {
     const name = "whk_01K6H0Q2VA3B0000000000000A", { visitor } = await withTypes(api, [name]);
-    assert.match((await visitor.get("/console/platform/audit")).text, new RegExp(`<td[^>]*>${name}</td>`));
+    assert.match(
+      (await visitor.get("/console/platform/audit")).text,
+      new RegExp(`<a(?![^>]*href)[^>]*>${name}</a>`),
+    );
   }),
 );
 

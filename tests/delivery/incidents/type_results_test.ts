@@ -1,4 +1,4 @@
-/** Results by type count events, not attempts, and are bounded in number. */
+/** Results by type count deliveries, not attempts, and are bounded in number. */
 import assert from "node:assert/strict";
 import { resultsByType } from "../../../actors/delivery/operator/type_results.ts";
 import { readHours, Stats } from "../../../actors/delivery/operator/stats.ts";
@@ -35,7 +35,7 @@ Deno.test(
     for (let i = 0; i < 2; i++) {
       await site.ok("POST", `${e.path}/replay`, { event_ids: [first!.id] });
       await w.advance(2_000);
-      assert.equal((await results())[0], `${BAD} 1 1 200`);
+      assert.equal((await results())[0], `${BAD} ${i + 1} 1 200`);
     }
   }, [60]),
 );

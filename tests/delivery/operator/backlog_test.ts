@@ -51,7 +51,7 @@ Deno.test("T1: a retry that comes due while the endpoint is off was missed; unti
     const [next_attempt_at, last_attempt_at] = (await attempts(w, id)).map((row) => row.next_attempt_at)
       .sort();
     assert.deepEqual(await backlog(w, id), {
-      ...{ ...NOTHING, waiting: 2, in_backoff: 2, oldest_waiting_at: since },
+      ...{ ...NOTHING, waiting: 2, retrying: 2, in_backoff: 2, oldest_waiting_at: since },
       ...{ next_attempt_at, last_attempt_at },
     });
     await change(w, id, { enabled: false });

@@ -33,9 +33,13 @@ export function Figures(p: { chart: ChartProps; now: Now; events: string | null 
   for (const bar of p.chart.bars) addSlot(total, bar);
   const attempts = total.succeeded + total.failed,
     failed = found.reduce((sum, one) => sum + one.missed + one.given_up, 0);
-  const parts = Object.entries({ retrying, pending: waiting - retrying, failed }).filter(([, events]) =>
-    events > 0
-  );
+  // A disabled endpoint gets no further attempt.
+  const stranded = found.reduce((sum, one) => sum + (one.row.enabled ? 0 : one.waiting), 0);
+  const parts = Object.entries({
+    retrying,
+    pending: waiting - retrying - stranded,
+    failed: failed + stranded,
+  }).filter(([, events]) => events > 0);
   const isUnknown = parts.length === 0 && found.some((one) => isUncounted(counted, one));
   return (
     <dl class="card figures">

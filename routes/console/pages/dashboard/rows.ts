@@ -2,7 +2,7 @@
 import { endpointActivity, placeActivity } from "../../charts/activity.tsx";
 import { verifyPage } from "../../help/verify.tsx";
 import { homeOf } from "../../reach.ts";
-import { post, type ConsoleRow, ENDPOINT, get, moved, redirect } from "../../table.ts";
+import { type ConsoleRow, ENDPOINT, get, moved, post, redirect } from "../../table.ts";
 import { endpointList } from "../endpoint/list.tsx";
 import { dashboard } from "./page.tsx";
 

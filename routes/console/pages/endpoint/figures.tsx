@@ -49,7 +49,7 @@ export function Totals({ state: { row, health, hours } }: StateProps): Html {
   );
 }
 
-export function TypeResults({ c, state: { results } }: StateProps): Html {
+export function TypeResults({ c, state: { results, missed } }: StateProps): Html {
   const head = (
     <>
       <Th>Event type</Th>
@@ -59,7 +59,13 @@ export function TypeResults({ c, state: { results } }: StateProps): Html {
     </>
   );
   return (
-    <Card id="results" title="Results by type" hint={<small>Last 24 hours</small>} flush>
+    <Card
+      id="results"
+      title="Results by type"
+      hint={<small>Last 24 hours</small>}
+      flush
+      footer={missed > 0 && `${count(missed)} more failed while the endpoint was disabled.`}
+    >
       {results.length === 0
         ? <Empty title="No results yet" />
         : (

@@ -7,6 +7,7 @@ import type { Now } from "../../../../actors/incidents/incidents.ts";
 import { eventsOf } from "../../../../actors/incidents/trouble.ts";
 import { kindNameOf, kindTitle } from "../../../../lib/destinations/kinds.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
+import { AudienceMark } from "../../parts/audience.tsx";
 import { isUncounted, NOT_COUNTED, totalText } from "../../parts/count_age.ts";
 import { Spark } from "../../charts/sparkline.tsx";
 import { count } from "../../format.ts";
@@ -47,7 +48,7 @@ export async function endpointTable(
           found.find((one) => one.row.id === row.id) ??
             { ...counted.endpoints.get(row.id) ?? NOTHING, given_up: 0 },
         );
-        const owner = row.tenant_id === null ? "All customers" : tenants.get(row.tenant_id);
+        const owner = row.tenant_id && tenants.get(row.tenant_id);
         const url = row.url.replace(/^https?:\/\//, ""), tone = toneOf(endpointStatus(endpoint, c.now));
         return (
           <tr>
@@ -64,6 +65,7 @@ export async function endpointTable(
                     {[owner, kind && kindTitle(row), url !== nameOf(row) && url].filter(Boolean)
                       .join(" · ")}
                   </small>
+                  <AudienceMark row={row} />
                 </div>
               </div>
             </td>
