@@ -157,9 +157,11 @@ export class RowRules {
     const ofIncident = by.some(({ key, before, after }) => {
       if (key[0] !== FAMILY.endpoint) return false;
       const was = (before as EndpointRow).degraded, is = (after as EndpointRow).degraded;
+      const endsOutage = (before as EndpointRow).told?.failing_since &&
+        !(after as EndpointRow).told?.failing_since;
       return type === "endpoint.degraded"
         ? is && !was?.announced
-        : type === "endpoint.recovered" && was && !is;
+        : type === "endpoint.recovered" && (was || endsOutage) && !is;
     });
     if (!by.some(({ key }) => key[0] === FAMILY.endpoint) || !caused && !manual && !ofIncident) {
       this.facts.violated("O1", `${id} (${type}) follows from nothing`);

@@ -2,6 +2,7 @@
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import type { CatchUpRow } from "../../../lib/store/rows/catch_up.ts";
 import type { EndpointRow, HealthRow } from "../../../lib/store/rows/endpoints.ts";
+import { incidentOf } from "../../delivery/endpoints/alert_notices.ts";
 import { allFail } from "../../delivery/endpoints/outage.ts";
 import { throttledUntil } from "../../delivery/endpoints/throttle.ts";
 
@@ -33,7 +34,9 @@ export function endpointStatus(facts: StatusFacts, now: number): EndpointStatus 
   if (codeFails || allFail(row, health)) return "failing";
   if (row.degraded !== undefined || throttledUntil(row, now) !== null) return "degraded";
   if (health === null || health.last_success_at === null) return "new";
-  return isShrinking(health, facts.catchUp, now) ? "recovering" : "healthy";
+  const awaitsAllClear = row.catch_up !== false &&
+    health.last_success_at >= Math.max(incidentOf(row) ?? Infinity, now - STALLED_MS);
+  return awaitsAllClear || isShrinking(health, facts.catchUp, now) ? "recovering" : "healthy";
 }
 
 function isShrinking(health: HealthRow, catchUp: CatchUpRow | null, now: number): boolean {

@@ -15,7 +15,7 @@ interface Attempted {
 }
 
 /** When the incident began that recipients are to know of. Undefined: there is none. */
-const incidentOf = ({ told }: Pick<EndpointRow, "told">): number | undefined =>
+export const incidentOf = ({ told }: Pick<EndpointRow, "told">): number | undefined =>
   told?.alerted_since ?? told?.failing_since;
 
 /**

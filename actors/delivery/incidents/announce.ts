@@ -12,7 +12,7 @@ import type { IncidentRow } from "../../../lib/store/rows/incidents.ts";
 import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { platformEvent, platformEventWrites } from "../../outbox/platform/platform_event.ts";
 import { showIncident } from "../../outbox/platform/incident_shown.ts";
-import { withNotice } from "../endpoints/alert_notices.ts";
+import { incidentOf, withNotice } from "../endpoints/alert_notices.ts";
 import { endpointData, TELL_FAILING_EVERY_MS } from "../endpoints/notices.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 
@@ -30,6 +30,8 @@ export interface IncidentChange {
   incident: IncidentRow | null;
   /** The incident ends although what failed has not succeeded. */
   isUnresolved: boolean;
+  /** The deferred all-clear of an outage is due. */
+  endsOutage: boolean;
 }
 
 /** Types that an e-mail names. Its queue row holds a copy for each address. */
@@ -62,7 +64,7 @@ export async function announce(
     };
     carry.push(platformEvent(d.ids.next("event"), event));
   };
-  const wasFailing = (told.failing_since ?? told.alerted_since) !== undefined;
+  const outageSince = incidentOf(rest), endsOutage = change.endsOutage && isLive;
   let row: EndpointRow = { ...rest, told };
   if (incident !== null) {
     let announced = was?.announced ?? false;
@@ -79,12 +81,20 @@ export async function announce(
       delete told.alerted_since;
     }
     row.degraded = { since: incident.since, types: incident.types.map(({ type }) => type), announced };
+  } else if (endsOutage) {
+    if (told.failing_since !== undefined) {
+      emit("endpoint.recovered", { failing_since: rfc3339(told.failing_since) });
+    }
+    delete told.failing_since;
+    delete told.alerted_since;
   } else if (was !== undefined && isLive && told.failing_since === undefined) {
     if (was.announced || (told.failing_at ?? 0) >= was.since) {
       emit("endpoint.recovered", { failing_since: rfc3339(was.since) });
     }
   }
-  if (carry.length === 0 && was?.types.join() === row.degraded?.types.join()) return { writes: [], carry };
+  if (!endsOutage && carry.length === 0 && was?.types.join() === row.degraded?.types.join()) {
+    return { writes: [], carry };
+  }
 
   let writes: Write[] = [];
   const notice = { at: now, reason: null, continues: false };
@@ -105,8 +115,9 @@ export async function announce(
       attempt: attempt ?? null,
       degraded,
     }));
-  } else if (incident === null && isLive && !wasFailing) {
-    const ended = { ...notice, since: was!.since, attempt: null, unresolved: change.isUnresolved };
+  } else if (endsOutage || incident === null && isLive && outageSince === undefined) {
+    const unresolved = !endsOutage && change.isUnresolved;
+    const ended = { ...notice, since: outageSince ?? was!.since, attempt: null, unresolved };
     ({ row, writes } = await withNotice(d, row, { ...ended, kind: "recovered" }));
   }
   writes.push(

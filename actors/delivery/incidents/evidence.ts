@@ -41,13 +41,15 @@ const emptyDelta = (): Delta => ({
 
 export class Evidence {
   types: TypeEvidence[] = [];
+  /** Since when this instance defers the endpoint's all-clear (`after_outage.ts`), Unix ms. */
+  deferredAt: number | null = null;
   #delta: Delta = emptyDelta();
   #failedInARow = 0;
 
-  /** Whether the delta has anything but successes. */
+  /** Whether the delta has anything but successes, or an all-clear is deferred. */
   get hasNews(): boolean {
     const { streaks, failure, fixedSince } = this.#delta;
-    return streaks.size > 0 || failure !== null || fixedSince < Infinity;
+    return streaks.size > 0 || failure !== null || fixedSince < Infinity || this.deferredAt !== null;
   }
 
   succeeded(type: string, at: number, isFirst: boolean): void {

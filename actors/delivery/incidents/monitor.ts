@@ -20,14 +20,15 @@ import type { Committer } from "../../../lib/store/commit/committer.ts";
 import { getAll } from "../../../lib/store/kv.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { incidentKeys } from "../../../lib/store/rows/incidents.ts";
+import { incidentOf } from "../endpoints/alert_notices.ts";
 import { blameOf } from "../endpoints/outage.ts";
 import type { Result } from "../model/delivery.ts";
 import type { FlowObserver } from "../model/observer.ts";
+import { allClearDelayMs } from "./after_outage.ts";
 import { Evidence } from "./evidence.ts";
 import { listIncidents } from "./read.ts";
 import { review, type ReviewDeps } from "./review.ts";
-import { hasOwnOutage } from "./type_streaks.ts";
-import { keepsFailing } from "./verdict.ts";
+import { entryOf, hasOwnOutage, mayBeOfType } from "./type_streaks.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 
 export interface MonitorDeps extends ReviewDeps, MemoryDeps {
@@ -36,7 +37,7 @@ export interface MonitorDeps extends ReviewDeps, MemoryDeps {
   background: BackgroundRunner;
   observer: Pick<FlowObserver, "failed">;
   endpointsChanged(): void;
-  /** A failing type has succeeded again. */
+  /** What failed has succeeded again, so a catch-up is due. */
   fixed(endpoint: EndpointId): void;
 }
 
@@ -75,19 +76,20 @@ export class IncidentMonitor {
     const evidence = this.#schedule(row.id), { types } = evidence;
     if (result.kind === "succeeded") {
       evidence.succeeded(item.type, result.at, item.attempt === 1);
-      const isReported = (row.told?.failing_since ?? row.told?.alerted_since) !== undefined;
-      if (isReported && !row.degraded && types.some((entry) => keepsFailing(types, entry))) {
+      if (incidentOf(row) !== undefined && !row.degraded && allClearDelayMs(types, result.at) > 0) {
         result.partial = true;
+        evidence.deferredAt ??= result.at;
       }
       return;
     }
     const isAlone = evidence.failed(result);
     // The retries of a type go on after it has been unsubscribed.
     const isNamed = row.degraded?.types.includes(item.type) || !takes(row.events, item.type);
-    // Until an incident names the type, its early attempts must be able to stop their catch-up (C2).
-    if (isNamed ? isAlone || blameOf(result) === "unknown" : isAlone && item.forward === undefined) {
-      result.partial = true;
-    }
+    const isAsBefore = blameOf(result) === "unknown" ||
+      mayBeOfType(result) && entryOf(types, item.type).streak?.is_rejection === false;
+    // Until there is an incident, early attempts must be able to stop their catch-up (C2).
+    const mustCount = item.forward !== undefined && !row.degraded?.types.length;
+    if (isNamed ? isAsBefore : isAlone && !mustCount) result.partial = true;
   }
 
   /** The types that a catch-up leaves out. */
@@ -176,14 +178,20 @@ export class IncidentMonitor {
     cancelled: readonly string[] = [],
   ): Promise<void> {
     const delta = evidence.take(), mayGrow = this.#suspects.delete(id) || isFinal;
-    const look = { known: evidence.types.map((entry) => ({ ...entry })), delta, mayGrow, isFinal, cancelled };
+    const known = evidence.types.map((entry) => ({ ...entry })), { deferredAt } = evidence;
+    const began = this.d.now();
+    const look = { known, delta, deferredAt, mayGrow, isFinal, cancelled };
     try {
       const reviewed = await change(this.d.committer, `incident ${id}`, () => review(this.d, id, look));
       if (reviewed === null) return this.#known.delete(id);
       evidence.adopt(reviewed.types);
       this.hasOpen ||= reviewed.incident !== null;
       if (reviewed.isSuspect) this.#suspects.add(id);
-      if (reviewed.isSuspect || reviewed.isEnding) this.#schedule(id, evidence);
+      // A success of the last moment may not be recorded yet.
+      if (!reviewed.isDeferred && began - (deferredAt ?? began) >= SECOND_MS) evidence.deferredAt = null;
+      if (reviewed.isSuspect || reviewed.isEnding || evidence.deferredAt !== null) {
+        this.#schedule(id, evidence);
+      }
       if (reviewed.isAnnounced) this.d.endpointsChanged();
       if (reviewed.isFixed) this.d.fixed(id);
     } catch (error) {

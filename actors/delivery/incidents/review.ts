@@ -2,13 +2,15 @@
 import { takes } from "../../../lib/events/match.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import type { Change } from "../../../lib/store/commit/change.ts";
-import { setRow, type Write } from "../../../lib/store/kv.ts";
+import { type Check, setRow, type Write } from "../../../lib/store/kv.ts";
 import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { incidentKeys, SILENCE_MS, type TypeEvidence } from "../../../lib/store/rows/incidents.ts";
+import { incidentOf } from "../endpoints/alert_notices.ts";
 import type { Directory } from "../endpoints/directory.ts";
-import { healthy } from "../endpoints/health.ts";
+import { healthy, withoutStreak } from "../endpoints/health.ts";
 import { allFail } from "../endpoints/outage.ts";
+import { allClearDelayMs, explainsStreak } from "./after_outage.ts";
 import { announce, type AnnounceDeps } from "./announce.ts";
 import { type Delta, hasFailures, mergeEvidence } from "./evidence.ts";
 import { entryOf } from "./type_streaks.ts";
@@ -21,20 +23,23 @@ export interface ReviewDeps extends AnnounceDeps {
 export interface Look extends Pick<Situation, "mayGrow" | "isFinal"> {
   known: TypeEvidence[];
   delta: Delta;
+  deferredAt: number | null;
   /** Types, or `*`, of which somebody has cancelled all deliveries. */
   cancelled: readonly string[];
 }
 
 export interface Reviewed extends Verdict {
   types: TypeEvidence[];
-  /** A failing type has succeeded, and its catch-up is due. */
+  /** What failed has succeeded, and its catch-up is due. */
   isFixed: boolean;
   isAnnounced: boolean;
+  /** The all-clear of an outage waits for a later look. */
+  isDeferred: boolean;
 }
 
 /** For `change`. Its result is null if the endpoint is gone. */
 export async function review(d: ReviewDeps, id: EndpointId, look: Look): Promise<Change<Reviewed | null>> {
-  const [[endpoint, stored, current, { value: storedHealth }], target] = await Promise.all([
+  const [[endpoint, stored, current, storedHealth], target] = await Promise.all([
     d.kv.getMany([
       endpointKeys.endpoint(id),
       incidentKeys.evidence(id),
@@ -43,7 +48,8 @@ export async function review(d: ReviewDeps, id: EndpointId, look: Look): Promise
     ]),
     d.directory.endpoint(id),
   ]);
-  const row = endpoint.value, health = storedHealth ?? healthy, now = d.now(), checks = [endpoint, stored];
+  const row = endpoint.value, health = storedHealth.value ?? healthy, now = d.now();
+  const checks: Check[] = [endpoint, stored];
   if (row === null || target === null || (row.deleted_at ?? target.row.deleted_at) !== null) {
     const writes = [stored, current].flatMap(({ key, value }): Write[] =>
       value ? [{ op: "delete", key }] : []
@@ -70,14 +76,29 @@ export async function review(d: ReviewDeps, id: EndpointId, look: Look): Promise
   const isUnresolved = open?.share ? evidence.minutes.length === 0 : fixed.length === 0;
   if (open !== null && incident === null) evidence.minutes = [];
 
+  const isExplained = explainsStreak(incident, evidence.types, health);
+  const awaitsAllClear = look.deferredAt !== null && incident === null && !allFail(row, health) &&
+    (incidentOf(row) ?? Infinity) <= (health.last_success_at ?? 0);
+  const isDeferred = awaitsAllClear &&
+    (verdict.isSuspect || now - look.deferredAt! < allClearDelayMs(evidence.types, look.deferredAt!));
+
   const { writes, carry } = await announce(d, {
     row,
     partner: target.partner,
-    health,
+    health: isExplained ? withoutStreak(health) : health,
     incident,
     isUnresolved,
+    endsOutage: awaitsAllClear && !isDeferred,
   });
-  const isAnnounced = writes.length > 0, since = fixed.length > 0 ? 0 : fixedSince;
+  const isAnnounced = writes.length > 0, hasRecovered = open !== null && incident === null && !isUnresolved;
+  let since = fixed.length > 0 || hasRecovered ? 0 : fixedSince;
+  if (isExplained) {
+    checks.push(storedHealth);
+    writes.push(setRow(endpointKeys.health(id), withoutStreak(health)));
+    // These failures may have stopped the catch-up of the other types.
+    const { value: run } = await d.kv.get(catchUpKeys.run(id));
+    if (run?.state === "stopped") since = Math.min(since, run.since);
+  }
   // An outage that is over from the start, so the catch-up follows also after a crash (C2).
   if (since < Infinity) writes.push(setRow(catchUpKeys.outage(id, since), { last_success_at: null }));
   if (JSON.stringify(incident) !== JSON.stringify(current.value)) {
@@ -92,6 +113,6 @@ export async function review(d: ReviewDeps, id: EndpointId, look: Look): Promise
   }
   return {
     unit: writes.length > 0 ? { checks, writes, carry } : null,
-    result: { ...verdict, types: evidence.types, isFixed: since < Infinity, isAnnounced },
+    result: { ...verdict, types: evidence.types, isFixed: since < Infinity, isAnnounced, isDeferred },
   };
 }

@@ -121,7 +121,9 @@ export function failsAlone(types: readonly TypeEvidence[], entry: TypeEvidence):
   const isOnlyOne = witness.streak === null &&
     types.every((other) => other === entry || other.failed_at < from || other.streak?.confirmations);
   if (!streak.is_rejection) {
-    return eventsOf(streak) >= SEVERAL && streak.confirmations >= (isOnlyOne ? 1 : SEVERAL);
+    const isClear = isOnlyOne ||
+      eventsOf(streak) >= EVENTS_OF_INCIDENT && witness.failed_at < witness.succeeded_at;
+    return eventsOf(streak) >= SEVERAL && streak.confirmations >= (isClear ? 1 : SEVERAL);
   }
   return streak.confirmations > 0 || isOnlyOne && witness.succeeded_at >= streak.since - WITNESS_MS;
 }

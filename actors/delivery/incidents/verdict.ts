@@ -6,6 +6,7 @@ import {
   type IncidentRow,
   SILENCE_MS,
   type TypeEvidence,
+  type TypeStreak,
 } from "../../../lib/store/rows/incidents.ts";
 import { failingShare } from "./share.ts";
 import { EVENTS_OF_INCIDENT, eventsOf, failsAlone, SEVERAL } from "./type_streaks.ts";
@@ -37,12 +38,14 @@ export interface Verdict {
   isEnding: boolean;
 }
 
-export function keepsFailing(types: readonly TypeEvidence[], entry: TypeEvidence): boolean {
+/** Whether a streak that lasts until then is large enough for an incident. */
+export const isEnough = (streak: TypeStreak, until: number): boolean =>
+  eventsOf(streak) >= EVENTS_OF_INCIDENT ||
+  LASTING.some(({ events, ms }) => streak.first_attempts >= events && until - streak.since >= ms);
+
+function keepsFailing(types: readonly TypeEvidence[], entry: TypeEvidence): boolean {
   const { streak } = entry;
-  if (streak === null) return false;
-  const isEnough = eventsOf(streak) >= EVENTS_OF_INCIDENT ||
-    LASTING.some(({ events, ms }) => streak.first_attempts >= events && streak.last_at - streak.since >= ms);
-  return isEnough && failsAlone(types, entry);
+  return streak !== null && isEnough(streak, streak.last_at) && failsAlone(types, entry);
 }
 
 function failingTypeOf({ type, streak }: TypeEvidence): FailingType {

@@ -95,7 +95,7 @@ export type Result =
     durationMs: number;
     at: number;
     disables?: true;
-    /** Another type keeps failing, so this is no recovery (`incidents/`). */
+    /** Another type may still fail, so this is no recovery yet (`incidents/`). */
     partial?: true;
   }
   | {

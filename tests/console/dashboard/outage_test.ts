@@ -57,6 +57,7 @@ Deno.test(
     await p.send(1, 200);
     const { states, rows } = await look(p);
     assert.deepEqual(states, [["retrying", 20]]);
+    assert.match(rows[0].html, /wait for a retry/);
     await p.submit(/href="([^"]+resend)"/.exec(rows[0].html)![1]);
     await p.w.advance(5_000);
     assert.deepEqual([p.w.net.to(URL).length, (await look(p)).states], [41, []]);

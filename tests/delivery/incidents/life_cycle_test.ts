@@ -75,20 +75,23 @@ Deno.test(
   }),
 );
 
-Deno.test(
-  "a stop saves the incident, and the next process keeps it through the retries",
-  shop(async (e, { w, mail }) => {
-    await e.send(times(10, GOOD, BAD));
-    await w.done(w.first.system.stop(0));
-    assert.equal(await e.status(), "degraded");
-    await w.done((await w.isolate({ email: mail.deps })).system.sweep());
-    await w.jump(2 * MINUTE_MS);
-    await e.reviewed();
-    assert.deepEqual([await e.status(), mail.alerts(), e.told], ["degraded", ["degraded"], [
-      "endpoint.degraded",
-    ]]);
-  }, [60, 3_600]),
-);
+for (const status of [422, 503]) {
+  Deno.test(
+    `a stop saves the incident, and the next process keeps it through the retries: ${status}`,
+    shop(async (e, { w, mail }) => {
+      e.respond(status);
+      await e.send(times(10, GOOD, BAD));
+      await w.done(w.first.system.stop(0));
+      assert.equal(await e.status(), "degraded");
+      await w.done((await w.isolate({ email: mail.deps })).system.sweep());
+      await w.jump(2 * MINUTE_MS);
+      await e.reviewed();
+      assert.deepEqual([await e.status(), mail.alerts(), e.told], ["degraded", ["degraded"], [
+        "endpoint.degraded",
+      ]]);
+    }, [60, 3_600]),
+  );
+}
 
 Deno.test(
   "an example that passes while the real events still fail is no all-clear",

@@ -74,7 +74,8 @@ const DISABLED_BY: Readonly<Record<DisabledReason | "manual", string>> = {
 
 function explainEndpoint(one: Failing, now: number): Explanation {
   const { row, last, degraded } = one,
-    failure = (last && diagnose(last)?.what.replace(/\.$/, "")) ?? "Attempts fail";
+    diagnosis = last && diagnose(last)?.what.replace(/\.$/, "");
+  const failure = diagnosis ?? "Attempts fail";
   switch (one.cause) {
     case "failing":
       return ["failing", failure, "All types"];
@@ -96,7 +97,7 @@ function explainEndpoint(one: Failing, now: number): Explanation {
       ];
     case "backoff":
     case "retrying":
-      return ["retrying", failure, "Earlier events wait for their scheduled retries"];
+      return ["retrying", "Earlier events wait for a retry", diagnosis ?? ""];
     case "behind":
       return ["pending", "Deliveries are delayed", "Events arrive faster than they are delivered"];
     case "own_fault":
