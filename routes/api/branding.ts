@@ -26,7 +26,8 @@ const DATA_URL = /^data:image\/(png|webp|svg\+xml);base64,([A-Za-z0-9+/]+={0,2})
 const LOOKS: Record<string, (bytes: string) => boolean> = {
   png: (bytes) => bytes.startsWith("\x89PNG\r\n\x1a\n"),
   webp: (bytes) => bytes.startsWith("RIFF") && bytes.slice(8, 12) === "WEBP",
-  "svg+xml": (bytes) => bytes.includes("<svg"),
+  "svg+xml": (bytes) =>
+    bytes.includes("<svg") || /^(\xff\xfe|\xfe\xff)/.test(bytes) && bytes.includes("<\0s\0v\0g"), // UTF-16
 };
 
 /** A page shows it as an image, in which no script runs and nothing is loaded. */

@@ -261,6 +261,11 @@ inBrowser(
       await follow(frame.locator("#deliveries .items a").last(), /#detail/, "#detail");
       await follow(link(frame, "Deliveries"), /#deliveries/, "#deliveries");
       await follow(link(frame, "Older"), /cursor=/, "#deliveries");
+      // As "View response" does, this row now loads a new page that opens at the delivery.
+      const row = frame.locator("#deliveries .items a").last();
+      await row.evaluate((element) => element.removeAttribute("data-into"));
+      await follow(row, /#detail/, "#detail");
+      await follow(link(frame, "Deliveries"), /#deliveries/, "#deliveries");
       await follow(link(frame, "Retrying"), /status=retrying/, "#deliveries");
       await follow(frame.getByRole("searchbox"), /q=/, "#deliveries");
       await follow(link(frame, "Docs"), /help$/, "h1");

@@ -53,16 +53,39 @@ on(
   (_, event) => event.key === "Enter" && event.preventDefault(),
 );
 
-// `data-file-for="id"`: a chosen file becomes the text of that field, as a data URL unless it has `data-as-text`.
-on("change", "[data-file-for]", (input) => {
-  const reader = new FileReader(), field = document.getElementById(input.dataset.fileFor);
-  reader.addEventListener("load", () => {
-    field.value = reader.result;
-    field.dispatchEvent(new Event("input", { bubbles: true }));
-  });
-  if (input.files.length === 0) return;
-  if ("asText" in input.dataset) reader.readAsText(input.files[0]);
-  else reader.readAsDataURL(input.files[0]);
+/** UTF-8, or UTF-16 with a byte order mark. It throws where a lenient reader would replace letters. */
+async function textOfFile(file) {
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  const encoding = { 0xfffe: "utf-16le", 0xfeff: "utf-16be" }[bytes[0] << 8 | bytes[1]] ?? "utf-8";
+  return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+}
+
+/** A data URL. It throws if the browser cannot draw the image. */
+async function imageOfFile(file) {
+  const reader = new FileReader();
+  await new Promise((onloadend) => Object.assign(reader, { onloadend }).readAsDataURL(file));
+  await Object.assign(new Image(), { src: reader.result ?? "" }).decode();
+  return reader.result;
+}
+
+// `data-file-for="id"`: a chosen file becomes the text of that field. It is an image unless it has `data-as-text`.
+on("change", "[data-file-for]", async (input) => {
+  const [file] = input.files, field = document.getElementById(input.dataset.fileFor);
+  if (!file) return;
+  const [read, problem] = "asText" in input.dataset
+    ? [textOfFile, "it is not UTF-8 text. Save it as UTF-8, or a certificate as PEM"]
+    : [imageOfFile, "it cannot be shown as an image. Export it again as PNG, WebP, or SVG in UTF-8"];
+  const text = file.size === 0 ? "" : await read(file).catch(() => null);
+  input.parentElement.querySelector("[data-file-error]")?.remove();
+  if (text?.trim()) {
+    field.value = text;
+    return field.dispatchEvent(new Event("input", { bubbles: true }));
+  }
+  const note = Object.assign(document.createElement("p"), { className: "error", role: "alert" });
+  note.dataset.fileError = "";
+  note.textContent = `Cannot load ${file.name}: ${text === null ? problem : "it is empty"}.`;
+  input.value = "";
+  input.after(note);
 });
 
 // `/` opens the search, unless somebody is typing.
