@@ -237,7 +237,7 @@ export const ATTEMPT_CAUSES = {
     label: "aborted by the receiver",
     does: "refuses events and asks for no retry",
     text:
-      "The receiver responded with the header webhook-delivery: abort-message, so this delivery is not retried. Replay the event to send it again.",
+      "The receiver responded with the header webhook-delivery: abort-message, so this delivery is not retried. You can still resend the event.",
   },
 
   // Our credentials.

@@ -27,7 +27,7 @@ export const ATTEMPT_ERRORS = {
     "The signing secret could not be decrypted, so nothing was sent. The service's operator should check the master key.",
   event_unavailable: "The event's payload has expired or was erased. It can no longer be sent.",
   endpoint_disabled:
-    "The endpoint was disabled when this delivery was due. It can be replayed while the endpoint is enabled.",
+    "The endpoint was disabled when this delivery was due. It can be resent while the endpoint is enabled.",
   filter_too_costly:
     "The endpoint's filter takes too many steps for this event. Simplify the filter and replay.",
   cancelled: "This delivery was cancelled while it was waiting. It can be replayed.",

@@ -65,7 +65,7 @@ export const AWS_CAUSES = {
     label: "event too large",
     does: "refuses an event for its size",
     text:
-      "The event is too large for the destination, so it is not retried. The endpoint's health is not affected. Raise the destination's maximum message size and replay the event, or shorten such events with a transformation.",
+      "The event is too large for the destination, so it is not retried. The endpoint's health is not affected. Raise the destination's maximum message size and resend the event, or shorten such events with a transformation.",
   },
   event_characters_rejected: {
     label: "characters not allowed",
