@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { X509Certificate } from "node:crypto";
+import { eventually } from "../support/within.ts";
 import { createEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import { expecting, makeApi } from "../process/support/api.ts";
 import { faults, withPage } from "../console/browser/page.ts";
@@ -30,7 +31,10 @@ inBrowser(
           mimeType: "text/plain",
           buffer,
         });
-        await page.waitForFunction("document.getElementById('client_certificate').value !== ''");
+        await eventually(
+          "the file is loaded",
+          () => page.evaluate("document.getElementById('client_certificate').value !== ''"),
+        );
         await form.getByRole("button", { name: "Save" }).click();
       };
       const call = makeApi(served.server.port, served.key);

@@ -53,11 +53,11 @@ on(
   (_, event) => event.key === "Enter" && event.preventDefault(),
 );
 
-/** UTF-8, or UTF-16 with a byte order mark. It throws where a lenient reader would replace letters. */
-async function textOfFile(file) {
+/** UTF-8, or UTF-16 with a byte order mark. Other bytes throw, except for PEM, whose problems the server names. */
+async function textOfFile(file, format) {
   const bytes = new Uint8Array(await file.arrayBuffer());
   const encoding = { 0xfffe: "utf-16le", 0xfeff: "utf-16be" }[bytes[0] << 8 | bytes[1]] ?? "utf-8";
-  return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+  return new TextDecoder(encoding, { fatal: format !== "pem" }).decode(bytes);
 }
 
 /** A data URL. It throws if the browser cannot draw the image. */
@@ -73,9 +73,9 @@ on("change", "[data-file-for]", async (input) => {
   const [file] = input.files, field = document.getElementById(input.dataset.fileFor);
   if (!file) return;
   const [read, problem] = "asText" in input.dataset
-    ? [textOfFile, "it is not UTF-8 text. Save it as UTF-8, or a certificate as PEM"]
+    ? [textOfFile, "it is not UTF-8 text. Save it as UTF-8"]
     : [imageOfFile, "it cannot be shown as an image. Export it again as PNG, WebP, or SVG in UTF-8"];
-  const text = file.size === 0 ? "" : await read(file).catch(() => null);
+  const text = file.size === 0 ? "" : await read(file, input.dataset.asText).catch(() => null);
   input.parentElement.querySelector("[data-file-error]")?.remove();
   if (text?.trim()) {
     field.value = text;
