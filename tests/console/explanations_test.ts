@@ -96,7 +96,7 @@ Deno.test(
 Deno.test(
   "portal: speaks of links instead of keys, without codes, and offers a reader no action",
   scene(async (s) => {
-    const { tenant, id } = s, { visitor } = await portal(s), reader = await portal(s, "read");
+    const { id } = s, { visitor } = await portal(s), reader = await portal(s, "read");
     await visitor.get(`/console/endpoints/${id}/settings`);
     const refused = await visitor.post(`/console/endpoints/${id}/settings`, {
       all: "1",

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { WebhookAsymmetric } from "standardwebhooks";
 import { HOUR_MS } from "../../lib/limits.ts";
 import { verify } from "../../mod/webhooks.ts";
-import { scene, URL } from "../request_format/support.ts";
+import { scene } from "../request_format/support.ts";
 
 Deno.test(
   "v2a: an endpoint moves from v1a to v2a and back with one public key",
