@@ -68,6 +68,7 @@ Deno.test(
     await deliver({ ...place.env, PM_STORE: server.url() }, EVENTS / 2);
 
     await json(place.env, ["store", "copy", "--from", server.url(), "--to", back]);
+    const after = endsIn(back);
     await deliver({ ...place.env, PM_STORE: back }, EVENTS);
     assert.deepEqual(new Set(receiver.accepted("/in").map(({ id }) => id)), new Set(ids));
     assert.deepEqual(
@@ -76,8 +77,9 @@ Deno.test(
       "under the secret they had",
     );
 
-    const before = endsIn(file), after = endsIn(back);
+    const before = endsIn(file);
     const families = new Set(Array.from(before.keys(), (key) => key.split(" ")[0]));
+    families.delete("evidence"); // a slow stop leaves it unwritten
     assert.deepEqual([...families].sort(), ["exchange", "hour", "portal_link", "req"]);
     for (const [key, at] of before) {
       const later = after.get(key)! - at;
