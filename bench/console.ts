@@ -7,6 +7,7 @@ import { createKey } from "../actors/accounts/keys/api_keys.ts";
 import { DEFAULT_POLICY } from "../actors/accounts/tenants/tenancy.ts";
 import { firstWrites } from "../actors/delivery/attempts/first_attempts.ts";
 import { indexedAttemptWrites } from "../actors/delivery/attempts/failure_index.ts";
+import { pause } from "../lib/runtime/waits.ts";
 import { indexWrites } from "../lib/store/events/event_index.ts";
 import { eventWrites, type StoredEvent } from "../lib/store/events/event_store.ts";
 import { writeAll } from "../lib/store/commit/commit_batch.ts";
@@ -18,7 +19,7 @@ import { endpointKeys } from "../lib/store/rows/endpoints.ts";
 import { jobKeys } from "../lib/store/rows/jobs.ts";
 import { recoveryKeys } from "../lib/store/rows/recoveries.ts";
 import { tenantKeys } from "../lib/store/rows/tenants.ts";
-import { realIds, realNow, realRandom } from "../lib/runtime/ports.ts";
+import { realIds, realNow, realRandom, realTimers } from "../lib/runtime/ports.ts";
 import { buildEnvelope } from "../lib/events/envelope.ts";
 import { countDuration } from "../lib/histogram.ts";
 import {
@@ -87,10 +88,13 @@ try {
     ]] as const
   ) {
     for (const path of paths) {
-      const ms = await median(by, `/console${path.replace(/\{(\w+)\}/g, (_, name) => ids[name]!)}`);
+      const { firstMs, ms } = await timePage(
+        by,
+        `/console${path.replace(/\{(\w+)\}/g, (_, name) => ids[name]!)}`,
+      );
       if (ms > TARGET_MS) slow++;
       console.log(
-        `${`${who} ${path}`.padEnd(56)} ${ms.toFixed(1).padStart(8)} ms${
+        `${`${who} ${path}`.padEnd(56)} ${ms.toFixed(1).padStart(8)} ms, first ${firstMs.toFixed(0)} ms${
           ms > TARGET_MS ? `  over ${TARGET_MS} ms` : ""
         }`,
       );
@@ -290,7 +294,9 @@ function count(hours: Map<string, HourRow>, subject: string, at: number, failed:
   if (!failed) countDuration(row.latency, 40);
 }
 
-async function median(visitor: Visitor, path: string): Promise<number> {
+/** The first visit fills caches. The pause keeps the key under its rate limit. */
+async function timePage(visitor: Visitor, path: string): Promise<{ firstMs: number; ms: number }> {
+  await pause(VISITS * 100, realTimers);
   const times: number[] = [];
   for (let i = 0; i < VISITS; i++) {
     const start = performance.now();
@@ -298,5 +304,5 @@ async function median(visitor: Visitor, path: string): Promise<number> {
     times.push(performance.now() - start);
     if (status !== 200) throw new Error(`${path} answered ${status}`);
   }
-  return times.sort((a, b) => a - b)[VISITS >> 1]!;
+  return { firstMs: times[0]!, ms: times.sort((a, b) => a - b)[VISITS >> 1]! };
 }

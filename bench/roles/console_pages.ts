@@ -41,4 +41,6 @@ export const CONSOLE_PAGES: readonly string[] = [
   "/tenants",
   "/tenants?q=77",
   "/system",
+  "/platform/event-types/edit/{type}",
+  "/platform/event-types/delete/{type}",
 ];

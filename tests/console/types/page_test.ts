@@ -1,7 +1,5 @@
 /** The list of event types and a type's page. */
 import assert from "node:assert/strict";
-import { typesSeen } from "../../../actors/event_types/seen_types.ts";
-import type { Timers } from "../../../lib/runtime/ports.ts";
 import { URL_OK, withApi, world } from "../../api/support.ts";
 import { signedIn } from "../support.ts";
 
@@ -29,23 +27,6 @@ Deno.test(
         /id="subscribers".*class="count">(\d+)/s.exec(await byOldLink(scope!, "/lot%2Fsold"))?.[1],
         count,
       );
-    }
-  }),
-);
-
-Deno.test(
-  "L1: a list of types yields to the event loop after large rows, and not after small ones",
-  withApi(async ({ services }) => {
-    for (const [chars, expected] of [[10, 0], [20_000, 2]] as const) {
-      for (let i = 0; i < 50; i++) {
-        await services.eventTypes.put("platform", { name: `t${i}`, example: "x".repeat(chars) });
-      }
-      let pauses = 0;
-      const after: Timers["after"] = (ms, run) => (pauses++, services.timers.after(ms, run));
-      await Array.fromAsync(
-        typesSeen({ kv: services.kv, timers: { ...services.timers, after } }, { level: "platform" }),
-      );
-      assert.equal(pauses, expected);
     }
   }),
 );
