@@ -183,7 +183,11 @@ function trouble(
   tenant: TenantId,
   off: boolean,
 ) {
-  const events = Array.from({ length: WAITING }, (_, i) => eventOf(tenant, realNow() - HOUR_MS + i, i));
+  // Their numbers follow the large tenant's, so that the searches for its owners do not find them.
+  const events = Array.from(
+    { length: WAITING },
+    (_, i) => eventOf(tenant, realNow() - HOUR_MS + i, n + 2 + i),
+  );
   writeAll(commit, [...events.flatMap((event) => eventWrites(event)), ...indexWrites(events)]);
   writeAll(commit, recorded(id, events.slice(0, 10).map((event) => attemptOf(event, id, true))));
   if (off) { for (const { key } of events) commit.set(recoveryKeys.missed(id, key), true); }
