@@ -12,7 +12,11 @@ const URL = "https://hooks.example.com/in";
 
 /** An event whose row throws when it is read. @returns what mends it. */
 const poison = (w: World, event: EventKey): Promise<() => Promise<unknown>> =>
-  changeEvent(w.store, event, { type: "webhook.disabled", body: new TextEncoder().encode("no JSON") });
+  changeEvent(w.store, event, {
+    kind: "platform",
+    type: "webhook.disabled",
+    body: new TextEncoder().encode("no JSON"),
+  });
 
 async function appendCold(w: World, count: number) {
   await w.first.system.flow.pump.stop();

@@ -10,7 +10,11 @@ type Ordered = Awaited<ReturnType<typeof ordered>>;
 
 /** Reading `a1` throws from now on. @returns what mends it */
 const poison = (w: World, o: Ordered) =>
-  changeEvent(w.store, o.events.get("a1")!.key, { type: "webhook.disabled", body: new Uint8Array(1) });
+  changeEvent(w.store, o.events.get("a1")!.key, {
+    kind: "platform",
+    type: "webhook.disabled",
+    body: new Uint8Array(1),
+  });
 
 for (const seconds of [0, 3]) {
   Deno.test(`order: an event that is replayed ${seconds} s into its request is sent again, and nothing overtakes it`, () =>
