@@ -12,6 +12,8 @@ import { pause, within } from "../../support/within.ts";
 const TENANTS = 8;
 /** After a failed request. Publishers that came sooner would take the processor from a service that starts. */
 const PAUSE_MS = 250;
+/** A receiver that fails every nth request can fail a quarter of one endpoint's by chance. The service reports that. */
+const INCIDENT_TYPES = ["endpoint.degraded", "endpoint.recovered"];
 
 /** An event the service acknowledged. */
 export interface Acknowledged {
@@ -160,7 +162,8 @@ export function checkAll(publishers: Publishers, receiver: Receiver): Tally {
     times.set(`${path} ${id}`, (times.get(`${path} ${id}`) ?? 0) + 1);
     assert.equal(body, bodies.get(id) ?? body, "O3: every attempt carries the same bytes");
     bodies.set(id, body);
-    const token = JSON.parse(body).data.n;
+    const { type, data: { n: token } } = JSON.parse(body);
+    if (path === "/all" && INCIDENT_TYPES.includes(type)) continue;
     const event = byId.get(id);
     if (event !== undefined) {
       assert.equal(token, event.token);
