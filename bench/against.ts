@@ -15,6 +15,7 @@ import type { Found } from "./roles/role.ts";
 import { RUNTIME_NAMES } from "./runtimes/faster.ts";
 import { countOf, type Runtimes, runtimesOf } from "./runtimes/flags.ts";
 import { commitHas, findCommit, listTags } from "./snapshots.ts";
+import { interleave } from "./suite/bursts.ts";
 import { prepareCopies } from "./suite/copies.ts";
 import { type Flags, GROUPS } from "./suite/plan.ts";
 import { lastRelease } from "./suite/releases.ts";
@@ -27,6 +28,7 @@ const FAN_BASELINE = "770e7d599b0f91d1337af6f858037d4e8e3e9b05";
 
 interface Plan extends HttpSizes, Runtimes {
   rounds: number;
+  bursts: number;
   phases: string[];
 }
 
@@ -52,6 +54,7 @@ export async function against(commit: string, flags: Flags): Promise<number> {
     rounds: countOf("rounds", flags.rounds, sizes.rounds),
     n: countOf("events", flags.events, sizes.n),
     seconds: countOf("seconds", flags.seconds, sizes.seconds),
+    bursts: countOf("bursts", flags.bursts, 1),
     quietMs: sizes.quietMs,
     phases: only ?? possible.filter((phase) => LOADS[phase]?.measures !== "bytes"),
   };
@@ -78,6 +81,25 @@ async function measure(id: string, plan: Plan, dir: string, signal: AbortSignal)
     measured.at(-1)!.phases[slot(phase, side)] = found;
     say({ round: measured.length, phase, side, ...found });
   };
+  const measureInBursts = async (phases: string[]): Promise<void> => {
+    signal.throwIfAborted();
+    const files = copies.map((_, i) => `${dir}/bursts-${i}.db`);
+    const results = await interleave(
+      copies.map(({ side }, i) => measureService(side, files[i]!, receivers, phases, plan)),
+    );
+    copies.forEach(({ name }, i) => results[i]!.forEach((found, phase) => note(phase, name, found)));
+    await Promise.all(files.map(removeStore));
+  };
+  const measureInTurn = async (phases: string[]): Promise<void> => {
+    for (const { name, side, ours } of copies) {
+      signal.throwIfAborted();
+      const file = ours.newFile();
+      for await (const [phase, found] of measureService(side, file, receivers, phases, plan)) {
+        note(phase, name, found);
+      }
+      await removeStore(file);
+    }
+  };
   const measureRounds = async (phases: string[]): Promise<void> => {
     const overHttp = phases.filter(isHttp);
     // Who goes second may find the machine warmer, or the disk busier.
@@ -90,14 +112,7 @@ async function measure(id: string, plan: Plan, dir: string, signal: AbortSignal)
           note(phase, name, await ours.phase(phase, { n: plan.n, seconds: plan.seconds, engine }));
         }
       }
-      for (const { name, side, ours } of overHttp.length > 0 ? copies : []) {
-        signal.throwIfAborted();
-        const file = ours.newFile();
-        for await (const [phase, found] of measureService(side, file, receivers, overHttp, plan)) {
-          note(phase, name, found);
-        }
-        await removeStore(file);
-      }
+      if (overHttp.length > 0) await (plan.bursts > 1 ? measureInBursts : measureInTurn)(overHttp);
     }
   };
   await measureRounds(plan.phases);

@@ -4,7 +4,7 @@
  * the phases and these flags:
  *
  *   --only phase,…  --runtimes deno,node  --stores file,postgres  --node PATH
- *   --quick  --rounds N  --events N  --seconds N  --missed N
+ *   --quick  --rounds N  --events N  --seconds N  --missed N  --bursts N
  *
  * `deno task bench standard` runs the phases that have a target under the standard load. Any other name runs another
  * benchmark (`named.ts`).

@@ -32,6 +32,8 @@ export interface HttpSizes {
   /** Length of a phase at a fixed rate. */
   seconds: number;
   quietMs: number;
+  /** A phase's events are sent and measured in so many equal parts. Default: 1. */
+  bursts?: number;
 }
 
 /** The receiving side of a run. */
@@ -73,7 +75,7 @@ export async function* measureService(
   store: string,
   { origin, urls, env }: Receivers,
   phases: readonly string[],
-  { n, seconds, quietMs }: HttpSizes,
+  { n, seconds, quietMs, bursts = 1 }: HttpSizes,
 ): AsyncGenerator<[phase: string, found: Found]> {
   const platformKey = mintKey("test", realRandom).text;
   const PM_ALLOWED_TARGETS = Object.values(urls).flat().map((url) => new URL(url).host).join(",");
@@ -96,7 +98,9 @@ export async function* measureService(
       await quiet(quietMs);
       // Compiles what only this phase runs, opens its connections, and lets the endpoints' concurrency rise.
       await drive(subject, origin, load, Math.ceil(events / 4));
-      yield [phase, await drive(subject, origin, load, events)];
+      for (let i = 0; i < bursts; i++) {
+        yield [phase, await drive(subject, origin, load, Math.ceil(events / bursts))];
+      }
     }
   } finally {
     await stop(child);

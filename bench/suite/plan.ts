@@ -41,6 +41,7 @@ const OPTIONS = {
   missed: TEXT,
   /** Empty: the last release. */
   against: TEXT,
+  bursts: TEXT,
 } as const;
 
 export type Flags = { quick?: boolean } & { [name in Exclude<keyof typeof OPTIONS, "quick">]?: string };
@@ -54,6 +55,9 @@ export function parseFlags(args: readonly string[]): Flags {
 }
 
 export function planOf(flags: Flags): { http: HttpPlan; engine: EnginePlan } {
+  if (flags.bursts !== undefined) {
+    throw new Error("Cannot use --bursts without --against: it compares two commits.");
+  }
   const { http, engine, quietMs, ...sizes } = flags.quick ? QUICK : FULL;
   const rounds = countOf("rounds", flags.rounds, sizes.rounds);
   const names = choiceOf("only", flags.only, [...Object.keys(GROUPS), ...HTTP_PHASES, ...ENGINE_PHASES]);

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { type Change, compare } from "../../../bench/changes.ts";
 import { type Round, slot } from "../../../bench/measures.ts";
 import { change } from "../../../bench/report.ts";
+import { interleave } from "../../../bench/suite/bursts.ts";
 
 /** Rounds of one phase, from what each side found of one thing. */
 const rounds = (phase: string, name: string, pairs: [now: number, before: number][]): Round[] =>
@@ -48,4 +49,27 @@ Deno.test("against: what looks worse is not called so while the rounds disagree"
 Deno.test("against: a latency does not fail for a tenth of a millisecond", () => {
   assert.equal(only(compare(rounds("steady", "p50Ms", times(8, [1.1, 1])))).held, "yes");
   assert.equal(only(compare(rounds("steady", "p50Ms", times(8, [2, 1])))).held, "NO");
+});
+
+Deno.test("bursts: the services take turns, a rate is events over total time, and a failure stops them all", async () => {
+  const log = [];
+  async function* service(name, rates) {
+    try {
+      for (const perSecond of rates) {
+        if (perSecond === 0) throw new Error("exited");
+        log.push(name);
+        yield ["http_key", { perSecond, cpuUs: 300_000 / perSecond }];
+      }
+    } finally {
+      log.push(`${name} stopped`);
+    }
+  }
+  const results = await interleave([service("a", [1_000, 3_000]), service("b", [2_000, 2_000])]);
+  assert.deepEqual(results.map((phases) => phases.get("http_key")), [{ perSecond: 1_500, cpuUs: 200 }, {
+    perSecond: 2_000,
+    cpuUs: 150,
+  }]);
+  assert.deepEqual(log.slice(0, 2).sort(), ["a", "b"]);
+  await assert.rejects(interleave([service("c", [1, 0]), service("d", [1, 1, 1])]), /exited/);
+  assert.ok(log.includes("d stopped"));
 });
