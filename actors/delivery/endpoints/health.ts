@@ -31,7 +31,8 @@ export function observe(
 ): HealthRow {
   const { at } = result;
   if (result.kind === "succeeded") {
-    const after = { ...withoutStreak(health), last_success_at: at }, { type } = result.delivery.item;
+    const after = withoutStreak(health), { type } = result.delivery.item;
+    after.last_success_at = at;
     if (!ENDPOINT_EVENTS.has(type)) after.last_success = { type, at };
     return after;
   }

@@ -44,5 +44,6 @@ export function tell(
   const labels = { route, method: known, status: `${Math.floor(status / 100)}xx`, code };
   metrics.count("http_requests_total", labels);
   metrics.observe("http_ms", ms, labels);
-  log.info("http_request", { request_id: id, route, method: known, status, code, ms, key_id, ...rejected });
+  const fields = { request_id: id, route, method: known, status, code, ms, key_id };
+  log.info("http_request", rejected === undefined ? fields : { ...fields, ...rejected });
 }
