@@ -8,7 +8,8 @@ import type { EndpointSummary } from "../accounts/endpoints/summaries.ts";
 import { allFail } from "../delivery/endpoints/outage.ts";
 import type { Target } from "../delivery/model/target.ts";
 import { type Backlog, NOTHING } from "../delivery/operator/backlog.ts";
-import { type Hour, readHours, totalOf } from "../delivery/operator/stats.ts";
+import { recentHours } from "../delivery/operator/charts/recent_hours.ts";
+import { type Hour, totalOf } from "../delivery/operator/stats.ts";
 import { resultsByType, type TypeResult } from "../delivery/operator/type_results.ts";
 import type { IncidentDeps } from "./deps.ts";
 import { lastFailure } from "./last_failure.ts";
@@ -43,10 +44,10 @@ export async function readEndpointState(
 ): Promise<EndpointState> {
   const { kv } = d, { row, health } = endpoint;
   const [hours, counted, target, run] = await Promise.all([
-    readHours(kv, row.id, d.now()),
+    recentHours(d, row.id, d.now()),
     d.backlog.read(row.id),
     d.directory.refresh().then(() => d.directory.endpoint(row.id)),
-    kv.get(catchUpKeys.run(row.id)),
+    endpoint.catchUp ?? kv.get(catchUpKeys.run(row.id)).then(({ value }) => value),
   ]);
   if (target === null) throw notFound("webhook");
   const backlog = counted.endpoints.get(row.id) ?? NOTHING, status = endpointStatus(endpoint, d.now());
@@ -58,7 +59,7 @@ export async function readEndpointState(
   ]);
   const exchange = last !== null && readsResponses ? await d.exchanges.of(row.id, last) : null;
   return {
-    ...withCurrentRun(backlog, run.value),
+    ...withCurrentRun(backlog, run),
     row,
     health,
     target,

@@ -7,6 +7,7 @@ import type { Kv } from "../../lib/store/kv.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import type { IncidentRow } from "../../lib/store/rows/incidents.ts";
 import type { Rejection } from "../../lib/store/rows/rejections.ts";
+import { scopeName } from "../../lib/store/rows/tenants.ts";
 import { readIncidents } from "../delivery/incidents/read.ts";
 import type { Backlog } from "../delivery/operator/backlog.ts";
 import { firstCodeError } from "../delivery/transform/waiting_for_code.ts";
@@ -19,12 +20,13 @@ import { wordsOf } from "./response_text.ts";
 import {
   type Cause,
   eventsOf,
-  idsOf,
   isIncident,
   MAX_STUCK,
   needsPerson,
   oldest,
   stuckJobs,
+  type TenantEndpoints,
+  tenantEndpoints,
   type Trouble,
   troubleIn,
   type Troubles,
@@ -56,9 +58,10 @@ export interface Incident {
   /** Of `stuck`: the jobs, and the code of their fault. */
   stuck?: { jobs: number; more: boolean; error: string | null };
   outbox?: OutboxTrouble;
-  /** The newest one. */
-  rejection?: Rejection;
+  rejected?: { events: number; latest: Rejection };
 }
+
+export const affectedEvents = (incident: Incident): number => incident.rejected?.events ?? eventsOf(incident);
 
 export interface Now extends Troubles {
   incidents: Incident[];
@@ -77,14 +80,13 @@ const known = new WeakMap<Backlog, Map<string, { now: Promise<Now>; until: numbe
 const TENANT_KEPT_MS = 2 * SECOND_MS, WIDE_KEPT_MS = 10 * SECOND_MS;
 
 export async function nowOf(s: IncidentDeps, place: Scoped): Promise<Now> {
-  const backlog = await s.backlog.read(
-    place.scope.level === "tenant" ? [...await idsOf(s.kv, place)] : undefined,
-  );
+  const own = await tenantEndpoints(s.kv, place);
+  const backlog = await s.backlog.read(own === null ? undefined : [...own]);
   let places = known.get(backlog);
   if (places === undefined) known.set(backlog, places = new Map());
-  const name = JSON.stringify(place.scope), kept = places.get(name);
+  const name = scopeName(place.scope), kept = places.get(name);
   if (kept !== undefined && s.now() < kept.until) return await kept.now;
-  const entry = { now: look(s, place, backlog), until: Infinity };
+  const entry = { now: look(s, place, backlog, own), until: Infinity };
   places.set(name, entry);
   try {
     const now = await entry.now;
@@ -103,19 +105,19 @@ const RECENT_MS = 15 * SECOND_MS, MAX_RECENT_PLACES = 50;
 
 /** The incidents for the count in the navigation, which is not worth the reads on every page. */
 export async function recentNowOf(s: IncidentDeps, place: Scoped): Promise<Pick<Now, "incidents">> {
-  const kept = latest.get(s.kv)?.get(JSON.stringify(place.scope));
+  const kept = latest.get(s.kv)?.get(scopeName(place.scope));
   return kept !== undefined && s.now() < kept.at + RECENT_MS ? kept : await nowOf(s, place);
 }
 
 /** The incidents that a key may see. Dead letters and outboxes need `platform:ops`, as in the API. */
 export const incidentsFor = (key: KeyRow, { incidents }: Pick<Now, "incidents">): Incident[] =>
-  incidents.filter(({ stuck, outbox, rejection }) =>
-    rejection ? seesRejections(key) : holds(key, "platform:ops") || !stuck && !outbox
+  incidents.filter(({ stuck, outbox, rejected }) =>
+    rejected ? seesRejections(key) : holds(key, "platform:ops") || !stuck && !outbox
   );
 
-async function look(s: IncidentDeps, place: Scoped, backlog: Backlog): Promise<Now> {
+async function look(s: IncidentDeps, place: Scoped, backlog: Backlog, own: TenantEndpoints): Promise<Now> {
   const ours = place.scope.level === "platform" ? await stuckJobs(s.kv) : null;
-  const troubles = await troubleIn(s, place, backlog, ours?.of ?? new Map());
+  const troubles = await troubleIn(s, place, backlog, ours?.of ?? new Map(), own);
   const found = troubles.found.filter(isIncident),
     degraded = await readIncidents(s.kv, found.map(({ row }) => row));
   const failing = await Promise.all(found.map(async (one, i): Promise<Failing> => {
@@ -159,12 +161,13 @@ async function look(s: IncidentDeps, place: Scoped, backlog: Backlog): Promise<N
     incidents.push({
       ...nothing,
       cause: "rejected",
-      given_up: count,
       since: entries.at(-1)!.first_at,
-      rejection: entries[0]!,
+      rejected: { events: count, latest: entries[0]! },
     });
   }
-  incidents.sort((a, b) => Number(needsPerson(b)) - Number(needsPerson(a)) || eventsOf(b) - eventsOf(a));
+  incidents.sort((a, b) =>
+    Number(needsPerson(b)) - Number(needsPerson(a)) || affectedEvents(b) - affectedEvents(a)
+  );
   if (ours !== null) {
     // First, for what waits there waits for all endpoints.
     incidents.unshift(

@@ -3,42 +3,11 @@ import type { TenantId } from "../../lib/ids.ts";
 import type { Scope } from "../../lib/store/rows/tenants.ts";
 import type { IncidentDeps } from "./deps.ts";
 import { nowOf } from "./incidents.ts";
-import { type Cause, eventsOf, isIncident } from "./trouble.ts";
-
-const WORST_FIRST = [
-  "failing",
-  "degraded",
-  "disabled",
-  "failed",
-  "paused",
-  "retrying",
-  "pending",
-  "recovering",
-  "healthy",
-] as const;
-
-/** As the dashboard shows these incidents. A young retry is none. */
-const STATUS_BY_CAUSE: Readonly<Record<Cause, TenantHealth["status"]>> = {
-  failing: "failing",
-  code: "failing",
-  degraded: "degraded",
-  throttled: "degraded",
-  off: "disabled",
-  stopped: "failed",
-  missed: "failed",
-  given_up: "failed",
-  held: "paused",
-  paused: "paused",
-  backoff: "retrying",
-  behind: "pending",
-  own_fault: "pending",
-  rate_limited: "pending",
-  catching_up: "recovering",
-  retrying: "healthy",
-};
+import { type CauseStatus, STATUS_BY_CAUSE, WORST_FIRST } from "./statuses.ts";
+import { eventsOf, isIncident } from "./trouble.ts";
 
 export interface TenantHealth {
-  status: typeof WORST_FIRST[number];
+  status: CauseStatus;
   /** At its troubled endpoints. */
   undelivered: number;
 }

@@ -103,8 +103,8 @@ export async function troubleIn(
   place: Scoped,
   backlog: Backlog,
   stuck: ReadonlyMap<EndpointId, number>,
+  own: TenantEndpoints,
 ): Promise<Troubles> {
-  const own = place.scope.level === "tenant" ? await idsOf(s.kv, place) : null;
   const given = await givenUp(s, place, own);
   const figures = [...new Set([...backlog.endpoints.keys(), ...given.keys(), ...own ?? []])].map((id) => {
     const has = backlog.endpoints.get(id) ?? NOTHING;
@@ -198,7 +198,11 @@ function causeOf(t: Omit<Trouble, "cause">, hasOwnFault: boolean, present: numbe
   return t.in_backoff > 0 ? "retrying" : null;
 }
 
-export async function idsOf(kv: Kv, { scope }: Scoped): Promise<ReadonlySet<EndpointId>> {
+/** Null: the place is not a tenant. */
+export type TenantEndpoints = ReadonlySet<EndpointId> | null;
+
+export async function tenantEndpoints(kv: Kv, { scope }: Scoped): Promise<TenantEndpoints> {
+  if (scope.level !== "tenant") return null;
   const rows = kv.list({ prefix: endpointKeys.endpointsOfScope(scope) });
   return new Set(await Array.fromAsync(rows, ({ key }) => key.at(-1) as EndpointId));
 }
@@ -207,7 +211,7 @@ export async function idsOf(kv: Kv, { scope }: Scoped): Promise<ReadonlySet<Endp
 async function givenUp(
   { kv, now, schema }: IncidentDeps,
   { scope }: Scoped,
-  own: ReadonlySet<EndpointId> | null,
+  own: TenantEndpoints,
 ): Promise<ReadonlyMap<EndpointId, number>> {
   const subjects = own !== null ? [...own] : [scope.level === "partner" ? scope.partner : ALL_ENDPOINTS];
   const lists = await Promise.all(subjects.map((subject) => recentHours({ kv, now }, subject, now())));

@@ -61,6 +61,8 @@ export function relative(ms: number, now: number): string {
   return away < 0 ? `${far} ago` : `in ${far}`;
 }
 
+export const spanOrDash = (ms: number | null): string => ms === null ? "–" : span(ms);
+
 /** A share in per cent. It is never "100 %" when something failed. */
 export function share(part: number, total: number): string {
   if (total === 0) return "none";

@@ -132,3 +132,16 @@ export const Shortcut = (p: { href: string; icon: IconName; title: string; child
     <Icon name="chevronRight" class="muted" />
   </a>
 );
+
+/** An entry of `dl.figures`. */
+export const Figure = (
+  { id, name, value, children }: { id?: string; name: string; value: string; children?: Html },
+): Html => (
+  <div>
+    <dt>{name}</dt>
+    <dd>
+      <strong id={id}>{value}</strong>
+      <small>{children}</small>
+    </dd>
+  </div>
+);

@@ -9,7 +9,7 @@ import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { wordsOf } from "../../../actors/incidents/response_text.ts";
 import { nowOf } from "../../../actors/incidents/incidents.ts";
 import { type Place, placeOf } from "../../../routes/console/reach.ts";
-import { troubleIn } from "../../../actors/incidents/trouble.ts";
+import { tenantEndpoints, troubleIn } from "../../../actors/incidents/trouble.ts";
 import { type Api, withApi, world } from "../../api/support.ts";
 import { eventually } from "../../support/within.ts";
 import { storeAttempt } from "../../support/store_attempt.ts";
@@ -144,7 +144,8 @@ Deno.test(
     const row = { id: api.services.ids.next("recovery"), endpoint: analytics.id, state: "running" };
     await api.kv.set(recoveryKeys.recovery(analytics.id, row.id), row);
     const backlog = await api.services.backlog.read();
-    const of = (place: Place) => troubleIn(api.services, place, backlog, new Map());
+    const of = async (place: Place) =>
+      troubleIn(api.services, place, backlog, new Map(), await tenantEndpoints(api.kv, place));
     const places = { kv: api.kv, key: (await api.key()).row };
     const hooli = await of(await placeOf(places, analytics.tenant_id!));
     assert.ok(!hooli.found.some((one) => one.row.id === analytics.id));

@@ -1,6 +1,7 @@
 /** An incident in a few words: its status, what happens, and one detail. Pure. */
 import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.ts";
 import type { Failing, Incident } from "../../../../actors/incidents/incidents.ts";
+import { STATUS_BY_CAUSE } from "../../../../actors/incidents/statuses.ts";
 import { oldest } from "../../../../actors/incidents/trouble.ts";
 import { summaryOf } from "../../../../actors/ingest/rejections/read.ts";
 import { wordsOf } from "../../../../actors/outbox/relay/outboxes.ts";
@@ -33,9 +34,10 @@ export function failureOf({ cause, endpoints }: Incident): Parameters<typeof out
   return isShown ? first.last : null;
 }
 
-export function explain({ endpoints, stuck, outbox, rejection }: Incident, now: number): Explanation {
-  if (rejection !== undefined) {
-    return ["rejected", summaryOf(rejection), typesText(rejection.type ? [rejection.type] : [])];
+export function explain({ endpoints, stuck, outbox, rejected }: Incident, now: number): Explanation {
+  if (rejected !== undefined) {
+    const { latest } = rejected;
+    return ["rejected", summaryOf(latest), typesText(latest.type ? [latest.type] : [])];
   }
   if (outbox?.cause === "outbox_stopped") {
     const { what, fix } = wordsOf(outbox.stopped!);
@@ -57,9 +59,9 @@ export function explain({ endpoints, stuck, outbox, rejection }: Incident, now: 
   if (endpoints.length === 0) {
     return ["pending", "Events are not being routed", "Check that an instance runs and the store responds"];
   }
-  const [status, what, detail] = explainEndpoint(endpoints[0]!, now);
+  const [what, detail] = explainEndpoint(endpoints[0]!, now);
   return [
-    status,
+    STATUS_BY_CAUSE[endpoints[0]!.cause],
     what,
     endpoints.length === 1 ? detail : firstOf(endpoints.map(({ row }) => nameOf(row).replaceAll("`", "'"))),
   ];
@@ -72,60 +74,53 @@ const DISABLED_BY: Readonly<Record<DisabledReason | "manual", string>> = {
   requested: "Disabled at the receiver’s request",
 };
 
-function explainEndpoint(one: Failing, now: number): Explanation {
+function explainEndpoint(one: Failing, now: number): [what: string, detail: string] {
   const { row, last, degraded } = one,
     diagnosis = last && diagnose(last)?.what.replace(/\.$/, "");
   const failure = diagnosis ?? "Attempts fail";
   switch (one.cause) {
     case "failing":
-      return ["failing", failure, "All types"];
+      return [failure, "All types"];
     case "degraded":
       return [
-        "degraded",
         failure,
         degraded?.types.length
           ? `Only ${typesText(degraded.types.map(({ type }) => type))}`
           : `${degraded?.share ? share(degraded.share.failed, degraded.share.total) : "A share"} of requests`,
       ];
     case "code":
-      return ["failing", "The transformation fails", "Events wait for the next version of the code"];
+      return ["The transformation fails", "Events wait for the next version of the code"];
     case "catching_up":
       return [
-        "recovering",
         "The receiver accepts events again",
         one.etaMs === null ? "" : `About ${span(Math.max(SECOND_MS, one.etaMs))} left`,
       ];
     case "backoff":
     case "retrying":
-      return ["retrying", "Earlier events wait for a retry", diagnosis ?? ""];
+      return ["Earlier events wait for a retry", diagnosis ?? ""];
     case "behind":
-      return ["pending", "Deliveries are delayed", "Events arrive faster than they are delivered"];
+      return ["Deliveries are delayed", "Events arrive faster than they are delivered"];
     case "own_fault":
-      return ["pending", "Delayed by a fault on our side", "No attempts are used up"];
+      return ["Delayed by a fault on our side", "No attempts are used up"];
     case "throttled":
       return [
-        "degraded",
         "The receiver has asked to wait",
         `Retry-After, until ${zonedMoment(throttledUntil(row, now) ?? now, now)}`,
       ];
     case "rate_limited":
-      return ["pending", `Limited to ${rateWords(row.max_per_second!)}`, "No attempts are used up"];
+      return [`Limited to ${rateWords(row.max_per_second!)}`, "No attempts are used up"];
     case "stopped":
-      return [
-        "failed",
-        `A failed event holds up ${plural(one.stopped, "owner")}`,
-        "Resend that event, or skip it",
-      ];
+      return [`A failed event holds up ${plural(one.stopped, "owner")}`, "Resend that event, or skip it"];
     case "held":
-      return ["paused", "The partner is suspended", "Events wait until it is reactivated"];
+      return ["The partner is suspended", "Events wait until it is reactivated"];
     case "paused":
-      return ["paused", "Events wait", `Until the endpoint is ${isUnverified(row) ? "verified" : "resumed"}`];
+      return ["Events wait", `Until the endpoint is ${isUnverified(row) ? "verified" : "resumed"}`];
     case "missed":
-      return ["failed", "Events were not sent while it was disabled", "Only a resend sends them"];
+      return ["Events were not sent while it was disabled", "Only a resend sends them"];
     case "given_up":
-      return ["failed", "Events have run out of retries", "Only a resend sends them"];
+      return ["Events have run out of retries", "Only a resend sends them"];
     case "off":
-      return ["disabled", "Events are not queued", DISABLED_BY[row.disabled_reason ?? "manual"]];
+      return ["Events are not queued", DISABLED_BY[row.disabled_reason ?? "manual"]];
   }
 }
 

@@ -7,25 +7,11 @@ import { DEADLINE_MS, MAX_DEADLINE_MS } from "../../../../lib/limits.ts";
 import { isUncounted } from "../../parts/count_age.ts";
 import type { ChartProps } from "../../charts/figures.tsx";
 import { Meter } from "../../charts/sparkline.tsx";
-import { count, plural, share, span } from "../../format.ts";
+import { count, plural, share, spanOrDash } from "../../format.ts";
 import type { Html } from "../../table.ts";
-import { Card, Empty, Table, Th } from "../../ui/kit.ts";
+import { Card, Empty, Figure, Table, Th } from "../../ui/kit.ts";
 
 const MAX_TOP_TYPES = 5;
-
-const Figure = (
-  { id, name, value, children }: { id: string; name: string; value: string; children?: Html },
-): Html => (
-  <div>
-    <dt>{name}</dt>
-    <dd>
-      <strong id={id}>{value}</strong>
-      <small>{children}</small>
-    </dd>
-  </div>
-);
-
-const shown = (ms: number | null): string => ms === null ? "–" : span(ms);
 
 /** @param p.events the path of the list of events. Null: the visitor may not open it. */
 export function Figures(p: { chart: ChartProps; now: Now; events: string | null }): Html {
@@ -65,8 +51,8 @@ export function Figures(p: { chart: ChartProps; now: Now; events: string | null 
               : <a class="link" href={`${p.events}?status=${status}`}>{count(events)} {status}</a>,
           ])}
       </Figure>
-      <Figure id="latency" name="Latency, p95" value={shown(quantile(total.latency, 0.95))}>
-        Median {shown(quantile(total.latency, 0.5))}
+      <Figure id="latency" name="Latency, p95" value={spanOrDash(quantile(total.latency, 0.95))}>
+        Median {spanOrDash(quantile(total.latency, 0.5))}
       </Figure>
     </dl>
   );
@@ -76,8 +62,8 @@ export function Figures(p: { chart: ChartProps; now: Now; events: string | null 
 export function responseTimeText(hours: readonly Hour[]): string {
   const { took } = totalOf(hours),
     most = took.length > bucketOf(DEADLINE_MS) + 1 ? MAX_DEADLINE_MS : DEADLINE_MS;
-  return `Response time in 24 hours: median ${shown(quantile(took, 0.5, most))}, p95 ${
-    shown(quantile(took, 0.95, most))
+  return `Response time in 24 hours: median ${spanOrDash(quantile(took, 0.5, most))}, p95 ${
+    spanOrDash(quantile(took, 0.95, most))
   }`;
 }
 

@@ -1,7 +1,12 @@
 /** The table of incidents: who, status, cause, since, undelivered, next retry, and the action that fixes it. */
 import { holds, readsAnswers } from "../../../../actors/accounts/reach.ts";
-import { type Incident, incidentsFor, type Now } from "../../../../actors/incidents/incidents.ts";
-import { eventsOf, needsPerson } from "../../../../actors/incidents/trouble.ts";
+import {
+  affectedEvents,
+  type Incident,
+  incidentsFor,
+  type Now,
+} from "../../../../actors/incidents/incidents.ts";
+import { needsPerson } from "../../../../actors/incidents/trouble.ts";
 import type { TenantId } from "../../../../lib/ids.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
 import { isUnverified } from "../../../../lib/store/rows/endpoints.ts";
@@ -145,7 +150,7 @@ export async function incidentTable(c: ConsoleContext, place: Place, now: Now): 
               explanation={[status, readsAnswers(key) && incident.said || what, detail]}
               chip={failure && <HttpStatus attempt={failure} />}
               since={incident.since}
-              events={isCounted ? eventsOf(incident) : null}
+              events={isCounted ? affectedEvents(incident) : null}
               nextRetry={nextRetryOf(incident, c.now)}
             >
               {actionOf(c, incident, place)}

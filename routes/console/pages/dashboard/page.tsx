@@ -19,10 +19,10 @@ import { Figures, responseTimeText, TopTypes } from "./figures.tsx";
 import { incidentTable } from "./incidents.tsx";
 
 export async function dashboard(c: ConsoleContext): Promise<View> {
+  if (c.visitor.portal) return await endpointList(c);
   const { key } = c.visitor,
     reach = { kv: c.services.kv, key },
     place = await placeOf(reach, c.params.scope!);
-  if (c.visitor.portal) return await endpointList(c);
   const [now, stored, endpoints, isFirst] = await Promise.all([
     nowOf(c.services, place),
     storedAt(c.services, place, key),

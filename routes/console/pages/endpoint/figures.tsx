@@ -3,48 +3,34 @@ import { longestAttemptMs } from "../../../../actors/delivery/attempts/attempt_r
 import { totalOf } from "../../../../actors/delivery/operator/stats.ts";
 import { quantile } from "../../../../lib/histogram.ts";
 import { totalText } from "../../parts/count_age.ts";
-import { count, share, span } from "../../format.ts";
+import { count, share, spanOrDash } from "../../format.ts";
 import { HttpStatus } from "../../parts/attempt_status.tsx";
 import type { Html } from "../../table.ts";
-import { Card, Empty, Table, Th } from "../../ui/kit.ts";
+import { Card, Empty, Figure, Table, Th } from "../../ui/kit.ts";
 import { listHref } from "../delivery/links.ts";
 import type { StateProps } from "./incident.tsx";
 
 /** For operators. The portal has no percentiles. */
 export function Totals({ state: { row, health, hours } }: StateProps): Html {
   const { succeeded, failed, skipped, dead, latency, took } = totalOf(hours), from = hours[0]!.hour;
-  const percentiles = (counts: typeof took, maxMs?: number): [string, string] => {
-    const [p95, p50] = [0.95, 0.5].map((part) => quantile(counts, part, maxMs)).map((ms) =>
-      ms === null ? "–" : span(ms)
-    );
-    return [p95!, `Median ${p50}`];
-  };
+  const percentiles = (name: string, counts: typeof took, maxMs?: number): Html => (
+    <Figure name={`${name} p95`} value={spanOrDash(quantile(counts, 0.95, maxMs))}>
+      Median {spanOrDash(quantile(counts, 0.5, maxMs))}
+    </Figure>
+  );
   const rate = succeeded + failed === 0
     ? "None counted"
     : `${share(succeeded, succeeded + failed)} of attempts`;
-  const figures = {
-    "Delivered in 24 h": [
-      totalText(succeeded, health?.last_success_at, from),
-      skipped ? `${rate}, ${count(skipped)} skipped` : rate,
-    ],
-    "Failed attempts": [
-      totalText(failed, health?.last_failure_at, from),
-      `${count(dead)} with no retry left`,
-    ],
-    "Latency p95": percentiles(latency),
-    "Response time p95": percentiles(took, longestAttemptMs(row)),
-  };
   return (
     <dl class="card figures" id="figures">
-      {Object.entries(figures).map(([name, [value, detail]]) => (
-        <div>
-          <dt>{name}</dt>
-          <dd>
-            <strong>{value}</strong>
-            <small>{detail}</small>
-          </dd>
-        </div>
-      ))}
+      <Figure name="Delivered in 24 h" value={totalText(succeeded, health?.last_success_at, from)}>
+        {skipped ? `${rate}, ${count(skipped)} skipped` : rate}
+      </Figure>
+      <Figure name="Failed attempts" value={totalText(failed, health?.last_failure_at, from)}>
+        {count(dead)} with no retry left
+      </Figure>
+      {percentiles("Latency", latency)}
+      {percentiles("Response time", took, longestAttemptMs(row))}
     </dl>
   );
 }
