@@ -79,7 +79,7 @@ function missedOf({ at }: Backlog, missed: Tally): Finding {
     `${summed(missed, "was missed by", "were missed by")}, the oldest of ${clock(missed.since, at)}. ${
       named(missed, at)
     }`,
-    "They were disabled. When their receivers are fixed, enable them and recover what they missed.",
+    "They were disabled. When their receivers are fixed, enable them and resend what they missed.",
   );
 }
 

@@ -39,6 +39,6 @@ export function judgeTarget(
 /** A warning if the service disabled the endpoint. */
 export function checkDisabled(row: EndpointRow): Finding[] {
   if (row.enabled || row.disabled_reason === "manual") return [];
-  const mend = "When its receiver is fixed, enable it (PATCH enabled: true) and replay what it missed.";
+  const mend = "When its receiver is fixed, enable it (PATCH enabled: true) and resend what it missed.";
   return [warning("endpoint", `${row.id} was disabled: ${row.disabled_reason}`, mend)];
 }

@@ -29,8 +29,8 @@ export const ATTEMPT_ERRORS = {
   endpoint_disabled:
     "The endpoint was disabled when this delivery was due. It can be resent while the endpoint is enabled.",
   filter_too_costly:
-    "The endpoint's filter takes too many steps for this event. Simplify the filter and replay.",
-  cancelled: "This delivery was cancelled while it was waiting. It can be replayed.",
+    "The endpoint's filter takes too many steps for this event. Simplify the filter and resend.",
+  cancelled: "This delivery was cancelled while it was waiting. It can be resent.",
 } as const;
 
 export type AttemptError = keyof typeof ATTEMPT_ERRORS;

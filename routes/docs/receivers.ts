@@ -126,7 +126,7 @@ When something happens, ${whose} sends a signed \`POST\` to your server.
 
 ## Signature verification
 
-**1. Store the signing secret.** Create an endpoint with your URL in the webhook settings of ${whose}. Its secret may be
+**1. Store the signing secret.** Add an endpoint with your URL in the webhook settings of ${whose}. Its secret may be
 shown only once. Put it in your server's environment as \`${secretName}\`.
 
 **2. Verify the signature of each request.** Choose your framework:

@@ -18,8 +18,8 @@ export async function withOrder(
       (await Array.fromAsync(d.kv.list({ prefix: recoveryKeys.runningOf(row.id) }, { limit: 1 }))).length > 0
     ) {
       throw invalidState(
-        "Cannot turn on ordering now: a recovery runs at this endpoint, and new events would overtake it.",
-        "Pause the recovery, and resume it once ordering is on.",
+        "Cannot turn on ordering now: a resend (recovery) runs at this endpoint, and new events would overtake it.",
+        "Pause the resend, and resume it once ordering is on.",
       );
     }
     row = { ...row, order: (row.order ?? 0) + 1 };

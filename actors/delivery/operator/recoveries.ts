@@ -131,11 +131,11 @@ export class Recoveries {
       if (old === null) throw notFound("recovery");
       if (old.state === to) return { unit: null, result: old };
       if (!(from as readonly RecoveryState[]).includes(old.state)) {
-        throw invalidState(`Cannot ${what} this recovery: it is ${old.state}.`, "Start another one.");
+        throw invalidState(`Cannot ${what} this resend: it is ${old.state}.`, "Start another one.");
       }
       if (old.state === "running" && old.pages !== undefined) {
         throw invalidState(
-          `Cannot ${what} this recovery: at an ordered endpoint all its events are queued at once.`,
+          `Cannot ${what} this resend: at an ordered endpoint all its events are queued at once.`,
           "Pause the endpoint, or cancel what waits for it.",
         );
       }

@@ -115,7 +115,7 @@ function NextAttempt({ c, endpoint: { row }, delivery }: DeliveryProps): Html {
             Refresh
           </a>
         </span>
-        <small class="num">{row.paused_at ? "Paused" : isLater ? relative(at, c.now) : "Queued"}</small>
+        <small class="num">{row.paused_at ? "Paused" : isLater ? relative(at, c.now) : "Now"}</small>
         <small class="num">{isLater && !row.paused_at && <Moment at={at} now={c.now} seconds />}</small>
       </div>
     </li>
