@@ -324,3 +324,17 @@ Deno.test(
     assert.match((await operator.post(action, { name: "Acme" })).location!, /ten_\w+\/endpoints\/new$/);
   }),
 );
+
+Deno.test(
+  "add endpoint: verification and custom headers can be set before the first event",
+  withApi(async (api) => {
+    const { add, portal, newest } = await setUp(api);
+    await submit(await portal("manage"), add, {
+      url: URL_OK,
+      require_verification: "on",
+      headers: "X-Route: eu",
+    });
+    const { require_verification, headers } = await newest();
+    assert.deepEqual([require_verification, Object.keys(headers)], [true, ["x-route"]]);
+  }),
+);

@@ -14,6 +14,7 @@ import { type ConsoleContext, type Html, page, type PageView } from "../../../ta
 import { Code, Fold, Form, Head, Note } from "../../../ui/kit.ts";
 import { authPart } from "../form/auth.tsx";
 import { filterPart } from "../form/filter.tsx";
+import { headersPart } from "../form/headers.tsx";
 import { When } from "../form/input.tsx";
 import { type EndpointForm, isInUse, isOffered, labelsOf, type Part } from "../form/part.ts";
 import { plainPart } from "../form/plain.tsx";
@@ -27,7 +28,8 @@ export const TITLE = "Add endpoint";
 const TARGET = [urlPart, destinationPart, plainPart("description")];
 const ADVANCED = [
   authPart,
-  ...(["channels", "max_per_second", "ordering"] as const).map(plainPart),
+  headersPart,
+  ...(["channels", "max_per_second", "ordering", "require_verification"] as const).map(plainPart),
   filterPart,
   identitiesPart,
   secretPart,

@@ -23,6 +23,8 @@ export const headersPart: Part = {
     );
     const effect = f.row?.destination
       ? "They become attributes that every reader can see."
+      : f.row === null
+      ? "Values are stored encrypted. In AWS, every reader of the destination sees them."
       : "Values are encrypted.";
     return (
       <div class="stack tight">
