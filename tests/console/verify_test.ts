@@ -27,6 +27,12 @@ for (const mode of ["manage", "read"]) {
         await code(),
         /process\.env\.NORTHWIND_WEBHOOK_SECRET.*order\.paid.*event\.data\.order_id/s,
       );
+      await api.call("PUT", `/v1/tenants/${lone}/event-types/user.joined`, {
+        key,
+        body: { example: { user_id: "u_1" } },
+      });
+      const [, other] = /verify(\?type=user\.joined)"/.exec((await visitor.get(path)).text);
+      assert.match(await code(other), /event\.data\.user_id/);
       assert.match(await code("?framework=flask"), /from flask import/);
       const { status, text } = await visitor.post(path, { listen: "1" });
       assert.deepEqual([

@@ -19,6 +19,8 @@ import { CodeText } from "../ui/code_text.tsx";
 import { Card, Code, Form, Head, Menu, Tabs, withQuery } from "../ui/kit.ts";
 import { HelpLink } from "./links.tsx";
 
+const MAX_OFFERED_TYPES = 100;
+
 export async function verifyPage(c: ConsoleContext): Promise<View> {
   const { key } = c.visitor, reach = { kv: c.services.kv, key };
   const place = await placeOf(reach, c.params.scope!), { tenant } = place;
@@ -27,7 +29,7 @@ export async function verifyPage(c: ConsoleContext): Promise<View> {
     (row.integration ?? row.destination) === undefined
   );
   const row = rows.find(({ id }) => id === c.query.get("endpoint")) ?? rows[0] ?? null;
-  const fill = await fillFor(c, place, row);
+  const { types, ...fill } = await fillFor(c, place, row);
   const shown = FRAMEWORKS.find(({ id }) => id === c.query.get("framework")) ?? FRAMEWORKS[0]!;
   const canForward = tenant !== null && holds(key, "webhooks:manage") && holds(key, "events:read");
   const command = tenant && c.form.has("listen") &&
@@ -54,6 +56,19 @@ export async function verifyPage(c: ConsoleContext): Promise<View> {
                 aria-current={one === row ? "true" : undefined}
               >
                 {nameOf(one)}
+              </a>
+            ))}
+          </Menu>
+        )}
+        {types.length > 1 && (
+          <Menu id="types" text="Event type">
+            {types.slice(0, MAX_OFFERED_TYPES).map((type) => (
+              <a
+                class="break"
+                href={withQuery(c.url, { type })}
+                aria-current={type === fill.type ? "true" : undefined}
+              >
+                {type}
               </a>
             ))}
           </Menu>
@@ -112,7 +127,11 @@ export async function verifyPage(c: ConsoleContext): Promise<View> {
   );
 }
 
-async function fillFor(c: ConsoleContext, place: Place, row: EndpointRow | null): Promise<ReceiverFill> {
+async function fillFor(
+  c: ConsoleContext,
+  place: Place,
+  row: EndpointRow | null,
+): Promise<ReceiverFill & { types: string[] }> {
   const { own, service, mail, mailInUse } = await typesFor(c, place), { key } = c.visitor;
   const maySeeTypes = holds(key, "events:read") || holds(key, "webhooks:manage");
   const types = [...maySeeTypes ? own : [], ...mailInUse ? mail : [], ...service]
@@ -122,7 +141,13 @@ async function fillFor(c: ConsoleContext, place: Place, row: EndpointRow | null)
   const { data } = await exampleOf(c.services, place.scope, type, key);
   const { name } = place.tenant === null ? PLAIN : await lookOf(c.services.kv, place.tenant.id);
   const { body } = row ?? place.tenant?.policy.endpoint_defaults ?? {};
-  return { secretName: secretNameOf(name), type, field: fieldOf(plainOf(data)), bare: body === "data" };
+  return {
+    types,
+    secretName: secretNameOf(name),
+    type,
+    field: fieldOf(plainOf(data)),
+    bare: body === "data",
+  };
 }
 
 /** With a token of its own, which reads this tenant's events for some hours. */
