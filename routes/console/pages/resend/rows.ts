@@ -14,7 +14,7 @@ export const resendRows: readonly ConsoleRow[] = [
     post(`${ENDPOINT}/recoveries/{recovery_id}`, "webhooks:manage", changeResend),
   ]),
   ...[get, post].map((row) => row(`${ENDPOINT}/cancel`, "webhooks:manage", cancelDialog)),
-  moved(`${ENDPOINT}/recover`, `${ENDPOINT}/resend`),
+  moved(`${ENDPOINT}/recover`, `${ENDPOINT}/resend?what=dead&what=missed`),
   moved(`${ENDPOINT}/replay`, `${ENDPOINT}/resend?from=replay`),
   moved(`${ENDPOINT}/replays/{run}`, ENDPOINT),
 ];
