@@ -1,11 +1,13 @@
 /** The charts of a place or an endpoint, with the links that choose their range. */
 import type { Source } from "../../../actors/delivery/operator/charts/day_summaries.ts";
+import { recentHours } from "../../../actors/delivery/operator/charts/recent_hours.ts";
 import {
   firstCountedHour,
   readSeries,
   withKnownZeros,
 } from "../../../actors/delivery/operator/charts/series.ts";
-import { ALL_ENDPOINTS, type Hour } from "../../../actors/delivery/operator/stats.ts";
+import { ALL_ENDPOINTS, type Hour, sumHours } from "../../../actors/delivery/operator/stats.ts";
+import type { Now } from "../../../actors/incidents/incidents.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Endpoint, Place } from "../reach.ts";
 import type { ConsoleContext, Html } from "../table.ts";
@@ -37,7 +39,6 @@ export function sourceOfPlace({ scope, path }: Place, endpoints: readonly Pick<E
 
 export const sourceOfEndpoint = ({ id }: Pick<EndpointRow, "id">): Source => ({ name: id, subjects: [id] });
 
-/** One card. Latency and the waiting deliveries are folded below the attempts. */
 export async function chartsOfEndpoint(
   c: ConsoleContext,
   row: EndpointRow,
@@ -46,6 +47,31 @@ export async function chartsOfEndpoint(
   const { at, endpoints } = await c.services.backlog.read(row.id);
   const latest = { at, waiting: endpoints.get(row.id)?.waiting ?? 0 };
   const chart = await readChart(c, sourceOfEndpoint(row), { ...options, createdAt: row.created_at, latest });
+  return foldedCharts(c, chart);
+}
+
+export async function readPlaceChart(
+  c: ConsoleContext,
+  place: Place,
+  endpoints: readonly Pick<Endpoint, "row">[],
+  now: Now,
+): Promise<{ chart: ChartProps; hours: Hour[] }> {
+  const source = sourceOfPlace(place, endpoints);
+  const hours = sumHours(
+    await Promise.all(source.subjects.map((subject) => recentHours(c.services, subject, c.now))),
+    c.now,
+  );
+  const chart = await readChart(c, source, {
+    hours,
+    usual: "day",
+    createdAt: (place.tenant ?? place.partner)?.created_at ?? 0,
+    latest: { at: now.counted.at, waiting: now.waiting },
+  });
+  return { chart: { ...chart, list: `/console/${place.path}/activity` }, hours };
+}
+
+/** One card. Latency and the waiting deliveries are folded below the attempts. */
+export function foldedCharts(c: ConsoleContext, chart: ChartProps): Html {
   return (
     <AttemptsCard chart={chart} menu={<RangeMenu url={c.url} range={chart.range} />}>
       <Fold class="more" summary="More charts">
@@ -99,7 +125,7 @@ interface Known extends ChartOptions {
   latest: { at: number; waiting: number };
 }
 
-export async function readChart(c: ConsoleContext, source: Source, options: Known): Promise<ChartProps> {
+async function readChart(c: ConsoleContext, source: Source, options: Known): Promise<ChartProps> {
   const range = RANGES[rangeNamed(c.query.get("range"), options.usual)];
   const bars = await readBars(c, source, edgesOf(range, c.now, viewerZone()), options);
   return { range, bars, list: `${c.url.pathname}/activity`, plain: c.visitor.portal };

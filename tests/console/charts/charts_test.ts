@@ -238,7 +238,7 @@ Deno.test(
     const times: number[] = [], request = { endpoints, since: api.now, until: api.now + MINUTE_MS, limit: 4 };
     let position: Position | null = null;
     do {
-      const page = await listIntervalAttempts(api.services.kv, { ...request, position });
+      const page = await listIntervalAttempts(api.services, { ...request, position });
       times.push(...page.attempts.map(({ row }) => row.created_at - api.now));
       position = page.next;
     } while (position !== null && times.length < 20);
@@ -253,7 +253,7 @@ Deno.test(
       .sort();
     await record(api.services, [{ endpoint: { id: endpoints.at(-1)!, tenant_id: null }, at: api.now }]);
     const request = { endpoints, since: api.now, until: api.now + MINUTE_MS, position: null, limit: 4 };
-    const { attempts, next } = await listIntervalAttempts(api.services.kv, request);
+    const { attempts, next } = await listIntervalAttempts(api.services, request);
     assert.deepEqual([attempts.length, next], [1, null]);
   }),
 );

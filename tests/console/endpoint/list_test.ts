@@ -88,7 +88,7 @@ Deno.test(
       "?type=invoice.*": [sent, paid],
       "/deliveries": [sent, paid],
       "/deliveries?status=succeeded": [paid],
-      "/deliveries?status=failed": [sent],
+      "/deliveries?status=failed&event_type=invoice.sent": [sent],
       "/deliveries?status=dead": [],
       "/deliveries?event_type=invoice.paid": [paid],
       "/deliveries?event_id=own-invoice.sent": [sent],

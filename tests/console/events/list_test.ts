@@ -128,14 +128,11 @@ Deno.test("events page: a chip removes only its filter, paging keeps them all, a
     }
   }));
 
-Deno.test("events page: the URLs of the live tail and of the failed attempts lead to it", () =>
+Deno.test("events page: the URL of the live tail leads to it", () =>
   world(async (w) => {
-    const { site, tenant, visitor } = await scene(w), limited = new Visitor(site);
-    await w.done(limited.signIn((await site.key({ permissions: ["webhooks:read"] })).secret));
+    const { tenant, visitor } = await scene(w);
     for (const base of ["/console/platform", `/console/${tenant.id}`]) {
       assert.equal((await visitor.get(`${base}/live`)).location, `${base}/events`);
-      assert.equal((await visitor.get(`${base}/attempts`)).location, `${base}/events?status=undelivered`);
-      assert.equal((await limited.get(`${base}/attempts`)).location, `${base}/endpoints`);
     }
   }));
 
@@ -157,10 +154,8 @@ Deno.test(
   "failed attempts: a key that cannot read events exports them from the endpoints",
   withApi(async (api) => {
     const visitor = await signedIn(api, (await api.key({ permissions: ["webhooks:read"] })).secret);
-    const [href] = found(
-      (await visitor.get("/console/platform/endpoints")).text,
-      /href="([^"]*attempts\/export[^"]*)/g,
-    );
+    const [list] = found((await visitor.get("/console/platform/endpoints")).text, /href="([^"]*attempts)"/g);
+    const [href] = found((await visitor.get(list!)).text, /href="([^"]*attempts\/export[^"]*)/g);
     assert.match((await visitor.get(href!)).headers.get("content-type")!, /text\/csv/);
   }),
 );

@@ -1,10 +1,8 @@
 /** The dashboard of a place: its figures, its incidents and its charts. In the portal, the list of endpoints replaces it. */
 import { holds } from "../../../../actors/accounts/reach.ts";
-import { recentHours } from "../../../../actors/delivery/operator/charts/recent_hours.ts";
-import { sumHours } from "../../../../actors/delivery/operator/stats.ts";
 import { incidentsFor, type Now, nowOf } from "../../../../actors/incidents/incidents.ts";
 import { needsPerson } from "../../../../actors/incidents/trouble.ts";
-import { AttemptsCard, LatencyLegend, RangeMenu, readChart, sourceOfPlace } from "../../charts/card.tsx";
+import { AttemptsCard, LatencyLegend, RangeMenu, readPlaceChart } from "../../charts/card.tsx";
 import { BacklogChart, LatencyChart } from "../../charts/figures.tsx";
 import { count } from "../../format.ts";
 import { faultsMet, OwnFaultNotes } from "../../own_faults.tsx";
@@ -55,17 +53,7 @@ async function overview(
   now: Now,
   incidents: Html,
 ): Promise<Html> {
-  const source = sourceOfPlace(place, endpoints);
-  const hours = sumHours(
-    await Promise.all(source.subjects.map((subject) => recentHours(c.services, subject, c.now))),
-    c.now,
-  );
-  const chart = await readChart(c, source, {
-    hours,
-    usual: "day",
-    createdAt: (place.tenant ?? place.partner)?.created_at ?? 0,
-    latest: { at: now.counted.at, waiting: now.waiting },
-  });
+  const { chart, hours } = await readPlaceChart(c, place, endpoints, now);
   const events = holds(c.visitor.key, "events:read") ? `/console/${place.path}/events` : null;
   return (
     <>

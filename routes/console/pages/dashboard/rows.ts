@@ -1,5 +1,5 @@
 /** The routes of the dashboard, the list of endpoints and the code samples. */
-import { endpointActivity, placeActivity } from "../../charts/activity.tsx";
+import { endpointActivity, placeActivity } from "../attempts/interval.tsx";
 import { verifyPage } from "../../help/verify.tsx";
 import { homeOf } from "../../reach.ts";
 import { type ConsoleRow, ENDPOINT, get, moved, post, redirect } from "../../table.ts";

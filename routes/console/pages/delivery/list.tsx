@@ -17,7 +17,7 @@ import { TypeName } from "../events/cells.tsx";
 import { ExportMenu } from "../export/menu.tsx";
 import { listHref, paneHref } from "./links.ts";
 import { DeliveryPane, deliveryStatus } from "./pane.tsx";
-import { type DeliveryList, exportQuery, FILTERS, filterValue, STATUS_FILTERS } from "./query.ts";
+import { type DeliveryList, exportOf, FILTERS, filterValue, STATUS_FILTERS } from "./query.ts";
 import { hasRequest } from "./sent.ts";
 import type { StateProps } from "../endpoint/incident.tsx";
 
@@ -55,14 +55,16 @@ export function Deliveries(p: ListProps): Html {
           {list.deliveries.length === 0
             ? <NoDeliveries {...p} />
             : <ul class="items">{list.deliveries.map((delivery) => <Row {...p} delivery={delivery} />)}</ul>}
-          <div class="card-foot">
+          <div class="card-foot wrap">
             {offers(c, "export") && (list.deliveries.length > 0 || isFiltered(c)) && (
               <ExportMenu
                 list={`${baseOf(endpoint.row)}/deliveries`}
-                query={exportQuery(c, list)}
-                what="Attempts"
+                {...exportOf(c, list)}
               />
             )}
+            {endpoint.health?.last_failure_at
+              ? <a class="link" href={`${baseOf(endpoint.row)}/attempts`}>Failed attempts</a>
+              : null}
             {(c.query.get("cursor") || list.cursor) && (
               <nav class="row push" aria-label="Pages">
                 {c.query.get("cursor") && <a class="button" href={listHref(c, {})}>Newest</a>}

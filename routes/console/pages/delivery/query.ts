@@ -105,34 +105,43 @@ function timeOf(c: ConsoleContext, path: string): number | undefined {
 }
 
 /** An export lists attempts, which have statuses of their own. */
-const ATTEMPT_STATUSES = [["delivered", "succeeded"], ["retrying", "failed"], ["failed", "dead"], [
-  "skipped",
-  "skipped",
-]];
+const ATTEMPT_STATUSES: readonly [ofDelivery: string, ofAttempt: string, label: string][] = [
+  ["", "", "Attempts"],
+  ["delivered", "succeeded", "Successful attempts"],
+  ["retrying", "failed", "Failed attempts with a retry"],
+  ["failed", "dead", "Failed last attempts"],
+  ["skipped", "skipped", "Skipped attempts"],
+];
 
-/** The page's filters, as far as the export has them. */
-export const exportQuery = (
-  c: ConsoleContext,
-  { deliveries: [first, second] }: DeliveryList,
-): [string, string][] =>
-  Object.entries({
-    status: ATTEMPT_STATUSES.find(([ours]) => ours === filterValue(c, "status"))?.[1] ?? "",
+/** The page's filters as far as the export has them, and a label that says what it holds. */
+export function exportOf(c: ConsoleContext, list: DeliveryList): { query: [string, string][]; what: string } {
+  const [first, second] = list.deliveries, isSearch = filterValue(c, "q") !== "";
+  const isOneEvent = isSearch && first !== undefined && !second && !list.cursor && !c.query.get("cursor");
+  const [, status = "", what = "Attempts of any status"] =
+    ATTEMPT_STATUSES.find(([ours]) => ours === filterValue(c, "status")) ?? [];
+  const query = Object.entries({
+    status,
     event_type: filterValue(c, "type"),
-    event_id: filterValue(c, "q") && first && !second ? first.row.id ?? idOfKey(first.key) : "",
+    event_id: isOneEvent ? first.row.id ?? idOfKey(first.key) : "",
     after: filterValue(c, "after"),
     before: filterValue(c, "before"),
   });
+  return { query, what: isSearch && !isOneEvent ? `${what}, without the search,` : what };
+}
 
 /** Redirects `/deliveries` and the URL of an attempt. Their filters have the API's names. @throws ApiError 404 */
 export async function toDeliveries(c: ConsoleContext): Promise<View> {
   const { row } = await endpointOfPath(c), id = c.params.delivery_id as AttemptId | undefined;
   const attempt = id && await attemptOf(c.services.kv, row.id, id), status = filterValue(c, "status");
+  const times = { after: filterValue(c, "after"), before: filterValue(c, "before") };
+  if (!attempt && status === "failed" && filterValue(c, "event_type") + filterValue(c, "event_id") === "") {
+    return redirect(withQuery(new URL(`${baseOf(row)}/attempts`, c.url), times));
+  }
   const to = withQuery(new URL(baseOf(row), c.url), {
     status: ATTEMPT_STATUSES.find(([, theirs]) => theirs === status)?.[0] ?? status,
     type: filterValue(c, "event_type"),
     q: filterValue(c, "event_id"),
-    after: filterValue(c, "after"),
-    before: filterValue(c, "before"),
+    ...times,
     ...attempt && { event: attempt.event_id, attempt: String(attempt.attempt) },
   });
   return redirect(to + (attempt ? "#detail" : "#deliveries"));

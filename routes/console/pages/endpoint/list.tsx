@@ -31,7 +31,6 @@ import {
 } from "../../ui/kit.ts";
 import { explain, failureOf, typesText } from "../dashboard/causes.ts";
 import { endpointsText, linkOf } from "../dashboard/incidents.tsx";
-import { ExportMenu } from "../export/menu.tsx";
 import { ResendNote } from "../resend/progress.tsx";
 import { StorageWarning, storedAt } from "../system/storage.tsx";
 import { limitNote } from "./add/limit.tsx";
@@ -81,10 +80,6 @@ export async function endpointList(c: ConsoleContext): Promise<PageView> {
             look && look.name !== PLAIN.name ? `${look.name} sends your events` : "your events are sent"
           }.`}
       >
-        {/* Other keys have this export on the Events page. */}
-        {!holds(key, "events:read") && offers(c, "export") && (
-          <ExportMenu list={`/console/${place.path}/attempts`} query={[]} what="All failed attempts" />
-        )}
         {all.length > 0 && atLimit === null && <AddEndpoint c={c} place={place} />}
       </Head>
       {c.query.get("done") === "deleted" && <Note tone="ok" title="The endpoint is deleted." />}
@@ -217,6 +212,9 @@ function Shortcuts({ c, place }: { c: ConsoleContext; place: Place }): Html {
       )}
       <Shortcut href={`${base}/verify`} icon="shieldCheck" title="Verify signatures">
         Code samples for your server
+      </Shortcut>
+      <Shortcut href={`${base}/attempts`} icon="circleX" title="Failed attempts">
+        What went wrong, and when
       </Shortcut>
       {addresses.length > 0 && (
         <Shortcut href={`${base}/verify#source-addresses`} icon="server" title="IP addresses">

@@ -1,6 +1,7 @@
 /** The routes of an endpoint's page. */
 import { ofFeature } from "../../offers.ts";
 import { type ConsoleRow, ENDPOINT, get, post } from "../../table.ts";
+import { endpointFailures } from "../attempts/failed.tsx";
 import { toDeliveries } from "../delivery/query.ts";
 import { resendEvent } from "../delivery/resend.ts";
 import { exportDeliveries } from "../export/download.ts";
@@ -21,6 +22,7 @@ export const endpointRows: readonly ConsoleRow[] = [
   post(`${ENDPOINT}/test`, "webhooks:manage", sendTest),
   ...ofFeature("resend", [post(`${ENDPOINT}/events/{event_id}/resend`, "webhooks:manage", resendEvent)]),
   ...ofFeature("export", [get(`${ENDPOINT}/deliveries/export`, "webhooks:read", exportDeliveries)]),
+  get(`${ENDPOINT}/attempts`, "webhooks:read", endpointFailures),
   get(`${ENDPOINT}/deliveries`, "webhooks:read", toDeliveries),
   get(`${ENDPOINT}/deliveries/{delivery_id}`, "webhooks:read", toDeliveries),
 ];

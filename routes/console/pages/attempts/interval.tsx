@@ -1,25 +1,20 @@
 /** The attempts behind one bar of a chart. */
-import { scanEndpointIds } from "../../../actors/accounts/lists.ts";
-import {
-  GROUP_SIZE,
-  listIntervalAttempts,
-  type Position,
-} from "../../../actors/delivery/history/interval_attempts.ts";
-import type { Source } from "../../../actors/delivery/operator/charts/day_summaries.ts";
-import { readSeries } from "../../../actors/delivery/operator/charts/series.ts";
-import { ApiError } from "../../../lib/errors.ts";
-import { type EndpointId, parseId } from "../../../lib/ids.ts";
-import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
-import { ownersOfAttempts } from "../../api/endpoints/delivery_shown.ts";
-import { nameOf } from "../../api/endpoints/name.ts";
-import { HttpStatus } from "../parts/attempt_status.tsx";
-import { sourceOfEndpoint, sourceOfPlace } from "./card.tsx";
-import { intervalText } from "./words.ts";
-import { count, plural, span } from "../format.ts";
-import { endpointOf, endpointsOf, type Place, placeOf, readEndpoints, tenantNames } from "../reach.ts";
-import { type ConsoleContext, page, type PageView } from "../table.ts";
-import { parseInputTime } from "../time/input.ts";
-import { Card, Empty, Head, Moment, pager, Table, Th } from "../ui/kit.ts";
+import { scanEndpointIds } from "../../../../actors/accounts/lists.ts";
+import { GROUP_SIZE, listIntervalAttempts } from "../../../../actors/delivery/history/interval_attempts.ts";
+import type { Source } from "../../../../actors/delivery/operator/charts/day_summaries.ts";
+import { readSeries } from "../../../../actors/delivery/operator/charts/series.ts";
+import { ApiError } from "../../../../lib/errors.ts";
+import { type EndpointId } from "../../../../lib/ids.ts";
+import { HOUR_MS, MINUTE_MS } from "../../../../lib/limits.ts";
+import { nameOf } from "../../../api/endpoints/name.ts";
+import { sourceOfEndpoint, sourceOfPlace } from "../../charts/card.tsx";
+import { intervalText } from "../../charts/words.ts";
+import { count, plural } from "../../format.ts";
+import { endpointOf, endpointsOf, type Place, placeOf } from "../../reach.ts";
+import { type ConsoleContext, page, type PageView } from "../../table.ts";
+import { parseInputTime } from "../../time/input.ts";
+import { Card, Empty, Head, pager } from "../../ui/kit.ts";
+import { attemptsTable, cursorOf, positionOf } from "./table.tsx";
 
 const PAGE = 100;
 /** The longest bar is a day on which the clocks go back. */
@@ -61,21 +56,12 @@ async function activityPage(
   endpoints: readonly EndpointId[],
   back: [href: string, text: string],
 ): Promise<PageView> {
-  const { kv } = c.services, [since, until] = intervalOf(c);
+  const [since, until] = intervalOf(c);
   const position = positionOf(c.query.get("cursor") ?? "");
   const [[bar], { attempts, next }] = await Promise.all([
     readSeries(c.services, source, [since, until], c.now),
-    listIntervalAttempts(kv, { endpoints, since, until, position, limit: PAGE }),
+    listIntervalAttempts(c.services, { endpoints, since, until, position, limit: PAGE }),
   ]);
-  const found = await readEndpoints(kv, [...new Set(attempts.map(({ endpoint }) => endpoint))]);
-  const byId = new Map(found.map((one) => [one.row.id, one]));
-  const rows = attempts.flatMap(({ endpoint, row }) =>
-    byId.has(endpoint) ? { attempt: row, endpoint: byId.get(endpoint)! } : []
-  );
-  const owners = await ownersOfAttempts(kv, rows.map(({ attempt }) => attempt), c.visitor.key);
-  const tenants = place.tenant === null
-    ? await tenantNames({ kv, key: c.visitor.key }, found.map(({ row }) => row.tenant_id))
-    : null;
   const isWhole = position === null && next === null, counted = bar!.succeeded + bar!.failed;
   return page(
     "Attempts",
@@ -85,49 +71,21 @@ async function activityPage(
         lead={`The chart counts ${count(bar!.succeeded)} delivered and ${
           plural(bar!.failed, "failed attempt")
         }.` +
-          (isWhole ? difference(rows.length, counted, until > c.now - MINUTE_MS) : "")}
+          (isWhole ? difference(attempts.length, counted, until > c.now - MINUTE_MS) : "")}
         back={back}
       />
       <Card
-        title={isWhole ? plural(rows.length, "attempt") : `${plural(rows.length, "attempt")} on this page`}
+        title={isWhole
+          ? plural(attempts.length, "attempt")
+          : `${plural(attempts.length, "attempt")} on this page`}
         hint={endpoints.length > GROUP_SIZE
           ? `Newest first, for ${GROUP_SIZE} endpoints at a time`
           : "Newest first"}
         flush
-        footer={pager(c.url, next && `${next.endpoint}.${next.before ?? ""}`)}
+        footer={pager(c.url, cursorOf(next))}
       >
-        {rows.length > 0
-          ? (
-            <Table
-              label="Attempts"
-              layout="list"
-              head={["Event", "Endpoint", "Response", "Duration", "Time"].map((name) => <Th>{name}</Th>)}
-            >
-              {rows.map(({ attempt, endpoint: { row } }) => (
-                <tr>
-                  <td class="fill" data-at="title">
-                    <a class="row-link clip" href={`/console/endpoints/${row.id}/deliveries/${attempt.id}`}>
-                      <code>{attempt.event_type}</code>
-                    </a>
-                    <small class="clip">{owners.get(attempt.event)}</small>
-                  </td>
-                  <td class="fill" data-at="detail">
-                    <span class="clip">{nameOf(row)}</span>
-                    <small class="clip">
-                      {row.tenant_id === null ? "All customers" : tenants?.get(row.tenant_id)}
-                    </small>
-                  </td>
-                  <td data-at="status">
-                    <HttpStatus attempt={attempt} />
-                  </td>
-                  <td>{span(attempt.duration_ms)}</td>
-                  <td data-at="aside">
-                    <Moment at={attempt.created_at} now={c.now} seconds />
-                  </td>
-                </tr>
-              ))}
-            </Table>
-          )
+        {attempts.length > 0
+          ? await attemptsTable(c, place, attempts)
           : next === null
           ? (
             <Empty title="No attempts">
@@ -164,9 +122,3 @@ function intervalOf({ query, now }: ConsoleContext): [since: number, until: numb
 
 const refusal = (cause: string): ApiError =>
   new ApiError("invalid_request", `Cannot list the attempts: ${cause}.`, "Select a bar of a chart.");
-
-/** `whk_….dlv_…`. Anything else is the first page. */
-function positionOf(cursor: string): Position | null {
-  const [id = "", attempt = ""] = cursor.split("."), endpoint = parseId("endpoint", id);
-  return endpoint === null ? null : { endpoint, before: parseId("delivery", attempt) ?? undefined };
-}
