@@ -37,7 +37,9 @@ export function observe(
     return after;
   }
   if (result.alreadyThrottled || result.undeliverable) return health;
-  if (result.partial) return { ...health, last_failure_at: Math.max(at, health.last_failure_at ?? at) };
+  if (result.partial || result.overtaken) {
+    return { ...health, last_failure_at: Math.max(at, health.last_failure_at ?? at) };
+  }
   return {
     ...health,
     consecutive_failures: health.consecutive_failures + 1,

@@ -3,24 +3,32 @@
  * all-clear is deferred while the catch-up tries the others. Pure.
  */
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
-import type { HealthRow } from "../../../lib/store/rows/endpoints.ts";
+import type { EndpointRow, HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import type { IncidentRow, TypeEvidence } from "../../../lib/store/rows/incidents.ts";
+import { longestAttemptMs } from "../attempts/attempt_rules.ts";
 import { streakOf } from "../endpoints/outage.ts";
-import { eventsOf, failsAlone, SEVERAL } from "./type_streaks.ts";
+import { eventsOf, failsAlone, hasOwnOutage, mostEventsOf, SEVERAL } from "./type_streaks.ts";
 import { isEnough } from "./verdict.ts";
 
-/** How long the all-clear waits for an attempt of a type, and for the incident of one that has failed again. */
+/** How long the all-clear waits for an attempt of a type to begin, and for the incident of one that has failed again. */
 const UNTRIED_MS = 5 * SECOND_MS, FAILED_AGAIN_MS = 15 * MINUTE_MS;
 
 /** How long after the first success the all-clear is due. 0: no type is in doubt. */
-export function allClearDelayMs(types: readonly TypeEvidence[], succeededAt: number): number {
+export function allClearDelayMs(
+  row: EndpointRow,
+  types: readonly TypeEvidence[],
+  succeededAt: number,
+): number {
   const inDoubt = types.filter(({ streak }) =>
-    streak && (eventsOf(streak) >= SEVERAL || isEnough(streak, succeededAt))
+    streak && (mostEventsOf(streak) >= SEVERAL || isEnough(streak, succeededAt))
   );
   if (inDoubt.length === 0) return 0;
-  return inDoubt.some(({ streak }) => streak!.confirmations > 0 && streak!.last_at >= succeededAt)
-    ? FAILED_AGAIN_MS
-    : UNTRIED_MS;
+  const hasFailedAgain = inDoubt.some(({ failed_at, streak }) =>
+    failed_at > succeededAt || failed_at === succeededAt && streak!.confirmations > 0
+  );
+  if (hasFailedAgain) return FAILED_AGAIN_MS;
+  const isTried = row.catch_up !== false && inDoubt.some((entry) => !hasOwnOutage(types, entry));
+  return UNTRIED_MS + (isTried ? longestAttemptMs(row) : 0);
 }
 
 /** Whether the endpoint's failures in a row are all of types that fail alone, and were counted before that was known. */

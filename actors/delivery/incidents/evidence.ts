@@ -19,6 +19,7 @@ import {
   joinStreaks,
   lastFailureOf,
   mayBeOfType,
+  mostEventsOf,
   streakOfFailure,
 } from "./type_streaks.ts";
 
@@ -64,8 +65,11 @@ export class Evidence {
     if (isFirst) this.#count(at, false);
   }
 
-  /** @returns whether the type was failing alone, and has failed in the same way again */
-  failed(result: Failed): boolean {
+  /**
+   * @param isNamed an incident names the type
+   * @returns whether the type was failing alone, and has failed in the same way again
+   */
+  failed(result: Failed, isNamed: boolean): boolean {
     const { at, delivery: { item } } = result, entry = entryOf(this.types, item.type), delta = this.#delta;
     entry.failed_at = Math.max(entry.failed_at, at);
     if (item.attempt === 1 && !result.retryAfterMs) {
@@ -76,6 +80,13 @@ export class Evidence {
     if (!mayBeOfType(result) || at < entry.succeeded_at) return false;
     const one = streakOfFailure(result, entry), repeats = entry.streak?.is_rejection === one.is_rejection;
     if (entry.streak === null && eventsOf(one) === 0) return false;
+    // The type fails in a new way. Only rejections that are known to be its own outlast an outage.
+    if (
+      entry.streak !== null && !repeats && (one.is_rejection || !isNamed && !failsAlone(this.types, entry))
+    ) {
+      one.since = entry.streak.since;
+      one.earlier_events = mostEventsOf(entry.streak);
+    }
     entry.streak = joinStreaks(entry.streak, one);
     confirm(this.types, entry);
     const { confirmations, witness } = entry.streak;

@@ -76,15 +76,19 @@ export class IncidentMonitor {
     const evidence = this.#schedule(row.id), { types } = evidence;
     if (result.kind === "succeeded") {
       evidence.succeeded(item.type, result.at, item.attempt === 1);
-      if (incidentOf(row) !== undefined && !row.degraded && allClearDelayMs(types, result.at) > 0) {
+      if (incidentOf(row) !== undefined && !row.degraded && allClearDelayMs(row, types, result.at) > 0) {
         result.partial = true;
         evidence.deferredAt ??= result.at;
       }
       return;
     }
-    const isAlone = evidence.failed(result);
+    const end = result.at + result.durationMs;
+    if (result.error === "timeout" && types.some(({ succeeded_at: at }) => at > result.at && at <= end)) {
+      result.overtaken = true;
+    }
     // The retries of a type go on after it has been unsubscribed.
     const isNamed = row.degraded?.types.includes(item.type) || !takes(row.events, item.type);
+    const isAlone = evidence.failed(result, isNamed);
     const isAsBefore = blameOf(result) === "unknown" ||
       mayBeOfType(result) && entryOf(types, item.type).streak?.is_rejection === false;
     // Until there is an incident, early attempts must be able to stop their catch-up (C2).

@@ -80,7 +80,7 @@ export async function review(d: ReviewDeps, id: EndpointId, look: Look): Promise
   const awaitsAllClear = look.deferredAt !== null && incident === null && !allFail(row, health) &&
     (incidentOf(row) ?? Infinity) <= (health.last_success_at ?? 0);
   const isDeferred = awaitsAllClear &&
-    (verdict.isSuspect || now - look.deferredAt! < allClearDelayMs(evidence.types, look.deferredAt!));
+    (verdict.isSuspect || now - look.deferredAt! < allClearDelayMs(row, evidence.types, look.deferredAt!));
 
   const { writes, carry } = await announce(d, {
     row,

@@ -17,8 +17,16 @@ export const SEVERAL = 3;
 /** A success counts for a streak that begins up to this much later. */
 const WITNESS_MS = 15 * MINUTE_MS;
 
-export const eventsOf = (streak: TypeStreak | null): number =>
-  streak === null ? 0 : Math.max(streak.first_attempts, streak.sample.length);
+/** Events that failed in another way count once several have failed in this way. So one bad event inherits no outage. */
+export function eventsOf(streak: TypeStreak | null): number {
+  if (streak === null) return 0;
+  const events = Math.max(streak.first_attempts, streak.sample.length);
+  return events < SEVERAL ? events : Math.max(events, streak.earlier_events ?? 0);
+}
+
+/** The same, whichever way they failed. */
+export const mostEventsOf = (streak: TypeStreak): number =>
+  Math.max(eventsOf(streak), streak.earlier_events ?? 0);
 
 export const lastFailureOf = ({ at, delivery, error, httpStatus }: Failed): LastFailure => ({
   last_at: at,
@@ -72,7 +80,8 @@ export function streakOfFailure(result: Failed, { succeeded_at }: TypeEvidence):
 export function joinStreaks(known: TypeStreak | null, more: TypeStreak): TypeStreak {
   if (known === null || eventsOf(known) === 0) return { ...more };
   if (known.is_rejection !== more.is_rejection) {
-    return known.is_rejection && eventsOf(known) >= SEVERAL ? known : { ...more };
+    const isKept = known.is_rejection && eventsOf(known) >= SEVERAL && !more.earlier_events;
+    return isKept ? known : { ...more };
   }
   const isFull = known.sample.length === EVENTS_OF_INCIDENT;
   return {
@@ -82,6 +91,7 @@ export function joinStreaks(known: TypeStreak | null, more: TypeStreak): TypeStr
     sample: isFull
       ? known.sample
       : [...new Set([...known.sample, ...more.sample])].slice(0, EVENTS_OF_INCIDENT),
+    earlier_events: Math.max(known.earlier_events ?? 0, more.earlier_events ?? 0),
     confirmations: Math.max(known.confirmations, more.confirmations),
     witness: more.witness ?? known.witness,
   };

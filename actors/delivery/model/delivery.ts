@@ -113,6 +113,8 @@ export type Result =
     disables?: true;
     /** It was in flight when another response throttled the endpoint. Together they count as one failure. */
     alreadyThrottled?: true;
+    /** A later request succeeded while this one hung, so its timeout is not among the failures in a row. */
+    overtaken?: true;
     /** Its type keeps failing while others succeed, so it does not count against the endpoint (`incidents/`). */
     partial?: true;
     /** What was sent and what came back. Absent: nothing was sent. */

@@ -46,6 +46,8 @@ const typeStreak = lastFailure.extend({
   sample: z.array(id<EventKey>()),
   /** The response may be about the event, as a 422 or a 500 may, unlike a 502. */
   is_rejection: z.boolean(),
+  /** The streak has replaced one of the other kind, which had so many events. */
+  earlier_events: count.optional(),
   /** How often the type has failed again after a success of another type. */
   confirmations: count,
   /** The latest such success, and whether a failure has followed it. */
