@@ -143,7 +143,7 @@ async function fillFor(
   const { body } = row ?? place.tenant?.policy.endpoint_defaults ?? {};
   return {
     types,
-    secretName: secretNameOf(name),
+    secretName: secretNameOf(name === PLAIN.name ? "" : name),
     type,
     field: fieldOf(plainOf(data)),
     bare: body === "data",

@@ -1,6 +1,8 @@
 /** The pages of failed attempts, and the export of an endpoint's attempts. */
 import assert from "node:assert/strict";
 import { listIntervalAttempts, MAX_SKIPPED } from "../../../actors/delivery/history/interval_attempts.ts";
+import { hourOf } from "../../../actors/delivery/operator/stats.ts";
+import { consoleKeys } from "../../../lib/store/rows/console.ts";
 import { inPortal } from "../backlog/support.ts";
 import { signedIn } from "../support.ts";
 import { look } from "./support.ts";
@@ -40,6 +42,8 @@ Deno.test(
       visitor: await signedIn(p.api, (await p.api.key({ permissions: ["webhooks:read"] })).secret),
     };
     assert.deepEqual(await attemptsAt(operator, "/console/platform/attempts"), failed);
+    const hour = { succeeded: 5, failed: 62, dead: 0, took: [], latency: [] };
+    await p.w.store.atomic().set(consoleKeys.hour(p.id, hourOf(p.w.now()), "test"), hour).commit();
     assert.match((await look(p, tenants)).html, new RegExp(`id="charts".*/${p.tenant.id}/activity\\?`, "s"));
     for (const query of ["after=soon", "before=2020-01-01&after=2021-01-01"]) {
       assert.match(

@@ -42,8 +42,7 @@ Deno.test(
   inPortal(async ({ w, visitor, id }) => {
     const base = `/console/endpoints/${id}`, get = (path: string) => w.done(visitor.get(path));
     const links = {
-      "recover": { status: "undelivered", range: "" },
-      "recover": { status: "failed" },
+      "recover": { status: "failed", range: "" },
       "recover?what=missed&what=dead&types=a.*+b": { status: "failed", types: "a.* b" },
       "replay?status=failed&since=2026-10-01T08:00": {
         status: "retrying",

@@ -27,7 +27,7 @@ interface Words {
   status?: number;
 }
 
-const ALERTS = "when a webhook endpoint of this account fails, recovers or is disabled";
+const ALERTS = "when a webhook endpoint of this account fails in whole or in part, recovers or is disabled";
 const ASK_AGAIN = "To get alerts, ask for a new confirmation e-mail in the webhook settings.";
 const INVALID: Words = {
   title: "This link is not valid",

@@ -147,7 +147,8 @@ async function show(c: ConsoleContext, owner: Owner, refused: ApiError | null = 
           ? <Recipients c={c} list={list} base={manage ? owner.here : null} label="Recipients" />
           : (
             <Empty icon="bell" title={shared ? "No further addresses" : "No addresses yet"}>
-              A recipient gets an e-mail when {owner.about} fails, recovers or is disabled.
+              A recipient gets an e-mail when {owner.about}{" "}
+              fails in whole or in part, recovers or is disabled.
             </Empty>
           )}
       </Card>

@@ -4,7 +4,7 @@ import { GROUP_SIZE, listIntervalAttempts } from "../../../../actors/delivery/hi
 import type { Source } from "../../../../actors/delivery/operator/charts/day_summaries.ts";
 import { readSeries } from "../../../../actors/delivery/operator/charts/series.ts";
 import { ApiError } from "../../../../lib/errors.ts";
-import { type EndpointId } from "../../../../lib/ids.ts";
+import type { EndpointId } from "../../../../lib/ids.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../../lib/limits.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
 import { sourceOfEndpoint, sourceOfPlace } from "../../charts/card.tsx";

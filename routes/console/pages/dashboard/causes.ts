@@ -80,7 +80,7 @@ function explainEndpoint(one: Failing, now: number): [what: string, detail: stri
   const failure = diagnosis ?? "Attempts fail";
   switch (one.cause) {
     case "failing":
-      return [failure, "All types"];
+      return [failure, "All requests"];
     case "degraded":
       return [
         failure,
