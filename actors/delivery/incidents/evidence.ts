@@ -4,11 +4,13 @@
  */
 import {
   type EvidenceRow,
+  type MinuteCounts,
   SILENCE_MS,
   type TypeEvidence,
   type TypeStreak,
 } from "../../../lib/store/rows/incidents.ts";
 import type { Failed } from "../model/delivery.ts";
+import { RecentSuccesses } from "./recent_successes.ts";
 import { minuteOf, windowOf } from "./share.ts";
 import {
   confirm,
@@ -46,6 +48,10 @@ export class Evidence {
   deferredAt: number | null = null;
   #delta: Delta = emptyDelta();
   #failedInARow = 0;
+  /** These are of first attempts, as all figures of the share are. */
+  readonly #successes = new RecentSuccesses();
+  #lastFailedAt = 0;
+  #succeededSinceFailure = false;
 
   /** Whether the delta has anything but successes, or an all-clear is deferred. */
   get hasNews(): boolean {
@@ -62,7 +68,10 @@ export class Evidence {
     }
     entry.succeeded_at = Math.max(entry.succeeded_at, at);
     delta.successes++;
-    if (isFirst) this.#count(at, false);
+    if (!isFirst) return;
+    this.#successes.add(at);
+    this.#countsAt(at).total++;
+    this.#succeededSinceFailure = true;
   }
 
   /**
@@ -73,7 +82,7 @@ export class Evidence {
     const { at, delivery: { item } } = result, entry = entryOf(this.types, item.type), delta = this.#delta;
     entry.failed_at = Math.max(entry.failed_at, at);
     if (item.attempt === 1 && !result.retryAfterMs) {
-      this.#count(at, true);
+      this.#countFailure(result);
       delta.failure = lastFailureOf(result);
       delta.successes = 0;
     }
@@ -98,17 +107,27 @@ export class Evidence {
     return repeats && failsAlone(this.types, entry);
   }
 
-  #count(at: number, failed: boolean): void {
-    this.#failedInARow = failed ? this.#failedInARow + 1 : 0;
+  #countFailure({ at, error }: Failed): void {
+    const followsSuccess = error === "timeout"
+      ? this.#successes.hasBetween(this.#lastFailedAt, at)
+      : this.#succeededSinceFailure;
+    this.#failedInARow = followsSuccess ? 1 : this.#failedInARow + 1;
+    this.#lastFailedAt = at;
+    this.#succeededSinceFailure = false;
     if (this.#failedInARow > MAX_COUNTED_IN_A_ROW) return;
+    const counts = this.#countsAt(at);
+    counts.total++;
+    counts.failed++;
+    if (this.#failedInARow === 1) counts.streaks++;
+  }
+
+  #countsAt(at: number): MinuteCounts {
     const { minutes } = this.#delta;
     let counts = minutes.at(-1);
     if (counts === undefined || minuteOf(at) > minuteOf(counts.at)) {
       minutes.push(counts = { at, total: 0, failed: 0, streaks: 0 });
     }
-    counts.total++;
-    if (failed) counts.failed++;
-    if (this.#failedInARow === 1) counts.streaks++;
+    return counts;
   }
 
   /** Hands the delta over, and begins a new one. */

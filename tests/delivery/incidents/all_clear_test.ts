@@ -88,3 +88,26 @@ for (const [events, expected] of [[1, []], [3, [`${BAD} 422 12`]]]) {
     }),
   );
 }
+
+Deno.test(
+  "timeouts in a row are no failing share, although they end between later successes",
+  shop(async (e, { w }) => {
+    e.respond("hang");
+    for (const type of [...times(5, GOOD), ...times(12, BAD)]) await e.send([type]);
+    e.respond(200);
+    await w.advance(15_000 - 125);
+    for (const type of times(12, BAD)) await e.send([type]);
+    assert.deepEqual(await traffic(e, 20), ["healthy"]);
+  }),
+);
+
+Deno.test(
+  "timeouts between successes of the same type are a failing share",
+  shop(async (e) => {
+    for (const response of times(12, "hang", 200, 200)) {
+      e.respond(response);
+      await e.send([BAD]);
+    }
+    assert.deepEqual(await traffic(e, 30), ["healthy", "degraded"]);
+  }),
+);
