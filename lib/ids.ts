@@ -39,6 +39,8 @@ export const PREFIX = {
   alertRecipient: "alr",
   payloadErasure: "per",
   rejection: "rej",
+  /** Somebody who signs in to the console through the identity provider. */
+  person: "psn",
 } as const;
 
 export type IdKind = keyof typeof PREFIX;

@@ -47,6 +47,8 @@ export const keyRow = z.object({
   revoked_at: ms.nullable(),
   /** Only on the key that a portal session or an application token acts as: it sees the types with these flags. */
   feature_flags: z.array(z.string()).optional(),
+  /** Only on the key that a signed-in person acts as. */
+  email: z.string().optional(),
   created_at: ms,
 });
 export type KeyRow = z.infer<typeof keyRow>;
