@@ -6,10 +6,10 @@
  * as stored and every signature verified with the `standardwebhooks` package.
  */
 import { createKey } from "../actors/accounts/keys/api_keys.ts";
+import { ROLES } from "../actors/accounts/keys/roles.ts";
 import { MAX_BATCH_EVENTS } from "../actors/outbox/custom_owner.ts";
 import { realIds, realNow } from "../lib/runtime/ports.ts";
 import { refuseStart } from "../lib/runtime/process_end.ts";
-import { permission } from "../lib/store/rows/control.ts";
 import { MINUTE_MS, SECOND_MS } from "../lib/limits.ts";
 import { type Server, startServer } from "../main.ts";
 import { parseConfig } from "../runtimes/deno/config.ts";
@@ -37,7 +37,7 @@ async function api(server: Server): Promise<Send> {
   const { services } = server;
   const { secret } = await createKey(
     { ...services, pepper: services.config.keyPepper, mode: services.config.keyMode, ids: realIds() },
-    { name: "demo", level: "platform", permissions: [...permission.options], expires_at: null },
+    { name: "demo", level: "platform", permissions: [...ROLES.admin], expires_at: null },
     null,
   );
   return async (method, path, body, type = "application/json") => {

@@ -17,7 +17,7 @@ export interface Principal {
 export const principalOf = (key: KeyRow): Principal => ({
   id: key.id,
   scope: scopeOf(key),
-  mayCreateTenants: (key.level === "platform" || key.level === "partner") && holds(key, "tenants:manage"),
+  mayCreateTenants: (key.level === "platform" || key.level === "partner") && holds(key, "tenants:create"),
 });
 
 /** The partner of the tenants that a principal creates. */

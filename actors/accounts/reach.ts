@@ -10,6 +10,7 @@ import type { KeyLevel, KeyRow } from "../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import type { EventRow } from "../../lib/store/rows/events.ts";
 import type { Scope, TenantRow } from "../../lib/store/rows/tenants.ts";
+import { grants } from "./keys/permissions.ts";
 
 /** Widest first. */
 const WIDTH: Record<KeyLevel, number> = { platform: 3, partner: 2, tenant: 1, identity: 0 };
@@ -17,10 +18,9 @@ const WIDTH: Record<KeyLevel, number> = { platform: 3, partner: 2, tenant: 1, id
 /** Whether a key of level `a` is wider than one of level `b`. */
 export const wider = (a: KeyLevel, b: KeyLevel): boolean => WIDTH[a] > WIDTH[b];
 
-/** `webhooks:manage` includes `webhooks:read`. */
+/** Whether the key has the permission, or one that includes it. */
 export function holds(key: Pick<KeyRow, "permissions">, needed: KeyRow["permissions"][number]): boolean {
-  return key.permissions.includes(needed) ||
-    needed === "webhooks:read" && key.permissions.includes("webhooks:manage");
+  return grants(key.permissions, needed);
 }
 
 /** What a receiver answered may repeat any event of its endpoint. So it is for keys that may read all of these. */

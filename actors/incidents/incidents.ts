@@ -109,10 +109,10 @@ export async function recentNowOf(s: IncidentDeps, place: Scoped): Promise<Pick<
   return kept !== undefined && s.now() < kept.at + RECENT_MS ? kept : await nowOf(s, place);
 }
 
-/** The incidents that a key may see. Dead letters and outboxes need `platform:ops`, as in the API. */
+/** The incidents that a key may see. Dead letters and outboxes need `platform:read`, as in the API. */
 export const incidentsFor = (key: KeyRow, { incidents }: Pick<Now, "incidents">): Incident[] =>
   incidents.filter(({ stuck, outbox, rejected }) =>
-    rejected ? seesRejections(key) : holds(key, "platform:ops") || !stuck && !outbox
+    rejected ? seesRejections(key) : holds(key, "platform:read") || !stuck && !outbox
   );
 
 async function look(s: IncidentDeps, place: Scoped, backlog: Backlog, own: TenantEndpoints): Promise<Now> {

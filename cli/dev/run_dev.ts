@@ -5,12 +5,12 @@
  */
 import { readFile, writeFile } from "node:fs/promises";
 import { createKey } from "../../actors/accounts/keys/api_keys.ts";
+import { ROLES } from "../../actors/accounts/keys/roles.ts";
 import { OperatorError } from "../../lib/errors.ts";
 import { parseJson } from "../../lib/json/json.ts";
 import { stopOnSignal } from "../../lib/runtime/process_end.ts";
 import { readSettings } from "../../lib/settings/config.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
-import { permission } from "../../lib/store/rows/control.ts";
 import { hasCode, PRIVATE_MODE } from "../../runtimes/shared/files.ts";
 import { createService, type Service } from "../../service/create_service.ts";
 import type { ProcessHost } from "../../service/host.ts";
@@ -100,7 +100,7 @@ async function prepare(server: Service, url: string): Promise<DevState> {
   const { services } = server;
   const { secret: key } = await createKey(
     { ...services, pepper: services.config.keyPepper, mode: services.config.keyMode },
-    { name: "development", level: "platform", permissions: [...permission.options], expires_at: null },
+    { name: "development", level: "platform", permissions: [...ROLES.admin], expires_at: null },
     null,
   );
   const expect = async (method: string, path: string, body?: unknown) => {

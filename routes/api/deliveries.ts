@@ -159,7 +159,7 @@ export const deliveryRoutes: Route<Needs>[] = [
   route({
     method: "POST",
     path: "/v1/webhooks/{webhook_id}/deliveries/{delivery_id}/redeliver",
-    permission: "webhooks:manage",
+    permission: "webhooks:operate",
     feature: "resend",
     scope: { by: "endpoint", param: "webhook_id" },
     summary: "Resend the event of an attempt, as a replay.",
@@ -178,7 +178,7 @@ export const deliveryRoutes: Route<Needs>[] = [
   route({
     method: "POST",
     path: "/v1/webhooks/{webhook_id}/replay",
-    permission: "webhooks:manage",
+    permission: "webhooks:operate",
     feature: "resend",
     scope: { by: "endpoint", param: "webhook_id" },
     summary: "Replay events, by their ids or by a time range of occurred_at.",
@@ -229,7 +229,7 @@ export const deliveryRoutes: Route<Needs>[] = [
   route({
     method: "POST",
     path: "/v1/webhooks/{webhook_id}/test",
-    permission: "webhooks:manage",
+    permission: "webhooks:operate",
     scope: { by: "endpoint", param: "webhook_id" },
     summary: "Send a test event now, also to a disabled endpoint, and return its attempt.",
     params,

@@ -55,7 +55,7 @@ export const ownerRoutes: Route<Needs>[] = [
   route({
     method: "POST",
     path: "/v1/tenants/{tenant_id}/owners/{key}/events",
-    permission: "events:write",
+    permission: "events:send",
     scope,
     summary: "Append an event of a registered type to an owner of your own.",
     tag: "owners",
@@ -81,7 +81,7 @@ export const ownerRoutes: Route<Needs>[] = [
   route({
     method: "POST",
     path: "/v1/tenants/{tenant_id}/owners/{key}/events/batch",
-    permission: "events:write",
+    permission: "events:send",
     scope,
     summary: `Append up to ${MAX_BATCH_EVENTS} events in one commit, in order: all or none.`,
     tag: "owners",

@@ -45,7 +45,7 @@ export const partnerRoutes: Route<TenancyDeps & PageDeps & Uses<"deliveries">>[]
   route({
     method: "GET",
     path: "/v1/partners",
-    permission: "partners:manage",
+    permission: "partners:read",
     scope: "platform",
     summary: "List partners, newest first.",
     query: listQuery,
@@ -58,7 +58,7 @@ export const partnerRoutes: Route<TenancyDeps & PageDeps & Uses<"deliveries">>[]
   route({
     method: "GET",
     path: "/v1/partners/{partner_id}",
-    permission: "partners:manage",
+    permission: "partners:read",
     scope: { by: "partner", param: "partner_id" },
     summary: "Read a partner.",
     params: { partner_id: idOf("partner") },

@@ -70,7 +70,7 @@ function metricsRoute(open: boolean): Route<GaugeDeps> {
       : measured(services);
   return open
     ? route({ ...shared, permission: "public", scope: "any", handler })
-    : route({ ...shared, permission: "platform:ops", scope: "platform", handler });
+    : route({ ...shared, permission: "platform:read", scope: "platform", handler });
 }
 
 type Needs = GaugeDeps & PageDeps & Uses<"ids" | "timers" | "guard" | "ready" | "deliveries">;
@@ -158,7 +158,7 @@ export function platformRoutes(config: RouteConfig, document: Document): Route<N
     route({
       method: "GET",
       path: "/v1/platform/dlq",
-      permission: "platform:ops",
+      permission: "platform:read",
       scope: "platform",
       summary: "List the dead-letter queue: jobs that kept failing inside the service, newest first.",
       query: listQuery,

@@ -3,7 +3,12 @@ import * as z from "zod";
 import { invalidState } from "../../lib/errors.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
-import { createPortalLink, type PortalDeps } from "../../actors/accounts/portal/portal.ts";
+import {
+  createPortalLink,
+  PORTAL_MODES,
+  type PortalDeps,
+  strongestMode,
+} from "../../actors/accounts/portal/portal.ts";
 import { instantShown, iso } from "../server/schemas.ts";
 import type { RouteConfig } from "../server/services.ts";
 import { idOf, type Route, route, type Uses } from "../server/table.ts";
@@ -31,20 +36,26 @@ export const portalLinkRoutes: Route<PortalDeps & Uses<"config">>[] = [
   route({
     method: "POST",
     path: "/v1/tenants/{tenant_id}/portal-links",
-    permission: "webhooks:manage",
+    permission: "webhooks:operate",
     scope: { by: "tenant", param: "tenant_id", made: true },
     summary:
-      "Create a link that signs one browser in to this tenant's portal, to read or to manage. An unknown tenant is " +
+      "Create a link that signs one browser in to this tenant's portal, with at most the key's rights. An unknown tenant is " +
       "created, if the key may create tenants.",
     tag: "portal-links",
     params: { tenant_id: tenantRef },
     body: z.strictObject({
-      mode: z.enum(["read", "manage"]),
+      mode: z.enum(PORTAL_MODES).meta({
+        description: "`operate` resends, tests and pauses, but changes no setting.",
+      }),
       expires_in_minutes: z.int().min(1).max(MAX_LINK_MINUTES).default(DEFAULT_LINK_MINUTES),
     }),
     response: z.object({
       id: idOf("portalLink"),
       url: z.string().meta({ description: "Shown once, and valid for one sign-in." }),
+      mode: z.enum(PORTAL_MODES).meta({
+        description:
+          "What the link grants. It is `operate` instead of `manage` if the key lacks `webhooks:manage`.",
+      }),
       expires_at: instantShown,
     }),
     status: 201,
@@ -56,7 +67,14 @@ export const portalLinkRoutes: Route<PortalDeps & Uses<"config">>[] = [
         { tenant, mode: body.mode, ttlMs: body.expires_in_minutes * MINUTE_MS },
         key,
       );
-      return { body: { id: row.id, url: portalUrl(base, token), expires_at: iso(row.expires_at) } };
+      return {
+        body: {
+          id: row.id,
+          url: portalUrl(base, token),
+          mode: strongestMode(row),
+          expires_at: iso(row.expires_at),
+        },
+      };
     },
   }),
 ];

@@ -98,7 +98,7 @@ export const recoveryRoutes: Route<AuditDeps & PageDeps & TypeDeps & Uses<"recov
   route({
     method: "POST",
     path: "/v1/webhooks/{webhook_id}/recoveries",
-    permission: "webhooks:manage",
+    permission: "webhooks:operate",
     feature: "resend",
     scope: { by: "endpoint", param: "webhook_id" },
     summary: "Start a recovery: resend every event that an endpoint has not received, oldest first.",
@@ -158,7 +158,7 @@ export const recoveryRoutes: Route<AuditDeps & PageDeps & TypeDeps & Uses<"recov
   route({
     method: "PATCH",
     path: "/v1/webhooks/{webhook_id}/recoveries/{recovery_id}",
-    permission: "webhooks:manage",
+    permission: "webhooks:operate",
     scope: { by: "endpoint", param: "webhook_id" },
     summary: "Pause, resume (`running`) or cancel a recovery. What it has queued is still sent.",
     params,

@@ -5,6 +5,7 @@
  * computed and compared in constant time. Failures are limited per client address.
  */
 import { hash } from "node:crypto";
+import { basePermission } from "../../actors/accounts/keys/permissions.ts";
 import { ApiError } from "../../lib/errors.ts";
 import { keyMatches, parseKey } from "../../lib/api_key_text.ts";
 import { networkOf } from "../../lib/listen/client.ts";
@@ -103,14 +104,15 @@ export function slowGuesses(client: string, limiter: Guesses): void {
   if (limiter.spent("failed_auth", from)) limiter.take("failed_auth", `${from} again`);
 }
 
-/** @throws ApiError 403 `permission_denied` with `details.required`. */
+/** @throws ApiError 403 `permission_denied`. `details.required` is the base permission, which programs compare. */
 export function demand(key: KeyRow, permission: Permission): void {
   if (holds(key, permission)) return;
+  const required = basePermission(permission);
   throw new ApiError(
     "permission_denied",
-    `Cannot do this with this key: it lacks ${permission}.`,
-    "Use a key that has the permission.",
-    { required: permission },
+    `Cannot do this with this key: it lacks ${required}.`,
+    `Use a key that has the permission${required === permission ? "" : `, or the narrower ${permission}`}.`,
+    { required },
   );
 }
 

@@ -229,7 +229,7 @@ export interface RouteInput<
    * request answers without them.
    */
   oneTime?: readonly string[];
-  /** How many events a request makes. Default: one where the permission is `events:write` and the path names a tenant or an owner. */
+  /** How many events a request makes. Default: one where the permission is `events:send` or `events:write` and the path names a tenant or an owner. */
   events?: { atMost: number; in: (body: B extends z.ZodType ? z.output<B> : undefined) => number } | null;
   /** Begins reads that the handler will need, while the scope is looked up. Changes nothing. */
   expect?: (params: Out<P>, services: Needs, key: KeyRow) => void;
@@ -290,9 +290,11 @@ export interface Route<_Needs = unknown> extends Readonly<DialectOptions<any, an
   readonly handler: (ctx: any) => Promise<Reply<number>> | Reply<number>;
 }
 
+const writesEvents = (permission: string): boolean =>
+  permission === "events:send" || permission === "events:write";
 const ONE_EVENT = { atMost: 1, in: () => 1 };
 const makesEvents = ({ permission, scope }: { permission: string; scope: ScopeRule }): boolean =>
-  permission === "events:write" && typeof scope === "object" &&
+  writesEvents(permission) && typeof scope === "object" &&
   (scope.by === "tenant" || scope.by === "owner");
 
 /** Makes a row. Throws at start-up when `params` does not name exactly the parameters of the path. */
@@ -337,7 +339,7 @@ export function route<
     replay: input.replay,
     getsOrCreates: input.getsOrCreates,
     missingTenant: input.missingTenant,
-    sendsEvents: input.permission === "events:write" && /(events|events\/batch|msg)$/.test(input.path),
+    sendsEvents: writesEvents(input.permission) && /(events|events\/batch|msg)$/.test(input.path),
     events: input.events !== undefined
       ? input.events
       : input.getsOrCreates || makesEvents(input)

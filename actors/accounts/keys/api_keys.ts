@@ -6,16 +6,11 @@
 import { ApiError, invalidRequest, notFound } from "../../../lib/errors.ts";
 import type { Id, IdentityId, Ids, PartnerId, TenantId } from "../../../lib/ids.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
-import {
-  controlKeys,
-  type KeyLevel,
-  type KeyRow,
-  type Permission,
-  permission,
-} from "../../../lib/store/rows/control.ts";
+import { controlKeys, type KeyLevel, type KeyRow, type Permission } from "../../../lib/store/rows/control.ts";
 import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { scopeName, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
+import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { exceeded, refuseStronger, refuseWider, subjectOf } from "./key_rules.ts";
 import { reachesKey, wider } from "../reach.ts";
 import { hashKey, type KeyMode, mintKey, type ParsedKey } from "../../../lib/api_key_text.ts";
@@ -24,6 +19,8 @@ import type { Random } from "../../../lib/runtime/ports.ts";
 import { auditWrites } from "../audit.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { tenantOf } from "../tenants/tenancy.ts";
+import { storedPermissions } from "./permissions.ts";
+import { ROLES } from "./roles.ts";
 
 export interface KeyDeps extends CommitDeps {
   ids: Ids;
@@ -31,6 +28,7 @@ export interface KeyDeps extends CommitDeps {
   /** `PM_KEY_PEPPER`. */
   pepper: Uint8Array;
   mode: KeyMode;
+  schema?: StoreFormat;
 }
 
 /** What a new key shall be. The id that its level needs defaults to the calling key's own. */
@@ -64,7 +62,7 @@ export async function createKey(d: KeyDeps, spec: KeySpec, by: KeyRow | null): P
     name: spec.name,
     level: spec.level,
     ...subject,
-    permissions: [...new Set(spec.permissions)],
+    permissions: storedPermissions(d.schema, spec.permissions),
     expires_at: spec.expires_at,
   };
   if (by !== null) refuseWider("make", draft, by);
@@ -142,7 +140,7 @@ export async function rotateKey(
 
 /** The row of `PM_FIRST_KEY`: a platform key with all permissions. */
 export const firstKey = (d: KeyDeps, key: ParsedKey): Promise<KeyRow> =>
-  ensureKey(d, key, { name: "first key", permissions: [...permission.options] });
+  ensureKey(d, key, { name: "first key", permissions: [...ROLES.admin] });
 
 /** The row of a platform key that the settings define. It is created if it is missing, by one of several instances. */
 export async function ensureKey(

@@ -20,13 +20,16 @@ import { controlKeys, type KeyRow, type Permission } from "../../../lib/store/ro
 import { tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import type { KeyDeps } from "../keys/api_keys.ts";
+import { storedPermissions } from "../keys/permissions.ts";
 import { holds } from "../reach.ts";
 import type { Random } from "../../../lib/runtime/ports.ts";
 import { auditWrites } from "../audit.ts";
 import { isGranted } from "./grants.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 
-export type PortalMode = "read" | "manage";
+/** Weakest first. */
+export const PORTAL_MODES = ["read", "operate", "manage"] as const;
+export type PortalMode = typeof PORTAL_MODES[number];
 
 /** How long a browser that came through a link stays signed in. */
 export const PORTAL_SESSION_MS = 8 * HOUR_MS;
@@ -36,8 +39,17 @@ const TOKEN_BYTES = 32;
 
 export const GRANTED: Record<PortalMode, readonly Permission[]> = {
   read: ["webhooks:read", "events:read"],
+  operate: ["webhooks:read", "webhooks:operate", "events:read"],
   manage: ["webhooks:read", "webhooks:manage", "events:read"],
 };
+
+/** The strongest mode that a key may grant, or that a link has. */
+export const strongestMode = (key: Pick<KeyRow, "permissions">): PortalMode =>
+  PORTAL_MODES.findLast((mode) => holds(key, `webhooks:${mode}`)) ?? "read";
+
+/** What a link of this mode grants: never more than its creator may do. */
+export const grantedBy = (by: KeyRow, mode: PortalMode): Permission[] =>
+  GRANTED[holds(by, `webhooks:${mode}`) ? mode : strongestMode(by)].filter((one) => holds(by, one));
 
 export type PortalDeps = Omit<KeyDeps, "mode">;
 
@@ -81,7 +93,7 @@ export async function createPortalLink(
       id,
       lookup,
       tenant_id: input.tenant.id,
-      permissions: GRANTED[input.mode].filter((permission) => holds(by, permission)),
+      permissions: storedPermissions(d.schema, grantedBy(by, input.mode)),
       created_at: now,
       expires_at: now + input.ttlMs,
       ...input.featureFlags && { feature_flags: input.featureFlags },

@@ -9,7 +9,7 @@ import { tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { tenantInReach } from "../in_reach.ts";
 import { readTenants } from "../lists.ts";
 import { holds } from "../reach.ts";
-import { GRANTED } from "./portal.ts";
+import { grantedBy } from "./portal.ts";
 
 /** What a link to manage would open. @throws ApiError 404 unless the operator could create that link */
 export async function previewSession(
@@ -17,10 +17,10 @@ export async function previewSession(
   { key, session }: { key: KeyRow; session: SessionRow },
   tenant: TenantId,
 ): Promise<SessionRow> {
-  if (session.portal || key.level === "identity" || !holds(key, "webhooks:manage")) throw notFound("route");
+  if (session.portal || key.level === "identity" || !holds(key, "webhooks:operate")) throw notFound("route");
   await tenantInReach(kv, tenant, key);
   const link = key.id.replace(PREFIX.key, PREFIX.portalLink) as Id<"portalLink">;
-  const permissions = GRANTED.manage.filter((permission) => holds(key, permission));
+  const permissions = grantedBy(key, "manage");
   return { ...session, portal: { link, tenant_id: tenant, permissions } };
 }
 

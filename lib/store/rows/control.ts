@@ -18,14 +18,20 @@ export const keyLevel = z.enum(["platform", "partner", "tenant", "identity"]);
 export type KeyLevel = z.infer<typeof keyLevel>;
 export const permission = z.enum([
   "webhooks:read",
+  "webhooks:operate",
   "webhooks:manage",
   "events:read",
+  "events:send",
   "events:write",
+  "tenants:read",
+  "tenants:create",
   "tenants:manage",
+  "partners:read",
   "partners:manage",
   "keys:manage",
   "erasure:manage",
   "audit:read",
+  "platform:read",
   "platform:ops",
 ]);
 export type Permission = z.infer<typeof permission>;

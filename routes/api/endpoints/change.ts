@@ -7,16 +7,22 @@ import {
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { demand } from "../../server/auth.ts";
 import type { Uses } from "../../server/table.ts";
 
 export type ChangeDeps = EndpointDeps & Uses<"deliveries" | "catchUps">;
 
-/** @throws ApiError 400, 404, 409 */
+/** Pausing, resuming and enabling lose no event and change no setting. Any other field needs `webhooks:manage`. */
+const onlyOperates = ({ paused: _, enabled, ...settings }: EndpointPatch): boolean =>
+  enabled !== false && Object.values(settings).every((value) => value === undefined);
+
+/** @throws ApiError 400, 403, 404, 409 */
 export async function changeEndpoint(
   { services, key, budget }: { services: ChangeDeps; key: KeyRow; budget: Budget },
   old: EndpointRow,
   patch: EndpointPatch,
 ): Promise<EndpointRow> {
+  if (!onlyOperates(patch)) demand(key, "webhooks:manage");
   const { deliveries } = services, row = await updateEndpoint(services, old.id, patch, key, budget);
   const isResumed = !row.paused_at && (patch.paused === false || Boolean(old.paused_at));
   // If this fails, the sweep finds what is parked under an endpoint that is not paused.

@@ -55,7 +55,7 @@ const resent = z.object({
 export const resendRoute: Route<AuditDeps & TypeDeps & Uses<"resender">> = route({
   method: "POST",
   path: "/v1/webhooks/{webhook_id}/resend",
-  permission: "webhooks:manage",
+  permission: "webhooks:operate",
   feature: "resend",
   scope: { by: "endpoint", param: "webhook_id" },
   summary: "Resend an endpoint's undelivered events, or those selected by id, status, type and time.",

@@ -9,7 +9,7 @@ import { audit, type AuditDeps } from "../deliveries.ts";
 export const retryNowRoute: Route<AuditDeps & Uses<"backlog" | "catchUps">> = route({
   method: "POST",
   path: "/v1/webhooks/{webhook_id}/retry-now",
-  permission: "webhooks:manage",
+  permission: "webhooks:operate",
   feature: "resend",
   scope: { by: "endpoint", param: "webhook_id" },
   summary: "Retry every delivery that waits in backoff now, without using up its scheduled attempts.",

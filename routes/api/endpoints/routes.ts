@@ -159,9 +159,10 @@ const endpointRoutes: Route<Deps>[] = [
   route({
     method: "PATCH",
     path: "/v1/webhooks/{webhook_id}",
-    permission: "webhooks:manage",
+    permission: "webhooks:operate",
     scope: { by: "endpoint", param: "webhook_id" },
-    summary: "Update, pause or resume an endpoint. Enabling resets its failures and its reason.",
+    summary: "Update, pause or resume an endpoint. Enabling resets its failures and its reason. " +
+      "Anything but `paused` and `enabled: true` needs `webhooks:manage`.",
     params: { webhook_id: idOf("endpoint") },
     body: updateBody,
     response: endpointShown.extend({ warnings }),

@@ -8,7 +8,7 @@ import type { ChangeDeps } from "./change.ts";
 export const verifyRoute: Route<ChangeDeps> = route({
   method: "POST",
   path: "/v1/webhooks/{webhook_id}/verify",
-  permission: "webhooks:manage",
+  permission: "webhooks:operate",
   scope: { by: "endpoint", param: "webhook_id" },
   summary: "Send a verification challenge now. An unverified endpoint that passes gets its waiting events.",
   params: { webhook_id: idOf("endpoint") },

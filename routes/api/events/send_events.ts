@@ -51,7 +51,7 @@ export const sendingRoutes: Route<IngestDeps & Uses<"budgetOf">>[] = [
   route({
     method: "POST",
     path: "/v1/events",
-    permission: "events:write",
+    permission: "events:send",
     scope: { by: "caller" },
     summary: "Send an event.",
     tag: "events",
@@ -73,7 +73,7 @@ export const sendingRoutes: Route<IngestDeps & Uses<"budgetOf">>[] = [
   route({
     method: "POST",
     path: "/v1/events/batch",
-    permission: "events:write",
+    permission: "events:send",
     scope: { by: "caller" },
     summary:
       `Send up to ${MAX_SENT_EVENTS} events of any tenants and owners. The response has a result for each, in the same order.`,

@@ -13,7 +13,7 @@ const receiptId = z.string().regex(/^[0-9A-Z]{26}\.[0-9A-Z]{26}$/, "must be a re
 
 const common = {
   method: "POST",
-  permission: "events:write",
+  permission: "events:send",
   scope: "platform",
   tag: "outboxes",
   status: 200,

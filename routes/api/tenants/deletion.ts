@@ -46,7 +46,7 @@ export const tenantDeletionRoutes: Route<Uses<"kv" | "deleteTenant">>[] = [
   route({
     method: "GET",
     path: "/v1/tenant-deletions/{deleted_tenant_id}",
-    permission: "tenants:manage",
+    permission: "tenants:read",
     scope: { by: "caller" },
     summary: "See whether all data of a deleted tenant is removed.",
     tag: "tenants",

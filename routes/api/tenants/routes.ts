@@ -152,7 +152,7 @@ export const tenantRoutes: Route<Needs>[] = [
   route({
     method: "GET",
     path: "/v1/tenants",
-    permission: "tenants:manage",
+    permission: "tenants:read",
     scope: { by: "caller" },
     summary: "List the tenants that the key can access, newest first.",
     query: listQuery,
@@ -171,7 +171,7 @@ export const tenantRoutes: Route<Needs>[] = [
   route({
     method: "GET",
     path: "/v1/tenants/{tenant_id}",
-    permission: "tenants:manage",
+    permission: "tenants:read",
     scope: { by: "tenant", param: "tenant_id" },
     summary: "Read a tenant.",
     params: { tenant_id: tenantRef },

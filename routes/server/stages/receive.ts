@@ -145,7 +145,9 @@ async function scopeOf(
   if (admission !== null) { if (tenant !== undefined) admission.found(tenant); }
   else if (found.tenant !== null) {
     limiter.take("tenant", found.tenant);
-    if (row.permission === "webhooks:manage" && row.method !== "GET") {
+    if (
+      (row.permission === "webhooks:manage" || row.permission === "webhooks:operate") && row.method !== "GET"
+    ) {
       await services.paceChange?.(found.tenant);
     }
   }

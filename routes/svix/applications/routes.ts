@@ -74,7 +74,7 @@ export const applicationRoutes: Route<CallerDeps>[] = [
   svixRoute({
     method: "GET",
     path: "/api/v1/app",
-    permission: "tenants:manage",
+    permission: "tenants:read",
     scope: { by: "caller" },
     summary: "List applications.",
     query: {

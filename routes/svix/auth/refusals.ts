@@ -39,8 +39,10 @@ export const demandOfCaller: Dialect["demand"] = (key, permission) => {
   // A key that may delete a whole application may erase a part of it. Organizations' tokens rely on that.
   if (permission === "erasure:manage" && key.tenant_id === null && holds(key, "tenants:manage")) return;
   if (!isOfPortal(key)) return demand(key, permission);
-  const [cause, fix] = permission === "webhooks:manage"
-    ? ["it is read-only", "Get one from the portal call without readOnly, and with all capabilities."]
-    : ["it is the token of one application", "Use an API key, or an organization's token."];
+  const [cause, fix] = !permission.startsWith("webhooks:")
+    ? ["it is the token of one application", "Use an API key, or an organization's token."]
+    : holds(key, "webhooks:operate")
+    ? ["it only resends, tests and enables", "Get one with a key that has webhooks:manage."]
+    : ["it is read-only", "Get one from the portal call without readOnly, and with all capabilities."];
   throw new ApiError("permission_denied", `Cannot do this with this token: ${cause}.`, fix);
 };

@@ -16,7 +16,7 @@ import { endGrants } from "../../../actors/accounts/portal/grants.ts";
 import { invalidRequest } from "../../../lib/errors.ts";
 import { DAY_MS, HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { portalBase, portalUrl } from "../../api/portal_links.ts";
-import { bearerOf } from "../../server/auth.ts";
+import { bearerOf, demand } from "../../server/auth.ts";
 import { scopeDenied } from "../../server/scope.ts";
 import type { Route, Uses } from "../../server/table.ts";
 import { applicationOrCreated, type Caller, type CallerDeps } from "../applications/create.ts";
@@ -69,6 +69,8 @@ async function grantAccess(
   if (isOfPortal(key)) throw scopeDenied("an application's token creates no other token");
   const mode = modeOf(input), base = portalBase(services.config);
   if (key.level === "identity") throw scopeDenied("an identity-level key is too narrow");
+  // The response cannot say that the link grants less, so capabilities beyond the key's own are refused.
+  if (mode === "manage" && input.capabilities) demand(key, "webhooks:manage");
   const tenant = await applicationOrCreated(caller, application, input.application);
   const { linkToken, appToken } = await createPortalAccess(
     services,
@@ -96,7 +98,7 @@ export const authRoutes: Route<Needs>[] = [
     svixRoute({
       method: "POST",
       path: `/api/v1/auth/${name}/{app_id}`,
-      permission: "webhooks:manage",
+      permission: "webhooks:operate",
       scope: { by: "caller" },
       summary: "Create a link to an application's portal, and a token for that application.",
       params: { app_id: appRef },

@@ -63,7 +63,7 @@ export const exampleRoutes: Route<AuditDeps & Uses<"deliveries">>[] = [
     ...ONE_ENDPOINT,
     method: "POST",
     path: "/api/v1/app/{tenant_id}/endpoint/{endpoint_id}/send-example",
-    permission: "webhooks:manage",
+    permission: "webhooks:operate",
     summary: "Send an event type's example to the endpoint once.",
     body: z.object({ eventType: typeName, exampleIndex: z.int().min(0).nullish() }),
     response: messageShown,

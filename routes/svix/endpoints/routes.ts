@@ -5,6 +5,7 @@ import { parseId } from "../../../lib/ids.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { svixIdOf, ulidOfSvixId } from "../../../lib/svix_ids.ts";
 import type { Route } from "../../server/table.ts";
+import { demandOfCaller } from "../auth/refusals.ts";
 import {
   type Page,
   pageOf,
@@ -119,12 +120,14 @@ export const endpointRoutes: Route<WriteContext["services"]>[] = [
     ...ONE_ENDPOINT,
     method: "PATCH",
     path: "/api/v1/app/{tenant_id}/endpoint/{endpoint_id}",
-    permission: "webhooks:manage",
-    summary: "Change some fields of an endpoint.",
+    permission: "webhooks:operate",
+    summary: "Change some fields of an endpoint. Anything but `disabled: false` needs webhooks:manage.",
     body: endpointPatch,
     response: endpointOut,
     status: 200,
     handler: async (ctx) => {
+      const { disabled, ...settings } = ctx.body;
+      if (disabled || Object.keys(settings).length > 0) demandOfCaller(ctx.key, "webhooks:manage");
       const row = await update(ctx, await endpointOf(ctx), ctx.body, false), key = ctx.body.secret;
       return { body: await showEndpoint(ctx, key ? await rotate(ctx, row, { key }) : row) };
     },

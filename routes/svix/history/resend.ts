@@ -44,7 +44,7 @@ export const resendRoutes: Route<AuditDeps & Uses<"deliveries" | "recoveries" | 
   svixRoute({
     method: "POST",
     path: "/api/v1/app/{tenant_id}/msg/{msg_id}/endpoint/{endpoint_id}/resend",
-    permission: "webhooks:manage",
+    permission: "webhooks:operate",
     feature: "resend",
     scope: { by: "tenant", param: "tenant_id" },
     summary: "Deliver a message to an endpoint again.",
@@ -71,7 +71,7 @@ export const resendRoutes: Route<AuditDeps & Uses<"deliveries" | "recoveries" | 
   svixRoute({
     method: "POST",
     path: "/api/v1/app/{tenant_id}/endpoint/{endpoint_id}/recover",
-    permission: "webhooks:manage",
+    permission: "webhooks:operate",
     feature: "resend",
     scope: { by: "tenant", param: "tenant_id" },
     summary: "Deliver the messages of a time that an endpoint has not received.",
@@ -96,7 +96,7 @@ export const resendRoutes: Route<AuditDeps & Uses<"deliveries" | "recoveries" | 
   svixRoute({
     method: "GET",
     path: "/api/v1/background-task/{task_id}",
-    permission: "tenants:manage",
+    permission: "tenants:read",
     scope: { by: "caller" },
     summary: "Read a recovery's progress.",
     params: { task_id: z.string().min(1) },

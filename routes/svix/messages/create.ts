@@ -23,7 +23,7 @@ export const messageRoutes: Route<MessageDeps & CallerDeps & Uses<"owners" | "bu
   svixRoute({
     method: "POST",
     path: "/api/v1/app/{tenant_id}/msg",
-    permission: "events:write",
+    permission: "events:send",
     scope: { by: "tenant", param: "tenant_id" },
     summary: "Send a message to an application's endpoints.",
     params: { tenant_id: appRef },

@@ -6,15 +6,21 @@ import { fromInputTime } from "../../time/input.ts";
 
 export const PERMISSION_HINTS: Record<Permission, string> = {
   "webhooks:read": "Read endpoints and deliveries",
-  "webhooks:manage": "Change endpoints, resend, create portal links",
+  "webhooks:operate": "Also resend, test, pause, enable and create portal links",
+  "webhooks:manage": "Also add, change and delete endpoints",
   "events:read": "Read events and event types",
-  "events:write": "Send events and change event types",
-  "tenants:manage": "Create, change and delete tenants",
-  "partners:manage": "Create and change partners",
+  "events:send": "Send events",
+  "events:write": "Also change event types",
+  "tenants:read": "Read tenants",
+  "tenants:create": "Create a tenant on first use",
+  "tenants:manage": "Read, create, change and delete tenants",
+  "partners:read": "Read partners",
+  "partners:manage": "Also create and change partners",
   "keys:manage": "Create, rotate and revoke API keys",
   "erasure:manage": "Erase and export personal data",
   "audit:read": "Read the audit log",
-  "platform:ops": "Operate the service: metrics, dead letters and outboxes",
+  "platform:read": "Read metrics, dead letters and outboxes",
+  "platform:ops": "Also resend dead letters, remove outboxes and run the doctor",
 };
 
 interface Preset {
