@@ -10,6 +10,7 @@ import { type Config, ConfigError, type ParsedConfig, readSettings } from "../li
 import { FILE_SETTINGS, fileVariableOf, readSettingFiles } from "../lib/settings/setting_files.ts";
 import type { Kv } from "../lib/store/kv.ts";
 import { realIds, realNow, realRandom } from "../lib/runtime/ports.ts";
+import type { StoreFormat } from "../lib/store/versions/formats.ts";
 import { parseTime, throughDay, TIME_RULE } from "../lib/time_input.ts";
 import { type IdKind, type Ids, parseId } from "../lib/ids.ts";
 import type { FieldError } from "../lib/errors.ts";
@@ -259,6 +260,7 @@ export interface Store {
   kv: Kv;
   committer: Committer;
   ids: Ids;
+  schema: StoreFormat;
 }
 
 /** @param path as in `PM_STORE` @throws OpenStoreError */
@@ -272,13 +274,14 @@ export async function withStore<T>(line: Line, work: (store: Store) => Promise<T
   const { kv, can, checks } = await openStore(line.host, parsed.store);
   try {
     const d = { kv, now: realNow, random: realRandom, storage }, config = await findSecrets(d, parsed);
-    await openSchema({ kv, now: realNow, jobShards: config.jobShards ?? can.jobShards });
+    const schema = await openSchema({ kv, now: realNow, jobShards: config.jobShards ?? can.jobShards });
     await requireStoreSecrets(d, config);
     return await work({
       config,
       kv,
       committer: makeCommitter(kv, { maxInFlight: can.commitsInFlight, maxChecks: checks }),
       ids: realIds(),
+      schema,
     });
   } finally {
     kv.close();

@@ -2,6 +2,8 @@
 import { resolve } from "node:path";
 import { createKey } from "../../actors/accounts/keys/api_keys.ts";
 import { MAX_OVERLAP_HOURS } from "../../actors/accounts/keys/key_rules.ts";
+import { atLevel } from "../../actors/accounts/keys/permissions.ts";
+import { type Role, ROLE_NAMES, roleOf, ROLES } from "../../actors/accounts/keys/roles.ts";
 import { keyModeOf, mintKey } from "../../lib/api_key_text.ts";
 import { realNow, realRandom } from "../../lib/runtime/ports.ts";
 import { type KeyLevel, keyLevel, type Permission, permission } from "../../lib/store/rows/control.ts";
@@ -9,16 +11,6 @@ import { DAY_MS } from "../../lib/limits.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
 import { isoOf, type Json, openApi, segment } from "../api.ts";
 import { type Command, CommandLineError, type Line, table, withStore } from "../command.ts";
-
-/** What a key of each level can use. It is the default of `--permissions`. */
-const USABLE: Record<KeyLevel, readonly Permission[]> = {
-  platform: permission.options,
-  partner: permission.options.filter((name) => !["platform:ops", "partners:manage"].includes(name)),
-  tenant: permission.options.filter((name) =>
-    !["platform:ops", "partners:manage", "tenants:manage"].includes(name)
-  ),
-  identity: ["webhooks:read", "events:read", "events:write"],
-};
 
 const MAX_DAYS = 99_999;
 const LIMIT = { value: "N", about: "at most this many, newest first (default 100)" };
@@ -31,13 +23,18 @@ function specOf(line: Line) {
   if (unknown !== undefined) {
     throw new CommandLineError(`--permissions must be among ${permission.options.join(", ")}`);
   }
+  const role = line.text("role") as Role | undefined;
+  if (role && wanted) throw new CommandLineError("give either --role or --permissions");
+  if (role && level === "identity") {
+    throw new CommandLineError("--level identity takes --permissions, not --role");
+  }
   const days = line.whole("expires-in-days", 1, MAX_DAYS);
   return {
     name: line.text("name") ?? "made by pmail",
     level,
     partner_id: line.id("partner", "partner"),
     identity_id: line.id("identity", "identity"),
-    permissions: wanted as Permission[] | undefined ?? [...USABLE[level]],
+    permissions: wanted as Permission[] | undefined ?? atLevel(ROLES[role ?? "admin"], level),
     expires_at: days === undefined ? null : realNow() + days * DAY_MS,
   };
 }
@@ -76,6 +73,7 @@ export const keyCommands: Command[] = [
       partner: { value: "PTN", about: "its partner, for the level partner" },
       tenant: { value: "TEN", about: "its tenant, for the level tenant; with --api also by your id" },
       identity: { value: "IDN", about: "its identity, for the level identity" },
+      role: { value: "ROLE", about: "instead of --permissions", choices: ROLE_NAMES },
       permissions: { value: "A,B", about: "default: all that the level can use" },
       name: { value: "TEXT", about: 'default: "made by pmail"' },
       "expires-in-days": { value: "N", about: "default: never" },
@@ -85,7 +83,8 @@ export const keyCommands: Command[] = [
     examples: [
       "pmail keys create --level platform --json",
       "PM_ENV=production pmail keys create --level platform --print",
-      "pmail keys create --api --level tenant --tenant ten_01K… --permissions events:write",
+      "pmail keys create --api --level tenant --tenant ten_01K… --permissions events:send",
+      "pmail keys create --api --level platform --role support --name Dana",
     ],
     async run(line) {
       if (line.has("print")) return print(line);
@@ -100,9 +99,9 @@ export const keyCommands: Command[] = [
         return shown(line, await openApi(line).call("POST", "/v1/keys", body));
       }
       const tenant_id = line.id("tenant", "tenant");
-      const { row, secret } = await withStore(line, ({ config, kv, committer, ids }) => {
+      const { row, secret } = await withStore(line, ({ config, kv, committer, ids, schema }) => {
         const mode = keyModeOf(config.env), pepper = config.secrets.keyPepper.bytes;
-        return createKey({ kv, committer, now: realNow, ids, random: realRandom, pepper, mode }, {
+        return createKey({ kv, committer, now: realNow, ids, random: realRandom, pepper, mode, schema }, {
           ...spec,
           tenant_id,
         }, null);
@@ -116,7 +115,7 @@ export const keyCommands: Command[] = [
       const { store } = line.settings(), { file } = driverIn(line.host.storage, store).can;
       shown(
         line,
-        { ...key, created_at, expires_at, secret },
+        { ...key, role: roleOf(row), created_at, expires_at, secret },
         file ? `\nIt is in the store ${resolve(store)}` : "",
       );
     },
@@ -139,8 +138,10 @@ export const keyCommands: Command[] = [
         all_scopes: line.has("all-scopes") ? "true" : undefined,
       };
       const data = await openApi(line).list("/v1/keys", query, line.whole("limit", 1, 100_000) ?? 100);
-      const rows = data.map((key) => [key.id, key.level, stateOf(key), key.permissions.length, key.name]);
-      line.answer({ data }, table(rows, ["ID", "LEVEL", "STATE", "PERMISSIONS", "NAME"]));
+      const rows = data.map((
+        key,
+      ) => [key.id, key.level, stateOf(key), key.permissions.length, key.role, key.name]);
+      line.answer({ data }, table(rows, ["ID", "LEVEL", "STATE", "PERMISSIONS", "ROLE", "NAME"]));
     },
   },
   {

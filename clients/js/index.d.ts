@@ -78,5 +78,5 @@ export class Pylota<Events = Record<string, unknown>> {
   sendBatch(events: readonly NewEvent<Events>[]): Promise<(Accepted | Refused)[]>;
 
   /** Makes a link that signs a customer in to his own page, where he adds endpoints and sees what they received. */
-  portal(tenant: string, options?: { mode?: "manage" | "read" }): Promise<PortalLink>;
+  portal(tenant: string, options?: { mode?: "manage" | "operate" | "read" }): Promise<PortalLink>;
 }

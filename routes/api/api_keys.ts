@@ -2,11 +2,18 @@
 import * as z from "zod";
 import { partnerInReach, tenantInReach } from "../../actors/accounts/in_reach.ts";
 import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../actors/accounts/keys/key_rules.ts";
+import { permissionsOfRole, type Role, ROLE_NAMES, roleOf } from "../../actors/accounts/keys/roles.ts";
 import { listAllKeys, listKeys } from "../../actors/accounts/lists.ts";
 import { invalidRequest } from "../../lib/errors.ts";
 import type { Id } from "../../lib/ids.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
-import { keyLevel, type KeyRow, permission } from "../../lib/store/rows/control.ts";
+import {
+  type KeyLevel,
+  keyLevel,
+  type KeyRow,
+  type Permission,
+  permission,
+} from "../../lib/store/rows/control.ts";
 import type { Scope } from "../../lib/store/rows/tenants.ts";
 import { reachesKey, scopeOf } from "../../actors/accounts/reach.ts";
 import {
@@ -28,6 +35,9 @@ const keyFields = {
   tenant_id: idOf("tenant").nullable(),
   identity_id: idOf("identity").nullable(),
   permissions: z.array(permission),
+  role: z.enum(ROLE_NAMES).nullable().meta({
+    description: "The role that has exactly these rights, if one has.",
+  }),
   expires_at: instantShown.nullable(),
   revoked_at: instantShown.nullable(),
   created_at: instantShown,
@@ -43,10 +53,27 @@ const showKey = (row: KeyRow) => ({
   tenant_id: row.tenant_id,
   identity_id: row.identity_id,
   permissions: row.permissions,
+  role: roleOf(row),
   expires_at: isoOrNull(row.expires_at),
   revoked_at: isoOrNull(row.revoked_at),
   created_at: iso(row.created_at),
 });
+
+/** @throws ApiError 400 unless the request gives either a role or permissions */
+function permissionsOf(
+  { level, role, permissions }: {
+    level: KeyLevel;
+    role?: Role | undefined;
+    permissions?: Permission[] | undefined;
+  },
+): Permission[] {
+  if (role && permissions) {
+    throw invalidRequest([{ path: "role", message: "cannot be combined with permissions" }]);
+  }
+  if (role) return permissionsOfRole(role, level);
+  if (permissions) return permissions;
+  throw invalidRequest([{ path: "permissions", message: "is required, unless a role is given" }]);
+}
 
 export const keyRoutes: Route<KeyDeps & PageDeps & Uses<"keyCache">>[] = [
   route({
@@ -62,14 +89,17 @@ export const keyRoutes: Route<KeyDeps & PageDeps & Uses<"keyCache">>[] = [
       partner_id: idOf("partner").optional(),
       tenant_id: tenantRef.optional(),
       identity_id: idOf("identity").optional(),
-      permissions: z.array(permission).min(1),
+      permissions: z.array(permission).min(1).optional(),
+      role: z.enum(ROLE_NAMES).optional().meta({
+        description: "Instead of `permissions`. Not for the level `identity`.",
+      }),
       expires_at: instant.nullish(),
     }),
     response: keyMinted,
     status: 201,
     oneTime: ["secret"],
     handler: async ({ body, key, services }) => {
-      const spec = { ...body, expires_at: body.expires_at ?? null };
+      const spec = { ...body, permissions: permissionsOf(body), expires_at: body.expires_at ?? null };
       const { row, secret } = await createKey(services, spec, key);
       return { body: { ...showKey(row), secret } };
     },

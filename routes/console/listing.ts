@@ -23,7 +23,7 @@ export async function listedIn(s: Services, reach: Reach, place: Place, words = 
     return { tenants: [], endpoints, complete: true };
   }
   const all = { ...await s.roster.read() };
-  if (!holds(reach.key, "tenants:manage")) {
+  if (!holds(reach.key, "tenants:read")) {
     all.tenants = all.tenants.map((tenant) => ({
       ...tenant,
       name: nameFor(reach.key, tenant),

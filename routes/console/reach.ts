@@ -53,7 +53,7 @@ const PLATFORM: Place = {
  * the names, too. Every visitor sees the name of their own scope.
  */
 export function nameFor(key: KeyRow, { id, name }: { id: TenantId | PartnerId; name: string }): string {
-  const manages = holds(key, id.startsWith("ten_") ? "tenants:manage" : "partners:manage");
+  const manages = holds(key, id.startsWith("ten_") ? "tenants:read" : "partners:read");
   return manages || holds(key, "audit:read") || id === homeOf(key) ? name : id;
 }
 

@@ -1,5 +1,6 @@
 /** The three roles. A role is a list of permissions: a person has one, and a key can be created from one. Pure. */
-import type { KeyRow, Permission } from "../../../lib/store/rows/control.ts";
+import { invalidRequest } from "../../../lib/errors.ts";
+import type { KeyLevel, KeyRow, Permission } from "../../../lib/store/rows/control.ts";
 import { atLevel, BASE_PERMISSIONS, grants } from "./permissions.ts";
 
 /** Weakest first. */
@@ -15,7 +16,7 @@ const READING: readonly Permission[] = [
   "platform:read",
 ];
 
-/** At the platform level. A partner's or a tenant's key gets the part that `atLevel` leaves. */
+/** At the platform level. */
 export const ROLES: Record<Role, readonly Permission[]> = {
   viewer: READING,
   support: [...READING, "webhooks:operate"],
@@ -24,11 +25,20 @@ export const ROLES: Record<Role, readonly Permission[]> = {
 
 export const ROLE_LABELS: Record<Role, string> = { viewer: "Viewer", support: "Support", admin: "Admin" };
 
+/** What a key of this level gets from a role. @throws ApiError 400 for an identity's key, which cannot fill one */
+export function permissionsOfRole(role: Role, level: KeyLevel): Permission[] {
+  if (level !== "identity") return atLevel(ROLES[role], level);
+  throw invalidRequest([{
+    path: "role",
+    message: "is not allowed for the level identity: list its permissions",
+  }]);
+}
+
 /** The role that allows exactly what the key may do at its level. An identity's key has none. */
 export function roleOf({ level, permissions }: Pick<KeyRow, "level" | "permissions">): Role | null {
   if (level === "identity") return null;
   return ROLE_NAMES.find((role) =>
-    atLevel(ROLES[role], level).every((one) => grants(permissions, one)) &&
+    permissionsOfRole(role, level).every((one) => grants(permissions, one)) &&
     permissions.every((one) => grants(ROLES[role], one))
   ) ?? null;
 }

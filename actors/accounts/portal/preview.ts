@@ -19,7 +19,7 @@ export async function previewSession(
 ): Promise<SessionRow> {
   if (session.portal || key.level === "identity" || !holds(key, "webhooks:operate")) throw notFound("route");
   await tenantInReach(kv, tenant, key);
-  const link = key.id.replace(PREFIX.key, PREFIX.portalLink) as Id<"portalLink">;
+  const link = key.id.replace(/^[a-z]+/, PREFIX.portalLink) as Id<"portalLink">;
   const permissions = grantedBy(key, "manage");
   return { ...session, portal: { link, tenant_id: tenant, permissions } };
 }

@@ -108,7 +108,7 @@ class Pylota(Routes):
     def portal(self, tenant: str, *, mode: str = "manage") -> Dict[str, Any]:
         """Makes a link that signs a customer in to his own page. Returns `{"url", "expires_at"}`.
 
-        `mode` is `manage` or `read`.
+        `mode` is `manage`, `operate` or `read`.
         """
         link: Dict[str, Any] = self.portal_links.create(tenant, {"mode": mode})
         return link

@@ -41,7 +41,7 @@ export type Choices = (readonly [id: string, name: string])[] | null;
 
 export async function choicesOf(c: ConsoleContext, what: "tenants" | "partners"): Promise<Choices> {
   const { key } = c.visitor;
-  if (!holds(key, `${what}:manage`)) return null;
+  if (!holds(key, `${what}:read`)) return null;
   type Named = Pick<TenantShown, "id" | "name"> & Partial<TenantShown>;
   const { data, next_cursor } = await c.api.call<List<Named>>(`GET /v1/${what}`, { query: { limit: "100" } });
   if (next_cursor !== null) return null;

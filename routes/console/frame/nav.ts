@@ -34,7 +34,7 @@ export function navigation(place: Place, visitor: Visitor): [heading: string, Na
     isTenant = place.tenant !== null && !isIdentity;
   const to = (path: string, needs: Permission): string | false =>
     holds(key, needs) && `/console/${place.path}${path}`;
-  const tenant = isTenant && (to("/settings", "tenants:manage") || to("/email-alerts", "webhooks:read"));
+  const tenant = isTenant && (to("/settings", "tenants:read") || to("/email-alerts", "webhooks:read"));
   const groups: Record<string, Entry[]> = {
     Monitor: [
       ["dashboard", "Dashboard", "layoutDashboard", to("", "webhooks:read")],
@@ -53,11 +53,16 @@ export function navigation(place: Place, visitor: Visitor): [heading: string, Na
         "portal",
         "Portal",
         "appWindow",
-        (isTenant || ownsPortal(place, visitor)) && to("/portal", "webhooks:manage"),
+        (isTenant || ownsPortal(place, visitor)) && to("/portal", "webhooks:operate"),
       ],
     ],
     Admin: [
-      ["system", "System", "server", holds(key, "platform:ops") && "/console/system"],
+      [
+        "system",
+        "System",
+        "server",
+        key.level === "platform" && holds(key, "platform:read") && "/console/system",
+      ],
       [
         "settings",
         "Settings",

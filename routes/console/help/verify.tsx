@@ -73,7 +73,7 @@ export async function verifyPage(c: ConsoleContext): Promise<View> {
             ))}
           </Menu>
         )}
-        {row && holds(key, "webhooks:manage") && (
+        {row && holds(key, "webhooks:operate") && (
           <a class="button primary" href={`/console/endpoints/${row.id}/test`} data-dialog>Send test</a>
         )}
       </Head>
@@ -133,7 +133,7 @@ async function fillFor(
   row: EndpointRow | null,
 ): Promise<ReceiverFill & { types: string[] }> {
   const { own, service, mail, mailInUse } = await typesFor(c, place), { key } = c.visitor;
-  const maySeeTypes = holds(key, "events:read") || holds(key, "webhooks:manage");
+  const maySeeTypes = holds(key, "events:read") || holds(key, "webhooks:operate");
   const types = [...maySeeTypes ? own : [], ...mailInUse ? mail : [], ...service]
     .flatMap((family) => family.types.map(({ name }) => name))
     .filter((name) => row === null || takes(row.events, name));

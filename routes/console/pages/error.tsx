@@ -1,4 +1,5 @@
 /** The body of an error's page. It repeats nothing of the request, so that missing and out of reach are the same bytes. */
+import { ROLE_LABELS, roleOf } from "../../../actors/accounts/keys/roles.ts";
 import type { ApiError } from "../../../lib/errors.ts";
 import { Support } from "../frame/document.tsx";
 import type { Look } from "../look.ts";
@@ -14,6 +15,13 @@ function explain(error: ApiError | null, visitor: Visitor | null): [problem: str
   }
   if (visitor?.portal && error.details?.required) {
     return ["Your link does not allow this.", "Ask whoever gave you the link for one that does."];
+  }
+  const role = visitor && error.details?.required ? roleOf(visitor.key) : null;
+  if (role !== null && role !== "admin") {
+    return [
+      `Your role, ${ROLE_LABELS[role]}, does not allow this.`,
+      "Ask an admin to do it, or for another role.",
+    ];
   }
   const retry = "Reload the page in a moment. If you changed something, first check whether it was saved.";
   return [error.message, error.code === "unavailable" ? retry : error.fix];

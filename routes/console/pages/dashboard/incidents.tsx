@@ -207,7 +207,7 @@ const RESENT: readonly Incident["cause"][] = [
 
 function actionOf(c: ConsoleContext, incident: Incident, place: Place): Html {
   const { cause, endpoints } = incident, { key } = c.visitor, ids = endpoints.map(({ row }) => row.id);
-  if (ids.length === 0 || !holds(key, "webhooks:manage") || key.level === "identity") return null;
+  if (ids.length === 0 || !holds(key, "webhooks:operate") || key.level === "identity") return null;
   const base = `/console/endpoints/${ids[0]}`,
     which = <span class="sr">{`: ${endpointsText(incident)}`}</span>;
   const button = (action: string, text: string, values?: Record<string, string>): Html => (

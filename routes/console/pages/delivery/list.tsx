@@ -11,7 +11,7 @@ import { HttpStatus } from "../../parts/attempt_status.tsx";
 import type { ConsoleContext, Html } from "../../table.ts";
 import { toInputTime } from "../../time/input.ts";
 import { Empty, Field, Icon, Live, Moment, SearchBox, StatusBadge, statusWord, Tabs } from "../../ui/kit.ts";
-import { mayManage } from "../endpoint/acts.tsx";
+import { mayOperate } from "../endpoint/acts.tsx";
 import { baseOf, type EndpointProps } from "../endpoint/frame.tsx";
 import { TypeName } from "../events/cells.tsx";
 import { ExportMenu } from "../export/menu.tsx";
@@ -189,7 +189,7 @@ function NoDeliveries({ c, endpoint, list }: ListProps): Html {
     const clear = <a class="button" href={`${base}#deliveries`}>Clear filters</a>;
     return <Empty title="No deliveries match" icon="search" action={clear} />;
   }
-  const mayTest = mayManage(c.visitor, endpoint) && !isUnverified(endpoint.row);
+  const mayTest = mayOperate(c.visitor, endpoint) && !isUnverified(endpoint.row);
   return (
     <Empty title="No deliveries yet" icon="send">
       {mayTest && (

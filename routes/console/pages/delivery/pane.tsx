@@ -11,7 +11,7 @@ import { offers } from "../../offers.ts";
 import { HttpStatus } from "../../parts/attempt_status.tsx";
 import type { Html } from "../../table.ts";
 import { Code, Form, Icon, Moment, type Status, StatusBadge } from "../../ui/kit.ts";
-import { mayManage } from "../endpoint/acts.tsx";
+import { mayOperate } from "../endpoint/acts.tsx";
 import { baseOf, type EndpointProps } from "../endpoint/frame.tsx";
 import { STATUS_OF, TypeName } from "../events/cells.tsx";
 import { AttemptDetails, type AttemptProps, unsentAdvice } from "./exchange.tsx";
@@ -33,7 +33,7 @@ export function DeliveryPane(p: DeliveryProps & { typeSent: string | undefined }
   const status = deliveryStatus(endpoint.row, delivery);
   const chosen = attempts.find(({ attempt }) => String(attempt) === c.query.get("attempt")) ??
     attempts.at(-1);
-  const mayResend = mayManage(c.visitor, endpoint) && offers(c, "resend") && endpoint.row.enabled &&
+  const mayResend = mayOperate(c.visitor, endpoint) && offers(c, "resend") && endpoint.row.enabled &&
     event.type !== "webhook.test" && !event.erased && status !== "pending";
   const ids = <code class="muted clip">{givenId === null || givenId === id ? id : `${givenId} · ${id}`}
   </code>;

@@ -3,9 +3,13 @@ import { holds } from "../../../../actors/accounts/reach.ts";
 import type { Endpoint } from "../../reach.ts";
 import { type ConsoleContext, redirect, type View, type Visitor } from "../../table.ts";
 
-/** Whether the forms of an endpoint are shown. The API's rows check again what the key may do. */
-export const mayManage = ({ key }: Visitor, { row }: Pick<Endpoint, "row">): boolean =>
-  holds(key, "webhooks:manage") && key.level !== "identity" && row.deleted_at === null;
+/** Whether resending, testing, pausing and enabling are offered. The API's rows check again what the key may do. */
+export const mayOperate = ({ key }: Visitor, { row }: Pick<Endpoint, "row">): boolean =>
+  holds(key, "webhooks:operate") && key.level !== "identity" && row.deleted_at === null;
+
+/** Whether the endpoint's other forms are offered too. */
+export const mayManage = (visitor: Visitor, endpoint: Pick<Endpoint, "row">): boolean =>
+  mayOperate(visitor, endpoint) && holds(visitor.key, "webhooks:manage");
 
 export async function setState(
   c: ConsoleContext,

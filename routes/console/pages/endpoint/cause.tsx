@@ -14,6 +14,7 @@ import { offers } from "../../offers.ts";
 import { outcomeText } from "../../status.tsx";
 import type { Html } from "../../table.ts";
 import { type Tone, toneOf } from "../../ui/kit.ts";
+import { mayOperate } from "./acts.tsx";
 import { baseOf } from "./frame.tsx";
 import type { StateProps } from "./incident.tsx";
 
@@ -61,7 +62,7 @@ function holdOf({ c, endpoint: { row }, state }: StateProps): IncidentCause | nu
     };
   }
   if (row.paused_at) {
-    const hint = "Events wait until you resume.";
+    const hint = `Events wait until ${mayOperate(c.visitor, { row }) ? "you resume" : "it is resumed"}.`;
     return {
       name: "paused",
       tone: "idle",

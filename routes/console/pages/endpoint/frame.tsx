@@ -7,7 +7,7 @@ import type { Endpoint, Place } from "../../reach.ts";
 import { EndpointBadge } from "../../status.tsx";
 import type { ConsoleContext, Html } from "../../table.ts";
 import { Copy, Form, Icon, Menu } from "../../ui/kit.ts";
-import { mayManage } from "./acts.tsx";
+import { mayManage, mayOperate } from "./acts.tsx";
 import { SettingNotices } from "./settings/notices.tsx";
 import { AudienceMark } from "../../parts/audience.tsx";
 
@@ -21,7 +21,7 @@ export interface EndpointProps {
 /** @param p.hasUndelivered makes "Resend…" the primary button */
 export function EndpointHead(p: EndpointProps & { hasUndelivered?: boolean }): Html {
   const { c, endpoint } = p, { row, place } = endpoint, base = baseOf(row);
-  const manage = mayManage(c.visitor, endpoint), isBelow = c.url.pathname !== base;
+  const operates = mayOperate(c.visitor, endpoint), isBelow = c.url.pathname !== base;
   return (
     <>
       <a class="back" href={isBelow ? base : `/console/${place.path}/endpoints`}>
@@ -44,7 +44,7 @@ export function EndpointHead(p: EndpointProps & { hasUndelivered?: boolean }): H
           </div>
         </div>
         <div class="row actions">
-          {manage && !isUnverified(row) && (
+          {operates && !isUnverified(row) && (
             <a class="button" href={`${base}/test`} data-dialog>
               <Icon name="send" />Send test
             </a>
@@ -54,12 +54,12 @@ export function EndpointHead(p: EndpointProps & { hasUndelivered?: boolean }): H
               <Icon name="settings2" />Settings
             </a>
           )}
-          {manage && offers(c, "resend") && (
+          {operates && offers(c, "resend") && (
             <a class={p.hasUndelivered ? "button primary" : "button"} href={`${base}/resend`} data-dialog>
               Resend…
             </a>
           )}
-          {manage && <MoreActions {...p} />}
+          {operates && <MoreActions {...p} />}
         </div>
       </div>
       <SettingNotices c={c} endpoint={endpoint} />
@@ -72,10 +72,15 @@ function MoreActions({ c, endpoint: { row } }: EndpointProps): Html {
   const act = (verb: string): Html => (
     <Act c={c} class="" action={`${base}/${verb.toLowerCase()}`}>{verb}</Act>
   );
+  const pause = row.enabled && !isUnverified(row) && act(row.paused_at ? "Resume" : "Pause");
+  if (!mayManage(c.visitor, { row })) {
+    const only = row.enabled ? pause : act("Enable");
+    return only ? <Menu id="endpoint-actions">{only}</Menu> : null;
+  }
   return (
     <Menu id="endpoint-actions">
       <a href={`${base}/rotate-secret`} data-dialog>Rotate secret…</a>
-      {row.enabled && !isUnverified(row) && act(row.paused_at ? "Resume" : "Pause")}
+      {pause}
       <a href={`${base}/cancel`} data-dialog>Cancel deliveries…</a>
       {act(row.enabled ? "Disable" : "Enable")}
       <a class="toned bad" href={`${base}/delete`} data-dialog>Delete…</a>

@@ -5,7 +5,7 @@ import { offers } from "../../offers.ts";
 import { type ConsoleContext, type Html, redirect, type View } from "../../table.ts";
 import { Card, Moment, Pill, Table, Th } from "../../ui/kit.ts";
 import { paneHref } from "../delivery/links.ts";
-import { mayManage } from "./acts.tsx";
+import { mayManage, mayOperate } from "./acts.tsx";
 import { LATE_MS } from "./cause.tsx";
 import { Act, baseOf, type EndpointProps } from "./frame.tsx";
 
@@ -68,14 +68,16 @@ function Owner({ c, endpoint, event }: EndpointProps & { event: OrderShown["firs
       </td>
       <td class="num">{count(event.behind)}</td>
       <td class="num">
-        {mayManage(c.visitor, endpoint) && (
+        {mayOperate(c.visitor, endpoint) && (
           <>
             {endpoint.row.enabled && offers(c, "resend") && (
               <Act c={c} class="button small" action={`${base}/events/${id}/resend`}>Resend{which}</Act>
             )}{" "}
-            <Act c={c} class="button small" action={`${base}/skip`} fields={{ event_id: id }}>
-              Skip{which}
-            </Act>
+            {mayManage(c.visitor, endpoint) && (
+              <Act c={c} class="button small" action={`${base}/skip`} fields={{ event_id: id }}>
+                Skip{which}
+              </Act>
+            )}
           </>
         )}
       </td>

@@ -41,7 +41,7 @@ export function DeliveryTable(
 
 function DeliveryRow({ c, event, one }: { c: ConsoleContext; event: string; one: NamedDelivery }): Html {
   const { name, row, webhook_id } = one, base = `/console/endpoints/${webhook_id}`, status = statusOf(one);
-  const mayAct = holds(c.visitor.key, "webhooks:manage") && c.visitor.key.level !== "identity";
+  const mayAct = holds(c.visitor.key, "webhooks:operate") && c.visitor.key.level !== "identity";
   const mayResend = mayAct && offers(c, "resend") && row?.enabled !== false &&
     one.replayable_until !== null && status !== "pending";
   const made = attemptsMade(one.attempts), last = made.at(-1) ?? one.attempts.at(-1);
@@ -66,7 +66,7 @@ function DeliveryRow({ c, event, one }: { c: ConsoleContext; event: string; one:
         <Details one={one} now={c.now} />
       </td>
       <td class="num">
-        {mayAct && one.holds_up && (
+        {mayAct && one.holds_up && holds(c.visitor.key, "webhooks:manage") && (
           <Act c={c} class="button small" action={`${base}/skip`} fields={{ event_id: event }}>
             Skip<span class="sr">{` it at ${name}`}</span>
           </Act>

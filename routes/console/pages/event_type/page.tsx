@@ -136,7 +136,7 @@ async function details(
             <Icon name="download" />JSON Schema
           </a>
         )}
-        {endpoints.length > 0 && holds(c.visitor.key, "webhooks:manage") && (
+        {endpoints.length > 0 && holds(c.visitor.key, "webhooks:operate") && (
           <Menu
             id="test-menu"
             text={

@@ -1,7 +1,19 @@
 /** The permissions, presets and expiries that the form of a new API key offers. */
+import { atLevel, withoutIncluded } from "../../../../actors/accounts/keys/permissions.ts";
+import {
+  permissionsOfRole,
+  type Role,
+  ROLE_LABELS,
+  ROLE_NAMES,
+} from "../../../../actors/accounts/keys/roles.ts";
 import { holds } from "../../../../actors/accounts/reach.ts";
 import { DAY_MS } from "../../../../lib/limits.ts";
-import { type KeyRow, type Permission, permission } from "../../../../lib/store/rows/control.ts";
+import {
+  type KeyLevel,
+  type KeyRow,
+  type Permission,
+  permission,
+} from "../../../../lib/store/rows/control.ts";
 import { fromInputTime } from "../../time/input.ts";
 
 export const PERMISSION_HINTS: Record<Permission, string> = {
@@ -25,27 +37,50 @@ export const PERMISSION_HINTS: Record<Permission, string> = {
 
 interface Preset {
   label: string;
-  permissions: Permission[];
+  hint: string;
+  permissions: readonly Permission[];
 }
 
-const PRESETS: Record<string, Preset> = {
-  send: { label: "Send events", permissions: ["events:write"] },
-  application: {
-    label: "Application backend",
-    permissions: ["events:write", "events:read", "webhooks:manage", "tenants:manage"],
-  },
-  endpoints: { label: "Manage endpoints", permissions: ["webhooks:manage", "events:read"] },
-  read: { label: "Read only", permissions: ["webhooks:read", "events:read"] },
+const ROLE_HINTS: Record<Role, string> = {
+  viewer: "Reads everything but secrets",
+  support: "Also resends, tests and pauses",
+  admin: "Does everything",
 };
 
 export const heldBy = (key: KeyRow): Permission[] => permission.options.filter((one) => holds(key, one));
 
-/** The presets that a key may grant, by their value in the form. */
-export function presetsFor(key: KeyRow): Map<string, Preset> {
-  const held = Object.entries(PRESETS).filter(([, { permissions }]) =>
-    permissions.every((one) => holds(key, one))
+/** The presets that `key` may grant to a new key of this level, by their value in the form. */
+export function presetsFor(key: KeyRow, level: KeyLevel): Map<string, Preset> {
+  const creating = atLevel(["tenants:create"], level).filter((one) => holds(key, one));
+  const presets: Record<string, Preset> = {
+    send: {
+      label: "Send events",
+      hint: creating.length > 0 ? "Also for new tenants" : "Nothing else",
+      permissions: ["events:send", ...creating],
+    },
+    application: {
+      label: "Application backend",
+      hint: "Events, event types, endpoints and tenants",
+      permissions: ["events:write", "events:read", "webhooks:manage", "tenants:manage"],
+    },
+    endpoints: {
+      label: "Manage endpoints",
+      hint: "Also reads events",
+      permissions: ["webhooks:manage", "events:read"],
+    },
+    read: { label: "Read only", hint: "Endpoints and events", permissions: ["webhooks:read", "events:read"] },
+  };
+  for (const role of level === "identity" ? [] : ROLE_NAMES) {
+    presets[role] = {
+      label: ROLE_LABELS[role],
+      hint: ROLE_HINTS[role],
+      permissions: permissionsOfRole(role, level),
+    };
+  }
+  presets.all = { label: "All your permissions", hint: "", permissions: withoutIncluded(heldBy(key)) };
+  return new Map(
+    Object.entries(presets).filter(([, { permissions }]) => permissions.every((one) => holds(key, one))),
   );
-  return new Map([...held, ["all", { label: "All permissions of your own key", permissions: heldBy(key) }]]);
 }
 
 const EXPIRY_DAYS = [7, 30, 90, 365];

@@ -1,7 +1,7 @@
-/** The form that creates an API key. It offers only what the visitor's own key may grant. */
+/** The form that creates an API key. It offers only what the visitor may grant. */
 import { Check, Dialog } from "../../ui/kit.ts";
 import { ApiError } from "../../../../lib/errors.ts";
-import type { KeyLevel } from "../../../../lib/store/rows/control.ts";
+import { type KeyLevel, keyLevel } from "../../../../lib/store/rows/control.ts";
 import { ChoiceField, type Choices, choicesOf, TextField, typed } from "../../forms/fields.tsx";
 import { type Refusal, refusalAt, RefusalNote, refusalOf } from "../../forms/refusal.tsx";
 import { type Place, placeOf } from "../../reach.ts";
@@ -32,7 +32,8 @@ function levelsAt({ visitor: { key } }: ConsoleContext, place: Place): [KeyLevel
 
 async function create(c: ConsoleContext, place: Place): Promise<KeyShown | Refusal> {
   const { form, visitor: { key } } = c, level = form.get("level"), preset = form.get("preset") ?? "custom";
-  const permissions = presetsFor(key).get(preset)?.permissions ?? form.getAll("permissions");
+  const presets = presetsFor(key, keyLevel.safeParse(level).data ?? key.level);
+  const permissions = presets.get(preset)?.permissions ?? form.getAll("permissions");
   if (permissions.length === 0) return refusalAt("permissions", "choose at least one");
   const body = {
     name: typed(form, "name"),
@@ -91,7 +92,7 @@ export async function createKeyPage(c: ConsoleContext): Promise<PageView> {
         {place.scope.level === "platform" && choice("partner", partners)}
         {place.tenant === null && choice("tenant", tenants)}
       </fieldset>
-      <Permissions c={c} error={result?.errors.get("permissions")} />
+      <Permissions c={c} level={levels[0]![0]} error={result?.errors.get("permissions")} />
       <div class="field reveals">
         <label class="label" for="expiry">Expires</label>
         <select class="input" id="expiry" name="expiry">
@@ -114,16 +115,22 @@ export async function createKeyPage(c: ConsoleContext): Promise<PageView> {
 }
 
 function Permissions(
-  { c: { form, visitor: { key } }, error }: { c: ConsoleContext; error: string | undefined },
+  { c: { form, visitor: { key } }, level, error }: {
+    c: ConsoleContext;
+    level: KeyLevel;
+    error: string | undefined;
+  },
 ): Html {
-  const presets = [...presetsFor(key)], chosen = form.get("preset") ?? presets[0]![0];
+  const offered = presetsFor(key, level);
+  if (offered.has("admin")) offered.delete("all");
+  const presets = [...offered], chosen = form.get("preset") ?? presets[0]![0];
   const ticked = form.getAll("permissions");
   return (
     <fieldset id="permissions" class="reveals field">
       <legend class="label">Permissions</legend>
-      {presets.map(([value, { label, permissions }]) => (
+      {presets.map(([value, { label, hint }]) => (
         <Check type="radio" name="preset" value={value} checked={value === chosen}>
-          {label} <small>{permissions.join(", ")}</small>
+          {label} <small>{hint}</small>
         </Check>
       ))}
       <Check type="radio" name="preset" value="custom" checked={chosen === "custom"}>Custom</Check>

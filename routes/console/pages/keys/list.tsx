@@ -40,7 +40,7 @@ export async function keyListPage(c: ConsoleContext): Promise<PageView> {
     },
   });
   const names = await scopeNames(reach, list.data);
-  const head = ["Key", "Status", "Scope", "Permissions", "Added", "Expires", null].map((text) => (
+  const head = ["Key", "Status", "Scope", "Role or permissions", "Added", "Expires", null].map((text) => (
     <Th>{text}</Th>
   ));
   const rows = list.data.map((shown) => keyRow(c, shown, names.get(placePathOf(shown))));

@@ -1,6 +1,6 @@
 /** What the pages of API keys share: a key as the API returns it, its scope and state, and the page of a new secret. */
-import { holds } from "../../../../actors/accounts/reach.ts";
-import { type KeyLevel, type Permission, permission } from "../../../../lib/store/rows/control.ts";
+import { type Role, ROLE_LABELS } from "../../../../actors/accounts/keys/roles.ts";
+import type { KeyLevel, Permission } from "../../../../lib/store/rows/control.ts";
 import type { Place } from "../../reach.ts";
 import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
 import { Card, Facts, Head, Moment, Note, Pill, Secret, Tabs } from "../../ui/kit.ts";
@@ -14,6 +14,7 @@ export interface KeyShown {
   tenant_id: string | null;
   identity_id: string | null;
   permissions: Permission[];
+  role: Role | null;
   expires_at: string | null;
   revoked_at: string | null;
   created_at: string;
@@ -41,8 +42,8 @@ export const KeyState = ({ shown, now }: { shown: KeyShown; now: number }): Html
     ? <Pill tone="ok">Active</Pill>
     : <Pill tone="idle">{shown.revoked_at === null ? "Expired" : "Revoked"}</Pill>;
 
-export const permissionsText = (key: KeyShown): string =>
-  permission.options.every((one) => holds(key, one)) ? "All" : key.permissions.join(", ");
+export const permissionsText = ({ role, permissions }: KeyShown): string =>
+  role ? ROLE_LABELS[role] : permissions.join(", ");
 
 export const KeyFacts = ({ shown, place, now }: { shown: KeyShown; place: Place; now: number }): Html => (
   <Facts

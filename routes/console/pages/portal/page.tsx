@@ -1,5 +1,6 @@
 /** The console's Portal page: the snippet to paste and a preview, with branding and options, or with a tenant's links. */
 import { previewTenant } from "../../../../actors/accounts/portal/preview.ts";
+import { holds } from "../../../../actors/accounts/reach.ts";
 import { PORTAL_LINK_SNIPPET, portalSnippet } from "../../../../clients/portal_snippet.ts";
 import { notFound } from "../../../../lib/errors.ts";
 import { scopeDenied } from "../../../server/scope.ts";
@@ -10,7 +11,7 @@ import { nameFor, type Place, placeOf } from "../../reach.ts";
 import type { ConsoleContext, ConsoleRow, View } from "../../table.ts";
 import { get, moved, page, post, redirect } from "../../table.ts";
 import { Card, Check, Code, Empty, Head } from "../../ui/kit.ts";
-import { createLink, type Link, LinkCard } from "./links.tsx";
+import { ChooseTenantCard, createLink, type Link, LinkCard } from "./links.tsx";
 import { BrandingCard, LABELS, OptionsCard, saveBranding, saveOptions } from "./settings.tsx";
 
 type Outcome = { status: number; link?: Link; branding?: Refusal; "portal-options"?: Refusal };
@@ -43,12 +44,16 @@ async function portalPage(c: ConsoleContext, outcome: Outcome = { status: 200 })
         <Code id="snippet" label="2. Put it in a page of an allowed origin" text={snippet} />
       </div>
       <div class="columns top">
-        {place.tenant ? <LinkCard c={c} link={outcome.link} /> : (
-          <div class="stack">
-            <BrandingCard c={c} refusal={outcome.branding ?? null} />
-            <OptionsCard c={c} refusal={outcome["portal-options"] ?? null} />
-          </div>
-        )}
+        {place.tenant
+          ? <LinkCard c={c} link={outcome.link} />
+          : !holds(key, "webhooks:manage")
+          ? <ChooseTenantCard />
+          : (
+            <div class="stack">
+              <BrandingCard c={c} refusal={outcome.branding ?? null} />
+              <OptionsCard c={c} refusal={outcome["portal-options"] ?? null} />
+            </div>
+          )}
         <Card
           id="preview"
           title="Preview"
@@ -76,10 +81,10 @@ const saveRow = (id: keyof Outcome, save: (c: ConsoleContext) => Promise<void>):
   });
 
 export const portalSetupRows: readonly ConsoleRow[] = [
-  get("/{scope}/portal", "webhooks:manage", portalPage),
+  get("/{scope}/portal", "webhooks:operate", portalPage),
   saveRow("branding", saveBranding),
   saveRow("portal-options", saveOptions),
-  post("/{scope}/access", "webhooks:manage", async (c) => {
+  post("/{scope}/access", "webhooks:operate", async (c) => {
     if (!(await portalPlace(c)).tenant) throw notFound("route");
     return await portalPage(c, { status: 201, link: await createLink(c) });
   }),

@@ -28,7 +28,7 @@ const FAILS_AGAIN = "The endpoint is still failing. The remaining events keep th
 export async function ResendProgress(
   { c, endpoint: { row } }: { c: ConsoleContext; endpoint: Endpoint },
 ): Promise<Html> {
-  const { key } = c.visitor, mayChange = holds(key, "webhooks:manage") && offers(c, "resend");
+  const { key } = c.visitor, mayChange = holds(key, "webhooks:operate") && offers(c, "resend");
   const resends = key.level === "identity" ? [] : await c.services.resender.progress(row.id);
   const note = resends.length > 0 && c.query.get("done") === "resend" ? null : ResendNote({ c });
   return (

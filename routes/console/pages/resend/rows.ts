@@ -8,10 +8,10 @@ import { changeResend } from "./progress.tsx";
 export const resendRows: readonly ConsoleRow[] = [
   ...ofFeature("resend", [
     ...[get, post].flatMap((row) => [
-      row(`${ENDPOINT}/resend`, "webhooks:manage", resendDialog),
-      row("/{scope}/resend", "webhooks:manage", incidentDialog),
+      row(`${ENDPOINT}/resend`, "webhooks:operate", resendDialog),
+      row("/{scope}/resend", "webhooks:operate", incidentDialog),
     ]),
-    post(`${ENDPOINT}/recoveries/{recovery_id}`, "webhooks:manage", changeResend),
+    post(`${ENDPOINT}/recoveries/{recovery_id}`, "webhooks:operate", changeResend),
   ]),
   ...[get, post].map((row) => row(`${ENDPOINT}/cancel`, "webhooks:manage", cancelDialog)),
   moved(`${ENDPOINT}/recover`, `${ENDPOINT}/resend?what=dead&what=missed`),

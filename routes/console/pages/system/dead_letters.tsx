@@ -1,4 +1,5 @@
 /** Dead letters: jobs that kept failing on our side, each with a button that puts it back in line. */
+import { holds } from "../../../../actors/accounts/reach.ts";
 import { ApiError } from "../../../../lib/errors.ts";
 import type { EndpointId } from "../../../../lib/ids.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
@@ -16,6 +17,7 @@ export async function deadLettersCard(c: ConsoleContext): Promise<Html> {
   });
   const ids = list.data.flatMap(({ webhook_id }) => webhook_id === null ? [] : [webhook_id as EndpointId]);
   const rows = await endpointRows({ kv: c.services.kv, key: c.visitor.key }, ids);
+  const mayResend = holds(c.visitor.key, "platform:ops");
   const row = ({ id, kind, error, events, webhook_id, created_at }: DeadLetterShown): Html => {
     const endpoint = rows.find((one) => one?.id === webhook_id);
     return (
@@ -36,17 +38,23 @@ export async function deadLettersCard(c: ConsoleContext): Promise<Html> {
         </td>
         <td class="num">
           <CopyId id={id} />
-          <Act c={c} class="button small" action={`/console/dead-letters/${id}/redrive`}>
-            Resend<span class="sr">{` ${id}`}</span>
-          </Act>
+          {mayResend && (
+            <Act c={c} class="button small" action={`/console/dead-letters/${id}/redrive`}>
+              Resend<span class="sr">{` ${id}`}</span>
+            </Act>
+          )}
         </td>
       </tr>
     );
   };
   const head = ["Error", "Endpoint", "Events", "Since", null].map((text) => <Th>{text}</Th>);
   const hint = list.data.length > 0 && [
-    "These jobs failed 13 times inside the service. Fix the cause, then resend.",
-    list.data.length > 1 && <Act key="all" c={c} action="/console/dead-letters/redrive">Resend all</Act>,
+    `These jobs failed 13 times inside the service. ${
+      mayResend ? "Fix the cause, then resend." : "An admin can resend them."
+    }`,
+    mayResend && list.data.length > 1 && (
+      <Act key="all" c={c} action="/console/dead-letters/redrive">Resend all</Act>
+    ),
   ];
   return (
     <Card id="dead-letters" title="Dead letters" hint={hint} flush footer={pager(c.url, list.next_cursor)}>

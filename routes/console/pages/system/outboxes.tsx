@@ -1,4 +1,5 @@
 /** The outboxes in applications' databases: what waits, what was rejected, and what to do about it. */
+import { holds } from "../../../../actors/accounts/reach.ts";
 import { correction, whyStopped } from "../../../../actors/outbox/relay/outboxes.ts";
 import { HelpLink } from "../../help/links.tsx";
 import type { OutboxRow } from "../../../../lib/store/rows/outboxes.ts";
@@ -52,6 +53,7 @@ function Outbox(p: OutboxProps): Html {
   const { c, row } = p, stopped = whyStopped(row, c.now), { name, waiting, oldest_at, refused } = row;
   const fault = stopped === null ? null : faultWords(stopped, row, c.now),
     more = refused.count - refused.events.length;
+  const mayChange = holds(c.visitor.key, "platform:ops");
   const byReason = Map.groupBy(refused.events, ({ type, message }) => `${type} ${message}`);
   return (
     <div class="card-body stack outbox">
@@ -59,7 +61,7 @@ function Outbox(p: OutboxProps): Html {
         <h3 class="break">{name}</h3>
         {fault ? <Pill tone="bad">Stopped</Pill> : <Pill tone="ok">Running</Pill>}
         <span class="push">
-          {fault && <Act c={c} action="/console/outboxes/forget" fields={{ name }}>Remove</Act>}
+          {fault && mayChange && <Act c={c} action="/console/outboxes/forget" fields={{ name }}>Remove</Act>}
         </span>
       </div>
       <Facts
@@ -72,7 +74,8 @@ function Outbox(p: OutboxProps): Html {
       />
       {fault && (
         <Note tone="bad" title={fault[0]}>
-          {fault[1]} {stopped !== "silent" && "If it is no longer in PM_OUTBOX, remove it from this list."}
+          {fault[1]}{" "}
+          {mayChange && stopped !== "silent" && "If it is no longer in PM_OUTBOX, remove it from this list."}
         </Note>
       )}
       {Array.from(byReason.values(), (events) => <Rejected {...p} events={events} />)}
@@ -94,7 +97,8 @@ function Rejected(
     >
       <div class="stack tight">
         <p>{message} {fix}</p>
-        {unknown.includes(type) && (
+        {unknown.includes(type) && holds(c.visitor.key, "platform:ops") &&
+          holds(c.visitor.key, "events:write") && (
           <div>
             <RegisterType c={c} type={type} />
           </div>

@@ -5,7 +5,7 @@ import { forgetOutbox, registerType } from "./outboxes.tsx";
 import { systemPage } from "./page.tsx";
 
 export const systemRows: readonly ConsoleRow[] = [
-  get("/system", "platform:ops", systemPage),
+  get("/system", "platform:read", systemPage),
   moved("/dead-letters", "/system#dead-letters"),
   post("/dead-letters/redrive", "platform:ops", redriveAll),
   post("/dead-letters/{dead_letter_id}/redrive", "platform:ops", redrive),

@@ -33,8 +33,8 @@ export async function storedAt(
   const [usage = null] = tenant === null ? [] : await storage.usageOf([tenant]);
   return {
     usage,
-    showsFigures: key.level !== "identity" && holds(key, "tenants:manage"),
-    room: scope.level === "platform" && holds(key, "platform:ops") ? storage.disk.room : null,
+    showsFigures: key.level !== "identity" && holds(key, "tenants:read"),
+    room: scope.level === "platform" && holds(key, "platform:read") ? storage.disk.room : null,
     keptDays: tenant?.policy.retention.events_days ?? 0,
   };
 }

@@ -8,7 +8,7 @@ import { CopyId, Head, type Tab, Tabs } from "../../ui/kit.ts";
 
 export function TenantHead({ c, place }: { c: ConsoleContext; place: Place }): Html {
   const tabs = permittedTabs(c, place, [
-    ["settings", "Settings", "tenants:manage"],
+    ["settings", "Settings", "tenants:read"],
     ["email-alerts", "E-mail alerts", "webhooks:read"],
   ]);
   return (

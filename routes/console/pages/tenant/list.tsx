@@ -36,7 +36,7 @@ import {
 
 export async function tenantsPage(c: ConsoleContext): Promise<PageView> {
   if (!reachesTenants(c.visitor)) throw notFound("route");
-  const { key } = c.visitor, view = c.query.get("view"), mayList = holds(key, "tenants:manage");
+  const { key } = c.visitor, view = c.query.get("view"), mayList = holds(key, "tenants:read");
   const search = (c.query.get("q") ?? "").slice(0, MAX_SEARCH_CHARS).trim();
   const health = mayList && holds(key, "webhooks:read")
     ? await healthOfTenants(c.services, scopeOf(key))
@@ -55,13 +55,13 @@ export async function tenantsPage(c: ConsoleContext): Promise<PageView> {
       </>,
     ));
   }
-  if (key.level === "platform" && holds(key, "partners:manage")) tabs.push(tab("partners", "Partners"));
+  if (key.level === "platform" && holds(key, "partners:read")) tabs.push(tab("partners", "Partners"));
   return page(
     "Tenants",
     <>
       <Head title="Tenants">
         <a class="button" href={`/console/${homeOf(key)}`}>Switch to all tenants</a>
-        {mayList && (
+        {holds(key, "tenants:manage") && (
           <a class="button primary" href="/console/tenants/new" data-dialog>
             <Icon name="plus" />Add tenant
           </a>
@@ -78,7 +78,7 @@ export async function tenantsPage(c: ConsoleContext): Promise<PageView> {
         ? await tenantList(c, search, health)
         : (
           <Note tone="info" title="Your key cannot list tenants.">
-            It needs tenants:manage. Search for a tenant by its ID.
+            It needs tenants:read. Search for a tenant by its ID.
           </Note>
         )}
     </>,
@@ -152,7 +152,11 @@ async function tenantList(c: ConsoleContext, search: string, health: TenantsHeal
             {next && "Older tenants were not searched yet."}
           </Empty>
         )
-        : <Empty icon="building" title="No tenants yet">Add one for each of your customers.</Empty>}
+        : (
+          <Empty icon="building" title="No tenants yet">
+            {holds(key, "tenants:manage") && "Add one for each of your customers."}
+          </Empty>
+        )}
     </Card>
   );
 }

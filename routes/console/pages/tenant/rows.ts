@@ -8,8 +8,8 @@ import { tenantSettingsPage } from "./settings.tsx";
 export const tenantRows: readonly ConsoleRow[] = [
   get("/tenants", "session", tenantsPage),
   moved("/scopes", "/tenants"),
-  get("/tenant-deletions/{deleted_tenant_id}", "tenants:manage", tenantDeletionPage),
-  get("/{scope}/settings", "tenants:manage", tenantSettingsPage),
+  get("/tenant-deletions/{deleted_tenant_id}", "tenants:read", tenantDeletionPage),
+  get("/{scope}/settings", "tenants:read", tenantSettingsPage),
   post("/{scope}/settings", "tenants:manage", tenantSettingsPage),
   get("/{scope}/delete", "tenants:manage", deleteTenantPage),
   post("/{scope}/delete", "tenants:manage", deleteTenantPage),

@@ -52,12 +52,18 @@ export async function tenantSettingsPage(c: ConsoleContext): Promise<View> {
     countEndpoints(services.kv, [tenant]),
     storedAt(services, place, key),
   ]);
+  const mayChange = holds(key, "tenants:manage");
   const id = (text?: string): Html => text && <code>{escapeBidi(text)}</code>;
   const field = (props: Omit<EditedFieldProps, "form" | "error">): Html => (
-    <EditedField {...props} form={form} error={refused?.errors.get(props.name)} />
+    <EditedField
+      {...props}
+      {...!mayChange && { disabled: true }}
+      form={form}
+      error={refused?.errors.get(props.name)}
+    />
   );
   const names = NAMES.filter((name) =>
-    name === "name" || tenant[name] === undefined && key.level !== "tenant"
+    name === "name" || tenant[name] === undefined && key.level !== "tenant" && mayChange
   )
     .map((name) => field({ ...NAME_FIELDS[name], name, stored: tenant[name] ?? "" }));
   const policy = (fields: typeof POLICY_FIELDS): Html =>
@@ -71,6 +77,11 @@ export async function tenantSettingsPage(c: ConsoleContext): Promise<View> {
     Endpoints: policy(ENDPOINT_FIELDS),
     Events: policy(EVENT_FIELDS),
   };
+  const cards = Object.entries(sections).map(([title, fields]) => (
+    <Card title={title}>
+      <div class="columns">{fields}</div>
+    </Card>
+  ));
   return page(
     "Tenant settings",
     <>
@@ -102,19 +113,17 @@ export async function tenantSettingsPage(c: ConsoleContext): Promise<View> {
         </Card>
         <StorageCard stored={stored} />
       </div>
-      <Form c={c} action={here} label="Settings">
-        {Object.entries(sections).map(([title, fields]) => (
-          <Card title={title}>
-            <div class="columns">{fields}</div>
-          </Card>
-        ))}
-        <div class="row">
-          <button type="submit" class="button primary" data-busy="Saving…">Save</button>
-          {reachesTenants(c.visitor) && (
-            <a class="button push" href={`/console/${tenant.id}/delete`} data-dialog>Delete tenant…</a>
-          )}
-        </div>
-      </Form>
+      {!mayChange ? cards : (
+        <Form c={c} action={here} label="Settings">
+          {cards}
+          <div class="row">
+            <button type="submit" class="button primary" data-busy="Saving…">Save</button>
+            {reachesTenants(c.visitor) && (
+              <a class="button push" href={`/console/${tenant.id}/delete`} data-dialog>Delete tenant…</a>
+            )}
+          </div>
+        </Form>
+      )}
     </>,
     { place, nav: "tenants", ...refused && { status: 400 } },
   );

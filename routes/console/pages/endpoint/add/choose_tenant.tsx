@@ -101,6 +101,6 @@ async function matching(
   return [{
     id,
     name: nameFor(key, row),
-    external: holds(key, "tenants:manage") ? row.external_id ?? null : null,
+    external: holds(key, "tenants:read") ? row.external_id ?? null : null,
   }];
 }
