@@ -1,12 +1,12 @@
 /** The library's outbox: `actors/outbox/atomic_outbox.ts` with plain strings and an error of its own. */
 import * as z from "zod";
+import { auditWrites } from "../actors/audit/write.ts";
 import { eventChannels } from "../lib/events/channels.ts";
 import { ApiError } from "../lib/errors.ts";
 import { aKind, GIVEN_ID_RULE, parseGivenId, parseId } from "../lib/ids.ts";
 import { fieldErrors } from "../lib/json/validate.ts";
 import { realIds, realNow } from "../lib/runtime/ports.ts";
 import { makeOutbox as makeRows } from "../actors/outbox/atomic_outbox.ts";
-import { auditWrites } from "../actors/accounts/audit.ts";
 import { FIRST_USE_ACTION } from "../actors/event_types/first_use.ts";
 import { catalogue } from "../actors/owner_kinds.ts";
 import { stringify } from "../clients/js/internal/json.js";

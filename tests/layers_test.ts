@@ -20,6 +20,7 @@ const ROOMS: [name: string, files: RegExp][] = [
   ["lib/http", /^lib\/http\//],
   ["lib/destinations", /^lib\/destinations\//],
   ["actors/core", /^actors\/core\//],
+  ["actors/audit", /^actors\/audit\//],
   ["actors/event_types", /^actors\/event_types\//],
   ["actors/outbox", /^actors\/outbox\//],
   ...DELIVERY_LAYERS,

@@ -7,6 +7,8 @@ import { holds, scopeOf } from "./reach.ts";
 export interface Principal {
   /** Names it in audit rows, rate limits and CPU budgets: the id of an API key, or `outbox` for the relay. */
   id: Id<"key"> | "outbox";
+  /** The key that it stands for, from which audit rows take their actor. */
+  key?: KeyRow;
   /** The tenants it reaches: all, a partner's, or one. */
   scope: Scope;
   /** Whether a tenant that it names for the first time is created. */
@@ -16,6 +18,7 @@ export interface Principal {
 /** An identity-level key gets its tenant's scope: the route decides whether such a key is allowed. */
 export const principalOf = (key: KeyRow): Principal => ({
   id: key.id,
+  key,
   scope: scopeOf(key),
   mayCreateTenants: (key.level === "platform" || key.level === "partner") && holds(key, "tenants:create"),
 });

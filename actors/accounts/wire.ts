@@ -1,8 +1,8 @@
 /** Builds the accounts' part of the system. Their other commands are functions that take the system itself. */
 import type { TenantId } from "../../lib/ids.ts";
+import type { By } from "../audit/actor.ts";
 import type { Pipeline } from "../delivery/wire_pipeline.ts";
 import type { Owners } from "../outbox/owner.ts";
-import type { By } from "./audit.ts";
 import { deleteTenant } from "./deletion/delete_tenant.ts";
 import { makeRoster } from "./roster.ts";
 import { makeTenantNames } from "./tenants/tenant_names.ts";

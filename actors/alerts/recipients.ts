@@ -9,8 +9,9 @@ import type { Check } from "../../lib/store/kv.ts";
 import { alertKeys, type AlertRecipient } from "../../lib/store/rows/alerts.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
-import { type AuditEntry, auditWrites, type By } from "../accounts/audit.ts";
 import { live, partnerOfEndpoint } from "../accounts/endpoints/endpoints.ts";
+import type { By } from "../audit/actor.ts";
+import { type AuditEntry, auditWrites } from "../audit/write.ts";
 import { confirmationUnit } from "./confirmations.ts";
 import { type AlertDeps, type AlertTarget, listsOfScope, listWrite } from "./lists.ts";
 

@@ -1,7 +1,7 @@
 /** The principal as the sender of events, for the types that it registers by their first use. */
 import type { Ids, PartnerId } from "../../lib/ids.ts";
-import { auditWrites } from "../accounts/audit.ts";
 import { partnerOf, type Principal } from "../accounts/principal.ts";
+import { auditWrites } from "../audit/write.ts";
 import type { Owners } from "../outbox/owner.ts";
 import { FIRST_USE_ACTION, type Sender } from "../event_types/first_use.ts";
 

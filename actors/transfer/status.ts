@@ -19,8 +19,8 @@ import {
 } from "../../lib/store/rows/store.ts";
 import { isEmpty } from "../../lib/store/transfer/is_empty.ts";
 import { writeAll } from "../../lib/store/commit/commit_batch.ts";
-import { auditWrites } from "../accounts/audit.ts";
 import { type SecretChecks, secretChecks } from "../accounts/secrets/secret_checks.ts";
+import { auditWrites } from "../audit/write.ts";
 
 export interface TransferDeps {
   kv: Kv;

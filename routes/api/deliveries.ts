@@ -1,5 +1,6 @@
 /** The log of an endpoint's attempts, and what makes new ones: test, replay, redeliver. */
 import type { TypeDeps } from "../../actors/accounts/subscriptions/check_subscriptions.ts";
+import { auditWrites } from "../../actors/audit/write.ts";
 import { throttledUntil } from "../../actors/delivery/endpoints/throttle.ts";
 import * as z from "zod";
 import { MAX_REPLAY_IDS } from "../../actors/delivery/operator/replay.ts";
@@ -14,7 +15,6 @@ import type { Example } from "../../actors/delivery/operator/test_delivery.ts";
 import { typeSeen } from "../../actors/event_types/seen_types.ts";
 import { documented } from "../../actors/event_types/documented.ts";
 import { isShownTo, type Viewer } from "../../actors/event_types/labels.ts";
-import { auditWrites } from "../../actors/accounts/audit.ts";
 import { requestFormatOf } from "../../actors/accounts/endpoints/settings/request_format.ts";
 import { live, partnerOfEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import { readJson } from "../../lib/json/json.ts";

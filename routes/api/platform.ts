@@ -1,5 +1,6 @@
 /** Running the service: health, readiness, metrics, the OpenAPI document, dead letters. */
 import * as z from "zod";
+import { auditWrites } from "../../actors/audit/write.ts";
 import { listDeadLetters } from "../../actors/delivery/operator/redrive.ts";
 import { type GaugeDeps, measure } from "../../actors/gauges.ts";
 import { ApiError, notFound } from "../../lib/errors.ts";
@@ -10,7 +11,6 @@ import { NETWORK_RECHECK_WAIT_MS, type NetworkFault } from "../../lib/http/own_n
 import { TLS_FAILS_NOTE } from "../../lib/http/own_tls.ts";
 import type { DeadLetter } from "../../lib/store/rows/jobs.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
-import { auditWrites } from "../../actors/accounts/audit.ts";
 import { each, page, type PageDeps } from "../server/cursor.ts";
 import type { Document } from "./openapi.ts";
 import { JSON_TYPE } from "../server/stages/render.ts";

@@ -1,5 +1,6 @@
 /** Portal links: one-time links that sign a tenant's own customers in to the console. */
 import * as z from "zod";
+import { portalUser } from "../../actors/accounts/portal/user.ts";
 import { invalidState } from "../../lib/errors.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
@@ -48,6 +49,10 @@ export const portalLinkRoutes: Route<PortalDeps & Uses<"config">>[] = [
         description: "`operate` resends, tests and pauses, but changes no setting.",
       }),
       expires_in_minutes: z.int().min(1).max(MAX_LINK_MINUTES).default(DEFAULT_LINK_MINUTES),
+      actor: portalUser.nullish().meta({
+        description:
+          "Your user who opens the link, for the audit log: an id, an e-mail address, or an object.",
+      }),
     }),
     response: z.object({
       id: idOf("portalLink"),
@@ -64,7 +69,7 @@ export const portalLinkRoutes: Route<PortalDeps & Uses<"config">>[] = [
       const base = portalBase(services.config);
       const { row, token } = await createPortalLink(
         services,
-        { tenant, mode: body.mode, ttlMs: body.expires_in_minutes * MINUTE_MS },
+        { tenant, mode: body.mode, user: body.actor, ttlMs: body.expires_in_minutes * MINUTE_MS },
         key,
       );
       return {

@@ -20,7 +20,8 @@ import {
   tenantKeys,
   type TenantRow,
 } from "../../../lib/store/rows/tenants.ts";
-import { auditWrites, type By } from "../audit.ts";
+import type { By } from "../../audit/actor.ts";
+import { auditWrites } from "../../audit/write.ts";
 import type { TenancyDeps } from "../tenants/tenancy.ts";
 import { isOfTenant, removeRejections } from "./rejections.ts";
 

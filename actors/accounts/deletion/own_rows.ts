@@ -84,6 +84,8 @@ export async function* ownRows(d: PurgeDeps, deletion: DeletionRow, isFinal: boo
     alertKeys.queuesOf(tenant),
     alertKeys.historiesOf(tenant),
     controlKeys.requestsOf(tenant),
+    controlKeys.auditIndexesOf(scope),
+    controlKeys.auditDetailsOf(scope),
     controlKeys.auditOf(scope),
   ]);
   yield [endpointKeys.endpointCount(scope), orderKeys.orders(tenant), tenantKeys.usage(tenant)];

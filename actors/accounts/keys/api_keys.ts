@@ -6,17 +6,19 @@
 import { ApiError, invalidRequest, notFound } from "../../../lib/errors.ts";
 import type { Id, IdentityId, Ids, PartnerId, TenantId } from "../../../lib/ids.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import type { FieldChange } from "../../../lib/store/rows/audit.ts";
 import { controlKeys, type KeyLevel, type KeyRow, type Permission } from "../../../lib/store/rows/control.ts";
 import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { scopeName, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
+import { type AuditEntry, auditWrites } from "../../audit/write.ts";
+import { keyChanges } from "../audit/fields.ts";
 import { exceeded, refuseStronger, refuseWider, subjectOf } from "./key_rules.ts";
 import { reachesKey, wider } from "../reach.ts";
 import { hashKey, type KeyMode, mintKey, type ParsedKey } from "../../../lib/api_key_text.ts";
 import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import type { Random } from "../../../lib/runtime/ports.ts";
-import { auditWrites } from "../audit.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { tenantOf } from "../tenants/tenancy.ts";
 import { storedPermissions } from "./permissions.ts";
@@ -90,7 +92,7 @@ export async function revokeKey(
     const row: KeyRow = { ...old, revoked_at: d.now() };
     const writes: Write[] = [
       setRow(controlKeys.apiKey(lookup), row),
-      ...auditOf(d, "key.revoked", row, by, tenant),
+      ...auditOf(d, "key.revoked", row, by, tenant, keyChanges(old, row)),
     ];
     return {
       unit: { checks: [{ key: controlKeys.apiKey(lookup), versionstamp }], writes },
@@ -128,7 +130,7 @@ export async function rotateKey(
       : { ...old, expires_at: Math.min(old.expires_at ?? until, until) };
     writes.push(
       setRow(controlKeys.apiKey(lookup), ended),
-      ...auditOf(d, "key.rotated", old, by, tenant),
+      ...auditOf(d, "key.rotated", old, by, tenant, keyChanges(old, { ...ended, replaced_by: row.id })),
     );
     const checks = [
       { key: controlKeys.apiKey(lookup), versionstamp },
@@ -159,7 +161,7 @@ export async function ensureKey(
       identity_id: null,
       expires_at: null,
     });
-    writes.push(...auditOf(d, "key.created", row, null, null));
+    writes.push(...auditOf(d, "key.created", row, "service", null));
     return {
       unit: { checks: [{ key: controlKeys.apiKey(key.lookup), versionstamp: null }], writes },
       result: row,
@@ -215,9 +217,10 @@ function auditOf(
   d: KeyDeps,
   action: string,
   row: KeyRow,
-  by: KeyRow | null,
+  by: AuditEntry["by"],
   tenant: TenantRow | null,
+  changes: FieldChange[] = keyChanges(null, row),
 ): Write[] {
   const partner = row.partner_id ?? tenant?.partner_id ?? null;
-  return auditWrites(d, { action, by, tenant: row.tenant_id, partner, subject: row.id });
+  return auditWrites(d, { action, by, tenant: row.tenant_id, partner, subject: row.id, changes });
 }

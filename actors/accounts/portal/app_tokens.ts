@@ -15,6 +15,7 @@ import {
 } from "./portal.ts";
 import { keyOfToken } from "./listen_tokens.ts";
 import type { TokenDeps } from "../sessions.ts";
+import { userOfSessionId } from "./user.ts";
 
 const PREFIX = "pma_";
 const TOKEN = /^pma_[\w-]{43}$/;
@@ -35,7 +36,8 @@ export async function createPortalAccess(
       setRow(consoleKeys.session(tokenHash("app", appToken, d.pepper)), row, { expireIn: input.ttlMs }),
     ];
   };
-  const { token } = await createPortalLink(d, { ...input, grant: { sessionId } }, by, tokenWrites);
+  const user = sessionId && userOfSessionId(sessionId);
+  const { token } = await createPortalLink(d, { ...input, user, grant: { sessionId } }, by, tokenWrites);
   return { linkToken: token, appToken };
 }
 

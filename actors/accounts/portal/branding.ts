@@ -3,12 +3,14 @@
  * own. A partner without one has the platform's.
  */
 import type { PartnerId } from "../../../lib/ids.ts";
-import { type Kv, setRow } from "../../../lib/store/kv.ts";
+import { change } from "../../../lib/store/commit/change.ts";
+import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { type BrandingRow, consoleKeys } from "../../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { Committer } from "../../../lib/store/commit/committer.ts";
 import type { Ids } from "../../../lib/ids.ts";
-import { auditWrites } from "../audit.ts";
+import { auditWrites } from "../../audit/write.ts";
+import { brandingChanges } from "../audit/fields.ts";
 
 export interface Branding {
   row: BrandingRow;
@@ -26,6 +28,7 @@ export async function brandingOf(kv: Kv, partner: PartnerId | null): Promise<Bra
 }
 
 export interface BrandingDeps {
+  kv: Kv;
   committer: Committer;
   ids: Ids;
   now(): number;
@@ -40,11 +43,12 @@ export async function setBranding(
 ): Promise<void> {
   const key = consoleKeys.branding(partner ?? "platform");
   const action = given === null ? "branding.removed" : "branding.set";
-  await d.committer.commit({
-    checks: [],
-    writes: [
+  await change(d.committer, key.join(" "), async () => {
+    const old = await d.kv.get(key), changes = brandingChanges(old.value, given);
+    const writes: Write[] = [
       given === null ? { op: "delete", key } : setRow(key, { ...given, updated_at: d.now() }),
-      ...auditWrites(d, { action, by, tenant: null, partner, subject: partner ?? "platform" }),
-    ],
+      ...auditWrites(d, { action, by, tenant: null, partner, subject: partner ?? "platform", changes }),
+    ];
+    return { unit: { checks: [old], writes }, result: undefined };
   });
 }

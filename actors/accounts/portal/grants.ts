@@ -8,7 +8,8 @@ import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { type Kv, LEAST_CHECKS_PER_COMMIT, setRow, type Write } from "../../../lib/store/kv.ts";
 import { consoleKeys, type PortalLinkRow, type SessionRow } from "../../../lib/store/rows/console.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { auditWrites, type By } from "../audit.ts";
+import type { By } from "../../audit/actor.ts";
+import { auditWrites } from "../../audit/write.ts";
 
 export async function isGranted(
   kv: Kv,

@@ -12,6 +12,7 @@ import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { newToken, PORTAL_SESSION_MS, type PortalDeps, tokenHash } from "./portal.ts";
 import { keyOfSession, type TokenDeps } from "../sessions.ts";
 import { holds } from "../reach.ts";
+import { portalActor } from "./user.ts";
 
 const PREFIX = "pml_";
 const TOKEN = /^pml_[\w-]{43}$/;
@@ -36,6 +37,7 @@ export async function createListenToken(
       link: by.session.portal?.link ?? d.ids.next("portalLink"),
       tenant_id: tenant,
       permissions: ["events:read"],
+      actor: by.key.actor ?? portalActor(null, by.key),
       ...by.session.portal?.has_grant && { has_grant: true },
     },
     created_at: now,

@@ -4,12 +4,14 @@
  */
 import { ApiError } from "../../../lib/errors.ts";
 import type { PartnerId, TenantId } from "../../../lib/ids.ts";
-import { getValues, type Kv, setRow } from "../../../lib/store/kv.ts";
+import { change } from "../../../lib/store/commit/change.ts";
+import { getValues, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { consoleKeys, type PortalOptionsRow } from "../../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/versions/formats.ts";
-import { auditWrites } from "../audit.ts";
+import { auditWrites } from "../../audit/write.ts";
+import { portalOptionChanges } from "../audit/fields.ts";
 import type { BrandingDeps } from "./branding.ts";
 
 export interface PortalOptions extends PortalOptionsRow {
@@ -44,12 +46,13 @@ export async function setPortalOptions(
   if (given !== null) requireVersion(d.schema, COMPACT_VERSION, "portal options");
   const subject = partner ?? "platform", key = consoleKeys.portalOptions(subject);
   const action = given === null ? "portal_options.removed" : "portal_options.set";
-  await d.committer.commit({
-    checks: [],
-    writes: [
+  await change(d.committer, key.join(" "), async () => {
+    const old = await d.kv.get(key), changes = portalOptionChanges(old.value, given);
+    const writes: Write[] = [
       given === null ? { op: "delete", key } : setRow(key, given),
-      ...auditWrites(d, { action, by, tenant: null, partner, subject }),
-    ],
+      ...auditWrites(d, { action, by, tenant: null, partner, subject, changes }),
+    ];
+    return { unit: { checks: [old], writes }, result: undefined };
   });
 }
 

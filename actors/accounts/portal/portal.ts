@@ -19,13 +19,16 @@ import {
 import { controlKeys, type KeyRow, type Permission } from "../../../lib/store/rows/control.ts";
 import { tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
+import type { By } from "../../audit/actor.ts";
+import { changesOf } from "../../audit/changes.ts";
+import { auditWrites } from "../../audit/write.ts";
 import type { KeyDeps } from "../keys/api_keys.ts";
 import { storedPermissions } from "../keys/permissions.ts";
 import { holds } from "../reach.ts";
 import type { Random } from "../../../lib/runtime/ports.ts";
-import { auditWrites } from "../audit.ts";
 import { isGranted } from "./grants.ts";
 import { change } from "../../../lib/store/commit/change.ts";
+import { portalActor, type PortalUser } from "./user.ts";
 
 /** Weakest first. */
 export const PORTAL_MODES = ["read", "operate", "manage"] as const;
@@ -68,6 +71,7 @@ export interface PortalLinkInput {
   tenant: TenantRow;
   mode: PortalMode;
   ttlMs: number;
+  user?: PortalUser | null | undefined;
   /** Event types with one of these flags are shown. */
   featureFlags?: string[] | undefined;
   /** The link gets a grant: its sessions end with `ttlMs` at the latest, and can be ended earlier. */
@@ -96,6 +100,7 @@ export async function createPortalLink(
       permissions: storedPermissions(d.schema, grantedBy(by, input.mode)),
       created_at: now,
       expires_at: now + input.ttlMs,
+      actor: portalActor(input.user, by),
       ...input.featureFlags && { feature_flags: input.featureFlags },
       ...input.grant && { ends_session: true },
       ...input.grant?.sessionId && { session_id: input.grant.sessionId },
@@ -143,6 +148,7 @@ export const portalOfLink = (link: PortalLinkRow): NonNullable<SessionRow["porta
   tenant_id: link.tenant_id,
   permissions: link.permissions,
   ...link.feature_flags && { feature_flags: link.feature_flags },
+  ...link.actor && { actor: link.actor },
   ...link.ends_session && { has_grant: true },
 });
 
@@ -179,7 +185,7 @@ export async function redeemPortalLink(
       setRow(consoleKeys.session(tokenHash("session", sessionToken, d.pepper)), session, {
         expireIn: PORTAL_REMEMBERED_MS,
       }),
-      ...auditOf(d, "portal_link.used", row, tenant, { id: row.id as unknown as KeyRow["id"] }),
+      ...auditOf(d, "portal_link.used", row, tenant, row),
     ];
     if (row.browser === undefined) writes.push({ op: "delete", key });
     if (row.browser === undefined && row.ends_session && browser !== undefined) {
@@ -211,6 +217,7 @@ export function portalKey(session: SessionRow & { portal: NonNullable<SessionRow
     identity_id: null,
     permissions: session.portal.permissions,
     ...session.portal.feature_flags && { feature_flags: session.portal.feature_flags },
+    ...session.portal.actor && { actor: session.portal.actor },
     expires_at: session.expires_at,
     revoked_at: null,
     created_at: session.created_at,
@@ -225,9 +232,21 @@ function auditOf(
   action: string,
   row: PortalLinkRow,
   tenant: TenantRow,
-  by: Pick<KeyRow, "id">,
+  by: By,
 ): Write[] {
-  return auditWrites(d, { action, by, tenant: tenant.id, partner: tenant.partner_id, subject: row.id });
+  const { id, name, email } = row.actor ?? {},
+    granted = { permissions: row.permissions, actor: { id, name, email } };
+  const changes = action === "portal_link.created"
+    ? changesOf(null, granted, ["permissions", "actor.*"])
+    : [];
+  return auditWrites(d, {
+    action,
+    by,
+    tenant: tenant.id,
+    partner: tenant.partner_id,
+    subject: row.id,
+    changes,
+  });
 }
 
 const noKey = () =>

@@ -16,8 +16,8 @@ import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoint
 import { type MasterRotationRow, storeKeys } from "../../../lib/store/rows/store.ts";
 import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { type Sealer, SealError } from "../../../lib/runtime/seal.ts";
-import { auditWrites } from "../audit.ts";
 import { change } from "../../../lib/store/commit/change.ts";
+import { auditWrites } from "../../audit/write.ts";
 import { SEALED_COLUMNS, type SealedColumn, secretAad } from "../../delivery/endpoints/secrets.ts";
 
 export interface RotateDeps extends CommitDeps {

@@ -15,7 +15,7 @@ import type { Kv } from "../../../lib/store/kv.ts";
 import { driverIn } from "../../../lib/store/open_store.ts";
 import { type SecretsRecord, storeKeys } from "../../../lib/store/rows/store.ts";
 import type { Storage } from "../../../lib/store/storage.ts";
-import { auditWrites } from "../audit.ts";
+import { auditWrites } from "../../audit/write.ts";
 import { checkOf } from "./secret_checks.ts";
 import { hasApiKeys } from "./evidence.ts";
 import { countEndpoints } from "./master_key.ts";

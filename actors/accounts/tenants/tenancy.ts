@@ -15,7 +15,8 @@ import { type PartnerRow, scopeName, tenantKeys, type TenantRow } from "../../..
 import { type Metadata, sameMetadata, storedMetadata } from "../../../lib/metadata.ts";
 import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { auditWrites, type By } from "../audit.ts";
+import type { By } from "../../audit/actor.ts";
+import { auditWrites } from "../../audit/write.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { sameForEndpoints } from "../../delivery/model/endpoint_policy.ts";
 import { passIsDue } from "../../delivery/retention/retain.ts";
@@ -26,6 +27,7 @@ import {
   platformEventWrites,
 } from "../../outbox/platform/platform_event.ts";
 import { builtInUseWrites, takenNames } from "../../event_types/built_in_names.ts";
+import { partnerChanges, tenantChanges } from "../audit/fields.ts";
 import { claimNames, namesakesOf, taken } from "./claim_names.ts";
 import { changedFields, DEFAULT_POLICY, newPolicy, patchedPolicy, type PolicyPatch } from "./policy.ts";
 import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
@@ -74,6 +76,7 @@ export async function createPartner(d: TenancyDeps, name: string, by: By): Promi
             tenant: null,
             partner: row.id,
             subject: row.id,
+            changes: partnerChanges(null, row),
           }),
         ],
       },
@@ -107,7 +110,14 @@ export async function updatePartner(
     const writes: Write[] = [
       setRow(tenantKeys.partner(id), row),
       setRow(endpointKeys.endpointsRevision(), d.ids.ulid()),
-      ...auditWrites(d, { action, by, tenant: null, partner: id, subject: id }),
+      ...auditWrites(d, {
+        action,
+        by,
+        tenant: null,
+        partner: id,
+        subject: id,
+        changes: partnerChanges(old, row),
+      }),
     ];
     const reactivated = old.status === "suspended" && row.status === "active";
     return {
@@ -175,7 +185,14 @@ export async function createTenant(d: TenancyDeps, input: NewTenant, by: By): Pr
       setRow(tenantKeys.tenant(id), row),
       setRow(slugKey, id),
       ...names.writes,
-      ...auditWrites(d, { action: "tenant.created", by, tenant: id, partner, subject: id }),
+      ...auditWrites(d, {
+        action: "tenant.created",
+        by,
+        tenant: id,
+        partner,
+        subject: id,
+        changes: tenantChanges({ policy: newPolicy(d.eventsDays) }, row),
+      }),
     ];
     if (partner !== null) {
       const { key, value, versionstamp } = await d.kv.get(tenantKeys.partner(partner));
@@ -232,7 +249,14 @@ export async function updateTenant(
     if (fields.length > 0) row.policy_version = (old.policy_version ?? 1) + 1;
     const writes: Write[] = [
       setRow(tenantKeys.tenant(id), row),
-      ...auditWrites(d, { action: "tenant.updated", by, tenant: id, partner: row.partner_id, subject: id }),
+      ...auditWrites(d, {
+        action: "tenant.updated",
+        by,
+        tenant: id,
+        partner: row.partner_id,
+        subject: id,
+        changes: tenantChanges(old, row),
+      }),
       ...called.writes,
     ];
     // An application's type of this name must neither block the change nor be confused with its event.

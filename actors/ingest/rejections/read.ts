@@ -5,7 +5,7 @@ import { getValues, type Kv, MAX_GET_MANY_KEYS } from "../../../lib/store/kv.ts"
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { type Rejection, REJECTION_KEYS, REJECTIONS_KEPT_MS } from "../../../lib/store/rows/rejections.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
-import { readAudited } from "../../accounts/audit.ts";
+import { readAudited } from "../../accounts/audit/read.ts";
 import { holds, reachesKey } from "../../accounts/reach.ts";
 import { errorOf } from "./eviction.ts";
 import type { RejectionRecorder } from "./recorder.ts";

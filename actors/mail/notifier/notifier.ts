@@ -17,9 +17,9 @@ import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { mailKeys, type NotificationPref } from "../../../lib/store/rows/mail.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
-import { auditWrites } from "../../accounts/audit.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
+import { auditWrites } from "../../audit/write.ts";
 import { type DeskDeps, updateNotifications } from "./desk.ts";
 import { isMailNews, newsOf } from "./news.ts";
 

@@ -3,6 +3,7 @@ import * as z from "zod";
 import type { EndpointId, EventKey, Id, PartnerId, TenantId } from "../../ids.ts";
 import { DAY_MS, MINUTE_MS } from "../../limits.ts";
 import type { Key, Prefix } from "../key.ts";
+import { actor } from "./audit.ts";
 import { id, ms } from "./columns.ts";
 import { permission } from "./control.ts";
 import { attemptError } from "./attempts.ts";
@@ -28,6 +29,7 @@ export const sessionRow = z.object({
     tenant_id: id<TenantId>(),
     permissions: z.array(permission),
     feature_flags: z.array(z.string()).optional(),
+    actor: actor.optional(),
     /** It ends with the grant of its link. */
     has_grant: z.literal(true).optional(),
     /** The hash of the used link that it came from. Absent up to release 0.7.0. */
@@ -74,6 +76,8 @@ export const portalLinkRow = z.object({
   feature_flags: z.array(z.string()).optional(),
   created_at: ms,
   expires_at: ms,
+  /** Its user and its creator, for the audit log. Absent up to release 0.11.0. */
+  actor: actor.optional(),
   /** It has a grant (`actors/accounts/portal/grants.ts`), and its sessions do not outlast `expires_at`. */
   ends_session: z.literal(true).optional(),
   /** The application's name for the user, by which the grant can be ended. */

@@ -1,10 +1,19 @@
 /** The control plane: API keys, idempotent requests and the audit trail. */
 import { hash } from "node:crypto";
 import * as z from "zod";
-import { type EventKey, type Id, type IdentityId, type PartnerId, PREFIX, type TenantId } from "../../ids.ts";
+import {
+  type EndpointId,
+  type EventKey,
+  type Id,
+  type IdentityId,
+  type PartnerId,
+  PREFIX,
+  type TenantId,
+} from "../../ids.ts";
 import { MINUTE_MS } from "../../limits.ts";
 import { after, type Key, type KvKey, type Prefix } from "../key.ts";
 import type { KvListSelector } from "../kv.ts";
+import { actor, type AuditDetail } from "./audit.ts";
 import { id, ms } from "./columns.ts";
 import { type Scope, scopeName } from "./tenants.ts";
 
@@ -53,6 +62,8 @@ export const keyRow = z.object({
   revoked_at: ms.nullable(),
   /** Only on the key that a portal session or an application token acts as: it sees the types with these flags. */
   feature_flags: z.array(z.string()).optional(),
+  /** Only on such a key, too: the user and the creator of its link. */
+  actor: actor.optional(),
   /** Only on the key that a signed-in person acts as. */
   email: z.string().optional(),
   created_at: ms,
@@ -122,7 +133,9 @@ export const auditRow = z.object({
   partner_id: id<PartnerId>().nullable(),
   /** The id of what was changed. */
   subject: z.string(),
-  /** Of `webhook.updated`, since 0.12.0. The API does not show it. */
+  /** Only in the platform's copy of a tenant's row, and never a customer: it outlives the tenant. */
+  actor: actor.optional(),
+  /** Of `webhook.updated`, in the endpoint's own scope. A repair needs it exact, and `changes` may be cut. */
   before: matchingBefore.optional(),
 });
 export type AuditRow = z.infer<typeof auditRow>;
@@ -175,4 +188,20 @@ export const controlKeys = {
   idempotencyFamilies: (): Prefix<unknown>[] => [["idem"], ["idem_chunk"], ["idem_part"]],
   audit: (scope: Scope, audit: Id<"audit">): Key<AuditRow> => ["audit", scopeName(scope), audit],
   auditOf: (scope: Scope): Prefix<AuditRow> => ["audit", scopeName(scope)],
+  auditDetail: (
+    scope: Scope,
+    audit: Id<"audit">,
+  ): Key<AuditDetail> => ["audit_detail", scopeName(scope), audit],
+  auditDetailsOf: (scope: Scope): Prefix<AuditDetail> => ["audit_detail", scopeName(scope)],
+  /** The index of an endpoint's history, under the endpoint's own scope. */
+  auditIndex: (
+    scope: Scope,
+    endpoint: EndpointId,
+    audit: Id<"audit">,
+  ): Key<true> => ["audit_endpoint", scopeName(scope), endpoint, audit],
+  auditIndexOf: (
+    scope: Scope,
+    endpoint: EndpointId,
+  ): Prefix<true> => ["audit_endpoint", scopeName(scope), endpoint],
+  auditIndexesOf: (scope: Scope): Prefix<true> => ["audit_endpoint", scopeName(scope)],
 };

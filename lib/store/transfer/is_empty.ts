@@ -14,6 +14,7 @@ const DISPOSABLE: readonly unknown[] = [
   controlKeys.apiKeyById("" as Id<"key">),
   controlKeys.apiKeysOfScope(""),
   controlKeys.auditOf({ level: "platform" }),
+  controlKeys.auditDetailsOf({ level: "platform" }),
   controlKeys.requests(),
   ...controlKeys.idempotencyFamilies(),
   consoleKeys.session(""),

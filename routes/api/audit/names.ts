@@ -2,7 +2,7 @@
  * Names for the ids in audit entries. Entries hold only ids, so names are the current ones. Revoked keys and deleted
  * endpoints keep theirs; a deleted tenant's are erased with it. Nothing outside the visitor's reach is named.
  */
-import { readAudited } from "../../../actors/accounts/audit.ts";
+import { readAudited } from "../../../actors/accounts/audit/read.ts";
 import { holds, reachesEndpoint, reachesKey, reachesTenant } from "../../../actors/accounts/reach.ts";
 import { type IdKind, parseId, type TenantId } from "../../../lib/ids.ts";
 import type { Kv } from "../../../lib/store/kv.ts";

@@ -1,6 +1,6 @@
 /** The audit trail: the row of `/v1/audit-events`. */
 import * as z from "zod";
-import { aboutHiddenTypes, listAudit } from "../../../actors/accounts/audit.ts";
+import { aboutHiddenTypes, listAudit } from "../../../actors/accounts/audit/read.ts";
 import { tenantRef } from "../../../lib/json/id_schemas.ts";
 import { ulidFloor } from "../../../lib/ids.ts";
 import { misspells, nearest } from "../../../lib/nearest.ts";
@@ -59,7 +59,7 @@ export const auditRoutes: Route<PageDeps & Uses<"kv">>[] = [
         to: query.until === undefined ? undefined : `aud_${ulidFloor(query.until)}`,
         show: async (rows) => {
           const hidden = await aboutHiddenTypes(services.kv, key, rows.map(({ value }) => value));
-          return rows.map(({ value: { before: _, ...value } }) => {
+          return rows.map(({ value: { before: _, actor: __, ...value } }) => {
             actions.add(value.action);
             return query.action === undefined || value.action === query.action
               ? { ...value, at: iso(value.at), ...hidden.has(value.id) && { subject: "(hidden)" } }

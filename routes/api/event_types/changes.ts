@@ -1,5 +1,5 @@
 /** Registers, changes and deletes an event type for a key, each with its audit entry. */
-import { auditWrites } from "../../../actors/accounts/audit.ts";
+import { auditWrites } from "../../../actors/audit/write.ts";
 import type { TypeDefinition } from "../../../actors/event_types/custom_types.ts";
 import type { PutOptions, Registered } from "../../../actors/event_types/registry.ts";
 import type { PartnerId, TenantId } from "../../../lib/ids.ts";

@@ -1,6 +1,6 @@
 /** Erasing the payload of one event, or of all events of an owner. */
 import * as z from "zod";
-import { auditWrites } from "../../../actors/accounts/audit.ts";
+import { auditWrites } from "../../../actors/audit/write.ts";
 import { ownerKey } from "../../../actors/ingest/event_schema.ts";
 import { invalidState, notFound } from "../../../lib/errors.ts";
 import type { OwnerKind, TenantId } from "../../../lib/ids.ts";

@@ -12,6 +12,7 @@ import { decode, verify } from "hono/jwt";
 import * as z from "zod";
 import { ensureKey, type KeyDeps } from "../../../actors/accounts/keys/api_keys.ts";
 import { GRANTED, portalKey } from "../../../actors/accounts/portal/portal.ts";
+import { portalActor } from "../../../actors/accounts/portal/user.ts";
 import { principalOf } from "../../../actors/accounts/principal.ts";
 import { mintKey, type ParsedKey } from "../../../lib/api_key_text.ts";
 import { type Id, parseExternalId, parseId, PREFIX } from "../../../lib/ids.ts";
@@ -107,7 +108,13 @@ export class JwtVerifier {
     const link = tenant_id.replace(PREFIX.tenant, PREFIX.portalLink) as Id<"portalLink">;
     return portalKey({
       lookup: this.#apiKey.lookup,
-      portal: { link, tenant_id, permissions: [...GRANTED.manage], ...flags && { feature_flags: flags } },
+      portal: {
+        link,
+        tenant_id,
+        actor: portalActor(null, key),
+        permissions: [...GRANTED.manage],
+        ...flags && { feature_flags: flags },
+      },
       created_at: key.created_at,
       expires_at: Number.MAX_SAFE_INTEGER,
     });

@@ -1,5 +1,5 @@
 /** Erasing content: a message's payload, and the response that an attempt got. */
-import { auditWrites } from "../../../actors/accounts/audit.ts";
+import { auditWrites } from "../../../actors/audit/write.ts";
 import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
 import type { Write } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";

@@ -1,6 +1,5 @@
 /** S1: a repair sends only what the store shows to have been matched and not ended. */
 import assert from "node:assert/strict";
-import { auditWrites } from "../../../actors/accounts/audit.ts";
 import {
   deleteEndpoint,
   type EndpointPatch,
@@ -8,6 +7,7 @@ import {
 } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { updateTenant } from "../../../actors/accounts/tenants/tenancy.ts";
 import { setTransformation } from "../../../actors/accounts/endpoints/transformations.ts";
+import { auditWrites } from "../../../actors/audit/write.ts";
 import type { Doubt } from "../../../actors/delivery/repair/report.ts";
 import type { EventKey } from "../../../lib/ids.ts";
 import { DAY_MS, SECOND_MS } from "../../../lib/limits.ts";

@@ -14,8 +14,9 @@ import type { Committer } from "../../../../lib/store/commit/committer.ts";
 import type { Kv } from "../../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { tenantKeys, type TenantRow } from "../../../../lib/store/rows/tenants.ts";
+import type { By } from "../../../audit/actor.ts";
+import { auditWrites } from "../../../audit/write.ts";
 import { secretAad } from "../../../delivery/endpoints/secrets.ts";
-import { auditWrites, type By } from "../../audit.ts";
 
 export interface ReadBackDeps {
   kv: Kv;

@@ -1,0 +1,85 @@
+/** Who acted: the form that is stored, and what each viewer may see of it. Pure. */
+import * as z from "zod";
+import { parseId } from "../../lib/ids.ts";
+import { type Actor, actor } from "../../lib/store/rows/audit.ts";
+import { keyLevel, type KeyRow } from "../../lib/store/rows/control.ts";
+import { maskText } from "./mask.ts";
+
+type ActingKey = { id: string } & Partial<Pick<KeyRow, "name" | "level" | "email" | "actor">>;
+
+/** A key, a person or a portal session that acts as one, or a `Principal`. Null: a command on the machine itself. */
+export type By = ActingKey & { key?: ActingKey } | null;
+
+const MAX_NAME_CHARS = 256;
+
+/** An id alone gives the actor of a row from before release 0.12.0. */
+export function actorOf(by: By): Actor {
+  if (by === null) return { type: "command" };
+  const { id, name, level, email, actor } = by.key ?? by;
+  if (id === "outbox") return { type: "outbox" };
+  if (parseId("portalLink", id) !== null) return actor ?? { type: "portal" };
+  const named = { id, ...name && { name: maskText(name).slice(0, MAX_NAME_CHARS).toWellFormed() } };
+  return parseId("person", id) === null
+    ? { type: "key", ...named, ...level && { level } }
+    : { type: "person", ...named, ...email && { email } };
+}
+
+const directActorShown = z.object({
+  type: actor.shape.type,
+  id: z.string().nullable().meta({ description: "For `portal`: the application's own id of its user." }),
+  name: z.string().nullable().meta({ description: "Null: unknown, or hidden from the calling key." }),
+  email: z.string().nullable(),
+  level: keyLevel.nullable().meta({ description: "Of a key." }),
+});
+
+export const actorShown = directActorShown.extend({
+  link_created_by: directActorShown.optional().meta({ description: "For `portal`: who created the link." }),
+});
+export type ActorShown = z.infer<typeof actorShown>;
+
+type Viewer = Pick<KeyRow, "id" | "level">;
+
+function mayName({ type, level = "platform" }: Actor, viewer: Viewer): boolean {
+  if (type === "portal") return viewer.level !== "identity";
+  // Operators name a tenant's keys, too, so the portal shows the name of no key.
+  if (parseId("portalLink", viewer.id) !== null) return false;
+  return keyLevel.options.indexOf(viewer.level) <= keyLevel.options.indexOf(level);
+}
+
+/**
+ * Nobody learns the name or address of an actor above their own level, and people are at the platform's.
+ * @param viewer one who reaches what the actor has changed. Null hides every name.
+ */
+export function showActor(actor: Actor, viewer: Viewer | null): ActorShown {
+  const { type, level = null, link_created_by: creator } = actor;
+  const isNamed = viewer !== null && mayName(actor, viewer);
+  return {
+    type,
+    id: (isNamed || type === "key") && actor.id || null,
+    name: isNamed && actor.name || null,
+    email: isNamed && actor.email || null,
+    level,
+    ...creator && { link_created_by: showActor(creator, viewer) },
+  };
+}
+
+/** An actor in a few words. The application chooses the names of portal users, so these are always marked. */
+export function actorText({ type, id, name, email, level, link_created_by: creator }: ActorShown): string {
+  switch (type) {
+    case "person":
+      return name ?? email ?? "An operator";
+    case "key":
+      return name ?? (level === null ? "Deleted key" : `${level === "identity" ? "An" : "A"} ${level} key`);
+    case "portal": {
+      if (creator?.type === "person") return `Portal link of ${creator.name ?? "an operator"}`;
+      const user = name ?? email ?? id;
+      return user === null ? "Customer portal" : `Portal user ${user}`;
+    }
+    case "command":
+      return "Server or command line";
+    case "outbox":
+      return "Outbox relay";
+    case "service":
+      return "The service";
+  }
+}

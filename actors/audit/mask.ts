@@ -1,0 +1,90 @@
+/**
+ * Hides credentials in URLs and free text. Of a URL, only the host and what reads as ordinary words stay. Pure, and
+ * bounded in time (L1).
+ *
+ *   https://ana:pw@example.com/hooks/v2/8fK2x/run?token=abc#x  →  https://***@example.com/hooks/v2/***?token=***#***
+ */
+import { MASK } from "../../lib/http/auth/credentials.ts";
+
+/** More than the longest URL. The rest of a text is dropped. */
+const MAX_TEXT_CHARS = 4_096;
+const MAX_SEGMENT_CHARS = 24;
+
+const SECRET_NAME =
+  /secret|token|passw|passphrase|pwd|credential|authorization|signature|(key|\bauth|\bpass|\bsig)s?$/i;
+/** Whether the value under such a name is probably a credential. */
+export const isSecretName = (name: string): boolean => SECRET_NAME.test(name);
+
+/** `orders`, `Orders`, `v2` or `42`. Random letters soon have five consonants in a row. */
+const isWord = (text: string): boolean =>
+  /^([A-Za-z][a-z]{0,13}\d?|\d{0,4})$/.test(text) && !/[^aeiouy\d]{5}/i.test(text);
+
+const isWords = (text: string): boolean =>
+  text.length <= MAX_SEGMENT_CHARS && text.split(/[-_.]/).every(isWord);
+
+/** Services where the whole path is the credential, however it reads. */
+const SECRET_PATH_HOST =
+  /(^|\.)(zapier\.com|ifttt\.com|make\.com|ntfy\.sh|smee\.io|webhook\.site|hkdk\.events)$/i;
+
+/** The path ends at its first segment that may be a token, or may announce one. */
+function maskPath(path: string): string {
+  const segments = path.split("/");
+  const announces = (segment: string, i: number): boolean =>
+    isSecretName(segment) && !(i === segments.length - 1 && /^(token|auth)$/.test(segment));
+  const first = segments.findIndex((segment, i) => !isWords(segment) || announces(segment, i));
+  return first < 0 ? path : [...segments.slice(0, first), MASK].join("/");
+}
+
+/** A parameter without a value may itself be the token. */
+function maskParameter(parameter: string): string {
+  const [name = "", value] = parameter.split("=", 2);
+  return value && isWords(name) ? `${name}=${MASK}` : MASK;
+}
+
+/** Some services put the token in a subdomain. */
+const maskHost = (host: string): string =>
+  host.split(".").map((label, i, { length }) =>
+    i < length - 2 && /^[a-z\d]{15,}$/i.test(label) && /\d/.test(label) ? MASK : label
+  ).join(".");
+
+const URL_PARTS = /^([a-z][a-z\d+.-]{0,30}:\/\/)?([^/?#]*)([^?#]*)(?:\?([^#]*))?(#.*)?$/is;
+const HOST = /^([\p{L}\p{N}_.*-]+|\[[\da-f:.]+\])(:\d{1,5})?$/iu;
+
+/** The scheme may be missing. A URL that is malformed is hidden whole. */
+export function maskUrl(url: string): string {
+  const [, scheme = "", authority = "", path = "", query, fragment] = URL_PARTS.exec(url)!;
+  const host = authority.slice(authority.lastIndexOf("@") + 1);
+  // A password may have an unescaped slash.
+  if (!HOST.test(host) || !host.includes(".") && path.includes("@")) return scheme + MASK;
+  return [
+    scheme,
+    host === authority ? "" : `${MASK}@`,
+    maskHost(host),
+    SECRET_PATH_HOST.test(host) ? `/${MASK}` : maskPath(path),
+    query ? `?${query.split("&").map(maskParameter).join("&")}` : "",
+    fragment ? `#${MASK}` : "",
+  ].join("");
+}
+
+/** A scheme, `user:password@`, or a host that a path, query or fragment follows. */
+const URL_START =
+  /[a-z][a-z\d+.-]{0,30}(:\\?\/|%3A%2F)|(?<![\w.%-])([\w.%-]+:[^@:]+@|[\w.@-]{1,253}\.([a-z]{2,24}|\d{1,3})(:\d+)?[/?#].)/i;
+/** This service's own credentials, and well-known ones of others. */
+const KNOWN_TOKEN =
+  /\b(whsec_|whsk_|pm[a-z]_|[sr]k[_-](?=live|test|proj)|xox[a-z]-|gh[a-z]_|A[KS]IA|eyJ)[\w+/=.-]{12,}/g;
+const LABELLED_TOKEN = /(\bBearer |(?:secret|token|password|api[ _-]?key)"?(?:=|: |:") ?)[^\s&]+/gi;
+
+function maskWord(word: string): string {
+  const start = word.search(URL_START);
+  if (start < 0) return word;
+  const end = word.search(/[.,;!)>"']{0,3}$/);
+  return word.slice(0, start) + maskUrl(word.slice(start, end)) + word.slice(end);
+}
+
+export function maskText(text: string): string {
+  // Half of a URL could not be told from a harmless one, so the cut is between words.
+  const kept = text.length <= MAX_TEXT_CHARS
+    ? text
+    : `${text.slice(0, text.lastIndexOf(" ", MAX_TEXT_CHARS) + 1)}…`;
+  return kept.replace(/\S+/g, maskWord).replace(LABELLED_TOKEN, `$1${MASK}`).replace(KNOWN_TOKEN, MASK);
+}
