@@ -7,6 +7,7 @@ import { alertRecipientRoutes } from "./api/alert_recipients.ts";
 import { auditRoutes } from "./api/audit/routes.ts";
 import { brandingRoutes } from "./api/branding.ts";
 import { deliveryRoutes } from "./api/deliveries.ts";
+import { signInRoutes } from "./api/sign_ins.ts";
 import { docsRoutes } from "./docs/docs.tsx";
 import { doctorRoutes } from "./api/doctor.ts";
 import { erasureRoutes } from "./api/events/erasure.ts";
@@ -45,6 +46,7 @@ const rows: readonly Route[] = [
   ...tenantDeletionRoutes,
   ...partnerRoutes,
   ...keyRoutes,
+  ...signInRoutes,
   ...webhookRoutes,
   ...deliveryRoutes,
   ...recoveryRoutes,

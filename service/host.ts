@@ -31,7 +31,7 @@ export interface Host
   pinnedDialer: ((options: DialerOptions) => Dialer) | null;
   /** Makes the only dialer of a platform that resolves names and refuses private addresses by itself. */
   platformDialer?(options: Pick<DialerOptions, "timers" | "clock">): Dialer;
-  /** For `PM_HTTP_TRANSPORT=fetch`. */
+  /** For `PM_HTTP_TRANSPORT=fetch`, and for the identity provider. */
   fetch: typeof fetch;
   /** To the databases of `PM_OUTBOX`, and for probes of the egress proxy. */
   sockets: Sockets;

@@ -12,6 +12,7 @@ import { keyModeOf, parseKey } from "../lib/api_key_text.ts";
 import type { ProxyHealth } from "../lib/http/proxy/health.ts";
 import { BODY_DEADLINE_MS } from "../lib/listen/limits.ts";
 import type { ListenOptions } from "../lib/listen/listen.ts";
+import { OidcClient } from "../lib/oidc/client.ts";
 import { logFieldsOf } from "../lib/postgres/url/notices.ts";
 import { RELEASE } from "../lib/release.ts";
 import { makeBudgets } from "../lib/runtime/budget.ts";
@@ -87,6 +88,9 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
     metrics,
     timers,
     asyncContext: foundation.host.asyncContext,
+    oidc: config.oidc
+      ? new OidcClient(config.oidc, { fetch: foundation.host.fetch, timers, now })
+      : undefined,
     budgetOf: makeBudgets({ timers, clock, cpu, pacer: system.pacer }),
     paceChange: (tenant) => system.pacer.change(tenant),
     sideWork: makeSideWork(thread),

@@ -54,6 +54,15 @@ export interface Routes {
     /** Rotate an API key. The old one stays valid for the overlap. */
     rotate(keyId: string, body?: KeyRotate, options?: CallOptions): Promise<KeyCreateAnswer>;
   };
+  readonly signIns: {
+    /** List the people who recently signed in to the console, and the platform keys that are signed in. */
+    list(query?: {
+      limit?: number;
+      cursor?: string;
+    }): Pages<SignIn>;
+    /** End all console sessions of a person or a platform key. A person's portal links end, too. */
+    delete(operatorId: string): Promise<void>;
+  };
   readonly webhooks: {
     /** Create an endpoint for one customer. It receives only this tenant's events. */
     create(tenant: string, body: WebhookCreate, options?: CallOptions): Promise<WebhookCreateAnswer>;
@@ -75,7 +84,7 @@ export interface Routes {
     }): Pages<Webhook>;
     /** Read an endpoint. */
     get(webhookId: string): Promise<Webhook>;
-    /** Update, pause or resume an endpoint. Enabling resets its failures and its reason. */
+    /** Update, pause or resume an endpoint. Enabling resets its failures and its reason. Anything but `paused` and `enabled: true` needs `webhooks:manage`. */
     update(webhookId: string, body?: WebhookUpdate): Promise<WebhookUpdateAnswer>;
     /** Delete an endpoint. What is pending for it is dropped; its log stays readable. */
     delete(webhookId: string): Promise<void>;
@@ -337,7 +346,7 @@ export interface Routes {
     }): Pages<AuditEvent>;
   };
   readonly portalLinks: {
-    /** Create a link that signs one browser in to this tenant's portal, to read or to manage. An unknown tenant is created, if the key may create tenants. */
+    /** Create a link that signs one browser in to this tenant's portal, with at most the key's rights. An unknown tenant is created, if the key may create tenants. */
     create(tenant: string, body: PortalLinkCreate, options?: CallOptions): Promise<PortalLink>;
   };
   readonly alertRecipients: {
@@ -583,16 +592,24 @@ export type Key = {
   identity_id: string | null;
   permissions: Array<
     | "webhooks:read"
+    | "webhooks:operate"
     | "webhooks:manage"
     | "events:read"
+    | "events:send"
     | "events:write"
+    | "tenants:read"
+    | "tenants:create"
     | "tenants:manage"
+    | "partners:read"
     | "partners:manage"
     | "keys:manage"
     | "erasure:manage"
     | "audit:read"
+    | "platform:read"
     | "platform:ops"
   >;
+  /** The role that has exactly these rights, if one has. */
+  role: "viewer" | "support" | "admin" | null;
   expires_at: string | null;
   revoked_at: string | null;
   created_at: string;
@@ -1234,16 +1251,24 @@ export type KeyCreateAnswer = {
   identity_id: string | null;
   permissions: Array<
     | "webhooks:read"
+    | "webhooks:operate"
     | "webhooks:manage"
     | "events:read"
+    | "events:send"
     | "events:write"
+    | "tenants:read"
+    | "tenants:create"
     | "tenants:manage"
+    | "partners:read"
     | "partners:manage"
     | "keys:manage"
     | "erasure:manage"
     | "audit:read"
+    | "platform:read"
     | "platform:ops"
   >;
+  /** The role that has exactly these rights, if one has. */
+  role: "viewer" | "support" | "admin" | null;
   expires_at: string | null;
   revoked_at: string | null;
   created_at: string;
@@ -1258,18 +1283,26 @@ export type KeyCreate = {
   /** The tenant's id (`ten_…`), or your own id of it. */
   tenant_id?: string;
   identity_id?: string;
-  permissions: Array<
+  permissions?: Array<
     | "webhooks:read"
+    | "webhooks:operate"
     | "webhooks:manage"
     | "events:read"
+    | "events:send"
     | "events:write"
+    | "tenants:read"
+    | "tenants:create"
     | "tenants:manage"
+    | "partners:read"
     | "partners:manage"
     | "keys:manage"
     | "erasure:manage"
     | "audit:read"
+    | "platform:read"
     | "platform:ops"
   >;
+  /** Instead of `permissions`. Not for the level `identity`. */
+  role?: "viewer" | "support" | "admin";
   expires_at?: string | null;
 };
 
@@ -2105,11 +2138,14 @@ export type PortalLink = {
   id: string;
   /** Shown once, and valid for one sign-in. */
   url: string;
+  /** What the link grants. It is `operate` instead of `manage` if the key lacks `webhooks:manage`. */
+  mode: "read" | "operate" | "manage";
   expires_at: string;
 };
 
 export type PortalLinkCreate = {
-  mode: "read" | "manage";
+  /** `operate` resends, tests and pauses, but changes no setting. */
+  mode: "read" | "operate" | "manage";
   expires_in_minutes?: number;
 };
 
@@ -2277,6 +2313,36 @@ export type PartnerUpdate = {
 
 export type KeyRotate = {
   overlap_hours?: number;
+};
+
+export type SignIn = {
+  id: string;
+  type: "person" | "key";
+  name: string;
+  email: string | null;
+  /** Null: the key's permissions are not those of a role. */
+  role: "viewer" | "support" | "admin" | null;
+  permissions: Array<
+    | "webhooks:read"
+    | "webhooks:operate"
+    | "webhooks:manage"
+    | "events:read"
+    | "events:send"
+    | "events:write"
+    | "tenants:read"
+    | "tenants:create"
+    | "tenants:manage"
+    | "partners:read"
+    | "partners:manage"
+    | "keys:manage"
+    | "erasure:manage"
+    | "audit:read"
+    | "platform:read"
+    | "platform:ops"
+  >;
+  /** Open sessions. A person without any may still have portal links. */
+  sessions: number;
+  signed_in_at: string;
 };
 
 export type WebhookUpdate = {

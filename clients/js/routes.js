@@ -23,6 +23,10 @@ export const routesOf = ({ call, list }) => ({
     delete: (keyId) => call("DELETE", ["v1", "keys", keyId]),
     rotate: (keyId, body, options) => call("POST", ["v1", "keys", keyId, "rotate"], { body, ...options }),
   },
+  signIns: {
+    list: (query) => list(["v1", "sign-ins"], query),
+    delete: (operatorId) => call("DELETE", ["v1", "sign-ins", operatorId]),
+  },
   webhooks: {
     create: (tenant, body, options) =>
       call("POST", ["v1", "tenants", tenant, "webhooks"], { body, ...options }),

@@ -14,6 +14,7 @@ import { faultsBetween } from "./config_rules.ts";
 import { SUCCESSES_LOGGED } from "./descriptions/service.ts";
 import type { Egress } from "./egress.ts";
 import { localSecrets } from "./local_secrets.ts";
+import { oidcFaults, oidcOf, type OidcSettings } from "./oidc.ts";
 import { pipelineOf } from "./pipeline.ts";
 import { consoleUrlOf, type PublicUrl, publicUrlFaults } from "./public_url.ts";
 import { type Rates, ratesOf } from "./rates.ts";
@@ -68,6 +69,8 @@ export interface Settings {
   readonly egress: Egress;
   /** Null: no e-mail alerts are sent. */
   readonly smtp: Smtp | null;
+  /** Null or absent: only API keys sign in to the console. */
+  readonly oidc?: OidcSettings | null;
   readonly httpTransport: "undici" | "fetch";
   /** The platform resolves names and refuses private addresses by itself. Only a host sets it. */
   readonly platformGuards?: boolean;
@@ -143,6 +146,7 @@ export function parseSettings(given: Readonly<Record<string, string>>, hosting: 
     ...faultsBetween(set, hosting.storage, store),
     ...publicUrlFaults(set),
     ...smtpFaults(set, defaults.apiHost),
+    ...oidcFaults(set, defaults.apiHost),
   ];
   if (!parsed.success || store === undefined || faults.length > 0) throw new ConfigError(faults);
   const egress: Egress = {
@@ -199,6 +203,7 @@ function settingsOf(
       v.PM_SMTP_FROM,
       v.PM_CONSOLE_HOST ?? v.PM_PUBLIC_URL?.hostname ?? v.PM_API_HOST ?? defaults.apiHost,
     ),
+    oidc: oidcOf(v),
     httpTransport: v.PM_HTTP_TRANSPORT ?? "undici",
     metrics: v.PM_METRICS ?? "keys",
     svixApi: v.PM_SVIX_API === "on",

@@ -11,6 +11,7 @@ import { mayBeLetIn, type Network, PRIVATE_NETWORKS } from "../private_networks.
 import { MAX_EVENTS_DAYS } from "../store/rows/tenants.ts";
 import { egressAddresses, egressProxy } from "./egress.ts";
 import { parseSchedule } from "../retries/schedule_text.ts";
+import { OIDC_VARIABLES } from "./oidc.ts";
 import { publicUrl } from "./public_url.ts";
 import { MAX_RATE } from "./rates.ts";
 import { smtpFrom, smtpUrl } from "./smtp.ts";
@@ -188,6 +189,7 @@ export const VARIABLES = z.strictObject({
   PM_EGRESS_ADDRESSES: egressAddresses.optional(),
   PM_SMTP_URL: smtpUrl.optional(),
   PM_SMTP_FROM: smtpFrom.optional(),
+  ...OIDC_VARIABLES.shape,
   PM_HTTP_TRANSPORT: oneOf("undici", "fetch").optional(),
   PM_USER_AGENT: z.string().regex(
     /^[\x21-\x7e]([\x20-\x7e]{0,198}[\x21-\x7e])?$/,

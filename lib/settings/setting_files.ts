@@ -26,6 +26,7 @@ export const SERVICE_FILE_SETTINGS: readonly (keyof Variables)[] = [
   "PM_TRANSFER_KEY",
   "PM_EGRESS_PROXY",
   "PM_SMTP_URL",
+  "PM_OIDC_CLIENT_SECRET",
   "PM_SVIX_JWT_SECRET",
 ];
 export const FILE_SETTINGS: readonly (keyof Variables)[] = [...SERVICE_FILE_SETTINGS, "PM_URL", "PM_API_KEY"];

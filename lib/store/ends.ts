@@ -12,7 +12,13 @@ import type { KvKey } from "./key.ts";
 import type { Kv } from "./kv.ts";
 import type { AlertLimit, AlertNotice } from "./rows/alerts.ts";
 import { attemptKeys, type ExchangeRow } from "./rows/attempts.ts";
-import { HOUR_KEPT_MS, type PortalLinkRow, type ReplayRunRow, type SessionRow } from "./rows/console.ts";
+import {
+  HOUR_KEPT_MS,
+  type PortalLinkRow,
+  type ReplayRunRow,
+  type SessionRow,
+  type SignInRow,
+} from "./rows/console.ts";
 import { controlKeys, type RequestRow } from "./rows/control.ts";
 import type { TokenRow } from "./rows/endpoint_auth.ts";
 import type { PayloadErasureRow } from "./rows/erasures.ts";
@@ -65,6 +71,7 @@ const ENDS: Record<string, (row: Row, now: number) => number> = {
     const { expires_at, portal } = value as SessionRow;
     return portal === null ? expires_at : expires_at + PORTAL_REMEMBERED_MS;
   },
+  sign_in: ({ value }) => (value as SignInRow).expires_at,
   alert_notice: ({ value }) => (value as AlertNotice).at + ALERT_EXPIRY_MS,
   evidence: ({ value }) => (value as EvidenceRow).saved_at + SILENCE_MS,
   alert_limit: ({ value }) => (value as AlertLimit).expires_at,

@@ -1,12 +1,15 @@
 /** Portal links: one-time links that sign a tenant's own customers in to the console. */
 import * as z from "zod";
 import { portalUser } from "../../actors/accounts/portal/user.ts";
-import { invalidState } from "../../lib/errors.ts";
+import { SESSION_MS } from "../../actors/accounts/sessions/sessions.ts";
+import { PERSON_KEPT_MS } from "../../actors/accounts/sessions/sign_ins.ts";
+import { invalidState, invariant } from "../../lib/errors.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import {
   createPortalLink,
   PORTAL_MODES,
+  PORTAL_SESSION_MS,
   type PortalDeps,
   strongestMode,
 } from "../../actors/accounts/portal/portal.ts";
@@ -17,6 +20,10 @@ import { idOf, type Route, route, type Uses } from "../server/table.ts";
 export const DEFAULT_LINK_MINUTES = 60;
 /** A week. Who reads the mail later than that asks for a new link. */
 export const MAX_LINK_MINUTES = 7 * 24 * 60;
+invariant(
+  PERSON_KEPT_MS >= SESSION_MS + MAX_LINK_MINUTES * MINUTE_MS + 2 * PORTAL_SESSION_MS,
+  "a person's row outlasts their last link, its session and that session's listen token",
+);
 
 /** A link holds a token that signs in. So where it leads is up to whoever runs the service, not to a request. */
 const noPublicUrl = () =>

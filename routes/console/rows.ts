@@ -13,7 +13,9 @@ import { keyRows } from "./pages/keys/rows.ts";
 import { portalRows } from "./pages/portal/entry.tsx";
 import { portalSetupRows } from "./pages/portal/page.tsx";
 import { resendRows } from "./pages/resend/rows.ts";
-import { signInRows, signOutRows } from "./pages/sign_in.tsx";
+import { signInRows, signOutRows } from "./pages/sign_in/page.tsx";
+import { ssoRows } from "./pages/sign_in/sso.tsx";
+import { teamRows } from "./pages/sign_in/team.tsx";
 import { systemRows } from "./pages/system/rows.ts";
 import { tenantRows } from "./pages/tenant/rows.ts";
 import { type ConsoleRow, get, type OpenRow } from "./table.ts";
@@ -21,6 +23,7 @@ import { type ConsoleRow, get, type OpenRow } from "./table.ts";
 export const openRows: readonly OpenRow[] = [
   ...assetRows,
   ...signInRows,
+  ...ssoRows,
   ...portalRows,
   ...consentRows,
   alertLinkRow,
@@ -35,6 +38,7 @@ export const consoleRows: readonly ConsoleRow[] = [
   ...tenantRows,
   ...systemRows,
   ...keyRows,
+  ...teamRows,
   ...eventTypeRows,
   ...eventRows,
   ...resendRows,

@@ -146,6 +146,7 @@ const PARAMS: Record<string, string> = {
   recipient_id: `alr_${ULID}`,
   dead_letter_id: `dlq_${ULID}`,
   key_id: `key_${ULID}`,
+  operator_id: `(?:psn|key)_${ULID}`,
   run: ULID,
   name: `(?:[\\w.:/-]|%2[Ff]|%3[Aa]){1,${MAX_TYPE_NAME_CHARS}}`,
   file: "[a-z0-9_.-]{1,64}",

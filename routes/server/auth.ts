@@ -11,7 +11,7 @@ import { keyMatches, parseKey } from "../../lib/api_key_text.ts";
 import { networkOf } from "../../lib/listen/client.ts";
 import type { KeyRow, Permission } from "../../lib/store/rows/control.ts";
 import { isListenToken, keyOfListenToken } from "../../actors/accounts/portal/listen_tokens.ts";
-import type { TokenDeps } from "../../actors/accounts/sessions.ts";
+import type { TokenDeps } from "../../actors/accounts/sessions/sessions.ts";
 import { holds } from "../../actors/accounts/reach.ts";
 import type { HeaderReader } from "../../lib/listen/plain_messages.ts";
 import type { Uses } from "./table.ts";

@@ -8,6 +8,7 @@ import { type KeyCache, makeKeyCache } from "../../actors/accounts/key_cache.ts"
 import type { Doctor } from "../../actors/doctor/doctor.ts";
 import type { System } from "../../actors/system.ts";
 import type { KeyMode, ParsedKey } from "../../lib/api_key_text.ts";
+import type { OidcClient } from "../../lib/oidc/client.ts";
 import type { AsyncContext } from "../../lib/runtime/async_context.ts";
 import type { BudgetOf } from "../../lib/runtime/budget.ts";
 import type { Log } from "../../lib/runtime/log.ts";
@@ -73,6 +74,8 @@ export interface ServiceParts {
   timers: Timers;
   /** Carries the viewer's time zone through a request of the console. */
   asyncContext?: AsyncContext | undefined;
+  /** Absent without `PM_OIDC_ISSUER`. */
+  oidc?: OidcClient | undefined;
   ready(): Promise<ReadyCheck[]>;
   budgetOf: BudgetOf;
   /** Spaces a tenant's changes of endpoints while others have events. Absent, or null: no wait. */

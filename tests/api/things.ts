@@ -152,6 +152,7 @@ export async function things(api: Api): Promise<Things> {
     erasure_request_id: erasure.id,
     export_id: (await made("POST", "/v1/exports", { tenant_id: tenant }, "export")).id,
     key_id: minted.id,
+    operator_id: minted.id,
     dead_letter_id: letter,
     user_id: `usr_${api.services.ids.ulid()}`,
     name: "order.paid",

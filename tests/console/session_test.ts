@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { FAILED_AUTH_PER_MINUTE } from "../../actors/ingest/rate_limiter.ts";
 import { consoleKeys } from "../../lib/store/rows/console.ts";
-import { SESSION_MS } from "../../actors/accounts/sessions.ts";
+import { SESSION_MS } from "../../actors/accounts/sessions/sessions.ts";
 import { revokeKey } from "../../actors/accounts/keys/api_keys.ts";
 import { withApi, world } from "../api/support.ts";
 import { signedIn, Visitor } from "./support.ts";

@@ -17,6 +17,7 @@ import { type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { mailKeys } from "../../../lib/store/rows/mail.ts";
 import { ownerKeys } from "../../../lib/store/rows/owners.ts";
 import { deletionKeys } from "../../../lib/store/rows/tenants.ts";
+import { personOfLookup } from "../sessions/people.ts";
 import { type PurgeDeps, remove } from "./progress.ts";
 import { removeRejections } from "./rejections.ts";
 import { endWaiting, endWakeups } from "./waiting_rows.ts";
@@ -70,11 +71,9 @@ const endpoints: Visit<EndpointRow> = (_, { tenants }, rows) =>
 /** A session without a portal belongs to its key's tenant. One whose key is gone belonged to a deleted tenant. */
 const sessions: Visit<SessionRow> = async (d, { tenants }, rows) => {
   const keys = await getAll(d.kv, rows.map(({ value }) => controlKeys.apiKey(value.lookup)));
-  return rows.flatMap(({ key, value: { portal } }, i) => {
-    const maker = keys[i]!.value;
-    return maker === null || tenants.has(maker.tenant_id) || tenants.has(portal?.tenant_id)
-      ? remove(key)
-      : [];
+  return rows.flatMap(({ key, value: { portal, lookup } }, i) => {
+    const maker = keys[i]!.value, isOrphan = maker === null && personOfLookup(lookup) === null;
+    return isOrphan || tenants.has(maker?.tenant_id) || tenants.has(portal?.tenant_id) ? remove(key) : [];
   });
 };
 

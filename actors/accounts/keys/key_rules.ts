@@ -62,7 +62,7 @@ function wanted<T>(id: T | null | undefined, path: string): T {
 }
 
 /** What is done to a key. */
-type Act = "make" | "revoke" | "rotate";
+type Act = "make" | "revoke" | "rotate" | "sign out";
 
 /** A key does nothing to one that may do more. @throws ApiError 403 `key_scope_exceeded` */
 export function refuseStronger(act: Act, key: Pick<KeyRow, "permissions">, by: KeyRow): void {

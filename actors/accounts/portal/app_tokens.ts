@@ -5,6 +5,7 @@
 import { setRow, type Write } from "../../../lib/store/kv.ts";
 import { consoleKeys, type PortalLinkRow, type SessionRow } from "../../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import type { TokenDeps } from "../sessions/sessions.ts";
 import {
   createPortalLink,
   newToken,
@@ -14,7 +15,6 @@ import {
   tokenHash,
 } from "./portal.ts";
 import { keyOfToken } from "./listen_tokens.ts";
-import type { TokenDeps } from "../sessions.ts";
 import { userOfSessionId } from "./user.ts";
 
 const PREFIX = "pma_";

@@ -10,7 +10,7 @@ import { setRow } from "../../../lib/store/kv.ts";
 import { consoleKeys, type SessionRow } from "../../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { newToken, PORTAL_SESSION_MS, type PortalDeps, tokenHash } from "./portal.ts";
-import { keyOfSession, type TokenDeps } from "../sessions.ts";
+import { keyOfSession, type TokenDeps } from "../sessions/sessions.ts";
 import { holds } from "../reach.ts";
 import { portalActor } from "./user.ts";
 

@@ -16,7 +16,7 @@ import {
   type PortalLinkRow,
   type SessionRow,
 } from "../../../lib/store/rows/console.ts";
-import { controlKeys, type KeyRow, type Permission } from "../../../lib/store/rows/control.ts";
+import type { KeyRow, Permission } from "../../../lib/store/rows/control.ts";
 import { tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import type { By } from "../../audit/actor.ts";
@@ -26,6 +26,7 @@ import type { KeyDeps } from "../keys/api_keys.ts";
 import { storedPermissions } from "../keys/permissions.ts";
 import { holds } from "../reach.ts";
 import type { Random } from "../../../lib/runtime/ports.ts";
+import { keyOfLookup, lookupOfKey, type PeopleDeps } from "../sessions/people.ts";
 import { isGranted } from "./grants.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { portalActor, type PortalUser } from "./user.ts";
@@ -54,7 +55,7 @@ export const strongestMode = (key: Pick<KeyRow, "permissions">): PortalMode =>
 export const grantedBy = (by: KeyRow, mode: PortalMode): Permission[] =>
   GRANTED[holds(by, `webhooks:${mode}`) ? mode : strongestMode(by)].filter((one) => holds(by, one));
 
-export type PortalDeps = Omit<KeyDeps, "mode">;
+export type PortalDeps = Omit<KeyDeps, "mode"> & PeopleDeps;
 
 /** A token nobody can guess, base64url. */
 export const newToken = (random: Pick<Random, "bytes">): string =>
@@ -90,7 +91,7 @@ export async function createPortalLink(
 ): Promise<{ row: PortalLinkRow; token: string }> {
   const token = newToken(d.random), id = d.ids.next("portalLink");
   const made = await change(d.committer, id, async () => {
-    const { value: lookup } = await d.kv.get(controlKeys.apiKeyById(by.id));
+    const lookup = await lookupOfKey(d.kv, by);
     if (lookup === null) throw noKey();
     const now = d.now();
     const row: PortalLinkRow = {
@@ -169,8 +170,8 @@ export async function redeemPortalLink(
     const found = await readLink(d, token, browser), now = d.now();
     if (found === null) return { unit: null, result: null };
     const { key, row, versionstamp } = found;
-    const [{ value: maker }, { value: tenant }] = await Promise.all([
-      d.kv.get(controlKeys.apiKey(row.lookup)),
+    const [maker, { value: tenant }] = await Promise.all([
+      keyOfLookup(d, row.lookup),
       d.kv.get(tenantKeys.tenant(row.tenant_id)),
     ]);
     if (maker === null || !isGood(maker, now) || tenant === null) return { unit: null, result: null };

@@ -107,6 +107,16 @@ class Keys(Group):
         )
 
 
+class SignIns(Group):
+    def list(self, *, limit: Optional[int] = None, cursor: Optional[str] = None) -> Pages:
+        """List the people who recently signed in to the console, and the platform keys that are signed in."""
+        return self._list(("v1", "sign-ins"), query={"limit": limit, "cursor": cursor})
+
+    def delete(self, operator_id: str) -> None:
+        """End all console sessions of a person or a platform key. A person's portal links end, too."""
+        self._call("DELETE", ("v1", "sign-ins", operator_id))
+
+
 class Webhooks(Group):
     def create(self, tenant: str, body: Mapping[str, Any], *, idempotency_key: Optional[str] = None) -> Any:
         """Create an endpoint for one customer. It receives only this tenant's events."""
@@ -155,7 +165,8 @@ class Webhooks(Group):
         return self._call("GET", ("v1", "webhooks", webhook_id))
 
     def update(self, webhook_id: str, body: Optional[Mapping[str, Any]] = None) -> Any:
-        """Update, pause or resume an endpoint. Enabling resets its failures and its reason."""
+        """Update, pause or resume an endpoint. Enabling resets its failures and its reason. Anything but
+        `paused` and `enabled: true` needs `webhooks:manage`."""
         return self._call("PATCH", ("v1", "webhooks", webhook_id), body=body)
 
     def delete(self, webhook_id: str) -> None:
@@ -699,8 +710,8 @@ class AuditEvents(Group):
 
 class PortalLinks(Group):
     def create(self, tenant: str, body: Mapping[str, Any], *, idempotency_key: Optional[str] = None) -> Any:
-        """Create a link that signs one browser in to this tenant's portal, to read or to manage. An
-        unknown tenant is created, if the key may create tenants."""
+        """Create a link that signs one browser in to this tenant's portal, with at most the key's rights.
+        An unknown tenant is created, if the key may create tenants."""
         return self._call(
             "POST",
             ("v1", "tenants", tenant, "portal-links"),
@@ -1153,6 +1164,7 @@ class Routes:
         self.tenants = Tenants(call)
         self.partners = Partners(call)
         self.keys = Keys(call)
+        self.sign_ins = SignIns(call)
         self.webhooks = Webhooks(call)
         self.headers = Headers(call)
         self.deliveries = Deliveries(call)

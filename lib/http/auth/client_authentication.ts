@@ -13,7 +13,9 @@ import type { TokenFields } from "./token_response.ts";
  */
 export type ClientMethod = "basic" | "post" | "basic_unencoded" | "certificate";
 
-function credentialsOf({ client_id, client_secret }: OAuth2Auth, method: ClientMethod): string {
+type ClientCredentials = Pick<OAuth2Auth, "client_id" | "client_secret">;
+
+export function credentialsOf({ client_id, client_secret }: ClientCredentials, method: ClientMethod): string {
   client_secret ??= "";
   return method === "basic"
     ? basicCredentials(encodeURIComponent(client_id), encodeURIComponent(client_secret))
@@ -21,7 +23,7 @@ function credentialsOf({ client_id, client_secret }: OAuth2Auth, method: ClientM
 }
 
 /** The methods that differ for this client. @param known the one that worked last: it comes first */
-export function methodsFor(auth: OAuth2Auth, known: ClientMethod = "basic"): ClientMethod[] {
+export function methodsFor(auth: ClientCredentials, known: ClientMethod = "basic"): ClientMethod[] {
   if (auth.client_secret === null) return ["certificate"];
   const methods = new Set<ClientMethod>([known, "basic", "post"]);
   const differs = credentialsOf(auth, "basic") !== credentialsOf(auth, "basic_unencoded");

@@ -6,6 +6,7 @@ import type { Variables } from "../config_vars.ts";
 import { DELIVERY, FEATURES, LIMITS, NETWORK } from "./delivery.ts";
 import type { Group } from "./description.ts";
 import { EMAIL } from "./email.ts";
+import { SINGLE_SIGN_ON } from "./oidc.ts";
 import { COMMANDS, OBSERVABILITY, SECRETS, SERVER, STORE } from "./service.ts";
 
 const ALL = [
@@ -17,6 +18,7 @@ const ALL = [
   LIMITS,
   FEATURES,
   EMAIL,
+  SINGLE_SIGN_ON,
   OBSERVABILITY,
   COMMANDS,
 ] as const;

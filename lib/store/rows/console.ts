@@ -18,9 +18,8 @@ const appearance = z.object({ scheme: z.enum(["light", "dark"]).optional(), colo
 export type Appearance = z.infer<typeof appearance>;
 
 /**
- * A browser that signed in, under a keyed hash of its cookie. `lookup` names the API key it signed in with:
- * when that key is revoked or expires, the session ends, too. `portal` narrows it to what a portal link
- * granted.
+ * A browser that signed in, under a keyed hash of its cookie. `lookup` names the API key or the person (`signInRow`)
+ * it signed in as: when that access ends, the session ends, too. `portal` narrows it to what a portal link granted.
  */
 export const sessionRow = z.object({
   lookup: z.string(),
@@ -40,6 +39,28 @@ export const sessionRow = z.object({
   expires_at: ms,
 });
 export type SessionRow = z.infer<typeof sessionRow>;
+
+/** A person, or a platform key. */
+export type OperatorId = Id<"person"> | Id<"key">;
+
+/** The console sessions of one operator, from format 8. Deleting a person's row also ends the person's portal links. */
+export const signInRow = z.object({
+  id: id<OperatorId>(),
+  /** As in the operator's sessions and links. A person's is `psn_….<ULID>`, and differs each time the row is created. */
+  lookup: z.string(),
+  /** From the latest sign-in. `matches` are the person's groups and address, as far as a role listed them. */
+  person: z.object({
+    issuer: z.string(),
+    name: z.string(),
+    email: z.string().nullable(),
+    matches: z.array(z.string()),
+  }).nullable(),
+  /** Oldest first. */
+  sessions: z.array(z.object({ hash: z.string(), expires_at: ms })),
+  signed_in_at: ms,
+  expires_at: ms,
+});
+export type SignInRow = z.infer<typeof signInRow>;
 
 /** How the portal looks to an application's customers. Set by the platform, or by a partner for its own. */
 export const brandingRow = z.object({
@@ -163,6 +184,8 @@ export type ReplayRunRow = z.infer<typeof replayRunRow>;
 export const consoleKeys = {
   session: (hash: string): Key<SessionRow> => ["session", hash],
   sessions: (): Prefix<SessionRow> => ["session"],
+  signIn: (operator: OperatorId): Key<SignInRow> => ["sign_in", operator],
+  signIns: (): Prefix<SignInRow> => ["sign_in"],
   portalLinks: (): Prefix<PortalLinkRow> => ["portal_link"],
   portalLink: (hash: string): Key<PortalLinkRow> => ["portal_link", hash],
   portalGrants: (tenant: TenantId): Prefix<PortalLinkRow> => ["portal_link", tenant],

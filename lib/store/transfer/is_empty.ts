@@ -18,6 +18,7 @@ const DISPOSABLE: readonly unknown[] = [
   controlKeys.requests(),
   ...controlKeys.idempotencyFamilies(),
   consoleKeys.session(""),
+  consoleKeys.signIns(),
   consoleKeys.backlogSample(),
   rejectionKeys.shard(0),
   searchKeys.state(),

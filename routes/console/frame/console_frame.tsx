@@ -1,4 +1,7 @@
 /** The console's frame: the sidebar with the account, and the top bar with the environment, the scope and the search. */
+import { ROLE_LABELS, roleOf } from "../../../actors/accounts/keys/roles.ts";
+import { isPerson } from "../../../actors/accounts/sessions/people.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { CSRF_FIELD } from "../csrf.ts";
 import type { Html } from "../table.ts";
 import { Icon, Initials, MAX_SEARCH_CHARS } from "../ui/kit.ts";
@@ -23,6 +26,12 @@ export const ConsoleFrame = (p: FrameProps): Html => (
   </Document>
 );
 
+function accessOf(key: KeyRow): string {
+  const role = roleOf(key);
+  if (role === null || key.level !== "platform") return `API key, ${key.level} level`;
+  return isPerson(key) ? ROLE_LABELS[role] : `API key, ${ROLE_LABELS[role]}`;
+}
+
 const Sidebar = ({ place, visitor, nav, needs, csrf, version }: FrameProps): Html => (
   <aside class="sidebar" id="sidebar" popover="auto" aria-label="Sidebar">
     <Brand href="/console" />
@@ -44,12 +53,13 @@ const Sidebar = ({ place, visitor, nav, needs, csrf, version }: FrameProps): Htm
       <Initials name={visitor.key.name} />
       <span class="grow">
         <b class="clip">{visitor.key.name}</b>
-        <small>API key, {visitor.key.level} level</small>
+        <small>{accessOf(visitor.key)}</small>
       </span>
       <Icon name="chevronsUpDown" class="muted" />
     </button>
     <form class="menu" id="account" popover="auto" method="post" action="/console/sign-out">
       <input type="hidden" name={CSRF_FIELD} value={csrf} />
+      {visitor.key.email && <small class="break">{visitor.key.email}</small>}
       <small>Version {version}</small>
       <a href="/docs" target="_blank" rel="noopener">Docs</a>
       <button type="submit">Sign out</button>

@@ -1,8 +1,11 @@
 /** Reads and writes the cookies that hold tokens. */
 import type { Services } from "../../server/services.ts";
 
-/** A portal's cookie is named after the id in its URLs. `guest` names a browser before it signs in. */
-export type CookieName = "guest" | "session" | `portal_${string}`;
+/**
+ * A portal's cookie is named after the id in its URLs. `guest` names a browser before it signs in. `sso_…` holds a sign-in
+ * that is in progress at the identity provider (`flow.ts`).
+ */
+export type CookieName = "guest" | "session" | `portal_${string}` | `sso_${string}`;
 
 export class Cookies {
   /** The request's tokens, oldest cookie first. A cookie that is given twice is left out. */
@@ -19,7 +22,8 @@ export class Cookies {
     const pattern = new RegExp(`(?:^|;) *${this.#prefix}(\\w+)=([^;]*)`, "g");
     const pairs = (headers.get("cookie") ?? "").matchAll(pattern);
     for (const [name, [first, second]] of Map.groupBy(pairs, (pair) => pair[1] as CookieName)) {
-      if (second === undefined && /^[\w-]{16,64}$/.test(first![2]!)) this.tokens.set(name, first![2]!);
+      const shape = name.startsWith("sso_") ? /^[\w.-]{43,1200}$/ : /^[\w-]{16,64}$/;
+      if (second === undefined && shape.test(first![2]!)) this.tokens.set(name, first![2]!);
     }
   }
 

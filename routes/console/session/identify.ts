@@ -1,7 +1,7 @@
 /** Decides who makes a request, or where a browser without a session is sent. */
 import { PORTAL_SESSION_PREFIX } from "../../../actors/accounts/portal/portal.ts";
 import { previewSession } from "../../../actors/accounts/portal/preview.ts";
-import { readSession } from "../../../actors/accounts/sessions.ts";
+import { readSession } from "../../../actors/accounts/sessions/sessions.ts";
 import { type OpenContext, redirect, type RedirectView, type Visitor } from "../table.ts";
 import { mounted } from "./mounts.ts";
 import { visitorOf, visitorsOf } from "./visitor.ts";

@@ -1,7 +1,7 @@
 /** Finds a browser's sessions, and who it is in each. Every request reads its session, so an ended one counts at once. */
 import { Buffer } from "node:buffer";
 import { portalOptionsOfTenant } from "../../../actors/accounts/portal/options.ts";
-import { keyOfSession, readSession } from "../../../actors/accounts/sessions.ts";
+import { keyOfSession, readSession } from "../../../actors/accounts/sessions/sessions.ts";
 import { PORTAL_REMEMBERED_MS } from "../../../lib/store/ends.ts";
 import type { SessionRow } from "../../../lib/store/rows/console.ts";
 import { allowsVersion, COMPACT_VERSION } from "../../../lib/store/versions/formats.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createListenToken, keyOfListenToken } from "../../../actors/accounts/portal/listen_tokens.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
-import { readSession } from "../../../actors/accounts/sessions.ts";
+import { readSession } from "../../../actors/accounts/sessions/sessions.ts";
 import { visitorOf } from "../../../routes/console/session/visitor.ts";
 import type { Json } from "../../api/support.ts";
 import { ancestors } from "../../console/portal/support.ts";

@@ -67,8 +67,9 @@ export const SettingsHead = (p: { c: ConsoleContext; place: Place; children?: Ht
       label="Settings"
       tabs={permittedTabs(p.c, p.place, [
         ["keys", "API keys", "keys:manage"],
+        ["team", "Team", "keys:manage"],
         ["audit", "Audit log", "audit:read"],
-      ])}
+      ]).filter(({ text }) => text !== "Team" || p.place.scope.level === "platform")}
     />
   </div>
 );

@@ -1,18 +1,19 @@
 /** The stored sessions of browsers. A session's row is under the keyed hash of a random token, which its cookie holds. */
-import { HOUR_MS } from "../../lib/limits.ts";
-import { PORTAL_REMEMBERED_MS } from "../../lib/store/ends.ts";
-import type { Key } from "../../lib/store/key.ts";
-import { type Kv, setRow } from "../../lib/store/kv.ts";
-import { consoleKeys, type SessionRow } from "../../lib/store/rows/console.ts";
-import type { KeyRow } from "../../lib/store/rows/control.ts";
-import { isGranted } from "./portal/grants.ts";
-import { isGood, newToken, type PortalDeps, portalKey, tokenHash } from "./portal/portal.ts";
+import { HOUR_MS } from "../../../lib/limits.ts";
+import { PORTAL_REMEMBERED_MS } from "../../../lib/store/ends.ts";
+import type { Key } from "../../../lib/store/key.ts";
+import { setRow } from "../../../lib/store/kv.ts";
+import { consoleKeys, type SessionRow } from "../../../lib/store/rows/console.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import { isGranted } from "../portal/grants.ts";
+import { isGood, type PortalDeps, portalKey, tokenHash } from "../portal/portal.ts";
+import { holds } from "../reach.ts";
+import { keyOfLookup, type PeopleDeps } from "./people.ts";
 
 /** A working day. */
 export const SESSION_MS = 12 * HOUR_MS;
 
-export interface TokenDeps {
-  kv: Kv;
+export interface TokenDeps extends PeopleDeps {
   now(): number;
   keyCache: { get(lookup: string): Promise<KeyRow | null> };
   /** `PM_KEY_PEPPER`. */
@@ -24,14 +25,6 @@ type SessionDeps = Pick<PortalDeps, "kv" | "committer" | "now" | "random" | "pep
 const rowKey = (d: SessionDeps, token: string): Key<SessionRow> =>
   consoleKeys.session(tokenHash("session", token, d.pepper));
 
-/** Starts a session of an API key, which the caller has checked. @returns the token for the cookie */
-export async function openSession(d: SessionDeps, lookup: string): Promise<string> {
-  const token = newToken(d.random), now = d.now();
-  const row: SessionRow = { lookup, portal: null, created_at: now, expires_at: now + SESSION_MS };
-  await d.committer.commit({ checks: [], writes: [setRow(rowKey(d, token), row, { expireIn: SESSION_MS })] });
-  return token;
-}
-
 /** A portal's row outlives its session, so that the expiry page has the application's brand and return link. */
 export const readSession = async (d: SessionDeps, token: string): Promise<SessionRow | null> =>
   (await d.kv.get(rowKey(d, token))).value;
@@ -42,10 +35,13 @@ export const readSession = async (d: SessionDeps, token: string): Promise<Sessio
  */
 export async function keyOfSession(d: TokenDeps, session: SessionRow): Promise<KeyRow | null> {
   const now = d.now(), { portal } = session;
-  const key = session.expires_at > now ? await d.keyCache.get(session.lookup) : null;
+  const key = session.expires_at > now ? await keyOfLookup(d, session.lookup, d.keyCache) : null;
   if (key === null || !isGood(key, now)) return null;
   if (portal === null) return key;
-  return await isGranted(d.kv, portal, now) ? portalKey({ ...session, portal }) : null;
+  if (!await isGranted(d.kv, portal, now)) return null;
+  // A person's role may have been lowered since the link was created.
+  const permissions = portal.permissions.filter((permission) => holds(key, permission));
+  return portalKey({ ...session, portal: { ...portal, permissions } });
 }
 
 export async function closeSession(d: SessionDeps, token: string, session: SessionRow): Promise<void> {

@@ -1,0 +1,167 @@
+/**
+ * The OpenID Connect client: the authorization code flow with PKCE, through `oauth4webapi`. The provider is first contacted
+ * when somebody signs in, and none of its tokens is kept.
+ */
+import * as oauth from "oauth4webapi";
+import {
+  type ClientMethod,
+  credentialsOf,
+  mayBeWrongMethod,
+  methodsFor,
+  relevanceOf,
+} from "../http/auth/client_authentication.ts";
+import { redactor } from "../http/auth/redact.ts";
+import { fieldsOf } from "../http/auth/token_response.ts";
+import { MINUTE_MS } from "../limits.ts";
+import type { OidcSettings } from "../settings/oidc.ts";
+import { boundedFetch, type FetchPorts } from "./bounded_fetch.ts";
+import { explain, refusal, type SignInError, type Stage } from "./errors.ts";
+import { addressEntry, type Identity, identityOf } from "./identity.ts";
+
+const DISCOVERY_CACHED_MS = MINUTE_MS;
+
+/** What binds the provider's response to one sign-in of one browser. */
+export interface Flow {
+  redirectUri: string;
+  state: string;
+  nonce: string;
+  codeVerifier: string;
+}
+
+type Server = oauth.AuthorizationServer;
+
+/** Runs a stage of the flow. @throws SignInError, whatever the provider sent */
+async function during<T>(stage: Stage, work: () => Promise<T> | T): Promise<T> {
+  try {
+    return await work();
+  } catch (thrown) {
+    throw Object.assign(explain(stage, thrown), { stage });
+  }
+}
+
+export class OidcClient {
+  #discovery: { at: number; server: Promise<Server> } | null = null;
+  /** The client authentication that worked last. Providers disagree on how basic credentials are encoded. */
+  #method: ClientMethod = "post";
+  readonly #allowsHttp: boolean;
+  readonly #options: oauth.HttpRequestOptions<string, URLSearchParams | undefined>;
+
+  constructor(readonly settings: OidcSettings, readonly ports: FetchPorts & { now(): number }) {
+    this.#allowsHttp = new URL(settings.issuer).protocol === "http:";
+    this.#options = {
+      [oauth.customFetch]: (url, init) => boundedFetch(ports, url, init),
+      [oauth.allowInsecureRequests]: this.#allowsHttp,
+    };
+  }
+
+  /** Where the browser signs in. @throws SignInError */
+  async authorizationUrl(flow: Flow, switchesAccount: boolean): Promise<string> {
+    const server = await this.#discover(), url = new URL(server.authorization_endpoint!);
+    const query = {
+      response_type: "code",
+      client_id: this.settings.clientId,
+      redirect_uri: flow.redirectUri,
+      scope: [...new Set(["openid", ...this.settings.scopes ?? this.#defaultScopes(server)])].join(" "),
+      state: flow.state,
+      nonce: flow.nonce,
+      code_challenge: await oauth.calculatePKCECodeChallenge(flow.codeVerifier),
+      code_challenge_method: "S256",
+      // Google has no `login`, and many others refuse `select_account`.
+      ...switchesAccount && { prompt: url.host === "accounts.google.com" ? "select_account" : "login" },
+    };
+    for (const [name, value] of Object.entries(query)) url.searchParams.set(name, value);
+    return url.href;
+  }
+
+  /** Redeems the code in the callback's query, and verifies the ID token with its signature. @throws SignInError */
+  async identify(flow: Flow, query: URLSearchParams): Promise<Identity> {
+    // The library caches signing keys by this object. A copy has none, so a rotated key works at once.
+    const server = { ...await this.#discover() }, options = this.#options;
+    const client: oauth.Client = { client_id: this.settings.clientId };
+    const callback = await during(
+      "authorization",
+      () => oauth.validateAuthResponse(server, client, query, flow.state),
+    );
+    const response = await during("token", () => this.#redeem(server, client, callback, flow));
+    const expected = { expectedNonce: flow.nonce, requireIdToken: true };
+    const tokens = await during(
+      "token",
+      () => oauth.processAuthorizationCodeResponse(server, client, response, expected),
+    );
+    await during("signature", () => oauth.validateApplicationLevelSignature(server, response, options));
+    const idToken = oauth.getValidatedIdTokenClaims(tokens)!;
+    const userinfo = server.userinfo_endpoint === undefined ? {} : await during("userinfo", async () => {
+      const info = await oauth.userInfoRequest(server, client, tokens.access_token, options);
+      return await oauth.processUserInfoResponse(server, client, idToken.sub, info);
+    });
+    return identityOf(idToken, userinfo, this.settings.groupsClaim);
+  }
+
+  /** Some providers send groups only for that scope, and others refuse it. */
+  #defaultScopes({ scopes_supported: supported }: Server): string[] {
+    const namesGroups = Object.values(this.settings.roles).flat().some((entry) =>
+      addressEntry(entry) === null
+    );
+    const asksGroups = namesGroups && Array.isArray(supported) && supported.includes("groups");
+    return ["email", "profile", ...asksGroups ? ["groups"] : []];
+  }
+
+  /** Concurrent callers share one request. A failure is not cached. */
+  #discover(): Promise<Server> {
+    const at = this.ports.now(), cached = this.#discovery;
+    if (cached !== null && Math.abs(at - cached.at) < DISCOVERY_CACHED_MS) return cached.server;
+    const server = during("discovery", async () => {
+      const issuer = new URL(this.settings.issuer);
+      const found = await oauth.processDiscoveryResponse(
+        issuer,
+        await oauth.discoveryRequest(issuer, this.#options),
+      );
+      const protocol = URL.parse(found.authorization_endpoint ?? "")?.protocol;
+      if (protocol === "https:" || protocol === "http:" && this.#allowsHttp) return found;
+      throw new Error('"authorization_endpoint" must be an HTTPS URL');
+    });
+    this.#discovery = { at, server };
+    server.catch(() => this.#discovery = null);
+    return server;
+  }
+
+  /** Tries each method of client authentication in turn. A provider that refuses the client has not used up the code. */
+  async #redeem(
+    server: Server,
+    client: oauth.Client,
+    callback: URLSearchParams,
+    flow: Flow,
+  ): Promise<Response> {
+    const credentials = { client_id: client.client_id, client_secret: this.settings.clientSecret() };
+    const supported = server.token_endpoint_auth_methods_supported;
+    const first = this.#method === "post" && !supported?.includes("client_secret_post")
+      ? "basic"
+      : this.#method;
+    let refused: SignInError | undefined;
+    for (const method of methodsFor(credentials, first)) {
+      const basic = credentialsOf(credentials, method);
+      const authenticate: oauth.ClientAuth = method === "post"
+        ? oauth.ClientSecretPost(credentials.client_secret)
+        : (_server, _client, _body, headers) => headers.set("authorization", `Basic ${basic}`);
+      const response = await oauth.authorizationCodeGrantRequest(
+        server,
+        client,
+        authenticate,
+        callback,
+        flow.redirectUri,
+        flow.codeVerifier,
+        this.#options,
+      );
+      const { status } = response, fields = fieldsOf(new Uint8Array(await response.clone().arrayBuffer()));
+      if (typeof fields.error !== "string" && !mayBeWrongMethod(status, fields)) {
+        if (response.ok) this.#method = method;
+        return response;
+      }
+      const redact = redactor([credentials.client_secret, basic]);
+      const description = String(fields.error_description ?? `HTTP status ${status}`).slice(0, 1_000);
+      refused = refusal(redact(String(fields.error ?? "invalid_client").slice(0, 100)), redact(description));
+      if (relevanceOf(status, fields) === 2 && fields.error !== "unauthorized_client") break;
+    }
+    throw refused;
+  }
+}

@@ -1,0 +1,69 @@
+/** Reads who signed in from the claims of the ID token and of the userinfo response. Pure. */
+import { cleanLine } from "../text/text.ts";
+
+export type Claims = Readonly<Record<string, unknown>>;
+
+export interface Identity {
+  /** With the issuer, it identifies the person. Name and address are only labels. */
+  subject: string;
+  name: string;
+  email: string | null;
+  isEmailVerified: boolean;
+  /** As the lists of roles name them. */
+  groups: string[];
+  /** The provider only referred to the groups, as Entra does above 200. */
+  areGroupsOmitted: boolean;
+  claimNames: string[];
+}
+
+/** Marks a group with an `@`, so that whoever can name a group cannot pass for a listed address. */
+export const GROUP_PREFIX = "group:";
+
+const MAX_NAME_CHARS = 200;
+const MAX_EMAIL_CHARS = 254;
+
+/**
+ * An address as the lists of roles hold it, or null for other text. Only ASCII is folded: Unicode's lower case would make
+ * distinct addresses equal.
+ */
+export const addressEntry = (text: string): string | null =>
+  text.length <= MAX_EMAIL_CHARS && /^[^@'][^@]*@[^@']+$/.test(text) && !/[\s\p{C}"“”<>,;:]/u.test(text)
+    ? text.replace(/[A-Z]/g, (letter) => letter.toLowerCase())
+    : null;
+
+/** A claim's name may be a URL with dots, so the literal name goes before a path. */
+function claimAt(claims: unknown, path: string): unknown {
+  if (typeof claims !== "object" || claims === null) return undefined;
+  const name = Object.hasOwn(claims, path)
+    ? path
+    : Object.keys(claims).find((key) => path.startsWith(`${key}.`));
+  if (name === undefined) return undefined;
+  const value = (claims as Claims)[name];
+  return name === path ? value : claimAt(value, path.slice(name.length + 1));
+}
+
+const isText = (value: unknown): value is string => typeof value === "string" && value.trim() !== "";
+
+export function identityOf(
+  idToken: Claims & { sub: string },
+  userinfo: Claims,
+  groupsClaim: string,
+): Identity {
+  const sources = [userinfo, idToken], all: Claims = { ...idToken, ...userinfo };
+  // `email_verified` vouches only for the address beside it.
+  const withEmail = sources.filter(({ email }) => isText(email));
+  const source = withEmail.find((claims) => "email_verified" in claims) ?? withEmail[0];
+  const email = source === undefined ? null : addressEntry(source.email as string);
+  const groups = sources.flatMap((claims) => claimAt(claims, groupsClaim)).filter(isText)
+    .map((group) => (group.includes("@") ? GROUP_PREFIX : "") + group.normalize());
+  return {
+    subject: idToken.sub,
+    name: cleanLine([all.name, all.preferred_username, email].find(isText) ?? idToken.sub, MAX_NAME_CHARS),
+    email,
+    // Amazon Cognito's userinfo has the flag as text.
+    isEmailVerified: email !== null && (source!.email_verified === true || source!.email_verified === "true"),
+    groups: [...new Set(groups)],
+    areGroupsOmitted: claimAt(all._claim_names, groupsClaim) !== undefined,
+    claimNames: Object.keys(all).sort(),
+  };
+}
