@@ -3,7 +3,7 @@ image: ""
 imagePullSecrets: []
 
 # An existing Secret whose keys become variables: PM_MASTER_KEY, PM_KEY_PEPPER, PM_HASH_KEY and any other setting.
-# PM_SMTP_URL (e-mail alerts) and PM_EGRESS_PROXY belong here if they have a password.
+# PM_SMTP_URL (e-mail alerts) and PM_EGRESS_PROXY belong here if they have a password, and so does PM_OIDC_CLIENT_SECRET.
 secretName: pylota-webhooks
 
 # Settings that are not secret, such as PM_PUBLIC_URL: https://example.com/hooks. They win over the Secret's.
@@ -19,7 +19,7 @@ postgres:
   secretKey: uri
 
 # An existing Secret or ConfigMap, and its key that holds certificate authorities in PEM. The service trusts them beside
-# the public ones: for PostgreSQL, SMTP and endpoints.
+# the public ones: for PostgreSQL, SMTP, the identity provider and endpoints.
 ca:
   secretName: ""
   configMapName: ""

@@ -70,6 +70,7 @@ Deno.test("chart: values that would lose data or be ignored are refused", needsH
     ["replicas=2", /Cannot run several replicas on a file/],
     ["env.PM_EGRESS_PROXY=http://egress:secret@proxy:3128", /Put it into the Secret/],
     ["env.PM_SMTP_URL=smtp://user:secret@mail:587", /PM_SMTP_URL with a login/],
+    ["env.PM_OIDC_CLIENT_SECRET=secret", /Cannot set env.PM_OIDC_CLIENT_SECRET/],
     ["env.PM_STORE=postgres://db.example.com/webhooks", /Cannot set env.PM_STORE/],
     ["ca.secretName=a,ca.configMapName=b", /Cannot set both/],
     ["ca.secretName=a,env.NODE_EXTRA_CA_CERTS=/a.pem", /Node reads one file/],

@@ -31,9 +31,17 @@ Deno.test("NAME_FILE: every secret and URL means the same from a file", async ()
     PM_TRANSFER_KEY: "t".repeat(40),
     PM_EGRESS_PROXY: "http://a:b@proxy.example.com:3128",
     PM_SMTP_URL: "smtps://a:b@mail.example.com",
+    PM_OIDC_CLIENT_SECRET: "o".repeat(40),
     PM_SVIX_JWT_SECRET: "j".repeat(40),
   };
-  const others = { PM_ENV: "production", PM_SMTP_FROM: "a@example.com", PM_API_HOST: "api.example.com" };
+  const others = {
+    PM_ENV: "production",
+    PM_OIDC_ISSUER: "https://id.example.com",
+    PM_OIDC_CLIENT_ID: "hooks",
+    PM_OIDC_ADMINS: "ops",
+    PM_SMTP_FROM: "a@example.com",
+    PM_API_HOST: "api.example.com",
+  };
   const files = SERVICE_FILE_SETTINGS.map((
     name,
   ) => [`${name}_FILE`, fileWith(place, `${values[name]!.replace(",", "\n")}\n`)]);

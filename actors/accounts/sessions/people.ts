@@ -29,13 +29,18 @@ export const isPerson = ({ id }: { id: string }): boolean => parseId("person", i
 export const personOfLookup = (lookup: string): Id<"person"> | null =>
   parseId("person", lookup.split(".")[0]);
 
+/** One match gives the role. A few more keep it when the settings drop that entry. */
+const MAX_MATCHES_PER_ROLE = 8;
+
 /** The person's groups and verified address, as far as a role lists them. */
 export function matchesOf(
   { groups, email, isEmailVerified }: Identity,
   roles: OidcSettings["roles"],
 ): string[] {
-  const listed = new Set(Object.values(roles).flat());
-  return [...groups, ...isEmailVerified ? [email!] : []].filter((entry) => listed.has(entry));
+  const own = new Set([...groups, ...isEmailVerified ? [email] : []]);
+  return Object.values(roles).flatMap((entries) =>
+    entries.filter((entry) => own.has(entry)).slice(0, MAX_MATCHES_PER_ROLE)
+  );
 }
 
 /** The key that a person acts as. Null when the settings give the person no role. */

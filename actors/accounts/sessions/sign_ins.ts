@@ -24,7 +24,7 @@ import { closeSession, readSession, SESSION_MS } from "./sessions.ts";
 export type SignInDeps = PortalDeps & { schema?: StoreFormat };
 
 /** A further sign-in ends the oldest session. So the row fits one value, and one commit can end all. */
-export const MAX_SESSIONS_PER_OPERATOR = 400;
+export const MAX_SESSIONS_PER_OPERATOR = 200;
 /** A person's portal links work only while the row exists. */
 export const PERSON_KEPT_MS = 9 * DAY_MS;
 

@@ -23,6 +23,9 @@
 {{- if contains "@" (toString (get .Values.env "PM_SMTP_URL")) }}
 {{- fail "Cannot set env.PM_SMTP_URL with a login: whoever reads the Deployment would see it. Put it into the Secret that secretName names." }}
 {{- end }}
+{{- if get .Values.env "PM_OIDC_CLIENT_SECRET" }}
+{{- fail "Cannot set env.PM_OIDC_CLIENT_SECRET: whoever reads the Deployment would see it. Put it into the Secret that secretName names." }}
+{{- end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
