@@ -13,10 +13,10 @@ import {
 import { redactor } from "../http/auth/redact.ts";
 import { fieldsOf } from "../http/auth/token_response.ts";
 import { MINUTE_MS } from "../limits.ts";
-import type { OidcSettings } from "../settings/oidc.ts";
+import { addressEntry, type OidcSettings } from "../settings/oidc.ts";
 import { boundedFetch, type FetchPorts } from "./bounded_fetch.ts";
 import { explain, refusal, type SignInError, type Stage } from "./errors.ts";
-import { addressEntry, type Identity, identityOf } from "./identity.ts";
+import { type Identity, identityOf } from "./identity.ts";
 
 const DISCOVERY_CACHED_MS = MINUTE_MS;
 

@@ -1,4 +1,5 @@
 /** Reads who signed in from the claims of the ID token and of the userinfo response. Pure. */
+import { addressEntry, GROUP_PREFIX } from "../settings/oidc.ts";
 import { cleanLine } from "../text/text.ts";
 
 export type Claims = Readonly<Record<string, unknown>>;
@@ -16,20 +17,7 @@ export interface Identity {
   claimNames: string[];
 }
 
-/** Marks a group with an `@`, so that whoever can name a group cannot pass for a listed address. */
-export const GROUP_PREFIX = "group:";
-
 const MAX_NAME_CHARS = 200;
-const MAX_EMAIL_CHARS = 254;
-
-/**
- * An address as the lists of roles hold it, or null for other text. Only ASCII is folded: Unicode's lower case would make
- * distinct addresses equal.
- */
-export const addressEntry = (text: string): string | null =>
-  text.length <= MAX_EMAIL_CHARS && /^[^@'][^@]*@[^@']+$/.test(text) && !/[\s\p{C}"“”<>,;:]/u.test(text)
-    ? text.replace(/[A-Z]/g, (letter) => letter.toLowerCase())
-    : null;
 
 /** A claim's name may be a URL with dots, so the literal name goes before a path. */
 function claimAt(claims: unknown, path: string): unknown {

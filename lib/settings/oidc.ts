@@ -1,6 +1,5 @@
 /** Parses the `PM_OIDC_*` settings of single sign-on. It contacts nobody, so a provider that is down stops no start. */
 import * as z from "zod";
-import { addressEntry, GROUP_PREFIX } from "../oidc/identity.ts";
 import { artifactIn } from "./clean_text.ts";
 
 export interface OidcSettings {
@@ -16,6 +15,20 @@ export interface OidcSettings {
 }
 
 export const DEFAULT_GROUPS_CLAIM = "groups";
+
+/** Marks a group with an `@`, so that whoever can name a group cannot pass for a listed address. */
+export const GROUP_PREFIX = "group:";
+
+const MAX_EMAIL_CHARS = 254;
+
+/**
+ * An address as the lists of roles hold it, or null for other text. Only ASCII is folded: Unicode's lower case would make
+ * distinct addresses equal.
+ */
+export const addressEntry = (text: string): string | null =>
+  text.length <= MAX_EMAIL_CHARS && /^[^@'][^@]*@[^@']+$/.test(text) && !/[\s\p{C}"“”<>,;:]/u.test(text)
+    ? text.replace(/[A-Z]/g, (letter) => letter.toLowerCase())
+    : null;
 
 /** A comment or a stray quote in one of these values would otherwise show only as a refused sign-in. */
 const plain = z.string().refine((text) => artifactIn(text) === null, "cannot be used");

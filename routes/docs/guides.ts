@@ -43,6 +43,7 @@ import startDeno from "../../docs/start-deno.md" with { type: "text" };
 import startNode from "../../docs/start-node.md" with { type: "text" };
 import startPython from "../../docs/start-python.md" with { type: "text" };
 import svix from "../../docs/svix.md" with { type: "text" };
+import team from "../../docs/team.md" with { type: "text" };
 import transformations from "../../docs/transformations.md" with { type: "text" };
 import typeFiles from "../../docs/type-files.md" with { type: "text" };
 import upgrade from "../../docs/upgrade.md" with { type: "text" };
@@ -104,6 +105,7 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
       "delete-tenants": deleteTenants,
       erase,
       secure,
+      team,
       scale,
       performance: performanceGuide,
       upgrade,

@@ -4,6 +4,9 @@ import { inspect } from "node:util";
 import { matchesOf } from "../../actors/accounts/sessions/people.ts";
 import { identityOf } from "../../lib/oidc/identity.ts";
 import { parseConfig } from "../../runtimes/deno/config.ts";
+import { blocksOf } from "../docs/support/blocks.ts";
+import { SECRETS } from "../process/support/remote_place.ts";
+import { assignmentsOf } from "../recipes/variables.ts";
 import { SSO_ENV } from "./person.ts";
 
 const settingsOf = (env = {}) => parseConfig({ ...SSO_ENV, ...env }).oidc!;
@@ -86,4 +89,18 @@ Deno.test("sso settings: what matches a list of roles", () => {
       reason,
     );
   }
+});
+
+Deno.test("sso settings: those of the guide suit production", async () => {
+  const [block] = await blocksOf("docs/team.md");
+  const { oidc } = parseConfig({
+    PM_ENV: "production",
+    ...SECRETS,
+    ...Object.fromEntries(assignmentsOf(block!.code)),
+  });
+  assert.deepEqual(oidc!.roles, {
+    admin: ["platform", "ada@example.com"],
+    support: ["support"],
+    viewer: ["engineering"],
+  });
 });

@@ -76,7 +76,7 @@ function noRolePage(c: OpenContext, identity: Identity, next: string): View {
     Address: email === null
       ? "None"
       : `${email} (${isEmailVerified ? "verified" : "not verified, so it does not count"})`,
-    Groups: groups.length > 0
+    [`Groups (${groups.length})`]: groups.length > 0
       ? (
         <div class="arrived" tabindex={0} role="region" aria-label="Groups">
           {groups.toSorted().join("\n")}
