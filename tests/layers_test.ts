@@ -18,6 +18,7 @@ const ROOMS: [name: string, files: RegExp][] = [
   ["lib/store", /^lib\/store\//],
   ["lib/settings", /^lib\/settings\//],
   ["lib/http", /^lib\/http\//],
+  ["lib/oidc", /^lib\/oidc\//],
   ["lib/destinations", /^lib\/destinations\//],
   ["actors/core", /^actors\/core\//],
   ["actors/audit", /^actors\/audit\//],
