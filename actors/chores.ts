@@ -4,6 +4,7 @@
  */
 import { ApiError } from "../lib/errors.ts";
 import type { Task, TaskOptions, Work } from "../lib/runtime/background/task.ts";
+import { indexOldAudit } from "./accounts/audit/backfill.ts";
 import { sealOldUrls } from "./accounts/endpoints/chat/backfill.ts";
 import { purgeTenants } from "./accounts/deletion/purge.ts";
 import { isTimeForOldRows, registerRetention } from "./delivery/retention/task.ts";
@@ -65,6 +66,7 @@ export function registerChores(d: ChoresDeps, { members, tender, repairer }: Ope
     payload_erasures: (run) => erasures.resume(run.checkpoint),
     old_jobs: (run) => moveOldJobs(d, run),
     chat_urls: (run) => sealOldUrls(d, run),
+    audit_index: (run) => indexOldAudit(d, run),
     tenant_deletions: (run) => purgeTenants({ ...d, stopping: run.checkpoint }),
   });
   // These only move waiting deliveries. The sweep wakes them if there are any, which spares an idle store two reads.

@@ -15,6 +15,8 @@ export function upgradingSchema(msSinceUpgrade: () => number, now: () => number)
     release: "simulated",
     jobsQueued: false as boolean,
     noteJobsQueued: async (): Promise<void> => void (schema.jobsQueued = true),
+    auditIndexed: false as boolean,
+    noteAuditIndexed: async (): Promise<void> => void (schema.auditIndexed = true),
     urlsSealed: false as boolean,
     noteUrlsSealed: async (): Promise<void> => void (schema.urlsSealed = true),
     failuresIndexed: false as boolean,

@@ -7,10 +7,12 @@ import { change } from "../../lib/store/commit/change.ts";
 import type { Unit } from "../../lib/store/commit/committer.ts";
 import type { Check } from "../../lib/store/kv.ts";
 import { alertKeys, type AlertRecipient } from "../../lib/store/rows/alerts.ts";
+import type { FieldChange } from "../../lib/store/rows/audit.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { live, partnerOfEndpoint } from "../accounts/endpoints/endpoints.ts";
 import type { By } from "../audit/actor.ts";
+import { changesOf } from "../audit/changes.ts";
 import { type AuditEntry, auditWrites } from "../audit/write.ts";
 import { confirmationUnit } from "./confirmations.ts";
 import { type AlertDeps, type AlertTarget, listsOfScope, listWrite } from "./lists.ts";
@@ -184,11 +186,24 @@ function editList(
       writes: [
         listWrite(key, edited.list),
         ...edited.also?.writes ?? [],
-        ...auditWrites(d, { action, by, subject, ...owners }),
+        ...auditWrites(d, {
+          action,
+          by,
+          subject,
+          ...owners,
+          changes: listChanges(found.value ?? [], edited.list),
+        }),
       ],
     };
     return { unit, result: undefined };
   });
+}
+
+/** An edit adds, replaces or removes one recipient. Its address is recorded, also when only its status changes. */
+function listChanges(old: AlertRecipient[], list: AlertRecipient[]): FieldChange[] {
+  const added = list.find((one) => !old.includes(one)),
+    removed = added ? undefined : old.find((one) => !list.includes(one));
+  return changesOf({ address: removed?.address }, { address: added?.address }, ["address"]);
 }
 
 /** The check keeps a list from being written after its endpoint or tenant was deleted. @throws ApiError 404 */

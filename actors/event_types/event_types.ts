@@ -8,7 +8,7 @@ import type { TenantId } from "../../lib/ids.ts";
 import { QUICK_MS } from "../../lib/limits.ts";
 import { type Budget, UNBOUNDED } from "../../lib/runtime/budget.ts";
 import { readType, type StoredType } from "../../lib/store/events/type_row.ts";
-import { getAll, type Write } from "../../lib/store/kv.ts";
+import { getAll } from "../../lib/store/kv.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import { type Scope, type ScopeName, scopeNamed } from "../../lib/store/rows/tenants.ts";
 import { isReserved, unknownType } from "./catalogue.ts";
@@ -24,6 +24,7 @@ import {
   putType,
   type Registered,
   type RegistryDeps,
+  type TypeAudit,
 } from "./registry.ts";
 import { tooSlow, TypeCache } from "./type_cache.ts";
 
@@ -54,14 +55,14 @@ export interface EventTypes extends TypeCheck {
   put(
     whose: ScopeName,
     definition: TypeDefinition,
-    extra?: Write[],
+    audit?: TypeAudit,
     budget?: Budget,
     mayReplace?: PutOptions["mayReplace"],
   ): Promise<Registered>;
   /** See `patchType`. */
-  patch(whose: ScopeName, change: TypeDefinition, extra?: Write[], budget?: Budget): Promise<Registered>;
+  patch(whose: ScopeName, change: TypeDefinition, audit?: TypeAudit, budget?: Budget): Promise<Registered>;
   /** See `deleteType`. */
-  delete(whose: ScopeName, name: string, extra: Write[]): Promise<void>;
+  delete(whose: ScopeName, name: string, audit?: TypeAudit): Promise<void>;
   get(whose: ScopeName, name: string): Promise<StoredType | null>;
   /** Names of the types a scope sees. One that another isolate registered may be missing for some seconds. */
   names(seer: ScopeName): Promise<ReadonlySet<string>>;
@@ -182,8 +183,8 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
     publicNames,
     registered: (tenant, wanted) => seenAmong({ level: "tenant", tenant }, wanted, false),
     archived: (scope, wanted) => seenAmong(scope, wanted, true),
-    put: (whose, type, extra, budget, mayReplace) => putType(d, whose, type, { extra, budget, mayReplace }),
-    patch: (whose, change, extra, budget) => patchType(d, whose, change, { extra, budget }),
+    put: (whose, type, audit, budget, mayReplace) => putType(d, whose, type, { audit, budget, mayReplace }),
+    patch: (whose, change, audit, budget) => patchType(d, whose, change, { audit, budget }),
     delete: (...args) => deleteType(d, ...args),
     async get(whose, name) {
       const entry = await kv.get(eventKeys.eventType(whose, name));

@@ -50,9 +50,11 @@ export interface Registered {
   warnings: FieldError[];
 }
 
+/** The audit rows of a change, which are committed with it. Null: the type is new, or deleted. */
+export type TypeAudit = (old: StoredType | null, next: StoredType | null) => Write[];
+
 export interface PutOptions {
-  /** Committed with the type: its audit rows. */
-  extra?: Write[] | undefined;
+  audit?: TypeAudit | undefined;
   budget?: Budget | undefined;
   /** Is shown the row that would be replaced, and throws to keep it. */
   mayReplace?: ((before: EventTypeRow) => void) | undefined;
@@ -161,7 +163,7 @@ async function commitType(
   summary: TypeSummary,
   type: TypeTexts & { compiled: CompiledSchema | null },
   { value: before, versionstamp }: { value: EventTypeRow | null; versionstamp: string | null },
-  { extra = [], budget = UNBOUNDED }: PutOptions,
+  { audit, budget = UNBOUNDED }: PutOptions,
 ): Promise<StoredType | null> {
   const { name } = summary, { schemaText, needsText, compiled } = type;
   const row = storedType(summary, schemaText, type.exampleText, type.schemasText);
@@ -169,6 +171,8 @@ async function commitType(
   const writes = typeWrites(whose, row, inline, before);
   if (before === null) await checkNewName(d, whose, name, "name");
   const checks = [{ key: eventKeys.eventType(whose, name), versionstamp }];
+  const extra =
+    audit?.(before && await readType(d.kv, whose, { value: before, versionstamp: versionstamp! }), row) ?? [];
   const commit = () =>
     commitCounted(d, whose, { checks, writes: [...writes, ...extra] }, before, inline ?? row);
   const settled = await (before === null ? withinLimit(d, whose, name, "name", commit) : commit());
@@ -255,12 +259,13 @@ export async function deleteType(
   d: RegistryDeps,
   whose: ScopeName,
   name: string,
-  extra: Write[],
+  audit?: TypeAudit,
 ): Promise<void> {
   const key = eventKeys.eventType(whose, name);
   return await changeWith(d.committer, lockOf(whose, name), async () => {
     const { value, versionstamp } = await d.kv.get(key);
     if (value === null) throw notFound("event_type");
+    const extra = audit?.(await readType(d.kv, whose, { value, versionstamp }), null) ?? [];
     const writes = [...typeDeletes(whose, value), ...extra];
     const settled = await commitCounted(d, whose, { checks: [{ key, versionstamp }], writes }, value, null);
     return settled.ok ? await d.cache.deleted(whose, name) : CONFLICT;

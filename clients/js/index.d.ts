@@ -78,5 +78,12 @@ export class Pylota<Events = Record<string, unknown>> {
   sendBatch(events: readonly NewEvent<Events>[]): Promise<(Accepted | Refused)[]>;
 
   /** Makes a link that signs a customer in to his own page, where he adds endpoints and sees what they received. */
-  portal(tenant: string, options?: { mode?: "manage" | "operate" | "read" }): Promise<PortalLink>;
+  portal(
+    tenant: string,
+    options?: {
+      mode?: "manage" | "operate" | "read";
+      /** Your user who opens the link, for the audit log. A string is an id or an e-mail address. */
+      actor?: string | { id?: string | number | null; name?: string | null; email?: string | null } | null;
+    },
+  ): Promise<PortalLink>;
 }

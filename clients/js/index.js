@@ -61,8 +61,8 @@ export class Pylota {
     return data;
   }
 
-  async portal(tenant, { mode = "manage" } = {}) {
-    return await this.portalLinks.create(tenant, { mode });
+  async portal(tenant, { mode = "manage", actor } = {}) {
+    return await this.portalLinks.create(tenant, { mode, actor });
   }
 }
 

@@ -112,6 +112,11 @@ export interface Routes {
     order(webhookId: string): Promise<WebhookOrderAnswer>;
     /** Skip one event at an ordered endpoint, so that its owner's later events are sent. It can be replayed. */
     skip(webhookId: string, body: WebhookSkip, options?: CallOptions): Promise<WebhookSkipAnswer>;
+    /** List the audit log of one endpoint. The names of its actors need audit:read. */
+    history(webhookId: string, query?: {
+      limit?: number;
+      cursor?: string;
+    }): Pages<WebhookHistoryItem>;
   };
   readonly headers: {
     /** Read the header values, if the tenant's policy has readable_secrets. Each read is audited. */
@@ -343,6 +348,9 @@ export interface Routes {
       since?: string;
       /** Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day. */
       until?: string;
+      webhook_id?: string;
+      /** The id, e-mail address or whole name of the actor, or of whoever created their portal link. */
+      actor?: string;
     }): Pages<AuditEvent>;
   };
   readonly portalLinks: {
@@ -2147,6 +2155,12 @@ export type PortalLinkCreate = {
   /** `operate` resends, tests and pauses, but changes no setting. */
   mode: "read" | "operate" | "manage";
   expires_in_minutes?: number;
+  /** Your user who opens the link, for the audit log: an id, an e-mail address, or an object. */
+  actor?: string | {
+    id?: string | number | null;
+    name?: string | null;
+    email?: string | null;
+  } | null;
 };
 
 export type AlertRecipient = {
@@ -3167,6 +3181,51 @@ export type WebhookSkipAnswer = {
   skipped: boolean;
 };
 
+export type WebhookHistoryItem = {
+  id: string;
+  at: string;
+  action: string;
+  /** Who did it: a key, a person or a portal link. Null: a command on the machine, or the service. */
+  key_id: string | "outbox" | null;
+  tenant_id: string | null;
+  partner_id: string | null;
+  subject: string;
+  /** Who did it, as they were called then. */
+  actor: {
+    type: "person" | "key" | "portal" | "command" | "outbox" | "service";
+    /** For `portal`: the application's own id of its user. */
+    id: string | null;
+    /** Null: unknown, or hidden from the calling key. */
+    name: string | null;
+    email: string | null;
+    /** Of a key. */
+    level: "platform" | "partner" | "tenant" | "identity" | null;
+    /** For `portal`: who created the link. */
+    link_created_by?: {
+      type: "person" | "key" | "portal" | "command" | "outbox" | "service";
+      /** For `portal`: the application's own id of its user. */
+      id: string | null;
+      /** Null: unknown, or hidden from the calling key. */
+      name: string | null;
+      email: string | null;
+      /** Of a key. */
+      level: "platform" | "partner" | "tenant" | "identity" | null;
+    };
+  };
+  /** Empty if no field changed, if the entry is from before release 0.12.0, or if its tenant is deleted. */
+  changes: Array<{
+    /** As the API names it, such as `url` or `auth.client_secret`. */
+    field: string;
+    /** Null: it was not set. */
+    old: unknown;
+    new: unknown;
+    /** The field has changed, but `***` hides all or part of its values. They may look equal. */
+    redacted?: true;
+    /** The values were too long. Lists lack the items that both had, and `…` marks a cut. */
+    truncated?: true;
+  }>;
+};
+
 export type Header = {
   headers: Record<string, string>;
   /** Headers such as `authorization` and `x-api-key`, whose values are never returned. */
@@ -3811,11 +3870,45 @@ export type AuditEvent = {
   id: string;
   at: string;
   action: string;
-  /** Who did it: a key, or the portal link of a console session; null: a command on the machine. */
-  key_id: string | null;
+  /** Who did it: a key, a person or a portal link. Null: a command on the machine, or the service. */
+  key_id: string | "outbox" | null;
   tenant_id: string | null;
   partner_id: string | null;
   subject: string;
+  /** Who did it, as they were called then. */
+  actor: {
+    type: "person" | "key" | "portal" | "command" | "outbox" | "service";
+    /** For `portal`: the application's own id of its user. */
+    id: string | null;
+    /** Null: unknown, or hidden from the calling key. */
+    name: string | null;
+    email: string | null;
+    /** Of a key. */
+    level: "platform" | "partner" | "tenant" | "identity" | null;
+    /** For `portal`: who created the link. */
+    link_created_by?: {
+      type: "person" | "key" | "portal" | "command" | "outbox" | "service";
+      /** For `portal`: the application's own id of its user. */
+      id: string | null;
+      /** Null: unknown, or hidden from the calling key. */
+      name: string | null;
+      email: string | null;
+      /** Of a key. */
+      level: "platform" | "partner" | "tenant" | "identity" | null;
+    };
+  };
+  /** Empty if no field changed, if the entry is from before release 0.12.0, or if its tenant is deleted. */
+  changes: Array<{
+    /** As the API names it, such as `url` or `auth.client_secret`. */
+    field: string;
+    /** Null: it was not set. */
+    old: unknown;
+    new: unknown;
+    /** The field has changed, but `***` hides all or part of its values. They may look equal. */
+    redacted?: true;
+    /** The values were too long. Lists lack the items that both had, and `…` marks a cut. */
+    truncated?: true;
+  }>;
 };
 
 export type BrandingPut = {

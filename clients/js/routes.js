@@ -52,6 +52,7 @@ export const routesOf = ({ call, list }) => ({
     order: (webhookId) => call("GET", ["v1", "webhooks", webhookId, "order"]),
     skip: (webhookId, body, options) =>
       call("POST", ["v1", "webhooks", webhookId, "skip"], { body, ...options }),
+    history: (webhookId, query) => list(["v1", "webhooks", webhookId, "history"], query),
   },
   headers: {
     list: (webhookId) => call("GET", ["v1", "webhooks", webhookId, "headers"]),

@@ -37,16 +37,6 @@ export interface EndpointCreated {
   warnings?: FilterWarning[];
 }
 
-export interface AuditEntry {
-  id: string;
-  at: string;
-  action: string;
-  key_id: string | null;
-  tenant_id: string | null;
-  partner_id: string | null;
-  subject: string;
-}
-
 export interface DeadLetterShown {
   id: string;
   kind: "fanout" | "deliver";

@@ -1,4 +1,5 @@
-/** The changes of tenants, partners, keys and the portal's settings, with the fields whose values may be recorded. */
+/** The changes of tenants, partners, keys, types and settings, with the fields whose values may be recorded. */
+import type { StoredType } from "../../../lib/store/events/type_row.ts";
 import type { FieldChange } from "../../../lib/store/rows/audit.ts";
 import { changesOf } from "../../audit/changes.ts";
 
@@ -40,3 +41,27 @@ export const keyChanges = withPublic(
 );
 export const brandingChanges = withPublic("name", "color", "back_url", "support", "embed_origins");
 export const portalOptionChanges = withPublic("disabled_features", "disabled_kinds");
+export const preferenceChanges = withPublic("kind", "mode");
+
+const typeFields = (type: StoredType | null): object | null => {
+  if (type === null) return null;
+  const { description, group, feature_flags, archived, deprecated } = type;
+  const texts = Object.entries({
+    schema: type.schemaText,
+    example: type.exampleText,
+    schemas: type.schemasText,
+  })
+    .filter(([, text]) => text !== "null" && text !== "{}");
+  return {
+    description: description || null,
+    group,
+    feature_flags,
+    archived,
+    deprecated,
+    ...Object.fromEntries(texts),
+  };
+};
+
+/** Schemas and examples are large, and an example may be a real payload. They are compared as text, and not recorded. */
+export const typeChanges = (old: StoredType | null, next: StoredType | null): FieldChange[] =>
+  changesOf(typeFields(old), typeFields(next), ["description", "group", "feature_flags"]);

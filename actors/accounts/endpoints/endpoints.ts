@@ -22,6 +22,7 @@ import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { type AuditEntry, auditWrites } from "../../audit/write.ts";
 import { platformEvent, platformEventWrites } from "../../outbox/platform/platform_event.ts";
 import { change } from "../../../lib/store/commit/change.ts";
+import { endpointChanges } from "../audit/endpoint_fields.ts";
 import type { Author } from "./chat/first_code.ts";
 import { tokenDeletions } from "../../delivery/endpoints/stored_tokens.ts";
 import { withSealedUrl, withWholeUrl } from "./chat/sealed_url.ts";
@@ -44,6 +45,8 @@ import { incidentKeys } from "../../../lib/store/rows/incidents.ts";
 
 export type { EndpointPatch };
 export type By = Author | null;
+
+const CREATED = "webhook.created";
 
 export interface EndpointDeps extends TypeDeps, EndpointLimitDeps {
   committer: Committer;
@@ -105,7 +108,7 @@ export async function createEndpoint(
     const writes: Write[] = [setRow(endpointKeys.endpointOfScope(scope, id), true)];
     const row = await applySettings(bare, values, { ...edit, checks, writes });
     await demandOfferedEndpoint(edit, { given, defaults, bare }, row);
-    writes.push(...await changed(d, row, "webhook.created", by));
+    writes.push(...await changed(d, bare, row, { action: CREATED, by }));
     return { unit: { checks, writes }, result: row };
   });
   return { row, secret };
@@ -139,7 +142,7 @@ export async function updateEndpoint(
     writes.push(
       ...tokenDeletions(old, row),
       ...notices,
-      ...await changed(d, row, "webhook.updated", by, before),
+      ...await changed(d, old, row, { action: "webhook.updated", by, before }),
     );
     if (row.enabled || !old.enabled) return { unit: { checks, writes }, result: row };
     const told = await disabledByHand(d, row);
@@ -174,7 +177,7 @@ export async function rotateSecret(
       prev_secret_expires_at: overlapHours === 0 ? null : now + Math.round(overlapHours * HOUR_MS),
       updated_at: now,
     };
-    const writes = await changed(d, row, "webhook.secret_rotated", by);
+    const writes = await changed(d, old, row, { action: "webhook.secret_rotated", by });
     return { unit: { checks: [{ key: endpointKeys.endpoint(id), versionstamp }], writes }, result: row };
   });
   return { row, secret };
@@ -205,7 +208,10 @@ export async function deleteEndpoint(d: EndpointDeps, id: EndpointId, by: By): P
       await withOrder({ ...old, deleted_at: now, updated_at: now }, commit),
       commit,
     );
-    writes.push(...tokenDeletions(old, row), ...await changed(d, row, "webhook.deleted", by));
+    writes.push(
+      ...tokenDeletions(old, row),
+      ...await changed(d, old, row, { action: "webhook.deleted", by }),
+    );
     return { unit: { checks, writes }, result: undefined };
   });
 }
@@ -242,18 +248,21 @@ async function disabledByHand(d: EndpointDeps, row: EndpointRow): Promise<Stored
   });
 }
 
-/** The rows every change writes. */
+/** The rows every change writes. `entry.changes` are those that the two rows do not show. */
 export async function changed(
   d: EndpointDeps,
+  old: EndpointRow,
   row: EndpointRow,
-  action: string,
-  by: By,
-  before?: AuditEntry["before"],
+  entry: Pick<AuditEntry, "action" | "by" | "before" | "changes">,
 ): Promise<Write[]> {
+  const changes = [
+    ...await endpointChanges(d.sealer, old, row, entry.action === CREATED),
+    ...entry.changes ?? [],
+  ];
   const partner = await partnerOfEndpoint(d.kv, row);
   return [
     setRow(endpointKeys.endpoint(row.id), await withSealedUrl(d, row)),
     setRow(endpointKeys.endpointsRevision(), d.ids.ulid()),
-    ...auditWrites(d, { action, by, tenant: row.tenant_id, partner, subject: row.id, before }),
+    ...auditWrites(d, { ...entry, tenant: row.tenant_id, partner, subject: row.id, changes }),
   ];
 }

@@ -11,6 +11,7 @@ import {
   transformationKeys,
   type TransformationRow,
 } from "../../../lib/store/rows/transformations.ts";
+import { changesOf } from "../../audit/changes.ts";
 import { checkCode } from "../../delivery/transform/check_code.ts";
 import { isLenientCode } from "../../delivery/transform/lenient_code.ts";
 import { demandCodeRemovable } from "./chat/integration.ts";
@@ -51,9 +52,12 @@ export async function setTransformation(
       transformation: { version, removed_at: code === null ? now : null },
       updated_at: now,
     };
+    const action = `webhook.transformation_${code === null ? "removed" : "changed"}`;
+    const oldCode = await codeOfVersion(d.kv, id, version - 1);
+    const changes = changesOf({ transformation: { code: oldCode } }, { transformation: { code } }, []);
     const writes: Write[] = [
       setRow(transformationKeys.transformation(id, version), made),
-      ...await changed(d, row, `webhook.transformation_${code === null ? "removed" : "changed"}`, by),
+      ...await changed(d, old, row, { action, by, changes }),
     ];
     const oldest = version - CODE_VERSIONS_KEPT;
     if (oldest > 0) writes.push({ op: "delete", key: transformationKeys.transformation(id, oldest) });

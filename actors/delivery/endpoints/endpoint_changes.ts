@@ -10,6 +10,8 @@ import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { type Check, type Kv, type KvEntryMaybe, setRow, type Write } from "../../../lib/store/kv.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import { endpointKeys, type EndpointRow, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
+import { changesOf } from "../../audit/changes.ts";
+import { auditWrites } from "../../audit/write.ts";
 import { platformEvent, platformEventWrites } from "../../outbox/platform/platform_event.ts";
 import type { Target } from "../model/target.ts";
 import { mayAlert, withAlertNotice } from "./alert_notices.ts";
@@ -39,7 +41,8 @@ export class EndpointChanges {
   /** The rows as they were found, and as they are to be. */
   #found = new Map<EndpointId, KvEntryMaybe<EndpointRow>>();
   #changed = new Map<EndpointId, EndpointRow>();
-  #alerts: Write[] = [];
+  /** Alert notices and audit rows. */
+  #otherWrites: Write[] = [];
 
   /** @param spare checks left for endpoints; one for each 410, each request to disable and each death is counted already. */
   constructor(readonly d: EndpointChangesDeps, private spare: number) {}
@@ -63,6 +66,16 @@ export class EndpointChanges {
     if (reason !== null) {
       after = { ...row, enabled: false, disabled_reason: reason, updated_at: now };
       this.disabled.push({ endpoint: id, reason });
+      this.#otherWrites.push(...auditWrites(this.d, {
+        action: "webhook.disabled",
+        by: "service",
+        tenant: row.tenant_id,
+        partner: target.partner,
+        subject: id,
+        changes: changesOf({ enabled: true }, { enabled: false, disabled_reason: reason }, [
+          "disabled_reason",
+        ]),
+      }));
       this.#tell(cause, "webhook.disabled", { webhook_id: id, reason });
       if (!ENDPOINT_EVENTS.has(attempt.event_type)) {
         this.#tell(cause, "endpoint.disabled", { ...endpointData(row), reason });
@@ -78,7 +91,7 @@ export class EndpointChanges {
     const alert = await withAlertNotice(this.d, row, after, cause);
     if (alert.row === row) return;
     this.#changed.set(id, alert.row);
-    this.#alerts.push(...alert.writes);
+    this.#otherWrites.push(...alert.writes);
     if (!counted) this.spare--;
   }
 
@@ -104,6 +117,6 @@ export class EndpointChanges {
       writes.push(setRow(endpointKeys.endpointsRevision(), this.d.ids.ulid()));
     }
     for (const event of this.events) writes.push(...platformEventWrites(event));
-    return { checks, writes: [...writes, ...this.#alerts] };
+    return { checks, writes: [...writes, ...this.#otherWrites] };
   }
 }

@@ -68,7 +68,7 @@ export class EndpointHistory {
     if (took.includes(false) || edits.some(({ other_rules }) => other_rules)) return "rules_changed";
     if (isServiceEvent(event) && later.some(({ action }) => action === TENANT_EDITED)) return "rules_changed";
 
-    // Only an edit enables an endpoint. The service disables one without an audit row, but moves its `updated_at`.
+    // Only an edit enables an endpoint. When the service disables one, every release moves its `updated_at`.
     const { enabled, updated_at } = edits[0] ?? this.row;
     const wasTouched = later.some(({ action, at }) =>
       TOUCHED.includes(action) && Math.abs(at - updated_at) <= LATE_COMMIT_MS

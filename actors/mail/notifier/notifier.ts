@@ -19,6 +19,7 @@ import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
+import { preferenceChanges } from "../../accounts/audit/fields.ts";
 import { auditWrites } from "../../audit/write.ts";
 import { type DeskDeps, updateNotifications } from "./desk.ts";
 import { isMailNews, newsOf } from "./news.ts";
@@ -163,6 +164,7 @@ export async function setPreference(
         tenant: tenant.id,
         partner: tenant.partner_id,
         subject: user,
+        changes: preferenceChanges(mine.value, value),
       }),
     ];
     return { unit: { checks: [{ key, versionstamp: mine.versionstamp }], writes }, result: value };

@@ -1,5 +1,7 @@
 /** `pmail webhooks deliveries`, `webhooks failures` and `audit list`: lists that can be exported. */
+import { actorText } from "../../../actors/audit/actor.ts";
 import { attemptStatus } from "../../../lib/store/rows/attempts.ts";
+import type { FieldChange } from "../../../lib/store/rows/audit.ts";
 import { type Json, openApi } from "../../api.ts";
 import { type Command, type Line, table } from "../../command.ts";
 import { endpointPath, IN_TENANT, TENANT } from "../webhooks/common.ts";
@@ -82,18 +84,35 @@ export const listCommands: Command[] = [
     options: {
       tenant: TENANT,
       action: { value: "ACTION", about: "only this action, such as webhook.created" },
+      actor: { value: "WHO", about: "only this person, key or portal user: an id, address or name" },
+      webhook: { value: "ID", about: "only this endpoint" },
       ...LIST_OPTIONS,
     },
     examples: ["pmail audit list --since 7d", "pmail audit list --format csv > audit.csv"],
     async run(line) {
       const format = formatOf(line);
-      const query = { tenant_id: line.text("tenant"), action: line.text("action"), ...rangeOf(line) };
+      const query = {
+        tenant_id: line.text("tenant"),
+        action: line.text("action"),
+        actor: line.text("actor"),
+        webhook_id: line.text("webhook"),
+        ...rangeOf(line),
+      };
       if (format !== undefined) return await writeExport(line, "/v1/export/audit-events", query, format);
       const data = await openApi(line).list("/v1/audit-events", query, limitOf(line) ?? DEFAULT_LIMIT);
       const rows = data.map((
         entry,
-      ) => [entry.at, entry.action, entry.subject, entry.key_id, entry.tenant_id]);
-      line.answer({ data }, table(rows, ["TIME", "ACTION", "SUBJECT", "KEY", "TENANT"]));
+      ) => [
+        entry.at,
+        entry.action,
+        entry.subject,
+        entry.key_id,
+        entry.tenant_id,
+        // An older service sends neither.
+        entry.actor && actorText(entry.actor),
+        entry.changes?.map(({ field }: FieldChange) => field).join(", "),
+      ]);
+      line.answer({ data }, table(rows, ["TIME", "ACTION", "SUBJECT", "KEY", "TENANT", "ACTOR", "CHANGED"]));
     },
   },
 ];

@@ -105,12 +105,18 @@ class Pylota(Routes):
             answers[i] = answer
         return answers
 
-    def portal(self, tenant: str, *, mode: str = "manage") -> Dict[str, Any]:
+    def portal(
+        self, tenant: str, *, mode: str = "manage", actor: Union[str, Mapping[str, Any], None] = None
+    ) -> Dict[str, Any]:
         """Makes a link that signs a customer in to his own page. Returns `{"url", "expires_at"}`.
 
-        `mode` is `manage`, `operate` or `read`.
+        `mode` is `manage`, `operate` or `read`. `actor` is your user, for the audit log: an id, an
+        e-mail address, or `{"id", "name", "email"}`.
         """
-        link: Dict[str, Any] = self.portal_links.create(tenant, {"mode": mode})
+        body: Dict[str, Any] = {"mode": mode}
+        if actor is not None:
+            body["actor"] = dict(actor) if isinstance(actor, Mapping) else actor
+        link: Dict[str, Any] = self.portal_links.create(tenant, body)
         return link
 
     def close(self) -> None:

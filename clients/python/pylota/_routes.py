@@ -278,6 +278,10 @@ class Webhooks(Group):
             idempotency_key=idempotency_key,
         )
 
+    def history(self, webhook_id: str, *, limit: Optional[int] = None, cursor: Optional[str] = None) -> Pages:
+        """List the audit log of one endpoint. The names of its actors need audit:read."""
+        return self._list(("v1", "webhooks", webhook_id, "history"), query={"limit": limit, "cursor": cursor})
+
 
 class Headers(Group):
     def list(self, webhook_id: str) -> Any:
@@ -692,6 +696,8 @@ class AuditEvents(Group):
         action: Optional[str] = None,
         since: Optional[str] = None,
         until: Optional[str] = None,
+        webhook_id: Optional[str] = None,
+        actor: Optional[str] = None,
     ) -> Pages:
         """List the audit log of the calling key's scope, or of a tenant or partner that it can access."""
         return self._list(
@@ -704,6 +710,8 @@ class AuditEvents(Group):
                 "action": action,
                 "since": since,
                 "until": until,
+                "webhook_id": webhook_id,
+                "actor": actor,
             },
         )
 

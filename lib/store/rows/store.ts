@@ -17,6 +17,8 @@ export const storeSchema = z.object({
   jobs_queued: z.literal(true).optional(),
   /** The chat URLs from before format 8 are sealed. */
   urls_sealed: z.literal(true).optional(),
+  /** The audit rows from before format 8 are in their endpoints' indexes. */
+  audit_indexed: z.literal(true).optional(),
 });
 export type StoreSchema = z.infer<typeof storeSchema>;
 
@@ -115,6 +117,8 @@ export const storeKeys = {
   secretsRecord: (): Key<SecretsRecord> => ["retention", "secrets"],
   /** Where `actors/accounts/endpoints/chat/backfill.ts` resumes. */
   urlBackfill: (): Key<{ family: number; from: KvKey | null }> => ["url_backfill"],
+  /** The oldest audit row that `actors/accounts/audit/backfill.ts` has indexed. */
+  auditBackfill: (): Key<string> => ["audit_backfill"],
   masterRotation: (): Key<MasterRotationRow> => ["master_rotation"],
   /** Number of the last commit that went through a slot of a process (`drivers/known_commits.ts`). */
   witness: (instance: string, slot: number): Key<number> => ["witness", instance, slot],

@@ -217,6 +217,15 @@ export class Schema {
     return this.#note({ urls_sealed: true });
   }
 
+  /** Whether a store of format 8 has every audit row about an endpoint in that endpoint's index. */
+  get auditIndexed(): boolean {
+    return this.#row.audit_indexed ?? this.#row.raised_at === undefined;
+  }
+
+  noteAuditIndexed(): Promise<void> {
+    return this.#note({ audit_indexed: true });
+  }
+
   /** Does nothing if the row has changed meanwhile. */
   async #note(fields: Partial<SchemaRow>): Promise<void> {
     if (this.#inTransfer) return;

@@ -1,12 +1,17 @@
 /**
- * Names for the ids in audit entries. Entries hold only ids, so names are the current ones. Revoked keys and deleted
+ * Names for the ids in audit entries. All but the actor's are the current ones. Revoked keys and deleted
  * endpoints keep theirs; a deleted tenant's are erased with it. Nothing outside the visitor's reach is named.
  */
 import { readAudited } from "../../../actors/accounts/audit/read.ts";
 import { holds, reachesEndpoint, reachesKey, reachesTenant } from "../../../actors/accounts/reach.ts";
+import { type ActorShown, actorText } from "../../../actors/audit/actor.ts";
+import { maskText, maskUrl } from "../../../actors/audit/mask.ts";
+import { isAboutType } from "../../../actors/audit/write.ts";
+import { serviceOf } from "../../../lib/destinations/chat/services.ts";
 import { type IdKind, parseId, type TenantId } from "../../../lib/ids.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { nameOf } from "../endpoints/name.ts";
 
@@ -20,6 +25,7 @@ export interface AuditEntry {
   key_id: string | null;
   tenant_id: string | null;
   subject: string;
+  actor: ActorShown;
 }
 
 export interface Named {
@@ -36,12 +42,24 @@ export interface AuditNames {
   tenant: Named | null;
 }
 
-const hasTypeAsSubject = ({ action }: AuditEntry): boolean => action.startsWith("event_type.");
+/** An endpoint without a description is named after its URL. */
+function nameWithoutSecrets(row: EndpointRow): string {
+  return row.description || serviceOf(row) ? maskText(nameOf(row)) : maskUrl(nameOf(row));
+}
+
+/** @param current the key as it is now, for its page and its state */
+function actorName(actor: ActorShown, current: Named | undefined): Named {
+  const text = actorText(actor), creator = actor.link_created_by;
+  if (actor.type === "key") return { ...current, text };
+  const notes = [actor.email, creator?.email].filter((address) => address && !text.endsWith(address));
+  if (creator?.type === "key" && creator.name) notes.push(`Link created by ${creator.name}`);
+  return { text, note: notes.join(" · ") || undefined };
+}
 
 async function namesById({ kv, key }: Reach, entries: readonly AuditEntry[]): Promise<Map<string, Named>> {
   const ids = [
     ...new Set(
-      entries.flatMap((one) => [one.key_id, one.tenant_id, hasTypeAsSubject(one) ? null : one.subject]),
+      entries.flatMap((one) => [one.key_id, one.tenant_id, isAboutType(one) ? null : one.subject]),
     ),
   ];
   const idsOf = <K extends IdKind>(kind: K) => ids.flatMap((id) => parseId(kind, id) ?? []);
@@ -50,6 +68,10 @@ async function namesById({ kv, key }: Reach, entries: readonly AuditEntry[]): Pr
   const names = new Map<string, Named>(), mayRead = holds(key, "webhooks:read");
   for (const id of idsOf("tenant")) names.set(id, { text: "Deleted tenant", note: id });
   for (const id of idsOf("key")) names.set(id, { text: "Deleted key", note: id });
+  for (const id of idsOf("person")) {
+    const self = entries.find(({ key_id }) => key_id === id);
+    names.set(id, self ? { text: actorText(self.actor) } : { text: "Person", note: id });
+  }
   for (const id of idsOf("portalLink")) names.set(id, { text: "Portal link", note: id });
   for (const id of idsOf("endpoint")) {
     names.set(id, { text: mayRead ? "Deleted endpoint" : "Endpoint", note: id });
@@ -60,14 +82,16 @@ async function namesById({ kv, key }: Reach, entries: readonly AuditEntry[]): Pr
       : key.level === "platform" || key.partner_id === row.id;
     names.set(
       row.id,
-      isReached ? { text: row.name, href: `/console/${row.id}${mayRead ? "" : "/audit"}` } : { text: row.id },
+      isReached
+        ? { text: maskText(row.name), href: `/console/${row.id}${mayRead ? "" : "/audit"}` }
+        : { text: row.id },
     );
   }
   for (const row of mayRead ? endpoints : []) {
     const tenant = tenantOf(row.tenant_id);
     if (row.tenant_id !== null && tenant === null || !reachesEndpoint(key, row, tenant)) continue;
     const note = row.deleted_at === null ? undefined : "Deleted";
-    names.set(row.id, { text: nameOf(row), href: `/console/endpoints/${row.id}`, note });
+    names.set(row.id, { text: nameWithoutSecrets(row), href: `/console/endpoints/${row.id}`, note });
   }
   for (const row of keys) {
     const tenant = tenantOf(row.tenant_id);
@@ -78,7 +102,7 @@ async function namesById({ kv, key }: Reach, entries: readonly AuditEntry[]): Pr
     names.set(
       row.id,
       reachesKey(key, row, tenant)
-        ? { text: row.name, href, note: row.revoked_at === null ? undefined : "Revoked" }
+        ? { text: maskText(row.name), href, note: row.revoked_at === null ? undefined : "Revoked" }
         : { text: `A ${row.level} key`, note: row.id },
     );
   }
@@ -91,16 +115,9 @@ export async function auditNames(reach: Reach, entries: readonly AuditEntry[]): 
   const named = (id: string): Named => names.get(id) ?? { text: id === "platform" ? "Platform" : id };
   return entries.map((entry) => {
     const { key_id, tenant_id, subject } = entry;
-    const actor = key_id === null
-      ? { text: "Server or command line" }
-      : key_id === "outbox"
-      ? { text: "Outbox relay" }
-      : parseId("portalLink", key_id) !== null
-      ? { text: "Customer portal", note: key_id }
-      : named(key_id);
     return {
-      actor,
-      subject: hasTypeAsSubject(entry) ? { text: subject } : named(subject),
+      actor: actorName(entry.actor, names.get(key_id ?? "")),
+      subject: isAboutType(entry) ? { text: subject } : named(subject),
       tenant: tenant_id === null ? null : named(tenant_id),
     };
   });

@@ -1,10 +1,10 @@
 /** Registers, changes and deletes an event type for a key, each with its audit entry. */
+import { typeChanges } from "../../../actors/accounts/audit/fields.ts";
 import { auditWrites } from "../../../actors/audit/write.ts";
 import type { TypeDefinition } from "../../../actors/event_types/custom_types.ts";
-import type { PutOptions, Registered } from "../../../actors/event_types/registry.ts";
+import { type PutOptions, type Registered, type TypeAudit } from "../../../actors/event_types/registry.ts";
 import type { PartnerId, TenantId } from "../../../lib/ids.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
-import type { Write } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { ScopeName } from "../../../lib/store/rows/tenants.ts";
 import type { Uses } from "../../server/table.ts";
@@ -28,22 +28,29 @@ export class TypeChanges {
   }
 
   put(definition: TypeDefinition, mayReplace?: PutOptions["mayReplace"]): Promise<Registered> {
-    const { services, budget } = this.ctx, extra = this.#audit("event_type.put", definition.name);
-    return services.eventTypes.put(this.whose, definition, extra, budget, mayReplace);
+    const { services, budget } = this.ctx, audit = this.#audit("event_type.put", definition.name);
+    return services.eventTypes.put(this.whose, definition, audit, budget, mayReplace);
   }
 
   patch(change: TypeDefinition): Promise<Registered> {
     const { services, budget } = this.ctx;
     const action = change.archived === undefined ? "updated" : change.archived ? "archived" : "restored";
-    const extra = this.#audit(`event_type.${action}`, change.name);
-    return services.eventTypes.patch(this.whose, change, extra, budget);
+    const audit = this.#audit(`event_type.${action}`, change.name);
+    return services.eventTypes.patch(this.whose, change, audit, budget);
   }
 
   delete(name: string): Promise<void> {
     return this.ctx.services.eventTypes.delete(this.whose, name, this.#audit("event_type.deleted", name));
   }
 
-  #audit(action: string, subject: string): Write[] {
-    return auditWrites(this.ctx.services, { action, by: this.ctx.key, ...this.owner, subject });
+  #audit(action: string, subject: string): TypeAudit {
+    return (old, next) =>
+      auditWrites(this.ctx.services, {
+        action,
+        by: this.ctx.key,
+        ...this.owner,
+        subject,
+        changes: typeChanges(old, next),
+      });
   }
 }

@@ -1,6 +1,7 @@
 /** What the exports read, and their CSV columns. Rows come from the lists' own handlers, so reach and filters are theirs. */
 import { scanEndpointsWithFailures } from "../../../actors/accounts/lists.ts";
 import { reachesEvent } from "../../../actors/accounts/reach.ts";
+import { actorText } from "../../../actors/audit/actor.ts";
 import { maskQuery } from "../../../lib/http/auth/token_url.ts";
 import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
 import { ulidOfEventId } from "../../../lib/ids.ts";
@@ -137,6 +138,14 @@ export const AUDIT_COLUMNS: readonly Column[] = [
   "subject_name",
   "actor_name",
   "tenant_name",
+  ["actor_type", (row) => row.actor.type],
+  ["actor_id", (row) => row.actor.id],
+  ["actor_email", (row) => row.actor.email],
+  [
+    "link_created_by",
+    ({ actor: { link_created_by: creator } }) => creator && (creator.email ?? actorText(creator)),
+  ],
+  ["changes", (row) => JSON.stringify(row.changes)],
 ];
 
 /** Adds the names that the console's audit log shows. */

@@ -19,12 +19,8 @@ export function recordChallenge(
       row.verification = failure === null ? { verified_at: d.now() } : { ...old.verification, failure };
       if (failure === null && isUnverified(old) && !old.verification.stays_paused) row.paused_at = null;
     }
-    const writes = await changed(
-      d,
-      row,
-      failure === null ? "webhook.verified" : "webhook.verification_failed",
-      by,
-    );
+    const action = failure === null ? "webhook.verified" : "webhook.verification_failed";
+    const writes = await changed(d, old, row, { action, by });
     return { unit: { checks: [{ key, versionstamp }], writes }, result: row };
   });
 }

@@ -1,4 +1,7 @@
 /** Audit actions in words: `key.revoked` is "API key revoked". Pure. */
+import { settingList } from "../../../../actors/accounts/endpoints/settings/all.ts";
+import type { FieldChange } from "../../../../lib/store/rows/audit.ts";
+
 const THINGS = new Map([["webhook", "endpoint"], ["key", "API key"]]);
 
 const IRREGULAR = new Map([
@@ -13,8 +16,8 @@ const IRREGULAR = new Map([
   ["portal_options.removed", "Portal options removed"],
   ["branding.set", "Portal branding saved"],
   ["branding.removed", "Portal branding removed"],
-  ["portal_options.set", "Portal options saved"],
   ["portal_link.expired", "Portal access revoked"],
+  ["webhook.disabled", "Endpoint disabled automatically"],
   ["webhook.tested", "Test event sent"],
   ["webhook.redelivered", "Event resent"],
   ["webhook.verified", "Endpoint verified"],
@@ -30,4 +33,47 @@ export function actionText(action: string): string {
   const [thing = "", ...rest] = action.split(".");
   const text = IRREGULAR.get(action) ?? [THINGS.get(thing) ?? thing, ...rest].join(" ").replaceAll("_", " ");
   return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+/** What the filter suggests. It takes any other action too. */
+export const SUGGESTED_ACTIONS: readonly string[] = [
+  ...["created", "updated", "deleted"].flatMap((verb) => [`webhook.${verb}`, `tenant.${verb}`]),
+  ...[
+    "key.created",
+    "key.revoked",
+    "key.rotated",
+    "webhook.secret_rotated",
+    "webhook.transformation_changed",
+  ],
+  ...IRREGULAR.keys(),
+].sort();
+
+const SETTING_LABELS = new Map<string, string>([
+  ...settingList.map(([name, { label }]) => [name, label] as const),
+  ["url", "URL"],
+  ["secret", "Signing secret"],
+  ["headers", "Headers"],
+  ["disabled_reason", "Reason"],
+]);
+
+/** A field of an endpoint as its form calls it: `auth.client_secret` is "Authentication: client_secret". */
+export function settingText(field: string): string {
+  const [name = "", ...members] = field.split("."), label = SETTING_LABELS.get(name) ?? name;
+  return members.length === 0 ? label : `${label}: ${members.join(".")}`;
+}
+
+/** Every edit of an endpoint has the same action, so its changes say what happened. */
+export function entryText(action: string, changes: readonly FieldChange[]): string {
+  if (action !== "webhook.updated" || changes.length === 0) return actionText(action);
+  const states: string[] = [], settings = new Set<string>();
+  for (const { field, new: isOn } of changes) {
+    if (field === "enabled") states.push(isOn ? "enabled" : "disabled");
+    else if (field === "paused") states.push(isOn ? "paused" : "resumed");
+    else settings.add(settingText(field.split(".")[0]!));
+  }
+  const [first, ...others] = settings;
+  return [
+    states.length > 0 && `Endpoint ${states.join(" and ")}`,
+    first && `${first}${others.length > 0 ? ` and ${others.length} more` : ""} changed`,
+  ].filter(Boolean).join(", ");
 }

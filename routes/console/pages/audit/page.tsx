@@ -1,53 +1,45 @@
 /** The audit trail: who changed what. */
-import { auditNames, type Named } from "../../../api/audit/names.ts";
+import { ApiError } from "../../../../lib/errors.ts";
+import type { AuditShown } from "../../../api/audit/routes.ts";
 import { refusedFields, RefusedFilter, TimeRange, warnedFields } from "../../filters.tsx";
-import { fromInputTime } from "../../format.ts";
-import { placeOf } from "../../reach.ts";
-import type { AuditEntry, List } from "../../shapes.ts";
-import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
-import { Card, Empty, Field, Moment, pager, Table, Th } from "../../ui/kit.ts";
+import type { Place } from "../../reach.ts";
+import type { List } from "../../shapes.ts";
+import { type ConsoleContext, type DownloadView, type Html, page, type PageView } from "../../table.ts";
+import { Card, Empty, Field, pager } from "../../ui/kit.ts";
+import { download, filtersOf, placeOfPath, scopeFilter } from "../export/download.ts";
 import { SettingsHead } from "../keys/shared.tsx";
-import { actionText } from "./actions.ts";
 import { ExportMenu } from "../export/menu.tsx";
+import { SUGGESTED_ACTIONS } from "./actions.ts";
+import { entryTable, readEntries } from "./entries.tsx";
+
+const FILTERS = ["actor", "webhook_id", "action", "since", "until"];
+
+/** The page's filters as the API takes them. */
+function auditFilters(c: ConsoleContext, place: Place): Record<string, string | undefined> {
+  const tenant_id = place.tenant === null && c.query.get("tenant_id")?.trim();
+  return { ...tenant_id ? { tenant_id } : scopeFilter(place), ...filtersOf(c, FILTERS) };
+}
+
+export const exportAudit = async (c: ConsoleContext): Promise<DownloadView> =>
+  await download(c, "/v1/export/audit-events", auditFilters(c, await placeOfPath(c)));
 
 export async function auditPage(c: ConsoleContext): Promise<PageView> {
-  const place = await placeOf({ kv: c.services.kv, key: c.visitor.key }, c.params.scope!);
-  const given = (name: string) => c.query.get(name)?.trim() ?? "";
-  let list: List<AuditEntry> = { data: [], next_cursor: null };
+  const place = await placeOfPath(c), given = (name: string): string => c.query.get(name)?.trim() ?? "";
+  let list: List<AuditShown> = { data: [], next_cursor: null };
   let errors: { id: string; message: string }[] = [];
   try {
-    list = await c.api.call("GET /v1/audit-events", {
-      query: {
-        tenant_id: place.tenant?.id,
-        partner_id: place.partner?.id,
-        action: given("action"),
-        since: fromInputTime(given("since")),
-        until: fromInputTime(given("until")),
-        cursor: c.query.get("cursor") ?? undefined,
-      },
-    });
+    list = await readEntries(c, "GET /v1/audit-events", auditFilters(c, place));
     errors = warnedFields(list);
   } catch (thrown) {
-    errors = refusedFields(thrown);
+    errors = thrown instanceof ApiError && thrown.code === "tenant_not_found"
+      ? [{ id: "tenant_id", message: "No tenant has this ID." }]
+      : refusedFields(thrown);
   }
-  const names = await auditNames({ kv: c.services.kv, key: c.visitor.key }, list.data);
-  const head = ["Action", "Subject", ...place.tenant ? [] : ["Tenant"], "Actor", "Time"].map((text) => (
-    <Th>{text}</Th>
-  ));
-  const rows = list.data.map(({ action, at }, i) => (
-    <tr>
-      <td>
-        <b>{actionText(action)}</b>
-        <small class="mono">{action}</small>
-      </td>
-      <NameCell named={names[i]!.subject} />
-      {place.tenant === null && <NameCell named={names[i]!.tenant} />}
-      <NameCell named={names[i]!.actor} />
-      <td class="muted">
-        <Moment at={Date.parse(at)} now={c.now} seconds />
-      </td>
-    </tr>
-  ));
+  const field = (id: string, label: string, placeholder: string, list?: string): Html => (
+    <Field id={id} label={label}>
+      <input class="input" id={id} name={id} value={given(id)} placeholder={placeholder} list={list} />
+    </Field>
+  );
   return page(
     "Audit log",
     <>
@@ -55,28 +47,25 @@ export async function auditPage(c: ConsoleContext): Promise<PageView> {
         <ExportMenu list={c.url.pathname} query={c.query} />
       </SettingsHead>
       <form class="toolbar audit-filter" role="search" aria-label="Changes">
-        <Field id="action" label="Action">
-          <input class="input" id="action" name="action" value={given("action")} placeholder="key.created" />
-        </Field>
+        {field("actor", "Actor", "Address, name or ID")}
+        {place.tenant === null && field("tenant_id", "Tenant", "Your ID or ten_…")}
+        {field("webhook_id", "Endpoint", "whk_…")}
+        {field("action", "Action", "key.created", "actions")}
+        <datalist id="actions">
+          {SUGGESTED_ACTIONS.map((action) => <option value={action} />)}
+        </datalist>
         <TimeRange from="since" to="until" given={given} />
         <button type="submit" class="button">Filter</button>
       </form>
       <Card flush footer={pager(c.url, list.next_cursor)}>
         <RefusedFilter errors={errors} />
-        {rows.length > 0
-          ? <Table label="Changes" head={head}>{rows}</Table>
+        {list.data.length > 0
+          ? await entryTable(c, list.data, place.tenant ? ["Subject"] : ["Subject", "Tenant"])
+          : list.next_cursor !== null
+          ? <Empty title="No match yet">Choose “Older” to search further, or set a tenant or a time.</Empty>
           : <Empty title="No changes here">Changes to endpoints, keys, tenants and types appear here.</Empty>}
       </Card>
     </>,
     { place, nav: "settings" },
   );
 }
-
-const NameCell = ({ named }: { named: Named | null }): Html => (
-  <td>
-    {named && (
-      <a class={named.href ? "clip link" : "clip"} href={named.href} title={named.text}>{named.text}</a>
-    )}
-    {named?.note && <small>{named.note}</small>}
-  </td>
-);

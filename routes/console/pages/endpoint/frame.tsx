@@ -49,6 +49,9 @@ export function EndpointHead(p: EndpointProps & { hasUndelivered?: boolean }): H
               <Icon name="send" />Send test
             </a>
           )}
+          {!isBelow && c.visitor.key.level !== "identity" && (
+            <a class="button" href={`${base}/history`}>History</a>
+          )}
           {!isBelow && (
             <a class="button" href={`${base}/settings`}>
               <Icon name="settings2" />Settings

@@ -2,6 +2,7 @@
 import { ofFeature } from "../../offers.ts";
 import { type ConsoleRow, ENDPOINT, get, post } from "../../table.ts";
 import { endpointFailures } from "../attempts/failed.tsx";
+import { endpointHistory } from "../audit/history.tsx";
 import { toDeliveries } from "../delivery/query.ts";
 import { resendEvent } from "../delivery/resend.ts";
 import { exportDeliveries } from "../export/download.ts";
@@ -22,6 +23,7 @@ export const endpointRows: readonly ConsoleRow[] = [
   post(`${ENDPOINT}/test`, "webhooks:operate", sendTest),
   ...ofFeature("resend", [post(`${ENDPOINT}/events/{event_id}/resend`, "webhooks:operate", resendEvent)]),
   ...ofFeature("export", [get(`${ENDPOINT}/deliveries/export`, "webhooks:read", exportDeliveries)]),
+  get(`${ENDPOINT}/history`, "webhooks:read", endpointHistory),
   get(`${ENDPOINT}/attempts`, "webhooks:read", endpointFailures),
   get(`${ENDPOINT}/deliveries`, "webhooks:read", toDeliveries),
   get(`${ENDPOINT}/deliveries/{delivery_id}`, "webhooks:read", toDeliveries),

@@ -37,9 +37,3 @@ export const exportFailedAttempts = async (c: ConsoleContext): Promise<DownloadV
     ...scopeFilter(await placeOfPath(c)),
     ...filtersOf(c, ATTEMPT_FILTERS),
   });
-
-export const exportAudit = async (c: ConsoleContext): Promise<DownloadView> =>
-  await download(c, "/v1/export/audit-events", {
-    ...scopeFilter(await placeOfPath(c)),
-    ...filtersOf(c, ["action", "since", "until"]),
-  });

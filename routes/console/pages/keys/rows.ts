@@ -1,7 +1,6 @@
 /** The routes of API keys and the audit log. */
 import { type ConsoleRow, get, post } from "../../table.ts";
-import { auditPage } from "../audit/page.tsx";
-import { exportAudit } from "../export/download.ts";
+import { auditPage, exportAudit } from "../audit/page.tsx";
 import { revokeKeyPage, rotateKeyPage } from "./change.tsx";
 import { createKeyPage } from "./create.tsx";
 import { keyListPage } from "./list.tsx";

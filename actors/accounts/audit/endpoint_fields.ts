@@ -1,0 +1,77 @@
+/** The changes of an endpoint. Secrets are compared in plain text, because the same one is sealed differently each time. */
+import { Buffer } from "node:buffer";
+import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
+import { type Sealer, SealError } from "../../../lib/runtime/seal.ts";
+import type { FieldChange } from "../../../lib/store/rows/audit.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { codeVersionOf } from "../../../lib/store/rows/transformations.ts";
+import { changesOf, PartlySecret } from "../../audit/changes.ts";
+import { type SealedColumn, secretAad } from "../../delivery/endpoints/secrets.ts";
+import { settingList } from "../endpoints/settings/all.ts";
+
+/** `auth.username` is not among them: it may be an API key. */
+const PUBLIC_FIELDS =
+  `url events integration external_id metadata.* svix_id identity_ids channels filter description
+  max_per_second ordering on_dead retry_schedule timeout_seconds success_statuses body signature_versions
+  transformation.version tls.client_certificate tls.ca auth.type auth.token_url auth.client_id auth.scopes auth.audience
+  legacy_signature.header legacy_signature.algorithm legacy_signature.timestamp_header
+  destination.kind destination.region destination.endpoint_url destination.queue_url destination.topic_arn
+  destination.event_bus_name destination.source destination.bucket destination.prefix`.split(/\s+/);
+
+type Opener = Pick<Sealer, "open">;
+
+/** The members of a setting that a column holds. One whose master key is lost differs from every other. */
+async function openMembers(sealer: Opener, row: EndpointRow, column: SealedColumn): Promise<object> {
+  try {
+    const plain = Buffer.from(await sealer.open(row[column]!, secretAad(column, row.id)));
+    return column === "tls_enc" ? { client_key: plain.toString("base64") } : JSON.parse(plain.toString());
+  } catch (error) {
+    if (error instanceof SealError || error instanceof SyntaxError) return { credentials: row[column] };
+    throw error;
+  }
+}
+
+/** @param other the row on the other side of the change. A secret that both share is not opened. */
+async function fieldsOf(sealer: Opener, row: EndpointRow, other: EndpointRow): Promise<object> {
+  const fields: Record<string, unknown> = {};
+  for (const [name, { show, secret, isSame }] of settingList) {
+    if (show === undefined) continue;
+    const shown = show(row, true);
+    if (isSame?.(shown as never, show(other, true) as never)) continue;
+    fields[name] = secret && row[secret] && row[secret] !== other[secret]
+      ? { ...shown as object, ...await openMembers(sealer, row, secret as SealedColumn) }
+      : shown;
+  }
+  return {
+    ...fields,
+    url: urlOf(row),
+    secret: row.secret_enc,
+    transformation: { version: codeVersionOf(row) },
+  };
+}
+
+const urlOf = (row: EndpointRow): PartlySecret => new PartlySecret(row.url, maskedUrl(row));
+
+/**
+ * @param old of a new endpoint, its row before any setting was applied, so that defaults are no changes
+ * @param row has its URL in the same form as `old`, whole or masked
+ */
+export async function endpointChanges(
+  sealer: Opener,
+  old: EndpointRow,
+  row: EndpointRow,
+  isNew: boolean,
+): Promise<FieldChange[]> {
+  if (row.deleted_at !== null) {
+    return changesOf(
+      { url: urlOf(old), events: old.events, description: old.description },
+      null,
+      PUBLIC_FIELDS,
+    );
+  }
+  const before = {
+    ...await fieldsOf(sealer, old, row),
+    ...isNew && { url: null, events: null, integration: null },
+  };
+  return changesOf(before, await fieldsOf(sealer, row, old), PUBLIC_FIELDS);
+}

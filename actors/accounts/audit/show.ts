@@ -1,0 +1,75 @@
+/** What a key sees of audit rows. The API, the export and the pages all come through here. */
+import { parseId } from "../../../lib/ids.ts";
+import type { Kv } from "../../../lib/store/kv.ts";
+import type { FieldChange } from "../../../lib/store/rows/audit.ts";
+import type { AuditRow, KeyRow } from "../../../lib/store/rows/control.ts";
+import { type ActorShown, showActor } from "../../audit/actor.ts";
+import { withoutValues } from "../../audit/changes.ts";
+import { isCustomer } from "../../event_types/labels.ts";
+import { isOfPortal } from "../portal/portal.ts";
+import { userOfSessionId } from "../portal/user.ts";
+import { holds } from "../reach.ts";
+import { aboutHiddenTypes, readDetails } from "./read.ts";
+
+export interface AuditView extends Omit<AuditRow, "actor" | "before"> {
+  actor: ActorShown;
+  changes: FieldChange[];
+}
+
+/** Values are for those who may read the thing itself. Others learn only which fields have changed. */
+function seesValues(key: KeyRow, action: string): boolean {
+  switch (action.split(".")[0]) {
+    case "webhook":
+      return holds(key, "webhooks:read");
+    case "alert_recipient": // The address may be an operator's.
+      return key.level === "platform" && holds(key, "webhooks:read");
+    case "event_type": // A feature flag may have hidden the type at that time.
+      return holds(key, "events:read") && !isCustomer(key);
+    case "tenant":
+    case "notification_preference":
+      return holds(key, "tenants:read");
+    case "key":
+    case "partner":
+    case "branding":
+    case "portal_options":
+    case "portal_link":
+      return true;
+    default:
+      return key.level === "platform";
+  }
+}
+
+/** @param rows of a scope that the key reaches */
+export async function showAudit(kv: Kv, key: KeyRow, rows: AuditRow[]): Promise<AuditView[]> {
+  const [details, hidden] = await Promise.all([readDetails(kv, rows), aboutHiddenTypes(kv, key, rows)]);
+  // An endpoint's history needs only webhooks:read, which does not tell who the team is.
+  const viewer = holds(key, "audit:read") || isOfPortal(key) ? key : null;
+  return rows.map(({ id, at, action, key_id, tenant_id, partner_id, subject }, i) => {
+    const { actor, changes } = details[i]!;
+    return {
+      id,
+      at,
+      action,
+      key_id,
+      tenant_id,
+      partner_id,
+      subject: hidden.has(id) ? "(hidden)" : subject,
+      actor: showActor(actor, viewer),
+      changes: seesValues(key, action) ? changes : changes.map(withoutValues),
+    };
+  });
+}
+
+/**
+ * Whether an id, an address or a whole name is that of the actor, or of the creator of its link. Only what is shown is
+ * compared, so the filter cannot probe for a hidden name.
+ */
+export function isByActor({ key_id, actor }: AuditView, wanted: string): boolean {
+  const creator = actor.link_created_by;
+  // The application can give its user any id, also an operator's.
+  if (parseId("person", wanted) ?? parseId("key", wanted)) return key_id === wanted || creator?.id === wanted;
+  return key_id === wanted || actor.id === wanted || actor.id === userOfSessionId(wanted) ||
+    [actor.name, actor.email, creator?.name, creator?.email].some((text) =>
+      text?.toLowerCase() === wanted.toLowerCase()
+    );
+}

@@ -1,0 +1,51 @@
+/** Every route that changes something writes an audit entry, or is listed here with its reason. */
+import assert from "node:assert/strict";
+import { svixRoutes } from "../../routes/svix/all.ts";
+import { createApplication, SVIX_ON } from "../api/isolation/svix_applications.ts";
+import { type Api, withApi } from "../api/support.ts";
+import { type Good, goodRequest, nameOf } from "../api/things.ts";
+import { withThings } from "../api/with_things.ts";
+import { svixRequest } from "../svix/support/requests.ts";
+
+const UNAUDITED: Record<string, RegExp> = {
+  "NONE": /^$/,
+};
+
+const isAudited = (name: string): boolean =>
+  !name.startsWith("GET ") && !Object.values(UNAUDITED).some((pattern) => pattern.test(name));
+
+/** Null if the request wrote an entry with its key as the actor. */
+async function faultOf(api: Api, { method, path, body }: Good): Promise<string | null> {
+  const { secret: key } = await api.key({ name: "Caller" }),
+    { status } = await api.call(method, path, { key, body });
+  const { data } = (await api.call("GET", "/v1/audit-events?actor=Caller", { key })).body;
+  return data.length > 0 ? null : `${method} ${path}: ${status}`;
+}
+
+Deno.test(
+  "every change through /v1 is audited",
+  withApi(async ({ rows }) => {
+    const faults: (string | null)[] = [];
+    for (const row of rows.filter((row) => isAudited(nameOf(row)))) {
+      await withThings(async (api, { ids }) => {
+        const request = goodRequest(row, ids);
+        if (request.first) await api.call(...request.first, { key: (await api.key()).secret, body: {} });
+        faults.push(await faultOf(api, request));
+      });
+    }
+    assert.deepEqual(faults.filter(Boolean), []);
+  }),
+);
+
+Deno.test("every change through /api/v1 is audited", async () => {
+  const faults: (string | null)[] = [];
+  for (const row of svixRoutes.filter((row) => isAudited(nameOf(row)))) {
+    await withApi(async (api) => {
+      const key = (await api.key()).secret, [names] = (await createApplication(api, key, "acme")).forms;
+      await api.call("PUT", "/v1/event-types/shared.type", { key, body: {} });
+      const msg_id = "attempt_id" in row.params ? names.attempted_msg_id : names.msg_id;
+      faults.push(await faultOf(api, svixRequest(row, { ...names, msg_id, name: "shared.type" }, api.now)));
+    }, SVIX_ON)();
+  }
+  assert.deepEqual(faults.filter(Boolean), []);
+});

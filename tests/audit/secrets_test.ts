@@ -1,0 +1,154 @@
+/** No secret, token or credential in a URL appears in an audit row. */
+import assert from "node:assert/strict";
+import { maskText, maskUrl } from "../../actors/audit/mask.ts";
+import type { Json } from "../api/support.ts";
+import { signedIn } from "../console/support.ts";
+import { issue } from "../mutual_tls/certificates.ts";
+import { OAUTH, save, storedAudit, withScene } from "./support.ts";
+
+Deno.test("a URL keeps its host and its words, alone and in a text", () => {
+  for (
+    const [url, masked = url] of [
+      ["https://example.com:8443/api/v2/order-hooks.php"],
+      ["https://[2001:db8::1]/oauth2/token"],
+      ["https://a:p@ss@example.com/in?k=v&bare&YWJj==#f", "https://***@example.com/in?k=***&***&***#***"],
+      ["https://ana:12/ss@example.com/", "https://***"],
+      ["https://example.com/services/T01/B02/word", "https://example.com/services/***"],
+      ["https://example.com/api/webhooks/123456789/word", "https://example.com/api/webhooks/***"],
+      ["https://example.com/token/banana", "https://example.com/***"],
+      ["https://example.com/in/qzxkvbtwe", "https://example.com/in/***"],
+      ["https://example.com/in;session=word", "https://example.com/***"],
+      ["https://hooks.zapier.com/hooks/catch/12/banana/", "https://hooks.zapier.com/***"],
+      ["https://eo1a2b3c4d5e6f7.m.example.net/", "https://***.m.example.net/"],
+      ["postgres://ana:pw@db/app", "postgres://***@db/app"],
+      ["example.com/in?k=v", "example.com/in?k=***"],
+      ["ana:pw@example.com", "***@example.com"],
+      ["https%3A%2F%2Fexample.com%3Fk%3Dv", "***"],
+    ] as [string, string?][]
+  ) {
+    assert.deepEqual([maskUrl(url), maskText(`See (${url}).`)], [masked, `See (${masked}).`]);
+  }
+  for (const text of ["ana@example.com", "order.paid", "orders/create", "webhooks:read", "api_key.created"]) {
+    assert.equal(maskText(text), text);
+  }
+});
+
+const CANARY = "Cnry7Q";
+
+Deno.test(
+  "a canary in every secret, by every way in, is in no stored row, response, export or page",
+  withScene(async (s) => {
+    let count = 0;
+    const secret = (): string => `${CANARY}${count++}`,
+      signing = (): string => `whsec_${secret().padEnd(32, "A")}`;
+    const url = (user = ""): string =>
+      `https://${user}hooks.example.com/in/${secret()}?key=${secret()}&${secret()}`;
+    const withUser = (): string => url(`${secret()}:${secret()}@`),
+      text = (): string => `At ${withUser()}#${secret()}`;
+    const metadata = (): Json => ({ link: text(), api_key: secret(), [url()]: signing() });
+    const code = (): string => `export default () => ({ body: "${secret()}" })`;
+    const { cert, key: client_key } = issue("client"), tenant = `/v1/tenants/${s.tenant}`;
+    const settings: (() => Json)[] = [
+      () => ({ url: withUser() }),
+      () => ({
+        url: url(),
+        description: text(),
+        metadata: metadata(),
+        filter: { "data.url": url(), "data.token": secret() },
+      }),
+      () => ({ url: url(), headers: { "x-a": secret() }, auth: { type: "bearer", token: secret() } }),
+      () => ({
+        url: url(),
+        auth: {
+          ...OAUTH,
+          token_url: url(),
+          audience: url(),
+          client_secret: secret(),
+          extra_params: { a: secret(), resource: url() },
+        },
+      }),
+      () => ({ url: url(), tls: { client_certificate: cert, client_key } }),
+      () => ({
+        url: url(),
+        legacy_signature: { header: "x-sig", value: "{hex}", signs: `${secret()}{body}`, secret: secret() },
+      }),
+      () => ({ url: `https://hooks.slack.com/services/T01/B02/${secret()}` }),
+      () => ({ url: `https://discord.com/api/webhooks/1/${secret()}` }),
+      () => ({
+        destination: {
+          kind: "s3",
+          bucket: "events",
+          region: "eu-west-1",
+          access_key_id: secret(),
+          secret_access_key: secret(),
+          session_token: secret(),
+        },
+      }),
+    ];
+    for (const setting of settings) {
+      const { id } = await s.ok("POST", `${tenant}/webhooks`, {
+        ...setting(),
+        events: ["*"],
+        secret: signing(),
+        transformation: { code: code() },
+      });
+      await s.ok("PATCH", `/v1/webhooks/${id}`, setting());
+      await s.ok("DELETE", `/v1/webhooks/${id}`);
+    }
+    await s.ok("PUT", `${s.hook}/transformation`, { code: code() });
+    await s.ok("POST", `${s.hook}/rotate-secret`, { secret: signing() });
+    await s.ok("PATCH", tenant, { metadata: metadata() });
+    await s.ok("PUT", "/v1/event-types/a.b", {
+      description: text(),
+      schema: { title: secret() },
+      example: secret(),
+    });
+    await s.ok("PUT", "/v1/branding", { name: "Acme", back_url: url(), support: url() });
+    const key = await s.ok("POST", "/v1/keys", {
+      name: url(),
+      level: "platform",
+      permissions: ["webhooks:manage"],
+    });
+    await s.ok("PATCH", s.hook, { header_changes: { "x-b": secret() } }, key.secret);
+
+    const { token } = await s.ok("POST", `/api/v1/auth/app-portal-access/${s.tenant}`, {
+      sessionId: secret().padStart(32, "s"),
+    });
+    const svix = `/api/v1/app/${s.tenant}/endpoint`;
+    const { id } = await s.ok(
+      "POST",
+      svix,
+      { url: withUser(), secret: signing(), metadata: metadata() },
+      token,
+    );
+    await s.ok("PUT", `${svix}/${id}/headers`, { headers: { "x-c": secret() } }, token);
+    await s.ok("POST", `${svix}/${id}/secret/rotate`, { key: signing() }, token);
+
+    const admin = await signedIn(s.api, s.w.platform), customer = await s.portal({ name: url() });
+    await s.ok("PATCH", s.hook, { auth: OAUTH });
+    for (const visitor of [admin, customer]) {
+      await save(visitor, `${s.page}/settings`, { url: url(), description: text() });
+      await save(visitor, `${s.page}/settings/authentication`, { auth_client_secret: secret() });
+    }
+
+    const table = async (got: Promise<{ text: string }>): Promise<string> =>
+      /<table.*<\/table>/s.exec((await got).text)![0];
+    const places = {
+      store: await storedAudit(s.api.kv),
+      list: JSON.stringify(await s.log("limit=100")),
+      csv: (await admin.get("/console/platform/audit/export?format=csv")).text,
+      jsonl: (await admin.get("/console/platform/audit/export?format=jsonl")).text,
+      page: await table(admin.get("/console/platform/audit")),
+      history: await table(customer.get(`${s.page}/history`)),
+    };
+    for (const [place, found] of Object.entries(places)) {
+      assert.ok(found.includes("hooks.example.com/in/***"), place);
+      for (
+        const hidden of [CANARY, CANARY.toLowerCase(), client_key.split("\n")[1]!, key.secret, token, "pm1."]
+      ) {
+        const at = found.indexOf(hidden);
+        assert.equal(at, -1, `${place}: ${found.slice(at - 150, at + 30)}`);
+      }
+    }
+  }),
+);
