@@ -199,11 +199,14 @@ function editList(
   });
 }
 
-/** An edit adds, replaces or removes one recipient. Its address is recorded, also when only its status changes. */
+/** An edit adds, replaces or removes one recipient. Only its list has the whole address (P1): the log has `op***@example.com`. */
 function listChanges(old: AlertRecipient[], list: AlertRecipient[]): FieldChange[] {
   const added = list.find((one) => !old.includes(one)),
     removed = added ? undefined : old.find((one) => !list.includes(one));
-  return changesOf({ address: removed?.address }, { address: added?.address }, ["address"]);
+  const [from, to] = [removed, added].map((one) => ({
+    address: one?.address.replace(/^(.{0,2}).+@/u, "$1***@"),
+  }));
+  return changesOf(from!, to!, ["address"]);
 }
 
 /** The check keeps a list from being written after its endpoint or tenant was deleted. @throws ApiError 404 */

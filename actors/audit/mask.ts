@@ -20,7 +20,7 @@ const isWord = (text: string): boolean =>
   /^([A-Za-z][a-z]{0,13}\d?|\d{0,4})$/.test(text) && !/[^aeiouy\d]{5}/i.test(text);
 
 const isWords = (text: string): boolean =>
-  text.length <= MAX_SEGMENT_CHARS && text.split(/[-_.]/).every(isWord);
+  text.length <= MAX_SEGMENT_CHARS && text.split(/[-_.]|(?<=[a-z]{3})(?=[A-Z][a-z]{3})/).every(isWord);
 
 /** Services where the whole path is the credential, however it reads. */
 const SECRET_PATH_HOST =
@@ -68,7 +68,7 @@ export function maskUrl(url: string): string {
 
 /** A scheme, `user:password@`, or a host that a path, query or fragment follows. */
 const URL_START =
-  /[a-z][a-z\d+.-]{0,30}(:\\?\/|%3A%2F)|(?<![\w.%-])([\w.%-]+:[^@:]+@|[\w.@-]{1,253}\.([a-z]{2,24}|\d{1,3})(:\d+)?[/?#].)/i;
+  /[a-z][a-z\d+.-]{0,30}(:\\?\/|%3A%2F)|(?<![\w.%@-])([\w.%@-]+:[^@:]+@|[\w.@-]{1,253}\.([a-z]{2,24}|\d{1,3})(:\d+)?[/?#].)/i;
 /** This service's own credentials, and well-known ones of others. */
 const KNOWN_TOKEN =
   /\b(whsec_|whsk_|pm[a-z]_|[sr]k[_-](?=live|test|proj)|xox[a-z]-|gh[a-z]_|A[KS]IA|eyJ)[\w+/=.-]{12,}/g;

@@ -10,10 +10,9 @@ import {
   identityShape,
   pauseReason,
 } from "../../actors/mail/mailbox/payloads/shapes.ts";
-import { requestOwner, startErasure } from "../../actors/mail/erasure/requests.ts";
+import { markIdentityDeleted, requestOwner, startErasure } from "../../actors/mail/erasure/requests.ts";
 import {
   createIdentity,
-  deleteIdentity,
   pauseIdentity,
   resumeIdentity,
   updateIdentity,
@@ -119,10 +118,12 @@ export const identityRoutes: Route<StepDeps & PageDeps & Uses<"catalogue" | "ids
     summary: "Delete an identity: starts its erasure, which sends identity.deleted once the mailbox is gone.",
     response: withEvents("identity", identityShape).extend({ erasure_request_id: idOf("erasure") }),
     status: 202,
-    handler: async ({ owner, services }) => {
-      const { identity, erasure } = await services.owners.run(
+    handler: async ({ owner, key, services }) => {
+      const { identity, erasure } = await markIdentityDeleted(
+        services.owners,
         owner,
-        (tx) => deleteIdentity(tx, "identity_deleted"),
+        "identity_deleted",
+        key,
       );
       // If the process dies here, the identity stays `deleting` and keeps the request's id.
       // A second DELETE then starts the request.

@@ -4,6 +4,7 @@ import { updateEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import { controlKeys, type KeyRow } from "../../lib/store/rows/control.ts";
 import { refused } from "../api/support.ts";
 import { signedIn, Visitor } from "../console/support.ts";
+import { signedInPerson } from "../sso/person.ts";
 import { type Scene, textOf, withScene } from "./support.ts";
 
 /** The key that a signed-in person acts as. */
@@ -21,7 +22,7 @@ Deno.test(
     await updateEndpoint(s.api.services, s.id, { paused: true }, person);
     s.api.services.alerts = { wake() {} };
     await s.ok("POST", `${s.hook}/alert-recipients`, { addresses: [person.email] }, named.secret);
-    assert.deepEqual(await s.last(), { address: [null, person.email] });
+    assert.deepEqual(await s.last(), { address: [null, "ol***@example.com"] });
     const customer = new Visitor(s.api);
     await customer.enter(
       (await s.ok("POST", `/v1/tenants/${s.tenant}/portal-links`, { mode: "manage" }, named.secret)).url,
@@ -54,7 +55,7 @@ Deno.test(
       seen.push(JSON.stringify(await Array.fromAsync(s.api.kv.list({ prefix: controlKeys.auditOf(scope) }))));
     }
     for (const text of seen) {
-      assert.deepEqual([/recipient.added/.test(text), /olga[ @'&]/i.test(text)], [true, false]);
+      assert.deepEqual([/recipient.added/.test(text), /olga[ @'&]|ol\*/i.test(text)], [true, false]);
     }
     assert.doesNotMatch(s.api.lines.join(), /olga@/);
   }),
@@ -139,5 +140,21 @@ Deno.test(
       (await admin.get("/console/platform/audit?tenant_id=nobody")).text,
       /value="nobody".*No tenant has this ID/s,
     );
+  }),
+);
+
+Deno.test(
+  "a support person in a customer's portal is not the customer, and keeps their name once signed out",
+  withScene(async (s) => {
+    const olga = await signedInPerson(s.api, "support", { name: "Olga Ops", email: "olga@example.com" });
+    const { text } = await olga.post(`/console/${s.tenant}/access`, { mode: "operate", minutes: "60" });
+    const portal = new Visitor(s.api);
+    await portal.enter(/https?:[^"<> ]+portal\?token=[\w-]+/.exec(text)![0]);
+    await portal.post(`${s.page}/pause`);
+    assert.match(textOf((await portal.get(`${s.page}/history`)).text), /Endpoint paused A link from support/);
+    await s.ok("DELETE", `/v1/sign-ins/${olga.id}`);
+    assert.deepEqual((await s.last()).name, ["Olga Ops", null]);
+    const log = await (await signedIn(s.api, s.w.platform)).get(`/console/platform/audit?actor=${olga.id}`);
+    assert.match(textOf(log.text), /Endpoint paused .* Portal link of Olga Ops olga@example.com/);
   }),
 );

@@ -14,8 +14,8 @@ Deno.test(
   withScene(async (s) => {
     await s.ok("PATCH", s.hook, { auth: OAUTH });
     const customer = await s.portal({ id: 7, name: "Noor <b>", email: "noor@example.com" });
-    await save(customer, `${s.page}/settings`, { filter: '{"data.plan":"pro"}' });
-    await save(customer, `${s.page}/settings/authentication`, { auth_client_secret: "second" });
+    await save(customer, `${s.page}/settings/events`, { filter: '{"data.plan":"pro"}' });
+    await save(customer, `${s.page}/settings/authentication`, { client_secret: "second" });
     await customer.post(`${s.page}/disable`);
     await customer.post(`${s.page}/enable`);
     assert.deepEqual((await s.log("action=webhook.updated&actor=7")).map(({ changes }) => changes), [
@@ -37,9 +37,9 @@ Deno.test(
       );
     }
     assert.ok((await customer.get(s.page)).text.includes(`href="${history}"`));
-    for (const section of ["", "/authentication"]) {
+    for (const section of ["", "/events", "/delivery", "/request", "/authentication", "/signing"]) {
       await save(customer, `${s.page}/settings${section}`);
-      assert.deepEqual(await s.last(), {}, "an unchanged form");
+      assert.deepEqual(await s.last(), {}, `the unchanged form ${section}`);
     }
   }),
 );

@@ -9,7 +9,7 @@ import { OAUTH, save, storedAudit, withScene } from "./support.ts";
 Deno.test("a URL keeps its host and its words, alone and in a text", () => {
   for (
     const [url, masked = url] of [
-      ["https://example.com:8443/api/v2/order-hooks.php"],
+      ["https://example.com:8443/api/v2/orderPaid/web-hook.php"],
       ["https://[2001:db8::1]/oauth2/token"],
       ["https://a:p@ss@example.com/in?k=v&bare&YWJj==#f", "https://***@example.com/in?k=***&***&***#***"],
       ["https://ana:12/ss@example.com/", "https://***"],
@@ -128,7 +128,8 @@ Deno.test(
     await s.ok("PATCH", s.hook, { auth: OAUTH });
     for (const visitor of [admin, customer]) {
       await save(visitor, `${s.page}/settings`, { url: url(), description: text() });
-      await save(visitor, `${s.page}/settings/authentication`, { auth_client_secret: secret() });
+      await save(visitor, `${s.page}/settings/authentication`, { client_secret: secret() });
+      assert.deepEqual(Object.keys(await s.last()), ["auth.client_secret"]);
     }
 
     const table = async (got: Promise<{ text: string }>): Promise<string> =>

@@ -117,8 +117,8 @@ Deno.test(
     const { name } = (await api.call("GET", `/v1/tenants/${lone}`, { key: platform })).body;
     const path = "/v1/export/audit-events?action=webhook.created";
     const { text } = await api.call("GET", path, { key });
-    assert.match(text, /,"subject_name","actor_name","tenant_name"\r\n/);
-    assert.ok(text.endsWith(`,"'@Till","'=Deploy","${name}"\r\n`), text);
+    assert.match(text, /,"subject_name","actor_name","tenant_name",.*"changes"\r\n/);
+    assert.ok(text.includes(`,"'@Till","'=Deploy","${name}","key",`), text);
     const [row] = jsonLines((await api.call("GET", `${path}&format=jsonl`, { key: auditor })).text);
     assert.deepEqual([row.subject_name, row.tenant_name], ["Endpoint", name]);
   }),

@@ -1,6 +1,7 @@
 /** The changes of tenants, partners, keys, types and settings, with the fields whose values may be recorded. */
 import type { StoredType } from "../../../lib/store/events/type_row.ts";
 import type { FieldChange } from "../../../lib/store/rows/audit.ts";
+import type { SignInRow } from "../../../lib/store/rows/console.ts";
 import { changesOf } from "../../audit/changes.ts";
 
 /** What the audit row says itself, or what changes with every write. */
@@ -65,3 +66,7 @@ const typeFields = (type: StoredType | null): object | null => {
 /** Schemas and examples are large, and an example may be a real payload. They are compared as text, and not recorded. */
 export const typeChanges = (old: StoredType | null, next: StoredType | null): FieldChange[] =>
   changesOf(typeFields(old), typeFields(next), ["description", "group", "feature_flags"]);
+
+/** Of a sign-in that was ended. Nothing else keeps that person's name. */
+export const signInChanges = ({ person }: SignInRow): FieldChange[] =>
+  changesOf({ name: person?.name, email: person?.email }, null, ["name", "email"]);

@@ -7,6 +7,7 @@ import { DAY_MS } from "../../../lib/limits.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { setRow, type Write } from "../../../lib/store/kv.ts";
 import { type Listing, listRows, resolved } from "../../../lib/store/listing.ts";
+import type { FieldChange } from "../../../lib/store/rows/audit.ts";
 import {
   consoleKeys,
   type OperatorId,
@@ -16,6 +17,7 @@ import {
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { auditWrites } from "../../audit/write.ts";
+import { signInChanges } from "../audit/fields.ts";
 import { refuseStronger } from "../keys/key_rules.ts";
 import { isGood, newToken, type PortalDeps, tokenHash } from "../portal/portal.ts";
 import { keyOfLookup, matchesOf, personId, personKey } from "./people.ts";
@@ -36,8 +38,13 @@ const removeSession = ({ hash }: { hash: string }): Write => ({
 const save = (row: SignInRow, now: number): Write =>
   setRow(consoleKeys.signIn(row.id), row, { expireIn: Math.max(1, row.expires_at - now) });
 
-const auditOf = (d: SignInDeps, action: string, by: KeyRow | null, { id }: SignInRow): Write[] =>
-  auditWrites(d, { action, by, tenant: null, partner: null, subject: id });
+const auditOf = (
+  d: SignInDeps,
+  action: string,
+  by: KeyRow | null,
+  { id }: SignInRow,
+  changes?: FieldChange[],
+): Write[] => auditWrites(d, { action, by, tenant: null, partner: null, subject: id, changes });
 
 function sessionWrite(hash: string, lookup: string, now: number): Write {
   const row: SessionRow = { lookup, portal: null, created_at: now, expires_at: now + SESSION_MS };
@@ -145,7 +152,7 @@ export function endSignIns(d: SignInDeps, id: OperatorId, by: KeyRow | null): Pr
     return [
       { op: "delete", key: consoleKeys.signIn(id) },
       ...row.sessions.map(removeSession),
-      ...auditOf(d, "sign_in.ended", by, row),
+      ...auditOf(d, "sign_in.ended", by, row, signInChanges(row)),
     ];
   });
 }

@@ -73,11 +73,7 @@ export async function requestErasure(
   }
   if (scope === "identity") {
     forbid(request, scope, "message_id", "thread_id");
-    const { erasure } = await d.owners.run(mailboxOf(identity_id!), async (tx) => {
-      const deleted = await deleteIdentity(tx, reason);
-      audit(tx, "erasure.requested", by, partner_id, deleted.erasure.id);
-      return deleted;
-    });
+    const { erasure } = await markIdentityDeleted(d.owners, mailboxOf(identity_id!), reason, by);
     await startErasure(d.owners, erasure);
     return requestOwner(tenant, erasure.id);
   }
@@ -249,6 +245,21 @@ function create(tx: Tx, row: RequestRow): void {
   tx.set(ownerKeys.ownerOf(tx.owner.id), tx.owner);
   tx.set(ownerKeys.ownerOf(row.id), tx.owner);
   tx.set(ownerKeys.ownerOfTenant(tx.owner), { created_at: tx.now });
+}
+
+/** Begins the deletion of an identity, with its audit row. The caller starts the erasure that it returns. */
+export async function markIdentityDeleted(
+  owners: Owners,
+  mailbox: OwnerRef,
+  reason: string,
+  by: By,
+): ReturnType<typeof deleteIdentity> {
+  const { partner_id } = await owners.tenantOf(mailbox.tenant);
+  return await owners.run(mailbox, async (tx) => {
+    const deleted = await deleteIdentity(tx, reason);
+    audit(tx, "erasure.requested", by, partner_id, deleted.erasure.id);
+    return deleted;
+  });
 }
 
 function audit(tx: Tx, action: string, by: By, partner: PartnerId | null, subject: string): void {

@@ -9,7 +9,7 @@ import { invariant } from "../../../lib/errors.ts";
 import { invisibleProblem, withoutInvisible } from "../../../lib/json/invisible.ts";
 import { PG_FAULTS, type PgFault } from "../../../lib/postgres/faults.ts";
 import type { Committer } from "../../../lib/store/commit/committer.ts";
-import { type Kv, MAX_VALUE_BYTES, setRow } from "../../../lib/store/kv.ts";
+import { type Kv, MAX_VALUE_BYTES, setRow, type Write } from "../../../lib/store/kv.ts";
 import { type Listing, listRows } from "../../../lib/store/listing.ts";
 import { outboxKeys, type OutboxRow } from "../../../lib/store/rows/outboxes.ts";
 import { capUtf8 } from "../../../lib/text/text.ts";
@@ -31,7 +31,7 @@ export interface Outboxes {
   /** The same in pages, from the last name to the first. */
   listing: Listing<OutboxRow>;
   /** For one that is no more. If its relay still runs, it is back within a minute. */
-  forget(name: string): Promise<void>;
+  forget(name: string, extra?: Write[]): Promise<void>;
 }
 
 /** So many refused events are shown. The others are counted. */
@@ -116,8 +116,11 @@ export function makeOutboxes(
     },
     list: () => outboxesIn(d.kv),
     listing: listRows(d.kv, outboxKeys.outboxes()),
-    async forget(name) {
-      await d.committer.commit({ checks: [], writes: [{ op: "delete", key: outboxKeys.outbox(name) }] });
+    async forget(name, extra = []) {
+      await d.committer.commit({
+        checks: [],
+        writes: [{ op: "delete", key: outboxKeys.outbox(name) }, ...extra],
+      });
     },
   };
 }

@@ -1,5 +1,7 @@
 /** The outboxes in applications' databases. `pmail relay` says how each is doing, and the console shows it. */
 import * as z from "zod";
+import { changesOf } from "../../../actors/audit/changes.ts";
+import { auditWrites } from "../../../actors/audit/write.ts";
 import { deliveriesOff } from "../../../actors/delivery/deliveries_off.ts";
 import { MAX_REFUSED_SHOWN, showOutbox } from "../../../actors/outbox/relay/outboxes.ts";
 import { OUTBOX_VERSION } from "../../../lib/postgres/outbox_version.ts";
@@ -44,7 +46,7 @@ const shown = z.object({ name, ...fieldsOf(instantShown), told_at: instantShown 
 
 const common = { scope: "platform", tag: "outboxes" } as const;
 
-export const outboxRoutes: Route<PageDeps & Uses<"outboxes" | "isDelivering">>[] = [
+export const outboxRoutes: Route<PageDeps & Uses<"outboxes" | "isDelivering" | "ids">>[] = [
   route({
     ...common,
     method: "PUT",
@@ -90,8 +92,17 @@ export const outboxRoutes: Route<PageDeps & Uses<"outboxes" | "isDelivering">>[]
     summary: "Remove an outbox from the list. The application's database is not touched.",
     params: { name },
     status: 204,
-    handler: async ({ params, services }) => {
-      await services.outboxes.forget(params.name);
+    handler: async ({ params, key, services }) => {
+      const changes = changesOf({ name: params.name }, null, ["name"]);
+      const entry = {
+        action: "outbox.removed",
+        by: key,
+        tenant: null,
+        partner: null,
+        subject: "platform",
+        changes,
+      };
+      await services.outboxes.forget(params.name, auditWrites(services, entry));
       return {};
     },
   }),

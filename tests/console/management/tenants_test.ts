@@ -88,7 +88,8 @@ Deno.test(
     await api.call("DELETE", `/v1/keys/${deploy.row.id}`, { key });
     await api.call("PUT", `/v1/event-types/${q.tenant}`, { key });
     const rows = async (key: string, scope: string) =>
-      (await (await signedIn(api, key)).get(`/console/${scope}/audit`)).text.split("<tr>")
+      (await (await signedIn(api, key)).get(`/console/${scope}/audit`)).text.split(/(?=<tr)/)
+        .map((row) => row.replace(/<ul class="changes">.*?<\/ul>/, ""))
         .map((row) => row.replace(/<[^>]+>/g, " ").replace(/\s+/g, " ")).join("\n");
     const all = await rows(key, "platform");
     assert.match(
@@ -96,7 +97,7 @@ Deno.test(
       /Endpoint created webhook.created Billing hook Deleted pp-one Deploy &lt;bot&gt; Revoked/,
     );
     assert.match(all, /API key revoked key.revoked Deploy .* Ops laptop/);
-    assert.match(all, /Endpoint updated .* Customer portal/);
+    assert.match(all, /Endpoint disabled .* Customer portal/);
     assert.match(all, /Partner created partner.created qq /);
     assert.match(all, new RegExp(`event_type.put ${q.tenant} `));
     const auditor = await api.key({ level: "tenant", tenant_id: p.tenant, permissions: ["audit:read"] });

@@ -127,7 +127,8 @@ good, wrong = hooks.send_batch(
     [{"tenant": "customer_42", "type": "order.paid", "data": data} for data in ({"amount": 1}, {})]
 )
 assert good["event"]["sequence"] is None and wrong["error"]["code"] == "invalid_request", (good, wrong)
-assert hooks.portal("customer_42")["url"].startswith("https://hooks.example.com/"), "a link to the portal"
+link = hooks.portal("customer_42", actor={"id": 7, "name": "Noor"})
+assert link["url"].startswith("https://hooks.example.com/"), "a link to the portal"
 assert [hook["url"] for hook in hooks.webhooks.list("customer_42", limit=1)][-1].endswith(f"{ports['flask']}/hook")
 assert "order.paid" in [row["name"] for row in hooks.event_types.list()]
 print("all received")

@@ -50,7 +50,8 @@ export async function entryTable(
     return (
       <tr class="audit-entry">
         <td>
-          <b title={portal ? undefined : action}>{entryText(action, changes)}</b>
+          <b>{entryText(action, changes)}</b>
+          {columns.length > 0 && <small class="mono">{action}</small>}
           <Changes action={action} changes={changes} />
         </td>
         {columns.map((column) => <NameCell named={column === "Subject" ? subject : tenant} />)}
@@ -81,7 +82,9 @@ function Changes({ action, changes }: Pick<AuditShown, "action" | "changes">): H
     <li>
       <span class="muted">{action.startsWith("webhook.") ? settingText(change.field) : change.field}</span>
       {" "}
-      <Values {...change} />
+      {action.endsWith(".deleted") || action === "sign_in.ended"
+        ? <del>{valueText(change.old)}</del>
+        : <Values {...change} />}
     </li>
   ));
   if (lines.length === 0) return null;
