@@ -2,7 +2,7 @@
 import { typeChanges } from "../../../actors/accounts/audit/fields.ts";
 import { auditWrites } from "../../../actors/audit/write.ts";
 import type { TypeDefinition } from "../../../actors/event_types/custom_types.ts";
-import { type PutOptions, type Registered, type TypeAudit } from "../../../actors/event_types/registry.ts";
+import type { PutOptions, Registered, TypeAudit } from "../../../actors/event_types/registry.ts";
 import type { PartnerId, TenantId } from "../../../lib/ids.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";

@@ -91,7 +91,9 @@ function Changes({ action, changes }: Pick<AuditShown, "action" | "changes">): H
   const list = <ul class="changes">{lines}</ul>;
   return lines.length <= OPEN_CHANGES ? list : (
     <details>
-      <summary>{lines.length} fields</summary>
+      <summary>
+        <span class="link">Show {lines.length} fields</span>
+      </summary>
       {list}
     </details>
   );

@@ -47,7 +47,7 @@ export async function auditPage(c: ConsoleContext): Promise<PageView> {
         <ExportMenu list={c.url.pathname} query={c.query} />
       </SettingsHead>
       <form class="toolbar audit-filter" role="search" aria-label="Changes">
-        {field("actor", "Actor", "Address, name or ID")}
+        {field("actor", "Actor", "Name or e-mail")}
         {place.tenant === null && field("tenant_id", "Tenant", "Your ID or ten_…")}
         {field("webhook_id", "Endpoint", "whk_…")}
         {field("action", "Action", "key.created", "actions")}

@@ -43,7 +43,7 @@ export function EndpointHead(p: EndpointProps & { hasUndelivered?: boolean }): H
             <Copy of="endpoint-url" label="Copy URL" />
           </div>
         </div>
-        <div class="row actions">
+        <div class="row wrap actions">
           {operates && !isUnverified(row) && (
             <a class="button" href={`${base}/test`} data-dialog>
               <Icon name="send" />Send test
