@@ -16,7 +16,7 @@ import { MINUTE_MS } from "../limits.ts";
 import { addressEntry, type OidcSettings } from "../settings/oidc.ts";
 import { boundedFetch, type FetchPorts } from "./bounded_fetch.ts";
 import { explain, refusal, type SignInError, type Stage } from "./errors.ts";
-import { type Identity, identityOf } from "./identity.ts";
+import { claimAt, type Claims, type Identity, identityOf } from "./identity.ts";
 
 const DISCOVERY_CACHED_MS = MINUTE_MS;
 
@@ -26,6 +26,8 @@ export interface Flow {
   state: string;
   nonce: string;
   codeVerifier: string;
+  /** The second try, after the provider refused the default scopes. */
+  omitsGroupsScope: boolean;
 }
 
 type Server = oauth.AuthorizationServer;
@@ -61,7 +63,7 @@ export class OidcClient {
       response_type: "code",
       client_id: this.settings.clientId,
       redirect_uri: flow.redirectUri,
-      scope: [...new Set(["openid", ...this.settings.scopes ?? this.#defaultScopes(server)])].join(" "),
+      scope: [...new Set(["openid", ...this.settings.scopes ?? this.#defaultScopes(server, flow)])].join(" "),
       state: flow.state,
       nonce: flow.nonce,
       code_challenge: await oauth.calculatePKCECodeChallenge(flow.codeVerifier),
@@ -90,20 +92,44 @@ export class OidcClient {
     );
     await during("signature", () => oauth.validateApplicationLevelSignature(server, response, options));
     const idToken = oauth.getValidatedIdTokenClaims(tokens)!;
-    const userinfo = server.userinfo_endpoint === undefined ? {} : await during("userinfo", async () => {
-      const info = await oauth.userInfoRequest(server, client, tokens.access_token, options);
-      return await oauth.processUserInfoResponse(server, client, idToken.sub, info);
-    });
+    const userinfo = await during(
+      "userinfo",
+      () => this.#userinfo(server, client, tokens.access_token, idToken),
+    );
     return identityOf(idToken, userinfo, this.settings.groupsClaim);
   }
 
-  /** Some providers send groups only for that scope, and others refuse it. */
-  #defaultScopes({ scopes_supported: supported }: Server): string[] {
-    const namesGroups = Object.values(this.settings.roles).flat().some((entry) =>
-      addressEntry(entry) === null
+  /** A request that fails is ignored if the ID token has every claim that decides a role. */
+  async #userinfo(
+    server: Server,
+    client: oauth.Client,
+    accessToken: string,
+    idToken: oauth.IDToken,
+  ): Promise<Claims> {
+    if (server.userinfo_endpoint === undefined) return {};
+    let response: Response;
+    try {
+      response = await oauth.userInfoRequest(server, client, accessToken, this.#options);
+      if (!response.ok) throw new Error(`HTTP status ${response.status}`);
+    } catch (thrown) {
+      const lacksGroups = this.#lists("group") && claimAt(idToken, this.settings.groupsClaim) === undefined;
+      if (lacksGroups || this.#lists("address") && idToken.email_verified === undefined) throw thrown;
+      return {};
+    }
+    return await oauth.processUserInfoResponse(server, client, idToken.sub, response);
+  }
+
+  /** Whether any role has an entry of this kind. */
+  #lists(kind: "group" | "address"): boolean {
+    return Object.values(this.settings.roles).flat().some((entry) =>
+      (addressEntry(entry) ? "address" : "group") === kind
     );
-    const asksGroups = namesGroups && Array.isArray(supported) && supported.includes("groups");
-    return ["email", "profile", ...asksGroups ? ["groups"] : []];
+  }
+
+  /** Some providers send groups only for that scope, and others refuse it. */
+  #defaultScopes({ scopes_supported: supported }: Server, { omitsGroupsScope }: Flow): string[] {
+    const isOffered = Array.isArray(supported) && supported.includes("groups") && !omitsGroupsScope;
+    return ["email", "profile", ...isOffered && this.#lists("group") ? ["groups"] : []];
   }
 
   /** Concurrent callers share one request. A failure is not cached. */

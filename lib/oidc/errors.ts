@@ -52,6 +52,7 @@ const SUBJECTS: Record<Stage, string> = {
 
 const FIXES: Partial<Record<Stage, string>> = {
   discovery: "Check that the provider is running, and that PM_OIDC_ISSUER is its issuer.",
+  userinfo: "Let this client call userinfo, or add the groups and the address to the ID token.",
   signature:
     "The provider must sign ID tokens with a key that it publishes, as with RS256. HS256 is not supported.",
 };

@@ -20,7 +20,7 @@ export interface Identity {
 const MAX_NAME_CHARS = 200;
 
 /** A claim's name may be a URL with dots, so the literal name goes before a path. */
-function claimAt(claims: unknown, path: string): unknown {
+export function claimAt(claims: unknown, path: string): unknown {
   if (typeof claims !== "object" || claims === null) return undefined;
   const name = Object.hasOwn(claims, path)
     ? path

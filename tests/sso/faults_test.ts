@@ -97,3 +97,26 @@ ssoTest(
     assert.deepEqual([...new Set(idp.requests)], [DISCOVERY]);
   },
 );
+
+ssoTest("a refused groups scope is dropped for one more try", async ({ idp, browser }) => {
+  let page = await browser.get(START);
+  for (const scope of ["openid email profile groups", "openid email profile"]) {
+    const query = new URL(page.location!).searchParams;
+    assert.equal(query.get("scope"), scope);
+    page = await browser.get(
+      `/console/sign-in/callback?error=invalid_scope&state=${query.get("state")}&iss=${idp.issuer}`,
+    );
+  }
+  refusedWith(page, 502, /invalid_scope.*PM_OIDC_SCOPES/);
+});
+
+ssoTest("userinfo may fail only if the ID token decides the role", async ({ idp, signIn }) => {
+  idp.intercept["/me"] = (response) => response.writeHead(401, { "www-authenticate": "Bearer" }).end();
+  const signInWith = (claims: object) => {
+    idp.alter["/token"] = (body) => body.id_token = resigned(body.id_token, claims);
+    return signIn("viewer");
+  };
+  refusedWith(await signInWith({ groups: ["viewer"] }), 502, /userinfo.*HTTP status 401/);
+  refusedWith(await signInWith({ email_verified: false }), 502, /userinfo.*HTTP status 401/);
+  assert.equal((await signInWith({ groups: ["viewer"], email_verified: false })).status, 303);
+});

@@ -2,7 +2,7 @@
  * A sign-in that is in progress at the identity provider. All of it is in one cookie, so any instance can finish it, and a
  * stranger causes no write. Each tab has a cookie of its own.
  *
- *   pm_sso_<start of state>=<random token>.<expiry, Unix ms>.<page to return to, base64url>
+ *   pm_sso_<start of state>=<random token>.<expiry, Unix ms>.<page to return to, base64url>[.retry]
  *
  * State, nonce and code verifier are MACs of the cookie's value.
  */
@@ -31,16 +31,18 @@ function flowOf({ services: { config } }: Browser, cookie: string): Flow {
     state: derive("state"),
     nonce: derive("nonce"),
     codeVerifier: derive("verifier"),
+    omitsGroupsScope: cookie.endsWith(".retry"),
   };
 }
 
 /** Sets the flow's cookie, and removes the oldest ones beyond the limit. */
-export function startFlow(c: Browser, next: string): Flow {
+export function startFlow(c: Browser, next: string, omitsGroupsScope: boolean = false): Flow {
   const page = [next, next.split("?")[0]!].find((text) => Buffer.byteLength(text) <= MAX_NEXT_BYTES) ?? "";
   const cookie = [
     newToken(c.services.random),
     c.services.now() + FLOW_MS,
     Buffer.from(page).toString("base64url"),
+    ...omitsGroupsScope ? ["retry"] : [],
   ].join(".");
   const flow = flowOf(c, cookie),
     others = [...c.cookies.tokens.keys()].filter((name) => name.startsWith("sso_"));

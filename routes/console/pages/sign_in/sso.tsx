@@ -8,6 +8,7 @@ import { SignInError } from "../../../../lib/oidc/errors.ts";
 import type { Identity } from "../../../../lib/oidc/identity.ts";
 import { COMPACT_VERSION, requireVersion } from "../../../../lib/store/versions/formats.ts";
 import { CALLBACK_PATH, FLOW_MS, START_PATH, startFlow, takeFlow } from "../../session/flow.ts";
+import { visitorsOf } from "../../session/visitor.ts";
 import { door, type Html, type OpenContext, type OpenRow, redirect, type View } from "../../table.ts";
 import { Facts, Note } from "../../ui/kit.ts";
 import { enter, safeNext, ssoUrl } from "./page.tsx";
@@ -31,7 +32,9 @@ async function start(c: OpenContext): Promise<View> {
 async function callback(c: OpenContext): Promise<View> {
   const client = clientOf(c), flow = takeFlow(c, c.query.get("state") ?? "");
   if (flow === null) {
-    const message = "This sign-in has expired, or was not started in this browser.";
+    // The browser's Back button repeats a callback that has succeeded.
+    for await (const { portal } of visitorsOf(c)) if (!portal) return redirect("/console");
+    const message = "This sign-in has expired, was already used, or was not started in this browser.";
     const fix = `Allow cookies for this site, and finish within ${FLOW_MS / MINUTE_MS} minutes.`;
     return failurePage(c, new SignInError("unknown_state", message, fix, 400), "/console");
   }
@@ -40,6 +43,12 @@ async function callback(c: OpenContext): Promise<View> {
   if (c.limiter.spent("failed_auth", from)) c.limiter.take("failed_auth", from);
   const next = safeNext(flow.next);
   try {
+    // Keycloak lists the scopes of all clients, and refuses those that ours was not given.
+    if (
+      c.query.get("error") === "invalid_scope" && client.settings.scopes === null && !flow.omitsGroupsScope
+    ) {
+      return redirect(await client.authorizationUrl(startFlow(c, next, true), false));
+    }
     const identity = await client.identify(flow, c.query), token = await signInPerson(c.services, identity);
     return token === null ? noRolePage(c, identity, next) : await enter(c, token, next);
   } catch (thrown) {
