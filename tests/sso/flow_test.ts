@@ -124,7 +124,8 @@ ssoTest(
     const callback = await begin("admin"), copy = new Visitor(api);
     for (const [name, value] of browser.cookies) copy.cookies.set(name, value);
     await browser.get(callback);
-    refusedWith(await browser.get(callback), 400, /has expired/);
+    const again = await browser.get(callback);
+    assert.deepEqual([again.location, again.headers.get("set-cookie")], ["/console", null]);
     refusedWith(await copy.get(callback), 400, /invalid_grant/);
     const code = /code=[^&]+/, foreign = code.exec(await begin("admin"))![0];
     refusedWith(await browser.get((await begin("viewer")).replace(code, foreign)), 400, /invalid_grant/);
