@@ -4,6 +4,7 @@ import { createKey } from "../../actors/accounts/keys/api_keys.ts";
 import { MAX_OVERLAP_HOURS } from "../../actors/accounts/keys/key_rules.ts";
 import { atLevel } from "../../actors/accounts/keys/permissions.ts";
 import { type Role, ROLE_NAMES, roleOf, ROLES } from "../../actors/accounts/keys/roles.ts";
+import { showActor } from "../../actors/audit/actor.ts";
 import { keyModeOf, mintKey } from "../../lib/api_key_text.ts";
 import { realNow, realRandom } from "../../lib/runtime/ports.ts";
 import { type KeyLevel, keyLevel, type Permission, permission } from "../../lib/store/rows/control.ts";
@@ -115,7 +116,14 @@ export const keyCommands: Command[] = [
       const { store } = line.settings(), { file } = driverIn(line.host.storage, store).can;
       shown(
         line,
-        { ...key, role: roleOf(row), created_at, expires_at, secret },
+        {
+          ...key,
+          role: roleOf(row),
+          created_by: showActor(row.created_by!, row),
+          created_at,
+          expires_at,
+          secret,
+        },
         file ? `\nIt is in the store ${resolve(store)}` : "",
       );
     },

@@ -4,6 +4,7 @@ import { partnerInReach, tenantInReach } from "../../actors/accounts/in_reach.ts
 import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../actors/accounts/keys/key_rules.ts";
 import { permissionsOfRole, type Role, ROLE_NAMES, roleOf } from "../../actors/accounts/keys/roles.ts";
 import { listAllKeys, listKeys } from "../../actors/accounts/lists.ts";
+import { actorShown, showActor } from "../../actors/audit/actor.ts";
 import { invalidRequest } from "../../lib/errors.ts";
 import type { Id } from "../../lib/ids.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
@@ -40,12 +41,13 @@ const keyFields = {
   }),
   expires_at: instantShown.nullable(),
   revoked_at: instantShown.nullable(),
+  created_by: actorShown.nullable().meta({ description: "Null for a key from before release 0.12.0." }),
   created_at: instantShown,
 };
 const keyShown = z.object(keyFields);
 const keyMinted = z.object({ ...keyFields, secret: z.string().meta({ description: "Shown once." }) });
 
-const showKey = (row: KeyRow) => ({
+const showKey = (row: KeyRow, viewer: KeyRow) => ({
   id: row.id,
   name: row.name,
   level: row.level,
@@ -56,6 +58,7 @@ const showKey = (row: KeyRow) => ({
   role: roleOf(row),
   expires_at: isoOrNull(row.expires_at),
   revoked_at: isoOrNull(row.revoked_at),
+  created_by: row.created_by ? showActor(row.created_by, viewer) : null,
   created_at: iso(row.created_at),
 });
 
@@ -101,7 +104,7 @@ export const keyRoutes: Route<KeyDeps & PageDeps & Uses<"keyCache">>[] = [
     handler: async ({ body, key, services }) => {
       const spec = { ...body, permissions: permissionsOf(body), expires_at: body.expires_at ?? null };
       const { row, secret } = await createKey(services, spec, key);
-      return { body: { ...showKey(row), secret } };
+      return { body: { ...showKey(row, key), secret } };
     },
   }),
   route({
@@ -125,14 +128,19 @@ export const keyRoutes: Route<KeyDeps & PageDeps & Uses<"keyCache">>[] = [
       const { scope, tenant } = await namedScope(services, key, ctx.query);
       if (ctx.query.all_scopes === "true") {
         if (scope.level === "platform") {
-          return { body: await page(ctx, { list: listAllKeys(services), show: each(showKey) }) };
+          return {
+            body: await page(ctx, {
+              list: listAllKeys(services),
+              show: each((row: KeyRow) => showKey(row, key)),
+            }),
+          };
         }
         throw invalidRequest([{
           path: "all_scopes",
           message: "needs a platform key, and no tenant_id or partner_id",
         }]);
       }
-      const show = each((row: KeyRow) => reachesKey(key, row, tenant) ? showKey(row) : null);
+      const show = each((row: KeyRow) => reachesKey(key, row, tenant) ? showKey(row, key) : null);
       return { body: await page(ctx, { list: listKeys(services, scope), show }) };
     },
   }),
@@ -146,7 +154,7 @@ export const keyRoutes: Route<KeyDeps & PageDeps & Uses<"keyCache">>[] = [
     response: keyShown,
     status: 200,
     handler: async ({ params, key, services }) => ({
-      body: showKey((await readKey(services.kv, params.key_id, key)).row),
+      body: showKey((await readKey(services.kv, params.key_id, key)).row, key),
     }),
   }),
   route({
@@ -179,7 +187,7 @@ export const keyRoutes: Route<KeyDeps & PageDeps & Uses<"keyCache">>[] = [
     handler: async ({ params, body, key, services }) => {
       const minted = await rotateKey(services, params.key_id, body.overlap_hours, key);
       services.keyCache.forget(minted.replaced);
-      return { body: { ...showKey(minted.row), secret: minted.secret } };
+      return { body: { ...showKey(minted.row, key), secret: minted.secret } };
     },
   }),
 ];

@@ -1,9 +1,10 @@
 /** Custom owners: an application appends its own events under its own keys. */
 import * as z from "zod";
-import { principalOf } from "../../actors/accounts/principal.ts";
+import { partnerOf, principalOf } from "../../actors/accounts/principal.ts";
+import { createNamedTenant, type TenantDeps } from "../../actors/ingest/resolve_tenants.ts";
 import { senderOf } from "../../actors/ingest/sender.ts";
 import { newEvent, ownerKey } from "../../actors/ingest/event_schema.ts";
-import { invalidRequest } from "../../lib/errors.ts";
+import { invalidRequest, notFound } from "../../lib/errors.ts";
 import type { TenantId } from "../../lib/ids.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
@@ -19,6 +20,7 @@ import {
   customOwner,
   MAX_BATCH_EVENTS,
 } from "../../actors/outbox/custom_owner.ts";
+import type { BeforeScope } from "../server/dialects/row_options.ts";
 import { surelyReaches } from "../server/scope.ts";
 import { idOf, type Reply, type Route, route, type Uses } from "../server/table.ts";
 import { bothIds } from "./events/event_named.ts";
@@ -32,7 +34,7 @@ export const showEventOrNull = (event: Caused | null) => event === null ? null :
 const ownerShown = z.object({ tenant_id: idOf("tenant"), key: z.string(), sequence: z.int() });
 const appended = { event: eventCaused, duplicate: z.boolean() };
 
-type Needs = Uses<"owners" | "eventTypes" | "now" | "ids">;
+type Needs = TenantDeps & Uses<"owners" | "eventTypes" | "now" | "ids" | "budgetOf">;
 
 const params = { tenant_id: tenantRef, key: ownerKey };
 const scope = { by: "tenant", param: "tenant_id" } as const;
@@ -69,6 +71,7 @@ export const ownerRoutes: Route<Needs>[] = [
       200: { description: "An event with this `event_id` exists already. Nothing is written." },
     },
     expect,
+    missingTenant: (ctx) => createOnFirstUse(ctx, () => [asWritten(ctx.body, ctx.json!, "")], () => ""),
     handler: async ({ params, body, json, key, services, tenant, budget, keyedEvent }) => {
       const owner = customOwner(tenant.id, params.key);
       const written = await budget.run(cuttingMs(json!.parsedChars), () => asWritten(body, json!, ""));
@@ -92,12 +95,14 @@ export const ownerRoutes: Route<Needs>[] = [
     status: 201,
     events: { atMost: MAX_BATCH_EVENTS, in: (body) => body.events.length },
     expect,
+    missingTenant: (ctx) =>
+      createOnFirstUse(ctx, () => allAsWritten(ctx.body.events, ctx.json!), (i) => `events.${i}.`),
     handler: async ({ params, body, json, key, services, tenant, budget }) => {
       const owner = customOwner(tenant.id, params.key);
-      const events = await budget.run(cuttingMs(3 * json!.parsedChars), () => {
-        const written = elementsOf(membersOf(json!)!.get("events")!)!;
-        return body.events.map((event, i) => asWritten(event, written[i]!, `events.${i}.`));
-      });
+      const events = await budget.run(
+        cuttingMs(3 * json!.parsedChars),
+        () => allAsWritten(body.events, json!),
+      );
       const deps = depsOf(services, key, budget), all = await appendCustomBatch(deps, owner, events);
       await deps.types.committed(all);
       return {
@@ -118,6 +123,35 @@ function asWritten(event: z.output<typeof newEvent>, json: JsonText, path: strin
   const data = membersOf(json)?.get("data");
   if (data === undefined) throw invalidRequest([{ path: `${path}data`, message: "is required" }]);
   return { type: event.type, data, event_id: event.event_id, channels: event.channels };
+}
+
+function allAsWritten(events: z.output<typeof newEvent>[], json: JsonText): CustomEvent[] {
+  const written = elementsOf(membersOf(json)!.get("events")!)!;
+  return events.map((event, i) => asWritten(event, written[i]!, `events.${i}.`));
+}
+
+/**
+ * Creates the tenant of a customer's first events. They are checked first, so that a refused request creates none.
+ * @throws ApiError 400, 404 if the key may not create tenants
+ */
+async function createOnFirstUse(
+  { params, json, key, admission, services }: BeforeScope<
+    { tenant_id: TenantId; key: string },
+    unknown,
+    Needs
+  >,
+  readEvents: () => CustomEvent[],
+  pathOf: (index: number) => string,
+): Promise<TenantId> {
+  const principal = principalOf(key), budget = services.budgetOf(key.id, admission!.atMost.events > 1);
+  if (!principal.mayCreateTenants) throw notFound("tenant");
+  customOwner(params.tenant_id, params.key);
+  const { types } = depsOf(services, key, budget),
+    events = await budget.run(cuttingMs(3 * json!.parsedChars), readEvents);
+  for (const [i, { type, data }] of events.entries()) {
+    await types.check(partnerOf(principal) ?? "platform", type, data, pathOf(i), budget);
+  }
+  return (await createNamedTenant(services, admission!, params.tenant_id)).id;
 }
 
 function eventReply(

@@ -19,8 +19,8 @@ export const platformEventRoutes: Route<PlatformEventDeps>[] = [
   route({
     method: "POST",
     path: "/v1/tenants/{tenant_id}/platform-events",
-    permission: "events:write",
-    scope: { by: "tenant", param: "tenant_id", tenantKeys: false },
+    permission: "events:send",
+    scope: { by: "tenant", param: "tenant_id", tenantKeys: false, made: true },
     summary: "Send an event about a tenant's members or billing. Needs a platform or partner key.",
     tag: "events",
     params: { tenant_id: tenantRef },

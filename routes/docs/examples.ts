@@ -66,7 +66,7 @@ const BODIES: Readonly<Record<string, unknown>> = {
       { tenant: "customer_43", type: "order.paid", data: { order_id: "ord_1002", amount: 7 } },
     ],
   },
-  post_keys: { name: "Shop", level: "platform", permissions: ["events:write"] },
+  post_keys: { name: "Shop", level: "platform", permissions: ["events:send", "tenants:create"] },
   post_tenants_by_tenant_id_domains: { name: "acme.example" },
   post_erasure_requests: {
     tenant_id: "customer_42",

@@ -1,6 +1,7 @@
 /** Keys, permissions, rates. */
 import assert from "node:assert/strict";
-import { controlKeys } from "../../lib/store/rows/control.ts";
+import { basePermission } from "../../actors/accounts/keys/permissions.ts";
+import { controlKeys, type Permission } from "../../lib/store/rows/control.ts";
 import { HOUR_MS, MINUTE_MS } from "../../lib/limits.ts";
 import { KEY_CACHE_MS } from "../../actors/accounts/key_cache.ts";
 import { refused, sameBytes, withApi } from "./support.ts";
@@ -81,7 +82,7 @@ Deno.test(
       const path = row.path.replace(/\{[a-z_]+\}/g, "x"); // refused before its ids are looked at
       const answer = await api.call(row.method, path, { key: none });
       refused(answer, 403, "permission_denied");
-      assert.deepEqual(answer.body.error.details, { required: row.permission });
+      assert.deepEqual(answer.body.error.details, { required: basePermission(row.permission as Permission) });
     }
     const manage = (await api.key({ permissions: ["webhooks:manage"] })).secret;
     assert.equal((await api.call("GET", PATH, { key: manage })).status, 200);

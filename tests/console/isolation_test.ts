@@ -77,7 +77,8 @@ Deno.test(
             : visitor.post(fill(path, values), { once: ULID, overlap_hours: "0" });
         const theirs = await ask(foreign), none = await ask(missing);
         const expected =
-          ["audit:read", "tenants:manage", "keys:manage", "events:write", "erasure:manage"].includes(needs) &&
+          ["audit:read", "tenants:read", "tenants:manage", "keys:manage", "events:write", "erasure:manage"]
+              .includes(needs) &&
             visitor === await portal
             ? 403
             : 404;
@@ -128,6 +129,7 @@ Deno.test(
         assert.equal((await visitor.get(path)).status, status);
       }
       assert.equal((await visitor.get("/console/platform")).status, status === 200 ? 200 : 404);
+      assert.equal((await visitor.get("/console/platform/team")).status === 200, status === 200);
     }
   }),
 );

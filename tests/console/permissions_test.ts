@@ -10,6 +10,7 @@ import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import { holds } from "../../actors/accounts/reach.ts";
 import { consoleRows } from "../../routes/console/rows.ts";
 import { ALL, type Api, callsOf, type Json, serve } from "../api/support.ts";
+import { signedInPerson } from "../sso/person.ts";
 import { HASH_KEY } from "../support/isolate.ts";
 import { type World, world } from "../support/world.ts";
 import { responseWith } from "../svix/history/scene.ts";
@@ -89,6 +90,7 @@ async function fill(w: World, site: Site): Promise<Ids> {
     webhook_id: endpoints,
     delivery_id: await Promise.all(endpoints.slice(0, 2).map(deliveryOf)),
     event_id: [sent.event.id],
+    operator_id: [(await signedInPerson(site, "viewer", { name: "zq-person-name" })).id],
     key_id: [admin.row.id],
     name: ["order.paid", "beta"],
   };

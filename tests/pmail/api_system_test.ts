@@ -173,9 +173,9 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
       ],
     );
     assert.deepEqual(await json(env, ["events", "list", ...own]), { data: [] });
-    await json(env, ["keys", "create", "--api", "--level", "tenant", ...own]);
+    await json(env, ["keys", "create", "--api", "--level", "tenant", "--role", "support", ...own]);
     const { data: keys } = await json(env, ["keys", "list", ...own]);
-    assert.equal(keys.length, 1);
+    assert.deepEqual([keys.length, keys[0].role], [1, "support"]);
     assert.deepEqual(await json(env, ["keys", "list", "--all-scopes", "--limit", "1"]), { data: keys });
   });
 

@@ -141,6 +141,11 @@ Deno.test("pmail: a wrong command line exits 2 and says what is right, on one JS
     [["keys", "create"], /--level is needed/],
     [["keys", "create", "--level", "root"], /must be one of platform/],
     [["keys", "create", "--level", "platform", "--permissions", "all"], /must be among webhooks:read/],
+    [
+      ["keys", "create", "--level", "platform", "--role", "viewer", "--permissions", "events:read"],
+      /either --role/,
+    ],
+    [["keys", "create", "--level", "identity", "--role", "viewer"], /not --role/],
     [["keys", "create", "--levle", "platform"], /--levle/],
     [["keys", "create", "--level", "tenant", "--print"], /--print generates a platform key/],
     [["keys", "create", "--level", "platform", "--print", "--name", "x"], /--print generates a platform key/],

@@ -12,6 +12,7 @@ import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { scopeName, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
+import { actorOf } from "../../audit/actor.ts";
 import { type AuditEntry, auditWrites } from "../../audit/write.ts";
 import { keyChanges } from "../audit/fields.ts";
 import { exceeded, refuseStronger, refuseWider, subjectOf } from "./key_rules.ts";
@@ -68,7 +69,7 @@ export async function createKey(d: KeyDeps, spec: KeySpec, by: KeyRow | null): P
     expires_at: spec.expires_at,
   };
   if (by !== null) refuseWider("make", draft, by);
-  const { row, secret, writes, lookup } = minted(d, draft);
+  const { row, secret, writes, lookup } = minted(d, draft, by);
   const checks = [{ key: controlKeys.apiKey(lookup), versionstamp: null }];
   writes.push(...auditOf(d, "key.created", row, by, tenant));
   const made = { unit: { checks, writes }, result: { row, secret } };
@@ -123,7 +124,7 @@ export async function rotateKey(
       );
     }
     if (by !== null) refuseWider("rotate", old, by);
-    const { row, secret, writes, lookup: fresh } = minted(d, old);
+    const { row, secret, writes, lookup: fresh } = minted(d, old, by);
     const until = now + overlapHours * HOUR_MS;
     const ended: KeyRow = overlapHours === 0
       ? { ...old, revoked_at: now }
@@ -160,7 +161,7 @@ export async function ensureKey(
       tenant_id: null,
       identity_id: null,
       expires_at: null,
-    });
+    }, null);
     writes.push(...auditOf(d, "key.created", row, "service", null));
     return {
       unit: { checks: [{ key: controlKeys.apiKey(key.lookup), versionstamp: null }], writes },
@@ -185,13 +186,22 @@ type Draft = Pick<
   "name" | "level" | "partner_id" | "tenant_id" | "identity_id" | "permissions" | "expires_at"
 >;
 
-function minted(d: KeyDeps, draft: Draft): MintedKey & { lookup: string; writes: Write[] } {
+function minted(
+  d: KeyDeps,
+  draft: Draft,
+  by: KeyRow | null,
+): MintedKey & { lookup: string; writes: Write[] } {
   const key = mintKey(d.mode, d.random);
-  return { ...stored(d, key, draft), secret: key.text, lookup: key.lookup };
+  return { ...stored(d, key, draft, by), secret: key.text, lookup: key.lookup };
 }
 
 /** What a store keeps of a key. */
-function stored(d: KeyDeps, { text, lookup }: ParsedKey, draft: Draft): { row: KeyRow; writes: Write[] } {
+function stored(
+  d: KeyDeps,
+  { text, lookup }: ParsedKey,
+  draft: Draft,
+  by: KeyRow | null,
+): { row: KeyRow; writes: Write[] } {
   const row: KeyRow = {
     id: d.ids.next("key"),
     hash: hashKey(text, d.pepper),
@@ -203,6 +213,7 @@ function stored(d: KeyDeps, { text, lookup }: ParsedKey, draft: Draft): { row: K
     permissions: draft.permissions,
     expires_at: draft.expires_at,
     revoked_at: null,
+    created_by: actorOf(by),
     created_at: d.now(),
   };
   const writes: Write[] = [

@@ -144,7 +144,7 @@ export const OBSERVABILITY = {
       default: SUCCESSES_LOGGED,
     },
     PM_METRICS: {
-      about: "Who may read `/metrics`: an API key with `platform:ops`, or with `open` anyone.",
+      about: "Who may read `/metrics`: an API key with `platform:read`, or with `open` anyone.",
       default: "keys",
     },
   },

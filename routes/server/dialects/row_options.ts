@@ -1,10 +1,10 @@
-/** What only the rows of a dialect declare. */
+/** What the rows of a dialect declare. Only `missingTenant` also serves rows of `/v1`. */
 import type { EventKey, TenantId } from "../../../lib/ids.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { BaseContext, Reply } from "../table.ts";
 import type { PlainRequest } from "../../../lib/listen/plain_messages.ts";
 
-type BeforeScope<Params, Body, Needs> = Pick<
+export type BeforeScope<Params, Body, Needs> = Pick<
   BaseContext<Params, never, Body, KeyRow, Needs>,
   "params" | "body" | "json" | "key" | "admission" | "services"
 >;

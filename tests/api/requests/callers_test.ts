@@ -1,6 +1,7 @@
 /** Who calls: the cache of key rows, the limit of failed authentications, expiry and permissions. */
 import assert from "node:assert/strict";
 import { KEY_CACHE_MS, makeKeyCache } from "../../../actors/accounts/key_cache.ts";
+import { basePermission, grants } from "../../../actors/accounts/keys/permissions.ts";
 import { hashKey, mintKey } from "../../../lib/api_key_text.ts";
 import { realIds, realRandom } from "../../../lib/runtime/ports.ts";
 import { ApiError } from "../../../lib/errors.ts";
@@ -256,12 +257,13 @@ Deno.test("demand: what a key lacks is named", () => {
       () =>
         demand(
           rowOf("x", {
-            permissions: permission.options.filter((p) => p !== needed && p !== "webhooks:manage"),
+            permissions: permission.options.filter((p) => !grants([p], needed)),
           }),
           needed,
         ),
       (error) =>
-        error instanceof ApiError && error.code === "permission_denied" && error.details?.required === needed,
+        error instanceof ApiError && error.code === "permission_denied" &&
+        error.details?.required === basePermission(needed),
     );
   }
 });

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { DAY_MS, HOUR_MS } from "../../../lib/limits.ts";
 import { refused, withApi, world } from "../../api/support.ts";
+import { signedInPerson } from "../../sso/person.ts";
 import { type Got, samePage, signedIn, Visitor } from "../support.ts";
 import { errorAt, fill, formOf, submit } from "./support.ts";
 
@@ -55,6 +56,7 @@ Deno.test(
     const path = `/console/keys/${own.row.id}/revoke`;
     await api.key({ permissions: ["events:read"] });
     assert.match((await visitor.get(path)).text, /last platform key[^]*signed in with this key/);
+    assert.match((await (await signedInPerson(api, "admin")).get(path)).text, /last platform key/);
     const other = await api.key();
     assert.doesNotMatch((await visitor.get(path)).text, /last platform key/);
     assert.doesNotMatch((await visitor.get(`/console/keys/${other.row.id}/revoke`)).text, /signed in with/);

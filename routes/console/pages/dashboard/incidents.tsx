@@ -207,9 +207,14 @@ const RESENT: readonly Incident["cause"][] = [
 
 function actionOf(c: ConsoleContext, incident: Incident, place: Place): Html {
   const { cause, endpoints } = incident, { key } = c.visitor, ids = endpoints.map(({ row }) => row.id);
-  if (ids.length === 0 || !holds(key, "webhooks:operate") || key.level === "identity") return null;
+  if (ids.length === 0 || key.level === "identity") return null;
   const base = `/console/endpoints/${ids[0]}`,
     which = <span class="sr">{`: ${endpointsText(incident)}`}</span>;
+  if (cause === "code" && ids.length === 1) {
+    const text = holds(key, "webhooks:manage") ? "Fix the code" : "See the error";
+    return <a class="button small" href={`${base}/settings/transformation`}>{text}{which}</a>;
+  }
+  if (!holds(key, "webhooks:operate")) return null;
   const button = (action: string, text: string, values?: Record<string, string>): Html => (
     <Form c={c} action={action} values={values} inline>
       <button type="submit" class="button small">{text}{which}</button>
@@ -224,9 +229,6 @@ function actionOf(c: ConsoleContext, incident: Incident, place: Place): Html {
   }
   if (ids.length > 1) return null;
   if (cause === "off") return button(`${base}/enable`, "Enable");
-  if (cause === "code") {
-    return <a class="button small" href={`${base}/settings/transformation`}>Fix the code{which}</a>;
-  }
   if (cause !== "paused") return null;
   return isUnverified(endpoints[0]!.row)
     ? button(`${base}/verify`, "Verify")

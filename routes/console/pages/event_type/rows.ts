@@ -12,7 +12,7 @@ const MAX_TYPE_FORM_BYTES = 4 * MAX_BODY_BYTES;
 export const eventTypeRows: readonly ConsoleRow[] = [
   get("/{scope}/event-types", "events:read", typesPage),
   get("/{scope}/event-types/view/{name}", "events:read", typesPage),
-  post("/{scope}/event-types/view/{name}", "events:read", changeType),
+  post("/{scope}/event-types/view/{name}", "events:write", changeType),
   moved("/{scope}/catalogue", "/{scope}/event-types"),
   moved("/{scope}/catalogue/{name}", "/{scope}/event-types/view/{name}"),
   ...[get, post].flatMap((row) => [

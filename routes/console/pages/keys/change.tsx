@@ -1,6 +1,7 @@
 /** The confirmations that rotate and revoke an API key. */
 import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../../actors/accounts/keys/key_rules.ts";
 import { holds } from "../../../../actors/accounts/reach.ts";
+import { isPerson } from "../../../../actors/accounts/sessions/people.ts";
 import { plural } from "../../format.ts";
 import { type Refusal, RefusalNote, refusalOf } from "../../forms/refusal.tsx";
 import { homeOf, type Place, placeOf } from "../../reach.ts";
@@ -30,8 +31,9 @@ async function targetOf(c: ConsoleContext): Promise<Target> {
 /** Whether no other active platform key can create keys. */
 async function isLastPlatformKey(c: ConsoleContext, shown: KeyShown): Promise<boolean> {
   const managesKeys = (one: KeyShown): boolean => isActive(one, c.now) && holds(one, "keys:manage");
-  // The visitor's own key is such a key, so only that one can be the last.
-  if (shown.level !== "platform" || shown.id !== c.visitor.key.id) return false;
+  if (shown.level !== "platform" || !managesKeys(shown)) return false;
+  // A visitor's own key is such a key, so no other can be the last. A person has none.
+  if (shown.id !== c.visitor.key.id && !isPerson(c.visitor.key)) return false;
   let cursor: string | undefined;
   do {
     const list = await c.api.call<List<KeyShown>>("GET /v1/keys", { query: { limit: "100", cursor } });
@@ -84,7 +86,8 @@ export async function revokeKeyPage(c: ConsoleContext): Promise<View> {
       {await isLastPlatformKey(c, shown) && (
         <Note tone="bad" title="This is the last platform key that can create keys.">
           <a href="/console/platform/keys/new">Add another one</a> first. Otherwise you need{" "}
-          <code>pmail keys create --level platform</code> on the server to get back in.
+          <code>pmail keys create --level platform</code>{" "}
+          on the server to get back in{isOwn ? "" : " while single sign-on is down"}.
         </Note>
       )}
       {isOwn && <Note tone="warn" title="You are signed in with this key. Revoking it signs you out." />}

@@ -1,6 +1,7 @@
 /** The API keys of a tenant or partner. The platform's list has those of all scopes. */
 import { readPartners } from "../../../../actors/accounts/lists.ts";
 import { holds } from "../../../../actors/accounts/reach.ts";
+import { actorText } from "../../../../actors/audit/actor.ts";
 import type { PartnerId, TenantId } from "../../../../lib/ids.ts";
 import { nameFor, placeOf, type Reach, tenantNames } from "../../reach.ts";
 import type { List } from "../../shapes.ts";
@@ -64,7 +65,7 @@ export async function keyListPage(c: ConsoleContext): Promise<PageView> {
 }
 
 function keyRow(c: ConsoleContext, shown: KeyShown, scope: string | undefined): Html {
-  const { key } = c.visitor, { id, name, permissions, expires_at } = shown;
+  const { key } = c.visitor, { id, name, permissions, expires_at, created_by } = shown;
   const mayChange = isActive(shown, c.now) && permissions.every((one) => holds(key, one));
   const action = (verb: string): Html => (
     <a
@@ -96,6 +97,9 @@ function keyRow(c: ConsoleContext, shown: KeyShown, scope: string | undefined): 
       <td class="muted">{permissionsText(shown)}</td>
       <td>
         <Time at={Date.parse(shown.created_at)} now={c.now} />
+        {created_by && (
+          <small class="clip" title={created_by.email ?? undefined}>{actorText(created_by)}</small>
+        )}
       </td>
       <td>{expires_at === null ? "Never" : <Time at={Date.parse(expires_at)} now={c.now} />}</td>
       <td>

@@ -1,5 +1,6 @@
 /** What the pages of API keys share: a key as the API returns it, its scope and state, and the page of a new secret. */
 import { type Role, ROLE_LABELS } from "../../../../actors/accounts/keys/roles.ts";
+import { type ActorShown, actorText } from "../../../../actors/audit/actor.ts";
 import type { KeyLevel, Permission } from "../../../../lib/store/rows/control.ts";
 import type { Place } from "../../reach.ts";
 import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
@@ -17,6 +18,7 @@ export interface KeyShown {
   role: Role | null;
   expires_at: string | null;
   revoked_at: string | null;
+  created_by: ActorShown | null;
   created_at: string;
   /** Only in the first response to the request that created it. */
   secret?: string;
@@ -54,6 +56,7 @@ export const KeyFacts = ({ shown, place, now }: { shown: KeyShown; place: Place;
       }`,
       Expires: shown.expires_at === null ? "Never" : <Moment at={Date.parse(shown.expires_at)} now={now} />,
       Permissions: permissionsText(shown),
+      "Added by": shown.created_by && actorText(shown.created_by),
       ID: <code>{shown.id}</code>,
     }}
   />

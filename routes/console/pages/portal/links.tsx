@@ -57,6 +57,7 @@ export function LinkCard({ c, link }: { c: ConsoleContext; link: Link | undefine
         </Note>
       )}
       {link?.url && <Secret id="link" text={link.url} />}
+      {link?.url && <a class="button" href={link.url} target="_blank" rel="noopener">Open it yourself</a>}
     </Card>
   );
 }

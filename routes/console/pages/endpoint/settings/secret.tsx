@@ -35,7 +35,7 @@ const RevealButton = ({ c, id }: { c: ConsoleContext; id: string }): Html => (
 export const SecretCard = ({ f: { c, row, place, isReadOnly } }: { f: SettingsForm }): Html => (
   <Card title="Signing secret" hint={<HelpLink topic="rotation" visitor={c.visitor} />}>
     <div class="row wrap">
-      <p class="muted">{accessText(place)}</p>
+      <p class="muted">{isReadOnly ? "You cannot view or rotate it." : accessText(place)}</p>
       {!isReadOnly && (
         <div class="row push">
           {hasReadableSecrets(place.tenant) && <RevealButton c={c} id={row.id} />}
