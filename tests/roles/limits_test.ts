@@ -3,16 +3,14 @@ import assert from "node:assert/strict";
 import { updateBody } from "../../actors/accounts/endpoints/settings/all.ts";
 import { ROLE_NAMES, ROLES } from "../../actors/accounts/keys/roles.ts";
 import { holds } from "../../actors/accounts/reach.ts";
-import {
-  createApplication,
-  SVIX_ON,
-} from "../api/isolation/svix_applications.ts";
+import { createApplication, SVIX_ON } from "../api/isolation/svix_applications.ts";
 import { withWatchedApi } from "../api/isolation/watched_api.ts";
 import { ALL, type Json, refused, URL_OK, withApi } from "../api/support.ts";
 import { fill } from "../console/management/support.ts";
 import { signedIn, Visitor } from "../console/support.ts";
 import { endpointPatch } from "../../routes/svix/endpoints/input.ts";
 import { signedInPerson } from "../sso/person.ts";
+import { responseWith } from "../svix/history/scene.ts";
 import { keyOf, withoutEffect } from "./support.ts";
 
 /** Each field accepts at least one of these. */
@@ -35,22 +33,18 @@ Deno.test(
   withWatchedApi(async (api) => {
     const { secret: admin } = await api.key(),
       key = await keyOf(api, "support");
-    const id =
-        (await createApplication(api, admin, "shop")).forms[1].endpoint_id,
+    const id = (await createApplication(api, admin, "shop")).forms[1].endpoint_id,
       own = `/v1/webhooks/${id}`;
-    const apis: [path: string, shape: Record<string, Json>, enabling: Json][] =
-      [
-        [own, updateBody.shape, { enabled: true }],
-        [`/api/v1/app/shop/endpoint/${id}`, endpointPatch.shape, {
-          disabled: false,
-        }],
-      ];
+    const apis: [path: string, shape: Record<string, Json>, enabling: Json][] = [
+      [own, updateBody.shape, { enabled: true }],
+      [`/api/v1/app/shop/endpoint/${id}`, endpointPatch.shape, {
+        disabled: false,
+      }],
+    ];
     for (const [path, shape, enabling] of apis) {
       await api.call("PATCH", own, { key: admin, body: { enabled: false } });
       for (
-        const [field, schema] of Object.entries(shape).filter(([field]) =>
-          field !== "paused"
-        )
+        const [field, schema] of Object.entries(shape).filter(([field]) => field !== "paused")
       ) {
         const values = field in enabling
           ? [!enabling[field]]
@@ -86,8 +80,7 @@ Deno.test(
   withApi(async (api) => {
     const admin = await keyOf(api, "admin"),
       support = await keyOf(api, "support");
-    const { tenant_id, endpoint_id } =
-      (await createApplication(api, admin, "shop")).forms[1];
+    const { tenant_id, endpoint_id } = (await createApplication(api, admin, "shop")).forms[1];
     const link = (key: string, mode: string, tenant = "shop") =>
       api.call("POST", `/v1/tenants/${tenant}/portal-links`, {
         key,
@@ -197,3 +190,27 @@ Deno.test("permissions: the guide's table lists each one with its weakest role",
     ]),
   );
 });
+
+Deno.test(
+  "roles: a test shows support no credential that the receiver repeats",
+  withApi(async (api) => {
+    const admin = await keyOf(api, "admin"),
+      key = await keyOf(api, "support"),
+      secret = "NotForSupport0123456789a";
+    for (
+      const settings of [
+        { headers: { "x-plan": secret } },
+        { auth: { type: "bearer", token: secret } },
+        { integration: "slack", url: `https://chat.example.com/hooks/${secret}` },
+      ]
+    ) {
+      const created = await api.call("POST", "/v1/webhooks", {
+        key: admin,
+        body: { url: URL_OK, events: ["*"], ...settings },
+      });
+      assert.equal(created.status, 201, created.text);
+      const { body } = await api.call("POST", `/v1/webhooks/${created.body.id}/test`, { key });
+      assert.equal(body.answer, "Unknown: ***");
+    }
+  }, { dialer: { dial: () => Promise.resolve(responseWith(404, "Unknown: NotForSupport0123456789a")) } }),
+);

@@ -1,4 +1,5 @@
 /** The HTTP request of an attempt or a test: its headers, signatures and credentials, and what is kept of it. */
+import { secretsOfUrl } from "../../../lib/destinations/chat/masking.ts";
 import type { Authenticator } from "../../../lib/http/auth/authenticator.ts";
 import { MASK } from "../../../lib/http/auth/credentials.ts";
 import { redactSent } from "../../../lib/http/auth/redact.ts";
@@ -128,8 +129,10 @@ export async function request(
     ...auth && { authorization: MASK },
   };
   const exchange = withMaskedUrl(await keptOf(url, shown, own, sent, sent.seen!), target.row.integration);
-  // A test also returns the response's body to its caller.
-  return { ...test && own ? await redactSent(sent, Object.values(own).flatMap(secretsIn)) : sent, exchange };
+  if (!test) return { ...sent, exchange };
+  // A test also returns the response's body to its caller, who may not read the endpoint's secrets.
+  const hidden = [...Object.values(own ?? {}).flatMap(secretsIn), ...secretsOfUrl({ ...target.row, url })];
+  return { ...hidden.length > 0 ? await redactSent(sent, hidden) : sent, exchange };
 }
 
 /** Where several sources set a header, the source of its value also spells its name. */
