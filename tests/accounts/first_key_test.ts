@@ -1,12 +1,13 @@
 /** `PM_FIRST_KEY`: a key that the store takes when it is first presented, and that is then one like any other. */
 import assert from "node:assert/strict";
 import { firstKey } from "../../actors/accounts/keys/api_keys.ts";
+import { BASE_PERMISSIONS } from "../../actors/accounts/keys/permissions.ts";
 import { mintKey } from "../../lib/api_key_text.ts";
 import { HOUR_MS } from "../../lib/limits.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
 import { makeCommitter } from "../../lib/store/commit/committer.ts";
 import { controlKeys, type KeyRow } from "../../lib/store/rows/control.ts";
-import { ALL, type Api, refused, withApi } from "../api/support.ts";
+import { type Api, refused, withApi } from "../api/support.ts";
 
 const INSTANCES = 12;
 const KEY = mintKey("test", realRandom), FIRST = { firstKey: KEY };
@@ -25,7 +26,7 @@ Deno.test(
     assert.equal(status, 200);
     assert.deepEqual(
       body.data.map(({ name, level, permissions }: KeyRow) => ({ name, level, permissions })),
-      [{ name: "first key", level: "platform", permissions: ALL }],
+      [{ name: "first key", level: "platform", permissions: BASE_PERMISSIONS }],
     );
     const audit = await api.call("GET", "/v1/audit-events", { key: KEY.text });
     assert.deepEqual(audit.body.data.map(({ action }: { action: string }) => action), ["key.created"]);

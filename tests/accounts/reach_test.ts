@@ -1,5 +1,6 @@
 /** What a key reaches: the rule of each level, over every combination. */
 import assert from "node:assert/strict";
+import { BASE_PERMISSIONS } from "../../actors/accounts/keys/permissions.ts";
 import type { IdentityId, TenantId } from "../../lib/ids.ts";
 import { type KeyLevel, type KeyRow, permission } from "../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
@@ -31,9 +32,9 @@ Deno.test("reach: levels are ordered platform, partner, tenant, identity", () =>
   }
 });
 
-Deno.test("reach: a permission is held when it is listed, and webhooks:read with webhooks:manage; nothing else is implied", () => {
-  for (const held of ALL) {
-    for (const needed of ALL) {
+Deno.test("reach: a base permission is held when it is listed, and webhooks:read with webhooks:manage; nothing else is implied", () => {
+  for (const held of BASE_PERMISSIONS) {
+    for (const needed of BASE_PERMISSIONS) {
       const implied = held === "webhooks:manage" && needed === "webhooks:read";
       assert.equal(holds({ permissions: [held] }, needed), held === needed || implied, `${held} ${needed}`);
     }

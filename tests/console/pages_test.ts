@@ -25,6 +25,7 @@ function addresses({ acme, endpoints, attempts, events }: Seeded, key_id: string
   const values: Record<string, string> = {
     scope: acme.id,
     key_id,
+    operator_id: key_id,
     payload_erasure_id: ERASURE,
     deleted_tenant_id: DELETED,
     webhook_id: endpoints.healthy.id,
@@ -58,9 +59,9 @@ Deno.test(
       events: [],
       created_at: api.now,
     });
-    const visitor = await signedIn(api, (await api.key()).secret);
+    const key = await api.key(), visitor = await signedIn(api, key.secret);
     const pages = [
-      ...addresses(seeded, (await api.key()).row.id),
+      ...addresses(seeded, key.row.id),
       "/console/sign-in",
       "/console/portal?token=x",
       "/console/nothing",

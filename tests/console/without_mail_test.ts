@@ -53,6 +53,7 @@ async function shop(api: Api) {
   };
   await made("DELETE", `/v1/tenants/${things.deleted_tenant_id}`);
   const platform = await signedIn(api, key);
+  things.operator_id = (await made("GET", "/v1/sign-ins")).data[0].id;
   return {
     tenant,
     things,

@@ -11,6 +11,7 @@ const ULID = "7ZZZZZZZZZZZZZZZZZZZZZZZZZ";
 /** What parameters that are no ids of ours may be. */
 const TEXTS: Record<string, string> = {
   tenant_id: `ten_${ULID}`,
+  operator_id: `psn_${ULID}`,
   key: "cart-1",
   name: "order.placed",
   event_id: "paid-1",

@@ -115,7 +115,7 @@ Deno.test(
     for (const { method, path, permission, events } of api.rows) {
       assert.equal(
         events !== null,
-        permission === "events:write" && !without.some((end) => path.endsWith(end)),
+        ["events:send", "events:write"].includes(permission) && !without.some((end) => path.endsWith(end)),
         `${method} ${path}`,
       );
     }

@@ -9,7 +9,7 @@ Deno.test(
     const schema = { type: "object", properties: { plan: { enum: ["unannounced"] } } };
     const body = { schema, example: { plan: "unannounced", unannounced_at: 1 }, feature_flags: ["beta"] };
     await api.call("PUT", `${tenant}/event-types/f.unannounced`, { key: p.key, body });
-    const permissions = ALL.filter((name) => name !== "events:write");
+    const permissions = ALL.filter((name) => name !== "events:write" && name !== "events:send");
     const { secret: customer } = await api.key({ level: "tenant", tenant_id: p.tenant, permissions });
     const endpoint = { url: URL_OK, events: ["f.*"] }, typo = "f.unanounced";
     const { id } = (await api.call("POST", `${tenant}/webhooks`, { key: customer, body: endpoint })).body;
