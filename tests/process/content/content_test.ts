@@ -21,6 +21,14 @@ const CONTENT = new Set(
     "domain_name retire_due req idem idem_chunk idem_part message").split(" "),
 );
 
+/** The audit log records these names, also of a query parameter, and descriptions, and no other content. */
+const AUDITED = new RegExp(
+  ["partner", "tenant", "customer", "query", "description", "keyname", "typedescription"].map(plant).join(
+    "|",
+  ),
+  "g",
+);
+
 const eml = (field: string) =>
   [
     `From: "${plant(field + "from")}" <${mail(field + "sender")}>`,
@@ -226,7 +234,8 @@ function search(s: Service, seen: Witness, secrets: readonly string[], metrics: 
     assert.equal(secret, undefined, `a secret in the clear: ${family}`);
     assert.ok(!text.includes(plant("header")), `the value of a static header in the clear: ${family}`);
     if (!CONTENT.has(family)) {
-      assert.equal(CANARY.exec(text)?.[0], undefined, `${family}: ${text.slice(0, 500)}`);
+      const rest = family === "audit_detail" ? text.replace(AUDITED, "") : text;
+      assert.equal(CANARY.exec(rest)?.[0], undefined, `${family}: ${text.slice(0, 500)}`);
     }
   }
   for (const family of ["job", "attempt", "pair", "health", "audit", "ev", "own", "endpoint"]) {
