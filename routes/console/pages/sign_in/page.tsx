@@ -106,9 +106,11 @@ function sayWhy({ code, fix }: ApiError): string {
  */
 export function safeNext(next: string | null): string {
   if (next === null || !/^\/console(\/[\w./:%-]*)?(\?[^\s\\]*)?$/.test(next)) return "/console";
-  // Resolves `..` as the browser would, and encodes what a header cannot hold.
-  const { pathname, search, hash } = new URL(next, "http://console.invalid");
-  return /^\/console(\/(?!sign-in)|$)/.test(pathname) ? pathname + search + hash : "/console";
+  // The browser resolves `..`, and a header holds only ASCII.
+  const { pathname } = new URL(next, "http://console.invalid");
+  return /^\/console(\/(?!sign-in)|$)/.test(pathname)
+    ? next.replace(/[^!-~]+/g, encodeURIComponent)
+    : "/console";
 }
 
 export const signInRows: OpenRow[] = [
