@@ -2,7 +2,6 @@
 import { parseId } from "../../lib/ids.ts";
 import type { TypeSummary } from "../../lib/store/events/type_row.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
-import { holds } from "../accounts/reach.ts";
 
 export const MAX_FEATURE_FLAGS = 32, MAX_LABEL_CHARS = 256;
 /** Of a group's name and of a feature flag. */
@@ -40,7 +39,8 @@ export type Viewer = Pick<KeyRow, "id" | "tenant_id" | "permissions" | "feature_
 /** A portal session, or a tenant's key that cannot send events. */
 export const isCustomer = (viewer: Viewer): boolean =>
   parseId("portalLink", viewer.id) !== null ||
-  viewer.tenant_id !== null && !holds(viewer, "events:send");
+  viewer.tenant_id !== null &&
+    !viewer.permissions.some((one) => one === "events:send" || one === "events:write");
 
 /** A type with feature flags is shown to the application itself, and to a customer who has one of them. */
 export function isShownTo(viewer: Viewer, { feature_flags }: StoredLabels): boolean {

@@ -52,11 +52,7 @@ export interface Routes {
     /** Revoke an API key. It stays in the list, with the time of revocation. */
     delete(keyId: string): Promise<void>;
     /** Rotate an API key. The old one stays valid for the overlap. */
-    rotate(
-      keyId: string,
-      body?: KeyRotate,
-      options?: CallOptions,
-    ): Promise<KeyCreateAnswer>;
+    rotate(keyId: string, body?: KeyRotate, options?: CallOptions): Promise<KeyCreateAnswer>;
   };
   readonly signIns: {
     /** List the people who recently signed in to the console, and the platform keys that are signed in. */
@@ -69,11 +65,7 @@ export interface Routes {
   };
   readonly webhooks: {
     /** Create an endpoint for one customer. It receives only this tenant's events. */
-    create(
-      tenant: string,
-      body: WebhookCreate,
-      options?: CallOptions,
-    ): Promise<WebhookCreateAnswer>;
+    create(tenant: string, body: WebhookCreate, options?: CallOptions): Promise<WebhookCreateAnswer>;
     /** List a tenant's endpoints, newest first. */
     list(tenant: string, query?: {
       limit?: number;
@@ -82,10 +74,7 @@ export interface Routes {
       external_id?: string;
     }): Pages<Webhook>;
     /** Create an endpoint that receives the events of all customers: of every tenant with a platform key, of all the partner's tenants with a partner key, future ones included. Tenant and identity keys are refused. For one customer's URL use `POST /v1/tenants/{tenant_id}/webhooks`. */
-    createForAll(
-      body: WebhookCreate,
-      options?: CallOptions,
-    ): Promise<WebhookCreateAnswer>;
+    createForAll(body: WebhookCreate, options?: CallOptions): Promise<WebhookCreateAnswer>;
     /** List the endpoints of the calling key's own scope, newest first. */
     listForAll(query?: {
       limit?: number;
@@ -96,10 +85,7 @@ export interface Routes {
     /** Read an endpoint. */
     get(webhookId: string): Promise<Webhook>;
     /** Update, pause or resume an endpoint. Enabling resets its failures and its reason. Anything but `paused` and `enabled: true` needs `webhooks:manage`. */
-    update(
-      webhookId: string,
-      body?: WebhookUpdate,
-    ): Promise<WebhookUpdateAnswer>;
+    update(webhookId: string, body?: WebhookUpdate): Promise<WebhookUpdateAnswer>;
     /** Delete an endpoint. What is pending for it is dropped; its log stays readable. */
     delete(webhookId: string): Promise<void>;
     /** Rotate the signing secret. Requests are also signed with the old one during the overlap. */
@@ -109,49 +95,23 @@ export interface Routes {
       options?: CallOptions,
     ): Promise<WebhookRotateSecretAnswer>;
     /** Send a verification challenge now. An unverified endpoint that passes gets its waiting events. */
-    verify(
-      webhookId: string,
-      options?: CallOptions,
-    ): Promise<WebhookVerifyAnswer>;
+    verify(webhookId: string, options?: CallOptions): Promise<WebhookVerifyAnswer>;
     /** Read the signing secret, if the tenant's policy has readable_secrets. Each read is audited. */
     secret(webhookId: string): Promise<WebhookSecretAnswer>;
     /** Replay events, by their ids or by a time range of occurred_at. */
-    replay(
-      webhookId: string,
-      body: WebhookReplay,
-      options?: CallOptions,
-    ): Promise<WebhookReplayAnswer>;
+    replay(webhookId: string, body: WebhookReplay, options?: CallOptions): Promise<WebhookReplayAnswer>;
     /** Cancel an endpoint's pending deliveries, by types and by a time range of occurred_at. */
-    cancel(
-      webhookId: string,
-      body?: WebhookCancel,
-      options?: CallOptions,
-    ): Promise<WebhookCancelAnswer>;
+    cancel(webhookId: string, body?: WebhookCancel, options?: CallOptions): Promise<WebhookCancelAnswer>;
     /** Send a test event now, also to a disabled endpoint, and return its attempt. */
-    test(
-      webhookId: string,
-      body?: WebhookTest,
-      options?: CallOptions,
-    ): Promise<WebhookTestAnswer>;
+    test(webhookId: string, body?: WebhookTest, options?: CallOptions): Promise<WebhookTestAnswer>;
     /** Resend an endpoint's undelivered events, or those selected by id, status, type and time. */
-    resend(
-      webhookId: string,
-      body?: WebhookResend,
-      options?: CallOptions,
-    ): Promise<WebhookResendAnswer>;
+    resend(webhookId: string, body?: WebhookResend, options?: CallOptions): Promise<WebhookResendAnswer>;
     /** Retry every delivery that waits in backoff now, without using up its scheduled attempts. */
-    retryNow(
-      webhookId: string,
-      options?: CallOptions,
-    ): Promise<WebhookRetryNowAnswer>;
+    retryNow(webhookId: string, options?: CallOptions): Promise<WebhookRetryNowAnswer>;
     /** Read which owners wait at an ordered endpoint, and for which events. */
     order(webhookId: string): Promise<WebhookOrderAnswer>;
     /** Skip one event at an ordered endpoint, so that its owner's later events are sent. It can be replayed. */
-    skip(
-      webhookId: string,
-      body: WebhookSkip,
-      options?: CallOptions,
-    ): Promise<WebhookSkipAnswer>;
+    skip(webhookId: string, body: WebhookSkip, options?: CallOptions): Promise<WebhookSkipAnswer>;
     /** List the audit log of one endpoint. The names of its actors need audit:read. */
     history(webhookId: string, query?: {
       limit?: number;
@@ -178,19 +138,11 @@ export interface Routes {
     /** Read one attempt, with its request and response. */
     get(webhookId: string, deliveryId: string): Promise<Delivery>;
     /** Resend the event of an attempt, as a replay. */
-    redeliver(
-      webhookId: string,
-      deliveryId: string,
-      options?: CallOptions,
-    ): Promise<DeliveryRedeliverAnswer>;
+    redeliver(webhookId: string, deliveryId: string, options?: CallOptions): Promise<DeliveryRedeliverAnswer>;
   };
   readonly recoveries: {
     /** Start a recovery: resend every event that an endpoint has not received, oldest first. */
-    create(
-      webhookId: string,
-      body?: RecoveryCreate,
-      options?: CallOptions,
-    ): Promise<RecoveryCreateAnswer>;
+    create(webhookId: string, body?: RecoveryCreate, options?: CallOptions): Promise<RecoveryCreateAnswer>;
     /** List an endpoint's recoveries, newest first. */
     list(webhookId: string, query?: {
       limit?: number;
@@ -199,20 +151,13 @@ export interface Routes {
     /** Read a recovery's progress. */
     get(webhookId: string, recoveryId: string): Promise<Recovery>;
     /** Pause, resume (`running`) or cancel a recovery. What it has queued is still sent. */
-    update(
-      webhookId: string,
-      recoveryId: string,
-      body: RecoveryUpdate,
-    ): Promise<Recovery>;
+    update(webhookId: string, recoveryId: string, body: RecoveryUpdate): Promise<Recovery>;
   };
   readonly transformations: {
     /** Read an endpoint's transformation: its versions, who made each, and what waits for it. */
     get(webhookId: string): Promise<Transformation>;
     /** Set an endpoint's transformation, as a new version. Events that waited for it are retried. */
-    put(
-      webhookId: string,
-      body: TransformationPut,
-    ): Promise<TransformationPutAnswer>;
+    put(webhookId: string, body: TransformationPut): Promise<TransformationPutAnswer>;
     /** Remove an endpoint's transformation. Events that waited for it are sent as they are. */
     delete(webhookId: string): Promise<void>;
     /** Run code on an endpoint's last events, and send nothing. The key needs events:read, too. */
@@ -224,10 +169,7 @@ export interface Routes {
   };
   readonly events: {
     /** Send an event. */
-    create(
-      body: EventCreate,
-      options?: CallOptions,
-    ): Promise<EventCreateAnswer>;
+    create(body: EventCreate, options?: CallOptions): Promise<EventCreateAnswer>;
     /** Search events by owner, id, tenant, type or payload text, or list the newest, with their delivery status. */
     search(query?: {
       limit?: number;
@@ -261,10 +203,7 @@ export interface Routes {
       partner_id?: string;
     }): Pages<EventSearchItem>;
     /** Send up to 1000 events of any tenants and owners. The response has a result for each, in the same order. */
-    createBatch(
-      body: EventCreateBatch,
-      options?: CallOptions,
-    ): Promise<EventCreateBatchAnswer>;
+    createBatch(body: EventCreateBatch, options?: CallOptions): Promise<EventCreateBatchAnswer>;
     /** Read an event's envelope: the bytes that are sent, unless an endpoint's `body` or code changes them. The header `event-id` has its producer's id, percent-encoded. */
     get(eventId: string): Promise<Event>;
     /** List a tenant's events, newest first. An identity-level key sees its identity's alone. With `q` or `delivery_status` it searches and responds as `GET /v1/events` does. */
@@ -336,20 +275,11 @@ export interface Routes {
   };
   readonly owners: {
     /** Erase the payloads of all events that one owner has now. This cannot be undone. */
-    erasePayloads(
-      tenant: string,
-      body: OwnerErasePayloads,
-      options?: CallOptions,
-    ): Promise<Owner>;
+    erasePayloads(tenant: string, body: OwnerErasePayloads, options?: CallOptions): Promise<Owner>;
     /** Read the status of the erasure of an owner's payloads. It is kept for 30 days after its end. */
     getErasure(tenant: string, payloadErasureId: string): Promise<Owner>;
     /** Append an event of a registered type to an owner of your own. */
-    send(
-      tenant: string,
-      key: string,
-      body: OwnerSend,
-      options?: CallOptions,
-    ): Promise<OwnerSendAnswer>;
+    send(tenant: string, key: string, body: OwnerSend, options?: CallOptions): Promise<OwnerSendAnswer>;
     /** Append up to 100 events in one commit, in order: all or none. */
     sendBatch(
       tenant: string,
@@ -375,17 +305,9 @@ export interface Routes {
       include_archived?: "true" | "false";
     }): Pages<EventType>;
     /** Register or replace an event type. Its example must satisfy its schema. */
-    putForTenant(
-      tenant: string,
-      name: string,
-      body?: EventTypePut,
-    ): Promise<EventTypePutAnswer>;
+    putForTenant(tenant: string, name: string, body?: EventTypePut): Promise<EventTypePutAnswer>;
     /** Change, archive or restore an event type of the tenant's own. Absent fields stay. */
-    updateForTenant(
-      tenant: string,
-      name: string,
-      body?: EventTypePut,
-    ): Promise<EventTypePutAnswer>;
+    updateForTenant(tenant: string, name: string, body?: EventTypePut): Promise<EventTypePutAnswer>;
     /** Delete an event type of the tenant's own. Its events are still delivered. */
     deleteForTenant(tenant: string, name: string): Promise<void>;
     /** Read an event type of the tenant's own. */
@@ -411,11 +333,7 @@ export interface Routes {
   };
   readonly platformEvents: {
     /** Send an event about a tenant's members or billing. Needs a platform or partner key. */
-    create(
-      tenant: string,
-      body: PlatformEventCreate,
-      options?: CallOptions,
-    ): Promise<PlatformEvent>;
+    create(tenant: string, body: PlatformEventCreate, options?: CallOptions): Promise<PlatformEvent>;
   };
   readonly auditEvents: {
     /** List the audit log of the calling key's scope, or of a tenant or partner that it can access. */
@@ -437,27 +355,15 @@ export interface Routes {
   };
   readonly portalLinks: {
     /** Create a link that signs one browser in to this tenant's portal, with at most the key's rights. An unknown tenant is created, if the key may create tenants. */
-    create(
-      tenant: string,
-      body: PortalLinkCreate,
-      options?: CallOptions,
-    ): Promise<PortalLink>;
+    create(tenant: string, body: PortalLinkCreate, options?: CallOptions): Promise<PortalLink>;
   };
   readonly alertRecipients: {
     /** List the addresses that get e-mail alerts about this endpoint. */
     list(webhookId: string): Promise<AlertRecipient>;
     /** Add addresses for e-mail alerts about this endpoint. Each must confirm by e-mail first. */
-    create(
-      webhookId: string,
-      body: AlertRecipientCreate,
-      options?: CallOptions,
-    ): Promise<AlertRecipient>;
+    create(webhookId: string, body: AlertRecipientCreate, options?: CallOptions): Promise<AlertRecipient>;
     /** Send another confirmation e-mail to a recipient of alerts about this endpoint. */
-    resend(
-      webhookId: string,
-      recipientId: string,
-      options?: CallOptions,
-    ): Promise<AlertRecipient>;
+    resend(webhookId: string, recipientId: string, options?: CallOptions): Promise<AlertRecipient>;
     /** Remove a recipient of e-mail alerts about this endpoint. */
     delete(webhookId: string, recipientId: string): Promise<void>;
     /** List the addresses that get e-mail alerts about all endpoints of this tenant. */
@@ -469,11 +375,7 @@ export interface Routes {
       options?: CallOptions,
     ): Promise<AlertRecipient>;
     /** Send another confirmation e-mail to a recipient of alerts about all endpoints of this tenant. */
-    resendForTenant(
-      tenant: string,
-      recipientId: string,
-      options?: CallOptions,
-    ): Promise<AlertRecipient>;
+    resendForTenant(tenant: string, recipientId: string, options?: CallOptions): Promise<AlertRecipient>;
     /** Remove a recipient of e-mail alerts about all endpoints of this tenant. */
     deleteForTenant(tenant: string, recipientId: string): Promise<void>;
   };
@@ -510,11 +412,7 @@ export interface Routes {
   readonly mail: {
     readonly notificationPreferences: {
       /** Set a user's notification preferences: new mail, all of it or what needs a reply. */
-      put(
-        tenant: string,
-        userId: string,
-        body: NotificationPreferencePut,
-      ): Promise<NotificationPreference>;
+      put(tenant: string, userId: string, body: NotificationPreferencePut): Promise<NotificationPreference>;
       /** List notification preferences, newest users first. */
       list(tenant: string, query?: {
         limit?: number;
@@ -530,11 +428,7 @@ export interface Routes {
     };
     readonly identities: {
       /** Create an identity: a mailbox with a sequence of its own. Sends identity.created. */
-      create(
-        tenant: string,
-        body: IdentityCreate,
-        options?: CallOptions,
-      ): Promise<IdentityCreateAnswer>;
+      create(tenant: string, body: IdentityCreate, options?: CallOptions): Promise<IdentityCreateAnswer>;
       /** List a tenant's identities, newest first. */
       list(tenant: string, query?: {
         limit?: number;
@@ -543,23 +437,13 @@ export interface Routes {
       /** Read an identity with its addresses. */
       get(identityId: string): Promise<Identity>;
       /** Change an identity. Sends identity.updated with the fields that changed; nothing when none did. */
-      update(
-        identityId: string,
-        body?: IdentityUpdate,
-      ): Promise<IdentityCreateAnswer>;
+      update(identityId: string, body?: IdentityUpdate): Promise<IdentityCreateAnswer>;
       /** Delete an identity: starts its erasure, which sends identity.deleted once the mailbox is gone. */
       delete(identityId: string): Promise<IdentityDeleteAnswer>;
       /** Pause an identity: it sends no mail. Sends identity.paused. */
-      pause(
-        identityId: string,
-        body?: IdentityPause,
-        options?: CallOptions,
-      ): Promise<IdentityCreateAnswer>;
+      pause(identityId: string, body?: IdentityPause, options?: CallOptions): Promise<IdentityCreateAnswer>;
       /** Resume a paused identity. Sends identity.resumed. */
-      resume(
-        identityId: string,
-        options?: CallOptions,
-      ): Promise<IdentityCreateAnswer>;
+      resume(identityId: string, options?: CallOptions): Promise<IdentityCreateAnswer>;
       /** Emit an event of the identity: key changes, quota warnings, verifications seen elsewhere. A change that changes nothing sends nothing. */
       createEvent(
         identityId: string,
@@ -569,23 +453,11 @@ export interface Routes {
     };
     readonly addresses: {
       /** Add an address. Sends identity.address_added; it receives mail once it is activated. */
-      create(
-        identityId: string,
-        body: AddressCreate,
-        options?: CallOptions,
-      ): Promise<Address>;
+      create(identityId: string, body: AddressCreate, options?: CallOptions): Promise<Address>;
       /** Activate a pending address. Sends identity.address_activated. */
-      activate(
-        identityId: string,
-        addressId: string,
-        options?: CallOptions,
-      ): Promise<Address>;
+      activate(identityId: string, addressId: string, options?: CallOptions): Promise<Address>;
       /** Retire an address that is not the primary one. Sends identity.address_retired. */
-      retire(
-        identityId: string,
-        addressId: string,
-        options?: CallOptions,
-      ): Promise<Address>;
+      retire(identityId: string, addressId: string, options?: CallOptions): Promise<Address>;
       /** Make an active address the primary one. Sends identity.address_promoted. */
       promote(
         identityId: string,
@@ -596,11 +468,7 @@ export interface Routes {
     };
     readonly messages: {
       /** Receive a mail, raw or parsed, or register one to be sent. Sends message.received or message.quarantined, or message.suppressed. */
-      create(
-        identityId: string,
-        body: MessageCreate,
-        options?: CallOptions,
-      ): Promise<MessageCreateAnswer>;
+      create(identityId: string, body: MessageCreate, options?: CallOptions): Promise<MessageCreateAnswer>;
       /** List an identity's messages, newest first. */
       list(identityId: string, query?: {
         limit?: number;
@@ -623,11 +491,7 @@ export interface Routes {
         options?: CallOptions,
       ): Promise<MessageReleaseAnswer>;
       /** Send a message's message.received again, with reprocessed: true, under the current policy. */
-      reprocess(
-        identityId: string,
-        messageId: string,
-        options?: CallOptions,
-      ): Promise<MessageReleaseAnswer>;
+      reprocess(identityId: string, messageId: string, options?: CallOptions): Promise<MessageReleaseAnswer>;
       /** Record the outcome of an outbound message. Sends the outcome's event, and suppression.created after a hard bounce or a complaint. */
       addOutcome(
         identityId: string,
@@ -638,19 +502,11 @@ export interface Routes {
     };
     readonly suppressions: {
       /** Suppress an address. Sends suppression.created under a derived id: twice is one event. */
-      create(
-        identityId: string,
-        body: SuppressionCreate,
-        options?: CallOptions,
-      ): Promise<Suppression>;
+      create(identityId: string, body: SuppressionCreate, options?: CallOptions): Promise<Suppression>;
     };
     readonly domains: {
       /** Add a domain; it is pending until its checks pass. */
-      create(
-        tenant: string,
-        body: DomainCreate,
-        options?: CallOptions,
-      ): Promise<DomainCreateAnswer>;
+      create(tenant: string, body: DomainCreate, options?: CallOptions): Promise<DomainCreateAnswer>;
       /** List a tenant's domains, newest first, removed ones included. */
       list(tenant: string, query?: {
         limit?: number;
@@ -663,27 +519,17 @@ export interface Routes {
         reason?: "requested" | "evicted";
       }): Promise<DomainCreateAnswer>;
       /** Report what a check of the domain found; the state follows. */
-      check(
-        domainId: string,
-        body: DomainCheck,
-        options?: CallOptions,
-      ): Promise<DomainCreateAnswer>;
+      check(domainId: string, body: DomainCheck, options?: CallOptions): Promise<DomainCreateAnswer>;
     };
     readonly erasureRequests: {
       /** Erase a message, a thread or an identity with the payloads of all events that carry it. */
-      create(
-        body: ErasureRequestCreate,
-        options?: CallOptions,
-      ): Promise<ErasureRequestCreateAnswer>;
+      create(body: ErasureRequestCreate, options?: CallOptions): Promise<ErasureRequestCreateAnswer>;
       /** Read an erasure request and, once it is complete, its receipt. */
       get(erasureRequestId: string): Promise<ErasureRequest>;
     };
     readonly exports: {
       /** Export the events of a tenant, or of one identity, up to now. Readable for seven days. */
-      create(
-        body: ExportCreate,
-        options?: CallOptions,
-      ): Promise<ExportCreateAnswer>;
+      create(body: ExportCreate, options?: CallOptions): Promise<ExportCreateAnswer>;
       /** Read an export's progress. */
       get(exportId: string): Promise<Export>;
       /** Read an export: the envelopes, newest first. What was erased since is not among them. */
@@ -1253,30 +1099,9 @@ export type Message = {
   flags: Array<string>;
   trust: {
     verdict: "trusted" | "unknown" | "suspicious" | "malicious";
-    spf:
-      | "pass"
-      | "fail"
-      | "softfail"
-      | "neutral"
-      | "none"
-      | "temperror"
-      | "permerror";
-    dkim:
-      | "pass"
-      | "fail"
-      | "softfail"
-      | "neutral"
-      | "none"
-      | "temperror"
-      | "permerror";
-    dmarc:
-      | "pass"
-      | "fail"
-      | "softfail"
-      | "neutral"
-      | "none"
-      | "temperror"
-      | "permerror";
+    spf: "pass" | "fail" | "softfail" | "neutral" | "none" | "temperror" | "permerror";
+    dkim: "pass" | "fail" | "softfail" | "neutral" | "none" | "temperror" | "permerror";
+    dmarc: "pass" | "fail" | "softfail" | "neutral" | "none" | "temperror" | "permerror";
   };
   triage: {
     needs_reply: boolean;
@@ -1300,15 +1125,7 @@ export type Message = {
   extracted_text: string | null;
   extracted_text_truncated: boolean;
   recipients:
-    | Record<
-      string,
-      | "pending"
-      | "deferred"
-      | "delivered"
-      | "bounced"
-      | "complained"
-      | "suppressed"
-    >
+    | Record<string, "pending" | "deferred" | "delivered" | "bounced" | "complained" | "suppressed">
     | null;
 };
 
@@ -1316,14 +1133,7 @@ export type Domain = {
   id: string;
   tenant_id: string;
   name: string;
-  state:
-    | "pending"
-    | "verifying"
-    | "healthy"
-    | "degraded"
-    | "failing"
-    | "suspended"
-    | "removed";
+  state: "pending" | "verifying" | "healthy" | "degraded" | "failing" | "suspended" | "removed";
   state_since: string;
   issues: Array<{
     code: string;
@@ -1337,12 +1147,7 @@ export type Domain = {
     | "ownership_record_missing"
     | "registration_changed"
     | null;
-  removed_reason:
-    | "requested"
-    | "zone_expired"
-    | "evicted"
-    | "unverified_expired"
-    | null;
+  removed_reason: "requested" | "zone_expired" | "evicted" | "unverified_expired" | null;
   created_at: string;
   verified_at: string | null;
 };
@@ -2167,39 +1972,12 @@ export type MessageCreate = {
   }>;
   trust?: {
     verdict: "trusted" | "unknown" | "suspicious" | "malicious";
-    spf:
-      | "pass"
-      | "fail"
-      | "softfail"
-      | "neutral"
-      | "none"
-      | "temperror"
-      | "permerror";
-    dkim:
-      | "pass"
-      | "fail"
-      | "softfail"
-      | "neutral"
-      | "none"
-      | "temperror"
-      | "permerror";
-    dmarc:
-      | "pass"
-      | "fail"
-      | "softfail"
-      | "neutral"
-      | "none"
-      | "temperror"
-      | "permerror";
+    spf: "pass" | "fail" | "softfail" | "neutral" | "none" | "temperror" | "permerror";
+    dkim: "pass" | "fail" | "softfail" | "neutral" | "none" | "temperror" | "permerror";
+    dmarc: "pass" | "fail" | "softfail" | "neutral" | "none" | "temperror" | "permerror";
   };
   /** Holds the mail back. So do a malicious verdict and a failed DMARC check. */
-  quarantine_reason?:
-    | "spam"
-    | "malware"
-    | "dmarc_failed"
-    | "untrusted_sender"
-    | "policy"
-    | "trust_verdict";
+  quarantine_reason?: "spam" | "malware" | "dmarc_failed" | "untrusted_sender" | "policy" | "trust_verdict";
   /** The mail carries a code or a link: sends verification.received too. */
   verification?: {
     kind: "code" | "link";
@@ -2235,14 +2013,7 @@ export type DomainCreateAnswer = {
     id: string;
     tenant_id: string;
     name: string;
-    state:
-      | "pending"
-      | "verifying"
-      | "healthy"
-      | "degraded"
-      | "failing"
-      | "suspended"
-      | "removed";
+    state: "pending" | "verifying" | "healthy" | "degraded" | "failing" | "suspended" | "removed";
     state_since: string;
     issues: Array<{
       code: string;
@@ -2256,12 +2027,7 @@ export type DomainCreateAnswer = {
       | "ownership_record_missing"
       | "registration_changed"
       | null;
-    removed_reason:
-      | "requested"
-      | "zone_expired"
-      | "evicted"
-      | "unverified_expired"
-      | null;
+    removed_reason: "requested" | "zone_expired" | "evicted" | "unverified_expired" | null;
     created_at: string;
     verified_at: string | null;
   };
@@ -3645,27 +3411,12 @@ export type EventSearchItem = {
   } | null;
   delivery: {
     /** The first of these values that one of `endpoints` has. `none`: the event was for none of them. */
-    status:
-      | "failed"
-      | "missed"
-      | "retrying"
-      | "waiting"
-      | "succeeded"
-      | "cancelled"
-      | "skipped"
-      | "none";
+    status: "failed" | "missed" | "retrying" | "waiting" | "succeeded" | "cancelled" | "skipped" | "none";
     /** The event's deliveries to the endpoints that this key reaches. */
     endpoints: Array<{
       webhook_id: string;
       /** `waiting`: no attempt yet. `retrying`: another attempt follows. `failed`: none follows. `missed`: the endpoint was disabled. */
-      status:
-        | "failed"
-        | "missed"
-        | "retrying"
-        | "waiting"
-        | "succeeded"
-        | "cancelled"
-        | "skipped";
+      status: "failed" | "missed" | "retrying" | "waiting" | "succeeded" | "cancelled" | "skipped";
       next_attempt_at: string | null;
       last_attempt: {
         id: string;
@@ -3767,27 +3518,12 @@ export type EventListItem = {
   } | null;
   delivery?: {
     /** The first of these values that one of `endpoints` has. `none`: the event was for none of them. */
-    status:
-      | "failed"
-      | "missed"
-      | "retrying"
-      | "waiting"
-      | "succeeded"
-      | "cancelled"
-      | "skipped"
-      | "none";
+    status: "failed" | "missed" | "retrying" | "waiting" | "succeeded" | "cancelled" | "skipped" | "none";
     /** The event's deliveries to the endpoints that this key reaches. */
     endpoints: Array<{
       webhook_id: string;
       /** `waiting`: no attempt yet. `retrying`: another attempt follows. `failed`: none follows. `missed`: the endpoint was disabled. */
-      status:
-        | "failed"
-        | "missed"
-        | "retrying"
-        | "waiting"
-        | "succeeded"
-        | "cancelled"
-        | "skipped";
+      status: "failed" | "missed" | "retrying" | "waiting" | "succeeded" | "cancelled" | "skipped";
       next_attempt_at: string | null;
       last_attempt: {
         id: string;
@@ -4247,16 +3983,7 @@ export type PortalOptionPut = {
     | "request_format"
   >;
   /** The destination kinds that customers cannot add. Existing endpoints keep working. */
-  disabled_kinds?: Array<
-    | "webhook"
-    | "slack"
-    | "teams"
-    | "discord"
-    | "sqs"
-    | "sns"
-    | "eventbridge"
-    | "s3"
-  >;
+  disabled_kinds?: Array<"webhook" | "slack" | "teams" | "discord" | "sqs" | "sns" | "eventbridge" | "s3">;
 };
 
 export type DoctorRun = {

@@ -2,19 +2,13 @@
 import * as z from "zod";
 import { partnerInReach, tenantInReach } from "../../actors/accounts/in_reach.ts";
 import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../actors/accounts/keys/key_rules.ts";
-import { permissionsOfRole, type Role, ROLE_NAMES, roleOf } from "../../actors/accounts/keys/roles.ts";
+import { permissionsOfRole, ROLE_NAMES, roleOf } from "../../actors/accounts/keys/roles.ts";
 import { listAllKeys, listKeys } from "../../actors/accounts/lists.ts";
 import { actorShown, showActor } from "../../actors/audit/actor.ts";
 import { invalidRequest } from "../../lib/errors.ts";
 import type { Id } from "../../lib/ids.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
-import {
-  type KeyLevel,
-  keyLevel,
-  type KeyRow,
-  type Permission,
-  permission,
-} from "../../lib/store/rows/control.ts";
+import { keyLevel, type KeyRow, permission } from "../../lib/store/rows/control.ts";
 import type { Scope } from "../../lib/store/rows/tenants.ts";
 import { reachesKey, scopeOf } from "../../actors/accounts/reach.ts";
 import {
@@ -62,22 +56,6 @@ const showKey = (row: KeyRow, viewer: KeyRow) => ({
   created_at: iso(row.created_at),
 });
 
-/** @throws ApiError 400 unless the request gives either a role or permissions */
-function permissionsOf(
-  { level, role, permissions }: {
-    level: KeyLevel;
-    role?: Role | undefined;
-    permissions?: Permission[] | undefined;
-  },
-): Permission[] {
-  if (role && permissions) {
-    throw invalidRequest([{ path: "role", message: "cannot be combined with permissions" }]);
-  }
-  if (role) return permissionsOfRole(role, level);
-  if (permissions) return permissions;
-  throw invalidRequest([{ path: "permissions", message: "is required, unless a role is given" }]);
-}
-
 export const keyRoutes: Route<KeyDeps & PageDeps & Uses<"keyCache">>[] = [
   route({
     method: "POST",
@@ -97,12 +75,20 @@ export const keyRoutes: Route<KeyDeps & PageDeps & Uses<"keyCache">>[] = [
         description: "Instead of `permissions`. Not for the level `identity`.",
       }),
       expires_at: instant.nullish(),
+    }).refine(({ role, permissions }) => role !== undefined || permissions !== undefined, {
+      path: ["permissions"],
+      message: "is required",
+      when: ({ value }) => typeof value === "object" && value !== null && !Array.isArray(value), // also beside other errors
+    }).refine(({ role, permissions }) => !(role && permissions), {
+      path: ["role"],
+      message: "cannot be combined with permissions",
     }),
     response: keyMinted,
     status: 201,
     oneTime: ["secret"],
     handler: async ({ body, key, services }) => {
-      const spec = { ...body, permissions: permissionsOf(body), expires_at: body.expires_at ?? null };
+      const permissions = body.permissions ?? permissionsOfRole(body.role!, body.level);
+      const spec = { ...body, permissions, expires_at: body.expires_at ?? null };
       const { row, secret } = await createKey(services, spec, key);
       return { body: { ...showKey(row, key), secret } };
     },

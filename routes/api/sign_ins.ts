@@ -15,7 +15,7 @@ import { instantShown, iso, listOf, listQuery } from "../server/schemas.ts";
 import { type Route, route } from "../server/table.ts";
 
 const operatorId = z.string()
-  .regex(/^(psn|key)_[0-7][0-9A-HJKMNP-TV-Z]{25}$/, "must be the id of a person (psn_…) or of a key (key_…)");
+  .regex(/^(psn|key)_[0-7][0-9A-HJKMNP-TV-Z]{25}$/, "must be a person id (psn_ and a ULID), or a key id");
 
 const signInShown = z.object({
   id: operatorId,

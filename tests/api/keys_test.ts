@@ -15,6 +15,7 @@ Deno.test(
   "keys: create shows the key once, stores its hash alone, and it works",
   withApi(async (api) => {
     const { p } = await world(api);
+    const [creator] = (await api.call("GET", "/v1/keys", { key: p.key })).body.data;
     const made = await api.call("POST", "/v1/keys", {
       key: p.key,
       body: spec("tenant", { tenant_id: p.tenant }),
@@ -32,6 +33,8 @@ Deno.test(
       permissions: ["webhooks:read"],
       expires_at: null,
       revoked_at: null,
+      role: null,
+      created_by: { type: "key", id: creator.id, name: creator.name, email: null, level: "partner" },
       created_at: "2026-10-09T12:00:00.000Z",
     });
     assert.deepEqual((await api.call("GET", `/v1/keys/${shown.id}`, { key: p.key })).body, shown);

@@ -700,7 +700,10 @@ Deno.test(
           refused(answer, 400, "invalid_request");
           const [path, message] = Object.entries(errorsOf(answer))[0]!;
           assert.equal(path, name, `${nameOf(row)} with ${wrong}`);
-          assert.match(message, /^must be an? [a-z ]+ id \([a-z]{3}_ and a ULID\)(, or your own: .+)?$/);
+          assert.match(
+            message,
+            /^must be an? [a-z ]+ id \([a-z]{3}_ and a ULID\)(, or your own: .+|, or a key id)?$/,
+          );
         }
       }
     }
