@@ -9,7 +9,7 @@ import { GIVEN_ID_RULE } from "../../lib/ids.ts";
 import { MAX_BODY_BYTES } from "../../lib/limits.ts";
 import { TIME_RULE } from "../../lib/time_input.ts";
 import type { Route } from "../../routes/server/table.ts";
-import { type Answer, type Api, type Json, refused } from "./support.ts";
+import { ALL, type Answer, type Api, type Json, refused } from "./support.ts";
 import { type Good, goodRequest, nameOf, type Things, things } from "./things.ts";
 import { rowsOf, withWatchedApi } from "./isolation/watched_api.ts";
 
@@ -137,8 +137,7 @@ const TABLE: Record<string, Case[]> = {
     ["an unknown level", { level: "root" }, { level: "must be one of: platform, partner, tenant, identity" }],
     ["no permission", { permissions: [] }, { permissions: "must not be empty" }],
     ["an unknown permission", { permissions: ["everything"] }, {
-      "permissions.0":
-        "must be one of: webhooks:read, webhooks:manage, events:read, events:write, tenants:manage, partners:manage, keys:manage, erasure:manage, audit:read, platform:ops",
+      "permissions.0": `must be one of: ${ALL.join(", ")}`,
     }],
     ["an id that is not allowed for the level", { level: "platform" }, {
       identity_id: "is not allowed for the level platform",
@@ -486,7 +485,7 @@ const TABLE: Record<string, Case[]> = {
     ["no time", "until=now", { until: TIME_RULE }],
   ],
   "POST /v1/tenants/{tenant_id}/portal-links": [
-    ["an unknown mode", { mode: "own" }, { mode: "must be one of: read, manage" }],
+    ["an unknown mode", { mode: "own" }, { mode: "must be one of: read, operate, manage" }],
     ["over a week", { expires_in_minutes: 10081 }, { expires_in_minutes: "must be at most 10080" }],
   ],
   "GET /docs/search": [

@@ -263,7 +263,8 @@ Deno.test("demand: what a key lacks is named", () => {
         ),
       (error) =>
         error instanceof ApiError && error.code === "permission_denied" &&
-        error.details?.required === basePermission(needed),
+        error.details?.required === basePermission(needed) &&
+        error.fix.includes(needed) === (needed !== basePermission(needed)),
     );
   }
 });

@@ -41,9 +41,7 @@ export async function keyListPage(c: ConsoleContext): Promise<PageView> {
     },
   });
   const names = await scopeNames(reach, list.data);
-  const head = ["Key", "Status", "Scope", "Role or permissions", "Added", "Expires", null].map((text) => (
-    <Th>{text}</Th>
-  ));
+  const head = ["Key", "Status", "Scope", "Access", "Added", "Expires", null].map((text) => <Th>{text}</Th>);
   const rows = list.data.map((shown) => keyRow(c, shown, names.get(placePathOf(shown))));
   return page(
     "API keys",
@@ -94,11 +92,11 @@ function keyRow(c: ConsoleContext, shown: KeyShown, scope: string | undefined): 
           </small>
         )}
       </td>
-      <td class="muted">{permissionsText(shown)}</td>
+      <td>{permissionsText(shown)}</td>
       <td>
         <Time at={Date.parse(shown.created_at)} now={c.now} />
         {created_by && (
-          <small class="clip" title={created_by.email ?? undefined}>{actorText(created_by)}</small>
+          <small class="clip" title={created_by.email ?? undefined}>by {actorText(created_by)}</small>
         )}
       </td>
       <td>{expires_at === null ? "Never" : <Time at={Date.parse(expires_at)} now={c.now} />}</td>
