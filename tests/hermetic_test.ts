@@ -20,7 +20,7 @@ const LABELS = /(^|\.)pylota\.(dev|net)$|^(www\.w3|json-schema|spec\.openapis)\.
 const GOLDEN = "tests/events/causes/platform.ts";
 /** They recognise the chat services by their hosts. In this tier the resolver and the dialer are fakes. */
 const CHAT =
-  /^tests\/(chat\/(support|urls_test|integration_test)|svix\/\w+\/(own_settings|attempts)_test|alerts\/incidents_test)\.ts$/;
+  /^tests\/(chat\/(support|urls_test|integration_test)|svix\/\w+\/(own_settings|attempts)_test|alerts\/incidents_test|audit\/secrets_test)\.ts$/;
 /** They check the URLs that are built for AWS, with the same fakes. */
 const AWS = /^tests\/destinations\/(kinds\/\w+|aws_test)\.ts$/;
 

@@ -23,6 +23,13 @@ export const principalOf = (key: KeyRow): Principal => ({
   mayCreateTenants: (key.level === "platform" || key.level === "partner") && holds(key, "tenants:create"),
 });
 
+/**
+ * For the routes that send under `/v1/tenants/{id}`. A program with `tenants:manage` may rely on their 404, to set the
+ * tenant up by itself. So only a key that lists `tenants:create` creates a tenant there.
+ */
+export const createsTenantOfPath = (key: KeyRow): boolean =>
+  key.permissions.includes("tenants:create") && principalOf(key).mayCreateTenants;
+
 /** The partner of the tenants that a principal creates. */
 export const partnerOf = ({ scope }: Principal): PartnerId | null =>
   scope.level === "partner" ? scope.partner : null;

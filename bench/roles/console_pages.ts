@@ -22,6 +22,7 @@ export const PORTAL_PAGES: readonly string[] = [
     "/activity",
     "/attempts",
     "/settings",
+    "/history",
     "/test",
     "/resend",
     "/cancel",
@@ -44,6 +45,8 @@ export const CONSOLE_PAGES: readonly string[] = [
   "/tenants",
   "/tenants?q=77",
   "/system",
+  "/platform/team",
+  "/platform/audit?actor=nobody",
   "/platform/event-types/edit/{type}",
   "/platform/event-types/delete/{type}",
 ];

@@ -1,6 +1,6 @@
 /** Custom owners: an application appends its own events under its own keys. */
 import * as z from "zod";
-import { partnerOf, principalOf } from "../../actors/accounts/principal.ts";
+import { createsTenantOfPath, partnerOf, principalOf } from "../../actors/accounts/principal.ts";
 import { createNamedTenant, type TenantDeps } from "../../actors/ingest/resolve_tenants.ts";
 import { senderOf } from "../../actors/ingest/sender.ts";
 import { newEvent, ownerKey } from "../../actors/ingest/event_schema.ts";
@@ -144,7 +144,7 @@ async function createOnFirstUse(
   pathOf: (index: number) => string,
 ): Promise<TenantId> {
   const principal = principalOf(key), budget = services.budgetOf(key.id, admission!.atMost.events > 1);
-  if (!principal.mayCreateTenants) throw notFound("tenant");
+  if (!createsTenantOfPath(key)) throw notFound("tenant");
   customOwner(params.tenant_id, params.key);
   const { types } = depsOf(services, key, budget),
     events = await budget.run(cuttingMs(3 * json!.parsedChars), readEvents);

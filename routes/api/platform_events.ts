@@ -1,6 +1,8 @@
 /** Platform events that an application tells of: what happens to a tenant's members and to its plan. */
 import * as z from "zod";
-import { invariant } from "../../lib/errors.ts";
+import { createsTenantOfPath } from "../../actors/accounts/principal.ts";
+import { createNamedTenant, type TenantDeps } from "../../actors/ingest/resolve_tenants.ts";
+import { invariant, notFound } from "../../lib/errors.ts";
 import { membersOf } from "../../lib/json/json.ts";
 import { appendPlatformEvent, type PlatformEventDeps } from "../../actors/outbox/platform/platform_event.ts";
 import { emittable } from "../../actors/outbox/platform/platform_types.ts";
@@ -15,12 +17,12 @@ export const platformEventCaused = eventCaused.extend({ sequence: z.null() });
 const [first, ...others] = emittable.map(emissionOf);
 invariant(first !== undefined, "O3 (there are platform events to send)");
 
-export const platformEventRoutes: Route<PlatformEventDeps>[] = [
+export const platformEventRoutes: Route<PlatformEventDeps & TenantDeps>[] = [
   route({
     method: "POST",
     path: "/v1/tenants/{tenant_id}/platform-events",
     permission: "events:send",
-    scope: { by: "tenant", param: "tenant_id", tenantKeys: false, made: true },
+    scope: { by: "tenant", param: "tenant_id", tenantKeys: false },
     summary: "Send an event about a tenant's members or billing. Needs a platform or partner key.",
     tag: "events",
     params: { tenant_id: tenantRef },
@@ -29,6 +31,10 @@ export const platformEventRoutes: Route<PlatformEventDeps>[] = [
     status: 201,
     otherSuccesses: {
       200: { description: "An event with this `event_id` exists already. Nothing is written." },
+    },
+    missingTenant: async ({ params, key, admission, services }) => {
+      if (!createsTenantOfPath(key)) throw notFound("tenant");
+      return (await createNamedTenant(services, admission!, params.tenant_id)).id;
     },
     handler: async ({ body, json, services, tenant }) => {
       const data = membersOf(json!)!.get("data"); // goes out as the producer wrote it

@@ -104,6 +104,14 @@ Deno.test(
         undefined,
         `${path}: events:write alone creates a tenant`,
       );
+      if (path.startsWith("/v1/tenants/")) {
+        const { secret } = await api.key({ permissions: [...ROLES.admin] });
+        assert.equal(
+          await eventsAfter(secret, good),
+          undefined,
+          `${path}: a key of an earlier release loses its 404`,
+        );
+      }
       assert.equal(await eventsAfter(key, 1), undefined, `${path}: a rejected event creates a tenant`);
       assert.ok((await eventsAfter(key, good))?.length, path);
     }
