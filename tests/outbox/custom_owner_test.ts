@@ -227,7 +227,7 @@ Deno.test("L1: compiling a schema spends nothing of a request's budget, at regis
       cpu,
     });
     const schema = { anyOf: Array.from({ length: 20 }, (_, i) => ({ pattern: `${i}|${"a".repeat(600)}` })) };
-    await types.put(w.tenant.id, { name: "order.new", schema }, [], budgetOf("a"));
+    await types.put(w.tenant.id, { name: "order.new", schema }, undefined, budgetOf("a"));
     const row = { ...ORDER, name: "order.stored", schema, created_at: 0, updated_at: 0 };
     await w.kv.set(eventKeys.eventType(w.tenant.id, row.name), row);
     const budget = eventBudgets(() => budgetOf("a"), () => now)();

@@ -37,7 +37,7 @@ Deno.test("V1: a change of a type that always meets another writer ends with 503
   const overtaken = { ...registry, committer }, unavailable = { code: "unavailable" };
   await assert.rejects(putType(overtaken, "platform", { name }), unavailable);
   await assert.rejects(patchType(overtaken, "platform", { name, description: "new" }), unavailable);
-  await assert.rejects(deleteType(overtaken, "platform", name, []), unavailable);
+  await assert.rejects(deleteType(overtaken, "platform", name), unavailable);
 });
 
 Deno.test("types: more callers than there are tries can register one type at once", async () => {

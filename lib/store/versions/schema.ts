@@ -111,6 +111,9 @@ export class Schema {
   readonly #outgrown = Promise.withResolvers<SchemaTooNewError>();
   readonly #transferBegun = Promise.withResolvers<void>();
   #inTransfer = false;
+  /** The notes that this instance has written, and how many of them `#row` has. */
+  #notes = 0;
+  #notesRead = 0;
 
   private constructor(readonly d: SchemaDeps, row: SchemaRow, versionstamp: string | null) {
     this.#row = row;
@@ -226,12 +229,14 @@ export class Schema {
     return this.#note({ audit_indexed: true });
   }
 
-  /** Does nothing if the row has changed meanwhile. */
+  /** Does nothing if the row has changed meanwhile, unless that was another note of this instance. */
   async #note(fields: Partial<SchemaRow>): Promise<void> {
     if (this.#inTransfer) return;
-    const row: SchemaRow = { ...this.#row, ...fields };
-    await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), row).commit();
+    const row: SchemaRow = { ...this.#row, ...fields }, notes = this.#notesRead;
+    const { ok } = await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), row).commit();
+    if (ok) this.#notes++;
     await this.refresh();
+    if (!ok && this.#notes !== notes) await this.#note(fields);
   }
 
   /** Resolves when a newer release has raised the version beyond this one. The process has to end then. */
@@ -250,9 +255,11 @@ export class Schema {
   }
 
   async refresh(): Promise<void> {
+    const notes = this.#notes;
     const { value, versionstamp } = await this.d.kv.get(storeKeys.schema());
     const row = schemaRow.parse(value);
     this.#versionstamp = versionstamp;
+    this.#notesRead = notes;
     if (row.transfer !== undefined) { // what is still in flight is written in the forms it began with
       this.#inTransfer = true;
       return this.#transferBegun.resolve();

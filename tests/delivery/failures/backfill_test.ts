@@ -88,3 +88,11 @@ Deno.test("U1: the backfill waits for all instances, resumes after a stop, and y
   await checkIndex(w);
   await checkLists(0);
 });
+
+Deno.test("backfills that end together are all noted", async () => {
+  using kv = await Deno.openKv(":memory:");
+  await kv.set(storeKeys.schema(), { version: 8, job_shards: 1, raised_at: 0 });
+  const schema = await openSchema({ kv, now: () => HOUR_MS, jobShards: 1 });
+  await Promise.all([schema.noteAuditIndexed(), schema.noteFailuresIndexed(), schema.noteUrlsSealed()]);
+  assert.deepEqual([schema.auditIndexed, schema.failuresIndexed, schema.urlsSealed], [true, true, true]);
+});
