@@ -245,19 +245,23 @@ export async function notSince(
   events: number,
 ): Promise<number> {
   const dead = new Set<EventKey>();
-  let read = 0;
+  let read = 0, endings = 0;
   for await (
     const value of candidateAttempts(d, endpoint, ["dead"], { reverse: true })
   ) {
-    if (value.status === "dead" && hasFailed(value)) dead.add(value.event);
-    if (dead.size === events || ++read === MAX_ATTEMPTS_READ) break;
+    if (value.status === "dead" && hasFailed(value)) {
+      dead.add(value.event);
+      endings++;
+    }
+    if (endings === events || ++read === MAX_ATTEMPTS_READ) break;
   }
   const states = await getAll(
     d.kv,
     [...dead].map((event) => attemptKeys.deliveryState(endpoint, event)),
   );
   const again = states.filter(({ value }) => value?.status !== "dead").length;
-  return again > 0 && again === dead.size ? 0 : events - again;
+  // An event whose resend also failed was counted each time.
+  return again > 0 && again === dead.size ? 0 : events - again - (endings - dead.size);
 }
 
 export interface Stuck {

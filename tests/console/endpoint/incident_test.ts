@@ -185,3 +185,16 @@ Deno.test(
     assert.doesNotMatch((await look({ ...p, visitor: await signedIn(p.api, secret) })).html, /po_number/);
   }),
 );
+
+Deno.test(
+  "endpoint incident: an event whose resends fail counts once",
+  inPortal(async (p) => {
+    await p.call("PATCH", p.base, { retry_schedule: [] });
+    await p.send(2, 500);
+    for (const _ of ["once", "twice"]) {
+      await p.call("POST", `${p.base}/resend`, {});
+      await p.w.advance(2 * MINUTE_MS);
+      assert.equal((await look(p)).facts["Undelivered"], "2");
+    }
+  }),
+);
