@@ -10,10 +10,12 @@ import { MASK } from "../../lib/http/auth/credentials.ts";
 const MAX_TEXT_CHARS = 4_096;
 const MAX_SEGMENT_CHARS = 24;
 
-const SECRET_NAME =
-  /secret|token|passw|passphrase|pwd|credential|authorization|signature|(key|\bauth|\bpass|\bsig)s?$/i;
-/** Whether the value under such a name is probably a credential. */
-export const isSecretName = (name: string): boolean => SECRET_NAME.test(name);
+const SECRET_NAME = /secret|token|passw|passphrase|pwd|credential|authorization|signature|cookie|hmac/i;
+const SECRET_WORD = /^(\w*key|auth|pass|pw|sig|jwt|bearer|pin|dsn)s?$/i;
+/** Whether the value under such a name is probably a credential, as under `db_pass` or `apiKey2`. */
+export const isSecretName = (name: string): boolean =>
+  SECRET_NAME.test(name) ||
+  name.split(/[^A-Za-z]+|(?<=[a-z])(?=[A-Z])/).some((word) => SECRET_WORD.test(word));
 
 /** `orders`, `Orders`, `v2` or `42`. Random letters soon have five consonants in a row. */
 const isWord = (text: string): boolean =>
@@ -41,11 +43,11 @@ function maskParameter(parameter: string): string {
   return value && isWords(name) ? `${name}=${MASK}` : MASK;
 }
 
-/** Some services put the token in a subdomain. */
+/** Some services put the token in a subdomain: letters with digits, a UUID, or Pipedream's `eo…`. */
+const TOKEN_LABEL = /^(?=.*\d)[a-z\d]{15,}$|[\da-f]{8}(-[\da-f]{4}){3}|^eo[a-z]{13}$/i;
 const maskHost = (host: string): string =>
-  host.split(".").map((label, i, { length }) =>
-    i < length - 2 && /^[a-z\d]{15,}$/i.test(label) && /\d/.test(label) ? MASK : label
-  ).join(".");
+  host.split(".").map((label, i, { length }) => i < length - 2 && TOKEN_LABEL.test(label) ? MASK : label)
+    .join(".");
 
 const URL_PARTS = /^([a-z][a-z\d+.-]{0,30}:\/\/)?([^/?#]*)([^?#]*)(?:\?([^#]*))?(#.*)?$/is;
 const HOST = /^([\p{L}\p{N}_.*-]+|\[[\da-f:.]+\])(:\d{1,5})?$/iu;
@@ -71,8 +73,24 @@ const URL_START =
   /[a-z][a-z\d+.-]{0,30}(:\\?\/|%3A%2F)|(?<![\w.%@-])([\w.%@-]+:[^@:]+@|[\w.@-]{1,253}\.([a-z]{2,24}|\d{1,3})(:\d+)?[/?#].)/i;
 /** This service's own credentials, and well-known ones of others. */
 const KNOWN_TOKEN =
-  /\b(whsec_|whsk_|pm[a-z]_|[sr]k[_-](?=live|test|proj)|xox[a-z]-|gh[a-z]_|A[KS]IA|eyJ)[\w+/=.-]{12,}/g;
-const LABELLED_TOKEN = /(\bBearer |(?:secret|token|password|api[ _-]?key)"?(?:=|: |:") ?)[^\s&]+/gi;
+  /\b(whsec_|whsk_|pm[a-z]_|[sr]k[_-](?=live|test|proj)|xox[a-z]-|gh[a-z]_|github_pat_|glpat-|AIza|A[KS]IA|eyJ)[\w+/=.-]{12,}/g;
+const BEARER = /(?<=\bBearer )\S+/gi;
+const LABEL = /(?<![\w-])([\w-]+)["']?[ \t]*(?:=>?|:)\s*/g;
+const VALUE = /^(?:"[^"]*"|'[^']*'|(?:(?:Basic|Bearer|Token|ApiKey) +)?\S+)/i;
+/** A value that is hidden already, or the end of a permission, scope or type, such as `keys:manage`. */
+const HARMLESS = /^=\*{3}|^:(read|write|manage|created?|updated?|deleted?|revoked?)\b/;
+
+/** Hides the value in `secret_key = …`, `'token': '…'` and `Authorization: Basic …`. */
+function maskLabelled(text: string): string {
+  let masked = "", done = 0;
+  for (const { 0: label, 1: name, index } of text.matchAll(LABEL)) {
+    const start = index + label.length;
+    if (index < done || !isSecretName(name!) || HARMLESS.test(text.slice(start - 1))) continue;
+    masked += text.slice(done, start) + MASK;
+    done = start + (VALUE.exec(text.slice(start))?.[0].length ?? 0);
+  }
+  return masked + text.slice(done);
+}
 
 function maskWord(word: string): string {
   const start = word.search(URL_START);
@@ -86,5 +104,5 @@ export function maskText(text: string): string {
   const kept = text.length <= MAX_TEXT_CHARS
     ? text
     : `${text.slice(0, text.lastIndexOf(" ", MAX_TEXT_CHARS) + 1)}…`;
-  return kept.replace(/\S+/g, maskWord).replace(LABELLED_TOKEN, `$1${MASK}`).replace(KNOWN_TOKEN, MASK);
+  return maskLabelled(kept.replace(/\S+/g, maskWord)).replace(BEARER, MASK).replace(KNOWN_TOKEN, MASK);
 }

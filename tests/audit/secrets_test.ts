@@ -1,5 +1,6 @@
 /** No secret, token or credential in a URL appears in an audit row. */
 import assert from "node:assert/strict";
+import { changesOf } from "../../actors/audit/changes.ts";
 import { maskText, maskUrl } from "../../actors/audit/mask.ts";
 import type { Json } from "../api/support.ts";
 import { signedIn } from "../console/support.ts";
@@ -20,6 +21,7 @@ Deno.test("a URL keeps its host and its words, alone and in a text", () => {
       ["https://example.com/in;session=word", "https://example.com/***"],
       ["https://hooks.zapier.com/hooks/catch/12/banana/", "https://hooks.zapier.com/***"],
       ["https://eo1a2b3c4d5e6f7.m.example.net/", "https://***.m.example.net/"],
+      ["https://3f2504e0-4f89-11d3-9a0c-0305e82c3301.example.net/", "https://***.example.net/"],
       ["postgres://ana:pw@db/app", "postgres://***@db/app"],
       ["example.com/in?k=v", "example.com/in?k=***"],
       ["ana:pw@example.com", "***@example.com"],
@@ -34,6 +36,26 @@ Deno.test("a URL keeps its host and its words, alone and in a text", () => {
 });
 
 const CANARY = "Cnry7Q";
+
+Deno.test("a labelled secret is hidden, however its label is written", () => {
+  for (
+    const name of "basic_auth basicAuth db_pass api_key_prod apiKey2 AWS_SECRET_ACCESS_KEY X-Hmac Cookie"
+      .split(" ")
+  ) {
+    for (const form of ["N=V", "N = V", "N:V", "{'N': 'a V'}", '"N":"V"', "note: N: Basic V", "a=b;N=x&V"]) {
+      const description = `${form.replace("N", name).replace("V", CANARY)} end`;
+      const changes = changesOf(null, { description, metadata: { [name]: CANARY } }, [
+        "description",
+        "metadata.*",
+      ]);
+      assert.ok(
+        !JSON.stringify(changes).includes(CANARY) && String(changes[0]!.new).endsWith(" end"),
+        description,
+      );
+    }
+  }
+  assert.equal(maskText("keys:manage Author: Ana"), "keys:manage Author: Ana");
+});
 
 Deno.test(
   "a canary in every secret, by every way in, is in no stored row, response, export or page",

@@ -28,7 +28,8 @@ function seesValues(key: KeyRow, action: string): boolean {
     case "tenant":
     case "notification_preference":
       return holds(key, "tenants:read");
-    case "key":
+    case "key": // A key may be named after an operator.
+      return key.level === "platform" || holds(key, "keys:manage");
     case "partner":
     case "branding":
     case "portal_options":
