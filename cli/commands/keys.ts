@@ -146,10 +146,8 @@ export const keyCommands: Command[] = [
         all_scopes: line.has("all-scopes") ? "true" : undefined,
       };
       const data = await openApi(line).list("/v1/keys", query, line.whole("limit", 1, 100_000) ?? 100);
-      const rows = data.map((
-        key,
-      ) => [key.id, key.level, stateOf(key), key.permissions.length, key.role, key.name]);
-      line.answer({ data }, table(rows, ["ID", "LEVEL", "STATE", "PERMISSIONS", "ROLE", "NAME"]));
+      const rows = data.map((key) => [key.id, key.level, stateOf(key), key.permissions.length, key.name]);
+      line.answer({ data }, table(rows, ["ID", "LEVEL", "STATE", "PERMISSIONS", "NAME"]));
     },
   },
   {

@@ -4,7 +4,8 @@ import { SESSION_MS } from "../../actors/accounts/sessions/sessions.ts";
 import { MAX_SESSIONS_PER_OPERATOR, signInKey } from "../../actors/accounts/sessions/sign_ins.ts";
 import { parseKey } from "../../lib/api_key_text.ts";
 import { complete, firstSite } from "../accounts/deletion/support.ts";
-import { type Api, type Json, refused, withApi } from "../api/support.ts";
+import { type Api, type Json, refused, URL_OK, withApi } from "../api/support.ts";
+import { fill } from "../console/management/support.ts";
 import { signedIn, Visitor } from "../console/support.ts";
 import { world } from "../support/world.ts";
 import { configureSso, signedInPerson } from "./person.ts";
@@ -86,6 +87,11 @@ test("changed settings apply to open sessions and to their links", async (api, k
   assert.deepEqual(await access(), ["Admin", 200]);
   configureSso(api, { PM_OIDC_ADMINS: "", PM_OIDC_SUPPORT: "admin" });
   assert.deepEqual(await access(), ["Support", 403]);
+  const { body } = await api.call("POST", `/v1/tenants/${tenant}/webhooks`, {
+    key,
+    body: { url: URL_OK, events: ["*"] },
+  });
+  assert.equal((await customer.post(`/console/endpoints/${body.id}/pause`)).status, 303);
   for (const env of [{ PM_OIDC_ADMINS: "" }, { PM_OIDC_ISSUER: "http://127.0.0.1:2" }]) {
     configureSso(api, env);
     assert.deepEqual(await access(), [null, 303]);

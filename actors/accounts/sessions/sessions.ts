@@ -6,9 +6,9 @@ import { setRow } from "../../../lib/store/kv.ts";
 import { consoleKeys, type SessionRow } from "../../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { isGranted } from "../portal/grants.ts";
-import { isGood, type PortalDeps, portalKey, tokenHash } from "../portal/portal.ts";
+import { grantedBy, isGood, type PortalDeps, portalKey, strongestMode, tokenHash } from "../portal/portal.ts";
 import { holds } from "../reach.ts";
-import { keyOfLookup, type PeopleDeps } from "./people.ts";
+import { isPerson, keyOfLookup, type PeopleDeps } from "./people.ts";
 
 /** A working day. */
 export const SESSION_MS = 12 * HOUR_MS;
@@ -40,7 +40,9 @@ export async function keyOfSession(d: TokenDeps, session: SessionRow): Promise<K
   if (portal === null) return key;
   if (!await isGranted(d.kv, portal, now)) return null;
   // A person's role may have been lowered since the link was created.
-  const permissions = portal.permissions.filter((permission) => holds(key, permission));
+  const permissions = isPerson(key)
+    ? grantedBy(key, strongestMode(portal)).filter((one) => holds(portal, one))
+    : portal.permissions;
   return portalKey({ ...session, portal: { ...portal, permissions } });
 }
 

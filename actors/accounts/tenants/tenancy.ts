@@ -8,7 +8,7 @@
  * to those of its tenants.
  */
 import { ApiError, notFound } from "../../../lib/errors.ts";
-import type { ExternalId, Ids, PartnerId, TenantId } from "../../../lib/ids.ts";
+import { type ExternalId, type Ids, parseId, type PartnerId, type TenantId } from "../../../lib/ids.ts";
 import { type Check, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { type PartnerRow, scopeName, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
@@ -285,10 +285,12 @@ const POLICY_UPDATED = "tenant.policy_updated";
 
 /** `tenant.policy_updated`. @param tenant the row after the change. */
 function policyUpdated(d: TenancyDeps, tenant: TenantRow, fields: readonly string[], by: By): StoredEvent {
+  // A person who signed in is no key, and acts for the platform.
+  const key = parseId("key", by?.id);
   const data = {
     fields,
-    by: by === null ? "platform" : "key",
-    actor_key_id: by?.id ?? null,
+    by: key === null ? "platform" : "key",
+    actor_key_id: key,
     actor_user_id: null,
     policy_version: tenant.policy_version ?? 1,
   };
