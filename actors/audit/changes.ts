@@ -59,6 +59,10 @@ export function changesOf(
   });
 }
 
+/** Lists of names, such as event types, are sets. A form may send them in another order. */
+const unordered = (value: unknown): unknown =>
+  Array.isArray(value) && value.every((item) => typeof item === "string") ? value.toSorted() : value;
+
 function differences(prefix: string, sides: unknown[], publicFields: readonly string[]): Difference[] {
   const names = new Set(sides.flatMap((side) => Object.keys(side ?? {})));
   const areMembersPublic = publicFields.some((field) =>
@@ -67,7 +71,7 @@ function differences(prefix: string, sides: unknown[], publicFields: readonly st
   return [...names].flatMap((name): Difference[] => {
     const field = prefix + name, isListed = publicFields.includes(field);
     const values: Difference["values"] = [memberOf(sides[0], name), memberOf(sides[1], name)];
-    if (isDeepStrictEqual(...values)) return [];
+    if (isDeepStrictEqual(unordered(values[0]), unordered(values[1]))) return [];
     if (isListed || !values.every((value) => value === null || isFields(value))) {
       const isEmpty = sides.includes(null) && values.some((value) => isDeepStrictEqual(value, []));
       return isEmpty

@@ -349,7 +349,7 @@ export interface Routes {
       /** Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day. */
       until?: string;
       webhook_id?: string;
-      /** The id, e-mail address or whole name of the actor, or of whoever created their portal link. */
+      /** The id, e-mail address or name of the actor, or of whoever created their portal link. */
       actor?: string;
     }): Pages<AuditEvent>;
   };
@@ -2200,7 +2200,7 @@ export type PortalLinkCreate = {
   mode: "read" | "operate" | "manage";
   expires_in_minutes?: number;
   /** Your user who opens the link, for the audit log: an id, an e-mail address, or an object. */
-  actor?: string | {
+  actor?: string | number | {
     id?: string | number | null;
     name?: string | null;
     email?: string | null;
@@ -3268,6 +3268,8 @@ export type WebhookHistoryItem = {
     /** The values were too long. Lists lack the items that both had, and `…` marks a cut. */
     truncated?: true;
   }>;
+  /** An endpoint or tenant was saved as it was. */
+  unchanged?: true;
 };
 
 export type Header = {
@@ -3953,6 +3955,8 @@ export type AuditEvent = {
     /** The values were too long. Lists lack the items that both had, and `…` marks a cut. */
     truncated?: true;
   }>;
+  /** An endpoint or tenant was saved as it was. */
+  unchanged?: true;
 };
 
 export type BrandingPut = {

@@ -1,4 +1,5 @@
 /** The log of an endpoint's attempts, and what makes new ones: test, replay, redeliver. */
+import { type AuditedSelection, selectionChanges } from "../../actors/accounts/audit/fields.ts";
 import type { TypeDeps } from "../../actors/accounts/subscriptions/check_subscriptions.ts";
 import { auditWrites } from "../../actors/audit/write.ts";
 import { throttledUntil } from "../../actors/delivery/endpoints/throttle.ts";
@@ -111,9 +112,22 @@ const cancelled = z.object({
 export type AuditDeps = Uses<"kv" | "now" | "ids">;
 
 /** The audit row of what somebody did with an endpoint's deliveries. */
-export async function audit(services: AuditDeps, action: string, row: EndpointRow, by: KeyRow) {
+export async function audit(
+  services: AuditDeps,
+  action: string,
+  row: EndpointRow,
+  by: KeyRow,
+  selection: AuditedSelection = {},
+) {
   const partner = await partnerOfEndpoint(services.kv, row);
-  return auditWrites(services, { action, by, tenant: row.tenant_id, partner, subject: row.id });
+  return auditWrites(services, {
+    action,
+    by,
+    tenant: row.tenant_id,
+    partner,
+    subject: row.id,
+    changes: selectionChanges(selection),
+  });
 }
 
 type Needs = AuditDeps & PageDeps & TypeDeps & Uses<"eventTypes" | "deliveries" | "exchanges">;
@@ -168,8 +182,8 @@ export const deliveryRoutes: Route<Needs>[] = [
     status: 202,
     handler: async ({ params: { webhook_id, delivery_id }, endpoint, key, services }) => {
       live(endpoint);
-      const { event } = await attemptOf(services.kv, webhook_id, delivery_id);
-      const extra = await audit(services, "webhook.redelivered", endpoint, key);
+      const { event, event_id } = await attemptOf(services.kv, webhook_id, delivery_id);
+      const extra = await audit(services, "webhook.redelivered", endpoint, key, { event_ids: [event_id] });
       return {
         body: await services.deliveries.replay(webhook_id, { keys: [event] }, extra),
       };
@@ -193,7 +207,7 @@ export const deliveryRoutes: Route<Needs>[] = [
         until: body.until,
         ...(body.status === undefined ? {} : { status: body.status }),
       };
-      const extra = await audit(services, "webhook.replayed", endpoint, key);
+      const extra = await audit(services, "webhook.replayed", endpoint, key, body);
       const warnings = "event_ids" in body
         ? await eventIdWarnings(services.kv, endpoint, body.event_ids)
         : [];
@@ -222,7 +236,7 @@ export const deliveryRoutes: Route<Needs>[] = [
         return count + under_way;
       });
       if (dry_run) return { body: await services.deliveries.previewCancel(webhook_id, choice, count_limit) };
-      const extra = await audit(services, "webhook.deliveries_cancelled", endpoint, key);
+      const extra = await audit(services, "webhook.deliveries_cancelled", endpoint, key, choice);
       return { body: await services.deliveries.cancel(webhook_id, choice, extra) };
     },
   }),

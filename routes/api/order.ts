@@ -84,7 +84,7 @@ export const orderRoutes: Route<AuditDeps & Uses<"backlog" | "deliveries">>[] = 
       const skipped = await services.deliveries.skip(
         endpoint,
         event,
-        await audit(services, "webhook.event_skipped", endpoint, key),
+        await audit(services, "webhook.event_skipped", endpoint, key, { event_ids: [event.id] }),
       );
       return { body: { id: event.id, skipped } };
     },

@@ -123,7 +123,7 @@ export const recoveryRoutes: Route<AuditDeps & PageDeps & TypeDeps & Uses<"recov
       );
       if (dry_run) return { status: 200, body: await services.recoveries.preview(webhook_id, selection) };
       requireStorablePatterns(selection.types ?? [], "types");
-      const extra = await audit(services, "webhook.recovery_started", endpoint, key);
+      const extra = await audit(services, "webhook.recovery_started", endpoint, key, selection);
       return { body: show(await services.recoveries.start(webhook_id, selection, extra)) };
     },
   }),

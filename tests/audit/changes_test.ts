@@ -127,3 +127,57 @@ Deno.test("changes of any size fit one value, and a long list keeps what differs
     "metadata",
   ]);
 });
+
+Deno.test(
+  "a save that changes nothing says so, and stays out of the history page",
+  withScene(async (s) => {
+    for (const channels of [["b", "a"], ["a", "b"]]) await s.ok("PATCH", s.hook, { channels });
+    assert.deepEqual((await s.log("limit=2")).map(({ unchanged }) => unchanged), [true, undefined]);
+    const admin = await signedIn(s.api, s.w.platform);
+    assert.match((await admin.get("/console/platform/audit")).text, /Saved without changes/);
+    assert.equal((await admin.get(`${s.page}/history`)).text.match(/audit-entry/g)!.length, 2);
+  }),
+);
+
+Deno.test(
+  "the filters find a pause by its name, and an actor by a word",
+  withScene(async (s) => {
+    const { secret } = await s.api.key({ name: "Sam Staff" });
+    for (const body of [{ paused: true }, { paused: false }, { enabled: false }]) {
+      await s.ok("PATCH", s.hook, body, secret);
+    }
+    const queries = [
+      "action=webhook.paused",
+      "action=webhook.disabled",
+      "action=webhook.enabled",
+      "actor=sam",
+      "actor=sa",
+    ];
+    assert.deepEqual(
+      (await Promise.all(queries.map((query) => s.log(query)))).map(({ length }) => length),
+      [1, 1, 0, 3, 0],
+    );
+  }),
+);
+
+Deno.test(
+  "a cancellation records what it selected",
+  withScene(async (s) => {
+    const since = new Date(s.api.now - 1_000).toISOString();
+    await s.ok("POST", `${s.hook}/cancellations`, { types: ["*"], since });
+    assert.deepEqual(await s.last(), { types: [null, ["*"]], since: [null, since] });
+  }),
+);
+
+Deno.test(
+  "a customer who cannot list keys does not read their names in changes",
+  withScene(async (s) => {
+    const { secret } = await s.api.key({
+      level: "tenant",
+      tenant_id: s.tenant,
+      name: "Dana",
+      permissions: ["audit:read"],
+    });
+    assert.deepEqual([(await s.last(secret)).name, (await s.last()).name], [[null, "***"], [null, "Dana"]]);
+  }),
+);

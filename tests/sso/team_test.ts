@@ -159,3 +159,15 @@ Deno.test("team: the deletion of a tenant signs no person out", async () => {
     assert.equal(await roleShown(person), "Viewer");
   });
 });
+
+test("the event about a policy that a person changed keeps to its schema", async (api, key) => {
+  const tenant = await api.tenant(key, "acme");
+  await fill(await signedInPerson(api, "admin"), `/console/${tenant}/settings`, {
+    "retention.events_days": "7",
+  });
+  const [{ id }] = (await api.call("GET", `/v1/tenants/${tenant}/events`, { key })).body.data;
+  assert.match(
+    (await api.call("GET", `/v1/events/${id}`, { key })).text,
+    /"by":"platform","actor_key_id":null/,
+  );
+});

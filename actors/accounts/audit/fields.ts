@@ -1,4 +1,5 @@
 /** The changes of tenants, partners, keys, types and settings, with the fields whose values may be recorded. */
+import { ulidOfEventId } from "../../../lib/ids.ts";
 import type { StoredType } from "../../../lib/store/events/type_row.ts";
 import type { FieldChange } from "../../../lib/store/rows/audit.ts";
 import type { SignInRow } from "../../../lib/store/rows/console.ts";
@@ -70,3 +71,26 @@ export const typeChanges = (old: StoredType | null, next: StoredType | null): Fi
 /** Of a sign-in that was ended. Nothing else keeps that person's name. */
 export const signInChanges = ({ person }: SignInRow): FieldChange[] =>
   changesOf({ name: person?.name, email: person?.email }, null, ["name", "email"]);
+
+export interface AuditedSelection {
+  event_ids?: readonly string[] | undefined;
+  types?: readonly string[] | undefined;
+  status?: string | undefined;
+  since?: number | undefined;
+  until?: number | undefined;
+}
+
+/** Which events somebody resent, cancelled or skipped. A producer's own ids may be personal data, and are left out. */
+export function selectionChanges(
+  { event_ids, types, status, since, until }: AuditedSelection,
+): FieldChange[] {
+  const timeOf = (ms: number | undefined): string | null => new Date(ms ?? NaN).toJSON();
+  const fields = {
+    event_ids: event_ids?.filter(ulidOfEventId),
+    types,
+    status,
+    since: timeOf(since),
+    until: timeOf(until),
+  };
+  return changesOf(null, fields, Object.keys(fields));
+}

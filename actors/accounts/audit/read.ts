@@ -48,7 +48,10 @@ export async function listAudit(
 }
 
 /** The actor and changes of each row. Earlier releases stored none, so such a row gets its key's current name. */
-export async function readDetails(kv: Kv, rows: readonly AuditRow[]): Promise<AuditDetail[]> {
+export async function readDetails(
+  kv: Kv,
+  rows: readonly AuditRow[],
+): Promise<{ actor: Actor; changes: AuditDetail["changes"] | null }[]> {
   const details = await getValues(
     kv,
     rows.map((row) => controlKeys.auditDetail(scopeOfEndpoint(row), row.id)),
@@ -57,7 +60,7 @@ export async function readDetails(kv: Kv, rows: readonly AuditRow[]): Promise<Au
   const { keys } = await readAudited(kv, (kind) => unnamed.flatMap((id) => parseId(kind, id) ?? []));
   const actorOfId = (id: string | null): Actor =>
     actorOf(id === null ? null : keys.find((key) => key.id === id) ?? { id });
-  return rows.map((row, i) => details[i] ?? { actor: row.actor ?? actorOfId(row.key_id), changes: [] });
+  return rows.map((row, i) => details[i] ?? { actor: row.actor ?? actorOfId(row.key_id), changes: null });
 }
 
 /** The ids of the entries that name a type which a feature flag hides from the key. */

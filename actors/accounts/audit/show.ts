@@ -14,6 +14,8 @@ import { aboutHiddenTypes, readDetails } from "./read.ts";
 export interface AuditView extends Omit<AuditRow, "actor" | "before"> {
   actor: ActorShown;
   changes: FieldChange[];
+  /** An update that is known to have changed nothing. */
+  unchanged?: true;
 }
 
 /** Values are for those who may read the thing itself. Others learn only which fields have changed. */
@@ -46,7 +48,7 @@ export async function showAudit(kv: Kv, key: KeyRow, rows: AuditRow[]): Promise<
   // An endpoint's history needs only webhooks:read, which does not tell who the team is.
   const viewer = holds(key, "audit:read") || isOfPortal(key) ? key : null;
   return rows.map(({ id, at, action, key_id, tenant_id, partner_id, subject }, i) => {
-    const { actor, changes } = details[i]!;
+    const { actor, changes: known } = details[i]!, changes = known ?? [];
     return {
       id,
       at,
@@ -57,12 +59,13 @@ export async function showAudit(kv: Kv, key: KeyRow, rows: AuditRow[]): Promise<
       subject: hidden.has(id) ? "(hidden)" : subject,
       actor: showActor(actor, viewer),
       changes: seesValues(key, action) ? changes : changes.map(withoutValues),
+      ...known?.length === 0 && /^(webhook|tenant)\.updated$/.test(action) && { unchanged: true as const },
     };
   });
 }
 
 /**
- * Whether an id, an address or a whole name is that of the actor, or of the creator of its link. Only what is shown is
+ * Whether an id, an address or whole words of a name are those of the actor, or of the creator of its link. Only what is shown is
  * compared, so the filter cannot probe for a hidden name.
  */
 export function isByActor({ key_id, actor }: AuditView, wanted: string): boolean {
@@ -71,6 +74,19 @@ export function isByActor({ key_id, actor }: AuditView, wanted: string): boolean
   if (parseId("person", wanted) ?? parseId("key", wanted)) return key_id === wanted || creator?.id === wanted;
   return key_id === wanted || actor.id === wanted || actor.id === userOfSessionId(wanted) ||
     [actor.name, actor.email, creator?.name, creator?.email].some((text) =>
-      text?.toLowerCase() === wanted.toLowerCase()
+      text && ` ${text} `.toLowerCase().includes(` ${wanted} `.toLowerCase())
     );
+}
+
+/** These are stored as `webhook.updated`, which programs filter by. The filter by action also finds them by their change. */
+export const STATE_ACTIONS: ReadonlyMap<string, [field: string, value: boolean]> = new Map([
+  ["webhook.enabled", ["enabled", true]],
+  ["webhook.disabled", ["enabled", false]],
+  ["webhook.paused", ["paused", true]],
+  ["webhook.resumed", ["paused", false]],
+]);
+
+export function hasAction({ action, changes }: AuditView, wanted: string): boolean {
+  const [field, value] = action === "webhook.updated" && STATE_ACTIONS.get(wanted) || [];
+  return action === wanted || changes.some((change) => change.field === field && change.new === value);
 }

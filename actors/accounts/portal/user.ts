@@ -14,6 +14,7 @@ const text = z.string().max(MAX_USER_CHARS);
 
 export const portalUser = z.union([
   text.min(1),
+  z.int(),
   z.strictObject({ id: z.union([text, z.int()]).nullish(), name: text.nullish(), email: text.nullish() }),
 ], `must be a string, or an object with id, name or email, of at most ${MAX_USER_CHARS} characters each`);
 export type PortalUser = z.infer<typeof portalUser>;
@@ -21,6 +22,7 @@ export type PortalUser = z.infer<typeof portalUser>;
 const isAddress = (text: string): boolean => /^[^\s@]+@[^\s@]+$/.test(text);
 
 export function portalActor(user: PortalUser | null | undefined, creator: By): Actor {
+  if (typeof user === "number") user = String(user);
   const fields = typeof user === "string" ? { [isAddress(user) ? "email" : "id"]: user } : user ?? {};
   const given = Object.entries(fields)
     .map((

@@ -2,6 +2,7 @@
 import { actorText } from "../../../actors/audit/actor.ts";
 import { attemptStatus } from "../../../lib/store/rows/attempts.ts";
 import type { FieldChange } from "../../../lib/store/rows/audit.ts";
+import { cleanLine } from "../../../lib/text/text.ts";
 import { type Json, openApi } from "../../api.ts";
 import { type Command, type Line, table } from "../../command.ts";
 import { endpointPath, IN_TENANT, TENANT } from "../webhooks/common.ts";
@@ -36,6 +37,15 @@ const attemptCells = (attempt: Json): unknown[] => [
   attempt.status,
   attempt.http_status ?? attempt.cause ?? attempt.error,
 ];
+
+/** `--json` has the rest. */
+const MAX_CHANGES_CHARS = 240;
+
+/** `paused: false → true` */
+function changeText({ field, old, new: next }: FieldChange): string {
+  const [from, to] = [old, next].map((value) => JSON.stringify(value));
+  return `${field}: ${from === to ? "changed" : old === null ? to : `${from} → ${to}`}`;
+}
 
 export const listCommands: Command[] = [
   {
@@ -110,7 +120,7 @@ export const listCommands: Command[] = [
         entry.tenant_id,
         // An older service sends neither.
         entry.actor && actorText(entry.actor),
-        entry.changes?.map(({ field }: FieldChange) => field).join(", "),
+        cleanLine((entry.changes ?? []).map(changeText).join(", "), MAX_CHANGES_CHARS),
       ]);
       line.answer({ data }, table(rows, ["TIME", "ACTION", "SUBJECT", "KEY", "TENANT", "ACTOR", "CHANGED"]));
     },

@@ -52,7 +52,7 @@ function actorName(actor: ActorShown, current: Named | undefined): Named {
   const text = actorText(actor), creator = actor.link_created_by;
   if (actor.type === "key") return { ...current, text };
   const notes = [actor.email, creator?.email].filter((address) => address && !text.endsWith(address));
-  if (creator?.type === "key" && creator.name) notes.push(`Link created by ${creator.name}`);
+  if (creator?.type === "key" && creator.name) notes.push(`Link created with the key “${creator.name}”`);
   return { text, note: notes.join(" · ") || undefined };
 }
 

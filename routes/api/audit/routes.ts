@@ -1,7 +1,7 @@
 /** The audit trail: `/v1/audit-events`, and the history of one endpoint. */
 import * as z from "zod";
 import { type AuditReadDeps, listAudit } from "../../../actors/accounts/audit/read.ts";
-import { isByActor, showAudit } from "../../../actors/accounts/audit/show.ts";
+import { hasAction, isByActor, showAudit, STATE_ACTIONS } from "../../../actors/accounts/audit/show.ts";
 import { MAX_USER_CHARS } from "../../../actors/accounts/portal/user.ts";
 import { actorShown } from "../../../actors/audit/actor.ts";
 import { endpointOfEntry } from "../../../actors/audit/write.ts";
@@ -36,6 +36,7 @@ const auditShown = z.object({
     description:
       "Empty if no field changed, if the entry is from before release 0.12.0, or if its tenant is deleted.",
   }),
+  unchanged: z.literal(true).optional().meta({ description: "An endpoint or tenant was saved as it was." }),
 });
 export type AuditShown = z.infer<typeof auditShown>;
 
@@ -48,8 +49,7 @@ const auditQuery = {
   until: windowEnd.optional(),
   webhook_id: idOf("endpoint").optional(),
   actor: z.string().min(1).max(MAX_USER_CHARS).optional().meta({
-    description:
-      "The id, e-mail address or whole name of the actor, or of whoever created their portal link.",
+    description: "The id, e-mail address or name of the actor, or of whoever created their portal link.",
   }),
 };
 
@@ -62,14 +62,18 @@ type AuditContext = PageContext & {
 
 /** @param read the actions of the entries that the page was chosen from */
 function actionWarning(action: string | undefined, read: ReadonlySet<string>): FieldError | null {
-  if (action === undefined || read.has(action) || !misspells(action.toLowerCase(), read)) return null;
+  if (
+    action === undefined || read.has(action) || STATE_ACTIONS.has(action) ||
+    !misspells(action.toLowerCase(), read)
+  ) return null;
   return { path: "action", message: `matches no entry; the nearest is "${nearest(action, read)}"` };
 }
 
 async function auditPage(ctx: AuditContext, scope: Scope, endpoint: EndpointId | undefined): Promise<object> {
   const { query, key, services } = ctx, actions = new Set<string>();
   const isWanted = (row: AuditRow): boolean =>
-    row.action === (query.action ?? row.action) &&
+    (row.action === (query.action ?? row.action) ||
+      row.action === "webhook.updated" && STATE_ACTIONS.has(query.action!)) &&
     (endpoint === undefined || endpointOfEntry(row) === endpoint);
   const body = await page(ctx, {
     list: await listAudit(services, scope, endpoint),
@@ -79,6 +83,7 @@ async function auditPage(ctx: AuditContext, scope: Scope, endpoint: EndpointId |
       const rows = listed.flatMap(({ value }) => value ?? []), shown = new Map<string, AuditShown>();
       for (const { action } of rows) actions.add(action);
       for (const view of await showAudit(services.kv, key, rows.filter(isWanted))) {
+        if (query.action !== undefined && !hasAction(view, query.action)) continue;
         if (query.actor === undefined || isByActor(view, query.actor)) {
           shown.set(view.id, { ...view, at: iso(view.at) } as AuditShown);
         }

@@ -81,7 +81,7 @@ export const resendRoute: Route<AuditDeps & TypeDeps & Uses<"resender">> = route
       };
     }
     requireStorablePatterns(body.types ?? [], "types");
-    const extra = await audit(services, "webhook.resent", endpoint, key);
+    const extra = await audit(services, "webhook.resent", endpoint, key, body);
     return { body: withWarnings(await resender.resend(webhook_id, selection, extra, count_limit), warnings) };
   },
 });

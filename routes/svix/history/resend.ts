@@ -63,7 +63,7 @@ export const resendRoutes: Route<AuditDeps & Uses<"deliveries" | "recoveries" | 
       if ((await services.deliveries.previewReplay(endpoint.id, selection)).length === 0) {
         throw svixError(400, "generic_error", NOT_RESENT);
       }
-      const extra = await audit(services, "webhook.redelivered", endpoint, key);
+      const extra = await audit(services, "webhook.redelivered", endpoint, key, { event_ids: [event.id] });
       await services.deliveries.replay(endpoint.id, selection, extra);
       return { body: {} };
     },
@@ -88,7 +88,10 @@ export const resendRoutes: Route<AuditDeps & Uses<"deliveries" | "recoveries" | 
         const message = `must be at most ${MAX_RECOVER_DAYS} days before until, or before now`;
         throw invalidRequest([{ path: "since", message }]);
       }
-      const extra = await audit(services, "webhook.recovery_started", endpoint, key);
+      const extra = await audit(services, "webhook.recovery_started", endpoint, key, {
+        since,
+        until: until ?? undefined,
+      });
       const row = await services.recoveries.start(endpoint.id, { what: loss.options, since, until }, extra);
       return { body: { id: taskIdOf(row), status: "running", task: TASK, updatedAt: iso(row.updated_at) } };
     },

@@ -1,5 +1,6 @@
 /** The badge, the cause and the figures of an endpoint's page in each state of an outage. */
 import assert from "node:assert/strict";
+import { notSince } from "../../../actors/incidents/trouble.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import { responding } from "../../chat/support.ts";
 import { response } from "../../support/network.ts";
@@ -191,10 +192,10 @@ Deno.test(
   inPortal(async (p) => {
     await p.call("PATCH", p.base, { retry_schedule: [] });
     await p.send(2, 500);
-    for (const _ of ["once", "twice"]) {
+    for (const endings of [4, 6]) {
       await p.call("POST", `${p.base}/resend`, {});
       await p.w.advance(2 * MINUTE_MS);
-      assert.equal((await look(p)).facts["Undelivered"], "2");
+      assert.equal(await p.w.done(notSince(p.api.services, p.id, endings)), 2);
     }
   }),
 );

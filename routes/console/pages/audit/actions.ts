@@ -1,4 +1,5 @@
 /** Audit actions in words: `key.revoked` is "API key revoked". Pure. */
+import { STATE_ACTIONS } from "../../../../actors/accounts/audit/show.ts";
 import { settingList } from "../../../../actors/accounts/endpoints/settings/all.ts";
 import type { FieldChange } from "../../../../lib/store/rows/audit.ts";
 
@@ -48,7 +49,7 @@ export const SUGGESTED_ACTIONS: readonly string[] = [
     "webhook.secret_rotated",
     "webhook.transformation_changed",
   ],
-  ...IRREGULAR.keys(),
+  ...new Set([...IRREGULAR.keys(), ...STATE_ACTIONS.keys()]),
 ].sort();
 
 const SETTING_LABELS = new Map<string, string>([
@@ -57,6 +58,14 @@ const SETTING_LABELS = new Map<string, string>([
   ["secret", "Signing secret"],
   ["headers", "Headers"],
   ["disabled_reason", "Reason"],
+  ["retry_schedule", "Retry delays in seconds"],
+  ["svix_headers", "Svix header names"],
+  ["catch_up", "Early retries after an outage"],
+  ["event_ids", "Events"],
+  ["types", "Event types"],
+  ["since", "From"],
+  ["until", "Until"],
+  ["status", "Status"],
 ]);
 
 /** A field of an endpoint as its form calls it: `auth.client_secret` is "Authentication: client_secret". */
@@ -67,6 +76,9 @@ export function settingText(field: string): string {
 
 /** Every edit of an endpoint has the same action, so its changes say what happened. */
 export function entryText(action: string, changes: readonly FieldChange[]): string {
+  if (action === "webhook.transformation_changed" && changes.length === 1) {
+    return "Transformation saved again";
+  }
   if (action !== "webhook.updated" || changes.length === 0) return actionText(action);
   const states: string[] = [], settings = new Set<string>();
   for (const { field, new: isOn } of changes) {

@@ -50,7 +50,7 @@ export async function entryTable(
     return (
       <tr class="audit-entry">
         <td>
-          <b>{entryText(action, changes)}</b>
+          <b>{entry.unchanged ? "Saved without changes" : entryText(action, changes)}</b>
           {columns.length > 0 && <small class="mono">{action}</small>}
           <Changes action={action} changes={changes} />
         </td>
@@ -68,7 +68,7 @@ export async function entryTable(
 /** The portal knows no keys, levels or operators. */
 function actorInPortal({ actor: { type, id, name, email, link_created_by } }: AuditShown): Named {
   if (type === "person") return { text: "Support" };
-  if (type !== "portal") return { text: type === "service" ? "Automatic" : "The application" };
+  if (type !== "portal") return { text: type === "service" ? "Automatic" : "The application or support" };
   if (link_created_by?.type === "person") return { text: "A link from support" };
   const user = name ?? email ?? id;
   return user === null ? { text: "A portal user" } : { text: user, note: name && email || "Portal user" };
@@ -127,18 +127,11 @@ function Values({ field, old, new: next, redacted, truncated }: FieldChange): Ht
       );
     }
   }
-  const from = valueText(old), to = valueText(next);
+  const from = valueText(old), to = next === null ? "not set" : valueText(next);
   if (from === to && (redacted || truncated)) {
     return (
       <>
         <ins>{to}</ins> changed in a hidden part
-      </>
-    );
-  }
-  if (next === null) {
-    return (
-      <>
-        removed <del>{from}</del>
       </>
     );
   }

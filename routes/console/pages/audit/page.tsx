@@ -63,6 +63,12 @@ export async function auditPage(c: ConsoleContext): Promise<PageView> {
           ? await entryTable(c, list.data, place.tenant ? ["Subject"] : ["Subject", "Tenant"])
           : list.next_cursor !== null
           ? <Empty title="No match yet">Choose “Older” to search further, or set a tenant or a time.</Empty>
+          : [...FILTERS, "tenant_id"].some(given)
+          ? (
+            <Empty title="No entry matches">
+              An actor matches by whole words, and an action by its code, such as webhook.paused.
+            </Empty>
+          )
           : <Empty title="No changes here">Changes to endpoints, keys, tenants and types appear here.</Empty>}
       </Card>
     </>,
