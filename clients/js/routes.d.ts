@@ -112,7 +112,7 @@ export interface Routes {
     order(webhookId: string): Promise<WebhookOrderAnswer>;
     /** Skip one event at an ordered endpoint, so that its owner's later events are sent. It can be replayed. */
     skip(webhookId: string, body: WebhookSkip, options?: CallOptions): Promise<WebhookSkipAnswer>;
-    /** List the audit log of one endpoint. The names of its actors need audit:read. */
+    /** List the audit log of one endpoint, without saves that changed nothing. The names of its actors need audit:read. */
     history(webhookId: string, query?: {
       limit?: number;
       cursor?: string;

@@ -47,7 +47,10 @@ export async function listAudit(
   );
 }
 
-/** The actor and changes of each row. Earlier releases stored none, so such a row gets its key's current name. */
+/**
+ * The actor and changes of each row. Earlier releases stored none, so such a row gets its key's current name
+ * and null changes.
+ */
 export async function readDetails(
   kv: Kv,
   rows: readonly AuditRow[],

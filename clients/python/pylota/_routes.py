@@ -279,7 +279,8 @@ class Webhooks(Group):
         )
 
     def history(self, webhook_id: str, *, limit: Optional[int] = None, cursor: Optional[str] = None) -> Pages:
-        """List the audit log of one endpoint. The names of its actors need audit:read."""
+        """List the audit log of one endpoint, without saves that changed nothing. The names of its actors
+        need audit:read."""
         return self._list(("v1", "webhooks", webhook_id, "history"), query={"limit": limit, "cursor": cursor})
 
 

@@ -69,7 +69,12 @@ function actionWarning(action: string | undefined, read: ReadonlySet<string>): F
   return { path: "action", message: `matches no entry; the nearest is "${nearest(action, read)}"` };
 }
 
-async function auditPage(ctx: AuditContext, scope: Scope, endpoint: EndpointId | undefined): Promise<object> {
+async function auditPage(
+  ctx: AuditContext,
+  scope: Scope,
+  endpoint: EndpointId | undefined,
+  { skipsUnchanged = false }: { skipsUnchanged?: boolean } = {},
+): Promise<object> {
   const { query, key, services } = ctx, actions = new Set<string>();
   const isWanted = (row: AuditRow): boolean =>
     (row.action === (query.action ?? row.action) ||
@@ -83,6 +88,7 @@ async function auditPage(ctx: AuditContext, scope: Scope, endpoint: EndpointId |
       const rows = listed.flatMap(({ value }) => value ?? []), shown = new Map<string, AuditShown>();
       for (const { action } of rows) actions.add(action);
       for (const view of await showAudit(services.kv, key, rows.filter(isWanted))) {
+        if (skipsUnchanged && view.unchanged) continue;
         if (query.action !== undefined && !hasAction(view, query.action)) continue;
         if (query.actor === undefined || isByActor(view, query.actor)) {
           shown.set(view.id, { ...view, at: iso(view.at) } as AuditShown);
@@ -118,11 +124,14 @@ export const auditRoutes: Route<Needs>[] = [
     path: "/v1/webhooks/{webhook_id}/history",
     permission: "webhooks:read",
     scope: { by: "endpoint", param: "webhook_id" },
-    summary: "List the audit log of one endpoint. The names of its actors need audit:read.",
+    summary:
+      "List the audit log of one endpoint, without saves that changed nothing. The names of its actors need audit:read.",
     params: { webhook_id: idOf("endpoint") },
     query: listQuery,
     response: listOf(auditShown),
     status: 200,
-    handler: async (ctx) => ({ body: await auditPage(ctx, scopeOfEndpoint(ctx.endpoint), ctx.endpoint.id) }),
+    handler: async (ctx) => ({
+      body: await auditPage(ctx, scopeOfEndpoint(ctx.endpoint), ctx.endpoint.id, { skipsUnchanged: true }),
+    }),
   }),
 ];

@@ -9,8 +9,7 @@ import { entryTable, readEntries } from "./entries.tsx";
 
 export async function endpointHistory(c: ConsoleContext): Promise<PageView> {
   const endpoint = await endpointOfPath(c), { row, place } = endpoint;
-  const { data: entries, next_cursor } = await readEntries(c, "GET /v1/webhooks/{webhook_id}/history");
-  const data = entries.filter(({ unchanged }) => !unchanged);
+  const { data, next_cursor } = await readEntries(c, "GET /v1/webhooks/{webhook_id}/history");
   const toLog = holds(c.visitor.key, "audit:read") && (
     <a class="button small" href={`/console/${place.path}/audit?webhook_id=${row.id}`}>Filter or export</a>
   );
