@@ -5,10 +5,11 @@
  *   https://ana:pw@example.com/hooks/v2/8fK2x/run?token=abc#x  →  https://***@example.com/hooks/v2/***?token=***#***
  */
 import { MASK } from "../../lib/http/auth/credentials.ts";
+import { isCommonWord } from "./path_words.ts";
 
 /** More than the longest URL. The rest of a text is dropped. */
 const MAX_TEXT_CHARS = 4_096;
-const MAX_SEGMENT_CHARS = 24;
+const MAX_SEGMENT_CHARS = 24, MAX_UNKNOWN_CHARS = 7;
 
 const SECRET_NAME = /secret|token|passw|passphrase|pwd|credential|authorization|signature|cookie|hmac/i;
 const SECRET_WORD = /^(\w*key|auth|pass|pw|sig|jwt|bearer|pin|dsn)s?$/i;
@@ -21,8 +22,14 @@ export const isSecretName = (name: string): boolean =>
 const isWord = (text: string): boolean =>
   /^([A-Za-z][a-z]{0,13}\d?|\d{0,4})$/.test(text) && !/[^aeiouy\d]{5}/i.test(text);
 
-const isWords = (text: string): boolean =>
-  text.length <= MAX_SEGMENT_CHARS && text.split(/[-_.]|(?<=[a-z]{3})(?=[A-Z][a-z]{3})/).every(isWord);
+const wordsOf = (text: string): string[] => text.split(/[-_.]|(?<=[a-z]{3})(?=[A-Z][a-z]{3})/);
+
+const isWords = (text: string): boolean => text.length <= MAX_SEGMENT_CHARS && wordsOf(text).every(isWord);
+
+/** Random letters may read as a word, so a segment keeps only a few characters beside common words. */
+const isHarmless = (segment: string): boolean =>
+  isWords(segment) &&
+  wordsOf(segment).filter((word) => !isCommonWord(word)).join("-").length <= MAX_UNKNOWN_CHARS;
 
 /** Services where the whole path is the credential, however it reads. */
 const SECRET_PATH_HOST =
@@ -33,7 +40,7 @@ function maskPath(path: string): string {
   const segments = path.split("/");
   const announces = (segment: string, i: number): boolean =>
     isSecretName(segment) && !(i === segments.length - 1 && /^(token|auth)$/.test(segment));
-  const first = segments.findIndex((segment, i) => !isWords(segment) || announces(segment, i));
+  const first = segments.findIndex((segment, i) => !isHarmless(segment) || announces(segment, i));
   return first < 0 ? path : [...segments.slice(0, first), MASK].join("/");
 }
 

@@ -5,6 +5,7 @@ import { maskText, maskUrl } from "../../actors/audit/mask.ts";
 import type { Json } from "../api/support.ts";
 import { signedIn } from "../console/support.ts";
 import { issue } from "../mutual_tls/certificates.ts";
+import { seeded } from "../support/manual_time.ts";
 import { OAUTH, save, storedAudit, withScene } from "./support.ts";
 
 Deno.test("a URL keeps its host and its words, alone and in a text", () => {
@@ -32,6 +33,20 @@ Deno.test("a URL keeps its host and its words, alone and in a text", () => {
   }
   for (const text of ["ana@example.com", "order.paid", "orders/create", "webhooks:read", "api_key.created"]) {
     assert.equal(maskText(text), text);
+  }
+});
+
+Deno.test("a random token of 8 characters or more is hidden in a path, also if it reads as a word", () => {
+  const random = seeded(1), letters = "abcdefghijklmnopqrstuvwxyz";
+  for (const alphabet of [letters, "0123456789abcdef", `${letters}${letters.toUpperCase()}0123456789-_`]) {
+    for (let i = 0; i < 2_000; i++) {
+      const token = Array.from({ length: 8 + i % 10 }, () => alphabet[Math.floor(random() * alphabet.length)])
+        .join("");
+      assert.equal(
+        maskUrl(`https://example.com/acme-webhooks/${token}`),
+        "https://example.com/acme-webhooks/***",
+      );
+    }
   }
 });
 
