@@ -67,14 +67,15 @@ Deno.test("sso: behind nginx under a path, a sign-in starts on Deno and ends on 
     groups: Array.from({ length: 300 }, (_, i) => `/departments/${"sales".repeat(i % 20)}${i}`),
   };
   await withPage(browser, CONTEXT, async (support) => {
-    await support.goto(`${base}/console/platform/events?status=failed`);
+    // This page does not poll. A poll after the end of the session would log a failed request.
+    await support.goto(`${base}/console/platform/audit?action=key.created`);
     await looksRight(support, "Sign in");
     await logIn(support, "cancel");
     await looksRight(support, "Cannot sign in");
     await logIn(support, "stranger", "Try again");
     await looksRight(support, "You have no role");
     await logIn(support, "support", "Use another account");
-    await support.waitForURL(`${base}/console/platform/events?status=failed`);
+    await support.waitForURL(`${base}/console/platform/audit?action=key.created`);
     assert.match(await support.locator(".account").innerText(), /Ada support\s+Support/);
     const cookies = (await support.context().cookies(base)).map(({ name, path }) => `${name} ${path}`);
     assert.deepEqual(cookies.sort(), ["__Secure-pm_guest /hooks", "__Secure-pm_session /hooks"]);
@@ -101,9 +102,9 @@ Deno.test("sso: on Workers, two tabs sign in at once", { ...OPTIONS, ignore: !HA
   const { env, trust } = await setUp(stack, base);
   stack.use(await startOnWorkers({ ...env, ...trust, PM_PORT }));
   await withPage(await browserOf(stack), CONTEXT, async (first) => {
-    const tabs = new Map([[first, `${base}/console/tenants`], [
+    const tabs = new Map([[first, `${base}/console/platform/audit`], [
       await newPage(first.context()),
-      `${base}/console/system`,
+      `${base}/console/help`,
     ]]);
     for (const [tab, url] of tabs) {
       await tab.goto(url);
