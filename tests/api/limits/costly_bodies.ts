@@ -1,5 +1,6 @@
 /** Request bodies that are made to be slow to read or to check. */
 import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { seeded } from "../../support/manual_time.ts";
 import { type Answer, type Api, world } from "../support.ts";
 
 const MEGABYTE = 1_048_576;
@@ -27,8 +28,10 @@ for (let i = 0; i < 40; i++) {
   const next = { $ref: i === 39 ? "#/$defs/z" : `#/$defs/d${i + 1}` };
   nested[`d${i}`] = { anyOf: [next, next] };
 }
-const batch = (data: string) =>
-  JSON.stringify({ events: Array.from({ length: 100 }, () => ({ type: "slow.type", data })) });
+const random = seeded(1);
+/** Each text matches: a mismatch would end the check, on a fast machine within its deadline. */
+const matchingText = () =>
+  Array.from({ length: 7_700 }, () => random() < 0.5 ? "a" : "b").join("") + "a".repeat(301);
 
 export const COSTLY_BODIES: CostlyBody[] = [
   { name: "empty lists in a list", body: event(listOf("[]")) },
@@ -41,9 +44,9 @@ export const COSTLY_BODIES: CostlyBody[] = [
     name: "a pattern with a large count, for a hundred texts",
     schema: { pattern: "[ab]*a[ab]{300}$" },
     batch: true,
-    body: batch(
-      Array.from({ length: 8_000 }, (_, i) => "ab"[Math.imul(i ^ i >> 3, 0x9e3779b1) >>> 31]).join("") + "c",
-    ),
+    body: JSON.stringify({
+      events: Array.from({ length: 100 }, () => ({ type: "slow.type", data: matchingText() })),
+    }),
   },
   {
     name: "choices in choices",
