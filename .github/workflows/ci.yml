@@ -37,4 +37,4 @@ jobs:
           init-shell: none
       - run: bash .ci/run
       - if: inputs.long
-        run: npx -y deno@2.9.6 task test:long
+        run: bash .ci/install && npx -y deno@2.9.6 task test:long
