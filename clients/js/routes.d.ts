@@ -569,6 +569,7 @@ export type Tenant = {
     };
     endpoint_events: boolean;
     endpoint_max_per_second: number | null;
+    delivery_rules: "standard" | "svix";
     unknown_types: "refuse" | "register" | null;
   };
   storage: {
@@ -1263,6 +1264,8 @@ export type TenantCreate = {
     endpoint_events?: boolean;
     /** The `max_per_second` of each of its endpoints that has none. */
     endpoint_max_per_second?: number | null;
+    /** `svix`: its endpoints' default timeout is 30 s, 410 is an ordinary failure, `Retry-After` delays only that event, and retries end when an endpoint no longer subscribes. Default: `standard`. */
+    delivery_rules?: "standard" | "svix";
     /** What happens to an event whose type is not registered. Null: the service's default. */
     unknown_types?: "refuse" | "register" | null;
   };
@@ -1692,7 +1695,7 @@ export type WebhookCreate = {
   on_dead?: "continue" | "stop" | null;
   /** Seconds from each failed attempt to the next, at most 14 days in all. `[]`: one attempt. Null: the service's schedule. A change applies from each delivery's next failure on. */
   retry_schedule?: Array<number> | null;
-  /** How long the receiver has to respond. Null: 15. */
+  /** How long the receiver has to respond. Null: 15, or 30 if the tenant's `delivery_rules` are `svix`. */
   timeout_seconds?: number | null;
   /** Statuses that count as delivered in addition to 2xx: any 3xx or 4xx except 401, 407, 408, 410 and 429. A redirect is never followed. */
   success_statuses?: Array<number> | null;
@@ -2260,6 +2263,8 @@ export type TenantPut = {
     endpoint_events?: boolean;
     /** The `max_per_second` of each of its endpoints that has none. */
     endpoint_max_per_second?: number | null;
+    /** `svix`: its endpoints' default timeout is 30 s, 410 is an ordinary failure, `Retry-After` delays only that event, and retries end when an endpoint no longer subscribes. Default: `standard`. */
+    delivery_rules?: "standard" | "svix";
     /** What happens to an event whose type is not registered. Null: the service's default. */
     unknown_types?: "refuse" | "register" | null;
   };
@@ -2293,6 +2298,7 @@ export type TenantPutAnswer = {
     };
     endpoint_events: boolean;
     endpoint_max_per_second: number | null;
+    delivery_rules: "standard" | "svix";
     unknown_types: "refuse" | "register" | null;
   };
   storage: {
@@ -2350,6 +2356,8 @@ export type TenantUpdate = {
     endpoint_events?: boolean;
     /** The `max_per_second` of each of its endpoints that has none. */
     endpoint_max_per_second?: number | null;
+    /** `svix`: its endpoints' default timeout is 30 s, 410 is an ordinary failure, `Retry-After` delays only that event, and retries end when an endpoint no longer subscribes. Default: `standard`. */
+    delivery_rules?: "standard" | "svix";
     /** What happens to an event whose type is not registered. Null: the service's default. */
     unknown_types?: "refuse" | "register" | null;
   };
@@ -2489,7 +2497,7 @@ export type WebhookUpdate = {
   on_dead?: "continue" | "stop" | null;
   /** Seconds from each failed attempt to the next, at most 14 days in all. `[]`: one attempt. Null: the service's schedule. A change applies from each delivery's next failure on. */
   retry_schedule?: Array<number> | null;
-  /** How long the receiver has to respond. Null: 15. */
+  /** How long the receiver has to respond. Null: 15, or 30 if the tenant's `delivery_rules` are `svix`. */
   timeout_seconds?: number | null;
   /** Statuses that count as delivered in addition to 2xx: any 3xx or 4xx except 401, 407, 408, 410 and 429. A redirect is never followed. */
   success_statuses?: Array<number> | null;

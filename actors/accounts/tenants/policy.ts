@@ -1,5 +1,10 @@
 /** A tenant's policy: defaults, how a patch applies, and which fields differ. Pure. */
-import { EVENTS_DAYS_DEFAULT, type Policy } from "../../../lib/store/rows/tenants.ts";
+import {
+  type DeliveryRules,
+  deliveryRulesOf,
+  EVENTS_DAYS_DEFAULT,
+  type Policy,
+} from "../../../lib/store/rows/tenants.ts";
 import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { TEXT_BYTES_DEFAULT } from "../../../lib/text/text.ts";
 
@@ -18,6 +23,7 @@ export interface PolicyPatch {
   require_verification?: boolean | undefined;
   endpoint_defaults?: Partial<EndpointDefaults> | undefined;
   endpoint_events?: boolean | undefined;
+  delivery_rules?: DeliveryRules | undefined;
   /** Null: no limit. */
   endpoint_max_per_second?: number | null | undefined;
   /** Null: the service's default. */
@@ -59,6 +65,7 @@ export const SVIX_POLICY: PolicyPatch = {
   readable_secrets: true,
   endpoint_defaults: { body: "data", svix_headers: true },
   endpoint_events: false,
+  delivery_rules: "svix",
   unknown_types: "register",
 };
 
@@ -77,16 +84,22 @@ export function patchedPolicy(base: Policy, patch: PolicyPatch = {}, format?: St
   const stored = OPTIONAL_FIELDS
     .map((name) => [name, given[name] === undefined ? base[name] : given[name]] as const)
     .filter(([name, value]) => value !== undefined && !same(value, WHEN_ABSENT[name]));
-  return {
+  const policy = {
     webhook_text_bytes: patch.webhook_text_bytes ?? base.webhook_text_bytes,
     retention: { events_days: patch.retention?.events_days ?? base.retention.events_days },
     ...Object.fromEntries(stored),
   };
+  const delivery_rules = patch.delivery_rules ?? deliveryRulesOf(base);
+  // It is stored wherever the other fields could be taken for Svix's, so that changing those never changes the rules.
+  const isStored = base.delivery_rules !== undefined ||
+    [delivery_rules, deliveryRulesOf(base), deliveryRulesOf(policy)].includes("svix");
+  return isStored ? { ...policy, delivery_rules } : policy;
 }
 
 export function changedFields(before: Policy, after: Policy): string[] {
   const fields: string[] = [];
   if (before.webhook_text_bytes !== after.webhook_text_bytes) fields.push("webhook_text_bytes");
   if (before.retention.events_days !== after.retention.events_days) fields.push("retention.events_days");
+  if (deliveryRulesOf(before) !== deliveryRulesOf(after)) fields.push("delivery_rules");
   return [...fields, ...OPTIONAL_FIELDS.filter((name) => !same(before[name], after[name]))];
 }

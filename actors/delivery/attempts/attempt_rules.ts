@@ -2,12 +2,13 @@
 import type { Sent } from "../../../lib/http/guard/guarded_http.ts";
 import { DEADLINE_MS, MAX_DEADLINE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import type { EffectiveEndpoint } from "../model/endpoint_policy.ts";
 
-type Timed = Pick<EndpointRow, "timeout_seconds">;
+type Timed = Pick<EffectiveEndpoint, "timeout_seconds" | "rules">;
 
 /** The time that the receiver has to respond. */
-export const timeoutMsOf = ({ timeout_seconds }: Timed): number =>
-  timeout_seconds ? timeout_seconds * SECOND_MS : DEADLINE_MS;
+export const timeoutMsOf = ({ timeout_seconds, rules }: Timed): number =>
+  timeout_seconds ? timeout_seconds * SECOND_MS : rules === "svix" ? MAX_DEADLINE_MS : DEADLINE_MS;
 
 /**
  * The most that the whole attempt takes. A short timeout does not shorten it: the DNS lookup needs its time to tell a fault of
@@ -16,8 +17,8 @@ export const timeoutMsOf = ({ timeout_seconds }: Timed): number =>
 export const deadlineMsOf = (row: Timed): number => Math.max(DEADLINE_MS, timeoutMsOf(row));
 
 /** How long an attempt that is under way may last. It may have begun with a timeout that was changed since. */
-export const longestAttemptMs = ({ timeout_seconds }: Timed): number =>
-  timeout_seconds === undefined ? DEADLINE_MS : MAX_DEADLINE_MS;
+export const longestAttemptMs = ({ timeout_seconds, rules }: Timed): number =>
+  timeout_seconds === undefined && rules === undefined ? DEADLINE_MS : MAX_DEADLINE_MS;
 
 /**
  * A response with one of the endpoint's `success_statuses` becomes a success. Everything later goes by the outcome,

@@ -58,9 +58,9 @@ export function worthWriting(before: HealthRow, after: HealthRow): boolean {
   return (after.last_success_at ?? 0) - (before.last_success_at ?? -SECOND_MS) >= SECOND_MS;
 }
 
-/** Whether the receiver says that it is gone for good. */
+/** Whether the receiver says that it is gone for good. A receiver that was written for Svix does not mean that by 410. */
 export const isGone = (result: Result & { kind: "failed" }): boolean =>
-  result.error === "status_410" || result.gone === true;
+  result.error === "status_410" && result.delivery.target.row.rules !== "svix" || result.gone === true;
 
 /** 410 disables at once; 100 consecutive failures over at least 24 h disable. Null: the endpoint stays. */
 export function judge(health: HealthRow, result: Result, now: number): DisabledReason | null {

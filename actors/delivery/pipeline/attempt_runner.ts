@@ -40,8 +40,9 @@ export class AttemptRunner {
       const singledOut = target.row.throttle !== undefined && await this.rateLimits.isSingledOut(delivery);
       const result = await resultWithoutRequest(delivery, this.d) ??
         await attempt(delivery, this.d, this.#limits);
-      if (result.kind === "failed" && result.retryAfterMs && !(singledOut && result.httpStatus === 503)) {
-        await this.rateLimits.throttle(result, result.retryAfterMs);
+      if (result.kind === "failed" && result.retryAfterMs) {
+        const isAboutEvent = target.row.rules === "svix" || singledOut && result.httpStatus === 503;
+        if (!isAboutEvent) await this.rateLimits.throttle(result, result.retryAfterMs);
       }
       return result;
     } catch (error) {

@@ -10,6 +10,9 @@ export const EVENTS_DAYS_DEFAULT = 30;
 /** The longest retention: twelve replay windows. After the first one, payloads can be looked at but not replayed. */
 export const MAX_EVENTS_DAYS = 12 * REPLAY_WINDOW_MS / DAY_MS;
 
+export const deliveryRules = z.enum(["standard", "svix"]);
+export type DeliveryRules = z.infer<typeof deliveryRules>;
+
 export const policy = z.object({
   webhook_text_bytes: z.int(),
   retention: z.object({ events_days: z.int() }),
@@ -32,10 +35,24 @@ export const policy = z.object({
   endpoint_events: z.boolean().optional(),
   /** The `max_per_second` of each of its endpoints that has none. */
   endpoint_max_per_second: z.number().positive().optional(),
+  /** Read it with `deliveryRulesOf`, which also knows the policies that were stored without it. */
+  delivery_rules: deliveryRules.optional(),
   /** Absent: what `PM_UNKNOWN_TYPES` says. */
   unknown_types: z.enum(["refuse", "register"]).optional(),
 });
 export type Policy = z.infer<typeof policy>;
+
+/**
+ * Releases up to 0.11.0 store no `delivery_rules`. Their tenants of the Svix API are recognised by the policy that they
+ * were given: its request format, and its three other fields, of which an operator may have changed one.
+ */
+export function deliveryRulesOf(policy: Policy): DeliveryRules {
+  if (policy.delivery_rules !== undefined) return policy.delivery_rules;
+  const { endpoint_defaults: format, readable_secrets, endpoint_events, unknown_types } = policy;
+  if (format?.body !== "data" || !format.svix_headers) return "standard";
+  const others = [readable_secrets, endpoint_events === false, unknown_types === "register"];
+  return others.filter(Boolean).length >= others.length - 1 ? "svix" : "standard";
+}
 
 export const partnerRow = z.object({
   id: id<PartnerId>(),

@@ -79,7 +79,7 @@ const FIELDS: [name: string, Field][] = Object.entries({
   ),
   effective_timeout_seconds: field(
     z.int().meta({ description: "The effective timeout." }),
-    (row) => timeoutMsOf(row) / SECOND_MS,
+    (row, { policy }) => timeoutMsOf(withPolicy(row, policy)) / SECOND_MS,
   ),
   effective_max_per_second: field(
     z.number().nullable().meta({

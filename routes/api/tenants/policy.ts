@@ -5,7 +5,12 @@ import { WHEN_ABSENT } from "../../../actors/accounts/tenants/policy.ts";
 import { MAX_ENDPOINTS_PER_TENANT } from "../../../lib/limits.ts";
 import { MAX_RATE } from "../../../lib/settings/rates.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import { MAX_EVENTS_DAYS, type Policy } from "../../../lib/store/rows/tenants.ts";
+import {
+  deliveryRules,
+  deliveryRulesOf,
+  MAX_EVENTS_DAYS,
+  type Policy,
+} from "../../../lib/store/rows/tenants.ts";
 import { TEXT_BYTES_MAX } from "../../../lib/text/text.ts";
 import { scopeDenied } from "../../server/scope.ts";
 
@@ -50,6 +55,11 @@ export const policyPatch = z.strictObject({
   endpoint_max_per_second: perSecond.nullish().meta({
     description: "The `max_per_second` of each of its endpoints that has none.",
   }),
+  delivery_rules: deliveryRules.optional().meta({
+    description:
+      "`svix`: its endpoints' default timeout is 30 s, 410 is an ordinary failure, `Retry-After` delays only " +
+      "that event, and retries end when an endpoint no longer subscribes. Default: `standard`.",
+  }),
   unknown_types: unknownTypes.optional().meta({
     description: "What happens to an event whose type is not registered. Null: the service's default.",
   }),
@@ -68,10 +78,15 @@ export const policyShown = z.object({
   endpoint_defaults: z.object(endpointDefaults.shape),
   endpoint_events: z.boolean(),
   endpoint_max_per_second: z.number().nullable(),
+  delivery_rules: deliveryRules,
   unknown_types: unknownTypes,
 });
 
-export const showPolicy = (policy: Policy): z.output<typeof policyShown> => ({ ...WHEN_ABSENT, ...policy });
+export const showPolicy = (policy: Policy): z.output<typeof policyShown> => ({
+  ...WHEN_ABSENT,
+  ...policy,
+  delivery_rules: deliveryRulesOf(policy),
+});
 
 /**
  * The limits protect the service from its tenants, so no tenant or partner sets them. Nor does a tenant make its own

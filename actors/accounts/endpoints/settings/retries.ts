@@ -67,7 +67,8 @@ export const retrySettings = {
   timeout_seconds: setting({
     label: "Timeout in seconds",
     given: z.int(TIMEOUT_RULE).min(1, TIMEOUT_RULE).max(MAX_TIMEOUT_S, TIMEOUT_RULE).nullable().meta({
-      description: "How long the receiver has to respond. Null: 15.",
+      description:
+        "How long the receiver has to respond. Null: 15, or 30 if the tenant's `delivery_rules` are `svix`.",
     }).optional(),
     ...column("timeout_seconds"),
     shown: z.int().nullable().meta({ description: "The endpoint's own timeout. Null: the default." }),

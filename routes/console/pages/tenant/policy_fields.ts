@@ -53,6 +53,12 @@ export const ENDPOINT_FIELDS: Record<string, PolicyField> = {
     hint:
       "Requests per second, for endpoints without their own limit: 0.5 is 30 per minute. Empty: no limit.",
   },
+  delivery_rules: {
+    label: "Delivery rules",
+    hint:
+      "As in Svix: a 30 s timeout, 410 and Retry-After affect only one event, and unsubscribing ends retries.",
+    choices: { standard: "Standard", svix: "As in Svix" },
+  },
   endpoint_events: {
     label: "Events about endpoints",
     hint: "Such as endpoint.failing. Endpoints of the partner and the platform get them either way.",
