@@ -16,7 +16,7 @@ import { eventRoutes } from "./api/events/routes.ts";
 import { exportRoutes } from "./api/export/routes.ts";
 import { keyRoutes } from "./api/api_keys.ts";
 import { listenRoutes } from "./api/listen.ts";
-import { documentOf } from "./api/openapi.ts";
+import { documentOf } from "./api/openapi/document.ts";
 import { mailRoutes } from "./mail/all.ts";
 import { orderRoutes } from "./api/order.ts";
 import { outboxRoutes } from "./api/outboxes/routes.ts";

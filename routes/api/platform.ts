@@ -12,7 +12,7 @@ import { TLS_FAILS_NOTE } from "../../lib/http/own_tls.ts";
 import type { DeadLetter } from "../../lib/store/rows/jobs.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { each, page, type PageDeps } from "../server/cursor.ts";
-import type { Document } from "./openapi.ts";
+import type { Document } from "./openapi/document.ts";
 import { JSON_TYPE } from "../server/stages/render.ts";
 import { keep, type Kept, PUBLIC } from "../server/kept.ts";
 import { instantShown, iso, listOf, listQuery } from "../server/schemas.ts";

@@ -9,7 +9,7 @@ import { Cache } from "../../lib/runtime/cache.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
 import { ENDPOINT_CACHE_MS } from "../../lib/store/rows/endpoints.ts";
-import type { Document } from "../api/openapi.ts";
+import type { Document } from "../api/openapi/document.ts";
 import { keep, type Kept, PUBLIC } from "../server/kept.ts";
 import { rebaseHtml, rebaseMarkdown } from "../server/paths/base_path.ts";
 import { type Reply, type Route, route, type Uses } from "../server/table.ts";

@@ -3,7 +3,7 @@
  * Code blocks with different labels that follow each other say the same thing: they become tabs.
  */
 import { Marked, Renderer, type Token, type Tokens } from "marked";
-import { operationId } from "../api/openapi.ts";
+import { operationId } from "../api/openapi/document.ts";
 import type { Method } from "../server/table.ts";
 
 /** A heading that names a route. */

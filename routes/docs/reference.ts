@@ -4,7 +4,7 @@
  */
 import { isMailType } from "../../actors/mail/types.ts";
 import { REFUSALS } from "../../lib/errors.ts";
-import { operationId } from "../api/openapi.ts";
+import { operationId } from "../api/openapi/document.ts";
 import { mailRoutes } from "../mail/all.ts";
 import { examplesOf, jsonText, type Operation } from "./examples.ts";
 import { anchorOf } from "./markdown.ts";

@@ -5,7 +5,7 @@
  */
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
-import type { Document } from "../api/openapi.ts";
+import type { Document } from "../api/openapi/document.ts";
 import type { Kept } from "../server/kept.ts";
 import { guideGroups } from "./guides.ts";
 import { referenceGroups } from "./reference.ts";

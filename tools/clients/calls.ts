@@ -2,7 +2,7 @@
 import { type ClientName, clientName, hasClientMethod } from "../../clients/names.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { allRoutes } from "../../routes/all.ts";
-import { documentOf } from "../../routes/api/openapi.ts";
+import { documentOf } from "../../routes/api/openapi/document.ts";
 import type { RouteConfig } from "../../routes/server/services.ts";
 
 export interface ClientCall extends ClientName {

@@ -1,7 +1,7 @@
 /** The routes, and their operations in the OpenAPI document, in the same order. */
 import { realTimers } from "../../../lib/runtime/ports.ts";
 import { allRoutes } from "../../../routes/all.ts";
-import { documentOf } from "../../../routes/api/openapi.ts";
+import { documentOf } from "../../../routes/api/openapi/document.ts";
 import type { RouteConfig } from "../../../routes/server/services.ts";
 import type { Operation } from "../../../routes/docs/examples.ts";
 

@@ -4,19 +4,41 @@
  * expressions into `pattern`.
  */
 import * as z from "zod";
-import type { EventType } from "../../actors/event_types/catalogue.ts";
-import { catalogue } from "../../actors/owner_kinds.ts";
-import { EVENT_TYPE_HEADER } from "../../lib/events/bare_body.ts";
-import { API_VERSION } from "../../lib/events/envelope.ts";
-import type { Timers } from "../../lib/runtime/ports.ts";
-import { pause } from "../../lib/runtime/waits.ts";
-import type { Success } from "../server/successes.ts";
-import type { Route } from "../server/table.ts";
+import { catalogue } from "../../../actors/owner_kinds.ts";
+import type { Timers } from "../../../lib/runtime/ports.ts";
+import { pause } from "../../../lib/runtime/waits.ts";
+import type { Success } from "../../server/successes.ts";
+import type { Route } from "../../server/table.ts";
+import { webhook } from "./built_in_events.ts";
+import { type Json, type Schema, schemaOf } from "./json_schema.ts";
+import { operationNames, withNames } from "./names.ts";
 
-type Json = Record<string, unknown>;
+/** By media type. */
+export type Content = Record<string, { schema?: Schema }>;
+
+export interface Parameter {
+  name: string;
+  in: "path" | "query" | "header";
+  required: boolean;
+  schema: Schema;
+}
+
+export interface Operation extends Json {
+  parameters: Parameter[];
+  requestBody?: { required: boolean; content: Content };
+  /** By status. */
+  responses: Record<string, Json & { content?: Content }>;
+}
+
+export interface OpenApi extends Json {
+  info: Json;
+  /** By path, then by method in lower case. */
+  paths: Record<string, Record<string, Operation>>;
+  components: Json & { schemas: Record<string, Schema> };
+}
 
 /** The document, made when it is first asked for. */
-export type Document = (timers: Timers) => Promise<Json>;
+export type Document = (timers: Timers) => Promise<OpenApi>;
 
 /** @param all returns every row of the API. @param version the release. */
 export function documentOf(
@@ -24,7 +46,7 @@ export function documentOf(
   version: string,
   serverUrl = "/",
 ): Document {
-  let made: Promise<Json> | null = null;
+  let made: Promise<OpenApi> | null = null;
   return (timers) => made ??= make(all(), version, serverUrl, timers);
 }
 
@@ -34,8 +56,8 @@ async function make(
   version: string,
   serverUrl: string,
   timers: Timers,
-): Promise<Json> {
-  const paths: Record<string, Json> = {}, webhooks: Json = {};
+): Promise<OpenApi> {
+  const paths: OpenApi["paths"] = {}, webhooks: Json = {};
   for (const row of routes) {
     (paths[row.path] ??= {})[row.method.toLowerCase()] = operation(row);
     await pause(0, timers);
@@ -95,7 +117,7 @@ const errorBody = z.object({
   }),
 });
 
-function operation(row: Route): Json {
+function operation(row: Route): Operation {
   const open = row.permission === "public";
   return {
     operationId: operationId(row),
@@ -121,10 +143,12 @@ function responseOf(
 ): Json {
   if (status === 304) return { description };
   const content: Json = Object.fromEntries(
-    row.produces.map((type) => [type, {}]),
+    row.produces.map((type) => [type, /^text\/|ndjson$/.test(type) ? { schema: { type: "string" } } : {}]),
   );
   if (response !== null) {
-    content["application/json"] = { schema: schemaOf(response, "output") };
+    content["application/json"] = {
+      schema: withNames(schemaOf(response, "output"), operationNames(row).result),
+    };
   }
   return {
     description,
@@ -140,8 +164,8 @@ export function operationId(row: Pick<Route, "method" | "path">): string {
   return `${row.method.toLowerCase()}${words}`;
 }
 
-function parametersOf(row: Route): Json[] {
-  const parameters: Json[] = [];
+function parametersOf(row: Route): Parameter[] {
+  const parameters: Parameter[] = [];
   for (const [name, schema] of Object.entries(row.params)) {
     parameters.push({
       name,
@@ -171,11 +195,13 @@ function parametersOf(row: Route): Json[] {
   return parameters;
 }
 
-function requestBody(row: Route): Json {
+function requestBody(row: Route): Pick<Operation, "requestBody"> {
   if (row.body === null && row.raw.length === 0) return {};
-  const content: Record<string, Json> = {};
+  const content: Content = {};
   if (row.body !== null) {
-    content["application/json"] = { schema: schemaOf(row.body, "input") };
+    content["application/json"] = {
+      schema: withNames(schemaOf(row.body, "input"), operationNames(row).request),
+    };
   }
   for (const type of row.raw) {
     content[type] = { schema: { type: "string", contentMediaType: type } };
@@ -186,101 +212,4 @@ function requestBody(row: Route): Json {
       content,
     },
   };
-}
-
-/** The request that a receiver of this event type gets. */
-function webhook(type: EventType): Json {
-  const mailbox = type.owner === "mailbox" || type.name === "identity.deleted";
-  const id = (prefix: string) => ({
-    type: "string",
-    pattern: `^${prefix}_[0-7][0-9A-HJKMNP-TV-Z]{25}$`,
-  });
-  const header = (name: string, description: string) => ({
-    name,
-    in: "header",
-    required: true,
-    description,
-    schema: { type: "string" },
-  });
-  return {
-    post: {
-      operationId: `on_${type.name.replace(/\W+/g, "_")}`,
-      tags: [type.owner],
-      summary: type.description,
-      security: [],
-      parameters: [
-        header(
-          "webhook-id",
-          "The event's id: the same on every attempt and replay.",
-        ),
-        header("webhook-timestamp", "Unix seconds of this attempt."),
-        header(
-          "webhook-signature",
-          "`v1,` and the base64 of HMAC-SHA256; two during a rotation's overlap.",
-        ),
-        {
-          ...header(
-            EVENT_TYPE_HEADER,
-            'Only with `body: "data"`, where the body is `data` alone. Not signed.',
-          ),
-          required: false,
-        },
-      ],
-      requestBody: {
-        required: true,
-        content: {
-          "application/json": {
-            schema: {
-              type: "object",
-              required: [
-                "id",
-                "type",
-                "api_version",
-                "occurred_at",
-                "tenant_id",
-                "identity_id",
-                "sequence",
-                "data",
-              ],
-              properties: {
-                id: id("evt"),
-                type: { const: type.name },
-                api_version: { const: API_VERSION },
-                occurred_at: { type: "string", format: "date-time" },
-                tenant_id: { ...id("ten"), type: ["string", "null"] },
-                identity_id: mailbox ? id("idn") : { type: "null" },
-                sequence: type.owner === "platform" ? { type: "null" } : { type: "integer", minimum: 1 },
-                data: {
-                  ...schemaOf(type.data, "output"),
-                  examples: [type.example],
-                },
-              },
-            },
-          },
-        },
-      },
-      responses: { "2XX": { description: "Received. The body is ignored." } },
-    },
-  };
-}
-
-/**
- * The JSON Schema of a zod schema. A schema that refers to itself becomes "any JSON", because its `$ref`
- * would lead nowhere in this document.
- */
-function schemaOf(schema: z.ZodType, io: "input" | "output"): Json {
-  const { $schema: _, $defs, ...made } = z.toJSONSchema(schema, {
-    io,
-    unrepresentable: "any",
-  }) as Json;
-  return ($defs === undefined ? made : withoutRefs(made)) as Json;
-}
-
-function withoutRefs(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(withoutRefs);
-  if (typeof value !== "object" || value === null) return value;
-  if ("$ref" in value) return {};
-  return Object.fromEntries(
-    Object.entries(value).map(([key, inner]) => [key, withoutRefs(inner)]),
-  );
 }
