@@ -17,6 +17,7 @@ import { exportRoutes } from "./api/export/routes.ts";
 import { keyRoutes } from "./api/api_keys.ts";
 import { listenRoutes } from "./api/listen.ts";
 import { documentOf } from "./api/openapi/document.ts";
+import { openApiRoutes } from "./api/openapi/routes.ts";
 import { mailRoutes } from "./mail/all.ts";
 import { orderRoutes } from "./api/order.ts";
 import { outboxRoutes } from "./api/outboxes/routes.ts";
@@ -86,7 +87,8 @@ export function allRoutes(config: RouteConfig): Route[] {
     ...docsRoutes(document, config.publicUrl?.basePath ?? ""),
     ...packageRoutes(config),
     ...doctorRoutes(config),
-    ...platformRoutes(config, document),
+    ...platformRoutes(config),
+    ...openApiRoutes(document),
   ];
   return all;
 }

@@ -4,7 +4,7 @@ import { eventChannels } from "../../lib/events/channels.ts";
 import { type ApiError, invalidRequest } from "../../lib/errors.ts";
 import { type JsonText, membersOf } from "../../lib/json/json.ts";
 import { givenId, idText, tenantRef } from "../../lib/json/id_schemas.ts";
-import { fieldErrors, validate } from "../../lib/json/validate.ts";
+import { fieldErrors, validateRequest } from "../../lib/json/validate.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../lib/events/type_names.ts";
 
 /** This limit counts characters. The actor checks the one that counts bytes. */
@@ -37,7 +37,7 @@ export type ParsedEvent = z.output<typeof sentEvent>;
 
 /** Validates one event. Its `data` stays the text that the producer wrote (O3). */
 export function parseEvent(json: JsonText): ParsedEvent | ApiError {
-  const result = validate(sentEvent, json.value);
+  const result = validateRequest(sentEvent, json.value);
   if (!result.success) {
     return invalidRequest(
       fieldErrors(result.error, "", sentEvent).map(({ path, message }) => ({

@@ -1,6 +1,7 @@
 /** Validates a value against a zod schema, and reports what is wrong as field errors with dotted paths. Pure. */
 import type * as z from "zod";
 import type { FieldError } from "../errors.ts";
+import { withoutAbsentNulls } from "./absent_nulls.ts";
 import { fieldsAt, suggestion } from "./meant_field.ts";
 import { validationMessage } from "./validation_messages.ts";
 
@@ -21,6 +22,14 @@ export function validate(schema: z.ZodType, value: unknown): z.ZodSafeParseResul
     if (result.success) throw error;
     return result;
   }
+}
+
+/** `validate` for a request, in which null means absent unless it has a meaning. A valid request is parsed only once. */
+export function validateRequest(schema: z.ZodType, value: unknown): z.ZodSafeParseResult<unknown> {
+  const result = validate(schema, value);
+  if (result.success) return result;
+  const stripped = withoutAbsentNulls(schema, value);
+  return stripped === value ? result : validate(schema, stripped);
 }
 
 /**

@@ -1,4 +1,4 @@
-/** Running the service: health, readiness, metrics, the OpenAPI document, dead letters. */
+/** Running the service: health, readiness, metrics, dead letters. */
 import * as z from "zod";
 import { auditWrites } from "../../actors/audit/write.ts";
 import { listDeadLetters } from "../../actors/delivery/operator/redrive.ts";
@@ -10,11 +10,7 @@ import { askedOnce, inTime } from "../../lib/runtime/waits.ts";
 import { NETWORK_RECHECK_WAIT_MS, type NetworkFault } from "../../lib/http/own_network.ts";
 import { TLS_FAILS_NOTE } from "../../lib/http/own_tls.ts";
 import type { DeadLetter } from "../../lib/store/rows/jobs.ts";
-import type { Timers } from "../../lib/runtime/ports.ts";
 import { each, page, type PageDeps } from "../server/cursor.ts";
-import type { Document } from "./openapi/document.ts";
-import { JSON_TYPE } from "../server/stages/render.ts";
-import { keep, type Kept, PUBLIC } from "../server/kept.ts";
 import { instantShown, iso, listOf, listQuery } from "../server/schemas.ts";
 import type { ReadyCheck, RouteConfig } from "../server/services.ts";
 import { idOf, type Route, route, type Uses } from "../server/table.ts";
@@ -75,10 +71,7 @@ function metricsRoute(open: boolean): Route<GaugeDeps> {
 
 type Needs = GaugeDeps & PageDeps & Uses<"ids" | "timers" | "guard" | "ready" | "deliveries">;
 
-export function platformRoutes(config: RouteConfig, document: Document): Route<Needs>[] {
-  let kept: Promise<Kept> | null = null;
-  const openApi = async (timers: Timers) =>
-    await keep(JSON_TYPE, JSON.stringify(await document(timers)), PUBLIC);
+export function platformRoutes(config: RouteConfig): Route<Needs>[] {
   return [
     route({
       method: "GET",
@@ -144,17 +137,6 @@ export function platformRoutes(config: RouteConfig, document: Document): Route<N
       },
     }),
     metricsRoute(config.metricsOpen),
-    route({
-      method: "GET",
-      path: "/openapi.json",
-      permission: "public",
-      scope: "any",
-      summary: "This OpenAPI document.",
-      produces: ["application/json"],
-      status: 200,
-      cached: true,
-      handler: async ({ services }) => ({ kept: await (kept ??= openApi(services.timers)) }),
-    }),
     route({
       method: "GET",
       path: "/v1/platform/dlq",

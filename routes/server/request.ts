@@ -5,7 +5,7 @@
 import { type FieldError, invalidRequest } from "../../lib/errors.ts";
 import { readingMs } from "../../lib/json/large.ts";
 import { suggestion } from "../../lib/json/meant_field.ts";
-import { fieldErrors, MAX_FIELD_ERRORS, validate } from "../../lib/json/validate.ts";
+import { fieldErrors, MAX_FIELD_ERRORS, validate, validateRequest } from "../../lib/json/validate.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import type { Body } from "./body.ts";
 import { validationMessage } from "../../lib/json/validation_messages.ts";
@@ -14,12 +14,12 @@ import { sameDayEnds } from "../../lib/time_input.ts";
 
 export const NO_BODY: Body = { bytes: new Uint8Array(0), json: null, raw: false };
 
-/** The JSON body as its schema returns it. A row without a schema takes no body, or an empty object. */
+/** The JSON body as its schema returns it. A row without a schema takes no body, null or an empty object. */
 export function parseBody(row: Route, body: Body, budget: Budget): Promise<unknown> | undefined {
   if (body.raw) return undefined;
   if (row.body === null) {
     const sent = body.json?.value;
-    if (sent === undefined) return undefined;
+    if (sent === undefined || sent === null) return undefined;
     const fields = typeof sent === "object" && sent !== null && !Array.isArray(sent)
       ? Object.keys(sent)
       : null;
@@ -28,9 +28,9 @@ export function parseBody(row: Route, body: Body, budget: Budget): Promise<unkno
     const unknown = fields.slice(0, MAX_FIELD_ERRORS);
     throw invalidRequest(unknown.map((name) => ({ path: name || "body", message: "is not a known field" })));
   }
-  const schema = row.body, sent = body.json === null ? {} : body.json.value;
+  const schema = row.body, sent = body.json?.value ?? {};
   return budget.run(readingMs(body.json?.parsedChars ?? 0), () => {
-    const result = validate(schema, sent);
+    const result = row.dialect ? validate(schema, sent) : validateRequest(schema, sent);
     if (result.success) return result.data;
     const errors = fieldErrors(result.error, "", schema);
     const fix = body.json === null ? "The request's body is empty. Send a JSON object." : undefined;

@@ -3,6 +3,7 @@ import * as z from "zod";
 import type { FieldError } from "../../errors.ts";
 import { MASK } from "../../http/auth/credentials.ts";
 import { unquote } from "../../text/text.ts";
+import { ONE_LINE } from "../../text/text_schemas.ts";
 import type { Credentials } from "../kind.ts";
 
 const MAX_KEY_CHARS = 256, MAX_SESSION_TOKEN_CHARS = 8_192;
@@ -20,7 +21,7 @@ export const credentialFields = z.object({
   access_key_id: pasted(MAX_KEY_CHARS).regex(VISIBLE_ASCII, ASCII_RULE).meta({
     description: "The id of the access key.",
   }),
-  secret_access_key: pasted(MAX_KEY_CHARS).regex(/^\P{Cc}*$/u, "must be one line").meta({
+  secret_access_key: pasted(MAX_KEY_CHARS).regex(ONE_LINE, "must be one line").meta({
     description: "The secret of the access key.",
   }),
   session_token: pasted(MAX_SESSION_TOKEN_CHARS).regex(VISIBLE_ASCII, ASCII_RULE).nullish().meta({

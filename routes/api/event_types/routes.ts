@@ -60,7 +60,9 @@ const scopeOfTenant = ({ id, partner_id }: TenantRow): TypeOwner => ({ tenant: i
 async function write(how: "put" | "patch", ctx: Change, owner: TypeOwner) {
   const { params: { name }, body, json, budget } = ctx, changes = new TypeChanges(ctx, owner);
   const written = json && await budget.run(cuttingMs(json.text.length), () => membersOf(json));
-  const [schema, example, schemas] = ["schema", "example", "schemas"].map((field) => written?.get(field));
+  const [schema, example, schemas] = (["schema", "example", "schemas"] as const).map((field) =>
+    body[field] === undefined ? undefined : written?.get(field)
+  );
   const { row, created, warnings } = await changes[how]({ ...body, name, schema, example, schemas });
   return {
     status: created ? 201 as const : 200 as const,

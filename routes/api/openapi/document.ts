@@ -24,6 +24,8 @@ export interface Parameter {
 }
 
 export interface Operation extends Json {
+  /** The fields of the response that a repeat of the request does not get. */
+  "x-shown-once"?: readonly string[];
   parameters: Parameter[];
   requestBody?: { required: boolean; content: Content };
   /** By status. */
@@ -124,6 +126,7 @@ function operation(row: Route): Operation {
     tags: [row.tag],
     summary: row.summary,
     ...(open ? { security: [] } : { "x-permission": row.permission }),
+    ...row.oneTime.length > 0 && { "x-shown-once": row.oneTime },
     parameters: parametersOf(row),
     ...requestBody(row),
     responses: {

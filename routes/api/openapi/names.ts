@@ -80,6 +80,7 @@ const NESTED: Readonly<Record<string, readonly string[]>> = {
   DestinationInput: ["EndpointCreate.destination", "EndpointUpdate.destination"],
   ErrorDetail: ["ErrorBody.error", "BatchResult.error"],
   EventCreate: ["SendEventsRequest.events"],
+  EventDelivery: ["EventSummary.delivery"],
   EventIds: ["Attempt.event"],
   EventReference: ["*.event"],
   FieldWarning: ["*.warnings"],
@@ -91,6 +92,7 @@ const NESTED: Readonly<Record<string, readonly string[]>> = {
   SharedBody: ["*.stored_with"],
   TlsInput: ["EndpointCreate.tls", "EndpointUpdate.tls"],
   TracedEvent: ["EventTrace.event"],
+  TransformationTrial: ["TryTransformationResult.results"],
   VerificationFailure: ["EndpointVerification.failure", "VerifyEndpointResult.failure"],
 };
 const NESTED_BY_PLACE: ReadonlyMap<string, string> = new Map(

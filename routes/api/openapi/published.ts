@@ -1,0 +1,34 @@
+/** `/openapi.json`: the full document, with what keeps a generated client from sending the fields that its caller left unset. */
+import type { Content, OpenApi } from "./document.ts";
+import { alternatives, hasFields, mapChildren, mapValues, type Schema } from "./json_schema.ts";
+
+export function publishedDocument(full: OpenApi): OpenApi {
+  const paths = mapValues(full.paths, (methods) =>
+    mapValues(methods, (operation) => {
+      const body = operation.requestBody;
+      return body
+        ? { ...operation, requestBody: { ...body, content: requestContent(body.content) } }
+        : operation;
+    }));
+  return { ...full, paths };
+}
+
+const requestContent = (content: Content): Content =>
+  mapValues(content, ({ schema }) => ({ schema: schema && requestSchema(schema) }));
+
+/** An event's `data` is sent as written, so null does not mean absent in it. */
+const requestSchema = (schema: Schema): Schema =>
+  mapChildren(schema, (child, field) => {
+    if (field === "data") return child;
+    const isOptional = field !== undefined && !schema.required?.includes(field);
+    return isOptional ? optionalField(requestSchema(child)) : requestSchema(child);
+  });
+
+/** The reasons stand at `omittedWhenUnset` in `components.ts`. */
+function optionalField(schema: Schema): Schema {
+  if (schema.type === "array" || schema.type === "object" && !hasFields(schema)) {
+    return { ...schema, type: [schema.type, "null"], "x-omitempty": true };
+  }
+  const takesNull = alternatives(schema).some(({ type }) => type === "null" || type === undefined);
+  return takesNull ? { ...schema, "x-omitempty": true } : schema;
+}
