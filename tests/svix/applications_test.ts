@@ -163,9 +163,8 @@ Deno.test(
       assert.equal((await api.fetch(new Request(`http://localhost${page}`))).status, 200, page);
     }
     for (const method of ["GET", "HEAD"]) {
-      for (const path of ["/api/v1/health", "/api/v1/health/ping/"]) {
-        succeeded(await api.call(method, path), 204);
-      }
+      succeeded(await api.call(method, "/api/v1/health"), 200);
+      succeeded(await api.call(method, "/api/v1/health/ping/"), 204);
     }
   }),
 );

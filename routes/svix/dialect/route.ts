@@ -6,6 +6,7 @@ import { svixCallerOf } from "../auth/caller.ts";
 import { corsHeaders } from "../auth/cors.ts";
 import { demandOfCaller } from "../auth/refusals.ts";
 import { svixErrorAnswer } from "./errors.ts";
+import { bodyFor, sdkOf } from "./sdks.ts";
 import { unsupportedRoute } from "./unsupported.ts";
 
 /**
@@ -38,5 +39,14 @@ export const SVIX: Dialect = {
 export const svixRoute: typeof route = (input) => inDialect(route(input));
 
 function inDialect<Needs>(row: Route<Needs>): Route<Needs> {
-  return { ...row, tag: "svix", body: row.body ?? z.unknown(), dialect: SVIX };
+  // Every SDK reads the same message, so the ingest path skips this step.
+  const handler = row.sendsEvents ? row.handler : adaptedToSdk(row);
+  return { ...row, tag: "svix", body: row.body ?? z.unknown(), dialect: SVIX, handler };
+}
+
+function adaptedToSdk({ handler, path }: Pick<Route, "handler" | "path">): Route["handler"] {
+  return async (ctx) => {
+    const reply = await handler(ctx), sdk = sdkOf(ctx.headers);
+    return sdk === null ? reply : { ...reply, body: bodyFor(sdk, path, reply.body) };
+  };
 }

@@ -129,7 +129,7 @@ export const endpointRoutes: Route<WriteContext["services"]>[] = [
       const { disabled, ...settings } = ctx.body;
       if (disabled || Object.keys(settings).length > 0) demandOfCaller(ctx.key, "webhooks:manage");
       const row = await update(ctx, await endpointOf(ctx), ctx.body, false), key = ctx.body.secret;
-      return { body: await showEndpoint(ctx, key ? await rotate(ctx, row, { key }) : row) };
+      return { body: await showEndpoint(ctx, key ? (await rotate(ctx, row, { key })).row : row) };
     },
   }),
   svixRoute({

@@ -7,6 +7,7 @@ import { HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Route } from "../../server/table.ts";
 import { svixRoute } from "../dialect/route.ts";
+import { readsRotatedSecret, sdkOf } from "../dialect/sdks.ts";
 import { endpointOf, ONE_ENDPOINT } from "./find.ts";
 import { secret } from "./input.ts";
 import type { WriteContext } from "./write.ts";
@@ -18,13 +19,15 @@ const rotation = z.object({
   gracePeriodSeconds: z.int().min(0).max(MAX_OVERLAP_HOURS * HOUR_S).nullish(),
 });
 
-export async function rotate(
+const secretOut = z.object({ key: z.string() });
+
+export function rotate(
   ctx: Pick<WriteContext, "key"> & { services: EndpointDeps },
   { id }: EndpointRow,
   { key, gracePeriodSeconds }: z.output<typeof rotation>,
-): Promise<EndpointRow> {
+): Promise<{ row: EndpointRow; secret: string }> {
   const hours = (gracePeriodSeconds ?? DEFAULT_OVERLAP_HOURS * HOUR_S) / HOUR_S;
-  return (await rotateSecret(ctx.services, id, hours, ctx.key, key ?? undefined)).row;
+  return rotateSecret(ctx.services, id, hours, ctx.key, key ?? undefined);
 }
 
 export const secretRoutes: Route<EndpointDeps>[] = [
@@ -34,7 +37,7 @@ export const secretRoutes: Route<EndpointDeps>[] = [
     path: "/api/v1/app/{tenant_id}/endpoint/{endpoint_id}/secret",
     permission: "webhooks:manage",
     summary: "Read an endpoint's signing secret, if the tenant's policy allows it. The read is audited.",
-    response: z.object({ key: z.string() }),
+    response: secretOut,
     status: 200,
     handler: async (ctx) => ({
       body: { key: await readSecret(ctx.services, (await endpointOf(ctx)).id, ctx.key) },
@@ -48,9 +51,10 @@ export const secretRoutes: Route<EndpointDeps>[] = [
     summary: "Replace the signing secret. The previous one also signs during the grace period.",
     body: rotation,
     status: 204,
+    otherSuccesses: { 200: { description: "For an SDK from 2.7 on: the new secret.", response: secretOut } },
     handler: async (ctx) => {
-      await rotate(ctx, await endpointOf(ctx), ctx.body);
-      return {};
+      const { secret: key } = await rotate(ctx, await endpointOf(ctx), ctx.body);
+      return readsRotatedSecret(sdkOf(ctx.headers)) ? { status: 200, body: { key } } : {};
     },
   }),
 ];

@@ -76,8 +76,8 @@ export function showWithTypes(row: EndpointRow, key: KeyRow, types: readonly str
   };
 }
 
-/** In ASCII, as a URI must be. A chat service's URL is masked for a key that may not change it. */
+/** Normalised, as in Svix. A chat service's URL is masked for a key that may not change it. */
 export function showUrl(row: EndpointRow, key: KeyRow): string {
   const url = seesWholeUrls(key) ? row.url : maskedUrl(row);
-  return /^[!-~]*$/.test(url) ? url : URL.parse(url)?.href ?? url;
+  return URL.parse(url)?.href ?? url;
 }

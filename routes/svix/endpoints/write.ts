@@ -13,10 +13,12 @@ import { createEndpoint, type EndpointPatch } from "../../../actors/accounts/end
 import { ApiError, invalidRequest } from "../../../lib/errors.ts";
 import { splitUserinfo } from "../../../lib/http/auth/userinfo.ts";
 import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
+import type { HeaderReader } from "../../../lib/listen/plain_messages.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import { type EndpointRow, MAX_ENDPOINT_TYPES } from "../../../lib/store/rows/endpoints.ts";
 import { type ChangeDeps, changeEndpoint } from "../../api/endpoints/change.ts";
 import { renamingFields } from "../dialect/errors.ts";
+import { sdkOf, urlFor } from "../dialect/sdks.ts";
 import { aliased, isSame } from "./aliases.ts";
 import { scopeOfApp } from "./find.ts";
 import type { EndpointFields, EndpointIn } from "./input.ts";
@@ -29,6 +31,7 @@ const MAX_NAMED_TYPES = 20;
 export interface WriteContext extends ShowContext {
   services: ChangeDeps & ShowContext["services"];
   budget: Budget;
+  headers: HeaderReader;
 }
 
 /** @throws ApiError 400, 409 for a uid that is taken, 422 at the application's limit */
@@ -78,7 +81,7 @@ export function update(
       };
     const patch: EndpointPatch = {
       ...unchanged,
-      ...body.url && body.url !== shown.url && movedTo(body.url, old),
+      ...body.url && body.url !== urlFor(sdkOf(ctx.headers), shown.url) && movedTo(body.url, old),
       ...uid !== shown.uid && { external_id: uid },
       ...description !== undefined && { description: description || null },
       ...disabled !== shown.disabled && { enabled: !disabled },

@@ -22,10 +22,9 @@ export function rowOf({ method, path }: Recorded): Route | undefined {
 /** What in a response differs from its row. */
 export function rowViolations(response: Recorded): string[] {
   const { status, text, contentType } = response, row = rowOf(response);
-  if (status < 400 && !row?.successes.some((success) => success.status === status)) {
-    return ["no row declares this status"];
-  }
-  const schema = status < 400 ? row!.response : status === 422 ? fieldErrors : otherError;
+  const success = row?.successes.find((success) => success.status === status);
+  if (status < 400 && !success) return ["no row declares this status"];
+  const schema = success ? success.response : status === 422 ? fieldErrors : otherError;
   if (schema === null) return text === "" ? [] : ["the row declares no body"];
   if (!contentType?.startsWith("application/json")) return [`the content type is ${contentType}`];
   const issues = schema.safeParse(JSON.parse(text)).error?.issues ?? [];

@@ -105,8 +105,9 @@ export const secretsAndHeaders: Scenario = async (session) => {
   const secret = `whsec_${btoa("a secret of thirty-two characters")}`, eventType = `${name}.example`;
   const { id } = await endpoint.create(app, { url, secret });
   assert.equal((await endpoint.getSecret(app, id)).key, secret);
-  await endpoint.rotateSecret(app, id, {});
+  const rotated = await endpoint.rotateSecret(app, id, {});
   const { key } = await endpoint.getSecret(app, id);
+  assert.deepEqual(rotated, endpoint.upsert ? { key } : undefined, "2.x returns the new secret");
   assert.notEqual(key, secret);
 
   const headers = { "X-Kept": "1", "X-Changed": "old", Authorization: "Bearer t" };
