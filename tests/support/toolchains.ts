@@ -16,6 +16,8 @@ export type Toolchain = "python" | "go" | "java";
 const cached = (path: string): string => join(cacheFolder(), path);
 
 export const PINNED_PYTHON: string = cached("python/bin/python");
+/** Python 3.9, the oldest that the client supports, without packages. */
+export const OLDEST_PYTHON: string = cached("python/oldest/bin/python");
 export const OPENAPI_GENERATOR_JAR: string = cached("java/openapi-generator-cli.jar");
 
 /** Options of a test or step that needs these parts. Without them it is ignored, and its name says why. */
