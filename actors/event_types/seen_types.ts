@@ -62,7 +62,15 @@ export async function sourcesOf(kv: Kv, scope: Scope): Promise<ScopeName[]> {
 
 /** The type of a name, as a scope sees it. */
 export async function typeSeen(kv: Kv, scope: Scope, name: string): Promise<SeenType | null> {
-  const sources = await sourcesOf(kv, scope);
+  return await typeAmong(kv, await sourcesOf(kv, scope), name);
+}
+
+/** The type of a name in the first of these scopes that has one. */
+export async function typeAmong(
+  kv: Kv,
+  sources: readonly ScopeName[],
+  name: string,
+): Promise<SeenType | null> {
   const rows = await getAll(kv, sources.map((whose) => eventKeys.eventType(whose, name)));
   for (const [i, entry] of rows.entries()) {
     const whose = sources[i]!, row = entry.value && await readType(kv, whose, entry);

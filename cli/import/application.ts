@@ -8,7 +8,7 @@ import { type ImportContext, write } from "./context.ts";
 import { differences, mergedMetadata, optional, required, singleLine } from "./fields.ts";
 import { Findings } from "./findings.ts";
 import type { Subject } from "./report.ts";
-import type { Tenants } from "./tenants.ts";
+import { importedWithAnotherKey, type Tenants } from "./tenants.ts";
 
 /** A tenant after its import. */
 export interface ImportedTenant {
@@ -53,13 +53,19 @@ export async function importTenant(
   if (here === undefined) {
     const { rate, ...fields } = wanted, slug = tenants.claimSlug(wanted.external_id ?? wanted.name, app.id);
     const policy = { ...SVIX_POLICY, endpoint_max_per_second: rate };
-    const created = await write(ctx, "POST", "/v1/tenants", { ...fields, slug, svix_id: app.id, policy });
+    const created = await writeTenant(ctx, "POST", "/v1/tenants", {
+      ...fields,
+      slug,
+      svix_id: app.id,
+      svix_token_digest: ctx.svix.organization?.tokenDigest,
+      policy,
+    });
     ctx.report.count("applications", "created");
     tenant = { id: created?.id ?? app.id, isNew: true, hasReadableSecrets: true };
   } else {
     const patch = patchOf(ctx, here, app, wanted, found), { policy = {}, ...others } = patch;
     const fields = [...Object.keys(others), ...Object.keys(policy).map((field) => `policy.${field}`)];
-    if (fields.length > 0) await write(ctx, "PATCH", `/v1/tenants/${here.id}`, patch);
+    if (fields.length > 0) await writeTenant(ctx, "PATCH", `/v1/tenants/${here.id}`, patch);
     ctx.report.compared("applications", subject, fields);
     tenant = {
       id: here.id,
@@ -69,6 +75,16 @@ export async function importTenant(
   }
   found.addTo(ctx.report, subject);
   return tenant;
+}
+
+/** @throws Refused that ends the import, if the service knows the application from an import with another key */
+async function writeTenant(ctx: ImportContext, method: string, path: string, body: Json): Promise<Json> {
+  try {
+    return await write(ctx, method, path, { ...body, ...ctx.options.separate && { separate: true } });
+  } catch (error) {
+    const isTwin = error instanceof Refused && (error.details as Json)?.imported_with_another_key;
+    throw isTwin && body.svix_id ? importedWithAnotherKey(body.svix_id) : error;
+  }
 }
 
 function wantedOf(app: Json, found: Findings): Wanted {
@@ -97,12 +113,15 @@ function patchOf(ctx: ImportContext, here: Json, app: Json, wanted: Wanted, foun
   }
   if (here.external_id !== null && here.external_id !== (app.uid ?? null) && here.external_id !== app.id) {
     const reason = `Its uid has changed in Svix, and stays ${here.external_id} here.`;
-    const fix = `Use its id, or delete the tenant ${here.id} and run the import again.`;
+    const fix = `Change it here too: PATCH /api/v1/app/${app.id} with ${JSON.stringify({ uid: app.uid })}.`;
     if (app.uid) found.problems.push({ reason, fix });
     else found.notes.push(reason);
   }
   const policy = { ...adoption, ...differences(here.policy, { endpoint_max_per_second: wanted.rate }) };
+  const { organization } = ctx.svix;
   return {
+    ...organization && organization.id !== here.svix_organization &&
+      { svix_token_digest: organization.tokenDigest },
     ...differences(here, {
       name: wanted.name,
       external_id: here.external_id ?? wanted.external_id,

@@ -17,8 +17,9 @@ export const importCommand: Command = {
   options: {
     url: { value: "URL", about: "Svix's API, as in your SDK's serverUrl (needed)" },
     ...secretOptions("token", "Svix's token for the organization or environment (needed)"),
-    "dry-run": { about: "change nothing, and report what a run would do" },
+    "dry-run": { about: "change nothing, and report what a run would do and what will differ" },
     adopt: { about: "merge an application into the tenant that has its uid, and give that Svix's policy" },
+    separate: { about: "make a second copy of applications that were imported with another key" },
     "enable-anyway": {
       value: "ID",
       about: "enable this endpoint (ep_…, or all) although a header, secret or feature of it is missing",
@@ -50,7 +51,12 @@ async function contextOf(line: Line): Promise<ImportContext> {
   return {
     svix: new SvixClient(serverUrl, token, { notice }),
     api: openApi(line, new RateLimitWaiter((text) => notice(`${text} ${RAISE_LIMIT}`))),
-    options: { dryRun, adopt: line.has("adopt"), enableAnyway: line.all("enable-anyway") },
+    options: {
+      dryRun,
+      adopt: line.has("adopt"),
+      separate: line.has("separate"),
+      enableAnyway: line.all("enable-anyway"),
+    },
     report: new Report(dryRun),
     notice,
   };

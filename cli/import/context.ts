@@ -9,6 +9,8 @@ export interface ImportOptions {
   dryRun: boolean;
   /** Gives Svix's policy to a tenant that has an application's uid and another policy. */
   adopt: boolean;
+  /** Copies applications that were imported with another key a second time. */
+  separate?: boolean;
   /** Svix's ids of endpoints that are enabled although they lack something, or `all`. */
   enableAnyway: readonly string[];
 }
@@ -35,6 +37,7 @@ const FATAL_CODES: ReadonlySet<string> = new Set([
   "rate_limited",
   "svix_token",
   "svix_down",
+  "imported_with_another_key",
 ]);
 
 /** A refusal that concerns one row, for the report. @throws the error itself if it ends the import */

@@ -1,5 +1,10 @@
 /** Imports the event types, and lets endpoints subscribe to archived ones as they do in Svix. */
-import { MAX_CUSTOM_TYPES, nameProblem } from "../../actors/event_types/custom_types.ts";
+import {
+  MAX_CUSTOM_TYPES,
+  MAX_DESCRIPTION_CHARS,
+  nameProblem,
+  shortened,
+} from "../../actors/event_types/custom_types.ts";
 import { catalogue } from "../../actors/owner_kinds.ts";
 import { definitionOf, eventTypeIn } from "../../routes/svix/event_types/schemas.ts";
 import { type Json, segment } from "../api.ts";
@@ -105,6 +110,9 @@ export class EventTypeImport {
         );
       }
     }
+    if (row.description?.length > MAX_DESCRIPTION_CHARS) {
+      report.note({ event_type: name }, `Its description is cut to ${MAX_DESCRIPTION_CHARS} characters.`);
+    }
     this.#isArchived.set(name, wanted.archived);
   }
 
@@ -131,7 +139,10 @@ const hasEnforcedSchema = ({ schema }: RegisteredType): boolean => exactCanonica
 
 /** @throws Refused */
 function bodyOf(row: Json): { archived: boolean } & Record<string, unknown> {
-  const input = required(eventTypeIn, { ...row, description: row.description ?? "" }, "event type");
+  const input = required(eventTypeIn, {
+    ...row,
+    description: shortened(String(row.description ?? ""), MAX_DESCRIPTION_CHARS),
+  }, "event type");
   const { description, archived, deprecated, group, feature_flags } = definitionOf(
     row.name,
     input,

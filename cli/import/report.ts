@@ -28,6 +28,15 @@ const TITLES: Record<Kind, string> = {
   endpoints: "Endpoints",
 };
 
+/** What differs from the defaults of Svix's server, whatever is imported. A dry run lists it. */
+const GENERAL_DIFFERENCES = [
+  "Retries follow PM_RETRY_SCHEDULE: by default 13 attempts in 72 hours, where Svix makes 8 in 28.",
+  "An endpoint is disabled after 100 failures in a row over at least a day, where Svix waits 5 days.",
+  "Messages are kept for PM_RETENTION_DAYS: by default 30 days, where Svix keeps payloads for 90.",
+  "Deliveries come from other addresses, with another User-Agent, and without secrets that were rotated out before the import.",
+  'The guide "Move from Svix" lists every difference.',
+];
+
 const noResults = (): Record<Result, number> => ({ created: 0, updated: 0, unchanged: 0, failed: 0 });
 
 export class Report {
@@ -39,6 +48,8 @@ export class Report {
   readonly updates: (Subject & { fields: string[] })[] = [];
   readonly notes: (Subject & { note: string })[] = [];
   readonly problems: (Subject & Problem)[] = [];
+  /** How much of Svix's recent traffic a dry run has checked. */
+  readonly sampled = { messages: 0, attempts: 0 };
   /** False until every application has had its turn. */
   isComplete = false;
 
@@ -77,6 +88,7 @@ export class Report {
       complete: this.isComplete,
       changed: this.hasChanges,
       ...this.counts,
+      ...this.isDryRun && { sampled: this.sampled, differences: GENERAL_DIFFERENCES },
       updates: sorted(this.updates),
       notes: sorted(this.notes),
       problems: sorted(this.problems),
@@ -91,12 +103,16 @@ export class Report {
     const [created, updated] = this.isDryRun ? ["to create", "to update"] : ["created", "updated"];
     return [
       ...section(this.isDryRun ? "To update" : "Updated", this.updates, ({ fields }) => fields.join(", ")),
+      ...this.isDryRun ? ["After the switch:", ...GENERAL_DIFFERENCES.map((text) => `  ${text}`), ""] : [],
       ...section("Notes", this.notes, ({ note }) => note),
       ...section("Problems", this.problems, ({ reason, fix }) => `${reason} ${fix}`),
       ...Object.entries(this.counts).map(([kind, n]) =>
         `${TITLES[kind as Kind]}: ${n.created} ${created}, ${n.updated} ${updated}, ` +
         `${n.unchanged} unchanged, ${n.failed} failed.`
       ),
+      ...this.isDryRun
+        ? [`Sampled in Svix: messages ${this.sampled.messages}, attempts ${this.sampled.attempts}.`]
+        : [],
       this.#conclusion(),
     ].map(onOneLine).join("\n");
   }

@@ -14,11 +14,12 @@ import { importEndpoints } from "./endpoints/application_endpoints.ts";
 import type { EndpointContext } from "./endpoints/endpoint.ts";
 import { UrlCheck } from "./endpoints/url_check.ts";
 import { EventTypeImport } from "./event_types.ts";
+import { forecastMessages } from "./forecast/forecast.ts";
 import { LeftBehind } from "./left_behind.ts";
 import type { Report, Subject } from "./report.ts";
 import { EndpointReader } from "./source/endpoint_details.ts";
 import { listApplications, listEndpoints, listEventTypes } from "./source/lists.ts";
-import { Tenants } from "./tenants.ts";
+import { importedWithAnotherKey, Tenants } from "./tenants.ts";
 
 /** Applications at once. */
 const CONCURRENCY = 4;
@@ -31,6 +32,8 @@ export async function runImport(ctx: ImportContext): Promise<void> {
   ctx.notice(`Reading ${ctx.svix.origin} …`);
   const apps = await listApplications(ctx.svix), typeRows = await listEventTypes(ctx.svix);
   if (apps.some(({ id }) => tenants.includes(id))) throw sameService();
+  const original = ctx.options.separate ? undefined : tenants.importedElsewhere(apps);
+  if (original !== undefined) throw importedWithAnotherKey(original.svix_id, original.partner_id);
   tenants.compareWith(apps);
   ctx.notice(`Found in Svix: event types ${typeRows.length}, applications ${apps.length}.`);
 
@@ -44,6 +47,7 @@ export async function runImport(ctx: ImportContext): Promise<void> {
       lastTurn = turn.start.then(() => promise);
       await importApplication(full, tenants, app, turn).finally(turn.end);
       await leftBehind.checkApplication(subjectOf(app.id, app.uid));
+      if (ctx.options.dryRun) await forecastMessages(ctx, subjectOf(app.id, app.uid), types.registered);
       if (++done < apps.length && realClock() - shownAt < PROGRESS_EVERY_MS) return;
       shownAt = realClock();
       ctx.notice(`Applications: ${done} of ${apps.length}.`);

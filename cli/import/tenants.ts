@@ -12,7 +12,7 @@ export class Tenants {
   missing: readonly Json[] = [];
 
   /** @param own those among which a new tenant's names must be unique */
-  constructor(all: readonly Json[], readonly own: readonly Json[]) {
+  constructor(readonly all: readonly Json[], readonly own: readonly Json[]) {
     this.#ids = new Set(all.map(({ id }) => id));
     this.#slugs = new Set(own.map(({ slug }) => slug));
     for (const tenant of own) {
@@ -30,6 +30,12 @@ export class Tenants {
   compareWith(apps: readonly Json[]): void {
     const inSvix = new Set(apps.map(({ id }) => id));
     this.missing = this.own.filter(({ svix_id }) => svix_id !== null && !inSvix.has(svix_id));
+  }
+
+  /** A partner's tenant that is one of these applications, while this key has no copy. Only a platform key sees it. */
+  importedElsewhere(apps: readonly Json[]): Json | undefined {
+    const lacking = new Set(apps.map(({ id }) => id).filter((id) => this.named(id) === undefined));
+    return this.all.find(({ svix_id }) => lacking.has(svix_id));
   }
 
   /** By `external_id` or `svix_id`. */
@@ -50,6 +56,15 @@ export class Tenants {
     return slug;
   }
 }
+
+export const importedWithAnotherKey = (appId: string, partner?: string): Refused =>
+  new Refused(
+    "imported_with_another_key",
+    `Cannot import: ${appId} was imported before with ${
+      partner ? `a key of the partner ${partner}` : "another key"
+    }.`,
+    "Set PM_API_KEY to that key. For a second copy pass --separate: Svix's tokens cannot tell the two apart.",
+  );
 
 /** Null for a platform key. It lists the partners' tenants too, but does not find them by name. */
 async function partnerOfKey(api: Api, tenants: readonly Json[]): Promise<string | null> {

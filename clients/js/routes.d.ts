@@ -550,6 +550,8 @@ export type Tenant = {
   name: string;
   /** Its id in the Svix that it was imported from. */
   svix_id: string | null;
+  /** The Svix organization that its import named, if any. */
+  svix_organization?: string;
   metadata: Record<string, string>;
   policy: {
     webhook_text_bytes: number;
@@ -655,6 +657,8 @@ export type Webhook = {
   external_id: string | null;
   /** Its id in the Svix that it was imported from. */
   svix_id: string | null;
+  /** The `version` that Svix's API shows. */
+  svix_version: number;
   metadata: Record<string, string>;
   /** A chat service's URL is a credential. For a key that may not change the endpoint it ends in `***`. */
   url: string;
@@ -1229,12 +1233,16 @@ export type PortalOption = {
 export type TenantCreate = {
   slug: string;
   name: string;
-  /** Your own id of the tenant. It works wherever the tenant's id does, and never changes. A new one must not start or end with white space, nor hold an invisible character. */
+  /** Your own id of the tenant. It works wherever the tenant's id does, and `/v1` never changes it. A new one must not start or end with white space, nor hold an invisible character. */
   external_id?: string;
   /** The partner that it belongs to. It cannot be changed. Default: the calling key's partner, if any. A platform key names a partner's tenant by its `ten_` id, not by `external_id`. */
   partner_id?: string;
   /** Its id in the Svix that it is imported from. It names the tenant like `external_id`, and never changes. */
   svix_id?: string;
+  /** Set by `pmail import svix`, so that the organization's tokens find the tenant. It is never shown. */
+  svix_token_digest?: string;
+  /** Accept its names although an application that was imported from Svix with another key has them. */
+  separate?: boolean;
   metadata?: Record<string, string> | null;
   policy?: {
     webhook_text_bytes?: number;
@@ -1370,6 +1378,8 @@ export type WebhookCreateAnswer = {
   external_id: string | null;
   /** Its id in the Svix that it was imported from. */
   svix_id: string | null;
+  /** The `version` that Svix's API shows. */
+  svix_version: number;
   metadata: Record<string, string>;
   /** A chat service's URL is a credential. For a key that may not change the endpoint it ends in `***`. */
   url: string;
@@ -1681,6 +1691,8 @@ export type WebhookCreate = {
   svix_id?: string | null;
   /** False creates it disabled. Default: true. */
   enabled?: boolean;
+  /** The `version` that Svix's API shows. It has no effect. */
+  svix_version?: number;
   identity_ids?: Array<string> | null;
   /** Only events with one of these channels are sent. Null: events with any channel or none. */
   channels?: Array<string> | null;
@@ -2234,6 +2246,10 @@ export type TenantPut = {
   name?: string;
   /** Its id in the Svix that it is imported from. It names the tenant like `external_id`, and never changes. */
   svix_id?: string;
+  /** Set by `pmail import svix`, so that the organization's tokens find the tenant. It is never shown. */
+  svix_token_digest?: string;
+  /** Accept its names although an application that was imported from Svix with another key has them. */
+  separate?: boolean;
   metadata?: Record<string, string> | null;
   policy?: {
     webhook_text_bytes?: number;
@@ -2279,6 +2295,8 @@ export type TenantPutAnswer = {
   name: string;
   /** Its id in the Svix that it was imported from. */
   svix_id: string | null;
+  /** The Svix organization that its import named, if any. */
+  svix_organization?: string;
   metadata: Record<string, string>;
   policy: {
     webhook_text_bytes: number;
@@ -2323,10 +2341,14 @@ export type TenantPutAnswer = {
 
 export type TenantUpdate = {
   name?: string;
-  /** Your own id of the tenant. It works wherever the tenant's id does, and never changes. A new one must not start or end with white space, nor hold an invisible character. */
+  /** Your own id of the tenant. It works wherever the tenant's id does, and `/v1` never changes it. A new one must not start or end with white space, nor hold an invisible character. */
   external_id?: string;
   /** Its id in the Svix that it is imported from. It names the tenant like `external_id`, and never changes. */
   svix_id?: string;
+  /** Set by `pmail import svix`, so that the organization's tokens find the tenant. It is never shown. */
+  svix_token_digest?: string;
+  /** Accept its names although an application that was imported from Svix with another key has them. */
+  separate?: boolean;
   metadata?: Record<string, string> | null;
   policy?: {
     webhook_text_bytes?: number;
@@ -2483,6 +2505,8 @@ export type WebhookUpdate = {
   external_id?: string | null;
   /** Your own notes, never sent to the receiver. It replaces all of them; null and `{}` remove them. */
   metadata?: Record<string, string> | null;
+  /** The `version` that Svix's API shows. It has no effect. */
+  svix_version?: number;
   identity_ids?: Array<string> | null;
   /** Only events with one of these channels are sent. Null: events with any channel or none. */
   channels?: Array<string> | null;
@@ -2575,6 +2599,8 @@ export type WebhookUpdateAnswer = {
   external_id: string | null;
   /** Its id in the Svix that it was imported from. */
   svix_id: string | null;
+  /** The `version` that Svix's API shows. */
+  svix_version: number;
   metadata: Record<string, string>;
   /** A chat service's URL is a credential. For a key that may not change the endpoint it ends in `***`. */
   url: string;
@@ -2810,6 +2836,8 @@ export type WebhookRotateSecretAnswer = {
   external_id: string | null;
   /** Its id in the Svix that it was imported from. */
   svix_id: string | null;
+  /** The `version` that Svix's API shows. */
+  svix_version: number;
   metadata: Record<string, string>;
   /** A chat service's URL is a credential. For a key that may not change the endpoint it ends in `***`. */
   url: string;

@@ -1,7 +1,7 @@
 /**
  * Headers that may never be an endpoint's own. Pure.
  *
- * Many servers read `_` in a name as `-`, so both spellings are one name here. A prefix of ordinary words, such as
+ * Many servers read `_` or `.` in a name as `-`, so these spellings are one name here. A prefix of ordinary words, such as
  * `x-remote-`, is denied only where something gives the name a meaning: `x-remote-user` is, `x-remote-token` is not.
  */
 
@@ -113,7 +113,7 @@ const BEGINNINGS = ALL.filter((name) => name.endsWith("*")).map((name) => name.s
 
 /** Whether a header may never be an endpoint's own. `name` in any case. */
 export function isDenied(name: string): boolean {
-  const lower = name.toLowerCase(), plain = lower.replaceAll("_", "-");
+  const lower = name.toLowerCase(), plain = lower.replace(/[_.]/g, "-");
   return RESERVED.test(lower) || NAMES.has(plain) ||
     BEGINNINGS.some((beginning) => plain.startsWith(beginning));
 }

@@ -23,8 +23,8 @@ export const OUTPUT_LIMITS: HeaderLimits = { valueChars: 1_024, totalChars: 4_09
 
 export type EndpointHeaders = Record<string, string>;
 
-/** Narrower than a token of RFC 9110, which would let `__proto__` and punctuation through. */
-const NAME = /^[a-z][a-z0-9_-]*$/;
+/** Narrower than a token of RFC 9110, which would let `__proto__` and any punctuation through. */
+const NAME = /^[a-z][a-z0-9_.-]*$/;
 /**
  * Visible ASCII with spaces inside. A line break would start another header. A tab, or a space at the
  * edge, may change on the way.
@@ -61,7 +61,7 @@ export function checkHeaders(headers: EndpointHeaders, limits = STATIC_LIMITS): 
 /** Why no endpoint may have a header of this name; null when it may. In lower case. */
 export function nameFault(name: string): string | null {
   if (name.length > MAX_HEADER_NAME_CHARS) return `its name is over ${MAX_HEADER_NAME_CHARS} characters`;
-  if (!NAME.test(name)) return "its name must be letters, digits, - and _, and start with a letter";
+  if (!NAME.test(name)) return "its name must be letters, digits, dots, - and _, and start with a letter";
   return isDenied(name) ? "is reserved for the delivery itself and for proxies" : null;
 }
 

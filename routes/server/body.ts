@@ -3,11 +3,12 @@
  * counted while they arrive, and the rest of a body over the limit is not read. Throws 413, 415 or 400.
  */
 import { ApiError, invalidRequest } from "../../lib/errors.ts";
+import { readWithPayloads } from "../../lib/json/opaque_payload.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { type JsonText, malformed } from "../../lib/json/json.ts";
 import { decodeText } from "../../lib/json/encoding.ts";
 import { type ItemList, readItems } from "../../lib/json/items.ts";
-import { readLargeJson, type Run } from "../../lib/json/large.ts";
+import type { Run } from "../../lib/json/large.ts";
 import type { PayloadPlace } from "../../lib/json/reader/payloads.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import type { BodyRoom } from "../../lib/runtime/fair/body_memory.ts";
@@ -86,7 +87,7 @@ export async function readBody(
   if (items !== undefined) {
     return { bytes, ...await readItems(text, items, inPieces, newRun, payloads), raw: false };
   }
-  return { bytes, json: await readLargeJson(text, inPieces, newRun, payloads), raw: false };
+  return { bytes, json: await readWithPayloads(text, inPieces, newRun, payloads), raw: false };
 }
 
 /** The bare media type in lower case; "" when there is none. Refuses any Content-Encoding. */

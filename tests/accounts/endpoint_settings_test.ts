@@ -34,6 +34,7 @@ const SAMPLES: Record<string, [value: unknown, text?: string]> = {
   external_id: ["billing"],
   metadata: [{ plan: "pro" }],
   svix_id: ["ep_1"],
+  svix_version: [2, 3],
   channels: [["eu", "us"], "eu, us"],
   filter: [{ amount: 1 }],
   description: ["Orders", "Orders"],

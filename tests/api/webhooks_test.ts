@@ -47,6 +47,7 @@ Deno.test(
       id: shown.id,
       external_id: null,
       svix_id: null,
+      svix_version: 1,
       metadata: {},
       scope: "tenant",
       tenant_id: p.tenant,

@@ -48,7 +48,7 @@ Deno.test(
 );
 
 Deno.test(
-  "PUT creates or resets an application, PATCH keeps what is absent, and a uid stays",
+  "PUT creates or resets an application, PATCH keeps what is absent, and an absent uid stays",
   withSvixApi(async (api) => {
     const full = { name: "A", metadata: { a: "1" }, throttleRate: 9 };
     const app = succeeded(await api.svix("PUT", "/app/acme", full), 201);
@@ -58,9 +58,6 @@ Deno.test(
     assert.equal(oneNameChanged.throttleRate, 20);
     const reset = succeeded(await api.svix("PUT", `/app/${app.id}`, { name: "C" }));
     assert.deepEqual([reset.uid, reset.metadata, reset.throttleRate], ["acme", {}, null]);
-    for (const uid of ["other", null]) {
-      assert.deepEqual(invalidFields(await api.svix("PATCH", "/app/acme", { uid })), ["body.uid"]);
-    }
   }),
 );
 

@@ -28,7 +28,8 @@ import {
 } from "../../outbox/platform/platform_event.ts";
 import { builtInUseWrites, takenNames } from "../../event_types/built_in_names.ts";
 import { partnerChanges, tenantChanges } from "../audit/fields.ts";
-import { claimNames, namesakesOf, taken } from "./claim_names.ts";
+import { refuseTwin } from "../imports/twins.ts";
+import { claimNames, namesakesOf, releaseExternalId, taken } from "./claim_names.ts";
 import { changedFields, DEFAULT_POLICY, newPolicy, patchedPolicy, type PolicyPatch } from "./policy.ts";
 import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
@@ -143,6 +144,9 @@ export interface NewTenant {
   external_id?: ExternalId | undefined;
   /** A second name, in the same namespace. */
   svix_id?: ExternalId | undefined;
+  svix_token_digest?: string | undefined;
+  /** True: it is meant to stand beside an application of its name that was imported with another key. */
+  separate?: boolean | undefined;
   metadata?: Metadata | null | undefined;
   /** Where the request has that id, for errors. Default: `external_id`. */
   idPath?: string;
@@ -173,6 +177,7 @@ export async function createTenant(d: TenancyDeps, input: NewTenant, by: By): Pr
       partner_id: partner,
       ...external !== undefined && { external_id: external },
       ...input.svix_id !== undefined && { svix_id: input.svix_id },
+      ...input.svix_token_digest !== undefined && { svix_token_digest: input.svix_token_digest },
       ...metadata && { metadata },
       slug,
       name: input.name ?? external!,
@@ -180,6 +185,7 @@ export async function createTenant(d: TenancyDeps, input: NewTenant, by: By): Pr
       created_at: now,
       updated_at: now,
     };
+    if (!input.separate) await refuseTwin(d.kv, row, null, input.idPath);
     const checks: Check[] = [{ key: slugKey, versionstamp: null }, ...names.checks];
     const writes: Write[] = [
       setRow(tenantKeys.tenant(id), row),
@@ -204,7 +210,10 @@ export async function createTenant(d: TenancyDeps, input: NewTenant, by: By): Pr
   });
 }
 
-export type TenantPatch = Pick<NewTenant, "name" | "policy" | "external_id" | "svix_id" | "metadata">;
+export interface TenantPatch extends Omit<NewTenant, "slug" | "partner"> {
+  /** Frees its `external_id`. The patch may give it another one. */
+  releasesExternalId?: boolean;
+}
 
 /**
  * Changes a tenant. A changed policy raises `policy_version` and sends
@@ -221,8 +230,10 @@ export async function updateTenant(
   const updated = await change(d.committer, id, async () => {
     const { value: old, versionstamp } = await d.kv.get(tenantKeys.tenant(id));
     if (old === null) throw notFound("tenant");
+    const released = patch.releasesExternalId ? releaseExternalId(old, patch, d.schema) : null;
     const row: TenantRow = {
-      ...old,
+      ...released?.tenant ?? old,
+      ...patch.svix_token_digest !== undefined && { svix_token_digest: patch.svix_token_digest },
       ...patch.external_id !== undefined && { external_id: patch.external_id },
       ...patch.svix_id !== undefined && { svix_id: patch.svix_id },
       name: patch.name ?? old.name,
@@ -239,10 +250,11 @@ export async function updateTenant(
     }
     if (patch.metadata !== undefined) row.metadata = storedMetadata(patch.metadata);
     if (row.metadata === undefined) delete row.metadata;
-    const called = await claimNames(d.kv, old, patch);
+    const called = await claimNames(d.kv, released?.tenant ?? old, patch, patch.idPath);
+    if (!patch.separate) await refuseTwin(d.kv, row, old, patch.idPath);
     const fields = changedFields(old.policy, row.policy);
     const sameNames = row.name === old.name && row.external_id === old.external_id &&
-      row.svix_id === old.svix_id;
+      row.svix_id === old.svix_id && row.svix_token_digest === old.svix_token_digest;
     if (sameNames && fields.length === 0 && sameMetadata(row.metadata, old.metadata)) {
       return { unit: null, result: { row: old, event: null } };
     }
@@ -257,6 +269,7 @@ export async function updateTenant(
         subject: id,
         changes: tenantChanges(old, row),
       }),
+      ...released?.writes ?? [],
       ...called.writes,
     ];
     // An application's type of this name must neither block the change nor be confused with its event.

@@ -2,8 +2,9 @@
  * Tenants by what an application calls its customers: `customer_42` beside `ten_01K6…`.
  *
  * Such a name is unique among the tenants of a partner, or among those of no partner, and nobody else can ask for
- * it. So a platform key names its own customers by it, and those of its partners by `ten_…`. It moves to
- * another tenant only when its tenant is deleted, so requests that bring events use what was found before.
+ * it. So a platform key names its own customers by it, and those of its partners by `ten_…`. On `/api/v1`
+ * it may also have a view of the partners' imports (`imports/import_view.ts`). Requests that bring events use what was
+ * found before, as long as the cached row of that tenant has the name.
  */
 import { ApiError, notFound } from "../../../lib/errors.ts";
 import { parseExternalId, parseId, type TenantId } from "../../../lib/ids.ts";
@@ -12,10 +13,14 @@ import { type Scope, tenantKeys, type TenantRow } from "../../../lib/store/rows/
 import { ulidOfSvixId } from "../../../lib/svix_ids.ts";
 import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import type { Owners } from "../../outbox/owner.ts";
+import { importViewOf } from "../imports/import_view.ts";
 import { partnerOf, type Principal } from "../principal.ts";
 import { createTenant, type NewTenant, slugOf, type TenancyDeps, tenantOf } from "./tenancy.ts";
 
-type TenantSettings = Pick<NewTenant, "name" | "policy" | "svix_id" | "metadata">;
+type TenantSettings = Pick<
+  NewTenant,
+  "name" | "policy" | "svix_id" | "svix_token_digest" | "separate" | "metadata"
+>;
 
 const MAX_KEPT = 50_000;
 
@@ -46,6 +51,12 @@ export function makeTenantNames(
 ): TenantNames {
   const kept = makeLru<string, TenantId>(fitted(MAX_KEPT, d));
 
+  const cachedTenant = (id: TenantId): Promise<TenantRow | null> =>
+    d.owners.tenantOf(id).catch((error) => {
+      if (error instanceof ApiError && error.status === 404) return null;
+      throw error;
+    });
+
   async function idOf(by: Principal, named: string, mayBeCached = false): Promise<TenantId> {
     const { scope } = by, external = parseExternalId(named);
     if (external === null) return named as TenantId;
@@ -55,10 +66,14 @@ export function makeTenantNames(
       const own = await d.owners.tenantOf(scope.tenant);
       return own.external_id === external || own.svix_id === external ? own.id : named as TenantId;
     }
-    const row = tenantKeys.tenantExternal(scope, external), name = row.join(" ");
+    const row = tenantKeys.tenantExternal(scope, external), view = importViewOf(by.key);
+    const name = view === undefined ? row.join(" ") : `${view.serial} ${external}`;
     const known = mayBeCached ? kept.get(name) : undefined;
-    if (known !== undefined) return known;
-    const { value } = await d.kv.get(row);
+    if (known !== undefined) {
+      const tenant = await cachedTenant(known);
+      if (tenant?.external_id === external || tenant?.svix_id === external) return known;
+    }
+    const value = view === undefined ? (await d.kv.get(row)).value : await view.find(d.kv, external);
     if (value === null) kept.delete(name);
     else kept.set(name, value);
     return value ?? named as TenantId;
@@ -68,10 +83,7 @@ export function makeTenantNames(
   async function reached(scope: Scope, ulid: string): Promise<TenantId | null> {
     const id = `ten_${ulid}` as TenantId;
     if (scope.level === "tenant") return scope.tenant === id ? id : null;
-    const tenant = await d.owners.tenantOf(id).catch((error) => {
-      if (error instanceof ApiError && error.status === 404) return null;
-      throw error;
-    });
+    const tenant = await cachedTenant(id);
     return tenant !== null && (scope.level === "platform" || tenant.partner_id === scope.partner) ? id : null;
   }
 

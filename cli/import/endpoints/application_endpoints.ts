@@ -7,6 +7,7 @@ import type { Json } from "../../api.ts";
 import { Refused } from "../../command.ts";
 import type { ImportedTenant } from "../application.ts";
 import { problemOf, write } from "../context.ts";
+import { forecastAttempts } from "../forecast/forecast.ts";
 import type { Subject } from "../report.ts";
 import { type Destination, type EndpointContext, importEndpoint } from "./endpoint.ts";
 import { urlFixOf } from "./url_check.ts";
@@ -38,6 +39,7 @@ export async function importEndpoints(
   }
   for (const row of rows) {
     await importOrReport(ctx, to, subjectOf(app, row), row, imported.get(row.id));
+    if (ctx.options.dryRun && !row.disabled) await forecastAttempts(ctx, subjectOf(app, row));
   }
 }
 

@@ -2,6 +2,7 @@
 import { isSameOrigin } from "../../../actors/accounts/endpoints/credentials/url_credentials.ts";
 import { splitUserinfo } from "../../../lib/http/auth/userinfo.ts";
 import type { EndpointHeaders } from "../../../lib/http/endpoint_headers.ts";
+import { hasAuthorization } from "../../../routes/svix/endpoints/input.ts";
 import type { Json } from "../../api.ts";
 import { differences, mergedMetadata } from "../fields.ts";
 import { type Findings, shellWord } from "../findings.ts";
@@ -51,7 +52,7 @@ export function patchOf(comparison: Comparison, found: Findings): Json {
 
 const keepsBasicAuth = ({ here, wanted: { url }, headerNames }: Comparison): boolean =>
   here.auth?.type === "basic" && splitUserinfo(url) === null && isSameOrigin(url, here.url) &&
-  !headerNames.some((name) => name.toLowerCase() === "authorization");
+  !hasAuthorization(headerNames);
 
 /** `user:password@` is stored as credentials, and goes with the URL's origin. */
 function urlChange({ here, wanted: { url }, isSvixNewer }: Comparison): object {
@@ -68,7 +69,9 @@ function headerChanges(comparison: Comparison, found: Findings): object {
   const inSvix = new Set(
     (isMoved ? Object.keys(wanted.headers) : headerNames).map((name) => name.toLowerCase()),
   );
-  const others = Object.keys(here.headers).filter((name) => !inSvix.has(name));
+  // The URL's password counts again when the header that overrode it is removed in Svix.
+  const replaced = splitUserinfo(wanted.url) !== null && here.headers.authorization ? ["authorization"] : [];
+  const others = Object.keys(here.headers).filter((name) => !inSvix.has(name) && !replaced.includes(name));
   if (others.length > 0) {
     const remove = updateCommand(here, others.map((name) => `--remove-header ${shellWord(name)}`).join(" "));
     found.notes.push(
@@ -82,6 +85,6 @@ function headerChanges(comparison: Comparison, found: Findings): object {
     if (!Object.hasOwn(here.headers, name)) return true;
     return Object.hasOwn(headersHere, name) ? headersHere[name] !== value : isSvixNewer || isMoved;
   });
-  const changes = [...changed, ...isMoved ? others.map((name) => [name, null]) : []];
+  const changes = [...changed, ...[...replaced, ...isMoved ? others : []].map((name) => [name, null])];
   return changes.length === 0 ? {} : { header_changes: Object.fromEntries(changes) };
 }

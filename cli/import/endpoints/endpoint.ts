@@ -1,5 +1,6 @@
 /** Creates or updates one endpoint. */
 import { MAX_ENDPOINTS_PER_TENANT } from "../../../lib/limits.ts";
+import { realNow } from "../../../lib/runtime/ports.ts";
 import type { Json } from "../../api.ts";
 import { Refused } from "../../command.ts";
 import type { ImportedTenant } from "../application.ts";
@@ -10,7 +11,8 @@ import type { Subject } from "../report.ts";
 import type { EndpointDetails, EndpointReader } from "../source/endpoint_details.ts";
 import { patchOf } from "./changes.ts";
 import { gapsOf, WEBHOOK_ID } from "./gaps.ts";
-import { translate, type WantedEndpoint } from "./translate.ts";
+import { rotationNote } from "./rotation.ts";
+import { hasOverriddenPassword, headerNamesOf, translate, type WantedEndpoint } from "./translate.ts";
 import type { UrlCheck } from "./url_check.ts";
 
 /** Room above its imported endpoints for a tenant whose limit is raised. */
@@ -76,6 +78,8 @@ export async function importEndpoint(ctx: EndpointContext, to: Destination, job:
       });
     }
   }
+  const rotation = rotationNote(row, realNow());
+  if (rotation !== null) found.notes.push(withId(rotation));
   found.addTo(ctx.report, subject);
 }
 
@@ -140,9 +144,10 @@ async function update(
     here,
     wanted,
     headersHere: comparesHeaders ? (await ctx.api.call("GET", `${path}/headers`)).headers : {},
-    headerNames: [...Object.keys(details.headers?.headers ?? {}), ...details.headers?.sensitive ?? []],
+    headerNames: headerNamesOf(details),
     isSvixNewer: Date.parse(row.updatedAt) > Date.parse(here.updated_at),
   }, found);
+  if (hasOverriddenPassword(here, row, wanted)) patch.auth = null;
   if (!hasReadableSecrets) {
     found.problems.push({
       reason: "Cannot tell whether its secret has changed: the tenant's secrets are not readable.",

@@ -9,7 +9,7 @@ import type { Json } from "../../api.ts";
 import { shellWord } from "../findings.ts";
 import type { Problem } from "../report.ts";
 import type { EndpointDetails, Feature } from "../source/endpoint_details.ts";
-import { splitHeaders, type WantedEndpoint } from "./translate.ts";
+import { hasOverriddenPassword, splitHeaders, type WantedEndpoint } from "./translate.ts";
 
 /** Stands for our id of the endpoint in a `fix`, until it has one. */
 export const WEBHOOK_ID = "WEBHOOK_ID";
@@ -53,18 +53,23 @@ export const gapsOf = (input: GapInput): Problem[] => [
 
 function secretGaps({ details: { secret }, wanted }: GapInput): Problem[] {
   if (wanted.secret !== undefined) return [];
+  const isAsymmetric = /^wh[sp]k1?_/.test(secret ?? "");
   const cause = secret === null
     ? "Svix does not show its secret to this token"
-    : /^wh[sp]k1?_/.test(secret)
+    : isAsymmetric
     ? "It signs with an asymmetric (Ed25519) key, which cannot be imported"
     : "Its secret is not 24 to 75 bytes in base64";
   return [{
     reason: `${cause}, so it has another secret here (pmail webhooks secret ${WEBHOOK_ID}).`,
-    fix: secret === null ? "Use a token that may read secrets" : "Rotate it to a whsec_ secret in Svix",
+    fix: secret === null
+      ? "Use a token that may read secrets"
+      : `Rotate it to a whsec_ secret in Svix, have the customer verify with that secret${
+        isAsymmetric ? " (the v1a signatures of their key end with the switch)" : ""
+      },`,
   }];
 }
 
-function headerGaps({ details, wanted, here }: GapInput): Problem[] {
+function headerGaps({ row, details, wanted, here }: GapInput): Problem[] {
   if (details.headers === null) {
     return [{
       reason: "Svix does not show its headers to this token.",
@@ -79,7 +84,7 @@ function headerGaps({ details, wanted, here }: GapInput): Problem[] {
   }
   // What was supplied here does not move to another origin.
   const supplied = here !== undefined && isSameOrigin(here.url, wanted.url) ? here : undefined;
-  const hasOwnCredentials = Boolean(supplied?.auth) && splitUserinfo(wanted.url) === null;
+  const hasOwnCredentials = Boolean(supplied?.auth) && !hasOverriddenPassword(here, row, wanted);
   const isMissing = (name: string): boolean =>
     !Object.hasOwn(supplied?.headers ?? {}, name.toLowerCase()) &&
     !(hasOwnCredentials && name.toLowerCase() === "authorization");

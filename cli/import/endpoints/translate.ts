@@ -1,8 +1,9 @@
 /** An endpoint of Svix as the body of `POST /v1/tenants/{tenant_id}/webhooks`, by the rules of `/api/v1`. Pure. */
+import { splitUserinfo } from "../../../lib/http/auth/userinfo.ts";
 import { checkHeaders, type EndpointHeaders } from "../../../lib/http/endpoint_headers.ts";
 import type { Metadata } from "../../../lib/metadata.ts";
 import { MAX_ENDPOINT_DESCRIPTION_CHARS, MAX_ENDPOINT_TYPES } from "../../../lib/store/rows/endpoints.ts";
-import { endpointIn, secret } from "../../../routes/svix/endpoints/input.ts";
+import { effectiveUrl, endpointIn, secret } from "../../../routes/svix/endpoints/input.ts";
 import { eventsOf } from "../../../routes/svix/endpoints/subscriptions.ts";
 import type { Json } from "../../api.ts";
 import { Refused } from "../../command.ts";
@@ -24,6 +25,7 @@ export interface WantedEndpoint {
   /** Those that can be sent. */
   headers: EndpointHeaders;
   enabled: boolean;
+  svix_version: number;
 }
 
 /** @throws Refused when a field that decides what it receives is refused */
@@ -41,8 +43,15 @@ export function translate(row: Json, details: EndpointDetails, found: Findings):
     throw new Refused("invalid_request", message, FIX_IN_SVIX);
   }
   found.noteRate(input.throttleRate);
+  const url = effectiveUrl(input.url, headerNamesOf(details));
+  if (url !== input.url) {
+    found.notes.push(
+      "The user name and password in its URL are left out: Svix sends its Authorization header instead.",
+    );
+  }
   return {
-    url: input.url,
+    url,
+    svix_version: optional(endpointIn.shape.version, row, "version", found) ?? 1,
     events,
     external_id: optional(endpointIn.shape.uid, row, "uid", found),
     description: descriptionOf(row, found) || null,
@@ -54,6 +63,14 @@ export function translate(row: Json, details: EndpointDetails, found: Findings):
     enabled: !input.disabled,
   };
 }
+
+export const headerNamesOf = ({ headers }: EndpointDetails): string[] =>
+  headers === null ? [] : [...Object.keys(headers.headers), ...headers.sensitive];
+
+/** Whether basic credentials here stem from the URL in Svix, where an `Authorization` header overrides them. */
+export const hasOverriddenPassword = (here: Json, row: Json, wanted: WantedEndpoint): boolean =>
+  here?.auth?.type === "basic" && splitUserinfo(wanted.url) === null &&
+  splitUserinfo(row.url)?.username === here.auth.username;
 
 const descriptionOf = (row: Json, found: Findings): string =>
   endpointIn.shape.description.safeParse(row.description).data ??

@@ -4,6 +4,7 @@ import { SECOND_MS } from "../../../lib/limits.ts";
 import { realNow, realTimers, type Timers } from "../../../lib/runtime/ports.ts";
 import { cleanValue } from "../../../lib/settings/clean_text.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
+import { claimedOrganization, tokenDigestOf } from "../../../lib/svix_tokens.ts";
 import { type Json, whyFetchFailed } from "../../api.ts";
 import { CommandLineError, Refused } from "../../command.ts";
 import { parseExact } from "../../files/exact_numbers.ts";
@@ -21,6 +22,7 @@ export interface SvixResponse {
   status: number;
   /** Undefined if it is not JSON. */
   body: Json;
+  text: string;
 }
 
 export const isAbsent = ({ status }: SvixResponse): boolean => [204, 404, 405, 501].includes(status);
@@ -49,6 +51,8 @@ export function serverUrlOf(text: string): string {
 
 export class SvixClient {
   readonly origin: string;
+  /** Undefined unless the token is an organization's HS256 token. */
+  readonly organization: { id: string; tokenDigest: string } | undefined;
   readonly #authorization: string;
   #hasSaidWaiting = false;
   #failuresInARow = 0;
@@ -62,6 +66,8 @@ export class SvixClient {
       throw new CommandLineError("the token must be one word of visible ASCII, with no other line");
     }
     this.origin = new URL(serverUrl).origin;
+    const id = claimedOrganization(bare);
+    this.organization = id === null ? undefined : { id, tokenDigest: tokenDigestOf(bare) };
     this.#authorization = `Bearer ${bare}`;
   }
 
@@ -144,9 +150,9 @@ export class SvixClient {
       return { cause: `status ${status}`, isThrottled: status === 429, retryAfterMs };
     }
     try {
-      return { status, body: exact ? parseExact(text) : JSON.parse(text) };
+      return { status, text, body: exact ? parseExact(text) : JSON.parse(text) };
     } catch {
-      return { status, body: undefined };
+      return { status, text, body: undefined };
     }
   }
 }

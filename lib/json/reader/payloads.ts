@@ -12,6 +12,8 @@ export interface PayloadPlace {
   /** 1 in `{"data":…}`, and 3 in `{"events":[{"data":…}]}`. */
   level: number;
   keys: readonly string[];
+  /** True: a payload need only follow the grammar of JSON (`json/opaque_payload.ts`). */
+  mayBeOpaque?: boolean;
 }
 
 export const EVENT_DATA: PayloadPlace = { level: 1, keys: ["data"] };

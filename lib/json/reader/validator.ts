@@ -26,8 +26,10 @@ export interface MemberListener {
   found(keyAt: number, valueAt: number, valueEnd: number): void;
 }
 
+type KeyChecker = Pick<OpenKeys, "open" | "close" | "add">;
+
 export class Validator {
-  readonly #keys = new OpenKeys();
+  readonly #keys: KeyChecker;
   readonly #path: number[] = [];
   #level = 0;
   #at = 0;
@@ -39,7 +41,10 @@ export class Validator {
     readonly text: string,
     readonly depth: number,
     readonly listener: MemberListener | null = null,
-  ) {}
+    keys: KeyChecker = new OpenKeys(),
+  ) {
+    this.#keys = keys;
+  }
 
   /**
    * Validates the next piece. Null: it was the last.

@@ -178,6 +178,8 @@ export const endpointRow = z.object({
   external_id: z.string().optional(),
   /** Its id in the Svix that it was imported from. */
   svix_id: z.string().optional(),
+  /** The `version` that Svix's API shows. Absent: 1. */
+  svix_version: z.int().optional(),
   ...flagColumns,
 });
 export type EndpointRow = z.infer<typeof endpointRow>;

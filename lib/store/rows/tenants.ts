@@ -66,10 +66,12 @@ export type PartnerRow = z.infer<typeof partnerRow>;
 export const tenantRow = z.object({
   id: id<TenantId>(),
   partner_id: id<PartnerId>().nullable(),
-  /** What the application calls it. Never changed once it is set. */
+  /** What the application calls it. Once it is set, only `/api/v1` changes it. */
   external_id: id<ExternalId>().optional(),
   /** Its id in the Svix that it was imported from. It names the tenant as `external_id` does. */
   svix_id: id<ExternalId>().optional(),
+  /** Of the organization's token that it was imported with (`lib/svix_tokens.ts`). Never shown. */
+  svix_token_digest: z.string().optional(),
   metadata: metadata.optional(),
   slug: z.string(),
   name: z.string(),

@@ -69,7 +69,7 @@ const FIELDS: [name: string, Field][] = Object.entries({
   scope: field(z.enum(["tenant", "partner", "platform"]), (row) => scopeOfEndpoint(row).level),
   tenant_id: field(idOf("tenant").nullable(), (row) => row.tenant_id),
   partner_id: field(idOf("partner").nullable(), (row) => row.partner_id),
-  ...settings("external_id", "svix_id", "metadata", "url", "integration", "destination"),
+  ...settings("external_id", "svix_id", "svix_version", "metadata", "url", "integration", "destination"),
   ...through("catch_up"),
   effective_retry_schedule: field(
     z.array(z.int()).meta({

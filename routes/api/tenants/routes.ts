@@ -17,6 +17,7 @@ import { metadataInput } from "../../../lib/metadata.ts";
 import { scopeOf } from "../../../actors/accounts/reach.ts";
 import type { Usage } from "../../../actors/outbox/storage/storage.ts";
 import { createTenant, type TenancyDeps, updateTenant } from "../../../actors/accounts/tenants/tenancy.ts";
+import { claimedOrganization } from "../../../lib/svix_tokens.ts";
 import { page, type PageDeps } from "../../server/cursor.ts";
 import { showEventOrNull } from "../owners.ts";
 import { checkMaySet, policyPatch, policyShown, showPolicy } from "./policy.ts";
@@ -44,7 +45,7 @@ const externalId = idText
   .refine((text) => parseExternalId(text) !== null, ruleError(EXTERNAL_ID_RULE))
   .meta({
     description:
-      "Your own id of the tenant. It works wherever the tenant's id does, and never changes. A new one must not " +
+      "Your own id of the tenant. It works wherever the tenant's id does, and `/v1` never changes it. A new one must not " +
       "start or end with white space, nor hold an invisible character.",
     minLength: 1,
     maxLength: MAX_GIVEN_ID_BYTES,
@@ -55,6 +56,16 @@ const settable = {
   svix_id: externalId.optional().meta({
     description:
       "Its id in the Svix that it is imported from. It names the tenant like `external_id`, and never changes.",
+  }),
+  svix_token_digest: z.string()
+    .refine((text) => claimedOrganization(text) !== null, "must be the digest of an organization's token")
+    .optional().meta({
+      description:
+        "Set by `pmail import svix`, so that the organization's tokens find the tenant. It is never shown.",
+    }),
+  separate: z.boolean().optional().meta({
+    description:
+      "Accept its names although an application that was imported from Svix with another key has them.",
   }),
   metadata: metadataInput.nullable().optional(),
   policy: policyPatch.optional(),
@@ -67,6 +78,9 @@ export const tenantShown = z.object({
   slug,
   name: z.string(),
   svix_id: z.string().nullable().meta({ description: "Its id in the Svix that it was imported from." }),
+  svix_organization: z.string().optional().meta({
+    description: "The Svix organization that its import named, if any.",
+  }),
   metadata: z.record(z.string(), z.string()),
   policy: policyShown,
   storage: z.object({
@@ -96,6 +110,7 @@ const showTenant = (row: TenantRow, { bytes, quota, refusal }: Usage) => ({
   slug: row.slug,
   name: row.name,
   svix_id: row.svix_id ?? null,
+  ...row.svix_token_digest && { svix_organization: claimedOrganization(row.svix_token_digest)! },
   metadata: row.metadata ?? {},
   policy: showPolicy(row.policy),
   storage: { bytes, quota_bytes: quota, full: refusal !== null },
@@ -192,7 +207,7 @@ export const tenantRoutes: Route<Needs>[] = [
     otherSuccesses: { 201: { description: "The tenant is new." } },
     handler: async ({ params, body, key, services }) => {
       checkMaySet(key, body.policy);
-      if (body.svix_id !== undefined) mayName(key);
+      if (body.svix_id ?? body.svix_token_digest) mayName(key);
       const made = await services.tenantNames.make(principalOf(key), params.tenant_id, body);
       if (made !== null) {
         return { status: 201, body: { ...(await shown(services.storage, [made]))[0], event: null } };
@@ -218,7 +233,7 @@ export const tenantRoutes: Route<Needs>[] = [
     status: 200,
     handler: async ({ params, body, key, services }) => {
       checkMaySet(key, body.policy);
-      if (body.external_id !== undefined || body.svix_id !== undefined) mayName(key);
+      if (body.external_id ?? body.svix_id ?? body.svix_token_digest) mayName(key);
       return { body: await changed(services, params.tenant_id, body, key) };
     },
   }),

@@ -1,4 +1,5 @@
 /** Creates the tenant of a Svix application. Messages and portal calls may do so, too. */
+import { importViewOf } from "../../../actors/accounts/imports/import_view.ts";
 import { tenantInReach } from "../../../actors/accounts/in_reach.ts";
 import { principalOf } from "../../../actors/accounts/principal.ts";
 import { createTenant, type TenancyDeps } from "../../../actors/accounts/tenants/tenancy.ts";
@@ -9,10 +10,10 @@ import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { scopeDenied } from "../../server/scope.ts";
 import type { Uses } from "../../server/table.ts";
-import { svixError } from "../dialect/errors.ts";
+import { renamingFields, svixError } from "../dialect/errors.ts";
 import { type ApplicationIn, tenantPatchOf } from "./schemas.ts";
 
-export type CallerDeps = TenancyDeps & Uses<"tenantNames">;
+export type CallerDeps = TenancyDeps & Uses<"tenantNames" | "tenantCachesExpired">;
 
 export interface Caller {
   key: KeyRow;
@@ -31,6 +32,13 @@ export async function findApplication({ key, services }: Caller, name: string): 
   }
 }
 
+const findByUid = (caller: Caller, uid: string): Promise<TenantRow | null> =>
+  renamingFields({ tenant_id: "uid" }, () => findApplication(caller, uid));
+
+/** The store keeps a uid unique in one namespace, and a caller with a view of imports has several. */
+export const isTakenInView = async (caller: Caller, uid: string | null | undefined): Promise<boolean> =>
+  Boolean(uid && importViewOf(caller.key) && await findByUid(caller, uid));
+
 /** Null if the uid is taken. @throws ApiError 403 */
 export async function createApplication(
   { key, services, admission }: Caller,
@@ -40,9 +48,11 @@ export async function createApplication(
     throw scopeDenied("creating an application needs a platform or partner key with tenants:manage");
   }
   if (key.level === "partner") admission?.createsTenant(); // as with its first event
+  if (await isTakenInView({ key, services }, input.uid)) return null;
+  const partner = importViewOf(key)?.home ?? key.partner_id;
   const patch = tenantPatchOf(input), policy = { ...SVIX_POLICY, ...patch.policy };
   try {
-    return await createTenant(services, { ...patch, policy, idPath: "uid", partner: key.partner_id }, key);
+    return await createTenant(services, { ...patch, policy, idPath: "uid", partner }, key);
   } catch (error) {
     if (error instanceof ApiError && error.details?.field === "external_id") return null;
     throw error;
@@ -56,8 +66,7 @@ export async function getOrCreateApplication(
   caller: Caller,
   input: ApplicationIn,
 ): Promise<{ tenant: TenantRow; created: boolean }> {
-  const find = async (): Promise<TenantRow | null> =>
-    input.uid ? await findApplication(caller, input.uid) : null;
+  const find = async (): Promise<TenantRow | null> => input.uid ? await findByUid(caller, input.uid) : null;
   const found = await find(), created = found === null ? await createApplication(caller, input) : null;
   const tenant = found ?? created ?? await find();
   if (tenant === null) throw uidTaken();

@@ -1,4 +1,6 @@
 /** The list of applications: the tenants that a key reaches. */
+import { namespaceOf } from "../../../actors/accounts/imports/environments.ts";
+import { importViewOf } from "../../../actors/accounts/imports/import_view.ts";
 import { liveEndpointsOf } from "../../../actors/accounts/lists.ts";
 import { principalOf } from "../../../actors/accounts/principal.ts";
 import { scopeOf } from "../../../actors/accounts/reach.ts";
@@ -28,6 +30,7 @@ export function listApplications(caller: Caller, query: ApplicationQuery): Promi
       yield* scanTenants(kv, scopeOf(caller.key), position, order === "descending");
     },
     async matches(tenant) {
+      if (importViewOf(caller.key)?.foreign.has(namespaceOf(tenant))) return false;
       if (!needsAny && !needsEnabled) return true;
       const endpoints = await liveEndpointsOf(caller.services, scopeOfApp(tenant));
       return endpoints.length === 0 ? !needsAny : !needsEnabled || endpoints.some(({ enabled }) => enabled);

@@ -5,6 +5,7 @@ import { ApiError, invalidRequest, notFound } from "../../../lib/errors.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { scopeDenied } from "../../server/scope.ts";
 import type { Route } from "../../server/table.ts";
+import { renamingFields } from "../dialect/errors.ts";
 import { pageQuery, pageSchema } from "../dialect/pages.ts";
 import { svixRoute } from "../dialect/route.ts";
 import { appRef, queryFlag, uidShown } from "../dialect/schemas.ts";
@@ -14,6 +15,7 @@ import {
   createApplication,
   findApplication,
   getOrCreateApplication,
+  isTakenInView,
   uidTaken,
 } from "./create.ts";
 import { listApplications } from "./list.ts";
@@ -30,17 +32,25 @@ async function update(
   old: TenantRow,
   input: z.output<typeof applicationPatch>,
 ): Promise<TenantRow> {
-  const uid = uidShown(old.external_id);
-  if (input.uid !== undefined && input.uid !== uid) {
-    if (old.external_id !== undefined) {
-      throw invalidRequest([{ path: "uid", message: "cannot be changed or removed once it is set" }]);
-    }
+  const uid = uidShown(old.external_id), hasNewUid = input.uid !== undefined && input.uid !== uid;
+  if (hasNewUid) {
     if (key.level !== "platform" && key.level !== "partner") {
       throw scopeDenied("a uid needs a platform or partner key");
     }
+    if (uid === null && old.external_id !== undefined) {
+      throw invalidRequest([{
+        path: "uid",
+        message: "cannot replace an external_id that this API cannot show",
+      }]);
+    }
+    if (await isTakenInView({ key, services }, input.uid)) throw uidTaken();
   }
   try {
-    return (await updateTenant(services, old.id, tenantPatchOf(input, old), key)).row;
+    const patch = { ...tenantPatchOf(input, old), releasesExternalId: hasNewUid, idPath: "uid" };
+    const { row } = await updateTenant(services, old.id, patch, key);
+    // The caller may give the old uid to another customer next, whose messages must not come here.
+    if (hasNewUid && uid !== null) await services.tenantCachesExpired();
+    return row;
   } catch (error) {
     throw error instanceof ApiError && error.code === "already_exists" ? uidTaken() : error;
   }
@@ -113,7 +123,7 @@ export const applicationRoutes: Route<CallerDeps>[] = [
     otherSuccesses: { 201: { description: "The application is new." } },
     handler: async (ctx) => {
       const { params, body } = ctx;
-      let tenant = await findApplication(ctx, params.app_id);
+      let tenant = await renamingFields({ tenant_id: "app_id" }, () => findApplication(ctx, params.app_id));
       if (tenant === null) {
         const uid = body.uid ?? applicationIn.shape.uid.safeParse(params.app_id).data;
         if (!uid) throw notFound("tenant");

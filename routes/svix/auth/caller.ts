@@ -4,6 +4,7 @@ import type { RateLimiter } from "../../../actors/ingest/rate_limiter.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { authenticate, bearerOf, slowGuesses, unknownCaller } from "../../server/auth.ts";
 import type { Uses } from "../../server/table.ts";
+import { withImportView } from "./imports.ts";
 import { isJwt, type JwtDeps, JwtVerifier } from "./jwt.ts";
 import { type Refusal, refusedToken } from "./refusals.ts";
 import type { HeaderReader } from "../../../lib/listen/plain_messages.ts";
@@ -33,7 +34,7 @@ export async function svixCallerOf(
   } else if (isJwt(token)) {
     key = await verifierOf(services)?.keyOf(token) ?? "unverified";
   } else {
-    key = await authenticate(headers, client, services, limiter);
+    key = await withImportView(services, await authenticate(headers, client, services, limiter), null);
   }
   if (typeof key === "string") throw refusedToken(key, unknownCaller(client, limiter));
   return key;

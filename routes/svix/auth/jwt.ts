@@ -1,7 +1,7 @@
 /**
  * HS256 tokens that a program signs itself with `PM_SVIX_JWT_SECRET`, as it would for Svix's server.
  *
- *   {"sub": "org_…"}                    acts as a platform key
+ *   {"sub": "org_…"}                    acts as a platform key, with a view of the organization's import
  *   {"org": "org_…", "sub": "app_…"}    acts as a token of that application
  *
  * The platform key is a stored one, derived from the secret and created at first use. So audit rows and rate limits
@@ -10,6 +10,7 @@
 import { createHmac } from "node:crypto";
 import { decode, verify } from "hono/jwt";
 import * as z from "zod";
+import type { Organization } from "../../../actors/accounts/imports/import_view.ts";
 import { ensureKey, type KeyDeps } from "../../../actors/accounts/keys/api_keys.ts";
 import { GRANTED, portalKey } from "../../../actors/accounts/portal/portal.ts";
 import { portalActor } from "../../../actors/accounts/portal/user.ts";
@@ -19,10 +20,11 @@ import { type Id, parseExternalId, parseId, PREFIX } from "../../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { makeLru } from "../../../lib/lru.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import { HS256_TOKEN, verifiedOrganization } from "../../../lib/svix_tokens.ts";
 import { checkUsable } from "../../server/auth.ts";
 import type { Uses } from "../../server/table.ts";
+import { withImportView } from "./imports.ts";
 
-const JWT = /^[\w-]{1,512}\.[\w-]{1,4096}\.[\w-]{43}$/;
 /** How far ahead the signer's clock may be. */
 const CLOCK_SKEW_MS = 15 * MINUTE_MS;
 const MAX_CACHED_TOKENS = 1_000;
@@ -38,7 +40,7 @@ type Claims = z.output<typeof claimsSchema>;
 /** Why a token is refused. Every reason but `unverified` is told only after the signature has been verified. */
 export type JwtRefusal = "unverified" | "claims" | "expired" | "early" | "application";
 
-export const isJwt = (text: string): boolean => JWT.test(text);
+export const isJwt = (text: string): boolean => HS256_TOKEN.test(text);
 
 /** Whether a token says that it is an application's. Its signature is not verified. */
 export function claimsApplication(token: string): boolean {
@@ -49,11 +51,12 @@ export function claimsApplication(token: string): boolean {
   }
 }
 
-export type JwtDeps = KeyDeps & Uses<"keyCache" | "tenantNames">;
+export type JwtDeps = KeyDeps & Uses<"keyCache" | "tenantNames" | "environments">;
 
 export class JwtVerifier {
   readonly #services: JwtDeps;
   readonly #signingKey: Promise<CryptoKey>;
+  readonly #verifyDigest: Organization["verify"];
   readonly #apiKey: ParsedKey;
   readonly #verified = makeLru<string, Claims>(MAX_CACHED_TOKENS);
 
@@ -67,6 +70,7 @@ export class JwtVerifier {
     this.#signingKey = crypto.subtle.importKey("raw", secret, { name: "HMAC", hash: "SHA-256" }, false, [
       "verify",
     ]);
+    this.#verifyDigest = (digest) => verifiedOrganization(digest, secret);
     this.#apiKey = mintKey(services.mode, { bytes });
   }
 
@@ -76,8 +80,10 @@ export class JwtVerifier {
     if (typeof claims === "string") return claims;
     if ((claims.exp ?? Infinity) * SECOND_MS <= now) return "expired";
     if ((claims.nbf ?? 0) * SECOND_MS > now + CLOCK_SKEW_MS) return "early";
-    const key = await this.#services.keyCache.get(this.#apiKey.lookup) ?? await this.#createKey();
-    checkUsable(key, now);
+    const stored = await this.#services.keyCache.get(this.#apiKey.lookup) ?? await this.#createKey();
+    checkUsable(stored, now);
+    const organization = { id: claims.org ?? claims.sub, verify: this.#verifyDigest };
+    const key = await withImportView(this.#services, stored, organization);
     if (!claims.org) return key;
     return await this.#applicationKey(key, claims.sub, claims.feature_flags ?? undefined) ?? "application";
   }

@@ -1,6 +1,8 @@
 /** The request bodies of the endpoint routes. Pure. */
 import * as z from "zod";
+import { svixVersion } from "../../../actors/accounts/endpoints/settings/labels.ts";
 import { channelName, MAX_CHANNELS } from "../../../lib/events/channels.ts";
+import { splitUserinfo } from "../../../lib/http/auth/userinfo.ts";
 import { MAX_ENDPOINT_HEADERS } from "../../../lib/http/endpoint_headers.ts";
 import { withoutFragment } from "../../../lib/http/fragment.ts";
 import { MAX_URL_BYTES } from "../../../lib/limits.ts";
@@ -21,6 +23,13 @@ const url = z.string().trim().min(1).max(MAX_URL_BYTES, {
   abort: true,
 })
   .overwrite((text) => withoutFragment(text).replaceAll(" ", "%20"));
+
+export const hasAuthorization = (headerNames: readonly string[]): boolean =>
+  headerNames.some((name) => name.toLowerCase() === "authorization");
+
+/** Svix ignores a URL's user name and password while the endpoint has an `Authorization` header. */
+export const effectiveUrl = (url: string, headerNames: readonly string[]): string =>
+  hasAuthorization(headerNames) ? splitUserinfo(url)?.url ?? url : url;
 
 const UID_RULE =
   "must be 1 to 256 of A-Z, a-z, 0-9 and - _ ., and must not be or begin like an endpoint's id";
@@ -86,8 +95,8 @@ export const endpointPatch = z.object({
   metadata: metadataInput.nullish(),
   secret: secret.nullish(),
   headers: headers.nullish(),
-  /** Means nothing. With `updatedAt` it tells that the body is an endpoint that was read (`aliases.ts`). */
-  version: z.int().min(1).max(65_535).nullish(),
+  /** Only stored. With `updatedAt` it tells that the body is an endpoint that was read (`aliases.ts`). */
+  version: svixVersion.nullish(),
   updatedAt: z.unknown().optional(),
 });
 export type EndpointFields = z.output<typeof endpointPatch>;

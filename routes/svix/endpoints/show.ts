@@ -30,7 +30,7 @@ export const endpointOut = z.object({
   throttleRate: z.int().nullable(),
   rateLimit: z.int().nullable(),
   metadata: z.record(z.string(), z.string()),
-  version: z.literal(1),
+  version: z.int(),
   createdAt: instantShown,
   updatedAt: instantShown,
 });
@@ -70,7 +70,7 @@ export function showWithTypes(row: EndpointRow, key: KeyRow, types: readonly str
     throttleRate,
     rateLimit: throttleRate,
     metadata: row.metadata ?? {},
-    version: 1,
+    version: row.svix_version ?? 1,
     createdAt: iso(row.created_at),
     updatedAt: iso(row.updated_at),
   };

@@ -12,7 +12,6 @@ import {
 import { createEndpoint, type EndpointPatch } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { ApiError, invalidRequest } from "../../../lib/errors.ts";
 import { splitUserinfo } from "../../../lib/http/auth/userinfo.ts";
-import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
 import type { HeaderReader } from "../../../lib/listen/plain_messages.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import { type EndpointRow, MAX_ENDPOINT_TYPES } from "../../../lib/store/rows/endpoints.ts";
@@ -21,7 +20,7 @@ import { renamingFields } from "../dialect/errors.ts";
 import { sdkOf, urlFor } from "../dialect/sdks.ts";
 import { aliased, isSame } from "./aliases.ts";
 import { scopeOfApp } from "./find.ts";
-import type { EndpointFields, EndpointIn } from "./input.ts";
+import { effectiveUrl, type EndpointFields, type EndpointIn, hasAuthorization } from "./input.ts";
 import { type ShowContext, showWithTypes, typesFor } from "./show.ts";
 import { eventsOf, subscriptionsOf, typesOf } from "./subscriptions.ts";
 
@@ -40,7 +39,8 @@ export function create(ctx: WriteContext, body: EndpointIn): Promise<EndpointRow
     const events = eventsOf(orAll(aliased("eventTypes", body, null, true)), null);
     await checkTypes(ctx, events, []);
     const input = {
-      url: body.url,
+      url: effectiveUrl(body.url, Object.keys(body.headers ?? {})),
+      svix_version: body.version ?? undefined,
       events,
       external_id: body.uid,
       description: body.description || null,
@@ -79,9 +79,12 @@ export function update(
         external_id: old.external_id ?? null,
         max_per_second: old.max_per_second ?? null,
       };
+    const url = body.url &&
+      effectiveUrl(body.url, body.headers ? Object.keys(body.headers) : old.header_names ?? []);
     const patch: EndpointPatch = {
       ...unchanged,
-      ...body.url && body.url !== urlFor(sdkOf(ctx.headers), shown.url) && movedTo(body.url, old),
+      ...url && url !== urlFor(sdkOf(ctx.headers), shown.url) && movedTo(url, old),
+      svix_version: body.version ?? (replaces ? 1 : undefined),
       ...uid !== shown.uid && { external_id: uid },
       ...description !== undefined && { description: description || null },
       ...disabled !== shown.disabled && { enabled: !disabled },
@@ -104,14 +107,14 @@ export function update(
 const orAll = (eventTypes: string[] | null | undefined): string[] | null =>
   eventTypes?.length ? eventTypes : null;
 
-/** In Svix basic credentials are part of the URL, so they go with it. Others never follow to another origin. */
+/**
+ * Svix shows a password as part of the URL, so it survives an edit of that URL. Here it is hidden, and so it stays while
+ * the origin does. No credentials follow to another origin.
+ */
 function movedTo(url: string, old: EndpointRow): EndpointPatch {
-  // A client may spell the URL that it read in another way, such as with a slash after the host.
-  if ([old.url, maskedUrl(old)].some((shown) => URL.parse(shown)?.href === URL.parse(url)?.href)) {
-    return { url };
-  }
+  if (isSameOrigin(url, old.url)) return { url };
   const isBasic = old.auth?.type === "basic";
-  if (!isSameOrigin(url, old.url) && storedCredentials(old).some((field) => field !== "auth" || !isBasic)) {
+  if (storedCredentials(old).some((field) => field !== "auth" || !isBasic)) {
     throw invalidRequest([{
       path: "url",
       message: "cannot move to another scheme, host or port while the endpoint has credentials: " +
@@ -126,9 +129,8 @@ export function replacedPassword(
   headers: Record<string, string | null> | null | undefined,
   old: EndpointRow,
 ): EndpointPatch {
-  const isSet = Object.entries(headers ?? {})
-    .some(([name, value]) => name.toLowerCase() === "authorization" && value !== null);
-  return isSet && old.auth?.type === "basic" ? { auth: null } : {};
+  const set = Object.keys(headers ?? {}).filter((name) => headers![name] !== null);
+  return hasAuthorization(set) && old.auth?.type === "basic" ? { auth: null } : {};
 }
 
 /** Stricter than the engine, which takes any name where types are registered on first use. */

@@ -1,6 +1,5 @@
 /** `GET /event-type`: the application's types that the key sees, by name. */
-import { scopeOf } from "../../../actors/accounts/reach.ts";
-import { type ListedType, sourcesOf, typesOf } from "../../../actors/event_types/seen_types.ts";
+import { type ListedType, typesOf } from "../../../actors/event_types/seen_types.ts";
 import { MAX_TYPE_PAGE_BYTES } from "../../../actors/event_types/documented.ts";
 import { isCustomer, isShownTo } from "../../../actors/event_types/labels.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
@@ -8,6 +7,7 @@ import { fitted } from "../../../lib/memory.ts";
 import type { Uses } from "../../server/table.ts";
 import { type Page, pageOf, type PageQuery, type PageSource, unknownIterator } from "../dialect/pages.ts";
 import { uidShown } from "../dialect/schemas.ts";
+import { typeSourcesOf } from "./owners.ts";
 import { schemasTextOf, showEventType } from "./schemas.ts";
 
 type Shown = ReturnType<typeof showEventType>;
@@ -23,7 +23,7 @@ export async function listEventTypes(
   { key, services }: { key: KeyRow; services: Uses<"kv" | "timers" | "memoryBytes"> },
   query: PageQuery & { include_archived: boolean; with_content: boolean },
 ): Promise<Page<Shown>> {
-  const sources = await sourcesOf(services.kv, scopeOf(key));
+  const sources = await typeSourcesOf(services.kv, key);
   const source: PageSource<ListedType> = {
     defaultOrder: "ascending",
     async *scan(after, order) {

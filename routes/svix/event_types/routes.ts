@@ -1,8 +1,7 @@
-/** The rows of `/api/v1/event-type`. A type belongs to the calling key's scope. Built-in types are not among them. */
+/** The rows of `/api/v1/event-type`. `owners.ts` says whose a type is. Built-in types are not among them. */
 import type * as z from "zod";
-import { scopeOf } from "../../../actors/accounts/reach.ts";
 import type { TypeDefinition } from "../../../actors/event_types/custom_types.ts";
-import { typeSeen } from "../../../actors/event_types/seen_types.ts";
+import { typeAmong } from "../../../actors/event_types/seen_types.ts";
 import { notFound } from "../../../lib/errors.ts";
 import { type JsonText, membersOf } from "../../../lib/json/json.ts";
 import { cuttingMs } from "../../../lib/json/large.ts";
@@ -16,6 +15,7 @@ import { svixRoute } from "../dialect/route.ts";
 import { queryFlag, uid } from "../dialect/schemas.ts";
 import { type ImportDeps, importIn, importOpenApi, importOut } from "./import_openapi.ts";
 import { isVisible, listEventTypes } from "./list.ts";
+import { partnerOfType, typeSourcesOf } from "./owners.ts";
 import {
   definitionOf,
   eventTypeIn,
@@ -30,10 +30,12 @@ type Needs = TypeChangeDeps & ImportDeps & Uses<"owners" | "memoryBytes">;
 type Caller = TypeChanges["ctx"] & { services: Needs };
 type WithBody = Caller & { json: JsonText | null };
 
-async function changesOf(ctx: Caller): Promise<TypeChanges> {
-  const { level, tenant_id: tenant, partner_id } = ctx.key;
+async function changesOf(ctx: Caller, name?: string): Promise<TypeChanges> {
+  const { level, tenant_id: tenant } = ctx.key;
   if (level === "identity") throw scopeDenied("an identity's key cannot change event types");
-  const partner = tenant === null ? partner_id : (await ctx.services.owners.tenantOf(tenant)).partner_id;
+  const partner = tenant === null
+    ? await partnerOfType(ctx.services.kv, ctx.key, name)
+    : (await ctx.services.owners.tenantOf(tenant)).partner_id;
   return new TypeChanges(ctx, { tenant, partner });
 }
 
@@ -65,7 +67,7 @@ export const eventTypeRoutes: Route<Needs>[] = [
     response: eventTypeOut,
     status: 201,
     handler: async (ctx) => {
-      const { name } = ctx.body, changes = await changesOf(ctx);
+      const { name } = ctx.body, changes = await changesOf(ctx, name);
       const { row } = await changes.put(await definitionIn(ctx, name), ({ archived, first_use }) => {
         if (archived || first_use) return;
         throw svixError(409, "event_type_exists", `Cannot create the event type: "${name}" exists already.`);
@@ -107,7 +109,7 @@ export const eventTypeRoutes: Route<Needs>[] = [
     response: eventTypeOut,
     status: 200,
     handler: async ({ params, key, services }) => {
-      const seen = await typeSeen(services.kv, scopeOf(key), params.name);
+      const seen = await typeAmong(services.kv, await typeSourcesOf(services.kv, key), params.name);
       if (seen === null || !isVisible(key, seen)) throw notFound("event_type");
       return { body: shown(seen.row) };
     },
@@ -124,7 +126,7 @@ export const eventTypeRoutes: Route<Needs>[] = [
     status: 200,
     otherSuccesses: { 201: { description: "The type is new." } },
     handler: async (ctx) => {
-      const changes = await changesOf(ctx);
+      const changes = await changesOf(ctx, ctx.params.name);
       let wasDefined = false;
       const { row } = await changes.put(await definitionIn(ctx, ctx.params.name), ({ first_use }) => {
         wasDefined = !first_use;
@@ -143,7 +145,9 @@ export const eventTypeRoutes: Route<Needs>[] = [
     response: eventTypeOut,
     status: 200,
     handler: async (ctx) => {
-      const { row } = await (await changesOf(ctx)).patch(await definitionIn(ctx, ctx.params.name));
+      const { row } = await (await changesOf(ctx, ctx.params.name)).patch(
+        await definitionIn(ctx, ctx.params.name),
+      );
       return { body: shown(row) };
     },
   }),
@@ -157,7 +161,7 @@ export const eventTypeRoutes: Route<Needs>[] = [
     query: { expunge: queryFlag(false) },
     status: 204,
     handler: async (ctx) => {
-      const { name } = ctx.params, changes = await changesOf(ctx);
+      const { name } = ctx.params, changes = await changesOf(ctx, name);
       await (ctx.query.expunge ? changes.delete(name) : changes.patch({ name, archived: true }));
       return {};
     },

@@ -4,11 +4,14 @@ import * as z from "zod";
 import { ApiError, invalidRequest } from "../../../lib/errors.ts";
 import { JsonText, membersOf } from "../../../lib/json/json.ts";
 import { cuttingMs, read, readingMs } from "../../../lib/json/large.ts";
+import { OpaqueJson } from "../../../lib/json/opaque_payload.ts";
+import type { PayloadPlace } from "../../../lib/json/reader/payloads.ts";
 import { MAX_ENVELOPE_BYTES } from "../../../lib/limits.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 
 /** The data of a message of Svix's API. The rest is for the envelope's other fields, with the longest type. */
 export const MAX_PAYLOAD_BYTES = MAX_ENVELOPE_BYTES - 512;
+export const MESSAGE_PAYLOAD: PayloadPlace = { level: 1, keys: ["payload", "data"], mayBeOpaque: true };
 const JSON_TYPE = "application/json";
 const MAX_MEDIA_TYPE_CHARS = 255;
 /** `type/subtype`, and parameters in printable ASCII. It goes into a header as it is. */
@@ -47,7 +50,9 @@ export async function contentOf(
   });
   const raw = params?.rawPayload, sent = raw ?? payload.text;
   const json = type !== JSON_TYPE ? null : typeof raw === "string" ? await exactJson(raw, budget) : payload;
-  const content = json ? { data: json } : { data: new JsonText(JSON.stringify(sent), sent), raw_type: type };
+  const content = json && !(json instanceof OpaqueJson)
+    ? { data: json }
+    : { data: new JsonText(JSON.stringify(sent), sent), raw_type: type };
   const { text } = content.data;
   if (3 * text.length > MAX_PAYLOAD_BYTES && Buffer.byteLength(text) > MAX_PAYLOAD_BYTES) throw tooLarge();
   return content;

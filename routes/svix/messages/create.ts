@@ -1,5 +1,6 @@
 /** `POST /api/v1/app/{app}/msg`: a translation between Svix's message and `actors/ingest/accept_message.ts`. */
-import { principalOf } from "../../../actors/accounts/principal.ts";
+import { importViewOf } from "../../../actors/accounts/imports/import_view.ts";
+import { type Principal, principalOf } from "../../../actors/accounts/principal.ts";
 import { acceptMessage, type MessageDeps } from "../../../actors/ingest/accept_message.ts";
 import { storedChannels } from "../../../lib/events/channels.ts";
 import type { EventKey } from "../../../lib/ids.ts";
@@ -8,12 +9,14 @@ import type { Budget } from "../../../lib/runtime/budget.ts";
 import { givenIds } from "../../../lib/store/events/event_ids.ts";
 import { loadEvent } from "../../../lib/store/events/event_store.ts";
 import { changeLost } from "../../../actors/idempotency/rows.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import type { Reply, Route, Uses } from "../../server/table.ts";
 import { applicationOrCreated, type CallerDeps } from "../applications/create.ts";
 import { renamingFields, svixError } from "../dialect/errors.ts";
 import { svixRoute } from "../dialect/route.ts";
 import { appRef, queryFlag } from "../dialect/schemas.ts";
-import { type Content, contentOf } from "./content.ts";
+import { type Content, contentOf, MESSAGE_PAYLOAD } from "./content.ts";
 import { type MessageIn, messageIn, payloadKeptMs, refuseScheduled } from "./schemas.ts";
 import { messageShown, payloadOf, showMessage, showPayload } from "./show.ts";
 
@@ -28,7 +31,7 @@ export const messageRoutes: Route<MessageDeps & CallerDeps & Uses<"owners" | "bu
     summary: "Send a message to an application's endpoints.",
     params: { tenant_id: appRef },
     query: { with_content: queryFlag(true) },
-    payloads: { level: 1, keys: ["payload", "data"] },
+    payloads: MESSAGE_PAYLOAD,
     body: messageIn,
     response: messageShown,
     status: 202,
@@ -44,7 +47,7 @@ export const messageRoutes: Route<MessageDeps & CallerDeps & Uses<"owners" | "bu
       const content = await checked(body, json!, services, budget);
       const { eventType: type, eventId } = body, channels = storedChannels(body.channels);
       const message = {
-        principal: principalOf(key),
+        principal: senderTo(tenant, key),
         tenant,
         event: { type, event_id: eventId ?? undefined, channels, ...content },
         payloadKeptMs: payloadKeptMs(body, tenant),
@@ -65,6 +68,12 @@ export const messageRoutes: Route<MessageDeps & CallerDeps & Uses<"owners" | "bu
     },
   }),
 ];
+
+/** A new type is registered in the sender's scope. For an organization's token that is the partner of its import. */
+function senderTo({ partner_id: partner }: TenantRow, key: KeyRow): Principal {
+  const principal = principalOf(key), isImported = partner !== null && importViewOf(key)?.home === partner;
+  return isImported ? { ...principal, scope: { level: "partner", partner } } : principal;
+}
 
 /** What the schema cannot check. @throws ApiError 400, 413 */
 function checked(body: MessageIn, json: JsonText, { now }: Uses<"now">, budget: Budget): Promise<Content> {

@@ -1,7 +1,9 @@
 /** What an import advises fits the cause, and works when it is followed. */
 import assert from "node:assert/strict";
+import { DAY_MS } from "../../../lib/limits.ts";
 import type { Json } from "../../api/support.ts";
-import { assertSettled, withScene } from "./support.ts";
+import { secretOf } from "./mock_svix.ts";
+import { assertSettled, pathOf, shown, withScene } from "./support.ts";
 
 /** The arguments of each `pmail` command in a text, up to a comma or parenthesis. */
 const commandsIn = (text: string): string[][] =>
@@ -91,5 +93,75 @@ Deno.test(
     const { text, problems } = await scene.run();
     assert.match(text, /\(billing, https:\/\/hooks\.example\.com\)[^]*\("Two lines x{1,30}…?", https:/);
     assert.deepEqual(problems.map(({ fix }: Json) => /^Use another name/.test(fix)), [true, true, true]);
+  }),
+);
+
+Deno.test(
+  "import: an Authorization header overrides the password in a URL, as in Svix",
+  withScene(async (scene) => {
+    const { svix } = scene, app = svix.app("acme"), url = "https://u:p@hooks.example.com/";
+    const later = svix.endpoint(app, { url });
+    await scene.run();
+    const endpoints = [later, svix.endpoint(app, { url })];
+    const expect = async (...state: unknown[]): Promise<void> => {
+      assert.deepEqual((await scene.run()).problems, []);
+      for (const endpoint of endpoints) {
+        const { enabled, auth, headers } = await scene.imported(app, endpoint);
+        assert.deepEqual([enabled, auth?.type, Object.keys(headers)], state);
+      }
+      await assertSettled(scene);
+    };
+    for (const endpoint of endpoints) endpoint.headers = { Authorization: "Bearer x" };
+    for (const command of commandsIn((await scene.run()).text)) {
+      assert.equal(await scene.pmail(...command), 0);
+    }
+    await expect(true, undefined, ["authorization"]);
+    for (const endpoint of endpoints) endpoint.headers = {};
+    await expect(true, "basic", []);
+  }),
+);
+
+Deno.test(
+  "import: a secret that may be in its grace period is noted, and the advice makes both secrets sign",
+  withScene(async (scene) => {
+    const { svix } = scene,
+      app = svix.app("acme"),
+      ago = (days: number) => new Date(Date.now() - days * DAY_MS).toISOString();
+    const now = ago(0), rotated = svix.endpoint(app, { uid: "today", updatedAt: now, createdAt: ago(9) });
+    svix.endpoint(app, { uid: "this-week", updatedAt: ago(6), createdAt: ago(9) });
+    svix.endpoint(app, { updatedAt: ago(8), createdAt: ago(9) });
+    svix.endpoint(app, { updatedAt: now, createdAt: now });
+    svix.endpoint(app, {}, { secret: `whpk_${btoa("k".repeat(32))}` });
+    const { notes, problems } = await scene.run();
+    assert.deepEqual(notes.map((note: Json) => note.endpoint_uid), ["today", "this-week"]);
+    assert.match(problems[0].fix, /v1a signatures of their key end with the switch/);
+    assert.equal(
+      await scene.pmail(...commandsIn(notes[0].note)[0].slice(0, 3), "--secret", secretOf("o")),
+      0,
+    );
+    assert.deepEqual((await scene.run()).updates.map(({ fields }: Json) => fields), [["secret"]]);
+    const { id, previous_secret_expires_at } = await scene.imported(app, rotated);
+    assert.equal(Date.parse(previous_secret_expires_at), scene.api.now + DAY_MS);
+    assert.equal((await scene.v1("GET", `/webhooks/${id}/secret`)).secret, rotated.secret);
+  }),
+);
+
+Deno.test(
+  "import: a version, a header with a dot and a type with a long description arrive, and a new uid can follow",
+  withScene(async (scene) => {
+    const { svix } = scene, app = svix.app("acme");
+    svix.type("order.paid", { description: "😀".repeat(15_000) });
+    const endpoint = svix.endpoint(app, { version: 2, filterTypes: ["order.paid"] }, {
+      headers: { "a.b": "1" },
+    });
+    const { problems, text } = await scene.run();
+    assert.deepEqual(problems, []);
+    assert.match(text, /order\.paid: Its description is cut to 8000 characters/);
+    assert.equal((await shown(scene, pathOf(app, endpoint))).version, 2);
+    app.row.uid = "renamed";
+    const [, path, body] = /PATCH \/api\/v1(\S+) with (\{.*\})/.exec((await scene.run()).text)!;
+    await scene.api.svix("PATCH", path, JSON.parse(body));
+    assert.deepEqual((await scene.run()).problems, []);
+    await assertSettled(scene);
   }),
 );

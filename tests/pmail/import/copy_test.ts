@@ -212,7 +212,7 @@ Deno.test(
       false,
     ]);
 
-    assert.equal((await scene.run({ key: p.key })).applications.created, 2);
+    assert.equal((await scene.run({ key: p.key, separate: true })).applications.created, 2);
     await assertSettled(scene, { key: p.key });
     await assertSettled(scene);
   }),

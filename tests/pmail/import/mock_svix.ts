@@ -35,6 +35,7 @@ export const svixFailure = (status: number, headers: HeadersInit = {}): Response
   });
 
 export class MockSvix implements AsyncDisposable {
+  token = TOKEN;
   types: Json[] = [];
   apps: MockApp[] = [];
   /** Also has the routes of transformations, OAuth and mutual TLS. */
@@ -50,7 +51,7 @@ export class MockSvix implements AsyncDisposable {
     const url = new URL(request.url);
     this.requests.push(url.pathname + url.search);
     if (request.method !== "GET") return svixFailure(405);
-    if (request.headers.get("authorization") !== `Bearer ${TOKEN}`) return svixFailure(401);
+    if (request.headers.get("authorization") !== `Bearer ${this.token}`) return svixFailure(401);
     return this.intercept(url) ?? this.#respond(url);
   });
   readonly url = `http://127.0.0.1:${this.#server.addr.port}`;

@@ -102,7 +102,7 @@ Deno.test(
     for (let i = 0; i < 21; i++) svix.endpoint(app);
     const { problems } = await scene.run({ key: p.key });
     assert.deepEqual(problems.map(({ fix }: Json) => /PM_ENDPOINTS_PER_TENANT/.test(fix)), [true]);
-    assert.equal((await scene.run()).endpoints.created, 21);
+    assert.equal((await scene.run({ separate: true })).endpoints.created, 21);
     assert.equal((await scene.v1("GET", "/tenants/acme")).policy.max_endpoints, 41);
 
     const large = svix.app("large");

@@ -12,11 +12,13 @@ import { ratesOf } from "../../../lib/settings/rates.ts";
 import type { ProcessHost } from "../../../service/host.ts";
 import type { Json } from "../../api/support.ts";
 import { listen, succeeded, type SvixApi, withSvixApi } from "../../svix/support/api.ts";
-import { type MockApp, type MockEndpoint, MockSvix, TOKEN } from "./mock_svix.ts";
+import { type MockApp, type MockEndpoint, MockSvix } from "./mock_svix.ts";
 
 /** Waits are recorded, and take no time. */
 export const instantTimers = (waits: number[] = []): Timers =>
   ({ after: (ms: number, run: () => void) => (waits.push(ms), run()) }) as unknown as Timers;
+
+export const JWT_SECRET = "the secret of the old server";
 
 type RunOptions = Partial<ImportOptions> & { url?: string; token?: string; key?: string };
 
@@ -56,7 +58,7 @@ export function withScene(test: (scene: Scene) => Promise<void>): () => Promise<
       serverUrl: server.serverUrl,
       requests: [],
       requestsLeft: Infinity,
-      async run({ url = svix.url, token = TOKEN, key = api.token, ...given } = {}) {
+      async run({ url = svix.url, token = svix.token, key = api.token, ...given } = {}) {
         const options = { dryRun: false, adopt: false, enableAnyway: [], ...given }, notice = () => {};
         const report = new Report(options.dryRun);
         scene.requests = [];
@@ -90,7 +92,7 @@ export function withScene(test: (scene: Scene) => Promise<void>): () => Promise<
         (await scene.v1("GET", `/tenants/${app.row.id}/webhooks?external_id=${endpoint.row.id}`)).data[0],
     };
     await test(scene);
-  }, { rates });
+  }, { rates, svixJwtSecret: JWT_SECRET });
 }
 
 export const writesOf = ({ requests }: Scene): string[] =>

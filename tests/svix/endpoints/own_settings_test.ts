@@ -94,7 +94,7 @@ Deno.test(
 );
 
 Deno.test(
-  "a URL's password ends with another URL or an Authorization header, and with nothing else",
+  "a URL's password ends with another origin or an Authorization header, and with nothing else",
   withApp(async (api) => {
     const url = "https://hooks.example.com", basic = `Basic ${btoa("ann:pass")}`;
     const headers = { Authorization: "Bearer new" };
@@ -104,8 +104,9 @@ Deno.test(
       ["PATCH", "", { description: "no URL" }, basic],
       ["PUT", "/headers", { headers: { "x-a": "1" } }, basic],
       ["PATCH", "/headers", { headers: { authorization: null } }, basic],
-      ["PUT", "", { url: `${url}/other` }, undefined],
-      ["PATCH", "", { url: `${url}?other` }, undefined],
+      ["PUT", "", { url: `${url}/other` }, basic],
+      ["PATCH", "", { url: `${url}?other` }, basic],
+      ["PATCH", "", { url: `${url}:8443/` }, undefined],
       ["PATCH", "", { url: "https://bob:word@hooks.example.com" }, `Basic ${btoa("bob:word")}`],
       ["PUT", "/headers", { headers }, "Bearer new"],
       ["PATCH", "/headers", { headers }, "Bearer new"],

@@ -6,6 +6,8 @@ import { multilineText } from "../../../../lib/text/text_schemas.ts";
 import { endpointExternalId, endpointName } from "../names.ts";
 import { nullableColumn, setting, withColumn } from "./setting.ts";
 
+export const svixVersion: z.ZodInt = z.int().min(1).max(65_535);
+
 export const labelSettings = {
   external_id: setting({
     label: "External id",
@@ -36,6 +38,16 @@ export const labelSettings = {
     apply: (row, id) => withColumn(row, "svix_id", id || undefined),
     shown: z.string().nullable().meta({ description: "Its id in the Svix that it was imported from." }),
     show: (row) => row.svix_id ?? null,
+  }),
+  svix_version: setting({
+    label: "Version in Svix",
+    given: svixVersion.optional().meta({
+      description: "The `version` that Svix's API shows. It has no effect.",
+    }),
+    apply: (row, version = row.svix_version) =>
+      withColumn(row, "svix_version", version === 1 ? undefined : version),
+    shown: z.int().meta({ description: "The `version` that Svix's API shows." }),
+    show: (row) => row.svix_version ?? 1,
   }),
 };
 

@@ -13,7 +13,7 @@ import { entryText, settingText } from "./actions.ts";
 const MAX_SCANS = 5;
 const OPEN_CHANGES = 4;
 /** The application's own notes on an endpoint, which the portal shows nowhere. */
-const INTERNAL_FIELD = /^(metadata|external_id|svix_id|identity_ids)\b/;
+const INTERNAL_FIELD = /^(metadata|external_id|svix_id|svix_version|identity_ids)\b/;
 
 const DISABLED_BECAUSE: Record<DisabledReason, string> = {
   gone: "The receiver responded with 410 Gone.",
