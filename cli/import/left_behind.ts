@@ -12,7 +12,7 @@ const ENVIRONMENT_LISTS: [path: string, what: string, advice: string][] = [
   [
     "/operational-webhook/endpoint",
     "operational webhooks",
-    "Subscribe a platform endpoint to endpoint.* instead.",
+    "Subscribe a platform endpoint to svix.* and endpoint.disabled instead.",
   ],
   ["/connector", "connectors", "The portal here does not offer them."],
   ["/stream", "streams", "Keep sending their events to Svix."],

@@ -42,6 +42,8 @@ import settings from "../../docs/settings.md" with { type: "text" };
 import startDeno from "../../docs/start-deno.md" with { type: "text" };
 import startNode from "../../docs/start-node.md" with { type: "text" };
 import startPython from "../../docs/start-python.md" with { type: "text" };
+import svixApi from "../../docs/svix-api.md" with { type: "text" };
+import svixImport from "../../docs/svix-import.md" with { type: "text" };
 import svix from "../../docs/svix.md" with { type: "text" };
 import team from "../../docs/team.md" with { type: "text" };
 import transformations from "../../docs/transformations.md" with { type: "text" };
@@ -85,6 +87,8 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
       "email-alerts": emailAlerts,
       "move-in": moveIn,
       svix,
+      "svix-import": svixImport,
+      "svix-api": svixApi,
     },
   },
   {

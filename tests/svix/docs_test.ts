@@ -8,7 +8,9 @@ const PAGE = "docs/svix.md";
 const shapeOf = (path: string) => path.replace(/\{\w+\}/g, "{}");
 
 Deno.test("docs: the table of routes is the route table", async () => {
-  const section = (await Deno.readTextFile(ROOT + PAGE)).split("## Routes")[1]!.split("\n## ")[0]!;
+  const section = (await Deno.readTextFile(`${ROOT}docs/svix-api.md`)).split("## Routes")[1]!.split(
+    "\n## ",
+  )[0]!;
   const documented = section.split("\n").filter((line) => line.startsWith("| `")).flatMap((line) => {
     const [, paths, methods] = line.split("|");
     return [...paths!.matchAll(/`(.+?)`/g)].flatMap(([, short]) => {

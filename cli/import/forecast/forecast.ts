@@ -52,7 +52,9 @@ export async function forecastAttempts(ctx: ImportContext, endpoint: Subject): P
   if (busy.length > 0) {
     report.note(
       endpoint,
-      `${share(busy)} got 429 or 503. Here a Retry-After header delays that message's retry.`,
+      `${
+        share(busy)
+      } got 429 or 503. A Retry-After header can delay that message's retry for longer here than in Svix.`,
     );
   }
   if (attempts.length >= MIN_FAILURES && attempts.every(({ status }) => status === FAILURE)) {
