@@ -9,7 +9,7 @@ import { JsonText, validatePiece } from "./json.ts";
 import { readLargeJson, type Run } from "./large.ts";
 import type { PayloadPlace } from "./reader/payloads.ts";
 import { afterString } from "./reader/tokens.ts";
-import { MAX_JSON_DEPTH, type MemberListener, Validator } from "./reader/validator.ts";
+import { MAX_JSON_DEPTH, PIECE_CHARS, Validator } from "./reader/validator.ts";
 
 const MAX_OPAQUE_DEPTH = 1_000;
 
@@ -18,9 +18,16 @@ export class OpaqueJson extends JsonText {}
 
 const ANY_KEYS = { open(): void {}, close(): void {}, add: afterString };
 
-/** A validator of the grammar alone. It reads a copy of the same length, in which no escape is a surrogate. */
-const grammarOf = (text: string, listener: MemberListener): Validator =>
-  new Validator(text.replace(/\\u[dD]/g, "\\u0"), MAX_JSON_DEPTH - MAX_OPAQUE_DEPTH, listener, ANY_KEYS);
+/** A copy of the same length, in which no escape is a surrogate: `\ud83d` becomes `\u083d`. */
+async function withoutSurrogates(text: string, run: Run): Promise<string> {
+  let copy = "";
+  for (let at = 0; at < text.length; at += PIECE_CHARS) {
+    // An escape may begin in the piece before.
+    const from = Math.max(0, at - "\\u".length), piece = text.slice(from, at + PIECE_CHARS);
+    copy += await run(QUICK_MS, () => piece.replace(/\\u[dD]/g, "\\u0").slice(at - from));
+  }
+  return copy;
+}
 
 /** `readLargeJson`, with a second pass over a refused text where the place allows an opaque payload. */
 export const readWithPayloads: typeof readLargeJson = (text, run, newRun = () => run, place) => {
@@ -43,7 +50,8 @@ async function readWithOpaquePayload(sent: string, run: Run, place: PayloadPlace
     if (isPayload && to === 0) [from, to] = [valueAt, valueEnd];
   };
   try {
-    const validator = await run(QUICK_MS, () => grammarOf(text, { level: place.level, found }));
+    const copy = await withoutSurrogates(text, run), listener = { level: place.level, found };
+    const validator = new Validator(copy, MAX_JSON_DEPTH - MAX_OPAQUE_DEPTH, listener, ANY_KEYS);
     while (await run(QUICK_MS, () => validatePiece(validator) !== null));
     if (to === 0) return null;
     const { value } = await readLargeJson(`${text.slice(0, from)}{}${text.slice(to)}`, run);

@@ -23,6 +23,9 @@ function schemaOf(value: Json, name: string = ""): Json {
   return { type: "object", properties, required: Object.keys(value), additionalProperties: false };
 }
 
+/** The position of `/api/v1` among the ways in. */
+const SVIX_WAY = 5;
+
 interface Outcome {
   /** By way in. Null: it accepted the event. */
   refusals: (string | null)[];
@@ -98,9 +101,12 @@ const REFUSED: [reason: string, schema: Json, lastMember: string, message: RegEx
 ];
 
 for (const [reason, schema, lastMember, message] of REFUSED) {
-  Deno.test(`a large event with ${reason} is refused on every way in`, async () => {
+  // Svix's API passes on as text what only our rules for JSON refuse.
+  const isOpaque = Object.keys(schema).length === 0;
+  Deno.test(`a large event with ${reason} is refused on every way in${isOpaque ? " but Svix's" : ""}`, async () => {
     const { refusals, stored } = await sendEachWay(schema, `${ORDERS.slice(0, -1)},${lastMember}}`);
+    if (isOpaque) assert.deepEqual(refusals.splice(SVIX_WAY, 1), [null]);
     for (const refusal of refusals) assert.match(refusal ?? "accepted", message);
-    assert.deepEqual(stored, []);
+    assert.equal(stored.length, isOpaque ? 1 : 0);
   });
 }

@@ -43,6 +43,7 @@ Deno.test(
     const payloads = [
       String.raw`{"a":"\ud83d"}`,
       String.raw`{"\uDE00": "\\ud83d ä"}`,
+      `{"a":"${"\\ud83d ".repeat(9_000)}"}`,
       `{"a":1, "long":[${"1,".repeat(9_000)}1], "a":2}`,
       `{"a":${"[".repeat(200)}${"]".repeat(200)}}`,
     ];
