@@ -4,8 +4,10 @@
  *
  * - An isolate that got a `Retry-After` starts no request to that endpoint until then.
  * - Nor does any other isolate, once the endpoint's row says so.
+ * - Except for an event that somebody has resent on its own, and whose job says so.
  * - Below one request a second, each request has a slot of its own, and slots are as far apart as the rate says.
  */
+import { type Job, jobKeys } from "../lib/store/rows/jobs.ts";
 import { secondsAsked } from "./retry_after.ts";
 import type { DialRequest, DialResult } from "../lib/runtime/ports.ts";
 import { endpointKeys, type EndpointRow } from "../lib/store/rows/endpoints.ts";
@@ -33,10 +35,17 @@ export class RateRules {
   /** The headers of requests that have used a slot. One request may dial several addresses. */
   readonly #slotUsers = new WeakSet<object>();
 
+  /** Deliveries that have had an urgent item, as `endpoint event`. */
+  readonly #urgent = new Set<string>();
+
   constructor(readonly facts: Facts) {}
 
   landed(changes: Changes): void {
     for (const { key, before, after } of changes) {
+      const job = key[0] === jobKeys.jobs()[0] ? after as Job | null : null;
+      if (job?.kind === "deliver") {
+        for (const { id, urgent } of job.items) if (urgent) this.#urgent.add(`${job.endpoint} ${id}`);
+      }
       if (key[0] !== SLOTS || after === null) continue;
       const id = key[1] as string, gapMs = 1_000 / this.facts.endpoints.get(id)!.now.max_per_second!;
       const apart = before === null ? Infinity : (after as number) - (before as number);
@@ -53,7 +62,9 @@ export class RateRules {
     const endpoint = this.facts.endpointAt(host), { d } = this.facts, started = d.mono();
     if (endpoint === undefined || isTest(body)) return () => {};
     const { id, max_per_second } = endpoint.now, asked = this.#asked.get(isolate)?.get(host);
-    if (asked !== undefined && started < asked.mono && d.now() < asked.wall) {
+    const isUrgent = this.#urgent.has(`${id} ${headers["webhook-id"]}`);
+    if (isUrgent) d.tally.count("sent_urgently");
+    else if (asked !== undefined && started < asked.mono && d.now() < asked.wall) {
       const rows = endpoint.during(
         Math.min(asked.started - PREPARED_MS, this.facts.staleSince(PREPARED_MS)),
         started,
@@ -66,7 +77,7 @@ export class RateRules {
     }
     const lasts = ({ throttle, url }: EndpointRow) =>
       throttle?.url === url && throttle.until > d.now() + d.discord();
-    if (endpoint.during(this.facts.staleSince(), started).every(lasts)) {
+    if (!isUrgent && endpoint.during(this.facts.staleSince(), started).every(lasts)) {
       this.facts.violated("throttled", `${id} is throttled and was dialled`);
     }
     if ((max_per_second ?? 1) < 1 && !this.#slotUsers.has(headers)) {

@@ -21,7 +21,7 @@ import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import type { Claim, Jobs } from "../../lib/store/jobs/jobs.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
-import type { DeliverJob, FanoutJob, Job } from "../../lib/store/rows/jobs.ts";
+import { type DeliverJob, type FanoutJob, isUrgent, type Job } from "../../lib/store/rows/jobs.ts";
 import { logContextOf } from "./model/log_context.ts";
 import type { FlowObserver } from "./model/observer.ts";
 import { type DeliverDeps, openDeliver, resultWithoutTurn } from "./pipeline/deliver.ts";
@@ -73,6 +73,8 @@ export interface FlowDeps extends Omit<DeliverDeps, "directory"> {
 }
 
 const HANDOVER_CHECK_MS = SECOND_MS / 2;
+/** An urgent delivery that found no room is due again so much later at the least. */
+const URGENT_AGAIN_MS = 2 * SECOND_MS;
 /** A claim that is still in memory so long after it was taken has outlived its lease and any attempt (V1). */
 const STUCK_AFTER_MS = 5 * VISIBILITY_MS;
 
@@ -297,6 +299,10 @@ export class Flow {
 
   /** It waits in the store for room in its lane, and uses no attempt. */
   #defer(delivery: Delivery): void {
+    if (isUrgent(delivery.item)) {
+      const waitMs = Math.max(URGENT_AGAIN_MS, this.lanes.urgentOverflowMs(delivery.target.row.id));
+      return this.recorder.add({ kind: "later", delivery, due: this.d.now() + waitMs });
+    }
     const due = this.#stopping ? this.d.now() : this.lanes.later(delivery.target.row.id, 1);
     this.recorder.add({ kind: "later", delivery, due, early: true });
   }

@@ -1,5 +1,5 @@
 /** Finds the endpoints that subscribe to an event type. No index has them, so their rows are read. */
-import { takes } from "../../lib/events/match.ts";
+import { subscribesTo } from "../../lib/events/match.ts";
 import type { EndpointId } from "../../lib/ids.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
@@ -21,7 +21,7 @@ export async function findSubscribers(
     if (at > 0) await pause(0, timers);
     const keys = candidates.slice(at, at + ENDPOINTS_PER_READ).map(({ id }) => endpointKeys.endpoint(id));
     for (const row of await getValues(kv, keys)) {
-      if (row === null || row.deleted_at !== null || !takes(row.events, type)) continue;
+      if (row === null || row.deleted_at !== null || !subscribesTo(row.events, type)) continue;
       if (ids.length === MAX_FOUND) return { ids, complete: false };
       ids.push(row.id);
     }

@@ -18,8 +18,26 @@ export const ENDPOINT_EVENTS: ReadonlySet<string> = new Set([
   "endpoint.deliveries_dead",
 ]);
 
+/**
+ * Svix's operational webhooks about a tenant's endpoints, under a prefix because the plain names belong to applications.
+ * Only endpoints of the partner and the platform receive them, and not by `*`.
+ */
+export const OPT_IN_EVENTS: ReadonlySet<string> = new Set([
+  "svix.endpoint.created",
+  "svix.endpoint.updated",
+  "svix.endpoint.deleted",
+  "svix.message.attempt.exhausted",
+]);
+
+const isOptIn = ({ kind = "platform", type }: MatchEvent): boolean =>
+  kind === "platform" && OPT_IN_EVENTS.has(type);
+
 /** The types of the events that the service creates by itself. An application may have a type of such a name, too. */
-export const SERVICE_TYPES: ReadonlySet<string> = new Set([...ENDPOINT_EVENTS, "tenant.policy_updated"]);
+export const SERVICE_TYPES: ReadonlySet<string> = new Set([
+  ...ENDPOINT_EVENTS,
+  ...OPT_IN_EVENTS,
+  "tenant.policy_updated",
+]);
 
 export const isServiceEvent = ({ kind, type }: MatchEvent): boolean =>
   kind === "platform" && SERVICE_TYPES.has(type);
@@ -80,7 +98,7 @@ export function filtered(event: MatchEvent, endpoint: MatchEndpoint): Mismatch |
   if (!inScope(event, endpoint)) return "other_scope";
   if (event.about === endpoint.id) return "about_itself";
   if (endpoint.service_events === false && isServiceEvent(event)) return "tenant_policy";
-  if (!takes(endpoint.events, event.type)) return "event_type";
+  if (endpoint.events[0] === "*" ? isOptIn(event) : !takes(endpoint.events, event.type)) return "event_type";
   if (endpoint.identity_ids !== null) {
     if (event.identity === null || !endpoint.identity_ids.includes(event.identity)) return "identity_filter";
   }
@@ -101,6 +119,10 @@ export const takesChannels = (
 export const takes = (events: readonly string[], type: string): boolean =>
   events[0] === "*" || events.includes(type) || events.some((name) => isFamily(name) && isOf(name, type));
 
+/** `takes` for a list of a type's subscribers, where `*` does not include the opt-in types. */
+export const subscribesTo = (events: readonly string[], type: string): boolean =>
+  events[0] === "*" ? !OPT_IN_EVENTS.has(type) : takes(events, type);
+
 /** Whether a type, or a smaller family, is of a family. */
 export const isOf = (family: string, name: string): boolean =>
   name !== family && name.startsWith(family.slice(0, -1));
@@ -114,7 +136,7 @@ export function inScope(
   endpoint: Pick<MatchEndpoint, "tenant_id" | "partner_id">,
 ): boolean {
   if (endpoint.tenant_id !== null) {
-    return event.tenant === endpoint.tenant_id && event.type !== "webhook.disabled";
+    return event.tenant === endpoint.tenant_id && event.type !== "webhook.disabled" && !isOptIn(event);
   }
   if (endpoint.partner_id !== null) return event.partner === endpoint.partner_id;
   return true;

@@ -260,6 +260,13 @@ export const ATTEMPT_CAUSES = {
       "The receiver responded with 401 to a request with an OAuth2 token. It may not accept the token, or signature verification may have failed. Check the scopes and the audience under Authentication and that the receiver trusts this token server, and compare its signing secret with this endpoint's.",
   },
 
+  unsubscribed: {
+    label: "unsubscribed",
+    does: "no longer subscribes to the event",
+    text:
+      "The endpoint no longer subscribes to this event's type or channels, so its delivery was cancelled. To send it, subscribe again and resend it.",
+  },
+
   ...TOKEN_CAUSES,
 } as const satisfies Record<string, CauseText>;
 

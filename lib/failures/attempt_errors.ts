@@ -17,7 +17,7 @@ export const ATTEMPT_ERRORS = {
   status_4xx:
     "The receiver responded with a 4xx status. It probably rejected something in the request. Check the response body and the receiver's logs.",
   status_410:
-    "The receiver responded with 410 Gone. This disables the endpoint, except in response to a test. If that was not intended, check the URL and the route, then enable the endpoint.",
+    "The receiver responded with 410 Gone. By default this disables the endpoint, except in response to a test. If that was not intended, check the URL and the route, and enable the endpoint if it is disabled.",
   status_5xx:
     "The receiver responded with a 5xx status. The error may be in the application, or in a proxy or CDN in front of it. Check the response body and their logs.",
   ssrf_blocked:
@@ -41,3 +41,6 @@ export const isAttemptError = (code: string): code is AttemptError => Object.has
 export const UNSENT: ReadonlySet<string | null> = new Set<AttemptError>(
   ["cancelled", "endpoint_disabled", "event_unavailable", "filter_too_costly"],
 );
+
+export const hasRequest = ({ status, error }: { status: string; error: AttemptError | null }): boolean =>
+  status !== "skipped" && !UNSENT.has(error);

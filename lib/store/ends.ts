@@ -11,7 +11,7 @@ import { decodePointer } from "./events/event_pointer.ts";
 import type { KvKey } from "./key.ts";
 import type { Kv } from "./kv.ts";
 import type { AlertLimit, AlertNotice } from "./rows/alerts.ts";
-import { attemptKeys, type ExchangeRow } from "./rows/attempts.ts";
+import { attemptKeys, type ExchangeRow, type PastUrlRow } from "./rows/attempts.ts";
 import {
   HOUR_KEPT_MS,
   type PortalLinkRow,
@@ -27,6 +27,7 @@ import { RECEIPTS_KEPT_MS } from "./rows/outboxes.ts";
 import { recoveryKeys, type RecoveryRow } from "./rows/recoveries.ts";
 import type { RejectionsRow } from "./rows/rejections.ts";
 import { type EvidenceRow, SILENCE_MS } from "./rows/incidents.ts";
+import { MAX_EVENTS_DAYS } from "./rows/tenants.ts";
 
 /** How long the status of a completed erasure can be read. */
 export const PAYLOAD_ERASURE_KEPT_MS = 30 * DAY_MS;
@@ -42,6 +43,8 @@ export const NOTIFICATION_SHOWN_MS = 30 * DAY_MS;
 export const REPLAY_RUN_KEPT_MS = DAY_MS;
 /** How long a key is remembered where requests are not compared (`routes/server/idempotency/request_key.ts`). */
 export const FIRST_RESPONSE_TTL_MS = 12 * HOUR_MS;
+/** A past URL outlives the attempts that name it, also under the longest retention. */
+export const PAST_URL_KEPT_MS = MAX_EVENTS_DAYS * DAY_MS + REPLAY_WINDOW_MS;
 
 interface Row {
   key: KvKey;
@@ -59,6 +62,7 @@ const ENDS: Record<string, (row: Row, now: number) => number> = {
   hour: ({ key }) => (key[2] as number) + HOUR_MS + HOUR_KEPT_MS,
   day: ({ key }) => (key[2] as number) + DAY_MS + HOUR_KEPT_MS,
   exchange: ({ value }, now) => (value as ExchangeRow).expires_at ?? now + REPLAY_WINDOW_MS,
+  past_url: ({ value }) => (value as PastUrlRow).until + PAST_URL_KEPT_MS,
   recovery: ({ value }) => (value as RecoveryRow).updated_at + REPLAY_WINDOW_MS,
   replay_run: ({ value }) => (value as ReplayRunRow).created_at + REPLAY_RUN_KEPT_MS,
   notification: ({ value }) => (value as NotificationRow).created_at + NOTIFICATION_SHOWN_MS,

@@ -166,7 +166,7 @@ export const deliveryRoutes: Route<Needs>[] = [
     handler: async ({ params: { webhook_id, delivery_id }, endpoint, key, services }) => {
       const row = await attemptOf(services.kv, webhook_id, delivery_id);
       const transformed = await showTransformed(services.kv, endpoint, row, key);
-      const shown = await showWithExchange(services, webhook_id, row, key);
+      const shown = await showWithExchange(services, endpoint, row, key);
       return { body: { ...shown, sent_as: requestFormatOf(row), transformed } };
     },
   }),
@@ -260,7 +260,7 @@ export const deliveryRoutes: Route<Needs>[] = [
       const until = throttledUntil(endpoint, services.now());
       return {
         body: {
-          ...await showOne(services, webhook_id, row, key),
+          ...await showOne(services, endpoint, row, key),
           answer,
           ...until !== null && { throttled_until: iso(until) },
         },

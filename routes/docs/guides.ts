@@ -44,6 +44,7 @@ import startNode from "../../docs/start-node.md" with { type: "text" };
 import startPython from "../../docs/start-python.md" with { type: "text" };
 import svixApi from "../../docs/svix-api.md" with { type: "text" };
 import svixImport from "../../docs/svix-import.md" with { type: "text" };
+import svixDeliveries from "../../docs/svix-deliveries.md" with { type: "text" };
 import svix from "../../docs/svix.md" with { type: "text" };
 import team from "../../docs/team.md" with { type: "text" };
 import transformations from "../../docs/transformations.md" with { type: "text" };
@@ -89,6 +90,7 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
       svix,
       "svix-import": svixImport,
       "svix-api": svixApi,
+      "svix-deliveries": svixDeliveries,
     },
   },
   {

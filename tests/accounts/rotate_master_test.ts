@@ -10,6 +10,7 @@ import {
   rotateSecret,
 } from "../../actors/accounts/endpoints/endpoints.ts";
 import { rotateMaster } from "../../actors/accounts/secrets/rotate_master.ts";
+import { makeDirectory } from "../../actors/delivery/endpoints/directory.ts";
 import { SEALED_COLUMNS, secretAad } from "../../actors/delivery/endpoints/secrets.ts";
 import { catalogue } from "../../actors/owner_kinds.ts";
 import { makeCommitter } from "../../lib/store/commit/committer.ts";
@@ -40,6 +41,7 @@ async function setting(body: (s: Setting) => Promise<void>): Promise<void> {
   const endpoints = (sealer: Sealer): EndpointDeps => ({
     kv,
     schema: undefined,
+    directory: makeDirectory({ kv, now, clock: now }),
     committer,
     now,
     ids,

@@ -4,6 +4,7 @@
  * same bytes each time.
  */
 import assert from "node:assert/strict";
+import { OPT_IN_EVENTS } from "../../lib/events/match.ts";
 import { type Ids, makeIds } from "../../lib/ids.ts";
 import { makeTelemetry } from "../../lib/runtime/telemetry.ts";
 import { callsOf, type Json, serve } from "../api/support.ts";
@@ -57,7 +58,7 @@ export async function sentBy(
     };
     const partner = await w.partner(), { id: tenant } = await w.tenant(partner);
     await w.endpoint(null, EVERYTHING);
-    await w.endpoint(partner, OF_PARTNER);
+    await w.endpoint(partner, OF_PARTNER, { events: [OPT_IN_EVENTS.has(type) ? type : "*"] });
     const { identity } = await call("POST", `/v1/tenants/${tenant}/identities`, {
       display_name: "Noor Aziz",
       address: NOOR,

@@ -48,6 +48,10 @@ Deno.test("catalogue: the types of domains, jobs and the platform are exactly th
     "billing.payment_failed",
     "billing.limit_reached",
     "tenant.policy_updated",
+    "svix.endpoint.created",
+    "svix.endpoint.updated",
+    "svix.endpoint.deleted",
+    "svix.message.attempt.exhausted",
   ]);
 });
 

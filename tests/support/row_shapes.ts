@@ -5,7 +5,7 @@ import { eventRowOf } from "../../lib/store/events/event_row.ts";
 import { eventAlias, eventGiven, eventIndex, eventRow, eventTypeRow } from "../../lib/store/rows/events.ts";
 import { deadLetter, deliverJob, heartbeat, job } from "../../lib/store/rows/jobs.ts";
 import { auditRow, keyRow } from "../../lib/store/rows/control.ts";
-import { deliveryState, exchangeRow, storedAttempt } from "../../lib/store/rows/attempts.ts";
+import { deliveryState, exchangeRow, pastUrlRow, storedAttempt } from "../../lib/store/rows/attempts.ts";
 import { partnerRow, tenantRow } from "../../lib/store/rows/tenants.ts";
 import { schemaRow } from "../../lib/store/rows/store.ts";
 import { endpointRow, healthRow } from "../../lib/store/rows/endpoints.ts";
@@ -34,6 +34,7 @@ const SHAPES = {
   transformation: transformationRow,
   attempt: storedAttempt,
   exchange: exchangeRow,
+  past_url: pastUrlRow,
   pair: deliveryState,
   partner: partnerRow,
   tenant: tenantRow,

@@ -129,6 +129,7 @@ async function* endpointRows(kv: Kv, endpoint: EndpointId): Pages {
     orderKeys.linesOf,
     transformationKeys.transformationsOf,
     attemptKeys.exchangesOf,
+    attemptKeys.pastUrlsOf,
     attemptKeys.attemptsOf,
     attemptKeys.deliveryStatesOf,
     failureKeys.failuresOf,

@@ -18,11 +18,11 @@ import type { GuardedHttp } from "../../../lib/http/guard/guarded_http.ts";
 import { UNBOUNDED } from "../../../lib/runtime/budget.ts";
 import type { Random, Sandbox } from "../../../lib/runtime/ports.ts";
 import type { Sealer } from "../../../lib/runtime/seal.ts";
-import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { type AuditEntry, auditWrites } from "../../audit/write.ts";
-import { platformEvent, platformEventWrites } from "../../outbox/platform/platform_event.ts";
+import { pastUrlWrites } from "../../delivery/attempts/called_urls.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { endpointChanges } from "../audit/endpoint_fields.ts";
+import { type ChangeEventDeps, withChangeEvents } from "./change_events.ts";
 import type { Author } from "./chat/first_code.ts";
 import { tokenDeletions } from "../../delivery/endpoints/stored_tokens.ts";
 import { withSealedUrl, withWholeUrl } from "./chat/sealed_url.ts";
@@ -31,8 +31,7 @@ import { claimNames } from "./names.ts";
 import { withOrder } from "./order.ts";
 import { withRotatedKey } from "./seals.ts";
 import { alertDeletions, withAlertNotice } from "../../delivery/endpoints/alert_notices.ts";
-import { endpointData } from "../../delivery/endpoints/notices.ts";
-import { newSecret, resealed } from "./credentials/signing_secret.ts";
+import { hasSecret, newSecret, resealed } from "./credentials/signing_secret.ts";
 import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
 import type { TypeDeps } from "../subscriptions/check_subscriptions.ts";
 import { demandOfferedChanges, demandOfferedEndpoint } from "../portal/enforce.ts";
@@ -48,7 +47,7 @@ export type By = Author | null;
 
 const CREATED = "webhook.created";
 
-export interface EndpointDeps extends TypeDeps, EndpointLimitDeps {
+export interface EndpointDeps extends TypeDeps, EndpointLimitDeps, ChangeEventDeps {
   committer: Committer;
   now(): number;
   ids: Ids;
@@ -109,7 +108,7 @@ export async function createEndpoint(
     const row = await applySettings(bare, values, { ...edit, checks, writes });
     await demandOfferedEndpoint(edit, { given, defaults, bare }, row);
     writes.push(...await changed(d, bare, row, { action: CREATED, by }));
-    return { unit: { checks, writes }, result: row };
+    return { unit: await withChangeEvents(d, null, row, { checks, writes }), result: row };
   });
   return { row, secret };
 }
@@ -138,24 +137,22 @@ export async function updateEndpoint(
     await demandOfferedChanges(edit, old, next);
     if (!old.enabled && !next.enabled && next.url !== old.url) next.url_replaced_at = d.now();
     const { row, writes: notices } = await withAlertNotice(d, old, next, null);
-    const before = matchingBefore(old, changedSettings(old, row));
+    const changes = changedSettings(old, row), before = matchingBefore(old, changes);
     writes.push(
       ...tokenDeletions(old, row),
+      ...pastUrlWrites(old, row),
       ...notices,
       ...await changed(d, old, row, { action: "webhook.updated", by, before }),
     );
-    if (row.enabled || !old.enabled) return { unit: { checks, writes }, result: row };
-    const told = await disabledByHand(d, row);
-    return {
-      unit: { checks, writes: [...writes, ...platformEventWrites(told)], carry: [told] },
-      result: row,
-    };
+    // A save that changes nothing is not reported, so that a mirror which writes back causes no loop.
+    const unit = { checks, writes }, isChanged = changes.length > 0 || !old.paused_at !== !row.paused_at;
+    return { unit: isChanged ? await withChangeEvents(d, old, row, unit) : unit, result: row };
   });
 }
 
 /**
  * A new secret, and a new Ed25519 key where there is one; the old ones sign beside them for `overlapHours` (0 to 168). The old value is opened and sealed again, because the
- * column is part of its associated data. `given` is a secret of the caller's own: `whsec_…`.
+ * column is part of its associated data. `given` is a secret of the caller's own: `whsec_…`. The current one changes nothing.
  * @throws ApiError 503 when the old secret does not open and an overlap is asked for.
  */
 export async function rotateSecret(
@@ -169,6 +166,7 @@ export async function rotateSecret(
   const row = await change(d.committer, id, async () => {
     const { value, versionstamp } = await d.kv.get(endpointKeys.endpoint(id));
     const old = live(value);
+    if (given !== undefined && await hasSecret(d, old, secret)) return { unit: null, result: old };
     const now = d.now();
     const row: EndpointRow = {
       ...await withRotatedKey(d, old, overlapHours > 0),
@@ -178,7 +176,8 @@ export async function rotateSecret(
       updated_at: now,
     };
     const writes = await changed(d, old, row, { action: "webhook.secret_rotated", by });
-    return { unit: { checks: [{ key: endpointKeys.endpoint(id), versionstamp }], writes }, result: row };
+    const checks = [{ key: endpointKeys.endpoint(id), versionstamp }];
+    return { unit: await withChangeEvents(d, old, row, { checks, writes }), result: row };
   });
   return { row, secret };
 }
@@ -212,7 +211,7 @@ export async function deleteEndpoint(d: EndpointDeps, id: EndpointId, by: By): P
       ...tokenDeletions(old, row),
       ...await changed(d, old, row, { action: "webhook.deleted", by }),
     );
-    return { unit: { checks, writes }, result: undefined };
+    return { unit: await withChangeEvents(d, old, row, { checks, writes }), result: undefined };
   });
 }
 
@@ -236,16 +235,6 @@ export const readHealth = (kv: Kv, ids: EndpointId[]): Promise<(HealthRow | null
 export async function partnerOfEndpoint(kv: Kv, row: EndpointRow): Promise<PartnerId | null> {
   if (row.tenant_id === null) return row.partner_id;
   return (await kv.get(tenantKeys.tenant(row.tenant_id))).value?.partner_id ?? null;
-}
-
-async function disabledByHand(d: EndpointDeps, row: EndpointRow): Promise<StoredEvent> {
-  return platformEvent(d.ids.next("event"), {
-    type: "endpoint.disabled",
-    tenant: row.tenant_id,
-    partner: await partnerOfEndpoint(d.kv, row),
-    about: row.id,
-    data: { ...endpointData(row), reason: row.disabled_reason },
-  });
 }
 
 /** The rows every change writes. `entry.changes` are those that the two rows do not show. */

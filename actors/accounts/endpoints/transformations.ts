@@ -14,6 +14,7 @@ import {
 import { changesOf } from "../../audit/changes.ts";
 import { checkCode } from "../../delivery/transform/check_code.ts";
 import { isLenientCode } from "../../delivery/transform/lenient_code.ts";
+import { withChangeEvents } from "./change_events.ts";
 import { demandCodeRemovable } from "./chat/integration.ts";
 import { changed, type EndpointDeps, live } from "./endpoints.ts";
 
@@ -61,7 +62,8 @@ export async function setTransformation(
     ];
     const oldest = version - CODE_VERSIONS_KEPT;
     if (oldest > 0) writes.push({ op: "delete", key: transformationKeys.transformation(id, oldest) });
-    return { unit: { checks: [{ key, versionstamp }], writes }, result: made };
+    const unit = await withChangeEvents(d, old, row, { checks: [{ key, versionstamp }], writes });
+    return { unit, result: made };
   });
 }
 

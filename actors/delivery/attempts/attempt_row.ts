@@ -4,13 +4,14 @@ import { column, inColumn } from "../../../lib/store/events/blocks.ts";
 import type { AttemptBlock, AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { Recorded } from "../model/delivery.ts";
 import { formatOf } from "../model/request_format.ts";
+import { urlHashOf } from "./called_urls.ts";
 import { isEarly } from "./early_retries.ts";
 
 /** @param next when the next attempt comes, Unix ms; null: never. A failure without one is dead. */
 export function attemptRow(result: Recorded, id: AttemptId, next: number | null): AttemptRow {
   const { delivery: { item, target, event }, kind, at } = result;
   const dead = kind === "dead" || (kind === "failed" && next === null);
-  const early = (kind === "succeeded" || kind === "failed") && isEarly(item, at);
+  const isSent = kind === "succeeded" || kind === "failed", early = isSent && isEarly(item, at);
   const early_attempts = (item.early_attempts ?? 0) + (early ? 1 : 0);
   return {
     id,
@@ -28,7 +29,8 @@ export function attemptRow(result: Recorded, id: AttemptId, next: number | null)
     created_at: at,
     ...early && { early },
     ...early_attempts > 0 && { early_attempts },
-    ...kind === "failed" && result.cause !== undefined && { cause: result.cause },
+    ...isSent && { url_hash: urlHashOf(target.row) },
+    ...(kind === "failed" || kind === "dead") && result.cause !== undefined && { cause: result.cause },
     ...(target.row.body || target.row.svix_headers) && formatOf(target.row),
   };
 }
@@ -45,6 +47,7 @@ export function columnsOf(
     http: column(rows, (row) => row.http_status),
     took: column(rows, (row) => row.duration_ms),
     lags: column(rows, (row) => row.created_at - ulidTime(row[since])),
+    ...rows.some((row) => row.url_hash) && { urls: column(rows, (row) => row.url_hash ?? null) },
     ...rows.some((row) => row.body) && { bare: column(rows, (row) => row.body !== undefined) },
     ...rows.some((row) => row.svix_headers) && { svix: column(rows, (row) => row.svix_headers === true) },
   };
@@ -71,6 +74,7 @@ export const attemptAt = (
   duration_ms: inColumn(block.took, i),
   next_attempt_at: null,
   created_at: since + inColumn(block.lags, i),
+  ...block.urls && inColumn(block.urls, i) !== null && { url_hash: inColumn(block.urls, i)! },
   ...block.bare && inColumn(block.bare, i) && { body: "data" },
   ...block.svix && inColumn(block.svix, i) && { svix_headers: true },
 });

@@ -4,20 +4,30 @@
  */
 import type { DisabledReason } from "../../../lib/failures/disabled_reasons.ts";
 import { endpointEventId } from "../../../lib/events/envelope.ts";
-import type { EndpointId, Ids } from "../../../lib/ids.ts";
+import type { EndpointId, Ids, TenantId } from "../../../lib/ids.ts";
 import { ENDPOINT_EVENTS } from "../../../lib/events/match.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { type Check, type Kv, type KvEntryMaybe, setRow, type Write } from "../../../lib/store/kv.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import { endpointKeys, type EndpointRow, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
+import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { changesOf } from "../../audit/changes.ts";
 import { auditWrites } from "../../audit/write.ts";
 import { platformEvent, platformEventWrites } from "../../outbox/platform/platform_event.ts";
 import type { Target } from "../model/target.ts";
 import { mayAlert, withAlertNotice } from "./alert_notices.ts";
 import { endpointData, noticesOf } from "./notices.ts";
+import {
+  hasSubscriber,
+  lastAttemptOf,
+  type OptInDeps,
+  readMessageIds,
+  svixIdsIfUsed,
+  svixIdsOf,
+  tenantOfEndpoint,
+} from "./svix_events.ts";
 
-export interface EndpointChangesDeps {
+export interface EndpointChangesDeps extends OptInDeps {
   kv: Kv;
   now(): number;
   ids: Ids;
@@ -34,6 +44,8 @@ export interface Cause {
   reason: DisabledReason | null;
 }
 
+export type Attempted = Pick<Cause, "target" | "attempt">;
+
 export class EndpointChanges {
   readonly disabled: { endpoint: EndpointId; reason: DisabledReason }[] = [];
   /** The commit also writes their index and Fanout job. */
@@ -41,6 +53,7 @@ export class EndpointChanges {
   /** The rows as they were found, and as they are to be. */
   #found = new Map<EndpointId, KvEntryMaybe<EndpointRow>>();
   #changed = new Map<EndpointId, EndpointRow>();
+  #tenants = new Map<TenantId | null, TenantRow | null>();
   /** Alert notices and audit rows. */
   #otherWrites: Write[] = [];
 
@@ -76,16 +89,20 @@ export class EndpointChanges {
           "disabled_reason",
         ]),
       }));
-      this.#tell(cause, "webhook.disabled", { webhook_id: id, reason });
+      const ids = svixIdsIfUsed(await this.#tenantOf(row), row);
+      this.#tell(cause, "webhook.disabled", { webhook_id: id, reason, ...ids });
       if (!ENDPOINT_EVENTS.has(attempt.event_type)) {
-        this.#tell(cause, "endpoint.disabled", { ...endpointData(row), reason });
+        this.#tell(cause, "endpoint.disabled", { ...endpointData(row), reason, ...ids });
       }
     } else {
       const news = noticesOf(row, health, attempt, now);
       if (news.length > 0) after = { ...row, told: news.at(-1)!.told };
       else if (!mayAlert(row, cause, now)) return;
       for (const { type, data } of news) {
-        if (type !== null) this.#tell(cause, type, { ...endpointData(row), ...data });
+        if (type === null) continue;
+        const ids = svixIdsIfUsed(await this.#tenantOf(row), row);
+        const [message] = ids && "event_id" in data ? await readMessageIds(this.d.kv, [attempt]) : [];
+        this.#tell(cause, type, { ...endpointData(row), ...data, ...ids, ...message });
       }
     }
     const alert = await withAlertNotice(this.d, row, after, cause);
@@ -95,7 +112,30 @@ export class EndpointChanges {
     if (!counted) this.spare--;
   }
 
-  #tell({ target: { row, partner }, attempt }: Cause, type: string, data: unknown): void {
+  /** Reports each delivery whose last attempt has failed. The event shares that attempt's commit, and so is written once (D1). */
+  async addExhausted(deliveries: readonly Attempted[]): Promise<void> {
+    const type = "svix.message.attempt.exhausted", wanted: Attempted[] = [];
+    for (const one of deliveries) {
+      if (await hasSubscriber(this.d, type, one.target.row, one.target.partner)) wanted.push(one);
+    }
+    const messages = await readMessageIds(this.d.kv, wanted.map(({ attempt }) => attempt));
+    for (const [i, one] of wanted.entries()) {
+      const { row } = one.target,
+        tenant = await this.#tenantOf(row),
+        lastAttempt = lastAttemptOf(one.attempt);
+      if (tenant === null) continue;
+      this.#tell(one, type, { ...endpointData(row), ...svixIdsOf(tenant, row), ...messages[i], lastAttempt });
+    }
+  }
+
+  async #tenantOf(row: EndpointRow): Promise<TenantRow | null> {
+    if (!this.#tenants.has(row.tenant_id)) {
+      this.#tenants.set(row.tenant_id, await tenantOfEndpoint(this.d.kv, row));
+    }
+    return this.#tenants.get(row.tenant_id)!;
+  }
+
+  #tell({ target: { row, partner }, attempt }: Attempted, type: string, data: unknown): void {
     const id = endpointEventId(this.d.hashKey, type, {
       webhook: row.id,
       event: attempt.event_id,

@@ -1,6 +1,6 @@
 /**
- * An endpoint is throttled while its receiver's `Retry-After` lasts: nothing but a test is sent to it. The
- * endpoint's row holds the latest throttle, so every instance learns of it as of any other change. Pure.
+ * An endpoint is throttled while its receiver's `Retry-After` lasts: only tests and single resends are sent.
+ * The endpoint's row holds the latest throttle, so every instance learns of it as of any other change. Pure.
  *
  *   ["endpoint", "whk_1"]   { throttle: { url: "https://…", since: 1790000000000, until: 1790000060000, … } }
  */

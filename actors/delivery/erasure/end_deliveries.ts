@@ -14,7 +14,7 @@ import { cancelIn } from "../order/cancel_places.ts";
 import type { LineDeps } from "../order/changes.ts";
 import { inLine, lineName, lineOf, seqOf } from "../order/line.ts";
 import { removePlace } from "../order/tend.ts";
-import { makeDue, mayEnd, type WaitingDeps } from "../scheduling/make_due.ts";
+import { asCancelled, makeDue, mayEnd, type WaitingDeps } from "../scheduling/make_due.ts";
 import type { Events } from "./erase_content.ts";
 
 /** Takes the events out of their lines: those that wait there, and those that have stopped their owner. */
@@ -42,7 +42,7 @@ export async function endJobs(
 ): Promise<void> {
   const ofErased = (job: DeliverJob, key: KvKey) =>
     job.cancelled || !mayEnd(job, key, d.now()) ? [] : job.items.filter(({ event }) => events.has(event));
-  await makeDue([firstJobs(pendingJobs(d, targets), maxDeliveries)], d, ofErased, { cancelled: true });
+  await makeDue([firstJobs(pendingJobs(d, targets), maxDeliveries)], d, ofErased, asCancelled);
 }
 
 async function* firstJobs(ranges: readonly JobRange[], maxDeliveries: number): JobRange {

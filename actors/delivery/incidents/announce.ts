@@ -15,6 +15,7 @@ import { showIncident } from "../../outbox/platform/incident_shown.ts";
 import { incidentOf, withNotice } from "../endpoints/alert_notices.ts";
 import { endpointData, TELL_FAILING_EVERY_MS } from "../endpoints/notices.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { svixIdsIfUsed, tenantOfEndpoint } from "../endpoints/svix_events.ts";
 
 export interface AnnounceDeps {
   kv: Kv;
@@ -54,13 +55,13 @@ export async function announce(
 ): Promise<{ writes: Write[]; carry: StoredEvent[] }> {
   const { row: { degraded: was, ...rest }, partner, incident, health } = change, now = d.now();
   const told = { ...rest.told }, carry: StoredEvent[] = [], isLive = rest.enabled && rest.deleted_at === null;
-  const emit = (type: string, data: object): void => {
+  const emit = async (type: string, data: object): Promise<void> => {
     const event = {
       type,
       tenant: rest.tenant_id,
       partner,
       about: rest.id,
-      data: { ...endpointData(rest), ...data },
+      data: { ...endpointData(rest), ...data, ...svixIdsIfUsed(await tenantOfEndpoint(d.kv, rest), rest) },
     };
     carry.push(platformEvent(d.ids.next("event"), event));
   };
@@ -72,7 +73,7 @@ export async function announce(
       !announced && now - (told.degraded_at ?? 0) >= TELL_FAILING_EVERY_MS &&
       await mayEmit(d, change)
     ) {
-      emit("endpoint.degraded", showIncident(incident));
+      await emit("endpoint.degraded", showIncident(incident));
       told.degraded_at = now;
       announced = true;
     }
@@ -83,13 +84,13 @@ export async function announce(
     row.degraded = { since: incident.since, types: incident.types.map(({ type }) => type), announced };
   } else if (endsOutage) {
     if (told.failing_since !== undefined) {
-      emit("endpoint.recovered", { failing_since: rfc3339(told.failing_since) });
+      await emit("endpoint.recovered", { failing_since: rfc3339(told.failing_since) });
     }
     delete told.failing_since;
     delete told.alerted_since;
   } else if (was !== undefined && isLive && told.failing_since === undefined) {
     if (was.announced || (told.failing_at ?? 0) >= was.since) {
-      emit("endpoint.recovered", { failing_since: rfc3339(was.since) });
+      await emit("endpoint.recovered", { failing_since: rfc3339(was.since) });
     }
   }
   if (!endsOutage && carry.length === 0 && was?.types.join() === row.degraded?.types.join()) {

@@ -123,7 +123,7 @@ export type Result =
     requestIds?: string | undefined;
   }
   /** No attempt can be made any more: recorded dead, without a request. */
-  | { kind: "dead"; delivery: Delivery; error: AttemptError; at: number }
+  | { kind: "dead"; delivery: Delivery; error: AttemptError; cause?: AttemptCause; at: number }
   /** The endpoint's code returned `cancel: true`: recorded without a request, and no failure. */
   | { kind: "skipped"; delivery: Delivery; at: number }
   /** The endpoint was disabled when the event was fanned out: no attempt, and a row that says so (T1). */

@@ -13,7 +13,7 @@ import { type JobRange, type PendingDeps, pendingJobs } from "../../../lib/store
 import type { Directory } from "../endpoints/directory.ts";
 import { cancelPlaces, mayLeave } from "../order/cancel_places.ts";
 import { type LineDeps, placesIn } from "../order/changes.ts";
-import { makeDue, mayEnd, type WaitingDeps } from "../scheduling/make_due.ts";
+import { asCancelled, makeDue, mayEnd, type WaitingDeps } from "../scheduling/make_due.ts";
 import type { IncidentMonitor } from "../incidents/monitor.ts";
 
 /** Events of these types that occurred from `since` until before `until`, Unix ms. Absent: all. */
@@ -72,7 +72,7 @@ async function failingTypesEnded(
 export async function cancelJobs(endpoint: EndpointId, fits: Fits, d: CancelDeps): Promise<number> {
   const waiting = (job: DeliverJob, key: KvKey) =>
     mayEnd(job, key, d.now()) ? itemsOf(endpoint, job).filter(fits) : [];
-  return await makeDue(await rangesOf(endpoint, d), d, waiting, { cancelled: true });
+  return await makeDue(await rangesOf(endpoint, d), d, waiting, asCancelled);
 }
 
 /** What `cancel` would come to now. @param limit how many deliveries it examines */

@@ -26,6 +26,7 @@ import {
   type RecoveryState,
 } from "../../../lib/store/rows/recoveries.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
+import { allowsVersion, COMPACT_VERSION } from "../../../lib/store/versions/formats.ts";
 import type { LogContext } from "../model/log_context.ts";
 import type { Target } from "../model/target.ts";
 import { withHold } from "../order/holds.ts";
@@ -45,6 +46,7 @@ export interface RecoverySelection {
   since?: number | null | undefined;
   until?: number | null | undefined;
   /** See `RecoveryRow`. */
+  by_attempts?: true;
   resend?: true;
   stored?: RecoveryRow["stored"];
 }
@@ -241,7 +243,10 @@ export class Recoveries {
     return target;
   }
 
-  #row(endpoint: EndpointId, { what, types, since, until, resend, stored }: RecoverySelection): RecoveryRow {
+  #row(
+    endpoint: EndpointId,
+    { what, types, since, until, by_attempts, resend, stored }: RecoverySelection,
+  ): RecoveryRow {
     const now = this.d.now();
     const row: RecoveryRow = {
       id: this.d.ids.next("recovery"),
@@ -250,6 +255,8 @@ export class Recoveries {
       types: types ? [...types] : null,
       since: since ?? null,
       until: until ?? now + 1,
+      // An earlier release would send every older loss, too (U1).
+      ...by_attempts && allowsVersion(this.d.schema, COMPACT_VERSION) && { by_attempts },
       ...resend && { resend },
       ...stored && { stored },
       state: "running",

@@ -18,6 +18,7 @@ import { inScope } from "../../../lib/events/match.ts";
 import { deliverWrites } from "../../../lib/store/jobs/jobs.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
 import { MAX_ATTEMPTS_OF_DELIVERY } from "../attempts/early_retries.ts";
+import { throttledUntil } from "../endpoints/throttle.ts";
 import { ofDeletedOwners } from "../matching/erased_events.ts";
 import type { Matcher } from "../matching/matcher.ts";
 import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
@@ -34,6 +35,7 @@ import { beingSent } from "../order/holders.ts";
 import { type HoldDeps, setHold } from "../order/holds.ts";
 import { isSeen } from "../order/seen.ts";
 import { checkName } from "../pipeline/record_batch.ts";
+import { makeUrgent } from "../scheduling/rate_limits/make_urgent.ts";
 import { underWay } from "./under_way.ts";
 
 export interface ReplayDeps extends FailureIndexDeps, LineDeps, HoldDeps, MemoryDeps {
@@ -67,8 +69,23 @@ export async function replay(
   extra: Write[] = [],
 ): Promise<{ queued: number }> {
   const { target, queued } = await select(endpoint, selection, d);
-  await queueRuns(target, queued, d, extra);
+  const named = "keys" in selection ? selection.keys : "event_ids" in selection ? selection.event_ids : [];
+  await queueRuns(target, named.length === 1 ? await despiteThrottle(target, queued, d) : queued, d, extra);
   return { queued: queued.length };
+}
+
+/**
+ * Lets the resend of a single event pass the endpoint's throttle, which stays for all other events.
+ * @returns the runs that are still to be opened. A delivery that only waited for the throttle needs none.
+ */
+export async function despiteThrottle<T extends Queued>(
+  { row }: Target,
+  queued: T[],
+  d: ReplayDeps,
+): Promise<T[]> {
+  if (queued.length !== 1 || throttledUntil(row, d.now()) === null) return queued;
+  const one = queued[0]!;
+  return await makeUrgent(row.id, one.event.key, one.state.row, d) ? [] : [{ ...one, urgent: true }];
 }
 
 /** Opens a new run of each delivery. `unlessChanged` leaves out one that was attempted or queued since its state was read. */
@@ -179,6 +196,8 @@ export interface Queued {
   state: StateRead;
   /** It is not to be sent, but to end. */
   cancelled?: true;
+  /** Its first attempt does not wait for a throttle. */
+  urgent?: true;
 }
 
 async function withStatus(
@@ -226,7 +245,9 @@ async function queue(
   };
   for (let tries = 0; tries < 12; tries++) {
     if (await (ordered && tries > 0 ? d.betweenRecords(commit) : commit())) return;
+    const urgent = batch[0]?.urgent;
     batch = await withState(target, await stillStored(batch.map(({ event }) => event), d), d);
+    if (urgent) batch = batch.map((one) => ({ ...one, urgent }));
     if (unlessChanged) batch = batch.filter(({ event, state }) => state.versionstamp === read.get(event.key));
     // Other instances keep changing some of these lines: fewer are likelier to stay as they were read.
     if (ordered && tries > 0 && batch.length > 1) {
@@ -264,7 +285,7 @@ export async function newRuns(
     batch.filter((one) => mayBeUnderWay(one, target, now)).map(({ event }) => event),
   );
   const lines = await editsOf(endpoint, orderOf(target.row), batch.map(({ event }) => event), d);
-  for (const { event, state, cancelled } of batch) {
+  for (const { event, state, cancelled, urgent } of batch) {
     const { edit, line } = lines.get(event.key) ?? {};
     // What is still with its Fanout job is taken from it, for it may have been sent before the events that are replayed with it.
     const unseen = line !== undefined && !isSeen(edit!.row, line.seq);
@@ -281,7 +302,15 @@ export async function newRuns(
     if (row !== null && retryWaits(row) && place?.state !== "waits") {
       writes.push(setRow(recoveryKeys.superseded(endpoint, event.key, row.first), true));
     }
-    const item = { event: event.key, id: event.id, type: event.type, attempt: first, first, replay: true };
+    const item = {
+      event: event.key,
+      id: event.id,
+      type: event.type,
+      attempt: first,
+      first,
+      replay: true,
+      ...urgent && { urgent },
+    };
     const keepOff = open.has(event.key) && !(line && line.seq >= edit!.row.from);
     const since = event.kind === "platform" ? now : event.at;
     if (keepOff) keptUntil = Math.max(keptUntil, since + KEEP_OFF_MS);

@@ -14,6 +14,7 @@ import type { Write } from "../../../lib/store/kv.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { Committer } from "../../../lib/store/commit/committer.ts";
 import { platformEvent } from "../../outbox/platform/platform_event.ts";
+import { urlHashOf } from "../attempts/called_urls.ts";
 import type { FlowObserver } from "../model/observer.ts";
 import type { DeliverDeps } from "../pipeline/deliver.ts";
 import { request } from "../pipeline/request.ts";
@@ -125,6 +126,7 @@ export async function testDelivery(
     : `Token request to ${token.url}: ${token.status ?? "no response"}\n${text ?? ""}`.trimEnd();
   const row: AttemptRow = {
     ...first,
+    url_hash: urlHashOf(target.row),
     status: outcome.kind,
     http_status: outcome.httpStatus,
     error: outcome.kind === "failed" ? outcome.error : null,

@@ -2,11 +2,12 @@
  * Stage 2, deliver: one attempt of one delivery, from what is known before it to its result. Keeps O3 (exactly the stored bytes are sent),
  * D2 (no disabled or deleted endpoint is dialled), D3 (the guard judges in this very attempt) and D4 (a fault of ours is not charged).
  */
+import { takes, takesChannels } from "../../../lib/events/match.ts";
 import { WITHDRAWN } from "../../../lib/http/guard/guarded_http.ts";
 import { COMMIT_SLACK_MS } from "../../../lib/limits.ts";
 import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
-import { type DeliverJob, JOB_RETRY_MS } from "../../../lib/store/rows/jobs.ts";
+import { type DeliverJob, isUrgent, JOB_RETRY_MS } from "../../../lib/store/rows/jobs.ts";
 import { deadlineMsOf } from "../attempts/attempt_rules.ts";
 import type { Exchanges } from "../attempts/exchange_store.ts";
 import { fillStates, isSuperseded } from "../attempts/delivery_state.ts";
@@ -82,6 +83,10 @@ async function isCatchUpOff({ row }: Target, d: Pick<DeliverDeps, "kv">): Promis
   return value?.state === "stopped" || row.catch_up === false && value?.cause !== "manual";
 }
 
+/** Under Svix's rules every attempt needs a subscription. Otherwise only the fan-out does. */
+const hasUnsubscribed = ({ row }: Target, event: StoredEvent): boolean =>
+  row.rules === "svix" && !(takes(row.events, event.type) && takesChannels(row.channels, event.channels));
+
 /** The result that is known without a request; null when the attempt has to be made. */
 export async function resultWithoutRequest(delivery: Delivery, d: DeliverDeps): Promise<Result | null> {
   const { target, event } = delivery;
@@ -93,6 +98,9 @@ export async function resultWithoutRequest(delivery: Delivery, d: DeliverDeps): 
   if (!target.row.enabled) return { kind: "dead", delivery, error: "endpoint_disabled", at: d.now() };
   if (event === null || isOutdated(delivery, target) && await isErased(delivery, target, d.kv)) {
     return { kind: "dead", delivery, error: "event_unavailable", at: d.now() };
+  }
+  if (hasUnsubscribed(target, event)) {
+    return { kind: "dead", delivery, error: "cancelled", cause: "unsubscribed", at: d.now() };
   }
   if (heldBy(target) !== null) {
     const past = d.now() > event.at + await d.windowOf(event); // R1
@@ -125,7 +133,8 @@ export async function attempt(delivery: Delivery, d: DeliverDeps, limits: Reques
     : null;
   if (waits !== null) return waits;
   const at = d.now();
-  if (limits.isThrottled(delivery.target)) return { kind: "later", delivery, due: at };
+  const isThrottled = (target: Target): boolean => limits.isThrottled(target) && !isUrgent(delivery.item);
+  if (isThrottled(delivery.target)) return { kind: "later", delivery, due: at };
   const mayBeLost = () => delivery.claim.life !== d.life();
   // A claim that could run out under way is left to whoever takes it next, and so is one that others may have freed (J3).
   if (!claimSuffices(delivery, at) || mayBeLost()) {
@@ -134,7 +143,7 @@ export async function attempt(delivery: Delivery, d: DeliverDeps, limits: Reques
   const wanted = async (now: Target) => {
     if (mayBeLost() || !now.row.enabled || heldBy(now) !== null) return false;
     if (isOutdated(delivery, now) && await isErased(delivery, now, d.kv)) return false;
-    return !limits.isThrottled(now);
+    return !isThrottled(now) && !hasUnsubscribed(now, delivery.event!);
   };
   const sent = await request(delivery.target, delivery.event!, at, d, {
     wanted,

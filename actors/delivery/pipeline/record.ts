@@ -168,6 +168,7 @@ export class Recorder {
         record = new RecordCommit(this.d, this.#health, batch.spare);
         for (const taken of batch.taken) await record.add(taken);
         if (!record.lines.isEmpty) await record.lines.end();
+        if (record.exhausted.length > 0) await record.endpoints.addExhausted(record.exhausted);
         const unit = record.unit();
         asked = true;
         const settled = await this.d.committer.commit(unit);

@@ -27,8 +27,9 @@ import {
 import { firstWrites } from "../attempts/first_attempts.ts";
 import { type FailureIndexDeps, indexedAttemptWrites } from "../attempts/failure_index.ts";
 import { lateWrites } from "../attempts/late_writes.ts";
+import type { OptInDeps } from "../endpoints/svix_events.ts";
 import type { Delivery, OpenClaim, Recorded, Result } from "../model/delivery.ts";
-import { type Cause, EndpointChanges } from "../endpoints/endpoint_changes.ts";
+import { type Attempted, type Cause, EndpointChanges } from "../endpoints/endpoint_changes.ts";
 import { mayAlert } from "../endpoints/alert_notices.ts";
 import { noticesOf } from "../endpoints/notices.ts";
 import type { Exchanges } from "../attempts/exchange_store.ts";
@@ -43,6 +44,7 @@ import { isAborted } from "../model/delivery_control.ts";
 
 export interface RecordCommitDeps extends RecordJobsDeps, FailureIndexDeps {
   kv: Kv;
+  directory: OptInDeps["directory"];
   hashKey: Uint8Array;
   /** When the attempt after the k-th failure of a run to the endpoint comes, ms from now; null after the last. */
   nextDelayMs(endpoint: EndpointRow, k: number, retryAfterMs?: number): number | null;
@@ -68,6 +70,8 @@ export class RecordCommit {
   readonly keptOpen: OpenClaim[] = [];
   readonly endpoints: EndpointChanges;
   readonly recorded: { result: Result; gaveUp: boolean; row: AttemptRow }[] = [];
+  /** The deliveries of applications' events that were given up. */
+  readonly exhausted: Attempted[] = [];
   #checks = new Map<string, Check>();
   #writes: Write[] = [];
   /** First attempts that are the state of their deliveries themselves, by endpoint. */
@@ -225,6 +229,7 @@ export class RecordCommit {
     }
     const gaveUp = row.status === "dead" && (result.kind === "failed" || row.error === "filter_too_costly");
     this.recorded.push({ result, gaveUp, row });
+    if (gaveUp && delivery.event?.kind !== "platform") this.exhausted.push({ target, attempt: row });
     if (result.kind === "skipped") return null;
     if (gaveUp || row.error === "endpoint_disabled") this.lines.failed(delivery);
     if (retry !== null) this.jobs.postpone(endpoint, this.lines.goOn(delivery, retry.item), retry.due);

@@ -85,7 +85,8 @@ export async function withoutQueued(
   events: readonly StoredFind[],
   d: ReplayDeps,
 ): Promise<StoredFind[]> {
-  const due = await dueRetries(endpoint, events, d);
+  // The retry of an urgent one may be due, but waits for the throttle.
+  const due = await dueRetries(endpoint, events.filter(({ urgent }) => !urgent), d);
   return events.filter(({ key, status, state: { row } }) =>
     status !== "pending" && !due.has(key) && (row === null || row.attempt >= row.first)
   );

@@ -6,7 +6,7 @@
  *   failed                          a recovery
  *   named, or delivered ones too    a replay. A recovery if they are too many for one
  *
- * It also lifts the endpoint's throttle, for which all of these would wait.
+ * It also lifts the endpoint's throttle, for which all of these would wait. A single named event passes it instead.
  */
 import { invalidRequest, invalidState, notFound } from "../../../lib/errors.ts";
 import type { EndpointId, Id } from "../../../lib/ids.ts";
@@ -19,7 +19,7 @@ import type { CatchUps } from "../catch_up/catch_ups.ts";
 import { throttledUntil, withThrottleLifted } from "../endpoints/throttle.ts";
 import { heldBy, type Target } from "../model/target.ts";
 import type { Recoveries, RecoverySelection } from "../operator/recoveries.ts";
-import { MAX_REPLAY_EVENTS, queueRuns, type ReplayDeps } from "../operator/replay.ts";
+import { despiteThrottle, MAX_REPLAY_EVENTS, queueRuns, type ReplayDeps } from "../operator/replay.ts";
 import { deadLetteredEvents, redriveSelected } from "./dead_letters.ts";
 import { findStored, type StoredFind, withoutQueued } from "./find_stored.ts";
 import { findFailed, findPending, findRetrying, type Search } from "./find_undelivered.ts";
@@ -82,7 +82,11 @@ export class Resender {
       throw invalidState("Cannot resend: the endpoint is disabled.", "Enable it first.");
     }
     const plan = await this.#plan({ target, selection, limit: this.#recoversStored ? limit : MAX_COUNTED });
-    if (plan.replay) await this.#replay(target, plan.replay, plan.exact, extra.splice(0));
+    const isSingle = selection.event_ids?.length === 1 && plan.events.length <= 1;
+    if (plan.replay) {
+      const events = isSingle ? await despiteThrottle(target, plan.replay, d) : plan.replay;
+      await this.#replay(target, events, plan.exact, extra.splice(0));
+    }
     // The recovery comes first: at an ordered endpoint it keeps the retries behind older events (Q1).
     const recovery = plan.recover
       ? await this.#recover(endpoint, selection, plan.recover, extra.splice(0))
@@ -92,7 +96,9 @@ export class Resender {
     // The progress of a single event is its new attempt.
     if (selection.event_ids?.length !== 1) extra.push(...progressWrites(endpoint, plan, recovery, d.now()));
     if (extra.length > 0) await d.committer.commit({ checks: [], writes: extra });
-    if (mayHaveEvents(plan) || !plan.replay && !isFiltered(selection)) await this.#liftThrottle(target);
+    if (!isSingle && mayHaveEvents(plan) || !plan.replay && !isFiltered(selection)) {
+      await this.#liftThrottle(target);
+    }
     return resultOf(target, plan, recovery);
   }
 

@@ -136,6 +136,7 @@ async function deleted(d: RangeDeps, { endpoint, windowMs }: RetainedEndpoint): 
     recoveryKeys.recoveriesOf,
     catchUpKeys.allOf,
     attemptKeys.exchangesOf,
+    attemptKeys.pastUrlsOf,
     orderKeys.linesOf,
   ];
   const page = await pageOfAll(d.kv, families.map((of) => ({ prefix: of(id) })), () => dueAt);

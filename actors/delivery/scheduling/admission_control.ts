@@ -1,6 +1,6 @@
 /** Admission control: which due jobs and new deliveries enter memory, and which stay in the store (backpressure). */
 import type { EndpointId } from "../../../lib/ids.ts";
-import type { DeliverJob, Job } from "../../../lib/store/rows/jobs.ts";
+import { type DeliverJob, isUrgent, type Job } from "../../../lib/store/rows/jobs.ts";
 import { MIXED_SHARE, shareKeyOfEndpoint } from "../model/share_key.ts";
 import type { Delivery } from "../model/delivery.ts";
 import { hasOutwaited } from "../endpoints/throttle.ts";
@@ -59,7 +59,7 @@ export class AdmissionControl {
     }
     if (job.kind === "fanout") return this.memory.promise(whose, job);
     const { endpoint, items } = job;
-    if (job.cancelled) return this.memory.promise(whose, job);
+    if (job.cancelled || items.some(isUrgent)) return this.memory.promise(whose, job);
     if (!this.lanes.takes(endpoint, items.length, items.some((item) => isBackground(item, this.d.now())))) {
       const rate = this.lanes.rateOf(endpoint);
       // Opening the job ends them.
@@ -75,9 +75,10 @@ export class AdmissionControl {
   /** Whether a delivery enters its lane now. Otherwise it waits in the store. */
   fitsLane(delivery: Delivery, rate: LaneRate | null, stopping: boolean): boolean {
     const { target: { row }, item } = delivery;
-    const fits = this.memory.fits(shareKeyOfEndpoint(row)) &&
-      this.lanes.takes(row.id, 1, isBackground(item, this.d.now()), true);
-    return fits && !stopping && !(rate && this.#goesBehind(delivery, rate));
+    if (stopping || !this.memory.fits(shareKeyOfEndpoint(row))) return false;
+    if (isUrgent(item)) return this.lanes.urgentOverflowMs(row.id) === 0;
+    const fits = this.lanes.takes(row.id, 1, isBackground(item, this.d.now()), true);
+    return fits && !(rate && this.#goesBehind(delivery, rate));
   }
 
   /** Whether it waits in the store though its lane has room. */

@@ -2,7 +2,7 @@
 import { MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
 import { Turns } from "../../../lib/runtime/fair/turns.ts";
 import type { TimerId } from "../../../lib/runtime/ports.ts";
-import { type DeliverItem, MAX_ITEMS_PER_JOB } from "../../../lib/store/rows/jobs.ts";
+import { type DeliverItem, isUrgent, MAX_ITEMS_PER_JOB } from "../../../lib/store/rows/jobs.ts";
 import { isEarly } from "../attempts/early_retries.ts";
 import type { Delivery } from "../model/delivery.ts";
 import { ConcurrencyLimit } from "./concurrency_limit.ts";
@@ -96,13 +96,18 @@ export function newLane(maxWindow: number): Lane {
 }
 
 /** Replays and early retries let new events and due retries go first. From its scheduled time on, a retry is not early (C1). */
-export const isBackground = (item: DeliverItem, now: number): boolean => item.replay || isEarly(item, now);
+export const isBackground = (item: DeliverItem, now: number): boolean =>
+  item.replay && !isUrgent(item) || isEarly(item, now);
 
 export const waitingIn = ({ waiting, replays }: Lane): number => waiting.size + replays.size;
 
 /** How long no attempt of the lane may begin. */
 export const waitMsOf = ({ concurrency, rate }: Lane, d: LaneDeps): number =>
   Math.max(concurrency.waitMs(d.clock()), rate?.waitMs() ?? 0);
+
+/** The same without a throttle. It holds for what is in the lane, because a throttled lane takes only urgent deliveries. */
+export const paceWaitMsOf = ({ concurrency, rate }: Lane, d: LaneDeps): number =>
+  Math.max(concurrency.waitMs(d.clock()), rate?.slotWaitMs() ?? 0);
 
 /** The time from one attempt's start to the next one's. */
 export const intervalMsOf = ({ concurrency, inFlight, heardAt }: Lane, d: LaneDeps): number =>

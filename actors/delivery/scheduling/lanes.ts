@@ -5,7 +5,7 @@
  *   tenants, each within its share ─▶ a tenant's lanes ─▶ within a lane, the tenants of its events
  *
  * New events and retries go before replays and early retries. A lane accepts only what it can start well before its claim expires (J3).
- * A throttled lane holds nothing: its deliveries wait in the store (`rate_limits/`).
+ * A throttled lane holds only urgent deliveries: the others wait in the store (`rate_limits/`).
  */
 import type { EndpointId } from "../../../lib/ids.ts";
 import { Shares } from "../../../lib/runtime/fair/shares.ts";
@@ -25,6 +25,7 @@ import {
   laneTakes,
   MAX_WAIT_MS,
   newLane,
+  paceWaitMsOf,
   waitingIn,
   waitMsOf,
 } from "./lane.ts";
@@ -170,6 +171,13 @@ export class Lanes {
     return laneTakes(this.#lane(endpoint), count, replay, opened, this.d);
   }
 
+  /** How long until the lane has room for an urgent delivery, which obeys its rate and concurrency but no throttle (J3). */
+  urgentOverflowMs(endpoint: EndpointId): number {
+    const lane = this.#lane(endpoint);
+    const startsInMs = paceWaitMsOf(lane, this.d) + lane.waiting.size * intervalMsOf(lane, this.d);
+    return Math.max(0, Math.ceil(startsInMs - MAX_WAIT_MS));
+  }
+
   /** Promises room in a lane. @returns what gives it back. */
   promise(endpoint: EndpointId, count: number): () => void {
     const lane = this.#lane(endpoint);
@@ -222,7 +230,7 @@ export class Lanes {
   /** Whether the lane may start something now. If only its pace is in the way, it is looked at again when that has passed. */
   #mayStart(lane: Lane): boolean {
     if (lane.inFlight >= lane.concurrency.window || waitingIn(lane) === 0) return false;
-    const waitMs = waitMsOf(lane, this.d);
+    const waitMs = paceWaitMsOf(lane, this.d);
     if (waitMs > 0) {
       lane.timer ??= this.d.timers.after(Math.ceil(waitMs), () => {
         lane.timer = null;

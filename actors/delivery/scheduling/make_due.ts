@@ -48,7 +48,7 @@ const EVENTS_AT_ONCE = 50_000;
 /**
  * Makes deliveries due now. The others of their rows wait on.
  * @param chosen the deliveries of a row that become due. Null: the rest of its range is left out.
- * @param mark what their new row has beside them.
+ * @param mark changes their new row.
  * @returns how many became due.
  */
 export async function makeDue(
@@ -57,12 +57,12 @@ export async function makeDue(
   chosen: (job: DeliverJob, key: KvKey) => DeliverItem[] | null | Promise<DeliverItem[]> = (
     { items },
   ) => items,
-  mark: Pick<DeliverJob, "cancelled"> = {},
+  mark: (job: DeliverJob) => DeliverJob = (job) => job,
 ): Promise<number> {
   let moved = 0, found: { row: KvEntry<Job>; rest: Write }[] = [];
   const moveAs = async (group: typeof found): Promise<void> => {
     const job = mergeJobs(group) as DeliverJob;
-    const { writes } = d.jobs.write({ ...job, ...mark }, d.now());
+    const { writes } = d.jobs.write(mark(job), d.now());
     const settled = await d.committer.commit({
       checks: group.map(({ row: { key, versionstamp } }) => ({ key, versionstamp })),
       writes: [...group.map(({ rest }) => rest), ...writes],
@@ -94,6 +94,8 @@ export async function makeDue(
   }
   return moved;
 }
+
+export const asCancelled = (job: DeliverJob): DeliverJob => ({ ...job, cancelled: true });
 
 /** Makes due what was parked for a paused endpoint or a suspended partner. @returns how many deliveries */
 export async function unpark(whose: PartnerId | EndpointId, d: DirectoryDeps): Promise<number> {
@@ -144,7 +146,7 @@ export async function endDeleted(d: DirectoryDeps, stopping: () => boolean): Pro
     const partner = (await d.kv.get(tenantKeys.tenant(tenant))).value?.partner_id ?? null;
     await d.directory.refresh();
     const targets = await d.directory.candidates({ tenant, partner });
-    await makeDue(pendingJobs(d, targets), d, ofDeleted, { cancelled: true });
+    await makeDue(pendingJobs(d, targets), d, ofDeleted, asCancelled);
     events = new Set();
   };
   for (const [tenant, rows] of Map.groupBy(deleted, (key) => key[2] as TenantId)) {

@@ -14,8 +14,25 @@ const time = z.iso.datetime({ precision: 3 });
 const name = z.string().min(1).max(128);
 
 const WEBHOOK = "whk_01JD8T4Y0Z3M5Q7R9S1V2W4X6Y";
-/** What every `endpoint.*` event says: the endpoint, and the host of its URL. */
-const endpoint = { webhook_id: id("whk"), host: z.string() };
+/** An endpoint and its tenant as Svix's API names them, with the field names of Svix's operational webhooks. */
+const svixIds = z.object({
+  appId: z.string(),
+  appUid: z.string().nullable(),
+  endpointId: z.string(),
+  endpointUid: z.string().nullable(),
+});
+export type SvixIds = z.infer<typeof svixIds>;
+const svixMessageIds = z.object({ msgId: z.string(), msgEventId: z.string().nullable() });
+export type SvixMessageIds = z.infer<typeof svixMessageIds>;
+const SVIX_IDS: SvixIds = {
+  appId: "app_001JD8T4Y0Z3M5Q7R9S1V2W4X74",
+  appUid: "customer_42",
+  endpointId: "ep_001JD8T4Y0Z3M5Q7R9S1V2W4X6Y",
+  endpointUid: "orders",
+};
+const OPT_IN = "Only for endpoints of a partner or the platform, and not included in `*`.";
+/** What every `endpoint.*` event says: the endpoint, and the host of its URL. Users of the Svix API also get their ids. */
+const endpoint = { webhook_id: id("whk"), host: z.string(), ...svixIds.partial().shape };
 const ENDPOINT = { webhook_id: WEBHOOK, host: "hooks.example.com" };
 const SINCE = "2026-10-02T08:15:02.417Z";
 const USER = "usr_01JD8T4Y0Z3M5Q7R9S1V2W4X70";
@@ -30,7 +47,7 @@ const type = (
 export const platformTypes: readonly EventType[] = [
   type(
     "webhook.disabled",
-    { webhook_id: id("whk"), reason: disabledReason.exclude(["manual"]) },
+    { webhook_id: id("whk"), reason: disabledReason.exclude(["manual"]), ...svixIds.partial().shape },
     { webhook_id: WEBHOOK, reason: "gone" },
     "The service disabled an endpoint, for the reason given. Never sent to the endpoint itself.",
   ),
@@ -77,7 +94,13 @@ export const platformTypes: readonly EventType[] = [
   ),
   type(
     "endpoint.deliveries_dead",
-    { ...endpoint, event_id: eventId, error: attemptError, http_status: z.int().nullable() },
+    {
+      ...endpoint,
+      ...svixMessageIds.partial().shape,
+      event_id: eventId,
+      error: attemptError,
+      http_status: z.int().nullable(),
+    },
     {
       ...ENDPOINT,
       event_id: "evt_01JD8T4Y0Z3M5Q7R9S1V2W4X73",
@@ -146,6 +169,31 @@ export const platformTypes: readonly EventType[] = [
       policy_version: 2,
     },
     "A tenant's policy changed.",
+  ),
+  ...["created", "updated", "deleted"].map((verb) =>
+    type(
+      `svix.endpoint.${verb}`,
+      { ...endpoint, ...svixIds.shape },
+      { ...ENDPOINT, ...SVIX_IDS },
+      `A tenant's endpoint was ${verb}. ${OPT_IN}`,
+    )
+  ),
+  type(
+    "svix.message.attempt.exhausted",
+    {
+      ...endpoint,
+      ...svixIds.shape,
+      ...svixMessageIds.shape,
+      lastAttempt: z.strictObject({ id: z.string(), responseStatusCode: z.int(), timestamp: time }),
+    },
+    {
+      ...ENDPOINT,
+      ...SVIX_IDS,
+      msgId: "msg_001JD8T4Y0Z3M5Q7R9S1V2W4X73",
+      msgEventId: "order-1042-paid",
+      lastAttempt: { id: "atmpt_001JD8T4Y0Z3M5Q7R9S1V2W4X75", responseStatusCode: 500, timestamp: SINCE },
+    },
+    `The last attempt of a delivery to a tenant's endpoint failed. Sent for each delivery. ${OPT_IN}`,
   ),
 ];
 

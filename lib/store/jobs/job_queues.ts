@@ -11,7 +11,7 @@
 import type { EndpointId } from "../../ids.ts";
 import { allowsVersion, COMPACT_VERSION } from "../versions/formats.ts";
 import type { KvKey } from "../key.ts";
-import type { DeliverJob, QueueName } from "../rows/jobs.ts";
+import { type DeliverJob, isUrgent, type QueueName } from "../rows/jobs.ts";
 import type { Schema } from "../versions/schema.ts";
 
 /**
@@ -27,6 +27,7 @@ export function layoutOf(schema: Pick<Schema, "version" | "jobsQueued"> | undefi
 
 export function queueOf({ endpoint, items, early, cancelled }: DeliverJob): QueueName {
   if (cancelled) return `${endpoint}/cancelled`;
+  if (items.some(isUrgent)) return `${endpoint}/urgent`;
   const priority = items.some(({ replay }) => replay) ? "/replay" : isForward({ items }) ? "/forward" : "";
   return `${endpoint}${priority}${early ? "/deferred" : ""}`;
 }

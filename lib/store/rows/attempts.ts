@@ -88,6 +88,8 @@ export const attemptRow = z.object({
   next_attempt_at: ms.nullable(),
   created_at: ms,
   exchange: attemptExchange.optional(),
+  /** Of the URL that was called (`actors/delivery/attempts/called_urls.ts`). Since 0.12.0. */
+  url_hash: z.string().optional(),
   /** The endpoint's columns of these names, when the attempt was made. */
   body: z.literal("data").optional(),
   svix_headers: z.literal(true).optional(),
@@ -115,6 +117,8 @@ export const attemptBlock = z.object({
   took: z.array(z.int().nonnegative()).min(1),
   /** From the event's time to `created_at`, ms. With `ends`: from the time in the attempt's id. */
   lags: z.array(z.int().nonnegative()).min(1),
+  /** `url_hash`. */
+  urls: z.array(z.string().nullable()).min(1).optional(),
   /** Whether each attempt has `body`, and `svix_headers`. Absent: none has. */
   bare: z.array(z.boolean()).min(1).optional(),
   svix: z.array(z.boolean()).min(1).optional(),
@@ -168,7 +172,13 @@ export const deliveryState = z.object({
 });
 export type DeliveryState = z.infer<typeof deliveryState>;
 
+/** A URL that an endpoint has had, a chat's masked. It had it at least from `since`, and up to `until`. */
+export const pastUrlRow = z.object({ url: z.string(), since: ms, until: ms });
+export type PastUrlRow = z.infer<typeof pastUrlRow>;
+
 export const attemptKeys = {
+  pastUrl: (endpoint: EndpointId, hash: string): Key<PastUrlRow> => ["past_url", endpoint, hash],
+  pastUrlsOf: (endpoint: EndpointId): Prefix<PastUrlRow> => ["past_url", endpoint],
   attempt: (endpoint: EndpointId, delivery: AttemptId): Key<AttemptRow> => ["attempt", endpoint, delivery],
   attemptsOf: (endpoint: EndpointId): Prefix<StoredAttempt> => ["attempt", endpoint],
   /** A row that several attempts share. `position` sorts it among their ids. */

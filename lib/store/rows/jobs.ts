@@ -74,6 +74,8 @@ export const deliverItem = z.object({
   attempt: z.int().positive(),
   first: z.int().positive(),
   replay: z.boolean(),
+  /** See `isUrgent`. Earlier releases ignore it, and let the delivery wait. */
+  urgent: z.literal(true).optional(),
   line: inLine.optional(),
   backoff: backoff.optional(),
   /** The `until` of the catch-up that has brought it forward. This and the next need store format 7. */
@@ -82,6 +84,10 @@ export const deliverItem = z.object({
   early_attempts: z.int().positive().optional(),
 });
 export type DeliverItem = z.infer<typeof deliverItem>;
+
+/** Whether somebody has resent this one event during a throttle. That attempt does not wait for it, but its retries do. */
+export const isUrgent = ({ urgent, attempt, first }: DeliverItem): boolean =>
+  urgent === true && attempt === first;
 
 export const deliverJob = z.object({
   v: z.literal(1),

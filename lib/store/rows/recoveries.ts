@@ -23,6 +23,8 @@ export const recoveryRow = z.object({
   /** Events that occurred from `since` (null: the first there is) and before `until`. */
   since: ms.nullable(),
   until: ms,
+  /** The two times are those of a failed attempt, however old its event is. Needs store format 8. */
+  by_attempts: z.literal(true).optional(),
   /** A resend started it. It leaves out the retries that are due, or that a catch-up sends. */
   resend: z.literal(true).optional(),
   /**

@@ -1,5 +1,6 @@
 /** An attempt as the API shows it, alone or with what was sent and what came back. */
 import * as z from "zod";
+import { type CalledUrl, readCalledUrls } from "../../../actors/delivery/attempts/called_urls.ts";
 import { CAUSES } from "../../../lib/destinations/causes.ts";
 import { explain } from "../../../lib/destinations/diagnosis.ts";
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
@@ -17,6 +18,7 @@ import { reachesEvent, readsAnswers } from "../../../actors/accounts/reach.ts";
 import { requestFormat } from "../../../actors/accounts/endpoints/settings/request_format.ts";
 import { type GivenIds, givenIds } from "../../../lib/store/events/event_ids.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
 import { idOf, type Uses } from "../../server/table.ts";
 import { bothIds } from "../events/event_named.ts";
@@ -53,6 +55,11 @@ export const deliveryShown = z.object({
   duration_ms: z.int(),
   next_attempt_at: instantShown.nullable(),
   created_at: instantShown,
+  url: z.string().nullable().meta({
+    description:
+      "The URL that was called, also if the endpoint has another by now. A chat's ends in `***`. " +
+      "Null: there was no request, a release before 0.12.0 did not record it, or the key may not read endpoints.",
+  }),
 });
 type DeliveryShown = z.infer<typeof deliveryShown>;
 
@@ -61,6 +68,7 @@ export const showDelivery = (
   row: AttemptRow,
   given: GivenIds,
   owners: ReadonlyMap<EventKey, string>,
+  urlOf: CalledUrl,
 ): DeliveryShown => ({
   id: row.id,
   webhook_id: endpoint,
@@ -81,6 +89,7 @@ export const showDelivery = (
   duration_ms: row.duration_ms,
   next_attempt_at: isoOrNull(row.next_attempt_at),
   created_at: iso(row.created_at),
+  url: urlOf(row),
 });
 
 /** What `showDelivery` needs of the attempts' events. */
@@ -157,13 +166,13 @@ export const exchangeShown = deliveryShown.extend({
 
 export async function showWithExchange(
   services: Uses<"kv" | "exchanges">,
-  endpoint: EndpointId,
+  endpoint: EndpointRow,
   row: AttemptRow,
   key: KeyRow,
 ): Promise<Omit<z.infer<typeof exchangeShown>, "transformed" | "sent_as">> {
   const [shown, exchange] = await Promise.all([
     showOne(services, endpoint, row, key),
-    readsAnswers(key) ? services.exchanges.of(endpoint, row) : null,
+    readsAnswers(key) ? services.exchanges.of(endpoint.id, row) : null,
   ]);
   if (exchange === null) {
     return { ...shown, request: null, response: null, timing: row.exchange?.timing ?? null };
@@ -185,10 +194,14 @@ export async function showWithExchange(
 
 export async function showOne(
   { kv }: Uses<"kv">,
-  endpoint: EndpointId,
+  endpoint: EndpointRow,
   row: AttemptRow,
   key: KeyRow,
 ): Promise<DeliveryShown> {
-  const [given, owners] = await Promise.all([givenOfAttempts(kv, [row]), ownersOfAttempts(kv, [row], key)]);
-  return showDelivery(endpoint, row, given, owners);
+  const [given, owners, urlOf] = await Promise.all([
+    givenOfAttempts(kv, [row]),
+    ownersOfAttempts(kv, [row], key),
+    readCalledUrls(kv, endpoint, [row]),
+  ]);
+  return showDelivery(endpoint.id, row, given, owners, urlOf);
 }

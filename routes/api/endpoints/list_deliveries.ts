@@ -1,5 +1,6 @@
 /** A page of an endpoint's attempts, for the list and its export. */
 import * as z from "zod";
+import { readCalledUrls } from "../../../actors/delivery/attempts/called_urls.ts";
 import { MAX_FIRST_LAG_MS } from "../../../actors/delivery/attempts/delivery_state.ts";
 import { candidateAttempts } from "../../../actors/delivery/history/failures/failed_attempts.ts";
 import { ulidFloor } from "../../../lib/ids.ts";
@@ -61,11 +62,14 @@ export async function listDeliveries(
     to: query.before === undefined ? undefined : `dlv_${ulidFloor(query.before)}`,
     show: async (rows) => {
       const shown = rows.map(({ value }) => value).filter(fits);
-      const [given, owners] = await Promise.all([
+      const [given, owners, urlOf] = await Promise.all([
         givenOfAttempts(kv, shown),
         ownersOfAttempts(kv, shown, key),
+        readCalledUrls(kv, endpoint, shown),
       ]);
-      return rows.map(({ value }) => fits(value) ? showDelivery(endpoint.id, value, given, owners) : null);
+      return rows.map(({ value }) =>
+        fits(value) ? showDelivery(endpoint.id, value, given, owners, urlOf) : null
+      );
     },
   });
 }

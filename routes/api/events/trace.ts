@@ -4,11 +4,12 @@
  */
 import * as z from "zod";
 import { tenantOf } from "../../../actors/accounts/tenants/tenancy.ts";
+import { type CalledUrl, readCalledUrls } from "../../../actors/delivery/attempts/called_urls.ts";
 import type { EventKey } from "../../../lib/ids.ts";
 import { givenId } from "../../../lib/json/id_schemas.ts";
 import { attemptError } from "../../../lib/store/rows/attempts.ts";
 import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
-import { reachesEndpoint } from "../../../actors/accounts/reach.ts";
+import { holds, reachesEndpoint } from "../../../actors/accounts/reach.ts";
 import type { GivenIds } from "../../../lib/store/events/event_ids.ts";
 import type { EndpointTrace } from "../../../actors/delivery/operator/trace.ts";
 import { deliveryShown, showDelivery } from "../endpoints/delivery_shown.ts";
@@ -125,6 +126,7 @@ const showTrace = (
   }: EndpointTrace,
   given: GivenIds,
   owners: ReadonlyMap<EventKey, string>,
+  urlOf: CalledUrl,
 ) => ({
   webhook_id: endpoint.id,
   scope: scopeOfEndpoint(endpoint).level,
@@ -132,7 +134,7 @@ const showTrace = (
   rule,
   ...clause !== undefined && { clause },
   state,
-  attempts: attempts.map((row) => showDelivery(endpoint.id, row, given, owners)),
+  attempts: attempts.map((row) => showDelivery(endpoint.id, row, given, owners, urlOf)),
   next: next === null ? null : { attempt: next.attempt, at: isoOrNull(next.at), error: next.error },
   waits_for: waitsFor,
   holds_up: holdsUp,
@@ -157,6 +159,10 @@ export const traceRoutes: Route<Uses<"kv" | "deliveries">>[] = [
       const { event, event_id } = await eventNamed(services.kv, params.event_id, key);
       const tenant = event.tenant && await tenantOf(services.kv, event.tenant);
       const endpoints = await services.deliveries.trace(event, (row) => reachesEndpoint(key, row, tenant));
+      // Reading events does not include reading endpoints.
+      const urls = !holds(key, "webhooks:read") ? [] : await Promise.all(
+        endpoints.map((one) => readCalledUrls(services.kv, one.endpoint, one.attempts)),
+      );
       const owners = new Map(event.kind === "platform" ? [] : [[event.key, event.owner]]);
       const given: GivenIds = new Map(event_id === null ? [] : [[event.key, event_id]]);
       return {
@@ -173,7 +179,7 @@ export const traceRoutes: Route<Uses<"kv" | "deliveries">>[] = [
             occurred_at: iso(event.at),
             erased: event.body === null,
           },
-          endpoints: endpoints.map((one) => showTrace(one, given, owners)),
+          endpoints: endpoints.map((one, i) => showTrace(one, given, owners, urls[i] ?? (() => null))),
         },
       };
     },

@@ -112,11 +112,15 @@ export async function* deliveriesOf(
   statuses?: readonly AttemptStatus[],
 ): AsyncGenerator<Row[], void> {
   // A query may hold a credential, and exported files get passed on.
-  const webhook_url = maskQuery(maskedUrl(endpoint));
+  const current = maskQuery(maskedUrl(endpoint));
+  const withUrls = (row: Row): Row => {
+    const url = row.url && maskQuery(row.url);
+    return { ...row, url, webhook_url: url ?? current };
+  };
   const pages = pagesOf((paging) =>
     listDeliveries({ ...ctx, endpoint, query: { ...ctx.query, ...paging } }, statuses)
   );
-  for await (const rows of pages) yield rows.map((row) => ({ ...row, webhook_url }));
+  for await (const rows of pages) yield rows.map(withUrls);
 }
 
 /** Endpoint by endpoint, for all that are in the scope or below it. The caller has checked that the key reaches it. */

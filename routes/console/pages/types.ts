@@ -5,7 +5,7 @@
 import { isMailType } from "../../../actors/mail/types.ts";
 import { shortened } from "../../../actors/event_types/custom_types.ts";
 import { typesSeen } from "../../../actors/event_types/seen_types.ts";
-import { SERVICE_TYPES } from "../../../lib/events/match.ts";
+import { OPT_IN_EVENTS, SERVICE_TYPES } from "../../../lib/events/match.ts";
 import { isShownTo } from "../../../actors/event_types/labels.ts";
 import { familyOf } from "../../../lib/events/type_names.ts";
 import type { Place } from "../reach.ts";
@@ -53,6 +53,7 @@ export async function typesFor({ services, visitor }: ConsoleContext, place: Pla
   const mailInUse = await services.mail.inUse();
   const builtIn = [...services.catalogue.values()]
     .filter(({ name }) => !taken.has(name))
+    .filter(({ name }) => !place.tenant || !OPT_IN_EVENTS.has(name))
     .filter(({ name }) => place.tenant?.policy.endpoint_events !== false || !SERVICE_TYPES.has(name))
     .filter(({ name }) => mailInUse || !visitor.portal || BY_ITSELF.has(familyOf(name)));
   return {

@@ -74,7 +74,7 @@ export const resendRoutes: Route<AuditDeps & Uses<"deliveries" | "recoveries" | 
     permission: "webhooks:operate",
     feature: "resend",
     scope: { by: "tenant", param: "tenant_id" },
-    summary: "Deliver the messages of a time that an endpoint has not received.",
+    summary: "Resend the undelivered messages that had a failed attempt in a time range.",
     params: { tenant_id: appRef, endpoint_id: endpointRef },
     body: z.object({ since: instant, until: instant.nullish() }),
     response: taskOut,
@@ -92,7 +92,8 @@ export const resendRoutes: Route<AuditDeps & Uses<"deliveries" | "recoveries" | 
         since,
         until: until ?? undefined,
       });
-      const row = await services.recoveries.start(endpoint.id, { what: loss.options, since, until }, extra);
+      const selection = { what: loss.options, since, until, by_attempts: true } as const;
+      const row = await services.recoveries.start(endpoint.id, selection, extra);
       return { body: { id: taskIdOf(row), status: "running", task: TASK, updatedAt: iso(row.updated_at) } };
     },
   }),

@@ -2,6 +2,7 @@
 import * as z from "zod";
 import { withWholeUrl } from "../../../actors/accounts/endpoints/chat/sealed_url.ts";
 import { readsAnswers } from "../../../actors/accounts/reach.ts";
+import { type CalledUrl, readCalledUrls } from "../../../actors/delivery/attempts/called_urls.ts";
 import { inBatches, type ListedAttempt } from "../../../actors/delivery/history/list_attempts.ts";
 import { outcomeOf } from "../../../actors/delivery/history/progress.ts";
 import type { Exchange } from "../../../actors/delivery/model/exchange.ts";
@@ -53,6 +54,10 @@ export async function showAttempts(
   const withContent = (view.with_content ?? true) && readsAnswers(key);
   // An event's attempts that got the same response share an exchange.
   const exchanges = new Map<string, Promise<Exchange | null>>();
+  const calledUrls = new Map<string, CalledUrl>();
+  for (const [id, some] of Map.groupBy(attempts, ({ endpoint }) => endpoint.id)) {
+    calledUrls.set(id, await readCalledUrls(services.kv, some[0]!.endpoint, some.map(({ row }) => row)));
+  }
   return await inBatches(attempts, async ({ endpoint, row }): Promise<AttemptOut> => {
     const name = `${endpoint.id} ${row.event} ${row.exchange?.id}`;
     if (!exchanges.has(name)) exchanges.set(name, services.exchanges.of(endpoint.id, row));
@@ -61,7 +66,12 @@ export async function showAttempts(
       id: svixIdOf("atmpt", row.id),
       msgId: svixIdOf("msg", row.event_id),
       endpointId: endpointIdOf(endpoint),
-      url: urlOf(await withWholeUrl(services, endpoint), exchange, key),
+      url: urlOf(
+        await withWholeUrl(services, endpoint),
+        row,
+        exchange?.url ?? calledUrls.get(endpoint.id)!(row),
+        key,
+      ),
       response: withContent ? responseOf(row, exchange) : "",
       responseStatusCode: row.http_status ?? 0,
       responseDurationMs: row.duration_ms,
@@ -79,10 +89,11 @@ async function messagesOf(kv: Kv, attempts: readonly ListedAttempt[]): Promise<M
   return new Map((await showMessages({ kv }, events, false)).map((message, i) => [events[i]!.key, message]));
 }
 
-/** Only an exchange keeps the URL that was dialled, and it has a chat's URL masked. */
-function urlOf(endpoint: EndpointRow, exchange: Exchange | null, key: KeyRow): string {
-  const isSame = exchange === null || exchange.url === maskedUrl(endpoint);
-  return isSame ? showUrl(endpoint, key) : URL.parse(exchange.url)?.href ?? exchange.url;
+/** SDKs require a URL, so the current one stands in for an unknown one. A chat's is whole only if it cannot have changed. */
+function urlOf(endpoint: EndpointRow, attempt: AttemptRow, called: string | null, key: KeyRow): string {
+  const isCurrent = called === null ||
+    called === maskedUrl(endpoint) && endpoint.updated_at <= attempt.created_at;
+  return showUrl(isCurrent ? endpoint : { ...endpoint, url: called }, key);
 }
 
 /** Without a response it says why there was none. The token URL's response is not the endpoint's. */

@@ -105,6 +105,21 @@ export const platform: Causes = {
       await goOn(s, 100);
     },
   },
+  "svix.endpoint.created": { "of a tenant": ofTenant },
+  "svix.endpoint.updated": {
+    "with a uid": async (s) =>
+      s.call("PATCH", `/v1/webhooks/${await ofTenant(s)}`, { external_id: "orders" }),
+  },
+  "svix.endpoint.deleted": {
+    "of a tenant": async (s) => s.call("DELETE", `/v1/webhooks/${await ofTenant(s)}`),
+  },
+  "svix.message.attempt.exhausted": {
+    "without retries": async (s) => {
+      s.w.net.at(URL, 400);
+      await s.call("PATCH", `/v1/webhooks/${await ofTenant(s)}`, { retry_schedule: [] });
+      await append(s);
+    },
+  },
   "webhook.test": {
     "of a tenant's": async (s) => s.call("POST", `/v1/webhooks/${await ofTenant(s)}/test`),
     "of the platform's": async (s) =>

@@ -23,6 +23,12 @@ export async function newSecret(
   return { secret: formatSecret(bytes), sealed };
 }
 
+/** A secret that cannot be decrypted equals none, so that a rotation can replace it. */
+export async function hasSecret(d: SecretDeps, row: EndpointRow, secret: string): Promise<boolean> {
+  const current = await d.sealer.open(row.secret_enc, secretAad("secret_enc", row.id)).catch(() => null);
+  return current !== null && formatSecret(current) === secret;
+}
+
 export async function resealed(d: SecretDeps, row: EndpointRow): Promise<string> {
   let plain: Uint8Array<ArrayBuffer>;
   try {

@@ -1,6 +1,6 @@
 /** An endpoint's own retry schedule, timeout and success statuses. */
 import * as z from "zod";
-import { DEADLINE_MS, MAX_DEADLINE_MS, SECOND_MS } from "../../../../lib/limits.ts";
+import { MAX_DEADLINE_MS, SECOND_MS } from "../../../../lib/limits.ts";
 import {
   COUNT_RULE,
   DELAY_RULE,
@@ -75,7 +75,7 @@ export const retrySettings = {
     plain: {
       section: "retries",
       help: `How long the receiver has to respond, up to ${MAX_TIMEOUT_S}.`,
-      input: { type: "number", min: 1, max: MAX_TIMEOUT_S, placeholder: DEADLINE_MS / SECOND_MS },
+      input: { type: "number", min: 1, max: MAX_TIMEOUT_S },
       parse: (text) => parseDuration(text.trim()) ?? { problem: "must be a number of seconds" },
       option: {
         name: "timeout",

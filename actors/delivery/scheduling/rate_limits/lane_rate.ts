@@ -104,7 +104,11 @@ export class LaneRate {
 
   /** How long no request may start. */
   waitMs(): number {
-    return Math.max(this.#leftMs(this.#throttleEnd), this.#leftMs(this.#nextSlot));
+    return Math.max(this.#leftMs(this.#throttleEnd), this.slotWaitMs());
+  }
+
+  slotWaitMs(): number {
+    return this.#leftMs(this.#nextSlot);
   }
 
   /**

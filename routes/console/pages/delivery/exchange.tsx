@@ -7,6 +7,7 @@ import { afterSuccess, chatDiagnosis } from "../../../../lib/destinations/chat/d
 import { diagnose } from "../../../../lib/destinations/diagnosis.ts";
 import { kindOf, kindTitle } from "../../../../lib/destinations/kinds.ts";
 import { EVENT_TYPE_HEADER } from "../../../../lib/events/bare_body.ts";
+import { hasRequest } from "../../../../lib/failures/attempt_errors.ts";
 import { pretty } from "../../../../lib/json/json.ts";
 import type { AttemptRow } from "../../../../lib/store/rows/attempts.ts";
 import { escapeBidi, plural, span } from "../../format.ts";
@@ -17,7 +18,7 @@ import { baseOf } from "../endpoint/frame.tsx";
 import { asCurl } from "./curl.ts";
 import { evidenceOf } from "./evidence.ts";
 import type { DeliveryProps } from "./pane.tsx";
-import { hasRequest, readSent, type SentRequest } from "./sent.ts";
+import { readSent, type SentRequest } from "./sent.ts";
 
 export interface AttemptProps extends DeliveryProps {
   attempt: AttemptRow;

@@ -2,6 +2,7 @@
 import { holds } from "../../../../actors/accounts/reach.ts";
 import type { DeliveryHistory } from "../../../../actors/delivery/history/read_delivery.ts";
 import type { ListedDelivery } from "../../../../actors/search/endpoint_deliveries.ts";
+import { hasRequest } from "../../../../lib/failures/attempt_errors.ts";
 import { idOfKey } from "../../../../lib/ids.ts";
 import { isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 import { RefusedFilter, TimeRange } from "../../filters.tsx";
@@ -18,7 +19,6 @@ import { ExportMenu } from "../export/menu.tsx";
 import { listHref, paneHref } from "./links.ts";
 import { DeliveryPane, deliveryStatus } from "./pane.tsx";
 import { type DeliveryList, exportOf, FILTERS, filterValue, STATUS_FILTERS } from "./query.ts";
-import { hasRequest } from "./sent.ts";
 import type { StateProps } from "../endpoint/incident.tsx";
 
 interface ListProps extends StateProps {

@@ -4,6 +4,7 @@ import { holds } from "../../../../actors/accounts/reach.ts";
 import { scheduledAttemptOf } from "../../../../actors/delivery/attempts/early_retries.ts";
 import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.ts";
 import type { DeliveryHistory } from "../../../../actors/delivery/history/read_delivery.ts";
+import { hasRequest } from "../../../../lib/failures/attempt_errors.ts";
 import { pretty } from "../../../../lib/json/json.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { escapeBidi, relative, span } from "../../format.ts";
@@ -16,7 +17,7 @@ import { baseOf, type EndpointProps } from "../endpoint/frame.tsx";
 import { STATUS_OF, TypeName } from "../events/cells.tsx";
 import { AttemptDetails, type AttemptProps, unsentAdvice } from "./exchange.tsx";
 import { paneHref } from "./links.ts";
-import { envelopeOf, hasRequest } from "./sent.ts";
+import { envelopeOf } from "./sent.ts";
 
 export interface DeliveryProps extends EndpointProps {
   delivery: DeliveryHistory;
@@ -33,8 +34,10 @@ export function DeliveryPane(p: DeliveryProps & { typeSent: string | undefined }
   const status = deliveryStatus(endpoint.row, delivery);
   const chosen = attempts.find(({ attempt }) => String(attempt) === c.query.get("attempt")) ??
     attempts.at(-1);
+  const mayPassThrottle = !endpoint.row.ordering && throttledUntil(endpoint.row, c.now) !== null;
   const mayResend = mayOperate(c.visitor, endpoint) && offers(c, "resend") && endpoint.row.enabled &&
-    event.type !== "webhook.test" && !event.erased && status !== "pending";
+    event.type !== "webhook.test" && !event.erased &&
+    (status !== "pending" || mayPassThrottle);
   const ids = <code class="muted clip">{givenId === null || givenId === id ? id : `${givenId} · ${id}`}
   </code>;
   return (

@@ -1,12 +1,11 @@
 /** What an attempt sent and got back, as far as the visitor may see it. */
 import { readsAnswers } from "../../../../actors/accounts/reach.ts";
+import { readCalledUrls } from "../../../../actors/delivery/attempts/called_urls.ts";
 import { headersOfAttempt } from "../../../../actors/delivery/attempts/exchange_store.ts";
 import type { Exchange } from "../../../../actors/delivery/model/exchange.ts";
 import { JSON_TYPE } from "../../../../actors/delivery/transform/body.ts";
 import { ApiError } from "../../../../lib/errors.ts";
 import { bareBody } from "../../../../lib/events/bare_body.ts";
-import { UNSENT } from "../../../../lib/failures/attempt_errors.ts";
-import type { AttemptRow } from "../../../../lib/store/rows/attempts.ts";
 import { showTransformed } from "../../../api/transformations.ts";
 import type { ConsoleContext } from "../../table.ts";
 import type { AttemptProps } from "./exchange.tsx";
@@ -21,9 +20,6 @@ export interface SentRequest {
   version?: number;
   exchange: Exchange | null;
 }
-
-export const hasRequest = ({ status, error }: AttemptRow): boolean =>
-  status !== "skipped" && !UNSENT.has(error);
 
 /** Every request has these. Of an attempt that succeeded no more is known. */
 const STANDARD_HEADERS = {
@@ -45,7 +41,7 @@ export async function readSent(p: AttemptProps): Promise<SentRequest> {
   };
   // A customer knows the application, and not the service that sends for it.
   if (c.visitor.portal) delete headers["user-agent"];
-  const url = exchange?.url ?? (row.updated_at <= attempt.created_at ? row.url : null);
+  const url = exchange?.url ?? (await readCalledUrls(c.services.kv, row, [attempt]))(attempt);
   return { ...content, url, headers, exchange };
 }
 

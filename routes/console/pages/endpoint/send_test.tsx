@@ -2,6 +2,7 @@
 import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.ts";
 import { ApiError } from "../../../../lib/errors.ts";
 import { takes } from "../../../../lib/events/match.ts";
+import { hasRequest } from "../../../../lib/failures/attempt_errors.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
 import { span, zonedMoment } from "../../format.ts";
 import { type ConsoleContext, type Html, page, type PageView, redirect, type View } from "../../table.ts";
@@ -19,7 +20,7 @@ import {
 } from "../../ui/kit.ts";
 import { type AttemptProps, NotSent, ResponseBlock } from "../delivery/exchange.tsx";
 import { deliveryStatus } from "../delivery/pane.tsx";
-import { hasRequest, readSent } from "../delivery/sent.ts";
+import { readSent } from "../delivery/sent.ts";
 import { typesFor } from "../types.ts";
 import { baseOf, type EndpointProps } from "./frame.tsx";
 import { deliveryAt, endpointOfPath } from "./lookup.ts";

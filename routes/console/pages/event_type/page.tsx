@@ -6,7 +6,7 @@ import { documented, type DocumentedType, versionsOf } from "../../../../actors/
 import { isShownTo } from "../../../../actors/event_types/labels.ts";
 import { type SeenType, typeSeen } from "../../../../actors/event_types/seen_types.ts";
 import { notFound } from "../../../../lib/errors.ts";
-import { SERVICE_TYPES, takes } from "../../../../lib/events/match.ts";
+import { OPT_IN_EVENTS, SERVICE_TYPES, subscribesTo } from "../../../../lib/events/match.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
 import { count } from "../../format.ts";
 import { HelpLink } from "../../help/links.tsx";
@@ -37,7 +37,8 @@ async function readShownType(c: ConsoleContext, place: Place, name: string): Pro
     return { name, seen, description: seen.row.description, ...documented(seen.row) };
   }
   const known = c.services.catalogue.get(name);
-  const isWithheld = place.tenant?.policy.endpoint_events === false && SERVICE_TYPES.has(name);
+  const isWithheld = place.tenant?.policy.endpoint_events === false && SERVICE_TYPES.has(name) ||
+    place.tenant && OPT_IN_EVENTS.has(name);
   if (known === undefined || isWithheld) throw notFound("event_type");
   const schemaText = JSON.stringify(z.toJSONSchema(known.data, { io: "output", unrepresentable: "any" }));
   return {
@@ -107,7 +108,7 @@ async function details(
 ): Promise<Html> {
   const { name, seen, schemaText, exampleText } = type, { tenant } = place;
   const endpoints = (all ?? []).filter(({ row }) =>
-    row.deleted_at === null && takes(row.events, name) && name !== "webhook.test"
+    row.deleted_at === null && subscribesTo(row.events, name) && name !== "webhook.test"
   );
   const versions = seen === null ? [] : versionsOf(seen.row);
   const where = tenant?.policy.endpoint_defaults?.body === "data" ? "the body" : (

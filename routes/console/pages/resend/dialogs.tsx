@@ -73,11 +73,12 @@ export const resendDialog = (c: ConsoleContext): Promise<View> =>
       const counts = await Promise.all(statuses.map(dryRun)), [undelivered = null, all = null] = counts;
       if (undelivered && all?.exact === false) all.count = Math.max(all.count, undelivered.count);
       const counted = counts[statuses.indexOf(choice.status)]!;
-      const isThrottled = throttledUntil(row, c.now) !== null, ids = listed(choice.event_ids) ?? [];
+      const ids = listed(choice.event_ids) ?? [];
+      const endsThrottle = ids.length !== 1 && throttledUntil(row, c.now) !== null;
       const warnings = [
         !row.enabled && "The endpoint is disabled. Enable it first.",
         row.enabled && counted?.held && "Deliveries are paused. The events are sent when they resume.",
-        isThrottled && "The receiver asked for a pause with Retry-After. Resending ends that pause.",
+        endsThrottle && "The receiver asked for a pause with Retry-After. Resending ends that pause.",
         counted?.warnings?.map(({ path, message }) => `${ids[Number(path.split(".")[1])]} ${message}.`).join(
           " ",
         ),
@@ -90,7 +91,7 @@ export const resendDialog = (c: ConsoleContext): Promise<View> =>
           <StatusChoices choice={choice} undelivered={undelivered} all={all} />
         </>
       );
-      return { counted, above, isPossible: row.enabled && (isThrottled || mayHaveEvents(counted)) };
+      return { counted, above, isPossible: row.enabled && (endsThrottle || mayHaveEvents(counted)) };
     },
   });
 

@@ -4,7 +4,6 @@ import { holds } from "../../../../../actors/accounts/reach.ts";
 import { CHAT_SERVICES, INTEGRATIONS } from "../../../../../lib/destinations/chat/services.ts";
 import { DESTINATION_KINDS, type KindName } from "../../../../../lib/destinations/kinds.ts";
 import { pretty, stringify } from "../../../../../lib/json/json.ts";
-import { DEADLINE_MS, SECOND_MS } from "../../../../../lib/limits.ts";
 import { summarizeSchedule } from "../../../../../lib/retries/schedule_text.ts";
 import { exampleOf } from "../../../../api/deliveries.ts";
 import { RefusalNote } from "../../../forms/refusal.tsx";
@@ -17,7 +16,7 @@ import { filterPart } from "../form/filter.tsx";
 import { headersPart } from "../form/headers.tsx";
 import { When } from "../form/input.tsx";
 import { type EndpointForm, isInUse, isOffered, labelsOf, type Part } from "../form/part.ts";
-import { plainPart } from "../form/plain.tsx";
+import { defaultTimeoutSeconds, plainPart } from "../form/plain.tsx";
 import { secretPart } from "../form/signatures.tsx";
 import { destinationPart, urlPart } from "../form/target.tsx";
 import { chosenTypes, identitiesPart, typesPart } from "../form/types.tsx";
@@ -140,7 +139,8 @@ async function example(f: EndpointForm): Promise<Html> {
         <When kinds={["webhook"]}>
           <small>
             This is the event's <code>data</code>, sent in a signed POST. Respond with 2xx within{" "}
-            {DEADLINE_MS / SECOND_MS} seconds. An event gets up to {summarizeSchedule(services.scheduleOf())}.
+            {defaultTimeoutSeconds({ ...f, kind: "webhook" })} seconds. An event gets up to{" "}
+            {summarizeSchedule(services.scheduleOf())}.
           </small>
         </When>
       </div>

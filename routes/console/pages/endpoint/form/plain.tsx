@@ -5,15 +5,25 @@ import {
   SETTINGS,
 } from "../../../../../actors/accounts/endpoints/settings/all.ts";
 import { isUnreadable, type PlainInput } from "../../../../../actors/accounts/endpoints/settings/setting.ts";
+import { timeoutMsOf } from "../../../../../actors/delivery/attempts/attempt_rules.ts";
 import { MAX_CHANNEL_CHARS, MAX_CHANNELS } from "../../../../../lib/events/channels.ts";
 import { malformed } from "../../../../../lib/json/json.ts";
+import { SECOND_MS } from "../../../../../lib/limits.ts";
 import { rateWords } from "../../../../../lib/rate_words.ts";
 import { DAY_S, spanOf } from "../../../../../lib/retries/schedule.ts";
 import { describeSpan, formatSchedule, summarizeSchedule } from "../../../../../lib/retries/schedule_text.ts";
 import type { Section } from "../../../../../lib/store/rows/endpoint_flags.ts";
+import { deliveryRulesOf } from "../../../../../lib/store/rows/tenants.ts";
 import { typed } from "../../../forms/fields.tsx";
 import { Input, type InputSpec } from "./input.tsx";
 import type { EndpointForm, Part } from "./part.ts";
+
+export function defaultTimeoutSeconds(
+  { place: { tenant }, kind }: Pick<EndpointForm, "place" | "kind">,
+): number {
+  const rules = tenant && kind === "webhook" ? deliveryRulesOf(tenant.policy) : "standard";
+  return timeoutMsOf({ rules }) / SECOND_MS;
+}
 
 /** What a field says beyond its declaration, because it depends on the tenant or the service. */
 const OVERRIDES: { [Name in SettingName]?: (f: EndpointForm, help: string) => Partial<InputSpec> } = {
@@ -22,6 +32,7 @@ const OVERRIDES: { [Name in SettingName]?: (f: EndpointForm, help: string) => Pa
     const rate = place.tenant?.policy.endpoint_max_per_second;
     return { placeholder: rate ? `${rateWords(rate)} (default)` : "Automatic" };
   },
+  timeout_seconds: (f) => ({ placeholder: String(defaultTimeoutSeconds(f)) }),
   require_verification: ({ place }) =>
     place.tenant?.policy.require_verification ? { choices: { "": "Required for every new URL" } } : {},
   retry_schedule({ c, place, row }, help) {

@@ -1,0 +1,37 @@
+/** Lets one delivery that waits for a throttle go ahead. It moves to another job row, so it is still sent once (T1). */
+import type { EndpointId, EventKey } from "../../../../lib/ids.ts";
+import { scheduledJobs } from "../../../../lib/store/jobs/pending_jobs.ts";
+import type { DeliveryState } from "../../../../lib/store/rows/attempts.ts";
+import type { DeliverItem, DeliverJob } from "../../../../lib/store/rows/jobs.ts";
+import { makeDue, mayEnd, type WaitingDeps } from "../make_due.ts";
+
+const asUrgent = ({ early: _, ...job }: DeliverJob): DeliverJob => ({
+  ...job,
+  items: job.items.map((item) => ({ ...item, urgent: true })),
+});
+
+/**
+ * Nothing leads from an event to its job row, so the endpoint's rows are read until it is found.
+ * @returns false: no row waits with the first attempt of the delivery's latest run
+ */
+export async function makeUrgent(
+  endpoint: EndpointId,
+  event: EventKey,
+  state: DeliveryState | null,
+  d: WaitingDeps,
+): Promise<boolean> {
+  if (state !== null && state.attempt >= state.first) return false;
+  const first = state?.first ?? 1;
+  const isWanted = (item: DeliverItem): boolean =>
+    item.event === event && item.first === first && item.attempt === first;
+  let isFound = false;
+  const moved = await makeDue(scheduledJobs(d, [endpoint]), d, (job, key) => {
+    if (isFound) return null;
+    if (job.endpoint !== endpoint || job.cancelled || !mayEnd(job, key, d.now())) return [];
+    const items = job.items.filter(isWanted);
+    // In a line only the latest copy of an item counts, and this may be an earlier one.
+    isFound = items.some(({ line }) => line === undefined);
+    return items;
+  }, asUrgent);
+  return moved > 0;
+}
