@@ -255,7 +255,7 @@ Deno.test("send: a customer that is new is looked for once, however many events 
     kv.beforeRead = ([first]) => void (first === family && reads++);
     const events = Array.from({ length: 60 }, (_, i) => paid({ tenant: `new-${i % 20}` }));
     assert.ok(codesOf((await sendBatch(events)).body.data).every((code) => code === null));
-    assert.equal(reads, 2 * 20, "once to find him, and once to make him");
+    assert.equal(reads, 3 * 20, "once each to find the tenant, to rule out a twin, and to create it");
   }, { wrap: (store) => kv = watch(store) })();
 });
 
