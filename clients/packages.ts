@@ -5,9 +5,10 @@
 import { type Files, tgz, wheel, wheelName } from "../lib/pack.ts";
 import { files as cli } from "./cli/files.ts";
 import { files as javascript } from "./js/files.ts";
-import { about, files as python } from "./python/files.ts";
+import { about } from "./python/about.ts";
+import { files as python } from "./python/files.ts";
 
-/** What the sources say instead of their version. */
+/** What the JavaScript sources say instead of their version. */
 const PLACEHOLDER = "0.0.0-release";
 
 export interface ClientPackage {
@@ -30,11 +31,7 @@ export const PYTHON_PACKAGE: ClientPackage = {
   summary: "The client library for Python, to install with pip.",
   mediaType: "application/zip",
   fileName: (version) => wheelName({ name: about.name, version }),
-  build: (version) =>
-    wheel(
-      { ...about, version, readme: about.readme.replaceAll(PLACEHOLDER, version) },
-      withVersion(python, version),
-    ),
+  build: (version) => wheel({ ...about, version }, python(version)),
 };
 
 export const CLI_PACKAGE: ClientPackage = {

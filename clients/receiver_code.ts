@@ -122,7 +122,7 @@ const pythonVerify = (secretName: string): string =>
   `SECRET = base64.b64decode(os.environ["${secretName}"].split("whsec_")[1])
 
 
-def verify(headers, body):
+def verify(headers: Any, body: bytes) -> Any:
     """The event. None: the signature does not fit, or is older than five minutes."""
     timestamp = headers.get("webhook-timestamp", "")
     if not timestamp.isdecimal() or abs(time.time() - int(timestamp)) > 300:
@@ -139,6 +139,7 @@ import hmac
 import json
 import os
 import time
+from typing import Any
 `;
 
 const fastapi: Framework["code"] = ({ secretName, type, field, bare }) =>
@@ -152,7 +153,7 @@ app = FastAPI()
 
 
 @app.post("/hook")
-async def hook(request: Request):
+async def hook(request: Request) -> Response:
     event = verify(request.headers, await request.body())
     if event is None:
         return Response(status_code=400)
@@ -164,7 +165,7 @@ async def hook(request: Request):
 const django: Framework["code"] = ({ secretName, type, field, bare }) =>
   `# views.py, and in urls.py: path("hook", views.hook)
 ${PYTHON_IMPORTS}
-from django.http import HttpResponse
+from django.http import HttpRequest, HttpResponse
 from django.views.decorators.csrf import csrf_exempt
 from django.views.decorators.http import require_POST
 
@@ -172,7 +173,7 @@ ${pythonVerify(secretName)}
 
 @csrf_exempt
 @require_POST
-def hook(request):
+def hook(request: HttpRequest) -> HttpResponse:
     event = verify(request.headers, request.body)
     if event is None:
         return HttpResponse(status=400)
@@ -192,7 +193,7 @@ app = Flask(__name__)
 
 
 @app.post("/hook")
-def hook():
+def hook() -> tuple[str, int]:
     event = verify(request.headers, request.get_data())
     if event is None:
         return "", 400

@@ -5,7 +5,7 @@
 import { fileURLToPath } from "node:url";
 import { clientCalls } from "./clients/calls.ts";
 import { javascriptRoutes, javascriptTypes } from "./clients/javascript.ts";
-import { pythonRoutes } from "./clients/python.ts";
+import { pythonFiles } from "./clients/python/project.ts";
 import { formatted } from "./formatted.ts";
 
 const ROOT = fileURLToPath(new URL("../", import.meta.url));
@@ -16,7 +16,7 @@ export async function clientFiles(): Promise<Record<string, string>> {
   return {
     "clients/js/routes.js": await formatted("js", javascriptRoutes(calls)),
     "clients/js/routes.d.ts": await formatted("ts", javascriptTypes(calls)),
-    "clients/python/pylota/_routes.py": pythonRoutes(calls),
+    ...pythonFiles(calls),
   };
 }
 

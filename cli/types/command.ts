@@ -150,10 +150,11 @@ export const typeCommands: Command[] = [
       tenant: TENANT,
       body: BODY,
       decimal: { about: "Python: amounts are Decimal, not float" },
+      client: { about: "Python: add Pylota and AsyncPylota, which send only these types" },
     },
     examples: [
       "pmail types generate --lang ts --from event-types.json > events.ts",
-      "pmail types generate --lang python > events.py",
+      "pmail types generate --lang python --client > events.py",
     ],
     async run(line) {
       const lang = line.need("lang"), from = line.text("from");
@@ -167,7 +168,9 @@ export const typeCommands: Command[] = [
           "Register one with pmail types push.",
         );
       }
-      const code = lang === "ts" ? typescriptModule(types) : pythonModule(types, line.has("decimal"));
+      const code = lang === "ts"
+        ? typescriptModule(types)
+        : pythonModule(types, { decimals: line.has("decimal"), client: line.has("client") });
       line.answer(warnings.length > 0 ? { lang, code, warnings } : { lang, code }, code.trimEnd());
     },
   },

@@ -1,5 +1,5 @@
 /** Identifiers for generated code. */
-import { pascalCase } from "../../lib/json_schema/python.ts";
+import { pascalCase } from "../../lib/json_schema/types/names.ts";
 import { isFormat3Name } from "../../lib/events/type_names.ts";
 import type { Definition, Definitions } from "./definition.ts";
 

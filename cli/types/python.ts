@@ -1,22 +1,42 @@
 /** Event types as a Python module (3.9 and later), for who sends events and who receives them. */
-import { docText, pythonOf } from "../../lib/json_schema/python.ts";
+import { PARSED, PythonTypes } from "../../lib/json_schema/types/python.ts";
+import {
+  docText,
+  RESERVED_NAMES,
+  typingImport,
+  unionLines,
+  unionOf,
+  wordsOf,
+} from "../../lib/json_schema/types/python_syntax.ts";
+import { shapesOf } from "../../lib/json_schema/types/shape.ts";
 import { namer } from "../../lib/namer.ts";
 import { withDoubles } from "../files/exact_numbers.ts";
 import type { Definitions } from "./definition.ts";
 import { identifierOf, inNamingOrder } from "./names.ts";
+import { typedClients } from "./python_clients.ts";
 
-/** @param decimals whether numbers with a fraction are `Decimal`, not `float` */
-export function pythonModule(types: Definitions, decimals: boolean): string {
-  const imported = ["Any", "Dict", "List", "Literal", "NoReturn", "Optional", "TypedDict", "Union"];
-  const nameFor = namer(["False", "None", "True", "Decimal", "EventType", "WebhookEvent", ...imported]);
-  const events: string[] = [];
-  const ordered = inNamingOrder(types);
-  const classes = ordered.map(([type, { schema, description }]) => {
-    const wish = identifierOf(type),
-      data = pythonOf(withDoubles(schema), wish, nameFor, decimals, description);
-    const event = nameFor(`${wish}Event`);
-    events.push(event);
-    return `${data.definitions}class ${event}(TypedDict):
+export interface PythonOptions {
+  /** Numbers with a fraction are `Decimal`, not `float`. */
+  decimals?: boolean;
+  /** Adds clients that send only these types. The module then needs the package `pylota`. */
+  client?: boolean;
+}
+
+export function pythonModule(types: Definitions, { decimals, client }: PythonOptions = {}): string {
+  const nameFor = namer([...RESERVED_NAMES, "EventType", "WebhookEvent", "Pylota", "AsyncPylota"]);
+  const parsed = new PythonTypes(nameFor, decimals ? { ...PARSED, number: ["int", "Decimal"] } : PARSED);
+  const ordered = inNamingOrder(types).map(([type, { schema, description }]) => ({
+    type,
+    description,
+    schema: parsed.names.reserve(shapesOf(withDoubles(schema)), identifierOf(type)),
+    event: nameFor(`${identifierOf(type)}Event`),
+  }));
+  const classes = ordered.map(({ type, description, schema, event }) => {
+    const data = unionOf(parsed.add(schema, description));
+    const alias = schema.root.model !== undefined && data !== schema.name
+      ? `${schema.name} = ${data}\n\n\n`
+      : "";
+    return `${parsed.takeDefinitions()}${alias}class ${event}(TypedDict):
     """${docText(description) || `An event of the type ${type}.`}"""
 
     id: str
@@ -26,25 +46,22 @@ export function pythonModule(types: Definitions, decimals: boolean): string {
     tenant_id: str
     identity_id: Optional[str]
     sequence: Optional[int]
-    data: ${data.type}
+    data: ${data}
 
 
 `;
   });
-  const names = ordered.map(([type]) => `    "${type}",\n`).join("");
-  const members = events.map((event) => `    ${event},\n`).join("");
-  const parts = classes.join("");
-  const used = imported.filter((name) => new RegExp(`\\b${name}\\b`).test(`${parts} Literal Union`));
-  return `"""Event types. Made by \`pmail types generate\`: change the schemas, not this file."""
-
-${decimals ? "from decimal import Decimal\n" : ""}from typing import ${used.join(", ")}
-
-
-${parts}EventType = Literal[
-${names}]
+  const code = `${classes.join("")}EventType = Literal[
+${ordered.map(({ type }) => `    "${type}",\n`).join("")}]
 
 # The body of a webhook. Its \`type\` tells what \`data\` is.
-WebhookEvent = Union[
-${members}]
-`;
+WebhookEvent = ${unionLines(ordered.map(({ event }) => event))}
+${client ? `\n\n${typedClients(ordered, parsed.names, nameFor)}` : ""}`;
+  const imports = (wordsOf(code).has("Decimal") ? "from decimal import Decimal\n" : "") + typingImport(code) +
+    (client ? "\nimport pylota\nfrom pylota import inputs\n" : "");
+  return `"""Event types. Made by \`pmail types generate\`: change the schemas, not this file."""
+
+${imports}
+
+${code}`;
 }

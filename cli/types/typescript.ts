@@ -1,20 +1,20 @@
 /** Event types as a TypeScript module, for who sends events and who receives them. */
-import { comment, typescriptDeclarations } from "../../lib/json_schema/typescript.ts";
+import { TypeNames } from "../../lib/json_schema/types/names.ts";
+import { shapesOf } from "../../lib/json_schema/types/shape.ts";
+import { comment, TypeScriptTypes } from "../../lib/json_schema/types/typescript.ts";
 import { namer } from "../../lib/namer.ts";
 import { withDoubles } from "../files/exact_numbers.ts";
 import type { Definitions } from "./definition.ts";
 import { identifierOf, inNamingOrder } from "./names.ts";
 
 export function typescriptModule(types: Definitions): string {
-  const nameFor = namer(["Array", "Record", "EventData", "EventType", "WebhookEvent"]);
-  const named = inNamingOrder(types).map(([type, definition]) => ({
-    type,
-    name: nameFor(identifierOf(type)),
-    ...definition,
-  }));
-  const data = named.map(({ name, description, schema }) =>
-    (description === "" ? "" : comment(description)) +
-    typescriptDeclarations(withDoubles(schema), name, nameFor)
+  const names = new TypeNames(namer(["Array", "Record", "EventData", "EventType", "WebhookEvent"]));
+  const named = inNamingOrder(types).map(([type, { schema, description }]) => (
+    { type, description, ...names.reserve(shapesOf(withDoubles(schema)), identifierOf(type)) }
+  ));
+  const declarations = new TypeScriptTypes(names);
+  const data = named.map((one) =>
+    (one.description === "" ? "" : comment(one.description)) + declarations.declare(one)
   );
   const entries = named.map(({ type, name }) => `  ${JSON.stringify(type)}: ${name};\n`);
   return `// Made by \`pmail types generate\`. Change the schemas, not this file.

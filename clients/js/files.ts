@@ -10,6 +10,7 @@ import fetchTypes from "./fetch.d.ts" with { type: "text" };
 import fetch from "./fetch.js" with { type: "text" };
 import indexTypes from "./index.d.ts" with { type: "text" };
 import index from "./index.js" with { type: "text" };
+import callArguments from "./internal/arguments.js" with { type: "text" };
 import json from "./internal/json.js" with { type: "text" };
 import manifest from "./package.json" with { type: "text" };
 import applicationAlarm from "./internal/outbox/application_alarm.js" with { type: "text" };
@@ -37,6 +38,7 @@ const modules: Record<string, string> = {
   "fetch.js": fetch,
   "index.d.ts": indexTypes,
   "index.js": index,
+  "internal/arguments.js": callArguments,
   "internal/json.js": json,
   "internal/outbox/application_alarm.js": applicationAlarm,
   "internal/outbox/backoff.js": backoff,

@@ -1,5 +1,5 @@
 import type { PortalLink, Routes } from "./routes.js";
-import type { CallOptions, Options } from "./service.js";
+import type { CallOptions, Id, Options } from "./service.js";
 
 export * from "./routes.js";
 export * from "./service.js";
@@ -15,20 +15,20 @@ export function stringify(data: unknown): string;
  * An event to send. `Events` names the data of each type, as `pmail types generate` writes it:
  * `{ "order.paid": { amount: number } }`.
  */
-export type NewEvent<Events = Record<string, unknown>> = {
+export type NewEvent<Events = Record<string, unknown>, OwnId extends Id = string> = {
   [Type in keyof Events & string]: {
     /** Your id of a customer, or `ten_…`. Undefined or null: the tenant of the key. */
-    tenant?: string | null;
+    tenant?: OwnId | null;
     /** Such as `order.paid`. */
     type: Type;
     /** Any JSON value. A `Set` is sent as an array, and a `Map` as an object. */
     data: Events[Type];
     /** What the event is about, such as an order. Its events are numbered, and arrive in order. */
-    owner?: string;
+    owner?: OwnId;
     /** Your id of the event. The same event is accepted once. */
-    event_id?: string;
+    event_id?: OwnId;
     /** Up to 10 names, such as `project_7`. An endpoint with channels needs one of them to get the event. */
-    channels?: readonly string[] | null;
+    channels?: readonly OwnId[] | null;
   };
 }[keyof Events & string];
 
@@ -64,10 +64,10 @@ export class Pylota<Events = Record<string, unknown>> {
    * @throws PylotaError
    */
   send<Type extends keyof Events & string>(
-    tenant: string | null | undefined,
+    tenant: Id | null | undefined,
     type: Type,
     data: Events[Type],
-    options?: Pick<NewEvent, "owner" | "event_id" | "channels"> & CallOptions,
+    options?: Pick<NewEvent<Record<string, unknown>, Id>, "owner" | "event_id" | "channels"> & CallOptions,
   ): Promise<Accepted>;
 
   /**
@@ -75,11 +75,11 @@ export class Pylota<Events = Record<string, unknown>> {
    * `error`, and refuses no other. What a tenant sends too fast goes again when it is time.
    * @throws PylotaError if the first request fails as a whole
    */
-  sendBatch(events: readonly NewEvent<Events>[]): Promise<(Accepted | Refused)[]>;
+  sendBatch(events: readonly NewEvent<Events, Id>[]): Promise<(Accepted | Refused)[]>;
 
   /** Makes a link that signs a customer in to his own page, where he adds endpoints and sees what they received. */
   portal(
-    tenant: string,
+    tenant: Id,
     options?: {
       mode?: "manage" | "operate" | "read";
       /** Your user who opens the link, for the audit log. A string is an id or an e-mail address. */

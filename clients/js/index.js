@@ -1,5 +1,6 @@
 // @ts-self-types="./index.d.ts"
 /** Sends events to a Pylota service, and verifies the webhooks that it sends. */
+import { withTextIds } from "./internal/arguments.js";
 import { jsonOf } from "./internal/json.js";
 import { routesOf } from "./routes.js";
 import { Service } from "./service.js";
@@ -73,7 +74,7 @@ const refusalOf = ({ code, message, fix, retryable, details }) => ({
 /** What it does not know, such as `eventId`, goes out as well: the service refuses it and names it. */
 function eventText({ tenant, type, data, ...options }) {
   if (data === undefined) throw new TypeError(`Cannot send ${type}: its data is undefined.`);
-  return jsonOf({ tenant: tenant ?? undefined, type, data, ...options });
+  return jsonOf(withTextIds({ tenant: tenant ?? undefined, type, data, ...options }));
 }
 
 /** An event that cannot be sent is refused here, so that it stops no other. */

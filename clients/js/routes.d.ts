@@ -1,5 +1,5 @@
 /** Every route of the API, by what it is about. Made by `deno task clients` from the route table. */
-import type { CallOptions, Pages } from "./service.js";
+import type { CallOptions, Id, Pages } from "./service.js";
 
 export interface Routes {
   readonly tenants: {
@@ -11,15 +11,15 @@ export interface Routes {
       cursor?: string;
     }): Pages<Tenant>;
     /** Read a tenant. */
-    get(tenant: string): Promise<Tenant>;
+    get(tenant: Id): Promise<Tenant>;
     /** Create or update a tenant by your own id. */
-    put(tenant: string, body?: TenantPut): Promise<TenantPutAnswer>;
+    put(tenant: Id, body?: TenantPut): Promise<TenantPutAnswer>;
     /** Change a tenant's name, metadata or policy. A changed policy sends tenant.policy_updated. */
-    update(tenant: string, body?: TenantUpdate): Promise<TenantPutAnswer>;
+    update(tenant: Id, body?: TenantUpdate): Promise<TenantPutAnswer>;
     /** Delete a tenant with its events, endpoints and keys. It is gone at once and cannot be restored. Its data is removed in the background. */
-    delete(tenant: string): Promise<TenantDeleteAnswer>;
+    delete(tenant: Id): Promise<TenantDeleteAnswer>;
     /** See whether all data of a deleted tenant is removed. */
-    getDeletion(deletedTenantId: string): Promise<TenantDeleteAnswer>;
+    getDeletion(deletedTenantId: Id): Promise<TenantDeleteAnswer>;
   };
   readonly partners: {
     /** Create a partner. */
@@ -30,9 +30,9 @@ export interface Routes {
       cursor?: string;
     }): Pages<Partner>;
     /** Read a partner. */
-    get(partnerId: string): Promise<Partner>;
+    get(partnerId: Id): Promise<Partner>;
     /** Rename, suspend or reactivate a partner. */
-    update(partnerId: string, body?: PartnerUpdate): Promise<Partner>;
+    update(partnerId: Id, body?: PartnerUpdate): Promise<Partner>;
   };
   readonly keys: {
     /** Create an API key with at most the calling key's scope and permissions. Its secret is shown once. */
@@ -42,17 +42,17 @@ export interface Routes {
       limit?: number;
       cursor?: string;
       /** The tenant's id (`ten_…`), or your own id of it. */
-      tenant_id?: string;
+      tenant_id?: Id;
       partner_id?: string;
       /** Also list the keys of all partners and tenants. Needs a platform key. */
-      all_scopes?: "true" | "false";
+      all_scopes?: "true" | "false" | boolean;
     }): Pages<Key>;
     /** Read a key. */
-    get(keyId: string): Promise<Key>;
+    get(keyId: Id): Promise<Key>;
     /** Revoke an API key. It stays in the list, with the time of revocation. */
-    delete(keyId: string): Promise<void>;
+    delete(keyId: Id): Promise<void>;
     /** Rotate an API key. The old one stays valid for the overlap. */
-    rotate(keyId: string, body?: KeyRotate, options?: CallOptions): Promise<KeyCreateAnswer>;
+    rotate(keyId: Id, body?: KeyRotate, options?: CallOptions): Promise<KeyCreateAnswer>;
   };
   readonly signIns: {
     /** List the people who recently signed in to the console, and the platform keys that are signed in. */
@@ -61,17 +61,17 @@ export interface Routes {
       cursor?: string;
     }): Pages<SignIn>;
     /** End all console sessions of a person or a platform key. A person's portal links end, too. */
-    delete(operatorId: string): Promise<void>;
+    delete(operatorId: Id): Promise<void>;
   };
   readonly webhooks: {
     /** Create an endpoint for one customer. It receives only this tenant's events. */
-    create(tenant: string, body: WebhookCreate, options?: CallOptions): Promise<WebhookCreateAnswer>;
+    create(tenant: Id, body: WebhookCreate, options?: CallOptions): Promise<WebhookCreateAnswer>;
     /** List a tenant's endpoints, newest first. */
-    list(tenant: string, query?: {
+    list(tenant: Id, query?: {
       limit?: number;
       cursor?: string;
       /** Only the endpoint with this `external_id`, `svix_id` or id. */
-      external_id?: string;
+      external_id?: Id;
     }): Pages<Webhook>;
     /** Create an endpoint that receives the events of all customers: of every tenant with a platform key, of all the partner's tenants with a partner key, future ones included. Tenant and identity keys are refused. For one customer's URL use `POST /v1/tenants/{tenant_id}/webhooks`. */
     createForAll(body: WebhookCreate, options?: CallOptions): Promise<WebhookCreateAnswer>;
@@ -80,89 +80,89 @@ export interface Routes {
       limit?: number;
       cursor?: string;
       /** Only the endpoint with this `external_id`, `svix_id` or id. */
-      external_id?: string;
+      external_id?: Id;
     }): Pages<Webhook>;
     /** Read an endpoint. */
-    get(webhookId: string): Promise<Webhook>;
+    get(webhookId: Id): Promise<Webhook>;
     /** Update, pause or resume an endpoint. Enabling resets its failures and its reason. Anything but `paused` and `enabled: true` needs `webhooks:manage`. */
-    update(webhookId: string, body?: WebhookUpdate): Promise<WebhookUpdateAnswer>;
+    update(webhookId: Id, body?: WebhookUpdate): Promise<WebhookUpdateAnswer>;
     /** Delete an endpoint. What is pending for it is dropped; its log stays readable. */
-    delete(webhookId: string): Promise<void>;
+    delete(webhookId: Id): Promise<void>;
     /** Rotate the signing secret. Requests are also signed with the old one during the overlap. */
     rotateSecret(
-      webhookId: string,
+      webhookId: Id,
       body?: WebhookRotateSecret,
       options?: CallOptions,
     ): Promise<WebhookRotateSecretAnswer>;
     /** Send a verification challenge now. An unverified endpoint that passes gets its waiting events. */
-    verify(webhookId: string, options?: CallOptions): Promise<WebhookVerifyAnswer>;
+    verify(webhookId: Id, options?: CallOptions): Promise<WebhookVerifyAnswer>;
     /** Read the signing secret, if the tenant's policy has readable_secrets. Each read is audited. */
-    secret(webhookId: string): Promise<WebhookSecretAnswer>;
+    secret(webhookId: Id): Promise<WebhookSecretAnswer>;
     /** Replay events, by their ids or by a time range of occurred_at. */
-    replay(webhookId: string, body: WebhookReplay, options?: CallOptions): Promise<WebhookReplayAnswer>;
+    replay(webhookId: Id, body: WebhookReplay, options?: CallOptions): Promise<WebhookReplayAnswer>;
     /** Cancel an endpoint's pending deliveries, by types and by a time range of occurred_at. */
-    cancel(webhookId: string, body?: WebhookCancel, options?: CallOptions): Promise<WebhookCancelAnswer>;
+    cancel(webhookId: Id, body?: WebhookCancel, options?: CallOptions): Promise<WebhookCancelAnswer>;
     /** Send a test event now, also to a disabled endpoint, and return its attempt. */
-    test(webhookId: string, body?: WebhookTest, options?: CallOptions): Promise<WebhookTestAnswer>;
+    test(webhookId: Id, body?: WebhookTest, options?: CallOptions): Promise<WebhookTestAnswer>;
     /** Resend an endpoint's undelivered events, or those selected by id, status, type and time. */
-    resend(webhookId: string, body?: WebhookResend, options?: CallOptions): Promise<WebhookResendAnswer>;
+    resend(webhookId: Id, body?: WebhookResend, options?: CallOptions): Promise<WebhookResendAnswer>;
     /** Retry every delivery that waits in backoff now, without using up its scheduled attempts. */
-    retryNow(webhookId: string, options?: CallOptions): Promise<WebhookRetryNowAnswer>;
+    retryNow(webhookId: Id, options?: CallOptions): Promise<WebhookRetryNowAnswer>;
     /** Read which owners wait at an ordered endpoint, and for which events. */
-    order(webhookId: string): Promise<WebhookOrderAnswer>;
+    order(webhookId: Id): Promise<WebhookOrderAnswer>;
     /** Skip one event at an ordered endpoint, so that its owner's later events are sent. It can be replayed. */
-    skip(webhookId: string, body: WebhookSkip, options?: CallOptions): Promise<WebhookSkipAnswer>;
+    skip(webhookId: Id, body: WebhookSkip, options?: CallOptions): Promise<WebhookSkipAnswer>;
     /** List the audit log of one endpoint, without saves that changed nothing. The names of its actors need audit:read. */
-    history(webhookId: string, query?: {
+    history(webhookId: Id, query?: {
       limit?: number;
       cursor?: string;
     }): Pages<WebhookHistoryItem>;
   };
   readonly headers: {
     /** Read the header values, if the tenant's policy has readable_secrets. Each read is audited. */
-    list(webhookId: string): Promise<Header>;
+    list(webhookId: Id): Promise<Header>;
   };
   readonly deliveries: {
     /** List an endpoint's attempts, newest first, also after it was deleted. */
-    list(webhookId: string, query?: {
+    list(webhookId: Id, query?: {
       limit?: number;
       cursor?: string;
       status?: "succeeded" | "failed" | "dead" | "skipped";
       event_type?: string;
-      event_id?: string;
+      event_id?: Id;
       /** From this time on. A date alone means 00:00 UTC. */
-      after?: string;
+      after?: string | Date;
       /** Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day. */
-      before?: string;
+      before?: string | Date;
     }): Pages<DeliveryListItem>;
     /** Read one attempt, with its request and response. */
-    get(webhookId: string, deliveryId: string): Promise<Delivery>;
+    get(webhookId: Id, deliveryId: Id): Promise<Delivery>;
     /** Resend the event of an attempt, as a replay. */
-    redeliver(webhookId: string, deliveryId: string, options?: CallOptions): Promise<DeliveryRedeliverAnswer>;
+    redeliver(webhookId: Id, deliveryId: Id, options?: CallOptions): Promise<DeliveryRedeliverAnswer>;
   };
   readonly recoveries: {
     /** Start a recovery: resend every event that an endpoint has not received, oldest first. */
-    create(webhookId: string, body?: RecoveryCreate, options?: CallOptions): Promise<RecoveryCreateAnswer>;
+    create(webhookId: Id, body?: RecoveryCreate, options?: CallOptions): Promise<RecoveryCreateAnswer>;
     /** List an endpoint's recoveries, newest first. */
-    list(webhookId: string, query?: {
+    list(webhookId: Id, query?: {
       limit?: number;
       cursor?: string;
     }): Pages<Recovery>;
     /** Read a recovery's progress. */
-    get(webhookId: string, recoveryId: string): Promise<Recovery>;
+    get(webhookId: Id, recoveryId: Id): Promise<Recovery>;
     /** Pause, resume (`running`) or cancel a recovery. What it has queued is still sent. */
-    update(webhookId: string, recoveryId: string, body: RecoveryUpdate): Promise<Recovery>;
+    update(webhookId: Id, recoveryId: Id, body: RecoveryUpdate): Promise<Recovery>;
   };
   readonly transformations: {
     /** Read an endpoint's transformation: its versions, who made each, and what waits for it. */
-    get(webhookId: string): Promise<Transformation>;
+    get(webhookId: Id): Promise<Transformation>;
     /** Set an endpoint's transformation, as a new version. Events that waited for it are retried. */
-    put(webhookId: string, body: TransformationPut): Promise<TransformationPutAnswer>;
+    put(webhookId: Id, body: TransformationPut): Promise<TransformationPutAnswer>;
     /** Remove an endpoint's transformation. Events that waited for it are sent as they are. */
-    delete(webhookId: string): Promise<void>;
+    delete(webhookId: Id): Promise<void>;
     /** Run code on an endpoint's last events, and send nothing. The key needs events:read, too. */
     tryOut(
-      webhookId: string,
+      webhookId: Id,
       body: TransformationPut,
       options?: CallOptions,
     ): Promise<TransformationTryOutAnswer>;
@@ -180,9 +180,9 @@ export interface Routes {
       match?: "auto" | "id" | "text";
       type?: string;
       identity_id?: string;
-      owner_id?: string;
+      owner_id?: Id;
       /** Only events that have this channel. */
-      channel?: string;
+      channel?: Id;
       /** Only events with this `delivery.status`. `undelivered`: `failed`, `missed`, `retrying` or `waiting`. `failed_or_missed`: those that only a resend delivers. */
       delivery_status?:
         | "undelivered"
@@ -195,19 +195,19 @@ export interface Routes {
         | "cancelled"
         | "skipped";
       /** From this time on. A date alone means 00:00 UTC. */
-      since?: string;
+      since?: string | Date;
       /** Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day. */
-      until?: string;
+      until?: string | Date;
       /** The tenant's id (`ten_…`), or your own id of it. */
-      tenant_id?: string;
+      tenant_id?: Id;
       partner_id?: string;
     }): Pages<EventSearchItem>;
     /** Send up to 1000 events of any tenants and owners. The response has a result for each, in the same order. */
     createBatch(body: EventCreateBatch, options?: CallOptions): Promise<EventCreateBatchAnswer>;
     /** Read an event's envelope: the bytes that are sent, unless an endpoint's `body` or code changes them. The header `event-id` has its producer's id, percent-encoded. */
-    get(eventId: string): Promise<Event>;
+    get(eventId: Id): Promise<Event>;
     /** List a tenant's events, newest first. An identity-level key sees its identity's alone. With `q` or `delivery_status` it searches and responds as `GET /v1/events` does. */
-    list(tenant: string, query?: {
+    list(tenant: Id, query?: {
       limit?: number;
       cursor?: string;
       /** An owner, an event's id (ours or your own), a tenant's id or slug, an event type, or words in the payload. */
@@ -216,9 +216,9 @@ export interface Routes {
       match?: "auto" | "id" | "text";
       type?: string;
       identity_id?: string;
-      owner_id?: string;
+      owner_id?: Id;
       /** Only events that have this channel. */
-      channel?: string;
+      channel?: Id;
       /** Only events with this `delivery.status`. `undelivered`: `failed`, `missed`, `retrying` or `waiting`. `failed_or_missed`: those that only a resend delivers. */
       delivery_status?:
         | "undelivered"
@@ -231,30 +231,30 @@ export interface Routes {
         | "cancelled"
         | "skipped";
       /** From this time on. A date alone means 00:00 UTC. */
-      since?: string;
+      since?: string | Date;
       /** Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day. */
-      until?: string;
-      event_id?: string;
+      until?: string | Date;
+      event_id?: Id;
     }): Pages<EventListItem>;
     /** Long-poll for up to 25 s for a tenant's new events. Each is returned as the request that an endpoint would get, signed with a secret that is fixed for this key. */
     listen(query?: {
       /** The tenant. Optional for a tenant-level key. */
-      tenant_id?: string;
+      tenant_id?: Id;
       /** The `after` of the previous response. Without it the response comes at once, with the current position. */
       after?: string;
       /** Comma-separated event types, as an endpoint has them. Default: all. */
-      events?: string;
+      events?: string | readonly Id[];
       /** Comma-separated channels, as an endpoint has them. Default: any or none. */
-      channels?: string;
+      channels?: Id | readonly Id[];
       /** As an endpoint has it. Default: what a new endpoint of the tenant gets. */
       body?: "envelope" | "data";
       /** As an endpoint has it. Default: what a new endpoint of the tenant gets. */
-      svix_headers?: "true" | "false";
+      svix_headers?: "true" | "false" | boolean;
     }): Promise<EventListenAnswer>;
     /** Explain an event: which endpoints receive it and why others do not, its attempts, what comes next. */
-    trace(eventId: string): Promise<EventTraceAnswer>;
+    trace(eventId: Id): Promise<EventTraceAnswer>;
     /** Erase an event's payload, its transformation outputs and its stored responses. This cannot be undone. Its ids, type, owner and attempts stay, and its pending deliveries end. */
-    erasePayload(eventId: string): Promise<void>;
+    erasePayload(eventId: Id): Promise<void>;
   };
   readonly rejectedEvents: {
     /** List the events that were rejected in the last 7 days, with the reason and without their payloads. */
@@ -262,69 +262,69 @@ export interface Routes {
       limit?: number;
       cursor?: string;
       /** The tenant's id (`ten_…`), or your own id of it. */
-      tenant_id?: string;
+      tenant_id?: Id;
       partner_id?: string;
       type?: string;
       /** Words that must all occur in an entry's ids, type, field or reason. */
       q?: string;
       /** From this time on. A date alone means 00:00 UTC. */
-      since?: string;
+      since?: string | Date;
       /** Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day. */
-      until?: string;
+      until?: string | Date;
     }): Pages<RejectedEvent>;
   };
   readonly owners: {
     /** Erase the payloads of all events that one owner has now. This cannot be undone. */
-    erasePayloads(tenant: string, body: OwnerErasePayloads, options?: CallOptions): Promise<Owner>;
+    erasePayloads(tenant: Id, body: OwnerErasePayloads, options?: CallOptions): Promise<Owner>;
     /** Read the status of the erasure of an owner's payloads. It is kept for 30 days after its end. */
-    getErasure(tenant: string, payloadErasureId: string): Promise<Owner>;
+    getErasure(tenant: Id, payloadErasureId: Id): Promise<Owner>;
     /** Append an event of a registered type to an owner of your own. */
-    send(tenant: string, key: string, body: OwnerSend, options?: CallOptions): Promise<OwnerSendAnswer>;
+    send(tenant: Id, key: Id, body: OwnerSend, options?: CallOptions): Promise<OwnerSendAnswer>;
     /** Append up to 100 events in one commit, in order: all or none. */
     sendBatch(
-      tenant: string,
-      key: string,
+      tenant: Id,
+      key: Id,
       body: OwnerSendBatch,
       options?: CallOptions,
     ): Promise<OwnerSendBatchAnswer>;
   };
   readonly eventTypes: {
     /** Register or replace an event type for every tenant (platform key) or a partner's (partner key). */
-    put(name: string, body?: EventTypePut): Promise<EventTypePutAnswer>;
+    put(name: Id, body?: EventTypePut): Promise<EventTypePutAnswer>;
     /** Change, archive or restore an event type of the calling key's scope. Absent fields stay. */
-    update(name: string, body?: EventTypePut): Promise<EventTypePutAnswer>;
+    update(name: Id, body?: EventTypePut): Promise<EventTypePutAnswer>;
     /** Delete an event type of the calling key's scope. Its events are still delivered. */
-    delete(name: string): Promise<void>;
+    delete(name: Id): Promise<void>;
     /** Read an event type as the calling key's scope sees it. */
-    get(name: string): Promise<EventType>;
+    get(name: Id): Promise<EventType>;
     /** List the event types that the calling key's scope sees, by name in descending order. */
     list(query?: {
       limit?: number;
       cursor?: string;
       /** Also list archived types. */
-      include_archived?: "true" | "false";
+      include_archived?: "true" | "false" | boolean;
     }): Pages<EventType>;
     /** Register or replace an event type. Its example must satisfy its schema. */
-    putForTenant(tenant: string, name: string, body?: EventTypePut): Promise<EventTypePutAnswer>;
+    putForTenant(tenant: Id, name: Id, body?: EventTypePut): Promise<EventTypePutAnswer>;
     /** Change, archive or restore an event type of the tenant's own. Absent fields stay. */
-    updateForTenant(tenant: string, name: string, body?: EventTypePut): Promise<EventTypePutAnswer>;
+    updateForTenant(tenant: Id, name: Id, body?: EventTypePut): Promise<EventTypePutAnswer>;
     /** Delete an event type of the tenant's own. Its events are still delivered. */
-    deleteForTenant(tenant: string, name: string): Promise<void>;
+    deleteForTenant(tenant: Id, name: Id): Promise<void>;
     /** Read an event type of the tenant's own. */
-    getForTenant(tenant: string, name: string): Promise<EventType>;
+    getForTenant(tenant: Id, name: Id): Promise<EventType>;
     /** List the tenant's own event types, by name in descending order. */
-    listForTenant(tenant: string, query?: {
+    listForTenant(tenant: Id, query?: {
       limit?: number;
       cursor?: string;
       /** Also list archived types. */
-      include_archived?: "true" | "false";
+      include_archived?: "true" | "false" | boolean;
     }): Pages<EventType>;
   };
   readonly outboxes: {
     /** Report the state of an application's outbox. The relay calls this. */
-    put(name: string, body: OutboxPut): Promise<Outbox>;
+    put(name: Id, body: OutboxPut): Promise<Outbox>;
     /** Remove an outbox from the list. The application's database is not touched. */
-    delete(name: string): Promise<void>;
+    delete(name: Id): Promise<void>;
     /** List the outboxes in applications' databases, with what waits and what was refused. */
     list(query?: {
       limit?: number;
@@ -333,7 +333,7 @@ export interface Routes {
   };
   readonly platformEvents: {
     /** Send an event about a tenant's members or billing. Needs a platform or partner key. */
-    create(tenant: string, body: PlatformEventCreate, options?: CallOptions): Promise<PlatformEvent>;
+    create(tenant: Id, body: PlatformEventCreate, options?: CallOptions): Promise<PlatformEvent>;
   };
   readonly auditEvents: {
     /** List the audit log of the calling key's scope, or of a tenant or partner that it can access. */
@@ -341,13 +341,13 @@ export interface Routes {
       limit?: number;
       cursor?: string;
       /** The tenant's id (`ten_…`), or your own id of it. */
-      tenant_id?: string;
+      tenant_id?: Id;
       partner_id?: string;
       action?: string;
       /** From this time on. A date alone means 00:00 UTC. */
-      since?: string;
+      since?: string | Date;
       /** Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day. */
-      until?: string;
+      until?: string | Date;
       webhook_id?: string;
       /** The id, e-mail address or name of the actor, or of whoever created their portal link. */
       actor?: string;
@@ -355,29 +355,25 @@ export interface Routes {
   };
   readonly portalLinks: {
     /** Create a link that signs one browser in to this tenant's portal, with at most the key's rights. An unknown tenant is created, if the key may create tenants. */
-    create(tenant: string, body: PortalLinkCreate, options?: CallOptions): Promise<PortalLink>;
+    create(tenant: Id, body: PortalLinkCreate, options?: CallOptions): Promise<PortalLink>;
   };
   readonly alertRecipients: {
     /** List the addresses that get e-mail alerts about this endpoint. */
-    list(webhookId: string): Promise<AlertRecipient>;
+    list(webhookId: Id): Promise<AlertRecipient>;
     /** Add addresses for e-mail alerts about this endpoint. Each must confirm by e-mail first. */
-    create(webhookId: string, body: AlertRecipientCreate, options?: CallOptions): Promise<AlertRecipient>;
+    create(webhookId: Id, body: AlertRecipientCreate, options?: CallOptions): Promise<AlertRecipient>;
     /** Send another confirmation e-mail to a recipient of alerts about this endpoint. */
-    resend(webhookId: string, recipientId: string, options?: CallOptions): Promise<AlertRecipient>;
+    resend(webhookId: Id, recipientId: Id, options?: CallOptions): Promise<AlertRecipient>;
     /** Remove a recipient of e-mail alerts about this endpoint. */
-    delete(webhookId: string, recipientId: string): Promise<void>;
+    delete(webhookId: Id, recipientId: Id): Promise<void>;
     /** List the addresses that get e-mail alerts about all endpoints of this tenant. */
-    listForTenant(tenant: string): Promise<AlertRecipient>;
+    listForTenant(tenant: Id): Promise<AlertRecipient>;
     /** Add addresses for e-mail alerts about all endpoints of this tenant. Each must confirm by e-mail first. */
-    createForTenant(
-      tenant: string,
-      body: AlertRecipientCreate,
-      options?: CallOptions,
-    ): Promise<AlertRecipient>;
+    createForTenant(tenant: Id, body: AlertRecipientCreate, options?: CallOptions): Promise<AlertRecipient>;
     /** Send another confirmation e-mail to a recipient of alerts about all endpoints of this tenant. */
-    resendForTenant(tenant: string, recipientId: string, options?: CallOptions): Promise<AlertRecipient>;
+    resendForTenant(tenant: Id, recipientId: Id, options?: CallOptions): Promise<AlertRecipient>;
     /** Remove a recipient of e-mail alerts about all endpoints of this tenant. */
-    deleteForTenant(tenant: string, recipientId: string): Promise<void>;
+    deleteForTenant(tenant: Id, recipientId: Id): Promise<void>;
   };
   readonly branding: {
     /** Set the portal's branding for the platform, or for the calling key's partner. */
@@ -406,134 +402,129 @@ export interface Routes {
       cursor?: string;
     }): Pages<DeadLetter>;
     /** Redrive a dead letter: queue its job again. */
-    redrive(deadLetterId: string, options?: CallOptions): Promise<DeadLetter>;
+    redrive(deadLetterId: Id, options?: CallOptions): Promise<DeadLetter>;
   };
   /** The part for mail platforms. */
   readonly mail: {
     readonly notificationPreferences: {
       /** Set a user's notification preferences: new mail, all of it or what needs a reply. */
-      put(tenant: string, userId: string, body: NotificationPreferencePut): Promise<NotificationPreference>;
+      put(tenant: Id, userId: Id, body: NotificationPreferencePut): Promise<NotificationPreference>;
       /** List notification preferences, newest users first. */
-      list(tenant: string, query?: {
+      list(tenant: Id, query?: {
         limit?: number;
         cursor?: string;
       }): Pages<NotificationPreference>;
     };
     readonly notifications: {
       /** List the notifications of new mail as they would be sent, newest first, for 30 days. */
-      list(tenant: string, query?: {
+      list(tenant: Id, query?: {
         limit?: number;
         cursor?: string;
       }): Pages<Notification>;
     };
     readonly identities: {
       /** Create an identity: a mailbox with a sequence of its own. Sends identity.created. */
-      create(tenant: string, body: IdentityCreate, options?: CallOptions): Promise<IdentityCreateAnswer>;
+      create(tenant: Id, body: IdentityCreate, options?: CallOptions): Promise<IdentityCreateAnswer>;
       /** List a tenant's identities, newest first. */
-      list(tenant: string, query?: {
+      list(tenant: Id, query?: {
         limit?: number;
         cursor?: string;
       }): Pages<IdentityListItem>;
       /** Read an identity with its addresses. */
-      get(identityId: string): Promise<Identity>;
+      get(identityId: Id): Promise<Identity>;
       /** Change an identity. Sends identity.updated with the fields that changed; nothing when none did. */
-      update(identityId: string, body?: IdentityUpdate): Promise<IdentityCreateAnswer>;
+      update(identityId: Id, body?: IdentityUpdate): Promise<IdentityCreateAnswer>;
       /** Delete an identity: starts its erasure, which sends identity.deleted once the mailbox is gone. */
-      delete(identityId: string): Promise<IdentityDeleteAnswer>;
+      delete(identityId: Id): Promise<IdentityDeleteAnswer>;
       /** Pause an identity: it sends no mail. Sends identity.paused. */
-      pause(identityId: string, body?: IdentityPause, options?: CallOptions): Promise<IdentityCreateAnswer>;
+      pause(identityId: Id, body?: IdentityPause, options?: CallOptions): Promise<IdentityCreateAnswer>;
       /** Resume a paused identity. Sends identity.resumed. */
-      resume(identityId: string, options?: CallOptions): Promise<IdentityCreateAnswer>;
+      resume(identityId: Id, options?: CallOptions): Promise<IdentityCreateAnswer>;
       /** Emit an event of the identity: key changes, quota warnings, verifications seen elsewhere. A change that changes nothing sends nothing. */
       createEvent(
-        identityId: string,
+        identityId: Id,
         body: IdentityCreateEvent,
         options?: CallOptions,
       ): Promise<IdentityCreateEventAnswer>;
     };
     readonly addresses: {
       /** Add an address. Sends identity.address_added; it receives mail once it is activated. */
-      create(identityId: string, body: AddressCreate, options?: CallOptions): Promise<Address>;
+      create(identityId: Id, body: AddressCreate, options?: CallOptions): Promise<Address>;
       /** Activate a pending address. Sends identity.address_activated. */
-      activate(identityId: string, addressId: string, options?: CallOptions): Promise<Address>;
+      activate(identityId: Id, addressId: Id, options?: CallOptions): Promise<Address>;
       /** Retire an address that is not the primary one. Sends identity.address_retired. */
-      retire(identityId: string, addressId: string, options?: CallOptions): Promise<Address>;
+      retire(identityId: Id, addressId: Id, options?: CallOptions): Promise<Address>;
       /** Make an active address the primary one. Sends identity.address_promoted. */
-      promote(
-        identityId: string,
-        addressId: string,
-        body?: AddressPromote,
-        options?: CallOptions,
-      ): Promise<Address>;
+      promote(identityId: Id, addressId: Id, body?: AddressPromote, options?: CallOptions): Promise<Address>;
     };
     readonly messages: {
       /** Receive a mail, raw or parsed, or register one to be sent. Sends message.received or message.quarantined, or message.suppressed. */
-      create(identityId: string, body: MessageCreate, options?: CallOptions): Promise<MessageCreateAnswer>;
+      create(identityId: Id, body: MessageCreate, options?: CallOptions): Promise<MessageCreateAnswer>;
       /** List an identity's messages, newest first. */
-      list(identityId: string, query?: {
+      list(identityId: Id, query?: {
         limit?: number;
         cursor?: string;
       }): Pages<MessageListItem>;
       /** Read a message. A quarantined one shows no text. */
-      get(identityId: string, messageId: string): Promise<Message>;
+      get(identityId: Id, messageId: Id): Promise<Message>;
       /** Let a quarantined message into the inbox. Sends message.released. */
       release(
-        identityId: string,
-        messageId: string,
+        identityId: Id,
+        messageId: Id,
         body?: MessageRelease,
         options?: CallOptions,
       ): Promise<MessageReleaseAnswer>;
       /** Set a message's triage verdict. Sends message.triaged; nothing when it is the same. */
       triage(
-        identityId: string,
-        messageId: string,
+        identityId: Id,
+        messageId: Id,
         body: MessageTriage,
         options?: CallOptions,
       ): Promise<MessageReleaseAnswer>;
       /** Send a message's message.received again, with reprocessed: true, under the current policy. */
-      reprocess(identityId: string, messageId: string, options?: CallOptions): Promise<MessageReleaseAnswer>;
+      reprocess(identityId: Id, messageId: Id, options?: CallOptions): Promise<MessageReleaseAnswer>;
       /** Record the outcome of an outbound message. Sends the outcome's event, and suppression.created after a hard bounce or a complaint. */
       addOutcome(
-        identityId: string,
-        messageId: string,
+        identityId: Id,
+        messageId: Id,
         body: MessageAddOutcome,
         options?: CallOptions,
       ): Promise<MessageCreateAnswer>;
     };
     readonly suppressions: {
       /** Suppress an address. Sends suppression.created under a derived id: twice is one event. */
-      create(identityId: string, body: SuppressionCreate, options?: CallOptions): Promise<Suppression>;
+      create(identityId: Id, body: SuppressionCreate, options?: CallOptions): Promise<Suppression>;
     };
     readonly domains: {
       /** Add a domain; it is pending until its checks pass. */
-      create(tenant: string, body: DomainCreate, options?: CallOptions): Promise<DomainCreateAnswer>;
+      create(tenant: Id, body: DomainCreate, options?: CallOptions): Promise<DomainCreateAnswer>;
       /** List a tenant's domains, newest first, removed ones included. */
-      list(tenant: string, query?: {
+      list(tenant: Id, query?: {
         limit?: number;
         cursor?: string;
       }): Pages<Domain>;
       /** Read a domain. */
-      get(domainId: string): Promise<Domain>;
+      get(domainId: Id): Promise<Domain>;
       /** Remove a domain and free its name. Only a platform key may say it was evicted. */
-      delete(domainId: string, query?: {
+      delete(domainId: Id, query?: {
         reason?: "requested" | "evicted";
       }): Promise<DomainCreateAnswer>;
       /** Report what a check of the domain found; the state follows. */
-      check(domainId: string, body: DomainCheck, options?: CallOptions): Promise<DomainCreateAnswer>;
+      check(domainId: Id, body: DomainCheck, options?: CallOptions): Promise<DomainCreateAnswer>;
     };
     readonly erasureRequests: {
       /** Erase a message, a thread or an identity with the payloads of all events that carry it. */
       create(body: ErasureRequestCreate, options?: CallOptions): Promise<ErasureRequestCreateAnswer>;
       /** Read an erasure request and, once it is complete, its receipt. */
-      get(erasureRequestId: string): Promise<ErasureRequest>;
+      get(erasureRequestId: Id): Promise<ErasureRequest>;
     };
     readonly exports: {
       /** Export the events of a tenant, or of one identity, up to now. Readable for seven days. */
       create(body: ExportCreate, options?: CallOptions): Promise<ExportCreateAnswer>;
       /** Read an export's progress. */
-      get(exportId: string): Promise<Export>;
+      get(exportId: Id): Promise<Export>;
       /** Read an export: the envelopes, newest first. What was erased since is not among them. */
-      listEvents(exportId: string, query?: {
+      listEvents(exportId: Id, query?: {
         limit?: number;
         cursor?: string;
       }): Pages<unknown>;

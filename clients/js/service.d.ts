@@ -29,6 +29,9 @@ export interface Options {
   fetch?: typeof globalThis.fetch | { fetch(url: string, init: RequestInit): Promise<Response> };
 }
 
+/** An integer is sent as text. */
+export type Id = string | number | bigint;
+
 export interface CallOptions {
   /**
    * The service acts once on all requests with the same key. The attempts of one call share a key already. Give

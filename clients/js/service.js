@@ -3,6 +3,7 @@
  * Calls the API: attempts with time-outs, until one is answered. Each call may be made again without harm. All
  * attempts of a POST share an `Idempotency-Key`, so the service acts on it once.
  */
+import { pathOf, queryOf, withTextIds } from "./internal/arguments.js";
 import { jsonOf } from "./internal/json.js";
 import { brandClass, webCrypto } from "./internal/platform.js";
 
@@ -55,7 +56,7 @@ export class Service {
     const headers = new Headers(this.#headers), init = { method, headers, redirect: "manual" };
     if (body !== undefined) {
       headers.set("content-type", "application/json");
-      init.body = typeof body === "string" ? body : jsonOf(body);
+      init.body = typeof body === "string" ? body : jsonOf(withTextIds(body));
     }
     if (method === "POST" && !isIdempotent) {
       headers.set("idempotency-key", idempotencyKey ?? (await webCrypto()).randomUUID());
@@ -178,21 +179,6 @@ function secondsOf(retryAfter) {
   if (/^\d+$/.test(retryAfter)) return Number(retryAfter);
   const ms = retryAfter.endsWith(" GMT") ? Date.parse(retryAfter) - Date.now() : NaN;
   return ms > 0 ? Math.ceil(ms / 1000) : null;
-}
-
-function pathOf(parts) {
-  if (parts.some((part) => typeof part !== "string" || part === "")) {
-    throw new TypeError(`Cannot call /${parts.join("/")}: an id in it is missing.`);
-  }
-  // A URL drops them, and the segment before: /tenants/../webhooks is /webhooks.
-  const dots = parts.find((part) => /^\.\.?$/.test(part));
-  if (dots !== undefined) throw new TypeError(`Cannot call /${parts.join("/")}: "${dots}" is not an id.`);
-  return parts.map((part) => `/${encodeURIComponent(part)}`).join("");
-}
-
-function queryOf(query = {}) {
-  const given = Object.entries(query).filter(([, value]) => value !== undefined && value !== null);
-  return given.length === 0 ? "" : `?${new URLSearchParams(given)}`;
 }
 
 function parsed(text) {

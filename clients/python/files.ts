@@ -1,41 +1,62 @@
-/** The files of the Python package `pylota`, as text, and its description. */
+/** The files of the Python package `pylota`, as text. */
 import license from "../../LICENSE" with { type: "text" };
-import readme from "./README.md" with { type: "text" };
+import { versionModule } from "./about.ts";
+import init from "./pylota/__init__.py" with { type: "text" };
+import callArguments from "./pylota/_arguments.py" with { type: "text" };
 import client from "./pylota/_client.py" with { type: "text" };
 import core from "./pylota/_core.py" with { type: "text" };
 import errors from "./pylota/_errors.py" with { type: "text" };
-import http from "./pylota/_http.py" with { type: "text" };
+import events from "./pylota/_events.py" with { type: "text" };
+import generated from "./pylota/_generated/__init__.py" with { type: "text" };
+import asyncRoutes from "./pylota/_generated/async_routes.py" with { type: "text" };
+import fields from "./pylota/_generated/fields.py" with { type: "text" };
+import routes from "./pylota/_generated/routes.py" with { type: "text" };
 import json from "./pylota/_json.py" with { type: "text" };
-import routes from "./pylota/_routes.py" with { type: "text" };
+import pages from "./pylota/_pages.py" with { type: "text" };
 import signatures from "./pylota/_signatures.py" with { type: "text" };
+import steps from "./pylota/_steps.py" with { type: "text" };
+import transport from "./pylota/_transport/__init__.py" with { type: "text" };
+import blocking from "./pylota/_transport/blocking.py" with { type: "text" };
+import framing from "./pylota/_transport/framing.py" with { type: "text" };
+import nonblocking from "./pylota/_transport/nonblocking.py" with { type: "text" };
+import values from "./pylota/_values.py" with { type: "text" };
 import verify from "./pylota/_verify.py" with { type: "text" };
+import views from "./pylota/_views.py" with { type: "text" };
 import django from "./pylota/django.py" with { type: "text" };
 import fastapi from "./pylota/fastapi.py" with { type: "text" };
 import flask from "./pylota/flask.py" with { type: "text" };
-import init from "./pylota/__init__.py" with { type: "text" };
+import inputs from "./pylota/inputs.py" with { type: "text" };
+import types from "./pylota/types.py" with { type: "text" };
 
-export const about = {
-  name: "pylota",
-  summary: "Sends events to a Pylota webhook service, and verifies the webhooks that it sends.",
-  python: ">=3.9",
-  extras: { ed25519: "cryptography>=3.4" },
-  readme,
-};
-
-export const files: Record<string, string> = {
+export const files = (version: string): Record<string, string> => ({
   "pylota/LICENSE": license,
   "pylota/__init__.py": init,
+  "pylota/_arguments.py": callArguments,
   "pylota/_client.py": client,
   "pylota/_core.py": core,
   "pylota/_errors.py": errors,
-  "pylota/_http.py": http,
+  "pylota/_events.py": events,
+  "pylota/_generated/__init__.py": generated,
+  "pylota/_generated/async_routes.py": asyncRoutes,
+  "pylota/_generated/fields.py": fields,
+  "pylota/_generated/routes.py": routes,
   "pylota/_json.py": json,
-  "pylota/_routes.py": routes,
+  "pylota/_pages.py": pages,
   "pylota/_signatures.py": signatures,
+  "pylota/_steps.py": steps,
+  "pylota/_transport/__init__.py": transport,
+  "pylota/_transport/blocking.py": blocking,
+  "pylota/_transport/framing.py": framing,
+  "pylota/_transport/nonblocking.py": nonblocking,
+  "pylota/_values.py": values,
   "pylota/_verify.py": verify,
+  "pylota/_views.py": views,
   "pylota/django.py": django,
   "pylota/fastapi.py": fastapi,
   "pylota/flask.py": flask,
+  "pylota/inputs.py": inputs,
+  "pylota/types.py": types,
+  "pylota/_generated/version.py": versionModule(version),
   // Tells type checkers that the package has types (PEP 561).
   "pylota/py.typed": "",
-};
+});

@@ -172,6 +172,7 @@ export function typescriptOf(operation: Operation): string {
 export function pythonOf(operation: Operation): string {
   const { name, given, isList } = callOf(operation, PYTHON_WORDS);
   const call = `hooks.${snakeCase(name)}(${given})`;
+  if (204 in operation.spec.responses) return call;
   return isList ? `for one in ${call}:\n    print(one)` : `print(${call})`;
 }
 

@@ -41,6 +41,7 @@ import secure from "../../docs/secure.md" with { type: "text" };
 import settings from "../../docs/settings.md" with { type: "text" };
 import startDeno from "../../docs/start-deno.md" with { type: "text" };
 import startNode from "../../docs/start-node.md" with { type: "text" };
+import python from "../../docs/python.md" with { type: "text" };
 import startPython from "../../docs/start-python.md" with { type: "text" };
 import svixApi from "../../docs/svix-api.md" with { type: "text" };
 import svixImport from "../../docs/svix-import.md" with { type: "text" };
@@ -72,6 +73,7 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
     heading: "Build",
     guides: {
       "produce-events": produce,
+      python,
       "event-types": eventTypes,
       "event-schemas": eventSchemas,
       "type-files": typeFiles,

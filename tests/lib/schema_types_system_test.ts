@@ -1,8 +1,12 @@
 /** Types from schemas: they take all that the schema takes, and refuse what a type can refuse. */
 import assert from "node:assert/strict";
 import { compileSchema } from "../../lib/json_schema/compile.ts";
-import { pythonOf } from "../../lib/json_schema/python.ts";
-import { typescriptDeclarations } from "../../lib/json_schema/typescript.ts";
+import { TypeNames } from "../../lib/json_schema/types/names.ts";
+import { PARSED, PythonTypes } from "../../lib/json_schema/types/python.ts";
+import { unionOf } from "../../lib/json_schema/types/python_syntax.ts";
+import { shapesOf } from "../../lib/json_schema/types/shape.ts";
+import { TypeScriptTypes } from "../../lib/json_schema/types/typescript.ts";
+import { namer } from "../../lib/namer.ts";
 import { runProgram } from "../support/within.ts";
 import { needsPython, typeCheck } from "../support/python.ts";
 
@@ -308,8 +312,11 @@ function compare(code: string, found: readonly number[], text: string): void {
 }
 
 Deno.test("types from schemas: TypeScript takes what a schema takes, and refuses what is wrong", async () => {
-  const types = CASES.map(({ schema }, i) => typescriptDeclarations(schema, `T${i}`, (wish) => wish));
-  const tried = values.map(({ value, number }, i) => `const v${i}: T${number} = ${JSON.stringify(value)};\n`);
+  const names = new TypeNames(namer([])), module = new TypeScriptTypes(names);
+  const types = CASES.map(({ schema }, i) => module.declare(names.reserve(shapesOf(schema), `Case${i}Data`)));
+  const tried = values.map(({ value, number }, i) =>
+    `const v${i}: Case${number}Data = ${JSON.stringify(value)};\n`
+  );
   const code = [...types, ...tried, `export const all = [${values.map((_, i) => `v${i}`)}];\n`].join("");
   const folder = await Deno.makeTempDir();
   try {
@@ -329,19 +336,13 @@ Deno.test("types from schemas: TypeScript takes what a schema takes, and refuses
 Deno.test(
   needsPython("types from schemas: Python takes what a schema takes, and refuses what is wrong", "mypy"),
   async () => {
-    const used = new Set<string>();
-    const nameFor = (wish: string) => {
-      let name = wish;
-      while (used.has(name)) name += "_";
-      used.add(name);
-      return name;
-    };
-    const types = CASES.map(({ schema }, i) => pythonOf(schema, `T${i}`, nameFor, false));
-    const tried = values.map(({ value, number }, i) =>
-      `v${i}: ${types[number]!.type} = ${pythonValue(value)}\n`
+    const module = new PythonTypes(namer([]), PARSED);
+    const types = CASES.map(({ schema }, i) =>
+      unionOf(module.add(module.names.reserve(shapesOf(schema), `Case${i}Data`)))
     );
+    const tried = values.map(({ value, number }, i) => `v${i}: ${types[number]} = ${pythonValue(value)}\n`);
     const imports = "from typing import Any, Dict, List, Literal, NoReturn, TypedDict, Union\n\n\n";
-    const code = imports + types.map(({ definitions }) => definitions).join("") + tried.join("");
+    const code = imports + module.takeDefinitions() + tried.join("");
     const path = await Deno.makeTempFile({ suffix: ".py" });
     try {
       await Deno.writeTextFile(path, code);

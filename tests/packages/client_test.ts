@@ -265,3 +265,25 @@ Deno.test("client: what cannot be sent is refused in plain words, before any req
   }
   assert.throws(make("https://hooks.example.com", key), (error: Error) => !error.message.includes(key));
 });
+
+Deno.test(
+  "client: ids may be integers, filters dates and booleans, and what would match nothing is refused",
+  withApi(async (api) => {
+    const { hooks } = await client(api);
+    await hooks.eventTypes.put("order.paid", {});
+    const { event } = await hooks.send(42, "order.paid", { owner: 1 }, {
+      owner: 7n,
+      event_id: 0,
+      channels: [5],
+    });
+    assert.equal(event.event_id, "0");
+    assert.deepEqual((await hooks.events.get(event.id)).data, { owner: 1 });
+    assert.equal((await hooks.events.list(42n, { since: new Date(0), channel: 5 })).data[0]!.id, event.id);
+    await hooks.eventTypes.list({ include_archived: true });
+    await assert.rejects(hooks.portal(2 ** 53), /safe integer/);
+    for (const query of [{ since: new Date(NaN) }, { type: ["a", "b"] }, { owner_id: {} }]) {
+      const message = new RegExp(`Cannot send ${Object.keys(query)}`);
+      await assert.rejects(async () => await hooks.events.list(42, query as never), message);
+    }
+  }),
+);

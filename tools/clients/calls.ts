@@ -3,9 +3,12 @@ import { type ClientName, clientName, hasClientMethod } from "../../clients/name
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { allRoutes } from "../../routes/all.ts";
 import { documentOf } from "../../routes/api/openapi/document.ts";
+import { operationNames, pascalCase } from "../../routes/api/openapi/names.ts";
 import type { RouteConfig } from "../../routes/server/services.ts";
 
 export interface ClientCall extends ClientName {
+  /** `CreateEndpoint` */
+  operation: string;
   /** `GET` */
   verb: string;
   /** `["v1", "tenants", { param: "tenant_id" }]` */
@@ -25,6 +28,8 @@ export interface Parameter {
   in: "path" | "query" | "header";
   schema: unknown;
 }
+
+export const isFlag = ({ schema }: Parameter): boolean => (schema as Json).enum?.join() === "true,false";
 
 // deno-lint-ignore no-explicit-any
 type Json = any;
@@ -61,6 +66,7 @@ function callOf(verb: string, path: string, spec: Json): ClientCall {
   const paged = query.some(({ name }: Parameter) => name === "cursor");
   return {
     ...clientName({ method: verb, path }),
+    operation: pascalCase(operationNames({ method: verb, path }).id),
     verb,
     path: path.slice(1).split("/").map((part) => part.startsWith("{") ? { param: part.slice(1, -1) } : part),
     query,

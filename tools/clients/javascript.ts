@@ -1,6 +1,7 @@
 /** Writes the routes of the JavaScript client: `routes.js`, and `routes.d.ts` with the types of bodies and answers. */
-import { comment, typescriptOf } from "../../lib/json_schema/typescript.ts";
-import { type ClientCall, grouped } from "./calls.ts";
+import { ID_FIELDS, LIST_PARAMETERS } from "../../clients/js/internal/arguments.js";
+import { comment, typescriptOf } from "../../lib/json_schema/types/typescript.ts";
+import { type ClientCall, grouped, isFlag, type Parameter } from "./calls.ts";
 
 const MADE = "Every route of the API, by what it is about. Made by `deno task clients` from the route table.";
 
@@ -56,14 +57,14 @@ ${groups(true)}};
 }
 `;
   return `/** ${MADE} */
-import type { CallOptions, Pages } from "./service.js";
+import type { CallOptions, Id, Pages } from "./service.js";
 
 ${routes}
 ${types.text()}`;
 }
 
 function signature(call: ClientCall, types: Types): string {
-  const given = pathArguments(call.path).map((name) => `${name}: string`);
+  const given = pathArguments(call.path).map((name) => `${name}: Id`);
   if (call.body !== null) given.push(`body${call.body.required ? "" : "?"}: ${types.bodyOf(call)}`);
   if (call.query.length > 0) given.push(`query?: ${queryOf(call)}`);
   if (call.verb === "POST") given.push("options?: CallOptions");
@@ -72,11 +73,16 @@ function signature(call: ClientCall, types: Types): string {
   return `${comment(call.summary)}${call.method}(${given.join(", ")}): ${returned};\n`;
 }
 
-const queryOf = ({ query }: ClientCall): string =>
-  typescriptOf({
-    type: "object",
-    properties: Object.fromEntries(query.map(({ name, schema }) => [name, schema])),
-  });
+const queryOf = ({ query }: ClientCall): string => `{\n${query.map(parameterOf).join("")}}`;
+
+function parameterOf(parameter: Parameter): string {
+  const { name, schema } = parameter, { description, format } = schema as Record<string, string | undefined>;
+  const types = [ID_FIELDS.includes(name) ? "Id" : typescriptOf(schema)];
+  if (isFlag(parameter)) types.push("boolean");
+  if (format === "date-time") types.push("Date");
+  if (LIST_PARAMETERS.includes(name)) types.push("readonly Id[]");
+  return `${description ? comment(description) : ""}${name}?: ${types.join(" | ")};\n`;
+}
 
 /** Names for types. Within a group the same type has one name. */
 class Types {

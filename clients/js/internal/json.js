@@ -146,7 +146,7 @@ function warn(problem) {
  * Unlike `instanceof`, it knows the values of another realm, such as a test runner's.
  * @param {unknown} value
  */
-const kindOf = (value) => Object.prototype.toString.call(value).slice(8, -1);
+export const kindOf = (value) => Object.prototype.toString.call(value).slice(8, -1);
 /** @param {unknown} value */
 const isCollection = (value) => typeof value === "object" && ["Set", "Map"].includes(kindOf(value));
 /** @param {string} text */

@@ -2,10 +2,21 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, Optional
+from typing import Any, Dict, Optional, Tuple, Type
 
 
-class PylotaError(Exception):
+class _PicklableError(Exception):
+    """By default, unpickling calls the class with `args`, which here hold only the message."""
+
+    def __reduce__(self) -> Tuple[Any, ...]:
+        return _restore, (type(self), self.args), self.__dict__
+
+
+def _restore(cls: Type[Exception], args: Tuple[Any, ...]) -> Exception:
+    return cls.__new__(cls, *args)
+
+
+class PylotaError(_PicklableError):
     """The service refused a request, or could not be reached.
 
     `code` is for programs: `invalid_request`, `tenant_not_found`, `rate_limited`, `unreachable`. `fix` is the way
@@ -36,7 +47,7 @@ class PylotaError(Exception):
         self.retry_after = retry_after
 
 
-class VerificationError(Exception):
+class VerificationError(_PicklableError):
     """A request is not a webhook that the holder of the secret signed. `code` is for programs."""
 
     def __init__(self, code: str, reason: str) -> None:

@@ -1,26 +1,113 @@
-"""Writes JSON in which a `Decimal` keeps its digits: 42.50 stays 42.50."""
+"""Writes JSON in which a `Decimal` keeps its digits. An error names its field, such as `data.items[2].price`."""
 
 from __future__ import annotations
 
 import json
+import math
+from collections.abc import Mapping, MappingView, Sequence, Set
 from decimal import Decimal
-from typing import Any, Mapping
+from typing import Any, Dict, List, Tuple, Union
+
+from ._values import BINARY, simplify, why_unsupported
+from .inputs import RawJSON
+
+Path = Tuple[Union[str, int], ...]
+
+MAX_DEPTH = 100
+"""Above the service's own limit, and well within Python's recursion limit."""
+MAX_NAMED_LEVELS = 12
+
+_quote = json.JSONEncoder(ensure_ascii=False).encode
 
 
-def to_json(value: Any) -> str:
-    """Raises TypeError or ValueError for what JSON cannot say, such as a datetime or NaN."""
+def to_json(value: object) -> str:
+    """Returns the JSON text that `send` would write for a value, such as the data for `pylota.emit` in PostgreSQL.
+
+    Raises TypeError for a value that JSON lacks, such as bytes, and ValueError for NaN, a cycle or a repeated key.
+    """
+    return _write(value, (), [])
+
+
+def _write(value: Any, path: Path, parents: List[int]) -> str:
+    if type(value) is str:
+        return _quote(value)
+    if value is None:
+        return "null"
+    simple = simplify_at(value, path)
+    if isinstance(simple, (str, int, float, Decimal)):
+        return _scalar(simple, path)
+    if isinstance(simple, RawJSON):
+        return simple.text
+    if id(value) in parents:
+        raise ValueError(_problem(path, "it contains itself. Refer to it by an id"))
+    if len(parents) > MAX_DEPTH:
+        raise ValueError(_problem(path, "it is nested too deeply"))
+    parents = [*parents, id(value)]
+    if isinstance(simple, Mapping):
+        return _object(simple, path, parents)
+    if isinstance(simple, (Sequence, Set, MappingView)) and not isinstance(simple, BINARY):
+        return _array(simple, path, parents)
+    if type(simple) is not type(value):
+        return _write(simple, path, parents)
+    raise TypeError(_problem(path, why_unsupported(value)))
+
+
+def simplify_at(value: Any, path: Path) -> Any:
+    """`simplify`, whose errors name the field."""
+    try:
+        return simplify(value)
+    except (TypeError, ValueError, AttributeError) as error:
+        kind = ValueError if isinstance(error, ValueError) else TypeError
+        raise kind(_problem(path + _failing_field(value), str(error).rstrip("."))) from error
+
+
+def _failing_field(model: Any) -> Path:
+    """Pydantic does not say which field it cannot serialize."""
+    for name in getattr(type(model), "model_fields", ()):
+        try:
+            model.model_dump(mode="json", include={name})
+        except (TypeError, ValueError):
+            return (name,)
+    return ()
+
+
+def _scalar(value: Union[str, int, float, Decimal], path: Path) -> str:
     if isinstance(value, Decimal):
-        if not value.is_finite():
-            raise ValueError(f"Cannot write {value} as JSON: it is not a number.")
-        return str(value)
-    if isinstance(value, Mapping):
-        return "{" + ",".join(f"{_name(name)}:{to_json(item)}" for name, item in value.items()) + "}"
-    if isinstance(value, (list, tuple)):
-        return "[" + ",".join(map(to_json, value)) + "]"
-    return json.dumps(value, ensure_ascii=False, allow_nan=False)
+        if value.is_finite():
+            return str(value)
+    elif not isinstance(value, float) or math.isfinite(value):
+        return str(value) if type(value) is int else _quote(value)
+    raise ValueError(_problem(path, f"JSON has no {value}. Use None or a string"))
 
 
-def _name(name: Any) -> str:
-    if not isinstance(name, str):
-        raise TypeError(f"Cannot write a name of a JSON object: {name!r} is not a str.")
-    return json.dumps(name, ensure_ascii=False)
+def _object(value: Mapping[Any, Any], path: Path, parents: List[int]) -> str:
+    members: Dict[str, str] = {}
+    for key, item in value.items():
+        name = key if type(key) is str else _key(key, path)
+        if name in members:
+            raise ValueError(_problem(path, f"two of its keys both become {_quote(name)}"))
+        members[name] = f"{_quote(name)}:{_write(item, (*path, name), parents)}"
+    return "{" + ",".join(members.values()) + "}"
+
+
+def _key(key: object, path: Path) -> str:
+    simple = simplify_at(key, path)
+    if isinstance(simple, str):
+        return simple
+    if simple is None or isinstance(simple, (int, float, Decimal)):
+        return _write(simple, path, [])
+    raise TypeError(_problem(path, f"it has a key of type {type(key).__name__}. Convert the key to a str"))
+
+
+def _array(value: Any, path: Path, parents: List[int]) -> str:
+    items = [_write(item, (*path, i), parents) for i, item in enumerate(value)]
+    if isinstance(value, (set, frozenset)):
+        # A set's order differs between processes, and a repeated `event_id` must come with the same data.
+        items.sort(key=lambda text: (Decimal(text if text[0] in "-0123456789" else "Infinity"), text))
+    return "[" + ",".join(items) + "]"
+
+
+def _problem(path: Path, reason: str) -> str:
+    steps = (f".{step}" if str(step).isidentifier() else f"[{_quote(step)}]" for step in path[:MAX_NAMED_LEVELS])
+    field = "".join(steps).lstrip(".") + ("…" if len(path) > MAX_NAMED_LEVELS else "")
+    return f"Cannot write {field or 'the value'} as JSON: {reason}."

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import re
 import time
-from typing import Any, Callable, Dict, Mapping, Optional, Tuple, Union
+from typing import Any, Callable, Dict, Iterable, Optional, Protocol, Tuple, Union
 
 from ._errors import VerificationError
 from ._signatures import challenge_response, signature_check
@@ -17,9 +17,15 @@ _NAMES = ("webhook-id", "webhook-timestamp", "webhook-signature")
 _SVIX_NAMES = ("svix-id", "svix-timestamp", "svix-signature")
 
 
+class Headers(Protocol):
+    """A dict, or a framework's headers. Those of Flask and `http.server` are not a `Mapping`."""
+
+    def items(self) -> Iterable[Tuple[str, Any]]: ...
+
+
 def verify(
     secret: str,
-    headers: Mapping[str, str],
+    headers: Headers,
     body: Union[bytes, str],
     *,
     parse_float: Callable[[str], Any] = float,
@@ -49,9 +55,9 @@ def verify(
         raise VerificationError("not_json", "the signature is valid, but the body is not JSON.") from None
 
 
-def challenge_headers(secret: str, headers: Mapping[str, str], endpoint_id: Optional[str]) -> Dict[str, str]:
+def challenge_headers(secret: str, headers: Headers, endpoint_id: Optional[str]) -> Dict[str, str]:
     """For the adapters: the response headers for a challenge. Empty for any other request."""
-    challenge = headers.get("webhook-challenge")
+    challenge = _by_name(headers).get("webhook-challenge")
     if not challenge:
         return {}
     return {"webhook-challenge-response": challenge_response(secret, challenge, endpoint_id=endpoint_id)}
@@ -70,8 +76,12 @@ def _raw(body: Any) -> bytes:
     )
 
 
-def _signed_headers(headers: Mapping[str, str]) -> Tuple[str, ...]:
-    given = {name.lower(): value for name, value in headers.items()}
+def _by_name(headers: Headers) -> Dict[str, str]:
+    return {name.lower(): value for name, value in headers.items()}
+
+
+def _signed_headers(headers: Headers) -> Tuple[str, ...]:
+    given = _by_name(headers)
     missing = [name for name in _NAMES if not given.get(name)]
     if missing and all(given.get(name) for name in _SVIX_NAMES):
         return tuple(given[name] for name in _SVIX_NAMES)

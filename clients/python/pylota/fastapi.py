@@ -1,7 +1,7 @@
 """Receives webhooks in FastAPI.
 
     @app.post("/hook")
-    async def received(event: dict = Depends(webhook(os.environ["PYLOTA_SECRET"]))):
+    async def received(event: dict[str, Any] = Depends(webhook(os.environ["PYLOTA_SECRET"]))):
         print(event["type"], event["data"])
 """
 

@@ -8,20 +8,30 @@
 
 from __future__ import annotations
 
-from functools import wraps
-from typing import Any, Callable, Optional
+import inspect
+from typing import Any, Optional
 
-from flask import request
+from flask import current_app, request
 
 from ._errors import VerificationError
 from ._verify import challenge_headers, verify
+from ._views import Decorator, wrap_view
 
 
-def webhook(secret: str, *, endpoint_id: Optional[str] = None) -> Callable[[Callable[..., Any]], Callable[..., Any]]:
-    """The view gets the verified event first. It is answered with 204, unless the view returns something else."""
+def webhook(secret: str, *, endpoint_id: Optional[str] = None) -> Decorator:
+    """Decorates a function, a view class or its `post`, async or not. Async views need `Flask[async]`.
 
-    def decorate(view: Callable[..., Any]) -> Callable[..., Any]:
-        @wraps(view)
+    The view gets the verified event first. The response is 204, unless the view returns something else.
+    """
+
+    def decorate(view: Any) -> Any:
+        if isinstance(view, type):
+            handler = "post" if hasattr(view, "post") else "dispatch_request"
+            setattr(view, handler, decorate(getattr(view, handler)))
+            return view
+        first = next(iter(inspect.signature(view).parameters.values()), None)
+        at = 1 if first is not None and first.name == "self" else 0
+
         def receive(*args: Any, **kwargs: Any) -> Any:
             try:
                 proof = challenge_headers(secret, request.headers, endpoint_id)
@@ -30,9 +40,10 @@ def webhook(secret: str, *, endpoint_id: Optional[str] = None) -> Callable[[Call
                 event = verify(secret, request.headers, request.get_data(), endpoint_id=endpoint_id)
             except VerificationError as error:
                 return str(error), 400
-            answer = view(event, *args, **kwargs)
-            return ("", 204) if answer is None else answer
+            if first is not None and first.kind is first.VAR_KEYWORD:  # from `as_view()`, or a class's `decorators`
+                return view(event=event, **kwargs)
+            return view(*args[:at], event, *args[at:], **kwargs)
 
-        return receive
+        return wrap_view(view, receive, lambda: ("", 204), lambda function: current_app.ensure_sync(function))
 
     return decorate

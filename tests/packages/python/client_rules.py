@@ -1,81 +1,21 @@
 """The client's rules, against a service that answers as told: attempts, time-outs, connections, errors."""
 
+import copy
 import json
 import os
-import socket
+import pickle
+import ssl
+import subprocess
+import tempfile
 import threading
 import time
 import unittest
+from concurrent.futures import ProcessPoolExecutor
 from decimal import Decimal
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from unittest import mock
 
-from pylota import Pylota, PylotaError, _core
-
-SENT = {"tenant_id": "ten_1", "event": {"id": "evt_1"}, "duplicate": False}
-
-
-def refusal(code, retry_after=None):
-    error = {"code": code, "message": f"Cannot: {code}.", "fix": "Do so.", "request_id": "req_1", "details": {"a": 1}}
-    return json.dumps({"error": error}).encode(), {} if retry_after is None else {"Retry-After": retry_after}
-
-
-class Service:
-    """Answers each request with the next of `answers`: a status and a code, or a function of the handler."""
-
-    def __init__(self, *answers):
-        self.answers, self.seen, self.connections = list(answers), [], set()
-        self.over = threading.Event()
-        service = self
-
-        class Handler(BaseHTTPRequestHandler):
-            protocol_version = "HTTP/1.1"
-
-            def handle_one_request(self):
-                try:
-                    super().handle_one_request()
-                except OSError:
-                    self.close_connection = True
-
-            def answer(self):
-                body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-                service.connections.add(self.client_address)
-                service.seen.append((self.command, self.path, dict(self.headers), body.decode()))
-                told = service.answers.pop(0) if service.answers else (201, None)
-                if callable(told):
-                    return told(self)
-                status, code = told[:2]
-                content, headers = refusal(code, *told[2:]) if code else (json.dumps(SENT).encode(), {})
-                self.reply(status, content, headers)
-
-            def reply(self, status, content, headers={}):
-                self.send_response(status)
-                for name, value in {"Content-Type": "application/json", **headers}.items():
-                    self.send_header(name, value)
-                self.send_header("Content-Length", str(len(content)))
-                self.end_headers()
-                self.wfile.write(content)
-
-            do_GET = do_POST = do_PUT = do_DELETE = answer
-
-            def log_message(self, *_):
-                pass
-
-        self.server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-        self.url = f"http://127.0.0.1:{self.server.server_port}"
-        threading.Thread(target=self.server.serve_forever, args=(0.01,), daemon=True).start()
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_):
-        self.over.set()
-        self.server.shutdown()
-        self.server.server_close()
-
-
-def hang_up(handler):
-    handler.close_connection = True
-    handler.connection.shutdown(socket.SHUT_RDWR)
+from pylota import Pylota, PylotaError, VerificationError, _core
+from scripted import SENT, Service, hang_up
 
 
 class Rules(unittest.TestCase):
@@ -186,7 +126,7 @@ class Rules(unittest.TestCase):
             hooks.send("a", "b.c", {"amount": Decimal("42.50"), "list": [Decimal("1E+30"), None, True], "name": "Ü"})
             body = '{"tenant":"a","type":"b.c","data":{"amount":42.50,"list":[1E+30,null,true],"name":"Ü"}}'
             self.assertEqual(service.seen[0][3], body)
-            for wrong in ({"x": float("nan")}, {"x": Decimal("NaN")}, {"x": {1, 2}}, {1: "x"}):
+            for wrong in ({"x": float("nan")}, {"x": Decimal("NaN")}, {"x": b"1"}, {(1, 2): "x"}):
                 with self.assertRaises((TypeError, ValueError)):
                     hooks.send("a", "b.c", wrong)
             self.assertEqual(len(service.seen), 1)
@@ -245,7 +185,7 @@ class Rules(unittest.TestCase):
 
     def test_an_event_that_cannot_be_sent_stops_no_other(self):
         with Service(lambda handler: handler.reply(200, json.dumps({"data": [SENT] * 2}).encode())) as service:
-            events = [{"type": "b.c", "data": data} for data in ("x" * 2_000_000, 1, float("nan"), {1, 2}, 2)]
+            events = [{"type": "b.c", "data": data} for data in ("x" * 2_000_000, 1, float("nan"), object(), 2)]
             codes = [answer.get("error", {}).get("code") for answer in self.client(service).send_batch(events)]
             self.assertEqual(codes, ["payload_too_large", None, "invalid_request", "invalid_request", None])
             self.assertEqual([event["data"] for event in json.loads(service.seen[0][3])["events"]], [1, 2])
@@ -281,6 +221,59 @@ class Rules(unittest.TestCase):
             self.assertEqual(hooks.send_batch(events), [SENT, wrong, late])
             self.assertEqual([event["data"] for event in json.loads(service.seen[1][3])["events"]], [0, 2])
             self.assertEqual([answer.get("error", {}).get("code") for answer in hooks.send_batch(events)], ["no", None, None])
+
+    def test_a_response_is_read_in_every_framing_and_a_broken_one_is_unreachable(self):
+        def raw(response):
+            return lambda handler: (handler.wfile.write(response), hang_up(handler))
+
+        ok, chunked = b"HTTP/1.1 200 OK\r\n", b"HTTP/1.1 200 OK\r\ntransfer-encoding: Chunked\r\n\r\n"
+        whole = {
+            chunked + b"a;x=y\r\n[1,       \r\n2\r\n2]\r\n0\r\nTrailer: 1\r\n\r\n": [1, 2],
+            b"HTTP/1.0 200\r\n\r\n[3]": [3],
+            b"HTTP/1.1 100 Continue\r\n\r\n" + ok + b"Content-Length: 3\r\n\r\n[4]": [4],
+            b"HTTP/1.1 204 No Content\r\n\r\n": None,
+        }
+        with Service(*map(raw, whole)) as service:
+            hooks = self.client(service, retries=0)
+            self.assertEqual([hooks.tenants.get("a") for _ in whole], list(whole.values()))
+        for broken in (b"SSH-2.0\r\n", ok + b"Content-Length: 9\r\n\r\n[1]", chunked + b"3\r\n[1]\r\n", chunked + b"z\r\n"):
+            with Service(raw(broken)) as service:
+                error = self.refused(lambda: self.client(service, retries=0).tenants.get("a"))
+                self.assertEqual((error.code, error.retryable), ("unreachable", True), broken)
+
+    def test_an_idempotency_key_cannot_add_a_header(self):
+        with Service() as service, self.assertRaisesRegex(ValueError, "idempotency_key"):
+            self.client(service).send("a", "b.c", {}, idempotency_key="a\r\nX: 1")
+
+    def test_https_needs_a_trusted_certificate(self):
+        with tempfile.TemporaryDirectory() as folder:
+            command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out cert"
+            names = "-subj /CN=test -addext subjectAltName=IP:127.0.0.1"
+            subprocess.run(f"{command} {names}".split(), cwd=folder, check=True, capture_output=True, timeout=60)
+            tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            tls.load_cert_chain(f"{folder}/cert", f"{folder}/key")
+            with Service((201, None), hang_up, tls=tls) as service:
+                error = self.refused(lambda: self.client(service).send("a", "b.c", {}))
+                self.assertEqual((error.code, error.retryable, service.seen), ("unreachable", False, []))
+                with mock.patch.dict(os.environ, SSL_CERT_FILE=f"{folder}/cert"):
+                    hooks = self.client(service, retries=0)
+                    self.assertEqual([hooks.send("a", "b.c", {}) for _ in range(3)], [SENT] * 3)
+                self.assertEqual(len(service.connections), 2)
+
+
+class Pickling(unittest.TestCase):
+    def test_errors_keep_all_their_fields(self):
+        refused = PylotaError("a", "B.", "C.", status=429, request_id="r", details={"d": 1}, retryable=True, retry_after=2)
+        for error in (refused, VerificationError("too_old", "it is old.")):
+            for again in (pickle.loads(pickle.dumps(error)), copy.copy(error), copy.deepcopy(error)):
+                self.assertEqual((type(again), str(again), vars(again)), (type(error), str(error), vars(error)))
+
+    def test_a_refusal_leaves_a_process_pool_working(self):
+        with Service((201, None), (404, "tenant_not_found")) as service, Pylota("pmk_test", url=service.url) as hooks:
+            hooks.send("a", "b.c", {})  # the client is pickled without its open connection
+            with ProcessPoolExecutor(1) as pool:
+                self.assertEqual(pool.submit(hooks.send, "a", "b.c", {}).exception(60).code, "tenant_not_found")
+                self.assertEqual(pool.submit(hooks.send, "a", "b.c", {}).result(60), SENT)
 
 
 if __name__ == "__main__":

@@ -10,11 +10,13 @@ import socket
 import threading
 import urllib.error
 import urllib.request
+from datetime import datetime, timedelta, timezone
 from decimal import Decimal
+from enum import Enum
 from queue import Queue
 from wsgiref.simple_server import WSGIRequestHandler, make_server
 
-from pylota import Pylota
+from pylota import AsyncPylota, Pylota
 
 SETTINGS = {"signature_versions": ["v1", "v2a"], "require_verification": True}
 received = Queue()
@@ -131,4 +133,21 @@ link = hooks.portal("customer_42", actor={"id": 7, "name": "Noor"})
 assert link["url"].startswith("https://hooks.example.com/"), "a link to the portal"
 assert [hook["url"] for hook in hooks.webhooks.list("customer_42", limit=1)][-1].endswith(f"{ports['flask']}/hook")
 assert "order.paid" in [row["name"] for row in hooks.event_types.list()]
+
+
+class Kind(str, Enum):
+    PAID = "order.paid"
+
+
+async def with_python_values():
+    since = datetime.now(timezone(timedelta(hours=2))) - timedelta(hours=1)
+    async with AsyncPylota(os.environ["PYLOTA_KEY"], url=os.environ["PYLOTA_URL"]) as client:
+        await asyncio.gather(*(client.send(44, Kind.PAID, {"amount": n, "at": since}, 7, n) for n in range(12)))
+        assert len([event async for event in client.events.list(44, type=Kind.PAID, since=since, limit=5)]) == 12
+        assert (await client.event_types.list(include_archived=True).page())["data"]
+        assert (await client.portal(44))["url"]
+        assert await client.webhooks.delete(made["id"]) is None
+
+
+asyncio.run(with_python_values())
 print("all received")

@@ -29,7 +29,7 @@ Deno.test("release: the guides name the clients of this version", () => {
   const guides = readdirSync(`${ROOT}docs`).filter((name) => name.endsWith(".md")).map((name) =>
     `docs/${name}`
   );
-  const named = ["README.md", ...guides].flatMap((page) =>
+  const named = ["README.md", "clients/python/README.md", ...guides].flatMap((page) =>
     Array.from(
       read(page).matchAll(/\bpylota-(?:cli-)?(\d+\.\d+\.\d+)/g),
       (match) => ({ page, version: match[1] }),

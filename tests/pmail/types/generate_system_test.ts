@@ -50,7 +50,7 @@ Deno.test(
   async () => {
     await inFolder(async (folder) => {
       const path = `${folder}/events.py`;
-      await Deno.writeTextFile(path, `${pythonModule(TYPES, false)}paid: OrderPaid = {"of": "order.paid"}\n`);
+      await Deno.writeTextFile(path, `${pythonModule(TYPES)}paid: OrderPaid = {"of": "order.paid"}\n`);
       const [ran, checked] = await Promise.all([python([path]), typeCheck(path)]);
       assert.deepEqual([ran.code, checked.lines], [0, []], ran.stderr + checked.text);
     });

@@ -9,34 +9,25 @@ import socket
 import ssl
 import time
 from collections import deque
-from email.message import Message
 from functools import partial
-from typing import Any, Deque, Dict, NamedTuple, Optional
+from typing import Any, Deque, Optional, Tuple
+
+from . import Answer, Request, Server
 
 MAX_IDLE_CONNECTIONS = 10
-
-
-class Request(NamedTuple):
-    method: str
-    target: str
-    headers: Dict[str, str]
-    body: Optional[bytes]
-
-
-class Answer(NamedTuple):
-    status: int
-    headers: Message
-    body: bytes
 
 
 class Connections:
     """Connections to one server. Threads may share them. Each is used by one request at a time."""
 
-    def __init__(self, host: str, port: Optional[int], tls: bool) -> None:
-        self._host, self._port = host, port
-        self._tls = ssl.create_default_context() if tls else None
+    def __init__(self, server: Server) -> None:
+        self._server = server
+        self._tls = ssl.create_default_context() if server.tls else None
         self._idle: Deque[http.client.HTTPConnection] = deque()
         self._process = os.getpid()
+
+    def __reduce__(self) -> Tuple[Any, ...]:
+        return type(self), (self._server,)
 
     def exchange(self, request: Request, deadline: float) -> Answer:
         """Sends a request and reads the whole answer. `deadline` is a time of `time.monotonic()`.
@@ -62,15 +53,16 @@ class Connections:
 
     def _new(self) -> http.client.HTTPConnection:
         if self._tls is None:
-            return http.client.HTTPConnection(self._host, self._port)
-        return http.client.HTTPSConnection(self._host, self._port, context=self._tls)
+            return http.client.HTTPConnection(self._server.host, self._server.port)
+        return http.client.HTTPSConnection(self._server.host, self._server.port, context=self._tls)
 
     def _over(self, connection: http.client.HTTPConnection, request: Request, deadline: float) -> Answer:
         try:
             if connection.sock is None:
                 connection.timeout = _left(deadline)
                 connection.connect()
-            connection.sock.settimeout(_left(deadline))  # type: ignore[union-attr]
+            assert connection.sock is not None
+            connection.sock.settimeout(_left(deadline))
             connection.response_class = partial(_answer_until, deadline)  # type: ignore[assignment]
             connection.request(request.method, request.target, request.body, request.headers)
             with connection.getresponse() as response:

@@ -1,14 +1,14 @@
 /** The Python package: pip takes it from a running service, and it does there what it says. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { RELEASE } from "../../lib/release.ts";
-import { makePlace, platformKey, startService } from "../process/support/process.ts";
-import { freePort } from "../support/free_port.ts";
-import { needsPython, python, typeCheck } from "../support/python.ts";
-import { BUILD_PATIENCE_MS, runProgram } from "../support/within.ts";
-import { v1aCases } from "./v1a/cases.ts";
+import { RELEASE } from "../../../lib/release.ts";
+import { makePlace, platformKey, startService } from "../../process/support/process.ts";
+import { freePort } from "../../support/free_port.ts";
+import { needsPython, python, typeCheck } from "../../support/python.ts";
+import { BUILD_PATIENCE_MS, runProgram } from "../../support/within.ts";
+import { v1aCases } from "../v1a/cases.ts";
 
-const here = (name: string): string => fileURLToPath(new URL(`python/${name}`, import.meta.url));
+const here = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 /** Prints the folder of the frameworks. The package itself is installed without them. */
 const FRAMEWORKS =
   "import flask, django, fastapi, os; print(os.path.dirname(os.path.dirname(flask.__file__)))";
@@ -41,8 +41,8 @@ Deno.test(
       assert.equal(await run(["-c", "import pylota; print(pylota.__version__)"]), `${RELEASE}\n`);
     });
 
-    for (const rules of ["client_rules.py", "verify_rules.py"]) {
-      await t.step(`the rules of ${rules}`, () => run([here(rules)]).then(() => {}));
+    for (const rules of ["client_rules.py", "async_rules.py", "value_rules.py", "verify_rules.py"]) {
+      await t.step(`the rules of ${rules}`, () => run(["-B", here(rules)]).then(() => {}));
     }
 
     const PYTHONPATH = (await python(["-c", FRAMEWORKS])).stdout.trim();

@@ -6,12 +6,16 @@
  * followed, and what is said in several places (`allOf`, or `properties` beside `anyOf`) becomes one. A schema
  * inside itself is `named`. What would get too large is `any`.
  */
-import { isObject, isText, isTexts, type Schema } from "./run.ts";
-import { References } from "./references.ts";
+import { canonical, isObject, isText, isTexts, type Schema } from "../run.ts";
+import { References } from "../references.ts";
+import { asModel, type Model, Models } from "./models.ts";
 import { ANY, both, NEVER, NULL, union } from "./shape_algebra.ts";
 
-export type Shape =
-  | { kind: "any" | "never" | "string" | "number" | "integer" | "boolean" | "null" }
+export type Shape = Structure & { model?: Model };
+
+type Structure =
+  | { kind: "any" | "never" | "number" | "integer" | "boolean" | "null" }
+  | { kind: "string"; format?: string }
   | { kind: "literal"; value: string | number | boolean | null }
   /** `first` are the items with a place of their own. `needed` of them are always there. */
   | { kind: "list"; first: Shape[]; needed: number; rest: Shape }
@@ -23,6 +27,8 @@ export type Shape =
 
 export interface Shapes {
   root: Shape;
+  /** The whole schema as a model, by its `title`. Another schema may have the same one in its `$defs`. */
+  titled: Model | undefined;
   /** The sub-schemas that contain themselves, each with the last part of a reference to it. */
   recursive: { name: string; shape: Shape }[];
 }
@@ -41,9 +47,13 @@ const MAX_DEPTH = 200;
 /** Patterns that every name matches, such as TypeBox's `^(.*)$` for a `Record`. */
 const EVERY_NAME = /^\^?(\.\*|\(\.\*\))?$|^\^?(\.\*|\(\.\*\))\$$/;
 
-export function shapesOf(schema: unknown): Shapes {
-  const references = new References(schema);
-  const indexes = new Map<unknown, number>(), names = new Map<unknown, string>();
+/** @param modelOf recognizes models that are written in place, rather than in `$defs` */
+export function shapesOf(
+  schema: unknown,
+  modelOf?: (node: Schema, shape: Shape) => Model | undefined,
+): Shapes {
+  const references = new References(schema), models = new Models(references);
+  const indexes = new Map<unknown, number>(), pointers = new Map<unknown, string>();
   let nodes = 0, isRootRead = false;
 
   /** @param outside how many of `inside` describe values around this one, rather than this value itself */
@@ -59,7 +69,7 @@ export function shapesOf(schema: unknown): Shapes {
     if (!isObject(node) || inside.length > MAX_DEPTH || ++nodes > MAX_NODES) return ANY;
     const here = [...inside, node];
     const shape = combined(node, (sub) => read(sub, here, outside), (sub) => read(sub, here, here.length));
-    return node.nullable === true ? union([shape, NULL]) : shape;
+    return asModel(node.nullable === true ? union([shape, NULL]) : shape, modelOf?.(node, shape));
   }
 
   /** @param inner reads a schema of the same value @param below reads one of a field or an item */
@@ -67,8 +77,8 @@ export function shapesOf(schema: unknown): Shapes {
     const parts = references.ignoresSiblings(node) ? [] : [own(node, below)];
     if (isText(node.$ref)) {
       const target = references.resolve(node, node.$ref);
-      names.set(target, node.$ref.split(/[/#]/).at(-1)!);
-      parts.push(inner(target));
+      pointers.set(target, node.$ref);
+      parts.push(asModel(inner(target), models.at(node.$ref, target)));
     }
     if (references.ignoresSiblings(node)) return parts[0]!;
     if (Array.isArray(node.allOf)) parts.push(...node.allOf.map(inner));
@@ -82,12 +92,15 @@ export function shapesOf(schema: unknown): Shapes {
   }
 
   const root = read(schema, [], 0), recursive: Shapes["recursive"] = [];
+  const whole = indexes.size > 0 ? canonical(root) : "";
   [nodes, isRootRead] = [0, true];
   // The iterator also visits what is added meanwhile.
   for (const node of indexes.keys()) {
-    recursive.push({ name: names.get(node) ?? "", shape: node === schema ? root : read(node, [], 0) });
+    const pointer = pointers.get(node) ?? "";
+    const shape = node === schema ? root : asModel(read(node, [], 0), models.at(pointer, node));
+    recursive.push({ name: pointer.split(/[/#]/).at(-1)!, shape: canonical(shape) === whole ? root : shape });
   }
-  return { root, recursive };
+  return { root, recursive, titled: isObject(schema) ? models.named(schema.title, schema) : undefined };
 }
 
 /** What a schema says without its combinations and references. */
@@ -103,6 +116,7 @@ function own(node: Schema, inner: (schema: unknown) => Shape): Shape {
       case "array":
         return listShape(node, inner);
       case "string":
+        return isText(node.format) ? { kind: type, format: node.format } : { kind: type };
       case "number":
       case "integer":
       case "boolean":

@@ -1,63 +1,108 @@
 """Every route of the API, by what it is about. Made by `deno task clients` from the route table."""
 
+# mypy: disable-error-code="no-any-return"
+
 from __future__ import annotations
 
-from typing import Any, Mapping, Optional
+from typing import Any, Literal, Optional, Union
 
-from ._core import Call, Group, Pages
+from .. import inputs, types
+from .._pages import Call, Pages
 
 
-class Tenants(Group):
-    def create(self, body: Mapping[str, Any], *, idempotency_key: Optional[str] = None) -> Any:
+class _Group:
+    def __init__(self, call: Call) -> None:
+        self._call = call
+
+
+class Tenants(_Group):
+    def create(
+        self,
+        body: Union[types.TenantCreate, inputs.Model],
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.Tenant:
         """Create a tenant. A partner key's tenants belong to its partner permanently."""
         return self._call("POST", ("v1", "tenants"), body=body, idempotency_key=idempotency_key)
 
-    def list(self, *, limit: Optional[int] = None, cursor: Optional[str] = None) -> Pages:
+    def list(
+        self,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[inputs.Text] = None,
+    ) -> Pages[types.Tenant, types.TenantList]:
         """List the tenants that the key can access, newest first."""
-        return self._list(("v1", "tenants"), query={"limit": limit, "cursor": cursor})
+        return Pages(self._call, ("v1", "tenants"), query={"limit": limit, "cursor": cursor})
 
-    def get(self, tenant: str) -> Any:
+    def get(self, tenant: inputs.Id) -> types.Tenant:
         """Read a tenant."""
         return self._call("GET", ("v1", "tenants", tenant))
 
-    def put(self, tenant: str, body: Optional[Mapping[str, Any]] = None) -> Any:
+    def put(
+        self,
+        tenant: inputs.Id,
+        body: Union[types.TenantPut, inputs.Model, None] = None,
+    ) -> types.PutTenantResult:
         """Create or update a tenant by your own id."""
         return self._call("PUT", ("v1", "tenants", tenant), body=body)
 
-    def update(self, tenant: str, body: Optional[Mapping[str, Any]] = None) -> Any:
+    def update(
+        self,
+        tenant: inputs.Id,
+        body: Union[types.TenantUpdate, inputs.Model, None] = None,
+    ) -> types.PutTenantResult:
         """Change a tenant's name, metadata or policy. A changed policy sends tenant.policy_updated."""
         return self._call("PATCH", ("v1", "tenants", tenant), body=body)
 
-    def delete(self, tenant: str) -> Any:
+    def delete(self, tenant: inputs.Id) -> types.TenantDeletion:
         """Delete a tenant with its events, endpoints and keys. It is gone at once and cannot be restored.
         Its data is removed in the background."""
         return self._call("DELETE", ("v1", "tenants", tenant))
 
-    def get_deletion(self, deleted_tenant_id: str) -> Any:
+    def get_deletion(self, deleted_tenant_id: inputs.Id) -> types.TenantDeletion:
         """See whether all data of a deleted tenant is removed."""
         return self._call("GET", ("v1", "tenant-deletions", deleted_tenant_id))
 
 
-class Partners(Group):
-    def create(self, body: Mapping[str, Any], *, idempotency_key: Optional[str] = None) -> Any:
+class Partners(_Group):
+    def create(
+        self,
+        body: Union[types.PartnerCreate, inputs.Model],
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.Partner:
         """Create a partner."""
         return self._call("POST", ("v1", "partners"), body=body, idempotency_key=idempotency_key)
 
-    def list(self, *, limit: Optional[int] = None, cursor: Optional[str] = None) -> Pages:
+    def list(
+        self,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[inputs.Text] = None,
+    ) -> Pages[types.Partner, types.PartnerList]:
         """List partners, newest first."""
-        return self._list(("v1", "partners"), query={"limit": limit, "cursor": cursor})
+        return Pages(self._call, ("v1", "partners"), query={"limit": limit, "cursor": cursor})
 
-    def get(self, partner_id: str) -> Any:
+    def get(self, partner_id: inputs.Id) -> types.Partner:
         """Read a partner."""
         return self._call("GET", ("v1", "partners", partner_id))
 
-    def update(self, partner_id: str, body: Optional[Mapping[str, Any]] = None) -> Any:
+    def update(
+        self,
+        partner_id: inputs.Id,
+        body: Union[types.PartnerUpdate, inputs.Model, None] = None,
+    ) -> types.Partner:
         """Rename, suspend or reactivate a partner."""
         return self._call("PATCH", ("v1", "partners", partner_id), body=body)
 
 
-class Keys(Group):
-    def create(self, body: Mapping[str, Any], *, idempotency_key: Optional[str] = None) -> Any:
+class Keys(_Group):
+    def create(
+        self,
+        body: Union[types.ApiKeyCreate, inputs.Model],
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.CreateApiKeyResult:
         """Create an API key with at most the calling key's scope and permissions. Its secret is shown
         once."""
         return self._call("POST", ("v1", "keys"), body=body, idempotency_key=idempotency_key)
@@ -66,13 +111,14 @@ class Keys(Group):
         self,
         *,
         limit: Optional[int] = None,
-        cursor: Optional[str] = None,
-        tenant_id: Optional[str] = None,
-        partner_id: Optional[str] = None,
-        all_scopes: Optional[str] = None,
-    ) -> Pages:
+        cursor: Optional[inputs.Text] = None,
+        tenant_id: Optional[inputs.Id] = None,
+        partner_id: Optional[inputs.Text] = None,
+        all_scopes: Union[Literal["true", "false"], bool, None] = None,
+    ) -> Pages[types.ApiKey, types.ApiKeyList]:
         """List the API keys of the calling key's scope, or of a tenant or partner that it can access."""
-        return self._list(
+        return Pages(
+            self._call,
             ("v1", "keys"),
             query={
                 "limit": limit,
@@ -83,21 +129,21 @@ class Keys(Group):
             },
         )
 
-    def get(self, key_id: str) -> Any:
+    def get(self, key_id: inputs.Id) -> types.ApiKey:
         """Read a key."""
         return self._call("GET", ("v1", "keys", key_id))
 
-    def delete(self, key_id: str) -> None:
+    def delete(self, key_id: inputs.Id) -> None:
         """Revoke an API key. It stays in the list, with the time of revocation."""
         self._call("DELETE", ("v1", "keys", key_id))
 
     def rotate(
         self,
-        key_id: str,
-        body: Optional[Mapping[str, Any]] = None,
+        key_id: inputs.Id,
+        body: Union[types.RotateApiKeyRequest, inputs.Model, None] = None,
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.CreateApiKeyResult:
         """Rotate an API key. The old one stays valid for the overlap."""
         return self._call(
             "POST",
@@ -107,18 +153,29 @@ class Keys(Group):
         )
 
 
-class SignIns(Group):
-    def list(self, *, limit: Optional[int] = None, cursor: Optional[str] = None) -> Pages:
+class SignIns(_Group):
+    def list(
+        self,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[inputs.Text] = None,
+    ) -> Pages[types.SignIn, types.SignInList]:
         """List the people who recently signed in to the console, and the platform keys that are signed in."""
-        return self._list(("v1", "sign-ins"), query={"limit": limit, "cursor": cursor})
+        return Pages(self._call, ("v1", "sign-ins"), query={"limit": limit, "cursor": cursor})
 
-    def delete(self, operator_id: str) -> None:
+    def delete(self, operator_id: inputs.Id) -> None:
         """End all console sessions of a person or a platform key. A person's portal links end, too."""
         self._call("DELETE", ("v1", "sign-ins", operator_id))
 
 
-class Webhooks(Group):
-    def create(self, tenant: str, body: Mapping[str, Any], *, idempotency_key: Optional[str] = None) -> Any:
+class Webhooks(_Group):
+    def create(
+        self,
+        tenant: inputs.Id,
+        body: Union[types.EndpointCreate, inputs.Model],
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.CreateEndpointResult:
         """Create an endpoint for one customer. It receives only this tenant's events."""
         return self._call(
             "POST",
@@ -129,19 +186,25 @@ class Webhooks(Group):
 
     def list(
         self,
-        tenant: str,
+        tenant: inputs.Id,
         *,
         limit: Optional[int] = None,
-        cursor: Optional[str] = None,
-        external_id: Optional[str] = None,
-    ) -> Pages:
+        cursor: Optional[inputs.Text] = None,
+        external_id: Optional[inputs.Id] = None,
+    ) -> Pages[types.Endpoint, types.EndpointList]:
         """List a tenant's endpoints, newest first."""
-        return self._list(
+        return Pages(
+            self._call,
             ("v1", "tenants", tenant, "webhooks"),
             query={"limit": limit, "cursor": cursor, "external_id": external_id},
         )
 
-    def create_for_all(self, body: Mapping[str, Any], *, idempotency_key: Optional[str] = None) -> Any:
+    def create_for_all(
+        self,
+        body: Union[types.EndpointCreate, inputs.Model],
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.CreateEndpointResult:
         """Create an endpoint that receives the events of all customers: of every tenant with a platform
         key, of all the partner's tenants with a partner key, future ones included. Tenant and identity
         keys are refused. For one customer's URL use `POST /v1/tenants/{tenant_id}/webhooks`."""
@@ -151,35 +214,40 @@ class Webhooks(Group):
         self,
         *,
         limit: Optional[int] = None,
-        cursor: Optional[str] = None,
-        external_id: Optional[str] = None,
-    ) -> Pages:
+        cursor: Optional[inputs.Text] = None,
+        external_id: Optional[inputs.Id] = None,
+    ) -> Pages[types.Endpoint, types.EndpointList]:
         """List the endpoints of the calling key's own scope, newest first."""
-        return self._list(
+        return Pages(
+            self._call,
             ("v1", "webhooks"),
             query={"limit": limit, "cursor": cursor, "external_id": external_id},
         )
 
-    def get(self, webhook_id: str) -> Any:
+    def get(self, webhook_id: inputs.Id) -> types.Endpoint:
         """Read an endpoint."""
         return self._call("GET", ("v1", "webhooks", webhook_id))
 
-    def update(self, webhook_id: str, body: Optional[Mapping[str, Any]] = None) -> Any:
+    def update(
+        self,
+        webhook_id: inputs.Id,
+        body: Union[types.EndpointUpdate, inputs.Model, None] = None,
+    ) -> types.UpdateEndpointResult:
         """Update, pause or resume an endpoint. Enabling resets its failures and its reason. Anything but
         `paused` and `enabled: true` needs `webhooks:manage`."""
         return self._call("PATCH", ("v1", "webhooks", webhook_id), body=body)
 
-    def delete(self, webhook_id: str) -> None:
+    def delete(self, webhook_id: inputs.Id) -> None:
         """Delete an endpoint. What is pending for it is dropped; its log stays readable."""
         self._call("DELETE", ("v1", "webhooks", webhook_id))
 
     def rotate_secret(
         self,
-        webhook_id: str,
-        body: Optional[Mapping[str, Any]] = None,
+        webhook_id: inputs.Id,
+        body: Union[types.RotateEndpointSecretRequest, inputs.Model, None] = None,
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.RotateEndpointSecretResult:
         """Rotate the signing secret. Requests are also signed with the old one during the overlap."""
         return self._call(
             "POST",
@@ -188,21 +256,26 @@ class Webhooks(Group):
             idempotency_key=idempotency_key,
         )
 
-    def verify(self, webhook_id: str, *, idempotency_key: Optional[str] = None) -> Any:
+    def verify(
+        self,
+        webhook_id: inputs.Id,
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.VerifyEndpointResult:
         """Send a verification challenge now. An unverified endpoint that passes gets its waiting events."""
         return self._call("POST", ("v1", "webhooks", webhook_id, "verify"), idempotency_key=idempotency_key)
 
-    def secret(self, webhook_id: str) -> Any:
+    def secret(self, webhook_id: inputs.Id) -> types.EndpointSecret:
         """Read the signing secret, if the tenant's policy has readable_secrets. Each read is audited."""
         return self._call("GET", ("v1", "webhooks", webhook_id, "secret"))
 
     def replay(
         self,
-        webhook_id: str,
-        body: Mapping[str, Any],
+        webhook_id: inputs.Id,
+        body: Union[types.ReplayEventsRequestWithEventIds, inputs.Model, types.ReplayEventsRequestWithSince],
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.ReplayEventsResult:
         """Replay events, by their ids or by a time range of occurred_at."""
         return self._call(
             "POST",
@@ -213,11 +286,11 @@ class Webhooks(Group):
 
     def cancel(
         self,
-        webhook_id: str,
-        body: Optional[Mapping[str, Any]] = None,
+        webhook_id: inputs.Id,
+        body: Union[types.CancelDeliveriesRequest, inputs.Model, None] = None,
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.CancelDeliveriesResult:
         """Cancel an endpoint's pending deliveries, by types and by a time range of occurred_at."""
         return self._call(
             "POST",
@@ -228,11 +301,11 @@ class Webhooks(Group):
 
     def test(
         self,
-        webhook_id: str,
-        body: Optional[Mapping[str, Any]] = None,
+        webhook_id: inputs.Id,
+        body: Union[types.TestEndpointRequest, inputs.Model, None] = None,
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.TestEndpointResult:
         """Send a test event now, also to a disabled endpoint, and return its attempt."""
         return self._call(
             "POST",
@@ -243,11 +316,11 @@ class Webhooks(Group):
 
     def resend(
         self,
-        webhook_id: str,
-        body: Optional[Mapping[str, Any]] = None,
+        webhook_id: inputs.Id,
+        body: Union[types.ResendEventsRequest, inputs.Model, None] = None,
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.ResendEventsResult:
         """Resend an endpoint's undelivered events, or those selected by id, status, type and time."""
         return self._call(
             "POST",
@@ -256,7 +329,12 @@ class Webhooks(Group):
             idempotency_key=idempotency_key,
         )
 
-    def retry_now(self, webhook_id: str, *, idempotency_key: Optional[str] = None) -> Any:
+    def retry_now(
+        self,
+        webhook_id: inputs.Id,
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.RetryEndpointNowResult:
         """Retry every delivery that waits in backoff now, without using up its scheduled attempts."""
         return self._call(
             "POST",
@@ -264,11 +342,17 @@ class Webhooks(Group):
             idempotency_key=idempotency_key,
         )
 
-    def order(self, webhook_id: str) -> Any:
+    def order(self, webhook_id: inputs.Id) -> types.EndpointOrder:
         """Read which owners wait at an ordered endpoint, and for which events."""
         return self._call("GET", ("v1", "webhooks", webhook_id, "order"))
 
-    def skip(self, webhook_id: str, body: Mapping[str, Any], *, idempotency_key: Optional[str] = None) -> Any:
+    def skip(
+        self,
+        webhook_id: inputs.Id,
+        body: Union[types.SkipEventRequest, inputs.Model],
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.SkipEventResult:
         """Skip one event at an ordered endpoint, so that its owner's later events are sent. It can be
         replayed."""
         return self._call(
@@ -278,33 +362,44 @@ class Webhooks(Group):
             idempotency_key=idempotency_key,
         )
 
-    def history(self, webhook_id: str, *, limit: Optional[int] = None, cursor: Optional[str] = None) -> Pages:
+    def history(
+        self,
+        webhook_id: inputs.Id,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[inputs.Text] = None,
+    ) -> Pages[types.AuditEvent, types.ListEndpointHistoryResult]:
         """List the audit log of one endpoint, without saves that changed nothing. The names of its actors
         need audit:read."""
-        return self._list(("v1", "webhooks", webhook_id, "history"), query={"limit": limit, "cursor": cursor})
+        return Pages(
+            self._call,
+            ("v1", "webhooks", webhook_id, "history"),
+            query={"limit": limit, "cursor": cursor},
+        )
 
 
-class Headers(Group):
-    def list(self, webhook_id: str) -> Any:
+class Headers(_Group):
+    def list(self, webhook_id: inputs.Id) -> types.EndpointHeaders:
         """Read the header values, if the tenant's policy has readable_secrets. Each read is audited."""
         return self._call("GET", ("v1", "webhooks", webhook_id, "headers"))
 
 
-class Deliveries(Group):
+class Deliveries(_Group):
     def list(
         self,
-        webhook_id: str,
+        webhook_id: inputs.Id,
         *,
         limit: Optional[int] = None,
-        cursor: Optional[str] = None,
-        status: Optional[str] = None,
-        event_type: Optional[str] = None,
-        event_id: Optional[str] = None,
-        after: Optional[str] = None,
-        before: Optional[str] = None,
-    ) -> Pages:
+        cursor: Optional[inputs.Text] = None,
+        status: Union[Literal["succeeded", "failed", "dead", "skipped"], inputs.Enum, None] = None,
+        event_type: Optional[inputs.Text] = None,
+        event_id: Optional[inputs.Id] = None,
+        after: Optional[inputs.Time] = None,
+        before: Optional[inputs.Time] = None,
+    ) -> Pages[types.ListAttemptsItem, types.AttemptList]:
         """List an endpoint's attempts, newest first, also after it was deleted."""
-        return self._list(
+        return Pages(
+            self._call,
             ("v1", "webhooks", webhook_id, "deliveries"),
             query={
                 "limit": limit,
@@ -317,11 +412,17 @@ class Deliveries(Group):
             },
         )
 
-    def get(self, webhook_id: str, delivery_id: str) -> Any:
+    def get(self, webhook_id: inputs.Id, delivery_id: inputs.Id) -> types.Attempt:
         """Read one attempt, with its request and response."""
         return self._call("GET", ("v1", "webhooks", webhook_id, "deliveries", delivery_id))
 
-    def redeliver(self, webhook_id: str, delivery_id: str, *, idempotency_key: Optional[str] = None) -> Any:
+    def redeliver(
+        self,
+        webhook_id: inputs.Id,
+        delivery_id: inputs.Id,
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.RedeliverAttemptResult:
         """Resend the event of an attempt, as a replay."""
         return self._call(
             "POST",
@@ -330,14 +431,14 @@ class Deliveries(Group):
         )
 
 
-class Recoveries(Group):
+class Recoveries(_Group):
     def create(
         self,
-        webhook_id: str,
-        body: Optional[Mapping[str, Any]] = None,
+        webhook_id: inputs.Id,
+        body: Union[types.RecoveryCreate, inputs.Model, None] = None,
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> Union[types.CreateRecoveryResult, types.Recovery]:
         """Start a recovery: resend every event that an endpoint has not received, oldest first."""
         return self._call(
             "POST",
@@ -346,42 +447,58 @@ class Recoveries(Group):
             idempotency_key=idempotency_key,
         )
 
-    def list(self, webhook_id: str, *, limit: Optional[int] = None, cursor: Optional[str] = None) -> Pages:
+    def list(
+        self,
+        webhook_id: inputs.Id,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[inputs.Text] = None,
+    ) -> Pages[types.Recovery, types.RecoveryList]:
         """List an endpoint's recoveries, newest first."""
-        return self._list(
+        return Pages(
+            self._call,
             ("v1", "webhooks", webhook_id, "recoveries"),
             query={"limit": limit, "cursor": cursor},
         )
 
-    def get(self, webhook_id: str, recovery_id: str) -> Any:
+    def get(self, webhook_id: inputs.Id, recovery_id: inputs.Id) -> types.Recovery:
         """Read a recovery's progress."""
         return self._call("GET", ("v1", "webhooks", webhook_id, "recoveries", recovery_id))
 
-    def update(self, webhook_id: str, recovery_id: str, body: Mapping[str, Any]) -> Any:
+    def update(
+        self,
+        webhook_id: inputs.Id,
+        recovery_id: inputs.Id,
+        body: Union[types.RecoveryUpdate, inputs.Model],
+    ) -> types.Recovery:
         """Pause, resume (`running`) or cancel a recovery. What it has queued is still sent."""
         return self._call("PATCH", ("v1", "webhooks", webhook_id, "recoveries", recovery_id), body=body)
 
 
-class Transformations(Group):
-    def get(self, webhook_id: str) -> Any:
+class Transformations(_Group):
+    def get(self, webhook_id: inputs.Id) -> types.Transformation:
         """Read an endpoint's transformation: its versions, who made each, and what waits for it."""
         return self._call("GET", ("v1", "webhooks", webhook_id, "transformation"))
 
-    def put(self, webhook_id: str, body: Mapping[str, Any]) -> Any:
+    def put(
+        self,
+        webhook_id: inputs.Id,
+        body: Union[types.TransformationInput, inputs.Model],
+    ) -> types.PutTransformationResult:
         """Set an endpoint's transformation, as a new version. Events that waited for it are retried."""
         return self._call("PUT", ("v1", "webhooks", webhook_id, "transformation"), body=body)
 
-    def delete(self, webhook_id: str) -> None:
+    def delete(self, webhook_id: inputs.Id) -> None:
         """Remove an endpoint's transformation. Events that waited for it are sent as they are."""
         self._call("DELETE", ("v1", "webhooks", webhook_id, "transformation"))
 
     def try_out(
         self,
-        webhook_id: str,
-        body: Mapping[str, Any],
+        webhook_id: inputs.Id,
+        body: Union[types.TransformationInput, inputs.Model],
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.TryTransformationResult:
         """Run code on an endpoint's last events, and send nothing. The key needs events:read, too."""
         return self._call(
             "POST",
@@ -391,8 +508,13 @@ class Transformations(Group):
         )
 
 
-class Events(Group):
-    def create(self, body: Mapping[str, Any], *, idempotency_key: Optional[str] = None) -> Any:
+class Events(_Group):
+    def create(
+        self,
+        body: Union[types.EventCreate, inputs.Model],
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.SendEventResult:
         """Send an event."""
         return self._call("POST", ("v1", "events"), body=body, idempotency_key=idempotency_key)
 
@@ -400,22 +522,23 @@ class Events(Group):
         self,
         *,
         limit: Optional[int] = None,
-        cursor: Optional[str] = None,
-        q: Optional[str] = None,
-        match: Optional[str] = None,
-        type: Optional[str] = None,
-        identity_id: Optional[str] = None,
-        owner_id: Optional[str] = None,
-        channel: Optional[str] = None,
-        delivery_status: Optional[str] = None,
-        since: Optional[str] = None,
-        until: Optional[str] = None,
-        tenant_id: Optional[str] = None,
-        partner_id: Optional[str] = None,
-    ) -> Pages:
+        cursor: Optional[inputs.Text] = None,
+        q: Optional[inputs.Text] = None,
+        match: Union[Literal["auto", "id", "text"], inputs.Enum, None] = None,
+        type: Optional[inputs.Text] = None,
+        identity_id: Optional[inputs.Text] = None,
+        owner_id: Optional[inputs.Id] = None,
+        channel: Optional[inputs.Id] = None,
+        delivery_status: Union[Literal["undelivered", "failed_or_missed", "failed", "missed", "retrying", "waiting", "succeeded", "cancelled", "skipped"], inputs.Enum, None] = None,
+        since: Optional[inputs.Time] = None,
+        until: Optional[inputs.Time] = None,
+        tenant_id: Optional[inputs.Id] = None,
+        partner_id: Optional[inputs.Text] = None,
+    ) -> Pages[types.EventSummary, types.EventSummaryList]:
         """Search events by owner, id, tenant, type or payload text, or list the newest, with their
         delivery status."""
-        return self._list(
+        return Pages(
+            self._call,
             ("v1", "events"),
             query={
                 "limit": limit,
@@ -434,36 +557,42 @@ class Events(Group):
             },
         )
 
-    def create_batch(self, body: Mapping[str, Any], *, idempotency_key: Optional[str] = None) -> Any:
+    def create_batch(
+        self,
+        body: Union[types.SendEventsRequest, inputs.Model],
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.SendEventsResult:
         """Send up to 1000 events of any tenants and owners. The response has a result for each, in the
         same order."""
         return self._call("POST", ("v1", "events", "batch"), body=body, idempotency_key=idempotency_key)
 
-    def get(self, event_id: str) -> Any:
+    def get(self, event_id: inputs.Id) -> types.Event:
         """Read an event's envelope: the bytes that are sent, unless an endpoint's `body` or code changes
         them. The header `event-id` has its producer's id, percent-encoded."""
         return self._call("GET", ("v1", "events", event_id))
 
     def list(
         self,
-        tenant: str,
+        tenant: inputs.Id,
         *,
         limit: Optional[int] = None,
-        cursor: Optional[str] = None,
-        q: Optional[str] = None,
-        match: Optional[str] = None,
-        type: Optional[str] = None,
-        identity_id: Optional[str] = None,
-        owner_id: Optional[str] = None,
-        channel: Optional[str] = None,
-        delivery_status: Optional[str] = None,
-        since: Optional[str] = None,
-        until: Optional[str] = None,
-        event_id: Optional[str] = None,
-    ) -> Pages:
+        cursor: Optional[inputs.Text] = None,
+        q: Optional[inputs.Text] = None,
+        match: Union[Literal["auto", "id", "text"], inputs.Enum, None] = None,
+        type: Optional[inputs.Text] = None,
+        identity_id: Optional[inputs.Text] = None,
+        owner_id: Optional[inputs.Id] = None,
+        channel: Optional[inputs.Id] = None,
+        delivery_status: Union[Literal["undelivered", "failed_or_missed", "failed", "missed", "retrying", "waiting", "succeeded", "cancelled", "skipped"], inputs.Enum, None] = None,
+        since: Optional[inputs.Time] = None,
+        until: Optional[inputs.Time] = None,
+        event_id: Optional[inputs.Id] = None,
+    ) -> Pages[types.ListEventsItem, types.ListEventsResult]:
         """List a tenant's events, newest first. An identity-level key sees its identity's alone. With `q`
         or `delivery_status` it searches and responds as `GET /v1/events` does."""
-        return self._list(
+        return Pages(
+            self._call,
             ("v1", "tenants", tenant, "events"),
             query={
                 "limit": limit,
@@ -484,13 +613,13 @@ class Events(Group):
     def listen(
         self,
         *,
-        tenant_id: Optional[str] = None,
-        after: Optional[str] = None,
-        events: Optional[str] = None,
-        channels: Optional[str] = None,
-        body: Optional[str] = None,
-        svix_headers: Optional[str] = None,
-    ) -> Any:
+        tenant_id: Optional[inputs.Id] = None,
+        after: Optional[inputs.Text] = None,
+        events: Union[inputs.Id, inputs.Items[inputs.Id], None] = None,
+        channels: Union[inputs.Id, inputs.Items[inputs.Id], None] = None,
+        body: Union[Literal["envelope", "data"], inputs.Enum, None] = None,
+        svix_headers: Union[Literal["true", "false"], bool, None] = None,
+    ) -> types.ListenResult:
         """Long-poll for up to 25 s for a tenant's new events. Each is returned as the request that an
         endpoint would get, signed with a secret that is fixed for this key."""
         return self._call(
@@ -506,33 +635,34 @@ class Events(Group):
             },
         )
 
-    def trace(self, event_id: str) -> Any:
+    def trace(self, event_id: inputs.Id) -> types.EventTrace:
         """Explain an event: which endpoints receive it and why others do not, its attempts, what comes
         next."""
         return self._call("GET", ("v1", "events", event_id, "trace"))
 
-    def erase_payload(self, event_id: str) -> None:
+    def erase_payload(self, event_id: inputs.Id) -> None:
         """Erase an event's payload, its transformation outputs and its stored responses. This cannot be
         undone. Its ids, type, owner and attempts stay, and its pending deliveries end."""
         self._call("DELETE", ("v1", "events", event_id, "payload"))
 
 
-class RejectedEvents(Group):
+class RejectedEvents(_Group):
     def list(
         self,
         *,
         limit: Optional[int] = None,
-        cursor: Optional[str] = None,
-        tenant_id: Optional[str] = None,
-        partner_id: Optional[str] = None,
-        type: Optional[str] = None,
-        q: Optional[str] = None,
-        since: Optional[str] = None,
-        until: Optional[str] = None,
-    ) -> Pages:
+        cursor: Optional[inputs.Text] = None,
+        tenant_id: Optional[inputs.Id] = None,
+        partner_id: Optional[inputs.Text] = None,
+        type: Optional[inputs.Text] = None,
+        q: Optional[inputs.Text] = None,
+        since: Optional[inputs.Time] = None,
+        until: Optional[inputs.Time] = None,
+    ) -> Pages[types.RejectedEvent, types.RejectedEventList]:
         """List the events that were rejected in the last 7 days, with the reason and without their
         payloads."""
-        return self._list(
+        return Pages(
+            self._call,
             ("v1", "rejected-events"),
             query={
                 "limit": limit,
@@ -547,14 +677,14 @@ class RejectedEvents(Group):
         )
 
 
-class Owners(Group):
+class Owners(_Group):
     def erase_payloads(
         self,
-        tenant: str,
-        body: Mapping[str, Any],
+        tenant: inputs.Id,
+        body: Union[types.EraseOwnerPayloadsRequest, inputs.Model],
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.PayloadErasure:
         """Erase the payloads of all events that one owner has now. This cannot be undone."""
         return self._call(
             "POST",
@@ -563,18 +693,18 @@ class Owners(Group):
             idempotency_key=idempotency_key,
         )
 
-    def get_erasure(self, tenant: str, payload_erasure_id: str) -> Any:
+    def get_erasure(self, tenant: inputs.Id, payload_erasure_id: inputs.Id) -> types.PayloadErasure:
         """Read the status of the erasure of an owner's payloads. It is kept for 30 days after its end."""
         return self._call("GET", ("v1", "tenants", tenant, "payload-erasures", payload_erasure_id))
 
     def send(
         self,
-        tenant: str,
-        key: str,
-        body: Mapping[str, Any],
+        tenant: inputs.Id,
+        key: inputs.Id,
+        body: Union[types.OwnerEventCreate, inputs.Model],
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.SendOwnerEventResult:
         """Append an event of a registered type to an owner of your own."""
         return self._call(
             "POST",
@@ -585,12 +715,12 @@ class Owners(Group):
 
     def send_batch(
         self,
-        tenant: str,
-        key: str,
-        body: Mapping[str, Any],
+        tenant: inputs.Id,
+        key: inputs.Id,
+        body: Union[types.SendOwnerEventsRequest, inputs.Model],
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.SendOwnerEventsResult:
         """Append up to 100 events in one commit, in order: all or none."""
         return self._call(
             "POST",
@@ -600,20 +730,28 @@ class Owners(Group):
         )
 
 
-class EventTypes(Group):
-    def put(self, name: str, body: Optional[Mapping[str, Any]] = None) -> Any:
+class EventTypes(_Group):
+    def put(
+        self,
+        name: inputs.Id,
+        body: Union[types.EventTypePut, inputs.Model, None] = None,
+    ) -> types.PutEventTypeResult:
         """Register or replace an event type for every tenant (platform key) or a partner's (partner key)."""
         return self._call("PUT", ("v1", "event-types", name), body=body)
 
-    def update(self, name: str, body: Optional[Mapping[str, Any]] = None) -> Any:
+    def update(
+        self,
+        name: inputs.Id,
+        body: Union[types.EventTypeUpdate, inputs.Model, None] = None,
+    ) -> types.PutEventTypeResult:
         """Change, archive or restore an event type of the calling key's scope. Absent fields stay."""
         return self._call("PATCH", ("v1", "event-types", name), body=body)
 
-    def delete(self, name: str) -> None:
+    def delete(self, name: inputs.Id) -> None:
         """Delete an event type of the calling key's scope. Its events are still delivered."""
         self._call("DELETE", ("v1", "event-types", name))
 
-    def get(self, name: str) -> Any:
+    def get(self, name: inputs.Id) -> types.EventType:
         """Read an event type as the calling key's scope sees it."""
         return self._call("GET", ("v1", "event-types", name))
 
@@ -621,62 +759,89 @@ class EventTypes(Group):
         self,
         *,
         limit: Optional[int] = None,
-        cursor: Optional[str] = None,
-        include_archived: Optional[str] = None,
-    ) -> Pages:
+        cursor: Optional[inputs.Text] = None,
+        include_archived: Union[Literal["true", "false"], bool, None] = None,
+    ) -> Pages[types.EventType, types.EventTypeList]:
         """List the event types that the calling key's scope sees, by name in descending order."""
-        return self._list(
+        return Pages(
+            self._call,
             ("v1", "event-types"),
             query={"limit": limit, "cursor": cursor, "include_archived": include_archived},
         )
 
-    def put_for_tenant(self, tenant: str, name: str, body: Optional[Mapping[str, Any]] = None) -> Any:
+    def put_for_tenant(
+        self,
+        tenant: inputs.Id,
+        name: inputs.Id,
+        body: Union[types.EventTypePut, inputs.Model, None] = None,
+    ) -> types.PutEventTypeResult:
         """Register or replace an event type. Its example must satisfy its schema."""
         return self._call("PUT", ("v1", "tenants", tenant, "event-types", name), body=body)
 
-    def update_for_tenant(self, tenant: str, name: str, body: Optional[Mapping[str, Any]] = None) -> Any:
+    def update_for_tenant(
+        self,
+        tenant: inputs.Id,
+        name: inputs.Id,
+        body: Union[types.EventTypeUpdate, inputs.Model, None] = None,
+    ) -> types.PutEventTypeResult:
         """Change, archive or restore an event type of the tenant's own. Absent fields stay."""
         return self._call("PATCH", ("v1", "tenants", tenant, "event-types", name), body=body)
 
-    def delete_for_tenant(self, tenant: str, name: str) -> None:
+    def delete_for_tenant(self, tenant: inputs.Id, name: inputs.Id) -> None:
         """Delete an event type of the tenant's own. Its events are still delivered."""
         self._call("DELETE", ("v1", "tenants", tenant, "event-types", name))
 
-    def get_for_tenant(self, tenant: str, name: str) -> Any:
+    def get_for_tenant(self, tenant: inputs.Id, name: inputs.Id) -> types.EventType:
         """Read an event type of the tenant's own."""
         return self._call("GET", ("v1", "tenants", tenant, "event-types", name))
 
     def list_for_tenant(
         self,
-        tenant: str,
+        tenant: inputs.Id,
         *,
         limit: Optional[int] = None,
-        cursor: Optional[str] = None,
-        include_archived: Optional[str] = None,
-    ) -> Pages:
+        cursor: Optional[inputs.Text] = None,
+        include_archived: Union[Literal["true", "false"], bool, None] = None,
+    ) -> Pages[types.EventType, types.EventTypeList]:
         """List the tenant's own event types, by name in descending order."""
-        return self._list(
+        return Pages(
+            self._call,
             ("v1", "tenants", tenant, "event-types"),
             query={"limit": limit, "cursor": cursor, "include_archived": include_archived},
         )
 
 
-class Outboxes(Group):
-    def put(self, name: str, body: Mapping[str, Any]) -> Any:
+class Outboxes(_Group):
+    def put(
+        self,
+        name: inputs.Id,
+        body: Union[types.ReportOutboxRequest, inputs.Model],
+    ) -> types.ReportOutboxResult:
         """Report the state of an application's outbox. The relay calls this."""
         return self._call("PUT", ("v1", "outboxes", name), body=body)
 
-    def delete(self, name: str) -> None:
+    def delete(self, name: inputs.Id) -> None:
         """Remove an outbox from the list. The application's database is not touched."""
         self._call("DELETE", ("v1", "outboxes", name))
 
-    def list(self, *, limit: Optional[int] = None, cursor: Optional[str] = None) -> Pages:
+    def list(
+        self,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[inputs.Text] = None,
+    ) -> Pages[types.Outbox, types.OutboxList]:
         """List the outboxes in applications' databases, with what waits and what was refused."""
-        return self._list(("v1", "outboxes"), query={"limit": limit, "cursor": cursor})
+        return Pages(self._call, ("v1", "outboxes"), query={"limit": limit, "cursor": cursor})
 
 
-class PlatformEvents(Group):
-    def create(self, tenant: str, body: Mapping[str, Any], *, idempotency_key: Optional[str] = None) -> Any:
+class PlatformEvents(_Group):
+    def create(
+        self,
+        tenant: inputs.Id,
+        body: Union[types.SendPlatformEventRequestMemberInvited, inputs.Model, types.SendPlatformEventRequestMemberJoined, types.SendPlatformEventRequestMemberRoleChanged, types.SendPlatformEventRequestMemberRemoved, types.SendPlatformEventRequestBillingPlanChanged, types.SendPlatformEventRequestBillingPaymentFailed, types.SendPlatformEventRequestBillingLimitReached],
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.SendPlatformEventResult:
         """Send an event about a tenant's members or billing. Needs a platform or partner key."""
         return self._call(
             "POST",
@@ -686,22 +851,23 @@ class PlatformEvents(Group):
         )
 
 
-class AuditEvents(Group):
+class AuditEvents(_Group):
     def list(
         self,
         *,
         limit: Optional[int] = None,
-        cursor: Optional[str] = None,
-        tenant_id: Optional[str] = None,
-        partner_id: Optional[str] = None,
-        action: Optional[str] = None,
-        since: Optional[str] = None,
-        until: Optional[str] = None,
-        webhook_id: Optional[str] = None,
-        actor: Optional[str] = None,
-    ) -> Pages:
+        cursor: Optional[inputs.Text] = None,
+        tenant_id: Optional[inputs.Id] = None,
+        partner_id: Optional[inputs.Text] = None,
+        action: Optional[inputs.Text] = None,
+        since: Optional[inputs.Time] = None,
+        until: Optional[inputs.Time] = None,
+        webhook_id: Optional[inputs.Text] = None,
+        actor: Optional[inputs.Text] = None,
+    ) -> Pages[types.AuditEvent, types.AuditEventList]:
         """List the audit log of the calling key's scope, or of a tenant or partner that it can access."""
-        return self._list(
+        return Pages(
+            self._call,
             ("v1", "audit-events"),
             query={
                 "limit": limit,
@@ -717,8 +883,14 @@ class AuditEvents(Group):
         )
 
 
-class PortalLinks(Group):
-    def create(self, tenant: str, body: Mapping[str, Any], *, idempotency_key: Optional[str] = None) -> Any:
+class PortalLinks(_Group):
+    def create(
+        self,
+        tenant: inputs.Id,
+        body: Union[types.PortalLinkCreate, inputs.Model],
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.PortalLink:
         """Create a link that signs one browser in to this tenant's portal, with at most the key's rights.
         An unknown tenant is created, if the key may create tenants."""
         return self._call(
@@ -729,18 +901,18 @@ class PortalLinks(Group):
         )
 
 
-class AlertRecipients(Group):
-    def list(self, webhook_id: str) -> Any:
+class AlertRecipients(_Group):
+    def list(self, webhook_id: inputs.Id) -> types.AlertRecipientList:
         """List the addresses that get e-mail alerts about this endpoint."""
         return self._call("GET", ("v1", "webhooks", webhook_id, "alert-recipients"))
 
     def create(
         self,
-        webhook_id: str,
-        body: Mapping[str, Any],
+        webhook_id: inputs.Id,
+        body: Union[types.AlertRecipientCreate, inputs.Model],
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.AlertRecipientList:
         """Add addresses for e-mail alerts about this endpoint. Each must confirm by e-mail first."""
         return self._call(
             "POST",
@@ -749,7 +921,13 @@ class AlertRecipients(Group):
             idempotency_key=idempotency_key,
         )
 
-    def resend(self, webhook_id: str, recipient_id: str, *, idempotency_key: Optional[str] = None) -> Any:
+    def resend(
+        self,
+        webhook_id: inputs.Id,
+        recipient_id: inputs.Id,
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.AlertRecipientList:
         """Send another confirmation e-mail to a recipient of alerts about this endpoint."""
         return self._call(
             "POST",
@@ -757,21 +935,21 @@ class AlertRecipients(Group):
             idempotency_key=idempotency_key,
         )
 
-    def delete(self, webhook_id: str, recipient_id: str) -> None:
+    def delete(self, webhook_id: inputs.Id, recipient_id: inputs.Id) -> None:
         """Remove a recipient of e-mail alerts about this endpoint."""
         self._call("DELETE", ("v1", "webhooks", webhook_id, "alert-recipients", recipient_id))
 
-    def list_for_tenant(self, tenant: str) -> Any:
+    def list_for_tenant(self, tenant: inputs.Id) -> types.AlertRecipientList:
         """List the addresses that get e-mail alerts about all endpoints of this tenant."""
         return self._call("GET", ("v1", "tenants", tenant, "alert-recipients"))
 
     def create_for_tenant(
         self,
-        tenant: str,
-        body: Mapping[str, Any],
+        tenant: inputs.Id,
+        body: Union[types.AlertRecipientCreate, inputs.Model],
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.AlertRecipientList:
         """Add addresses for e-mail alerts about all endpoints of this tenant. Each must confirm by e-mail
         first."""
         return self._call(
@@ -783,11 +961,11 @@ class AlertRecipients(Group):
 
     def resend_for_tenant(
         self,
-        tenant: str,
-        recipient_id: str,
+        tenant: inputs.Id,
+        recipient_id: inputs.Id,
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.AlertRecipientList:
         """Send another confirmation e-mail to a recipient of alerts about all endpoints of this tenant."""
         return self._call(
             "POST",
@@ -795,17 +973,17 @@ class AlertRecipients(Group):
             idempotency_key=idempotency_key,
         )
 
-    def delete_for_tenant(self, tenant: str, recipient_id: str) -> None:
+    def delete_for_tenant(self, tenant: inputs.Id, recipient_id: inputs.Id) -> None:
         """Remove a recipient of e-mail alerts about all endpoints of this tenant."""
         self._call("DELETE", ("v1", "tenants", tenant, "alert-recipients", recipient_id))
 
 
-class Branding(Group):
-    def put(self, body: Mapping[str, Any]) -> Any:
+class Branding(_Group):
+    def put(self, body: Union[types.BrandingPut, inputs.Model]) -> types.Branding:
         """Set the portal's branding for the platform, or for the calling key's partner."""
         return self._call("PUT", ("v1", "branding"), body=body)
 
-    def get(self) -> Any:
+    def get(self) -> types.Branding:
         """Read the portal's branding for the calling key's customers."""
         return self._call("GET", ("v1", "branding"))
 
@@ -814,12 +992,12 @@ class Branding(Group):
         self._call("DELETE", ("v1", "branding"))
 
 
-class PortalOptions(Group):
-    def put(self, body: Optional[Mapping[str, Any]] = None) -> Any:
+class PortalOptions(_Group):
+    def put(self, body: Union[types.PortalOptionsPut, inputs.Model, None] = None) -> types.PortalOptions:
         """Set what the portal does not offer, for the platform or for the calling key's partner."""
         return self._call("PUT", ("v1", "portal-options"), body=body)
 
-    def get(self) -> Any:
+    def get(self) -> types.PortalOptions:
         """Read what the portal does not offer to the calling key's customers."""
         return self._call("GET", ("v1", "portal-options"))
 
@@ -828,18 +1006,33 @@ class PortalOptions(Group):
         self._call("DELETE", ("v1", "portal-options"))
 
 
-class Doctor(Group):
-    def run(self, body: Optional[Mapping[str, Any]] = None, *, idempotency_key: Optional[str] = None) -> Any:
+class Doctor(_Group):
+    def run(
+        self,
+        body: Union[types.RunDoctorRequest, inputs.Model, None] = None,
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.DoctorReport:
         """Check everything that a delivery needs. It takes a few seconds. Only `deep` changes anything."""
         return self._call("POST", ("v1", "platform", "doctor"), body=body, idempotency_key=idempotency_key)
 
 
-class DeadLetters(Group):
-    def list(self, *, limit: Optional[int] = None, cursor: Optional[str] = None) -> Pages:
+class DeadLetters(_Group):
+    def list(
+        self,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[inputs.Text] = None,
+    ) -> Pages[types.DeadLetter, types.DeadLetterList]:
         """List the dead-letter queue: jobs that kept failing inside the service, newest first."""
-        return self._list(("v1", "platform", "dlq"), query={"limit": limit, "cursor": cursor})
+        return Pages(self._call, ("v1", "platform", "dlq"), query={"limit": limit, "cursor": cursor})
 
-    def redrive(self, dead_letter_id: str, *, idempotency_key: Optional[str] = None) -> Any:
+    def redrive(
+        self,
+        dead_letter_id: inputs.Id,
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.DeadLetter:
         """Redrive a dead letter: queue its job again."""
         return self._call(
             "POST",
@@ -848,30 +1041,55 @@ class DeadLetters(Group):
         )
 
 
-class NotificationPreferences(Group):
-    def put(self, tenant: str, user_id: str, body: Mapping[str, Any]) -> Any:
+class NotificationPreferences(_Group):
+    def put(
+        self,
+        tenant: inputs.Id,
+        user_id: inputs.Id,
+        body: Union[types.NotificationPreferencePut, inputs.Model],
+    ) -> types.NotificationPreference:
         """Set a user's notification preferences: new mail, all of it or what needs a reply."""
         return self._call("PUT", ("v1", "tenants", tenant, "notification-preferences", user_id), body=body)
 
-    def list(self, tenant: str, *, limit: Optional[int] = None, cursor: Optional[str] = None) -> Pages:
+    def list(
+        self,
+        tenant: inputs.Id,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[inputs.Text] = None,
+    ) -> Pages[types.NotificationPreference, types.NotificationPreferenceList]:
         """List notification preferences, newest users first."""
-        return self._list(
+        return Pages(
+            self._call,
             ("v1", "tenants", tenant, "notification-preferences"),
             query={"limit": limit, "cursor": cursor},
         )
 
 
-class Notifications(Group):
-    def list(self, tenant: str, *, limit: Optional[int] = None, cursor: Optional[str] = None) -> Pages:
+class Notifications(_Group):
+    def list(
+        self,
+        tenant: inputs.Id,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[inputs.Text] = None,
+    ) -> Pages[types.Notification, types.NotificationList]:
         """List the notifications of new mail as they would be sent, newest first, for 30 days."""
-        return self._list(
+        return Pages(
+            self._call,
             ("v1", "tenants", tenant, "notifications"),
             query={"limit": limit, "cursor": cursor},
         )
 
 
-class Identities(Group):
-    def create(self, tenant: str, body: Mapping[str, Any], *, idempotency_key: Optional[str] = None) -> Any:
+class Identities(_Group):
+    def create(
+        self,
+        tenant: inputs.Id,
+        body: Union[types.IdentityCreate, inputs.Model],
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.CreateIdentityResult:
         """Create an identity: a mailbox with a sequence of its own. Sends identity.created."""
         return self._call(
             "POST",
@@ -880,29 +1098,43 @@ class Identities(Group):
             idempotency_key=idempotency_key,
         )
 
-    def list(self, tenant: str, *, limit: Optional[int] = None, cursor: Optional[str] = None) -> Pages:
+    def list(
+        self,
+        tenant: inputs.Id,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[inputs.Text] = None,
+    ) -> Pages[types.ListIdentitiesItem, types.IdentityList]:
         """List a tenant's identities, newest first."""
-        return self._list(("v1", "tenants", tenant, "identities"), query={"limit": limit, "cursor": cursor})
+        return Pages(
+            self._call,
+            ("v1", "tenants", tenant, "identities"),
+            query={"limit": limit, "cursor": cursor},
+        )
 
-    def get(self, identity_id: str) -> Any:
+    def get(self, identity_id: inputs.Id) -> types.Identity:
         """Read an identity with its addresses."""
         return self._call("GET", ("v1", "identities", identity_id))
 
-    def update(self, identity_id: str, body: Optional[Mapping[str, Any]] = None) -> Any:
+    def update(
+        self,
+        identity_id: inputs.Id,
+        body: Union[types.IdentityUpdate, inputs.Model, None] = None,
+    ) -> types.CreateIdentityResult:
         """Change an identity. Sends identity.updated with the fields that changed; nothing when none did."""
         return self._call("PATCH", ("v1", "identities", identity_id), body=body)
 
-    def delete(self, identity_id: str) -> Any:
+    def delete(self, identity_id: inputs.Id) -> types.DeleteIdentityResult:
         """Delete an identity: starts its erasure, which sends identity.deleted once the mailbox is gone."""
         return self._call("DELETE", ("v1", "identities", identity_id))
 
     def pause(
         self,
-        identity_id: str,
-        body: Optional[Mapping[str, Any]] = None,
+        identity_id: inputs.Id,
+        body: Union[types.PauseIdentityRequest, inputs.Model, None] = None,
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.PauseIdentityResult:
         """Pause an identity: it sends no mail. Sends identity.paused."""
         return self._call(
             "POST",
@@ -911,7 +1143,12 @@ class Identities(Group):
             idempotency_key=idempotency_key,
         )
 
-    def resume(self, identity_id: str, *, idempotency_key: Optional[str] = None) -> Any:
+    def resume(
+        self,
+        identity_id: inputs.Id,
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.ResumeIdentityResult:
         """Resume a paused identity. Sends identity.resumed."""
         return self._call(
             "POST",
@@ -921,11 +1158,11 @@ class Identities(Group):
 
     def create_event(
         self,
-        identity_id: str,
-        body: Mapping[str, Any],
+        identity_id: inputs.Id,
+        body: Union[types.CreateIdentityEventRequestIdentityKeyCreated, inputs.Model, types.CreateIdentityEventRequestIdentityKeyRotated, types.CreateIdentityEventRequestIdentityKeyRevoked, types.CreateIdentityEventRequestQuotaWarning, types.CreateIdentityEventRequestVerificationReceived],
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.CreateIdentityEventResult:
         """Emit an event of the identity: key changes, quota warnings, verifications seen elsewhere. A
         change that changes nothing sends nothing."""
         return self._call(
@@ -936,14 +1173,14 @@ class Identities(Group):
         )
 
 
-class Addresses(Group):
+class Addresses(_Group):
     def create(
         self,
-        identity_id: str,
-        body: Mapping[str, Any],
+        identity_id: inputs.Id,
+        body: Union[types.AddressCreate, inputs.Model],
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.Address:
         """Add an address. Sends identity.address_added; it receives mail once it is activated."""
         return self._call(
             "POST",
@@ -952,7 +1189,13 @@ class Addresses(Group):
             idempotency_key=idempotency_key,
         )
 
-    def activate(self, identity_id: str, address_id: str, *, idempotency_key: Optional[str] = None) -> Any:
+    def activate(
+        self,
+        identity_id: inputs.Id,
+        address_id: inputs.Id,
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.ActivateAddressResult:
         """Activate a pending address. Sends identity.address_activated."""
         return self._call(
             "POST",
@@ -960,7 +1203,13 @@ class Addresses(Group):
             idempotency_key=idempotency_key,
         )
 
-    def retire(self, identity_id: str, address_id: str, *, idempotency_key: Optional[str] = None) -> Any:
+    def retire(
+        self,
+        identity_id: inputs.Id,
+        address_id: inputs.Id,
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.RetireAddressResult:
         """Retire an address that is not the primary one. Sends identity.address_retired."""
         return self._call(
             "POST",
@@ -970,12 +1219,12 @@ class Addresses(Group):
 
     def promote(
         self,
-        identity_id: str,
-        address_id: str,
-        body: Optional[Mapping[str, Any]] = None,
+        identity_id: inputs.Id,
+        address_id: inputs.Id,
+        body: Union[types.PromoteAddressRequest, inputs.Model, None] = None,
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.PromoteAddressResult:
         """Make an active address the primary one. Sends identity.address_promoted."""
         return self._call(
             "POST",
@@ -985,14 +1234,14 @@ class Addresses(Group):
         )
 
 
-class Messages(Group):
+class Messages(_Group):
     def create(
         self,
-        identity_id: str,
-        body: Mapping[str, Any],
+        identity_id: inputs.Id,
+        body: Union[types.MessageCreate, inputs.Model],
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.CreateMessageResult:
         """Receive a mail, raw or parsed, or register one to be sent. Sends message.received or
         message.quarantined, or message.suppressed."""
         return self._call(
@@ -1002,25 +1251,32 @@ class Messages(Group):
             idempotency_key=idempotency_key,
         )
 
-    def list(self, identity_id: str, *, limit: Optional[int] = None, cursor: Optional[str] = None) -> Pages:
+    def list(
+        self,
+        identity_id: inputs.Id,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[inputs.Text] = None,
+    ) -> Pages[types.ListMessagesItem, types.MessageList]:
         """List an identity's messages, newest first."""
-        return self._list(
+        return Pages(
+            self._call,
             ("v1", "identities", identity_id, "messages"),
             query={"limit": limit, "cursor": cursor},
         )
 
-    def get(self, identity_id: str, message_id: str) -> Any:
+    def get(self, identity_id: inputs.Id, message_id: inputs.Id) -> types.Message:
         """Read a message. A quarantined one shows no text."""
         return self._call("GET", ("v1", "identities", identity_id, "messages", message_id))
 
     def release(
         self,
-        identity_id: str,
-        message_id: str,
-        body: Optional[Mapping[str, Any]] = None,
+        identity_id: inputs.Id,
+        message_id: inputs.Id,
+        body: Union[types.ReleaseMessageRequest, inputs.Model, None] = None,
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.ReleaseMessageResult:
         """Let a quarantined message into the inbox. Sends message.released."""
         return self._call(
             "POST",
@@ -1031,12 +1287,12 @@ class Messages(Group):
 
     def triage(
         self,
-        identity_id: str,
-        message_id: str,
-        body: Mapping[str, Any],
+        identity_id: inputs.Id,
+        message_id: inputs.Id,
+        body: Union[types.TriageMessageRequest, inputs.Model],
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.TriageMessageResult:
         """Set a message's triage verdict. Sends message.triaged; nothing when it is the same."""
         return self._call(
             "POST",
@@ -1045,7 +1301,13 @@ class Messages(Group):
             idempotency_key=idempotency_key,
         )
 
-    def reprocess(self, identity_id: str, message_id: str, *, idempotency_key: Optional[str] = None) -> Any:
+    def reprocess(
+        self,
+        identity_id: inputs.Id,
+        message_id: inputs.Id,
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.ReprocessMessageResult:
         """Send a message's message.received again, with reprocessed: true, under the current policy."""
         return self._call(
             "POST",
@@ -1055,12 +1317,12 @@ class Messages(Group):
 
     def add_outcome(
         self,
-        identity_id: str,
-        message_id: str,
-        body: Mapping[str, Any],
+        identity_id: inputs.Id,
+        message_id: inputs.Id,
+        body: Union[types.AddMessageOutcomeRequestSent, inputs.Model, types.AddMessageOutcomeRequestDelivered, types.AddMessageOutcomeRequestDeferred, types.AddMessageOutcomeRequestBounced, types.AddMessageOutcomeRequestComplained, types.AddMessageOutcomeRequestRejected, types.AddMessageOutcomeRequestFailed, types.AddMessageOutcomeRequestUncertain, types.AddMessageOutcomeRequestReconciled, types.AddMessageOutcomeRequestSuppressed, types.AddMessageOutcomeRequestCanceled],
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.AddMessageOutcomeResult:
         """Record the outcome of an outbound message. Sends the outcome's event, and suppression.created
         after a hard bounce or a complaint."""
         return self._call(
@@ -1071,14 +1333,14 @@ class Messages(Group):
         )
 
 
-class Suppressions(Group):
+class Suppressions(_Group):
     def create(
         self,
-        identity_id: str,
-        body: Mapping[str, Any],
+        identity_id: inputs.Id,
+        body: Union[types.SuppressionCreate, inputs.Model],
         *,
-        idempotency_key: Optional[str] = None,
-    ) -> Any:
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.Suppression:
         """Suppress an address. Sends suppression.created under a derived id: twice is one event."""
         return self._call(
             "POST",
@@ -1088,8 +1350,14 @@ class Suppressions(Group):
         )
 
 
-class Domains(Group):
-    def create(self, tenant: str, body: Mapping[str, Any], *, idempotency_key: Optional[str] = None) -> Any:
+class Domains(_Group):
+    def create(
+        self,
+        tenant: inputs.Id,
+        body: Union[types.DomainCreate, inputs.Model],
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.CreateDomainResult:
         """Add a domain; it is pending until its checks pass."""
         return self._call(
             "POST",
@@ -1098,19 +1366,40 @@ class Domains(Group):
             idempotency_key=idempotency_key,
         )
 
-    def list(self, tenant: str, *, limit: Optional[int] = None, cursor: Optional[str] = None) -> Pages:
+    def list(
+        self,
+        tenant: inputs.Id,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[inputs.Text] = None,
+    ) -> Pages[types.Domain, types.DomainList]:
         """List a tenant's domains, newest first, removed ones included."""
-        return self._list(("v1", "tenants", tenant, "domains"), query={"limit": limit, "cursor": cursor})
+        return Pages(
+            self._call,
+            ("v1", "tenants", tenant, "domains"),
+            query={"limit": limit, "cursor": cursor},
+        )
 
-    def get(self, domain_id: str) -> Any:
+    def get(self, domain_id: inputs.Id) -> types.Domain:
         """Read a domain."""
         return self._call("GET", ("v1", "domains", domain_id))
 
-    def delete(self, domain_id: str, *, reason: Optional[str] = None) -> Any:
+    def delete(
+        self,
+        domain_id: inputs.Id,
+        *,
+        reason: Union[Literal["requested", "evicted"], inputs.Enum, None] = None,
+    ) -> types.DeleteDomainResult:
         """Remove a domain and free its name. Only a platform key may say it was evicted."""
         return self._call("DELETE", ("v1", "domains", domain_id), query={"reason": reason})
 
-    def check(self, domain_id: str, body: Mapping[str, Any], *, idempotency_key: Optional[str] = None) -> Any:
+    def check(
+        self,
+        domain_id: inputs.Id,
+        body: Union[types.CheckDomainRequest, inputs.Model],
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.CheckDomainResult:
         """Report what a check of the domain found; the state follows."""
         return self._call(
             "POST",
@@ -1120,35 +1409,48 @@ class Domains(Group):
         )
 
 
-class ErasureRequests(Group):
-    def create(self, body: Mapping[str, Any], *, idempotency_key: Optional[str] = None) -> Any:
+class ErasureRequests(_Group):
+    def create(
+        self,
+        body: Union[types.ErasureRequestCreate, inputs.Model],
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.CreateErasureRequestResult:
         """Erase a message, a thread or an identity with the payloads of all events that carry it."""
         return self._call("POST", ("v1", "erasure-requests"), body=body, idempotency_key=idempotency_key)
 
-    def get(self, erasure_request_id: str) -> Any:
+    def get(self, erasure_request_id: inputs.Id) -> types.ErasureRequest:
         """Read an erasure request and, once it is complete, its receipt."""
         return self._call("GET", ("v1", "erasure-requests", erasure_request_id))
 
 
-class Exports(Group):
-    def create(self, body: Mapping[str, Any], *, idempotency_key: Optional[str] = None) -> Any:
+class Exports(_Group):
+    def create(
+        self,
+        body: Union[types.ExportCreate, inputs.Model],
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.CreateExportResult:
         """Export the events of a tenant, or of one identity, up to now. Readable for seven days."""
         return self._call("POST", ("v1", "exports"), body=body, idempotency_key=idempotency_key)
 
-    def get(self, export_id: str) -> Any:
+    def get(self, export_id: inputs.Id) -> types.Export:
         """Read an export's progress."""
         return self._call("GET", ("v1", "exports", export_id))
 
     def list_events(
         self,
-        export_id: str,
+        export_id: inputs.Id,
         *,
         limit: Optional[int] = None,
-        cursor: Optional[str] = None,
-    ) -> Pages:
+        cursor: Optional[inputs.Text] = None,
+    ) -> Pages[Any, types.ListExportsEventsResult]:
         """Read an export: the envelopes, newest first. What was erased since is not among them."""
-        return self._list(("v1", "exports", export_id, "events"), query={"limit": limit, "cursor": cursor})
-
+        return Pages(
+            self._call,
+            ("v1", "exports", export_id, "events"),
+            query={"limit": limit, "cursor": cursor},
+        )
 
 
 class Mail:

@@ -1,5 +1,5 @@
 /** Union and intersection of shapes. The result never takes less than the exact one. */
-import { canonical } from "./run.ts";
+import { canonical } from "../run.ts";
 import type { Field, Shape } from "./shape.ts";
 
 export const ANY: Shape = { kind: "any" }, NEVER: Shape = { kind: "never" }, NULL: Shape = { kind: "null" };
@@ -32,7 +32,7 @@ export function both(a: Shape, b: Shape): Shape {
   if (a.kind === "object" && b.kind === "object") return bothObjects(a, b);
   if (a.kind === "list" && b.kind === "list") {
     return a.first.length === 0 && b.first.length === 0
-      ? { ...a, rest: both(a.rest, b.rest) }
+      ? { kind: "list", first: [], needed: 0, rest: both(a.rest, b.rest) }
       : a.first.length > 0
       ? a
       : b;
@@ -52,6 +52,9 @@ const isBare = (shape: Shape): boolean =>
 type ObjectShape = Extract<Shape, { kind: "object" }>;
 
 function bothObjects(a: ObjectShape, b: ObjectShape): Shape {
+  // `type: "object"` beside a reference leaves the model what it is.
+  if (isBare(a) && b.model !== undefined) return b;
+  if (isBare(b) && a.model !== undefined) return a;
   const fields = new Map(a.fields.map((field) => [field.name, field]));
   for (const field of b.fields) {
     const other = fields.get(field.name);

@@ -2,8 +2,7 @@
  * The TypeScript type of what a JSON Schema takes: `{ amount: number; note?: string }`. What a type cannot say is
  * `unknown`.
  */
-import { pascalCase } from "./python.ts";
-import { canonical } from "./run.ts";
+import { type NamedShapes, partName, pascalCase, type TypeNames } from "./names.ts";
 import { type Field, type Shape, shapesOf } from "./shape.ts";
 
 /**
@@ -11,42 +10,64 @@ import { type Field, type Shape, shapesOf } from "./shape.ts";
  * @param indent spaces in front of the line where the type begins
  */
 export const typescriptOf = (schema: unknown, indent = 0): string =>
-  typeOf(shapesOf(schema).root, " ".repeat(indent), []);
+  typeOf(shapesOf(schema).root, " ".repeat(indent), { nameOf: () => undefined, isRecursive: false });
 
-/**
- * Exports the type as `name`, and each part that contains itself as `name_Part`.
- * @param nameFor makes a name that nothing else has
- */
-export function typescriptDeclarations(
-  schema: unknown,
-  name: string,
-  nameFor: (wish: string) => string,
-): string {
-  const { root, recursive } = shapesOf(schema), whole = canonical(root);
-  const names = recursive.map((part) =>
-    canonical(part.shape) === whole ? name : nameFor(`${name}_${pascalCase(part.name) || "Part"}`)
-  );
-  const declared = new Map([[name, root], ...recursive.map(({ shape }, i) => [names[i]!, shape] as const)]);
-  return [...declared].map(([name, shape]) => `export type ${name} = ${typeOf(shape, "", names)};\n\n`).join(
-    "",
-  );
+/** The declarations of one module. A model that several schemas use is declared once. */
+export class TypeScriptTypes {
+  readonly #names: TypeNames;
+  readonly #declared = new Set<string>();
+
+  constructor(names: TypeNames) {
+    this.#names = names;
+  }
+
+  /** Exports the schema's own type, then its models and the parts that contain themselves. */
+  declare(schema: NamedShapes): string {
+    const pending = new Map<string, Shape>([[schema.name, schema.root]]);
+    const nameOf = (shape: Shape): string | undefined => {
+      const target = shape.kind === "named" ? schema.recursive[shape.index]!.shape : shape;
+      let name: string;
+      if (target.model !== undefined) {
+        const wish = pascalCase(target.model.name);
+        name = this.#names.claim(target, wish, schema.name + wish);
+      } else if (shape.kind === "named") name = this.#names.claim(target, partName(schema, shape.index));
+      else return undefined;
+      if (!pending.has(name)) pending.set(name, target);
+      return name;
+    };
+    const names = { nameOf, isRecursive: schema.recursive.length > 0 };
+    let text = "";
+    // The iterator also visits what is added meanwhile.
+    for (const [name, shape] of pending) {
+      if (this.#declared.has(name) || (name !== schema.name && this.#names.isReserved(name))) continue;
+      this.#declared.add(name);
+      const write = this.#names.find(shape) === name ? structureOf : typeOf;
+      text += `export type ${name} = ${write(shape, "", names)};\n\n`;
+    }
+    return text;
+  }
 }
 
-/** The names of `Shapes.recursive`. */
-type Names = readonly string[];
+interface Names {
+  /** Undefined: the shape is written in place. */
+  nameOf(shape: Shape): string | undefined;
+  isRecursive: boolean;
+}
 
-function typeOf(shape: Shape, indent: string, names: Names): string {
+const typeOf = (shape: Shape, indent: string, names: Names): string =>
+  names.nameOf(shape) ?? structureOf(shape, indent, names);
+
+function structureOf(shape: Shape, indent: string, names: Names): string {
   switch (shape.kind) {
     case "any":
+    case "named":
       return "unknown";
     case "integer":
       return "number";
     case "literal":
       return JSON.stringify(shape.value);
-    case "named":
-      return names[shape.index] ?? "unknown";
     case "union":
-      return shape.of.map((member) => typeOf(member, indent, names)).join(" | ");
+      return [...new Set(shape.of.map((member) => typeOf(member, indent, names)))].join(" | ");
     case "list":
       return listOf(shape, indent, names);
     case "object":
@@ -75,7 +96,7 @@ function objectOf(
   if (fields.length === 0) {
     const values = rest === null ? "unknown" : typeOf(rest, indent, names);
     // A type cannot contain itself through `Record`.
-    return names.length > 0 ? `{ [name: string]: ${values} }` : `Record<string, ${values}>`;
+    return names.isRecursive ? `{ [name: string]: ${values} }` : `Record<string, ${values}>`;
   }
   const inner = `${indent}  `, lines = fields.map((field) => fieldOf(field, inner, names));
   if (rest !== null) {

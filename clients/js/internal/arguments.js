@@ -1,0 +1,77 @@
+/** Turns a call's arguments into the path, query and fields of its request. */
+import { kindOf } from "./json.js";
+
+/** The fields that hold the application's own ids. The API takes strings, and both clients convert integers. */
+export const ID_FIELDS = "tenant tenant_id owner owner_id event_id event_ids external_id channel channels"
+  .split(" ");
+/** The query parameters that take several values, separated by commas. */
+export const LIST_PARAMETERS = ["events", "channels"];
+
+/** @param {unknown[]} given */
+export function pathOf(given) {
+  const parts = given.map(idOf), path = `/${parts.join("/")}`;
+  if (parts.some((part) => (part ?? "") === "")) {
+    throw new TypeError(`Cannot call ${path}: an id in it is missing.`);
+  }
+  if (parts.some((part) => typeof part !== "string")) {
+    throw new TypeError(`Cannot call ${path}: an id is a string, a safe integer or a bigint.`);
+  }
+  // A URL drops them, and the segment before: /tenants/../webhooks is /webhooks.
+  const dots = parts.find((part) => part === "." || part === "..");
+  if (dots !== undefined) throw new TypeError(`Cannot call ${path}: "${dots}" is not an id.`);
+  return parts.map((part) => `/${encodeURIComponent(String(part))}`).join("");
+}
+
+/** @param {Record<string, unknown>} query */
+export function queryOf(query = {}) {
+  const given = Object.entries(query).filter(([, value]) => value !== undefined && value !== null);
+  const texts = given.map(([name, value]) => [name, parameterText(name, value)]);
+  return texts.length === 0 ? "" : `?${new URLSearchParams(texts)}`;
+}
+
+/**
+ * A request's body, or one event of a batch, with integer ids as text. Events' data is left alone.
+ * @param {any} body
+ * @returns {unknown}
+ */
+export function withTextIds(body) {
+  if (kindOf(body) !== "Object" || typeof body.toJSON === "function") return body;
+  const fields = { ...body };
+  for (const name of ID_FIELDS) {
+    if (name in fields) {
+      fields[name] = isList(fields[name]) ? Array.from(fields[name], idOf) : idOf(fields[name]);
+    }
+  }
+  if (Array.isArray(fields.events)) fields.events = fields.events.map(withTextIds);
+  return fields;
+}
+
+/**
+ * @param {string} name
+ * @param {any} value
+ * @returns {string}
+ */
+function parameterText(name, value) {
+  if (isList(value)) {
+    const texts = Array.from(value, (item) => parameterText(name, item));
+    if (texts.length <= 1 || LIST_PARAMETERS.includes(name)) return texts.join(",");
+    throw new TypeError(`Cannot send ${name}: it takes one value, not a list.`);
+  }
+  // Dates, also those of Day.js and Moment, print as local text but have ISO 8601 as their JSON.
+  const text = typeof value?.toISOString === "function" ? value.toJSON() : String(value);
+  if (text === null) throw new TypeError(`Cannot send ${name}: it is an invalid Date.`);
+  if (typeof value === "object" && text === `[object ${kindOf(value)}]`) {
+    throw new TypeError(
+      `Cannot send ${name}: it is of type ${kindOf(value)}. Pass a string, number, boolean or Date.`,
+    );
+  }
+  return text;
+}
+
+/**
+ * A number beyond the safe integers may have lost digits, and would name something else.
+ * @param {unknown} value
+ */
+const idOf = (value) => Number.isSafeInteger(value) || typeof value === "bigint" ? String(value) : value;
+/** @param {unknown} value */
+const isList = (value) => ["Array", "Set"].includes(kindOf(value));

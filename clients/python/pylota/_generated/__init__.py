@@ -1,0 +1,1 @@
+"""Made by `deno task clients`."""

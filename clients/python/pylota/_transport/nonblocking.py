@@ -1,0 +1,119 @@
+"""HTTP on asyncio's streams, with a connection pool for each event loop.
+
+A connection works only in the loop that opened it. Flask, and Django under WSGI, start a loop for every request, so
+one client can meet many loops, also in several threads at once.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import socket
+import ssl
+import time
+from typing import Any, AsyncGenerator, Dict, List, Optional, Tuple
+
+from . import Answer, Request, Server
+from .framing import read_response, request_bytes
+
+MAX_CONNECTIONS = 64
+"""For each loop. Further requests wait, so that a large `gather` cannot use up the file descriptors."""
+
+Connection = Tuple[asyncio.StreamReader, asyncio.StreamWriter]
+
+
+class _Pool:
+    """The connections of one event loop."""
+
+    def __init__(self) -> None:
+        self.slots = asyncio.Semaphore(MAX_CONNECTIONS)
+        self.loading_certificates = asyncio.Lock()
+        self.idle: List[Connection] = []
+        self.closed = False
+        self.lifetime = self._lifetime()
+
+    async def _lifetime(self) -> AsyncGenerator[None, None]:
+        """A loop has no shutdown hook, but `asyncio.run` closes every async generator that was started in it."""
+        try:
+            yield
+        finally:
+            self.closed = True
+            while self.idle:
+                _, writer = self.idle.pop()
+                writer.transport.abort()
+            await asyncio.sleep(0)  # the sockets close in the loop's next iteration
+
+
+class AsyncConnections:
+    """Connections to one server. Tasks and event loops may share them. Each is used by one request at a time."""
+
+    def __init__(self, server: Server) -> None:
+        self._server = server
+        self._tls: Optional[ssl.SSLContext] = None
+        self._pools: Dict[asyncio.AbstractEventLoop, _Pool] = {}
+
+    def __reduce__(self) -> Tuple[Any, ...]:
+        return type(self), (self._server,)
+
+    async def exchange(self, request: Request, deadline: float) -> Answer:
+        """Sends a request and reads the whole response. `deadline` is a time of `time.monotonic()`.
+
+        Raises OSError or http.client.HTTPException.
+        """
+        # Before Python 3.12, `wait_for` loses a cancellation that coincides with the result.
+        task = asyncio.ensure_future(self._exchange(request))
+        try:
+            await asyncio.wait([task], timeout=deadline - time.monotonic())
+            if not task.done():
+                raise socket.timeout("timed out")
+            return task.result()
+        finally:
+            task.cancel()
+
+    async def close(self) -> None:
+        """Closes the running loop's idle connections, and the others when their requests end."""
+        pool = self._pools.pop(asyncio.get_running_loop(), None)
+        if pool is not None and not pool.closed:
+            await pool.lifetime.aclose()
+
+    async def _exchange(self, request: Request) -> Answer:
+        pool = await self._pool()
+        async with pool.slots:
+            if pool.idle:
+                try:
+                    return await self._over(pool.idle.pop(), request, pool)
+                except (ConnectionError, ssl.SSLError):
+                    pass  # the service has closed it meanwhile
+            return await self._over(await self._connect(pool), request, pool)
+
+    async def _pool(self) -> _Pool:
+        loop = asyncio.get_running_loop()
+        pool = self._pools.get(loop)
+        if pool is None:
+            for other in self._pools.copy():
+                if other.is_closed():
+                    self._pools.pop(other, None)
+            pool = self._pools[loop] = _Pool()
+            await pool.lifetime.asend(None)
+        return pool
+
+    async def _connect(self, pool: _Pool) -> Connection:
+        async with pool.loading_certificates:
+            if self._server.tls and self._tls is None:
+                self._tls = await asyncio.to_thread(ssl.create_default_context)
+        return await asyncio.open_connection(self._server.host, self._server.port, ssl=self._tls)
+
+    async def _over(self, connection: Connection, request: Request, pool: _Pool) -> Answer:
+        reader, writer = connection
+        reusable = False
+        try:
+            if writer.is_closing() or reader.at_eof():
+                raise ConnectionResetError("the connection is closed")
+            # No `drain`: the service may refuse a large body before it has read all of it.
+            writer.write(request_bytes(self._server, request))
+            answer, reusable = await read_response(reader)
+            return answer
+        finally:
+            if reusable and not (pool.closed or writer.is_closing() or writer.transport.get_write_buffer_size()):
+                pool.idle.append(connection)
+            else:
+                writer.transport.abort()

@@ -1,0 +1,3284 @@
+"""The API's results and request bodies. Made by `deno task clients` from the route table."""
+
+from typing import Any, Dict, List, Literal, Mapping, TypedDict, Union
+
+from . import inputs
+
+
+class TenantPolicyRetention(TypedDict):
+    events_days: int
+
+
+class TenantPolicyEndpointDefaults(TypedDict):
+    body: Literal["envelope", "data"]
+    svix_headers: bool
+
+
+class TenantPolicy(TypedDict):
+    webhook_text_bytes: int
+    retention: TenantPolicyRetention
+    events_per_second: Union[int, None]
+    event_bytes_per_second: Union[int, None]
+    storage_quota_bytes: Union[int, None]
+    max_endpoints: Union[int, None]
+    keep_answers: bool
+    readable_secrets: bool
+    require_verification: bool
+    endpoint_defaults: TenantPolicyEndpointDefaults
+    endpoint_events: bool
+    endpoint_max_per_second: Union[float, None]
+    delivery_rules: Literal["standard", "svix"]
+    unknown_types: Union[Literal["refuse", "register"], None]
+
+
+class TenantStorage(TypedDict):
+    # The storage that the tenant's events and event types use. It may be a few minutes old.
+    bytes: int
+    # Null: none.
+    quota_bytes: Union[int, None]
+    # New events are refused now, with `storage_full`.
+    full: bool
+
+
+class _Tenant(TypedDict):
+    id: str
+    # Your own id of the tenant.
+    external_id: Union[str, None]
+    partner_id: Union[str, None]
+    slug: str
+    name: str
+    # Its id in the Svix that it was imported from.
+    svix_id: Union[str, None]
+    metadata: Dict[str, str]
+    policy: TenantPolicy
+    storage: TenantStorage
+    created_at: str
+    updated_at: str
+
+
+class Tenant(_Tenant, total=False):
+    # The Svix organization that its import named, if any.
+    svix_organization: str
+
+
+class Partner(TypedDict):
+    id: str
+    name: str
+    status: Literal["active", "suspended"]
+    created_at: str
+    updated_at: str
+
+
+class ActorLinkCreatedBy(TypedDict):
+    type: Literal["person", "key", "portal", "command", "outbox", "service"]
+    # For `portal`: the application's own id of its user.
+    id: Union[str, None]
+    # Null: unknown, or hidden from the calling key.
+    name: Union[str, None]
+    email: Union[str, None]
+    # Of a key.
+    level: Union[Literal["platform", "partner", "tenant", "identity"], None]
+
+
+class _Actor(TypedDict):
+    type: Literal["person", "key", "portal", "command", "outbox", "service"]
+    # For `portal`: the application's own id of its user.
+    id: Union[str, None]
+    # Null: unknown, or hidden from the calling key.
+    name: Union[str, None]
+    email: Union[str, None]
+    # Of a key.
+    level: Union[Literal["platform", "partner", "tenant", "identity"], None]
+
+
+class Actor(_Actor, total=False):
+    # For `portal`: who created the link.
+    link_created_by: ActorLinkCreatedBy
+
+
+class ApiKey(TypedDict):
+    id: str
+    name: str
+    level: Literal["platform", "partner", "tenant", "identity"]
+    partner_id: Union[str, None]
+    tenant_id: Union[str, None]
+    identity_id: Union[str, None]
+    permissions: List[Literal["webhooks:read", "webhooks:operate", "webhooks:manage", "events:read", "events:send", "events:write", "tenants:read", "tenants:create", "tenants:manage", "partners:read", "partners:manage", "keys:manage", "erasure:manage", "audit:read", "platform:read", "platform:ops"]]
+    # The role that has exactly these rights, if one has.
+    role: Union[Literal["viewer", "support", "admin"], None]
+    expires_at: Union[str, None]
+    revoked_at: Union[str, None]
+    # Null for a key from before release 0.12.0.
+    created_by: Union[Actor, None]
+    created_at: str
+
+
+class EndpointDestinationSqs(TypedDict):
+    kind: Literal["sqs"]
+    queue_url: str
+    region: Union[str, None]
+    endpoint_url: Union[str, None]
+
+
+class EndpointDestinationSns(TypedDict):
+    kind: Literal["sns"]
+    topic_arn: str
+    region: Union[str, None]
+    endpoint_url: Union[str, None]
+
+
+class EndpointDestinationEventbridge(TypedDict):
+    kind: Literal["eventbridge"]
+    event_bus_name: Union[str, None]
+    source: Union[str, None]
+    region: Union[str, None]
+    endpoint_url: Union[str, None]
+
+
+class EndpointDestinationS3(TypedDict):
+    kind: Literal["s3"]
+    bucket: str
+    prefix: Union[str, None]
+    path_style: Union[bool, None]
+    region: Union[str, None]
+    endpoint_url: Union[str, None]
+
+
+class VerificationFailure(TypedDict):
+    at: str
+    error: str
+    http_status: Union[int, None]
+    explanation: str
+
+
+class EndpointVerification(TypedDict):
+    # Null: the endpoint is paused until it passes.
+    verified_at: Union[str, None]
+    # Why the last challenge failed. `error` is `challenge_response_missing`, `challenge_response_mismatch`, or an attempt's error code.
+    failure: Union[VerificationFailure, None]
+
+
+class EndpointLegacySignature(TypedDict):
+    header: str
+    value: str
+    signs: str
+    algorithm: Literal["sha256", "sha1", "sha512"]
+    timestamp_header: Union[str, None]
+
+
+class EndpointAuthBasic(TypedDict):
+    type: Literal["basic"]
+    # `***` where it is the secret: an API key without a password.
+    username: str
+
+
+class EndpointAuthBearer(TypedDict):
+    type: Literal["bearer"]
+
+
+class _EndpointAuthOauth2(TypedDict):
+    type: Literal["oauth2"]
+    # The values of its query are `***` for a key that may only read.
+    token_url: str
+    client_id: str
+    scopes: List[str]
+    audience: Union[str, None]
+
+
+class EndpointAuthOauth2(_EndpointAuthOauth2, total=False):
+    # Present only if the client certificate takes the secret's place.
+    client_secret: None
+    # Values are `***`, except that of `resource`. Absent: there are none.
+    extra_params: Dict[str, Union[str, List[str]]]
+
+
+class Certificate(TypedDict):
+    subject: str
+    issuer: str
+    # SHA-256, as `openssl x509 -fingerprint -sha256` prints it.
+    fingerprint: str
+    expires_at: str
+
+
+class EndpointTls(TypedDict):
+    client_certificate: Union[Certificate, None]
+    ca: Union[List[Certificate], None]
+
+
+class FieldWarning(TypedDict):
+    path: str
+    message: str
+
+
+class EndpointFailingType(TypedDict):
+    type: str
+    since: str
+    failed_events: int
+    error: Literal["timeout", "dns", "tls", "connect", "redirect", "status_4xx", "status_410", "status_5xx", "ssrf_blocked", "invalid_url", "secret_unavailable", "event_unavailable", "endpoint_disabled", "filter_too_costly", "cancelled"]
+    http_status: Union[int, None]
+
+
+class EndpointFailingShare(TypedDict):
+    failed_events: int
+    events: int
+    error: Literal["timeout", "dns", "tls", "connect", "redirect", "status_4xx", "status_410", "status_5xx", "ssrf_blocked", "invalid_url", "secret_unavailable", "event_unavailable", "endpoint_disabled", "filter_too_costly", "cancelled"]
+    http_status: Union[int, None]
+
+
+class EndpointBacklogOwnFault(TypedDict):
+    code: str
+    explanation: str
+
+
+class _EndpointBacklog(TypedDict):
+    # Events that are still to be delivered, retries included.
+    waiting: int
+    # Of those, the ones that wait for a scheduled retry.
+    in_backoff: int
+    # Of those, the ones that are being sent or wait only for the endpoint's rate. The rest is held, or waits for an earlier event of its owner.
+    due: int
+    # When the oldest waiting event occurred.
+    oldest_waiting_at: Union[str, None]
+    # When the next attempt is due; `counted_at` if one was due then. Null: nothing waits for a time, or the endpoint is paused or disabled.
+    next_attempt_at: Union[str, None]
+    # Whether retries are being sent ahead of their schedule, after an outage or on request.
+    catching_up: bool
+    # How long until nothing waits, at the endpoint's rate. Null while that is unknown: some wait in backoff with no catch-up, the last attempt failed, the endpoint is paused or throttled, or nothing was sent to it lately.
+    catch_up_seconds: Union[int, None]
+    # Events that were not delivered because the endpoint was disabled.
+    missed: int
+    # When the oldest of them occurred.
+    missed_since: Union[str, None]
+    # When these figures were counted. A large store is counted less often. Null: the endpoint is newer than the last count, so its figures are not known yet and read 0.
+    counted_at: Union[str, None]
+
+
+class EndpointBacklog(_EndpointBacklog, total=False):
+    # They wait until then at least, because the receiver asked with `Retry-After`.
+    throttled_until: str
+    # They wait, and use no attempt, because of the service's DNS, network or egress proxy. Present if the instance that responds has met the fault in the last two minutes.
+    own_fault: EndpointBacklogOwnFault
+
+
+class _Endpoint(TypedDict):
+    id: str
+    scope: Literal["tenant", "partner", "platform"]
+    tenant_id: Union[str, None]
+    partner_id: Union[str, None]
+    # Your own id of the endpoint.
+    external_id: Union[str, None]
+    # Its id in the Svix that it was imported from.
+    svix_id: Union[str, None]
+    # The `version` that Svix's API shows.
+    svix_version: int
+    metadata: Dict[str, str]
+    # A chat service's URL is a credential. For a key that may not change the endpoint it ends in `***`.
+    url: str
+    integration: Union[Literal["slack", "teams", "discord"], None]
+    # Without its credentials. Null: deliveries go to `url`.
+    destination: Union[EndpointDestinationSqs, EndpointDestinationSns, EndpointDestinationEventbridge, EndpointDestinationS3, None]
+    events: List[str]
+    identity_ids: Union[List[str], None]
+    channels: Union[List[str], None]
+    filter: Union[Dict[str, Any], None]
+    description: Union[str, None]
+    max_per_second: Union[float, None]
+    ordering: Union[Literal["owner"], None]
+    on_dead: Union[Literal["continue", "stop"], None]
+    # The endpoint's own retry schedule. Null: the service's.
+    retry_schedule: Union[List[int], None]
+    # The endpoint's own timeout. Null: the default.
+    timeout_seconds: Union[int, None]
+    # Statuses that count as delivered, like 2xx.
+    success_statuses: Union[List[int], None]
+    # Whether waiting retries are sent early when the endpoint succeeds again after an outage. They use up no scheduled attempt. Default: true.
+    catch_up: bool
+    # The effective backoff schedule: seconds from each failed attempt to the next.
+    effective_retry_schedule: List[int]
+    # The effective timeout.
+    effective_timeout_seconds: int
+    # The effective rate limit: its own, else its tenant's `policy.endpoint_max_per_second`. Null: none.
+    effective_max_per_second: Union[float, None]
+    # `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another.
+    body: Literal["envelope", "data"]
+    # Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another.
+    svix_headers: bool
+    # The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each change of the URL. The default is false, unless the tenant's policy has `require_verification`.
+    require_verification: bool
+    # Null without `require_verification`.
+    verification: Union[EndpointVerification, None]
+    # Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false.
+    delivery_control: bool
+    # Names only: every value is `***`.
+    headers: Dict[str, str]
+    signature_versions: List[Literal["v1", "v1a", "v2a"]]
+    # `whpk_…` verifies `v1a`, and with the endpoint's `id` `v2a`. Null without them.
+    public_key: Union[str, None]
+    legacy_signature: Union[EndpointLegacySignature, None]
+    # Without its secrets.
+    auth: Union[EndpointAuthBasic, EndpointAuthBearer, EndpointAuthOauth2, None]
+    # The key is never shown.
+    tls: Union[EndpointTls, None]
+    enabled: bool
+    disabled_reason: Union[Literal["manual", "gone", "failing", "requested"], None]
+    # When it was paused. Its deliveries wait, and none is lost.
+    paused_at: Union[str, None]
+    # Its receiver asked, with `Retry-After`, to get nothing until then. What waits uses no attempt.
+    throttled_until: Union[str, None]
+    consecutive_failures: int
+    last_success_at: Union[str, None]
+    last_failure_at: Union[str, None]
+    # When its incident began. Null: it is not degraded.
+    degraded_since: Union[str, None]
+    # Event types that keep failing while others succeed, each with its last response.
+    failing_types: List[EndpointFailingType]
+    # Set while a large share of its latest events fail their first attempt, whatever their type.
+    failing_share: Union[EndpointFailingShare, None]
+    previous_secret_expires_at: Union[str, None]
+    backlog: EndpointBacklog
+    created_at: str
+    updated_at: str
+
+
+class Endpoint(_Endpoint, total=False):
+    # Names that an earlier release stored and that are refused now. Absent when there is none.
+    headers_not_sent: List[str]
+    # Certificates of `tls` that have expired, or do within 30 days. Absent when there is none.
+    warnings: List[FieldWarning]
+
+
+class EventIds(TypedDict):
+    # The event's id, which receivers get as `webhook-id`.
+    id: str
+    # The id that its producer gave it, for deduplication. Null: none.
+    event_id: Union[str, None]
+
+
+class _AttemptRequestFailedAddress(TypedDict):
+    address: str
+    error: str
+
+
+class AttemptRequestFailedAddress(_AttemptRequestFailedAddress, total=False):
+    cause: str
+
+
+class _AttemptRequest(TypedDict):
+    url: str
+    address: Union[str, None]
+    headers: Dict[str, str]
+
+
+class AttemptRequest(_AttemptRequest, total=False):
+    # Other addresses of the host that this attempt dialled. Nothing was sent to them. Absent: none.
+    failed_addresses: List[AttemptRequestFailedAddress]
+
+
+class SharedBody(TypedDict):
+    delivery_id: Union[str, None]
+
+
+class AttemptResponseSame(TypedDict):
+    count: int
+    since: str
+
+
+class _AttemptResponse(TypedDict):
+    status: int
+    headers: Dict[str, str]
+    # The first 2 KB, as text.
+    body: str
+    # How many attempts got this response since the endpoint's last success. Null: a test.
+    same: Union[AttemptResponseSame, None]
+
+
+class AttemptResponse(_AttemptResponse, total=False):
+    # Present when the response is stored with another attempt, which got the same status and body. `headers` then has only this attempt's own request ids, such as `x-request-id`, and `location`. `delivery_id` is the attempt that has all of its headers, or null if it is not known.
+    stored_with: SharedBody
+
+
+class _AttemptTokenRequest(TypedDict):
+    url: str
+    status: Union[int, None]
+    headers: Dict[str, str]
+    body: str
+
+
+class AttemptTokenRequest(_AttemptTokenRequest, total=False):
+    # Present when the response is stored with another attempt, which got the same status and body. `headers` then has only this attempt's own request ids, such as `x-request-id`, and `location`. `delivery_id` is the attempt that has all of its headers, or null if it is not known.
+    stored_with: SharedBody
+
+
+class AttemptSentAs(TypedDict):
+    # `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another.
+    body: Literal["envelope", "data"]
+    # Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another.
+    svix_headers: bool
+
+
+class AttemptTransformed(TypedDict):
+    # With `content-type`, unless that is `application/json`.
+    headers: Dict[str, str]
+    body: str
+    version: int
+
+
+class AttemptTiming(TypedDict):
+    lookup_ms: Union[int, None]
+    connect_ms: Union[int, None]
+    tls_ms: Union[int, None]
+    first_byte_ms: Union[int, None]
+
+
+class _Attempt(TypedDict):
+    id: str
+    webhook_id: str
+    tenant_id: Union[str, None]
+    # The event's `id`.
+    event_id: str
+    event: EventIds
+    event_type: str
+    # The event's owner. Null: it has none, or it is no longer stored or out of the key's reach.
+    owner_id: Union[str, None]
+    attempt: int
+    first_attempt: int
+    # Whether it was made ahead of the retry schedule, by a catch-up or on request.
+    early: bool
+    # How many attempts of the retry schedule are used, this one included. Early ones use none.
+    scheduled_attempts: int
+    status: Literal["succeeded", "failed", "dead", "skipped"]
+    http_status: Union[int, None]
+    error: Union[Literal["timeout", "dns", "tls", "connect", "redirect", "status_4xx", "status_410", "status_5xx", "ssrf_blocked", "invalid_url", "secret_unavailable", "event_unavailable", "endpoint_disabled", "filter_too_costly", "cancelled"], None]
+    # More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `unsubscribed`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`, `sns_access_denied`, `sns_not_found`, `eventbridge_access_denied`, `eventbridge_not_found`, `eventbridge_detail_rejected`, `s3_access_denied`, `s3_not_found`.
+    cause: Union[str, None]
+    # For people: why the attempt failed, and what usually helps. Null: it did not fail.
+    explanation: Union[str, None]
+    duration_ms: int
+    next_attempt_at: Union[str, None]
+    created_at: str
+    # The URL that was called, also if the endpoint has another by now. A chat's ends in `***`. Null: there was no request, a release before 0.12.0 did not record it, or the key may not read endpoints.
+    url: Union[str, None]
+    # The request, without the event itself. Stored for failed attempts and tests, while the tenant's policy allows it. `***` stands for a value that is not kept. Null: nothing was kept, or the key may not read events, or is of one identity.
+    request: Union[AttemptRequest, None]
+    # The endpoint's response. Null: there was none, or there is no `request` either.
+    response: Union[AttemptResponse, None]
+    # The endpoint's `body` and `svix_headers` when this attempt was made.
+    sent_as: AttemptSentAs
+    # The transformation's output, which was sent in place of the envelope. Null: the envelope was sent, its payload is gone, or the key may not read events, or is of one identity.
+    transformed: Union[AttemptTransformed, None]
+    # The duration of each step in milliseconds. Null: there was none, or it did not end.
+    timing: Union[AttemptTiming, None]
+
+
+class Attempt(_Attempt, total=False):
+    # Present when the attempt failed for lack of an OAuth2 token: the token URL and its response. `request.address` and `timing` are then of that request.
+    token_request: AttemptTokenRequest
+
+
+class Recovery(TypedDict):
+    id: str
+    webhook_id: str
+    what: List[Literal["missed", "dead", "failing"]]
+    types: Union[List[str], None]
+    since: Union[str, None]
+    until: str
+    state: Literal["running", "paused", "done", "cancelled", "stopped"]
+    # Why it stopped by itself, and what to do.
+    reason: Union[str, None]
+    # Events that it will deliver.
+    count: int
+    # Events it has queued so far. They are sent as fast as the endpoint accepts them, after new events. At an ordered endpoint they go before those of their owner.
+    queued: int
+    # Queued events that were delivered at the first attempt.
+    delivered: int
+    # Queued events whose first attempt failed. They are retried like any other.
+    failed: int
+    # Events that are not sent: erased, too old, or no longer subscribed to.
+    gone: int
+    created_at: str
+    updated_at: str
+
+
+class TransformationVersion(TypedDict):
+    version: int
+    # Null: this change removed the code.
+    code: Union[str, None]
+    # The key or portal link that made the change.
+    key_id: Union[str, None]
+    # Null: hidden from this key.
+    key_name: Union[str, None]
+    created_at: str
+
+
+class Transformation(TypedDict):
+    # The version in use. Null: events are sent as they are.
+    version: Union[int, None]
+    # Events that wait because the code has failed on them.
+    waiting: int
+    # How it failed on the oldest of them. Null: none waits, or the key may not read events.
+    error: Union[str, None]
+    # The last 25, newest first.
+    versions: List[TransformationVersion]
+
+
+class Event(TypedDict):
+    id: str
+    type: str
+    api_version: str
+    occurred_at: str
+    tenant_id: Union[str, None]
+    identity_id: Union[str, None]
+    sequence: Union[int, None]
+    data: Any
+
+
+class EventType(TypedDict):
+    name: str
+    # The scope that the type belongs to.
+    scope: Literal["tenant", "partner", "platform"]
+    description: str
+    # A JSON Schema of the data. Absent or `{}`: any data is accepted.
+    schema: Union[Dict[str, Any], bool]
+    example: Any
+    # Lists leave it out, and no endpoint newly subscribes to it. Its events are still accepted.
+    archived: bool
+    # The console and the portal mark it as deprecated. Nothing else changes.
+    deprecated: bool
+    # The name of a group of types, shown on its page.
+    group: Union[str, None]
+    # If there are any, only customers with one of them are shown the type. Deliveries do not change.
+    feature_flags: List[str]
+    # JSON Schemas by version, of any draft. They are shown, and no event is checked against them.
+    schemas: Union[Dict[str, Any], None]
+    created_at: str
+    updated_at: str
+
+
+class Branding(TypedDict):
+    name: Union[str, None]
+    logo: Union[str, None]
+    color: Union[str, None]
+    back_url: Union[str, None]
+    support: Union[str, None]
+    embed_origins: List[str]
+    # A partner without branding of its own has the platform's. Null: there is none.
+    set_by: Union[Literal["platform", "partner"], None]
+    updated_at: Union[str, None]
+
+
+class PortalOptions(TypedDict):
+    disabled_features: List[str]
+    disabled_kinds: List[str]
+    # A partner without options of its own has the platform's. Null: everything is offered.
+    set_by: Union[Literal["platform", "partner"], None]
+
+
+class TenantList(TypedDict):
+    data: List[Tenant]
+    next_cursor: Union[str, None]
+
+
+class TenantDeletion(TypedDict):
+    tenant_id: str
+    partner_id: Union[str, None]
+    # `running`: the tenant is gone, and its data is being removed.
+    status: Literal["running", "completed"]
+    requested_at: str
+    completed_at: Union[str, None]
+
+
+class PartnerList(TypedDict):
+    data: List[Partner]
+    next_cursor: Union[str, None]
+
+
+class ApiKeyList(TypedDict):
+    data: List[ApiKey]
+    next_cursor: Union[str, None]
+
+
+class SignIn(TypedDict):
+    id: str
+    type: Literal["person", "key"]
+    name: str
+    email: Union[str, None]
+    # Null: the key's permissions are not those of a role.
+    role: Union[Literal["viewer", "support", "admin"], None]
+    permissions: List[Literal["webhooks:read", "webhooks:operate", "webhooks:manage", "events:read", "events:send", "events:write", "tenants:read", "tenants:create", "tenants:manage", "partners:read", "partners:manage", "keys:manage", "erasure:manage", "audit:read", "platform:read", "platform:ops"]]
+    # Open sessions. A person without any may still have portal links.
+    sessions: int
+    signed_in_at: str
+
+
+class SignInList(TypedDict):
+    data: List[SignIn]
+    next_cursor: Union[str, None]
+
+
+class EndpointList(TypedDict):
+    data: List[Endpoint]
+    next_cursor: Union[str, None]
+
+
+class EndpointSecret(TypedDict):
+    # `whsec_` and its bytes in base64.
+    secret: str
+
+
+class EndpointHeaders(TypedDict):
+    headers: Dict[str, str]
+    # Headers such as `authorization` and `x-api-key`, whose values are never returned.
+    sensitive: List[str]
+
+
+class ListAttemptsItem(TypedDict):
+    id: str
+    webhook_id: str
+    tenant_id: Union[str, None]
+    # The event's `id`.
+    event_id: str
+    event: EventIds
+    event_type: str
+    # The event's owner. Null: it has none, or it is no longer stored or out of the key's reach.
+    owner_id: Union[str, None]
+    attempt: int
+    first_attempt: int
+    # Whether it was made ahead of the retry schedule, by a catch-up or on request.
+    early: bool
+    # How many attempts of the retry schedule are used, this one included. Early ones use none.
+    scheduled_attempts: int
+    status: Literal["succeeded", "failed", "dead", "skipped"]
+    http_status: Union[int, None]
+    error: Union[Literal["timeout", "dns", "tls", "connect", "redirect", "status_4xx", "status_410", "status_5xx", "ssrf_blocked", "invalid_url", "secret_unavailable", "event_unavailable", "endpoint_disabled", "filter_too_costly", "cancelled"], None]
+    # More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `unsubscribed`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`, `sns_access_denied`, `sns_not_found`, `eventbridge_access_denied`, `eventbridge_not_found`, `eventbridge_detail_rejected`, `s3_access_denied`, `s3_not_found`.
+    cause: Union[str, None]
+    # For people: why the attempt failed, and what usually helps. Null: it did not fail.
+    explanation: Union[str, None]
+    duration_ms: int
+    next_attempt_at: Union[str, None]
+    created_at: str
+    # The URL that was called, also if the endpoint has another by now. A chat's ends in `***`. Null: there was no request, a release before 0.12.0 did not record it, or the key may not read endpoints.
+    url: Union[str, None]
+
+
+class _AttemptList(TypedDict):
+    data: List[ListAttemptsItem]
+    next_cursor: Union[str, None]
+
+
+class AttemptList(_AttemptList, total=False):
+    # Present when a part of the request selects nothing and is probably a mistake.
+    warnings: List[FieldWarning]
+
+
+class RecoveryList(TypedDict):
+    data: List[Recovery]
+    next_cursor: Union[str, None]
+
+
+class EndpointOrderFirstEvent(TypedDict):
+    id: str
+    type: str
+    # Null: the key may not read events, or this one is gone.
+    owner_id: Union[str, None]
+    sequence: int
+    occurred_at: str
+    # It is dead or missed. Its owner waits until it is replayed or skipped.
+    stopped: bool
+    # Events that wait for it.
+    behind: int
+
+
+class EndpointOrder(TypedDict):
+    # Owners that are stopped, or whose events wait for an earlier one.
+    waiting_owners: int
+    stopped_owners: int
+    # What those owners wait for: stopped ones first, then the oldest, at most 100.
+    first_events: List[EndpointOrderFirstEvent]
+
+
+class EventSummaryMatchedSnippet(TypedDict):
+    before: str
+    match: str
+    after: str
+
+
+class EventSummaryMatched(TypedDict):
+    field: Literal["id", "event_id", "owner_id", "tenant_id", "type", "payload"]
+    # True: `q` is this id. False: the field contains `q`, or resembles it.
+    exact: bool
+    # The matching text and its surroundings, as plain text. Null for an exact match.
+    snippet: Union[EventSummaryMatchedSnippet, None]
+
+
+class EventDeliveryEndpointLastAttempt(TypedDict):
+    id: str
+    attempt: int
+    http_status: Union[int, None]
+    error: Union[Literal["timeout", "dns", "tls", "connect", "redirect", "status_4xx", "status_410", "status_5xx", "ssrf_blocked", "invalid_url", "secret_unavailable", "event_unavailable", "endpoint_disabled", "filter_too_costly", "cancelled"], None]
+    created_at: str
+
+
+class EventDeliveryEndpoint(TypedDict):
+    webhook_id: str
+    # `waiting`: no attempt yet. `retrying`: another attempt follows. `failed`: none follows. `missed`: the endpoint was disabled.
+    status: Literal["failed", "missed", "retrying", "waiting", "succeeded", "cancelled", "skipped"]
+    next_attempt_at: Union[str, None]
+    last_attempt: Union[EventDeliveryEndpointLastAttempt, None]
+
+
+class EventDelivery(TypedDict):
+    # The first of these values that one of `endpoints` has. `none`: the event was for none of them.
+    status: Literal["failed", "missed", "retrying", "waiting", "succeeded", "cancelled", "skipped", "none"]
+    # The event's deliveries to the endpoints that this key reaches.
+    endpoints: List[EventDeliveryEndpoint]
+
+
+class EventSummary(TypedDict):
+    # The event's id, which receivers get as `webhook-id`.
+    id: str
+    # The id that its producer gave it, for deduplication. Null: none.
+    event_id: Union[str, None]
+    type: str
+    tenant_id: Union[str, None]
+    identity_id: Union[str, None]
+    owner_kind: Literal["mailbox", "domain", "job", "custom", "platform"]
+    # Null: the event has no owner, and so no order.
+    owner_id: Union[str, None]
+    sequence: Union[int, None]
+    channels: Union[List[str], None]
+    occurred_at: str
+    # The payload is gone; the event can no longer be read or replayed.
+    erased: bool
+    # What `q` matched. Null without `q`.
+    matched: Union[EventSummaryMatched, None]
+    delivery: EventDelivery
+
+
+class SearchProgress(TypedDict):
+    # `list`: no `q`. `id`: payloads were not searched; `match=text` does that. `text`: a scan.
+    method: Literal["list", "id", "text"]
+    # False: `next_cursor` continues, also after an empty page.
+    complete: bool
+    # Events whose text was searched, over all pages so far.
+    scanned: int
+    # Every newer event was searched. When the search is complete: `since`, or null without it.
+    searched_back_to: Union[str, None]
+    since: Union[str, None]
+    until: Union[str, None]
+
+
+class _EventSummaryList(TypedDict):
+    data: List[EventSummary]
+    next_cursor: Union[str, None]
+    # How far the search has looked.
+    search: SearchProgress
+
+
+class EventSummaryList(_EventSummaryList, total=False):
+    # Present when a part of the request selects nothing and is probably a mistake.
+    warnings: List[FieldWarning]
+
+
+class _ListEventsItem(TypedDict):
+    # The event's id, which receivers get as `webhook-id`.
+    id: str
+    # The id that its producer gave it, for deduplication. Null: none.
+    event_id: Union[str, None]
+    type: str
+    tenant_id: Union[str, None]
+    identity_id: Union[str, None]
+    owner_kind: Literal["mailbox", "domain", "job", "custom", "platform"]
+    # Null: the event has no owner, and so no order.
+    owner_id: Union[str, None]
+    sequence: Union[int, None]
+    channels: Union[List[str], None]
+    occurred_at: str
+    # The payload is gone; the event can no longer be read or replayed.
+    erased: bool
+
+
+class ListEventsItem(_ListEventsItem, total=False):
+    # What `q` matched. Null without `q`.
+    matched: Union[EventSummaryMatched, None]
+    delivery: EventDelivery
+
+
+class _ListEventsResult(TypedDict):
+    data: List[ListEventsItem]
+    next_cursor: Union[str, None]
+
+
+class ListEventsResult(_ListEventsResult, total=False):
+    # Present when a part of the request selects nothing and is probably a mistake.
+    warnings: List[FieldWarning]
+    # How far the search has looked.
+    search: SearchProgress
+
+
+class RejectedEvent(TypedDict):
+    id: str
+    at: str
+    first_at: str
+    # Above 1, the entry stands for repeats of one error since `first_at`, and has the ids of the latest.
+    count: int
+    # The API key that sent it. Null: the outbox relay inside the service.
+    key_id: Union[str, None]
+    # Such as `/v1/events/batch`. Null: the outbox relay inside the service.
+    route: Union[str, None]
+    request_id: Union[str, None]
+    # Null: it names no tenant that its key can access.
+    tenant_id: Union[str, None]
+    # The tenant as the sender named it.
+    tenant: Union[str, None]
+    # Null: the type is missing, or the body could not be read.
+    type: Union[str, None]
+    owner: Union[str, None]
+    # The sender's own id of the event.
+    event_id: Union[str, None]
+    # The HTTP status of the error.
+    status: int
+    code: str
+    # The first invalid field, such as `data.currency`. `*` replaces a key that may be data.
+    field: Union[str, None]
+    reason: str
+
+
+class _RejectedEventList(TypedDict):
+    data: List[RejectedEvent]
+    next_cursor: Union[str, None]
+
+
+class RejectedEventList(_RejectedEventList, total=False):
+    # Present when a part of the request selects nothing and is probably a mistake.
+    warnings: List[FieldWarning]
+
+
+class ListenResultRequest(TypedDict):
+    type: str
+    headers: Dict[str, str]
+    body: str
+
+
+class ListenResult(TypedDict):
+    requests: List[ListenResultRequest]
+    after: str
+    # Verifies the requests: `whsec_…`.
+    signing_secret: str
+
+
+class TracedEvent(TypedDict):
+    # The event's id, which receivers get as `webhook-id`.
+    id: str
+    # The id that its producer gave it, for deduplication. Null: none.
+    event_id: Union[str, None]
+    type: str
+    tenant_id: Union[str, None]
+    identity_id: Union[str, None]
+    owner_id: Union[str, None]
+    sequence: Union[int, None]
+    channels: Union[List[str], None]
+    occurred_at: str
+    erased: bool
+
+
+class EventTraceEndpointNext(TypedDict):
+    attempt: int
+    # Null: with the partner's reactivation, or at any moment.
+    at: Union[str, None]
+    # If nothing changes, the delivery ends dead with this error.
+    error: Union[Literal["timeout", "dns", "tls", "connect", "redirect", "status_4xx", "status_410", "status_5xx", "ssrf_blocked", "invalid_url", "secret_unavailable", "event_unavailable", "endpoint_disabled", "filter_too_costly", "cancelled"], None]
+
+
+class EventTraceEndpointWaitsFor(TypedDict):
+    # Null: its first attempt is not on record yet.
+    id: Union[str, None]
+    sequence: int
+    # It is dead or missed, and has stopped its owner.
+    stopped: bool
+
+
+class _EventTraceEndpoint(TypedDict):
+    webhook_id: str
+    scope: Literal["tenant", "partner", "platform"]
+    matched: bool
+    # The rule that excludes the event.
+    rule: Union[Literal["deleted", "disabled", "test_events_are_never_fanned_out", "other_scope", "about_itself", "event_type", "identity_filter", "tenant_policy", "channels", "filter", "created_after_event", "changed_since"], None]
+    state: Literal["not_matched", "waiting_for_fan_out", "queued", "in_flight", "retrying", "held", "waiting_in_order", "missed", "waiting_for_code", "succeeded", "skipped", "dead", "dead_lettered", "forgotten", "unknown"]
+    attempts: List[ListAttemptsItem]
+    next: Union[EventTraceEndpointNext, None]
+    # At an ordered endpoint: the first event of its owner that has not ended.
+    waits_for: Union[EventTraceEndpointWaitsFor, None]
+    # Later events of its owner wait until it has ended, or is skipped.
+    holds_up: bool
+    replayable_until: Union[str, None]
+
+
+class EventTraceEndpoint(_EventTraceEndpoint, total=False):
+    # Of the rule `filter`: the JSON of the clause that failed.
+    clause: str
+    # It waits until then at least, because the receiver asked with `Retry-After`.
+    throttled_until: str
+    # The endpoint's `max_per_second`, while the delivery waits for that. `next.at` is then an estimate.
+    rate_limit: float
+    # Of `waiting_for_code`: how the transformation failed.
+    code_error: str
+
+
+class EventTrace(TypedDict):
+    event: TracedEvent
+    endpoints: List[EventTraceEndpoint]
+
+
+class PayloadErasure(TypedDict):
+    id: str
+    tenant_id: str
+    status: Literal["running", "completed"]
+    # How many of the owner's events have no payload so far, including those erased earlier.
+    events_erased: int
+    requested_at: str
+    completed_at: Union[str, None]
+
+
+class EventTypeList(TypedDict):
+    data: List[EventType]
+    next_cursor: Union[str, None]
+
+
+class OutboxRefusedEvent(TypedDict):
+    id: str
+    tenant: str
+    owner: Union[str, None]
+    type: str
+    since: str
+    code: str
+    message: str
+    fix: str
+
+
+class OutboxRefused(TypedDict):
+    count: int
+    # The first of them.
+    events: List[OutboxRefusedEvent]
+
+
+class _Outbox(TypedDict):
+    # The database's address without a password: `db.example.com:5432/shop`.
+    name: str
+    # Committed events that are still to be sent.
+    waiting: int
+    oldest_at: Union[str, None]
+    refused: OutboxRefused
+    # Why the outbox has stopped, such as `connection_refused` or `not_installed`.
+    fault: Union[str, None]
+    told_at: str
+
+
+class Outbox(_Outbox, total=False):
+    # The version of the outbox SQL in the database, if the relay knows it.
+    sql_version: int
+
+
+class OutboxList(TypedDict):
+    data: List[Outbox]
+    next_cursor: Union[str, None]
+
+
+class _AuditEventChange(TypedDict):
+    # As the API names it, such as `url` or `auth.client_secret`.
+    field: str
+    # Null: it was not set.
+    old: Any
+    new: Any
+
+
+class AuditEventChange(_AuditEventChange, total=False):
+    # The field has changed, but `***` hides all or part of its values. They may look equal.
+    redacted: Literal[True]
+    # The values were too long. Lists lack the items that both had, and `…` marks a cut.
+    truncated: Literal[True]
+
+
+class _AuditEvent(TypedDict):
+    id: str
+    at: str
+    action: str
+    # Who did it: a key, a person or a portal link. Null: a command on the machine, or the service.
+    key_id: Union[Literal["outbox"], str, None]
+    tenant_id: Union[str, None]
+    partner_id: Union[str, None]
+    subject: str
+    # Who did it, as they were called then.
+    actor: Actor
+    # Empty if no field changed, if the entry is from before release 0.12.0, or if its tenant is deleted.
+    changes: List[AuditEventChange]
+
+
+class AuditEvent(_AuditEvent, total=False):
+    # An endpoint or tenant was saved as it was.
+    unchanged: Literal[True]
+
+
+class _AuditEventList(TypedDict):
+    data: List[AuditEvent]
+    next_cursor: Union[str, None]
+
+
+class AuditEventList(_AuditEventList, total=False):
+    # Present when a part of the request selects nothing and is probably a mistake.
+    warnings: List[FieldWarning]
+
+
+class ListEndpointHistoryResult(TypedDict):
+    data: List[AuditEvent]
+    next_cursor: Union[str, None]
+
+
+class AlertRecipient(TypedDict):
+    id: str
+    # In lower case, with the domain in ASCII.
+    address: str
+    # Only a `confirmed` address gets alerts.
+    status: Literal["pending", "confirmed", "unsubscribed"]
+    # When the last e-mail to it was given up. Null: it was accepted, or there was none.
+    failed_at: Union[str, None]
+    created_at: str
+
+
+class AlertRecipientList(TypedDict):
+    data: List[AlertRecipient]
+    # False: `PM_SMTP_URL` is not set, so nothing is sent.
+    email_enabled: bool
+
+
+class DeadLetter(TypedDict):
+    id: str
+    kind: Literal["fanout", "deliver"]
+    webhook_id: Union[str, None]
+    # How many events the job covers.
+    events: int
+    error: str
+    created_at: str
+
+
+class DeadLetterList(TypedDict):
+    data: List[DeadLetter]
+    next_cursor: Union[str, None]
+
+
+class EventReference(TypedDict):
+    # The event's id, which receivers get as `webhook-id`.
+    id: str
+    # The id that its producer gave it, for deduplication. Null: none.
+    event_id: Union[str, None]
+    type: str
+    sequence: None
+
+
+class _PutTenantResult(TypedDict):
+    id: str
+    # Your own id of the tenant.
+    external_id: Union[str, None]
+    partner_id: Union[str, None]
+    slug: str
+    name: str
+    # Its id in the Svix that it was imported from.
+    svix_id: Union[str, None]
+    metadata: Dict[str, str]
+    policy: TenantPolicy
+    storage: TenantStorage
+    created_at: str
+    updated_at: str
+    event: Union[EventReference, None]
+
+
+class PutTenantResult(_PutTenantResult, total=False):
+    # The Svix organization that its import named, if any.
+    svix_organization: str
+
+
+class CreateApiKeyResult(TypedDict):
+    id: str
+    name: str
+    level: Literal["platform", "partner", "tenant", "identity"]
+    partner_id: Union[str, None]
+    tenant_id: Union[str, None]
+    identity_id: Union[str, None]
+    permissions: List[Literal["webhooks:read", "webhooks:operate", "webhooks:manage", "events:read", "events:send", "events:write", "tenants:read", "tenants:create", "tenants:manage", "partners:read", "partners:manage", "keys:manage", "erasure:manage", "audit:read", "platform:read", "platform:ops"]]
+    # The role that has exactly these rights, if one has.
+    role: Union[Literal["viewer", "support", "admin"], None]
+    expires_at: Union[str, None]
+    revoked_at: Union[str, None]
+    # Null for a key from before release 0.12.0.
+    created_by: Union[Actor, None]
+    created_at: str
+    # Shown once.
+    secret: str
+
+
+class _CreateEndpointResultWarningsItem(TypedDict):
+    path: str
+    message: str
+
+
+class CreateEndpointResultWarningsItem(_CreateEndpointResultWarningsItem, total=False):
+    # The whole filter as it was probably meant.
+    suggestion: Dict[str, Any]
+
+
+class _CreateEndpointResult(TypedDict):
+    id: str
+    scope: Literal["tenant", "partner", "platform"]
+    tenant_id: Union[str, None]
+    partner_id: Union[str, None]
+    # Your own id of the endpoint.
+    external_id: Union[str, None]
+    # Its id in the Svix that it was imported from.
+    svix_id: Union[str, None]
+    # The `version` that Svix's API shows.
+    svix_version: int
+    metadata: Dict[str, str]
+    # A chat service's URL is a credential. For a key that may not change the endpoint it ends in `***`.
+    url: str
+    integration: Union[Literal["slack", "teams", "discord"], None]
+    # Without its credentials. Null: deliveries go to `url`.
+    destination: Union[EndpointDestinationSqs, EndpointDestinationSns, EndpointDestinationEventbridge, EndpointDestinationS3, None]
+    events: List[str]
+    identity_ids: Union[List[str], None]
+    channels: Union[List[str], None]
+    filter: Union[Dict[str, Any], None]
+    description: Union[str, None]
+    max_per_second: Union[float, None]
+    ordering: Union[Literal["owner"], None]
+    on_dead: Union[Literal["continue", "stop"], None]
+    # The endpoint's own retry schedule. Null: the service's.
+    retry_schedule: Union[List[int], None]
+    # The endpoint's own timeout. Null: the default.
+    timeout_seconds: Union[int, None]
+    # Statuses that count as delivered, like 2xx.
+    success_statuses: Union[List[int], None]
+    # Whether waiting retries are sent early when the endpoint succeeds again after an outage. They use up no scheduled attempt. Default: true.
+    catch_up: bool
+    # The effective backoff schedule: seconds from each failed attempt to the next.
+    effective_retry_schedule: List[int]
+    # The effective timeout.
+    effective_timeout_seconds: int
+    # The effective rate limit: its own, else its tenant's `policy.endpoint_max_per_second`. Null: none.
+    effective_max_per_second: Union[float, None]
+    # `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another.
+    body: Literal["envelope", "data"]
+    # Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another.
+    svix_headers: bool
+    # The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each change of the URL. The default is false, unless the tenant's policy has `require_verification`.
+    require_verification: bool
+    # Null without `require_verification`.
+    verification: Union[EndpointVerification, None]
+    # Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false.
+    delivery_control: bool
+    # Names only: every value is `***`.
+    headers: Dict[str, str]
+    signature_versions: List[Literal["v1", "v1a", "v2a"]]
+    # `whpk_…` verifies `v1a`, and with the endpoint's `id` `v2a`. Null without them.
+    public_key: Union[str, None]
+    legacy_signature: Union[EndpointLegacySignature, None]
+    # Without its secrets.
+    auth: Union[EndpointAuthBasic, EndpointAuthBearer, EndpointAuthOauth2, None]
+    # The key is never shown.
+    tls: Union[EndpointTls, None]
+    enabled: bool
+    disabled_reason: Union[Literal["manual", "gone", "failing", "requested"], None]
+    # When it was paused. Its deliveries wait, and none is lost.
+    paused_at: Union[str, None]
+    # Its receiver asked, with `Retry-After`, to get nothing until then. What waits uses no attempt.
+    throttled_until: Union[str, None]
+    consecutive_failures: int
+    last_success_at: Union[str, None]
+    last_failure_at: Union[str, None]
+    # When its incident began. Null: it is not degraded.
+    degraded_since: Union[str, None]
+    # Event types that keep failing while others succeed, each with its last response.
+    failing_types: List[EndpointFailingType]
+    # Set while a large share of its latest events fail their first attempt, whatever their type.
+    failing_share: Union[EndpointFailingShare, None]
+    previous_secret_expires_at: Union[str, None]
+    backlog: EndpointBacklog
+    created_at: str
+    updated_at: str
+    # `whsec_` and its bytes in base64. Shown once, unless the tenant's policy has `readable_secrets`.
+    secret: str
+
+
+class CreateEndpointResult(_CreateEndpointResult, total=False):
+    # Names that an earlier release stored and that are refused now. Absent when there is none.
+    headers_not_sent: List[str]
+    # Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, `headers` and `ordering` beside a `destination`, and a `retry_schedule` that outlasts the tenant's events. All are saved as given. Also certificates of `tls` that expire. Absent when there is none.
+    warnings: List[CreateEndpointResultWarningsItem]
+    # Present when the secret can be read again.
+    secret_readable: Literal[True]
+
+
+class _UpdateEndpointResult(TypedDict):
+    id: str
+    scope: Literal["tenant", "partner", "platform"]
+    tenant_id: Union[str, None]
+    partner_id: Union[str, None]
+    # Your own id of the endpoint.
+    external_id: Union[str, None]
+    # Its id in the Svix that it was imported from.
+    svix_id: Union[str, None]
+    # The `version` that Svix's API shows.
+    svix_version: int
+    metadata: Dict[str, str]
+    # A chat service's URL is a credential. For a key that may not change the endpoint it ends in `***`.
+    url: str
+    integration: Union[Literal["slack", "teams", "discord"], None]
+    # Without its credentials. Null: deliveries go to `url`.
+    destination: Union[EndpointDestinationSqs, EndpointDestinationSns, EndpointDestinationEventbridge, EndpointDestinationS3, None]
+    events: List[str]
+    identity_ids: Union[List[str], None]
+    channels: Union[List[str], None]
+    filter: Union[Dict[str, Any], None]
+    description: Union[str, None]
+    max_per_second: Union[float, None]
+    ordering: Union[Literal["owner"], None]
+    on_dead: Union[Literal["continue", "stop"], None]
+    # The endpoint's own retry schedule. Null: the service's.
+    retry_schedule: Union[List[int], None]
+    # The endpoint's own timeout. Null: the default.
+    timeout_seconds: Union[int, None]
+    # Statuses that count as delivered, like 2xx.
+    success_statuses: Union[List[int], None]
+    # Whether waiting retries are sent early when the endpoint succeeds again after an outage. They use up no scheduled attempt. Default: true.
+    catch_up: bool
+    # The effective backoff schedule: seconds from each failed attempt to the next.
+    effective_retry_schedule: List[int]
+    # The effective timeout.
+    effective_timeout_seconds: int
+    # The effective rate limit: its own, else its tenant's `policy.endpoint_max_per_second`. Null: none.
+    effective_max_per_second: Union[float, None]
+    # `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another.
+    body: Literal["envelope", "data"]
+    # Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another.
+    svix_headers: bool
+    # The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each change of the URL. The default is false, unless the tenant's policy has `require_verification`.
+    require_verification: bool
+    # Null without `require_verification`.
+    verification: Union[EndpointVerification, None]
+    # Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false.
+    delivery_control: bool
+    # Names only: every value is `***`.
+    headers: Dict[str, str]
+    signature_versions: List[Literal["v1", "v1a", "v2a"]]
+    # `whpk_…` verifies `v1a`, and with the endpoint's `id` `v2a`. Null without them.
+    public_key: Union[str, None]
+    legacy_signature: Union[EndpointLegacySignature, None]
+    # Without its secrets.
+    auth: Union[EndpointAuthBasic, EndpointAuthBearer, EndpointAuthOauth2, None]
+    # The key is never shown.
+    tls: Union[EndpointTls, None]
+    enabled: bool
+    disabled_reason: Union[Literal["manual", "gone", "failing", "requested"], None]
+    # When it was paused. Its deliveries wait, and none is lost.
+    paused_at: Union[str, None]
+    # Its receiver asked, with `Retry-After`, to get nothing until then. What waits uses no attempt.
+    throttled_until: Union[str, None]
+    consecutive_failures: int
+    last_success_at: Union[str, None]
+    last_failure_at: Union[str, None]
+    # When its incident began. Null: it is not degraded.
+    degraded_since: Union[str, None]
+    # Event types that keep failing while others succeed, each with its last response.
+    failing_types: List[EndpointFailingType]
+    # Set while a large share of its latest events fail their first attempt, whatever their type.
+    failing_share: Union[EndpointFailingShare, None]
+    previous_secret_expires_at: Union[str, None]
+    backlog: EndpointBacklog
+    created_at: str
+    updated_at: str
+
+
+class UpdateEndpointResult(_UpdateEndpointResult, total=False):
+    # Names that an earlier release stored and that are refused now. Absent when there is none.
+    headers_not_sent: List[str]
+    # Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, `headers` and `ordering` beside a `destination`, and a `retry_schedule` that outlasts the tenant's events. All are saved as given. Also certificates of `tls` that expire. Absent when there is none.
+    warnings: List[CreateEndpointResultWarningsItem]
+
+
+class _RotateEndpointSecretResult(TypedDict):
+    id: str
+    scope: Literal["tenant", "partner", "platform"]
+    tenant_id: Union[str, None]
+    partner_id: Union[str, None]
+    # Your own id of the endpoint.
+    external_id: Union[str, None]
+    # Its id in the Svix that it was imported from.
+    svix_id: Union[str, None]
+    # The `version` that Svix's API shows.
+    svix_version: int
+    metadata: Dict[str, str]
+    # A chat service's URL is a credential. For a key that may not change the endpoint it ends in `***`.
+    url: str
+    integration: Union[Literal["slack", "teams", "discord"], None]
+    # Without its credentials. Null: deliveries go to `url`.
+    destination: Union[EndpointDestinationSqs, EndpointDestinationSns, EndpointDestinationEventbridge, EndpointDestinationS3, None]
+    events: List[str]
+    identity_ids: Union[List[str], None]
+    channels: Union[List[str], None]
+    filter: Union[Dict[str, Any], None]
+    description: Union[str, None]
+    max_per_second: Union[float, None]
+    ordering: Union[Literal["owner"], None]
+    on_dead: Union[Literal["continue", "stop"], None]
+    # The endpoint's own retry schedule. Null: the service's.
+    retry_schedule: Union[List[int], None]
+    # The endpoint's own timeout. Null: the default.
+    timeout_seconds: Union[int, None]
+    # Statuses that count as delivered, like 2xx.
+    success_statuses: Union[List[int], None]
+    # Whether waiting retries are sent early when the endpoint succeeds again after an outage. They use up no scheduled attempt. Default: true.
+    catch_up: bool
+    # The effective backoff schedule: seconds from each failed attempt to the next.
+    effective_retry_schedule: List[int]
+    # The effective timeout.
+    effective_timeout_seconds: int
+    # The effective rate limit: its own, else its tenant's `policy.endpoint_max_per_second`. Null: none.
+    effective_max_per_second: Union[float, None]
+    # `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another.
+    body: Literal["envelope", "data"]
+    # Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another.
+    svix_headers: bool
+    # The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each change of the URL. The default is false, unless the tenant's policy has `require_verification`.
+    require_verification: bool
+    # Null without `require_verification`.
+    verification: Union[EndpointVerification, None]
+    # Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false.
+    delivery_control: bool
+    # Names only: every value is `***`.
+    headers: Dict[str, str]
+    signature_versions: List[Literal["v1", "v1a", "v2a"]]
+    # `whpk_…` verifies `v1a`, and with the endpoint's `id` `v2a`. Null without them.
+    public_key: Union[str, None]
+    legacy_signature: Union[EndpointLegacySignature, None]
+    # Without its secrets.
+    auth: Union[EndpointAuthBasic, EndpointAuthBearer, EndpointAuthOauth2, None]
+    # The key is never shown.
+    tls: Union[EndpointTls, None]
+    enabled: bool
+    disabled_reason: Union[Literal["manual", "gone", "failing", "requested"], None]
+    # When it was paused. Its deliveries wait, and none is lost.
+    paused_at: Union[str, None]
+    # Its receiver asked, with `Retry-After`, to get nothing until then. What waits uses no attempt.
+    throttled_until: Union[str, None]
+    consecutive_failures: int
+    last_success_at: Union[str, None]
+    last_failure_at: Union[str, None]
+    # When its incident began. Null: it is not degraded.
+    degraded_since: Union[str, None]
+    # Event types that keep failing while others succeed, each with its last response.
+    failing_types: List[EndpointFailingType]
+    # Set while a large share of its latest events fail their first attempt, whatever their type.
+    failing_share: Union[EndpointFailingShare, None]
+    previous_secret_expires_at: Union[str, None]
+    backlog: EndpointBacklog
+    created_at: str
+    updated_at: str
+    # `whsec_` and its bytes in base64. Shown once, unless the tenant's policy has `readable_secrets`.
+    secret: str
+
+
+class RotateEndpointSecretResult(_RotateEndpointSecretResult, total=False):
+    # Names that an earlier release stored and that are refused now. Absent when there is none.
+    headers_not_sent: List[str]
+    # Certificates of `tls` that have expired, or do within 30 days. Absent when there is none.
+    warnings: List[FieldWarning]
+    # Present when the secret can be read again.
+    secret_readable: Literal[True]
+
+
+class VerifyEndpointResult(TypedDict):
+    webhook_id: str
+    passed: bool
+    # Why the last challenge failed. `error` is `challenge_response_missing`, `challenge_response_mismatch`, or an attempt's error code.
+    failure: Union[VerificationFailure, None]
+
+
+class RedeliverAttemptResult(TypedDict):
+    queued: int
+
+
+class _ReplayEventsResult(TypedDict):
+    queued: int
+
+
+class ReplayEventsResult(_ReplayEventsResult, total=False):
+    # Present when a part of the request selects nothing and is probably a mistake.
+    warnings: List[FieldWarning]
+
+
+class _CancelDeliveriesResult(TypedDict):
+    # Deliveries that were cancelled, or would be.
+    count: int
+    # Matching deliveries that are in flight. They are not cancelled.
+    under_way: int
+
+
+class CancelDeliveriesResult(_CancelDeliveriesResult, total=False):
+    # False: a dry run stopped at `count_limit`. Otherwise absent.
+    exact: bool
+
+
+class _TestEndpointResult(TypedDict):
+    id: str
+    webhook_id: str
+    tenant_id: Union[str, None]
+    # The event's `id`.
+    event_id: str
+    event: EventIds
+    event_type: str
+    # The event's owner. Null: it has none, or it is no longer stored or out of the key's reach.
+    owner_id: Union[str, None]
+    attempt: int
+    first_attempt: int
+    # Whether it was made ahead of the retry schedule, by a catch-up or on request.
+    early: bool
+    # How many attempts of the retry schedule are used, this one included. Early ones use none.
+    scheduled_attempts: int
+    status: Literal["succeeded", "failed", "dead", "skipped"]
+    http_status: Union[int, None]
+    error: Union[Literal["timeout", "dns", "tls", "connect", "redirect", "status_4xx", "status_410", "status_5xx", "ssrf_blocked", "invalid_url", "secret_unavailable", "event_unavailable", "endpoint_disabled", "filter_too_costly", "cancelled"], None]
+    # More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `unsubscribed`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`, `sns_access_denied`, `sns_not_found`, `eventbridge_access_denied`, `eventbridge_not_found`, `eventbridge_detail_rejected`, `s3_access_denied`, `s3_not_found`.
+    cause: Union[str, None]
+    # For people: why the attempt failed, and what usually helps. Null: it did not fail.
+    explanation: Union[str, None]
+    duration_ms: int
+    next_attempt_at: Union[str, None]
+    created_at: str
+    # The URL that was called, also if the endpoint has another by now. A chat's ends in `***`. Null: there was no request, a release before 0.12.0 did not record it, or the key may not read endpoints.
+    url: Union[str, None]
+    # The first 4 KB of the receiver's response, as text. Null: it did not respond. When there was no OAuth2 token: the token URL, its status and its response.
+    answer: Union[str, None]
+
+
+class TestEndpointResult(_TestEndpointResult, total=False):
+    # The test was sent, but events wait until then, because the receiver asked with `Retry-After`.
+    throttled_until: str
+
+
+class ResendEventsResultByStatus(TypedDict):
+    pending: int
+    retrying: int
+    failed: int
+    delivered: int
+    # Skipped, cancelled, or from before the endpoint subscribed.
+    other: int
+
+
+class _ResendEventsResult(TypedDict):
+    # Events that are sent, or would be. Pending ones keep their place in the queue.
+    count: int
+    by_status: ResendEventsResultByStatus
+    # False: counting stopped at a limit, and the counts are lower bounds.
+    exact: bool
+    # The events wait, because the endpoint is paused or its partner is suspended.
+    held: bool
+    # The recovery that was started for some or all of the events. It can be paused and cancelled.
+    recovery_id: Union[str, None]
+
+
+class ResendEventsResult(_ResendEventsResult, total=False):
+    # Present when a part of the request selects nothing and is probably a mistake.
+    warnings: List[FieldWarning]
+
+
+class RetryEndpointNowResult(TypedDict):
+    webhook_id: str
+    # Deliveries that waited in backoff at `counted_at`. They are sent in the background at the endpoint's rate, after any `throttled_until`. The endpoint's `backlog` shows the progress.
+    count: int
+    counted_at: str
+
+
+class CreateRecoveryResult(TypedDict):
+    count: int
+
+
+class SkipEventResult(TypedDict):
+    id: str
+    # False: its delivery has ended, or is not ordered. Nothing was changed.
+    skipped: bool
+
+
+class _PutTransformationResult(TypedDict):
+    version: int
+    # Null: this change removed the code.
+    code: Union[str, None]
+    # The key or portal link that made the change.
+    key_id: Union[str, None]
+    # Null: hidden from this key.
+    key_name: Union[str, None]
+    created_at: str
+
+
+class PutTransformationResult(_PutTransformationResult, total=False):
+    # The code is saved, but returns extra fields, or is the template of another chat service.
+    warnings: List[FieldWarning]
+
+
+class TransformationTrialOutput(TypedDict):
+    # With `content-type`, unless that is `application/json`.
+    headers: Dict[str, str]
+    body: str
+
+
+class TransformationTrial(TypedDict):
+    # Null: there is no event yet, so a test's was taken.
+    event_id: Union[str, None]
+    event_type: str
+    # The code in use has failed on this event.
+    waiting: bool
+    # Null: the code fails, or skips the event.
+    output: Union[TransformationTrialOutput, None]
+    # The code returns `cancel: true`, so nothing would be sent.
+    skipped: bool
+    error: Union[str, None]
+    # The first 50 lines that it wrote to `console`.
+    logs: List[str]
+    # What the run ignored, such as extra fields of the result.
+    warnings: List[str]
+
+
+class TryTransformationResult(TypedDict):
+    results: List[TransformationTrial]
+
+
+class SendEventResultEvent(TypedDict):
+    # The event's id, which receivers get as `webhook-id`.
+    id: str
+    # The id that its producer gave it, for deduplication. Null: none.
+    event_id: Union[str, None]
+    type: str
+    sequence: Union[int, None]
+
+
+class SendEventResult(TypedDict):
+    tenant_id: str
+    event: SendEventResultEvent
+    duplicate: bool
+
+
+class BatchResultWithTenantId(TypedDict):
+    tenant_id: str
+    event: SendEventResultEvent
+    duplicate: bool
+
+
+class ErrorDetail(TypedDict):
+    code: str
+    message: str
+    retryable: bool
+    fix: str
+    details: Dict[str, Any]
+
+
+class BatchResultWithError(TypedDict):
+    error: ErrorDetail
+
+
+class SendEventsResult(TypedDict):
+    data: List[Union[BatchResultWithTenantId, BatchResultWithError]]
+
+
+class _PutEventTypeResult(TypedDict):
+    name: str
+    # The scope that the type belongs to.
+    scope: Literal["tenant", "partner", "platform"]
+    description: str
+    # A JSON Schema of the data. Absent or `{}`: any data is accepted.
+    schema: Union[Dict[str, Any], bool]
+    example: Any
+    # Lists leave it out, and no endpoint newly subscribes to it. Its events are still accepted.
+    archived: bool
+    # The console and the portal mark it as deprecated. Nothing else changes.
+    deprecated: bool
+    # The name of a group of types, shown on its page.
+    group: Union[str, None]
+    # If there are any, only customers with one of them are shown the type. Deliveries do not change.
+    feature_flags: List[str]
+    # JSON Schemas by version, of any draft. They are shown, and no event is checked against them.
+    schemas: Union[Dict[str, Any], None]
+    created_at: str
+    updated_at: str
+
+
+class PutEventTypeResult(_PutEventTypeResult, total=False):
+    # Keywords of the schema that are unknown, and so are ignored.
+    warnings: List[FieldWarning]
+
+
+class Owner(TypedDict):
+    tenant_id: str
+    key: str
+    sequence: int
+
+
+class SendOwnerEventResultEvent(TypedDict):
+    # The event's id, which receivers get as `webhook-id`.
+    id: str
+    # The id that its producer gave it, for deduplication. Null: none.
+    event_id: Union[str, None]
+    type: str
+    sequence: int
+
+
+class SendOwnerEventResult(TypedDict):
+    owner: Owner
+    event: SendOwnerEventResultEvent
+    duplicate: bool
+
+
+class SendOwnerEventsResultData(TypedDict):
+    event: SendOwnerEventResultEvent
+    duplicate: bool
+
+
+class SendOwnerEventsResult(TypedDict):
+    owner: Owner
+    data: List[SendOwnerEventsResultData]
+
+
+class ReportOutboxResult(TypedDict):
+    # This service's id. An outbox gives its events to one service.
+    service: str
+    # The version of the outbox SQL that this release installs.
+    sql_version: int
+
+
+class SendPlatformEventResult(TypedDict):
+    event: EventReference
+    duplicate: bool
+
+
+class PortalLink(TypedDict):
+    id: str
+    # Shown once, and valid for one sign-in.
+    url: str
+    # What the link grants. It is `operate` instead of `manage` if the key lacks `webhooks:manage`.
+    mode: Literal["read", "operate", "manage"]
+    expires_at: str
+
+
+class DoctorReportFinding(TypedDict):
+    check: str
+    # `failed`: deliveries suffer now. `warning`: somebody should look at it.
+    status: Literal["ok", "warning", "failed"]
+    # What was found.
+    found: str
+    # What to do about it. Null: nothing.
+    mend: Union[str, None]
+
+
+class DoctorReportDeepUncertainExample(TypedDict):
+    webhook_id: str
+    event_id: str
+    reason: Literal["rules_changed", "disabled", "cancelled", "retention"]
+
+
+class DoctorReportDeep(TypedDict):
+    # Events that were checked.
+    events: int
+    # Deliveries that had neither a final result nor a job.
+    dropped: int
+    # How many of the dropped deliveries this check repaired.
+    repaired: int
+    # Deliveries that may have been dropped. They are not sent.
+    uncertain: int
+    # The first 100 uncertain deliveries.
+    uncertain_examples: List[DoctorReportDeepUncertainExample]
+    # Null: the whole range has been checked.
+    next_cursor: Union[str, None]
+
+
+class _DoctorReport(TypedDict):
+    version: str
+    findings: List[DoctorReportFinding]
+
+
+class DoctorReport(_DoctorReport, total=False):
+    deep: DoctorReportDeep
+
+
+class IdentityAddress(TypedDict):
+    id: str
+    address: str
+    status: Literal["pending", "active", "retired"]
+    is_primary: bool
+    retire_at: Union[str, None]
+    created_at: str
+
+
+class Identity(TypedDict):
+    id: str
+    tenant_id: str
+    display_name: str
+    description: Union[str, None]
+    external_id: Union[str, None]
+    status: Literal["active", "paused", "deleting"]
+    paused_reason: Union[Literal["manual", "abuse_threshold", "tenant_suspended"], None]
+    primary_address: Union[str, None]
+    created_at: str
+    updated_at: str
+    addresses: List[IdentityAddress]
+
+
+class MessageFrom(TypedDict):
+    address: str
+    name: Union[str, None]
+
+
+class MessageTo(TypedDict):
+    address: str
+    name: Union[str, None]
+
+
+class MessageCc(TypedDict):
+    address: str
+    name: Union[str, None]
+
+
+class MessageTrust(TypedDict):
+    verdict: Literal["trusted", "unknown", "suspicious", "malicious"]
+    spf: Literal["pass", "fail", "softfail", "neutral", "none", "temperror", "permerror"]
+    dkim: Literal["pass", "fail", "softfail", "neutral", "none", "temperror", "permerror"]
+    dmarc: Literal["pass", "fail", "softfail", "neutral", "none", "temperror", "permerror"]
+
+
+class MessageTriage(TypedDict):
+    needs_reply: bool
+    priority: Literal["low", "normal", "high"]
+    category: Union[str, None]
+
+
+class MessageAttachment(TypedDict):
+    id: str
+    filename: Union[str, None]
+    content_type: str
+    size: int
+
+
+_Message = TypedDict("_Message", {
+    "id": str,
+    "thread_id": str,
+    "direction": Literal["inbound", "outbound"],
+    "status": Literal["received", "quarantined", "released", "queued", "sent", "delivered", "deferred", "bounced", "complained", "rejected", "failed", "uncertain", "suppressed", "canceled"],
+    "from": MessageFrom,
+    "to": List[MessageTo],
+    "cc": List[MessageCc],
+    "delivered_to": Union[str, None],
+    "is_primary_recipient": bool,
+    "subject": Union[str, None],
+    "sent_at": Union[str, None],
+    "received_at": Union[str, None],
+    "kind": Literal["mail", "auto_reply", "bulk", "bounce", "calendar"],
+    "labels": List[str],
+    "in_reply_to": Union[str, None],
+    "flags": List[str],
+    "trust": MessageTrust,
+    "triage": Union[MessageTriage, None],
+    "quarantine_reason": Union[Literal["spam", "malware", "dmarc_failed", "untrusted_sender", "policy", "trust_verdict"], None],
+    "attachments": List[MessageAttachment],
+    "extracted_text": Union[str, None],
+    "extracted_text_truncated": bool,
+    "recipients": Union[Dict[str, Literal["pending", "deferred", "delivered", "bounced", "complained", "suppressed"]], None],
+})
+
+
+class Message(_Message):
+    pass
+
+
+class DomainIssue(TypedDict):
+    code: str
+    record: str
+    fix: str
+
+
+class Domain(TypedDict):
+    id: str
+    tenant_id: str
+    name: str
+    state: Literal["pending", "verifying", "healthy", "degraded", "failing", "suspended", "removed"]
+    state_since: str
+    issues: List[DomainIssue]
+    fallback_active: bool
+    suspended_reason: Union[Literal["failing_14_days", "nameservers_changed", "ownership_record_missing", "registration_changed"], None]
+    removed_reason: Union[Literal["requested", "zone_expired", "evicted", "unverified_expired"], None]
+    created_at: str
+    verified_at: Union[str, None]
+
+
+class ErasureRequestReceipt(TypedDict):
+    messages: int
+    events: int
+    completed_at: str
+
+
+class ErasureRequest(TypedDict):
+    id: str
+    job_id: str
+    tenant_id: str
+    scope: Literal["message", "thread", "identity"]
+    identity_id: str
+    message_id: Union[str, None]
+    thread_id: Union[str, None]
+    reason: str
+    status: Literal["queued", "running", "completed", "failed"]
+    error: Union[str, None]
+    receipt: Union[ErasureRequestReceipt, None]
+    created_at: str
+    completed_at: Union[str, None]
+
+
+class Export(TypedDict):
+    id: str
+    job_id: str
+    tenant_id: str
+    identity_id: Union[str, None]
+    status: Literal["queued", "running", "completed", "failed"]
+    events: int
+    expires_at: Union[str, None]
+    created_at: str
+    completed_at: Union[str, None]
+
+
+class NotificationPreference(TypedDict):
+    user_id: str
+    kind: Literal["new_mail"]
+    mode: Literal["off", "on"]
+    filter: Literal["all", "needs_reply"]
+    updated_at: str
+
+
+class NotificationPreferenceList(TypedDict):
+    data: List[NotificationPreference]
+    next_cursor: Union[str, None]
+
+
+class NotificationMessage(TypedDict):
+    identity_id: str
+    message_id: str
+
+
+class Notification(TypedDict):
+    id: str
+    user_id: str
+    kind: Literal["new_mail"]
+    count: int
+    needs_reply_count: int
+    # The first of them, at most 20.
+    messages: List[NotificationMessage]
+    created_at: str
+
+
+class NotificationList(TypedDict):
+    data: List[Notification]
+    next_cursor: Union[str, None]
+
+
+class ListIdentitiesItem(TypedDict):
+    id: str
+    tenant_id: str
+    display_name: str
+    description: Union[str, None]
+    external_id: Union[str, None]
+    status: Literal["active", "paused", "deleting"]
+    paused_reason: Union[Literal["manual", "abuse_threshold", "tenant_suspended"], None]
+    primary_address: Union[str, None]
+    created_at: str
+    updated_at: str
+
+
+class IdentityList(TypedDict):
+    data: List[ListIdentitiesItem]
+    next_cursor: Union[str, None]
+
+
+_ListMessagesItem = TypedDict("_ListMessagesItem", {
+    "id": str,
+    "thread_id": str,
+    "direction": Literal["inbound", "outbound"],
+    "status": Literal["received", "quarantined", "released", "queued", "sent", "delivered", "deferred", "bounced", "complained", "rejected", "failed", "uncertain", "suppressed", "canceled"],
+    "from": MessageFrom,
+    "to": List[MessageTo],
+    "cc": List[MessageCc],
+    "delivered_to": Union[str, None],
+    "is_primary_recipient": bool,
+    "subject": Union[str, None],
+    "sent_at": Union[str, None],
+    "received_at": Union[str, None],
+    "kind": Literal["mail", "auto_reply", "bulk", "bounce", "calendar"],
+    "labels": List[str],
+    "in_reply_to": Union[str, None],
+    "flags": List[str],
+})
+
+
+class ListMessagesItem(_ListMessagesItem):
+    pass
+
+
+class MessageList(TypedDict):
+    data: List[ListMessagesItem]
+    next_cursor: Union[str, None]
+
+
+class DomainList(TypedDict):
+    data: List[Domain]
+    next_cursor: Union[str, None]
+
+
+class ListExportsEventsResult(TypedDict):
+    data: List[Any]
+    next_cursor: Union[str, None]
+
+
+class CreateIdentityResult(TypedDict):
+    identity: ListIdentitiesItem
+    event: Union[SendOwnerEventResultEvent, None]
+
+
+class DeleteIdentityResultEvent(TypedDict):
+    # The event's id, which receivers get as `webhook-id`.
+    id: str
+    # The id that its producer gave it, for deduplication. Null: none.
+    event_id: Union[str, None]
+    type: str
+    sequence: int
+
+
+class DeleteIdentityResult(TypedDict):
+    identity: ListIdentitiesItem
+    event: Union[SendOwnerEventResultEvent, None]
+    events: List[DeleteIdentityResultEvent]
+    erasure_request_id: str
+
+
+class PauseIdentityResult(TypedDict):
+    identity: ListIdentitiesItem
+    event: Union[SendOwnerEventResultEvent, None]
+
+
+class ResumeIdentityResult(TypedDict):
+    identity: ListIdentitiesItem
+    event: Union[SendOwnerEventResultEvent, None]
+
+
+class Address(TypedDict):
+    address: IdentityAddress
+    event: Union[SendOwnerEventResultEvent, None]
+
+
+class ActivateAddressResult(TypedDict):
+    address: IdentityAddress
+    event: Union[SendOwnerEventResultEvent, None]
+
+
+class RetireAddressResult(TypedDict):
+    address: IdentityAddress
+    event: Union[SendOwnerEventResultEvent, None]
+
+
+class PromoteAddressResult(TypedDict):
+    address: IdentityAddress
+    event: Union[SendOwnerEventResultEvent, None]
+
+
+class MessageEvent(TypedDict):
+    # The event's id, which receivers get as `webhook-id`.
+    id: str
+    # The id that its producer gave it, for deduplication. Null: none.
+    event_id: Union[str, None]
+    type: str
+    sequence: int
+
+
+class CreateMessageResult(TypedDict):
+    message: ListMessagesItem
+    event: Union[SendOwnerEventResultEvent, None]
+    events: List[MessageEvent]
+
+
+class ReleaseMessageResult(TypedDict):
+    message: ListMessagesItem
+    event: Union[SendOwnerEventResultEvent, None]
+
+
+class TriageMessageResult(TypedDict):
+    message: ListMessagesItem
+    event: Union[SendOwnerEventResultEvent, None]
+
+
+class ReprocessMessageResult(TypedDict):
+    message: ListMessagesItem
+    event: Union[SendOwnerEventResultEvent, None]
+
+
+class AddMessageOutcomeResultEvent(TypedDict):
+    # The event's id, which receivers get as `webhook-id`.
+    id: str
+    # The id that its producer gave it, for deduplication. Null: none.
+    event_id: Union[str, None]
+    type: str
+    sequence: int
+
+
+class AddMessageOutcomeResult(TypedDict):
+    message: ListMessagesItem
+    event: Union[SendOwnerEventResultEvent, None]
+    events: List[AddMessageOutcomeResultEvent]
+
+
+class SuppressionSuppression(TypedDict):
+    address_hint: str
+    reason: Literal["hard_bounce", "complaint", "manual"]
+    source_message_id: Union[str, None]
+    created_at: str
+
+
+class Suppression(TypedDict):
+    suppression: SuppressionSuppression
+    event: Union[SendOwnerEventResultEvent, None]
+
+
+class CreateIdentityEventResult(TypedDict):
+    emitted: bool
+    event: Union[SendOwnerEventResultEvent, None]
+
+
+class CreateDomainResult(TypedDict):
+    domain: Domain
+    event: Union[SendOwnerEventResultEvent, None]
+
+
+class DeleteDomainResult(TypedDict):
+    domain: Domain
+    event: Union[SendOwnerEventResultEvent, None]
+
+
+class CheckDomainResult(TypedDict):
+    domain: Domain
+    event: Union[SendOwnerEventResultEvent, None]
+
+
+class ErasureRequestEvent(TypedDict):
+    # The event's id, which receivers get as `webhook-id`.
+    id: str
+    # The id that its producer gave it, for deduplication. Null: none.
+    event_id: Union[str, None]
+    type: str
+    sequence: int
+
+
+class CreateErasureRequestResult(TypedDict):
+    erasure_request: ErasureRequest
+    event: Union[SendOwnerEventResultEvent, None]
+    events: List[ErasureRequestEvent]
+
+
+class CreateExportResult(TypedDict):
+    export: Export
+    event: Union[SendOwnerEventResultEvent, None]
+
+
+class PolicyInputRetention(TypedDict, total=False):
+    events_days: int
+
+
+class PolicyInputEndpointDefaults(TypedDict, total=False):
+    body: Union[Literal["envelope", "data"], inputs.Enum]
+    svix_headers: bool
+
+
+class PolicyInput(TypedDict, total=False):
+    webhook_text_bytes: int
+    retention: Union[PolicyInputRetention, inputs.Model]
+    # A rate limit for its events. 0: no limit. Null: the service's default.
+    events_per_second: Union[int, None]
+    # A rate limit for its events. 0: no limit. Null: the service's default.
+    event_bytes_per_second: Union[int, None]
+    # The storage quota for the tenant's events and event types. 0: no limit. Null: the service's default.
+    storage_quota_bytes: Union[int, None]
+    # How many endpoints it may have. Null: the service's default. Lowering it deletes none.
+    max_endpoints: Union[int, None]
+    # Whether failed attempts and tests store their request and response. Default: true.
+    keep_answers: bool
+    # Whether the secrets and header values of its endpoints can be read back. Each read is audited.
+    readable_secrets: bool
+    # Whether its new endpoints and changed URLs must pass endpoint verification. Needs a platform or partner key.
+    require_verification: bool
+    # Defaults for the tenant's new endpoints.
+    endpoint_defaults: Union[PolicyInputEndpointDefaults, inputs.Model]
+    # Whether its own endpoints get the service's events, such as `endpoint.failing`. Default: true.
+    endpoint_events: bool
+    # The `max_per_second` of each of its endpoints that has none.
+    endpoint_max_per_second: Union[inputs.Number, None]
+    # `svix`: its endpoints' default timeout is 30 s, 410 is an ordinary failure, `Retry-After` delays only that event, and retries end when an endpoint no longer subscribes. Default: `standard`.
+    delivery_rules: Union[Literal["standard", "svix"], inputs.Enum]
+    # What happens to an event whose type is not registered. Null: the service's default.
+    unknown_types: Union[Literal["refuse", "register"], inputs.Enum, None]
+
+
+class _TenantCreate(TypedDict):
+    slug: inputs.Text
+    name: inputs.Text
+
+
+class TenantCreate(_TenantCreate, total=False):
+    # Your own id of the tenant. It works wherever the tenant's id does, and `/v1` never changes it. A new one must not start or end with white space, nor hold an invisible character.
+    external_id: inputs.Id
+    # The partner that it belongs to. It cannot be changed. Default: the calling key's partner, if any. A platform key names a partner's tenant by its `ten_` id, not by `external_id`.
+    partner_id: inputs.Text
+    # Its id in the Svix that it is imported from. It names the tenant like `external_id`, and never changes.
+    svix_id: inputs.Text
+    # Set by `pmail import svix`, so that the organization's tokens find the tenant. It is never shown.
+    svix_token_digest: inputs.Text
+    # Accept its names although an application that was imported from Svix with another key has them.
+    separate: bool
+    metadata: Union[Mapping[Any, inputs.Text], inputs.Model, None]
+    policy: Union[PolicyInput, inputs.Model]
+
+
+class TenantPut(TypedDict, total=False):
+    name: inputs.Text
+    # Its id in the Svix that it is imported from. It names the tenant like `external_id`, and never changes.
+    svix_id: inputs.Text
+    # Set by `pmail import svix`, so that the organization's tokens find the tenant. It is never shown.
+    svix_token_digest: inputs.Text
+    # Accept its names although an application that was imported from Svix with another key has them.
+    separate: bool
+    metadata: Union[Mapping[Any, inputs.Text], inputs.Model, None]
+    policy: Union[PolicyInput, inputs.Model]
+
+
+class TenantUpdate(TypedDict, total=False):
+    name: inputs.Text
+    # Your own id of the tenant. It works wherever the tenant's id does, and `/v1` never changes it. A new one must not start or end with white space, nor hold an invisible character.
+    external_id: inputs.Id
+    # Its id in the Svix that it is imported from. It names the tenant like `external_id`, and never changes.
+    svix_id: inputs.Text
+    # Set by `pmail import svix`, so that the organization's tokens find the tenant. It is never shown.
+    svix_token_digest: inputs.Text
+    # Accept its names although an application that was imported from Svix with another key has them.
+    separate: bool
+    metadata: Union[Mapping[Any, inputs.Text], inputs.Model, None]
+    policy: Union[PolicyInput, inputs.Model]
+
+
+class PartnerCreate(TypedDict):
+    name: inputs.Text
+
+
+class PartnerUpdate(TypedDict, total=False):
+    name: inputs.Text
+    status: Union[Literal["active", "suspended"], inputs.Enum]
+
+
+class _ApiKeyCreate(TypedDict):
+    name: inputs.Text
+    level: Union[Literal["platform", "partner", "tenant", "identity"], inputs.Enum]
+
+
+class ApiKeyCreate(_ApiKeyCreate, total=False):
+    partner_id: inputs.Text
+    # The tenant's id (`ten_…`), or your own id of it.
+    tenant_id: inputs.Id
+    identity_id: inputs.Text
+    permissions: inputs.Items[Union[Literal["webhooks:read", "webhooks:operate", "webhooks:manage", "events:read", "events:send", "events:write", "tenants:read", "tenants:create", "tenants:manage", "partners:read", "partners:manage", "keys:manage", "erasure:manage", "audit:read", "platform:read", "platform:ops"], inputs.Enum]]
+    # Instead of `permissions`. Not for the level `identity`.
+    role: Union[Literal["viewer", "support", "admin"], inputs.Enum]
+    expires_at: Union[inputs.Time, None]
+
+
+class RotateApiKeyRequest(TypedDict, total=False):
+    overlap_hours: int
+
+
+class _DestinationInputSqs(TypedDict):
+    kind: Union[Literal["sqs"], inputs.Enum]
+    # The queue's URL. That of a FIFO queue ends in `.fifo`.
+    queue_url: inputs.Text
+    # The id of the access key.
+    access_key_id: inputs.Text
+    # The secret of the access key.
+    secret_access_key: inputs.Text
+
+
+class DestinationInputSqs(_DestinationInputSqs, total=False):
+    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` with `endpoint_url`.
+    region: Union[inputs.Text, None]
+    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
+    endpoint_url: Union[inputs.Text, None]
+    # Only for a temporary access key. Deliveries fail once it has expired.
+    session_token: Union[inputs.Text, None]
+
+
+class _DestinationInputSns(TypedDict):
+    kind: Union[Literal["sns"], inputs.Enum]
+    # The topic's ARN. That of a FIFO topic ends in `.fifo`.
+    topic_arn: inputs.Text
+    # The id of the access key.
+    access_key_id: inputs.Text
+    # The secret of the access key.
+    secret_access_key: inputs.Text
+
+
+class DestinationInputSns(_DestinationInputSns, total=False):
+    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` with `endpoint_url`.
+    region: Union[inputs.Text, None]
+    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
+    endpoint_url: Union[inputs.Text, None]
+    # Only for a temporary access key. Deliveries fail once it has expired.
+    session_token: Union[inputs.Text, None]
+
+
+class _DestinationInputEventbridge(TypedDict):
+    kind: Union[Literal["eventbridge"], inputs.Enum]
+    # The id of the access key.
+    access_key_id: inputs.Text
+    # The secret of the access key.
+    secret_access_key: inputs.Text
+
+
+class DestinationInputEventbridge(_DestinationInputEventbridge, total=False):
+    # The name or the ARN of the event bus. Default: `default`.
+    event_bus_name: Union[inputs.Text, None]
+    # The `source` that rules match. Default: `pylota.webhooks`.
+    source: Union[inputs.Text, None]
+    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` with `endpoint_url`.
+    region: Union[inputs.Text, None]
+    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
+    endpoint_url: Union[inputs.Text, None]
+    # Only for a temporary access key. Deliveries fail once it has expired.
+    session_token: Union[inputs.Text, None]
+
+
+class _DestinationInputS3(TypedDict):
+    kind: Union[Literal["s3"], inputs.Enum]
+    # The bucket's name.
+    bucket: inputs.Text
+    # The id of the access key.
+    access_key_id: inputs.Text
+    # The secret of the access key.
+    secret_access_key: inputs.Text
+
+
+class DestinationInputS3(_DestinationInputS3, total=False):
+    # The folder of the objects, such as `webhooks/`. Default: none.
+    prefix: Union[inputs.Text, None]
+    # Whether the bucket is in the path instead of the host name. Default: with `endpoint_url`, or a dot in its name.
+    path_style: Union[bool, None]
+    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` with `endpoint_url`.
+    region: Union[inputs.Text, None]
+    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
+    endpoint_url: Union[inputs.Text, None]
+    # Only for a temporary access key. Deliveries fail once it has expired.
+    session_token: Union[inputs.Text, None]
+
+
+class EndpointCreateTransformation(TypedDict, total=False):
+    code: inputs.Text
+    # In place of `code`: a built-in template.
+    ready: Union[Literal["slack", "teams", "discord"], inputs.Enum]
+
+
+class _LegacySignatureInput(TypedDict):
+    # The header that has the signature.
+    header: inputs.Text
+    # Its value: `sha256={hex}`, `{base64}`, `t={timestamp},v1={hex}`.
+    value: inputs.Text
+    # The old secret as text. Never shown.
+    secret: inputs.Text
+
+
+class LegacySignatureInput(_LegacySignatureInput, total=False):
+    # What the HMAC is of: `{body}` or `{timestamp}.{body}`.
+    signs: inputs.Text
+    algorithm: Union[Literal["sha256", "sha1", "sha512"], inputs.Enum]
+    # A header that has the timestamp alone, where the old system had one.
+    timestamp_header: Union[inputs.Text, None]
+
+
+class AuthInputBasic(TypedDict):
+    type: Union[Literal["basic"], inputs.Enum]
+    username: inputs.Text
+    # Empty where the user name is an API key. Never shown.
+    password: inputs.Text
+
+
+class AuthInputBearer(TypedDict):
+    type: Union[Literal["bearer"], inputs.Enum]
+    # Never shown.
+    token: inputs.Text
+
+
+class _AuthInputOauth2(TypedDict):
+    type: Union[Literal["oauth2"], inputs.Enum]
+    # Checked like the endpoint's URL.
+    token_url: inputs.Text
+    client_id: inputs.Text
+
+
+class AuthInputOauth2(_AuthInputOauth2, total=False):
+    # Never shown. Null: the client certificate of `tls` authenticates the client (RFC 8705).
+    client_secret: Union[inputs.Text, None]
+    # A list, or one text with spaces between them.
+    scopes: Union[inputs.Items[inputs.Text], inputs.Text, None]
+    audience: Union[inputs.Text, None]
+    # Further form fields of the token request, such as `resource`. A list repeats its name. In a change they replace all stored ones, and the value `***` keeps one.
+    extra_params: Union[Mapping[Any, Union[inputs.Text, inputs.Items[inputs.Text]]], inputs.Model, None]
+
+
+class TlsInput(TypedDict, total=False):
+    # PEM: the certificate and its intermediates, in any order. It may hold the key, too. Alone it renews the certificate of the stored key. Null removes both.
+    client_certificate: Union[inputs.Text, None]
+    # PEM, without a passphrase. Never shown.
+    client_key: Union[inputs.Text, None]
+    # PEM: the authorities to trust instead of the public ones, or the receiver's self-signed certificate.
+    ca: Union[inputs.Text, None]
+
+
+class _EndpointCreate(TypedDict):
+    # `*` alone, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later.
+    events: inputs.Items[inputs.Text]
+
+
+class EndpointCreate(_EndpointCreate, total=False):
+    # Required, unless a `destination` is given.
+    url: inputs.Text
+    # In place of `url`: a queue, a topic, an event bus or a bucket. Its credentials are never shown.
+    destination: Union[DestinationInputSqs, inputs.Model, DestinationInputSns, DestinationInputEventbridge, DestinationInputS3, None]
+    # Events become messages in this chat service. Its code and its rate limit are saved with the endpoint, unless `transformation` or `max_per_second` is given.
+    integration: Union[Literal["slack", "teams", "discord"], inputs.Enum, None]
+    # The endpoint's code from its first event on. It is never sent an envelope.
+    transformation: Union[EndpointCreateTransformation, inputs.Model, None]
+    # A secret that the receiver has already: `whsec_` and 24 to 75 bytes in base64. Without it one is generated.
+    secret: inputs.Text
+    # Your own id of the endpoint, unique among the endpoints of its scope. Null removes it.
+    external_id: Union[inputs.Id, None]
+    # Your own notes, never sent to the receiver. It replaces all of them; null and `{}` remove them.
+    metadata: Union[Mapping[Any, inputs.Text], inputs.Model, None]
+    # Its id in the Svix that it is imported from. It names the endpoint as `external_id` does, and never changes.
+    svix_id: Union[inputs.Text, None]
+    # False creates it disabled. Default: true.
+    enabled: bool
+    # The `version` that Svix's API shows. It has no effect.
+    svix_version: int
+    identity_ids: Union[inputs.Items[inputs.Text], None]
+    # Only events with one of these channels are sent. Null: events with any channel or none.
+    channels: Union[inputs.Items[inputs.Id], None]
+    # Only events whose `data` passes it are sent: `{ "amount": { "$gte": 100 } }`. Null and `{}`: all.
+    filter: Union[Mapping[Any, Any], inputs.Model, None]
+    description: Union[inputs.Text, None]
+    # Requests a second, over all instances. It may be a fraction: 0.5 is 30 a minute.
+    max_per_second: Union[inputs.Number, None]
+    # `owner`: an owner's next event is sent when the previous one has ended. Other owners are not blocked.
+    ordering: Union[Literal["owner"], inputs.Enum, None]
+    # With `ordering`. `stop`: a dead or missed event stops its owner until it is sent again or skipped. Otherwise the next one is sent.
+    on_dead: Union[Literal["continue", "stop"], inputs.Enum, None]
+    # Seconds from each failed attempt to the next, at most 14 days in all. `[]`: one attempt. Null: the service's schedule. A change applies from each delivery's next failure on.
+    retry_schedule: Union[inputs.Items[int], None]
+    # How long the receiver has to respond. Null: 15, or 30 if the tenant's `delivery_rules` are `svix`.
+    timeout_seconds: Union[int, None]
+    # Statuses that count as delivered in addition to 2xx: any 3xx or 4xx except 401, 407, 408, 410 and 429. A redirect is never followed.
+    success_statuses: Union[inputs.Items[int], None]
+    # Whether waiting retries are sent early when the endpoint succeeds again after an outage. They use up no scheduled attempt. Default: true.
+    catch_up: bool
+    # `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another.
+    body: Union[Literal["envelope", "data"], inputs.Enum]
+    # Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another.
+    svix_headers: bool
+    # The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each change of the URL. The default is false, unless the tenant's policy has `require_verification`.
+    require_verification: bool
+    # Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false.
+    delivery_control: bool
+    headers: Union[Mapping[Any, inputs.Text], inputs.Model, None]
+    signature_versions: inputs.Items[Union[Literal["v1", "v1a", "v2a"], inputs.Enum]]
+    # A second signature, in your previous system's format, until all receivers verify `webhook-signature`.
+    legacy_signature: Union[LegacySignatureInput, inputs.Model, None]
+    # Credentials for the `Authorization` header. `user:password@` in `url` becomes `basic`.
+    auth: Union[AuthInputBasic, inputs.Model, AuthInputBearer, AuthInputOauth2, None]
+    # Mutual TLS and private authorities. A field that is left out stays, and null removes it, or all of them. When `url` moves to another origin, the key must be given again.
+    tls: Union[TlsInput, inputs.Model, None]
+
+
+class _EndpointUpdateDestinationSqs(TypedDict):
+    kind: Union[Literal["sqs"], inputs.Enum]
+
+
+class EndpointUpdateDestinationSqs(_EndpointUpdateDestinationSqs, total=False):
+    # The queue's URL. That of a FIFO queue ends in `.fifo`.
+    queue_url: inputs.Text
+    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` with `endpoint_url`.
+    region: Union[inputs.Text, None]
+    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
+    endpoint_url: Union[inputs.Text, None]
+    # The id of the access key.
+    access_key_id: inputs.Text
+    # The secret of the access key.
+    secret_access_key: inputs.Text
+    # Only for a temporary access key. Deliveries fail once it has expired.
+    session_token: Union[inputs.Text, None]
+
+
+class _EndpointUpdateDestinationSns(TypedDict):
+    kind: Union[Literal["sns"], inputs.Enum]
+
+
+class EndpointUpdateDestinationSns(_EndpointUpdateDestinationSns, total=False):
+    # The topic's ARN. That of a FIFO topic ends in `.fifo`.
+    topic_arn: inputs.Text
+    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` with `endpoint_url`.
+    region: Union[inputs.Text, None]
+    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
+    endpoint_url: Union[inputs.Text, None]
+    # The id of the access key.
+    access_key_id: inputs.Text
+    # The secret of the access key.
+    secret_access_key: inputs.Text
+    # Only for a temporary access key. Deliveries fail once it has expired.
+    session_token: Union[inputs.Text, None]
+
+
+class _EndpointUpdateDestinationEventbridge(TypedDict):
+    kind: Union[Literal["eventbridge"], inputs.Enum]
+
+
+class EndpointUpdateDestinationEventbridge(_EndpointUpdateDestinationEventbridge, total=False):
+    # The name or the ARN of the event bus. Default: `default`.
+    event_bus_name: Union[inputs.Text, None]
+    # The `source` that rules match. Default: `pylota.webhooks`.
+    source: Union[inputs.Text, None]
+    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` with `endpoint_url`.
+    region: Union[inputs.Text, None]
+    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
+    endpoint_url: Union[inputs.Text, None]
+    # The id of the access key.
+    access_key_id: inputs.Text
+    # The secret of the access key.
+    secret_access_key: inputs.Text
+    # Only for a temporary access key. Deliveries fail once it has expired.
+    session_token: Union[inputs.Text, None]
+
+
+class _EndpointUpdateDestinationS3(TypedDict):
+    kind: Union[Literal["s3"], inputs.Enum]
+
+
+class EndpointUpdateDestinationS3(_EndpointUpdateDestinationS3, total=False):
+    # The bucket's name.
+    bucket: inputs.Text
+    # The folder of the objects, such as `webhooks/`. Default: none.
+    prefix: Union[inputs.Text, None]
+    # Whether the bucket is in the path instead of the host name. Default: with `endpoint_url`, or a dot in its name.
+    path_style: Union[bool, None]
+    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` with `endpoint_url`.
+    region: Union[inputs.Text, None]
+    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
+    endpoint_url: Union[inputs.Text, None]
+    # The id of the access key.
+    access_key_id: inputs.Text
+    # The secret of the access key.
+    secret_access_key: inputs.Text
+    # Only for a temporary access key. Deliveries fail once it has expired.
+    session_token: Union[inputs.Text, None]
+
+
+class _EndpointUpdateAuthBasic(TypedDict):
+    type: Union[Literal["basic"], inputs.Enum]
+
+
+class EndpointUpdateAuthBasic(_EndpointUpdateAuthBasic, total=False):
+    username: inputs.Text
+    # Empty where the user name is an API key. Never shown.
+    password: inputs.Text
+
+
+class _EndpointUpdateAuthBearer(TypedDict):
+    type: Union[Literal["bearer"], inputs.Enum]
+
+
+class EndpointUpdateAuthBearer(_EndpointUpdateAuthBearer, total=False):
+    # Never shown.
+    token: inputs.Text
+
+
+class _EndpointUpdateAuthOauth2(TypedDict):
+    type: Union[Literal["oauth2"], inputs.Enum]
+
+
+class EndpointUpdateAuthOauth2(_EndpointUpdateAuthOauth2, total=False):
+    # Checked like the endpoint's URL.
+    token_url: inputs.Text
+    client_id: inputs.Text
+    # Never shown. Null: the client certificate of `tls` authenticates the client (RFC 8705).
+    client_secret: Union[inputs.Text, None]
+    # A list, or one text with spaces between them.
+    scopes: Union[inputs.Items[inputs.Text], inputs.Text, None]
+    audience: Union[inputs.Text, None]
+    # Further form fields of the token request, such as `resource`. A list repeats its name. In a change they replace all stored ones, and the value `***` keeps one.
+    extra_params: Union[Mapping[Any, Union[inputs.Text, inputs.Items[inputs.Text]]], inputs.Model, None]
+
+
+class EndpointUpdate(TypedDict, total=False):
+    url: inputs.Text
+    # With the same `kind`: null changes nothing. A field that is left out stays, and null restores its default. The credentials are replaced together, and must be given again when the destination moves to another host.
+    destination: Union[EndpointUpdateDestinationSqs, inputs.Model, EndpointUpdateDestinationSns, EndpointUpdateDestinationEventbridge, EndpointUpdateDestinationS3, None]
+    # `*` alone, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later.
+    events: inputs.Items[inputs.Text]
+    # Your own id of the endpoint, unique among the endpoints of its scope. Null removes it.
+    external_id: Union[inputs.Id, None]
+    # Your own notes, never sent to the receiver. It replaces all of them; null and `{}` remove them.
+    metadata: Union[Mapping[Any, inputs.Text], inputs.Model, None]
+    # The `version` that Svix's API shows. It has no effect.
+    svix_version: int
+    identity_ids: Union[inputs.Items[inputs.Text], None]
+    # Only events with one of these channels are sent. Null: events with any channel or none.
+    channels: Union[inputs.Items[inputs.Id], None]
+    # Only events whose `data` passes it are sent: `{ "amount": { "$gte": 100 } }`. Null and `{}`: all.
+    filter: Union[Mapping[Any, Any], inputs.Model, None]
+    description: Union[inputs.Text, None]
+    # Requests a second, over all instances. It may be a fraction: 0.5 is 30 a minute.
+    max_per_second: Union[inputs.Number, None]
+    # `owner`: an owner's next event is sent when the previous one has ended. Other owners are not blocked.
+    ordering: Union[Literal["owner"], inputs.Enum, None]
+    # With `ordering`. `stop`: a dead or missed event stops its owner until it is sent again or skipped. Otherwise the next one is sent.
+    on_dead: Union[Literal["continue", "stop"], inputs.Enum, None]
+    # Seconds from each failed attempt to the next, at most 14 days in all. `[]`: one attempt. Null: the service's schedule. A change applies from each delivery's next failure on.
+    retry_schedule: Union[inputs.Items[int], None]
+    # How long the receiver has to respond. Null: 15, or 30 if the tenant's `delivery_rules` are `svix`.
+    timeout_seconds: Union[int, None]
+    # Statuses that count as delivered in addition to 2xx: any 3xx or 4xx except 401, 407, 408, 410 and 429. A redirect is never followed.
+    success_statuses: Union[inputs.Items[int], None]
+    # Whether waiting retries are sent early when the endpoint succeeds again after an outage. They use up no scheduled attempt. Default: true.
+    catch_up: bool
+    # `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another.
+    body: Union[Literal["envelope", "data"], inputs.Enum]
+    # Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another.
+    svix_headers: bool
+    # The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each change of the URL. The default is false, unless the tenant's policy has `require_verification`.
+    require_verification: bool
+    # Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false.
+    delivery_control: bool
+    enabled: bool
+    # A paused endpoint gets nothing, loses nothing and uses up no attempts. `false` also ends the wait that its receiver asked for (`throttled_until`).
+    paused: bool
+    headers: Union[Mapping[Any, inputs.Text], inputs.Model, None]
+    # Sets these headers, or removes those that are null. The others stay.
+    header_changes: Union[Mapping[Any, Union[inputs.Text, None]], inputs.Model]
+    signature_versions: inputs.Items[Union[Literal["v1", "v1a", "v2a"], inputs.Enum]]
+    # A second signature, in your previous system's format, until all receivers verify `webhook-signature`.
+    legacy_signature: Union[LegacySignatureInput, inputs.Model, None]
+    # With the same `type`, a field that is left out stays. Null removes the credentials. When `url` or `token_url` moves to another origin, the secret must be given again.
+    auth: Union[EndpointUpdateAuthBasic, inputs.Model, EndpointUpdateAuthBearer, EndpointUpdateAuthOauth2, None]
+    # Mutual TLS and private authorities. A field that is left out stays, and null removes it, or all of them. When `url` moves to another origin, the key must be given again.
+    tls: Union[TlsInput, inputs.Model, None]
+
+
+class RotateEndpointSecretRequest(TypedDict, total=False):
+    overlap_hours: int
+    # A secret that the receiver has already: `whsec_` and 24 to 75 bytes in base64. Without it one is generated.
+    secret: inputs.Text
+
+
+class ReplayEventsRequestWithEventIds(TypedDict):
+    event_ids: inputs.Items[inputs.Id]
+
+
+class _ReplayEventsRequestWithSince(TypedDict):
+    # From this time on. A date alone means 00:00 UTC.
+    since: inputs.Time
+    # Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day.
+    until: inputs.Time
+
+
+class ReplayEventsRequestWithSince(_ReplayEventsRequestWithSince, total=False):
+    status: Union[Literal["succeeded", "failed", "dead", "skipped"], inputs.Enum]
+
+
+class CancelDeliveriesRequest(TypedDict, total=False):
+    # Names and wildcards. An unknown one is refused. Absent: all.
+    types: inputs.Items[inputs.Text]
+    # From this time on. A date alone means 00:00 UTC.
+    since: inputs.Time
+    # Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day.
+    until: inputs.Time
+    # Only counts, and changes nothing.
+    dry_run: bool
+    # How many deliveries a dry run examines. Absent: all.
+    count_limit: int
+
+
+class TestEndpointRequest(TypedDict, total=False):
+    # Sends this type's registered example, or `{}` if it has none. Absent: a `webhook.test`.
+    type: inputs.Text
+
+
+class ResendEventsRequest(TypedDict, total=False):
+    # Names and wildcards. An unknown one is refused. Absent: all.
+    types: inputs.Items[inputs.Text]
+    # From this time on. A date alone means 00:00 UTC.
+    since: inputs.Time
+    # Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day.
+    until: inputs.Time
+    # Only counts, and changes nothing.
+    dry_run: bool
+    # Default: `undelivered` (pending, `retrying` and `failed`), or `all` with `event_ids`. `failed` is `dead` (no retry is left) and `missed` (the endpoint was disabled).
+    status: Union[Literal["undelivered", "retrying", "failed", "dead", "missed", "all", "delivered", "skipped", "cancelled"], inputs.Enum]
+    event_ids: inputs.Items[inputs.Id]
+    # How many deliveries of each status are examined for the counts. It does not limit what is sent.
+    count_limit: int
+
+
+class RecoveryCreate(TypedDict, total=False):
+    # `missed`: the endpoint was disabled. `dead`: the last attempt failed. `failing`: it waits for its next attempt, and is tried now. Default: all three.
+    what: inputs.Items[Union[Literal["missed", "dead", "failing"], inputs.Enum]]
+    # Names and wildcards. An unknown one is refused. Absent: all.
+    types: inputs.Items[inputs.Text]
+    # From this time on. A date alone means 00:00 UTC.
+    since: inputs.Time
+    # Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day. Absent: up to now.
+    until: inputs.Time
+    # Responds with 200 and the count, and changes nothing.
+    dry_run: bool
+
+
+class RecoveryUpdate(TypedDict):
+    state: Union[Literal["paused", "running", "cancelled"], inputs.Enum]
+
+
+class SkipEventRequest(TypedDict):
+    event_id: inputs.Id
+
+
+class TransformationInput(TypedDict, total=False):
+    # A JavaScript module, such as `export default (event) => ({ body, headers })`. Its result may also have `contentType`, and `cancel: true` to skip the event.
+    code: inputs.Text
+    # In place of `code`: a built-in template.
+    ready: Union[Literal["slack", "teams", "discord"], inputs.Enum]
+    # In place of `code`: that of this version.
+    version: int
+
+
+class _EventCreate(TypedDict):
+    type: inputs.Text
+    # What the type's schema accepts. Sent on exactly as written.
+    data: Any
+
+
+class EventCreate(_EventCreate, total=False):
+    # Your own id, for deduplication. If this owner has it already, nothing is appended and the first event is returned. Receivers do not see it.
+    event_id: inputs.Id
+    # Names such as `project_7`. An endpoint with `channels` gets the event only if they have one in common. They are not part of the envelope.
+    channels: Union[inputs.Items[inputs.Id], None]
+    # The tenant: its id (`ten_…`) or your own id of it. An unknown one is created, if the key may create tenants and the id has no white space at an end and no invisible character. A tenant's own key can leave it out.
+    tenant: inputs.Id
+    # What the event happened to, such as an order. Its events are numbered. Without it there is no order.
+    owner: inputs.Id
+
+
+class _SendEventsRequest(TypedDict):
+    events: inputs.Items[Union[EventCreate, inputs.Model]]
+
+
+class SendEventsRequest(_SendEventsRequest, total=False):
+    # After a refused event, later ones of its owner are refused as `held_back`. So each owner's events are accepted only in their order.
+    in_order: bool
+
+
+class EraseOwnerPayloadsRequest(TypedDict):
+    # The owner, exactly as its events name it.
+    owner_id: inputs.Id
+
+
+class EventTypePut(TypedDict, total=False):
+    # A JSON Schema of the data. Absent or `{}`: any data is accepted.
+    schema: Union[Mapping[Any, Any], inputs.Model, bool]
+    # Must satisfy the schema. Null: none.
+    example: Any
+    description: inputs.Text
+    # Lists leave it out, and no endpoint newly subscribes to it. Its events are still accepted.
+    archived: bool
+    # The console and the portal mark it as deprecated. Nothing else changes.
+    deprecated: bool
+    # The name of a group of types, shown on its page.
+    group: Union[inputs.Text, None]
+    # If there are any, only customers with one of them are shown the type. Deliveries do not change.
+    feature_flags: inputs.Items[inputs.Text]
+    # JSON Schemas by version, of any draft. They are shown, and no event is checked against them.
+    schemas: Union[Mapping[Any, Any], inputs.Model, None]
+
+
+class EventTypeUpdate(TypedDict, total=False):
+    # A JSON Schema of the data. Absent or `{}`: any data is accepted.
+    schema: Union[Mapping[Any, Any], inputs.Model, bool]
+    # Must satisfy the schema. Null: none.
+    example: Any
+    description: inputs.Text
+    # Lists leave it out, and no endpoint newly subscribes to it. Its events are still accepted.
+    archived: bool
+    # The console and the portal mark it as deprecated. Nothing else changes.
+    deprecated: bool
+    # The name of a group of types, shown on its page.
+    group: Union[inputs.Text, None]
+    # If there are any, only customers with one of them are shown the type. Deliveries do not change.
+    feature_flags: inputs.Items[inputs.Text]
+    # JSON Schemas by version, of any draft. They are shown, and no event is checked against them.
+    schemas: Union[Mapping[Any, Any], inputs.Model, None]
+
+
+class _OwnerEventCreate(TypedDict):
+    type: inputs.Text
+    # What the type's schema accepts. Sent on exactly as written.
+    data: Any
+
+
+class OwnerEventCreate(_OwnerEventCreate, total=False):
+    # Your own id, for deduplication. If this owner has it already, nothing is appended and the first event is returned. Receivers do not see it.
+    event_id: inputs.Id
+    # Names such as `project_7`. An endpoint with `channels` gets the event only if they have one in common. They are not part of the envelope.
+    channels: Union[inputs.Items[inputs.Id], None]
+
+
+class SendOwnerEventsRequest(TypedDict):
+    events: inputs.Items[Union[OwnerEventCreate, inputs.Model]]
+
+
+class ReportOutboxRequestRefusedEvent(TypedDict):
+    id: inputs.Text
+    tenant: inputs.Id
+    owner: Union[inputs.Id, None]
+    type: inputs.Text
+    since: inputs.Time
+    code: inputs.Text
+    message: inputs.Text
+    fix: inputs.Text
+
+
+class ReportOutboxRequestRefused(TypedDict):
+    count: int
+    # The first of them.
+    events: inputs.Items[Union[ReportOutboxRequestRefusedEvent, inputs.Model]]
+
+
+class _ReportOutboxRequest(TypedDict):
+    # Committed events that are still to be sent.
+    waiting: int
+    oldest_at: Union[inputs.Time, None]
+    refused: Union[ReportOutboxRequestRefused, inputs.Model]
+    # Why the outbox has stopped, such as `connection_refused` or `not_installed`.
+    fault: Union[inputs.Text, None]
+
+
+class ReportOutboxRequest(_ReportOutboxRequest, total=False):
+    # The version of the outbox SQL in the database, if the relay knows it.
+    sql_version: int
+
+
+class SendPlatformEventRequestData(TypedDict):
+    invitation_id: inputs.Text
+    email_hint: inputs.Text
+    role: inputs.Text
+
+
+class _SendPlatformEventRequestMemberInvited(TypedDict):
+    type: Union[Literal["member.invited"], inputs.Enum]
+    data: Union[SendPlatformEventRequestData, inputs.Model]
+
+
+class SendPlatformEventRequestMemberInvited(_SendPlatformEventRequestMemberInvited, total=False):
+    event_id: inputs.Id
+
+
+class SendPlatformEventRequestMemberJoinedData(TypedDict):
+    user_id: inputs.Text
+    role: inputs.Text
+
+
+class _SendPlatformEventRequestMemberJoined(TypedDict):
+    type: Union[Literal["member.joined"], inputs.Enum]
+    data: Union[SendPlatformEventRequestMemberJoinedData, inputs.Model]
+
+
+class SendPlatformEventRequestMemberJoined(_SendPlatformEventRequestMemberJoined, total=False):
+    event_id: inputs.Id
+
+
+_SendPlatformEventRequestMemberRoleChangedData = TypedDict("_SendPlatformEventRequestMemberRoleChangedData", {
+    "user_id": inputs.Text,
+    "from": inputs.Text,
+    "to": inputs.Text,
+})
+
+
+class SendPlatformEventRequestMemberRoleChangedData(_SendPlatformEventRequestMemberRoleChangedData):
+    pass
+
+
+class _SendPlatformEventRequestMemberRoleChanged(TypedDict):
+    type: Union[Literal["member.role_changed"], inputs.Enum]
+    data: Union[SendPlatformEventRequestMemberRoleChangedData, inputs.Model]
+
+
+class SendPlatformEventRequestMemberRoleChanged(_SendPlatformEventRequestMemberRoleChanged, total=False):
+    event_id: inputs.Id
+
+
+class SendPlatformEventRequestMemberRemovedData(TypedDict):
+    user_id: inputs.Text
+
+
+class _SendPlatformEventRequestMemberRemoved(TypedDict):
+    type: Union[Literal["member.removed"], inputs.Enum]
+    data: Union[SendPlatformEventRequestMemberRemovedData, inputs.Model]
+
+
+class SendPlatformEventRequestMemberRemoved(_SendPlatformEventRequestMemberRemoved, total=False):
+    event_id: inputs.Id
+
+
+class SendPlatformEventRequestBillingPlanChangedData(TypedDict):
+    from_plan: inputs.Text
+    to_plan: inputs.Text
+    reason: inputs.Text
+
+
+class _SendPlatformEventRequestBillingPlanChanged(TypedDict):
+    type: Union[Literal["billing.plan_changed"], inputs.Enum]
+    data: Union[SendPlatformEventRequestBillingPlanChangedData, inputs.Model]
+
+
+class SendPlatformEventRequestBillingPlanChanged(_SendPlatformEventRequestBillingPlanChanged, total=False):
+    event_id: inputs.Id
+
+
+class SendPlatformEventRequestBillingPaymentFailedData(TypedDict):
+    grace_until: inputs.Time
+
+
+class _SendPlatformEventRequestBillingPaymentFailed(TypedDict):
+    type: Union[Literal["billing.payment_failed"], inputs.Enum]
+    data: Union[SendPlatformEventRequestBillingPaymentFailedData, inputs.Model]
+
+
+class SendPlatformEventRequestBillingPaymentFailed(_SendPlatformEventRequestBillingPaymentFailed, total=False):
+    event_id: inputs.Id
+
+
+class SendPlatformEventRequestBillingLimitReachedData(TypedDict):
+    feature: inputs.Text
+    granted: inputs.Number
+    resets_at: Union[inputs.Time, None]
+
+
+class _SendPlatformEventRequestBillingLimitReached(TypedDict):
+    type: Union[Literal["billing.limit_reached"], inputs.Enum]
+    data: Union[SendPlatformEventRequestBillingLimitReachedData, inputs.Model]
+
+
+class SendPlatformEventRequestBillingLimitReached(_SendPlatformEventRequestBillingLimitReached, total=False):
+    event_id: inputs.Id
+
+
+class PortalLinkCreateActor(TypedDict, total=False):
+    id: Union[inputs.Text, int, None]
+    name: Union[inputs.Text, None]
+    email: Union[inputs.Text, None]
+
+
+class _PortalLinkCreate(TypedDict):
+    # `operate` resends, tests and pauses, but changes no setting.
+    mode: Union[Literal["read", "operate", "manage"], inputs.Enum]
+
+
+class PortalLinkCreate(_PortalLinkCreate, total=False):
+    expires_in_minutes: int
+    # Your user who opens the link, for the audit log: an id, an e-mail address, or an object.
+    actor: Union[inputs.Text, int, PortalLinkCreateActor, inputs.Model, None]
+
+
+class AlertRecipientCreate(TypedDict):
+    # Each is an address, `Name <address>`, or a pasted list of them.
+    addresses: inputs.Items[inputs.Text]
+
+
+class _BrandingPut(TypedDict):
+    # Your application's name, as your customers know it.
+    name: inputs.Text
+
+
+class BrandingPut(_BrandingPut, total=False):
+    logo: Union[inputs.Text, None]
+    # The colour of buttons and links. It is darkened or lightened where contrast requires it.
+    color: Union[inputs.Text, None]
+    # Where “Back to …” leads.
+    back_url: Union[inputs.Text, None]
+    # Your support contact, shown to customers.
+    support: Union[inputs.Text, None]
+    # The origins that may embed the portal in an iframe: `https://app.example.com`.
+    embed_origins: inputs.Items[inputs.Text]
+
+
+class PortalOptionsPut(TypedDict, total=False):
+    # What customers cannot use or change. Endpoints keep their settings.
+    disabled_features: inputs.Items[Union[Literal["resend", "export", "email_alerts", "filters", "transformations", "authentication", "headers", "delivery_settings", "request_format"], inputs.Enum]]
+    # The destination kinds that customers cannot add. Existing endpoints keep working.
+    disabled_kinds: inputs.Items[Union[Literal["webhook", "slack", "teams", "discord", "sqs", "sns", "eventbridge", "s3"], inputs.Enum]]
+
+
+class RunDoctorRequestDeep(TypedDict, total=False):
+    # From this time on. A date alone means 00:00 UTC.
+    since: inputs.Time
+    # Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day.
+    until: inputs.Time
+    cursor: inputs.Text
+    # Count dropped deliveries, and repair nothing.
+    dry_run: bool
+
+
+class RunDoctorRequest(TypedDict, total=False):
+    # Checks to leave out.
+    skip: inputs.Items[Union[Literal["dns", "endpoints", "smtp", "concurrency"], inputs.Enum]]
+    # In place of the other checks, find and repair the dropped deliveries of a page of events.
+    deep: Union[RunDoctorRequestDeep, inputs.Model]
+
+
+class _NotificationPreferencePut(TypedDict):
+    kind: Union[Literal["new_mail"], inputs.Enum]
+    mode: Union[Literal["off", "on"], inputs.Enum]
+
+
+class NotificationPreferencePut(_NotificationPreferencePut, total=False):
+    filter: Union[Literal["all", "needs_reply"], inputs.Enum]
+
+
+class _IdentityCreate(TypedDict):
+    display_name: inputs.Text
+
+
+class IdentityCreate(_IdentityCreate, total=False):
+    description: Union[inputs.Text, None]
+    external_id: Union[inputs.Id, None]
+    # Its first address, active and primary from the start.
+    address: inputs.Text
+
+
+class IdentityUpdate(TypedDict, total=False):
+    display_name: inputs.Text
+    description: Union[inputs.Text, None]
+    external_id: Union[inputs.Id, None]
+
+
+class PauseIdentityRequest(TypedDict, total=False):
+    reason: Union[Literal["manual", "abuse_threshold", "tenant_suspended"], inputs.Enum]
+    metrics: Union[Mapping[Any, inputs.Number], inputs.Model]
+
+
+class AddressCreate(TypedDict):
+    address: inputs.Text
+
+
+class PromoteAddressRequest(TypedDict, total=False):
+    # How long the previous primary address keeps receiving mail.
+    retire_after_days: int
+
+
+class _MessageCreateFrom(TypedDict):
+    address: inputs.Text
+
+
+class MessageCreateFrom(_MessageCreateFrom, total=False):
+    name: Union[inputs.Text, None]
+
+
+class _MessageCreateTo(TypedDict):
+    address: inputs.Text
+
+
+class MessageCreateTo(_MessageCreateTo, total=False):
+    name: Union[inputs.Text, None]
+
+
+class _MessageCreateCc(TypedDict):
+    address: inputs.Text
+
+
+class MessageCreateCc(_MessageCreateCc, total=False):
+    name: Union[inputs.Text, None]
+
+
+class _MessageCreateAttachment(TypedDict):
+    content_type: inputs.Text
+    size: int
+
+
+class MessageCreateAttachment(_MessageCreateAttachment, total=False):
+    filename: Union[inputs.Text, None]
+
+
+class MessageCreateTrust(TypedDict):
+    verdict: Union[Literal["trusted", "unknown", "suspicious", "malicious"], inputs.Enum]
+    spf: Union[Literal["pass", "fail", "softfail", "neutral", "none", "temperror", "permerror"], inputs.Enum]
+    dkim: Union[Literal["pass", "fail", "softfail", "neutral", "none", "temperror", "permerror"], inputs.Enum]
+    dmarc: Union[Literal["pass", "fail", "softfail", "neutral", "none", "temperror", "permerror"], inputs.Enum]
+
+
+class _MessageCreateVerification(TypedDict):
+    kind: Union[Literal["code", "link"], inputs.Enum]
+
+
+class MessageCreateVerification(_MessageCreateVerification, total=False):
+    sender_domain: inputs.Text
+
+
+_MessageCreate = TypedDict("_MessageCreate", {
+    "from": Union[MessageCreateFrom, inputs.Model],
+})
+
+
+_MessageCreate2 = TypedDict("_MessageCreate2", {
+    "direction": Union[Literal["inbound", "outbound"], inputs.Enum],
+    "to": inputs.Items[Union[MessageCreateTo, inputs.Model]],
+    "cc": inputs.Items[Union[MessageCreateCc, inputs.Model]],
+    "bcc": inputs.Items[inputs.Text],
+    "delivered_to": inputs.Text,
+    "subject": Union[inputs.Text, None],
+    "text": inputs.Text,
+    "html": inputs.Text,
+    "sent_at": inputs.Time,
+    "message_id": Union[inputs.Text, None],
+    "in_reply_to": Union[inputs.Text, None],
+    "references": inputs.Items[inputs.Text],
+    "thread_id": inputs.Text,
+    "kind": Union[Literal["mail", "auto_reply", "bulk", "bounce", "calendar"], inputs.Enum],
+    "labels": inputs.Items[inputs.Text],
+    "flags": inputs.Items[inputs.Text],
+    "attachments": inputs.Items[Union[MessageCreateAttachment, inputs.Model]],
+    "trust": Union[MessageCreateTrust, inputs.Model],
+    "quarantine_reason": Union[Literal["spam", "malware", "dmarc_failed", "untrusted_sender", "policy", "trust_verdict"], inputs.Enum],
+    "verification": Union[MessageCreateVerification, inputs.Model],
+}, total=False)
+
+
+class MessageCreate(_MessageCreate, _MessageCreate2):
+    pass
+
+
+class ReleaseMessageRequest(TypedDict, total=False):
+    reason: Union[inputs.Text, None]
+    # The user who released it; without one it is the calling key.
+    user_id: inputs.Text
+
+
+class TriageMessageRequest(TypedDict):
+    needs_reply: bool
+    priority: Union[Literal["low", "normal", "high"], inputs.Enum]
+    category: Union[inputs.Text, None]
+
+
+class _AddMessageOutcomeRequestSent(TypedDict):
+    outcome: Union[Literal["sent"], inputs.Enum]
+    provider: inputs.Text
+
+
+class AddMessageOutcomeRequestSent(_AddMessageOutcomeRequestSent, total=False):
+    provider_message_id: Union[inputs.Text, None]
+    sent_via_fallback: bool
+
+
+class _AddMessageOutcomeRequestDelivered(TypedDict):
+    outcome: Union[Literal["delivered"], inputs.Enum]
+    recipient: inputs.Text
+
+
+class AddMessageOutcomeRequestDelivered(_AddMessageOutcomeRequestDelivered, total=False):
+    smtp_code: Union[int, None]
+
+
+class _AddMessageOutcomeRequestDeferred(TypedDict):
+    outcome: Union[Literal["deferred"], inputs.Enum]
+    recipient: inputs.Text
+
+
+class AddMessageOutcomeRequestDeferred(_AddMessageOutcomeRequestDeferred, total=False):
+    smtp_code: Union[int, None]
+    smtp_response: Union[inputs.Text, None]
+
+
+class _AddMessageOutcomeRequestBounced(TypedDict):
+    outcome: Union[Literal["bounced"], inputs.Enum]
+    recipient: inputs.Text
+    bounce_type: Union[Literal["hard", "soft"], inputs.Enum]
+
+
+class AddMessageOutcomeRequestBounced(_AddMessageOutcomeRequestBounced, total=False):
+    smtp_code: Union[int, None]
+    smtp_response: Union[inputs.Text, None]
+
+
+class AddMessageOutcomeRequestComplained(TypedDict):
+    outcome: Union[Literal["complained"], inputs.Enum]
+    recipient: inputs.Text
+
+
+class _AddMessageOutcomeRequestRejected(TypedDict):
+    outcome: Union[Literal["rejected"], inputs.Enum]
+    reason: inputs.Text
+
+
+class AddMessageOutcomeRequestRejected(_AddMessageOutcomeRequestRejected, total=False):
+    detail: Union[inputs.Text, None]
+
+
+class AddMessageOutcomeRequestFailed(TypedDict):
+    outcome: Union[Literal["failed"], inputs.Enum]
+    reason: inputs.Text
+
+
+class _AddMessageOutcomeRequestUncertain(TypedDict):
+    outcome: Union[Literal["uncertain"], inputs.Enum]
+    reason: inputs.Text
+
+
+class AddMessageOutcomeRequestUncertain(_AddMessageOutcomeRequestUncertain, total=False):
+    fix: inputs.Text
+
+
+class AddMessageOutcomeRequestReconciled(TypedDict):
+    outcome: Union[Literal["reconciled"], inputs.Enum]
+    status: Union[Literal["sent", "failed"], inputs.Enum]
+
+
+class AddMessageOutcomeRequestSuppressed(TypedDict):
+    outcome: Union[Literal["suppressed"], inputs.Enum]
+    recipients: inputs.Items[inputs.Text]
+
+
+class AddMessageOutcomeRequestCanceled(TypedDict):
+    outcome: Union[Literal["canceled"], inputs.Enum]
+
+
+class _SuppressionCreate(TypedDict):
+    address: inputs.Text
+
+
+class SuppressionCreate(_SuppressionCreate, total=False):
+    reason: Union[Literal["hard_bounce", "complaint", "manual"], inputs.Enum]
+    source_message_id: Union[inputs.Text, None]
+
+
+class CreateIdentityEventRequestData(TypedDict):
+    identity_id: inputs.Text
+    kid: inputs.Text
+
+
+class _CreateIdentityEventRequestIdentityKeyCreated(TypedDict):
+    type: Union[Literal["identity.key_created"], inputs.Enum]
+    data: Union[CreateIdentityEventRequestData, inputs.Model]
+
+
+class CreateIdentityEventRequestIdentityKeyCreated(_CreateIdentityEventRequestIdentityKeyCreated, total=False):
+    event_id: inputs.Id
+
+
+class CreateIdentityEventRequestIdentityKeyRotatedData(TypedDict):
+    identity_id: inputs.Text
+    kid: inputs.Text
+    previous_kid: Union[inputs.Text, None]
+
+
+class _CreateIdentityEventRequestIdentityKeyRotated(TypedDict):
+    type: Union[Literal["identity.key_rotated"], inputs.Enum]
+    data: Union[CreateIdentityEventRequestIdentityKeyRotatedData, inputs.Model]
+
+
+class CreateIdentityEventRequestIdentityKeyRotated(_CreateIdentityEventRequestIdentityKeyRotated, total=False):
+    event_id: inputs.Id
+
+
+class _CreateIdentityEventRequestIdentityKeyRevoked(TypedDict):
+    type: Union[Literal["identity.key_revoked"], inputs.Enum]
+    data: Union[CreateIdentityEventRequestData, inputs.Model]
+
+
+class CreateIdentityEventRequestIdentityKeyRevoked(_CreateIdentityEventRequestIdentityKeyRevoked, total=False):
+    event_id: inputs.Id
+
+
+class CreateIdentityEventRequestQuotaWarningData(TypedDict):
+    metric: inputs.Text
+    used: inputs.Number
+    limit: inputs.Number
+    scope: Union[Literal["tenant", "identity"], inputs.Enum]
+
+
+class _CreateIdentityEventRequestQuotaWarning(TypedDict):
+    type: Union[Literal["quota.warning"], inputs.Enum]
+    data: Union[CreateIdentityEventRequestQuotaWarningData, inputs.Model]
+
+
+class CreateIdentityEventRequestQuotaWarning(_CreateIdentityEventRequestQuotaWarning, total=False):
+    event_id: inputs.Id
+
+
+class CreateIdentityEventRequestVerificationReceivedData(TypedDict):
+    message_id: inputs.Text
+    sender_domain: inputs.Text
+    kind: Union[Literal["code", "link"], inputs.Enum]
+
+
+class _CreateIdentityEventRequestVerificationReceived(TypedDict):
+    type: Union[Literal["verification.received"], inputs.Enum]
+    data: Union[CreateIdentityEventRequestVerificationReceivedData, inputs.Model]
+
+
+class CreateIdentityEventRequestVerificationReceived(_CreateIdentityEventRequestVerificationReceived, total=False):
+    event_id: inputs.Id
+
+
+class DomainCreate(TypedDict):
+    name: inputs.Text
+
+
+class CheckDomainRequestIssue(TypedDict):
+    code: inputs.Text
+    record: inputs.Text
+    fix: inputs.Text
+
+
+class _CheckDomainRequest(TypedDict):
+    result: Union[Literal["unverified", "verifying", "healthy", "degraded", "failing", "nameservers_changed", "ownership_record_missing", "registration_changed", "zone_expired"], inputs.Enum]
+
+
+class CheckDomainRequest(_CheckDomainRequest, total=False):
+    issues: inputs.Items[Union[CheckDomainRequestIssue, inputs.Model]]
+    fallback_active: bool
+
+
+class _ErasureRequestCreate(TypedDict):
+    # The tenant's id (`ten_…`), or your own id of it.
+    tenant_id: inputs.Id
+    scope: Union[Literal["message", "thread", "identity"], inputs.Enum]
+    reason: inputs.Text
+
+
+class ErasureRequestCreate(_ErasureRequestCreate, total=False):
+    identity_id: inputs.Text
+    message_id: inputs.Text
+    thread_id: inputs.Text
+
+
+class _ExportCreate(TypedDict):
+    # The tenant's id (`ten_…`), or your own id of it.
+    tenant_id: inputs.Id
+
+
+class ExportCreate(_ExportCreate, total=False):
+    identity_id: inputs.Text

@@ -1,0 +1,52 @@
+/** Generated types take their names from `$defs`, and each model is one type in the whole module. */
+import assert from "node:assert/strict";
+import { pythonModule } from "../../../cli/types/python.ts";
+import { typescriptModule } from "../../../cli/types/typescript.ts";
+import { object, PAYMENT_TYPES, ref, typesOf } from "./payment_types.ts";
+
+const dataTypesIn = (code: string): string =>
+  Array.from(code.matchAll(/^(?:class |export type )?([A-Z]\w*)(?:\(| =)/gm), (match) => match[1]!)
+    .filter((name) => !/Event|Anything/.test(name)).sort().join(" ");
+
+for (const [language, generate] of [["Python", pythonModule], ["TypeScript", typescriptModule]] as const) {
+  Deno.test(`types generate: ${language} has one type for a model that is shared or recursive`, () => {
+    assert.equal(
+      dataTypesIn(generate(PAYMENT_TYPES)),
+      "Bank Card Currency OrderPaid OrderRefunded Team TeamCreated User",
+    );
+  });
+
+  Deno.test(`types generate: ${language} keeps apart two models that differ only behind a reference`, () => {
+    const schema = (type: string) => ({
+      $defs: { Card: object({ id: ref("Id") }), Id: { type } },
+      ...object({ m: ref("Card") }),
+    });
+    assert.equal(
+      dataTypesIn(generate(typesOf({ pay: schema("string"), refund: schema("integer") }))),
+      "Card Pay Refund RefundCard",
+    );
+  });
+
+  Deno.test(`types generate: in ${language} a model takes no event type's name, unless it is that type`, () => {
+    const $defs = { Card: object({ a: true }), Bank: object({ b: true }) };
+    const types = typesOf({
+      add: { $defs, ...object({ m: ref("Card"), bank: ref("Bank") }) },
+      bank: { $defs, ...ref("Bank") },
+      card: object({ other: true }),
+    });
+    assert.equal(dataTypesIn(generate(types)), "Add AddCard Bank Card");
+    const Card = { title: "Card", ...object({ bank: ref("Bank") }) };
+    const same = typesOf({
+      add: { $defs: { ...$defs, Card }, ...object({ m: ref("Card") }) },
+      card: { $defs, ...Card },
+    });
+    assert.equal(dataTypesIn(generate(same)), "Add Bank Card");
+  });
+}
+
+Deno.test("types generate: Python names a union's unnamed objects by what tells them apart", () => {
+  const tagged = { oneOf: ["card", "bank"].map((kind) => object({ kind: { const: kind } })) };
+  const types = typesOf({ pay: tagged, tell: { anyOf: [object({ email: true }), object({ phone: true })] } });
+  assert.equal(dataTypesIn(pythonModule(types)), "Pay PayBank PayCard Tell TellWithEmail TellWithPhone");
+  assert.doesNotMatch(pythonModule(types), /pylota/, "a receiver needs no client");
+});
