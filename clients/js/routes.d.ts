@@ -777,6 +777,8 @@ export type Webhook = {
   warnings?: Array<{
     path: string;
     message: string;
+    /** The whole filter as it was probably meant. */
+    suggestion?: Record<string, unknown>;
   }>;
   enabled: boolean;
   disabled_reason: "manual" | "gone" | "failing" | "requested" | null;
@@ -2958,6 +2960,8 @@ export type WebhookRotateSecretAnswer = {
   warnings?: Array<{
     path: string;
     message: string;
+    /** The whole filter as it was probably meant. */
+    suggestion?: Record<string, unknown>;
   }>;
   enabled: boolean;
   disabled_reason: "manual" | "gone" | "failing" | "requested" | null;

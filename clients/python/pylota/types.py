@@ -205,9 +205,14 @@ class EndpointTls(TypedDict):
     ca: Union[List[Certificate], None]
 
 
-class FieldWarning(TypedDict):
+class _FieldWarning(TypedDict):
     path: str
     message: str
+
+
+class FieldWarning(_FieldWarning, total=False):
+    # The whole filter as it was probably meant.
+    suggestion: Dict[str, Any]
 
 
 class EndpointFailingType(TypedDict):
@@ -661,6 +666,11 @@ class ListAttemptsItem(TypedDict):
     url: Union[str, None]
 
 
+class AttemptListWarningsItem(TypedDict):
+    path: str
+    message: str
+
+
 class _AttemptList(TypedDict):
     data: List[ListAttemptsItem]
     next_cursor: Union[str, None]
@@ -668,7 +678,7 @@ class _AttemptList(TypedDict):
 
 class AttemptList(_AttemptList, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[FieldWarning]
+    warnings: List[AttemptListWarningsItem]
 
 
 class RecoveryList(TypedDict):
@@ -777,7 +787,7 @@ class _EventSummaryList(TypedDict):
 
 class EventSummaryList(_EventSummaryList, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[FieldWarning]
+    warnings: List[AttemptListWarningsItem]
 
 
 class _ListEventsItem(TypedDict):
@@ -811,7 +821,7 @@ class _ListEventsResult(TypedDict):
 
 class ListEventsResult(_ListEventsResult, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[FieldWarning]
+    warnings: List[AttemptListWarningsItem]
     # How far the search has looked.
     search: SearchProgress
 
@@ -851,7 +861,7 @@ class _RejectedEventList(TypedDict):
 
 class RejectedEventList(_RejectedEventList, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[FieldWarning]
+    warnings: List[AttemptListWarningsItem]
 
 
 class ListenResultRequest(TypedDict):
@@ -1026,7 +1036,7 @@ class _AuditEventList(TypedDict):
 
 class AuditEventList(_AuditEventList, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[FieldWarning]
+    warnings: List[AttemptListWarningsItem]
 
 
 class ListEndpointHistoryResult(TypedDict):
@@ -1116,16 +1126,6 @@ class CreateApiKeyResult(TypedDict):
     secret: str
 
 
-class _CreateEndpointResultWarningsItem(TypedDict):
-    path: str
-    message: str
-
-
-class CreateEndpointResultWarningsItem(_CreateEndpointResultWarningsItem, total=False):
-    # The whole filter as it was probably meant.
-    suggestion: Dict[str, Any]
-
-
 class _CreateEndpointResult(TypedDict):
     id: str
     scope: Literal["tenant", "partner", "platform"]
@@ -1212,184 +1212,6 @@ class CreateEndpointResult(_CreateEndpointResult, total=False):
     # Names that an earlier release stored and that are refused now. Absent when there is none.
     headers_not_sent: List[str]
     # Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, `headers` and `ordering` beside a `destination`, and a `retry_schedule` that outlasts the tenant's events. All are saved as given. Also certificates of `tls` that expire. Absent when there is none.
-    warnings: List[CreateEndpointResultWarningsItem]
-    # Present when the secret can be read again.
-    secret_readable: Literal[True]
-
-
-class _UpdateEndpointResult(TypedDict):
-    id: str
-    scope: Literal["tenant", "partner", "platform"]
-    tenant_id: Union[str, None]
-    partner_id: Union[str, None]
-    # Your own id of the endpoint.
-    external_id: Union[str, None]
-    # Its id in the Svix that it was imported from.
-    svix_id: Union[str, None]
-    # The `version` that Svix's API shows.
-    svix_version: int
-    metadata: Dict[str, str]
-    # A chat service's URL is a credential. For a key that may not change the endpoint it ends in `***`.
-    url: str
-    integration: Union[Literal["slack", "teams", "discord"], None]
-    # Without its credentials. Null: deliveries go to `url`.
-    destination: Union[EndpointDestinationSqs, EndpointDestinationSns, EndpointDestinationEventbridge, EndpointDestinationS3, None]
-    events: List[str]
-    identity_ids: Union[List[str], None]
-    channels: Union[List[str], None]
-    filter: Union[Dict[str, Any], None]
-    description: Union[str, None]
-    max_per_second: Union[float, None]
-    ordering: Union[Literal["owner"], None]
-    on_dead: Union[Literal["continue", "stop"], None]
-    # The endpoint's own retry schedule. Null: the service's.
-    retry_schedule: Union[List[int], None]
-    # The endpoint's own timeout. Null: the default.
-    timeout_seconds: Union[int, None]
-    # Statuses that count as delivered, like 2xx.
-    success_statuses: Union[List[int], None]
-    # Whether waiting retries are sent early when the endpoint succeeds again after an outage. They use up no scheduled attempt. Default: true.
-    catch_up: bool
-    # The effective backoff schedule: seconds from each failed attempt to the next.
-    effective_retry_schedule: List[int]
-    # The effective timeout.
-    effective_timeout_seconds: int
-    # The effective rate limit: its own, else its tenant's `policy.endpoint_max_per_second`. Null: none.
-    effective_max_per_second: Union[float, None]
-    # `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another.
-    body: Literal["envelope", "data"]
-    # Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another.
-    svix_headers: bool
-    # The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each change of the URL. The default is false, unless the tenant's policy has `require_verification`.
-    require_verification: bool
-    # Null without `require_verification`.
-    verification: Union[EndpointVerification, None]
-    # Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false.
-    delivery_control: bool
-    # Names only: every value is `***`.
-    headers: Dict[str, str]
-    signature_versions: List[Literal["v1", "v1a", "v2a"]]
-    # `whpk_…` verifies `v1a`, and with the endpoint's `id` `v2a`. Null without them.
-    public_key: Union[str, None]
-    legacy_signature: Union[EndpointLegacySignature, None]
-    # Without its secrets.
-    auth: Union[EndpointAuthBasic, EndpointAuthBearer, EndpointAuthOauth2, None]
-    # The key is never shown.
-    tls: Union[EndpointTls, None]
-    enabled: bool
-    disabled_reason: Union[Literal["manual", "gone", "failing", "requested"], None]
-    # When it was paused. Its deliveries wait, and none is lost.
-    paused_at: Union[str, None]
-    # Its receiver asked, with `Retry-After`, to get nothing until then. What waits uses no attempt.
-    throttled_until: Union[str, None]
-    consecutive_failures: int
-    last_success_at: Union[str, None]
-    last_failure_at: Union[str, None]
-    # When its incident began. Null: it is not degraded.
-    degraded_since: Union[str, None]
-    # Event types that keep failing while others succeed, each with its last response.
-    failing_types: List[EndpointFailingType]
-    # Set while a large share of its latest events fail their first attempt, whatever their type.
-    failing_share: Union[EndpointFailingShare, None]
-    previous_secret_expires_at: Union[str, None]
-    backlog: EndpointBacklog
-    created_at: str
-    updated_at: str
-
-
-class UpdateEndpointResult(_UpdateEndpointResult, total=False):
-    # Names that an earlier release stored and that are refused now. Absent when there is none.
-    headers_not_sent: List[str]
-    # Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, `headers` and `ordering` beside a `destination`, and a `retry_schedule` that outlasts the tenant's events. All are saved as given. Also certificates of `tls` that expire. Absent when there is none.
-    warnings: List[CreateEndpointResultWarningsItem]
-
-
-class _RotateEndpointSecretResult(TypedDict):
-    id: str
-    scope: Literal["tenant", "partner", "platform"]
-    tenant_id: Union[str, None]
-    partner_id: Union[str, None]
-    # Your own id of the endpoint.
-    external_id: Union[str, None]
-    # Its id in the Svix that it was imported from.
-    svix_id: Union[str, None]
-    # The `version` that Svix's API shows.
-    svix_version: int
-    metadata: Dict[str, str]
-    # A chat service's URL is a credential. For a key that may not change the endpoint it ends in `***`.
-    url: str
-    integration: Union[Literal["slack", "teams", "discord"], None]
-    # Without its credentials. Null: deliveries go to `url`.
-    destination: Union[EndpointDestinationSqs, EndpointDestinationSns, EndpointDestinationEventbridge, EndpointDestinationS3, None]
-    events: List[str]
-    identity_ids: Union[List[str], None]
-    channels: Union[List[str], None]
-    filter: Union[Dict[str, Any], None]
-    description: Union[str, None]
-    max_per_second: Union[float, None]
-    ordering: Union[Literal["owner"], None]
-    on_dead: Union[Literal["continue", "stop"], None]
-    # The endpoint's own retry schedule. Null: the service's.
-    retry_schedule: Union[List[int], None]
-    # The endpoint's own timeout. Null: the default.
-    timeout_seconds: Union[int, None]
-    # Statuses that count as delivered, like 2xx.
-    success_statuses: Union[List[int], None]
-    # Whether waiting retries are sent early when the endpoint succeeds again after an outage. They use up no scheduled attempt. Default: true.
-    catch_up: bool
-    # The effective backoff schedule: seconds from each failed attempt to the next.
-    effective_retry_schedule: List[int]
-    # The effective timeout.
-    effective_timeout_seconds: int
-    # The effective rate limit: its own, else its tenant's `policy.endpoint_max_per_second`. Null: none.
-    effective_max_per_second: Union[float, None]
-    # `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another.
-    body: Literal["envelope", "data"]
-    # Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another.
-    svix_headers: bool
-    # The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each change of the URL. The default is false, unless the tenant's policy has `require_verification`.
-    require_verification: bool
-    # Null without `require_verification`.
-    verification: Union[EndpointVerification, None]
-    # Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false.
-    delivery_control: bool
-    # Names only: every value is `***`.
-    headers: Dict[str, str]
-    signature_versions: List[Literal["v1", "v1a", "v2a"]]
-    # `whpk_…` verifies `v1a`, and with the endpoint's `id` `v2a`. Null without them.
-    public_key: Union[str, None]
-    legacy_signature: Union[EndpointLegacySignature, None]
-    # Without its secrets.
-    auth: Union[EndpointAuthBasic, EndpointAuthBearer, EndpointAuthOauth2, None]
-    # The key is never shown.
-    tls: Union[EndpointTls, None]
-    enabled: bool
-    disabled_reason: Union[Literal["manual", "gone", "failing", "requested"], None]
-    # When it was paused. Its deliveries wait, and none is lost.
-    paused_at: Union[str, None]
-    # Its receiver asked, with `Retry-After`, to get nothing until then. What waits uses no attempt.
-    throttled_until: Union[str, None]
-    consecutive_failures: int
-    last_success_at: Union[str, None]
-    last_failure_at: Union[str, None]
-    # When its incident began. Null: it is not degraded.
-    degraded_since: Union[str, None]
-    # Event types that keep failing while others succeed, each with its last response.
-    failing_types: List[EndpointFailingType]
-    # Set while a large share of its latest events fail their first attempt, whatever their type.
-    failing_share: Union[EndpointFailingShare, None]
-    previous_secret_expires_at: Union[str, None]
-    backlog: EndpointBacklog
-    created_at: str
-    updated_at: str
-    # `whsec_` and its bytes in base64. Shown once, unless the tenant's policy has `readable_secrets`.
-    secret: str
-
-
-class RotateEndpointSecretResult(_RotateEndpointSecretResult, total=False):
-    # Names that an earlier release stored and that are refused now. Absent when there is none.
-    headers_not_sent: List[str]
-    # Certificates of `tls` that have expired, or do within 30 days. Absent when there is none.
     warnings: List[FieldWarning]
     # Present when the secret can be read again.
     secret_readable: Literal[True]
@@ -1412,7 +1234,7 @@ class _ReplayEventsResult(TypedDict):
 
 class ReplayEventsResult(_ReplayEventsResult, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[FieldWarning]
+    warnings: List[AttemptListWarningsItem]
 
 
 class _CancelDeliveriesResult(TypedDict):
@@ -1487,7 +1309,7 @@ class _ResendEventsResult(TypedDict):
 
 class ResendEventsResult(_ResendEventsResult, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[FieldWarning]
+    warnings: List[AttemptListWarningsItem]
 
 
 class RetryEndpointNowResult(TypedDict):
@@ -1520,7 +1342,7 @@ class _PutTransformationResult(TypedDict):
 
 class PutTransformationResult(_PutTransformationResult, total=False):
     # The code is saved, but returns extra fields, or is the template of another chat service.
-    warnings: List[FieldWarning]
+    warnings: List[AttemptListWarningsItem]
 
 
 class TransformationTrialOutput(TypedDict):
@@ -1611,7 +1433,7 @@ class _PutEventTypeResult(TypedDict):
 
 class PutEventTypeResult(_PutEventTypeResult, total=False):
     # Keywords of the schema that are unknown, and so are ignored.
-    warnings: List[FieldWarning]
+    warnings: List[AttemptListWarningsItem]
 
 
 class Owner(TypedDict):

@@ -23,7 +23,7 @@ import { idOf, type Uses } from "../../server/table.ts";
 import { backlogShown, showBacklog } from "./backlog.ts";
 import { seesWholeUrls } from "./chat.ts";
 import { showVerification, verificationShown } from "./verification_shown.ts";
-import { tlsWarningsOf } from "./warnings.ts";
+import { tlsWarningsOf, warnings } from "./warnings.ts";
 import { readIncidents } from "../../../actors/delivery/incidents/read.ts";
 import { incidentShown, showIncident } from "../../../actors/outbox/platform/incident_shown.ts";
 import type { IncidentRow } from "../../../lib/store/rows/incidents.ts";
@@ -107,7 +107,7 @@ const FIELDS: [name: string, Field][] = Object.entries({
   ),
   ...through(),
   warnings: field(
-    z.array(z.object({ path: z.string(), message: z.string() })).optional().meta({
+    warnings.meta({
       description:
         "Certificates of `tls` that have expired, or do within 30 days. Absent when there is none.",
     }),

@@ -72,7 +72,7 @@ def manage(hooks: pylota.Pylota, at: datetime) -> Endpoint:
     print(created["secrte"])  # wrong
     print(hooks.portal("a")["link"])  # wrong
     print([endpoint["uri"] for endpoint in hooks.webhooks.list("a")])  # wrong
-    return hooks.webhooks.get(created["id"])
+    return created
 
 
 async def send_async() -> None:

@@ -232,7 +232,7 @@ class Webhooks(_Group):
         self,
         webhook_id: inputs.Id,
         body: Union[types.EndpointUpdate, inputs.Model, None] = None,
-    ) -> types.UpdateEndpointResult:
+    ) -> types.Endpoint:
         """Update, pause or resume an endpoint. Enabling resets its failures and its reason. Anything but
         `paused` and `enabled: true` needs `webhooks:manage`."""
         return self._call("PATCH", ("v1", "webhooks", webhook_id), body=body)
@@ -247,7 +247,7 @@ class Webhooks(_Group):
         body: Union[types.RotateEndpointSecretRequest, inputs.Model, None] = None,
         *,
         idempotency_key: Optional[inputs.Id] = None,
-    ) -> types.RotateEndpointSecretResult:
+    ) -> types.CreateEndpointResult:
         """Rotate the signing secret. Requests are also signed with the old one during the overlap."""
         return self._call(
             "POST",
