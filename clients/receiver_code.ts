@@ -51,6 +51,16 @@ const HEADER = `"${EVENT_TYPE_HEADER}"`;
 /** In Python and Ruby. */
 const indexedType = (bare = false): string => bare ? `request.headers[${HEADER}]` : 'event["type"]';
 
+/** A reviver would be shorter, but before Node 21 it does not get a number's source text. */
+const parseExactly = (annotation = ""): string =>
+  String.raw`// JSON.parse rounds integers beyond 2^53, such as 64-bit ids. This reads them as strings.
+function parse(text${annotation}) {
+  const quote = (token${annotation}) =>
+    /^-?\d+$/.test(token) && !Number.isSafeInteger(+token) ? '"' + token + '"' : token;
+  return JSON.parse(text.replace(/"(?:[^"\\]|\\.)*"|[\d.eE+-]+/g, quote));
+}
+`;
+
 const express: Framework["code"] = ({ secretName, type, field, bare }) =>
   `// receiver.mjs: node --env-file=.env receiver.mjs
 import express from "express";
@@ -66,13 +76,14 @@ app.post("/hook", express.raw({ type: "*/*" }), (req, res) => {
   } catch {
     return res.sendStatus(400);
   }
-  const event = JSON.parse(req.body);
+  const event = parse(req.body.toString());
   if (${bare ? `req.get(${HEADER})` : "event.type"} === "${type}") console.log(${dotted(field, bare)});
   res.sendStatus(204);
 });
 
 app.listen(3000);
-`;
+
+${parseExactly()}`;
 
 const next: Framework["code"] = ({ secretName, type, field, bare }) =>
   `// app/hook/route.js
@@ -86,13 +97,14 @@ export async function POST(request) {
   } catch {
     return new Response(null, { status: 400 });
   }
-  const event = JSON.parse(body);
+  const event = parse(body);
   if (${bare ? `request.headers.get(${HEADER})` : "event.type"} === "${type}") console.log(${
     dotted(field, bare)
   });
   return new Response(null, { status: 204 });
 }
-`;
+
+${parseExactly()}`;
 
 const hono: Framework["code"] = ({ secretName, type, field, bare }) =>
   `// receiver.ts: deno run --allow-env --allow-net receiver.ts
@@ -109,13 +121,14 @@ app.post("/hook", async (c) => {
   } catch {
     return c.body(null, 400);
   }
-  const event = JSON.parse(body);
+  const event = parse(body);
   if (${bare ? `c.req.header(${HEADER})` : "event.type"} === "${type}") console.log(${dotted(field, bare)});
   return c.body(null, 204);
 });
 
 Deno.serve({ port: 3000 }, app.fetch);
-`;
+
+${parseExactly(": string")}`;
 
 /** `headers` may be read by a name in any case, as all three frameworks let it. */
 const pythonVerify = (secretName: string): string =>
@@ -207,6 +220,7 @@ const go: Framework["code"] = ({ secretName, type, field, bare }) =>
 package main
 
 import (
+	"bytes"
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/base64"
@@ -249,9 +263,9 @@ func main() {
 			return
 		}
 		var event ${bare ? "map[string]any" : "struct {\n\t\t\tType string\n\t\t\tData map[string]any\n\t\t}"}
-		if json.Unmarshal(body, &event) == nil && ${
-    bare ? `r.Header.Get(${HEADER})` : "event.Type"
-  } == "${type}" {
+		decoder := json.NewDecoder(bytes.NewReader(body))
+		decoder.UseNumber() // a float64 would round 64-bit ids
+		if decoder.Decode(&event) == nil && ${bare ? `r.Header.Get(${HEADER})` : "event.Type"} == "${type}" {
 			log.Print(event${bare ? "" : ".Data"}${field === null ? "" : `["${field}"]`})
 		}
 		w.WriteHeader(http.StatusNoContent)
@@ -289,7 +303,7 @@ end
 
 function laravelData(field: string | null, bare = false): string {
   const path = [...bare ? [] : ["data"], ...field === null ? [] : [field]].join(".");
-  return path === "" ? "json()->all()" : `json('${path}')`;
+  return path === "" ? "$event" : `data_get($event, '${path}')`;
 }
 
 const laravel: Framework["code"] = ({ secretName, type, field, bare }) =>
@@ -309,8 +323,9 @@ Route::post('/hook', function (Request $request) {
     $fits = array_filter($given, fn ($signature) => hash_equals($wanted, $signature));
     abort_unless($fits && abs(time() - (int) $timestamp) <= 300, 400);
 
-    if ($request->${bare ? `header('${EVENT_TYPE_HEADER}')` : "json('type')"} === '${type}') {
-        logger()->info('${type}', (array) $request->${laravelData(field, bare)});
+    $event = json_decode($request->getContent(), true, flags: JSON_BIGINT_AS_STRING);
+    if (${bare ? `$request->header('${EVENT_TYPE_HEADER}')` : "$event['type']"} === '${type}') {
+        logger()->info('${type}', (array) ${laravelData(field, bare)});
     }
     return response()->noContent();
 });

@@ -13,7 +13,7 @@ const UNDEFINED_OBJECT = "42704", PERMISSION_DENIED = "42501", NEWER_INSTALLED =
 
 const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
-/** The outbox, and what the roles need. */
+/** The outbox, and what the roles need, as one statement. */
 export function installSql(roles: { application?: string | undefined; relay?: string | undefined }): string {
   const grants: string[] = [];
   if (roles.application !== undefined) {
@@ -33,7 +33,15 @@ export function installSql(roles: { application?: string | undefined; relay?: st
       `grant insert on pylota.outbox to ${relay};`,
     );
   }
-  return [outbox.trimEnd(), ...grants.length > 0 ? ["", ...grants] : [], ""].join("\n");
+  const start = outbox.indexOf("\n\n") + 2; // behind the file's opening comment
+  return outbox.slice(0, start) + asOneStatement([outbox.slice(start), ...grants].join("\n").trimEnd());
+}
+
+/** Drivers that prepare every statement, such as asyncpg, refuse several in one call. */
+function asOneStatement(statements: string): string {
+  let tag = "$pylota$";
+  while (statements.includes(tag)) tag = `$_${tag.slice(1)}`; // a role's name may contain it
+  return `do ${tag} begin\n\n${statements}\n\nend ${tag};\n`;
 }
 
 const EXAMPLE = `select pylota.emit('customer_42', 'order-1001', 'order.paid', '{"order_id": 1001}');`;

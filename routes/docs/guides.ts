@@ -18,8 +18,10 @@ import endpoints from "../../docs/endpoints.md" with { type: "text" };
 import erase from "../../docs/erase.md" with { type: "text" };
 import eventTypes from "../../docs/event-types.md" with { type: "text" };
 import eventSchemas from "../../docs/event-schemas.md" with { type: "text" };
+import go from "../../docs/go.md" with { type: "text" };
 import guarantees from "../../docs/guarantees.md" with { type: "text" };
 import health from "../../docs/health.md" with { type: "text" };
+import java from "../../docs/java.md" with { type: "text" };
 import mail from "../../docs/mail.md" with { type: "text" };
 import monitoring from "../../docs/monitoring.md" with { type: "text" };
 import moveIn from "../../docs/move-in.md" with { type: "text" };
@@ -65,6 +67,8 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
       "start-node": startNode,
       "start-python": startPython,
       "start-deno": startDeno,
+      go,
+      java,
       concepts,
       guarantees,
     },

@@ -15,6 +15,8 @@ const CASES = FRAMEWORKS.flatMap((framework) =>
   (ALSO_BARE.has(framework.id) ? [false, true] : [false]).map((bare) => ({ framework, bare }))
 );
 
+type Variation = Partial<{ key: typeof KEY; at: number; signed: string; body: string; also: string }>;
+
 for (const { framework, bare } of CASES) {
   const BODY = bare ? DATA : ENVELOPE;
   const program = programOf(framework),
@@ -31,13 +33,15 @@ for (const { framework, bare } of CASES) {
       });
       await using receiver = await startReceiver(framework, program!, code, { SHOP_WEBHOOK_SECRET: SECRET });
       const now = Math.floor(Date.now() / 1000);
-      const send = async ({ key = KEY, at = now, body = BODY, also = "" } = {}) => {
+      const send = async (
+        { key = KEY, at = now, signed = BODY, body = signed, also = "" }: Variation = {},
+      ) => {
         const headers = {
           "content-type": "application/json",
           ...bare && { "webhook-event-type": "order.paid" },
           "webhook-id": "evt_1",
           "webhook-timestamp": String(at),
-          "webhook-signature": also + signV1(key, "evt_1", at, new TextEncoder().encode(BODY)),
+          "webhook-signature": also + signV1(key, "evt_1", at, new TextEncoder().encode(signed)),
         };
         const response = await fetch(receiver.url, { method: "POST", headers, body });
         await response.body?.cancel();
@@ -50,6 +54,12 @@ for (const { framework, bare } of CASES) {
       assert.equal(await send(), 204, receiver.printed());
       assert.equal(await send({ also: "v1,AAAA v1a,BBBB " }), 204, "one of several signatures is enough");
       await eventually("it prints the field", () => receiver.printed().includes("ord_K"));
+
+      const others = String.raw`"a":"\" 12345678901234567890 \\","b":[0.12345678901234567890,1e+21,true]`;
+      for (const id of ["1234567890123456789", "-9007199254740993", "18446744073709551615"]) {
+        assert.equal(await send({ signed: BODY.replace('"ord_Käse"', `${id},${others}`) }), 204);
+        await eventually(`it prints every digit of ${id}`, () => receiver.printed().includes(id));
+      }
     },
   );
 }

@@ -5,9 +5,14 @@ from sqlalchemy.orm import Session, declarative_base
 
 
 def emit(session, tenant, owner, type, data):
-    """Writes an event. It exists if and only if the session's transaction commits."""
+    """Writes an event. It exists if and only if the session's transaction commits.
+
+    With an AsyncSession, await the result.
+    """
+    # asyncpg converts no integer or UUID to text.
+    tenant, owner = (id if id is None or isinstance(id, str) else str(id) for id in (tenant, owner))
     values = {"tenant": tenant, "owner": owner, "type": type, "data": json.dumps(data, default=str)}
-    session.execute(text("select pylota.emit(:tenant, :owner, :type, cast(:data as json))"), values)
+    return session.execute(text("select pylota.emit(:tenant, :owner, :type, cast(:data as json))"), values)
 
 
 class Order(declarative_base()):
