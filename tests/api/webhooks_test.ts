@@ -470,7 +470,7 @@ Deno.test(
     for (
       const [body, paths] of [
         [{ url: "http://x" }, ["url"]],
-        [{ events: null }, ["events"]],
+        [{ events: [] }, ["events"]],
         [{ enabled: "yes" }, ["enabled"]],
         [{ tenant_id: p.tenant }, ["tenant_id"]],
       ] as [Json, string[]][]

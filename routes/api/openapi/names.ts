@@ -36,7 +36,7 @@ const OPERATIONS: Readonly<Record<string, Partial<OperationNames>>> = {
   "keys.rotate": { result: "ApiKey" },
   "webhooks.rotateSecret": { result: "Endpoint" },
   "webhooks.secret": { id: "getEndpointSecret", result: "EndpointSecret" },
-  "headers.list": { id: "getEndpointHeaders", result: "EndpointHeaders" },
+  "headers.list": { id: "getEndpointHeaders", result: "CustomHeaders" },
   "webhooks.replay": { id: "replayEvents" },
   "webhooks.resend": { id: "resendEvents" },
   "webhooks.cancel": { id: "cancelDeliveries" },
