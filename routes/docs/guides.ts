@@ -19,6 +19,7 @@ import erase from "../../docs/erase.md" with { type: "text" };
 import eventTypes from "../../docs/event-types.md" with { type: "text" };
 import eventSchemas from "../../docs/event-schemas.md" with { type: "text" };
 import go from "../../docs/go.md" with { type: "text" };
+import generatedClients from "../../docs/generated-clients.md" with { type: "text" };
 import guarantees from "../../docs/guarantees.md" with { type: "text" };
 import health from "../../docs/health.md" with { type: "text" };
 import java from "../../docs/java.md" with { type: "text" };
@@ -81,6 +82,7 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
       "event-types": eventTypes,
       "event-schemas": eventSchemas,
       "type-files": typeFiles,
+      "generated-clients": generatedClients,
       endpoints,
       portal,
       authentication,

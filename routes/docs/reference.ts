@@ -83,8 +83,10 @@ function overview(document: Json, parts: readonly Part[], mail: readonly Part[])
   const markdown = `# API reference
 
 Version ${document.info.version}. Authenticate with an API key: \`Authorization: Bearer pmk_…\`. Request bodies are JSON, and
-unknown fields are rejected. The [OpenAPI 3.1 specification](/openapi.json) describes the whole REST API.
+unknown fields are rejected. The [OpenAPI 3.1 specification](/openapi.json) describes the whole REST API, and
+[generated clients](/docs/guides/generated-clients) use [a document of their own](/openapi-webhooks.json).
 
+- **Null.** In a request, \`null\` clears a field whose type includes it. In any other optional field it means absent.
 - **Pagination.** Lists take \`limit\` and \`cursor\`. While there are more items, the response has a \`next_cursor\`:
   pass it as \`cursor\`.
 - **Idempotency.** Every \`POST\` takes an \`Idempotency-Key\`, which makes it safe to retry. The same key and body

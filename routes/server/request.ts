@@ -28,7 +28,9 @@ export function parseBody(row: Route, body: Body, budget: Budget): Promise<unkno
     const unknown = fields.slice(0, MAX_FIELD_ERRORS);
     throw invalidRequest(unknown.map((name) => ({ path: name || "body", message: "is not a known field" })));
   }
-  const schema = row.body, sent = body.json?.value ?? {};
+  const schema = row.body, given = body.json === null ? {} : body.json.value;
+  // A generated client sends an optional body that was not given as null.
+  const sent = given === null && !row.dialect && schema.safeParse({}).success ? {} : given;
   return budget.run(readingMs(body.json?.parsedChars ?? 0), () => {
     const result = row.dialect ? validate(schema, sent) : validateRequest(schema, sent);
     if (result.success) return result.data;

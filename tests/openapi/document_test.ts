@@ -1,7 +1,7 @@
 /** The rules that keep the OpenAPI documents usable for generators. The generators themselves run in the long tier. */
 import assert from "node:assert/strict";
 import { pascalCase } from "../../routes/api/openapi/names.ts";
-import { type Json, withApi } from "../api/support.ts";
+import { type Json, withApi, world } from "../api/support.ts";
 
 const NAMES = new URL("names.txt", import.meta.url);
 
@@ -129,8 +129,24 @@ Deno.test("openapi: the documents", (t) =>
       assert.ok(fields.some(([name]) => name === "feature_flags"));
       for (const [name, field] of fields) {
         assert.notEqual(field.type, "array", name);
+        assert.ok(field.type || field.anyOf, name);
         const types = (field.anyOf ?? [field]).flatMap(({ type }: Json) => type);
         if (types.includes("null")) assert.ok(field["x-omitempty"], name);
       }
     });
   })());
+
+Deno.test(
+  "openapi: an export is plain text only for a client that asks for that first",
+  withApi(async (api) => {
+    const { platform: key } = await world(api);
+    const cases = [["text/plain, text/csv, application/json", "plain"], ["text/plain, */*", "csv"], [
+      "text/csv, text/plain",
+      "csv",
+    ]];
+    for (const [accept, type] of cases) {
+      const { headers } = await api.call("GET", "/v1/export/events", { key, headers: { accept } });
+      assert.equal(headers.get("content-type"), `text/${type}; charset=utf-8`);
+    }
+  }),
+);

@@ -5,6 +5,7 @@
 import { ApiError } from "../../../lib/errors.ts";
 import type { Id } from "../../../lib/ids.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
+import type { HeaderReader } from "../../../lib/listen/plain_messages.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { asApiError, faultOf } from "../../server/errors.ts";
 import { iso } from "../../server/schemas.ts";
@@ -19,6 +20,7 @@ export interface ExportContext {
     & { format: ExportFormat; max_rows: number }
     & { [Bound in "since" | "until" | "after" | "before"]?: number | undefined };
   key: KeyRow;
+  headers: HeaderReader;
   requestId: Id<"request">;
   services: Uses<"now" | "timers" | "log">;
 }
@@ -55,8 +57,16 @@ export async function exportReply(ctx: ExportContext, source: ExportSource): Pro
     "content-disposition": `attachment; filename="${source.name}-${time}Z.${query.format}"`,
     ...empty && { "pylota-warning": `${empty.path} ${empty.message}` },
   };
-  return { stream, contentType: encoder.mediaType, headers };
+  return {
+    stream,
+    contentType: wantsPlainText(ctx.headers) ? "text/plain; charset=utf-8" : encoder.mediaType,
+    headers,
+  };
 }
+
+/** Java's generated `native` client reads a response of any other type as JSON. A client that accepts all gets the real type. */
+const wantsPlainText = (headers: HeaderReader): boolean =>
+  /^text\/plain\b[^*]*$/.test(headers.get("accept") ?? "");
 
 async function* chunksOf(
   { query: { max_rows: limit }, key, requestId, services }: ExportContext,

@@ -11,6 +11,12 @@ import { alternatives, type Direction, hasFields, mapValues, type Schema } from 
 const PREFERRED_TYPES = ["object", "array", "string"];
 const LIMITS = ["minLength", "maxLength", "pattern", "minimum", "maximum", "minItems", "maxItems"];
 const MAX_INT32 = 2 ** 31 - 1;
+/** An optional field of any type, for oapi-codegen. */
+export const ANY_IN_GO: Schema = {
+  "x-omitempty": true,
+  "x-go-type": "any",
+  "x-go-type-skip-optional-pointer": true,
+};
 
 export class Components {
   readonly #objects = new Map<string, { io: Direction; variants: Set<Schema> }>();
@@ -111,10 +117,13 @@ export class Components {
 
 const isUntyped = ({ type, $ref, allOf }: Schema): boolean => !type && !$ref && !allOf;
 
-/** Java's clients send an unset list or map as an empty one unless it is nullable, and Go's send a nullable field as null. */
+/**
+ * Java's clients send an unset field without a type as null, and an unset list or map as an empty one unless it is
+ * nullable. Go's send an unset nullable field as null unless it has `x-omitempty`.
+ */
 function omittedWhenUnset(schema: Schema): Schema {
   if (isUntyped(schema)) {
-    return { ...schema, type: "object", nullable: true, "x-omitempty": true, "x-go-type": "any" };
+    return { ...schema, type: "object", nullable: true, ...ANY_IN_GO };
   }
   const isCollection = schema.type === "array" || schema.type === "object";
   return schema.nullable || isCollection ? { ...schema, nullable: true, "x-omitempty": true } : schema;

@@ -6,6 +6,8 @@ import { type Json, mapValues, type Schema } from "./json_schema.ts";
 import { operationNames, withNames } from "./names.ts";
 
 const JSON_TYPE = "application/json";
+/** An export is labelled so for a client that asks for it first. */
+const PLAIN_TEXT: Content = { "text/plain": { schema: { type: "string" } } };
 const INCLUDED_PATHS = /^\/(v1\/(?!relay\/)|health$|ready$)/;
 
 /** @param turn yields to the event loop (L1) */
@@ -69,6 +71,6 @@ function successesOf(operation: Operation, name: string, components: Components)
   );
   return mapValues(successes, ({ description, content }) => ({
     description,
-    content: content?.[JSON_TYPE] ? json(schema) : content,
+    content: content?.[JSON_TYPE] ? json(schema) : content && { ...PLAIN_TEXT, ...content },
   }));
 }

@@ -1,4 +1,5 @@
 /** `/openapi.json`: the full document, with what keeps a generated client from sending the fields that its caller left unset. */
+import { ANY_IN_GO } from "./components.ts";
 import type { Content, OpenApi } from "./document.ts";
 import { alternatives, hasFields, mapChildren, mapValues, type Schema } from "./json_schema.ts";
 
@@ -29,6 +30,9 @@ function optionalField(schema: Schema): Schema {
   if (schema.type === "array" || schema.type === "object" && !hasFields(schema)) {
     return { ...schema, type: [schema.type, "null"], "x-omitempty": true };
   }
-  const takesNull = alternatives(schema).some(({ type }) => type === "null" || type === undefined);
-  return takesNull ? { ...schema, "x-omitempty": true } : schema;
+  const types = alternatives(schema).map(({ type }) => type);
+  if (types.includes(undefined)) {
+    return { ...schema, anyOf: [{ type: "object" }, {}, { type: "null" }], ...ANY_IN_GO };
+  }
+  return types.includes("null") ? { ...schema, "x-omitempty": true } : schema;
 }
