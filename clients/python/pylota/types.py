@@ -630,7 +630,7 @@ class EndpointSecret(TypedDict):
     secret: str
 
 
-class EndpointHeaders(TypedDict):
+class CustomHeaders(TypedDict):
     headers: Dict[str, str]
     # Headers such as `authorization` and `x-api-key`, whose values are never returned.
     sensitive: List[str]

@@ -383,7 +383,7 @@ class AsyncWebhooks(_Group):
 
 
 class AsyncHeaders(_Group):
-    async def list(self, webhook_id: inputs.Id) -> types.EndpointHeaders:
+    async def list(self, webhook_id: inputs.Id) -> types.CustomHeaders:
         """Read the header values, if the tenant's policy has readable_secrets. Each read is audited."""
         return await self._call("GET", ("v1", "webhooks", webhook_id, "headers"))
 

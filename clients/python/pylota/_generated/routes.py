@@ -379,7 +379,7 @@ class Webhooks(_Group):
 
 
 class Headers(_Group):
-    def list(self, webhook_id: inputs.Id) -> types.EndpointHeaders:
+    def list(self, webhook_id: inputs.Id) -> types.CustomHeaders:
         """Read the header values, if the tenant's policy has readable_secrets. Each read is audited."""
         return self._call("GET", ("v1", "webhooks", webhook_id, "headers"))
 
