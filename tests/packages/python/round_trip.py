@@ -8,6 +8,7 @@ import json
 import os
 import socket
 import threading
+import unittest
 import urllib.error
 import urllib.request
 from datetime import datetime, timedelta, timezone
@@ -16,7 +17,7 @@ from enum import Enum
 from queue import Queue
 from wsgiref.simple_server import WSGIRequestHandler, make_server
 
-from pylota import AsyncPylota, Pylota
+from pylota import AsyncPylota, Pylota, PylotaError
 
 SETTINGS = {"signature_versions": ["v1", "v2a"], "require_verification": True}
 received = Queue()
@@ -145,6 +146,8 @@ async def with_python_values():
         await asyncio.gather(*(client.send(44, Kind.PAID, {"amount": n, "at": since}, 7, n) for n in range(12)))
         assert len([event async for event in client.events.list(44, type=Kind.PAID, since=since, limit=5)]) == 12
         assert (await client.event_types.list(include_archived=True).page())["data"]
+        with unittest.TestCase().assertRaisesRegex(PylotaError, "since"):
+            await client.events.list(44, since=since.replace(tzinfo=None)).page()
         assert (await client.portal(44))["url"]
         assert await client.webhooks.delete(made["id"]) is None
 
