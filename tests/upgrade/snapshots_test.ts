@@ -37,6 +37,7 @@ for (const release of RELEASES) {
         "transformation",
         "search_state",
         "search_batch",
+        "past_url",
       ];
       assert.deepEqual(FAMILIES.filter((family) => !seen.has(family) && !younger.includes(family)), []);
     }));

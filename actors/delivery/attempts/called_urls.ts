@@ -64,3 +64,9 @@ export async function readCalledUrls(
     return periods.find(({ since, until }) => since <= at && at < until)?.url ?? null;
   };
 }
+
+/** Whether a chat's URL was replaced after the attempt. Two of them may be equal once they are masked. */
+export async function wasReplacedSince(kv: Kv, endpoint: EndpointRow, attempt: AttemptRow): Promise<boolean> {
+  const { value } = await kv.get(attemptKeys.pastUrl(endpoint.id, urlHashOf(endpoint)));
+  return value !== null && value.until >= attempt.created_at;
+}

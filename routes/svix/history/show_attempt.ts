@@ -2,7 +2,11 @@
 import * as z from "zod";
 import { withWholeUrl } from "../../../actors/accounts/endpoints/chat/sealed_url.ts";
 import { readsAnswers } from "../../../actors/accounts/reach.ts";
-import { type CalledUrl, readCalledUrls } from "../../../actors/delivery/attempts/called_urls.ts";
+import {
+  type CalledUrl,
+  readCalledUrls,
+  wasReplacedSince,
+} from "../../../actors/delivery/attempts/called_urls.ts";
 import { inBatches, type ListedAttempt } from "../../../actors/delivery/history/list_attempts.ts";
 import { outcomeOf } from "../../../actors/delivery/history/progress.ts";
 import type { Exchange } from "../../../actors/delivery/model/exchange.ts";
@@ -66,7 +70,8 @@ export async function showAttempts(
       id: svixIdOf("atmpt", row.id),
       msgId: svixIdOf("msg", row.event_id),
       endpointId: endpointIdOf(endpoint),
-      url: urlOf(
+      url: await urlOf(
+        services.kv,
         await withWholeUrl(services, endpoint),
         row,
         exchange?.url ?? calledUrls.get(endpoint.id)!(row),
@@ -89,10 +94,16 @@ async function messagesOf(kv: Kv, attempts: readonly ListedAttempt[]): Promise<M
   return new Map((await showMessages({ kv }, events, false)).map((message, i) => [events[i]!.key, message]));
 }
 
-/** SDKs require a URL, so the current one stands in for an unknown one. A chat's is whole only if it cannot have changed. */
-function urlOf(endpoint: EndpointRow, attempt: AttemptRow, called: string | null, key: KeyRow): string {
-  const isCurrent = called === null ||
-    called === maskedUrl(endpoint) && endpoint.updated_at <= attempt.created_at;
+/** SDKs require a URL, so the current one stands in for an unknown one. A chat's is whole only while it is the same. */
+async function urlOf(
+  kv: Kv,
+  endpoint: EndpointRow,
+  attempt: AttemptRow,
+  called: string | null,
+  key: KeyRow,
+): Promise<string> {
+  const isCurrent = called === null || called === endpoint.url ||
+    called === maskedUrl(endpoint) && !await wasReplacedSince(kv, endpoint, attempt);
   return showUrl(isCurrent ? endpoint : { ...endpoint, url: called }, key);
 }
 

@@ -7,6 +7,7 @@ import type { Json } from "../../api/support.ts";
 import { scene, urlOf } from "../history/scene.ts";
 import { eventIdOf, v1 } from "./support.ts";
 
+const CHAT = "https://chat.example.com/services/T0/B0";
 const urlsOf = (attempts: Json[]): string[] => attempts.map(({ url }) => url).reverse();
 
 Deno.test(
@@ -48,14 +49,14 @@ Deno.test(
 Deno.test(
   "a chat's past URL is stored masked, and an earlier release's attempt finds it by time",
   scene(async (s) => {
-    const endpoint = await s.w.endpoint(s.tenant, "https://hooks.slack.com/services/T0/B0/hunter2hunter2");
-    await s.patch(endpoint, { url: urlOf("b") });
+    const endpoint = await s.w.endpoint(s.tenant, `${CHAT}/hunter2hunter2`, { integration: "slack" });
+    await s.patch(endpoint, { url: `${CHAT}/other`.replace("chat", "new") });
     const row = (await s.w.store.get(endpointKeys.endpoint(endpoint.id))).value!;
     const attempts = [endpoint.updated_at - 1, endpoint.updated_at, row.updated_at]
       .map((created_at) => ({ status: "succeeded", error: null, created_at }) as AttemptRow);
     const [unknown, past, current] = attempts.map(await readCalledUrls(s.w.store, row, attempts));
-    assert.deepEqual([unknown, current], [null, urlOf("b")]);
-    assert.match(past!, /^https:\/\/hooks\.slack\.com\/.*\*{3}$/);
+    assert.deepEqual([unknown, current], [null, "https://new.example.com/***"]);
+    assert.match(past!, /^https:\/\/chat\.example\.com\/.*\*{3}$/);
   }),
 );
 
