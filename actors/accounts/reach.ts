@@ -6,6 +6,7 @@
  * - `tenant`: its tenant
  * - `identity`: its own identity
  */
+import { isOptIn } from "../../lib/events/match.ts";
 import type { KeyLevel, KeyRow } from "../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import type { EventRow } from "../../lib/store/rows/events.ts";
@@ -42,10 +43,13 @@ export function reachesEndpoint(key: KeyRow, endpoint: EndpointRow, tenant: Tena
 }
 
 /** A partner key reaches the events of its tenants, and the platform events about its own endpoints. */
-export function reachesEvent(key: KeyRow, event: Pick<EventRow, "tenant" | "partner" | "identity">): boolean {
+export function reachesEvent(
+  key: KeyRow,
+  event: Pick<EventRow, "tenant" | "partner" | "identity" | "type" | "kind">,
+): boolean {
   if (key.level === "platform") return true;
   if (key.level === "partner") return event.partner !== null && event.partner === key.partner_id;
-  if (event.tenant === null || event.tenant !== key.tenant_id) return false;
+  if (event.tenant === null || event.tenant !== key.tenant_id || isOptIn(event)) return false;
   return key.level === "tenant" || event.identity !== null && event.identity === key.identity_id;
 }
 

@@ -29,7 +29,7 @@ export const OPT_IN_EVENTS: ReadonlySet<string> = new Set([
   "svix.message.attempt.exhausted",
 ]);
 
-const isOptIn = ({ kind = "platform", type }: MatchEvent): boolean =>
+export const isOptIn = ({ kind = "platform", type }: Pick<MatchEvent, "kind" | "type">): boolean =>
   kind === "platform" && OPT_IN_EVENTS.has(type);
 
 /** The types of the events that the service creates by itself. An application may have a type of such a name, too. */

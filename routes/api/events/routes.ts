@@ -3,7 +3,7 @@ import * as z from "zod";
 import { invalidRequest, notFound } from "../../../lib/errors.ts";
 import { type EventKey, type TenantId, ulidFloor } from "../../../lib/ids.ts";
 import { givenId, tenantRef } from "../../../lib/json/id_schemas.ts";
-import { takes, takesChannels } from "../../../lib/events/match.ts";
+import { isOptIn, takes, takesChannels } from "../../../lib/events/match.ts";
 import { reachesEvent } from "../../../actors/accounts/reach.ts";
 import { givenIdsOf, newestNamed } from "../../../lib/store/events/event_ids.ts";
 import { type IndexEntry, newestOf } from "../../../lib/store/events/event_index.ts";
@@ -86,6 +86,7 @@ export const eventRoutes: Route<SearchDeps>[] = [
         (query.identity_id === undefined || row.identity === query.identity_id) &&
         (query.owner_id === undefined || row.owner === query.owner_id) &&
         takesChannels(channels, row.channels) &&
+        (key.tenant_id === null || !isOptIn(row)) &&
         (key.level !== "identity" || row.identity === key.identity_id);
       const body = await page(ctx, {
         list: listScanned<Listed>((bounds) =>

@@ -28,7 +28,7 @@ export async function record(services: Services, attempts: readonly Made[]): Pro
   await Promise.all(attempts.map(({ endpoint, partner = null, at, kind = "succeeded", latencyMs = 100 }) => {
     const event = ids.ulid(), item = { event, id: `evt_${event}`, type: "order.paid", attempt: 1, first: 1 };
     const delivery = {
-      target: { row: endpoint, partner },
+      target: { row: { url: "https://hooks.example.com/in", ...endpoint }, partner },
       item,
       event: { at: at - latencyMs, tenant: endpoint.tenant_id },
     };

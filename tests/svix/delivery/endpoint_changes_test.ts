@@ -55,7 +55,7 @@ Deno.test(
     const attempts = [endpoint.updated_at - 1, endpoint.updated_at, row.updated_at]
       .map((created_at) => ({ status: "succeeded", error: null, created_at }) as AttemptRow);
     const [unknown, past, current] = attempts.map(await readCalledUrls(s.w.store, row, attempts));
-    assert.deepEqual([unknown, current], [null, "https://new.example.com/***"]);
+    assert.deepEqual([unknown, current], [null, `${CHAT}/***`.replace("chat", "new")]);
     assert.match(past!, /^https:\/\/chat\.example\.com\/.*\*{3}$/);
   }),
 );

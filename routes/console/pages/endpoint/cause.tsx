@@ -83,7 +83,7 @@ function holdOf({ c, endpoint: { row }, state }: StateProps): IncidentCause | nu
     name: "throttled",
     tone: toneOf(state.status),
     title: `The receiver asked to wait until ${zonedMoment(until, c.now)}`,
-    hint: "It sent Retry-After. A resend ends the wait.",
+    hint: "It sent Retry-After. Resending all undelivered events ends the wait.",
     hasResponse: true,
   };
 }
