@@ -18,6 +18,7 @@ const VALUES = [
   null,
   false,
   true,
+  2,
   URL_OK,
   ["*"],
   ["v1"],
