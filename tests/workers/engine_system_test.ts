@@ -1,7 +1,9 @@
 /** The service in workerd: what it serves, what it refuses, and whom it blames. */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
+import { CLIENT_PACKAGES } from "../../clients/packages.ts";
 import { RELEASED } from "../../clients/released/files.ts";
+import { RELEASE } from "../../lib/release.ts";
 import { MAX_STORAGE_BYTES } from "../../runtimes/workers/platform.ts";
 import { Visitor } from "../console/support.ts";
 import { issue } from "../mutual_tls/certificates.ts";
@@ -57,6 +59,17 @@ Deno.test("workers: console, portal, docs, exports and Svix's API are served, co
   assert.match((await customer.get("/docs/search?q=verifying")).text, /<mark>verify<\/mark>/i);
   assert.match((await customer.get("/docs/receive")).text, /<span class="hljs-keyword">/);
   assert.match((await call("GET", "/openapi.json")).body.openapi, /^3\./);
+  assert.ok((await call("GET", "/openapi-webhooks.json")).body.components.schemas.Endpoint);
+  for (const { fileName, build } of CLIENT_PACKAGES) {
+    const served = await within(
+      "a package",
+      fetch(`${customer.origin}/${fileName(RELEASE)}`).then((response) => response.bytes()),
+    );
+    assert.ok(
+      Buffer.from(served).equals(RELEASED[RELEASE]?.[fileName(RELEASE)] ?? build(RELEASE)),
+      fileName(RELEASE),
+    );
+  }
 
   const link = await expecting(201, call("POST", `/v1/tenants/${tenant}/portal-links`, { mode: "read" }));
   assert.equal(new URL(link.url).origin, customer.origin);

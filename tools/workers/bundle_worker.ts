@@ -2,7 +2,9 @@
  * Bundles a Worker into one minified ES module. What the platform provides stays an import. Code behind `import()` is
  * part of the module, and is evaluated at its first use.
  */
-import { resolve } from "node:path";
+import { join, resolve } from "node:path";
+import config from "../../deno.json" with { type: "json" };
+import { RELEASE } from "../../lib/release.ts";
 import { deno, ROOT } from "../build/bundle.ts";
 
 export const WORKERS_MAIN = "runtimes/workers/main.ts";
@@ -15,5 +17,43 @@ export async function bundleWorker(entry: string, file: string): Promise<void> {
   const external = ["cloudflare:*", "node:*", QUICKJS].map((name) => `--external=${name}`);
   // The log names an error by its class and its place.
   const minify = ["--minify", "--keep-names", "--sourcemap=external"];
-  await deno("bundle", "--platform=browser", ...external, ...minify, "--output", file, resolve(ROOT, entry));
+  const scratch = await Deno.makeTempDir();
+  try {
+    const options = [
+      "--platform=browser",
+      `--import-map=${await prebuildClients(scratch)}`,
+      ...external,
+      ...minify,
+    ];
+    await deno("bundle", ...options, "--output", file, resolve(ROOT, entry));
+  } finally {
+    await Deno.remove(scratch, { recursive: true });
+  }
+}
+
+/**
+ * Builds the clients' packages, which leave every start much less to parse than their sources.
+ * @returns the path of an import map that puts them in place of those sources
+ */
+async function prebuildClients(folder: string): Promise<string> {
+  const { ARCHIVES } = await import("../../clients/archives.ts");
+  const built = Object.entries(ARCHIVES).map(([name, build]) =>
+    `${name}: () => Buffer.from("${build(RELEASE).toBase64()}", "base64")`
+  );
+  await Deno.writeTextFile(
+    join(folder, "archives.js"),
+    `import { Buffer } from "node:buffer"; export const ARCHIVES = { ${built.join()} };`,
+  );
+  // Unlike deno.json, an import map needs an entry for the paths inside a package.
+  const subpaths = Object.entries(config.imports).map((
+    [name, target],
+  ) => [`${name}/`, `${target.replace("npm:", "npm:/")}/`]);
+  const imports = {
+    ...config.imports,
+    ...Object.fromEntries(subpaths),
+    [import.meta.resolve("../../clients/archives.ts")]: "./archives.js",
+  };
+  const path = join(folder, "imports.json");
+  await Deno.writeTextFile(path, JSON.stringify({ imports }));
+  return path;
 }
