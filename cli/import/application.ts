@@ -49,6 +49,12 @@ export async function importTenant(
       "Import each environment with its own partner key. If it is the same customer, --adopt merges them.",
     );
   }
+  const other = tenants.namedElsewhere(wanted.external_id);
+  if (other !== undefined) {
+    found.notes.push(
+      `The tenant ${other.id} of the partner ${other.partner_id} has the same uid, and gets what that partner's keys send.`,
+    );
+  }
   let tenant: ImportedTenant;
   if (here === undefined) {
     const { rate, ...fields } = wanted, slug = tenants.claimSlug(wanted.external_id ?? wanted.name, app.id);

@@ -6,6 +6,7 @@ import { Refused } from "../command.ts";
 
 export class Tenants {
   readonly #byName = new Map<string, Json>();
+  readonly #ofPartners = new Map<string, Json>();
   readonly #slugs: Set<string>;
   readonly #ids: Set<string>;
   /** Imported tenants that this Svix lacks: deleted there, or imported from another one. Set by `compareWith`. */
@@ -15,6 +16,9 @@ export class Tenants {
   constructor(readonly all: readonly Json[], readonly own: readonly Json[]) {
     this.#ids = new Set(all.map(({ id }) => id));
     this.#slugs = new Set(own.map(({ slug }) => slug));
+    for (const tenant of new Set(all).difference(new Set(own))) {
+      if (tenant.external_id && tenant.svix_id === null) this.#ofPartners.set(tenant.external_id, tenant);
+    }
     for (const tenant of own) {
       for (const name of [tenant.external_id, tenant.svix_id]) if (name) this.#byName.set(name, tenant);
     }
@@ -36,6 +40,11 @@ export class Tenants {
   importedElsewhere(apps: readonly Json[]): Json | undefined {
     const lacking = new Set(apps.map(({ id }) => id).filter((id) => this.named(id) === undefined));
     return this.all.find(({ svix_id }) => lacking.has(svix_id));
+  }
+
+  /** A partner's tenant with this uid that was not imported. Only a platform key sees it. */
+  namedElsewhere(uid: string | undefined): Json | undefined {
+    return this.#ofPartners.get(uid ?? "");
   }
 
   /** By `external_id` or `svix_id`. */

@@ -70,7 +70,7 @@ Deno.test(
       ["text", "whsec_my secret of long ago, not base64", 400],
       ["without its padding", `whsec_${base64(32).replaceAll("=", "")}`, 400],
       ["empty", "", 400],
-      ["a number", 1, 400],
+      ["a number", 1234567890123, 400],
     ];
     for (const [reason, secret, status] of table) {
       const answer = await api.call("POST", "/v1/webhooks", { key: p.key, body: { ...good, secret } });

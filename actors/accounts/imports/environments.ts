@@ -22,13 +22,15 @@ export interface Environments {
   all: readonly Environment[];
   /** Whether the platform had an application before any partner did. */
   isPlatformFirst: boolean;
+  /** The namespace of all the oldest tenants. Null: they are in several. */
+  soleNamespace: Namespace | null;
 }
 
 /** Of a namespace's names that begin like an id of Svix. */
 const SAMPLED_NAMES = 10;
 const PARTNERS_AT_ONCE = 10;
 /** The first application is looked for among so many of the oldest tenants. */
-const OLDEST_TENANTS = 200;
+const OLDEST_TENANTS = 100;
 /** A scan reads once for each partner, so with many partners it is repeated less often. */
 const KEPT_MS_PER_PARTNER = 100;
 
@@ -61,7 +63,12 @@ export async function environmentOf(kv: Kv, namespace: Namespace): Promise<Envir
   const at = (name: string) => tenantKeys.tenantExternal(scopeNamed(namespace), name as ExternalId);
   const names = kv.list({ start: at("app_0"), end: at("app_~") }, { limit: SAMPLED_NAMES });
   const tenants = await getValues(kv, await Array.fromAsync(names, ({ value }) => tenantKeys.tenant(value)));
-  if (!tenants.some((tenant) => tenant?.svix_id !== undefined)) return null;
+  const hasImport = (): boolean => tenants.some((tenant) => tenant?.svix_id !== undefined);
+  // Uids such as `app_1` can fill the sample.
+  if (!hasImport() && tenants.length === SAMPLED_NAMES) {
+    tenants.push(...(await oldestTenants(kv, namespace)).filter((one) => namespaceOf(one) === namespace));
+  }
+  if (!hasImport()) return null;
   return { namespace, tokenDigest: tenants.find((tenant) => tenant?.svix_token_digest)?.svix_token_digest };
 }
 
@@ -94,15 +101,24 @@ export class EnvironmentCache {
     }
     if (all.length === 0) return null;
     const own = await environmentOf(kv, "platform");
-    return { all: own === null ? all : [...all, own], isPlatformFirst: await isPlatformFirst(kv) };
+    return { all: own === null ? all : [...all, own], ...await readOldest(kv) };
   }
 }
 
-async function isPlatformFirst(kv: Kv): Promise<boolean> {
-  let count = 0;
-  for await (const tenant of scanTenants(kv, { level: "platform" }, null, false)) {
-    if (isApplication(tenant)) return tenant.partner_id === null;
-    if (++count === OLDEST_TENANTS) break;
+async function readOldest(kv: Kv): Promise<Omit<Environments, "all">> {
+  const oldest = await oldestTenants(kv, "platform"),
+    [first = null, second] = new Set(oldest.map(namespaceOf));
+  return {
+    isPlatformFirst: oldest.find(isApplication)?.partner_id === null,
+    soleNamespace: second ? null : first,
+  };
+}
+
+/** Those of the platform include its partners' tenants. */
+export async function oldestTenants(kv: Kv, namespace: Namespace): Promise<TenantRow[]> {
+  const tenants: TenantRow[] = [];
+  for await (const tenant of scanTenants(kv, scopeNamed(namespace), null, false)) {
+    if (tenants.push(tenant) === OLDEST_TENANTS) break;
   }
-  return false;
+  return tenants;
 }

@@ -48,20 +48,19 @@ export class ImportView {
   readonly #knowsItsImport: boolean;
 
   /** @param organization null for an API key */
-  constructor({ all, isPlatformFirst }: Environments, organization: Organization | null) {
+  constructor({ all, isPlatformFirst, soleNamespace }: Environments, organization: Organization | null) {
     const importers = all.map(({ tokenDigest }) => tokenDigest && organization?.verify(tokenDigest) || null);
     const namespaces = all.map(({ namespace }) => namespace);
     const importedBy = (id: string | null): Namespace[] => namespaces.filter((_, i) => importers[i] === id);
     const proven = organization === null ? [] : importedBy(organization.id), unproven = importedBy(null);
     // Without proof a token adopts the partners' imports, unless it may have served the platform before them.
-    const adopted = organization === null || isPlatformFirst
-      ? []
-      : unproven.length > 0
-      ? unproven
-      : namespaces;
+    const adopted = organization === null || isPlatformFirst ? [] : unproven;
     const own = proven.length > 0 ? proven : adopted;
     this.partners = own.filter((namespace): namespace is PartnerId => namespace !== "platform");
-    this.home = own.length === 1 ? this.partners[0] ?? null : null;
+    // Any partner can claim an import. Without proof it gets new applications only if nobody else has tenants.
+    this.home = own.length === 1 && (proven.length > 0 || own[0] === soleNamespace)
+      ? this.partners[0] ?? null
+      : null;
     this.foreign = new Set(
       proven.length > 0 ? namespaces.filter((one, i) => importers[i] && !own.includes(one)) : [],
     );
@@ -80,12 +79,15 @@ export class ImportView {
     const [tenant] = meant, others = found.filter((one) => one !== tenant && isApplication(one));
     if (others.length === 0 || this.#knowsItsImport) return tenant?.id ?? null;
     if (tenant === undefined) throw ofAnotherKey(others);
-    if (await isEmptyTwin(kv, tenant)) throw ambiguous([tenant, ...others]);
+    // A partner must not be able to block a tenant that the platform had before.
+    if (others.some(({ id }) => id < tenant.id) && await isEmptyTwin(kv, tenant)) {
+      throw ambiguous([tenant, ...others]);
+    }
     return tenant.id;
   }
 }
 
-/** Such a tenant may be older than the import, or stem from a release that did not refuse twins. */
+/** Such a tenant may stem from a release that did not refuse twins. */
 async function isEmptyTwin(kv: Kv, { id, svix_id }: TenantRow): Promise<boolean> {
   const prefix = endpointKeys.endpointsOfScope({ level: "tenant", tenant: id });
   return svix_id === undefined && (await Array.fromAsync(kv.list({ prefix }, { limit: 1 }))).length === 0;

@@ -6,16 +6,16 @@
  * across partners.
  */
 import { ApiError } from "../../../lib/errors.ts";
-import type { ExternalId, PartnerId } from "../../../lib/ids.ts";
+import type { ExternalId } from "../../../lib/ids.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { scanTenants } from "../tenants/scan.ts";
 import {
   environmentOf,
   isApplication,
   isSvixAppId,
   type Namespace,
   namespaceOf,
+  oldestTenants,
   partnerIds,
   tenantsNamed,
 } from "./environments.ts";
@@ -48,20 +48,23 @@ async function originalById(kv: Kv, tenant: TenantRow, id: ExternalId): Promise<
 async function originalByUid(kv: Kv, tenant: TenantRow, uid: ExternalId): Promise<TenantRow | undefined> {
   // Two environments of Svix may use the same uids.
   if (tenant.svix_id !== undefined) return undefined;
-  const partner = tenant.partner_id;
-  for (const other of await tenantsNamed(kv, partner === null ? await partnerIds(kv) : ["platform"], uid)) {
-    if (!isApplication(other) || await environmentOf(kv, namespaceOf(other)) === null) continue;
-    if (await environmentOf(kv, namespaceOf(tenant)) !== null) return undefined;
-    // A partner that used /v1 before the import has customers of its own.
-    if (partner === null || isApplication(tenant) || !await hasOlderTenant(kv, partner, other)) return other;
+  const own = namespaceOf(tenant);
+  for (const other of await tenantsNamed(kv, own === "platform" ? await partnerIds(kv) : ["platform"], uid)) {
+    // Only the platform is told of an application that joined an import later.
+    const isOfImport = other.svix_id !== undefined ||
+      own === "platform" && isApplication(other) && await environmentOf(kv, namespaceOf(other)) !== null;
+    if (!isOfImport) continue;
+    if (await environmentOf(kv, own) !== null) return undefined;
+    if (isApplication(tenant) || !await hadOwnCustomers(kv, own, other)) return other;
   }
   return undefined;
 }
 
-async function hasOlderTenant(kv: Kv, partner: PartnerId, than: TenantRow): Promise<boolean> {
-  for await (const { id } of scanTenants(kv, { level: "partner", partner }, null, false)) return id < than.id;
-  return false;
-}
+/** Whoever used `/v1` before the import has customers of their own, whose ids may be the same by chance. */
+const hadOwnCustomers = async (kv: Kv, namespace: Namespace, imported: TenantRow): Promise<boolean> =>
+  (await oldestTenants(kv, namespace)).some((one) =>
+    namespaceOf(one) === namespace && one.id < imported.id && !isApplication(one)
+  );
 
 function twinRefused(tenant: TenantRow, original: TenantRow, path: string): ApiError {
   const which = tenant.partner_id === null ? ` (${original.id} of the partner ${original.partner_id})` : "";

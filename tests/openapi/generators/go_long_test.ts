@@ -26,10 +26,13 @@ Deno.test(
   },
 );
 
-Deno.test(needsToolchain("openapi-generator: the Go client compiles", "go", "java"), async () => {
-  await using scene = await startScene();
-  await scene.run(
-    `java -jar "${OPENAPI_GENERATOR_JAR}" generate -g go -i "$PYLOTA_URL/openapi-webhooks.json"`,
-  );
-  await scene.run("go build .");
-});
+Deno.test(
+  needsToolchain("openapi-generator: the Go client compiles, and accepts new fields", "go", "java"),
+  async () => {
+    await using scene = await startScene();
+    await scene.run(
+      `java -jar "${OPENAPI_GENERATOR_JAR}" generate -g go -p disallowAdditionalPropertiesIfNotPresent=false -i "$PYLOTA_URL/openapi-webhooks.json"`,
+    );
+    await scene.run("go build .; ! grep -r DisallowUnknownFields model_*.go");
+  },
+);

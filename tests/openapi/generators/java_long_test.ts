@@ -5,6 +5,9 @@ import { compileWithMaven, needsToolchain, OPENAPI_GENERATOR_JAR } from "../../s
 import { fixture, printed, startScene } from "./scene.ts";
 
 const NATIVE = "--library native", WITH_TOKEN = "client.setBasePath(url).setBearerToken(key);";
+const MAP = 'java.util.Map.of("order_id", 1234567890123456789L)';
+const RAW = String
+  .raw`new com.fasterxml.jackson.databind.util.RawValue("{\"order_id\":1234567890123456789}")`;
 const LIBRARIES = {
   native: {
     option: NATIVE,
@@ -28,6 +31,7 @@ for (const [library, { option, connect }] of Object.entries(LIBRARIES)) {
         `${scene.folder}/Library.java`,
         `class Library {
         static final boolean SENDS_NULL = ${library !== "default"};
+        static final Object DATA = ${library === "default" ? MAP : RAW};
         static pylota.ApiClient connect(String url, String key) { var client = new pylota.ApiClient(); ${connect} return client; }
       }`,
       );

@@ -173,14 +173,15 @@ Deno.test(
 );
 
 Deno.test(
-  "a token that served the platform first stays there, and an empty twin is refused",
+  "a token that served the platform first stays there, and a later empty twin is refused",
   withScene(async (scene) => {
     const { api } = scene;
-    for (const uid of ["acme", "empty"]) await api.app(uid);
+    for (const uid of ["acme", "idle"]) await api.app(uid);
     succeeded(await api.svix("POST", "/app/acme/endpoint", { url: URL_OK }), 201);
-    await imported(scene, await partnerKey(scene), TOKEN, ["acme", "empty", "theirs"]);
+    await imported(scene, await partnerKey(scene), TOKEN, ["acme", "idle", "empty", "theirs"]);
+    await scene.v1("POST", "/tenants", { slug: "empty", name: "Twin", external_id: "empty", separate: true });
     for (const token of [PROD, api.token]) {
-      assert.equal(await receiverOf(scene, "acme", token), null);
+      for (const uid of ["acme", "idle"]) assert.equal(await receiverOf(scene, uid, token), null);
       assert.match(refusalOf(await api.svix("POST", "/app/empty/msg", MESSAGE, token)), /ambiguous/);
       assert.match(refusalOf(await api.svix("POST", "/app/theirs/msg", MESSAGE, token)), /another key/);
     }
@@ -209,4 +210,51 @@ Deno.test(
       assert.equal(succeeded(await getOrCreate()).id, id);
     }, { svixJwtSecret: JWT_SECRET })
   ),
+);
+
+Deno.test(
+  "a partner's unproven import gets none of the platform's new customers, and blocks none on /v1",
+  withScene(async (scene) => {
+    const { api, v1 } = scene, key = await partnerKey(scene);
+    await v1("PUT", "/tenants/first", {});
+    const id = await imported(scene, key, TOKEN, ["acme", "later"]);
+    assert.equal(await receiverOf(scene, "acme", PROD), id);
+    succeeded(await api.svix("POST", "/app", { name: "New", uid: "new" }, PROD), 201);
+    failed(await api.svix("GET", "/app/new", undefined, key), 404, "not_found");
+    assert.equal((await v1("PUT", "/tenants/later", {})).partner_id, null);
+  }),
+);
+
+Deno.test(
+  "uids that look like Svix's ids do not hide an import",
+  withScene(async (scene) => {
+    const uids = Array.from({ length: 12 }, (_, i) => `app_0-${i}`);
+    const id = await imported(scene, await partnerKey(scene), PROD);
+    for (const uid of uids) succeeded(await scene.api.svix("POST", "/app", { name: uid, uid }, PROD), 201);
+    scene.api.now += 2 * TENANT_CACHE_MS;
+    assert.equal(await receiverOf(scene, "acme", PROD, { application: ACME }), id);
+  }),
+);
+
+Deno.test(
+  "another organization's token does not reach a proven import by uid",
+  withScene(async (scene) => {
+    await imported(scene, await partnerKey(scene), PROD);
+    assert.match(refusalOf(await scene.api.svix("POST", "/app/acme/msg", MESSAGE, STAGING)), /another key/);
+  }),
+);
+
+Deno.test(
+  "an import names a partner's namesake, and the partner learns nothing of later applications",
+  withScene(async (scene) => {
+    const { api } = scene, key = await partnerKey(scene);
+    succeeded(await api.svix("POST", "/app", ACME, key), 201);
+    await imported(scene, api.token, PROD);
+    assert.match(
+      JSON.stringify((await scene.run({ dryRun: true })).notes),
+      /of the partner ptn_\w+ has the same uid/,
+    );
+    await api.app("later");
+    succeeded(await api.svix("POST", "/app", { name: "Later", uid: "later" }, key), 201);
+  }),
 );

@@ -48,7 +48,7 @@ public class LifeCycle {
   }
 
   static String deliver(String tenant, String id) throws Exception {
-    var event = new EventCreate().tenant(tenant).type("order.paid").data(Map.of("order_id", 1234567890123456789L));
+    var event = new EventCreate().tenant(tenant).type("order.paid").data(Library.DATA);
     String sent = events.sendEvent(event, "once").getEvent().getId();
     equal(events.sendEvent(event, "once").getEvent().getId(), sent);
     equal(events.getEvent(sent).getType(), "order.paid");
