@@ -48,7 +48,10 @@ export class ImportView {
   readonly #knowsItsImport: boolean;
 
   /** @param organization null for an API key */
-  constructor({ all, isPlatformFirst, soleNamespace }: Environments, organization: Organization | null) {
+  constructor(
+    { all, isPlatformFirst, soleNamespace }: Environments,
+    readonly organization: Organization | null,
+  ) {
     const importers = all.map(({ tokenDigest }) => tokenDigest && organization?.verify(tokenDigest) || null);
     const namespaces = all.map(({ namespace }) => namespace);
     const importedBy = (id: string | null): Namespace[] => namespaces.filter((_, i) => importers[i] === id);
@@ -79,15 +82,14 @@ export class ImportView {
     const [tenant] = meant, others = found.filter((one) => one !== tenant && isApplication(one));
     if (others.length === 0 || this.#knowsItsImport) return tenant?.id ?? null;
     if (tenant === undefined) throw ofAnotherKey(others);
-    // A partner must not be able to block a tenant that the platform had before.
-    if (others.some(({ id }) => id < tenant.id) && await isEmptyTwin(kv, tenant)) {
-      throw ambiguous([tenant, ...others]);
-    }
+    // An API key keeps a tenant that is older than the import. A token of Svix may well mean the imported one.
+    const isDoubtful = this.organization !== null || others.some(({ id }) => id < tenant.id);
+    if (isDoubtful && await isEmptyTwin(kv, tenant)) throw ambiguous([tenant, ...others]);
     return tenant.id;
   }
 }
 
-/** Such a tenant may stem from a release that did not refuse twins. */
+/** Such a tenant may be older than the import, or stem from a release that did not refuse twins. */
 async function isEmptyTwin(kv: Kv, { id, svix_id }: TenantRow): Promise<boolean> {
   const prefix = endpointKeys.endpointsOfScope({ level: "tenant", tenant: id });
   return svix_id === undefined && (await Array.fromAsync(kv.list({ prefix }, { limit: 1 }))).length === 0;

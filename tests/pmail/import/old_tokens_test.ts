@@ -173,7 +173,7 @@ Deno.test(
 );
 
 Deno.test(
-  "a token that served the platform first stays there, and a later empty twin is refused",
+  "a token that served the platform first stays there, and an empty twin is refused",
   withScene(async (scene) => {
     const { api } = scene;
     for (const uid of ["acme", "idle"]) await api.app(uid);
@@ -181,7 +181,11 @@ Deno.test(
     await imported(scene, await partnerKey(scene), TOKEN, ["acme", "idle", "empty", "theirs"]);
     await scene.v1("POST", "/tenants", { slug: "empty", name: "Twin", external_id: "empty", separate: true });
     for (const token of [PROD, api.token]) {
-      for (const uid of ["acme", "idle"]) assert.equal(await receiverOf(scene, uid, token), null);
+      assert.equal(await receiverOf(scene, "acme", token), null);
+      assert.equal(
+        (await api.svix("POST", "/app/idle/msg", MESSAGE, token)).status,
+        token === PROD ? 422 : 202,
+      );
       assert.match(refusalOf(await api.svix("POST", "/app/empty/msg", MESSAGE, token)), /ambiguous/);
       assert.match(refusalOf(await api.svix("POST", "/app/theirs/msg", MESSAGE, token)), /another key/);
     }
