@@ -32,6 +32,14 @@ export const OPT_IN_EVENTS: ReadonlySet<string> = new Set([
 export const isOptIn = ({ kind = "platform", type }: Pick<MatchEvent, "kind" | "type">): boolean =>
   kind === "platform" && OPT_IN_EVENTS.has(type);
 
+/** A handler that removes the prefix would take any such name for one of Svix's operational webhooks. */
+const OPERATIONAL_NAME = /^svix\.(endpoint|message\.attempt)\./;
+
+/** Whether an application's own event would reach a subscription of a partner or the platform to the opt-in events. */
+const imitatesOptIn = ({ kind = "platform", type }: MatchEvent, endpoint: MatchEndpoint): boolean =>
+  endpoint.tenant_id === null && kind !== "platform" && OPERATIONAL_NAME.test(type) &&
+  (OPT_IN_EVENTS.has(type) || !endpoint.events.includes(type));
+
 /** The types of the events that the service creates by itself. An application may have a type of such a name, too. */
 export const SERVICE_TYPES: ReadonlySet<string> = new Set([
   ...ENDPOINT_EVENTS,
@@ -98,7 +106,10 @@ export function filtered(event: MatchEvent, endpoint: MatchEndpoint): Mismatch |
   if (!inScope(event, endpoint)) return "other_scope";
   if (event.about === endpoint.id) return "about_itself";
   if (endpoint.service_events === false && isServiceEvent(event)) return "tenant_policy";
-  if (endpoint.events[0] === "*" ? isOptIn(event) : !takes(endpoint.events, event.type)) return "event_type";
+  const isSubscribed = endpoint.events[0] === "*"
+    ? !isOptIn(event)
+    : takes(endpoint.events, event.type) && !imitatesOptIn(event, endpoint);
+  if (!isSubscribed) return "event_type";
   if (endpoint.identity_ids !== null) {
     if (event.identity === null || !endpoint.identity_ids.includes(event.identity)) return "identity_filter";
   }

@@ -75,3 +75,10 @@ export async function endpointChanges(
   };
   return changesOf(before, await fieldsOf(sealer, row, old), PUBLIC_FIELDS);
 }
+
+const spellingsIn = ({ header_spellings = [], legacy_spellings = [] }: EndpointRow): string =>
+  [...header_spellings, ...legacy_spellings].sort().join();
+
+/** Whether an edit has changed a setting, or the letter case of a header's name. */
+export const hasChanged = async (sealer: Opener, old: EndpointRow, row: EndpointRow): Promise<boolean> =>
+  spellingsIn(old) !== spellingsIn(row) || (await endpointChanges(sealer, old, row, false)).length > 0;

@@ -21,7 +21,7 @@ import type { Sealer } from "../../../lib/runtime/seal.ts";
 import { type AuditEntry, auditWrites } from "../../audit/write.ts";
 import { pastUrlWrites } from "../../delivery/attempts/called_urls.ts";
 import { change } from "../../../lib/store/commit/change.ts";
-import { endpointChanges } from "../audit/endpoint_fields.ts";
+import { endpointChanges, hasChanged } from "../audit/endpoint_fields.ts";
 import { type ChangeEventDeps, withChangeEvents } from "./change_events.ts";
 import type { Author } from "./chat/first_code.ts";
 import { tokenDeletions } from "../../delivery/endpoints/stored_tokens.ts";
@@ -137,22 +137,23 @@ export async function updateEndpoint(
     await demandOfferedChanges(edit, old, next);
     if (!old.enabled && !next.enabled && next.url !== old.url) next.url_replaced_at = d.now();
     const { row, writes: notices } = await withAlertNotice(d, old, next, null);
-    const changes = changedSettings(old, row), before = matchingBefore(old, changes);
+    const before = matchingBefore(old, changedSettings(old, row));
     writes.push(
       ...tokenDeletions(old, row),
-      ...pastUrlWrites(old, row),
+      ...await pastUrlWrites(d.kv, old, row),
       ...notices,
       ...await changed(d, old, row, { action: "webhook.updated", by, before }),
     );
     // A save that changes nothing is not reported, so that a mirror which writes back causes no loop.
-    const unit = { checks, writes }, isChanged = changes.length > 0 || !old.paused_at !== !row.paused_at;
+    const unit = { checks, writes }, isChanged = await hasChanged(d.sealer, old, row);
     return { unit: isChanged ? await withChangeEvents(d, old, row, unit) : unit, result: row };
   });
 }
 
 /**
  * A new secret, and a new Ed25519 key where there is one; the old ones sign beside them for `overlapHours` (0 to 168). The old value is opened and sealed again, because the
- * column is part of its associated data. `given` is a secret of the caller's own: `whsec_…`. The current one changes nothing.
+ * column is part of its associated data. `given` is a secret of the caller's own: `whsec_…`. The current one changes nothing,
+ * except that an overlap of 0 ends the previous secret and key.
  * @throws ApiError 503 when the old secret does not open and an overlap is asked for.
  */
 export async function rotateSecret(
@@ -166,11 +167,12 @@ export async function rotateSecret(
   const row = await change(d.committer, id, async () => {
     const { value, versionstamp } = await d.kv.get(endpointKeys.endpoint(id));
     const old = live(value);
-    if (given !== undefined && await hasSecret(d, old, secret)) return { unit: null, result: old };
-    const now = d.now();
+    const isRepeat = given !== undefined && await hasSecret(d, old, secret);
+    if (isRepeat && (overlapHours > 0 || old.prev_secret_enc === null)) return { unit: null, result: old };
+    const now = d.now(), { prev_v1a_enc: _, ...withCurrentKey } = old;
     const row: EndpointRow = {
-      ...await withRotatedKey(d, old, overlapHours > 0),
-      secret_enc: sealed,
+      ...isRepeat ? withCurrentKey : await withRotatedKey(d, old, overlapHours > 0),
+      secret_enc: isRepeat ? old.secret_enc : sealed,
       prev_secret_enc: overlapHours === 0 ? null : await resealed(d, old),
       prev_secret_expires_at: overlapHours === 0 ? null : now + Math.round(overlapHours * HOUR_MS),
       updated_at: now,

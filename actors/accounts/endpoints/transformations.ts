@@ -62,8 +62,8 @@ export async function setTransformation(
     ];
     const oldest = version - CODE_VERSIONS_KEPT;
     if (oldest > 0) writes.push({ op: "delete", key: transformationKeys.transformation(id, oldest) });
-    const unit = await withChangeEvents(d, old, row, { checks: [{ key, versionstamp }], writes });
-    return { unit, result: made };
+    const unit = { checks: [{ key, versionstamp }], writes };
+    return { unit: code === oldCode ? unit : await withChangeEvents(d, old, row, unit), result: made };
   });
 }
 

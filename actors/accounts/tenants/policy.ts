@@ -5,7 +5,12 @@ import {
   EVENTS_DAYS_DEFAULT,
   type Policy,
 } from "../../../lib/store/rows/tenants.ts";
-import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/versions/formats.ts";
+import {
+  allowsVersion,
+  COMPACT_VERSION,
+  requireVersion,
+  type StoreFormat,
+} from "../../../lib/store/versions/formats.ts";
 import { TEXT_BYTES_DEFAULT } from "../../../lib/text/text.ts";
 
 /** A policy as a caller gives it: absent fields stay as they are (or at their defaults). */
@@ -89,10 +94,16 @@ export function patchedPolicy(base: Policy, patch: PolicyPatch = {}, format?: St
     retention: { events_days: patch.retention?.events_days ?? base.retention.events_days },
     ...Object.fromEntries(stored),
   };
-  const delivery_rules = patch.delivery_rules ?? deliveryRulesOf(base);
+  // An earlier release drops the field with any change of the tenant. While one may run, the other fields decide (U1).
+  const implied = deliveryRulesOf(policy);
+  const delivery_rules = patch.delivery_rules ??
+    (allowsVersion(format, COMPACT_VERSION) ? deliveryRulesOf(base) : implied);
+  if (delivery_rules !== implied) {
+    requireVersion(format, COMPACT_VERSION, `delivery_rules "${delivery_rules}"`);
+  }
   // It is stored wherever the other fields could be taken for Svix's, so that changing those never changes the rules.
   const isStored = base.delivery_rules !== undefined ||
-    [delivery_rules, deliveryRulesOf(base), deliveryRulesOf(policy)].includes("svix");
+    [delivery_rules, deliveryRulesOf(base), implied].includes("svix");
   return isStored ? { ...policy, delivery_rules } : policy;
 }
 

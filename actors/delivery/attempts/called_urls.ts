@@ -29,10 +29,39 @@ export function urlHashOf(endpoint: EndpointRow): string {
 }
 
 /** For the commit that changes an endpoint. */
-export function pastUrlWrites(old: EndpointRow, row: EndpointRow): Write[] {
+export async function pastUrlWrites(kv: Kv, old: EndpointRow, row: EndpointRow): Promise<Write[]> {
   if (old.url === row.url) return [];
-  const past = { url: maskedUrl(old), since: old.updated_at, until: row.updated_at };
-  return [setRow(attemptKeys.pastUrl(old.id, urlHashOf(old)), past, { expireIn: PAST_URL_KEPT_MS })];
+  const key = attemptKeys.pastUrl(old.id, urlHashOf(old)), { value: earlier } = await kv.get(key);
+  const past: PastUrlRow = {
+    url: maskedUrl(old),
+    since: old.updated_at,
+    until: row.updated_at,
+    ...earlier && { first_until: earlier.first_until ?? earlier.until },
+  };
+  return [setRow(key, past, { expireIn: PAST_URL_KEPT_MS })];
+}
+
+const readPastUrls = (kv: Kv, { id }: EndpointRow): Promise<PastUrlRow[]> =>
+  Array.fromAsync(
+    kv.list({ prefix: attemptKeys.pastUrlsOf(id) }, { limit: MAX_SEARCHED }),
+    ({ value }) => value,
+  );
+
+/** The earliest URL known after a time. It stands in where a format requires a URL, and the called one is unknown. */
+export type FallbackUrl = (at: number) => Promise<string>;
+
+/** Reads the past URLs once, when they are first needed. */
+export function fallbackUrls(kv: Kv, endpoint: EndpointRow): FallbackUrl {
+  let past: Promise<PastUrlRow[]> | undefined;
+  return async (at) => {
+    let earliest = { url: maskedUrl(endpoint), end: Infinity };
+    if (at >= endpoint.updated_at) return earliest.url;
+    for (const { url, until, first_until = until } of await (past ??= readPastUrls(kv, endpoint))) {
+      const end = at < first_until ? first_until : until;
+      if (at < end && end < earliest.end) earliest = { url, end };
+    }
+    return earliest.url;
+  };
 }
 
 /** Null: there was no request, or an earlier release made the attempt or the change, and did not record the URL. */
@@ -54,8 +83,7 @@ export async function readCalledUrls(
   if (
     attempts.some((row) => hasRequest(row) && row.url_hash === undefined && row.created_at < current.since)
   ) {
-    const rows = kv.list({ prefix: attemptKeys.pastUrlsOf(endpoint.id) }, { limit: MAX_SEARCHED });
-    for await (const { value } of rows) periods.push(value);
+    periods.push(...await readPastUrls(kv, endpoint));
   }
   return (attempt) => {
     const { url_hash, created_at: at } = attempt;

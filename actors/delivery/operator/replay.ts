@@ -35,7 +35,7 @@ import { beingSent } from "../order/holders.ts";
 import { type HoldDeps, setHold } from "../order/holds.ts";
 import { isSeen } from "../order/seen.ts";
 import { checkName } from "../pipeline/record_batch.ts";
-import { makeUrgent } from "../scheduling/rate_limits/make_urgent.ts";
+import { makeUrgent, makeUrgentInLine } from "../scheduling/rate_limits/make_urgent.ts";
 import { underWay } from "./under_way.ts";
 
 export interface ReplayDeps extends FailureIndexDeps, LineDeps, HoldDeps, MemoryDeps {
@@ -85,6 +85,8 @@ export async function despiteThrottle<T extends Queued>(
 ): Promise<T[]> {
   if (queued.length !== 1 || throttledUntil(row, d.now()) === null) return queued;
   const one = queued[0]!;
+  // The line comes first, because a delivery moves from there to a job row.
+  if (await makeUrgentInLine(row, one.event, d)) return [];
   return await makeUrgent(row.id, one.event.key, one.state.row, d) ? [] : [{ ...one, urgent: true }];
 }
 

@@ -173,7 +173,13 @@ export const deliveryState = z.object({
 export type DeliveryState = z.infer<typeof deliveryState>;
 
 /** A URL that an endpoint has had, a chat's masked. It had it at least from `since`, and up to `until`. */
-export const pastUrlRow = z.object({ url: z.string(), since: ms, until: ms });
+export const pastUrlRow = z.object({
+  url: z.string(),
+  since: ms,
+  until: ms,
+  /** Of a URL that was replaced more than once: the first time. */
+  first_until: ms.optional(),
+});
 export type PastUrlRow = z.infer<typeof pastUrlRow>;
 
 export const attemptKeys = {

@@ -2,8 +2,8 @@
 import { scanEndpointsWithFailures } from "../../../actors/accounts/lists.ts";
 import { reachesEvent } from "../../../actors/accounts/reach.ts";
 import { actorText } from "../../../actors/audit/actor.ts";
+import { fallbackUrls } from "../../../actors/delivery/attempts/called_urls.ts";
 import { maskQuery } from "../../../lib/http/auth/token_url.ts";
-import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
 import { ulidOfEventId } from "../../../lib/ids.ts";
 import { type JsonText, readJson } from "../../../lib/json/json.ts";
 import { readingMs } from "../../../lib/json/large.ts";
@@ -111,16 +111,16 @@ export async function* deliveriesOf(
   endpoint: EndpointRow,
   statuses?: readonly AttemptStatus[],
 ): AsyncGenerator<Row[], void> {
+  const fallback = fallbackUrls(ctx.services.kv, endpoint);
   // A query may hold a credential, and exported files get passed on.
-  const current = maskQuery(maskedUrl(endpoint));
-  const withUrls = (row: Row): Row => {
+  const withUrls = async (row: Row): Promise<Row> => {
     const url = row.url && maskQuery(row.url);
-    return { ...row, url, webhook_url: url ?? current };
+    return { ...row, url, webhook_url: url ?? maskQuery(await fallback(Date.parse(row.created_at))) };
   };
   const pages = pagesOf((paging) =>
     listDeliveries({ ...ctx, endpoint, query: { ...ctx.query, ...paging } }, statuses)
   );
-  for await (const rows of pages) yield rows.map(withUrls);
+  for await (const rows of pages) yield await Promise.all(rows.map(withUrls));
 }
 
 /** Endpoint by endpoint, for all that are in the scope or below it. The caller has checked that the key reaches it. */

@@ -3,7 +3,7 @@ import * as z from "zod";
 import { withWholeUrl } from "../../../actors/accounts/endpoints/chat/sealed_url.ts";
 import { readsAnswers } from "../../../actors/accounts/reach.ts";
 import {
-  type CalledUrl,
+  fallbackUrls,
   readCalledUrls,
   wasReplacedSince,
 } from "../../../actors/delivery/attempts/called_urls.ts";
@@ -58,9 +58,12 @@ export async function showAttempts(
   const withContent = (view.with_content ?? true) && readsAnswers(key);
   // An event's attempts that got the same response share an exchange.
   const exchanges = new Map<string, Promise<Exchange | null>>();
-  const calledUrls = new Map<string, CalledUrl>();
+  const calledUrls = new Map<string, (attempt: AttemptRow) => Promise<string>>();
   for (const [id, some] of Map.groupBy(attempts, ({ endpoint }) => endpoint.id)) {
-    calledUrls.set(id, await readCalledUrls(services.kv, some[0]!.endpoint, some.map(({ row }) => row)));
+    const { endpoint } = some[0]!, fallback = fallbackUrls(services.kv, endpoint);
+    const called = await readCalledUrls(services.kv, endpoint, some.map(({ row }) => row));
+    // SDKs require a URL.
+    calledUrls.set(id, async (row) => called(row) ?? await fallback(row.created_at));
   }
   return await inBatches(attempts, async ({ endpoint, row }): Promise<AttemptOut> => {
     const name = `${endpoint.id} ${row.event} ${row.exchange?.id}`;
@@ -74,7 +77,7 @@ export async function showAttempts(
         services.kv,
         await withWholeUrl(services, endpoint),
         row,
-        exchange?.url ?? calledUrls.get(endpoint.id)!(row),
+        exchange?.url ?? await calledUrls.get(endpoint.id)!(row),
         key,
       ),
       response: withContent ? responseOf(row, exchange) : "",
@@ -94,15 +97,15 @@ async function messagesOf(kv: Kv, attempts: readonly ListedAttempt[]): Promise<M
   return new Map((await showMessages({ kv }, events, false)).map((message, i) => [events[i]!.key, message]));
 }
 
-/** SDKs require a URL, so the current one stands in for an unknown one. A chat's is whole only while it is the same. */
+/** A chat's URL is whole only while it is the same. */
 async function urlOf(
   kv: Kv,
   endpoint: EndpointRow,
   attempt: AttemptRow,
-  called: string | null,
+  called: string,
   key: KeyRow,
 ): Promise<string> {
-  const isCurrent = called === null || called === endpoint.url ||
+  const isCurrent = called === endpoint.url ||
     called === maskedUrl(endpoint) && !await wasReplacedSince(kv, endpoint, attempt);
   return showUrl(isCurrent ? endpoint : { ...endpoint, url: called }, key);
 }

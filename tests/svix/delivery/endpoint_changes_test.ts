@@ -61,7 +61,7 @@ Deno.test(
 );
 
 Deno.test(
-  "a rotation to the current secret changes nothing, whatever its grace period",
+  "a rotation to the current secret changes nothing, except that no overlap ends the previous one",
   scene(async (s) => {
     const { id } = await s.endpoint("a", { signature_versions: ["v1", "v1a"] });
     const bare = btoa("0123456789abcdef01234567"), secret = `whsec_${bare}`;
@@ -70,9 +70,41 @@ Deno.test(
     const rotated = await s.w.store.get(endpointKeys.endpoint(id));
     assert.notEqual(rotated.value!.prev_secret_enc, null);
     assert.equal((await v1(s, "POST", `/webhooks/${id}/rotate-secret`, { secret })).secret, secret);
-    for (const body of [{ key: secret }, { key: bare, gracePeriodSeconds: 0 }]) {
+    for (const body of [{ key: secret }, { key: bare, gracePeriodSeconds: 5 }]) {
       assert.ok((await rotate(body)).status < 300);
     }
     assert.deepEqual(await s.w.store.get(endpointKeys.endpoint(id)), rotated);
+
+    await rotate({ key: bare, gracePeriodSeconds: 0 });
+    s.w.secrets.set(id, secret);
+    await s.send();
+    const signatures = s.w.net.to(urlOf("a"))[0]!.headers["webhook-signature"]!.split(" ");
+    assert.deepEqual(signatures.map((one) => one.split(",")[0]), ["v1", "v1a"]);
+    const ended = await s.w.store.get(endpointKeys.endpoint(id));
+    assert.equal(ended.value!.v1a_public, rotated.value!.v1a_public);
+    await v1(s, "POST", `/webhooks/${id}/rotate-secret`, { secret, overlap_hours: 0 });
+    assert.deepEqual(await s.w.store.get(endpointKeys.endpoint(id)), ended);
+  }),
+);
+
+Deno.test(
+  "where a URL is required, the earliest one known after the attempt stands in for an unknown one",
+  scene(async (s) => {
+    const endpoint = await s.endpoint("lost"), { id } = endpoint;
+    await s.send();
+    await s.w.advance(1_000);
+    // An earlier release edits an endpoint without recording its URL.
+    await s.w.store.set(endpointKeys.endpoint(id), { ...endpoint, url: urlOf("a"), updated_at: s.w.now() });
+    for (const name of ["b", "a", "c"]) {
+      await s.patch(endpoint, { url: urlOf(name) });
+      assert.deepEqual(urlsOf(await s.all(`/attempt/endpoint/${id}`)), [urlOf("a")]);
+      const response = await s.api.fetch(
+        new Request(`http://127.0.0.1/v1/webhooks/${id}/deliveries/export?format=jsonl`, {
+          headers: { authorization: `Bearer ${s.token}` },
+        }),
+      );
+      const { url, webhook_url } = JSON.parse(await s.w.done(response.text()));
+      assert.deepEqual([url, webhook_url], [null, urlOf("a")]);
+    }
   }),
 );

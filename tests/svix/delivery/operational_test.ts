@@ -106,3 +106,47 @@ Deno.test(
     assert.deepEqual([reported.length, new Set(reported).size], [300, 300]);
   }),
 );
+
+Deno.test(
+  "an application's event with an operational name does not reach an operational handler",
+  svixScene(async (s) => {
+    await subscribe(s, "ops", "svix.*");
+    await subscribe(s, "named", "svix.endpoint.deleted");
+    await subscribe(s, "all", "*");
+    await s.endpoint("tenant", { events: ["svix.*"] });
+    await s.w.settle();
+    const own = ["svix.endpoint.deleted", "svix.endpoint.disabled", EXHAUSTED, "svix.migrated"];
+    for (const eventType of own) succeeded(await s.call("POST", "/msg", { eventType, payload: {} }), 202);
+    assert.deepEqual(typesAt(s, "ops"), ["svix.endpoint.created", "svix.migrated"]);
+    assert.deepEqual([typesAt(s, "named"), typesAt(s, "all")], [[], own]);
+    assert.equal(eventsAt(s, "tenant").length, own.length);
+    const { id } = await subscribe(s, "late", "svix.endpoint.deleted");
+    assert.equal((await v1(s, "POST", `/webhooks/${id}/resend`, { status: "all" })).count, 0);
+  }),
+);
+
+Deno.test(
+  "a secret or code that is saved again is not reported as a change",
+  svixScene(async (s) => {
+    const path = `/webhooks/${(await s.endpoint("a")).id}`;
+    await subscribe(s, "ops", "svix.endpoint.updated");
+    const oauth2 = { type: "oauth2", token_url: urlOf("token"), client_id: "id" };
+    const bodies = ["first-secret-value", "other-secret-value"].flatMap((secret) => [
+      { headers: { "x-a": secret } },
+      { headers: { "X-A": secret } },
+      { header_changes: { "x-b": secret } },
+      { auth: { type: "basic", username: "user", password: secret } },
+      { auth: { type: "basic", username: "user", password: `${secret}2` } },
+      { auth: { ...oauth2, client_secret: secret } },
+      { legacy_signature: { header: "x-signature", value: "{hex}", secret } },
+      { paused: secret.startsWith("first") },
+      { code: `export default (event) => ({ body: "${secret}" });` },
+    ]);
+    for (const [i, body] of bodies.entries()) {
+      for (const time of ["first", "again"]) {
+        await ("code" in body ? v1(s, "PUT", `${path}/transformation`, body) : v1(s, "PATCH", path, body));
+        assert.equal(eventsAt(s, "ops").length, i + 1, `${time}: ${JSON.stringify(body)}`);
+      }
+    }
+  }),
+);

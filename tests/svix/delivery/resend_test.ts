@@ -64,6 +64,23 @@ for (const [way, resend] of Object.entries(WAYS)) {
       }),
     );
   }
+
+  Deno.test(
+    `Q1: an event that is resent before its predecessor follows it through a throttle: ${way}`,
+    scene(async (s) => {
+      const endpoint = await s.endpoint("a", { ordering: "owner" });
+      s.w.net.at(endpoint.url, (_, nth) => nth === 1 ? WAIT_AN_HOUR : 200);
+      const ids = await s.send(4);
+      for (const i of [0, 2, 2, 1]) {
+        await resend(s, endpoint.id, ids[i]!);
+        await s.w.advance(3_000);
+      }
+      assert.deepEqual(sentTo(s, endpoint).slice(1), ids.slice(0, 3));
+      await s.w.jump(HOUR_MS);
+      await s.w.advance(MINUTE_MS);
+      assert.deepEqual(sentTo(s, endpoint).slice(1), ids);
+    }),
+  );
 }
 
 Deno.test(

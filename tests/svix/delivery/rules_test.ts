@@ -116,3 +116,17 @@ Deno.test(
     assert.deepEqual(sentTo(s, endpoint), [id, id]);
   }),
 );
+
+Deno.test("U1: rules that the other fields do not imply need the store's version 8", () => {
+  const { delivery_rules: _, ...others } = SVIX_POLICY, beside = { version: 7 };
+  for (const [base, delivery_rules] of [[EARLIER, "standard"], [DEFAULT_POLICY, "svix"]] as const) {
+    assert.throws(() => patchedPolicy(base, { delivery_rules }, beside), /delivery_rules.*earlier release/);
+    assert.equal(patchedPolicy(base, { delivery_rules }, { version: 8 }).delivery_rules, delivery_rules);
+  }
+  for (const base of [DEFAULT_POLICY, EARLIER]) {
+    for (const patch of [SVIX_POLICY, others, { endpoint_defaults: { svix_headers: false } }]) {
+      const policy = patchedPolicy(base, patch, beside);
+      assert.equal(deliveryRulesOf(policy), deliveryRulesOf({ ...policy, delivery_rules: undefined }));
+    }
+  }
+});

@@ -55,8 +55,8 @@ export const ENDPOINT_FIELDS: Record<string, PolicyField> = {
   },
   delivery_rules: {
     label: "Delivery rules",
-    hint:
-      "As in Svix: a 30 s timeout, 410 and Retry-After affect only one event, and unsubscribing ends retries.",
+    hint: "Standard: a 15 s timeout, and 410 and Retry-After affect the whole endpoint. " +
+      "As in Svix: 30 s, they affect one event, and unsubscribing ends retries.",
     choices: { standard: "Standard", svix: "As in Svix" },
   },
   endpoint_events: {
