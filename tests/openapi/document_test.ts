@@ -128,7 +128,7 @@ Deno.test("openapi: the documents", (t) =>
       );
       assert.ok(fields.some(([name]) => name === "feature_flags"));
       for (const [name, field] of fields) {
-        assert.notEqual(field.type, "array", name);
+        if (field.items) assert.equal(field.type === "array", "enum" in field.items, name);
         assert.ok(field.type || field.anyOf, name);
         const types = (field.anyOf ?? [field]).flatMap(({ type }: Json) => type);
         if (types.includes("null")) assert.ok(field["x-omitempty"], name);

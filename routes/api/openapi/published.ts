@@ -1,7 +1,7 @@
 /** `/openapi.json`: the full document, with what keeps a generated client from sending the fields that its caller left unset. */
 import { ANY_IN_GO } from "./components.ts";
 import type { Content, OpenApi } from "./document.ts";
-import { alternatives, hasFields, mapChildren, mapValues, type Schema } from "./json_schema.ts";
+import { alternatives, mapChildren, mapValues, type Schema } from "./json_schema.ts";
 
 export function publishedDocument(full: OpenApi): OpenApi {
   const paths = mapValues(full.paths, (methods) =>
@@ -25,10 +25,13 @@ const requestSchema = (schema: Schema): Schema =>
     return isOptional ? optionalField(requestSchema(child)) : requestSchema(child);
   });
 
-/** The reasons stand at `omittedWhenUnset` in `components.ts`. */
+/**
+ * The reasons stand at `omittedWhenUnset` in `components.ts`. Maps and lists of choices stay as they are: an empty one
+ * wipes nothing, and openapi-python-client would rename their classes.
+ */
 function optionalField(schema: Schema): Schema {
-  if (schema.type === "array" || schema.type === "object" && !hasFields(schema)) {
-    return { ...schema, type: [schema.type, "null"], "x-omitempty": true };
+  if (schema.type === "array" && schema.items?.type === "string" && !schema.items.enum) {
+    return { ...schema, type: ["array", "null"], "x-omitempty": true };
   }
   const types = alternatives(schema).map(({ type }) => type);
   if (types.includes(undefined)) {
