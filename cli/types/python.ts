@@ -1,19 +1,15 @@
 /** Event types as a Python module (3.9 and later), for who sends events and who receives them. */
-import { PARSED, PythonTypes } from "../../lib/json_schema/types/python.ts";
+import { PARSED } from "../../lib/json_schema/types/python.ts";
 import {
   docText,
-  RESERVED_NAMES,
   typingImport,
   unionLines,
   unionOf,
   wordsOf,
 } from "../../lib/json_schema/types/python_syntax.ts";
-import { shapesOf } from "../../lib/json_schema/types/shape.ts";
-import { namer } from "../../lib/namer.ts";
-import { withDoubles } from "../files/exact_numbers.ts";
 import type { Definitions } from "./definition.ts";
-import { identifierOf, inNamingOrder } from "./names.ts";
 import { typedClients } from "./python_clients.ts";
+import { nameTypes, placeAliases } from "./python_names.ts";
 
 export interface PythonOptions {
   /** Numbers with a fraction are `Decimal`, not `float`. */
@@ -23,14 +19,8 @@ export interface PythonOptions {
 }
 
 export function pythonModule(types: Definitions, { decimals, client }: PythonOptions = {}): string {
-  const nameFor = namer([...RESERVED_NAMES, "EventType", "WebhookEvent", "Pylota", "AsyncPylota"]);
-  const parsed = new PythonTypes(nameFor, decimals ? { ...PARSED, number: ["int", "Decimal"] } : PARSED);
-  const ordered = inNamingOrder(types).map(([type, { schema, description }]) => ({
-    type,
-    description,
-    schema: parsed.names.reserve(shapesOf(withDoubles(schema)), identifierOf(type)),
-    event: nameFor(`${identifierOf(type)}Event`),
-  }));
+  const dialect = decimals ? { ...PARSED, number: ["int", "Decimal"] } : PARSED;
+  const { ordered, parsed, nameFor } = nameTypes(types, dialect, client === true);
   const classes = ordered.map(({ type, description, schema, event }) => {
     const data = unionOf(parsed.add(schema, description));
     const alias = schema.root.model !== undefined && data !== schema.name
@@ -51,7 +41,7 @@ export function pythonModule(types: Definitions, { decimals, client }: PythonOpt
 
 `;
   });
-  const code = `${classes.join("")}EventType = Literal[
+  const code = `${classes.join("")}${placeAliases(ordered, parsed)}EventType = Literal[
 ${ordered.map(({ type }) => `    "${type}",\n`).join("")}]
 
 # The body of a webhook. Its \`type\` tells what \`data\` is.

@@ -20,7 +20,12 @@ export class TypeNames {
 
   /** Names a schema's own type. Call it for all schemas before any is written, so that no part takes such a name. */
   reserve(shapes: Shapes, wish: string): NamedShapes {
-    const name = this.#nameFor(wish), { titled } = shapes;
+    return this.reserveAs(shapes, this.#nameFor(wish));
+  }
+
+  /** `reserve`, with a name that the namer gives to nothing else. */
+  reserveAs(shapes: Shapes, name: string): NamedShapes {
+    const { titled } = shapes;
     const root = titled && pascalCase(titled.name) === name ? asModel(shapes.root, titled) : shapes.root;
     const recursive = shapes.recursive.map((part) =>
       part.shape === shapes.root ? { ...part, shape: root } : part
@@ -30,6 +35,11 @@ export class TypeNames {
     if (isOwn && ["object", "list", "union"].includes(root.kind)) this.#names.set(keyOf(root), name);
     this.#reserved.add(name);
     return { root, recursive, titled, name };
+  }
+
+  /** Gives a shape that has no name yet one that the namer gives to nothing else. */
+  assign(shape: Shape, name: string): void {
+    this.#names.set(keyOf(shape), this.find(shape) ?? name);
   }
 
   isReserved(name: string): boolean {

@@ -35,6 +35,10 @@ export class TypeScriptTypes {
       if (!pending.has(name)) pending.set(name, target);
       return name;
     };
+    // Programs import these names, even where only another schema's copy of a model refers to the part.
+    for (const [index, { shape }] of schema.recursive.entries()) {
+      if (shape.model === undefined) nameOf({ kind: "named", index });
+    }
     const names = { nameOf, isRecursive: schema.recursive.length > 0 };
     let text = "";
     // The iterator also visits what is added meanwhile.

@@ -44,9 +44,30 @@ for (const [language, generate] of [["Python", pythonModule], ["TypeScript", typ
   });
 }
 
-Deno.test("types generate: Python names a union's unnamed objects by what tells them apart", () => {
-  const tagged = { oneOf: ["card", "bank"].map((kind) => object({ kind: { const: kind } })) };
-  const types = typesOf({ pay: tagged, tell: { anyOf: [object({ email: true }), object({ phone: true })] } });
-  assert.equal(dataTypesIn(pythonModule(types)), "Pay PayBank PayCard Tell TellWithEmail TellWithPhone");
-  assert.doesNotMatch(pythonModule(types), /pylota/, "a receiver needs no client");
+const [a, b] = ["a", "b"].map((kind) => object({ kind: { const: kind } }));
+
+Deno.test("types generate: Python names objects outside $defs as release 0.11 did", () => {
+  const code = pythonModule(typesOf({
+    pay: { oneOf: [a, b] },
+    order: { $defs: { A: a }, ...object({ paid: a, event: b, m: { oneOf: [ref("A"), b] } }) },
+    "order.paid": b,
+    mapping: a,
+  }));
+  const classes = code.matchAll(/class (\w+)\(TypedDict\):\n +kind: Literal\["(.)/g);
+  assert.equal(
+    Array.from(classes, ([, name, kind]) => `${name}:${kind}`).join(" "),
+    "OrderPaid:b Mapping:a OrderPaid2:a OrderEvent:b A:a OrderM2:b Pay:a Pay2:b",
+  );
+  assert.doesNotMatch(code, /import .*Mapping/);
+  assert.doesNotMatch(code, /pylota/, "a receiver needs no client");
+});
+
+Deno.test("types generate: an unnamed part of a shared model has a name for each place", () => {
+  const $defs = {
+    Card: object({ owner: a, tree: ref("__schema0") }),
+    __schema0: object({ next: ref("__schema0") }),
+  };
+  const schema = { $defs, ...object({ m: ref("Card") }) }, types = typesOf({ pay: schema, refund: schema });
+  assert.match(pythonModule(types), /^PayMOwner = CardOwner$.*^RefundMOwner = CardOwner$/ms);
+  assert.match(typescriptModule(types), /type Pay_Schema0 =.*type Refund_Schema0 =/s);
 });
