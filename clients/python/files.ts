@@ -13,6 +13,7 @@ import fields from "./pylota/_generated/fields.py" with { type: "text" };
 import routes from "./pylota/_generated/routes.py" with { type: "text" };
 import json from "./pylota/_json.py" with { type: "text" };
 import pages from "./pylota/_pages.py" with { type: "text" };
+import pydantic from "./pylota/_pydantic.py" with { type: "text" };
 import signatures from "./pylota/_signatures.py" with { type: "text" };
 import steps from "./pylota/_steps.py" with { type: "text" };
 import transport from "./pylota/_transport/__init__.py" with { type: "text" };
@@ -42,6 +43,7 @@ export const files = (version: string): Record<string, string> => ({
   "pylota/_generated/routes.py": routes,
   "pylota/_json.py": json,
   "pylota/_pages.py": pages,
+  "pylota/_pydantic.py": pydantic,
   "pylota/_signatures.py": signatures,
   "pylota/_steps.py": steps,
   "pylota/_transport/__init__.py": transport,

@@ -10,8 +10,15 @@ from typing import Any, List, Sequence
 from urllib.parse import quote, urlencode
 
 from ._generated.fields import ID_FIELDS, LIST_PARAMETERS
-from ._json import simplify_at, to_json
+from ._json import Path, problem_at, simplify_at, to_json
+from ._pydantic import MaskedSecret, ModelFields, SetItems
 from ._values import BINARY
+
+DATA_FIELDS = ("data", "example", "schema")
+"""They hold the application's own JSON, in which a model is written whole."""
+DISCRIMINATORS = ("type", "kind")
+MAX_REQUEST_DEPTH = 6
+"""No setting lies deeper. The limit leaves a cycle for `to_json` to report."""
 
 
 def path_text(parts: Sequence[object]) -> str:
@@ -38,35 +45,46 @@ def idempotency_key_text(key: object) -> str:
     return text or str(uuid.uuid4())
 
 
-def body_bytes(body: object) -> bytes:
+def body_bytes(body: object, is_update: bool) -> bytes:
     """A body that is text is sent as it is. Half an emoji becomes "?", because the service would refuse it."""
-    return (body if isinstance(body, str) else to_json(request_fields(body))).encode("utf-8", "replace")
+    return (body if isinstance(body, str) else to_json(request_fields(body, is_update))).encode("utf-8", "replace")
 
 
-def request_fields(body: Any) -> Any:
+def request_fields(body: Any, is_update: bool = False) -> Any:
     """The fields of a request, or of one event in a batch, with integer ids as text. Events' data is left alone."""
-    simple = simplify_at(body, ())
+    return _request_value(body, (), is_update)
+
+
+def _request_value(value: Any, path: Path, is_update: bool) -> Any:
+    if value is None or type(value) is str or len(path) > MAX_REQUEST_DEPTH:
+        return value
+    simple = simplify_at(value, path)
+    if isinstance(value, MaskedSecret) or isinstance(simple, MaskedSecret):
+        raise TypeError(problem_at(path, "it is a masked secret. To send its content, call get_secret_value()"))
+    if _is_list(simple):
+        items = [_request_value(item, (*path, i), is_update) for i, item in enumerate(simple)]
+        return SetItems(items) if isinstance(simple, (set, frozenset, SetItems)) else items
     if not hasattr(simple, "items"):
-        return body
-    fields = dict(simple.items())
-    if simple is not body:
-        # In an update null clears a field, so a model's None counts only if pydantic knows that it was given.
-        given = {"data", *_given_fields(body)}
-        fields = {name: value for name, value in fields.items() if value is not None or name in given}
-    for name, value in fields.items():
-        if name in ID_FIELDS:
-            fields[name] = [_id_field(one, name) for one in _items(value)] if _is_list(value) else _id_field(value, name)
-        elif name == "events" and _is_list(value):
-            fields[name] = [request_fields(event) for event in _items(value)]
-        elif name == "policy":
-            fields[name] = request_fields(getattr(body, name, value))
+        return value
+    is_model = isinstance(simple, ModelFields) or (simple is not value and not hasattr(value, "model_dump"))
+    is_request = not path or path[:-1] == ("events",)
+    fields = {}
+    for name, item in simple.items():
+        if is_model and _is_omitted(simple, name, path, is_update):
+            continue
+        if not (is_request and name in DATA_FIELDS):
+            item = _request_value(item, (*path, str(name)), is_update)
+        if is_request and name in ID_FIELDS:
+            item = [_id_field(one, name) for one in _items(item)] if _is_list(item) else _id_field(item, name)
+        fields[name] = item
     return fields
 
 
-def _given_fields(model: Any) -> Any:
-    if hasattr(model, "model_dump"):
-        return model.model_dump(by_alias=True, exclude_unset=True)
-    return model.dict(by_alias=True, exclude_unset=True) if hasattr(model, "__fields_set__") else ()
+def _is_omitted(model: Any, name: str, path: Path, is_update: bool) -> bool:
+    if model[name] is None:
+        # In an update null clears a field, so a model's None counts only if pydantic knows that it was given.
+        return name != "data" and name not in getattr(model, "given", ())
+    return is_update and name in getattr(model, "unset", ()) and not (path and name in DISCRIMINATORS)
 
 
 def _id_field(value: object, name: str) -> object:
@@ -111,4 +129,4 @@ def _is_list(value: object) -> bool:
 
 
 def _items(values: Any) -> List[Any]:
-    return sorted(values, key=str) if isinstance(values, (set, frozenset)) else list(simplify_at(values, ()))
+    return sorted(values, key=str) if isinstance(values, (set, frozenset, SetItems)) else list(simplify_at(values, ()))

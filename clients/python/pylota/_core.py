@@ -68,7 +68,7 @@ class Service:
         if body is not None:
             headers["Content-Type"] = "application/json"
         target = self._prefix + path_text(path) + query_text(query or {})
-        request = Request(method, target, headers, None if body is None else body_bytes(body))
+        request = Request(method, target, headers, None if body is None else body_bytes(body, method == "PATCH"))
 
         end = time.monotonic() + self.total_timeout
         for attempt in itertools.count():

@@ -8,6 +8,7 @@ from collections.abc import Mapping, MappingView, Sequence, Set
 from decimal import Decimal
 from typing import Any, Dict, List, Tuple, Union
 
+from ._pydantic import SetItems
 from ._values import BINARY, simplify, why_unsupported
 from .inputs import RawJSON
 
@@ -39,9 +40,9 @@ def _write(value: Any, path: Path, parents: List[int]) -> str:
     if isinstance(simple, RawJSON):
         return simple.text
     if id(value) in parents:
-        raise ValueError(_problem(path, "it contains itself. Refer to it by an id"))
+        raise ValueError(problem_at(path, "it contains itself. Refer to it by an id"))
     if len(parents) > MAX_DEPTH:
-        raise ValueError(_problem(path, "it is nested too deeply"))
+        raise ValueError(problem_at(path, "it is nested too deeply"))
     parents = [*parents, id(value)]
     if isinstance(simple, Mapping):
         return _object(simple, path, parents)
@@ -49,7 +50,7 @@ def _write(value: Any, path: Path, parents: List[int]) -> str:
         return _array(simple, path, parents)
     if type(simple) is not type(value):
         return _write(simple, path, parents)
-    raise TypeError(_problem(path, why_unsupported(value)))
+    raise TypeError(problem_at(path, why_unsupported(value)))
 
 
 def simplify_at(value: Any, path: Path) -> Any:
@@ -58,7 +59,7 @@ def simplify_at(value: Any, path: Path) -> Any:
         return simplify(value)
     except (TypeError, ValueError, AttributeError) as error:
         kind = ValueError if isinstance(error, ValueError) else TypeError
-        raise kind(_problem(path + _failing_field(value), str(error).rstrip("."))) from error
+        raise kind(problem_at(path + _failing_field(value), str(error).rstrip("."))) from error
 
 
 def _failing_field(model: Any) -> Path:
@@ -77,7 +78,7 @@ def _scalar(value: Union[str, int, float, Decimal], path: Path) -> str:
             return str(value)
     elif not isinstance(value, float) or math.isfinite(value):
         return str(value) if type(value) is int else _quote(value)
-    raise ValueError(_problem(path, f"JSON has no {value}. Use None or a string"))
+    raise ValueError(problem_at(path, f"JSON has no {value}. Use None or a string"))
 
 
 def _object(value: Mapping[Any, Any], path: Path, parents: List[int]) -> str:
@@ -85,7 +86,7 @@ def _object(value: Mapping[Any, Any], path: Path, parents: List[int]) -> str:
     for key, item in value.items():
         name = key if type(key) is str else _key(key, path)
         if name in members:
-            raise ValueError(_problem(path, f"two of its keys both become {_quote(name)}"))
+            raise ValueError(problem_at(path, f"two of its keys both become {_quote(name)}"))
         members[name] = f"{_quote(name)}:{_write(item, (*path, name), parents)}"
     return "{" + ",".join(members.values()) + "}"
 
@@ -96,18 +97,18 @@ def _key(key: object, path: Path) -> str:
         return simple
     if simple is None or isinstance(simple, (int, float, Decimal)):
         return _write(simple, path, [])
-    raise TypeError(_problem(path, f"it has a key of type {type(key).__name__}. Convert the key to a str"))
+    raise TypeError(problem_at(path, f"it has a key of type {type(key).__name__}. Convert the key to a str"))
 
 
 def _array(value: Any, path: Path, parents: List[int]) -> str:
     items = [_write(item, (*path, i), parents) for i, item in enumerate(value)]
-    if isinstance(value, (set, frozenset)):
+    if isinstance(value, (set, frozenset, SetItems)):
         # A set's order differs between processes, and a repeated `event_id` must come with the same data.
         items.sort(key=lambda text: (Decimal(text if text[0] in "-0123456789" else "Infinity"), text))
     return "[" + ",".join(items) + "]"
 
 
-def _problem(path: Path, reason: str) -> str:
+def problem_at(path: Path, reason: str) -> str:
     steps = (f".{step}" if str(step).isidentifier() else f"[{_quote(step)}]" for step in path[:MAX_NAMED_LEVELS])
     field = "".join(steps).lstrip(".") + ("…" if len(path) > MAX_NAMED_LEVELS else "")
     return f"Cannot write {field or 'the value'} as JSON: {reason}."

@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 import dataclasses
-import json
 from collections import UserString
 from collections.abc import Iterable
 from datetime import date, time, timedelta
-from decimal import Decimal
 from enum import Enum
 from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network
 from pathlib import PurePath
 from types import SimpleNamespace
 from typing import Any
 from uuid import UUID
+
+from ._pydantic import dump_model
 
 BINARY = (bytes, bytearray, memoryview)
 _TEXT_CLASSES = (UUID, PurePath, UserString, IPv4Address, IPv6Address, IPv4Network, IPv6Network)
@@ -44,22 +44,19 @@ def simplify(value: Any) -> Any:
     if hasattr(cls, "_proxy____cast"):  # Django's gettext_lazy and reverse_lazy
         return simplify(value._proxy____cast())
     if cls.__module__ == "numpy" and hasattr(cls, "tolist"):
+        if value.dtype.kind == "M" and value.dtype.name[-2] in "YMWD":  # dates, such as `datetime64[D]`
+            return value.tolist()
         # `tolist` would turn nanosecond times into integers.
         return (value.astype(f"{value.dtype.kind}8[us]") if value.dtype.kind in "Mm" else value).tolist()
     return _model_fields(value)
 
 
 def _model_fields(value: Any) -> Any:
-    """Pydantic applies its own serializers and aliases, so the result fits the model's JSON Schema."""
     cls: Any = value.__class__
     if hasattr(cls, "get_secret_value"):
         raise TypeError(f"it is a {cls.__name__}. To send its content, call get_secret_value()")
-    if hasattr(cls, "model_dump"):
-        return value.model_dump(mode="json", by_alias=True)
-    if hasattr(cls, "__pydantic_serializer__"):  # pydantic's dataclasses
-        return cls.__pydantic_serializer__.to_python(value, mode="json", by_alias=True)
-    if hasattr(cls, "__fields__") and hasattr(cls, "json"):  # pydantic 1
-        return json.loads(value.json(by_alias=True), parse_float=Decimal)
+    if (dump := dump_model(value)) is not value:
+        return dump
     if hasattr(cls, "__dataclass_fields__"):
         return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
     if hasattr(cls, "__attrs_attrs__"):

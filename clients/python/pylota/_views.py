@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import inspect
 from functools import wraps
-from typing import Any, Awaitable, Callable, Protocol, TypeVar, overload
+from typing import Any, Awaitable, Callable, NamedTuple, Optional, Protocol, Tuple, TypeVar, overload
 
 View = Callable[..., Any]
 ViewClass = TypeVar("ViewClass", bound=type)
@@ -16,6 +16,51 @@ class Decorator(Protocol):
 
     @overload
     def __call__(self, view: View, /) -> View: ...
+
+
+class Verified(NamedTuple):
+    """Kept on a request, so that it is verified once, however many decorators a class has or inherits."""
+
+    event: Any
+    settings: Tuple[str, Optional[str]]
+    instance: Any
+
+    def require(self, settings: Tuple[str, Optional[str]]) -> None:
+        if settings != self.settings:
+            raise TypeError("Cannot verify one view with different secrets or endpoint ids. Keep one @webhook(…).")
+
+
+def guard_class(cls: Any, guard: Callable[[str, View], View], *names: str) -> Any:
+    """Wraps these methods in `guard`, also where a subclass overrides them. A subclass's own guard takes precedence."""
+
+    def wrap_methods(target: Any) -> None:
+        for name in names:
+            method = getattr(target, name, None)
+            # The mark refers to its own function, because `wraps` copies it to others.
+            if method is not None and (target is cls or getattr(method, "_pylota_guarded", None) is not method):
+                guarded = target._pylota_guard(name, vars(target).get(name) or _inherited(target, name))
+                guarded._pylota_guarded = guarded
+                setattr(target, name, guarded)
+
+    own_hook = vars(cls).get("__init_subclass__")
+
+    def init_subclass(subclass: Any, /, **kwargs: Any) -> None:
+        (own_hook.__get__(None, subclass) if own_hook else super(cls, subclass).__init_subclass__)(**kwargs)
+        wrap_methods(subclass)
+
+    cls._pylota_guard, cls.__init_subclass__ = staticmethod(guard), classmethod(init_subclass)
+    wrap_methods(cls)
+    return cls
+
+
+def _inherited(cls: Any, name: str) -> View:
+    """Calls through `super`, so that a subclass's mixins are not skipped."""
+
+    @wraps(getattr(cls, name))
+    def method(self: Any, *args: Any, **kwargs: Any) -> Any:
+        return getattr(super(cls, self), name)(*args, **kwargs)
+
+    return method
 
 
 def wrap_view(view: View, receive: View, no_content: Callable[[], Any], to_sync: Callable[[Any], Any]) -> View:

@@ -9,15 +9,17 @@
 
 from __future__ import annotations
 
-from functools import wraps
+import inspect
+from functools import partial, wraps
 from typing import Any, Optional
 
 from asgiref.sync import async_to_sync
 from django.http import HttpResponse, HttpResponseNotAllowed
+from django.views import View as DjangoView
 
 from ._errors import VerificationError
 from ._verify import challenge_headers, verify
-from ._views import Decorator, View, wrap_view
+from ._views import Decorator, Verified, View, guard_class, wrap_view
 
 
 def webhook(secret: str, *, endpoint_id: Optional[str] = None) -> Decorator:
@@ -26,43 +28,89 @@ def webhook(secret: str, *, endpoint_id: Optional[str] = None) -> Decorator:
     The function, or the class's `post`, gets the verified event in place of the request. The response is 204, unless
     it returns something else.
     """
+    settings = secret, endpoint_id
+
+    def check(request: Any, instance: Any) -> Any:
+        """Returns the response to a challenge or a refused request. Otherwise it stores the event on the request."""
+        if request.method != "POST":
+            return HttpResponseNotAllowed(["POST"])
+        try:
+            proof = challenge_headers(secret, request.headers, endpoint_id)
+            if proof:
+                return HttpResponse(status=204, headers=proof)
+            event = verify(secret, request.headers, request.body, endpoint_id=endpoint_id)
+        except VerificationError as error:
+            return HttpResponse(str(error), status=400, content_type="text/plain")
+        request._pylota_verified = Verified(event, settings, instance)
+        return None
+
+    def guard(_name: str, inherited: View) -> View:
+        @wraps(inherited)
+        def dispatch(self: Any, request: Any, *args: Any, **kwargs: Any) -> Any:
+            if _verified_for(self) is None:
+                response = check(request, self)
+                if response is not None:
+                    return _awaitable(response) if getattr(self, "view_is_async", False) else response
+                post, event = self.post, request._pylota_verified.event
+                # Django makes an instance for each request. Mixins' `dispatch` still gets the request.
+                self.post = _wrap(post, lambda _request, *args, **kwargs: post(event, *args, **kwargs))
+            return inherited(self, request, *args, **kwargs)
+
+        return _csrf_exempt(dispatch)
 
     def decorate(view: Any) -> Any:
         if isinstance(view, type):
-            return decorate_class(view)
+            setattr(view, "http_method_names", ["post"])
+            return guard_class(view, guard, "dispatch")
         if hasattr(view, "view_class"):  # the result of `as_view()`
             raise TypeError("Cannot decorate the result of as_view(). Put @webhook(…) on the view's class.")
+        bound_to = _instance_of(view)
+        if getattr(view, "__name__", None) == "dispatch":
+            if bound_to is not None:
+                unbound = wraps(view)(lambda _self, *args, **kwargs: view(*args, **kwargs))
+                return wraps(view)(partial(guard("dispatch", unbound), bound_to))
+            if "self" in inspect.signature(view).parameters:
+                return guard("dispatch", view)
 
         def receive(*args: Any, **kwargs: Any) -> Any:
             args = args or (kwargs.pop("request"),)
-            at = 1 if len(args) > 1 and hasattr(args[1], "META") else 0  # a method gets `self` first
-            request = args[at]
-            if request.method != "POST":
-                return HttpResponseNotAllowed(["POST"])
-            try:
-                proof = challenge_headers(secret, request.headers, endpoint_id)
-                if proof:
-                    return HttpResponse(status=204, headers=proof)
-                event = verify(secret, request.headers, request.body, endpoint_id=endpoint_id)
-            except VerificationError as error:
-                return HttpResponse(str(error), status=400, content_type="text/plain")
-            return view(*args[:at], event, *args[at + 1 :], **kwargs)
+            at = 0 if hasattr(args[0], "META") or bound_to is not None else 1  # a method gets `self` first
+            instance = args[0] if at else bound_to
+            if verified := _verified_for(instance):
+                verified.require(settings)
+                return view(*args, **kwargs)
+            if len(args) <= at or not hasattr(args[at], "META"):
+                raise TypeError("Cannot verify: the view was called without a request. Has it two @webhook(…)?")
+            response = check(args[at], instance)
+            if response is not None:
+                return response
+            return view(*args[:at], args[at]._pylota_verified.event, *args[at + 1 :], **kwargs)
 
-        return _csrf_exempt(wrap_view(view, receive, lambda: HttpResponse(status=204), async_to_sync))
-
-    def decorate_class(cls: Any) -> Any:
-        inherited = cls.dispatch
-
-        @wraps(inherited)
-        def dispatch(*args: Any, **kwargs: Any) -> Any:
-            return inherited(*args, **kwargs)
-
-        # Django exempts a whole class from the CSRF check, so no unverified handler may stay reachable.
-        cls.http_method_names = ["post"]
-        cls.post, cls.dispatch = decorate(cls.post), _csrf_exempt(dispatch)
-        return cls
+        return _csrf_exempt(_wrap(view, receive))
 
     return decorate
+
+
+def _instance_of(view: View) -> Any:
+    """`method_decorator` passes a `partial` of the bound method, possibly inside other decorators."""
+    inner = inspect.unwrap(view, stop=lambda function: isinstance(function, partial))
+    instance = getattr(getattr(inner, "func", None), "__self__", None)
+    return instance if isinstance(instance, DjangoView) else None
+
+
+def _verified_for(instance: Any) -> Optional[Verified]:
+    if not isinstance(instance, DjangoView):
+        return None
+    verified: Optional[Verified] = getattr(getattr(instance, "request", None), "_pylota_verified", None)
+    return verified if verified and verified.instance is instance else None
+
+
+def _wrap(view: View, receive: View) -> View:
+    return wrap_view(view, receive, lambda: HttpResponse(status=204), async_to_sync)
+
+
+async def _awaitable(response: Any) -> Any:
+    return response
 
 
 def _csrf_exempt(view: View) -> View:

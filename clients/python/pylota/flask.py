@@ -9,13 +9,14 @@
 from __future__ import annotations
 
 import inspect
-from typing import Any, Optional
+from typing import Any, Dict, Optional, Tuple
 
 from flask import current_app, request
+from flask.views import MethodView
 
 from ._errors import VerificationError
 from ._verify import challenge_headers, verify
-from ._views import Decorator, wrap_view
+from ._views import Decorator, Verified, View, guard_class, wrap_view
 
 
 def webhook(secret: str, *, endpoint_id: Optional[str] = None) -> Decorator:
@@ -23,16 +24,14 @@ def webhook(secret: str, *, endpoint_id: Optional[str] = None) -> Decorator:
 
     The view gets the verified event first. The response is 204, unless the view returns something else.
     """
+    settings = secret, endpoint_id
 
-    def decorate(view: Any) -> Any:
-        if isinstance(view, type):
-            handler = "post" if hasattr(view, "post") else "dispatch_request"
-            setattr(view, handler, decorate(getattr(view, handler)))
-            return view
-        first = next(iter(inspect.signature(view).parameters.values()), None)
-        at = 1 if first is not None and first.name == "self" else 0
-
-        def receive(*args: Any, **kwargs: Any) -> Any:
+    def check(instance: Any) -> Any:
+        """Returns the response to a challenge or a refused request. Otherwise it stores the event on the request."""
+        verified = _verified()
+        if verified and verified.settings == settings:
+            event = verified.event
+        else:
             try:
                 proof = challenge_headers(secret, request.headers, endpoint_id)
                 if proof:
@@ -40,10 +39,57 @@ def webhook(secret: str, *, endpoint_id: Optional[str] = None) -> Decorator:
                 event = verify(secret, request.headers, request.get_data(), endpoint_id=endpoint_id)
             except VerificationError as error:
                 return str(error), 400
-            if first is not None and first.kind is first.VAR_KEYWORD:  # from `as_view()`, or a class's `decorators`
-                return view(event=event, **kwargs)
-            return view(*args[:at], event, *args[at:], **kwargs)
+        setattr(request, "_pylota_verified", Verified(event, settings, instance))
+        return None
 
-        return wrap_view(view, receive, lambda: ("", 204), lambda function: current_app.ensure_sync(function))
+    def guard(name: str, method: View) -> View:
+        def receive(self: Any, *args: Any, **kwargs: Any) -> Any:
+            only_routes = name == "dispatch_request" and hasattr(self, "post")
+            if request.method != "POST" and isinstance(self, MethodView):
+                return "", 405, {"Allow": "POST"}
+            if not _is_verified_for(self) and (response := check(self)):
+                return response
+            return method(self, *args, **kwargs) if only_routes else _call(method, 1, (self, *args), kwargs)
+
+        return _wrap(method, receive)
+
+    def decorate(view: Any) -> Any:
+        if isinstance(view, type):
+            return guard_class(view, guard, "dispatch_request", "post")
+        first = next(iter(inspect.signature(view).parameters.values()), None)
+        at = 1 if first is not None and first.name == "self" else 0
+
+        def receive(*args: Any, **kwargs: Any) -> Any:
+            if at and _is_verified_for(args[0]):
+                _verified().require(settings)
+            elif response := check(args[0] if at else None):
+                return response
+            if first is not None and first.kind is first.VAR_KEYWORD:  # from `as_view()`, or a class's `decorators`
+                return view(**{**kwargs, "event": _verified().event})
+            return _call(view, at, args, kwargs)
+
+        return _wrap(view, receive)
 
     return decorate
+
+
+def _verified() -> Any:
+    return getattr(request, "_pylota_verified", None)
+
+
+def _is_verified_for(instance: Any) -> bool:
+    return _verified() is not None and _verified().instance is instance
+
+
+def _call(view: View, at: int, args: Tuple[Any, ...], kwargs: Dict[str, Any]) -> Any:
+    """Inserts the event at this position, unless an outer decorator or an overriding method has passed it on."""
+    event = _verified().event
+    if len(args) > at:
+        has_event = at == 1 or args[at] is event
+    else:
+        has_event = "event" in kwargs and (kwargs["event"] is event or "event" not in (request.view_args or ()))
+    return view(*args, **kwargs) if has_event else view(*args[:at], event, *args[at:], **kwargs)
+
+
+def _wrap(view: View, receive: View) -> View:
+    return wrap_view(view, receive, lambda: ("", 204), lambda function: current_app.ensure_sync(function))

@@ -7,6 +7,7 @@ import os
 import threading
 import unittest
 import warnings
+import weakref
 from unittest import mock
 
 import client_rules
@@ -98,6 +99,18 @@ class OnManyLoops(unittest.TestCase):
             self.assertEqual([asyncio.run(hooks.send("a", "b.c", n)) for n in range(3)], [SENT] * 3)
             gc.collect()
         self.assertEqual([str(warning.message) for warning in caught], [])
+
+    def test_an_abandoned_loop_is_freed_with_its_socket(self):
+        closed = threading.Event()
+        with Service(lambda handler: (handler.reply(201, b"1"), handler.rfile.read(), closed.set())) as service:
+            hooks, loop = AsyncPylota("pmk_test", url=service.url), asyncio.new_event_loop()
+            loop.run_until_complete(hooks.send("a", "b.c", {}))
+            with warnings.catch_warnings():
+                warnings.simplefilter("ignore", ResourceWarning)
+                loop = weakref.ref(loop)
+                gc.collect()
+            self.assertIsNone(loop())
+            self.assertTrue(closed.wait(PATIENCE_S))
 
 
 if __name__ == "__main__":

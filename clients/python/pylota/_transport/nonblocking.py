@@ -10,7 +10,8 @@ import asyncio
 import socket
 import ssl
 import time
-from typing import Any, AsyncGenerator, Dict, List, Optional, Tuple
+from typing import Any, AsyncGenerator, List, Optional, Tuple
+from weakref import WeakKeyDictionary
 
 from . import Answer, Request, Server
 from .framing import read_response, request_bytes
@@ -43,13 +44,19 @@ class _Pool:
             await asyncio.sleep(0)  # the sockets close in the loop's next iteration
 
 
+def _loop_pools() -> WeakKeyDictionary[AsyncConnections, _Pool]:
+    """The running loop owns its pools. They refer to it, so any other owner would keep an abandoned loop alive."""
+    attributes = vars(asyncio.get_running_loop())
+    pools: WeakKeyDictionary[AsyncConnections, _Pool] = attributes.setdefault("_pylota_pools", WeakKeyDictionary())
+    return pools
+
+
 class AsyncConnections:
     """Connections to one server. Tasks and event loops may share them. Each is used by one request at a time."""
 
     def __init__(self, server: Server) -> None:
         self._server = server
         self._tls: Optional[ssl.SSLContext] = None
-        self._pools: Dict[asyncio.AbstractEventLoop, _Pool] = {}
 
     def __reduce__(self) -> Tuple[Any, ...]:
         return type(self), (self._server,)
@@ -71,7 +78,7 @@ class AsyncConnections:
 
     async def close(self) -> None:
         """Closes the running loop's idle connections, and the others when their requests end."""
-        pool = self._pools.pop(asyncio.get_running_loop(), None)
+        pool = _loop_pools().pop(self, None)
         if pool is not None and not pool.closed:
             await pool.lifetime.aclose()
 
@@ -86,13 +93,9 @@ class AsyncConnections:
             return await self._over(await self._connect(pool), request, pool)
 
     async def _pool(self) -> _Pool:
-        loop = asyncio.get_running_loop()
-        pool = self._pools.get(loop)
+        pool = _loop_pools().get(self)
         if pool is None:
-            for other in self._pools.copy():
-                if other.is_closed():
-                    self._pools.pop(other, None)
-            pool = self._pools[loop] = _Pool()
+            pool = _loop_pools()[self] = _Pool()
             await pool.lifetime.asend(None)
         return pool
 
