@@ -35,7 +35,7 @@ import { beingSent } from "../order/holders.ts";
 import { type HoldDeps, setHold } from "../order/holds.ts";
 import { isSeen } from "../order/seen.ts";
 import { checkName } from "../pipeline/record_batch.ts";
-import { makeUrgent, makeUrgentInLine } from "../scheduling/rate_limits/make_urgent.ts";
+import { makeUrgent, makeUrgentInLine } from "./make_urgent.ts";
 import { underWay } from "./under_way.ts";
 
 export interface ReplayDeps extends FailureIndexDeps, LineDeps, HoldDeps, MemoryDeps {
