@@ -62,11 +62,20 @@ async function lifeOfAnEndpoint(page: Page, served: Served, hasScript: boolean):
   await sent(41);
 
   await page.getByRole("link", { name: "order-1040" }).click();
+  // With the script, the resend's response arrives while the dialog is loading.
+  const clicked = Promise.withResolvers<void>();
+  if (hasScript) {
+    await page.route(/\/events\/\w+\/resend/, (route) => clicked.promise.then(() => route.continue()));
+    await page.route(/\/rotate/, async (route) => {
+      clicked.resolve();
+      await page.locator("#endpoint form[aria-busy]").waitFor({ state: "detached" });
+      await route.continue();
+    });
+  }
   await press("Resend");
-  await sent(42);
-
   await press("More actions");
   await open("Rotate secret…");
+  await sent(42);
   await press("Rotate secret");
   await page.getByText(/^whsec_/).waitFor();
   await page.goto(own);

@@ -59,6 +59,8 @@ function update(id, page, keeps = () => false) {
 
 /** Counts what the visitor has asked for, so that a late response never replaces a newer one. */
 let actions = 0;
+/** The number of the latest click or submission. Only a later one cancels a link, and no response to an earlier one. */
+let latestAction = 0;
 /** When each live part was last updated. Infinity: its request is running. */
 const updatedAt = new WeakMap();
 
@@ -110,7 +112,7 @@ on("submit", "form", async (form, event) => {
   if (busy) submitter?.replaceChildren(busy);
   if (!into) return;
   event.preventDefault();
-  const url = new URL(attribute("action") ?? "", location.href), action = ++actions;
+  const url = new URL(attribute("action") ?? "", location.href), action = latestAction = ++actions;
   const body = new URLSearchParams(new FormData(form, submitter));
   if (!isPost) url.search = body;
   const { response, page } = await load(url, isPost ? { method: "POST", body } : {}).catch(() => ({}));
@@ -145,8 +147,8 @@ function onLink(selector, show) {
   on("click", selector, async (link, event) => {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();
-    const action = ++actions, { href } = link, { page } = await load(href).catch(() => ({}));
-    if (action !== actions) return;
+    const action = latestAction = ++actions, { href } = link, { page } = await load(href).catch(() => ({}));
+    if (action !== latestAction) return;
     actions++;
     if (!page || !show(page, link, href)) location.assign(href);
   });
