@@ -20,9 +20,7 @@ export function parseBody(row: Route, body: Body, budget: Budget): Promise<unkno
   if (row.body === null) {
     const sent = body.json?.value;
     if (sent === undefined || sent === null) return undefined;
-    const fields = typeof sent === "object" && sent !== null && !Array.isArray(sent)
-      ? Object.keys(sent)
-      : null;
+    const fields = typeof sent === "object" && !Array.isArray(sent) ? Object.keys(sent) : null;
     if (fields === null) throw invalidRequest([{ path: "body", message: "must be an object or absent" }]);
     if (fields.length === 0) return undefined;
     const unknown = fields.slice(0, MAX_FIELD_ERRORS);

@@ -1,6 +1,6 @@
 /** The rules that keep the OpenAPI documents usable for generators. The generators themselves run in the long tier. */
 import assert from "node:assert/strict";
-import { pascalCase } from "../../routes/api/openapi/names.ts";
+import { pascalCase } from "../../lib/json_schema/types/names.ts";
 import { type Json, withApi, world } from "../api/support.ts";
 
 const NAMES = new URL("names.txt", import.meta.url);

@@ -1,9 +1,10 @@
 /** The calls that the client libraries have. In comes the OpenAPI document, out goes a row for each route under `/v1`. */
 import { type ClientName, clientName, hasClientMethod } from "../../clients/names.ts";
+import { pascalCase } from "../../lib/json_schema/types/names.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { allRoutes } from "../../routes/all.ts";
 import { documentOf } from "../../routes/api/openapi/document.ts";
-import { operationNames, pascalCase } from "../../routes/api/openapi/names.ts";
+import { operationNames } from "../../routes/api/openapi/names.ts";
 import type { RouteConfig } from "../../routes/server/services.ts";
 
 export interface ClientCall extends ClientName {

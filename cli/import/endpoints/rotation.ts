@@ -2,6 +2,7 @@
  * Warns of a secret that may be in its grace period. Svix signs with such a secret, and shows neither the secret nor
  * the rotation. The only trace is the endpoint's `updatedAt`. Pure.
  */
+import { iso } from "../../../lib/instants.ts";
 import { DAY_MS } from "../../../lib/limits.ts";
 import type { Json } from "../../api.ts";
 import { WEBHOOK_ID } from "./gaps.ts";
@@ -12,7 +13,7 @@ const CREATION_MS = 1;
 
 /** Null: no previous secret can be valid. */
 export function rotationNote({ createdAt, updatedAt }: Json, now: number): string | null {
-  const at = Date.parse(updatedAt), iso = (ms: number): string => new Date(ms).toISOString();
+  const at = Date.parse(updatedAt);
   if (!(now - at < MAX_GRACE_MS) || at - Date.parse(createdAt) <= CREATION_MS) return null;
   const when = now - at < DEFAULT_GRACE_MS
     ? `by default at ${iso(at + DEFAULT_GRACE_MS)}`

@@ -1,5 +1,5 @@
 /** For a dry run: what will differ after the switch, judged by the recent messages and attempts in Svix. */
-import { SECOND_MS } from "../../../lib/limits.ts";
+import { MAX_DEADLINE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { Json } from "../../api.ts";
 import { Refused } from "../../command.ts";
 import type { Registered } from "../../types/registry.ts";
@@ -9,7 +9,7 @@ import { recentAttempts, recentMessages } from "../source/samples.ts";
 import { differencesOf } from "./messages.ts";
 
 /** Svix's default, and the longest here. A Svix server may be set to wait longer. */
-const TIMEOUT_SECONDS = 30;
+const TIMEOUT_SECONDS = MAX_DEADLINE_MS / SECOND_MS;
 /** Of an attempt's `status`. */
 const SUCCESS = 0, FAILURE = 2;
 /** Fewer failures may be the retries of a single message. */

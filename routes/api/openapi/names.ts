@@ -4,6 +4,7 @@
  * never changes. Pure.
  */
 import { clientName } from "../../../clients/names.ts";
+import { pascalCase } from "../../../lib/json_schema/types/names.ts";
 import { hasFields, mapChildren, type Schema } from "./json_schema.ts";
 
 export interface OperationNames {
@@ -129,10 +130,6 @@ function nestedName(parent: string, field: string, { type }: Schema): string {
   return NESTED_BY_PLACE.get(`${parent}.${field}`) ?? NESTED_BY_PLACE.get(`*.${field}`) ??
     parent + pascalCase(type === "array" ? singular(field) : field);
 }
-
-/** `event_types` or `eventTypes` → `EventTypes` */
-export const pascalCase = (text: string): string =>
-  text.replace(/(?:^|_)([a-z])/g, (_, letter) => letter.toUpperCase());
 
 const singular = (plural: string): string =>
   plural.endsWith("Options") ? plural : plural.replace(/ies$/, "y").replace(/(?<=x|ss)es$|s$/, "");
