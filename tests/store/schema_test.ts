@@ -53,3 +53,28 @@ Deno.test("schema: a store of a newer release is refused with the way out", asyn
       /newer release/.test(error.message),
   );
 });
+
+Deno.test("schema: a read whose response comes late does not undo a newer one", async () => {
+  using store = await Deno.openKv(":memory:");
+  await store.set(storeKeys.schema(), { version: NEWEST, job_shards: 1, raised_at: 0 });
+  const kv = watch(store), { get } = kv, schema = await openSchema({ kv, now, jobShards: 1 });
+  const stale = await store.get(storeKeys.schema()), response = Promise.withResolvers();
+  Object.assign(kv, { get: () => (kv.get = get, response.promise) });
+  const late = schema.refresh();
+  await schema.noteFailuresIndexed();
+  response.resolve(stale);
+  await late;
+  assert.ok(schema.failuresIndexed);
+  assert.ok((await store.atomic().check(schema.check()).commit()).ok);
+});
+
+Deno.test("schema: a note is stored although its conflict is reported before the other note's success", async () => {
+  using store = await Deno.openKv(":memory:");
+  await store.set(storeKeys.schema(), { version: NEWEST, job_shards: 1, raised_at: 0 });
+  const kv = watch(store), schema = await openSchema({ kv, now, jobShards: 1 });
+  kv.afterCommit = async (ok) => {
+    for (let reads = 0; ok && reads < 20; reads++) await store.get(storeKeys.schema());
+  };
+  await Promise.all([schema.noteAuditIndexed(), schema.noteFailuresIndexed()]);
+  assert.deepEqual([schema.auditIndexed, schema.failuresIndexed], [true, true]);
+});

@@ -14,6 +14,7 @@
  */
 import { invariant, OperatorError } from "../../errors.ts";
 import { GRACEFUL_STOP_MS, MINUTE_MS, SECOND_MS, STOP_EXTENSION_MS } from "../../limits.ts";
+import { KeyedMutex } from "../../runtime/keyed_mutex.ts";
 import { realTimers, type Timers } from "../../runtime/ports.ts";
 import { CONFLICT, retryOnConflict } from "../commit/change.ts";
 import type { Check, Kv } from "../kv.ts";
@@ -111,9 +112,10 @@ export class Schema {
   readonly #outgrown = Promise.withResolvers<SchemaTooNewError>();
   readonly #transferBegun = Promise.withResolvers<void>();
   #inTransfer = false;
-  /** The notes that this instance has written, and how many of them `#row` has. */
-  #notes = 0;
-  #notesRead = 0;
+  readonly #notes = new KeyedMutex();
+  /** The reads of the row are numbered as they begin, because their responses may come in another order. */
+  #lastReadBegun = 0;
+  #lastReadApplied = 0;
 
   private constructor(readonly d: SchemaDeps, row: SchemaRow, versionstamp: string | null) {
     this.#row = row;
@@ -229,14 +231,14 @@ export class Schema {
     return this.#note({ audit_indexed: true });
   }
 
-  /** Does nothing if the row has changed meanwhile, unless that was another note of this instance. */
-  async #note(fields: Partial<SchemaRow>): Promise<void> {
-    if (this.#inTransfer) return;
-    const row: SchemaRow = { ...this.#row, ...fields }, notes = this.#notesRead;
-    const { ok } = await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), row).commit();
-    if (ok) this.#notes++;
-    await this.refresh();
-    if (!ok && this.#notes !== notes) await this.#note(fields);
+  /** Does nothing if the row has changed meanwhile. The notes of one instance take turns, so they never conflict. */
+  #note(fields: Partial<SchemaRow>): Promise<void> {
+    return this.#notes.run("schema", async () => {
+      if (this.#inTransfer) return;
+      const row: SchemaRow = { ...this.#row, ...fields };
+      await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), row).commit();
+      await this.refresh();
+    });
   }
 
   /** Resolves when a newer release has raised the version beyond this one. The process has to end then. */
@@ -255,11 +257,12 @@ export class Schema {
   }
 
   async refresh(): Promise<void> {
-    const notes = this.#notes;
+    const read = ++this.#lastReadBegun;
     const { value, versionstamp } = await this.d.kv.get(storeKeys.schema());
+    if (read < this.#lastReadApplied) return;
     const row = schemaRow.parse(value);
     this.#versionstamp = versionstamp;
-    this.#notesRead = notes;
+    this.#lastReadApplied = read;
     if (row.transfer !== undefined) { // what is still in flight is written in the forms it began with
       this.#inTransfer = true;
       return this.#transferBegun.resolve();
