@@ -1,17 +1,19 @@
-/** Calls the HTTP API for the commands, with `PM_URL` and `PM_API_KEY`. */
+/** Calls the HTTP API for the commands, with `PYLOTA_URL` and `PYLOTA_KEY`. */
 import { SECOND_MS } from "../lib/limits.ts";
-import { artifactIn } from "../lib/settings/clean_text.ts";
 import { MAX_EXPORT_MS } from "../routes/api/export/limits.ts";
 import { type Line, Refused } from "./command.ts";
+import { type Connection, connectionOf, serviceVariables } from "./connection.ts";
 import { RateLimitWaiter } from "./rate_limit_waiter.ts";
 
 // deno-lint-ignore no-explicit-any
 export type Json = any;
 
-const DEFAULT_URL = "http://127.0.0.1:8000";
 const PAGE = 100;
 /** Longer than a relay's turn, which reports its own overrun (`actors/outbox/relay/deadlines.ts`). */
 const MAX_ANSWER_MS = 50 * SECOND_MS;
+
+/** A command may open the API several times, and warns of its variables once. */
+const warnedLines = new WeakSet<object>();
 
 export interface Api {
   /** The answer's JSON, null without a body. @param body text is sent as it is @throws Refused */
@@ -38,11 +40,23 @@ export interface Api {
  * @param waiter waits at a 429, after which the request is sent again. Null: the caller has its own retries.
  */
 export function openApi(
-  line: Pick<Line, "env" | "notice">,
+  line: Pick<Line, "env" | "notice"> & { json?: boolean },
   waiter: RateLimitWaiter | null = new RateLimitWaiter((text) => line.notice(text)),
 ): Api {
   /** A command that polls says each once. */
   const warned = new Set<string>();
+  let connection: Connection | undefined;
+
+  function connect(): Connection {
+    const found = connectionOf(line.env);
+    // Scripts parse standard error as one JSON error.
+    if (found.warning !== null && !line.json && !warnedLines.has(line)) {
+      line.notice(`warning: ${found.warning}`);
+    }
+    warnedLines.add(line);
+    return found;
+  }
+
   async function send(method: string, path: string, body?: unknown): Promise<string> {
     return await request({ method, path, body, timeoutMs: MAX_ANSWER_MS }, (response) => response.text());
   }
@@ -53,7 +67,7 @@ export function openApi(
     read: (response: Response) => Promise<T> | T,
     waitedMs = 0,
   ): Promise<T> {
-    const { origin, prefix, key } = settings(line.env), { method, path, body } = sent;
+    const { origin, prefix, key } = connection ??= connect(), { method, path, body } = sent;
     const headers: Record<string, string> = { authorization: `Bearer ${key}` };
     if (body !== undefined) headers["content-type"] = "application/json";
     let response: Response, text: string;
@@ -72,10 +86,10 @@ export function openApi(
       throw new Refused(
         "unreachable",
         `Cannot reach ${origin}: ${whyFetchFailed(error)}.`,
-        "Start the service, or set PM_URL to its URL.",
+        `Start the service, or set ${serviceVariables(line.env).url} to its URL.`,
       );
     }
-    const refused = refusal(response.status, text, origin);
+    const refused = refusal(response.status, text, origin, serviceVariables(line.env).url);
     refused.status = response.status;
     if (response.status !== 429 || waiter === null) throw refused;
     return await request(
@@ -138,36 +152,8 @@ export const searchOf = (query: Record<string, string | undefined>): URLSearchPa
     Object.entries(query).filter((entry): entry is [string, string] => entry[1] !== undefined),
   );
 
-/** @throws Refused when PM_API_KEY is missing or PM_URL is no URL. */
-function settings(env: Line["env"]): { origin: string; prefix: string; key: string } {
-  for (const name of ["PM_URL", "PM_API_KEY"]) {
-    const artifact = artifactIn(env[name] ?? "");
-    if (artifact === null) continue;
-    throw new Refused(
-      "client_settings",
-      `Cannot call the service: ${name} ${artifact}.`,
-      "Then run this again.",
-    );
-  }
-  const url = URL.parse(env.PM_URL || DEFAULT_URL), key = env.PM_API_KEY;
-  if (url === null || !/^https?:$/.test(url.protocol)) {
-    throw new Refused(
-      "client_settings",
-      "Cannot call the service: PM_URL is not an http or https URL.",
-      `Correct it, or unset it for ${DEFAULT_URL}.`,
-    );
-  }
-  if (!key) {
-    throw new Refused(
-      "client_settings",
-      "Cannot call the service: PM_API_KEY is not set.",
-      "Set it to an API key, such as one from pmail keys create.",
-    );
-  }
-  return { origin: url.origin, prefix: url.href.replace(/\/$/, ""), key };
-}
-
-export function refusal(status: number, text: string, origin: string): Refused {
+/** @param source where the URL was given */
+export function refusal(status: number, text: string, origin: string, source = "the URL"): Refused {
   try {
     const { code, message, fix, details } = JSON.parse(text).error;
     const errors = (details?.errors ?? []) as { path: string; message: string }[];
@@ -177,7 +163,7 @@ export function refusal(status: number, text: string, origin: string): Refused {
     return new Refused(
       "unexpected_answer",
       `Cannot use the response of ${origin}: status ${status}.`,
-      "Check PM_URL.",
+      `Check ${source}.`,
     );
   }
 }

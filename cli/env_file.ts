@@ -28,6 +28,8 @@ const QUOTED: Readonly<Record<string, RegExp>> = { "'": /^'([^']*)'/, '"': /^"((
 const SUBSTITUTION = /\$[{(]|^\$[A-Za-z_]/;
 /** A file may be shared with an application, whose values are its own affair. */
 const READ_BY_US = /^(PM_|OTEL_|DENO_KV_)/;
+/** An application reads these too, so only a command that uses them judges their values. */
+const SHARED_WITH_CLIENTS = /^PYLOTA_(URL|KEY)$/;
 
 /** Why a line is no assignment. The first that matches names the cause. */
 const FOREIGN_LINES: readonly (readonly [RegExp, string])[] = [
@@ -130,7 +132,9 @@ function parseEnvFile({ text, encoding }: DecodedFile, path: string): Variables 
     if (/^pm_/i.test(name!) && !name!.startsWith("PM_")) {
       refuse(`${name} must be written ${name!.toUpperCase()}`);
     }
-    if (READ_BY_US.test(name!) && (variables.get(name!) ?? value) !== value) {
+    if (
+      (READ_BY_US.test(name!) || SHARED_WITH_CLIENTS.test(name!)) && (variables.get(name!) ?? value) !== value
+    ) {
       console.error(`${path}, line ${i + 1}: ${name} is set a second time. This later value counts.`);
     }
     variables.set(name!, value);

@@ -1,12 +1,13 @@
 /** Help for people, made from the commands' descriptions. */
 import { type Command, type Option, optionsOf } from "./command.ts";
+import { PROGRAM } from "./names.ts";
 
 const KINDS: Record<Command["kind"], string> = {
   service:
     "Run the service (the PM_* variables of .env.example; its data is in ./data unless PM_STORE says otherwise):",
   offline:
     "On the store itself (PM_STORE and the other PM_* variables, as for the service; a service may run beside it):",
-  api: "Over the API of a running service (PM_URL, default http://127.0.0.1:8000, and PM_API_KEY):",
+  api: "Over the API of a running service (PYLOTA_URL, default http://127.0.0.1:8000, and PYLOTA_KEY):",
   outbox: "On the PostgreSQL of an application (--postgres URL, or PM_OUTBOX):",
   local: "On this machine only:",
 };
@@ -14,9 +15,9 @@ const KINDS: Record<Command["kind"], string> = {
 const EXIT_CODES = "Exit codes: 0 done, 1 refused or failed, 2 the command line is wrong.";
 
 /** Every command, one line each. */
-export function overview(program: string, commands: readonly Command[]): string {
+export function overview(commands: readonly Command[]): string {
   const width = Math.max(...commands.map((command) => usageOf(command).length));
-  const lines = [`${program}: run and operate Pylota webhooks`, ""];
+  const lines = [`${PROGRAM}: run and operate Pylota webhooks`, ""];
   for (const [kind, title] of Object.entries(KINDS)) {
     const mine = commands.filter((command) => command.kind === kind);
     if (mine.length === 0) continue;
@@ -24,27 +25,25 @@ export function overview(program: string, commands: readonly Command[]): string 
     lines.push("");
   }
   lines.push(
-    `Every command takes --json, --env-file FILE and --help. ${program} --version prints the version.`,
+    `Every command takes --json, --env-file FILE and --help. ${PROGRAM} --version prints the version.`,
     EXIT_CODES,
-    `Example: ${program} keys create --level platform --json`,
+    `Example: ${PROGRAM} keys create --level platform --json`,
   );
   return lines.join("\n");
 }
 
 /** One command: its options and examples. */
-export function help(program: string, command: Command): string {
+export function help(command: Command): string {
   const options = Object.entries(optionsOf(command)).map((
     [name, option],
   ) => [flag(name, option), about(option)]);
   const width = Math.max(...options.map(([name]) => name!.length));
   return [
-    `${program} ${usageOf(command)} [options]: ${command.summary}`,
+    `${PROGRAM} ${usageOf(command)} [options]: ${command.summary}`,
     "",
     ...options.map(([name, text]) => `  ${name!.padEnd(width)}  ${text}`),
     "",
-    ...command.examples.map((example, i) =>
-      `${i === 0 ? "Examples:\n" : ""}  ${example.replaceAll("pmail ", `${program} `)}`
-    ),
+    ...command.examples.map((example, i) => `${i === 0 ? "Examples:\n" : ""}  ${example}`),
     "",
     EXIT_CODES,
   ].join("\n");

@@ -1,4 +1,4 @@
-/** The service as `pmail relay` reaches it: over HTTP, with receipts if its release has them (U1). */
+/** The service as `pylota-webhooks relay` reaches it: over HTTP, with receipts if its release has them (U1). */
 import { type Refusal, refusalToKeep } from "../actors/outbox/relay/events.ts";
 import {
   type ReceiptCheck,

@@ -1,10 +1,9 @@
 /**
- * The command `pylota-webhooks`, also called `pmail`: runs the service and operates it, on any runtime with Node's
- * modules.
+ * The command `pylota-webhooks` runs the service and operates it, on any runtime with Node's modules.
  *
  *   pylota-webhooks serve --env-file .env
  *   pylota-webhooks keys create --level platform      on the store itself, with or without a running service
- *   pylota-webhooks events trace evt_01K6…            over the API (PM_URL, PM_API_KEY)
+ *   pylota-webhooks events trace evt_01K6…            over the API (PYLOTA_URL, PYLOTA_KEY)
  *
  * Each command is a `Command` in `commands/`; help and completion follow from it. Exit codes: 0 done, 1 refused
  * or failed, 2 the command line is wrong. Errors go to standard error, with `--json` as JSON.
@@ -17,14 +16,13 @@ import { refuseMisspeltNames } from "../lib/settings/config.ts";
 import { inWords } from "../lib/store/faults/store_fault.ts";
 import type { ProcessHost } from "../service/host.ts";
 import { type Command, CommandLineError, Line, quotable, readLine, Refused } from "./command.ts";
-import { COMMANDS } from "./commands/all.ts";
+import { COMMANDS, findCommand } from "./commands/all.ts";
 import { readEnvFiles, takeEnvFiles, type Variables } from "./env_file.ts";
 import { help, overview } from "./help.ts";
+import { PROGRAM, withCurrentGroup } from "./names.ts";
 
 /** What the command needs of the runtime that started it. */
 export interface Runtime {
-  /** The name that the command was called by. */
-  program: string;
   /** `Node 24.16.0` */
   version: string;
   /** @param variables of `--env-file`. Each counts unless the environment sets it. */
@@ -34,17 +32,17 @@ export interface Runtime {
 
 /** Runs a command line, and ends the process unless it started the service. */
 export async function runCommand(typed: readonly string[], runtime: Runtime): Promise<void> {
-  const { program } = runtime, { paths, rest } = takeEnvFiles(typed);
+  const { paths, rest } = takeEnvFiles(typed);
   const args = rest[0] === "help" ? [...rest.slice(1), "--help"] : rest;
-  const command = COMMANDS.find(({ name }) => name.split(" ").every((word, i) => args[i] === word));
+  const command = findCommand(args);
   try {
     if (command === undefined) {
-      console.log(withoutCommand(args, runtime));
+      console.log(withoutCommand(withCurrentGroup(args), runtime));
       return runtime.end(0);
     }
     const { values, args: positionals } = readLine(command, args.slice(command.name.split(" ").length));
     if (values.help === true) {
-      console.log(help(program, command));
+      console.log(help(command));
       return runtime.end(0);
     }
     const line = new Line(values, positionals, await runtime.host(readEnvFiles(paths), command));
@@ -55,18 +53,18 @@ export async function runCommand(typed: readonly string[], runtime: Runtime): Pr
     const code = await command.run(line);
     if (command.kind !== "service") runtime.end(code ?? 0);
   } catch (error) {
-    runtime.end(refuse(inWords(error), program, command, args.includes("--json")));
+    runtime.end(refuse(inWords(error), command, args.includes("--json")));
   }
 }
 
 /** The version or the overview. @throws CommandLineError when the line asks for neither. */
-function withoutCommand(args: readonly string[], { program, version }: Runtime): string {
+function withoutCommand(args: readonly string[], { version }: Runtime): string {
   const [first = "--help"] = args;
   if (["--version", "-v", "-V", "version"].includes(first)) {
     return args.includes("--json") ? JSON.stringify({ version: RELEASE, runtime: version }) : RELEASE;
   }
   if (args.length === 0 || args.includes("--help") || first === "-h") {
-    return overview(program, COMMANDS.filter(({ name }) => first.startsWith("-") || name.startsWith(first)));
+    return overview(COMMANDS.filter(({ name }) => first.startsWith("-") || name.startsWith(first)));
   }
   if (first === "--env-file") throw new CommandLineError("--env-file needs the name of a file");
   if (first.startsWith("-")) {
@@ -79,29 +77,30 @@ function withoutCommand(args: readonly string[], { program, version }: Runtime):
     throw new CommandLineError(`"${first}" needs one of: ${actions.join(", ")}`);
   }
   const words = quotable(args.filter((word) => !word.startsWith("-")).slice(0, 2));
-  const near = first === "start" ? "serve" : nearest(words, COMMANDS.map(({ name }) => name));
+  const meant = words.replace(/^webhook\b/, "endpoints");
+  const near = first === "start" ? "serve" : nearest(meant, COMMANDS.map(({ name }) => name));
   throw new CommandLineError(
     `there is no command "${words}"${near === null ? "" : `; the nearest is "${near}"`}`,
   );
 }
 
 /** Prints what is wrong and what to do. Returns the exit code. */
-function refuse(error: unknown, program: string, command: Command | undefined, json: boolean): number {
+function refuse(error: unknown, command: Command | undefined, json: boolean): number {
   if (error instanceof CommandLineError) {
-    const more = command === undefined ? `${program} --help lists all commands` : help(program, command);
-    complain(json ? shown("command_line", error.message, null) : `${program}: ${error.message}\n\n${more}`);
+    const more = command === undefined ? `${PROGRAM} --help lists all commands` : help(command);
+    complain(json ? shown("command_line", error.message, null) : `${PROGRAM}: ${error.message}\n\n${more}`);
     return 2;
   }
   if (error instanceof ApiError || error instanceof Refused) {
     const gap = error.message.includes("\n") ? "\n" : " ";
     complain(
-      json ? shown(error.code, error.message, error.fix) : `${program}: ${error.message}${gap}${error.fix}`,
+      json ? shown(error.code, error.message, error.fix) : `${PROGRAM}: ${error.message}${gap}${error.fix}`,
     );
     return 1;
   }
   if (error instanceof OperatorError) {
     const { name, message } = error;
-    complain(json ? shown(name, message, null) : `${program}: ${message}`);
+    complain(json ? shown(name, message, null) : `${PROGRAM}: ${message}`);
     return 1;
   }
   throw error;

@@ -121,7 +121,7 @@ export function invalidState(message: string, fix: string): ApiError {
 }
 
 /**
- * Something that whoever starts the service or a `pmail` command can mend. The message says what is in the way
+ * Something that whoever starts the service or a `pylota-webhooks` command can mend. The message says what is in the way
  * and what to do, so it is printed without a stack.
  */
 export abstract class OperatorError extends Error {}

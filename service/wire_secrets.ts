@@ -45,7 +45,7 @@ async function checkAndLog(foundation: Foundation): Promise<SecretsRecord> {
     ? await countEndpoints(kv, record.master_keys)
     : endpoints;
   if (unreadable > 0) {
-    log.warn("endpoints_unreadable", { count: unreadable, reason: "pmail_doctor_lists_them" });
+    log.warn("endpoints_unreadable", { count: unreadable, reason: "doctor_lists_them" });
   }
   return record;
 }

@@ -32,7 +32,7 @@ const DEADLINE_MS = 2 * MINUTE_MS;
 type Json = any;
 type Send = (method: string, path: string, body?: BodyInit, type?: string) => Promise<string>;
 
-/** The API over its socket, with a key as `pmail keys create` makes it. */
+/** The API over its socket, with a key as `pylota-webhooks keys create` makes it. */
 async function api(server: Server): Promise<Send> {
   const { services } = server;
   const { secret } = await createKey(

@@ -1,4 +1,4 @@
 /** `deno task dev`: the command `dev` in a clone. */
 import { runOnDeno } from "../runtimes/deno/command.ts";
 
-await runOnDeno("pmail", ["dev", ...Deno.args]);
+await runOnDeno(["dev", ...Deno.args]);

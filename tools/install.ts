@@ -17,4 +17,4 @@ for (const name of ["pylota-webhooks", "pmail"]) {
   const { code } = await new Deno.Command(Deno.execPath(), { args }).spawn().status;
   if (code !== 0) Deno.exit(code);
 }
-console.log(`pylota-webhooks and pmail are in ${join(root, "bin")}. Add that folder to the PATH.`);
+console.log(`pylota-webhooks is in ${join(root, "bin")}. Add that folder to the PATH.`);

@@ -1,4 +1,2 @@
-/** `deno task pmail`: the command (`cli/`) in a clone. */
-import { runOnDeno } from "../runtimes/deno/command.ts";
-
-await runOnDeno("pmail", Deno.args);
+/** The former path of the command in a clone, which units and scripts may name. */
+import "./command.ts";

@@ -62,13 +62,13 @@ function waitingOf({ at, unrouted }: Backlog, waiting: Tally): Finding {
     return warning(
       "waiting",
       `${found}. ${named(waiting, at)}`,
-      "Their receivers responded with Retry-After. What waits uses no attempt. To send now: pmail webhooks update ID --resume.",
+      "Their receivers responded with Retry-After. What waits uses no attempt. To send now: pylota-webhooks endpoints update ID --resume.",
     );
   }
   return warning(
     "waiting",
     `${found}. ${named(waiting, at)}`,
-    "See their receivers' responses: GET /v1/webhooks/{id}/deliveries. They are retried on each endpoint's schedule: pmail webhooks show ID. To retry now: pmail webhooks retry ID.",
+    "See their receivers' responses: GET /v1/webhooks/{id}/deliveries. They are retried on each endpoint's schedule: pylota-webhooks endpoints show ID. To retry now: pylota-webhooks endpoints retry ID.",
   );
 }
 

@@ -5,11 +5,11 @@ import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { failed, type Finding, warning } from "./finding.ts";
 
 const FIX_FOR_FETCH =
-  "Unset PM_HTTP_TRANSPORT, or remove the settings: pmail webhooks update ID --unset tls.";
+  "Unset PM_HTTP_TRANSPORT, or remove the settings: pylota-webhooks endpoints update ID --unset tls.";
 const FIXES: Record<string, string> = {
-  "tls": "Remove the settings: pmail webhooks update ID --unset tls.",
-  "tls.client_certificate": "Replace it: pmail webhooks update ID --client-certificate FILE.",
-  "tls.ca": "Replace it: pmail webhooks update ID --ca FILE.",
+  "tls": "Remove the settings: pylota-webhooks endpoints update ID --unset tls.",
+  "tls.client_certificate": "Replace it: pylota-webhooks endpoints update ID --client-certificate FILE.",
+  "tls.ca": "Replace it: pylota-webhooks endpoints update ID --ca FILE.",
 };
 
 /** @param now Unix ms @param whyNoTls as `GuardedHttp` has it */

@@ -1,5 +1,5 @@
 /**
- * The doctor inside the service, for `pmail doctor --api`. `examine` changes nothing in the store, and reads a bounded number of
+ * The doctor inside the service, for `pylota-webhooks doctor --api`. `examine` changes nothing in the store, and reads a bounded number of
  * rows (`DOCTOR_LIMITS`) beside the backlog, whose count it shares with the metrics.
  */
 import type { BackgroundRunner } from "../../lib/runtime/background/runner.ts";
@@ -74,7 +74,7 @@ export class Doctor {
     return [...findings, ...waiting.flat()];
   }
 
-  /** One page of `pmail doctor --deep`, which repairs the dropped deliveries that it finds. */
+  /** One page of `pylota-webhooks doctor --deep`, which repairs the dropped deliveries that it finds. */
   async examineDeep(request: RangeRequest): Promise<{ deep: RangePage; findings: Finding[] }> {
     const deep = await this.d.checkRange(request);
     return { deep, findings: droppedFindings(deep) };

@@ -17,7 +17,8 @@ function ofDropped({ events, dropped, repaired }: RepairReport): Finding {
   const among = `in ${counted(events, "event", "events")}`;
   if (dropped === 0) return ok(DROPPED, `none found ${among}`);
   if (repaired < dropped) {
-    const fix = "Run pmail doctor --deep without --dry-run. A service with --no-deliveries repairs nothing.";
+    const fix =
+      "Run pylota-webhooks doctor --deep without --dry-run. A service with --no-deliveries repairs nothing.";
     return failed(DROPPED, `${dropped} found ${among}, and not repaired`, fix);
   }
   const next = "A running service takes them up within a minute. A retry keeps its scheduled time.";
@@ -33,7 +34,7 @@ function ofUncertain({ uncertain, uncertain_examples: examples }: RepairReport):
       UNCERTAIN,
       `${webhook_id} has no final result for ${counted(group.length, "event", "events")}. ` +
         `Nothing was sent, because ${DOUBTS[reason]}`,
-      `If the endpoint should get them, run: pmail webhooks replay ${webhook_id} --event ${
+      `If the endpoint should get them, run: pylota-webhooks endpoints replay ${webhook_id} --event ${
         named.join(" --event ")
       }` +
         (group.length > MAX_NAMED ? " (--json lists the others)" : ""),

@@ -38,7 +38,7 @@ export async function scanEndpoints(
     const { value: row } of d.kv.list({ prefix: endpointKeys.endpoints() }, { batchSize: PAGE_ROWS })
   ) {
     if (rows === maxRows) {
-      const mend = "To check all, run pmail doctor without --api, on the store or on a copy of it.";
+      const mend = "To check all, run pylota-webhooks doctor without --api, on the store or on a copy of it.";
       sample.add([warning("endpoints", `only the first ${rows.toLocaleString("en")} were checked`, mend)]);
       break;
     }

@@ -6,7 +6,7 @@ import type { Kv } from "../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { failed, type Finding, ok, warning } from "./finding.ts";
 
-const ROTATE = "Run it to its end: pmail secrets rotate-master.";
+const ROTATE = "Run it to its end: pylota-webhooks secrets rotate-master.";
 
 /** Endpoints that are not deleted. */
 export async function liveEndpoints(kv: Kv): Promise<EndpointRow[]> {
@@ -44,9 +44,9 @@ export class SealCheck {
           `${column} of ${row.id} cannot be decrypted: ${error.code}`,
           column === "auth_enc" || column === "url_enc"
             ? "Set PM_MASTER_KEY to the key that encrypted it, or set the endpoint's " +
-              `${column === "url_enc" ? "URL" : "auth"} again: pmail webhooks update ID.`
+              `${column === "url_enc" ? "URL" : "auth"} again: pylota-webhooks endpoints update ID.`
             : "Set PM_MASTER_KEY to the key that encrypted it, or give the endpoint a new secret: " +
-              "pmail webhooks rotate ID --overlap-hours 0.",
+              "pylota-webhooks endpoints rotate ID --overlap-hours 0.",
         ));
       }
     }

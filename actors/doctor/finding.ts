@@ -1,4 +1,4 @@
-/** The result of one check of `pmail doctor`. It holds ids, host names and counts, never content or secrets. */
+/** The result of one check of `pylota-webhooks doctor`. It holds ids, host names and counts, never content or secrets. */
 import * as z from "zod";
 
 /** How many of each one run reads or reports. */

@@ -24,11 +24,15 @@ export async function schemaOf(kv: Kv): Promise<SchemaRow> {
 export async function checkSchema(kv: Kv, known: number): Promise<Finding> {
   const { version, unfinished, transfer } = await schemaOf(kv);
   if (transfer?.state === "frozen") {
-    const fix = "If the service has not moved to another store, run: pmail store thaw.";
+    const fix = "If the service has not moved to another store, run: pylota-webhooks store thaw.";
     return failed("schema", "the store is frozen for an export, so nothing is delivered", fix);
   }
   if (unfinished) {
-    return failed("schema", "a copy into the store has not finished", "Run it again: pmail store copy.");
+    return failed(
+      "schema",
+      "a copy into the store has not finished",
+      "Run it again: pylota-webhooks store copy.",
+    );
   }
   const found = `the store has version ${version}, this code knows ${known}`;
   if (version === known) return ok("schema", found);
@@ -106,7 +110,7 @@ export async function checkDeadLetters(kv: Kv): Promise<Finding> {
   return failed(
     "dead letters",
     `${count}, the newest for ${error}`,
-    "Fix what failed inside the service (the log says: delivery_fault), then: pmail dlq list, pmail dlq redrive ID.",
+    "Fix what failed inside the service (the log says: delivery_fault), then: pylota-webhooks dlq list, pylota-webhooks dlq redrive ID.",
   );
 }
 

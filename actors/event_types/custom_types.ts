@@ -16,7 +16,7 @@ export { MAX_EXAMPLE_BYTES, MAX_SCHEMA_BYTES };
 /** Types that one scope may register. */
 export const MAX_CUSTOM_TYPES = 1_000;
 export const MAX_DESCRIPTION_CHARS = 8_000;
-/** Of a description in a list of types (L1), and of one in a file of `pmail types`. */
+/** Of a description in a list of types (L1), and of one in a file of `pylota-webhooks types`. */
 export const SHORT_DESCRIPTION_CHARS = 1_000;
 export const MAX_SCHEMA_VERSIONS = 100;
 

@@ -56,5 +56,5 @@ export async function exportPage(d: TransferDeps, request: ExportRequest): Promi
 export const importUnfinished = (what: "export" | "freeze" | "thaw") =>
   invalidState(
     `Cannot ${what} this store: an import into it has not finished.`,
-    "Run that pmail store copy again, or empty the store with: pmail store thaw --discard-import",
+    "Run that pylota-webhooks store copy again, or empty the store with: pylota-webhooks store thaw --discard-import",
   );

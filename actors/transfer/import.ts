@@ -100,7 +100,7 @@ export async function importPage(d: TransferDeps, id: string, page: Page): Promi
   if (transfer.phase !== "writing" || transfer.cursor !== page.after) {
     throw invalidState(
       "Cannot import this page: it does not follow the last one.",
-      "Run pmail store copy again, and only one at a time.",
+      "Run pylota-webhooks store copy again, and only one at a time.",
     );
   }
   await commitPage(d.kv, page, d.now(), (operation, { rows, bytes }) =>
@@ -126,7 +126,10 @@ export async function finishImport(d: TransferDeps, id: string): Promise<void> {
     throw transferEnded();
   }
   if (transfer.phase !== "written") {
-    throw invalidState("Cannot finish the import: pages are missing.", "Run pmail store copy again.");
+    throw invalidState(
+      "Cannot finish the import: pages are missing.",
+      "Run pylota-webhooks store copy again.",
+    );
   }
   const { source, rows, bytes, schema } = transfer;
   const operation = audited(d, "store.imported", source).set(storeKeys.lastImport(), {
@@ -209,5 +212,5 @@ const rowBefore = ({ before: { schema, freeze } }: StoreImport): SchemaRow =>
 const notEmpty = (): ApiError =>
   invalidState(
     "Cannot import: the target holds more than API keys, and a store in use is never overwritten.",
-    "Name a service with a new store. Or, to delete its rows, run pmail store freeze on it and add --replace.",
+    "Name a service with a new store. Or, to delete its rows, run pylota-webhooks store freeze on it and add --replace.",
   );

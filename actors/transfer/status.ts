@@ -116,5 +116,5 @@ export function audited(d: TransferDeps, action: string, subject: string): Atomi
 export const transferEnded = (): ApiError =>
   invalidState(
     "Cannot continue the transfer: it has ended, or another one has replaced it.",
-    "Run pmail store copy again, and only one at a time.",
+    "Run pylota-webhooks store copy again, and only one at a time.",
   );

@@ -1,5 +1,5 @@
 /**
- * `pmail backup` copies the store's file while services run. `pmail restore` makes a new store of such a
+ * `pylota-webhooks backup` copies the store's file while services run. `pylota-webhooks restore` makes a new store of such a
  * copy.
  */
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
@@ -22,7 +22,7 @@ export const backupCommands: Command[] = [
     summary: "copy the store's file, consistent, while services run on it",
     args: ["FILE"],
     options: {},
-    examples: ["pmail backup /backups/pm-2026-10-09.db"],
+    examples: ["pylota-webhooks backup /backups/pm-2026-10-09.db"],
     async run(line) {
       const { store } = line.settings();
       const file = storeArgument(line, "FILE", line.args[0]!);
@@ -59,8 +59,8 @@ export const backupCommands: Command[] = [
     args: ["FILE"],
     options: { to: { value: "PATH", about: "the new store's file (default PM_STORE)" } },
     examples: [
-      "PM_STORE=./data/pm.db pmail restore /backups/pm-2026-10-09.db",
-      "pmail restore /backups/pm-2026-10-09.db --to ./look.db",
+      "PM_STORE=./data/pm.db pylota-webhooks restore /backups/pm-2026-10-09.db",
+      "pylota-webhooks restore /backups/pm-2026-10-09.db --to ./look.db",
     ],
     async run(line) {
       const file = storeArgument(line, "FILE", line.args[0]!), to = storeOption(line, "to");

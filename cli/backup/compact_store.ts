@@ -104,7 +104,7 @@ function refusalOf(store: string, reason: string, usedBytes: number): Refused {
       `Cannot compact ${store}: the disk is full. The store is unchanged.`,
       `It needs about ${
         byteSize(2 * usedBytes)
-      } free. Or run pmail backup to another disk and restore that: a backup is compact.`,
+      } free. Or run pylota-webhooks backup to another disk and restore that: a backup is compact.`,
     );
   }
   return new Refused(

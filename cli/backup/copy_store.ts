@@ -60,7 +60,7 @@ export function mustBeFile(storage: Storage, store: string): void {
   const { backup, can, show } = driverIn(storage, store);
   if (can.file) return;
   throw new BackupError(
-    `Cannot back up or restore ${show(store)}: pmail does that only for files. ${backup}`,
+    `Cannot back up or restore ${show(store)}: pylota-webhooks does that only for files. ${backup}`,
   );
 }
 

@@ -1,6 +1,7 @@
 /** Every command, in the order of the help. */
 import type { Command } from "../command.ts";
 import { importCommand } from "../import/command.ts";
+import { withCurrentGroup } from "../names.ts";
 import { alertCommands } from "./webhooks/alerts.ts";
 import { backupCommands } from "../backup/command.ts";
 import { completionCommand } from "./completion.ts";
@@ -39,3 +40,9 @@ export const COMMANDS: readonly Command[] = [
   verifyCommand,
   completionCommand(() => COMMANDS),
 ];
+
+/** The command that a line begins with, by its current or former name. */
+export function findCommand(args: readonly string[]): Command | undefined {
+  const words = withCurrentGroup(args);
+  return COMMANDS.find(({ name }) => name.split(" ").every((word, i) => words[i] === word));
+}

@@ -1,5 +1,6 @@
-/** `pmail completion`: tells a shell what may follow each word. Made from the commands' descriptions. */
+/** `pylota-webhooks completion`: tells a shell what may follow each word. Made from the commands' descriptions. */
 import { type Command, CommandLineError, optionsOf } from "../command.ts";
+import { FORMER_GROUPS, FORMER_PROGRAM, PROGRAM } from "../names.ts";
 
 const SHELLS = ["bash", "zsh", "fish"] as const;
 
@@ -12,8 +13,8 @@ export function completionCommand(commands: () => readonly Command[]): Command {
     args: ["SHELL"],
     options: {},
     examples: [
-      'eval "$(pmail completion bash)"',
-      "pmail completion fish > ~/.config/fish/conf.d/pylota.fish",
+      'eval "$(pylota-webhooks completion bash)"',
+      "pylota-webhooks completion fish > ~/.config/fish/conf.d/pylota.fish",
     ],
     run(line) {
       const shell = SHELLS.find((name) => name === line.args[0]);
@@ -57,13 +58,15 @@ function bash(commands: readonly Command[]): string {
   const values = choices(commands).map(([command, option, words]) =>
     `    "${command} ${option}") words="${words.join(" ")}" ;;`
   );
-  return `_pmail() {
+  const renames = [...FORMER_GROUPS].map(([former, group]) => `  begin="\${begin/#${former}/${group}}"`);
+  return `_pylota_webhooks() {
   local word="\${COMP_WORDS[COMP_CWORD]}" previous="\${COMP_WORDS[COMP_CWORD-1]}" begin="" words=""
   local i
   for ((i = 1; i < COMP_CWORD && i < 3; i++)); do
     case "\${COMP_WORDS[i]}" in -*) break ;; esac
     begin="\${begin:+$begin }\${COMP_WORDS[i]}"
   done
+${renames.join("\n")}
   case "$begin" in
 ${cases.join("\n")}
     *) begin="\${begin%% *}"
@@ -82,7 +85,7 @@ ${values.join("\n")}
   # A file where no word fits.
   [ \${#COMPREPLY[@]} -gt 0 ] || COMPREPLY=($(compgen -f -- "$word"))
 }
-complete -F _pmail pmail pylota-webhooks`;
+complete -F _pylota_webhooks ${PROGRAM} ${FORMER_PROGRAM}`;
 }
 
 const SCRIPTS: Record<typeof SHELLS[number], (commands: readonly Command[]) => string> = {
@@ -90,19 +93,20 @@ const SCRIPTS: Record<typeof SHELLS[number], (commands: readonly Command[]) => s
   zsh: (commands) =>
     `autoload -U +X compinit && compinit -u\nautoload -U +X bashcompinit && bashcompinit\n${bash(commands)}`,
   fish: (commands) => {
-    const lines = ["complete -c pmail -f", "complete -c pylota-webhooks -w pmail"];
+    const lines = [`complete -c ${PROGRAM} -f`, `complete -c ${FORMER_PROGRAM} -w ${PROGRAM}`];
     const quoted = (text: string) => `'${text.replaceAll("\\", "\\\\").replaceAll("'", "\\'")}'`;
     const groups = [...new Set(commands.map((command) => command.name.split(" ")[0]!))];
-    lines.push(`complete -c pmail -n __fish_use_subcommand -a ${quoted(groups.join(" "))}`);
+    lines.push(`complete -c ${PROGRAM} -n __fish_use_subcommand -a ${quoted(groups.join(" "))}`);
     for (const command of commands) {
       const [group, action] = command.name.split(" ");
-      const seen = `__fish_seen_subcommand_from ${group}`;
+      const former = [...FORMER_GROUPS.keys()].filter((name) => FORMER_GROUPS.get(name) === group);
+      const seen = `__fish_seen_subcommand_from ${[group, ...former].join(" ")}`;
       const here = action === undefined ? seen : `${seen}; and __fish_seen_subcommand_from ${action}`;
       if (action !== undefined) {
-        lines.push(`complete -c pmail -n ${quoted(seen)} -a ${action} -d ${quoted(command.summary)}`);
+        lines.push(`complete -c ${PROGRAM} -n ${quoted(seen)} -a ${action} -d ${quoted(command.summary)}`);
       }
       if (command.name === "completion") {
-        lines.push(`complete -c pmail -n ${quoted(seen)} -a ${quoted(SHELLS.join(" "))}`);
+        lines.push(`complete -c ${PROGRAM} -n ${quoted(seen)} -a ${quoted(SHELLS.join(" "))}`);
       }
       for (const [name, option] of Object.entries(optionsOf(command))) {
         const takes = option.choices
@@ -110,7 +114,7 @@ const SCRIPTS: Record<typeof SHELLS[number], (commands: readonly Command[]) => s
           : option.value
           ? " -r -F"
           : "";
-        lines.push(`complete -c pmail -n ${quoted(here)} -l ${name} -d ${quoted(option.about)}${takes}`);
+        lines.push(`complete -c ${PROGRAM} -n ${quoted(here)} -l ${name} -d ${quoted(option.about)}${takes}`);
       }
     }
     return lines.join("\n");

@@ -1,4 +1,4 @@
-/** `pmail events erase`, `erase-owner` and `erasure`. */
+/** `pylota-webhooks events erase`, `erase-owner` and `erasure`. */
 import { SECOND_MS } from "../../lib/limits.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
@@ -31,7 +31,7 @@ async function report(line: Line, api: Api, erasure: PayloadErasureShown): Promi
   line.answer(
     erasure,
     erasure.status === "running"
-      ? `${id} has ${erased} so far. Follow it with: pmail events erasure ${id} --tenant ${tenant_id} --wait`
+      ? `${id} has ${erased} so far. Follow it with: pylota-webhooks events erasure ${id} --tenant ${tenant_id} --wait`
       : erasure.events_erased === 0
       ? `${id} erased nothing: the tenant has no events of exactly this owner`
       : `${id} ${erased}`,
@@ -45,7 +45,7 @@ export const eraseCommands: Command[] = [
     summary: "erase an event's payload, its transformation outputs and its stored responses",
     args: ["EVENT_ID"],
     options: YES,
-    examples: ["pmail events erase evt_01K… --yes"],
+    examples: ["pylota-webhooks events erase evt_01K… --yes"],
     async run(line) {
       requireYes(line);
       const id = line.args[0]!;
@@ -59,7 +59,7 @@ export const eraseCommands: Command[] = [
     summary: "erase the payloads of all events that an owner has now",
     args: ["OWNER"],
     options: { ...OF_OWNER, ...YES },
-    examples: ["pmail events erase-owner user-7 --tenant customer_42 --yes --wait"],
+    examples: ["pylota-webhooks events erase-owner user-7 --tenant customer_42 --yes --wait"],
     async run(line) {
       const path = erasuresOf(line.need("tenant")), api = openApi(line);
       requireYes(line);
@@ -72,7 +72,7 @@ export const eraseCommands: Command[] = [
     summary: "show whether an owner's payloads are erased",
     args: ["ERASURE_ID"],
     options: OF_OWNER,
-    examples: ["pmail events erasure per_01K… --tenant customer_42 --wait"],
+    examples: ["pylota-webhooks events erasure per_01K… --tenant customer_42 --wait"],
     async run(line) {
       const path = `${erasuresOf(line.need("tenant"))}/${segment(line.args[0]!)}`, api = openApi(line);
       await report(line, api, await api.call("GET", path));

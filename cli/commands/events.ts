@@ -1,5 +1,5 @@
 /**
- * `pmail events …`: lists and searches events over the API, shows one as it is sent, traces its deliveries, and
+ * `pylota-webhooks events …`: lists and searches events over the API, shows one as it is sent, traces its deliveries, and
  * follows new ones.
  */
 import { rateWords } from "../../lib/rate_words.ts";
@@ -25,7 +25,7 @@ export const eventCommands: Command[] = [
     summary: "print an event's envelope, as an endpoint gets it by default",
     args: ["EVENT_ID"],
     options: {},
-    examples: ["pmail events show evt_01K… | jq .data"],
+    examples: ["pylota-webhooks events show evt_01K… | jq .data"],
     async run(line) {
       const envelope = await openApi(line).text(`/v1/events/${segment(line.args[0]!)}`);
       console.log(isatty(1) ? visible(envelope) : envelope);
@@ -37,7 +37,7 @@ export const eventCommands: Command[] = [
     summary: "explain an event: who receives it and why not, its attempts, what comes next",
     args: ["EVENT_ID"],
     options: {},
-    examples: ["pmail events trace evt_01K…"],
+    examples: ["pylota-webhooks events trace evt_01K…"],
     async run(line) {
       const trace = await openApi(line).call("GET", `/v1/events/${segment(line.args[0]!)}/trace`);
       line.answer(trace, traceText(trace));
@@ -53,7 +53,7 @@ export const eventCommands: Command[] = [
       since: { value: "TIME", about: "begin here (default now)" },
       count: { value: "N", about: "stop after this many" },
     },
-    examples: ["pmail events tail --tenant customer_42 --type order.paid --json"],
+    examples: ["pylota-webhooks events tail --tenant customer_42 --type order.paid --json"],
     run: (line) => tail(line, openApi(line)),
   },
   ...eraseCommands,

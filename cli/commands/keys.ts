@@ -1,4 +1,4 @@
-/** `pmail keys …`: makes the first key of a store without a running service; more keys over the API. */
+/** `pylota-webhooks keys …`: makes the first key of a store without a running service; more keys over the API. */
 import { resolve } from "node:path";
 import { createKey } from "../../actors/accounts/keys/api_keys.ts";
 import { MAX_OVERLAP_HOURS } from "../../actors/accounts/keys/key_rules.ts";
@@ -31,7 +31,7 @@ function specOf(line: Line) {
   }
   const days = line.whole("expires-in-days", 1, MAX_DAYS);
   return {
-    name: line.text("name") ?? "made by pmail",
+    name: line.text("name") ?? "made by pylota-webhooks",
     level,
     partner_id: line.id("partner", "partner"),
     identity_id: line.id("identity", "identity"),
@@ -76,16 +76,16 @@ export const keyCommands: Command[] = [
       identity: { value: "IDN", about: "its identity, for the level identity" },
       role: { value: "ROLE", about: "instead of --permissions", choices: ROLE_NAMES },
       permissions: { value: "A,B", about: "default: all that the level can use" },
-      name: { value: "TEXT", about: 'default: "made by pmail"' },
+      name: { value: "TEXT", about: 'default: "made by pylota-webhooks"' },
       "expires-in-days": { value: "N", about: "default: never" },
       api: { about: "ask the running service instead of opening the store" },
       print: { about: "generate the first key of a service without opening its store: for PM_FIRST_KEY" },
     },
     examples: [
-      "pmail keys create --level platform --json",
-      "PM_ENV=production pmail keys create --level platform --print",
-      "pmail keys create --api --level tenant --tenant ten_01K… --permissions events:send",
-      "pmail keys create --api --level platform --role support --name Dana",
+      "pylota-webhooks keys create --level platform --json",
+      "PM_ENV=production pylota-webhooks keys create --level platform --print",
+      "pylota-webhooks keys create --api --level tenant --tenant ten_01K… --permissions events:send",
+      "pylota-webhooks keys create --api --level platform --role support --name Dana",
     ],
     async run(line) {
       if (line.has("print")) return print(line);
@@ -138,7 +138,7 @@ export const keyCommands: Command[] = [
       "all-scopes": { about: "also the keys of all partners and tenants; needs a platform key" },
       limit: LIMIT,
     },
-    examples: ["pmail keys list --tenant customer_42"],
+    examples: ["pylota-webhooks keys list --tenant customer_42"],
     async run(line) {
       const query = {
         tenant_id: line.text("tenant"),
@@ -156,7 +156,7 @@ export const keyCommands: Command[] = [
     summary: "revoke a key at once",
     args: ["KEY_ID"],
     options: {},
-    examples: ["pmail keys revoke key_01K…"],
+    examples: ["pylota-webhooks keys revoke key_01K…"],
     async run(line) {
       const id = line.args[0]!;
       await openApi(line).call("DELETE", `/v1/keys/${segment(id)}`);
@@ -171,7 +171,7 @@ export const keyCommands: Command[] = [
     options: {
       "overlap-hours": { value: "N", about: "how long the old one stays valid, 0 to 168 (default 24)" },
     },
-    examples: ["pmail keys rotate key_01K… --overlap-hours 1"],
+    examples: ["pylota-webhooks keys rotate key_01K… --overlap-hours 1"],
     async run(line) {
       const hours = line.whole("overlap-hours", 0, MAX_OVERLAP_HOURS);
       const body = hours === undefined ? {} : { overlap_hours: hours };

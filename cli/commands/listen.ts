@@ -1,5 +1,5 @@
 /**
- * `pmail listen`: a receiver on this machine. It verifies and prints what arrives, and may pass it on to an
+ * `pylota-webhooks listen`: a receiver on this machine. It verifies and prints what arrives, and may pass it on to an
  * application.
  */
 import { Buffer } from "node:buffer";
@@ -46,9 +46,9 @@ export const listenCommand: Command = {
     count: { value: "N", about: "stop after this many requests" },
   },
   examples: [
-    "pmail listen --secret whsec_…",
-    "pmail listen --secret @secret.txt --forward http://127.0.0.1:3000/hook --json",
-    "PM_ALLOWED_TARGETS=127.0.0.1:9000 pmail serve   # lets a development service deliver here",
+    "pylota-webhooks listen --secret whsec_…",
+    "pylota-webhooks listen --secret @secret.txt --forward http://127.0.0.1:3000/hook --json",
+    "PM_ALLOWED_TARGETS=127.0.0.1:9000 pylota-webhooks serve   # lets a development service deliver here",
   ],
   async run(line) {
     const secrets = await secretsOf(line);

@@ -1,4 +1,4 @@
-/** `pmail outbox …`: installs the outbox in an application's database, shows what waits there, and drops events. */
+/** `pylota-webhooks outbox …`: installs the outbox in an application's database, shows what waits there, and drops events. */
 import { readState } from "../../actors/outbox/relay/state.ts";
 import { correction, showOutbox } from "../../actors/outbox/relay/outboxes.ts";
 import { shownAddress } from "../../lib/postgres/address.ts";
@@ -58,8 +58,8 @@ export const outboxCommands: Command[] = [
       print: { about: "print the SQL for migrations of your own, and connect to nothing" },
     },
     examples: [
-      "pmail outbox install --postgres postgres://owner:…@db.example.com/shop --application shop --relay pylota",
-      "pmail outbox install --print > migrations/0042_pylota.sql",
+      "pylota-webhooks outbox install --postgres postgres://owner:…@db.example.com/shop --application shop --relay pylota",
+      "pylota-webhooks outbox install --print > migrations/0042_pylota.sql",
     ],
     async run(line) {
       const sql = installSql({ application: line.text("application"), relay: line.text("relay") });
@@ -76,7 +76,7 @@ export const outboxCommands: Command[] = [
       line.answer(
         { name, installed: true },
         `The outbox is in ${name}. In a transaction of the application:\n\n  ${EXAMPLE}\n\n` +
-          "Its relay runs in the service with PM_OUTBOX, or by itself: pmail relay",
+          "Its relay runs in the service with PM_OUTBOX, or by itself: pylota-webhooks relay",
       );
     },
   },
@@ -85,7 +85,7 @@ export const outboxCommands: Command[] = [
     kind: "outbox",
     summary: "show what waits in an application's outbox, and what was refused",
     options: POSTGRES,
-    examples: ["pmail outbox status --postgres postgres://pylota:…@db.example.com/shop"],
+    examples: ["pylota-webhooks outbox status --postgres postgres://pylota:…@db.example.com/shop"],
     async run(line) {
       const url = postgresUrl(line), name = shownAddress(url);
       const { service, ...found } = await withPostgres(line, url, async (connection) => {
@@ -113,14 +113,14 @@ export const outboxCommands: Command[] = [
           "",
           "Register a type that is missing, and its events go out. Or correct an event, as the role that installed the outbox:",
           `  ${correction(refused.events[0]!)}`,
-          "Or drop one that shall never go out: pmail outbox drop ID",
+          "Or drop one that shall never go out: pylota-webhooks outbox drop ID",
         );
       }
       lines.push(
         "",
         service === null
           ? "It belongs to no service yet: the first whose relay finds it takes its events."
-          : `Its events go to the service ${service} alone. To give them to another one: pmail outbox release`,
+          : `Its events go to the service ${service} alone. To give them to another one: pylota-webhooks outbox release`,
       );
       line.answer({ name, service, ...shown, refused }, lines.join("\n"));
     },
@@ -131,7 +131,9 @@ export const outboxCommands: Command[] = [
     summary: "drop refused events that should never be sent, which unblocks later ones",
     args: ["ID,…"],
     options: POSTGRES,
-    examples: ["pmail outbox drop 5f0c1a52-7c1f-4b0e-9d2e-0c6f4f6f9b11 --postgres postgres://…/shop"],
+    examples: [
+      "pylota-webhooks outbox drop 5f0c1a52-7c1f-4b0e-9d2e-0c6f4f6f9b11 --postgres postgres://…/shop",
+    ],
     run: drop,
   },
   {
@@ -139,7 +141,7 @@ export const outboxCommands: Command[] = [
     kind: "outbox",
     summary: "let another service take the events: the next whose relay finds the outbox",
     options: POSTGRES,
-    examples: ["pmail outbox release --postgres postgres://pylota:…@db.example.com/shop"],
+    examples: ["pylota-webhooks outbox release --postgres postgres://pylota:…@db.example.com/shop"],
     async run(line) {
       const url = postgresUrl(line), name = shownAddress(url);
       const [was] = await withPostgres(
@@ -171,7 +173,7 @@ async function drop(line: Line): Promise<void> {
     throw new Refused(
       "event_not_refused",
       `Cannot drop ${missing.join(", ")}: no such event was refused. ${done}`,
-      "pmail outbox status lists the refused events.",
+      "pylota-webhooks outbox status lists the refused events.",
     );
   }
   line.answer({ dropped }, `Dropped: ${dropped.join(", ")}`);

@@ -1,4 +1,4 @@
-/** `pmail relay`: brings the events of applications' outboxes to the service, as a process of its own. */
+/** `pylota-webhooks relay`: brings the events of applications' outboxes to the service, as a process of its own. */
 import { isPassing, type OutboxState, type Refusal, Relay } from "../../actors/outbox/relay/relay.ts";
 import { TurnOverrun } from "../../actors/outbox/relay/deadlines.ts";
 import { readState } from "../../actors/outbox/relay/state.ts";
@@ -23,7 +23,7 @@ export const relayCommand: Command = {
   summary: "bring the events of an application's outbox to the service, until it is stopped",
   options: POSTGRES,
   examples: [
-    "PM_URL=https://hooks.example.com PM_API_KEY=pmk_… pmail relay --postgres postgres://pylota:…@db.example.com/shop",
+    "PYLOTA_URL=https://hooks.example.com PYLOTA_KEY=pmk_… pylota-webhooks relay --postgres postgres://pylota:…@db.example.com/shop",
   ],
   async run(line) {
     const url = postgresUrl(line), name = shownAddress(url), api = openApi(line, null);

@@ -1,5 +1,5 @@
 /**
- * `pmail secrets rotate-master` seals everything again under PM_MASTER_KEY_NEXT. `pmail secrets export` prints the
+ * `pylota-webhooks secrets rotate-master` seals everything again under PM_MASTER_KEY_NEXT. `pylota-webhooks secrets export` prints the
  * secrets that a trial generated.
  */
 import { countEndpoints } from "../../actors/accounts/secrets/master_key.ts";
@@ -19,7 +19,7 @@ export const secretCommands: Command[] = [{
   options: {},
   examples: [
     "export PM_MASTER_KEY_NEXT=$(openssl rand -base64 32)   # for every service, and restart them",
-    "pmail secrets rotate-master",
+    "pylota-webhooks secrets rotate-master",
     "# then: PM_MASTER_KEY takes the value of PM_MASTER_KEY_NEXT, which is unset; restart once more",
   ],
   run: (line) =>
@@ -60,7 +60,7 @@ export const secretCommands: Command[] = [{
             lines.join("\n")
           }\n` +
             "Restore the key that encrypted them, or give each of these endpoints a new secret: " +
-            "pmail webhooks rotate ID --overlap-hours 0. Then run this again.",
+            "pylota-webhooks endpoints rotate ID --overlap-hours 0. Then run this again.",
       );
       return finished ? 0 : 1;
     }),
@@ -69,7 +69,7 @@ export const secretCommands: Command[] = [{
   kind: "offline",
   summary: "print the secrets that were generated outside production, as settings",
   options: { store: { value: "STORE", about: "the store's file or URL (default PM_STORE)" } },
-  examples: ["(umask 077; pmail secrets export >> .env)"],
+  examples: ["(umask 077; pylota-webhooks secrets export >> .env)"],
   run: exportSecrets,
 }];
 

@@ -20,9 +20,9 @@ export const serviceCommands: Command[] = [
       "no-deliveries": { about: "send no webhook or e-mail and read no outbox, to inspect a restored copy" },
     },
     examples: [
-      "pmail serve",
-      "pmail serve --env-file .env --port 8080",
-      "PM_STORE=restored.db pmail serve --no-deliveries --port 8001",
+      "pylota-webhooks serve",
+      "pylota-webhooks serve --env-file .env --port 8080",
+      "PM_STORE=restored.db pylota-webhooks serve --no-deliveries --port 8001",
     ],
     async run(line) {
       const host = hostFor(line);
@@ -34,7 +34,7 @@ export const serviceCommands: Command[] = [
     kind: "service",
     summary: "run the service on 127.0.0.1, with a key, an endpoint and a receiver to try it",
     options: { port: PORT, example: { about: "send an example event at the start" } },
-    examples: ["pmail dev"],
+    examples: ["pylota-webhooks dev"],
     async run(line) {
       const host = hostFor(line), { runDev } = await import("../dev/run_dev.ts");
       await runDev(host, line.has("example")).catch((error) => refuseStart(inWords(error), host.process));

@@ -1,5 +1,5 @@
 /**
- * `pmail store copy` moves a service to another store. Each side is a store that the command opens, or a running
+ * `pylota-webhooks store copy` moves a service to another store. Each side is a store that the command opens, or a running
  * service that it calls. `store freeze` makes a service stand still as a copy does, and `store thaw` undoes both.
  * `store compact` shrinks a file.
  */
@@ -34,9 +34,9 @@ const copyCommand: Command = {
     replace: { about: "delete the rows of a frozen target" },
   },
   examples: [
-    "pmail store copy --from ./data/pm.db --to postgres://pylota@db.example.com/pylota",
-    "pmail store copy --from postgres://pylota@db.example.com/pylota --to ./data/back.db",
-    "PM_TRANSFER_KEY=… pmail store copy --from api+https://old.example.com --to api+https://new.example.com",
+    "pylota-webhooks store copy --from ./data/pm.db --to postgres://pylota@db.example.com/pylota",
+    "pylota-webhooks store copy --from postgres://pylota@db.example.com/pylota --to ./data/back.db",
+    "PM_TRANSFER_KEY=… pylota-webhooks store copy --from api+https://old.example.com --to api+https://new.example.com",
   ],
   async run(line) {
     const from = sideOf(line, "from"), to = sideOf(line, "to", line.need("to"));
@@ -74,12 +74,15 @@ const freezeCommand: Command = {
   kind: "offline",
   summary: "stop a service's API and deliveries until it is thawed, or replaced by a copy",
   options: { store: STORE },
-  examples: ["PM_TRANSFER_KEY=… pmail store freeze --store api+https://new.example.com"],
+  examples: ["PM_TRANSFER_KEY=… pylota-webhooks store freeze --store api+https://new.example.com"],
   async run(line) {
     const side = sideOf(line, "store"), store = shown(line, side);
     if (typeof side === "string") await mustExist(line.host.storage, side, "freeze");
     await withEnd(line, side, freezeAndDrain);
-    line.answer({ store, state: "frozen" }, `${store} is frozen. To undo it, run: pmail store thaw`);
+    line.answer(
+      { store, state: "frozen" },
+      `${store} is frozen. To undo it, run: pylota-webhooks store thaw`,
+    );
   },
 };
 
@@ -91,7 +94,7 @@ const thawCommand: Command = {
     store: STORE,
     "discard-import": { about: "end an unfinished import into it, and delete the imported rows" },
   },
-  examples: ["PM_TRANSFER_KEY=… pmail store thaw --store api+https://old.example.com"],
+  examples: ["PM_TRANSFER_KEY=… pylota-webhooks store thaw --store api+https://old.example.com"],
   async run(line) {
     const side = sideOf(line, "store"), store = shown(line, side);
     if (typeof side === "string") await mustExist(line.host.storage, side, "thaw");
@@ -122,13 +125,13 @@ const compactCommand: Command = {
   kind: "offline",
   summary: "return the free space of a stopped service's file to the disk",
   options: { store: { value: "FILE", about: "the store's file (default PM_STORE)" } },
-  examples: ["pmail store compact --store ./data/pm.db"],
+  examples: ["pylota-webhooks store compact --store ./data/pm.db"],
   async run(line) {
     const { storage, random } = line.host, store = storeOption(line, "store") ?? line.need("store");
     if (!driverIn(storage, store).can.file) {
       throw new Refused(
         "not_a_file",
-        `Cannot compact ${shown(line, store)}: pmail does that only for files.`,
+        `Cannot compact ${shown(line, store)}: pylota-webhooks does that only for files.`,
         "A database reuses its free space. To shrink one, use its own tools, such as PostgreSQL's VACUUM FULL.",
       );
     }
@@ -163,7 +166,7 @@ function nextSteps(from: URL | string, to: URL | string, secrets: boolean): stri
     : (secrets ? "Its secrets went with it.\n" : "Its secrets are those of the service's environment.\n") +
       "Name it in PM_STORE and start the service.";
   const source = from instanceof URL
-    ? "The old service stays frozen. If this copy is a backup, run: pmail store thaw --store api+URL.\n" +
+    ? "The old service stays frozen. If this copy is a backup, run: pylota-webhooks store thaw --store api+URL.\n" +
       "If it is a move, do not thaw it"
     : "Start none on the old store";
   return `${target} ${source}: it would send again what waits there.`;

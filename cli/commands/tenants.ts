@@ -1,4 +1,4 @@
-/** `pmail tenants list`, `delete` and `deletion`. */
+/** `pylota-webhooks tenants list`, `delete` and `deletion`. */
 import { onOneLine } from "../../clients/cli/text.js";
 import { SECOND_MS } from "../../lib/limits.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
@@ -24,7 +24,7 @@ async function report(line: Line, api: Api, deletion: Json): Promise<void> {
   line.answer(
     deletion,
     deletion.status === "running"
-      ? `${id} is deleted, and its data is being removed. Follow it with: pmail tenants deletion ${id} --wait`
+      ? `${id} is deleted, and its data is being removed. Follow it with: pylota-webhooks tenants deletion ${id} --wait`
       : `${id} is deleted, and its data was removed by ${deletion.completed_at}`,
   );
 }
@@ -35,7 +35,7 @@ export const tenantCommands: Command[] = [
     kind: "api",
     summary: "list the tenants that your key reaches",
     options: { limit: LIMIT },
-    examples: ["pmail tenants list"],
+    examples: ["pylota-webhooks tenants list"],
     async run(line) {
       const data = await openApi(line).list("/v1/tenants", {}, limitOf(line));
       const rows = data.map((
@@ -50,7 +50,10 @@ export const tenantCommands: Command[] = [
     summary: "delete a tenant with its events, endpoints and keys",
     args: ["TENANT"],
     options: { yes: { about: "confirm: this cannot be undone" }, ...WAIT },
-    examples: ["pmail tenants delete customer_42 --yes", "pmail tenants delete ten_01K… --yes --wait"],
+    examples: [
+      "pylota-webhooks tenants delete customer_42 --yes",
+      "pylota-webhooks tenants delete ten_01K… --yes --wait",
+    ],
     async run(line) {
       if (!line.has("yes")) {
         throw new CommandLineError(
@@ -67,7 +70,7 @@ export const tenantCommands: Command[] = [
     summary: "show whether a deleted tenant's data is removed",
     args: ["TENANT_ID"],
     options: WAIT,
-    examples: ["pmail tenants deletion ten_01K… --wait"],
+    examples: ["pylota-webhooks tenants deletion ten_01K… --wait"],
     async run(line) {
       const api = openApi(line);
       await report(line, api, await api.call("GET", deletionPath(line.args[0]!)));

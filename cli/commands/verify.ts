@@ -1,5 +1,5 @@
 /**
- * `pmail verify`: checks whether the secret's holder signed a captured request. If not, it says what is wrong
+ * `pylota-webhooks verify`: checks whether the secret's holder signed a captured request. If not, it says what is wrong
  * and what nearly fits.
  */
 import { Buffer } from "node:buffer";
@@ -70,8 +70,8 @@ export const verifyCommand: Command = {
     tolerance: { value: "S", about: `seconds its time may be off (default ${TOLERANCE_S})` },
   },
   examples: [
-    "pmail verify --secret whsec_… --headers headers.txt --body body.json",
-    "pmail verify --secret @secret.txt --headers headers.txt --body - --at 2026-10-09T12:00:00Z < body.json",
+    "pylota-webhooks verify --secret whsec_… --headers headers.txt --body body.json",
+    "pylota-webhooks verify --secret @secret.txt --headers headers.txt --body - --at 2026-10-09T12:00:00Z < body.json",
   ],
   async run(line) {
     const secrets = await secretsOf(line);

@@ -1,4 +1,4 @@
-/** `pmail doctor`: checks everything that a delivery needs, and says how to fix what is wrong. */
+/** `pylota-webhooks doctor`: checks everything that a delivery needs, and says how to fix what is wrong. */
 import { type Finding, SKIPPABLE, summaryLine } from "../../actors/doctor/finding.ts";
 import { type Command, CommandLineError } from "../command.ts";
 import { deepRequestOf, examineDeep } from "./deep.ts";
@@ -14,7 +14,9 @@ export const doctorCommand: Command = {
   kind: "offline",
   summary: "check everything a delivery needs; exit 1 when something fails",
   options: {
-    api: { about: "have the running service check itself (PM_URL, PM_API_KEY), as on Cloudflare Workers" },
+    api: {
+      about: "have the running service check itself (PYLOTA_URL, PYLOTA_KEY), as on Cloudflare Workers",
+    },
     skip: { value: "A,B", about: "leave out: dns, endpoints, smtp; with --api also concurrency" },
     deep: { about: "also find deliveries that have neither a result nor a job, and queue them" },
     since: { value: "TIME", about: "with --deep: events from this time on, or this age (default 30d)" },
@@ -22,10 +24,10 @@ export const doctorCommand: Command = {
     "dry-run": { about: "with --deep: only report, and queue nothing" },
   },
   examples: [
-    "pmail doctor",
-    "pmail doctor --api",
-    "pmail doctor --deep --since 2h",
-    "pmail doctor --json | jq '.findings[] | select(.status != \"ok\")'",
+    "pylota-webhooks doctor",
+    "pylota-webhooks doctor --api",
+    "pylota-webhooks doctor --deep --since 2h",
+    "pylota-webhooks doctor --json | jq '.findings[] | select(.status != \"ok\")'",
   ],
   async run(line) {
     const isOverApi = line.has("api"), skip = new Set(line.list("skip"));

@@ -1,4 +1,4 @@
-/** `pmail doctor --deep`: runs the check for dropped deliveries page by page, on the store itself or in the service. */
+/** `pylota-webhooks doctor --deep`: runs the check for dropped deliveries page by page, on the store itself or in the service. */
 import { makeDirectory } from "../../actors/delivery/endpoints/directory.ts";
 import { Matcher } from "../../actors/delivery/matching/matcher.ts";
 import { checkRange, type RangePage, type RangeRequest } from "../../actors/delivery/repair/check_range.ts";

@@ -35,6 +35,7 @@ import { VERSIONS } from "../../migrations/versions.ts";
 import { exists } from "../../runtimes/shared/files.ts";
 import type { ProcessHost } from "../../service/host.ts";
 import { openStore } from "../command.ts";
+import { serviceVariables } from "../connection.ts";
 import { checkDns } from "./dns.ts";
 import { checkEgress } from "./egress.ts";
 import { tlsReader } from "./endpoint_tls.ts";
@@ -44,7 +45,7 @@ import { checkSecrets } from "./secrets.ts";
 import { checkWrites } from "./writes.ts";
 import { checkDegraded } from "../../actors/doctor/degraded.ts";
 
-const OVER_API = " To check the service at PM_URL, run: pmail doctor --api";
+const OVER_API = " To check the running service, run: pylota-webhooks doctor --api";
 
 /** Runs all checks in order. A check that an earlier fault makes impossible is left out. */
 export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string>): Promise<Finding[]> {
@@ -154,7 +155,9 @@ async function configured(host: ProcessHost, findings: Finding[]): Promise<Parse
         failed(
           "store",
           `${store} is not there`,
-          `Start the service once, or correct ${storeSetting(env).name}.${env.PM_URL ? OVER_API : ""}`,
+          `Start the service once, or correct ${storeSetting(env).name}.${
+            env[serviceVariables(env).url] ? OVER_API : ""
+          }`,
         ),
       );
       return null;

@@ -4,45 +4,61 @@ import { failed, type Finding, findingSchema, ok } from "../../actors/doctor/fin
 import { ConfigError, refuseMisspeltNames } from "../../lib/settings/config.ts";
 import { type Api, openApi } from "../api.ts";
 import { type Line, Refused } from "../command.ts";
+import { serviceVariables } from "../connection.ts";
+import type { ServiceVariables } from "../names.ts";
 
 const report = z.object({ version: z.string(), findings: z.array(findingSchema) });
 
-const OTHER_SERVER = failed("service", "the response is not that of Pylota webhooks", "Check PM_URL.");
-const KEY_FIX = "Set PM_API_KEY to a platform key of this service that has the permission platform:ops.";
+const otherServer = ({ url }: ServiceVariables): Finding =>
+  failed("service", "the response is not that of Pylota webhooks", `Check ${url}.`);
 const KEY_REFUSALS = ["unauthenticated", "key_revoked", "key_expired", "permission_denied", "scope_denied"];
 
 export async function examineOverApi(
   line: Pick<Line, "env" | "notice">,
   skip: ReadonlySet<string>,
 ): Promise<Finding[]> {
-  const api = openApi(line);
+  const api = openApi(line), names = serviceVariables(line.env);
   try {
     refuseMisspeltNames(line.env);
     const { data } = report.safeParse(await api.call("POST", "/v1/platform/doctor", { skip: [...skip] }));
-    if (data === undefined) return [OTHER_SERVER];
+    if (data === undefined) return [otherServer(names)];
     return [ok("service", `release ${data.version} responds`), ...data.findings];
   } catch (error) {
     if (error instanceof ConfigError) {
       return error.faults.map((fault) => failed("configuration", fault, "Correct it on this machine."));
     }
-    if (error instanceof SyntaxError) return [OTHER_SERVER];
+    if (error instanceof SyntaxError) return [otherServer(names)];
     if (!(error instanceof Refused)) throw error;
-    return [await findingOf(error, api)];
+    return [await findingOf(error, api, names)];
   }
 }
 
-async function findingOf({ code, message, fix }: Refused, api: Api): Promise<Finding> {
+async function findingOf(
+  { code, message, fix }: Refused,
+  api: Api,
+  names: ServiceVariables,
+): Promise<Finding> {
   if (code === "client_settings") return failed("configuration", message, fix);
-  if (KEY_REFUSALS.includes(code)) return failed("API key", message, KEY_FIX);
+  if (KEY_REFUSALS.includes(code)) {
+    return failed(
+      "API key",
+      message,
+      `Set ${names.key} to a platform key of this service that has the permission platform:ops.`,
+    );
+  }
   // Another server's JSON may have an `error` without our fields.
-  if (typeof fix !== "string") return OTHER_SERVER;
+  if (typeof fix !== "string") return otherServer(names);
   if (code !== "route_not_found") return failed("service", message, fix);
   const health = await api.call("GET", "/health").catch(() => null);
   return typeof health?.version === "string"
     ? failed(
       "service",
       `release ${health.version} cannot run the checks over the API`,
-      "Upgrade it, or run pmail doctor without --api and with the service's PM_* variables.",
+      "Upgrade it, or run pylota-webhooks doctor without --api and with the service's PM_* variables.",
     )
-    : failed("service", "PM_URL has a path that the service does not know", "Remove the path from PM_URL.");
+    : failed(
+      "service",
+      `${names.url} has a path that the service does not know`,
+      `Remove the path from ${names.url}.`,
+    );
 }

@@ -1,7 +1,8 @@
-/** `pmail import svix`: its options, its output and its exit code. */
+/** `pylota-webhooks import svix`: its options, its output and its exit code. */
 import { openApi } from "../api.ts";
 import { type Command, CommandLineError, type Line } from "../command.ts";
 import { readSecret, secretOptions } from "../commands/webhooks/secret_option.ts";
+import { serviceVariables } from "../connection.ts";
 import { RateLimitWaiter } from "../rate_limit_waiter.ts";
 import type { ImportContext } from "./context.ts";
 import { Report } from "./report.ts";
@@ -27,8 +28,8 @@ export const importCommand: Command = {
     },
   },
   examples: [
-    "pmail import svix --url https://svix.example.com --token-file svix-token --dry-run",
-    "pmail import svix --url https://svix.example.com --token-env PMAIL_SVIX_TOKEN",
+    "pylota-webhooks import svix --url https://svix.example.com --token-file svix-token --dry-run",
+    "pylota-webhooks import svix --url https://svix.example.com --token-env PYLOTA_SVIX_TOKEN",
   ],
   async run(line) {
     const ctx = await contextOf(line), { report } = ctx;
@@ -46,7 +47,9 @@ export const importCommand: Command = {
 async function contextOf(line: Line): Promise<ImportContext> {
   const serverUrl = serverUrlOf(line.need("url")), token = await readSecret(line, "token");
   if (token === undefined) throw new CommandLineError("--token, --token-file or --token-env is needed");
-  if (URL.parse(line.env.PM_URL ?? "")?.href.replace(/\/+$/, "") === serverUrl) throw sameService();
+  if (URL.parse(line.env[serviceVariables(line.env).url] ?? "")?.href.replace(/\/+$/, "") === serverUrl) {
+    throw sameService();
+  }
   const notice = (text: string): void => line.notice(text), dryRun = line.has("dry-run");
   return {
     svix: new SvixClient(serverUrl, token, { notice }),

@@ -26,7 +26,7 @@ const SETTINGS: Record<string, string> = {
   requireEndpointChannel: "Here an endpoint may have no channel, and then receives them all.",
   requireEndpointFilterTypes: "Here an endpoint may subscribe to all types.",
   readOnly: "Ask for readOnly in the portal call.",
-  enableApplicationAlerts: "Add the recipients with pmail alerts add.",
+  enableApplicationAlerts: "Add the recipients with pylota-webhooks alerts add.",
   enableOtlp: "Set up this service's own monitoring.",
   ...Object.fromEntries(
     ["displayName", "customColor", "customLogoUrl"].map((name) => [name, "Set the portal's branding."]),

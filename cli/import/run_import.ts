@@ -82,8 +82,8 @@ function noteMissing(report: Report, { own, missing }: Tenants): void {
 export const sameService = (): Refused =>
   new Refused(
     "same_service",
-    "Cannot import: --url and PM_URL are the same service.",
-    "Set --url to Svix, and PM_URL to the service that takes its place.",
+    "Cannot import: --url and PYLOTA_URL are the same service.",
+    "Set --url to Svix, and PYLOTA_URL to the service that takes its place.",
   );
 
 const subjectOf = (application: string, uid: unknown): Subject => ({

@@ -1,4 +1,4 @@
-/** Stores that `pmail` opens itself, and what they must be for a copy. */
+/** Stores that `pylota-webhooks` opens itself, and what they must be for a copy. */
 import { SECOND_MS } from "../../lib/limits.ts";
 import { realClock, realNow, realTimers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";

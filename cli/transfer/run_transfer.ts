@@ -23,7 +23,7 @@ const POLL_MS = 200;
 export interface Source {
   /** As it was found. */
   status: TransferStatus;
-  /** What names it to `pmail store thaw`. Null: `hold` does not freeze it. */
+  /** What names it to `pylota-webhooks store thaw`. Null: `hold` does not freeze it. */
   frozenAs: string | null;
   /** Resolves when nothing writes to it any more. */
   hold(): Promise<HeldSource>;
@@ -64,7 +64,7 @@ export async function runTransfer(
     if (!(error instanceof Refused || error instanceof ApiError)) throw error;
     const thaw = source.frozenAs === null
       ? ""
-      : ` The source stays frozen. To give up, run: pmail store thaw --store ${source.frozenAs}`;
+      : ` The source stays frozen. To give up, run: pylota-webhooks store thaw --store ${source.frozenAs}`;
     throw new Refused(error.code, error.message, `${error.fix}\nThe same command resumes the copy.${thaw}`);
   }
 }

@@ -1,4 +1,4 @@
-/** The secrets that belong to a store which `pmail` opens itself, found as its service would find them. */
+/** The secrets that belong to a store which `pylota-webhooks` opens itself, found as its service would find them. */
 import { inspectSecrets } from "../../actors/accounts/secrets/store_secrets.ts";
 import { type SecretChecks, secretChecksOf } from "../../actors/accounts/secrets/secret_checks.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";

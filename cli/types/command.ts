@@ -1,4 +1,4 @@
-/** `pmail types …`: the event types of a file become known to the service, and types of a programming language. */
+/** `pylota-webhooks types …`: the event types of a file become known to the service, and types of a programming language. */
 import type { FieldError } from "../../lib/errors.ts";
 import { openApi, segment } from "../api.ts";
 import { type Command, CommandLineError, type Line, Refused } from "../command.ts";
@@ -44,7 +44,7 @@ const changeCommand = (
   summary,
   args: ["NAME"],
   options: { tenant: TENANT },
-  examples: [`pmail types ${verb} order.payed`],
+  examples: [`pylota-webhooks types ${verb} order.payed`],
   async run(line) {
     const name = line.args[0]!;
     await openApi(line).call(method, `${collection(line)}/${segment(name)}`, body);
@@ -65,7 +65,7 @@ export const typeCommands: Command[] = [
     kind: "api",
     summary: "list the event types",
     options: { tenant: TENANT, archived: { about: "also those that are archived" } },
-    examples: ["pmail types list --archived"],
+    examples: ["pylota-webhooks types list --archived"],
     async run(line) {
       const types = await listTypes(openApi(line), collection(line), line.has("archived"));
       const data = Array.from(types, ([name, { scope, description, archived, details }]) => (
@@ -88,7 +88,7 @@ export const typeCommands: Command[] = [
   {
     ...deleteCommand,
     options: { ...deleteCommand.options, yes: { about: "confirm: this cannot be undone" } },
-    examples: ["pmail types delete order.payed --yes"],
+    examples: ["pylota-webhooks types delete order.payed --yes"],
     async run(line) {
       if (!line.has("yes")) {
         const audience = line.has("tenant") ? "this tenant" : "every tenant that your key reaches";
@@ -110,9 +110,9 @@ export const typeCommands: Command[] = [
       body: BODY,
     },
     examples: [
-      "pmail types push event-types.json",
-      "pmail types push event-types.json --check",
-      "pmail types push openapi.yaml",
+      "pylota-webhooks types push event-types.json",
+      "pylota-webhooks types push event-types.json --check",
+      "pylota-webhooks types push openapi.yaml",
     ],
     async run(line) {
       const { types, warnings } = await typesOfFile(line, line.args[0]!), api = openApi(line);
@@ -153,8 +153,8 @@ export const typeCommands: Command[] = [
       client: { about: "Python: add Pylota and AsyncPylota, which send only these types" },
     },
     examples: [
-      "pmail types generate --lang ts --from event-types.json > events.ts",
-      "pmail types generate --lang python --client > events.py",
+      "pylota-webhooks types generate --lang ts --from event-types.json > events.ts",
+      "pylota-webhooks types generate --lang python --client > events.py",
     ],
     async run(line) {
       const lang = line.need("lang"), from = line.text("from");
@@ -165,7 +165,7 @@ export const typeCommands: Command[] = [
         throw new Refused(
           "no_types",
           "Cannot write types: there is no event type.",
-          "Register one with pmail types push.",
+          "Register one with pylota-webhooks types push.",
         );
       }
       const code = lang === "ts"

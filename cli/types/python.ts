@@ -49,7 +49,7 @@ WebhookEvent = ${unionLines(ordered.map(({ event }) => event))}
 ${client ? `\n\n${typedClients(ordered, parsed.names, nameFor)}` : ""}`;
   const imports = (wordsOf(code).has("Decimal") ? "from decimal import Decimal\n" : "") + typingImport(code) +
     (client ? "\nimport pylota\nfrom pylota import inputs\n" : "");
-  return `"""Event types. Made by \`pmail types generate\`: change the schemas, not this file."""
+  return `"""Event types. Made by \`pylota-webhooks types generate\`: change the schemas, not this file."""
 
 ${imports}
 

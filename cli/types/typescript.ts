@@ -17,7 +17,7 @@ export function typescriptModule(types: Definitions): string {
     (one.description === "" ? "" : comment(one.description)) + declarations.declare(one)
   );
   const entries = named.map(({ type, name }) => `  ${JSON.stringify(type)}: ${name};\n`);
-  return `// Made by \`pmail types generate\`. Change the schemas, not this file.
+  return `// Made by \`pylota-webhooks types generate\`. Change the schemas, not this file.
 
 ${data.join("")}/** What each event type carries. */
 export type EventData = {

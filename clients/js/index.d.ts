@@ -12,7 +12,7 @@ export * from "./verify.js";
 export function stringify(data: unknown): string;
 
 /**
- * An event to send. `Events` names the data of each type, as `pmail types generate` writes it:
+ * An event to send. `Events` names the data of each type, as `pylota-webhooks types generate` writes it:
  * `{ "order.paid": { amount: number } }`.
  */
 export type NewEvent<Events = Record<string, unknown>, OwnId extends Id = string> = {

@@ -1234,7 +1234,7 @@ export type TenantCreate = {
   partner_id?: string;
   /** Its id in the Svix that it is imported from. It names the tenant like `external_id`, and never changes. */
   svix_id?: string;
-  /** Set by `pmail import svix`, so that the organization's tokens find the tenant. It is never shown. */
+  /** Set by `pylota-webhooks import svix`, so that the organization's tokens find the tenant. It is never shown. */
   svix_token_digest?: string;
   /** Accept its names although an application that was imported from Svix with another key has them. */
   separate?: boolean;
@@ -2241,7 +2241,7 @@ export type TenantPut = {
   name?: string;
   /** Its id in the Svix that it is imported from. It names the tenant like `external_id`, and never changes. */
   svix_id?: string;
-  /** Set by `pmail import svix`, so that the organization's tokens find the tenant. It is never shown. */
+  /** Set by `pylota-webhooks import svix`, so that the organization's tokens find the tenant. It is never shown. */
   svix_token_digest?: string;
   /** Accept its names although an application that was imported from Svix with another key has them. */
   separate?: boolean;
@@ -2340,7 +2340,7 @@ export type TenantUpdate = {
   external_id?: string;
   /** Its id in the Svix that it is imported from. It names the tenant like `external_id`, and never changes. */
   svix_id?: string;
-  /** Set by `pmail import svix`, so that the organization's tokens find the tenant. It is never shown. */
+  /** Set by `pylota-webhooks import svix`, so that the organization's tokens find the tenant. It is never shown. */
   svix_token_digest?: string;
   /** Accept its names although an application that was imported from Svix with another key has them. */
   separate?: boolean;

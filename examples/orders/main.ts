@@ -9,7 +9,7 @@ const kv = sharedFile(await Deno.openKv(store));
 const remembered = `${store}.shop.json`;
 const read = async () => JSON.parse(await Deno.readTextFile(remembered));
 const settings = await read().catch(async () => {
-  const api = Deno.env.get("PM_URL") ?? "http://127.0.0.1:8000", key = Deno.env.get("PM_API_KEY") ?? "";
+  const api = Deno.env.get("PYLOTA_URL") ?? "http://127.0.0.1:8000", key = Deno.env.get("PYLOTA_KEY") ?? "";
   const made = await setUp(api, key, `http://127.0.0.1:${PORT}/hook`, (request) => fetch(request));
   await Deno.writeTextFile(remembered, JSON.stringify(made), { mode: 0o600 });
   return made;

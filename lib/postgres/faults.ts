@@ -66,22 +66,24 @@ export const PG_FAULTS = {
   },
   not_installed: {
     what: "has no outbox, or an older one",
-    fix: "Install it: pmail outbox install --postgres URL --application ROLE --relay ROLE",
+    fix: "Install it: pylota-webhooks outbox install --postgres URL --application ROLE --relay ROLE",
   },
   newer_outbox: {
     what: "has the outbox of a newer release",
-    fix: "Upgrade the service and pmail to the release that installed it. Its events wait until then.",
+    fix:
+      "Upgrade the service and pylota-webhooks to the release that installed it. Its events wait until then.",
   },
   permission_denied: {
     what: "does not grant the role what it needs",
-    fix: "Grant it, as a role that owns the schema: pmail outbox install --postgres URL --relay ROLE",
+    fix:
+      "Grant it, as a role that owns the schema: pylota-webhooks outbox install --postgres URL --relay ROLE",
   },
   other_service: {
     what: "belongs to another service",
     fix:
       "A service is known by its PM_HASH_KEY: if this one has relayed the database before, set the key that it had then. " +
       "Otherwise leave the database out of this service's PM_OUTBOX. Or shall this one have its events? Then leave it out of the other's, " +
-      "and say: pmail outbox release --postgres URL",
+      "and say: pylota-webhooks outbox release --postgres URL",
   },
   locked: {
     what: "has rows or a table that an open transaction keeps locked",

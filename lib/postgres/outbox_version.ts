@@ -29,6 +29,6 @@ export function outdatedOutbox(version: number): { what: string; fix: string } |
   return {
     what: `its SQL is version ${version}, and this release has version ${OUTBOX_VERSION}`,
     fix: "Install it again, while applications keep emitting: " +
-      "pmail outbox install --postgres URL --application ROLE --relay ROLE",
+      "pylota-webhooks outbox install --postgres URL --application ROLE --relay ROLE",
   };
 }

@@ -9,7 +9,8 @@ type Env = Readonly<Record<string, string>>;
 export const STORE_NAMES = ["PM_STORE", "PM_KV_PATH"] as const;
 
 /** The runtimes' own `--env-file` leaves a byte order mark in the first name. */
-const MARKED_NAME = /^\uFEFF\s*(?:export\s+)?(?=PM_)/;
+const MARKED_NAME = /^\uFEFF\s*(?:export\s+)?(?=PM_|PYLOTA_)/;
+const OWN_NAME = /^(PM_|PYLOTA_(URL|KEY)(_FILE)?$)/;
 const QUOTED = /^"([^"]*)"$|^'([^']*)'$/;
 
 /** Without surrounding white space, byte order mark and one pair of quotes. */
@@ -18,13 +19,13 @@ export function cleanValue(text: string): string {
   return quoted === null ? trimmed : (quoted[1] ?? quoted[2]!).trim();
 }
 
-/** The environment with clean `PM_*` names and values. The store's value and other programs' variables stay. */
+/** The environment with clean names and values of ours. The store's value and other programs' variables stay. */
 export function cleanEnvironment(env: Env): Record<string, string> {
   const clean = new Map<string, string>();
   for (const [written, text] of Object.entries(env)) {
     const name = written.replace(MARKED_NAME, "");
     if (name !== written && env[name]) continue; // the environment wins over a file
-    const isKept = !name.startsWith("PM_") || STORE_NAMES.some((store) => store === name);
+    const isKept = !OWN_NAME.test(name) || STORE_NAMES.some((store) => store === name);
     if (!clean.get(name)) clean.set(name, isKept ? text : cleanValue(text));
   }
   return Object.fromEntries(clean);
@@ -44,7 +45,10 @@ const ARTIFACTS: readonly (readonly [RegExp, string])[] = [
     "has an invisible character in its value. Type it again",
   ],
   [/\s#(\s|[^/\\.]*$)/, "has a # comment in its value. Put the comment on a line of its own"],
-  [/^(export\s+)?(PM_\w+\s*)?=/, "has a second = or a variable's name in its value. Write NAME=value once"],
+  [
+    /^(export\s+)?((PM|PYLOTA)_\w+\s*)?=/,
+    "has a second = or a variable's name in its value. Write NAME=value once",
+  ],
   [
     /\$[{(]|(^|[/\\])\$[A-Za-z_]|\$[A-Z][A-Z_]|(^|[/\\])%[A-Za-z_]\w+%|\{\{/,
     "has a variable that was not expanded, such as $NAME. Write the value itself",

@@ -50,7 +50,7 @@ function environmentFaults(env: Record<string, string>): string[] {
   return faults;
 }
 
-/** Only a key that `pmail` makes is long and random enough. Like every key it begins with the mode of PM_ENV. */
+/** Only a key that `pylota-webhooks` makes is long and random enough. Like every key it begins with the mode of PM_ENV. */
 function firstKeyFaults({ PM_ENV = "local", PM_FIRST_KEY }: Record<string, string>): string[] {
   const mode = keyModeOf(PM_ENV);
   if (PM_FIRST_KEY === undefined || parseKey(PM_FIRST_KEY)?.mode === mode) return [];
@@ -58,7 +58,7 @@ function firstKeyFaults({ PM_ENV = "local", PM_FIRST_KEY }: Record<string, strin
   if (artifact !== null) return [`PM_FIRST_KEY ${artifact}.`];
   return [
     `PM_FIRST_KEY must look like pmk_${mode}_<16 characters>_<52 characters>; generate one with: ` +
-    `PM_ENV=${PM_ENV} pmail keys create --level platform --print`,
+    `PM_ENV=${PM_ENV} pylota-webhooks keys create --level platform --print`,
   ];
 }
 
@@ -88,10 +88,12 @@ function whereSecretsAre(storage: Storage, store: string | undefined): string {
   const { files } = storage, generate = "generate one with: openssl rand -base64 32";
   const isFile = store !== undefined && findDriver(storage, store)?.can.file === true;
   if (isFile && files?.isFile(secretsPath(store))) {
-    return `this store's value is in ${secretsPath(store)}. Print it as a setting with: pmail secrets export`;
+    return `this store's value is in ${
+      secretsPath(store)
+    }. Print it as a setting with: pylota-webhooks secrets export`;
   }
   if (isFile && !files?.isFile(store)) return `32 bytes in base64; ${generate}`;
-  const ofTrial = isFile || files === null ? "" : " (after a trial: pmail secrets export)";
+  const ofTrial = isFile || files === null ? "" : " (after a trial: pylota-webhooks secrets export)";
   return `a store in use needs the value it ran with${ofTrial}. For a new store, ${generate}`;
 }
 

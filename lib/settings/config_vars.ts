@@ -221,6 +221,8 @@ export const VARIABLES = z.strictObject({
   PM_LOG_SUCCESSES: whole(0, MAX_RATE).optional(),
   // For the commands of `cli/`. The service does not read them, but knows them: both may share one
   // environment.
+  PYLOTA_URL: z.string().optional(),
+  PYLOTA_KEY: z.string().optional(),
   PM_URL: z.string().optional(),
   PM_API_KEY: z.string().optional(),
 });

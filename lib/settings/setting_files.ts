@@ -29,7 +29,13 @@ export const SERVICE_FILE_SETTINGS: readonly (keyof Variables)[] = [
   "PM_OIDC_CLIENT_SECRET",
   "PM_SVIX_JWT_SECRET",
 ];
-export const FILE_SETTINGS: readonly (keyof Variables)[] = [...SERVICE_FILE_SETTINGS, "PM_URL", "PM_API_KEY"];
+export const FILE_SETTINGS: readonly (keyof Variables)[] = [
+  ...SERVICE_FILE_SETTINGS,
+  "PYLOTA_URL",
+  "PYLOTA_KEY",
+  "PM_URL",
+  "PM_API_KEY",
+];
 
 export const fileVariableOf = (name: string): string => `${name}_FILE`;
 
@@ -103,7 +109,7 @@ function read(name: string, path: string, files: Files): Content {
 function valueIn(text: string, name: string): Content {
   const lines = text.split(/[\r\n]+/).map(cleanValue).filter((line) => line !== "");
   if (lines.length === 0) return { problem: "is empty" };
-  if (lines.some((line) => /^(export\s+)?(PM|DENO)_\w+\s*=/.test(line))) {
+  if (lines.some((line) => /^(export\s+)?(PM|PYLOTA|DENO)_\w+\s*=/.test(line))) {
     return { problem: "has a line NAME=value. Write the value alone, or pass the file with --env-file" };
   }
   if (name === "PM_OUTBOX") return { value: lines.map((line) => line.replace(/,$/, "")).join(",") };

@@ -44,7 +44,7 @@ function existingFile(path: string, mistake: string, storage: Storage): StoreLoc
         `${
           JSON.stringify(`${resolve(start)}…`)
         }. To keep its data, move it ${COMPANIONS} to an ordinary path, ` +
-        "and name that path, or copy it to a database with: pmail store copy",
+        "and name that path, or copy it to a database with: pylota-webhooks store copy",
     };
   }
   const meant = cleanValue(path);

@@ -9,7 +9,7 @@ case "${1:-}" in
 esac
 case "${1:-} ${2:-}" in
   "task start") shift 2 && set -- serve "$@" ;;
-  "task pmail") shift 2 ;;
+  "task pylota-webhooks" | "task pmail") shift 2 ;;
 esac
 if [ -n "${DENO_CERT:-}" ]; then
   export NODE_EXTRA_CA_CERTS="${NODE_EXTRA_CA_CERTS:-$DENO_CERT}"

@@ -1,4 +1,4 @@
-/** The routes of `pmail doctor --api`: its checks, and the receiver that the service calls to check its concurrency. */
+/** The routes of `pylota-webhooks doctor --api`: its checks, and the receiver that the service calls to check its concurrency. */
 import * as z from "zod";
 import { repairReport } from "../../actors/delivery/repair/report.ts";
 import { RECEIVER_PATH } from "../../actors/doctor/concurrency/receiver.ts";

@@ -94,7 +94,9 @@ export function platformRoutes(config: RouteConfig): Route<Needs>[] {
         const faults = (await networkFaults(services)).map(({ message }) => message);
         if (services.guard.tlsFailing()) faults.push(TLS_FAILS_NOTE);
         const stuck = services.background.stuck();
-        faults.push(...stuck.map((task) => `The background task ${describeStuck(task)}. Run: pmail doctor.`));
+        faults.push(
+          ...stuck.map((task) => `The background task ${describeStuck(task)}. Run: pylota-webhooks doctor.`),
+        );
         return {
           body: {
             status: "ok",

@@ -1,5 +1,5 @@
 /**
- * The routes of a store transfer, which the `pmail store` commands call. They are a table of their own:
+ * The routes of a store transfer, which the `pylota-webhooks store` commands call. They are a table of their own:
  * they are served while the rest of the API is not, and no API key reaches them.
  */
 import * as z from "zod";

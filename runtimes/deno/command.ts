@@ -4,15 +4,8 @@ import { runCommand } from "../../cli/run.ts";
 import { hostWith } from "./env_file_host.ts";
 import { endProcess } from "./process.ts";
 
-/**
- * @param program the name that the command was called by
- * @param names `PM_*` variables that the launcher found
- */
-export function runOnDeno(
-  program: string,
-  args: readonly string[],
-  names: readonly string[] = [],
-): Promise<void> {
+/** @param names `PM_*` variables that the launcher found */
+export function runOnDeno(args: readonly string[], names: readonly string[] = []): Promise<void> {
   const host = (variables: Variables) => hostWith(variables, names);
-  return runCommand(args, { program, version: `Deno ${Deno.version.deno}`, host, end: endProcess });
+  return runCommand(args, { version: `Deno ${Deno.version.deno}`, host, end: endProcess });
 }

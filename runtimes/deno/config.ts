@@ -19,6 +19,8 @@ const OPTIONAL_NAMES: readonly string[] = [
   ...[...FILE_SETTINGS, ...TOKEN_NAMES].map(fileVariableOf),
   "PM_REPLACE_SECRETS",
   "PM_DELIVERIES",
+  "PYLOTA_URL",
+  "PYLOTA_KEY",
 ];
 
 export const mayReadVariable = (variable: string): boolean =>

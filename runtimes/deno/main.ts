@@ -23,4 +23,4 @@ const launch = launchOf();
 if (launch !== null) endWith(launch.pid);
 // Without arguments the binary is the service: units and scripts start it so.
 const args = Deno.build.standalone && Deno.args.length === 0 ? ["serve"] : Deno.args;
-await runOnDeno(launch?.program ?? "pylota-webhooks", args, launch?.names);
+await runOnDeno(args, launch?.names);

@@ -1,6 +1,5 @@
 /** How Deno runs the package's bundle: with the features and permissions of `deno task start`. */
 import config from "../../deno.json" with { type: "json" };
-import { LAUNCH_VARIABLE } from "../shared/launch.ts";
 
 /** Without them V8 lets a busy service's heap grow to four times what is live, as on Node (`../node/heap.ts`). */
 const HEAP_FLAGS: string[] = config.tasks.start.split(" ").filter((flag) => flag.startsWith("--v8-flags="));
@@ -8,7 +7,7 @@ const HEAP_FLAGS: string[] = config.tasks.start.split(" ").filter((flag) => flag
 /** No configuration file is read: the one in the working directory is the user's. */
 export function denoFlags(): string[] {
   const { env, ...others } = config.permissions.service;
-  const permissions = Object.entries({ ...others, env: [...env.allow, LAUNCH_VARIABLE] }).map((
+  const permissions = Object.entries({ ...others, env: env.allow }).map((
     [name, list],
   ) => Array.isArray(list) ? `--allow-${name}=${list.join(",")}` : `--allow-${name}`);
   const unstable = config.unstable.map((feature) => `--unstable-${feature}`);

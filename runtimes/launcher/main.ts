@@ -6,14 +6,14 @@ import { spawn } from "node:child_process";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { addVariables, checkNodeEnvFiles, readEnvFiles, takeEnvFiles } from "../../cli/env_file.ts";
+import { PROGRAM } from "../../cli/names.ts";
 import { OperatorError } from "../../lib/errors.ts";
-import { type Launch, LAUNCH_VARIABLE, programOf } from "../shared/launch.ts";
+import { type Launch, LAUNCH_VARIABLE } from "../shared/launch.ts";
 import { wantsExport } from "../shared/otlp_settings.ts";
 import { denoFlags } from "./deno_flags.ts";
 import { findDeno } from "./find_deno.ts";
 
 const BUNDLE = fileURLToPath(new URL("../deno/main.js", import.meta.url));
-const PROGRAM = programOf(process.argv[1]);
 const FORWARDED = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 const DEFAULTS = {
   DENO_NO_UPDATE_CHECK: "1",
@@ -34,7 +34,7 @@ function start(): void {
       `Deno ${deno.version} from ${deno.from}.`,
   );
   const names = Object.keys(env).filter((name) => name.startsWith("PM_"));
-  const launch: Launch = { pid: process.pid, program: PROGRAM, names };
+  const launch: Launch = { pid: process.pid, names };
   for (const signal of FORWARDED) process.on(signal, () => child.kill(signal));
   const child = spawn(deno.path, ["run", ...denoFlags(), BUNDLE, ...rest], {
     env: { ...env, [LAUNCH_VARIABLE]: JSON.stringify(launch) },

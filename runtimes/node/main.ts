@@ -2,7 +2,6 @@
 import process from "node:process";
 import { addVariables, checkNodeEnvFiles, warnReadTooLate } from "../../cli/env_file.ts";
 import { runCommand } from "../../cli/run.ts";
-import { programOf } from "../shared/launch.ts";
 import { nodeHost } from "./host.ts";
 import { endProcess } from "./process.ts";
 import { handleClosedPipes } from "./stdio.ts";
@@ -16,7 +15,6 @@ let serving = false;
 handleClosedPipes(() => serving || endProcess(Number(process.exitCode ?? 0)));
 
 await runCommand(process.argv.slice(2), {
-  program: programOf(process.argv[1]),
   version: `Node ${process.versions.node}`,
   async host(variables, { kind }) {
     checkNodeEnvFiles(process.execArgv);

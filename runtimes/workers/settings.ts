@@ -10,14 +10,15 @@ const BLOCKED_SMTP_PORT = 25;
 
 const OWN_STORAGE =
   "the store is the engine's Durable Object, and neither a file nor PostgreSQL can be used. " +
-  "Unset it, and bring the data with `pmail store copy`.";
+  "Unset it, and bring the data with `pylota-webhooks store copy`.";
 
 /** Why a setting cannot be kept, and the one value that it may have. */
 const REFUSED: Record<string, { why: string; unless?: string }> = {
   PM_STORE: { why: OWN_STORAGE, unless: OBJECT_STORE },
   PM_KV_PATH: { why: OWN_STORAGE },
   PM_OUTBOX: {
-    why: "the PostgreSQL relay needs a process. Unset it, and run `pmail relay` beside your database.",
+    why:
+      "the PostgreSQL relay needs a process. Unset it, and run `pylota-webhooks relay` beside your database.",
   },
   PM_ALLOWED_NETWORKS: { why: "the platform refuses private networks. Unset it." },
   PM_EGRESS_PROXY: { why: "deliveries cannot go through a proxy. Unset it." },

@@ -28,9 +28,12 @@ function causeOf(what: string, fix: string): Cause {
 export const TRANSFER_CAUSES = {
   frozen: causeOf(
     "is frozen for a move to another service",
-    "Send the request to the new service, or again after the operator has run: pmail store thaw",
+    "Send the request to the new service, or again after the operator has run: pylota-webhooks store thaw",
   ),
-  importing: causeOf("is being imported", "Send the request again when pmail store copy has finished."),
+  importing: causeOf(
+    "is being imported",
+    "Send the request again when pylota-webhooks store copy has finished.",
+  ),
   switching: causeOf("is entering or leaving a transfer", "Send the request again in a moment."),
 } as const;
 

@@ -152,7 +152,7 @@ Deno.test(
 Deno.test(
   "endpoint settings: a plain one has its option, its line, its form field and its row",
   withApi(async (api) => {
-    const update = endpointCommands.find(({ name }) => name === "webhooks update")!;
+    const update = endpointCommands.find(({ name }) => name === "endpoints update")!;
     for (const [name, setting] of settingList) {
       if (!setting.plain) continue;
       const { option, line, choices, parse, help } = setting.plain, [value, text] = sampleOf(name, setting);

@@ -1,5 +1,5 @@
 /**
- * `pmail secrets rotate-master`: afterwards everything opens under the next key alone,
+ * `pylota-webhooks secrets rotate-master`: afterwards everything opens under the next key alone,
  * whatever happened on the way.
  */
 import assert from "node:assert/strict";

@@ -75,7 +75,7 @@ Deno.test(
   "console outboxes: one whose relay is silent says since when, and can be forgotten",
   withApi(async (api) => {
     const visitor = await signedIn(api, (await world(api)).platform);
-    assert.match((await visitor.get("/console/system")).text, /pmail outbox install/);
+    assert.match((await visitor.get("/console/system")).text, /pylota-webhooks outbox install/);
     await api.services.outboxes.tell({
       name: SHOP,
       waiting: 0,

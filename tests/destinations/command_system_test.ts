@@ -1,4 +1,4 @@
-/** A `destination` through `pmail webhooks`. */
+/** A `destination` through `pylota-webhooks endpoints`. */
 import assert from "node:assert/strict";
 import { json, pmail } from "../pmail/support.ts";
 import { FIRST_KEY, makePlace, startService } from "../process/support/process.ts";

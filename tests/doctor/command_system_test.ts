@@ -1,4 +1,4 @@
-/** `pmail doctor --api` against a service that is a process, with real sockets. */
+/** `pylota-webhooks doctor --api` against a service that is a process, with real sockets. */
 import assert from "node:assert/strict";
 import { json, pmail } from "../pmail/support.ts";
 import { FIRST_KEY, makePlace, startService } from "../process/support/process.ts";
@@ -8,7 +8,10 @@ Deno.test("doctor --api: the service checks itself; without the flag PM_URL chan
   await using place = await makePlace();
   const own = `127.0.0.1:${place.env.PM_PORT}`, env = { PM_URL: `http://${own}`, PM_API_KEY: FIRST_KEY };
   const offline = await json({ ...env, ...place.env }, ["doctor"], 1);
-  assert.match(linesOf(offline.findings), /^failed store: .* is not there .* run: pmail doctor --api$/m);
+  assert.match(
+    linesOf(offline.findings),
+    /^failed store: .* is not there .* run: pylota-webhooks doctor --api$/m,
+  );
 
   await using _ = await startService({ ...place.env, PM_ALLOWED_TARGETS: own });
   const { code, stdout } = await pmail(env, "doctor", "--api");

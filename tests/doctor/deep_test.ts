@@ -1,4 +1,4 @@
-/** The options, the pages and the findings of `pmail doctor --deep`. */
+/** The options, the pages and the findings of `pylota-webhooks doctor --deep`. */
 import assert from "node:assert/strict";
 import { emptyReport } from "../../actors/delivery/repair/report.ts";
 import { droppedFindings } from "../../actors/doctor/dropped.ts";

@@ -1,4 +1,4 @@
-/** What `pmail doctor --api` says when the service does not run the checks. */
+/** What `pylota-webhooks doctor --api` says when the service does not run the checks. */
 import assert from "node:assert/strict";
 import { examineOverApi } from "../../cli/doctor/over_api.ts";
 import { unavailable } from "../../runtimes/workers/engine/messages.ts";

@@ -1,4 +1,4 @@
-/** `pmail` searches and exports over a real connection, and Python reads the files. */
+/** `pylota-webhooks` searches and exports over a real connection, and Python reads the files. */
 import assert from "node:assert/strict";
 import { json, pmail } from "../pmail/support.ts";
 import { expecting, makeApi, makeTenant } from "../process/support/api.ts";

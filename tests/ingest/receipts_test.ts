@@ -9,7 +9,7 @@ import { restorePoint } from "./restore_point.ts";
 
 type Send = (after: string | null, first: number, count?: number) => Promise<string | null>;
 
-/** Sends numbered events of one owner as `pmail relay` does, and returns their receipt. */
+/** Sends numbered events of one owner as `pylota-webhooks relay` does, and returns their receipt. */
 async function relayTo(api: Api, pathOf: (path: string) => string = String): Promise<Send> {
   const { secret: key } = await api.key();
   await api.call("PUT", "/v1/event-types/order.paid", { key, body: { schema: true, example: 1 } });

@@ -22,7 +22,7 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
       .event.id;
   let hook = "", event = "";
 
-  await t.step("webhooks create shows the secret once, list never", async () => {
+  await t.step("endpoints create shows the secret once, list never", async () => {
     const made = await json(env, [
       "webhooks",
       "create",
@@ -41,7 +41,7 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
     assert.ok(!listed.stdout.includes("whsec_"));
   });
 
-  await t.step("webhooks test answers the attempt, and exits 1 when it does not succeed", async () => {
+  await t.step("endpoints test answers the attempt, and exits 1 when it does not succeed", async () => {
     assert.equal((await json(env, ["webhooks", "test", hook])).status, "succeeded");
     assert.equal(receiver.accepted("/in").at(-1)!.error, null);
     status = 500;
@@ -72,7 +72,7 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
     assert.deepEqual(lines, [event, ...more], "each once, oldest first");
   });
 
-  await t.step("webhooks replay delivers again, by ids and by a window", async () => {
+  await t.step("endpoints replay delivers again, by ids and by a window", async () => {
     const times = () => receiver.accepted("/in").filter(({ id }) => id === event).length;
     assert.deepEqual(await json(env, ["webhooks", "replay", hook, "--event", event]), { queued: 1 });
     await eventually("again", () => times() === 2);
@@ -89,7 +89,7 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
     );
   });
 
-  await t.step("webhooks rotate makes a new secret", async () => {
+  await t.step("endpoints rotate makes a new secret", async () => {
     const rotated = await json(env, ["webhooks", "rotate", hook, "--overlap-hours", "1"]);
     assert.notEqual(rotated.secret, receiver.secrets.get("/in"));
     receiver.secrets.set("/in", rotated.secret);
@@ -119,7 +119,7 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
     assert.equal((await json(env, ["webhooks", "update", hook, "--unset", "channels"])).channels, null);
   });
 
-  await t.step("webhooks update changes only what it is given, and show prints it", async () => {
+  await t.step("endpoints update changes only what it is given, and show prints it", async () => {
     const update = (...options: string[]) => json(env, ["webhooks", "update", hook, ...options]);
     const changed = await update("--description", "two words", "--header", "X-Team: hidden", "--pause");
     assert.deepEqual([changed.url, changed.signature_versions], [receiver.url("/in"), ["v1", "v1a"]]);
@@ -215,7 +215,7 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
   });
 
   await t.step(
-    "webhooks create without --tenant says that the endpoint receives all customers' events",
+    "endpoints create without --tenant says that the endpoint receives all customers' events",
     async () => {
       const made = await pmail(env, "webhooks", "create", "--url", receiver.url("/all"));
       assert.match(made.stderr, /receives the events of all customers\. For one customer, use --tenant/);

@@ -1,4 +1,4 @@
-/** The copy of rows behind `pmail store copy`, between two stores that the command opens. */
+/** The copy of rows behind `pylota-webhooks store copy`, between two stores that the command opens. */
 import assert from "node:assert/strict";
 import { DatabaseSync } from "node:sqlite";
 import { copyOpened } from "../../cli/transfer/ends.ts";

@@ -137,7 +137,7 @@ Deno.test("no control characters: what a stranger sends reaches the terminal as 
 
 Deno.test("pmail: a wrong command line exits 2 and says what is right, on one JSON line if asked", async () => {
   const cases: [string[], RegExp][] = [
-    [["webhook", "list"], /no command "webhook list"; the nearest is "webhooks list"/],
+    [["webhook", "list"], /no command "webhook list"; the nearest is "endpoints list"/],
     [["keys", "create"], /--level is needed/],
     [["keys", "create", "--level", "root"], /must be one of platform/],
     [["keys", "create", "--level", "platform", "--permissions", "all"], /must be among webhooks:read/],
@@ -190,7 +190,7 @@ Deno.test("pmail: help names every command, and each has options, an example and
   for (const name of ["keys create", "restore", "listen"]) {
     const help = await pmail({}, ...name.split(" "), "--help");
     assert.equal(help.code, 0);
-    for (const part of [/--json/, /Examples:\n +.*(pmail|pylota-webhooks) /, /Exit codes: 0 done/]) {
+    for (const part of [/--json/, /Examples:\n +.*pylota-webhooks /, /Exit codes: 0 done/]) {
       assert.match(help.stdout, part, name);
     }
   }
@@ -199,7 +199,7 @@ Deno.test("pmail: help names every command, and each has options, an example and
 Deno.test("completion: bash offers commands, their options and an option's values; zsh and fish get all of them", async () => {
   const script = (await pmail({}, "completion", "bash")).stdout;
   const cases: [string[], string, string[]][] = [
-    [["pmail", "web"], "", ["webhooks"]],
+    [["pylota-webhooks", "end"], "", ["endpoints"]],
     [["pmail", "import", ""], "", ["svix"]],
     [["pmail", "webhooks", ""], "", [
       "create",
@@ -226,7 +226,9 @@ Deno.test("completion: bash offers commands, their options and an option's value
     const typed = words.map((word) => `'${word}'`).join(" ");
     const { code, stdout } = await runProgram("bash", [
       "-c",
-      `${script}\nCOMP_WORDS=(${typed}); COMP_CWORD=${words.length - 1}; _pmail; echo "\${COMPREPLY[@]}"`,
+      `${script}\nCOMP_WORDS=(${typed}); COMP_CWORD=${
+        words.length - 1
+      }; _pylota_webhooks; echo "\${COMPREPLY[@]}"`,
     ]);
     assert.equal(code, 0);
     assert.deepEqual(stdout.trim().split(" "), wanted, words.join(" "));

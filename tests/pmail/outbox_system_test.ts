@@ -1,4 +1,4 @@
-/** `pmail outbox` and `pmail relay` as an operator uses them: a real database with plain roles, and a real service. */
+/** `pylota-webhooks outbox` and `pylota-webhooks relay` as an operator uses them: a real database with plain roles, and a real service. */
 import assert from "node:assert/strict";
 import { Connection } from "../../lib/postgres/connection.ts";
 import { OUTBOX_VERSION } from "../../lib/postgres/outbox_version.ts";
@@ -27,7 +27,10 @@ Deno.test(
       assert.equal(error.code, code, error.message);
       return error;
     };
-    assert.match((await refused("not_installed", "outbox", "status", ...to)).fix, /pmail outbox install/);
+    assert.match(
+      (await refused("not_installed", "outbox", "status", ...to)).fix,
+      /pylota-webhooks outbox install/,
+    );
     await refused("connection_refused", "outbox", "status", "--postgres", "postgres://a@127.0.0.1:1/shop");
     const { fix } = await refused("permission_denied", "outbox", "install", ...to);
     assert.match(fix, /: grant create on database postgres to owner;$/);

@@ -1,4 +1,4 @@
-/** `pmail store copy`: a service moves to another store and back, and nothing of it is lost or lives for ever. */
+/** `pylota-webhooks store copy`: a service moves to another store and back, and nothing of it is lost or lives for ever. */
 import assert from "node:assert/strict";
 import { DatabaseSync } from "node:sqlite";
 import { copyOpened } from "../../cli/transfer/ends.ts";

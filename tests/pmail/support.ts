@@ -1,4 +1,4 @@
-/** `pmail` as a process, started by its task, and its JSON. */
+/** `pylota-webhooks` as a process, started by its task, and its JSON. */
 import assert from "node:assert/strict";
 import { type Env, run } from "../process/support/process.ts";
 
@@ -11,7 +11,7 @@ export interface Ran {
   stderr: string;
 }
 
-export const pmail = (env: Env, ...args: string[]): Promise<Ran> => run("pmail", env, args);
+export const pmail = (env: Env, ...args: string[]): Promise<Ran> => run("pylota-webhooks", env, args);
 
 /** A command's answer with `--json`, when it ended with the expected code. */
 export async function json(env: Env, args: string[], code = 0): Promise<Json> {

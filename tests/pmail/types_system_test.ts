@@ -1,4 +1,4 @@
-/** `pmail types`: a file of event types goes to a service, and becomes types of TypeScript and Python. */
+/** `pylota-webhooks types`: a file of event types goes to a service, and becomes types of TypeScript and Python. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { expecting, makeApi, makeTenantKey } from "../process/support/api.ts";

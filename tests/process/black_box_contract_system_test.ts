@@ -38,7 +38,7 @@ test("black_box: a key made before the first start opens it, one made beside it 
   }
 });
 
-test("black_box: pmail prints one JSON object alone, and exits 2 for a wrong command line", async (makePlace) => {
+test("black_box: pylota-webhooks prints one JSON object alone, and exits 2 for a wrong command line", async (makePlace) => {
   await using place = await makePlace();
   const { code, stdout, stderr } = await run("pmail", place.env, [
     "keys",

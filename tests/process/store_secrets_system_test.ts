@@ -1,6 +1,6 @@
 /**
  * Outside production, a store that is not a file keeps the secrets itself: services that come and go, and
- * `pmail` on another machine, know the same keys and open the same endpoints. Here a file stands for the
+ * `pylota-webhooks` on another machine, know the same keys and open the same endpoints. Here a file stands for the
  * platform's store; Deno opens it where the application names none.
  */
 import assert from "node:assert/strict";
@@ -42,14 +42,17 @@ Deno.test("store secrets: a key and an endpoint's secret outlive the process tha
   assert.equal((await json(env, ["doctor", "--skip", "dns"])).failed, 0);
 });
 
-Deno.test("store secrets: pmail without the secrets of a production store makes no key that its service does not know", async () => {
+Deno.test("store secrets: pylota-webhooks without the secrets of a production store makes no key that its service does not know", async () => {
   await using place = await makePlace();
   const env = onPlatform(place), secret = () => Buffer.from(realRandom.bytes(32)).toString("base64");
   const secrets = { PM_MASTER_KEY: secret(), PM_KEY_PEPPER: secret(), PM_HASH_KEY: secret() };
   await platformKey({ ...env, ...secrets, PM_ENV: "production" });
   const { code, stderr } = await run("pmail", env, ["keys", "create", "--level", "platform"]);
   assert.equal(code, 1);
-  assert.match(stderr, /^pmail: Cannot use the development secrets in the store platform: there are none/);
+  assert.match(
+    stderr,
+    /^pylota-webhooks: Cannot use the development secrets in the store platform: there are none/,
+  );
   const { findings } = await json(env, ["doctor", "--skip", "dns"], 1);
   assert.match(findings.at(-1).found, /there are none, and the store is in use/);
 });

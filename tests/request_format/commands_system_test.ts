@@ -1,4 +1,4 @@
-/** Bare bodies and `svix-*` headers over real sockets, through `pmail webhooks`, `pmail listen` and `pylota listen`. */
+/** Bare bodies and `svix-*` headers over real sockets, through `pylota-webhooks endpoints`, `pylota-webhooks listen` and `pylota listen`. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { Webhook } from "svix-2.8";
@@ -11,7 +11,7 @@ import { eventually } from "../support/within.ts";
 const PYLOTA = fileURLToPath(new URL("../../clients/cli/pylota.js", import.meta.url));
 const SECRET = formatSecret(new Uint8Array(32).fill(5)), DATA = '{ "n" : "\\u00fc ü" }';
 
-Deno.test("commands: a Svix receiver gets the payload's bytes through pmail listen and pylota listen", async () => {
+Deno.test("commands: a Svix receiver gets the payload's bytes through pylota-webhooks listen and pylota listen", async () => {
   const got = new Map<string, { body: string; headers: Record<string, string> }>();
   await using receiver = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {
     const headers = Object.fromEntries([...request.headers].filter(([name]) => name.startsWith("svix-")));

@@ -1,4 +1,4 @@
-/** `pmail events search` against a local server. */
+/** `pylota-webhooks events search` against a local server. */
 import assert from "node:assert/strict";
 import { Line, readLine } from "../../cli/command.ts";
 import { eventListCommands } from "../../cli/commands/lists/events.ts";

@@ -124,7 +124,7 @@ Deno.test("config: what is malformed is refused with the variable's name and wha
     ],
     [{ PM_MASTER_KEY: "short" }, /^PM_MASTER_KEY must be 32 bytes in base64/],
     [{ PM_HASH_KEY: key(1).replace("=", "") }, /^PM_HASH_KEY must be 32 bytes/],
-    [{ PM_FIRST_KEY: "sesame" }, /^PM_FIRST_KEY must look like pmk_test_<.*: PM_ENV=local pmail/],
+    [{ PM_FIRST_KEY: "sesame" }, /^PM_FIRST_KEY must look like pmk_test_<.*: PM_ENV=local pylota-webhooks/],
     [{ PM_FIRST_KEY: FIRST.slice(1) }, /^PM_FIRST_KEY must look like/],
     [{ PM_FIRST_KEY: FIRST.replace("test", "live") }, /^PM_FIRST_KEY must look like pmk_test_/],
     [{ ...PRODUCTION, PM_FIRST_KEY: FIRST }, /^PM_FIRST_KEY must look like pmk_live_.*PM_ENV=production/],
@@ -237,21 +237,21 @@ Deno.test("config: .env.example lists exactly the known variables, each with a l
     assert.match(lines[i - 1]!, /^# .{10,}/, name);
     env[name] = value!;
   });
-  const names = VARIABLE_NAMES.filter((name) => name !== "PM_KV_PATH"); // PM_STORE is its new name
+  const names = VARIABLE_NAMES.filter((name) => !["PM_KV_PATH", "PM_URL", "PM_API_KEY"].includes(name)); // former names
   assert.deepEqual(Object.keys(env).sort(), names.sort());
   assert.deepEqual(faultsOf(env), []);
   for (const name of VARIABLE_NAMES) assert.ok(ENV_NAMES.includes(name));
 });
 
 Deno.test("config: each task that reads the settings may read exactly the variables that are read", () => {
-  const wanted = new Set(ENV_NAMES.map((name) => name.startsWith("PM_") ? "PM*" : name));
+  const wanted = new Set(ENV_NAMES.map((name) => name.replace(/^(PM|PYLOTA_).*/, "$1*")));
   wanted.add("pm*").add("\uFEFF*"); // near misses, and a name behind a byte order mark
   // undici and pg each ask for two of their own.
   const ofPackages = ["JEST_WORKER_ID", "UNDICI_NO_WASM_SIMD", "USER", "USERNAME"];
   const { env, ...rest } = project.permissions.service;
   assert.deepEqual(env.allow.filter((name) => !ofPackages.includes(name)).sort(), [...wanted].sort());
   assert.deepEqual(rest, { net: true, read: true, write: true, sys: ["statfs"] });
-  for (const task of ["start", "dev", "pmail", "compile"] as const) {
+  for (const task of ["start", "dev", "pylota-webhooks", "pmail", "compile"] as const) {
     assert.match(project.tasks[task], / -P=service /, task);
     assert.doesNotMatch(project.tasks[task], /--allow-| -A /, task);
   }

@@ -9,7 +9,10 @@ import { settingsFiles, settingsOf } from "../../tools/settings.ts";
 const SETTINGS = GROUPS.flatMap(settingsOf);
 
 Deno.test("settings reference: every variable is described once", () => {
-  assert.deepEqual(SETTINGS.map(({ name }) => name).sort(), VARIABLE_NAMES.toSorted());
+  assert.deepEqual(
+    SETTINGS.map(({ name }) => name).sort(),
+    VARIABLE_NAMES.filter((name) => !["PM_URL", "PM_API_KEY"].includes(name)).sort(),
+  );
 });
 
 Deno.test("settings reference: docs/settings.md and .env.example are up to date", async () => {

@@ -1,4 +1,4 @@
-/** `v2a` and endpoint verification through `pmail webhooks` and `pmail listen`. */
+/** `v2a` and endpoint verification through `pylota-webhooks endpoints` and `pylota-webhooks listen`. */
 import assert from "node:assert/strict";
 import { Webhook } from "standardwebhooks";
 import { sign } from "../../mod.ts";
@@ -9,7 +9,7 @@ import { eventually } from "../support/within.ts";
 
 const SECRET = `whsec_${btoa("a".repeat(24))}`, OTHER = `whsec_${btoa("b".repeat(24))}`;
 
-/** Sends a signed request to `pmail listen` once it listens. */
+/** Sends a signed request to `pylota-webhooks listen` once it listens. */
 async function post(
   listener: { output: string },
   secret: string,
@@ -23,7 +23,7 @@ async function post(
   return response;
 }
 
-Deno.test("commands: pmail listen passes verification and checks v2a with a public key", async () => {
+Deno.test("commands: pylota-webhooks listen passes verification and checks v2a with a public key", async () => {
   const port = String(freePort()), url = `http://127.0.0.1:${port}/`;
   await using place = await makePlace({ PM_ALLOWED_TARGETS: `127.0.0.1:${port}` });
   await using _service = await startService(place.env);
@@ -69,7 +69,7 @@ Deno.test("commands: pmail listen passes verification and checks v2a with a publ
   assert.equal(rotated.stdout.split("\n")[1], `public key ${current}`, "rotate prints the new public key");
 });
 
-Deno.test("commands: pmail listen responds to a challenge with the secret that signed it", async () => {
+Deno.test("commands: pylota-webhooks listen responds to a challenge with the secret that signed it", async () => {
   await using listener = spawn("pmail", {}, ["listen", "--secret", OTHER, "--secret", SECRET, "--port", "0"]);
   const challenge = btoa("c".repeat(32));
   for (const secret of [OTHER, SECRET]) {
@@ -81,7 +81,7 @@ Deno.test("commands: pmail listen responds to a challenge with the secret that s
   }
 });
 
-Deno.test("commands: pmail listen --forward passes on webhook-delivery", async () => {
+Deno.test("commands: pylota-webhooks listen --forward passes on webhook-delivery", async () => {
   await using application = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {
     const { control } = await request.json();
     return new Response(null, { status: 422, headers: control ? { "webhook-delivery": control } : {} });

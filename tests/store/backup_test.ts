@@ -65,7 +65,7 @@ Deno.test("backup: what cannot be copied is refused with the reason", async () =
       [
         "https://u:hunter2@kv.example.com/x",
         to,
-        /restore kv\.example\.com: pmail does that only for files\. Back it up/,
+        /restore kv\.example\.com: pylota-webhooks does that only for files\. Back it up/,
         "remote",
       ],
       [":memory:", to, /only for files/, "memory"],

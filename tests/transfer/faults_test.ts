@@ -82,7 +82,7 @@ Deno.test("transfer: no service starts on a file whose import has not finished, 
   const before = await rowsOf(await world.filledFile("source"));
   const source = await world.start("source"), file = world.path("target");
   const { error } = await world.copy(interrupting(world, source, "/export"), file);
-  assert.match(error!, /The source stays frozen.*pmail store thaw --store api\+http/);
+  assert.match(error!, /The source stays frozen.*pylota-webhooks store thaw --store api\+http/);
   await assert.rejects(world.start("target"), /a copy into it has not finished/);
   assert.match((await world.copy(source.url, file)).notices.join(), /Resuming/);
   assert.deepEqual(await rowsOf(file), before);

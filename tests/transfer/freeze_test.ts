@@ -44,7 +44,10 @@ Deno.test("freeze: every instance stands still, also after a restart, and delive
   for (const { api, service } of [one, other]) {
     const { status, headers, body } = await api("POST", "/v1/events", { ...event, tenant });
     assert.deepEqual([status, headers.get("retry-after")], [503, "5"]);
-    assert.match(`${body.error.message} ${body.error.fix}`, /the store is frozen.*pmail store thaw/);
+    assert.match(
+      `${body.error.message} ${body.error.fix}`,
+      /the store is frozen.*pylota-webhooks store thaw/,
+    );
     assert.match((await expecting(200, api("GET", "/health"))).notes[0], /frozen/);
     await expecting(200, api("GET", "/ready"));
     await service.sweep();
@@ -108,7 +111,7 @@ Deno.test("U1: a frozen store has a version that no release knows, and raising t
     await schema.raise();
     assert.deepEqual([schema.version, schema.jobShards], [7, 3]);
     assert.ok((await kv.get(storeKeys.schema())).value!.version > 1_000);
-    await assert.rejects(Schema.open(deps), /it is frozen for a copy.*pmail store thaw/);
+    await assert.rejects(Schema.open(deps), /it is frozen for a copy.*pylota-webhooks store thaw/);
     assert.equal((await world.store("thaw", ["--store", file], {})).result.state, "running");
     assert.deepEqual((await kv.get(storeKeys.schema())).value, { version: 7, job_shards: 3 });
   } finally {

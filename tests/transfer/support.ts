@@ -74,7 +74,7 @@ export class World implements AsyncDisposable {
     return running;
   }
 
-  /** Runs `pmail store …`. */
+  /** Runs `pylota-webhooks store …`. */
   async store(action: "copy" | "freeze" | "thaw", args: string[], env: Env = this.env): Promise<Outcome> {
     const command = storeCommands.find(({ name }) => name === `store ${action}`)!;
     const read = readLine(command, args), outcome: Outcome = { notices: [] };

@@ -1,4 +1,4 @@
-/** `pmail store copy` over the API, with every part a process. */
+/** `pylota-webhooks store copy` over the API, with every part a process. */
 import assert from "node:assert/strict";
 import { pmail } from "../pmail/support.ts";
 import { expecting, makeApi } from "../process/support/api.ts";

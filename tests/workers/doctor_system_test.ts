@@ -1,4 +1,4 @@
-/** `pmail doctor --api` against the service in workerd, with Cloudflare's limits imitated. */
+/** `pylota-webhooks doctor --api` against the service in workerd, with Cloudflare's limits imitated. */
 import assert from "node:assert/strict";
 import { examineOverApi } from "../../cli/doctor/over_api.ts";
 import { MAX_STORAGE_BYTES } from "../../runtimes/workers/platform.ts";

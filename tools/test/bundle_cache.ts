@@ -14,7 +14,7 @@ import { bundleWorker } from "../workers/bundle_worker.ts";
 import { cacheFolder } from "./cache.ts";
 import { filesIn, ROOT } from "./project_files.ts";
 
-/** The command on Node: `serve`, `dev` and the commands of `pmail`. */
+/** The command on Node: `serve`, `dev` and the commands of `pylota-webhooks`. */
 export const NODE_MAIN = "runtimes/node/main.ts";
 
 const MAX_UNUSED_MS = 2 * 60 * 60 * 1_000;

@@ -58,7 +58,7 @@ function folderAt(path: string): string {
     `PM_STORE names the file ${
       resolve(path)
     }, which Workers cannot use. Name a folder for the objects' files, ` +
-    "and bring the data with: pmail store copy",
+    "and bring the data with: pylota-webhooks store copy",
   ]);
 }
 

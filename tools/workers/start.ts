@@ -15,7 +15,7 @@ import { workerdProgram } from "./workerd_program.ts";
 
 const START_DEADLINE_MS = 60_000, POLL_MS = 50;
 const NO_KEY = "If you have no API key yet, start again with PM_FIRST_KEY set to the output of: " +
-  "deno task pmail keys create --level platform --print";
+  "deno task pylota-webhooks keys create --level platform --print";
 
 /** @returns the exit code */
 async function start(args: readonly string[]): Promise<number> {

@@ -4,12 +4,12 @@ import type { SecretName, Verdict } from "./verdict.ts";
 
 const LOSSES: Readonly<Record<SecretName, string>> = {
   PM_MASTER_KEY: "the signing secrets, headers and credentials that it encrypted, and stored responses. " +
-    "Such an endpoint receives nothing until it has new ones: pmail webhooks rotate ID --overlap-hours 0",
+    "Such an endpoint receives nothing until it has new ones: pylota-webhooks endpoints rotate ID --overlap-hours 0",
   PM_KEY_PEPPER: "every API key, also a PM_FIRST_KEY that was used, and all sessions and portal links. " +
-    "Create a new key: pmail keys create --level platform",
+    "Create a new key: pylota-webhooks keys create --level platform",
   PM_HASH_KEY:
     "cursors, links in alert e-mails, mail suppressions and the signing secrets of pylota listen. " +
-    "A request that repeats an earlier idempotency key is refused, and each outbox needs: pmail outbox release",
+    "A request that repeats an earlier idempotency key is refused, and each outbox needs: pylota-webhooks outbox release",
 };
 
 const listOf = (names: readonly string[]): string => names.join(", ").replace(/, (\w+)$/, " and $1");
@@ -28,7 +28,7 @@ export class WrongSecretsError extends OperatorError {
     } not what the store was written with`;
     const rotation =
       `${unreadable} of ${total} endpoints cannot be decrypted. During a rotation, set the old ` +
-      "master key and PM_MASTER_KEY_NEXT until pmail secrets rotate-master has finished.";
+      "master key and PM_MASTER_KEY_NEXT until pylota-webhooks secrets rotate-master has finished.";
     const fix = [
       whereRight,
       ...wrong.includes("PM_MASTER_KEY") && unreadable > 0 ? [rotation] : [],

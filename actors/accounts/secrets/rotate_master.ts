@@ -1,5 +1,5 @@
 /**
- * `pmail secrets rotate-master`: seals every sealed value of every endpoint again under the next master key.
+ * `pylota-webhooks secrets rotate-master`: seals every sealed value of every endpoint again under the next master key.
  * After that, the old key opens nothing any more.
  *
  * - A killed run can go on where it was: each commit holds the rows and how far the run has come.

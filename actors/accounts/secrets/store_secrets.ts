@@ -126,7 +126,7 @@ async function refusalOf(
   const place = driverIn(d.storage, store).can.file ? secretsPath(store) : "The store itself";
   const how = d.storage.files === null
     ? "They apply outside production, while these settings are not set."
-    : "Print them as settings with: pmail secrets export";
+    : "Print them as settings with: pylota-webhooks secrets export";
   return new WrongSecretsError(
     verdict,
     kept.length === 0

@@ -1,6 +1,6 @@
 /**
  * Accounts: partners, tenants, and what belongs to them: endpoints, API keys, portal links. In come changes
- * that the API, the console or `pmail` asks for. Out go commits that hold the changed rows and their audit
+ * that the API, the console or `pylota-webhooks` asks for. Out go commits that hold the changed rows and their audit
  * rows. `reach.ts` says which key reaches what.
  *
  * This file has the partners and tenants. A tenant made with a partner's key has its `partner_id` for

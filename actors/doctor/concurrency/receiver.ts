@@ -34,14 +34,17 @@ export class ProbeReceiver {
   async receive({ kind, until, run }: ProbeToken): Promise<Receipt> {
     const { now, timers } = this.d, opened_at = now();
     if (opened_at > until + TOKEN_GRACE_MS) {
-      throw invalidRequest([{ path: "token", message: "has expired" }], "Run pmail doctor --api again.");
+      throw invalidRequest(
+        [{ path: "token", message: "has expired" }],
+        "Run pylota-webhooks doctor --api again.",
+      );
     }
     if (kind === "quick" || opened_at >= until) return { opened_at, closed_at: opened_at };
     if (this.#held.size >= MAX_PROBES_HELD) {
       throw new ApiError(
         "rate_limited",
         "Cannot hold the request: too many concurrency probes are running.",
-        "Run pmail doctor --api again in a few seconds.",
+        "Run pylota-webhooks doctor --api again in a few seconds.",
         undefined,
         { "retry-after": String(MAX_PROBE_HOLD_MS / SECOND_MS) },
       );

@@ -38,6 +38,6 @@ export async function checkGivenUp(kv: Kv, now: number): Promise<Finding[]> {
   return [warning(
     "smtp",
     `e-mails to ${count} were given up in the last 24 hours`,
-    `The log lines alert_email_failed give the reason. To see one such address, run: pmail alerts list ${list}`,
+    `The log lines alert_email_failed give the reason. To see one such address, run: pylota-webhooks alerts list ${list}`,
   )];
 }

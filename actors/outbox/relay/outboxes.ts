@@ -56,7 +56,7 @@ export function wordsOf(stopped: string): { what: string; fix: string } {
     return {
       what: "its relay has been silent",
       fix:
-        "Start it: the service with PM_OUTBOX, or pmail relay. If the outbox no longer exists, remove it on the console's System page.",
+        "Start it: the service with PM_OUTBOX, or pylota-webhooks relay. If the outbox no longer exists, remove it on the console's System page.",
     };
   }
   if (stopped === "turn_overrun") {

@@ -1,4 +1,4 @@
-/** `pmail webhooks deliveries`, `webhooks failures` and `audit list`: lists that can be exported. */
+/** `pylota-webhooks endpoints deliveries`, `endpoints failures` and `audit list`: lists that can be exported. */
 import { actorText } from "../../../actors/audit/actor.ts";
 import { attemptStatus } from "../../../lib/store/rows/attempts.ts";
 import type { FieldChange } from "../../../lib/store/rows/audit.ts";
@@ -49,18 +49,18 @@ function changeText({ field, old, new: next }: FieldChange): string {
 
 export const listCommands: Command[] = [
   {
-    name: "webhooks deliveries",
+    name: "endpoints deliveries",
     kind: "api",
     summary: "list or export an endpoint's attempts, newest first",
-    args: ["WEBHOOK_ID"],
+    args: ["ENDPOINT"],
     options: {
       ...IN_TENANT,
       status: { value: "STATUS", about: "only those with this status", choices: attemptStatus.options },
       ...ATTEMPT_OPTIONS,
     },
     examples: [
-      "pmail webhooks deliveries whk_01K… --status failed --since 2h",
-      "pmail webhooks deliveries whk_01K… --format csv > deliveries.csv",
+      "pylota-webhooks endpoints deliveries whk_01K… --status failed --since 2h",
+      "pylota-webhooks endpoints deliveries whk_01K… --format csv > deliveries.csv",
     ],
     async run(line) {
       const format = formatOf(line), query = { ...attemptQuery(line), status: line.text("status") };
@@ -72,7 +72,7 @@ export const listCommands: Command[] = [
     },
   },
   {
-    name: "webhooks failures",
+    name: "endpoints failures",
     kind: "api",
     summary: "export the failed attempts of all endpoints, as CSV by default",
     options: {
@@ -80,7 +80,7 @@ export const listCommands: Command[] = [
       ...ATTEMPT_OPTIONS,
       limit: { value: "N", about: "at most this many (default all)" },
     },
-    examples: ["pmail webhooks failures --tenant customer_42 --since 1d > failures.csv"],
+    examples: ["pylota-webhooks endpoints failures --tenant customer_42 --since 1d > failures.csv"],
     run(line) {
       const query = { ...attemptQuery(line), tenant_id: line.text("tenant") };
       const format = formatOf(line) ?? (line.json ? "jsonl" : "csv");
@@ -98,7 +98,10 @@ export const listCommands: Command[] = [
       webhook: { value: "ID", about: "only this endpoint" },
       ...LIST_OPTIONS,
     },
-    examples: ["pmail audit list --since 7d", "pmail audit list --format csv > audit.csv"],
+    examples: [
+      "pylota-webhooks audit list --since 7d",
+      "pylota-webhooks audit list --format csv > audit.csv",
+    ],
     async run(line) {
       const format = formatOf(line);
       const query = {

@@ -1,4 +1,4 @@
-/** `pmail events list` and `pmail events search`. */
+/** `pylota-webhooks events list` and `pylota-webhooks events search`. */
 import { isatty } from "node:tty";
 import { STATUS_FILTERS } from "../../../actors/search/status_filter.ts";
 import { adviceFor } from "../../../lib/search/search_advice.ts";
@@ -148,8 +148,8 @@ export const eventListCommands: Command[] = [
     summary: "list or export events with their delivery status, newest first",
     options: { ...FILTERS, ...BY_STATUS, ...LIST_OPTIONS, payload: PAYLOAD },
     examples: [
-      "pmail events list --tenant customer_42 --type order.paid --since 1h",
-      "pmail events list --since 7d --format csv > events.csv",
+      "pylota-webhooks events list --tenant customer_42 --type order.paid --since 1h",
+      "pylota-webhooks events list --since 7d --format csv > events.csv",
     ],
     run: list,
   },
@@ -170,8 +170,8 @@ export const eventListCommands: Command[] = [
       payload: PAYLOAD,
     },
     examples: [
-      "pmail events search order-1001",
-      'pmail events search "ada@example.com" --tenant customer_42 --since 7d --format jsonl',
+      "pylota-webhooks events search order-1001",
+      'pylota-webhooks events search "ada@example.com" --tenant customer_42 --since 7d --format jsonl',
     ],
     run: search,
   },

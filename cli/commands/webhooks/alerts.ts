@@ -1,4 +1,4 @@
-/** `pmail alerts …`: who gets e-mail alerts about an endpoint or a tenant. */
+/** `pylota-webhooks alerts …`: who gets e-mail alerts about an endpoint or a tenant. */
 import { parseAddress, splitAddresses } from "../../../lib/email_address.ts";
 import type { RecipientList } from "../../../routes/api/alert_recipients.ts";
 import { openApi, segment } from "../../api.ts";
@@ -32,7 +32,7 @@ async function recipientPath(line: Line): Promise<string> {
   throw new Refused(
     "alert_recipient_not_found",
     `Cannot find the recipient ${JSON.stringify(name)}.`,
-    "`pmail alerts list` with the same options shows the addresses.",
+    "`pylota-webhooks alerts list` with the same options shows the addresses.",
   );
 }
 
@@ -48,7 +48,7 @@ export const alertCommands: Command[] = [
     kind: "api",
     summary: "list who gets an e-mail when an endpoint fails, recovers or is disabled",
     options,
-    examples: ["pmail alerts list --tenant acme"],
+    examples: ["pylota-webhooks alerts list --tenant acme"],
     run: async (line) => show(line, await openApi(line).call("GET", await listPath(line))),
   },
   {
@@ -57,7 +57,7 @@ export const alertCommands: Command[] = [
     summary: "add addresses for e-mail alerts; each must confirm by e-mail first",
     args: ["ADDRESSES"],
     options,
-    examples: ["pmail alerts add ops@example.com,dev@example.com --webhook whk_01K…"],
+    examples: ["pylota-webhooks alerts add ops@example.com,dev@example.com --webhook whk_01K…"],
     run: async (line) =>
       show(line, await openApi(line).call("POST", await listPath(line), { addresses: line.args })),
   },
@@ -67,7 +67,7 @@ export const alertCommands: Command[] = [
     summary: "send an address another confirmation e-mail",
     args: ["ADDRESS"],
     options,
-    examples: ["pmail alerts resend ops@example.com --tenant acme"],
+    examples: ["pylota-webhooks alerts resend ops@example.com --tenant acme"],
     run: async (line) => show(line, await openApi(line).call("POST", `${await recipientPath(line)}/resend`)),
   },
   {
@@ -76,7 +76,7 @@ export const alertCommands: Command[] = [
     summary: "remove an address from e-mail alerts",
     args: ["ADDRESS"],
     options,
-    examples: ["pmail alerts remove ops@example.com --tenant acme"],
+    examples: ["pylota-webhooks alerts remove ops@example.com --tenant acme"],
     async run(line) {
       const path = await recipientPath(line), id = path.split("/").at(-1);
       await openApi(line).call("DELETE", path);

@@ -1,4 +1,4 @@
-/** `pmail webhooks …` and `pmail dlq …`: endpoints and dead letters over the API. */
+/** `pylota-webhooks endpoints …` and `pylota-webhooks dlq …`: endpoints and dead letters over the API. */
 import type { Command } from "../../command.ts";
 import { deadLetterCommands } from "./dead_letters.ts";
 import { deliveryCommands } from "./deliveries.ts";

@@ -1,4 +1,4 @@
-/** An endpoint's backlog as the labelled lines of `pmail webhooks show`. */
+/** An endpoint's backlog as the labelled lines of `pylota-webhooks endpoints show`. */
 import { describeSpan } from "../../../lib/retries/schedule_text.ts";
 import type { Json } from "../../api.ts";
 import type { ShownLine } from "./option_group.ts";

@@ -11,7 +11,7 @@ export const TENANT: Option = {
 export const IN_TENANT: Record<string, Option> = {
   tenant: {
     value: "ID",
-    about: "the tenant in which WEBHOOK_ID is an external id (default: your key's own scope)",
+    about: "the tenant in which ENDPOINT is an external id (default: your key's own scope)",
   },
 };
 export const LIMIT: Option = { value: "N", about: "at most this many, newest first (default 100)" };
@@ -37,7 +37,7 @@ export async function endpointPath(line: Line): Promise<string> {
       `Cannot find the endpoint ${JSON.stringify(name)}: the tenant ${
         JSON.stringify(tenant)
       } has none with this id or external id.`,
-      "Check the spelling. `pmail webhooks list` with the same --tenant shows its endpoints.",
+      "Check the spelling. `pylota-webhooks endpoints list` with the same --tenant shows its endpoints.",
     );
   }
   throw new Refused(

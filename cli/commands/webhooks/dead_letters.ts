@@ -1,4 +1,4 @@
-/** `pmail dlq …`: jobs that the service failed to process. */
+/** `pylota-webhooks dlq …`: jobs that the service failed to process. */
 import { openApi, segment } from "../../api.ts";
 import { type Command, table } from "../../command.ts";
 import { LIMIT, limitOf } from "./common.ts";
@@ -9,7 +9,7 @@ export const deadLetterCommands: Command[] = [
     kind: "api",
     summary: "list jobs that our side failed to process again and again",
     options: { limit: LIMIT },
-    examples: ["pmail dlq list"],
+    examples: ["pylota-webhooks dlq list"],
     async run(line) {
       const data = await openApi(line).list("/v1/platform/dlq", {}, limitOf(line));
       const rows = data.map((
@@ -24,7 +24,7 @@ export const deadLetterCommands: Command[] = [
     summary: "put a dead letter's job back in line",
     args: ["DEAD_LETTER_ID"],
     options: {},
-    examples: ["pmail dlq redrive dlq_01K…"],
+    examples: ["pylota-webhooks dlq redrive dlq_01K…"],
     async run(line) {
       const item = await openApi(line).call("POST", `/v1/platform/dlq/${segment(line.args[0]!)}/redrive`);
       line.answer(item, `${item.id} is in line again`);

@@ -1,4 +1,4 @@
-/** `pmail webhooks test`, `retry`, `replay` and `skip`: deliveries to one endpoint. */
+/** `pylota-webhooks endpoints test`, `retry`, `replay` and `skip`: deliveries to one endpoint. */
 import { realNow } from "../../../lib/runtime/ports.ts";
 import { attemptStatus } from "../../../lib/store/rows/attempts.ts";
 import { isoOf, openApi } from "../../api.ts";
@@ -7,12 +7,12 @@ import { endpointPath, IN_TENANT } from "./common.ts";
 
 export const deliveryCommands: Command[] = [
   {
-    name: "webhooks test",
+    name: "endpoints test",
     kind: "api",
     summary: "send one webhook.test now; exit 1 when it does not succeed",
-    args: ["WEBHOOK_ID"],
+    args: ["ENDPOINT"],
     options: IN_TENANT,
-    examples: ["pmail webhooks test whk_01K…"],
+    examples: ["pylota-webhooks endpoints test whk_01K…"],
     async run(line) {
       const attempt = await openApi(line).call("POST", `${await endpointPath(line)}/test`);
       if (attempt.status === "skipped") {
@@ -35,12 +35,12 @@ export const deliveryCommands: Command[] = [
     },
   },
   {
-    name: "webhooks verify",
+    name: "endpoints verify",
     kind: "api",
     summary: "send a verification challenge now; exit 1 when the receiver does not pass",
-    args: ["WEBHOOK_ID"],
+    args: ["ENDPOINT"],
     options: IN_TENANT,
-    examples: ["pmail webhooks verify whk_01K…"],
+    examples: ["pylota-webhooks endpoints verify whk_01K…"],
     async run(line) {
       const result = await openApi(line).call("POST", `${await endpointPath(line)}/verify`),
         { passed, failure } = result;
@@ -49,25 +49,25 @@ export const deliveryCommands: Command[] = [
     },
   },
   {
-    name: "webhooks retry",
+    name: "endpoints retry",
     kind: "api",
     summary: "retry everything that waits in backoff now; no scheduled attempt is used",
-    args: ["WEBHOOK_ID"],
+    args: ["ENDPOINT"],
     options: IN_TENANT,
-    examples: ["pmail webhooks retry whk_01K…"],
+    examples: ["pylota-webhooks endpoints retry whk_01K…"],
     async run(line) {
       const answer = await openApi(line).call("POST", `${await endpointPath(line)}/retry-now`);
       line.answer(
         answer,
-        `retrying ${answer.count} (counted at ${answer.counted_at}); pmail webhooks show ${answer.webhook_id} shows the progress`,
+        `retrying ${answer.count} (counted at ${answer.counted_at}); pylota-webhooks endpoints show ${answer.webhook_id} shows the progress`,
       );
     },
   },
   {
-    name: "webhooks replay",
+    name: "endpoints replay",
     kind: "api",
     summary: "deliver events again, by ids or by a window of their time",
-    args: ["WEBHOOK_ID"],
+    args: ["ENDPOINT"],
     options: {
       ...IN_TENANT,
       event: { value: "ID", about: "the event of this id, on the wire or its producer's", many: true },
@@ -76,8 +76,8 @@ export const deliveryCommands: Command[] = [
       status: { value: "STATUS", about: "only those in this state", choices: attemptStatus.options },
     },
     examples: [
-      "pmail webhooks replay whk_01K… --event evt_01K…",
-      "pmail webhooks replay whk_01K… --since 2h --status dead",
+      "pylota-webhooks endpoints replay whk_01K… --event evt_01K…",
+      "pylota-webhooks endpoints replay whk_01K… --since 2h --status dead",
     ],
     async run(line) {
       const event_ids = line.all("event"), since = line.time("since");
@@ -95,12 +95,12 @@ export const deliveryCommands: Command[] = [
     },
   },
   {
-    name: "webhooks skip",
+    name: "endpoints skip",
     kind: "api",
     summary: "skip one event at an ordered endpoint, which unblocks its owner",
-    args: ["WEBHOOK_ID", "EVENT_ID"],
+    args: ["ENDPOINT", "EVENT_ID"],
     options: IN_TENANT,
-    examples: ["pmail webhooks skip whk_01K… evt_01K…"],
+    examples: ["pylota-webhooks endpoints skip whk_01K… evt_01K…"],
     async run(line) {
       const event = await openApi(line).call("POST", `${await endpointPath(line)}/skip`, {
         event_id: line.args[1],

@@ -1,5 +1,5 @@
 /**
- * The options that `pmail webhooks create` and `update` share. Plain settings come from their declarations, and a
+ * The options that `pylota-webhooks endpoints create` and `update` share. Plain settings come from their declarations, and a
  * setting with richer input adds its `OptionGroup` to `GROUPS`.
  */
 import { plainSettings } from "../../../actors/accounts/endpoints/settings/all.ts";

@@ -1,4 +1,4 @@
-/** `pmail webhooks create`, `list`, `show`, `update`, `rotate` and `secret`: endpoints and their settings. */
+/** `pylota-webhooks endpoints create`, `list`, `show`, `update`, `rotate` and `secret`: endpoints and their settings. */
 import { MAX_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.ts";
 import { onOneLine } from "../../../clients/cli/text.js";
 import { type Json, openApi } from "../../api.ts";
@@ -51,7 +51,7 @@ function describe(webhook: Json): string {
 }
 
 const secretNote = (webhook: Json): string =>
-  webhook.secret_readable ? "pmail webhooks secret shows it again" : "shown this once";
+  webhook.secret_readable ? "pylota-webhooks endpoints secret shows it again" : "shown this once";
 
 const publicKeyLine = ({ public_key }: Json): string => public_key ? `\npublic key ${public_key}` : "";
 
@@ -69,7 +69,7 @@ function printWarnings(line: Line, webhook: Json): void {
 
 export const endpointCommands: Command[] = [
   {
-    name: "webhooks create",
+    name: "endpoints create",
     kind: "api",
     summary: "create an endpoint and print its secret",
     options: {
@@ -79,10 +79,10 @@ export const endpointCommands: Command[] = [
       ...SECRET,
     },
     examples: [
-      "pmail webhooks create --tenant customer_42 --url https://hooks.example.com/in",
-      "pmail webhooks create --url https://hooks.example.com/all --events order.paid,order.shipped --v2a",
-      "pmail webhooks create --integration slack --url https://hooks.slack.com/services/…",
-      "pmail webhooks create --destination sqs --queue-url URL --access-key-id ID --secret-access-key-file FILE",
+      "pylota-webhooks endpoints create --tenant customer_42 --url https://hooks.example.com/in",
+      "pylota-webhooks endpoints create --url https://hooks.example.com/all --events order.paid,order.shipped --v2a",
+      "pylota-webhooks endpoints create --integration slack --url https://hooks.slack.com/services/…",
+      "pylota-webhooks endpoints create --destination sqs --queue-url URL --access-key-id ID --secret-access-key-file FILE",
     ],
     async run(line) {
       const api = openApi(line), fields = await endpointFields(line);
@@ -102,7 +102,9 @@ export const endpointCommands: Command[] = [
         );
       }
       if (isUnverified(webhook)) {
-        line.notice(`Its events wait. Set up the receiver, then run: pmail webhooks verify ${webhook.id}`);
+        line.notice(
+          `Its events wait. Set up the receiver, then run: pylota-webhooks endpoints verify ${webhook.id}`,
+        );
       }
       const key = publicKeyLine(webhook);
       line.answer(
@@ -112,11 +114,11 @@ export const endpointCommands: Command[] = [
     },
   },
   {
-    name: "webhooks list",
+    name: "endpoints list",
     kind: "api",
     summary: "list endpoints",
     options: { tenant: TENANT, limit: LIMIT },
-    examples: ["pmail webhooks list --tenant customer_42"],
+    examples: ["pylota-webhooks endpoints list --tenant customer_42"],
     async run(line) {
       const data = await openApi(line).list(collectionPath(line), {}, limitOf(line));
       const named = data.some((hook) => hook.external_id);
@@ -137,12 +139,15 @@ export const endpointCommands: Command[] = [
     },
   },
   {
-    name: "webhooks show",
+    name: "endpoints show",
     kind: "api",
     summary: "show an endpoint's settings and state",
-    args: ["WEBHOOK_ID"],
+    args: ["ENDPOINT"],
     options: IN_TENANT,
-    examples: ["pmail webhooks show whk_01K…", "pmail webhooks show billing --tenant customer_42"],
+    examples: [
+      "pylota-webhooks endpoints show whk_01K…",
+      "pylota-webhooks endpoints show billing --tenant customer_42",
+    ],
     async run(line) {
       const webhook = await openApi(line).call("GET", await endpointPath(line));
       line.warn(webhook.warnings);
@@ -150,10 +155,10 @@ export const endpointCommands: Command[] = [
     },
   },
   {
-    name: "webhooks update",
+    name: "endpoints update",
     kind: "api",
     summary: "change an endpoint; settings that are not named stay",
-    args: ["WEBHOOK_ID"],
+    args: ["ENDPOINT"],
     options: {
       ...IN_TENANT,
       ...ENDPOINT_OPTIONS,
@@ -167,10 +172,10 @@ export const endpointCommands: Command[] = [
       resume: { about: "end the pause, and a wait that the receiver asked for" },
     },
     examples: [
-      "pmail webhooks update whk_01K… --url https://hooks.example.com/v2 --enable",
-      "pmail webhooks update whk_01K… --events order.paid --unset filter",
-      "pmail webhooks update whk_01K… --set-header 'X-Team: billing' --remove-header X-Old",
-      "pmail webhooks update whk_01K… --access-key-id ID --secret-access-key-file FILE",
+      "pylota-webhooks endpoints update whk_01K… --url https://hooks.example.com/v2 --enable",
+      "pylota-webhooks endpoints update whk_01K… --events order.paid --unset filter",
+      "pylota-webhooks endpoints update whk_01K… --set-header 'X-Team: billing' --remove-header X-Old",
+      "pylota-webhooks endpoints update whk_01K… --access-key-id ID --secret-access-key-file FILE",
     ],
     async run(line) {
       const current = async (): Promise<string[]> =>
@@ -191,12 +196,12 @@ export const endpointCommands: Command[] = [
     },
   },
   {
-    name: "webhooks rotate",
+    name: "endpoints rotate",
     kind: "api",
     summary: "rotate the signing secret; the old one also signs during the overlap",
-    args: ["WEBHOOK_ID"],
+    args: ["ENDPOINT"],
     options: { ...IN_TENANT, "overlap-hours": { value: "N", about: "0 to 168 (default 24)" }, ...SECRET },
-    examples: ["pmail webhooks rotate whk_01K… --overlap-hours 48"],
+    examples: ["pylota-webhooks endpoints rotate whk_01K… --overlap-hours 48"],
     async run(line) {
       const webhook = await openApi(line).call("POST", `${await endpointPath(line)}/rotate-secret`, {
         overlap_hours: line.whole("overlap-hours", 0, MAX_OVERLAP_HOURS),
@@ -211,12 +216,15 @@ export const endpointCommands: Command[] = [
     },
   },
   {
-    name: "webhooks secret",
+    name: "endpoints secret",
     kind: "api",
     summary: "print the secret, if the tenant's policy has readable_secrets; each read is audited",
-    args: ["WEBHOOK_ID"],
+    args: ["ENDPOINT"],
     options: { ...IN_TENANT, headers: { about: "print the header values instead" } },
-    examples: ["pmail webhooks secret whk_01K…", "pmail webhooks secret billing --tenant customer_42"],
+    examples: [
+      "pylota-webhooks endpoints secret whk_01K…",
+      "pylota-webhooks endpoints secret billing --tenant customer_42",
+    ],
     async run(line) {
       const what = line.has("headers") ? "headers" : "secret";
       const read = await openApi(line).call("GET", `${await endpointPath(line)}/${what}`);

@@ -1,8 +1,8 @@
-/** How one feature of an endpoint appears in `pmail webhooks create`, `update` and `show`. */
+/** How one feature of an endpoint appears in `pylota-webhooks endpoints create`, `update` and `show`. */
 import type { Json } from "../../api.ts";
 import { CommandLineError, type Line, type Option } from "../../command.ts";
 
-/** A line of `webhooks show`. It is left out when its value is null or undefined. */
+/** A line of `endpoints show`. It is left out when its value is null or undefined. */
 export type ShownLine = readonly [label: string, value: string | number | null | undefined];
 
 export interface OptionGroup {

@@ -7,12 +7,13 @@ import process from "node:process";
 import { cleanValue } from "../../../lib/settings/clean_text.ts";
 import { CommandLineError, type Line, type Option, Refused } from "../../command.ts";
 import { fileName, readText, STDIN } from "../../files/read_file.ts";
+import { SECRET_VARIABLE } from "../../names.ts";
 
 /** The three options of the secret `name`. */
 export const secretOptions = (name: string, about: string): Record<string, Option> => ({
   [name]: { value: "SECRET", about },
   [`${name}-file`]: { value: "FILE", about: "the same from a file; - is standard input" },
-  [`${name}-env`]: { value: "NAME", about: "the same from a variable whose name begins with PMAIL_" },
+  [`${name}-env`]: { value: "NAME", about: "the same from a variable whose name begins with PYLOTA_" },
 });
 
 /**
@@ -50,10 +51,9 @@ async function fromFile(name: string, file: string): Promise<string> {
 }
 
 function fromVariable(line: Line, name: string, variable: string): string {
-  // On Deno the command may read only variables that begin with PM, and PM_ is for the service's settings.
-  if (!/^PMAIL_\w+$/.test(variable)) {
+  if (!SECRET_VARIABLE.test(variable)) {
     throw new CommandLineError(
-      `--${name}-env takes the name of a variable that begins with PMAIL_, without $`,
+      `--${name}-env takes the name of a variable that begins with PYLOTA_, without $`,
     );
   }
   const text = cleanValue(line.env[variable] ?? "");

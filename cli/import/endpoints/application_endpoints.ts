@@ -73,7 +73,7 @@ async function importOrReport(
     if (details.unknownFeatures.some((feature) => feature !== "transformation")) {
       report.noteOnce(
         "Svix does not tell this token which endpoints use OAuth, mutual TLS or a private authority. " +
-          "Check that in Svix, and set them here with pmail webhooks update.",
+          "Check that in Svix, and set them here with pylota-webhooks endpoints update.",
       );
     }
     await importEndpoint(ctx, to, { subject, row, details, here });

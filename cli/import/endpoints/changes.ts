@@ -20,7 +20,8 @@ export interface Comparison {
   isSvixNewer: boolean;
 }
 
-const updateCommand = (here: Json, options: string): string => `pmail webhooks update ${here.id} ${options}`;
+const updateCommand = (here: Json, options: string): string =>
+  `pylota-webhooks endpoints update ${here.id} ${options}`;
 
 export function patchOf(comparison: Comparison, found: Findings): Json {
   const { here, wanted } = comparison, { url: _, secret: __, headers: ___, ...plain } = wanted;

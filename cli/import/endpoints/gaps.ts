@@ -33,12 +33,13 @@ const FEATURES: Record<Exclude<Feature, "oauth">, Problem & { isSupplied(input: 
   },
   mtls: {
     reason: "It uses mutual TLS, and Svix does not show the key.",
-    fix: `Set it (pmail webhooks update ${WEBHOOK_ID} --client-certificate FILE --client-key FILE)`,
+    fix:
+      `Set it (pylota-webhooks endpoints update ${WEBHOOK_ID} --client-certificate FILE --client-key FILE)`,
     isSupplied: ({ here }) => Boolean(here?.tls?.client_certificate),
   },
   ca: {
     reason: "It trusts a private certificate authority.",
-    fix: `Set it (pmail webhooks update ${WEBHOOK_ID} --ca FILE)`,
+    fix: `Set it (pylota-webhooks endpoints update ${WEBHOOK_ID} --ca FILE)`,
     isSupplied: ({ here }) => Boolean(here?.tls?.ca),
   },
 };
@@ -60,7 +61,7 @@ function secretGaps({ details: { secret }, wanted }: GapInput): Problem[] {
     ? "It signs with an asymmetric (Ed25519) key, which cannot be imported"
     : "Its secret is not 24 to 75 bytes in base64";
   return [{
-    reason: `${cause}, so it has another secret here (pmail webhooks secret ${WEBHOOK_ID}).`,
+    reason: `${cause}, so it has another secret here (pylota-webhooks endpoints secret ${WEBHOOK_ID}).`,
     fix: secret === null
       ? "Use a token that may read secrets"
       : `Rotate it to a whsec_ secret in Svix, have the customer verify with that secret${
@@ -91,7 +92,9 @@ function headerGaps({ row, details, wanted, here }: GapInput): Problem[] {
   return [
     ...hidden.filter(isMissing).map((name) => ({
       reason: `Svix does not show the value of its header ${name}.`,
-      fix: `Set it (pmail webhooks update ${WEBHOOK_ID} --set-header ${shellWord(`${name}: VALUE`)})`,
+      fix: `Set it (pylota-webhooks endpoints update ${WEBHOOK_ID} --set-header ${
+        shellWord(`${name}: VALUE`)
+      })`,
     })),
     ...refused.filter(([name]) => isMissing(name)).map(([name, why]) => ({
       reason: `Its header ${name} cannot be sent: ${why}.`,
@@ -130,7 +133,7 @@ function oauthGaps({ details: { oauth }, here }: GapInput): Problem[] {
   const options = extraParams.filter((name) => !/^(grant_type|client_id|client_secret)$/.test(name))
     .map((name) => PARAM_OPTIONS.get(name) ?? `--token-param ${shellWord(`${name}=VALUE`)}`);
   const command = [
-    `pmail webhooks update ${WEBHOOK_ID} --token-url URL --client-id ID --client-secret-file FILE`,
+    `pylota-webhooks endpoints update ${WEBHOOK_ID} --token-url URL --client-id ID --client-secret-file FILE`,
     ...options,
   ].join(" ");
   if (unsupported.length === 0) {

@@ -22,5 +22,5 @@ export function rotationNote({ createdAt, updatedAt }: Json, now: number): strin
     iso(at)
   }. If its secret was rotated, the receiver may still use the previous ` +
     `secret, which Svix does not show. Switch when the grace period has ended, ${when}. Or set the previous secret ` +
-    `(pmail webhooks rotate ${WEBHOOK_ID} --secret-file FILE) and run the import again: then both sign for a day.`;
+    `(pylota-webhooks endpoints rotate ${WEBHOOK_ID} --secret-file FILE) and run the import again: then both sign for a day.`;
 }

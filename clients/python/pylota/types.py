@@ -1960,7 +1960,7 @@ class TenantCreate(_TenantCreate, total=False):
     partner_id: inputs.Text
     # Its id in the Svix that it is imported from. It names the tenant like `external_id`, and never changes.
     svix_id: inputs.Text
-    # Set by `pmail import svix`, so that the organization's tokens find the tenant. It is never shown.
+    # Set by `pylota-webhooks import svix`, so that the organization's tokens find the tenant. It is never shown.
     svix_token_digest: inputs.Text
     # Accept its names although an application that was imported from Svix with another key has them.
     separate: bool
@@ -1972,7 +1972,7 @@ class TenantPut(TypedDict, total=False):
     name: inputs.Text
     # Its id in the Svix that it is imported from. It names the tenant like `external_id`, and never changes.
     svix_id: inputs.Text
-    # Set by `pmail import svix`, so that the organization's tokens find the tenant. It is never shown.
+    # Set by `pylota-webhooks import svix`, so that the organization's tokens find the tenant. It is never shown.
     svix_token_digest: inputs.Text
     # Accept its names although an application that was imported from Svix with another key has them.
     separate: bool
@@ -1986,7 +1986,7 @@ class TenantUpdate(TypedDict, total=False):
     external_id: inputs.Id
     # Its id in the Svix that it is imported from. It names the tenant like `external_id`, and never changes.
     svix_id: inputs.Text
-    # Set by `pmail import svix`, so that the organization's tokens find the tenant. It is never shown.
+    # Set by `pylota-webhooks import svix`, so that the organization's tokens find the tenant. It is never shown.
     svix_token_digest: inputs.Text
     # Accept its names although an application that was imported from Svix with another key has them.
     separate: bool

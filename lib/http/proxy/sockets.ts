@@ -1,4 +1,4 @@
-/** The egress proxy over a host's `Sockets`, for the health check and for `pmail doctor`. */
+/** The egress proxy over a host's `Sockets`, for the health check and for `pylota-webhooks doctor`. */
 import { SECOND_MS } from "../../limits.ts";
 import { closeQuietly, type Socket, type Sockets } from "../../postgres/sockets.ts";
 import type { Timers } from "../../runtime/ports.ts";

@@ -24,7 +24,9 @@ const ALL = [
 ] as const;
 
 type NamesOf<G> = G extends Group ? keyof G["settings"] : never;
-type Undescribed = Exclude<keyof Variables, NamesOf<typeof ALL[number]>>;
+/** docs/command.md lists these former names. */
+type Former = "PM_URL" | "PM_API_KEY";
+type Undescribed = Exclude<keyof Variables, Former | NamesOf<typeof ALL[number]>>;
 
 /** A variable without a description does not compile: the error names it as a missing property. */
 export const GROUPS: readonly Group[] & Record<Undescribed, "needs a description"> = ALL;

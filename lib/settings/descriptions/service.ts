@@ -80,7 +80,7 @@ export const STORE = {
     },
     PM_OUTBOX: {
       about: "The application databases whose [outbox](postgres.md) the service relays. " +
-        "For `pmail relay` and `pmail outbox` it is the default of `--postgres`.",
+        "For `pylota-webhooks relay` and `pylota-webhooks outbox` it is the default of `--postgres`.",
       values: "`postgres://user:password@host:5432/database` URLs, separated by commas. " +
         "Percent-encode a comma inside a URL",
     },
@@ -127,7 +127,7 @@ export const SECRETS = {
     },
     PM_TRANSFER_KEY: {
       about: "The only key that may [export or import the store](move-store.md) over the API. " +
-        "The `pmail store` commands send it. Set it only for a move.",
+        "The `pylota-webhooks store` commands send it. Set it only for a move.",
       values: "32 to 256 characters, from `openssl rand -hex 32`",
       unset: "nobody may",
     },
@@ -152,10 +152,15 @@ export const OBSERVABILITY = {
 
 export const COMMANDS = {
   heading: "CLI and relay",
-  intro: "The [commands](command.md) that call a running service read these, including `pmail relay`. " +
+  intro:
+    "The [commands](command.md) that call a running service read these, including `pylota-webhooks relay`. " +
     "The service ignores them, so both can share one environment.",
   settings: {
-    PM_URL: { about: "The service's URL.", values: "an HTTP or HTTPS URL", default: "http://127.0.0.1:8000" },
-    PM_API_KEY: { about: "The API key with which commands authenticate.", values: "an API key, `pmk_…`" },
+    PYLOTA_URL: {
+      about: "The service's URL.",
+      values: "an HTTP or HTTPS URL",
+      default: "http://127.0.0.1:8000",
+    },
+    PYLOTA_KEY: { about: "The API key with which commands authenticate.", values: "an API key, `pmk_…`" },
   },
 } as const satisfies Group;

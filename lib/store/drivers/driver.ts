@@ -79,7 +79,7 @@ export interface Silence {
 }
 
 export interface StoreDriver {
-  /** A code for the log and for `pmail doctor`. */
+  /** A code for the log and for `pylota-webhooks doctor`. */
   readonly name: string;
   /** What people write into `PM_STORE` for it, as a message lists it: `a file`. */
   readonly form: string;
@@ -94,7 +94,7 @@ export interface StoreDriver {
   show(path: string): string;
   /** Opens the store; makes it when there is none. */
   open(path: string, ports: StorePorts): Promise<Opened>;
-  /** Who backs it up, and how, for a person who asked `pmail backup` to. Absent: that does it. */
+  /** Who backs it up, and how, for a person who asked `pylota-webhooks backup` to. Absent: that does it. */
   readonly backup?: string;
   /** Why the store could not be opened, and what to do. @param reason the error's message */
   explain(path: string, reason: string, error: unknown): string;

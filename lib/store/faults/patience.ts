@@ -1,5 +1,5 @@
 /**
- * Waits for a store file that another process is writing to: `pmail` beside the service, or two services.
+ * Waits for a store file that another process is writing to: `pylota-webhooks` beside the service, or two services.
  *
  * SQLite says "database is locked" in two cases. At once, when somebody else committed between the checks and
  * the writes of an `atomic()`, or while a file is being made. After 5 s of its own, when another process

@@ -15,7 +15,7 @@ export interface Flag {
   /** The hint in the form. It is also the text of the API and of the option, unless these have their own. */
   help: string;
   api?: string;
-  /** `line`: the label in `webhooks show`. Null: it has no line. */
+  /** `line`: the label in `endpoints show`. Null: it has no line. */
   option?: { about?: string; value?: string; line?: string | null };
   /** Default: `general`. */
   section?: Exclude<Section, "channels">;

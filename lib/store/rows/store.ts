@@ -36,7 +36,7 @@ const storeImport = z.object({
   schema: storeSchema,
   /** What the store was before: its own schema, and its freeze if it had one. */
   before: z.object({ schema: storeSchema, freeze: z.string().nullable() }),
-  /** `pmail` has opened the store itself, so no service waits on it. */
+  /** `pylota-webhooks` has opened the store itself, so no service waits on it. */
   direct: z.boolean(),
   phase: z.enum(["draining", "clearing", "writing", "written", "discarding"]),
   /** How far the phase has come. Null: it is at the start. */
@@ -59,7 +59,7 @@ export const NO_VERSION = 1_000_000;
 export const schemaRow = storeSchema.extend({
   /** The store is frozen, or is being imported. `version` is `NO_VERSION` meanwhile. */
   transfer: z.discriminatedUnion("state", [freeze, storeImport]).optional(),
-  /** `pmail store copy` has not finished this store. No service starts on it. */
+  /** `pylota-webhooks store copy` has not finished this store. No service starts on it. */
   unfinished: z.literal(true).optional(),
   /** A cached check of the secrets (`service/wire_secrets.ts`). Any release may drop it. */
   secrets_checked: z.object({ digest: z.string(), at: ms }).optional(),
@@ -122,6 +122,6 @@ export const storeKeys = {
   masterRotation: (): Key<MasterRotationRow> => ["master_rotation"],
   /** Number of the last commit that went through a slot of a process (`drivers/known_commits.ts`). */
   witness: (instance: string, slot: number): Key<number> => ["witness", instance, slot],
-  /** What `pmail doctor` writes, to see how long that takes. */
+  /** What `pylota-webhooks doctor` writes, to see how long that takes. */
   probe: (): Key<number> => ["probe"],
 };

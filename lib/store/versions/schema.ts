@@ -77,12 +77,12 @@ export class OlderReleaseRunningError extends OperatorError {
   }
 }
 
-/** `pmail store copy` was interrupted. */
+/** `pylota-webhooks store copy` was interrupted. */
 export class UnfinishedStoreError extends OperatorError {
   override name = "UnfinishedStoreError";
   constructor() {
     super(
-      "Cannot run on this store: a copy into it has not finished. Run the same pmail store copy again: " +
+      "Cannot run on this store: a copy into it has not finished. Run the same pylota-webhooks store copy again: " +
         "it starts over. Or keep using the store that was copied.",
     );
   }
@@ -94,8 +94,8 @@ export class StoreInTransferError extends OperatorError {
   constructor(readonly state: "frozen" | "importing") {
     super(
       state === "frozen"
-        ? "Cannot use this store: it is frozen for a copy. Use the copy, or run: pmail store thaw"
-        : "Cannot use this store: an import into it has not finished. Run the same pmail store copy again.",
+        ? "Cannot use this store: it is frozen for a copy. Use the copy, or run: pylota-webhooks store thaw"
+        : "Cannot use this store: an import into it has not finished. Run the same pylota-webhooks store copy again.",
     );
   }
 }

@@ -1,4 +1,4 @@
-/** What `pmail relay` calls to send an outbox's events with receipts (`actors/ingest/receipts.ts`). */
+/** What `pylota-webhooks relay` calls to send an outbox's events with receipts (`actors/ingest/receipts.ts`). */
 import * as z from "zod";
 import { deliveriesOff } from "../../../actors/delivery/deliveries_off.ts";
 import { acceptWithReceipt, checkReceipt, type ReceiptDeps } from "../../../actors/ingest/receipts.ts";

@@ -1,4 +1,4 @@
-/** The outboxes in applications' databases. `pmail relay` says how each is doing, and the console shows it. */
+/** The outboxes in applications' databases. `pylota-webhooks relay` says how each is doing, and the console shows it. */
 import * as z from "zod";
 import { changesOf } from "../../../actors/audit/changes.ts";
 import { auditWrites } from "../../../actors/audit/write.ts";

@@ -61,7 +61,7 @@ const settable = {
     .refine((text) => claimedOrganization(text) !== null, "must be the digest of an organization's token")
     .optional().meta({
       description:
-        "Set by `pmail import svix`, so that the organization's tokens find the tenant. It is never shown.",
+        "Set by `pylota-webhooks import svix`, so that the organization's tokens find the tenant. It is never shown.",
     }),
   separate: z.boolean().optional().meta({
     description:

@@ -13,7 +13,7 @@ const kindOf = (path: string): string => path === PLATFORM ? "Deno Deploy's stor
 const refusal = (path: string): string =>
   `names ${kindOf(path)}, which only Deno can open. Keep running on Deno, or stop the service and copy the ` +
   "store on Deno, with its KV Connect URL and DENO_KV_ACCESS_TOKEN: " +
-  "deno task pmail store copy --from URL --to ./data/pm.db (or --to postgres://…). Then set PM_STORE to the copy.";
+  "deno task pylota-webhooks store copy --from URL --to ./data/pm.db (or --to postgres://…). Then set PM_STORE to the copy.";
 
 export const denoOnly: StoreDriver = {
   name: "remote",

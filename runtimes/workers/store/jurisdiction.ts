@@ -49,6 +49,6 @@ export async function checkJurisdiction({ id, storage }: ObjectState, env: Env):
     : [`in the jurisdiction ${actual}`, `Set PM_WORKERS_JURISDICTION=${actual}`];
   throw new PlacementError(
     `Cannot start: this Worker's store was created ${created}, and Cloudflare cannot move it. ${fix}. ` +
-      "To move the data, deploy a Worker with another name, and run `pmail store copy`.",
+      "To move the data, deploy a Worker with another name, and run `pylota-webhooks store copy`.",
   );
 }

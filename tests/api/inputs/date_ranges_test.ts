@@ -45,7 +45,7 @@ Deno.test(
       return JSON.stringify(output);
     }
     for (
-      const list of ["events list", "events search order.paid", "audit list", `webhooks deliveries ${id}`]
+      const list of ["events list", "events search order.paid", "audit list", `endpoints deliveries ${id}`]
     ) {
       for (const command of [list, `${list} --format csv`]) {
         assert.match(await outputOf(`${command} --since ${TODAY} --until ${TODAY}`), /(evt|aud)_0/, command);
@@ -61,7 +61,7 @@ Deno.test(
       }
     }
     assert.match(await outputOf("events list --until 9999-12-31"), /evt_0/);
-    assert.match(await outputOf(`webhooks replay ${id} --since ${TODAY} --until ${TODAY}`), /"queued":1/);
+    assert.match(await outputOf(`endpoints replay ${id} --since ${TODAY} --until ${TODAY}`), /"queued":1/);
   }),
 );
 

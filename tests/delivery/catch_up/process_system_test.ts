@@ -6,7 +6,7 @@ import { FIRST_KEY, makePlace, startService } from "../../process/support/proces
 import { startReceiver } from "../../process/support/receiver.ts";
 import { eventually } from "../../support/within.ts";
 
-Deno.test("pmail: with catch-up off the backlog waits, show says so, and webhooks retry delivers it", async () => {
+Deno.test("pmail: with catch-up off the backlog waits, show says so, and endpoints retry delivers it", async () => {
   let status = 502;
   await using receiver = startReceiver(() => status);
   await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target, PM_RETRY_SCHEDULE: "1h" });

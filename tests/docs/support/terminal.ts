@@ -15,7 +15,7 @@ const COLD_START_MS = 300_000;
 export function shell(line: string, cwd: string, env: Record<string, string>): Process {
   // The rest of the environment stays: it says how this machine reaches the package registry.
   const inherited = Object.fromEntries(
-    Object.entries(Deno.env.toObject()).filter(([name]) => !/^(PM_|OTEL_|DENO_DIR$)/.test(name)),
+    Object.entries(Deno.env.toObject()).filter(([name]) => !/^(PM_|PYLOTA_|OTEL_|DENO_DIR$)/.test(name)),
   );
   const command = new Deno.Command("setsid", {
     args: ["sh", "-c", `exec ${line}`],

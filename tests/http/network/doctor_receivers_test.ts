@@ -1,4 +1,4 @@
-/** What `pmail doctor` says of receivers and token servers that it cannot reach. */
+/** What `pylota-webhooks doctor` says of receivers and token servers that it cannot reach. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkReceivers } from "../../../cli/doctor/receivers.ts";

@@ -31,7 +31,7 @@ Deno.test(
     for (const urls of [[w.server.url()], []]) {
       assert.match(
         (await diagnose(w, urls)).join("\n"),
-        /^warning: its SQL is version 1, .*pmail outbox install.*$/,
+        /^warning: its SQL is version 1, .*pylota-webhooks outbox install.*$/,
       );
     }
 

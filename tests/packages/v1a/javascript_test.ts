@@ -1,4 +1,4 @@
-/** `v1a` and `v2a` in the JavaScript client, and in the verifier of `pmail verify` and the library. */
+/** `v1a` and `v2a` in the JavaScript client, and in the verifier of `pylota-webhooks verify` and the library. */
 import assert from "node:assert/strict";
 import { webhook } from "../../../clients/js/fetch.js";
 import { VerificationError, verify } from "../../../clients/js/verify.js";

@@ -5,10 +5,10 @@ import type { Json } from "../../api/support.ts";
 import { secretOf } from "./mock_svix.ts";
 import { assertSettled, pathOf, shown, withScene } from "./support.ts";
 
-/** The arguments of each `pmail` command in a text, up to a comma or parenthesis. */
+/** The arguments of each `pylota-webhooks` command in a text, up to a comma or parenthesis. */
 const commandsIn = (text: string): string[][] =>
   Array.from(
-    text.matchAll(/pmail ([^,)\n]+)/g),
+    text.matchAll(/pylota-webhooks ([^,)\n]+)/g),
     ([, command]) =>
       command!.match(/('[^']*'|\\'|[^ '])+/g)!.map((word) => word.replace(/'([^']*)'|\\(')/g, "$1$2")),
   );
@@ -28,7 +28,7 @@ Deno.test(
     assert.deepEqual((await scene.run()).problems, []);
     await assertSettled(scene);
 
-    const update = (...options: string[]) => scene.pmail("webhooks", "update", id, ...options);
+    const update = (...options: string[]) => scene.pmail("endpoints", "update", id, ...options);
     assert.equal(await update("--set-header", "X-A: 2", "--remove-header", "x-a"), 2);
     assert.equal(await update("--remove-header", "X-A: 1"), 2);
     assert.equal(await update("--set-header", "X-A"), 2);

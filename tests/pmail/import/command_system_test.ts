@@ -1,4 +1,4 @@
-/** `pmail import svix` as a process, into a real service. */
+/** `pylota-webhooks import svix` as a process, into a real service. */
 import assert from "node:assert/strict";
 import { Svix, Webhook } from "svix-1.99";
 import { FIRST_KEY, makePlace, startService } from "../../process/support/process.ts";

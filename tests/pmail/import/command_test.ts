@@ -1,4 +1,4 @@
-/** The command line of `pmail import svix`. */
+/** The command line of `pylota-webhooks import svix`. */
 import assert from "node:assert/strict";
 import { Line, readLine } from "../../../cli/command.ts";
 import { importCommand } from "../../../cli/import/command.ts";

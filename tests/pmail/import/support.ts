@@ -32,7 +32,7 @@ export interface Scene {
   requestsLeft: number;
   /** The report as `--json` prints it, with its `text`. */
   run(options?: RunOptions): Promise<Json>;
-  /** Runs a command of `pmail webhooks` without output. @returns 2 for a wrong command line */
+  /** Runs a command of `pylota-webhooks endpoints` without output. @returns 2 for a wrong command line */
   pmail(...words: string[]): Promise<number>;
   v1(method: string, path: string, body?: unknown): Promise<Json>;
   /** The imported endpoint as `/v1` shows it. */

@@ -1,4 +1,4 @@
-/** `pmail store compact` under faults, and what a file and its backup keep of erased payloads. */
+/** `pylota-webhooks store compact` under faults, and what a file and its backup keep of erased payloads. */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";

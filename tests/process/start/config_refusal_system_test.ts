@@ -53,7 +53,7 @@ for (const { env, says, reason } of REFUSED) {
   });
 }
 
-Deno.test("config_refusal: pmail refuses as the service does", async () => {
+Deno.test("config_refusal: pylota-webhooks refuses as the service does", async () => {
   await using place = await makePlace({ PM_PORT: "eighty" });
   const { code, stderr } = await run("pmail", place.env, ["keys", "create", "--level", "platform"]);
   assert.equal(code, 1);

@@ -22,7 +22,12 @@ export interface Launch {
 export const TEST_RUNTIME: Runtime = parseRuntime(Deno.env.get("TEST_RUNTIME") || "deno");
 
 /** What the command on Node takes in place of a task. */
-const NODE_ARGUMENTS: Partial<Record<Task, string[]>> = { start: ["serve"], dev: ["dev"], pmail: [] };
+const NODE_ARGUMENTS: Partial<Record<Task, string[]>> = {
+  start: ["serve"],
+  dev: ["dev"],
+  "pylota-webhooks": [],
+  pmail: [],
+};
 
 function parseRuntime(name: string): Runtime {
   if (name === "deno" || name === "node") return name;

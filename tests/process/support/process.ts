@@ -169,7 +169,7 @@ export async function makePlace(more: Env = {}): Promise<Place> {
   };
 }
 
-/** A platform key, made by the `pmail` command, which also creates the store. Most tests take `FIRST_KEY`. */
+/** A platform key, made by the `pylota-webhooks` command, which also creates the store. Most tests take `FIRST_KEY`. */
 export async function platformKey(env: Env, launch: Launch = {}): Promise<string> {
   const { code, stdout, stderr } = await run("pmail", env, [
     "keys",

@@ -23,7 +23,7 @@ test(
         for (const text of [driver.fault(store)!, error.message]) {
           assert.match(
             text,
-            /only Deno can open.*deno task pmail store copy --from URL --to \.\/data\/pm\.db/,
+            /only Deno can open.*deno task pylota-webhooks store copy --from URL --to \.\/data\/pm\.db/,
           );
         }
         assert.doesNotMatch(`${driver.fault(store)} ${driver.show(store)} ${error.stack}`, /s3cret/);

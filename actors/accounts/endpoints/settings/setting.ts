@@ -56,7 +56,7 @@ export interface PlainInput {
     choices?: string[];
     example?: string;
   };
-  /** The label of its line in `webhooks show`, which is left out while a boolean has its default. */
+  /** The label of its line in `endpoints show`, which is left out while a boolean has its default. */
   line?: string | null;
 }
 

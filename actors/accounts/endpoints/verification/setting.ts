@@ -20,7 +20,7 @@ export const require_verification = {
     api:
       "The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each " +
       "change of the URL. The default is false, unless the tenant's policy has `require_verification`.",
-    option: { about: "hold events until the URL passes pmail webhooks verify", line: null },
+    option: { about: "hold events until the URL passes pylota-webhooks endpoints verify", line: null },
     section: "receiver",
   }),
   apply: withVerification,

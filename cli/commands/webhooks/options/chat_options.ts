@@ -1,4 +1,4 @@
-/** What only `pmail webhooks create` takes: a chat service, and code that applies from the first event on. */
+/** What only `pylota-webhooks endpoints create` takes: a chat service, and code that applies from the first event on. */
 import { maskedUrl } from "../../../../lib/destinations/chat/masking.ts";
 import { INTEGRATIONS } from "../../../../lib/destinations/chat/services.ts";
 import type { Json } from "../../../api.ts";

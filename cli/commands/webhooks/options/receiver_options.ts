@@ -30,7 +30,10 @@ export const receiverOptions: OptionGroup = {
   show: ({ id, signature_versions, public_key, verification }) => [
     ["signatures", signature_versions?.join(", ")],
     ["public key", public_key],
-    ["verified", verification && (verification.verified_at ?? `no; run pmail webhooks verify ${id}`)],
+    [
+      "verified",
+      verification && (verification.verified_at ?? `no; run pylota-webhooks endpoints verify ${id}`),
+    ],
     ["last challenge", verification?.failure?.explanation],
   ],
 };

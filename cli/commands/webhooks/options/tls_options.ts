@@ -16,7 +16,7 @@ export const tlsOptions: OptionGroup = {
       about: "for mutual TLS: PEM with its intermediates, and perhaps its key",
     },
     "client-key": { value: "FILE", about: "its key; without it, the stored key stays; - is standard input" },
-    "client-key-env": { value: "NAME", about: "the same from a variable whose name begins with PMAIL_" },
+    "client-key-env": { value: "NAME", about: "the same from a variable whose name begins with PYLOTA_" },
     ca: { value: "FILE", about: "PEM of the authorities to trust instead of the public ones" },
     "no-client-certificate": { about: "remove the client certificate and its key" },
     "no-ca": { about: "trust the public authorities again" },

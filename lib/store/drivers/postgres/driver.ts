@@ -36,7 +36,7 @@ export const postgresDriver = (sockets: Sockets): StoreDriver => ({
     file: false,
   },
   backup: "Use pg_dump and pg_restore, or the backups of whoever runs the server. " +
-    "Or copy it into a file while no service runs: pmail store copy.",
+    "Or copy it into a file while no service runs: pylota-webhooks store copy.",
   takes: isPostgresUrl,
   fault(url) {
     try {

@@ -86,7 +86,7 @@ export async function revokeKeyPage(c: ConsoleContext): Promise<View> {
       {await isLastPlatformKey(c, shown) && (
         <Note tone="bad" title="This is the last platform key that can create keys.">
           <a href="/console/platform/keys/new">Add another one</a> first. Otherwise you need{" "}
-          <code>pmail keys create --level platform</code>{" "}
+          <code>pylota-webhooks keys create --level platform</code>{" "}
           on the server to get back in{isOwn ? "" : " while single sign-on is down"}.
         </Note>
       )}

@@ -11,7 +11,7 @@ import { Card, Code, Facts, Fold, Moment, Note, Pill } from "../../ui/kit.ts";
 import { Act } from "../endpoint/frame.tsx";
 import { faultWords } from "./outbox_words.ts";
 
-const INSTALL = `pmail outbox install --postgres postgres://USER:PASSWORD@HOST/DATABASE`;
+const INSTALL = `pylota-webhooks outbox install --postgres postgres://USER:PASSWORD@HOST/DATABASE`;
 
 export async function outboxesCard(c: ConsoleContext): Promise<Html> {
   const urgent = (row: OutboxRow) => whyStopped(row, c.now) !== null ? 0 : row.refused.count > 0 ? 1 : 2;
@@ -89,7 +89,7 @@ function Rejected(
 ): Html {
   const { id, type, message, fix, since } = events[0]!;
   const url = row.name.startsWith("/") ? "URL" : `postgres://USER:PASSWORD@${row.name}`;
-  const drop = `pmail outbox drop ${events.map(({ id }) => id).join(",")} --postgres ${url}`;
+  const drop = `pylota-webhooks outbox drop ${events.map(({ id }) => id).join(",")} --postgres ${url}`;
   return (
     <Note
       tone="warn"

@@ -1,4 +1,4 @@
-"""Installs the outbox. `pmail outbox install --print > outbox.sql` wrote the file beside this one."""
+"""Installs the outbox. `pylota-webhooks outbox install --print > outbox.sql` wrote the file beside this one."""
 from pathlib import Path
 
 from django.db import migrations

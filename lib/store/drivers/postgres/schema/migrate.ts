@@ -87,7 +87,7 @@ async function revise(connection: Connection, revision: number): Promise<string 
     ) as publication from pg_class where oid = 'pylota_store.rows'::regclass`);
   const { owner, is_owner, publication } = found!;
   if (is_owner !== "t") {
-    return `Only the role ${owner} may change the schema. Run pmail doctor once with its URL as PM_STORE.`;
+    return `Only the role ${owner} may change the schema. Run pylota-webhooks doctor once with its URL as PM_STORE.`;
   }
   if (publication !== null) {
     return `The subscribers of the publication ${publication} would lose the queue. Drop it, or see "Upgrade the tables" in docs/postgres.md.`;

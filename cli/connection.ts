@@ -1,0 +1,83 @@
+/**
+ * Finds the service's URL and API key in the environment. Both come from one pair of variables, so a key never goes
+ * to the other pair's URL. The former pair wins, because a script may have set the current pair for its application.
+ */
+import { misspells } from "../lib/nearest.ts";
+import { artifactIn } from "../lib/settings/clean_text.ts";
+import { fileVariableOf } from "../lib/settings/setting_files.ts";
+import { type Line, Refused } from "./command.ts";
+import {
+  FORMER_SERVICE_VARIABLES as FORMER,
+  SERVICE_VARIABLES as CURRENT,
+  type ServiceVariables,
+} from "./names.ts";
+
+type Env = Line["env"];
+
+const DEFAULT_URL = "http://127.0.0.1:8000";
+/** What people guess for the two names, such as `PYLOTA_API_KEY` and `PYLOTA_BASE_URL`. */
+const GUESSED_WORDS = /_(API|BASE|SERVER|WEBHOOKS)_?(?=URL|KEY)/;
+
+export interface Connection {
+  origin: string;
+  /** The URL without a closing slash. */
+  prefix: string;
+  key: string;
+  /** Says which variable is ignored, where the user may expect it to count. */
+  warning: string | null;
+}
+
+/** Reads no file, so the files of the unused pair need not exist. */
+const isSet = (env: Env, name: string): boolean => Boolean(env[fileVariableOf(name)] || env[name]);
+
+const refused = (problem: string, fix: string): Refused =>
+  new Refused("client_settings", `Cannot call the service: ${problem}.`, fix);
+
+/** The pair that counts, and that messages name. */
+export const serviceVariables = (env: Env): ServiceVariables =>
+  isSet(env, FORMER.key) || (isSet(env, FORMER.url) && !isSet(env, CURRENT.key)) ? FORMER : CURRENT;
+
+/** @throws Refused when the key is missing, the URL is invalid, or the two pairs are mixed */
+export function connectionOf(env: Env): Connection {
+  const names = serviceVariables(env), prefix = urlIn(env, names.url), key = valueOf(env, names.key);
+  if (key === "") {
+    throw refused(
+      `${names.key} is not set`,
+      misspelling(env, names.key) ?? "Set it to an API key, such as one from pylota-webhooks keys create.",
+    );
+  }
+  if (names === CURRENT && isSet(env, FORMER.url) && urlIn(env, FORMER.url) !== prefix) {
+    throw refused(
+      `${CURRENT.key} belongs to ${CURRENT.url}, but ${FORMER.url} names another service`,
+      `Set ${CURRENT.url} to the service of this key, and unset ${FORMER.url}.`,
+    );
+  }
+  const { origin } = new URL(prefix);
+  if (names === CURRENT) return { origin, prefix, key, warning: misspelling(env, names.url) };
+  const other = env[fileVariableOf(CURRENT.url)] || env[CURRENT.url];
+  const warning = other && URL.parse(other)?.origin !== origin
+    ? `${CURRENT.url} is ignored because ${FORMER.key} is set. This command calls ${origin}.`
+    : null;
+  return { origin, prefix, key, warning };
+}
+
+function valueOf(env: Env, name: string): string {
+  const value = env[name] ?? "", artifact = artifactIn(value);
+  if (artifact !== null) throw refused(`${name} ${artifact}`, "Then run this again.");
+  return value;
+}
+
+function urlIn(env: Env, name: string): string {
+  const url = URL.parse(valueOf(env, name) || DEFAULT_URL);
+  if (url !== null && /^https?:$/.test(url.protocol)) return url.href.replace(/\/$/, "");
+  throw refused(`${name} is not an http or https URL`, `Correct it, or unset it for ${DEFAULT_URL}.`);
+}
+
+/** Applications have `PYLOTA_*` variables of their own, so a similar name matters only while `name` is not set. */
+function misspelling(env: Env, name: string): string | null {
+  if (isSet(env, name)) return null;
+  const written = Object.keys(env).find((other) =>
+    env[other] && (other.toUpperCase().replace(GUESSED_WORDS, "_") === name || misspells(other, [name]))
+  );
+  return written === undefined ? null : `${written} is not read; did you mean ${name}?`;
+}
