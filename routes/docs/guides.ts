@@ -6,11 +6,13 @@ import home from "../../docs/README.md" with { type: "text" };
 import authentication from "../../docs/authentication.md" with { type: "text" };
 import aws from "../../docs/aws.md" with { type: "text" };
 import chat from "../../docs/chat.md" with { type: "text" };
+import clients from "../../docs/clients.md" with { type: "text" };
 import command from "../../docs/command.md" with { type: "text" };
 import concepts from "../../docs/concepts.md" with { type: "text" };
 import consoleGuide from "../../docs/console.md" with { type: "text" };
 import deleteTenants from "../../docs/delete-tenants.md" with { type: "text" };
 import denoDeploy from "../../docs/deno-deploy.md" with { type: "text" };
+import denoKv from "../../docs/deno-kv.md" with { type: "text" };
 import deploy from "../../docs/deploy.md" with { type: "text" };
 import durableObjects from "../../docs/durable-objects.md" with { type: "text" };
 import emailAlerts from "../../docs/email-alerts.md" with { type: "text" };
@@ -35,9 +37,13 @@ import performanceGuide from "../../docs/performance.md" with { type: "text" };
 import portal from "../../docs/portal.md" with { type: "text" };
 import postgres from "../../docs/postgres.md" with { type: "text" };
 import postgresHosting from "../../docs/postgres-hosting.md" with { type: "text" };
+import postgresRelay from "../../docs/postgres-relay.md" with { type: "text" };
+import postgresStore from "../../docs/postgres-store.md" with { type: "text" };
+import postgresUrls from "../../docs/postgres-urls.md" with { type: "text" };
 import postgresViews from "../../docs/postgres-views.md" with { type: "text" };
 import produce from "../../docs/produce-events.md" with { type: "text" };
 import receive from "../../docs/receive-and-verify.md" with { type: "text" };
+import rejectedEvents from "../../docs/rejected-events.md" with { type: "text" };
 import scale from "../../docs/scale.md" with { type: "text" };
 import search from "../../docs/search.md" with { type: "text" };
 import secure from "../../docs/secure.md" with { type: "text" };
@@ -51,6 +57,7 @@ import svixImport from "../../docs/svix-import.md" with { type: "text" };
 import svixDeliveries from "../../docs/svix-deliveries.md" with { type: "text" };
 import svix from "../../docs/svix.md" with { type: "text" };
 import team from "../../docs/team.md" with { type: "text" };
+import tenants from "../../docs/tenants.md" with { type: "text" };
 import transformations from "../../docs/transformations.md" with { type: "text" };
 import typeFiles from "../../docs/type-files.md" with { type: "text" };
 import upgrade from "../../docs/upgrade.md" with { type: "text" };
@@ -78,6 +85,9 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
     heading: "Build",
     guides: {
       "produce-events": produce,
+      clients,
+      tenants,
+      "rejected-events": rejectedEvents,
       python,
       "event-types": eventTypes,
       "event-schemas": eventSchemas,
@@ -88,6 +98,7 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
       authentication,
       postgres,
       "durable-objects": durableObjects,
+      "deno-kv": denoKv,
       order,
       filters,
       transformations,
@@ -108,9 +119,12 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
       console: consoleGuide,
       deploy,
       settings,
+      "postgres-urls": postgresUrls,
       operate,
       "move-store": moveStore,
+      "postgres-store": postgresStore,
       "postgres-hosting": postgresHosting,
+      "postgres-relay": postgresRelay,
       "postgres-views": postgresViews,
       health,
       outages,

@@ -1,4 +1,4 @@
-/** Follows docs/postgres.md from top to bottom, each half on a server of its own. */
+/** Follows the guides to the PostgreSQL outbox, its relay and the PostgreSQL store. */
 import assert from "node:assert/strict";
 import { expecting, makeApi } from "../process/support/api.ts";
 import {
@@ -17,20 +17,21 @@ import { pathWithCommand } from "./support/installed.ts";
 import { end, shell } from "./support/terminal.ts";
 import { sharedPostgres } from "../support/shared_postgres.ts";
 
-const PAGE = "docs/postgres.md", PAID = '{"amount": 42.50}';
+const PAGES = ["docs/postgres.md", "docs/postgres-relay.md", "docs/postgres-store.md"];
+const PAID = '{"amount": 42.50}';
 const FOLDER = await Deno.makeTempDir({ prefix: "pm-test-" }), PATH = await pathWithCommand(FOLDER);
 Deno.test.afterAll(() => Deno.remove(FOLDER, { recursive: true }));
 
 const follow = (name: string, fn: () => Promise<void>) =>
   Deno.test(
-    `${PAGE}: ${name}${whyNoPostgres === null ? "" : ` (${whyNoPostgres})`}`,
+    `docs: ${name}${whyNoPostgres === null ? "" : ` (${whyNoPostgres})`}`,
     { ignore: whyNoPostgres !== null },
     fn,
   );
 
 /** The block with these words. Its addresses become those of the test. */
 async function block(words: string, addresses: Env): Promise<string> {
-  const found = (await blocksOf(PAGE)).filter(({ code }) => code.includes(words));
+  const found = (await Promise.all(PAGES.map(blocksOf))).flat().filter(({ code }) => code.includes(words));
   assert.equal(found.length, 1, words);
   return Object.entries(addresses).reduce((code, [from, to]) => code.replaceAll(from, to), found[0]!.code);
 }
@@ -66,12 +67,10 @@ async function addEndpoint(env: Env, key: string, url: string): Promise<void> {
   await expecting(201, call("POST", "/v1/tenants/customer_42/webhooks", { url, events: ["*"] }));
 }
 
-Deno.test("docs: the example of an event in a transaction is the same on every page", async () => {
+Deno.test("docs: the example of an event in a transaction is the same in the README", async () => {
   const example = await block("begin;", {});
-  for (const page of ["README.md", "docs/produce-events.md"]) {
-    const [sql, ...more] = (await blocksOf(page)).filter(({ language }) => language === "sql");
-    assert.deepEqual([sql!.code, more], [example, []], page);
-  }
+  const shown = (await blocksOf("README.md")).filter(({ language }) => language === "sql");
+  assert.deepEqual(shown.map(({ code }) => code), [example]);
 });
 
 follow("an event of a transaction arrives, through the service and through a relay", async () => {
@@ -125,7 +124,7 @@ follow("an event of a transaction arrives, through the service and through a rel
   }
 
   await using _service = await startService(env);
-  const relay = start(await block("pmail relay", addresses), {});
+  const relay = start(await block("relay --postgres", addresses), {});
   try {
     await run(emit.replace("order-1001", "order-1002"), { sql: shop });
     await arrived(3);

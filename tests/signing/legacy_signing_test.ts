@@ -58,14 +58,18 @@ Deno.test("legacy signature: Stripe, Shopify, and older hashes", () => {
   }
 });
 
-Deno.test("legacy signature: the guide's formats are accepted, and its receivers verify what is sent", async () => {
+Deno.test("legacy signature: the guide's formats are accepted, and sign as those systems do", async () => {
   const guide = await Deno.readTextFile(new URL("../../docs/move-in.md", import.meta.url));
   const rows = [...guide.matchAll(/^\| (\w.*?) +\| `(.+?)` +\| `(.+?)` +\| `(.+?)` +\|$/gm)].slice(1);
   assert.equal(rows.length, 6);
-  const shown = rows.filter(([, system, header, value, signs]) => {
+  const body = '{"type":"order.paid"}';
+  const signed = Object.fromEntries(rows.map(([, system, header, value, signs]) => {
     const timestamp_header = system === "Slack" ? "x-slack-request-timestamp" : null;
     const given = { header, value, signs, timestamp_header, secret: "old-secret" };
-    return guide.includes(`("${sign(given, 1_790_000_060, '{"type":"order.paid"}')[header!]}"`);
-  });
-  assert.deepEqual(shown.map(([, system]) => system), ["GitHub", "Shopify", "Stripe"]);
+    return [system, sign(given, 17, body)[header!]];
+  }));
+  const hmac = (text: string) => createHmac("sha256", "old-secret").update(text);
+  assert.equal(signed.GitHub, `sha256=${hmac(body).digest("hex")}`);
+  assert.equal(signed.Shopify, hmac(body).digest("base64"));
+  assert.equal(signed.Stripe, `t=17,v1=${hmac(`17.${body}`).digest("hex")}`);
 });

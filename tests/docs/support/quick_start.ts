@@ -7,8 +7,9 @@ import type { Running } from "./terminal.ts";
 export const QUICK_STARTS = ["docs/start-node.md", "docs/start-python.md", "docs/start-deno.md"];
 const SHOWN = '✓ verified  ticket.sold  {"seat":"A7"}';
 
-/** The guide's first command, which starts the service. */
-export const startLineOf = async (guide: string): Promise<string> => (await blocksOf(guide))[0]!.code.trim();
+/** The guide's first command, which starts the service, in its form for a clone. */
+export const startLineOf = async (guide: string): Promise<string> =>
+  (await blocksOf(guide))[0]!.code.trim().replace(/^pylota-webhooks dev$/, "npm run dev");
 
 /** Runs the guide's other commands in a new folder below `parent`, until the service shows one more verified event. */
 export async function sendOwnEvent(guide: string, service: Running, parent: string): Promise<void> {
