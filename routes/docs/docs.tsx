@@ -10,12 +10,13 @@ import type { Timers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
 import { ENDPOINT_CACHE_MS } from "../../lib/store/rows/endpoints.ts";
 import type { Document } from "../api/openapi/document.ts";
-import { keep, type Kept, PUBLIC } from "../server/kept.ts";
+import { keep, keepArchive, type Kept, PUBLIC } from "../server/kept.ts";
 import { rebaseHtml, rebaseMarkdown } from "../server/paths/base_path.ts";
 import { type Reply, type Route, route, type Uses } from "../server/table.ts";
 import { raw } from "hono/html";
 import { DOCS_HEADERS, page } from "./layout.tsx";
 import { headingsOf, renderMarkdown } from "./markdown.ts";
+import { PICTURES } from "./pictures.ts";
 import { FOR_CUSTOMERS, readReceiverSite, RECEIVER_PATHS } from "./receivers.ts";
 import { Results } from "./search/results.tsx";
 import { searchAll, searchReceivers } from "./search/search.ts";
@@ -100,6 +101,18 @@ export function docsRoutes(document: Document, basePath: string): Route<Needs>[]
     }),
     route({
       ...shared,
+      path: "/docs/images/{picture}",
+      params: { picture: z.string().regex(/^[a-z-]{1,64}\.webp$/) },
+      summary: "Get a picture of a guide.",
+      produces: [WEBP],
+      handler: async ({ params }) => {
+        const picture = PICTURES.get(`/docs/images/${params.picture}`);
+        if (picture === undefined) throw notFound("route");
+        return { kept: keepArchive(WEBP, picture, PUBLIC) };
+      },
+    }),
+    route({
+      ...shared,
       path: "/docs/search",
       query: { q: z.string().max(100).default(""), half: z.enum(["build", "receive"]).default("build") },
       summary: "Search the documentation. Returns a page of ranked results.",
@@ -129,7 +142,7 @@ export function docsRoutes(document: Document, basePath: string): Route<Needs>[]
   ];
 }
 
-const HTML = "text/html; charset=utf-8", MARKDOWN = "text/markdown; charset=utf-8";
+const HTML = "text/html; charset=utf-8", MARKDOWN = "text/markdown; charset=utf-8", WEBP = "image/webp";
 
 /** Makes an answer when it is first asked for, and keeps it as long as its site. */
 async function once({ kept }: Site, path: string, make: () => Promise<Kept>): Promise<Reply> {
@@ -145,8 +158,10 @@ async function pageOf(found: Page, site: Site, basePath: string, timers: Timers)
 }
 
 function listOf(sites: readonly Site[]): string {
-  const lists = sites.flatMap(({ groups }) => groups).map(({ heading, pages }) =>
-    `## ${heading}\n\n${pages.map(({ title, path }) => `- [${title}](${path}.md)\n`).join("")}`
+  const lists = sites.flatMap(({ groups }) => groups).map(({ section, heading, pages }) =>
+    `## ${heading === section ? section : `${section}: ${heading}`}\n\n${
+      pages.map(({ title, path }) => `- [${title}](${path}.md)\n`).join("")
+    }`
   );
   return `# Pylota webhooks\n\n> An application's events, delivered as signed HTTPS requests.\n\n${
     lists.join("\n")

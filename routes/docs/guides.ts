@@ -64,85 +64,153 @@ import upgrade from "../../docs/upgrade.md" with { type: "text" };
 import workers from "../../docs/workers.md" with { type: "text" };
 import type { MetricShape } from "../../lib/runtime/instruments.ts";
 import { METRICS } from "../../lib/runtime/metrics.ts";
+import { PICTURES } from "./pictures.ts";
 import type { Group, Page } from "./site.ts";
 
-/** The file's name, which is the path's end, and its text. */
-const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<string, string>> }[] = [
+interface GuideGroup extends Omit<Group, "pages"> {
+  /** Each guide's text by the name of its file, which is also the end of its path. */
+  guides: Readonly<Record<string, string>>;
+}
+
+const GROUPS: readonly GuideGroup[] = [
   {
+    section: "Start",
     heading: "Start",
     guides: {
       README: home,
       "start-node": startNode,
       "start-python": startPython,
       "start-deno": startDeno,
-      go,
-      java,
       concepts,
-      guarantees,
     },
   },
   {
-    heading: "Build",
+    section: "Guides",
+    heading: "Events",
     guides: {
       "produce-events": produce,
-      clients,
-      tenants,
-      "rejected-events": rejectedEvents,
-      python,
-      "event-types": eventTypes,
-      "event-schemas": eventSchemas,
-      "type-files": typeFiles,
-      "generated-clients": generatedClients,
-      endpoints,
-      portal,
-      authentication,
       postgres,
       "durable-objects": durableObjects,
       "deno-kv": denoKv,
       order,
+      "rejected-events": rejectedEvents,
+    },
+  },
+  {
+    section: "Guides",
+    heading: "Event types",
+    guides: {
+      "event-types": eventTypes,
+      "event-schemas": eventSchemas,
+      "type-files": typeFiles,
+    },
+  },
+  {
+    section: "Guides",
+    heading: "Endpoints",
+    guides: {
+      endpoints,
+      authentication,
       filters,
       transformations,
       chat,
       aws,
-      "email-alerts": emailAlerts,
-      "move-in": moveIn,
-      svix,
-      "svix-import": svixImport,
-      "svix-api": svixApi,
-      "svix-deliveries": svixDeliveries,
     },
   },
   {
-    heading: "Run",
+    section: "Guides",
+    heading: "Customers",
+    guides: {
+      tenants,
+      portal,
+      "email-alerts": emailAlerts,
+      erase,
+      "delete-tenants": deleteTenants,
+    },
+  },
+  {
+    section: "Guides",
+    heading: "Clients",
+    guides: {
+      clients,
+      python,
+      go,
+      java,
+      "generated-clients": generatedClients,
+    },
+  },
+  {
+    section: "Guides",
+    heading: "Migrate",
+    guides: {
+      svix,
+      "svix-import": svixImport,
+      "svix-deliveries": svixDeliveries,
+      "move-in": moveIn,
+    },
+  },
+  {
+    section: "Operate",
+    heading: "Deploy",
     guides: {
       command,
-      console: consoleGuide,
       deploy,
-      settings,
-      "postgres-urls": postgresUrls,
-      operate,
-      "move-store": moveStore,
-      "postgres-store": postgresStore,
-      "postgres-hosting": postgresHosting,
-      "postgres-relay": postgresRelay,
-      "postgres-views": postgresViews,
-      health,
-      outages,
-      search,
-      monitoring: withMetrics(monitoring, METRICS),
-      "delete-tenants": deleteTenants,
-      erase,
+      "deno-deploy": denoDeploy,
+      workers,
+    },
+  },
+  {
+    section: "Operate",
+    heading: "Secure",
+    guides: {
       secure,
       team,
-      scale,
-      performance: performanceGuide,
+    },
+  },
+  {
+    section: "Operate",
+    heading: "On call",
+    guides: {
+      console: consoleGuide,
+      search,
+      health,
+      outages,
+      monitoring: withMetrics(monitoring, METRICS),
+    },
+  },
+  {
+    section: "Operate",
+    heading: "Maintain",
+    guides: {
+      operate,
       upgrade,
-      workers,
-      "deno-deploy": denoDeploy,
+      scale,
+      "move-store": moveStore,
+    },
+  },
+  {
+    section: "Operate",
+    heading: "PostgreSQL",
+    guides: {
+      "postgres-store": postgresStore,
+      "postgres-relay": postgresRelay,
+      "postgres-hosting": postgresHosting,
+    },
+  },
+  {
+    section: "Reference",
+    heading: "Service",
+    guides: {
+      settings,
+      guarantees,
+      performance: performanceGuide,
+      "postgres-urls": postgresUrls,
+      "postgres-views": postgresViews,
+      "svix-api": svixApi,
       changelog,
     },
   },
-  { heading: "Mail", mail: true, guides: { mail } },
+  { section: "Reference", heading: "Mail", mail: true, guides: { mail } },
 ];
 
 /** In the half for who receives. */
@@ -152,20 +220,19 @@ export const guideNames: readonly string[] = [...GROUPS.map(({ guides }) => guid
   .flatMap((guides) => Object.keys(guides));
 
 export const guideGroups = (): Group[] =>
-  GROUPS.map(({ heading, mail, guides }) => ({
-    heading,
-    ...(mail && { mail }),
+  GROUPS.map(({ guides, ...group }) => ({
+    ...group,
     pages: Object.entries(guides).map(([name, source]) => guidePage(name, source)),
   }));
 
 export const guideNamed = (name: string): Page => guidePage(name, RECEIVERS[name]!);
 
-/** The Markdown of an operator's guide under these headings, each up to the next heading of any level. */
+/** The Markdown of an operator's guide under these headings, each up to the next heading of any level, without pictures. */
 export function guideSections(name: string, headings: readonly string[]): string {
   const { markdown } = guidePage(name, GROUPS.find(({ guides }) => name in guides)!.guides[name]!);
   return markdown.split(/^(?=#+ )/m).filter((section) => headings.includes(/ (.*)/.exec(section)![1]!)).join(
     "",
-  );
+  ).replace(/^!\[[^\]]*\]\(.*\)$/gm, "");
 }
 
 /** Links to files of the project lead nowhere in the service, so they become text. */
@@ -189,6 +256,7 @@ export const fileOf = (name: string): string => name === "changelog" ? "CHANGELO
 export function targetOf(href: string, from: string): string | null {
   if (/^(https?:|#|\/)/.test(href)) return href;
   const { pathname, hash } = new URL(href, `file:///${fileOf(from)}`);
+  if (PICTURES.has(pathname)) return pathname;
   const guide = guideNames.find((name) => `/${fileOf(name)}` === pathname);
   return guide === undefined ? null : pathOf(guide) + hash;
 }

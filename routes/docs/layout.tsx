@@ -1,6 +1,6 @@
 /**
  * The frame of a page of /docs: the search and the pages on the left, the page's headings on the right. The page has
- * one style and one small script. The content policy allows both by their hashes, and nothing else.
+ * one style and one small script. The content policy allows both by their hashes, the service's pictures, and nothing else.
  */
 import { hash } from "node:crypto";
 import { raw } from "hono/html";
@@ -30,7 +30,7 @@ const hashOf = (text: string): string => `'sha256-${hash("sha256", text, "base64
 export const DOCS_HEADERS: Readonly<Record<string, string>> = {
   "content-security-policy":
     `default-src 'none'; style-src ${hashOf(style)}; script-src ${hashOf(script)}; base-uri 'none'; ` +
-    "form-action 'self'; frame-ancestors 'none'",
+    "img-src 'self'; form-action 'self'; frame-ancestors 'none'",
   "cross-origin-opener-policy": "same-origin",
   "referrer-policy": "no-referrer",
   ...PUBLIC,
@@ -69,11 +69,16 @@ export async function page(
           <button type="button" class="menu" popovertarget="site-pages">Menu</button>
         </header>
         <nav id="site-pages" popover="auto" aria-label="Documentation">
-          {site.groups.map((group) => (
-            <>
-              <GroupView group={group} path={path} />
-              {site.others?.after === group.heading && <GroupView group={site.others} path={path} />}
-            </>
+          {[...Map.groupBy(site.groups, ({ section }) => section)].map(([section, groups]) => (
+            <section>
+              <h2>{section}</h2>
+              {groups.map((group) => (
+                <>
+                  <GroupView group={group} path={path} />
+                  {site.others?.after === group.heading && <GroupView group={site.others} path={path} />}
+                </>
+              ))}
+            </section>
           ))}
         </nav>
         <main id="main">
@@ -102,9 +107,11 @@ export async function page(
   return `<!doctype html>\n${shown}`;
 }
 
-type Shown = Pick<Others, "heading" | "pages"> & Pick<Group, "mail">;
+type Shown = Pick<Others, "heading" | "pages"> & Partial<Pick<Group, "section" | "mail">>;
 
-function GroupView({ group: { heading, pages, mail }, path }: { group: Shown; path: string | null }) {
+function GroupView(
+  { group: { section, heading, pages, mail }, path }: { group: Shown; path: string | null },
+) {
   const entries = (
     <ul>
       {pages.map((page) => (
@@ -114,16 +121,12 @@ function GroupView({ group: { heading, pages, mail }, path }: { group: Shown; pa
       ))}
     </ul>
   );
-  if (!mail) {
-    return (
-      <section>
-        <h2>{heading}</h2>
-        {entries}
-      </section>
-    );
-  }
+  if (heading === section) return entries;
   return (
-    <details data-mail {...(pages.some((page) => page.path === path) ? { open: true } : {})}>
+    <details
+      {...(mail ? { "data-mail": "" } : {})}
+      {...(pages.some((page) => page.path === path) ? { open: true } : {})}
+    >
       <summary>{heading}</summary>
       {entries}
     </details>

@@ -5,6 +5,7 @@
 import { Marked, Renderer, type Token, type Tokens } from "marked";
 import { operationId } from "../api/openapi/document.ts";
 import type { Method } from "../server/table.ts";
+import { PICTURES, sizeOf } from "./pictures.ts";
 
 /** A heading that names a route. */
 const ROUTE = /^([A-Z]+) (\/\S*)$/;
@@ -60,6 +61,15 @@ function makeMarked(): Marked {
       },
       code(block) {
         return "same" in block ? tabsOf(block.same as Tokens.Code[], `tabs-${++tabs}`) : codeOf(block);
+      },
+      image({ href, text }) {
+        const picture = PICTURES.get(href);
+        if (picture === undefined) return escaped(text);
+        // The size keeps the page from shifting, and the link opens the picture at full size on a phone.
+        const { width, height } = sizeOf(picture);
+        return `<a href="${href}"><img src="${href}" alt="${
+          escaped(text)
+        }" width="${width}" height="${height}"></a>`;
       },
       table(table) {
         // It may scroll, so keyboards must reach it.

@@ -36,8 +36,8 @@ const START = { path: RECEIVE_PATH, title: "Receive webhooks" },
 
 /** What the other half links to. */
 export const FOR_CUSTOMERS = {
-  after: "Build",
-  heading: "For your customers",
+  after: "Customers",
+  heading: "For receivers",
   pages: [START, DETAILS],
 };
 
@@ -91,7 +91,7 @@ export function receiverSite(
   return makeSite({
     name: `${name ?? "Pylota"} webhooks`,
     home: name === null ? "/docs" : RECEIVE_PATH,
-    groups: [{ heading: "Receive", pages }],
+    groups: [{ section: "Receive", heading: "Receive", pages }],
   });
 }
 

@@ -9,7 +9,7 @@ import { mailRoutes } from "../mail/all.ts";
 import { examplesOf, jsonText, type Operation } from "./examples.ts";
 import { anchorOf } from "./markdown.ts";
 import { fieldsOf, type Schema, typeOf } from "./schema.ts";
-import type { Group, Page } from "./site.ts";
+import type { Page } from "./site.ts";
 
 // deno-lint-ignore no-explicit-any
 type Json = any;
@@ -42,7 +42,10 @@ interface Part extends Page {
 }
 
 /** @param turn lets the event loop go round, for all pages together take long */
-export async function referenceGroups(document: Json, turn: () => Promise<void>): Promise<Group[]> {
+export async function referencePages(
+  document: Json,
+  turn: () => Promise<void>,
+): Promise<{ api: Page[]; mail: Page[] }> {
   const byTag = operationsByTag(document);
   const known = new Set(PARTS.flatMap(({ tags }) => tags));
   const others = [...byTag.keys()].filter((tag) => !known.has(tag))
@@ -60,10 +63,7 @@ export async function referenceGroups(document: Json, turn: () => Promise<void>)
   parts.push(eventsPart("built-in-events", "Built-in events", plainEvents));
   await turn();
   mail.push(eventsPart("mail-events", "Mail events", events.filter(({ name }) => isMailType(name))));
-  return [
-    { heading: "API", pages: [overview(document, parts, mail), ...parts] },
-    { heading: "Mail", mail: true, pages: mail },
-  ];
+  return { api: [overview(document, parts, mail), ...parts], mail };
 }
 
 const titleOf = (tag: string): string => tag[0]!.toUpperCase() + tag.slice(1).replaceAll("-", " ");

@@ -8,7 +8,7 @@ import { pause } from "../../lib/runtime/waits.ts";
 import type { Document } from "../api/openapi/document.ts";
 import type { Kept } from "../server/kept.ts";
 import { guideGroups } from "./guides.ts";
-import { referenceGroups } from "./reference.ts";
+import { referencePages } from "./reference.ts";
 
 export interface Page {
   /** `/docs/guides/deploy`. With `.md` behind it the page is served as Markdown. */
@@ -18,6 +18,8 @@ export interface Page {
 }
 
 export interface Group {
+  /** The part of the manual. A group whose heading is that name is not folded in the navigation. */
+  section: "Start" | "Guides" | "Operate" | "Reference" | "Receive";
   heading: string;
   pages: Page[];
   /** Closed until somebody opens it: it speaks of mail, which most platforms do not have. */
@@ -67,11 +69,9 @@ export function builderSite(
 
 async function make(document: Document, others: Others, timers: Timers): Promise<Site> {
   const groups = guideGroups();
-  for (const group of await referenceGroups(await document(timers), () => pause(0, timers))) {
-    const same = groups.find(({ heading }) => heading === group.heading);
-    if (same === undefined) groups.push(group);
-    else same.pages.push(...group.pages);
-  }
-  groups.sort((a, b) => Number(a.mail ?? false) - Number(b.mail ?? false)); // mail comes last
+  const { api, mail } = await referencePages(await document(timers), () => pause(0, timers));
+  const start = groups.findIndex(({ section }) => section === "Reference");
+  groups.splice(start, 0, { section: "Reference", heading: "Webhook API", pages: api });
+  groups.find((group) => group.mail)!.pages.push(...mail);
   return makeSite({ name: "Pylota webhooks", home: "/docs", groups, others });
 }

@@ -161,6 +161,7 @@ export async function things(api: Api): Promise<Things> {
     token: signToken({ kind: "quick", until: 10 ** 14, run: "0".repeat(16) }, api.services.config.hashKey),
     guide: "operate",
     page: "api.md",
+    picture: "console-event.webp",
     part: "built-in-events",
   };
   for (const { path, params, scope } of api.rows) {

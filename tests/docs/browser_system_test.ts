@@ -28,7 +28,11 @@ async function strictly(
     await look?.(page);
   }
   assert.deepEqual(refused, []);
-  assert.deepEqual(loaded.filter((url) => !url.endsWith("/favicon.ico")), urls, "a page is one request");
+  assert.deepEqual(
+    loaded.filter((url) => !/\/favicon\.ico$|\/docs\/images\//.test(url)),
+    urls,
+    "a page loads only its pictures",
+  );
 }
 
 /** Figures and short words in tables that stand on two lines. Code may break anywhere. */

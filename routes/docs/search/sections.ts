@@ -45,5 +45,5 @@ export function sectionsOf({ path, title, markdown }: Page, mail: boolean): Sect
 
 /** Markdown without its markup. */
 export const plainText = (markdown: string): string =>
-  markdown.replace(/^- /gm, "").replace(/\]\([^()\s]*\)/g, "").replace(/\\([^\w\s])|[`*|[\]]/g, "$1")
+  markdown.replace(/^- |^!(?=\[)/gm, "").replace(/\]\([^()\s]*\)/g, "").replace(/\\([^\w\s])|[`*|[\]]/g, "$1")
     .replace(/\s+/g, " ").trim();

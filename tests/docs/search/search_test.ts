@@ -11,7 +11,7 @@ const page = (path: string, title: string, text: string): Page => ({
   markdown: `# ${title}\n${text}`,
 });
 const indexOf = (pages: Page[], turn = async (): Promise<void> => {}): Promise<SearchIndex> =>
-  SearchIndex.build([{ heading: "All", pages }], turn);
+  SearchIndex.build([{ section: "Guides", heading: "All", pages }], turn);
 
 const PAGES = [
   page("/docs/guides/changelog", "Changelog", "## Archives\nOld things."),
