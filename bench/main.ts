@@ -1,6 +1,6 @@
 /**
  * `deno task bench`: the figures the system is held to, each as a ratio within one run on one machine. Prints JSON lines
- * and tables. Exits 1 when a target is missed, naming it, and 2 when it cannot measure. `docs/performance.md` explains
+ * and tables. Exits 1 when a target is missed, naming it, and 2 when it cannot measure. `bench/README.md` explains
  * the phases and these flags:
  *
  *   --only phase,…  --runtimes deno,node  --stores file,postgres  --node PATH

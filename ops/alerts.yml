@@ -91,7 +91,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "The background task {{ $labels.task }} of {{ $labels.instance }} makes no progress."
-          fix: "Run pylota-webhooks doctor. If the store works, restart that instance. docs/monitoring.md, stuck tasks."
+          fix: "Run pylota-webhooks doctor. If the store works, restart that instance. docs/troubleshoot.md, stuck tasks."
 
       - alert: WebhooksDeadLetters
         expr: max(dlq_items) > 0
@@ -115,7 +115,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "Retention is over six hours behind: old events stay stored, and the store grows."
-          fix: "pylota-webhooks doctor names the tenants. If the lag falls, wait. docs/monitoring.md, When retention falls behind."
+          fix: "pylota-webhooks doctor names the tenants. If the lag falls, wait. docs/operate.md, When retention falls behind."
 
       - alert: WebhooksQuotaNearlyFull
         expr: max(storage_fullest_quota_ratio) > 0.8
@@ -162,7 +162,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "A signing secret cannot be decrypted with the master key."
-          fix: "Set PM_MASTER_KEY to the key that encrypted it, and the new one as PM_MASTER_KEY_NEXT. See docs/operate.md, Rotate the master key."
+          fix: "Set PM_MASTER_KEY to the key that encrypted it, and the new one as PM_MASTER_KEY_NEXT. See docs/secrets.md, Rotate the master key."
 
       - alert: WebhooksDisabled
         expr: >-

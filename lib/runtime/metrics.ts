@@ -38,7 +38,7 @@ const EVENT_CLASSES: readonly Labels[] = [{ event_class: "inbound" }, { event_cl
 export const METRICS = {
   webhook_attempts_total: {
     kind: "counter",
-    help: "Delivery attempts by result.",
+    help: "Delivery attempts by result, including test deliveries.",
     labels: ["result"],
     initial: ["succeeded", ...Object.keys(ATTEMPT_ERRORS)].map((result) => ({ result })),
   },
@@ -48,7 +48,11 @@ export const METRICS = {
     labels: ["event_class"],
     initial: EVENT_CLASSES,
   },
-  webhook_skipped_total: { kind: "counter", help: "Deliveries that an endpoint's code skipped.", labels: [] },
+  webhook_skipped_total: {
+    kind: "counter",
+    help: "Deliveries that a transformation skipped. They are not attempts.",
+    labels: [],
+  },
   webhook_disabled_total: {
     kind: "counter",
     help: "Endpoints disabled by the service.",
@@ -79,7 +83,8 @@ export const METRICS = {
   },
   webhook_delivery_latency_ms: {
     kind: "histogram",
-    help: "Milliseconds from occurred_at to the first success, once a delivery.",
+    help: "Milliseconds from an event to its first success at an endpoint, without resends. " +
+      "The class inbound is received mail, and other is every other event.",
     labels: ["event_class", "first_attempt"],
     buckets: LATENCY_MS,
     initial: EVENT_CLASSES.map((labels) => ({ ...labels, first_attempt: "succeeded" })),
@@ -123,10 +128,14 @@ export const METRICS = {
       "Milliseconds since a background task last made progress. It also grows while the task has no work.",
     labels: ["task"],
   },
-  dlq_items: { kind: "gauge", help: "Items in the dead-letter list.", labels: [] },
+  dlq_items: {
+    kind: "gauge",
+    help: "Dead letters: jobs that kept throwing inside the service. It should be 0.",
+    labels: [],
+  },
   storage_largest_tenant_bytes: {
     kind: "gauge",
-    help: "Bytes stored by the largest tenant, of those this instance knows.",
+    help: "Bytes stored by the largest tenant that this instance knows. GET /v1/tenants names it.",
     labels: [],
   },
   storage_fullest_quota_ratio: {
@@ -142,22 +151,22 @@ export const METRICS = {
   retention_lag_ms: {
     kind: "gauge",
     help:
-      "Milliseconds that the oldest row which retention has yet to delete is overdue; 0 when it has caught up.",
+      "Milliseconds by which retention's oldest row or hourly pass is overdue. Up to two hours is normal.",
     labels: [],
   },
   jobs_oldest_due_age_ms: {
     kind: "gauge",
-    help: "Milliseconds the oldest job has been due and not taken; 0 when none waits.",
+    help: "Milliseconds that the oldest due job has waited. Above a minute, delivery is falling behind.",
     labels: [],
   },
   webhook_waiting_events: {
     kind: "gauge",
-    help: "Events that wait for an endpoint, retries included, over all endpoints.",
+    help: "Events that are pending or retrying, over all endpoints.",
     labels: [],
   },
   webhook_waiting_oldest_age_ms: {
     kind: "gauge",
-    help: "Milliseconds since the oldest of them occurred; 0 when none waits.",
+    help: "Milliseconds since the oldest pending or retrying event occurred; 0 when none waits.",
     labels: [],
   },
   webhook_degraded_endpoints: {
@@ -173,12 +182,12 @@ export const METRICS = {
   },
   outbox_undispatched_events: {
     kind: "gauge",
-    help: "Events that are due for their fan-out: nobody knows their endpoints yet.",
+    help: "Events that wait for their fan-out, which finds their endpoints.",
     labels: [],
   },
   outbox_undispatched_oldest_age_ms: {
     kind: "gauge",
-    help: "Milliseconds since the oldest of them occurred; 0 when none waits.",
+    help: "Age in milliseconds of the oldest event that waits for its fan-out; 0 when none waits.",
     labels: [],
   },
   app_outboxes_stopped: {
@@ -193,12 +202,12 @@ export const METRICS = {
   },
   app_outbox_waiting_oldest_age_ms: {
     kind: "gauge",
-    help: "Milliseconds since the oldest of them was emitted; 0 when none waits.",
+    help: "Age in milliseconds of the oldest event in an application's outbox; 0 when none waits.",
     labels: [],
   },
   app_outbox_refused_events: {
     kind: "gauge",
-    help: "Events of these outboxes that were refused, such as those of an unknown type.",
+    help: "Events in applications' outboxes that were refused, such as those of an unknown type.",
     labels: [],
   },
   process_start_time_seconds: {

@@ -3,6 +3,7 @@
  */
 import changelog from "../../CHANGELOG.md" with { type: "text" };
 import home from "../../docs/README.md" with { type: "text" };
+import audit from "../../docs/audit.md" with { type: "text" };
 import authentication from "../../docs/authentication.md" with { type: "text" };
 import aws from "../../docs/aws.md" with { type: "text" };
 import chat from "../../docs/chat.md" with { type: "text" };
@@ -14,6 +15,7 @@ import deleteTenants from "../../docs/delete-tenants.md" with { type: "text" };
 import denoDeploy from "../../docs/deno-deploy.md" with { type: "text" };
 import denoKv from "../../docs/deno-kv.md" with { type: "text" };
 import deploy from "../../docs/deploy.md" with { type: "text" };
+import deployDeno from "../../docs/deploy-deno.md" with { type: "text" };
 import durableObjects from "../../docs/durable-objects.md" with { type: "text" };
 import emailAlerts from "../../docs/email-alerts.md" with { type: "text" };
 import endpoints from "../../docs/endpoints.md" with { type: "text" };
@@ -25,6 +27,9 @@ import generatedClients from "../../docs/generated-clients.md" with { type: "tex
 import guarantees from "../../docs/guarantees.md" with { type: "text" };
 import health from "../../docs/health.md" with { type: "text" };
 import java from "../../docs/java.md" with { type: "text" };
+import lifecycle from "../../docs/lifecycle.md" with { type: "text" };
+import limits from "../../docs/limits.md" with { type: "text" };
+import logs from "../../docs/logs.md" with { type: "text" };
 import mail from "../../docs/mail.md" with { type: "text" };
 import monitoring from "../../docs/monitoring.md" with { type: "text" };
 import moveIn from "../../docs/move-in.md" with { type: "text" };
@@ -42,10 +47,13 @@ import postgresStore from "../../docs/postgres-store.md" with { type: "text" };
 import postgresUrls from "../../docs/postgres-urls.md" with { type: "text" };
 import postgresViews from "../../docs/postgres-views.md" with { type: "text" };
 import produce from "../../docs/produce-events.md" with { type: "text" };
+import production from "../../docs/production.md" with { type: "text" };
 import receive from "../../docs/receive-and-verify.md" with { type: "text" };
 import rejectedEvents from "../../docs/rejected-events.md" with { type: "text" };
+import reverseProxy from "../../docs/reverse-proxy.md" with { type: "text" };
 import scale from "../../docs/scale.md" with { type: "text" };
 import search from "../../docs/search.md" with { type: "text" };
+import secrets from "../../docs/secrets.md" with { type: "text" };
 import secure from "../../docs/secure.md" with { type: "text" };
 import settings from "../../docs/settings.md" with { type: "text" };
 import startDeno from "../../docs/start-deno.md" with { type: "text" };
@@ -59,6 +67,7 @@ import svix from "../../docs/svix.md" with { type: "text" };
 import team from "../../docs/team.md" with { type: "text" };
 import tenants from "../../docs/tenants.md" with { type: "text" };
 import transformations from "../../docs/transformations.md" with { type: "text" };
+import troubleshoot from "../../docs/troubleshoot.md" with { type: "text" };
 import typeFiles from "../../docs/type-files.md" with { type: "text" };
 import upgrade from "../../docs/upgrade.md" with { type: "text" };
 import workers from "../../docs/workers.md" with { type: "text" };
@@ -154,7 +163,10 @@ const GROUPS: readonly GuideGroup[] = [
     heading: "Deploy",
     guides: {
       command,
+      production,
       deploy,
+      "reverse-proxy": reverseProxy,
+      "deploy-deno": deployDeno,
       "deno-deploy": denoDeploy,
       workers,
     },
@@ -164,7 +176,9 @@ const GROUPS: readonly GuideGroup[] = [
     heading: "Secure",
     guides: {
       secure,
+      secrets,
       team,
+      audit,
     },
   },
   {
@@ -176,6 +190,8 @@ const GROUPS: readonly GuideGroup[] = [
       health,
       outages,
       monitoring: withMetrics(monitoring, METRICS),
+      logs,
+      troubleshoot,
     },
   },
   {
@@ -183,6 +199,7 @@ const GROUPS: readonly GuideGroup[] = [
     heading: "Maintain",
     guides: {
       operate,
+      lifecycle,
       upgrade,
       scale,
       "move-store": moveStore,
@@ -203,6 +220,7 @@ const GROUPS: readonly GuideGroup[] = [
     guides: {
       settings,
       guarantees,
+      limits,
       performance: performanceGuide,
       "postgres-urls": postgresUrls,
       "postgres-views": postgresViews,
@@ -261,15 +279,10 @@ export function targetOf(href: string, from: string): string | null {
   return guide === undefined ? null : pathOf(guide) + hash;
 }
 
-/**
- * Completes the table of metrics in a guide. A metric that the guide does not name gets a row with its labels and
- * its help.
- */
+/** Appends a table of the metrics to a guide. A metric's `help` is the only text that explains it. */
 export function withMetrics(guide: string, metrics: Readonly<Record<string, MetricShape>>): string {
-  const rows = Object.entries(metrics)
-    .filter(([name]) => !new RegExp(`\`${name}\\b`).test(guide))
-    .map(([name, { labels, help }]) =>
-      `| \`${name}${labels.length > 0 ? `{${labels}}` : ""}\` | ${help} |\n`
-    );
-  return guide.replace(/^\| Metric [^]*?\n(?=\n)/m, (table) => table + rows.join(""));
+  const rows = Object.entries(metrics).map(([name, { labels, help }]) =>
+    `| \`${name}${labels.length > 0 ? `{${labels}}` : ""}\` | ${help} |\n`
+  );
+  return `${guide}\n| Metric | Meaning |\n| --- | --- |\n${rows.join("")}`;
 }

@@ -15,7 +15,7 @@ import { Platform } from "../support/platform/platform.ts";
 import { whyNoPostgres } from "../support/postgres.ts";
 import { sharedPostgres } from "../support/shared_postgres.ts";
 import { eventually } from "../support/within.ts";
-import { blocksOf, program, ROOT } from "./support/blocks.ts";
+import { blocksOf, firstDelivery, program, ROOT } from "./support/blocks.ts";
 
 /** `deno`, but for `deno deploy`, which talks to the platform. */
 const DENO = `#!/bin/sh
@@ -36,7 +36,7 @@ Deno.test("docs/deno-deploy.md: from nothing to the first delivered event, then 
       .replace("https://$APP.$ORG.deno.net", `http://127.0.0.1:${platform.port}`)
   );
   const deployed = blocks.indexOf("deno deploy --prod\n");
-  const [names, event, deliveries] = [blocks[0]!, blocks[deployed + 1]!, blocks[deployed + 2]!];
+  const [names, connection] = [blocks[0]!, blocks[deployed + 1]!];
 
   await follow(place, blocks.slice(0, deployed + 1));
   const asked = (await Deno.readTextFile(`${place.folder}/asked`)).trim().split("\n");
@@ -53,8 +53,7 @@ Deno.test("docs/deno-deploy.md: from nothing to the first delivered event, then 
   assert.equal(lines.length, 6, handed);
   for (const [, name, value] of lines) settings[name!] = value!;
 
-  const said = await follow(place, [names, event, deliveries]);
-  assert.match(said, /"data":\[/, "the deliveries so far");
+  const said = await follow(place, [names, connection, await firstDelivery()]);
   const [[event_id], [secret]] = [/evt_\w+/.exec(said)!, /whsec_[^"]+/.exec(said)!];
   const [arrival] = await eventually("it arrives", () => receiver.arrivals.length > 0 && receiver.arrivals);
   assert.equal(verify(secret, arrival!.headers, arrival!.body).id, event_id);

@@ -113,18 +113,14 @@ Deno.test("docs: links of guides to files of the project are there, and lead to 
   }
 });
 
-Deno.test("docs: a metric that the operator's guide does not explain has a row made from the list", () => {
-  const guide = "# Operate\n\n| Metric | Look |\n| --- | --- |\n| `a_total{x}`, `b_ms` | always |\n\nAll.\n";
-  const known = { a_total: { kind: "counter", help: "A.", labels: ["x"] } } as const;
-  assert.equal(withMetrics(guide, known), guide);
-  const more = {
-    ...known,
-    a: { kind: "gauge", help: "Another.", labels: [] },
-    b: { kind: "counter", help: "More.", labels: ["y", "z"] },
+Deno.test("docs: the table of metrics is generated from their definitions", () => {
+  const metrics = {
+    a: { kind: "gauge", help: "One.", labels: [] },
+    b: { kind: "counter", help: "Another.", labels: ["y", "z"] },
   } as const;
   assert.equal(
-    withMetrics(guide, more),
-    guide.replace("always |\n", "always |\n| `a` | Another. |\n| `b{y,z}` | More. |\n"),
+    withMetrics("# Monitoring\n", metrics),
+    "# Monitoring\n\n| Metric | Meaning |\n| --- | --- |\n| `a` | One. |\n| `b{y,z}` | Another. |\n",
   );
 });
 

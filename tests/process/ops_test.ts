@@ -15,11 +15,8 @@ const WORKERS = [
 ];
 const read = (path: string) => Deno.readTextFile(new URL(path, ROOT));
 
-/**
- * Metrics that the operator's guide explains and that have panels of their own. Any other has a row in the
- * guide, made from the list, and can be chosen on the dashboard.
- */
-const EXPLAINED: readonly MetricName[] = [
+/** Metrics that have panels of their own. Any other can be chosen on the dashboard. */
+const WITH_PANEL: readonly MetricName[] = [
   "webhook_attempts_total",
   "webhook_dead_total",
   "webhook_disabled_total",
@@ -147,16 +144,14 @@ Deno.test("ops: the dashboard's panels name metrics and labels that exist, and e
       text += `${expr}\n`;
     }
   }
-  for (const name of EXPLAINED) assert.ok(text.includes(name), `no panel shows ${name}`);
+  for (const name of WITH_PANEL) assert.ok(text.includes(name), `no panel shows ${name}`);
   assert.ok(text.includes('__name__="$metric"'), "no panel shows whichever metric is chosen");
   for (const variable of dashboard.templating.list.filter((v: { type: string }) => v.type === "query")) {
     assert.deepEqual(faultsOf(variable.query.query), []);
   }
 });
 
-Deno.test("ops: docs/monitoring.md tells of every metric", async () => {
-  const guide = await read("docs/monitoring.md");
-  for (const name of EXPLAINED) assert.ok(guide.includes(`\`${name}`), name);
+Deno.test("ops: the served monitoring guide explains every metric", async () => {
   const page = guideGroups().flatMap(({ pages }) => pages).find(({ path }) =>
     path === "/docs/guides/monitoring"
   )!;

@@ -8,7 +8,7 @@ import { parseEnv } from "node:util";
 import { verify } from "../../mod.ts";
 import { hasNode, requireNode } from "../../tools/test/nodes.ts";
 import wrangler from "../../wrangler.json" with { type: "json" };
-import { blocksOf, program, ROOT } from "../docs/support/blocks.ts";
+import { blocksOf, firstDelivery, program, ROOT } from "../docs/support/blocks.ts";
 import { expecting, makeApi } from "../process/support/api.ts";
 import { makePlace } from "../process/support/process.ts";
 import { startReceiver } from "../process/support/receiver.ts";
@@ -49,7 +49,7 @@ Deno.test("docs/workers.md: Wrangler accepts the Worker, which delivers the firs
     assert.equal(ran!.code, 0, ran!.text);
     return ran!.stdout;
   };
-  const [names, settings, deploy, first] = (await blocksOf("docs/workers.md")).map(({ code }) =>
+  const [names, settings, deploy, connection] = (await blocksOf("docs/workers.md")).map(({ code }) =>
     code.replace("https://hooks.example.com/pylota", receiver.url("/in"))
       .replace("https://$API_HOST", `http://127.0.0.1:${port}`)
   );
@@ -84,7 +84,7 @@ Deno.test("docs/workers.md: Wrangler accepts the Worker, which delivers the firs
     PM_FIRST_KEY: localKey,
     PM_ALLOWED_TARGETS: receiver.target,
   });
-  const responses = await follow(names!, first!);
+  const responses = await follow(names!, connection!, await firstDelivery());
   const [[id], [secret]] = [/evt_\w+/.exec(responses)!, /whsec_[^"]+/.exec(responses)!];
   const { headers, body } = await eventually("it arrives", () => receiver.arrivals[0]);
   assert.equal(verify(secret, headers, body).id, id);

@@ -30,7 +30,7 @@ export const SERVER = {
     PM_PORT: { about: "The port to listen on. `0` picks a free one.", default: 8000 },
     PM_PUBLIC_URL: {
       about: "The URL at which clients and browsers reach the service, as [behind a reverse proxy]" +
-        "(deploy.md#behind-a-reverse-proxy). Links, redirects and cookies follow it, and production needs it " +
+        "(reverse-proxy.md#behind-a-reverse-proxy). Links, redirects and cookies follow it, and production needs it " +
         "for portal links and e-mails. Its host is refused as a webhook target. When TLS to endpoints fails, " +
         "the service tests a handshake with this host to learn whether the fault is its own.",
       values: "a URL with an optional port and path, such as `https://example.com:8443/hooks`. " +
@@ -110,7 +110,7 @@ const KEY = {
 export const SECRETS = {
   heading: "Secret keys",
   intro:
-    "Each key must differ from the others. [Security](secure.md) says what to do if one is lost or leaked.",
+    "Each key must differ from the others. [Secrets](secrets.md) says what to do if one is lost or leaked.",
   settings: {
     PM_MASTER_KEY: { about: "Encrypts endpoints' signing secrets, headers and credentials at rest.", ...KEY },
     PM_MASTER_KEY_NEXT: { about: "The next master key, during a rotation.", values: KEY.values },
@@ -118,7 +118,7 @@ export const SECRETS = {
     PM_HASH_KEY: { about: "The key for cursors, deterministic ids and request fingerprints.", ...KEY },
     PM_REPLACE_SECRETS: {
       about: "Allows a start with keys that are not the store's, when those are " +
-        "[lost or changed on purpose](secure.md#wrong-or-lost-secrets). The code works for that one change.",
+        "[lost or changed on purpose](secrets.md#wrong-or-lost-secrets). The code works for that one change.",
       values: "the code that the refused start printed, such as `lost-3fa91c07`",
     },
     PM_FIRST_KEY: {

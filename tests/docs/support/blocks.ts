@@ -67,3 +67,8 @@ export async function program(
     throw error;
   }
 }
+
+/** The calls that end every deployment guide. They need `URL`, `KEY` and `RECEIVER`. */
+export async function firstDelivery(): Promise<string> {
+  return (await blocksOf("docs/deploy.md")).find(({ code }) => code.includes("POST /v1/events"))!.code;
+}

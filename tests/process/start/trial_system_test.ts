@@ -1,4 +1,4 @@
-/** "From trial to production" of `docs/deploy.md`, with the mistakes that come before it. */
+/** Keeping a trial's data as `docs/production.md` says, with the mistakes that come before it. */
 import assert from "node:assert/strict";
 import { commandsOf } from "../../docs/support/readme.ts";
 import { newSecrets } from "../../transfer/rows.ts";
@@ -29,7 +29,7 @@ Deno.test("trial to production: every refusal names the secrets file, and the gu
   }
 
   const envFile = `${place.folder}/.env`;
-  const [exporting, serving] = (await commandsOf("From trial to production", "docs/deploy.md"))
+  const [exporting, serving] = (await commandsOf("2. Keep the trial's data", "docs/production.md"))
     .map((line) =>
       /pylota-webhooks ([^>]*[^> ])/.exec(line)![1]!.split(" ").map((word) =>
         word === ".env" ? envFile : word
