@@ -10,8 +10,10 @@ import chat from "../../docs/chat.md" with { type: "text" };
 import clients from "../../docs/clients.md" with { type: "text" };
 import command from "../../docs/command.md" with { type: "text" };
 import concepts from "../../docs/concepts.md" with { type: "text" };
+import connections from "../../docs/connections.md" with { type: "text" };
 import consoleGuide from "../../docs/console.md" with { type: "text" };
 import deleteTenants from "../../docs/delete-tenants.md" with { type: "text" };
+import deliveries from "../../docs/deliveries.md" with { type: "text" };
 import denoDeploy from "../../docs/deno-deploy.md" with { type: "text" };
 import denoKv from "../../docs/deno-kv.md" with { type: "text" };
 import deploy from "../../docs/deploy.md" with { type: "text" };
@@ -22,6 +24,7 @@ import endpoints from "../../docs/endpoints.md" with { type: "text" };
 import erase from "../../docs/erase.md" with { type: "text" };
 import eventTypes from "../../docs/event-types.md" with { type: "text" };
 import eventSchemas from "../../docs/event-schemas.md" with { type: "text" };
+import exportGuide from "../../docs/export.md" with { type: "text" };
 import go from "../../docs/go.md" with { type: "text" };
 import generatedClients from "../../docs/generated-clients.md" with { type: "text" };
 import guarantees from "../../docs/guarantees.md" with { type: "text" };
@@ -51,6 +54,7 @@ import production from "../../docs/production.md" with { type: "text" };
 import receive from "../../docs/receive-and-verify.md" with { type: "text" };
 import rejectedEvents from "../../docs/rejected-events.md" with { type: "text" };
 import reverseProxy from "../../docs/reverse-proxy.md" with { type: "text" };
+import retries from "../../docs/retries.md" with { type: "text" };
 import scale from "../../docs/scale.md" with { type: "text" };
 import search from "../../docs/search.md" with { type: "text" };
 import secrets from "../../docs/secrets.md" with { type: "text" };
@@ -119,6 +123,8 @@ const GROUPS: readonly GuideGroup[] = [
     heading: "Endpoints",
     guides: {
       endpoints,
+      deliveries,
+      retries,
       authentication,
       filters,
       transformations,
@@ -187,6 +193,7 @@ const GROUPS: readonly GuideGroup[] = [
     guides: {
       console: consoleGuide,
       search,
+      export: exportGuide,
       health,
       outages,
       monitoring: withMetrics(monitoring, METRICS),
@@ -222,6 +229,7 @@ const GROUPS: readonly GuideGroup[] = [
       guarantees,
       limits,
       performance: performanceGuide,
+      connections,
       "postgres-urls": postgresUrls,
       "postgres-views": postgresViews,
       "svix-api": svixApi,

@@ -14,7 +14,7 @@ export const DELIVERY = {
       default: "on",
     },
     PM_RETRY_SCHEDULE: {
-      about: "The delays between the attempts of a delivery, for [endpoints](endpoints.md) " +
+      about: "The delays between the attempts of a delivery, for [endpoints](retries.md) " +
         "without their own retry schedule.",
       values: `up to ${MAX_RETRIES} delays, separated by commas, in seconds or like \`30s,5m,2h\`: ` +
         "at most 24 hours each and 14 days in total. `none` means a single attempt",

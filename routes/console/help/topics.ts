@@ -30,7 +30,7 @@ export const TOPICS = {
     guide: "receive-and-verify#why-an-attempt-failed",
     portal: "why-an-attempt-failed",
   },
-  retries: { text: "Retries and backoff", guide: "endpoints#retry-schedule", portal: "retries-and-backoff" },
+  retries: { text: "Retries and backoff", guide: "retries#retry-schedule", portal: "retries-and-backoff" },
   filters: { text: "Filter syntax", guide: "filters#filter-syntax", portal: "filter-syntax" },
   transformations: { text: "Transformations", guide: "transformations", portal: "transformations" },
   authentication: { text: "Authentication", guide: "authentication" },

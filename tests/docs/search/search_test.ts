@@ -75,7 +75,7 @@ Deno.test(
   withApi(async (api) => {
     const table: [query: string, first: RegExp][] = [
       ["PM_STORE", /^\/docs\/guides\/settings#pm_store$/],
-      ["Retry-After", /^\/docs\/guides\/endpoints#.*retry-after/],
+      ["Retry-After", /^\/docs\/guides\/retries#.*retry-after/],
       ["key_scope_exceeded", /^\/docs\/api#error-codes$/],
       ["POST /v1/webhooks/{webhook_id}/rotate-secret", /^\/docs\/api\/webhooks#post_.*_rotate_secret$/],
       ["ord_1001", /^\/docs/],
