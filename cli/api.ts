@@ -146,6 +146,12 @@ export function openApi(
   };
 }
 
+/** For a request that only adds a hint, and that the key or an earlier release may refuse. */
+export function nullIfRefused(error: unknown): null {
+  if (error instanceof Refused) return null;
+  throw error;
+}
+
 /** A query string of the values that are given. */
 export const searchOf = (query: Record<string, string | undefined>): URLSearchParams =>
   new URLSearchParams(

@@ -42,6 +42,8 @@ export interface Option {
   many?: boolean;
   /** All values it may have, for the check and for completion. */
   choices?: readonly string[];
+  /** A former name, which is accepted and not shown. */
+  formerName?: string;
 }
 
 export interface Command {
@@ -54,7 +56,7 @@ export interface Command {
    * the API. `outbox`: works in an application's database. `local`: none of these.
    */
   kind: "service" | "offline" | "api" | "outbox" | "local";
-  /** Names of its arguments. All are needed. A last one like `QUERY...` takes all further words too. */
+  /** Names of its arguments. One like `[DATA]` is optional. A last one like `QUERY...` takes all further words too. */
   args?: readonly string[];
   options: Readonly<Record<string, Option>>;
   examples: readonly string[];
@@ -214,11 +216,13 @@ const takesSecret = ({ options }: Command, name: string): boolean =>
 
 /** Reads what follows the command's name. */
 export function readLine(command: Command, rest: string[]): Pick<Line, "values" | "args"> {
-  const known = Object.entries(optionsOf(command)).map(([name, option]) =>
-    [name, {
-      type: option.value === undefined ? "boolean" : "string",
-      multiple: option.many === true,
-    }] as const
+  const known = Object.entries(optionsOf(command)).flatMap(([current, option]) =>
+    [current, option.formerName ?? []].flat().map((name) =>
+      [name, {
+        type: option.value === undefined ? "boolean" : "string",
+        multiple: option.many === true,
+      }] as const
+    )
   );
   const config = { args: rest, options: Object.fromEntries(known), allowPositionals: true };
   const names = known.map(([name]) => name);
@@ -237,7 +241,8 @@ export function readLine(command: Command, rest: string[]): Pick<Line, "values" 
   const { values, positionals } = parsed, wanted = command.args ?? [];
   if (values.help === true) return { values, args: positionals };
   const takesMore = wanted.at(-1)?.endsWith("...") === true;
-  if (takesMore ? positionals.length < wanted.length : positionals.length !== wanted.length) {
+  const needed = wanted.filter((name) => !name.startsWith("[")).length;
+  if (positionals.length < needed || !takesMore && positionals.length > wanted.length) {
     const what = wanted.length === 0 ? "no argument" : wanted.join(" ");
     const secret = Object.keys(values).find((name) => takesSecret(command, name));
     if (secret !== undefined && positionals.length > wanted.length) {
@@ -247,7 +252,8 @@ export function readLine(command: Command, rest: string[]): Pick<Line, "values" 
     }
     throw new CommandLineError(`"${command.name}" takes ${what}, not "${quotable(positionals)}"`);
   }
-  for (const [name, { choices }] of Object.entries(command.options)) {
+  for (const [name, { choices, formerName }] of Object.entries(command.options)) {
+    if (formerName !== undefined && formerName in values) values[name] ??= values[formerName];
     const value = values[name];
     if (choices === undefined || typeof value !== "string" || choices.includes(value)) continue;
     throw new CommandLineError(`--${name} must be one of ${choices.join(", ")}`);
@@ -297,6 +303,6 @@ export function table(rows: readonly (readonly unknown[])[], head: readonly stri
       row.map((cell) => cell === null || cell === undefined ? "-" : onOneLine(String(cell)))
     ),
   ];
-  const widths = head.map((_, i) => Math.max(...cells.map((row) => row[i]!.length)));
+  const widths = head.map((_, i) => cells.reduce((width, row) => Math.max(width, row[i]!.length), 0));
   return cells.map((row) => row.map((cell, i) => cell.padEnd(widths[i]!)).join("  ").trimEnd()).join("\n");
 }

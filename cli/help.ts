@@ -12,14 +12,30 @@ const KINDS: Record<Command["kind"], string> = {
   local: "On this machine only:",
 };
 
+const DAILY_TITLE = "Daily jobs (on the service at PYLOTA_URL, with the API key in PYLOTA_KEY):";
+const DAILY_JOBS = [
+  "send",
+  "status",
+  "resend",
+  "endpoints list",
+  "events trace",
+  "tenants create",
+  "portal",
+  "listen",
+];
+
 const EXIT_CODES = "Exit codes: 0 done, 1 refused or failed, 2 the command line is wrong.";
 
 /** Every command, one line each. */
 export function overview(commands: readonly Command[]): string {
   const width = Math.max(...commands.map((command) => usageOf(command).length));
   const lines = [`${PROGRAM}: run and operate Pylota webhooks`, ""];
+  const daily = DAILY_JOBS.flatMap((name) => commands.filter((command) => command.name === name));
+  const sections = new Map([[DAILY_TITLE, daily]]);
   for (const [kind, title] of Object.entries(KINDS)) {
-    const mine = commands.filter((command) => command.kind === kind);
+    sections.set(title, commands.filter((command) => command.kind === kind && !daily.includes(command)));
+  }
+  for (const [title, mine] of sections) {
     if (mine.length === 0) continue;
     lines.push(title, ...mine.map((command) => `  ${usageOf(command).padEnd(width)}  ${command.summary}`));
     lines.push("");

@@ -37,6 +37,7 @@ import { searchRoutes } from "./api/search/routes.ts";
 import { tenantRoutes } from "./api/tenants/routes.ts";
 import { tenantDeletionRoutes } from "./api/tenants/deletion.ts";
 import { sendingRoutes } from "./api/events/send_events.ts";
+import { statusRoute } from "./status/route.ts";
 import { svixRoutes } from "./svix/all.ts";
 import { traceRoutes } from "./api/events/trace.ts";
 import { transformationRoutes } from "./api/transformations.ts";
@@ -49,6 +50,7 @@ const rows: readonly Route[] = [
   ...keyRoutes,
   ...signInRoutes,
   ...webhookRoutes,
+  statusRoute,
   ...deliveryRoutes,
   ...recoveryRoutes,
   ...orderRoutes,

@@ -43,6 +43,7 @@ const ROOMS: [name: string, files: RegExp][] = [
   ["routes/svix", /^routes\/svix\//],
   ["routes/docs", /^routes\/docs\//],
   ["routes/console", /^routes\/console\//],
+  ["routes/status", /^routes\/status\//],
   ["routes/transfer", /^routes\/transfer\//],
   ["routes/packages", /^routes\/packages\//],
   ["routes", /^routes\/[^/]+$/],

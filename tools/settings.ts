@@ -50,9 +50,7 @@ function valuesOf(name: keyof Variables): string {
 function referenceOf(group: Group): string {
   const entries = settingsOf(group).map(({ name, about, values, unset }) =>
     `### ${name}\n\n${about}\n\n- **Default:** ${unset}\n- **Values:** ${values}` +
-    (FILE_SETTINGS.includes(name)
-      ? `\n- **[From a file](#secrets-in-files):** \`${fileVariableOf(name)}\``
-      : "")
+    (FILE_SETTINGS.includes(name) ? `\n- **From a file:** \`${fileVariableOf(name)}\`` : "")
   );
   return [`## ${group.heading}`, group.intro ?? [], entries].flat().join("\n\n");
 }

@@ -22,6 +22,15 @@ export const listPartners = ({ kv }: ListDeps): Listing<PartnerRow> => listRows(
 export const readTenants = (kv: Kv, ids: readonly TenantId[]): Promise<(TenantRow | null)[]> =>
   getValues(kv, ids.map(tenantKeys.tenant));
 
+/** The tenants of these endpoints, without deleted tenants. */
+export async function readTenantsOf(
+  kv: Kv,
+  rows: readonly EndpointRow[],
+): Promise<Map<TenantId | null, TenantRow>> {
+  const tenants = await readTenants(kv, [...new Set(rows.flatMap((row) => row.tenant_id ?? []))]);
+  return new Map(tenants.flatMap((tenant) => tenant === null ? [] : [[tenant.id, tenant]]));
+}
+
 /** Each of the named partners once. */
 export async function readPartners(kv: Kv, ids: readonly (PartnerId | null)[]): Promise<PartnerRow[]> {
   const keys = [...new Set(ids)].filter((id) => id !== null).map(tenantKeys.partner);

@@ -1,5 +1,6 @@
 /** Checks the backlog: events that wait for an endpoint, and those that a disabled one missed. */
 import { withPolicies } from "../accounts/tenants/scope_policy.ts";
+import { allFail } from "../delivery/endpoints/outage.ts";
 import { throttledUntil } from "../delivery/endpoints/throttle.ts";
 import type { Backlog } from "../delivery/operator/backlog.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
@@ -16,8 +17,11 @@ const NAMED = 3;
 const MAX_READ = 100;
 
 export async function checkBacklog(kv: Kv, backlog: Backlog): Promise<Finding[]> {
+  const waiting = await tally(kv, backlog, "waiting"), rows = waiting.worst.map(({ row }) => row);
+  const healths = await getAll(kv, rows.map(({ id }) => endpointKeys.health(id)));
+  const hasIncident = rows.some((row, i) => row.degraded !== undefined || allFail(row, healths[i]!.value));
   return [
-    waitingOf(backlog, await tally(kv, backlog, "waiting")),
+    waitingOf(backlog, waiting, hasIncident),
     missedOf(backlog, await tally(kv, backlog, "missed")),
   ];
 }
@@ -49,7 +53,7 @@ async function tally(kv: Kv, { endpoints }: Backlog, kind: "waiting" | "missed")
   return { events, endpoints: behind.length, since, worst };
 }
 
-function waitingOf({ at, unrouted }: Backlog, waiting: Tally): Finding {
+function waitingOf({ at, unrouted }: Backlog, waiting: Tally, hasIncident: boolean): Finding {
   const { since, worst } = waiting;
   const routing = unrouted.events === 0
     ? ""
@@ -57,7 +61,9 @@ function waitingOf({ at, unrouted }: Backlog, waiting: Tally): Finding {
   if (waiting.endpoints === 0) return ok("waiting", `no event waits for an endpoint${routing}`);
   const found = `${summed(waiting, "waits for", "wait for")}, the oldest since ${clock(since, at)}${routing}`;
   const asked = worst.some(({ row }) => throttledUntil(row, at) !== null);
-  if (at - since <= LONG_MS) return ok("waiting", asked ? `${found}. ${named(waiting, at)}` : found);
+  if (at - since <= LONG_MS && !hasIncident) {
+    return ok("waiting", asked ? `${found}. ${named(waiting, at)}` : found);
+  }
   if (worst.every(({ row }) => !row.paused_at && throttledUntil(row, at) !== null)) {
     return warning(
       "waiting",
@@ -68,7 +74,7 @@ function waitingOf({ at, unrouted }: Backlog, waiting: Tally): Finding {
   return warning(
     "waiting",
     `${found}. ${named(waiting, at)}`,
-    "See their receivers' responses: GET /v1/webhooks/{id}/deliveries. They are retried on each endpoint's schedule: pylota-webhooks endpoints show ID. To retry now: pylota-webhooks endpoints retry ID.",
+    "See their receivers' responses: GET /v1/webhooks/{id}/deliveries. They are retried on each endpoint's schedule: pylota-webhooks endpoints show ID. To send them now: pylota-webhooks resend --endpoint ID.",
   );
 }
 

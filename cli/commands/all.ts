@@ -2,13 +2,17 @@
 import type { Command } from "../command.ts";
 import { importCommand } from "../import/command.ts";
 import { withCurrentGroup } from "../names.ts";
+import { portalCommand } from "./daily/portal.ts";
+import { resendCommand } from "./daily/resend.ts";
+import { sendCommand } from "./daily/send.ts";
+import { statusCommand } from "./daily/status.ts";
 import { alertCommands } from "./webhooks/alerts.ts";
 import { backupCommands } from "../backup/command.ts";
 import { completionCommand } from "./completion.ts";
 import { doctorCommand } from "../doctor/command.ts";
 import { eventCommands } from "./events.ts";
 import { keyCommands } from "./keys.ts";
-import { listenCommand } from "./listen.ts";
+import { listenCommand } from "./listen/command.ts";
 import { listCommands } from "./lists/commands.ts";
 import { outboxCommands } from "./outbox.ts";
 import { relayCommand } from "./relay.ts";
@@ -19,8 +23,13 @@ import { tenantCommands } from "./tenants.ts";
 import { typeCommands } from "../types/command.ts";
 import { verifyCommand } from "./verify.ts";
 import { webhookCommands } from "./webhooks/all.ts";
+import { formerListCommand } from "./webhooks/list.ts";
 
 export const COMMANDS: readonly Command[] = [
+  sendCommand,
+  statusCommand,
+  resendCommand,
+  portalCommand,
   ...serviceCommands,
   ...keyCommands,
   ...tenantCommands,
@@ -43,6 +52,7 @@ export const COMMANDS: readonly Command[] = [
 
 /** The command that a line begins with, by its current or former name. */
 export function findCommand(args: readonly string[]): Command | undefined {
+  if (`${args[0]} ${args[1]}` === formerListCommand.name) return formerListCommand;
   const words = withCurrentGroup(args);
   return COMMANDS.find(({ name }) => name.split(" ").every((word, i) => words[i] === word));
 }

@@ -1,10 +1,10 @@
-/** `pylota-webhooks tenants list`, `delete` and `deletion`. */
+/** `pylota-webhooks tenants create`, `list`, `delete` and `deletion`. */
 import { onOneLine } from "../../clients/cli/text.js";
 import { SECOND_MS } from "../../lib/limits.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
 import { type Api, type Json, openApi, segment } from "../api.ts";
-import { type Command, CommandLineError, type Line, table } from "../command.ts";
+import { type Command, CommandLineError, type Line, Refused, table } from "../command.ts";
 import { LIMIT, limitOf } from "./webhooks/common.ts";
 
 const POLL_MS = 2 * SECOND_MS;
@@ -29,7 +29,46 @@ async function report(line: Line, api: Api, deletion: Json): Promise<void> {
   );
 }
 
+/** Null: the key reaches no tenant with this id. @throws Refused */
+export async function findTenant(api: Api, id: string): Promise<Json> {
+  try {
+    return await api.call("GET", `/v1/tenants/${segment(id)}`);
+  } catch (error) {
+    if (error instanceof Refused && error.code === "tenant_not_found") return null;
+    throw error;
+  }
+}
+
 export const tenantCommands: Command[] = [
+  {
+    name: "tenants create",
+    kind: "api",
+    summary: "create a tenant under your own id of the customer, unless it exists",
+    args: ["ID"],
+    options: { name: { value: "TEXT", about: "the name that console and portal show (default: ID)" } },
+    examples: ['pylota-webhooks tenants create customer_42 --name "Acme Retail"'],
+    async run(line) {
+      const api = openApi(line), id = line.args[0]!, found = await findTenant(api, id);
+      if (found !== null) {
+        const text = `${found.id} exists already, with the name ${
+          JSON.stringify(found.name)
+        }. Nothing was changed.`;
+        return line.answer({ ...found, created: false }, text);
+      }
+      const { event: _, ...tenant } = await api.call("PUT", `/v1/tenants/${segment(id)}`, {
+        name: line.text("name"),
+      })
+        .catch((error) => {
+          if (!(error instanceof Refused) || error.code !== "tenant_not_found") throw error;
+          throw new Refused(
+            error.code,
+            `Cannot create the tenant ${JSON.stringify(id)}: the key or the id does not allow it.`,
+            "Use a platform or partner key, and an id of your own that does not begin with ten_.",
+          );
+        });
+      line.answer({ ...tenant, created: true }, `${tenant.id} is created as ${id}`);
+    },
+  },
   {
     name: "tenants list",
     kind: "api",

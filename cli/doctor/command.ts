@@ -1,5 +1,5 @@
 /** `pylota-webhooks doctor`: checks everything that a delivery needs, and says how to fix what is wrong. */
-import { type Finding, SKIPPABLE, summaryLine } from "../../actors/doctor/finding.ts";
+import { type Finding, ok, SKIPPABLE, summaryLine } from "../../actors/doctor/finding.ts";
 import { type Command, CommandLineError } from "../command.ts";
 import { deepRequestOf, examineDeep } from "./deep.ts";
 import { examineOffline } from "./offline.ts";
@@ -8,6 +8,16 @@ import { examineOverApi } from "./over_api.ts";
 const MARKS = { ok: "✓", warning: "!", failed: "✗" } as const;
 /** If one of these checks fails, `--deep` cannot reach the store. */
 const NEEDED_BY_DEEP = ["configuration", "store", "schema", "service", "API key"];
+
+const MAX_PASSED_ENDPOINTS = 5;
+
+/** Many endpoints that passed become one line, so that they do not hide a problem. */
+export function condensed(findings: readonly Finding[]): readonly Finding[] {
+  const others = findings.filter(({ check, status }) => check !== "endpoint" || status !== "ok");
+  const passed = findings.length - others.length;
+  if (passed <= MAX_PASSED_ENDPOINTS) return findings;
+  return [...others, ok("endpoints", `${passed} URLs passed the connection check; --json lists them`)];
+}
 
 export const doctorCommand: Command = {
   name: "doctor",
@@ -45,7 +55,7 @@ export const doctorCommand: Command = {
     const count = (status: Finding["status"]) =>
       findings.filter((finding) => finding.status === status).length;
     const summary = { ok: count("ok"), warnings: count("warning"), failed: count("failed") };
-    const lines = findings.map(({ check, status, found, mend }) =>
+    const lines = condensed(findings).map(({ check, status, found, mend }) =>
       `${MARKS[status]} ${check}: ${found}${mend === null ? "" : `\n    ${mend}`}`
     );
     lines.push("", summaryLine(summary));

@@ -2,13 +2,13 @@
 import process from "node:process";
 import { handOn, signedNow } from "./receiver.js";
 import { answersOf } from "./service.js";
-import { block, onOneLine } from "./text.js";
+import { block, onOneLine, visible } from "./text.js";
 
 /** Events that a key sends again: the last nine, by their digits. */
 const KEPT = 9;
 
-export async function listen({ target, service, events, channels, format }) {
-  const screen = new Screen(process.stdout);
+export async function listen({ target, service, events, channels, format, count = Infinity, json = false }) {
+  const screen = json ? JSON_LINES : new Screen(process.stdout);
   const shown = new Map();
   let number = 0, last = null, secret = null, isDown = false;
   /** Deliveries take turns, also those that a key asks for. */
@@ -47,6 +47,7 @@ export async function listen({ target, service, events, channels, format }) {
         last = number++ % KEPT + 1;
         shown.set(last, { digit: last, type: request.type ?? typeOf(request.body), request });
         await next(shown.get(last));
+        if (number === count) return;
       }
     }
   };
@@ -79,6 +80,19 @@ function onKeys({ last, one, quit }) {
     }
   });
 }
+
+const jsonLine = (value) => `${visible(JSON.stringify(value))}\n`;
+
+/** A `Screen` for programs. The first line has the secret, and each further line a webhook. */
+const JSON_LINES = {
+  hello: ({ target, service, secret }) =>
+    process.stdout.write(jsonLine({ url: service.url, target, secret })),
+  event(_digit, type, { headers, body }, { status = null, fault = null }) {
+    const id = headers["webhook-id"];
+    process.stdout.write(jsonLine({ at: new Date(), id, type, answered: status, error: fault, body }));
+  },
+  say: (notice) => process.stderr.write(jsonLine({ notice })),
+};
 
 class Screen {
   #out;

@@ -9,8 +9,8 @@ const VERSION = "0.0.0-release";
 
 const HELP = `Usage: pylota listen TARGET [options]
 
-Brings the events of a webhook service to TARGET on your own machine. Each is the very request that an
-endpoint gets, so your receiver needs no public address. TARGET: 3000, localhost:3000/hook or a URL.
+Brings webhooks to a receiver on this machine. Each is the same request that an endpoint gets, so your
+receiver needs no public address. TARGET: 3000, localhost:3000/hook or a URL.
 
 Options:
   --key KEY         an API key with events:read     (or PYLOTA_KEY)
@@ -22,6 +22,7 @@ Options:
   --svix-headers V  on or off: also svix-id, svix-timestamp and svix-signature
                     The default of both is what a new endpoint of the tenant gets
   --url URL         the service. Default: where npx got this command (or PYLOTA_URL)
+  --json            print JSON lines: first the secret, then each webhook
   --help, --version
 
 Keys while it listens: r sends the last event again, 1 to 9 the one with that number, q quits.
@@ -37,6 +38,7 @@ const OPTIONS = {
   body: { type: "string" },
   "svix-headers": { type: "string" },
   url: { type: "string" },
+  json: { type: "boolean" },
   help: { type: "boolean", short: "h" },
   version: { type: "boolean" },
 };
@@ -58,6 +60,7 @@ async function main(args) {
     events: values.events ?? "*",
     channels: values.channels,
     format: formatOf(values),
+    json: values.json,
   });
 }
 

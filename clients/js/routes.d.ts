@@ -72,16 +72,22 @@ export interface Routes {
       cursor?: string;
       /** Only the endpoint with this `external_id`, `svix_id` or id. */
       external_id?: Id;
+      /** Only endpoints whose last attempt or transformation failed, that are degraded, or that the service disabled. A page may then be short or empty and still have a `next_cursor`. */
+      failing?: "true" | "false" | boolean;
     }): Pages<Webhook>;
     /** Create an endpoint that receives the events of all customers: of every tenant with a platform key, of all the partner's tenants with a partner key, future ones included. Tenant and identity keys are refused. For one customer's URL use `POST /v1/tenants/{tenant_id}/webhooks`. */
     createForAll(body: WebhookCreate, options?: CallOptions): Promise<WebhookCreateAnswer>;
-    /** List the endpoints of the calling key's own scope, newest first. */
+    /** List the endpoints of the calling key's own scope, newest first. With `include_tenants=true` it lists your customers' endpoints too. */
     listForAll(query?: {
       limit?: number;
       cursor?: string;
       /** Only the endpoint with this `external_id`, `svix_id` or id. */
       external_id?: Id;
-    }): Pages<Webhook>;
+      /** Only endpoints whose last attempt or transformation failed, that are degraded, or that the service disabled. A page may then be short or empty and still have a `next_cursor`. */
+      failing?: "true" | "false" | boolean;
+      /** Also list the endpoints of every tenant and partner that the key can access. A page may then be short or empty and still have a `next_cursor`. */
+      include_tenants?: "true" | "false" | boolean;
+    }): Pages<WebhookListForAllItem>;
     /** Read an endpoint. */
     get(webhookId: Id): Promise<Webhook>;
     /** Update, pause or resume an endpoint. Enabling resets its failures and its reason. Anything but `paused` and `enabled: true` needs `webhooks:manage`. */
@@ -98,6 +104,11 @@ export interface Routes {
     verify(webhookId: Id, options?: CallOptions): Promise<WebhookVerifyAnswer>;
     /** Read the signing secret, if the tenant's policy has readable_secrets. Each read is audited. */
     secret(webhookId: Id): Promise<WebhookSecretAnswer>;
+    /** Read the current incidents and the backlog of all endpoints that the key can access. */
+    status(query?: {
+      /** The tenant's id (`ten_…`), or your own id of it. */
+      tenant_id?: Id;
+    }): Promise<WebhookStatusAnswer>;
     /** Replay events, by their ids or by a time range of occurred_at. */
     replay(webhookId: Id, body: WebhookReplay, options?: CallOptions): Promise<WebhookReplayAnswer>;
     /** Cancel an endpoint's pending deliveries, by types and by a time range of occurred_at. */
@@ -844,6 +855,8 @@ export type Webhook = {
     in_backoff: number;
     /** Of those, the ones that are being sent or wait only for the endpoint's rate. The rest is held, or waits for an earlier event of its owner. */
     due: number;
+    /** Of those, the ones on which the transformation has failed. Absent when there is none. */
+    waiting_for_code?: number;
     /** When the oldest waiting event occurred. */
     oldest_waiting_at: string | null;
     /** When the next attempt is due; `counted_at` if one was due then. Null: nothing waits for a time, or the endpoint is paused or disabled. */
@@ -1569,6 +1582,8 @@ export type WebhookCreateAnswer = {
     in_backoff: number;
     /** Of those, the ones that are being sent or wait only for the endpoint's rate. The rest is held, or waits for an earlier event of its owner. */
     due: number;
+    /** Of those, the ones on which the transformation has failed. Absent when there is none. */
+    waiting_for_code?: number;
     /** When the oldest waiting event occurred. */
     oldest_waiting_at: string | null;
     /** When the next attempt is due; `counted_at` if one was due then. Null: nothing waits for a time, or the endpoint is paused or disabled. */
@@ -2428,6 +2443,241 @@ export type SignIn = {
   signed_in_at: string;
 };
 
+export type WebhookListForAllItem = {
+  id: string;
+  scope: "tenant" | "partner" | "platform";
+  tenant_id: string | null;
+  partner_id: string | null;
+  /** Your own id of the endpoint. */
+  external_id: string | null;
+  /** Its id in the Svix that it was imported from. */
+  svix_id: string | null;
+  /** The `version` that Svix's API shows. */
+  svix_version: number;
+  metadata: Record<string, string>;
+  /** A chat service's URL is a credential. For a key that may not change the endpoint it ends in `***`. */
+  url: string;
+  integration: "slack" | "teams" | "discord" | null;
+  /** Without its credentials. Null: deliveries go to `url`. */
+  destination: {
+    kind: "sqs";
+    queue_url: string;
+    region: string | null;
+    endpoint_url: string | null;
+  } | {
+    kind: "sns";
+    topic_arn: string;
+    region: string | null;
+    endpoint_url: string | null;
+  } | {
+    kind: "eventbridge";
+    event_bus_name: string | null;
+    source: string | null;
+    region: string | null;
+    endpoint_url: string | null;
+  } | {
+    kind: "s3";
+    bucket: string;
+    prefix: string | null;
+    path_style: boolean | null;
+    region: string | null;
+    endpoint_url: string | null;
+  } | null;
+  events: Array<string>;
+  identity_ids: Array<string> | null;
+  channels: Array<string> | null;
+  filter: Record<string, unknown> | null;
+  description: string | null;
+  max_per_second: number | null;
+  ordering: "owner" | null;
+  on_dead: "continue" | "stop" | null;
+  /** The endpoint's own retry schedule. Null: the service's. */
+  retry_schedule: Array<number> | null;
+  /** The endpoint's own timeout. Null: the default. */
+  timeout_seconds: number | null;
+  /** Statuses that count as delivered, like 2xx. */
+  success_statuses: Array<number> | null;
+  /** Whether waiting retries are sent early when the endpoint succeeds again after an outage. They use up no scheduled attempt. Default: true. */
+  catch_up: boolean;
+  /** The effective backoff schedule: seconds from each failed attempt to the next. */
+  effective_retry_schedule: Array<number>;
+  /** The effective timeout. */
+  effective_timeout_seconds: number;
+  /** The effective rate limit: its own, else its tenant's `policy.endpoint_max_per_second`. Null: none. */
+  effective_max_per_second: number | null;
+  /** `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another. */
+  body: "envelope" | "data";
+  /** Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another. */
+  svix_headers: boolean;
+  /** The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each change of the URL. The default is false, unless the tenant's policy has `require_verification`. */
+  require_verification: boolean;
+  /** Null without `require_verification`. */
+  verification: {
+    /** Null: the endpoint is paused until it passes. */
+    verified_at: string | null;
+    /** Why the last challenge failed. `error` is `challenge_response_missing`, `challenge_response_mismatch`, or an attempt's error code. */
+    failure: {
+      at: string;
+      error: string;
+      http_status: number | null;
+      explanation: string;
+    } | null;
+  } | null;
+  /** Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false. */
+  delivery_control: boolean;
+  /** Names only: every value is `***`. */
+  headers: Record<string, string>;
+  /** Names that an earlier release stored and that are refused now. Absent when there is none. */
+  headers_not_sent?: Array<string>;
+  signature_versions: Array<"v1" | "v1a" | "v2a">;
+  /** `whpk_…` verifies `v1a`, and with the endpoint's `id` `v2a`. Null without them. */
+  public_key: string | null;
+  legacy_signature: {
+    header: string;
+    value: string;
+    signs: string;
+    algorithm: "sha256" | "sha1" | "sha512";
+    timestamp_header: string | null;
+  } | null;
+  /** Without its secrets. */
+  auth: {
+    type: "basic";
+    /** `***` where it is the secret: an API key without a password. */
+    username: string;
+  } | {
+    type: "bearer";
+  } | {
+    type: "oauth2";
+    /** The values of its query are `***` for a key that may only read. */
+    token_url: string;
+    client_id: string;
+    scopes: Array<string>;
+    audience: string | null;
+    /** Present only if the client certificate takes the secret's place. */
+    client_secret?: null;
+    /** Values are `***`, except that of `resource`. Absent: there are none. */
+    extra_params?: Record<string, string | Array<string>>;
+  } | null;
+  /** The key is never shown. */
+  tls: {
+    client_certificate: {
+      subject: string;
+      issuer: string;
+      /** SHA-256, as `openssl x509 -fingerprint -sha256` prints it. */
+      fingerprint: string;
+      expires_at: string;
+    } | null;
+    ca:
+      | Array<{
+        subject: string;
+        issuer: string;
+        /** SHA-256, as `openssl x509 -fingerprint -sha256` prints it. */
+        fingerprint: string;
+        expires_at: string;
+      }>
+      | null;
+  } | null;
+  /** Certificates of `tls` that have expired, or do within 30 days. Absent when there is none. */
+  warnings?: Array<{
+    path: string;
+    message: string;
+    /** The whole filter as it was probably meant. */
+    suggestion?: Record<string, unknown>;
+  }>;
+  enabled: boolean;
+  disabled_reason: "manual" | "gone" | "failing" | "requested" | null;
+  /** When it was paused. Its deliveries wait, and none is lost. */
+  paused_at: string | null;
+  /** Its receiver asked, with `Retry-After`, to get nothing until then. What waits uses no attempt. */
+  throttled_until: string | null;
+  consecutive_failures: number;
+  last_success_at: string | null;
+  last_failure_at: string | null;
+  /** When its incident began. Null: it is not degraded. */
+  degraded_since: string | null;
+  /** Event types that keep failing while others succeed, each with its last response. */
+  failing_types: Array<{
+    type: string;
+    since: string;
+    failed_events: number;
+    error:
+      | "timeout"
+      | "dns"
+      | "tls"
+      | "connect"
+      | "redirect"
+      | "status_4xx"
+      | "status_410"
+      | "status_5xx"
+      | "ssrf_blocked"
+      | "invalid_url"
+      | "secret_unavailable"
+      | "event_unavailable"
+      | "endpoint_disabled"
+      | "filter_too_costly"
+      | "cancelled";
+    http_status: number | null;
+  }>;
+  /** Set while a large share of its latest events fail their first attempt, whatever their type. */
+  failing_share: {
+    failed_events: number;
+    events: number;
+    error:
+      | "timeout"
+      | "dns"
+      | "tls"
+      | "connect"
+      | "redirect"
+      | "status_4xx"
+      | "status_410"
+      | "status_5xx"
+      | "ssrf_blocked"
+      | "invalid_url"
+      | "secret_unavailable"
+      | "event_unavailable"
+      | "endpoint_disabled"
+      | "filter_too_costly"
+      | "cancelled";
+    http_status: number | null;
+  } | null;
+  previous_secret_expires_at: string | null;
+  backlog: {
+    /** Events that are still to be delivered, retries included. */
+    waiting: number;
+    /** Of those, the ones that wait for a scheduled retry. */
+    in_backoff: number;
+    /** Of those, the ones that are being sent or wait only for the endpoint's rate. The rest is held, or waits for an earlier event of its owner. */
+    due: number;
+    /** Of those, the ones on which the transformation has failed. Absent when there is none. */
+    waiting_for_code?: number;
+    /** When the oldest waiting event occurred. */
+    oldest_waiting_at: string | null;
+    /** When the next attempt is due; `counted_at` if one was due then. Null: nothing waits for a time, or the endpoint is paused or disabled. */
+    next_attempt_at: string | null;
+    /** Whether retries are being sent ahead of their schedule, after an outage or on request. */
+    catching_up: boolean;
+    /** How long until nothing waits, at the endpoint's rate. Null while that is unknown: some wait in backoff with no catch-up, the last attempt failed, the endpoint is paused or throttled, or nothing was sent to it lately. */
+    catch_up_seconds: number | null;
+    /** They wait until then at least, because the receiver asked with `Retry-After`. */
+    throttled_until?: string;
+    /** They wait, and use no attempt, because of the service's DNS, network or egress proxy. Present if the instance that responds has met the fault in the last two minutes. */
+    own_fault?: {
+      code: string;
+      explanation: string;
+    };
+    /** Events that were not delivered because the endpoint was disabled. */
+    missed: number;
+    /** When the oldest of them occurred. */
+    missed_since: string | null;
+    /** When these figures were counted. A large store is counted less often. Null: the endpoint is newer than the last count, so its figures are not known yet and read 0. */
+    counted_at: string | null;
+  };
+  created_at: string;
+  updated_at: string;
+  /** Your own id of its tenant. Present in a list with `include_tenants`. */
+  tenant_external_id?: string | null;
+};
+
 export type WebhookUpdate = {
   url?: string;
   /** With the same `kind`: null changes nothing. A field that is left out stays, and null restores its default. The credentials are replaced together, and must be given again when the destination moves to another host. */
@@ -2790,6 +3040,8 @@ export type WebhookUpdateAnswer = {
     in_backoff: number;
     /** Of those, the ones that are being sent or wait only for the endpoint's rate. The rest is held, or waits for an earlier event of its owner. */
     due: number;
+    /** Of those, the ones on which the transformation has failed. Absent when there is none. */
+    waiting_for_code?: number;
     /** When the oldest waiting event occurred. */
     oldest_waiting_at: string | null;
     /** When the next attempt is due; `counted_at` if one was due then. Null: nothing waits for a time, or the endpoint is paused or disabled. */
@@ -3027,6 +3279,8 @@ export type WebhookRotateSecretAnswer = {
     in_backoff: number;
     /** Of those, the ones that are being sent or wait only for the endpoint's rate. The rest is held, or waits for an earlier event of its owner. */
     due: number;
+    /** Of those, the ones on which the transformation has failed. Absent when there is none. */
+    waiting_for_code?: number;
     /** When the oldest waiting event occurred. */
     oldest_waiting_at: string | null;
     /** When the next attempt is due; `counted_at` if one was due then. Null: nothing waits for a time, or the endpoint is paused or disabled. */
@@ -3072,6 +3326,47 @@ export type WebhookVerifyAnswer = {
 export type WebhookSecretAnswer = {
   /** `whsec_` and its bytes in base64. */
   secret: string;
+};
+
+export type WebhookStatusAnswer = {
+  /** `incident`: a person must act. `warning`: single events have failed or are being retried, an endpoint is recovering, or the report is not `complete`. */
+  state: "ok" | "warning" | "incident";
+  /** False: this instance runs with `--no-deliveries`. */
+  delivering: boolean;
+  /** The worst comes first. */
+  incidents: Array<{
+    /** As on the dashboard, such as `failing`, `degraded` or `rejected`. */
+    status: string;
+    /** What happens, in words for people. */
+    summary: string;
+    detail: string;
+    /** The receiver's last failed response. */
+    http_status: number | null;
+    /** How many events are undelivered or were rejected. */
+    events: number;
+    since: string | null;
+    next_retry_at: string | null;
+    /** The name of the outbox that has the incident. */
+    outbox: string | null;
+    /** Empty for rejected events, and for an incident of the service or an outbox. */
+    endpoints: Array<{
+      id: string;
+      name: string;
+      tenant_id: string | null;
+      /** Your own id of the tenant. */
+      tenant_external_id: string | null;
+    }>;
+  }>;
+  backlog: {
+    /** Deliveries that wait for their first attempt. */
+    pending: number;
+    retrying: number;
+    /** Deliveries that a disabled endpoint missed, or that ran out of retries within the last day. */
+    failed: number;
+  };
+  /** False: over 1,000 endpoints have undelivered events, or the key may not see an incident. Rejected events need `events:read`, and dead letters and outboxes need `platform:read`. */
+  complete: boolean;
+  counted_at: string;
 };
 
 export type WebhookReplay = {

@@ -40,6 +40,7 @@ export const routesOf = ({ call, list }) => ({
       call("POST", ["v1", "webhooks", webhookId, "rotate-secret"], { body, ...options }),
     verify: (webhookId, options) => call("POST", ["v1", "webhooks", webhookId, "verify"], options),
     secret: (webhookId) => call("GET", ["v1", "webhooks", webhookId, "secret"]),
+    status: (query) => call("GET", ["v1", "status"], { query }),
     replay: (webhookId, body, options) =>
       call("POST", ["v1", "webhooks", webhookId, "replay"], { body, ...options }),
     cancel: (webhookId, body, options) =>

@@ -60,7 +60,7 @@ export const listenRoutes: Route<TypeDeps & Uses<"guard" | "listeners">>[] = [
       if (named === null) {
         throw invalidRequest(
           [{ path: "tenant_id", message: "is required: the key reaches several tenants" }],
-          "Name the tenant: tenant_id in the query, or --tenant after pylota listen.",
+          "Name the tenant: tenant_id in the query, or --tenant after the listen command.",
         );
       }
       const tenant = await tenantInReach(services.kv, named as TenantId, key);

@@ -41,6 +41,9 @@ const EVENT_TYPE_LIST: Case[] = [
 ];
 
 const ENDPOINT_LIST: Case[] = [
+  ["a name and a filter", "external_id=a&failing=true", {
+    external_id: "cannot be combined with include_tenants or failing",
+  }],
   ["an empty name", "external_id=", {
     external_id: "must be 1 to 256 characters",
   }],
@@ -198,6 +201,7 @@ const TABLE: Record<string, Case[]> = {
     }],
     ["no v1", { signature_versions: ["v1a"] }, { signature_versions: "must hold v1" }],
   ],
+  "GET /v1/status": [["an unknown parameter", "level=all", { level: "is not a known parameter" }]],
   "GET /v1/listen": [
     ["a place that is none", "after=evt_1", { after: "is not an `after` of this route" }],
     ["no event types", "events=", { events: "must not be empty" }],

@@ -206,6 +206,7 @@ Deno.test("completion: bash offers commands, their options and an option's value
       "list",
       "show",
       "update",
+      "delete",
       "rotate",
       "secret",
       "test",

@@ -223,12 +223,6 @@ export function live(row: EndpointRow | null): EndpointRow {
   return row;
 }
 
-/** Each row with its whole URL. Null: there is none. */
-export async function readEndpoints(d: EndpointDeps, ids: EndpointId[]): Promise<(EndpointRow | null)[]> {
-  const found = await getValues(d.kv, ids.map(endpointKeys.endpoint));
-  return await Promise.all(found.map((row) => row && withWholeUrl(d, row)));
-}
-
 /** Null: the endpoint was never attempted. */
 export const readHealth = (kv: Kv, ids: EndpointId[]): Promise<(HealthRow | null)[]> =>
   getValues(kv, ids.map(endpointKeys.health));

@@ -30,7 +30,7 @@ export async function checkGivenUp(kv: Kv, now: number): Promise<Finding[]> {
     for (const { address, failed_at } of value) {
       if (failed_at === null || now - failed_at > DAY_MS) continue;
       addresses.add(address);
-      list ||= `${key[1] === key[2] ? "--tenant" : "--webhook"} ${key[2] as string}`;
+      list ||= `${key[1] === key[2] ? "--tenant" : "--endpoint"} ${key[2] as string}`;
     }
   }
   if (addresses.size === 0) return [];

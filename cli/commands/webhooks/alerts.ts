@@ -2,20 +2,24 @@
 import { parseAddress, splitAddresses } from "../../../lib/email_address.ts";
 import type { RecipientList } from "../../../routes/api/alert_recipients.ts";
 import { openApi, segment } from "../../api.ts";
-import { type Command, CommandLineError, Line, type Option, Refused, table } from "../../command.ts";
+import { type Command, CommandLineError, type Line, type Option, Refused, table } from "../../command.ts";
 import { endpointPath } from "./common.ts";
 
 const options: Record<string, Option> = {
-  webhook: { value: "ID", about: "of this endpoint: whk_…, or its external id with --tenant" },
+  endpoint: {
+    value: "ID",
+    formerName: "webhook",
+    about: "of this endpoint: whk_…, or its external id with --tenant",
+  },
   tenant: { value: "ID", about: "of this tenant, for all its endpoints: your id or ten_…" },
 };
 
 async function listPath(line: Line): Promise<string> {
-  const webhook = line.text("webhook"), tenant = line.text("tenant");
-  if (webhook !== undefined) {
-    return `${await endpointPath(new Line(line.values, [webhook], line.host))}/alert-recipients`;
+  const endpoint = line.text("endpoint"), tenant = line.text("tenant");
+  if (endpoint !== undefined) {
+    return `${await endpointPath(line, endpoint)}/alert-recipients`;
   }
-  if (tenant === undefined) throw new CommandLineError("--webhook or --tenant is needed");
+  if (tenant === undefined) throw new CommandLineError("--endpoint or --tenant is needed");
   return `/v1/tenants/${segment(tenant)}/alert-recipients`;
 }
 
@@ -57,7 +61,7 @@ export const alertCommands: Command[] = [
     summary: "add addresses for e-mail alerts; each must confirm by e-mail first",
     args: ["ADDRESSES"],
     options,
-    examples: ["pylota-webhooks alerts add ops@example.com,dev@example.com --webhook whk_01K…"],
+    examples: ["pylota-webhooks alerts add ops@example.com,dev@example.com --endpoint whk_01K…"],
     run: async (line) =>
       show(line, await openApi(line).call("POST", await listPath(line), { addresses: line.args })),
   },

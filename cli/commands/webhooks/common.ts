@@ -1,4 +1,4 @@
-/** Options and API paths that the `webhooks` and `dlq` commands share. */
+/** Options and API paths that the `endpoints` and `dlq` commands share. */
 import { parseId } from "../../../lib/ids.ts";
 import { openApi, segment } from "../../api.ts";
 import { type Line, type Option, Refused } from "../../command.ts";
@@ -24,9 +24,9 @@ export function collectionPath(line: Line): string {
   return tenant === undefined ? "/v1/webhooks" : `/v1/tenants/${segment(tenant)}/webhooks`;
 }
 
-/** The path of the endpoint that the first argument names, by its id, `external_id` or `svix_id`. @throws Refused */
-export async function endpointPath(line: Line): Promise<string> {
-  const name = line.args[0]!, tenant = line.text("tenant");
+/** The path of the endpoint that is named by its id, `external_id` or `svix_id`. @throws Refused */
+export async function endpointPath(line: Line, name: string = line.args[0]!): Promise<string> {
+  const tenant = line.text("tenant");
   if (parseId("endpoint", name) !== null && tenant === undefined) return `/v1/webhooks/${segment(name)}`;
   const query = new URLSearchParams({ external_id: name });
   const { data: [found] } = await openApi(line).call("GET", `${collectionPath(line)}?${query}`);

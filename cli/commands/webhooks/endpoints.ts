@@ -1,28 +1,20 @@
-/** `pylota-webhooks endpoints create`, `list`, `show`, `update`, `rotate` and `secret`: endpoints and their settings. */
+/** `pylota-webhooks endpoints create`, `list`, `show`, `update`, `delete`, `rotate` and `secret`: endpoints and their settings. */
 import { MAX_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.ts";
 import { onOneLine } from "../../../clients/cli/text.js";
 import { type Json, openApi } from "../../api.ts";
-import { type Command, CommandLineError, type Line, table } from "../../command.ts";
+import { type Command, CommandLineError, type Line } from "../../command.ts";
 import { backlogLines } from "./backlog_lines.ts";
+import { listEndpointsCommand } from "./list.ts";
 import { CHAT_OPTIONS, chatFields, shownUrl } from "./options/chat_options.ts";
-import { collectionPath, endpointPath, IN_TENANT, LIMIT, limitOf, TENANT } from "./common.ts";
+import { collectionPath, endpointPath, IN_TENANT, TENANT } from "./common.ts";
 import { ENDPOINT_OPTIONS, endpointFields, settingLines, UNSET } from "./endpoint_options.ts";
 import { HEADER_CHANGE_OPTIONS, headerChangesOf } from "./options/header_options.ts";
 import { type ShownLine, switchOf } from "./option_group.ts";
 import { readSecret, secretOptions } from "./secret_option.ts";
 import { isUnverified, signatureVersions } from "./options/receiver_options.ts";
+import { audienceOf, stateOf } from "./state.ts";
 
 const SECRET = secretOptions("secret", "one that the receiver has already, whsec_… (default: a new one)");
-
-function stateOf(webhook: Json): string {
-  if (!webhook.enabled) return `disabled (${webhook.disabled_reason})`;
-  if (isUnverified(webhook)) return "unverified";
-  return webhook.paused_at ? "paused" : webhook.throttled_until ? "throttled" : "enabled";
-}
-
-/** Whose events an endpoint of no tenant receives. Null for a tenant's. */
-const audienceOf = ({ tenant_id, partner_id }: Json): string | null =>
-  tenant_id ? null : partner_id ? `all customers of the partner ${partner_id}` : "all customers";
 
 /** An endpoint as labelled lines. */
 function describe(webhook: Json): string {
@@ -113,31 +105,7 @@ export const endpointCommands: Command[] = [
       );
     },
   },
-  {
-    name: "endpoints list",
-    kind: "api",
-    summary: "list endpoints",
-    options: { tenant: TENANT, limit: LIMIT },
-    examples: ["pylota-webhooks endpoints list --tenant customer_42"],
-    async run(line) {
-      const data = await openApi(line).list(collectionPath(line), {}, limitOf(line));
-      const named = data.some((hook) => hook.external_id);
-      const rows = data.map((hook) => [
-        hook.id,
-        stateOf(hook),
-        hook.consecutive_failures,
-        hook.events.join(),
-        shownUrl(hook),
-        ...named ? [hook.external_id ?? "-"] : [],
-      ]);
-      const head = ["ID", "STATE", "FAILURES", "EVENTS", "URL", ...named ? ["EXTERNAL ID"] : []];
-      const audience = data.length === 0 || line.json ? null : audienceOf(data[0]);
-      if (audience !== null) {
-        line.notice(`These receive the events of ${audience}. --tenant lists one customer's.`);
-      }
-      line.answer({ data }, table(rows, head));
-    },
-  },
+  listEndpointsCommand,
   {
     name: "endpoints show",
     kind: "api",
@@ -193,6 +161,24 @@ export const endpointCommands: Command[] = [
       const webhook = await openApi(line).call("PATCH", await endpointPath(line), body);
       printWarnings(line, webhook);
       line.answer(webhook, describe(webhook));
+    },
+  },
+  {
+    name: "endpoints delete",
+    kind: "api",
+    summary: "delete an endpoint, and drop what waits for it",
+    args: ["ENDPOINT"],
+    options: { ...IN_TENANT, yes: { about: "confirm: this cannot be undone" } },
+    examples: ["pylota-webhooks endpoints delete whk_01K… --yes"],
+    async run(line) {
+      if (!line.has("yes")) {
+        throw new CommandLineError(
+          '--yes is needed: the endpoint and its secret cannot be restored ("endpoints update --disable" can be undone)',
+        );
+      }
+      const path = await endpointPath(line), id = path.split("/").at(-1);
+      await openApi(line).call("DELETE", path);
+      line.answer({ id, deleted: true }, `${id} is deleted`);
     },
   },
   {

@@ -259,6 +259,8 @@ class _EndpointBacklog(TypedDict):
 
 
 class EndpointBacklog(_EndpointBacklog, total=False):
+    # Of those, the ones on which the transformation has failed. Absent when there is none.
+    waiting_for_code: int
     # They wait until then at least, because the receiver asked with `Retry-After`.
     throttled_until: str
     # They wait, and use no attempt, because of the service's DNS, network or egress proxy. Present if the instance that responds has met the fault in the last two minutes.
@@ -625,6 +627,100 @@ class EndpointList(TypedDict):
     next_cursor: Union[str, None]
 
 
+class _ListEndpointsForAllItem(TypedDict):
+    id: str
+    scope: Literal["tenant", "partner", "platform"]
+    tenant_id: Union[str, None]
+    partner_id: Union[str, None]
+    # Your own id of the endpoint.
+    external_id: Union[str, None]
+    # Its id in the Svix that it was imported from.
+    svix_id: Union[str, None]
+    # The `version` that Svix's API shows.
+    svix_version: int
+    metadata: Dict[str, str]
+    # A chat service's URL is a credential. For a key that may not change the endpoint it ends in `***`.
+    url: str
+    integration: Union[Literal["slack", "teams", "discord"], None]
+    # Without its credentials. Null: deliveries go to `url`.
+    destination: Union[EndpointDestinationSqs, EndpointDestinationSns, EndpointDestinationEventbridge, EndpointDestinationS3, None]
+    events: List[str]
+    identity_ids: Union[List[str], None]
+    channels: Union[List[str], None]
+    filter: Union[Dict[str, Any], None]
+    description: Union[str, None]
+    max_per_second: Union[float, None]
+    ordering: Union[Literal["owner"], None]
+    on_dead: Union[Literal["continue", "stop"], None]
+    # The endpoint's own retry schedule. Null: the service's.
+    retry_schedule: Union[List[int], None]
+    # The endpoint's own timeout. Null: the default.
+    timeout_seconds: Union[int, None]
+    # Statuses that count as delivered, like 2xx.
+    success_statuses: Union[List[int], None]
+    # Whether waiting retries are sent early when the endpoint succeeds again after an outage. They use up no scheduled attempt. Default: true.
+    catch_up: bool
+    # The effective backoff schedule: seconds from each failed attempt to the next.
+    effective_retry_schedule: List[int]
+    # The effective timeout.
+    effective_timeout_seconds: int
+    # The effective rate limit: its own, else its tenant's `policy.endpoint_max_per_second`. Null: none.
+    effective_max_per_second: Union[float, None]
+    # `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another.
+    body: Literal["envelope", "data"]
+    # Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another.
+    svix_headers: bool
+    # The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each change of the URL. The default is false, unless the tenant's policy has `require_verification`.
+    require_verification: bool
+    # Null without `require_verification`.
+    verification: Union[EndpointVerification, None]
+    # Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false.
+    delivery_control: bool
+    # Names only: every value is `***`.
+    headers: Dict[str, str]
+    signature_versions: List[Literal["v1", "v1a", "v2a"]]
+    # `whpk_…` verifies `v1a`, and with the endpoint's `id` `v2a`. Null without them.
+    public_key: Union[str, None]
+    legacy_signature: Union[EndpointLegacySignature, None]
+    # Without its secrets.
+    auth: Union[EndpointAuthBasic, EndpointAuthBearer, EndpointAuthOauth2, None]
+    # The key is never shown.
+    tls: Union[EndpointTls, None]
+    enabled: bool
+    disabled_reason: Union[Literal["manual", "gone", "failing", "requested"], None]
+    # When it was paused. Its deliveries wait, and none is lost.
+    paused_at: Union[str, None]
+    # Its receiver asked, with `Retry-After`, to get nothing until then. What waits uses no attempt.
+    throttled_until: Union[str, None]
+    consecutive_failures: int
+    last_success_at: Union[str, None]
+    last_failure_at: Union[str, None]
+    # When its incident began. Null: it is not degraded.
+    degraded_since: Union[str, None]
+    # Event types that keep failing while others succeed, each with its last response.
+    failing_types: List[EndpointFailingType]
+    # Set while a large share of its latest events fail their first attempt, whatever their type.
+    failing_share: Union[EndpointFailingShare, None]
+    previous_secret_expires_at: Union[str, None]
+    backlog: EndpointBacklog
+    created_at: str
+    updated_at: str
+
+
+class ListEndpointsForAllItem(_ListEndpointsForAllItem, total=False):
+    # Names that an earlier release stored and that are refused now. Absent when there is none.
+    headers_not_sent: List[str]
+    # Certificates of `tls` that have expired, or do within 30 days. Absent when there is none.
+    warnings: List[FieldWarning]
+    # Your own id of its tenant. Present in a list with `include_tenants`.
+    tenant_external_id: Union[str, None]
+
+
+class ListEndpointsForAllResult(TypedDict):
+    data: List[ListEndpointsForAllItem]
+    next_cursor: Union[str, None]
+
+
 class EndpointSecret(TypedDict):
     # `whsec_` and its bytes in base64.
     secret: str
@@ -634,6 +730,53 @@ class CustomHeaders(TypedDict):
     headers: Dict[str, str]
     # Headers such as `authorization` and `x-api-key`, whose values are never returned.
     sensitive: List[str]
+
+
+class StatusReportIncidentEndpoint(TypedDict):
+    id: str
+    name: str
+    tenant_id: Union[str, None]
+    # Your own id of the tenant.
+    tenant_external_id: Union[str, None]
+
+
+class StatusReportIncident(TypedDict):
+    # As on the dashboard, such as `failing`, `degraded` or `rejected`.
+    status: str
+    # What happens, in words for people.
+    summary: str
+    detail: str
+    # The receiver's last failed response.
+    http_status: Union[int, None]
+    # How many events are undelivered or were rejected.
+    events: int
+    since: Union[str, None]
+    next_retry_at: Union[str, None]
+    # The name of the outbox that has the incident.
+    outbox: Union[str, None]
+    # Empty for rejected events, and for an incident of the service or an outbox.
+    endpoints: List[StatusReportIncidentEndpoint]
+
+
+class StatusReportBacklog(TypedDict):
+    # Deliveries that wait for their first attempt.
+    pending: int
+    retrying: int
+    # Deliveries that a disabled endpoint missed, or that ran out of retries within the last day.
+    failed: int
+
+
+class StatusReport(TypedDict):
+    # `incident`: a person must act. `warning`: single events have failed or are being retried, an endpoint is recovering, or the report is not `complete`.
+    state: Literal["ok", "warning", "incident"]
+    # False: this instance runs with `--no-deliveries`.
+    delivering: bool
+    # The worst comes first.
+    incidents: List[StatusReportIncident]
+    backlog: StatusReportBacklog
+    # False: over 1,000 endpoints have undelivered events, or the key may not see an incident. Rejected events need `events:read`, and dead letters and outboxes need `platform:read`.
+    complete: bool
+    counted_at: str
 
 
 class ListAttemptsItem(TypedDict):

@@ -15,6 +15,9 @@ export const backlogShown = z.object({
     description: "Of those, the ones that are being sent or wait only for the endpoint's rate. The rest is " +
       "held, or waits for an earlier event of its owner.",
   }),
+  waiting_for_code: z.int().optional().meta({
+    description: "Of those, the ones on which the transformation has failed. Absent when there is none.",
+  }),
   oldest_waiting_at: instantShown.nullable().meta({ description: "When the oldest waiting event occurred." }),
   next_attempt_at: instantShown.nullable().meta({
     description:
@@ -62,6 +65,7 @@ export function showBacklog(
     waiting: backlog.waiting,
     in_backoff: backlog.in_backoff,
     due: backlog.due,
+    ...backlog.for_code !== undefined && { waiting_for_code: backlog.for_code },
     oldest_waiting_at: isoOrNull(backlog.oldest_waiting_at),
     next_attempt_at: isoOrNull(next),
     catching_up: isSent && backlog.catch_up !== null,

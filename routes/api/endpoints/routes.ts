@@ -1,22 +1,17 @@
 /** Endpoints: the rows of `/v1/webhooks` and `/v1/tenants/{tenant_id}/webhooks`. */
 import * as z from "zod";
-import type { EndpointId } from "../../../lib/ids.ts";
 import { tenantRef } from "../../../lib/json/id_schemas.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
 import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
-import { listEndpointIds } from "../../../actors/accounts/lists.ts";
 import { scopeOf } from "../../../actors/accounts/reach.ts";
 import {
   createEndpoint,
   deleteEndpoint,
   live,
-  readEndpoints,
-  readHealth,
   rotateSecret,
 } from "../../../actors/accounts/endpoints/endpoints.ts";
-import { endpointName, findEndpoint } from "../../../actors/accounts/endpoints/names.ts";
 import { createBody, updateBody } from "../../../actors/accounts/endpoints/settings/all.ts";
 import { ownSecret } from "../../../actors/accounts/endpoints/settings/credentials.ts";
 import { firstCodeOf } from "../../../actors/accounts/endpoints/settings/url.ts";
@@ -24,22 +19,15 @@ import { policyOfScope } from "../../../actors/accounts/tenants/scope_policy.ts"
 import { endpointCreated, endpointShown, type ShowDeps, showEndpoint, shown } from "./shown.ts";
 import { type WarningDeps, warnings, warningsOf } from "./warnings.ts";
 import { type ChangeDeps, changeEndpoint } from "./change.ts";
+import { allEndpointsQuery, endpointListed, endpointsPage, endpointsQuery } from "./list.ts";
 import { readBackRoutes, secretReadable } from "./read_back.ts";
-import { page, type PageContext } from "../../server/cursor.ts";
-import { listOf, listQuery } from "../../server/schemas.ts";
+import type { PageContext } from "../../server/cursor.ts";
+import { listOf } from "../../server/schemas.ts";
 import { scopeDenied } from "../../server/scope.ts";
 import { idOf, type Route, route } from "../../server/table.ts";
 import { verifyRoute } from "./verify.ts";
-import { readIncidents } from "../../../actors/delivery/incidents/read.ts";
 
 type Deps = ChangeDeps & ShowDeps & WarningDeps & PageContext["services"];
-
-const endpointsQuery = {
-  ...listQuery,
-  external_id: endpointName.optional().meta({
-    description: "Only the endpoint with this `external_id`, `svix_id` or id.",
-  }),
-};
 
 interface Create {
   body: z.output<typeof createBody>;
@@ -58,33 +46,6 @@ async function create(ctx: Create, scope: Scope) {
   const endpoint = showEndpoint(row, { services, key, health: null, backlog, policy });
   const warned = await warningsOf(ctx, row, firstCodeOf(body.transformation));
   return { body: { ...endpoint, secret, ...readable, ...warned } };
-}
-
-type List = PageContext & { services: Deps; key: KeyRow; query: { external_id?: string | undefined } };
-
-async function list(ctx: List, scope: Scope) {
-  const { services } = ctx, { kv } = services;
-  if (ctx.query.external_id !== undefined) {
-    const row = await findEndpoint(kv, scope, ctx.query.external_id);
-    return { body: { data: row === null ? [] : [await shown(services, row, ctx.key)], next_cursor: null } };
-  }
-  return {
-    body: await page<true>(ctx, {
-      list: listEndpointIds(services, scope),
-      show: async (rows) => {
-        const ids = rows.map(({ id }) => id as EndpointId);
-        const [found, health, backlog, policy] = await Promise.all([
-          readEndpoints(services, ids),
-          readHealth(kv, ids),
-          services.backlog.read(ids),
-          policyOfScope(kv, scope),
-        ]);
-        const incidents = await readIncidents(kv, found.filter((row) => row !== null));
-        const view = { services, key: ctx.key, backlog, policy, incidents };
-        return found.map((row, i) => row && showEndpoint(row, { ...view, health: health[i] ?? null }));
-      },
-    }),
-  };
 }
 
 const endpointRoutes: Route<Deps>[] = [
@@ -111,7 +72,7 @@ const endpointRoutes: Route<Deps>[] = [
     query: endpointsQuery,
     response: listOf(endpointShown),
     status: 200,
-    handler: (ctx) => list(ctx, { level: "tenant", tenant: ctx.tenant.id }),
+    handler: async (ctx) => ({ body: await endpointsPage(ctx, { level: "tenant", tenant: ctx.tenant.id }) }),
   }),
   route({
     method: "POST",
@@ -139,11 +100,12 @@ const endpointRoutes: Route<Deps>[] = [
     path: "/v1/webhooks",
     permission: "webhooks:read",
     scope: { by: "caller" },
-    summary: "List the endpoints of the calling key's own scope, newest first.",
-    query: endpointsQuery,
-    response: listOf(endpointShown),
+    summary:
+      "List the endpoints of the calling key's own scope, newest first. With `include_tenants=true` it lists your customers' endpoints too.",
+    query: allEndpointsQuery,
+    response: listOf(endpointListed),
     status: 200,
-    handler: (ctx) => list(ctx, scopeOf(ctx.key)),
+    handler: async (ctx) => ({ body: await endpointsPage(ctx, scopeOf(ctx.key)) }),
   }),
   route({
     method: "GET",

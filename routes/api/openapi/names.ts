@@ -43,6 +43,7 @@ const OPERATIONS: Readonly<Record<string, Partial<OperationNames>>> = {
   "webhooks.cancel": { id: "cancelDeliveries" },
   "webhooks.test": { result: "Attempt" },
   "webhooks.order": { id: "getEndpointOrder", result: "EndpointOrder" },
+  "webhooks.status": { id: "getStatus", result: "StatusReport" },
   "webhooks.skip": { id: "skipEvent" },
   "webhooks.history": { id: "listEndpointHistory", result: "AuditEventList" },
   "transformations.put": { request: "TransformationInput", result: "TransformationVersion" },

@@ -191,12 +191,13 @@ class AsyncWebhooks(_Group):
         limit: Optional[int] = None,
         cursor: Optional[inputs.Text] = None,
         external_id: Optional[inputs.Id] = None,
+        failing: Union[Literal["true", "false"], bool, None] = None,
     ) -> AsyncPages[types.Endpoint, types.EndpointList]:
         """List a tenant's endpoints, newest first."""
         return AsyncPages(
             self._call,
             ("v1", "tenants", tenant, "webhooks"),
-            query={"limit": limit, "cursor": cursor, "external_id": external_id},
+            query={"limit": limit, "cursor": cursor, "external_id": external_id, "failing": failing},
         )
 
     async def create_for_all(
@@ -216,12 +217,21 @@ class AsyncWebhooks(_Group):
         limit: Optional[int] = None,
         cursor: Optional[inputs.Text] = None,
         external_id: Optional[inputs.Id] = None,
-    ) -> AsyncPages[types.Endpoint, types.EndpointList]:
-        """List the endpoints of the calling key's own scope, newest first."""
+        failing: Union[Literal["true", "false"], bool, None] = None,
+        include_tenants: Union[Literal["true", "false"], bool, None] = None,
+    ) -> AsyncPages[types.ListEndpointsForAllItem, types.ListEndpointsForAllResult]:
+        """List the endpoints of the calling key's own scope, newest first. With `include_tenants=true` it
+        lists your customers' endpoints too."""
         return AsyncPages(
             self._call,
             ("v1", "webhooks"),
-            query={"limit": limit, "cursor": cursor, "external_id": external_id},
+            query={
+                "limit": limit,
+                "cursor": cursor,
+                "external_id": external_id,
+                "failing": failing,
+                "include_tenants": include_tenants,
+            },
         )
 
     async def get(self, webhook_id: inputs.Id) -> types.Endpoint:
@@ -272,6 +282,10 @@ class AsyncWebhooks(_Group):
     async def secret(self, webhook_id: inputs.Id) -> types.EndpointSecret:
         """Read the signing secret, if the tenant's policy has readable_secrets. Each read is audited."""
         return await self._call("GET", ("v1", "webhooks", webhook_id, "secret"))
+
+    async def status(self, *, tenant_id: Optional[inputs.Id] = None) -> types.StatusReport:
+        """Read the current incidents and the backlog of all endpoints that the key can access."""
+        return await self._call("GET", ("v1", "status"), query={"tenant_id": tenant_id})
 
     async def replay(
         self,

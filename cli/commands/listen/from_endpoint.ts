@@ -1,23 +1,20 @@
-/**
- * `pylota-webhooks listen`: a receiver on this machine. It verifies and prints what arrives, and may pass it on to an
- * application.
- */
+/** `listen --secret`: an endpoint delivers to this machine. Each request is verified, printed and forwarded. */
 import { Buffer } from "node:buffer";
-import { EVENT_TYPE_HEADER } from "../../lib/events/bare_body.ts";
-import { realNow } from "../../lib/runtime/ports.ts";
-import { DEADLINE_MS, MAX_BODY_BYTES } from "../../lib/limits.ts";
-import { verifySigned } from "../../lib/signing/verify.ts";
-import { type Command, CommandLineError, type Line, Refused } from "../command.ts";
-import { whyFetchFailed } from "../api.ts";
-import { inTime } from "../../lib/runtime/waits.ts";
-import { ENDPOINT_ID, SECRET, secretsOf } from "./verify.ts";
-import { onOneLine } from "../../clients/cli/text.js";
+import { EVENT_TYPE_HEADER } from "../../../lib/events/bare_body.ts";
+import { realNow } from "../../../lib/runtime/ports.ts";
+import { DEADLINE_MS, MAX_BODY_BYTES } from "../../../lib/limits.ts";
+import { verifySigned } from "../../../lib/signing/verify.ts";
+import { type Line, type Option, Refused } from "../../command.ts";
+import { whyFetchFailed } from "../../api.ts";
+import { inTime } from "../../../lib/runtime/waits.ts";
+import { ENDPOINT_ID, SECRET, secretsOf } from "../verify.ts";
+import { onOneLine } from "../../../clients/cli/text.js";
 import {
   CHALLENGE_HEADER,
   CHALLENGE_RESPONSE_HEADER,
   challengeResponse,
   parseChallengeKey,
-} from "../../lib/signing/challenge.ts";
+} from "../../../lib/signing/challenge.ts";
 
 /** Headers that are passed on to the application: those that belong to a delivery. */
 const FORWARDED = /^(webhook-.*|svix-.*|content-type|user-agent)$/;
@@ -30,64 +27,55 @@ interface Answered {
   control?: string | null;
 }
 
-export const listenCommand: Command = {
-  name: "listen",
-  kind: "local",
-  summary: "receive deliveries on 127.0.0.1, verify and print them, hand them on",
-  options: {
-    secret: SECRET,
-    "endpoint-id": ENDPOINT_ID,
-    port: { value: "PORT", about: `where to listen, 0 for any free one (default ${PORT})` },
-    forward: {
-      value: "URL",
-      about: "forward verified requests to this application, and return its response",
-    },
-    status: { value: "N", about: "the response status without --forward (default 204)" },
-    count: { value: "N", about: "stop after this many requests" },
+export const FROM_ENDPOINT_OPTIONS: Record<string, Option> = {
+  secret: {
+    ...SECRET,
+    about: "take an endpoint's real deliveries instead, and verify them: whsec_…, whpk_… or @FILE",
   },
-  examples: [
-    "pylota-webhooks listen --secret whsec_…",
-    "pylota-webhooks listen --secret @secret.txt --forward http://127.0.0.1:3000/hook --json",
-    "PM_ALLOWED_TARGETS=127.0.0.1:9000 pylota-webhooks serve   # lets a development service deliver here",
-  ],
-  async run(line) {
-    const secrets = await secretsOf(line);
-    const forward = line.text("forward");
-    if (forward !== undefined && !/^https?:\/\//.test(URL.parse(forward)?.href ?? "")) {
-      throw new CommandLineError("--forward must be an http or https URL");
-    }
-    const status = line.whole("status", 200, 599) ?? 204;
-    let left = line.whole("count", 1, 1_000_000) ?? Infinity;
-    const port = line.whole("port", 0, 65_535) ?? PORT;
-    const done = Promise.withResolvers<void>();
-    const { host } = line;
-    host.process.onStopSignal(done.resolve);
-    const server = await host.serve({
-      host: "127.0.0.1",
-      port,
-      proxies: [],
-      timers: host.timers,
-      clock: host.clock,
-      async answer(request) {
-        const answer = await receive(request, secrets, forward, status, line);
-        if (--left <= 0) done.resolve();
-        return answer;
-      },
-      refuse: (status) => new Response(null, { status }),
-      failed: (error) => console.error(onOneLine(`a request failed: ${(error as Error).message}`)),
-    }).catch((error: Error) => {
-      throw new Refused(
-        "port",
-        `Cannot listen on 127.0.0.1:${port}: ${error.message}.`,
-        "Choose another --port.",
-      );
-    });
-    console.error(`listening on http://127.0.0.1:${server.port}; Ctrl-C stops it`);
-    await done.promise;
-    await inTime(server.close(), DEADLINE_MS, undefined, host.timers);
-    server.end();
+  "endpoint-id": {
+    ...ENDPOINT_ID,
+    about: "with --secret: whk_…, with which a public key checks v2a instead of v1a",
   },
+  port: {
+    value: "PORT",
+    about: `with --secret: the port of the endpoint's URL, 0 for any free one (default ${PORT})`,
+  },
+  status: { value: "N", about: "with --secret: the response status without TARGET (default 204)" },
 };
+
+/** @param left how many requests end the command */
+export async function listenToEndpoint(line: Line, forward: string | undefined, left: number): Promise<void> {
+  const secrets = await secretsOf(line);
+  const status = line.whole("status", 200, 599) ?? 204;
+  const port = line.whole("port", 0, 65_535) ?? PORT;
+  const done = Promise.withResolvers<void>();
+  const { host } = line;
+  host.process.onStopSignal(done.resolve);
+  const server = await host.serve({
+    host: "127.0.0.1",
+    port,
+    proxies: [],
+    timers: host.timers,
+    clock: host.clock,
+    async answer(request) {
+      const answer = await receive(request, secrets, forward, status, line);
+      if (--left <= 0) done.resolve();
+      return answer;
+    },
+    refuse: (status) => new Response(null, { status }),
+    failed: (error) => console.error(onOneLine(`a request failed: ${(error as Error).message}`)),
+  }).catch((error: Error) => {
+    throw new Refused(
+      "port",
+      `Cannot listen on 127.0.0.1:${port}: ${error.message}.`,
+      "Choose another --port.",
+    );
+  });
+  console.error(`listening on http://127.0.0.1:${server.port}; Ctrl-C stops it`);
+  await done.promise;
+  await inTime(server.close(), DEADLINE_MS, undefined, host.timers);
+  server.end();
+}
 
 async function receive(
   request: Request,

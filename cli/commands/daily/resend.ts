@@ -1,0 +1,124 @@
+/** `resend`: one event, or an endpoint's undelivered events. As for the console, the service picks the mechanism. */
+import {
+  isUndelivered,
+  LOSSES,
+  REPLAYED,
+  type StatusSelector,
+} from "../../../actors/delivery/resend/selection.ts";
+import { parseId } from "../../../lib/ids.ts";
+import type { Traced } from "../../../routes/api/events/trace.ts";
+import { isoOf, type Json, openApi, segment } from "../../api.ts";
+import { type Command, CommandLineError, type Line, Refused } from "../../command.ts";
+import { endpointPath, IN_TENANT } from "../webhooks/common.ts";
+
+export const resendCommand: Command = {
+  name: "resend",
+  kind: "api",
+  summary: "resend an event where it is undelivered, or an endpoint's undelivered events",
+  args: ["[EVENT_ID]"],
+  options: {
+    endpoint: { value: "ENDPOINT", about: "to this endpoint; with EVENT_ID, even if it was delivered" },
+    ...IN_TENANT,
+    since: { value: "TIME", about: "events from this time on, or this age (2h)" },
+    until: { value: "TIME", about: "events before this time" },
+    types: { value: "A,B", about: "only these event types, such as order.*" },
+    status: {
+      value: "STATUS",
+      about: "which events (default undelivered)",
+      choices: [...Object.keys(LOSSES), ...REPLAYED],
+    },
+    "dry-run": { about: "only count, and send nothing" },
+  },
+  examples: [
+    "pylota-webhooks resend evt_01K…",
+    "pylota-webhooks resend --endpoint whk_01K… --since 2h --dry-run",
+    "pylota-webhooks resend --endpoint billing --tenant customer_42",
+  ],
+  async run(line) {
+    const [event] = line.args, endpoint = line.text("endpoint");
+    if (event !== undefined && parseId("endpoint", event) !== null) {
+      throw new CommandLineError(`EVENT_ID is the id of an endpoint; write --endpoint ${event}`);
+    }
+    const body = {
+      event_ids: event === undefined ? undefined : [event],
+      since: isoOf(line.time("since")),
+      until: isoOf(line.time("until")),
+      types: line.list("types"),
+      status: line.text("status"),
+      dry_run: line.has("dry-run"),
+    };
+    let data: Json[];
+    if (endpoint !== undefined) data = [await resendTo(line, await endpointPath(line, endpoint), body)];
+    else if (event === undefined) throw new CommandLineError("give EVENT_ID, --endpoint, or both");
+    else if (line.text("tenant") !== undefined) throw new CommandLineError("--tenant needs --endpoint");
+    else data = await resendEvent(line, event, body);
+    const count = data.reduce((sum, one) => sum + one.count, 0), hasErrors = data.some(({ error }) => error);
+    if (event !== undefined && count === 0 && !hasErrors) {
+      throw nothingToResend(
+        event,
+        "it does not match the endpoint or the options, it is too old, or its payload is erased",
+        `See why: pylota-webhooks events trace ${event}`,
+      );
+    }
+    const { dry_run } = body;
+    line.answer(
+      { count, dry_run, data },
+      data.map((one) => `${one.webhook_id}: ${describe(one, dry_run)}`).join("\n"),
+    );
+    return hasErrors ? 1 : 0;
+  },
+};
+
+const nothingToResend = (event: string, why: string, fix: string): Refused =>
+  new Refused("nothing_to_resend", `Cannot resend ${event}: ${why}.`, fix);
+
+async function resendTo(line: Line, path: string, body: object): Promise<Json> {
+  const result = await openApi(line).call("POST", `${path}/resend`, body);
+  line.warn(result.warnings);
+  return { webhook_id: path.split("/").at(-1), ...result };
+}
+
+/** One result for each endpoint. An endpoint that refuses, such as a disabled one, does not stop the others. */
+async function resendEvent(line: Line, id: string, body: object): Promise<Json[]> {
+  const status = (line.text("status") ?? "undelivered") as StatusSelector;
+  const { event, endpoints }: Traced = await openApi(line).call("GET", `/v1/events/${segment(id)}/trace`);
+  const matched = endpoints.filter((one) => one.matched && one.rule !== "deleted");
+  if (matched.length === 0) {
+    throw nothingToResend(id, "no endpoint receives it", `See why: pylota-webhooks events trace ${event.id}`);
+  }
+  const targets = matched.filter(({ state }) => state !== "succeeded" || !isUndelivered(status));
+  if (targets.length === 0) {
+    throw nothingToResend(
+      id,
+      "every endpoint has received it",
+      "To send it again, add --status all or --endpoint ID.",
+    );
+  }
+  const results: Json[] = [];
+  for (const { webhook_id } of targets) {
+    try {
+      results.push(
+        await resendTo(line, `/v1/webhooks/${webhook_id}`, { ...body, status, event_ids: [event.id] }),
+      );
+    } catch (error) {
+      if (!(error instanceof Refused) || targets.length === 1) throw error;
+      results.push({
+        webhook_id,
+        count: 0,
+        error: { code: error.code, message: error.message, fix: error.fix },
+      });
+    }
+  }
+  return results;
+}
+
+function describe({ error, count, by_status, exact, held }: Json, isDryRun: boolean): string {
+  if (error) return `${error.message} ${error.fix}`;
+  if (count === 0 && exact) return "nothing to resend";
+  const parts = Object.entries<number>(by_status).flatMap(([status, n]) => n > 0 ? `${n} ${status}` : []);
+  const events = `${exact ? "" : "at least "}${count} ${count === 1 ? "event" : "events"}`;
+  return `${isDryRun ? "would resend" : "resending"} ${events}${
+    parts.length > 0 ? ` (${parts.join(", ")})` : ""
+  }` +
+    (held ? ". Nothing is sent while the endpoint is paused or its partner is suspended." : "");
+}

@@ -1,0 +1,86 @@
+/** `send`: sends one event. Its data goes out as it was written, so numbers keep their digits (O3). */
+import { existsSync, fstatSync } from "node:fs";
+import { jsonProblem } from "../../../lib/json/diagnose.ts";
+import type { Traced } from "../../../routes/api/events/trace.ts";
+import { nullIfRefused, openApi } from "../../api.ts";
+import { type Command, CommandLineError, type Line, Refused } from "../../command.ts";
+import { fileName, readText, STDIN } from "../../files/read_file.ts";
+
+export const sendCommand: Command = {
+  name: "send",
+  kind: "api",
+  summary: "send an event; DATA is JSON, @FILE, or - for standard input",
+  args: ["TENANT", "TYPE", "[DATA]"],
+  options: {
+    file: { value: "FILE", about: "read DATA from this file (default DATA: {})" },
+    id: { value: "ID", about: "your own id of the event; the same id and owner are not sent twice" },
+    owner: { value: "OWNER", about: "what the event happened to, such as an order; its events are numbered" },
+    channels: { value: "A,B", about: "the event's channels" },
+  },
+  examples: [
+    `pylota-webhooks send customer_42 order.paid '{"order_id":"1001"}'`,
+    "pylota-webhooks send customer_42 order.paid --file order.json --id paid-1001 --owner order-1001",
+  ],
+  async run(line) {
+    const [tenant, type] = line.args, data = await readData(line), api = openApi(line);
+    const fields = {
+      tenant,
+      type,
+      event_id: line.text("id"),
+      owner: line.text("owner"),
+      channels: line.list("channels"),
+    };
+    const sent = await api.call(
+      "POST",
+      "/v1/events",
+      `${JSON.stringify(fields).slice(0, -1)},"data":${data}}`,
+    );
+    const { id } = sent.event;
+    if (sent.duplicate) return line.answer(sent, `${id} has this --id already, so nothing was sent`);
+    line.answer(sent, `${id} accepted: ${type} for ${tenant}`);
+    if (line.json) return;
+    // A mistyped tenant is created, and has no endpoint.
+    const trace: Traced | null = await api.call("GET", `/v1/events/${id}/trace`).catch(nullIfRefused);
+    if (trace?.endpoints.some(({ matched, scope }) => matched && scope === "tenant") === false) {
+      line.notice(
+        `warning: no endpoint of ${tenant} receives it. See why: pylota-webhooks events trace ${id}`,
+      );
+    }
+  },
+};
+
+/** The text of exactly one JSON value. @throws CommandLineError, Refused */
+async function readData(line: Line): Promise<string> {
+  const given = line.args[2], file = line.text("file");
+  if (file !== undefined) {
+    if (given !== undefined) throw new CommandLineError("give DATA or --file, not both");
+    return await readJsonFile(file);
+  }
+  if (given === undefined) {
+    // Reading unasked could hang, or take the input of a shell loop. Ignoring the input would send an empty event.
+    if (hasPipedInput()) throw new CommandLineError("give DATA: - reads standard input, and '{}' is no data");
+    return "{}";
+  }
+  if (given === STDIN || given.startsWith("@")) return await readJsonFile(given.replace(/^@/, ""));
+  const text = given.trim(), problem = jsonProblem(text);
+  if (problem === null) return text;
+  if (existsSync(given)) {
+    throw new CommandLineError(`DATA names a file. To send its content, write --file ${given}`);
+  }
+  throw new CommandLineError(`DATA ${problem.message}. If your shell removes quotes, use --file`);
+}
+
+function hasPipedInput(): boolean {
+  const input = fstatSync(0);
+  return input.isFIFO() || input.isFile() && input.size > 0;
+}
+
+async function readJsonFile(path: string): Promise<string> {
+  const text = await readText(path), problem = text.trim() === "" ? "is empty" : jsonProblem(text)?.message;
+  if (problem === undefined) return text;
+  throw new Refused(
+    "invalid_json",
+    `Cannot read ${fileName(path)}: it ${problem}.`,
+    "Give the event's data as one JSON value.",
+  );
+}

@@ -1,0 +1,85 @@
+/** `endpoints list`, across tenants, and the list of one scope that scripts call by its former name. */
+import { type Json, nullIfRefused, openApi } from "../../api.ts";
+import { type Command, CommandLineError, table } from "../../command.ts";
+import { collectionPath, LIMIT, limitOf, TENANT } from "./common.ts";
+import { shownUrl } from "./options/chat_options.ts";
+import { audienceOf, stateOf } from "./state.ts";
+
+type Column = [head: string, cell: (endpoint: Json) => unknown];
+
+const TENANT_COLUMN: Column = [
+  "TENANT",
+  (one) => one.tenant_external_id ?? one.tenant_id ?? `(${audienceOf(one)})`,
+];
+const ALL_TENANTS_HINT = "To list the endpoints of all tenants, run: pylota-webhooks endpoints list";
+
+function healthOf(endpoint: Json): string {
+  const state = stateOf(endpoint);
+  if (state !== "enabled") return state;
+  if (endpoint.degraded_since) return "degraded";
+  return endpoint.consecutive_failures > 0 || endpoint.backlog.waiting_for_code > 0 ? "failing" : state;
+}
+
+/** @param leading the columns after the id */
+function endpointTable(endpoints: readonly Json[], leading: readonly Column[]): string {
+  const columns: Column[] = [
+    ["ID", ({ id }) => id],
+    ...leading,
+    ["FAILURES", (one) => one.consecutive_failures],
+    ["EVENTS", ({ events }) => events.join()],
+    ["URL", shownUrl],
+  ];
+  if (endpoints.some((one) => one.external_id)) columns.push(["EXTERNAL ID", (one) => one.external_id]);
+  return table(endpoints.map((one) => columns.map(([, cell]) => cell(one))), columns.map(([head]) => head));
+}
+
+export const listEndpointsCommand: Command = {
+  name: "endpoints list",
+  kind: "api",
+  summary: "list the endpoints of all tenants, or only those that fail",
+  options: {
+    tenant: { ...TENANT, about: "only this tenant's, by your id or ten_…" },
+    own: { about: "only those of your key's own scope, without its tenants'" },
+    failing: {
+      about: "only those whose last attempt failed, that are degraded, or that the service disabled",
+    },
+    limit: { ...LIMIT, about: "at most this many, newest first (default: all)" },
+  },
+  examples: [
+    "pylota-webhooks endpoints list --failing",
+    "pylota-webhooks endpoints list --tenant customer_42",
+  ],
+  async run(line) {
+    const hasTenant = line.text("tenant") !== undefined, onlyFailing = line.has("failing");
+    if (hasTenant && line.has("own")) throw new CommandLineError("give --tenant or --own, not both");
+    const isWide = !hasTenant && !line.has("own");
+    const query = { ...isWide && { include_tenants: "true" }, ...onlyFailing && { failing: "true" } };
+    const limit = line.text("limit") === undefined ? Infinity : limitOf(line);
+    const data = await openApi(line).list(collectionPath(line), query, limit);
+    const columns: Column[] = [["STATE", healthOf], ["WAITING", ({ backlog }) => backlog.waiting]];
+    const text = endpointTable(data, hasTenant ? columns : [TENANT_COLUMN, ...columns]);
+    line.answer({ data }, onlyFailing && data.length === 0 ? "No endpoint is failing." : text);
+  },
+};
+
+/** It keeps its scope and columns, so a script that changes each listed endpoint never gets a customer's. */
+export const formerListCommand: Command = {
+  name: "webhooks list",
+  kind: "api",
+  summary: 'list the endpoints of one scope; "endpoints list" lists those of all tenants, and has --failing',
+  options: { tenant: TENANT, limit: LIMIT },
+  examples: listEndpointsCommand.examples,
+  async run(line) {
+    const api = openApi(line), data = await api.list(collectionPath(line), {}, limitOf(line));
+    const text = endpointTable(data, [["STATE", stateOf]]);
+    if (line.json || line.text("tenant") !== undefined) return line.answer({ data }, text);
+    if (data.length > 0) {
+      const audience = audienceOf(data[0]);
+      if (audience !== null) line.notice(`These receive the events of ${audience}. ${ALL_TENANTS_HINT}`);
+      return line.answer({ data }, text);
+    }
+    const all = await api.call("GET", "/v1/webhooks?include_tenants=true&limit=1").catch(nullIfRefused);
+    const mayHaveMore = all !== null && (all.data.length > 0 || all.next_cursor !== null);
+    line.answer({ data }, mayHaveMore ? `none in your key's own scope. ${ALL_TENANTS_HINT}` : text);
+  },
+};
