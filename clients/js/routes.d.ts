@@ -7,7 +7,9 @@ export interface Routes {
     create(body: TenantCreate, options?: CallOptions): Promise<Tenant>;
     /** List the tenants that the key can access, newest first. */
     list(query?: {
+      /** The page size. Default: 25. */
       limit?: number;
+      /** The `next_cursor` of the previous page. */
       cursor?: string;
     }): Pages<Tenant>;
     /** Read a tenant. */
@@ -26,7 +28,9 @@ export interface Routes {
     create(body: PartnerCreate, options?: CallOptions): Promise<Partner>;
     /** List partners, newest first. */
     list(query?: {
+      /** The page size. Default: 25. */
       limit?: number;
+      /** The `next_cursor` of the previous page. */
       cursor?: string;
     }): Pages<Partner>;
     /** Read a partner. */
@@ -39,7 +43,9 @@ export interface Routes {
     create(body: KeyCreate, options?: CallOptions): Promise<KeyCreateAnswer>;
     /** List the API keys of the calling key's scope, or of a tenant or partner that it can access. */
     list(query?: {
+      /** The page size. Default: 25. */
       limit?: number;
+      /** The `next_cursor` of the previous page. */
       cursor?: string;
       /** The tenant's id (`ten_…`), or your own id of it. */
       tenant_id?: Id;
@@ -57,7 +63,9 @@ export interface Routes {
   readonly signIns: {
     /** List the people who recently signed in to the console, and the platform keys that are signed in. */
     list(query?: {
+      /** The page size. Default: 25. */
       limit?: number;
+      /** The `next_cursor` of the previous page. */
       cursor?: string;
     }): Pages<SignIn>;
     /** End all console sessions of a person or a platform key. A person's portal links end, too. */
@@ -68,7 +76,9 @@ export interface Routes {
     create(tenant: Id, body: WebhookCreate, options?: CallOptions): Promise<WebhookCreateAnswer>;
     /** List a tenant's endpoints, newest first. */
     list(tenant: Id, query?: {
+      /** The page size. Default: 25. */
       limit?: number;
+      /** The `next_cursor` of the previous page. */
       cursor?: string;
       /** Only the endpoint with this `external_id`, `svix_id` or id. */
       external_id?: Id;
@@ -79,7 +89,9 @@ export interface Routes {
     createForAll(body: WebhookCreate, options?: CallOptions): Promise<WebhookCreateAnswer>;
     /** List the endpoints of the calling key's own scope, newest first. With `include_tenants=true` it lists your customers' endpoints too. */
     listForAll(query?: {
+      /** The page size. Default: 25. */
       limit?: number;
+      /** The `next_cursor` of the previous page. */
       cursor?: string;
       /** Only the endpoint with this `external_id`, `svix_id` or id. */
       external_id?: Id;
@@ -125,7 +137,9 @@ export interface Routes {
     skip(webhookId: Id, body: WebhookSkip, options?: CallOptions): Promise<WebhookSkipAnswer>;
     /** List the audit log of one endpoint, without saves that changed nothing. The names of its actors need audit:read. */
     history(webhookId: Id, query?: {
+      /** The page size. Default: 25. */
       limit?: number;
+      /** The `next_cursor` of the previous page. */
       cursor?: string;
     }): Pages<WebhookHistoryItem>;
   };
@@ -136,8 +150,11 @@ export interface Routes {
   readonly deliveries: {
     /** List an endpoint's attempts, newest first, also after it was deleted. */
     list(webhookId: Id, query?: {
+      /** The page size. Default: 25. */
       limit?: number;
+      /** The `next_cursor` of the previous page. */
       cursor?: string;
+      /** Only attempts with this status. `dead`: the attempt failed, and no retry was left. */
       status?: "succeeded" | "failed" | "dead" | "skipped";
       event_type?: string;
       event_id?: Id;
@@ -156,7 +173,9 @@ export interface Routes {
     create(webhookId: Id, body?: RecoveryCreate, options?: CallOptions): Promise<RecoveryCreateAnswer>;
     /** List an endpoint's recoveries, newest first. */
     list(webhookId: Id, query?: {
+      /** The page size. Default: 25. */
       limit?: number;
+      /** The `next_cursor` of the previous page. */
       cursor?: string;
     }): Pages<Recovery>;
     /** Read a recovery's progress. */
@@ -183,7 +202,9 @@ export interface Routes {
     create(body: EventCreate, options?: CallOptions): Promise<EventCreateAnswer>;
     /** Search events by owner, id, tenant, type or payload text, or list the newest, with their delivery status. */
     search(query?: {
+      /** The page size. Default: 25. */
       limit?: number;
+      /** The `next_cursor` of the previous page. */
       cursor?: string;
       /** An owner, an event's id (ours or your own), a tenant's id or slug, an event type, or words in the payload. */
       q?: string;
@@ -219,7 +240,9 @@ export interface Routes {
     get(eventId: Id): Promise<Event>;
     /** List a tenant's events, newest first. An identity-level key sees its identity's alone. With `q` or `delivery_status` it searches and responds as `GET /v1/events` does. */
     list(tenant: Id, query?: {
+      /** The page size. Default: 25. */
       limit?: number;
+      /** The `next_cursor` of the previous page. */
       cursor?: string;
       /** An owner, an event's id (ours or your own), a tenant's id or slug, an event type, or words in the payload. */
       q?: string;
@@ -270,7 +293,9 @@ export interface Routes {
   readonly rejectedEvents: {
     /** List the events that were rejected in the last 7 days, with the reason and without their payloads. */
     list(query?: {
+      /** The page size. Default: 25. */
       limit?: number;
+      /** The `next_cursor` of the previous page. */
       cursor?: string;
       /** The tenant's id (`ten_…`), or your own id of it. */
       tenant_id?: Id;
@@ -310,7 +335,9 @@ export interface Routes {
     get(name: Id): Promise<EventType>;
     /** List the event types that the calling key's scope sees, by name in descending order. */
     list(query?: {
+      /** The page size. Default: 25. */
       limit?: number;
+      /** The `next_cursor` of the previous page. */
       cursor?: string;
       /** Also list archived types. */
       include_archived?: "true" | "false" | boolean;
@@ -325,7 +352,9 @@ export interface Routes {
     getForTenant(tenant: Id, name: Id): Promise<EventType>;
     /** List the tenant's own event types, by name in descending order. */
     listForTenant(tenant: Id, query?: {
+      /** The page size. Default: 25. */
       limit?: number;
+      /** The `next_cursor` of the previous page. */
       cursor?: string;
       /** Also list archived types. */
       include_archived?: "true" | "false" | boolean;
@@ -338,7 +367,9 @@ export interface Routes {
     delete(name: Id): Promise<void>;
     /** List the outboxes in applications' databases, with what waits and what was refused. */
     list(query?: {
+      /** The page size. Default: 25. */
       limit?: number;
+      /** The `next_cursor` of the previous page. */
       cursor?: string;
     }): Pages<OutboxListItem>;
   };
@@ -349,11 +380,14 @@ export interface Routes {
   readonly auditEvents: {
     /** List the audit log of the calling key's scope, or of a tenant or partner that it can access. */
     list(query?: {
+      /** The page size. Default: 25. */
       limit?: number;
+      /** The `next_cursor` of the previous page. */
       cursor?: string;
       /** The tenant's id (`ten_…`), or your own id of it. */
       tenant_id?: Id;
       partner_id?: string;
+      /** Only this action, such as `key.created`. */
       action?: string;
       /** From this time on. A date alone means 00:00 UTC. */
       since?: string | Date;
@@ -409,7 +443,9 @@ export interface Routes {
   readonly deadLetters: {
     /** List the dead-letter queue: jobs that kept failing inside the service, newest first. */
     list(query?: {
+      /** The page size. Default: 25. */
       limit?: number;
+      /** The `next_cursor` of the previous page. */
       cursor?: string;
     }): Pages<DeadLetter>;
     /** Redrive a dead letter: queue its job again. */
@@ -422,14 +458,18 @@ export interface Routes {
       put(tenant: Id, userId: Id, body: NotificationPreferencePut): Promise<NotificationPreference>;
       /** List notification preferences, newest users first. */
       list(tenant: Id, query?: {
+        /** The page size. Default: 25. */
         limit?: number;
+        /** The `next_cursor` of the previous page. */
         cursor?: string;
       }): Pages<NotificationPreference>;
     };
     readonly notifications: {
       /** List the notifications of new mail as they would be sent, newest first, for 30 days. */
       list(tenant: Id, query?: {
+        /** The page size. Default: 25. */
         limit?: number;
+        /** The `next_cursor` of the previous page. */
         cursor?: string;
       }): Pages<Notification>;
     };
@@ -438,7 +478,9 @@ export interface Routes {
       create(tenant: Id, body: IdentityCreate, options?: CallOptions): Promise<IdentityCreateAnswer>;
       /** List a tenant's identities, newest first. */
       list(tenant: Id, query?: {
+        /** The page size. Default: 25. */
         limit?: number;
+        /** The `next_cursor` of the previous page. */
         cursor?: string;
       }): Pages<IdentityListItem>;
       /** Read an identity with its addresses. */
@@ -473,7 +515,9 @@ export interface Routes {
       create(identityId: Id, body: MessageCreate, options?: CallOptions): Promise<MessageCreateAnswer>;
       /** List an identity's messages, newest first. */
       list(identityId: Id, query?: {
+        /** The page size. Default: 25. */
         limit?: number;
+        /** The `next_cursor` of the previous page. */
         cursor?: string;
       }): Pages<MessageListItem>;
       /** Read a message. A quarantined one shows no text. */
@@ -511,7 +555,9 @@ export interface Routes {
       create(tenant: Id, body: DomainCreate, options?: CallOptions): Promise<DomainCreateAnswer>;
       /** List a tenant's domains, newest first, removed ones included. */
       list(tenant: Id, query?: {
+        /** The page size. Default: 25. */
         limit?: number;
+        /** The `next_cursor` of the previous page. */
         cursor?: string;
       }): Pages<Domain>;
       /** Read a domain. */
@@ -536,7 +582,9 @@ export interface Routes {
       get(exportId: Id): Promise<Export>;
       /** Read an export: the envelopes, newest first. What was erased since is not among them. */
       listEvents(exportId: Id, query?: {
+        /** The page size. Default: 25. */
         limit?: number;
+        /** The `next_cursor` of the previous page. */
         cursor?: string;
       }): Pages<unknown>;
     };
@@ -548,6 +596,7 @@ export type Tenant = {
   /** Your own id of the tenant. */
   external_id: string | null;
   partner_id: string | null;
+  /** A short name of 1 to 63 lower-case letters, digits or inner hyphens. It is not an id. */
   slug: string;
   name: string;
   /** Its id in the Svix that it was imported from. */
@@ -1239,6 +1288,7 @@ export type PortalOption = {
 };
 
 export type TenantCreate = {
+  /** A short name of 1 to 63 lower-case letters, digits or inner hyphens. It is not an id. */
   slug: string;
   name: string;
   /** Your own id of the tenant. It works wherever the tenant's id does, and `/v1` never changes it. A new one must not start or end with white space, nor hold an invisible character. */
@@ -1253,8 +1303,10 @@ export type TenantCreate = {
   separate?: boolean;
   metadata?: Record<string, string> | null;
   policy?: {
+    /** Where the text of a message is cut in mail events. Default: 16384. */
     webhook_text_bytes?: number;
     retention?: {
+      /** How many days the tenant's events are retained. */
       events_days?: number;
     };
     /** A rate limit for its events. 0: no limit. Null: the service's default. */
@@ -1349,11 +1401,13 @@ export type KeyCreateAnswer = {
 
 export type KeyCreate = {
   name: string;
+  /** Whose data the key can access. */
   level: "platform" | "partner" | "tenant" | "identity";
   partner_id?: string;
   /** The tenant's id (`ten_…`), or your own id of it. */
   tenant_id?: string;
   identity_id?: string;
+  /** What the key may do. Required, unless `role` is given. */
   permissions?: Array<
     | "webhooks:read"
     | "webhooks:operate"
@@ -1374,6 +1428,7 @@ export type KeyCreate = {
   >;
   /** Instead of `permissions`. Not for the level `identity`. */
   role?: "viewer" | "support" | "admin";
+  /** When the key stops working. */
   expires_at?: string | null;
 };
 
@@ -1703,6 +1758,7 @@ export type WebhookCreate = {
   enabled?: boolean;
   /** The `version` that Svix's API shows. It has no effect. */
   svix_version?: number;
+  /** Limits the endpoint to the events of these mailboxes. */
   identity_ids?: Array<string> | null;
   /** Only events with one of these channels are sent. Null: events with any channel or none. */
   channels?: Array<string> | null;
@@ -1731,7 +1787,9 @@ export type WebhookCreate = {
   require_verification?: boolean;
   /** Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false. */
   delivery_control?: boolean;
+  /** Custom headers for every request, by name. They replace all stored ones. Their values are encrypted. */
   headers?: Record<string, string> | null;
+  /** `v1` (HMAC) is required and the default. `v2a` and `v1a` add an Ed25519 signature. */
   signature_versions?: Array<"v1" | "v1a" | "v2a">;
   /** A second signature, in your previous system's format, until all receivers verify `webhook-signature`. */
   legacy_signature?: {
@@ -2223,6 +2281,7 @@ export type PortalLink = {
 export type PortalLinkCreate = {
   /** `operate` resends, tests and pauses, but changes no setting. */
   mode: "read" | "operate" | "manage";
+  /** How long the link can be opened. */
   expires_in_minutes?: number;
   /** Your user who opens the link, for the audit log: an id, an e-mail address, or an object. */
   actor?: string | number | {
@@ -2262,8 +2321,10 @@ export type TenantPut = {
   separate?: boolean;
   metadata?: Record<string, string> | null;
   policy?: {
+    /** Where the text of a message is cut in mail events. Default: 16384. */
     webhook_text_bytes?: number;
     retention?: {
+      /** How many days the tenant's events are retained. */
       events_days?: number;
     };
     /** A rate limit for its events. 0: no limit. Null: the service's default. */
@@ -2301,6 +2362,7 @@ export type TenantPutAnswer = {
   /** Your own id of the tenant. */
   external_id: string | null;
   partner_id: string | null;
+  /** A short name of 1 to 63 lower-case letters, digits or inner hyphens. It is not an id. */
   slug: string;
   name: string;
   /** Its id in the Svix that it was imported from. */
@@ -2361,8 +2423,10 @@ export type TenantUpdate = {
   separate?: boolean;
   metadata?: Record<string, string> | null;
   policy?: {
+    /** Where the text of a message is cut in mail events. Default: 16384. */
     webhook_text_bytes?: number;
     retention?: {
+      /** How many days the tenant's events are retained. */
       events_days?: number;
     };
     /** A rate limit for its events. 0: no limit. Null: the service's default. */
@@ -2410,6 +2474,7 @@ export type PartnerUpdate = {
 };
 
 export type KeyRotate = {
+  /** How long the old key stays valid. */
   overlap_hours?: number;
 };
 
@@ -2752,6 +2817,7 @@ export type WebhookUpdate = {
   metadata?: Record<string, string> | null;
   /** The `version` that Svix's API shows. It has no effect. */
   svix_version?: number;
+  /** Limits the endpoint to the events of these mailboxes. */
   identity_ids?: Array<string> | null;
   /** Only events with one of these channels are sent. Null: events with any channel or none. */
   channels?: Array<string> | null;
@@ -2783,9 +2849,11 @@ export type WebhookUpdate = {
   enabled?: boolean;
   /** A paused endpoint gets nothing, loses nothing and uses up no attempts. `false` also ends the wait that its receiver asked for (`throttled_until`). */
   paused?: boolean;
+  /** Custom headers for every request, by name. They replace all stored ones. Their values are encrypted. */
   headers?: Record<string, string> | null;
   /** Sets these headers, or removes those that are null. The others stay. */
   header_changes?: Record<string, string | null>;
+  /** `v1` (HMAC) is required and the default. `v2a` and `v1a` add an Ed25519 signature. */
   signature_versions?: Array<"v1" | "v1a" | "v2a">;
   /** A second signature, in your previous system's format, until all receivers verify `webhook-signature`. */
   legacy_signature?: {
@@ -3069,6 +3137,7 @@ export type WebhookUpdateAnswer = {
 };
 
 export type WebhookRotateSecret = {
+  /** How long requests are also signed with the old secret. */
   overlap_hours?: number;
   /** A secret that the receiver has already: `whsec_` and 24 to 75 bytes in base64. Without it one is generated. */
   secret?: string;
@@ -4296,6 +4365,7 @@ export type AuditEvent = {
 export type BrandingPut = {
   /** Your application's name, as your customers know it. */
   name: string;
+  /** A PNG, WebP or SVG image as a data URL. */
   logo?: string | null;
   /** The colour of buttons and links. It is darkened or lightened where contrast requires it. */
   color?: string | null;

@@ -66,15 +66,17 @@ export const keyRoutes: Route<KeyDeps & PageDeps & Uses<"keyCache">>[] = [
       "Create an API key with at most the calling key's scope and permissions. Its secret is shown once.",
     body: z.strictObject({
       name: text(200),
-      level: keyLevel,
+      level: keyLevel.meta({ description: "Whose data the key can access." }),
       partner_id: idOf("partner").optional(),
       tenant_id: tenantRef.optional(),
       identity_id: idOf("identity").optional(),
-      permissions: z.array(permission).min(1).optional(),
+      permissions: z.array(permission).min(1).optional().meta({
+        description: "What the key may do. Required, unless `role` is given.",
+      }),
       role: z.enum(ROLE_NAMES).optional().meta({
         description: "Instead of `permissions`. Not for the level `identity`.",
       }),
-      expires_at: instant.nullish(),
+      expires_at: instant.nullish().meta({ description: "When the key stops working." }),
     }).refine(({ role, permissions }) => role !== undefined || permissions !== undefined, {
       path: ["permissions"],
       message: "is required",
@@ -165,7 +167,9 @@ export const keyRoutes: Route<KeyDeps & PageDeps & Uses<"keyCache">>[] = [
     summary: "Rotate an API key. The old one stays valid for the overlap.",
     params: { key_id: idOf("key") },
     body: z.strictObject({
-      overlap_hours: z.int().min(0).max(MAX_OVERLAP_HOURS).default(DEFAULT_OVERLAP_HOURS),
+      overlap_hours: z.int().min(0).max(MAX_OVERLAP_HOURS).default(DEFAULT_OVERLAP_HOURS).meta({
+        description: "How long the old key stays valid.",
+      }),
     }),
     response: keyMinted,
     status: 201,

@@ -59,7 +59,7 @@ const fields = {
   name: text(80).meta({ description: "Your application's name, as your customers know it." }),
   logo: z.string().max(MAX_LOGO_CHARS)
     .refine(isImage, "must be a PNG, WebP or SVG image as a data URL: data:image/png;base64,…")
-    .nullable().default(null),
+    .nullable().default(null).meta({ description: "A PNG, WebP or SVG image as a data URL." }),
   color: z.string().max(7).transform((color) => color.toLowerCase())
     .refine((color) => HEX.test(color), "must be like #0f766e")
     .nullable().default(null)

@@ -55,7 +55,9 @@ export const portalLinkRoutes: Route<PortalDeps & Uses<"config">>[] = [
       mode: z.enum(PORTAL_MODES).meta({
         description: "`operate` resends, tests and pauses, but changes no setting.",
       }),
-      expires_in_minutes: z.int().min(1).max(MAX_LINK_MINUTES).default(DEFAULT_LINK_MINUTES),
+      expires_in_minutes: z.int().min(1).max(MAX_LINK_MINUTES).default(DEFAULT_LINK_MINUTES).meta({
+        description: "How long the link can be opened.",
+      }),
       actor: portalUser.nullish().meta({
         description:
           "Your user who opens the link, for the audit log: an id, an e-mail address, or an object.",

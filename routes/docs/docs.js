@@ -50,9 +50,27 @@ addEventListener("keydown", (event) => {
   document.getElementById("site-search").focus();
 });
 
-// The reference was one page once. Links to its parts lead to where they are now.
-const part = decodeURIComponent(location.hash);
-if (part !== "" && document.getElementById(part.slice(1)) === null) {
+// The open topic may lie below the navigation's visible part.
+const navigation = document.querySelector("nav"),
+  topic = navigation.querySelector("[aria-current]")?.closest("ul");
+if (topic) navigation.scrollTop = topic.offsetTop + topic.offsetHeight - navigation.clientHeight;
+
+// An old link may name a section that is on another page. The overview of the reference links to every route, and the
+// search finds a guide's heading.
+if (location.hash !== "" && document.getElementById(decodeURIComponent(location.hash.slice(1))) === null) {
   const moved = [...document.querySelectorAll("main a")].find((link) => link.hash === location.hash);
+  const overview = /^.*\/docs\/api(?=\/)/.exec(location.pathname)?.[0];
   if (moved !== undefined) location.replace(moved.href);
+  else if (overview !== undefined) location.replace(overview + location.hash);
+  else offerSearch(decodeURIComponent(location.hash.slice(1)).replaceAll("-", " ").slice(0, 100));
+}
+
+function offerSearch(words) {
+  const form = document.querySelector("form"), query = new URLSearchParams(new FormData(form));
+  query.set("q", words);
+  const note = document.createElement("p"), link = document.createElement("a");
+  link.href = `${form.action}?${query}`;
+  link.textContent = "Search for it";
+  note.append("The section that your link names has moved. ", link, ".");
+  document.querySelector("h1").after(note);
 }

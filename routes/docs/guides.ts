@@ -95,6 +95,7 @@ const GROUPS: readonly GuideGroup[] = [
       "start-python": startPython,
       "start-deno": startDeno,
       concepts,
+      production,
     },
   },
   {
@@ -169,7 +170,6 @@ const GROUPS: readonly GuideGroup[] = [
     heading: "Deploy",
     guides: {
       command,
-      production,
       deploy,
       "reverse-proxy": reverseProxy,
       "deploy-deno": deployDeno,
@@ -206,8 +206,8 @@ const GROUPS: readonly GuideGroup[] = [
     heading: "Maintain",
     guides: {
       operate,
-      lifecycle,
       upgrade,
+      lifecycle,
       scale,
       "move-store": moveStore,
     },

@@ -7,8 +7,8 @@ import { operationId } from "../api/openapi/document.ts";
 import type { Method } from "../server/table.ts";
 import { PICTURES, sizeOf } from "./pictures.ts";
 
-/** A heading that names a route. */
-const ROUTE = /^([A-Z]+) (\/\S*)$/;
+/** A heading that names a route, with or without a title: `Send event: POST /v1/events`. */
+const ROUTE = /^(?:([\w ]+): )?([A-Z]+) (\/\S*)$/;
 
 /** A heading that names an event type. */
 const EVENT_TYPE = /^`([\w.:/-]+)`$/;
@@ -53,10 +53,12 @@ function makeMarked(): Marked {
     gfm: true,
     renderer: {
       heading({ tokens, depth, text }) {
-        const [, method, path] = ROUTE.exec(text) ?? [];
+        const [, title = "", method, path] = ROUTE.exec(text) ?? [];
         const inner = method === undefined
           ? this.parser.parseInline(tokens)
-          : `<span class="method">${method}</span> <code>${escaped(path!)}</code>`;
+          : `${title} <span class="route"><span class="method">${method}</span> <code>${
+            escaped(path!)
+          }</code></span>`;
         return `<h${depth} id="${anchorOf(text)}">${inner}</h${depth}>\n`;
       },
       code(block) {
@@ -72,8 +74,10 @@ function makeMarked(): Marked {
         }" width="${width}" height="${height}"></a>`;
       },
       table(table) {
+        const hasFields = table.header.slice(1).map(({ text }) => text).join() === "Type,Notes";
+        const classes = hasFields ? "table of-fields" : "table";
         // It may scroll, so keyboards must reach it.
-        return `<div class="table" tabindex="0">${Renderer.prototype.table.call(this, table)}</div>\n`;
+        return `<div class="${classes}" tabindex="0">${Renderer.prototype.table.call(this, table)}</div>\n`;
       },
     },
   });
@@ -86,7 +90,7 @@ export const headingsOf = (markdown: string): { id: string; text: string }[] =>
 
 /** `POST /v1/keys/{key_id}/rotate` → `POST /keys/{id}/rotate` */
 const shortName = (heading: string): string =>
-  EVENT_TYPE.exec(heading)?.[1] ??
+  EVENT_TYPE.exec(heading)?.[1] ?? ROUTE.exec(heading)?.[1] ??
     heading.replaceAll("`", "").replace("/v1", "").replace(/\{\w+_id\}/g, "{id}");
 
 /** Joins code blocks with different labels and nothing between them into one token. */
@@ -140,7 +144,7 @@ export const escaped = (text: string): string =>
  */
 export function anchorOf(heading: string): string {
   const route = ROUTE.exec(heading);
-  if (route !== null) return operationId({ method: route[1] as Method, path: route[2]! });
+  if (route !== null) return operationId({ method: route[2] as Method, path: route[3]! });
   const event = EVENT_TYPE.exec(heading);
   if (event !== null) return `event-${event[1]}`;
   return heading.toLowerCase().replace(/[^\p{L}\p{N}\s_-]/gu, "").trim().replace(/\s+/g, "-");

@@ -13,7 +13,7 @@ import { describeSchedule, summarizeSchedule } from "../../lib/retries/schedule_
 import { type StoredType, storedType } from "../../lib/store/events/type_row.ts";
 import { guideNamed } from "./guides.ts";
 import { literal } from "./markdown.ts";
-import { fieldTable } from "./reference.ts";
+import { fieldTable } from "./reference/tables.ts";
 import { makeSite, type Page, type Site } from "./site.ts";
 
 /** Descriptions, schemas and examples that the page of types may hold (L1). Further types are only named. */

@@ -8,7 +8,7 @@ import { pause } from "../../lib/runtime/waits.ts";
 import type { Document } from "../api/openapi/document.ts";
 import type { Kept } from "../server/kept.ts";
 import { guideGroups } from "./guides.ts";
-import { referencePages } from "./reference.ts";
+import { referencePages } from "./reference/pages.ts";
 
 export interface Page {
   /** `/docs/guides/deploy`. With `.md` behind it the page is served as Markdown. */

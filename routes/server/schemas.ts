@@ -38,8 +38,13 @@ export const listQuery = {
       `must be a whole number from 1 to ${LIST_LIMIT_MAX}`,
     )
     .transform((text) => text === undefined ? LIST_LIMIT_DEFAULT : Number(text))
-    .meta({ type: "integer", minimum: 1, maximum: LIST_LIMIT_MAX, default: LIST_LIMIT_DEFAULT }),
-  cursor: z.string().max(1_024).optional(),
+    .meta({
+      type: "integer",
+      minimum: 1,
+      maximum: LIST_LIMIT_MAX,
+      description: `The page size. Default: ${LIST_LIMIT_DEFAULT}.`,
+    }),
+  cursor: z.string().max(1_024).optional().meta({ description: "The `next_cursor` of the previous page." }),
 };
 
 /** `{ data, next_cursor }`. */

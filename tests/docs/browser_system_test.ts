@@ -93,5 +93,12 @@ inBrowser(
 
     await page.goto(`${origin}/docs/api#post_webhooks_by_webhook_id_test`);
     await page.waitForURL("**/docs/api/webhooks#post_webhooks_by_webhook_id_test");
+    await page.goto(`${origin}/docs/api/tenants#post_tenants_by_tenant_id_webhooks`, { waitUntil: "commit" });
+    await page.waitForURL("**/docs/api/webhooks#post_tenants_by_tenant_id_webhooks");
+
+    await page.goto(`${origin}/docs/guides/endpoints#retry-schedule`);
+    await page.getByRole("link", { name: "Search for it" }).click();
+    await page.locator(".hits a").first().click();
+    await page.waitForURL("**/docs/guides/retries#retry-schedule");
   },
 );

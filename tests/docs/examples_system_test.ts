@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Pylota } from "../../clients/js/index.js";
 import { hasClientMethod } from "../../clients/names.ts";
-import { curlOf, pythonOf, typescriptOf } from "../../routes/docs/examples.ts";
+import { curlOf, pythonOf, typescriptOf } from "../../routes/docs/reference/examples.ts";
 import { needsPython, PYTHON } from "../support/python.ts";
 import { program, ROOT } from "./support/blocks.ts";
 import { operations } from "./support/operations.ts";

@@ -1,7 +1,7 @@
 /** The reference's examples: each body is one that its route takes. */
 import assert from "node:assert/strict";
 import { judgeUrl } from "../../lib/http/ssrf/url.ts";
-import { bodyOf } from "../../routes/docs/examples.ts";
+import { bodyOf } from "../../routes/docs/reference/examples.ts";
 import { operations, rows } from "./support/operations.ts";
 
 Deno.test("docs: every example's body is one that its route takes", async () => {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { catalogue } from "../../actors/owner_kinds.ts";
 import { fileOf, guideNames, targetOf, withMetrics } from "../../routes/docs/guides.ts";
 import { anchorOf } from "../../routes/docs/markdown.ts";
-import { fieldsOf, typeOf } from "../../routes/docs/schema.ts";
+import { fieldsOf, typeOf } from "../../routes/docs/reference/schema.ts";
 import { type Api, withApi } from "../api/support.ts";
 import { docsPaths } from "./support/paths.ts";
 
@@ -79,7 +79,7 @@ Deno.test(
 );
 
 Deno.test(
-  "docs: every link leads to a page and a heading that is there",
+  "docs: every link leads to a page, a heading or a picture that is there",
   withApi(async (api) => {
     const paths = await docsPaths(api), texts = new Map<string, string>();
     for (const path of paths) texts.set(path, await read(api, path));
@@ -93,6 +93,7 @@ Deno.test(
       }
     }
     assert.equal((await api.call("GET", "/docs/guides/no-such-guide")).status, 404);
+    assert.equal((await api.call("GET", "/docs/images/no-such-picture.webp")).status, 404);
   }),
 );
 

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { DomUtils, parseDocument } from "htmlparser2";
 import { Visitor } from "../console/support.ts";
+import { assertServesPicture } from "../docs/support/served_picture.ts";
 import { eventually, within } from "../support/within.ts";
 import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "./support/api.ts";
 import { FIRST_KEY, makePlace, startService } from "./support/process.ts";
@@ -54,6 +55,7 @@ Deno.test("console: after a sign-in, every linked page, script and stylesheet of
   // Both libraries are loaded on demand, from files of their own.
   assert.match(pages.get("/docs/search")!, /<mark>verify<\/mark>/i);
   assert.match(pages.get("/docs/receive")!, /<span class="hljs-keyword">/);
+  await assertServesPicture(`http://127.0.0.1:${env.PM_PORT}`);
 
   const paths = [...pages.keys()];
   for (

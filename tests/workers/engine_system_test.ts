@@ -6,6 +6,7 @@ import { RELEASED } from "../../clients/released/files.ts";
 import { RELEASE } from "../../lib/release.ts";
 import { MAX_STORAGE_BYTES } from "../../runtimes/workers/platform.ts";
 import { Visitor } from "../console/support.ts";
+import { assertServesPicture } from "../docs/support/served_picture.ts";
 import { issue } from "../mutual_tls/certificates.ts";
 import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../process/support/api.ts";
 import { FIRST_KEY, makePlace } from "../process/support/process.ts";
@@ -58,6 +59,7 @@ Deno.test("workers: console, portal, docs, exports and Svix's API are served, co
   assert.match(text, /\d GMT\+5:45/);
   assert.match((await customer.get("/docs/search?q=verifying")).text, /<mark>verify<\/mark>/i);
   assert.match((await customer.get("/docs/receive")).text, /<span class="hljs-keyword">/);
+  await assertServesPicture(`http://127.0.0.1:${env.PM_PORT}`);
   assert.match((await call("GET", "/openapi.json")).body.openapi, /^3\./);
   assert.ok((await call("GET", "/openapi-webhooks.json")).body.components.schemas.Endpoint);
   for (const { fileName, build } of CLIENT_PACKAGES) {

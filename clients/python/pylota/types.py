@@ -45,6 +45,7 @@ class _Tenant(TypedDict):
     # Your own id of the tenant.
     external_id: Union[str, None]
     partner_id: Union[str, None]
+    # A short name of 1 to 63 lower-case letters, digits or inner hyphens. It is not an id.
     slug: str
     name: str
     # Its id in the Svix that it was imported from.
@@ -1233,6 +1234,7 @@ class _PutTenantResult(TypedDict):
     # Your own id of the tenant.
     external_id: Union[str, None]
     partner_id: Union[str, None]
+    # A short name of 1 to 63 lower-case letters, digits or inner hyphens. It is not an id.
     slug: str
     name: str
     # Its id in the Svix that it was imported from.
@@ -2054,6 +2056,7 @@ class CreateExportResult(TypedDict):
 
 
 class PolicyInputRetention(TypedDict, total=False):
+    # How many days the tenant's events are retained.
     events_days: int
 
 
@@ -2063,6 +2066,7 @@ class PolicyInputEndpointDefaults(TypedDict, total=False):
 
 
 class PolicyInput(TypedDict, total=False):
+    # Where the text of a message is cut in mail events. Default: 16384.
     webhook_text_bytes: int
     retention: Union[PolicyInputRetention, inputs.Model]
     # A rate limit for its events. 0: no limit. Null: the service's default.
@@ -2092,6 +2096,7 @@ class PolicyInput(TypedDict, total=False):
 
 
 class _TenantCreate(TypedDict):
+    # A short name of 1 to 63 lower-case letters, digits or inner hyphens. It is not an id.
     slug: inputs.Text
     name: inputs.Text
 
@@ -2148,6 +2153,7 @@ class PartnerUpdate(TypedDict, total=False):
 
 class _ApiKeyCreate(TypedDict):
     name: inputs.Text
+    # Whose data the key can access.
     level: Union[Literal["platform", "partner", "tenant", "identity"], inputs.Enum]
 
 
@@ -2156,13 +2162,16 @@ class ApiKeyCreate(_ApiKeyCreate, total=False):
     # The tenant's id (`ten_…`), or your own id of it.
     tenant_id: inputs.Id
     identity_id: inputs.Text
+    # What the key may do. Required, unless `role` is given.
     permissions: inputs.Items[Union[Literal["webhooks:read", "webhooks:operate", "webhooks:manage", "events:read", "events:send", "events:write", "tenants:read", "tenants:create", "tenants:manage", "partners:read", "partners:manage", "keys:manage", "erasure:manage", "audit:read", "platform:read", "platform:ops"], inputs.Enum]]
     # Instead of `permissions`. Not for the level `identity`.
     role: Union[Literal["viewer", "support", "admin"], inputs.Enum]
+    # When the key stops working.
     expires_at: Union[inputs.Time, None]
 
 
 class RotateApiKeyRequest(TypedDict, total=False):
+    # How long the old key stays valid.
     overlap_hours: int
 
 
@@ -2336,6 +2345,7 @@ class EndpointCreate(_EndpointCreate, total=False):
     enabled: bool
     # The `version` that Svix's API shows. It has no effect.
     svix_version: int
+    # Limits the endpoint to the events of these mailboxes.
     identity_ids: Union[inputs.Items[inputs.Text], None]
     # Only events with one of these channels are sent. Null: events with any channel or none.
     channels: Union[inputs.Items[inputs.Id], None]
@@ -2364,7 +2374,9 @@ class EndpointCreate(_EndpointCreate, total=False):
     require_verification: bool
     # Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false.
     delivery_control: bool
+    # Custom headers for every request, by name. They replace all stored ones. Their values are encrypted.
     headers: Union[Mapping[Any, inputs.Text], inputs.Model, None]
+    # `v1` (HMAC) is required and the default. `v2a` and `v1a` add an Ed25519 signature.
     signature_versions: inputs.Items[Union[Literal["v1", "v1a", "v2a"], inputs.Enum]]
     # A second signature, in your previous system's format, until all receivers verify `webhook-signature`.
     legacy_signature: Union[LegacySignatureInput, inputs.Model, None]
@@ -2504,6 +2516,7 @@ class EndpointUpdate(TypedDict, total=False):
     metadata: Union[Mapping[Any, inputs.Text], inputs.Model, None]
     # The `version` that Svix's API shows. It has no effect.
     svix_version: int
+    # Limits the endpoint to the events of these mailboxes.
     identity_ids: Union[inputs.Items[inputs.Text], None]
     # Only events with one of these channels are sent. Null: events with any channel or none.
     channels: Union[inputs.Items[inputs.Id], None]
@@ -2535,9 +2548,11 @@ class EndpointUpdate(TypedDict, total=False):
     enabled: bool
     # A paused endpoint gets nothing, loses nothing and uses up no attempts. `false` also ends the wait that its receiver asked for (`throttled_until`).
     paused: bool
+    # Custom headers for every request, by name. They replace all stored ones. Their values are encrypted.
     headers: Union[Mapping[Any, inputs.Text], inputs.Model, None]
     # Sets these headers, or removes those that are null. The others stay.
     header_changes: Union[Mapping[Any, Union[inputs.Text, None]], inputs.Model]
+    # `v1` (HMAC) is required and the default. `v2a` and `v1a` add an Ed25519 signature.
     signature_versions: inputs.Items[Union[Literal["v1", "v1a", "v2a"], inputs.Enum]]
     # A second signature, in your previous system's format, until all receivers verify `webhook-signature`.
     legacy_signature: Union[LegacySignatureInput, inputs.Model, None]
@@ -2548,6 +2563,7 @@ class EndpointUpdate(TypedDict, total=False):
 
 
 class RotateEndpointSecretRequest(TypedDict, total=False):
+    # How long requests are also signed with the old secret.
     overlap_hours: int
     # A secret that the receiver has already: `whsec_` and 24 to 75 bytes in base64. Without it one is generated.
     secret: inputs.Text
@@ -2864,6 +2880,7 @@ class _PortalLinkCreate(TypedDict):
 
 
 class PortalLinkCreate(_PortalLinkCreate, total=False):
+    # How long the link can be opened.
     expires_in_minutes: int
     # Your user who opens the link, for the audit log: an id, an e-mail address, or an object.
     actor: Union[inputs.Text, int, PortalLinkCreateActor, inputs.Model, None]
@@ -2880,6 +2897,7 @@ class _BrandingPut(TypedDict):
 
 
 class BrandingPut(_BrandingPut, total=False):
+    # A PNG, WebP or SVG image as a data URL.
     logo: Union[inputs.Text, None]
     # The colour of buttons and links. It is darkened or lightened where contrast requires it.
     color: Union[inputs.Text, None]

@@ -44,7 +44,9 @@ const auditQuery = {
   ...listQuery,
   tenant_id: tenantRef.optional(),
   partner_id: idOf("partner").optional(),
-  action: z.string().min(1).max(64).optional(),
+  action: z.string().min(1).max(64).optional().meta({
+    description: "Only this action, such as `key.created`.",
+  }),
   since: windowStart.optional(),
   until: windowEnd.optional(),
   webhook_id: idOf("endpoint").optional(),

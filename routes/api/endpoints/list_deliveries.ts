@@ -19,7 +19,9 @@ import type { Uses } from "../../server/table.ts";
 import { givenOfAttempts, ownersOfAttempts, showDelivery } from "./delivery_shown.ts";
 
 export const deliveryFilters = {
-  status: attemptStatus.optional(),
+  status: attemptStatus.optional().meta({
+    description: "Only attempts with this status. `dead`: the attempt failed, and no retry was left.",
+  }),
   event_type: z.string().min(1).max(MAX_TYPE_NAME_CHARS).optional(),
   event_id: givenId.optional(),
   after: windowStart.optional(),

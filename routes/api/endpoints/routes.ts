@@ -160,7 +160,9 @@ const endpointRoutes: Route<Deps>[] = [
     summary: "Rotate the signing secret. Requests are also signed with the old one during the overlap.",
     params: { webhook_id: idOf("endpoint") },
     body: z.strictObject({
-      overlap_hours: z.int().min(0).max(MAX_OVERLAP_HOURS).default(DEFAULT_OVERLAP_HOURS),
+      overlap_hours: z.int().min(0).max(MAX_OVERLAP_HOURS).default(DEFAULT_OVERLAP_HOURS).meta({
+        description: "How long requests are also signed with the old secret.",
+      }),
       secret: ownSecret,
     }),
     response: endpointCreated,

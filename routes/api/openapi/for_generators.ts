@@ -10,6 +10,10 @@ const JSON_TYPE = "application/json";
 const PLAIN_TEXT: Content = { "text/plain": { schema: { type: "string" } } };
 const INCLUDED_PATHS = /^\/(v1\/(?!relay\/)|health$|ready$)/;
 
+/** Whether the document has this route. */
+export const isWebhookApi = (row: { method: string; path: string }): boolean =>
+  INCLUDED_PATHS.test(row.path) && !clientName(row).mail;
+
 /** @param turn yields to the event loop (L1) */
 export async function documentForGenerators(full: OpenApi, turn: () => Promise<void>): Promise<Json> {
   const components = new Components(), paths: Record<string, Json> = {};
@@ -17,7 +21,7 @@ export async function documentForGenerators(full: OpenApi, turn: () => Promise<v
   for (const [path, methods] of Object.entries(full.paths)) {
     for (const [method, operation] of Object.entries(methods)) {
       const row = { method: method.toUpperCase(), path };
-      if (!INCLUDED_PATHS.test(path) || clientName(row).mail) continue;
+      if (!isWebhookApi(row)) continue;
       const { id, tag, result } = operationNames(row);
       (paths[path] ??= {})[method] = {
         ...operation,

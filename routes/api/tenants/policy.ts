@@ -11,7 +11,7 @@ import {
   MAX_EVENTS_DAYS,
   type Policy,
 } from "../../../lib/store/rows/tenants.ts";
-import { TEXT_BYTES_MAX } from "../../../lib/text/text.ts";
+import { TEXT_BYTES_DEFAULT, TEXT_BYTES_MAX } from "../../../lib/text/text.ts";
 import { scopeDenied } from "../../server/scope.ts";
 
 /** More than any disk. Numbers up to it are exact. */
@@ -23,8 +23,14 @@ const endpointDefaults = z.strictObject({ body: z.enum(["envelope", "data"]), sv
 const unknownTypes = z.enum(["refuse", "register"]).nullable();
 
 export const policyPatch = z.strictObject({
-  webhook_text_bytes: z.int().min(0).max(TEXT_BYTES_MAX).optional(),
-  retention: z.strictObject({ events_days: z.int().min(1).max(MAX_EVENTS_DAYS).optional() }).optional(),
+  webhook_text_bytes: z.int().min(0).max(TEXT_BYTES_MAX).optional().meta({
+    description: `Where the text of a message is cut in mail events. Default: ${TEXT_BYTES_DEFAULT}.`,
+  }),
+  retention: z.strictObject({
+    events_days: z.int().min(1).max(MAX_EVENTS_DAYS).optional().meta({
+      description: "How many days the tenant's events are retained.",
+    }),
+  }).optional(),
   events_per_second: limit,
   event_bytes_per_second: limit,
   storage_quota_bytes: z.int().min(0).max(MAX_QUOTA_BYTES).nullable().optional().meta({

@@ -39,7 +39,9 @@ function mayName(key: KeyRow): void {
 const slug = z.string().regex(
   /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/,
   "must be 1 to 63 lower-case letters, digits or inner hyphens",
-);
+).meta({
+  description: "A short name of 1 to 63 lower-case letters, digits or inner hyphens. It is not an id.",
+});
 
 const externalId = idText
   .refine((text) => parseExternalId(text) !== null, ruleError(EXTERNAL_ID_RULE))

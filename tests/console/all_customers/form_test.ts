@@ -83,6 +83,6 @@ Deno.test(
   "API reference: a customer's endpoint comes before the one for all customers",
   withApi(async (api) => {
     const { text } = await api.call("GET", "/docs/api/webhooks");
-    assert.match(/<h2[^>]*>.*?(POST [^<]*)/s.exec(text.slice(text.indexOf("<h1")))![1]!, /tenants/);
+    assert.equal(/<h2 id="(\w+)"/.exec(text)![1], "post_tenants_by_tenant_id_webhooks");
   }),
 );

@@ -3,7 +3,7 @@ import { realTimers } from "../../../lib/runtime/ports.ts";
 import { allRoutes } from "../../../routes/all.ts";
 import { documentOf } from "../../../routes/api/openapi/document.ts";
 import type { RouteConfig } from "../../../routes/server/services.ts";
-import type { Operation } from "../../../routes/docs/examples.ts";
+import type { Operation } from "../../../routes/docs/reference/examples.ts";
 
 export const rows = allRoutes({ version: "", metricsOpen: false } as RouteConfig);
 

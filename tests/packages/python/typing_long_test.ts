@@ -7,7 +7,7 @@ import { hasClientMethod } from "../../../clients/names.ts";
 import { PYTHON_PACKAGE } from "../../../clients/packages.ts";
 import { FRAMEWORKS } from "../../../clients/receiver_code.ts";
 import { RELEASE } from "../../../lib/release.ts";
-import { pythonOf } from "../../../routes/docs/examples.ts";
+import { pythonOf } from "../../../routes/docs/reference/examples.ts";
 import { blocksOf, ROOT } from "../../docs/support/blocks.ts";
 import { operations } from "../../docs/support/operations.ts";
 import { object, PAYMENT_TYPES, typesOf } from "../../pmail/types/payment_types.ts";

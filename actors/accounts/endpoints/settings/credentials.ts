@@ -43,7 +43,10 @@ const showCertificate = (
 export const credentialSettings = {
   headers: setting({
     label: "Own headers",
-    given: z.record(z.string(), z.string()).nullish(),
+    given: z.record(z.string(), z.string()).nullish().meta({
+      description:
+        "Custom headers for every request, by name. They replace all stored ones. Their values are encrypted.",
+    }),
     problems: (headers) => checkHeaders(headers),
     apply: (row, headers, { d }) => headers === undefined ? row : withHeaders(d, row, headers),
     shown: z.record(z.string(), z.string()).meta({ description: "Names only: every value is `***`." }),
@@ -64,7 +67,9 @@ export const credentialSettings = {
     given: versions.min(1).max(SIGNATURE_VERSIONS.length)
       .refine((versions) => versions.includes("v1"), "must hold v1")
       .refine((versions) => new Set(versions).size === versions.length, "must not hold a version twice")
-      .optional(),
+      .optional().meta({
+        description: "`v1` (HMAC) is required and the default. `v2a` and `v1a` add an Ed25519 signature.",
+      }),
     apply: (row, versions, { d }) => versions === undefined ? row : withVersions(d, row, versions),
     shown: versions,
     show: signatureVersionsOf,

@@ -39,7 +39,9 @@ export const events = setting({
 export const ruleSettings = {
   identity_ids: setting({
     label: "Identities",
-    given: z.array(idOf("identity")).min(1).max(100).nullish(),
+    given: z.array(idOf("identity")).min(1).max(100).nullish().meta({
+      description: "Limits the endpoint to the events of these mailboxes.",
+    }),
     problems: (ids, { d, scope }) => checkIdentities(d.kv, scope, ids),
     ...nullableColumn("identity_ids"),
     shown: z.array(idOf("identity")).nullable(),

@@ -15,6 +15,8 @@ export interface Field {
 const MAX_DEPTH = 6;
 /** Values of an enumeration that are shown. The rest is only counted. */
 const MAX_VALUES = 40;
+/** A longer tag of a variant is not repeated in each of its rows (L1). */
+const MAX_TAG_CHARS = 64;
 const ID_PATTERN = /^\^([a-z]{3})_\[0-7\]/;
 
 /** Every field below a schema, in order. None when it is no object. */
@@ -26,7 +28,10 @@ export function fieldsOf(schema: Schema, path = "", depth = 0): Field[] {
       ? fieldsOf(objectOf(core["items"]), "[]", depth + 1)
       : fieldsOf(objectOf(core["items"]), `${path}[]`, depth + 1);
   }
-  const properties = core["properties"];
+  const properties = core["properties"], variants = core["anyOf"] ?? core["oneOf"];
+  if (properties === undefined && Array.isArray(variants)) {
+    return variantFields(variants.map(objectOf), path, depth);
+  }
   if (typeof properties !== "object" || properties === null) return [];
   const required = new Set(Array.isArray(core["required"]) ? core["required"] : []);
   return Object.entries(properties).flatMap(([name, inner]) => {
@@ -36,6 +41,32 @@ export function fieldsOf(schema: Schema, path = "", depth = 0): Field[] {
       { path: own, type: typeOf(shape), required: required.has(name), note: noteOf(shape) },
       ...fieldsOf(shape, own, depth + 1),
     ];
+  });
+}
+
+/** The fields of a union's objects. A field that only some variants have says which. */
+function variantFields(variants: readonly Schema[], path: string, depth: number): Field[] {
+  const lists = variants.map((variant) => fieldsOf(variant, path, depth + 1)).filter(({ length }) =>
+    length > 0
+  );
+  const tags = lists.map(([first]) => first!);
+  const isTagged = tags.every((tag) =>
+    tag.path === tags[0]!.path && tag.type.startsWith('"') &&
+    tag.path.length + tag.type.length <= MAX_TAG_CHARS
+  );
+  const anyTag = [...new Set(tags.map(({ type }) => type))].join(" or ");
+  const rows = new Map<string, { field: Field; labels: string[] }>();
+  for (const [i, fields] of lists.entries()) {
+    for (const field of fields) {
+      const isTag = isTagged && field === tags[i], key = isTag ? "" : JSON.stringify(field);
+      if (!rows.has(key)) rows.set(key, { field: isTag ? { ...field, type: anyTag } : field, labels: [] });
+      rows.get(key)!.labels.push(isTagged ? tags[i]!.type : String(i + 1));
+    }
+  }
+  return Array.from(rows.values(), ({ field, labels }) => {
+    if (labels.length === lists.length) return field;
+    const condition = `Only ${isTagged ? `if ${tags[0]!.path} is` : "in variant"} ${labels.join(" or ")}.`;
+    return { ...field, note: `${condition} ${field.note}`.trim() };
   });
 }
 
@@ -57,13 +88,17 @@ function coreType(core: Schema): string {
   if (Array.isArray(any)) return [...new Set(any.map((part) => typeOf(objectOf(part))))].join(" or ");
   const id = ID_PATTERN.exec(String(core["pattern"] ?? ""));
   if (id !== null) return `${id[1]}_… id`;
-  if (core["type"] === "array") return `${typeOf(objectOf(core["items"]))}[]`;
+  if (core["type"] === "array") {
+    const item = typeOf(objectOf(core["items"]));
+    return item.includes(" or ") ? `(${item})[]` : `${item}[]`;
+  }
   if (core["format"] === "date-time") return "time, RFC 3339";
   if (Array.isArray(core["type"])) return core["type"].join(" or ");
   return typeof core["type"] === "string" ? core["type"] : "any JSON";
 }
 
-function noteOf(schema: Schema): string {
+/** A field's description, its limits and its default. */
+export function noteOf(schema: Schema): string {
   const { core } = withoutNull(schema);
   const notes: string[] = [];
   if (typeof schema["description"] === "string") notes.push(schema["description"]);
@@ -72,8 +107,11 @@ function noteOf(schema: Schema): string {
     notes.push(...bounds(core, "minLength", "maxLength", "characters"));
     notes.push(...bounds(core, "minItems", "maxItems", "items"));
     notes.push(...bounds(core, "minimum", "maximum", ""));
+    const ofItems = bounds(objectOf(core["items"]), "minimum", "maximum", "");
+    notes.push(...ofItems.map((range) => `Each is ${range.toLowerCase()}`));
   }
-  if ("default" in core) notes.push(`Default ${JSON.stringify(core["default"])}.`);
+  const preset = "default" in schema ? schema["default"] : core["default"];
+  if (preset !== undefined) notes.push(`Default: ${JSON.stringify(preset)}.`);
   return notes.join(" ");
 }
 

@@ -2,7 +2,7 @@
  * An example of each route in curl, TypeScript and Python, made from its row. A test gives each body to the row's own
  * schema, runs all three, and compares what they send.
  */
-import { clientName, hasClientMethod, snakeCase } from "../../clients/names.ts";
+import { clientName, hasClientMethod, snakeCase } from "../../../clients/names.ts";
 import type { Schema } from "./schema.ts";
 
 // deno-lint-ignore no-explicit-any
@@ -155,7 +155,7 @@ export function curlOf(operation: Operation): string {
   const body = bodyOf(operation), open = spec["x-permission"] === undefined, names = namedBy(operation);
   const target = path.replace(/\{[a-z_]+\}/g, () => encodeURIComponent(names.shift()!));
   const lines = [`curl ${method === "GET" ? "" : `-X ${method} `}"$PYLOTA_URL${target}"`];
-  if (!open) lines[0] += ` -H "Authorization: Bearer $PYLOTA_KEY"`;
+  if (!open) lines.push(`-H "Authorization: Bearer $PYLOTA_KEY"`);
   if (body !== undefined) {
     const text = literalOf(body, JSON_WORDS, "  ").replaceAll("'", "'\\''");
     lines.push(`-H 'Content-Type: application/json'`, `-d '${text}'`);
@@ -183,10 +183,15 @@ const SHORT: Readonly<Record<string, string>> = {
   post_tenants_by_tenant_id_portal_links: "portal",
 };
 
+/** A route's method in the JavaScript client, such as `webhooks.create`. */
+export function methodOf(operation: Operation): string {
+  const { mail, group, method } = clientName(operation);
+  return SHORT[operation.spec.operationId] ?? `${mail ? "mail." : ""}${group}.${method}`;
+}
+
 /** The client's method for a route, and what it is given. */
 function callOf(operation: Operation, words: Words): { name: string; given: string; isList: boolean } {
-  const { mail, group, method } = clientName(operation);
-  const name = SHORT[operation.spec.operationId] ?? `${mail ? "mail." : ""}${group}.${method}`;
+  const name = methodOf(operation);
   const given: unknown[] = namedBy(operation), body = bodyOf(operation);
   switch (operation.spec.operationId) {
     case "post_events": {

@@ -1,0 +1,52 @@
+/** The manual as files: each guide is short, served and in the index, and each picture is served and shown. */
+import assert from "node:assert/strict";
+import { guideGroups, guideNames, guideSections } from "../../routes/docs/guides.ts";
+import { renderMarkdown } from "../../routes/docs/markdown.ts";
+import { PICTURES } from "../../routes/docs/pictures.ts";
+
+const DOCS = new URL("../../docs/", import.meta.url);
+const MAX_GUIDE_BYTES = 14_000, GENERATED = ["settings.md"];
+
+const filesIn = (folder: string): string[] =>
+  Array.from(Deno.readDirSync(new URL(folder, DOCS)), ({ name }) => name).sort();
+const read = (file: string): string => Deno.readTextFileSync(new URL(file, DOCS));
+const guides = filesIn(".").filter((file) => file.endsWith(".md"));
+
+Deno.test("manual: no guide is over 14,000 bytes, unless it is generated", () => {
+  const isLong = (file: string): boolean => Deno.statSync(new URL(file, DOCS)).size > MAX_GUIDE_BYTES;
+  assert.deepEqual(guides.filter((file) => isLong(file) && !GENERATED.includes(file)), []);
+});
+
+Deno.test("manual: every guide is served, and the index lists it in the same part as the navigation", () => {
+  assert.deepEqual(guides.filter((file) => !guideNames.includes(file.replace(".md", ""))), []);
+  const sections = Map.groupBy(guideGroups(), ({ section }) => section);
+  assert.deepEqual([...sections.keys()], ["Start", "Guides", "Operate", "Reference"]);
+  assert.deepEqual(read("README.md").match(/(?<=^## ).+/gm), [...sections.keys()]);
+  const unlisted = [...sections].flatMap(([section, groups]) => {
+    const index = guideSections("README", [section]);
+    return groups.flatMap(({ pages }) => pages).map(({ path }) => path).filter((path) =>
+      !index.includes(`](${path})`)
+    );
+  });
+  assert.deepEqual(unlisted, ["/docs"]);
+});
+
+Deno.test("manual: a guide shows each picture, with a description, and shows no other", () => {
+  const files = filesIn("images/").map((file) => `images/${file}`);
+  const shown = guides.flatMap((file) => read(file).match(/(?<=!\[[^\]]+\]\()[^)]+/g) ?? []);
+  assert.deepEqual([...new Set(shown)].sort(), files);
+  assert.deepEqual([...PICTURES.keys()].sort(), files.map((file) => `/docs/${file}`));
+});
+
+Deno.test("manual: a picture has its size, and one from another site is only text", async () => {
+  const html = await renderMarkdown(
+    '![A "b"](/docs/images/console-event.webp) ![C](https://example.com/c.png)',
+    async () => {},
+  );
+  assert.match(html, /<img src="[^"]+" alt="A &quot;b&quot;" width="1040" height="482"><\/a> C</);
+});
+
+Deno.test("manual: the guides that earlier releases name in messages, alerts and packages are served", () => {
+  const named = ["deploy", "durable-objects", "email-alerts", "operate", "scale", "svix"];
+  assert.deepEqual(named.filter((name) => !guideNames.includes(name)), []);
+});
