@@ -144,7 +144,7 @@ for (const role of ROLE_NAMES) {
           );
           const isWithheld = entrance === "portal" && NOT_FOR_LINKS.test(name),
             isOpen = isAllowed(role, name) && !isWithheld;
-          // The forms are empty, so they may be refused for their content. `crawl_test.ts` fills them in.
+          // The forms are empty, so they may be refused for their content. `crawl_system_test.ts` fills them in.
           const statuses = isOpen
             ? row.method === "GET" ? [200, 303] : [200, 201, 303, 400, 404, 409]
             : isWithheld

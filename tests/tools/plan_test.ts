@@ -89,8 +89,8 @@ Deno.test("test runner: flags go on to deno test, and their values are not taken
   assert.ok(!planned("fast", "--check").test.includes("--no-check"));
 });
 
-Deno.test("test runner: only the system tier has more workers than cores", () => {
-  assert.deepEqual((["fast", "system", "long"] as const).map((tier) => planned(tier).workers), [2, 4, 2]);
+Deno.test("test runner: tiers that wait for stores or processes have more workers than cores", () => {
+  assert.deepEqual((["fast", "system", "long"] as const).map((tier) => planned(tier).workers), [3, 4, 2]);
 });
 
 Deno.test("test runner: the parts of a tier hold each file once, and the waiting one has fewer workers", () => {

@@ -16,17 +16,21 @@ export interface Group {
 const ALONE = /^tests\/(contract\/|hostile\/|lib\/pattern_test|store\/kv_conformance)/;
 
 /**
- * System files that share a PostgreSQL server, by their group. The others start programs and wait for
+ * System files that share a PostgreSQL server or a browser, by their group. The others start programs and wait for
  * them, so they overlap better when they are apart.
  */
 const SYSTEM_GROUPS: Record<string, RegExp> = {
   "tests/outbox/postgres": /^tests\/outbox\/postgres\//,
+  "tests/console/browser": /^tests\/console\/browser\//,
+  "tests/console/feature_browsers": /^tests\/console\/\w+\/(browser|dialogs)_system/,
+  "tests/feature_browsers":
+    /^tests\/(channels|chat|endpoint_labels|filters|mutual_tls|transformations)\/browser_/,
 };
 
 /** Groups that start first, in this order, so that no long one runs alone at the end. A hint: it never decides what runs. */
 const LONGEST_FIRST: readonly RegExp[] = [
   /install\/install_system|simulation/,
-  /^tests\/outbox\/postgres$/,
+  /^tests\/(outbox\/postgres|console\/browser)$/,
   /(examples|docs\/start|recipes|runtimes|store\/postgres|pmail\/store|hostile|any_request)_system/,
   /browser|failover|hanging|store_away|packages\/.*_system/,
 ];

@@ -77,8 +77,10 @@ export const isMode = (word: string): word is Mode => word !== "node" && Object.
 export const tierOf = (file: string): Tier =>
   /_(system|long|node)_test\.tsx?$/.exec(file)?.[1] as Tier | undefined ?? "fast";
 
-const workersOf = (tier: Tier, cores: number): number =>
-  tier === "system" ? Math.min(cores * SYSTEM_WORKERS_PER_CORE, MAX_SYSTEM_WORKERS) : cores;
+function workersOf(tier: Tier, cores: number): number {
+  if (tier === "system") return Math.min(cores * SYSTEM_WORKERS_PER_CORE, MAX_SYSTEM_WORKERS);
+  return tier === "fast" ? cores + 1 : cores; // The extra worker runs while the others wait for a store or a socket.
+}
 
 /** A typed path, relative to the root, and the test files at or below it. */
 export function filesAt(
@@ -118,7 +120,8 @@ export function plan(mode: Mode, args: readonly string[], { root, files, cores, 
   const groups = isDirect ? [] : groupsOf(inPart, (file) => args.includes(ISOLATED) || named.has(file));
   const modules = new Map(groups.map((group) => [join(scratch, moduleNameOf(group)), group.files]));
   const entries = isDirect ? inPart.sort() : modules.keys();
-  const commands = [["test", "--parallel", "--allow-all", ...noCheck(flags), ...own, ...entries, ...flags]];
+  const defaults = [...noCheck(flags), ...rareCollections(flags)];
+  const commands = [["test", "--parallel", "--allow-all", ...defaults, ...own, ...entries, ...flags]];
   if (mode === "long" && args.length === 0) commands.push(...BEFORE_A_RELEASE);
   if (mode === "coverage") {
     const report = ["coverage", "coverage", `--exclude=${notSource(root)}`];
@@ -140,6 +143,12 @@ function split(args: readonly string[]): { paths: string[]; flags: string[] } {
 /** `deno task check` checks the types. `deno test` refuses a second flag about them. */
 const noCheck = (flags: string[]): string[] =>
   flags.some((flag) => /^--(no-)?check\b/.test(flag)) ? [] : ["--no-check"];
+
+/** The workers keep all cores busy, so the garbage collector runs rarely and without threads of its own. */
+const rareCollections = (flags: string[]): string[] =>
+  flags.some((flag) => flag.startsWith("--v8-flags")) ? [] : [
+    "--v8-flags=--single-threaded-gc,--min-semi-space-size=32,--max-semi-space-size=32,--initial-old-space-size=256",
+  ];
 
 /** A pattern for the URLs of tests and their tools. */
 const notSource = (root: string): string =>

@@ -173,30 +173,28 @@ Deno.test(
   }),
 );
 
+async function responds(api: Api, t: Things, name: string, who: Who): Promise<void> {
+  const row = api.rows.find((other) => nameOf(other) === name)!, good = goodRequest(row, t.ids);
+  const prepares = expected(row, who) === "own" ? who : "platform";
+  if (good.first !== undefined) await api.call(...good.first, { key: t.keys[prepares]! });
+  const answer = await ask(api, good, t.keys[who]);
+  if (expected(row, who) === "answers") return assert.ok(answer.status < 300, `${who}: ${answer.text}`);
+  assert.ok(answer.status < 300 || answer.body.error.code === "scope_denied", `${who}: ${answer.text}`);
+  if (["platform", "own partner", "own tenant", ...IDENTITIES].includes(who)) return;
+  const mine = [t.ids.shared_type, ...who === "sibling tenant" ? [t.ids.partner_id] : []];
+  for (const id of Object.values(t.ids)) {
+    assert.ok(mine.includes(id) || !answer.text.includes(`"${id}"`), `${who} is told of ${id}`);
+  }
+}
+
 Deno.test("isolation matrix: whoever reaches a thing gets an answer, and of what others hold none tells", async (step) => {
-  const allowed = await rowsAndCallers();
-  for (const [row, callers] of allowed) {
+  for (const [row, callers] of await rowsAndCallers()) {
+    // The callers of a read share a store. Each caller of a write needs one of its own.
+    const groups = row.startsWith("GET ") ? [callers] : callers.map((who) => [who]);
     await step.step(row, async () => {
-      for (const who of callers) {
+      for (const group of groups) {
         await withThings(async (api, t) => {
-          const found = api.rows.find((other) => nameOf(other) === row)!;
-          const good = goodRequest(found, t.ids);
-          const prepares = expected(found, who) === "own" ? who : "platform";
-          if (good.first !== undefined) await api.call(...good.first, { key: t.keys[prepares]! });
-          const answer = await ask(api, good, t.keys[who]);
-          if (expected(found, who) === "answers") {
-            assert.ok(answer.status < 300, `${who}: ${answer.text}`);
-            return;
-          }
-          assert.ok(
-            answer.status < 300 || answer.body.error.code === "scope_denied",
-            `${who}: ${answer.text}`,
-          );
-          if (["platform", "own partner", "own tenant", ...IDENTITIES].includes(who)) return;
-          const mine = [t.ids.shared_type, ...who === "sibling tenant" ? [t.ids.partner_id] : []];
-          for (const id of Object.values(t.ids)) {
-            assert.ok(mine.includes(id) || !answer.text.includes(`"${id}"`), `${who} is told of ${id}`);
-          }
+          for (const who of group) await responds(api, t, row, who);
         });
       }
     });

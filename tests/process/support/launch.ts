@@ -21,6 +21,12 @@ export interface Launch {
 /** The runtime of the processes that a test starts, unless it asks for one. */
 export const TEST_RUNTIME: Runtime = parseRuntime(Deno.env.get("TEST_RUNTIME") || "deno");
 
+/**
+ * Whether Deno starts the service and its commands from bundles, as the package does, with the flags of their tasks.
+ * A bundle starts faster than the source, which repays the build in a run of many files.
+ */
+const TEST_BUNDLES = Deno.env.get("TEST_BUNDLES") === "1";
+
 /** What the command on Node takes in place of a task. */
 const NODE_ARGUMENTS: Partial<Record<Task, string[]>> = {
   start: ["serve"],
@@ -56,6 +62,8 @@ export function commandOf(task: Task, launch: Launch = {}): string[] {
       : [...node, cachedBundle(entry)];
   }
   const [run, ...words] = wordsOf(task, root);
-  const program = entry === undefined ? words : [...words.filter((word) => word.startsWith("-")), entry];
+  const isBundled = TEST_BUNDLES && onNode !== undefined && entry === undefined;
+  const main = isBundled ? [`--config=${ROOT}deno.json`, cachedBundle(words.at(-1)!)] : entry && [entry];
+  const program = main ? [...words.filter((word) => word.startsWith("-")), ...main] : words;
   return [Deno.execPath(), run!, ...(preload === undefined ? [] : ["--preload", preload]), ...program];
 }

@@ -93,7 +93,7 @@ export const spawnDeno = (args: readonly string[], env: Env, root = ROOT): Proce
 /** Starts a program whose output nobody reads. Of this process's environment it gets what finds programs and caches. */
 export function spawnUnread([program, ...args]: readonly string[], env: Env, root = ROOT): Deno.ChildProcess {
   const inherited: Env = {};
-  for (const name of ["PATH", "HOME", "DENO_DIR", "TMPDIR"]) {
+  for (const name of ["PATH", "HOME", "DENO_DIR", "NODE_COMPILE_CACHE", "TMPDIR"]) {
     const value = Deno.env.get(name);
     if (value !== undefined) inherited[name] = value;
   }
