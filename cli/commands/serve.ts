@@ -3,6 +3,7 @@ import { refuseStart } from "../../lib/runtime/process_end.ts";
 import { inWords } from "../../lib/store/faults/store_fault.ts";
 import type { ProcessHost } from "../../service/host.ts";
 import type { Command, Line, Option } from "../command.ts";
+import { readTypes } from "../types/read_types.ts";
 
 const PORT: Option = {
   value: "PORT",
@@ -33,11 +34,28 @@ export const serviceCommands: Command[] = [
     name: "dev",
     kind: "service",
     summary: "run the service on 127.0.0.1, with a key, an endpoint and a receiver to try it",
-    options: { port: PORT, example: { about: "send an example event at the start" } },
-    examples: ["pylota-webhooks dev"],
+    options: {
+      port: PORT,
+      example: { about: "send an example event at the start" },
+      types: { value: "FILE", about: "register the event types of this file, and refuse any other type" },
+      "watch-stdin": { about: "exit when standard input closes, so that a killed parent leaves no service" },
+    },
+    examples: [
+      "pylota-webhooks dev",
+      "PM_ENV=test pylota-webhooks dev --json --port 0 --types event-types.json",
+    ],
     async run(line) {
-      const host = hostFor(line), { runDev } = await import("../dev/run_dev.ts");
-      await runDev(host, line.has("example")).catch((error) => refuseStart(inWords(error), host.process));
+      const host = hostFor(line),
+        path = line.text("types"),
+        file = path === undefined ? null : await readTypes(path);
+      line.warn(file?.warnings);
+      const { runDev } = await import("../dev/run_dev.ts");
+      await runDev(host, {
+        json: line.json,
+        sendsExample: line.has("example"),
+        watchesStdin: line.has("watch-stdin"),
+        types: file?.types,
+      }).catch((error) => line.json ? Promise.reject(error) : refuseStart(inWords(error), host.process));
     },
   },
 ];

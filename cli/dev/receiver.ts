@@ -3,14 +3,14 @@
  * as a customer would. It shows the last deliveries as a page, or as JSON with `Accept: application/json`.
  */
 import { Webhook } from "standardwebhooks";
-import { parseJson, pretty } from "../../lib/json/json.ts";
+import { pretty } from "../../lib/json/json.ts";
 import { CHALLENGE_HEADER, CHALLENGE_RESPONSE_HEADER } from "../../lib/signing/challenge.ts";
 
 export const RECEIVER_PATH = "/dev/receiver";
 const KEPT = 50;
 const MAX_BODY_BYTES = 1_048_576;
 
-interface Received {
+export interface Received {
   webhook_id: string;
   at: string;
   verified: boolean;
@@ -19,34 +19,39 @@ interface Received {
   body: string;
 }
 
-/** @param say is told of each request in a line */
-export function makeReceiver(secret: () => string | null, now: () => number, say: (line: string) => void) {
+/** @param show is told of each request before its response */
+export function makeReceiver(
+  secret: () => Promise<string> | string,
+  now: () => number,
+  show: (request: Received) => Promise<void> | void,
+) {
   const received: Received[] = [];
 
   async function take(request: Request): Promise<Response> {
     const body = await request.text();
     if (body.length > MAX_BODY_BYTES) return new Response(null, { status: 413 });
     const headers = Object.fromEntries(request.headers);
-    const challenge = headers[CHALLENGE_HEADER], key = secret();
-    if (challenge && key) {
+    const challenge = headers[CHALLENGE_HEADER], key = await secret();
+    if (challenge) {
       const response = new Webhook(key).endpointVerificationResponse(challenge);
       return new Response(null, { status: 204, headers: { [CHALLENGE_RESPONSE_HEADER]: response } });
     }
     let error: string | null = null;
     try {
-      new Webhook(secret() ?? "").verify(body, headers);
+      new Webhook(key).verify(body, headers);
     } catch (thrown) {
       error = (thrown as Error).message;
     }
-    say(error === null ? `✓ verified  ${summaryOf(body)}` : `✗ not verified: ${error}`);
-    received.unshift({
+    const entry: Received = {
       webhook_id: headers["webhook-id"] ?? "",
       at: new Date(now()).toISOString(),
       verified: error === null,
       error,
       body,
-    });
+    };
+    received.unshift(entry);
     received.length = Math.min(received.length, KEPT);
+    await show(entry);
     return new Response(null, { status: error === null ? 204 : 400 });
   }
 
@@ -62,12 +67,6 @@ export function makeReceiver(secret: () => string | null, now: () => number, say
       },
     });
   };
-}
-
-/** `order.paid  {"order_id":"ord_1","amount":42.50}`: numbers as they came. */
-function summaryOf(body: string): string {
-  const { type, data } = parseJson(body) as { type: string; data: unknown };
-  return `${type}  ${JSON.stringify(data)}`;
 }
 
 const escaped = (text: string): string => text.replace(/[&<>"]/g, (c) => `&#${c.charCodeAt(0)};`);

@@ -55,6 +55,36 @@ async function deliversToLocalhost(curl: string): Promise<void> {
   }
 }
 
+async function signsIn(link: string): Promise<void> {
+  const open = async (url: string | URL, cookie = ""): Promise<Response> => {
+    const response = await fetch(url, { redirect: "manual", headers: { cookie } });
+    await response.body?.cancel();
+    return response;
+  };
+  assert.doesNotMatch(link, /pmk_/);
+  for (const wrong of [`${link}x`, link.split("?")[0]!]) assert.equal((await open(wrong)).status, 403);
+  const { headers } = await open(link), cookie = headers.get("set-cookie")!.split(";")[0];
+  const home = (await open(new URL(headers.get("location")!, link), cookie)).headers.get("location");
+  assert.equal(home, "/console/platform");
+  assert.equal((await open(new URL(home, link), cookie)).status, 200);
+}
+
+Deno.test("dev --json: prints only JSON lines, the first with url and key", async () => {
+  await using process = spawn("dev", { PM_ENV: "test", PM_LOG: "debug" }, [
+    "--json",
+    "--port=0",
+    "--example",
+  ]);
+  await process.says(/"amount":42\.50/);
+  const { stdout } = await process.end("SIGINT");
+  const [ready, ...rest] = stdout.trim().split("\n").map((line) => JSON.parse(line));
+  assert.match(`${ready.url} ${ready.key}`, /^http:\/\/127\.0\.0\.1:\d+ pmk_test_/);
+  assert.deepEqual(rest.map(({ tenant, webhook }) => [tenant, webhook.type]), [[
+    "customer_42",
+    "order.paid",
+  ]]);
+});
+
 Deno.test("dev: the printed curl causes a delivery that the receiver shows verified, on this start and the next", async () => {
   await using place = await makePlace();
   const first = await startDev({ ...place.env, PM_LOG: "info" });
@@ -70,6 +100,9 @@ Deno.test("dev: the printed curl causes a delivery that the receiver shows verif
     const page = await (await fetch(first.receiver)).text();
     assert.match(page, /✓ verified[^]*42\.50/);
     await deliversToLocalhost(first.curl);
+    await runCurl(first.curl.replace("customer_42", "another"));
+    await first.process.says(/^✓ verified .* for another$/m);
+    await signsIn(/console: (\S+)/.exec(first.process.output)![1]!);
   } finally {
     const { code } = await first.process.end("SIGINT");
     assert.equal(code, 0, first.process.output);

@@ -64,7 +64,7 @@ export async function startClone({ folder }: Place, line: string): Promise<Runni
   const port = String(freePort());
   const env = { PM_PORT: port, PM_LOG: "warn", DENO_DIR: `${folder}/deno` };
   const greetingOf = ({ output }: Process) =>
-    /^Pylota webhooks is ready[^]*sign in with the key/m.exec(output)?.[0];
+    /^Pylota webhooks is ready[^]*Sign in to the console/m.exec(output)?.[0];
   const service = shell(line, cwd, env);
   const stop = async () => void await end(service, "SIGINT");
   try {

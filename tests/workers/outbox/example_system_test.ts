@@ -14,7 +14,7 @@ Deno.test("example durable-object: its README leads to verified webhooks", async
     terminals.adopt(shell(line, ROOT, env), async (terminal) => void await end(terminal, "SIGINT"));
 
   const service = open(dev!, place.env);
-  await service.says(/sign in with the key/);
+  await service.says(/Sign in to the console/);
   const exported = service.output.matchAll(/export (PYLOTA_\w+)=(\S+)/g), port = String(freePort());
   const env = Object.fromEntries(Array.from(exported, ([, name, value]) => [name!, value!]));
   const shop = open(run!, { ...env, SHOP_PORT: port, SHOP_DATA: `${place.folder}/shop` });
