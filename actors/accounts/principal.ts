@@ -24,7 +24,7 @@ export const principalOf = (key: KeyRow): Principal => ({
 });
 
 /**
- * For the routes that send under `/v1/tenants/{id}`. A program with `tenants:manage` may rely on their 404, to set the
+ * For the routes that send events or create endpoints under `/v1/tenants/{id}`. A program with `tenants:manage` may rely on their 404, to set the
  * tenant up by itself. So only a key that lists `tenants:create` creates a tenant there.
  */
 export const createsTenantOfPath = (key: KeyRow): boolean =>

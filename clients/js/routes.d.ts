@@ -72,7 +72,7 @@ export interface Routes {
     delete(operatorId: Id): Promise<void>;
   };
   readonly webhooks: {
-    /** Create an endpoint for one customer. It receives only this tenant's events. */
+    /** Create an endpoint for one customer. It receives only this tenant's events. A key that lists `tenants:create` creates an unknown tenant. */
     create(tenant: Id, body: WebhookCreate, options?: CallOptions): Promise<WebhookCreateAnswer>;
     /** List a tenant's endpoints, newest first. */
     list(tenant: Id, query?: {

@@ -1,5 +1,8 @@
 /** Endpoints: the rows of `/v1/webhooks` and `/v1/tenants/{tenant_id}/webhooks`. */
 import * as z from "zod";
+import { checkSettings } from "../../../actors/accounts/endpoints/settings/apply.ts";
+import { createsTenantOfPath, principalOf } from "../../../actors/accounts/principal.ts";
+import { notFound } from "../../../lib/errors.ts";
 import { tenantRef } from "../../../lib/json/id_schemas.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
@@ -14,7 +17,7 @@ import {
 } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { createBody, updateBody } from "../../../actors/accounts/endpoints/settings/all.ts";
 import { ownSecret } from "../../../actors/accounts/endpoints/settings/credentials.ts";
-import { firstCodeOf } from "../../../actors/accounts/endpoints/settings/url.ts";
+import { firstCodeOf, resolveNewUrl } from "../../../actors/accounts/endpoints/settings/url.ts";
 import { policyOfScope } from "../../../actors/accounts/tenants/scope_policy.ts";
 import { endpointCreated, endpointShown, type ShowDeps, showEndpoint, shown } from "./shown.ts";
 import { type WarningDeps, warnings, warningsOf } from "./warnings.ts";
@@ -24,10 +27,10 @@ import { readBackRoutes, secretReadable } from "./read_back.ts";
 import type { PageContext } from "../../server/cursor.ts";
 import { listOf } from "../../server/schemas.ts";
 import { scopeDenied } from "../../server/scope.ts";
-import { idOf, type Route, route } from "../../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../../server/table.ts";
 import { verifyRoute } from "./verify.ts";
 
-type Deps = ChangeDeps & ShowDeps & WarningDeps & PageContext["services"];
+type Deps = ChangeDeps & ShowDeps & WarningDeps & PageContext["services"] & Uses<"tenantNames" | "budgetOf">;
 
 interface Create {
   body: z.output<typeof createBody>;
@@ -54,12 +57,20 @@ const endpointRoutes: Route<Deps>[] = [
     path: "/v1/tenants/{tenant_id}/webhooks",
     permission: "webhooks:manage",
     scope: { by: "tenant", param: "tenant_id" },
-    summary: "Create an endpoint for one customer. It receives only this tenant's events.",
+    summary: "Create an endpoint for one customer. It receives only this tenant's events. " +
+      "A key that lists `tenants:create` creates an unknown tenant.",
     params: { tenant_id: tenantRef },
     body: createBody,
     response: endpointCreated.extend({ warnings }),
     status: 201,
     oneTime: ["secret"],
+    async missingTenant({ params, body, key, services }) {
+      if (!createsTenantOfPath(key)) throw notFound("tenant");
+      // First, so that a refused URL or filter creates no tenant.
+      const input = resolveNewUrl(body), budget = services.budgetOf(key.id);
+      await checkSettings(input, { d: services, scope: scopeOf(key), by: key, budget, input });
+      return await services.tenantNames.idOrMade(principalOf(key), params.tenant_id);
+    },
     handler: (ctx) => create(ctx, { level: "tenant", tenant: ctx.tenant.id }),
   }),
   route({

@@ -176,7 +176,8 @@ class AsyncWebhooks(_Group):
         *,
         idempotency_key: Optional[inputs.Id] = None,
     ) -> types.CreateEndpointResult:
-        """Create an endpoint for one customer. It receives only this tenant's events."""
+        """Create an endpoint for one customer. It receives only this tenant's events. A key that lists
+        `tenants:create` creates an unknown tenant."""
         return await self._call(
             "POST",
             ("v1", "tenants", tenant, "webhooks"),
