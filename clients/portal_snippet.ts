@@ -2,7 +2,7 @@
 
 export const PORTAL_LINK_SNIPPET = `const { url } = await hooks.portal(
   customer.id,
-  { mode: "manage" },
+  { mode: "manage", actor: user.email },
 );`;
 
 /** With `referrerpolicy`, a frame on an origin that is not allowed can name that origin. */

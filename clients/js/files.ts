@@ -27,6 +27,14 @@ import service from "./service.js" with { type: "text" };
 import signatures from "./internal/signatures.js" with { type: "text" };
 import verificationError from "./internal/verification_error.js" with { type: "text" };
 import verifyTypes from "./verify.d.ts" with { type: "text" };
+import devProcess from "./internal/testing/dev_process.js" with { type: "text" };
+import eventRules from "./internal/testing/event_rules.js" with { type: "text" };
+import ids from "./internal/testing/ids.js" with { type: "text" };
+import recorder from "./internal/testing/recorder.js" with { type: "text" };
+import runningService from "./internal/testing/running_service.js" with { type: "text" };
+import sign from "./internal/testing/sign.js" with { type: "text" };
+import testingTypes from "./testing.d.ts" with { type: "text" };
+import testing from "./testing.js" with { type: "text" };
 import verify from "./verify.js" with { type: "text" };
 
 const modules: Record<string, string> = {
@@ -53,6 +61,14 @@ const modules: Record<string, string> = {
   "service.js": service,
   "internal/signatures.js": signatures,
   "internal/verification_error.js": verificationError,
+  "internal/testing/dev_process.js": devProcess,
+  "internal/testing/event_rules.js": eventRules,
+  "internal/testing/ids.js": ids,
+  "internal/testing/recorder.js": recorder,
+  "internal/testing/running_service.js": runningService,
+  "internal/testing/sign.js": sign,
+  "testing.d.ts": testingTypes,
+  "testing.js": testing,
   "verify.d.ts": verifyTypes,
   "verify.js": verify,
 };

@@ -1,4 +1,4 @@
-import type { PortalLink, Routes } from "./routes.js";
+import type { Event, PortalLink, Routes } from "./routes.js";
 import type { CallOptions, Id, Options } from "./service.js";
 
 export * from "./routes.js";
@@ -49,7 +49,12 @@ export interface Refused {
   };
 }
 
-export interface Pylota<Events = Record<string, unknown>> extends Routes {}
+export interface Pylota<Events = Record<string, unknown>> extends Routes {
+  readonly events: {
+    /** Read an event's envelope. `get<WebhookEvent>(id)` gives it your generated types, as in `verify`. */
+    get<Envelope = Event>(eventId: Id): Promise<Envelope>;
+  } & Routes["events"];
+}
 
 /**
  * A Pylota service. Each route of its API is a method: `hooks.webhooks.list("customer_42")`. With `Pylota<EventData>`

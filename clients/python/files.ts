@@ -21,6 +21,12 @@ import blocking from "./pylota/_transport/blocking.py" with { type: "text" };
 import framing from "./pylota/_transport/framing.py" with { type: "text" };
 import nonblocking from "./pylota/_transport/nonblocking.py" with { type: "text" };
 import values from "./pylota/_values.py" with { type: "text" };
+import testing from "./pylota/testing/__init__.py" with { type: "text" };
+import devProcess from "./pylota/testing/_dev_process.py" with { type: "text" };
+import eventRules from "./pylota/testing/_event_rules.py" with { type: "text" };
+import recorder from "./pylota/testing/_recorder.py" with { type: "text" };
+import service from "./pylota/testing/_service.py" with { type: "text" };
+import sign from "./pylota/testing/_sign.py" with { type: "text" };
 import verify from "./pylota/_verify.py" with { type: "text" };
 import views from "./pylota/_views.py" with { type: "text" };
 import django from "./pylota/django.py" with { type: "text" };
@@ -57,6 +63,12 @@ export const files = (version: string): Record<string, string> => ({
   "pylota/fastapi.py": fastapi,
   "pylota/flask.py": flask,
   "pylota/inputs.py": inputs,
+  "pylota/testing/__init__.py": testing,
+  "pylota/testing/_dev_process.py": devProcess,
+  "pylota/testing/_event_rules.py": eventRules,
+  "pylota/testing/_recorder.py": recorder,
+  "pylota/testing/_service.py": service,
+  "pylota/testing/_sign.py": sign,
   "pylota/types.py": types,
   "pylota/_generated/version.py": versionModule(version),
   // Tells type checkers that the package has types (PEP 561).

@@ -70,6 +70,7 @@ import svixDeliveries from "../../docs/svix-deliveries.md" with { type: "text" }
 import svix from "../../docs/svix.md" with { type: "text" };
 import team from "../../docs/team.md" with { type: "text" };
 import tenants from "../../docs/tenants.md" with { type: "text" };
+import testing from "../../docs/testing.md" with { type: "text" };
 import transformations from "../../docs/transformations.md" with { type: "text" };
 import troubleshoot from "../../docs/troubleshoot.md" with { type: "text" };
 import typeFiles from "../../docs/type-files.md" with { type: "text" };
@@ -150,6 +151,7 @@ const GROUPS: readonly GuideGroup[] = [
     guides: {
       clients,
       python,
+      testing,
       go,
       java,
       "generated-clients": generatedClients,

@@ -36,7 +36,7 @@ export async function challengeResponse(secret, challenge, { endpointId } = {}) 
   return `${isPublic ? "v2a" : "v1"},${btoa(String.fromCharCode(...proof))}`;
 }
 
-function parseKey(secret) {
+export function parseKey(secret) {
   const text = String(secret ?? "");
   if (text === "") throw malformedSecret("there is no secret. Is its environment variable set?");
   if (text.startsWith("whpk_")) return { isPublic: true, bytes: parsePublicKey(text) };
@@ -67,7 +67,7 @@ function parsePublicKey(text) {
   return bytes;
 }
 
-async function hmac(bytes, content) {
+export async function hmac(bytes, content) {
   const { subtle } = await webCrypto();
   const key = await subtle.importKey("raw", bytes, { name: "HMAC", hash: "SHA-256" }, false, ["sign"]);
   return new Uint8Array(await subtle.sign("HMAC", key, content));

@@ -15,6 +15,7 @@ import flask
 import pydantic
 
 import pylota
+from pylota.testing import Recorder, start_async_service, start_service
 from pylota.types import Endpoint, EndpointUpdate
 
 
@@ -90,3 +91,13 @@ def receive(a: django.http.HttpRequest, b: fastapi.Request, c: BaseHTTPRequestHa
     if event["type"] == "order.paid":
         print(event["data"]["order_id"].upper())
         print(event["data"]["order"])  # wrong
+
+
+async def kit() -> events.AsyncPylota:
+    Recorder().client(events.Pylota).send("a", "order.payed", {"order_id": "a"})  # wrong
+    with start_service() as service:
+        print(service.wait_for(events.OrderPaidEvent)["data"]["order_id"].upper())
+        print(service.wait_for(events.OrderPaidEvent)["data"]["order"])  # wrong
+    async with start_async_service() as other:
+        print((await other.wait_for(events.OrderPaidEvent))["data"]["order"])  # wrong
+    return Recorder().client(events.AsyncPylota)

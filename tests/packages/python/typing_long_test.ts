@@ -23,6 +23,7 @@ async function programs(): Promise<Record<string, string>> {
     "events.py": pythonModule(PAYMENT_TYPES, { client: true }),
     "one_event.py": pythonModule(typesOf({ one: object({ a: true }) }), { client: true, decimals: true }),
     "typed_use.py": await Deno.readTextFile(new URL("typed_use.py", import.meta.url)),
+    "shop.py": await Deno.readTextFile(new URL("../testing/shop.py", import.meta.url)),
     "reference.py": `from pylota import Pylota\n${calls.join("")}`,
   };
   for (const { id, code } of FRAMEWORKS.filter(({ language }) => language === "python")) {

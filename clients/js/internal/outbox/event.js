@@ -6,25 +6,25 @@ import { jsonOf } from "../json.js";
 
 const MAX_ID_BYTES = 256;
 /** Of data and type together: 512 KiB, less the envelope's other fields. */
-const MAX_CONTENT_BYTES = 524_086;
+export const MAX_CONTENT_BYTES = 524_086;
 /** A request may have 64 levels. Its body, its list and the event take three. */
 const MAX_DATA_DEPTH = 61;
 const MAX_CHANNELS = 10;
 
 const TENANT_ID = /^ten_[0-7][0-9A-HJKMNP-TV-Z]{25}$/;
-const TYPE = /^(?!\.\.?$)[\w.:/-]{1,256}$/;
+export const TYPE = /^(?!\.\.?$)[\w.:/-]{1,256}$/;
 const CHANNEL = /^[\w.:+-]{1,128}$/;
 const LONE_SURROGATE = /\p{Surrogate}/u;
 
 /** @param {string} text */
-const bytesOf = (text) => new TextEncoder().encode(text).length;
-const matches = (pattern, value) => typeof value === "string" && pattern.test(value);
+export const bytesOf = (text) => new TextEncoder().encode(text).length;
+export const matches = (pattern, value) => typeof value === "string" && pattern.test(value);
 const isKey = (value) =>
   typeof value === "string" && value !== "" && bytesOf(value) <= MAX_ID_BYTES && !LONE_SURROGATE.test(value);
 const isId = (value) => isKey(value) && !/\p{Cc}/u.test(value);
 
 /** The fields that may be left out, each with its check and the way out. */
-const OPTIONAL_FIELDS = {
+export const OPTIONAL_FIELDS = {
   tenant: {
     isValid: (value) => matches(TENANT_ID, value) || isId(value) && !/^ten_|^\.\.?$/.test(value),
     fix: "Give your own id of the customer: a string of 1 to 256 bytes without control characters, not " +
