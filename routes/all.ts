@@ -6,6 +6,7 @@
 import { alertRecipientRoutes } from "./api/alert_recipients.ts";
 import { auditRoutes } from "./api/audit/routes.ts";
 import { brandingRoutes } from "./api/branding.ts";
+import { configRoutes } from "./api/config/routes.ts";
 import { deliveryRoutes } from "./api/deliveries.ts";
 import { signInRoutes } from "./api/sign_ins.ts";
 import { docsRoutes } from "./docs/docs.tsx";
@@ -73,6 +74,7 @@ const rows: readonly Route[] = [
   ...alertRecipientRoutes,
   ...brandingRoutes,
   ...portalOptionRoutes,
+  ...configRoutes,
 ];
 
 /** The configuration decides whether `/metrics` needs a key, and whether `/api/v1` exists. */

@@ -65,7 +65,11 @@ interface CheckedType extends TypeTexts {
   compiled: CompiledSchema;
 }
 
-async function checked(d: RegistryDeps, definition: TypeDefinition, budget: Budget): Promise<CheckedType> {
+export async function checkedType(
+  d: Pick<RegistryDeps, "catalogue"> & MemoryDeps,
+  definition: TypeDefinition,
+  budget: Budget,
+): Promise<CheckedType> {
   const { run } = untimed(budget), { name, schema = {} } = definition;
   const exactTexts = await run(PIECE_MS, () => exactTextsOf(definition));
   const texts = await run(PIECE_MS, () => textsOf(definition, d.catalogue, exactTexts));
@@ -104,7 +108,7 @@ export async function putType(
   options: PutOptions = {},
 ): Promise<Registered> {
   const { name, description = "" } = definition;
-  const type = await checked(d, definition, options.budget ?? UNBOUNDED);
+  const type = await checkedType(d, definition, options.budget ?? UNBOUNDED);
   return await changeWith(d.committer, lockOf(whose, name), async () => {
     const before = await d.kv.get(eventKeys.eventType(whose, name)), now = d.now();
     if (before.value !== null) options.mayReplace?.(before.value);
@@ -142,7 +146,7 @@ export async function patchType(
         needsText: before.value!.chunks !== undefined,
         compiled: null,
       }
-      : await checked(d, {
+      : await checkedType(d, {
         name,
         schema: change.schema ?? await read(schemaText),
         example: change.example === undefined ? await read(exampleText) : change.example,

@@ -9,6 +9,7 @@ import { statusCommand } from "./daily/status.ts";
 import { alertCommands } from "./webhooks/alerts.ts";
 import { backupCommands } from "../backup/command.ts";
 import { completionCommand } from "./completion.ts";
+import { configCommands } from "../config/command.ts";
 import { doctorCommand } from "../doctor/command.ts";
 import { eventCommands } from "./events.ts";
 import { keyCommands } from "./keys.ts";
@@ -38,6 +39,7 @@ export const COMMANDS: readonly Command[] = [
   ...alertCommands,
   ...eventCommands,
   ...typeCommands,
+  ...configCommands,
   importCommand,
   ...outboxCommands,
   relayCommand,

@@ -6,9 +6,13 @@ import { fileName, readText } from "./read_file.ts";
 
 /** The file's documents: one in JSON, one or more in YAML. @throws Refused */
 export async function readDocuments(path: string): Promise<unknown[]> {
-  const text = await readText(path);
+  return await parseDocuments(path, await readText(path), "invalid_types");
+}
+
+/** The same for a text that was read already. @param code of the refusal */
+export async function parseDocuments(path: string, text: string, code: string): Promise<unknown[]> {
   const refused = (problem: string) =>
-    new Refused("invalid_types", `Cannot read ${fileName(path)}: it ${problem}.`, "Correct the file.");
+    new Refused(code, `Cannot read ${fileName(path)}: it ${problem}.`, "Correct the file.");
   if (text.trim() === "") throw refused("is empty");
   if (text.trimStart().startsWith("```")) throw refused("begins with a Markdown code fence (```)");
   let documents: unknown[];

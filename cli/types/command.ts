@@ -2,6 +2,7 @@
 import type { FieldError } from "../../lib/errors.ts";
 import { openApi, segment } from "../api.ts";
 import { type Command, CommandLineError, type Line, Refused } from "../command.ts";
+import { breakingChanges, describeBreaking } from "./breaking/changes.ts";
 import type { Definitions } from "./definition.ts";
 import { BODY_KINDS, type BodyKind } from "./openapi/webhooks.ts";
 import { pythonModule } from "./python.ts";
@@ -118,9 +119,7 @@ export const typeCommands: Command[] = [
       const { types, warnings } = await typesOfFile(line, line.args[0]!), api = openApi(line);
       const there = await listTypes(api, collection(line), true), isNew = (name: string) => !there.has(name);
       const differing = new Map(
-        [...types].filter(([name, type]) =>
-          isNew(name) || there.get(name)!.archived || !isSame(there.get(name)!, type)
-        ),
+        [...types].filter(([name, type]) => isNew(name) || !isSame(there.get(name)!, type)),
       );
       const changes = [...differing.keys()];
       const answer = {
@@ -129,6 +128,10 @@ export const typeCommands: Command[] = [
         unchanged: [...types.keys()].filter((name) => !differing.has(name)),
       };
       checkRoom(there, changes);
+      const breaking = answer.changed.flatMap((type) =>
+        breakingChanges(there.get(type)!.schema, types.get(type)!.schema).map((one) => ({ type, ...one }))
+      );
+      line.warn(breaking.map((one) => ({ path: `${one.type}:`, message: describeBreaking(one) })));
       if (!line.has("check")) {
         await putTypes(api, collection(line), differing, (more) => {
           line.warn(more);
@@ -136,7 +139,11 @@ export const typeCommands: Command[] = [
         }, there);
       }
       const lines = Object.entries(answer).map(([what, names]) => `${what}: ${names.join(", ") || "none"}`);
-      line.answer(warnings.length > 0 ? { ...answer, warnings } : answer, lines.join("\n"));
+      line.answer({
+        ...answer,
+        ...warnings.length > 0 && { warnings },
+        ...breaking.length > 0 && { breaking },
+      }, lines.join("\n"));
       return line.has("check") && changes.length > 0 ? 1 : 0;
     },
   },

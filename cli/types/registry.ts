@@ -52,20 +52,37 @@ export const withDocumentedSchemas = (types: Registered): Definitions =>
     return [name, lacksSchema ? { ...type, schema: schemas[version] } : type];
   }));
 
+/** Every field of a type, with the value that it has if a definition leaves it out. */
+export const TYPE_DEFAULTS: Readonly<Record<string, unknown>> = {
+  description: "",
+  archived: false,
+  deprecated: false,
+  group: null,
+  feature_flags: [],
+  schema: {},
+  example: null,
+  schemas: null,
+};
+
+export const fieldsOf = ({ scope: _, details, ...fields }: RegisteredType): Record<string, unknown> => ({
+  ...fields,
+  ...details,
+});
+
+/** The names of the fields in which two definitions differ. */
+export const differingFields = (a: Record<string, unknown>, b: Record<string, unknown>): string[] =>
+  Object.keys(TYPE_DEFAULTS).filter((name) => comparable(name, a[name]) !== comparable(name, b[name]));
+
+function comparable(name: string, value: unknown): string {
+  // The service keeps a schema that is `true` or `false` as an object.
+  if (name === "schema" && typeof value === "boolean") return exactCanonical(value ? {} : { not: {} });
+  if (name === "feature_flags" && Array.isArray(value)) return exactCanonical([...new Set(value)].sort());
+  return exactCanonical(value ?? TYPE_DEFAULTS[name]);
+}
+
+/** Whether a push would leave the type as it is. It restores an archived one. */
 export const isSame = (registered: RegisteredType, wanted: Definition): boolean =>
-  comparable(registered) === comparable(wanted) &&
-  comparableLabels(registered.details) === comparableLabels({ ...registered.details, ...wanted });
-
-const comparableLabels = ({ deprecated = false, group, feature_flags = [] }: Details): string =>
-  JSON.stringify([deprecated, group, feature_flags.toSorted()]);
-
-/** The service keeps a schema that is `true` or `false` as an object. */
-const comparable = ({ description, schema, example }: Definition): string =>
-  exactCanonical([
-    description,
-    schema === true ? {} : schema === false ? { not: {} } : schema,
-    example ?? null,
-  ]);
+  differingFields(fieldsOf(registered), { ...registered.details, ...wanted }).length === 0;
 
 /**
  * Refuses a push that would stop halfway at the limit of a scope. The platform's types are not counted, because the

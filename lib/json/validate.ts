@@ -36,13 +36,24 @@ export function validateRequest(schema: z.ZodType, value: unknown): z.ZodSafePar
  * The field errors of a refused value, each with its dotted path below `root`.
  * @param schema the one that refused it, to suggest names for unknown fields
  */
-export function fieldErrors(error: z.core.$ZodError, root = "", schema?: z.ZodType): FieldError[] {
+export function fieldErrors(
+  error: z.core.$ZodError,
+  root = "",
+  schema?: z.ZodType,
+  suggest = suggestion,
+): FieldError[] {
   const found: FieldError[] = [];
-  for (const issue of error.issues) collect(issue, root, found, schema);
+  for (const issue of error.issues) collect(issue, root, found, schema, suggest);
   return found.slice(0, MAX_FIELD_ERRORS);
 }
 
-function collect(issue: z.core.$ZodIssue, root: string, into: FieldError[], schema?: z.ZodType): void {
+function collect(
+  issue: z.core.$ZodIssue,
+  root: string,
+  into: FieldError[],
+  schema?: z.ZodType,
+  suggest = suggestion,
+): void {
   if (into.length >= MAX_FIELD_ERRORS) return;
   const path = [root, ...issue.path.map(String)].filter((part) => part !== "").join(".");
   if (issue.code === "unrecognized_keys") {
@@ -50,7 +61,7 @@ function collect(issue: z.core.$ZodIssue, root: string, into: FieldError[], sche
     for (const key of issue.keys.slice(0, MAX_FIELD_ERRORS)) {
       into.push({
         path: path === "" ? key : `${path}.${key}`,
-        message: `is not a known field${suggestion(key, known)}`,
+        message: `is not a known field${suggest(key, known)}`,
       });
     }
     return;

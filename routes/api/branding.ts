@@ -81,6 +81,8 @@ const fields = {
     .meta({ description: "The origins that may embed the portal in an iframe: `https://app.example.com`." }),
 };
 
+export const brandingGiven = z.strictObject(fields);
+
 const brandingShown = z.object({
   name: z.string().nullable(),
   logo: z.string().nullable(),
@@ -129,7 +131,7 @@ export const brandingRoutes: Route<BrandingDeps & Uses<"kv">>[] = [
     method: "PUT",
     permission: "webhooks:manage",
     summary: "Set the portal's branding for the platform, or for the calling key's partner.",
-    body: z.strictObject(fields),
+    body: brandingGiven,
     response: brandingShown,
     status: 200,
     handler: async ({ body, key, services }) => {

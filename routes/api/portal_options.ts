@@ -13,7 +13,7 @@ import { partnerOf, setterOf } from "./branding.ts";
 const someOf = (names: string[], description: string): z.ZodType<string[]> =>
   z.array(z.enum(names)).max(names.length).default([]).meta({ description });
 
-const optionsGiven = z.strictObject({
+export const optionsGiven = z.strictObject({
   disabled_features: someOf(
     FEATURE_NAMES,
     "What customers cannot use or change. Endpoints keep their settings.",

@@ -84,6 +84,10 @@ const TABLE: Record<string, Case[]> = {
       "disabled_kinds.0": "must be one of: webhook, slack, teams, discord, sqs, sns, eventbridge, s3",
     }],
   ],
+  "POST /v1/config/diff": [["no list", { entries: {} }, { entries: "must be a list" }]],
+  "POST /v1/config/apply": [["no settings, which must not delete", {
+    entries: [{ section: "branding", name: "" }],
+  }, { "entries.0.settings": "is required" }]],
   "PUT /v1/branding": [
     ["no name", { name: undefined }, { name: "is required" }],
     ["a name of two lines", { name: "a\nb" }, { name: "must not contain control characters" }],

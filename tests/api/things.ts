@@ -214,6 +214,8 @@ interface Particular {
 const endpointBody = () => ({ url: URL_OK, events: ["*"] });
 const event = { type: "order.paid", data: 1 };
 
+const CONFIG = { entries: [{ section: "branding", name: "", settings: { name: "From a file" } }] };
+
 /** Every row that takes more than its path and any body that fits its schema. */
 const PARTICULARS: Record<string, Particular> = {
   "PUT /v1/webhooks/{webhook_id}/transformation": {
@@ -311,6 +313,8 @@ const PARTICULARS: Record<string, Particular> = {
     with: { recipient_id: "tenant_recipient_id" },
   },
   "PUT /v1/portal-options": { body: () => ({ disabled_kinds: ["s3"] }) },
+  "POST /v1/config/diff": { body: () => CONFIG },
+  "POST /v1/config/apply": { body: () => CONFIG },
   "PUT /v1/branding": { body: () => ({ name: "New" }) },
   "POST /v1/relay/events": {
     body: ({ tenant_id }) => ({ after: null, events: [{ ...event, tenant: tenant_id }] }),

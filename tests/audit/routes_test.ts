@@ -10,6 +10,7 @@ import { APP, svixRequest } from "../svix/support/requests.ts";
 const UNAUDITED: Record<string, RegExp> = {
   "sends events, which are their own record": /\/(events|events\/batch|platform-events|msg)$/,
   "changes a mailbox or a domain, which sends an event": /^(POST|PATCH) .*\/identities|\/domains/,
+  "is a dry run": /\/config\/diff$/,
   "is a relay's heartbeat": /^PUT \/v1\/outboxes|\/relay\/check$/,
   "only tries or checks": /\/transformation\/try$|\/doctor/,
   "ends the caller's own token": /\/auth\/logout$/,

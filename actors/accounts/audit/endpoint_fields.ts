@@ -21,7 +21,7 @@ const PUBLIC_FIELDS =
 type Opener = Pick<Sealer, "open">;
 
 /** The members of a setting that a column holds. One whose master key is lost differs from every other. */
-async function openMembers(sealer: Opener, row: EndpointRow, column: SealedColumn): Promise<object> {
+export async function openMembers(sealer: Opener, row: EndpointRow, column: SealedColumn): Promise<object> {
   try {
     const plain = Buffer.from(await sealer.open(row[column]!, secretAad(column, row.id)));
     return column === "tls_enc" ? { client_key: plain.toString("base64") } : JSON.parse(plain.toString());

@@ -9,6 +9,18 @@ import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../lib/
 /** Whose names are unique among each other: a partner's tenants, or those of no partner. */
 export const namesakesOf = (partner: PartnerId | null): Scope => scopeNamed(partner ?? "platform");
 
+/** The tenant with this `external_id` or `svix_id`. A tenant without an `external_id` is also found by its slug. */
+export async function tenantNamed(
+  kv: Kv,
+  partner: PartnerId | null,
+  name: ExternalId,
+): Promise<TenantRow | null> {
+  const scope = namesakesOf(partner), { value: named } = await kv.get(tenantKeys.tenantExternal(scope, name));
+  const id = named ?? (await kv.get(tenantKeys.tenantSlug(scope, name))).value;
+  const row = id && (await kv.get(tenantKeys.tenant(id))).value;
+  return named !== null || row?.external_id === undefined ? row : null;
+}
+
 const NAME_FIELDS = ["external_id", "svix_id"] as const;
 type Names = { [field in typeof NAME_FIELDS[number]]?: ExternalId | undefined };
 

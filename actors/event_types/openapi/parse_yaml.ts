@@ -134,7 +134,9 @@ class Converter {
       const key = this.convert(pair.key, depth + 1);
       const name = isScalar(pair.key) ? pair.key.source : key;
       if (typeof name !== "string") throw this.#fault(pair.key, "has a key that is not a string");
-      if (name.startsWith("\u00a0")) throw this.#fault(pair.key, "is indented with no-break spaces");
+      if (this.text[pair.key.range[0]] === "\u00a0") {
+        throw this.#fault(pair.key, "is indented with no-break spaces");
+      }
       const value = this.convert(pair.value, depth + 1, PROSE.includes(name));
       if (name === "<<" && isScalar(pair.key) && pair.key.type === "PLAIN") {
         for (const merged of [value].flat()) {

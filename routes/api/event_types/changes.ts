@@ -4,6 +4,8 @@ import { auditWrites } from "../../../actors/audit/write.ts";
 import type { TypeDefinition } from "../../../actors/event_types/custom_types.ts";
 import type { PutOptions, Registered, TypeAudit } from "../../../actors/event_types/registry.ts";
 import type { PartnerId, TenantId } from "../../../lib/ids.ts";
+import { type JsonText, membersOf } from "../../../lib/json/json.ts";
+import { cuttingMs } from "../../../lib/json/large.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { ScopeName } from "../../../lib/store/rows/tenants.ts";
@@ -16,6 +18,19 @@ export interface TypeOwner {
 }
 
 export type TypeChangeDeps = Uses<"eventTypes" | "now" | "ids">;
+
+/** The definition with its schemas and its example as `json` has them, so that their numbers keep all digits. */
+export async function withExactTexts(
+  given: TypeDefinition,
+  json: JsonText | null,
+  budget: Budget,
+): Promise<TypeDefinition> {
+  const written = json && await budget.run(cuttingMs(json.text.length), () => membersOf(json));
+  const [schema, example, schemas] = (["schema", "example", "schemas"] as const).map((field) =>
+    given[field] === undefined ? undefined : written?.get(field)
+  );
+  return { ...given, schema, example, schemas };
+}
 
 export class TypeChanges {
   readonly whose: ScopeName;

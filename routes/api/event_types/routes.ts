@@ -9,9 +9,8 @@ import { type SeenType, sourcesOf, typeSeen, typesOf } from "../../../actors/eve
 import { MAX_TYPE_PAGE_BYTES } from "../../../actors/event_types/documented.ts";
 import { isShownTo } from "../../../actors/event_types/labels.ts";
 import { notFound } from "../../../lib/errors.ts";
-import { type JsonText, membersOf } from "../../../lib/json/json.ts";
+import type { JsonText } from "../../../lib/json/json.ts";
 import { tenantRef } from "../../../lib/json/id_schemas.ts";
-import { cuttingMs } from "../../../lib/json/large.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { ScopeName, TenantRow } from "../../../lib/store/rows/tenants.ts";
@@ -26,7 +25,7 @@ import {
 import { listOf } from "../../server/schemas.ts";
 import { scopeDenied } from "../../server/scope.ts";
 import { type Route, route, type Uses } from "../../server/table.ts";
-import { type TypeChangeDeps, TypeChanges, type TypeOwner } from "./changes.ts";
+import { type TypeChangeDeps, TypeChanges, type TypeOwner, withExactTexts } from "./changes.ts";
 import {
   name,
   showType,
@@ -59,11 +58,9 @@ const scopeOfTenant = ({ id, partner_id }: TenantRow): TypeOwner => ({ tenant: i
 
 async function write(how: "put" | "patch", ctx: Change, owner: TypeOwner) {
   const { params: { name }, body, json, budget } = ctx, changes = new TypeChanges(ctx, owner);
-  const written = json && await budget.run(cuttingMs(json.text.length), () => membersOf(json));
-  const [schema, example, schemas] = (["schema", "example", "schemas"] as const).map((field) =>
-    body[field] === undefined ? undefined : written?.get(field)
+  const { row, created, warnings } = await changes[how](
+    await withExactTexts({ ...body, name }, json, budget),
   );
-  const { row, created, warnings } = await changes[how]({ ...body, name, schema, example, schemas });
   return {
     status: created ? 201 as const : 200 as const,
     body: { ...showType({ row, whose: changes.whose }), ...warnings.length > 0 && { warnings } },

@@ -94,19 +94,20 @@ export const showPolicy = (policy: Policy): z.output<typeof policyShown> => ({
   delivery_rules: deliveryRulesOf(policy),
 });
 
+export const LIMIT_FIELDS = [
+  "events_per_second",
+  "event_bytes_per_second",
+  "storage_quota_bytes",
+  "max_endpoints",
+] as const;
+
 /**
  * The limits protect the service from its tenants, so no tenant or partner sets them. Nor does a tenant make its own
  * secrets readable: a stolen key could.
  * @throws ApiError 403
  */
 export function checkMaySet(key: KeyRow, policy: z.output<typeof policyPatch> = {}): void {
-  const limits = [
-    policy.events_per_second,
-    policy.event_bytes_per_second,
-    policy.storage_quota_bytes,
-    policy.max_endpoints,
-  ];
-  if (limits.some((limit) => limit !== undefined) && key.level !== "platform") {
+  if (LIMIT_FIELDS.some((name) => policy[name] !== undefined) && key.level !== "platform") {
     throw scopeDenied("the limits of a tenant need a platform-level key");
   }
   if (policy.readable_secrets && key.level !== "platform" && key.level !== "partner") {

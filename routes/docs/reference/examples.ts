@@ -74,6 +74,8 @@ const BODIES: Readonly<Record<string, unknown>> = {
     identity_id: `idn_${ULID}`,
     reason: "requested by the customer",
   },
+  post_config_diff: { entries: [{ section: "branding", name: "", settings: { name: "Northwind" } }] },
+  post_config_apply: { entries: [{ section: "branding", name: "", settings: { name: "Northwind" } }] },
   post_relay_events: {
     after: null,
     events: [{

@@ -1,0 +1,39 @@
+/**
+ * An endpoint as a configuration file declares it: the body of a create, under a name. A setting that the declaration
+ * leaves out has its default. All of this follows from the list of settings.
+ */
+import { createHash } from "node:crypto";
+import type { Kv } from "../../../../lib/store/kv.ts";
+import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
+import { codeVersionOf } from "../../../../lib/store/rows/transformations.ts";
+import { type NewEndpoint, settingList } from "../settings/all.ts";
+import { resolveNewUrl } from "../settings/url.ts";
+import { codeOfVersion } from "../transformations.ts";
+
+export type Fields = Record<string, unknown>;
+
+/** The settings that can be given and read back. `external_id` is the declaration's name. */
+export const declaredSettings = settingList.filter(([name, { create, show }]) =>
+  create && show && name !== "external_id"
+);
+
+/** The endpoint's `external_id`. Without one it gets a name that no edit changes, such as `slack-3f9a1c`. */
+export function declaredName({ id, external_id, integration, destination }: EndpointRow): string {
+  const digest = createHash("sha256").update(id).digest("hex").slice(0, 6);
+  return external_id ?? `${destination?.kind ?? integration ?? "webhook"}-${digest}`;
+}
+
+/** The settings of a new endpoint, with the defaults of its kind, and its `code`. @throws ApiError 400 */
+export const withDefaults = (given: NewEndpoint): NewEndpoint & Fields => ({
+  ...Object.fromEntries(declaredSettings.map(([name, { show }]) => [name, show!({} as EndpointRow, true)])),
+  ...resolveNewUrl(given),
+});
+
+/** The console's form stores other line ends than a file has. */
+export const withLineFeeds = (code: string | null | undefined): string | null =>
+  code?.replace(/\r\n?/g, "\n") ?? null;
+
+export async function currentCode(kv: Kv, row: EndpointRow): Promise<string | null> {
+  const version = codeVersionOf(row);
+  return version === null ? null : withLineFeeds(await codeOfVersion(kv, row.id, version));
+}

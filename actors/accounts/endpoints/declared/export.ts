@@ -1,0 +1,91 @@
+/**
+ * Turns a stored endpoint into its declaration. Whatever is sealed and not shown to a read-only key becomes a
+ * placeholder, so a new credential is withheld without an entry here.
+ */
+import { isDeepStrictEqual } from "node:util";
+import { serviceOf } from "../../../../lib/destinations/chat/services.ts";
+import type { KindName } from "../../../../lib/destinations/kinds.ts";
+import { isDenied } from "../../../../lib/http/denied_headers.ts";
+import { spelledName } from "../../../../lib/http/endpoint_headers.ts";
+import { isObject } from "../../../../lib/json_schema/run.ts";
+import { endpointKeys, type EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
+import { maskUrl } from "../../../audit/mask.ts";
+import type { SealedColumn } from "../../../delivery/endpoints/secrets.ts";
+import { READY, READY_NAMES } from "../../../delivery/transform/ready.ts";
+import { openMembers } from "../../audit/endpoint_fields.ts";
+import type { EndpointDeps } from "../endpoints.ts";
+import type { NewEndpoint } from "../settings/all.ts";
+import { appliesTo } from "../settings/applicable.ts";
+import { currentCode, declaredSettings, type Fields, withDefaults } from "./declaration.ts";
+
+type ExportDeps = Pick<EndpointDeps, "kv" | "sealer">;
+
+/** Stands for a secret, or for an id that only this service knows. */
+export const WITHHELD = { withheld: true } as const;
+
+/** Settings that have their default are left out. */
+export async function exportEndpoint(d: ExportDeps, row: EndpointRow): Promise<Fields> {
+  const { integration, destination } = row, fields: Fields = {};
+  const target = destination ? { destination } : { integration, url: new URL(row.url).origin };
+  const defaults = withDefaults(target as NewEndpoint);
+  for (const [name, { show, secret }] of declaredSettings) {
+    const shown = show!(row, false);
+    if (secret && row[secret]) {
+      fields[name] = withheld(shown, await openMembers(d.sealer, row, secret as SealedColumn));
+    } else if (name in target ? shown !== null : !isDeepStrictEqual(shown, defaults[name])) {
+      fields[name] = shown;
+    }
+  }
+  const code = await currentCode(d.kv, row), ready = READY_NAMES.find((name) => READY[name].code === code);
+  const kind = (destination?.kind ?? integration ?? "webhook") as KindName;
+  return {
+    ...fields,
+    ...spelledHeaders(row, fields),
+    ...row.tls && { tls: await exportTls(d, row) },
+    url: destination
+      ? undefined
+      : serviceOf(row) !== null || maskUrl(row.url) !== row.url
+      ? WITHHELD
+      : row.url,
+    identity_ids: row.identity_ids?.map(() => WITHHELD),
+    // That the service has disabled an endpoint is its state, and not its configuration.
+    enabled: row.disabled_reason === "manual" ? false : undefined,
+    ...appliesTo("secret", kind, row.url) && { secret: WITHHELD },
+    ...code !== null && code !== defaults.code && { transformation: ready ? { ready } : { code } },
+  };
+}
+
+function withheld(shown: unknown, sealed: unknown): unknown {
+  if (sealed === "" || isDeepStrictEqual(shown, sealed)) return sealed;
+  if (Array.isArray(sealed)) return sealed.map(() => WITHHELD);
+  if (!isObject(sealed)) return WITHHELD;
+  const visible = isObject(shown) ? shown : {};
+  return Object.fromEntries(
+    Object.entries({ ...visible, ...sealed }).filter(([, value]) => value !== null)
+      .map(([name, value]) => [name, withheld(visible[name], value)]),
+  );
+}
+
+/** Header names are stored in lower case, and sent as they were given. */
+function spelledHeaders(row: EndpointRow, { headers, legacy_signature }: Fields): Fields {
+  const sent = Object.entries(headers ?? {}).filter(([name]) => !isDenied(name));
+  const spelled = (name: string | null): string | undefined =>
+    name === null ? undefined : spelledName({ header_spellings: row.legacy_spellings }, name);
+  return {
+    headers: headers && Object.fromEntries(sent.map(([name, value]) => [spelledName(row, name), value])),
+    legacy_signature: row.legacy_signature && {
+      ...legacy_signature as Fields,
+      header: spelled(row.legacy_signature.header),
+      timestamp_header: spelled(row.legacy_signature.timestamp_header),
+    },
+  };
+}
+
+async function exportTls({ kv }: ExportDeps, row: EndpointRow): Promise<Fields> {
+  const { value } = await kv.get(endpointKeys.certificates(row.id));
+  return {
+    client_certificate: value?.client_certificate ?? undefined,
+    client_key: row.tls_enc && WITHHELD,
+    ca: value?.ca ?? undefined,
+  };
+}

@@ -1,0 +1,89 @@
+/** `config export`, `config diff` and `config apply`: a service's configuration as a file in version control. */
+import { writeFile } from "node:fs/promises";
+import { SECTION_NAMES, type SectionName } from "../../routes/api/config/protocol.ts";
+import { openApi } from "../api.ts";
+import { type Command, CommandLineError, type Line, Refused } from "../command.ts";
+import { fileName } from "../files/read_file.ts";
+import { exportConfig, formatConfig } from "./export.ts";
+import { applyPlan, type Change, planConfig } from "./plan.ts";
+import { readConfig } from "./read_config.ts";
+import { report } from "./report.ts";
+
+/** 1 and 2 are the failures of every command. */
+const EXIT_DIFFERS = 3, EXIT_BREAKING = 4;
+
+function sectionsOf(line: Line): SectionName[] {
+  const wanted = new Set<string>(line.list("only") ?? SECTION_NAMES);
+  const sections = SECTION_NAMES.filter((name) => wanted.has(name));
+  if (sections.length > 0 && sections.length === wanted.size) return sections;
+  throw new CommandLineError(`--only takes some of ${SECTION_NAMES.join(", ")}`);
+}
+
+async function runExport(line: Line): Promise<void> {
+  const { document, variables, warnings } = await exportConfig(openApi(line), sectionsOf(line));
+  const output = line.text("output") ?? "-";
+  const format = line.text("format") ?? (/\.json$/i.test(output) ? "json" : "yaml");
+  const text = await formatConfig(document, format === "json");
+  if (output === "-") line.answer(document, text);
+  else {
+    await writeFile(output, `${text}\n`).catch(({ code }) => {
+      throw new Refused("unwritable", `Cannot write ${fileName(output)}: ${code}.`, "Check --output.");
+    });
+    line.answer({ file: fileName(output), variables }, `Wrote ${fileName(output)}.`);
+  }
+  for (const { path, message } of warnings) line.notice(`warning: ${path} ${message}`);
+  if (variables.length > 0 && !line.json) {
+    line.notice(`To use the file, set these variables: ${variables.join(", ")}`);
+  }
+}
+
+async function runFile(line: Line, applies: boolean): Promise<Change[]> {
+  const file = await readConfig(line.args[0]!, line.env), api = openApi(line);
+  const plan = await planConfig(api, file, line.has("prune")), { changes, warnings } = plan;
+  line.warn(warnings);
+  if (applies) await applyPlan(api, file, plan);
+  line.answer({ changes, warnings }, report(changes, applies));
+  return changes;
+}
+
+export const configCommands: Command[] = [
+  {
+    name: "config export",
+    kind: "api",
+    summary: "print types, branding, portal options, policies and your own endpoints",
+    options: {
+      output: { value: "FILE", about: "write this file instead" },
+      format: {
+        value: "FORMAT",
+        about: "default: json for a .json file, else yaml",
+        choices: ["yaml", "json"],
+      },
+      only: { value: "A,B", about: `only some of ${SECTION_NAMES.join(", ")}` },
+    },
+    examples: ["pylota-webhooks config export --output webhooks.yaml"],
+    run: runExport,
+  },
+  {
+    name: "config diff",
+    kind: "api",
+    summary:
+      `compare a file with the service; exit ${EXIT_DIFFERS} if they differ, ${EXIT_BREAKING} if a change is breaking`,
+    args: ["FILE"],
+    options: { prune: { about: "show what apply --prune would delete" } },
+    examples: ["pylota-webhooks config diff webhooks.yaml --env-file production.env"],
+    async run(line) {
+      const changes = await runFile(line, false);
+      if (changes.some(({ breaking }) => breaking.length > 0)) return EXIT_BREAKING;
+      return changes.length > 0 ? EXIT_DIFFERS : 0;
+    },
+  },
+  {
+    name: "config apply",
+    kind: "api",
+    summary: "check a whole file, then make the service match it",
+    args: ["FILE"],
+    options: { prune: { about: "also delete what the file's sections do not list" } },
+    examples: ["pylota-webhooks config apply webhooks.yaml --env-file production.env"],
+    run: async (line) => void await runFile(line, true),
+  },
+];

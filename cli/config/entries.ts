@@ -1,0 +1,21 @@
+/** The layout of a configuration file: its sections, and the entries in them. Pure. */
+import type { Entry, SectionName } from "../../routes/api/config/protocol.ts";
+
+/** YAML that is cut off is usually still valid, so an export begins and ends with these comments. */
+export const FIRST_LINE =
+  '# Configuration of pylota-webhooks. The line "# end" shows that the file is complete.';
+export const LAST_LINE = "# end";
+
+/** Such a section is one entry without a name. The others have an entry for each key. */
+export const isSingle = (section: SectionName): boolean =>
+  section === "branding" || section === "portal_options";
+
+export function entriesOf(section: SectionName, content: Record<string, unknown>): Entry[] {
+  const members = Object.entries(content);
+  if (isSingle(section)) return members.length === 0 ? [] : [{ section, name: "", settings: content }];
+  return members.map(([name, settings]) => ({ section, name, settings: settings ?? {} }));
+}
+
+/** `endpoints.crm.url` */
+export const pathOf = ({ section, name }: Pick<Entry, "section" | "name">, field = ""): string =>
+  [section, name, field].filter((part) => part !== "").join(".");

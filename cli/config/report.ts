@@ -1,0 +1,35 @@
+/** The differences between a file and the service, as text. Pure. */
+import { MASK } from "../../lib/http/auth/credentials.ts";
+import { describeBreaking } from "../types/breaking/changes.ts";
+import { pathOf } from "./entries.ts";
+import type { Change } from "./plan.ts";
+
+const SIGNS: Record<Change["action"], string> = { create: "+", update: "~", delete: "-", keep: "?" };
+
+export function report(changes: readonly Change[], isApplied: boolean): string {
+  if (changes.length === 0) return "The service matches the file.";
+  const counts = ["create", "update", "delete"].map((verb) =>
+    `${changes.filter(({ action }) => action === verb).length} ${isApplied ? `${verb}d` : `to ${verb}`}`
+  );
+  return [...changes.flatMap(linesOf), "", `${counts.join(", ")}.`].join("\n");
+}
+
+function linesOf(change: Change): string[] {
+  const { section, action, fields, breaking } = change;
+  const note = action === "keep"
+    ? " is not in the file (--prune deletes it)"
+    : section === "policies" && action === "create"
+    ? " (a new tenant)"
+    : "";
+  return [
+    `${SIGNS[action]} ${pathOf(change)}${note}`,
+    ...fields.map((one) => `    ${one.field}: ${describeValues(one.old, one.new)}`),
+    ...breaking.map((one) => `    ! ${describeBreaking(one)}`),
+  ];
+}
+
+function describeValues(old: unknown, next: unknown): string {
+  const [from, to] = [old, next].map((value) => JSON.stringify(value));
+  if (from !== to && old !== MASK && next !== MASK) return `${from} -> ${to}`;
+  return old === null ? "added" : next === null ? "removed" : "changed";
+}

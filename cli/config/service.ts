@@ -1,0 +1,68 @@
+/** The calls of the `config` commands. Entries travel in batches, so a large file stays within the rate limit. */
+import { Buffer } from "node:buffer";
+import { typeNameProblem } from "../../lib/events/type_names.ts";
+import { MAX_BODY_BYTES } from "../../lib/limits.ts";
+import {
+  type ConfigShown,
+  type Entry,
+  type EntryResult,
+  MAX_ENTRIES_PER_REQUEST,
+} from "../../routes/api/config/protocol.ts";
+import type { Api } from "../api.ts";
+import { Refused } from "../command.ts";
+import { pathOf } from "./entries.ts";
+import type { ConfigFile } from "./read_config.ts";
+
+/** A larger entry travels alone. */
+const BATCH_BYTES = MAX_BODY_BYTES / 8;
+
+/** @throws Refused */
+export async function readService(api: Api): Promise<ConfigShown> {
+  try {
+    return await api.call("GET", "/v1/config");
+  } catch (error) {
+    if (!(error instanceof Refused) || error.code !== "route_not_found") throw error;
+    throw new Refused(
+      error.code,
+      "Cannot read the configuration: the service has no such route.",
+      "Check PYLOTA_URL, or upgrade the service to 0.12.0 or later.",
+    );
+  }
+}
+
+/** Yields each entry with its result. @throws Refused that says where the failed request began */
+export async function* sendEntries(
+  api: Api,
+  file: ConfigFile,
+  mode: "diff" | "apply",
+  entries: readonly Entry[],
+): AsyncGenerator<[Entry, EntryResult]> {
+  const types = file.entries.flatMap(({ section, name }) =>
+    section === "types" && typeNameProblem(name) === null ? [name] : []
+  );
+  for (const batch of batchesOf(entries)) {
+    const body = { entries: batch, ...batch[0]!.section === "endpoints" && { types } };
+    const { results } = await api.call("POST", `/v1/config/${mode}`, body).catch((error) => {
+      if (!(error instanceof Refused)) throw error;
+      const place = batch.length === 1 ? pathOf(batch[0]!) : batch[0]!.section;
+      throw new Refused(error.code, `${place}: ${error.message}`, error.fix);
+    }) as { results: EntryResult[] };
+    for (const [i, result] of results.entries()) yield [batch[i]!, result];
+  }
+}
+
+function* batchesOf(entries: readonly Entry[]): Generator<Entry[]> {
+  let batch: Entry[] = [], bytes = 0;
+  for (const entry of entries) {
+    const size = Buffer.byteLength(JSON.stringify(entry));
+    const fits = entry.section === batch[0]?.section && entry.section !== "endpoints" &&
+      batch.length < MAX_ENTRIES_PER_REQUEST && bytes + size <= BATCH_BYTES;
+    if (!fits && batch.length > 0) {
+      yield batch;
+      [batch, bytes] = [[], 0];
+    }
+    batch.push(entry);
+    bytes += size;
+  }
+  if (batch.length > 0) yield batch;
+}

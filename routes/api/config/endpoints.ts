@@ -1,0 +1,135 @@
+/** The section `endpoints`: those of the platform or the partner itself. It cannot name a tenant's endpoint. */
+import * as z from "zod";
+import { withWholeUrl } from "../../../actors/accounts/endpoints/chat/sealed_url.ts";
+import { compareEndpoint } from "../../../actors/accounts/endpoints/declared/compare.ts";
+import { declaredName } from "../../../actors/accounts/endpoints/declared/declaration.ts";
+import { exportEndpoint } from "../../../actors/accounts/endpoints/declared/export.ts";
+import {
+  createEndpoint,
+  deleteEndpoint,
+  rotateSecret,
+} from "../../../actors/accounts/endpoints/endpoints.ts";
+import { endpointExternalId } from "../../../actors/accounts/endpoints/names.ts";
+import { createBody, type NewEndpoint } from "../../../actors/accounts/endpoints/settings/all.ts";
+import { firstCodeOf } from "../../../actors/accounts/endpoints/settings/url.ts";
+import { setTransformation } from "../../../actors/accounts/endpoints/transformations.ts";
+import { DEFAULT_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.ts";
+import { liveEndpointsOf } from "../../../actors/accounts/lists.ts";
+import { scopeOf } from "../../../actors/accounts/reach.ts";
+import { type FieldError, invalidRequest } from "../../../lib/errors.ts";
+import { DryRunCommitter } from "../../../lib/store/commit/dry_run.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import type { Scope } from "../../../lib/store/rows/tenants.ts";
+import { changeEndpoint } from "../endpoints/change.ts";
+import { warningsOf } from "../endpoints/warnings.ts";
+import {
+  checkName,
+  type ConfigDeps,
+  type EntryContext,
+  parseSettings,
+  type Plan,
+  type Section,
+  UNCHANGED,
+} from "./section.ts";
+import { refuseUnknownTypes, unknownTypes, withTypes } from "./subscriptions.ts";
+
+const declaration = createBody.safeExtend({ allow_unknown_types: z.boolean().optional() });
+
+export const endpoints: Section = {
+  // A diff tells whether a guessed secret is right, resolves host names and runs code.
+  permissions: { diff: "webhooks:manage", apply: "webhooks:manage" },
+  async plan(entry) {
+    const { services, key, name } = entry;
+    checkName(endpointExternalId.safeParse(name).error?.issues[0]?.message);
+    const stored = await liveEndpointsOf(services, scopeOf(key));
+    const all = await Promise.all(stored.map((row) => withWholeUrl(services, row)));
+    const old = all.find((row) => declaredName(row) === name);
+    if (entry.settings === null) {
+      return old ? { action: "delete", write: () => deleteEndpoint(services, old.id, key) } : UNCHANGED;
+    }
+    const { allow_unknown_types, ...given } = await parseSettings(declaration, entry);
+    if ((given.external_id ?? name) !== name) {
+      throw invalidRequest([{
+        path: "external_id",
+        message: "must be left out: the entry's name is that id",
+      }]);
+    }
+    const typed = withTypes(entry, [...entry.fileTypes, ...allow_unknown_types ? given.events : []]);
+    if (!allow_unknown_types) await refuseUnknownTypes(typed, given.events, old?.events ?? []);
+    return await (old ? planUpdate(typed, given, old) : planCreate(typed, given, all));
+  },
+};
+
+async function planCreate(
+  entry: EntryContext,
+  given: NewEndpoint,
+  others: readonly EndpointRow[],
+): Promise<Plan> {
+  const { services, key, name, budget } = entry;
+  const create = async (committer = services.committer): Promise<EndpointRow> =>
+    (await createEndpoint(
+      { ...services, committer },
+      scopeOf(key),
+      { ...given, external_id: name },
+      key,
+      budget,
+    )).row;
+  const planned = await create(new DryRunCommitter()), twin = others.find(({ url }) => url === planned.url);
+  const warnings = await review(entry, planned, firstCodeOf(given.transformation));
+  if (twin !== undefined) {
+    const message = `is new, and has the URL of the endpoint "${declaredName(twin)}". ` +
+      `To keep that endpoint under this name, set its external id first`;
+    warnings.push({ path: "", message });
+  }
+  if (given.secret === undefined && !given.integration && !given.destination) {
+    warnings.push({
+      path: "secret",
+      message: "is not given, so one is generated and not shown. Rotate it to get one",
+    });
+  }
+  async function write(): Promise<void> {
+    const row = await create();
+    if (row.ordering) await services.deliveries.orderKnown();
+    // A new chat endpoint always gets its service's rate limit.
+    if (given.max_per_second === null && row.max_per_second) {
+      await changeEndpoint(entry, row, { max_per_second: null });
+    }
+  }
+  return { action: "create", warnings, write };
+}
+
+async function planUpdate(entry: EntryContext, given: NewEndpoint, old: EndpointRow): Promise<Plan> {
+  const { services, key, budget } = entry;
+  const { row, fields, patch, code, secret } = await compareEndpoint(services, old, given, key, budget);
+  if (fields.length === 0) return UNCHANGED;
+  async function write(): Promise<void> {
+    // The patch is last, because it may enable the endpoint or point it at a receiver that expects the rest.
+    if (secret !== undefined) await rotateSecret(services, old.id, DEFAULT_OVERLAP_HOURS, key, secret);
+    if (code !== undefined) await setTransformation(services, old.id, code, key);
+    if (patch !== undefined) await changeEndpoint(entry, old, patch);
+    if (code !== undefined && !row.paused_at) await services.deliveries.unpark(old.id);
+  }
+  return { action: "update", fields, warnings: await review(entry, row, code ?? undefined), write };
+}
+
+async function review(
+  entry: EntryContext,
+  row: EndpointRow,
+  code: string | undefined,
+): Promise<FieldError[]> {
+  const { warnings = [] } = await warningsOf(entry, row, code);
+  return warnings.map(({ path, message }) => ({ path, message }));
+}
+
+/** The section as an export has it. */
+export async function exportEndpoints(services: ConfigDeps, scope: Scope): Promise<Record<string, unknown>> {
+  const exported = new Map<string, unknown>();
+  for (const row of await liveEndpointsOf(services, scope)) {
+    const hasUnknown = (await unknownTypes(services, scope, row.events)).length > 0;
+    exported.set(declaredName(row), {
+      ...await exportEndpoint(services, row),
+      ...hasUnknown && { allow_unknown_types: true },
+    });
+  }
+  return Object.fromEntries(exported);
+}

@@ -1,0 +1,63 @@
+/**
+ * The section `policies`, by tenant. Only the fields that an entry states are set, because a retention that fell back to
+ * its default would delete events. A tenant that does not exist is created, and none is ever deleted.
+ */
+import { isDeepStrictEqual } from "node:util";
+import { tenantNamed } from "../../../actors/accounts/tenants/claim_names.ts";
+import { newPolicy, patchedPolicy } from "../../../actors/accounts/tenants/policy.ts";
+import { createTenant, updateTenant } from "../../../actors/accounts/tenants/tenancy.ts";
+import { changesOf } from "../../../actors/audit/changes.ts";
+import type { FieldError } from "../../../lib/errors.ts";
+import { EXTERNAL_ID_RULE, type ExternalId, parseExternalId } from "../../../lib/ids.ts";
+import { DryRunCommitter } from "../../../lib/store/commit/dry_run.ts";
+import { checkMaySet, LIMIT_FIELDS, policyPatch, showPolicy } from "../tenants/policy.ts";
+import { checkName, type EntryContext, parseSettings, type Section } from "./section.ts";
+
+/** A new tenant's policy, without the fields that the key may not set. */
+export function defaultPolicy(
+  { services, key }: Pick<EntryContext, "services" | "key">,
+): Record<string, unknown> {
+  const policy: Record<string, unknown> = showPolicy(newPolicy(services.eventsDays));
+  for (const name of key.level === "platform" ? [] : LIMIT_FIELDS) delete policy[name];
+  return policy;
+}
+
+export const policies: Section = {
+  permissions: { diff: "tenants:read", apply: "tenants:manage" },
+  async plan(entry) {
+    const { services, partner, key } = entry, name = entry.name as ExternalId;
+    checkName(parseExternalId(name) === null ? EXTERNAL_ID_RULE : null);
+    const policy = await parseSettings(policyPatch, entry);
+    checkMaySet(key, policy);
+    const old = await tenantNamed(services.kv, partner, name);
+    if (old === null) {
+      const tenant = { external_id: name, partner, policy };
+      await createTenant({ ...services, committer: new DryRunCommitter() }, tenant, key);
+      return { action: "create", write: () => createTenant(services, tenant, key) };
+    }
+    const before = showPolicy(old.policy),
+      after = showPolicy(patchedPolicy(old.policy, policy, services.schema));
+    const warnings: FieldError[] = Object.entries(defaultPolicy(entry))
+      .filter(([field, usual]) =>
+        !(field in policy) && !isDeepStrictEqual(after[field as keyof typeof after], usual)
+      )
+      .map(([path]) => ({
+        path,
+        message: "is set on the service and not in the file, so it stays as it is",
+      }));
+    if (after.retention.events_days < before.retention.events_days) {
+      warnings.push({
+        path: "retention.events_days",
+        message: "gets shorter, so older events will be deleted",
+      });
+    }
+    const fields = changesOf(before, after, ["*"]);
+    if (fields.length === 0) return { action: "none", warnings };
+    return {
+      action: "update",
+      fields,
+      warnings,
+      write: () => updateTenant(services, old.id, { policy }, key),
+    };
+  },
+};

@@ -1,0 +1,134 @@
+/** The service's side of `config export`, `config diff` and `config apply`. A diff is a dry run of an apply. */
+import type * as z from "zod";
+import { holds, scopeOf } from "../../../actors/accounts/reach.ts";
+import { ApiError, type FieldError } from "../../../lib/errors.ts";
+import type { PartnerId } from "../../../lib/ids.ts";
+import { elementsOf, type JsonText, membersOf } from "../../../lib/json/json.ts";
+import { cuttingMs } from "../../../lib/json/large.ts";
+import { pause } from "../../../lib/runtime/waits.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import { demand } from "../../server/auth.ts";
+import { scopeDenied } from "../../server/scope.ts";
+import { type Route, route } from "../../server/table.ts";
+import { endpoints, exportEndpoints } from "./endpoints.ts";
+import { defaultPolicy, policies } from "./policies.ts";
+import { branding, ownBranding, ownPortalOptions, portal_options } from "./portal.ts";
+import { configShown, entriesGiven, type EntryResult, resultsShown, type SectionName } from "./protocol.ts";
+import type { ConfigDeps, EntryContext, Section } from "./section.ts";
+import { types } from "./types.ts";
+
+const SECTIONS: Record<SectionName, Section> = { types, branding, portal_options, policies, endpoints };
+
+type Mode = keyof Section["permissions"];
+
+interface EntriesRequest extends Pick<EntryContext, "services" | "key" | "budget"> {
+  body: z.output<typeof entriesGiven>;
+  json: JsonText | null;
+}
+
+/** Whose configuration a key works on. Null: the platform's. @throws ApiError 403 */
+function ownerOf(key: KeyRow): PartnerId | null {
+  if (scopeOf(key).level === "tenant") throw scopeDenied("a configuration needs a platform or partner key");
+  return key.partner_id;
+}
+
+async function runEntries(
+  mode: Mode,
+  { services, key, body, json, budget }: EntriesRequest,
+): Promise<EntryResult[]> {
+  const shared = { services, key, partner: ownerOf(key), fileTypes: body.types }, results: EntryResult[] = [];
+  const texts = await budget.run(
+    3 * cuttingMs(json!.text.length),
+    () => elementsOf(membersOf(json!)!.get("entries")!)!.map((entry) => membersOf(entry)!.get("settings")!),
+  );
+  for (const { section } of body.entries) demand(key, SECTIONS[section].permissions[mode]);
+  for (const [i, { section, name, settings }] of body.entries.entries()) {
+    // Like a request, each entry has its own round of the event loop and its own budget (L1).
+    if (i > 0) await pause(0, services.timers);
+    const entry = {
+      ...shared,
+      name,
+      settings: settings === null ? null : texts[i]!,
+      budget: services.budgetOf(key.id),
+    };
+    results.push(await runEntry(mode, SECTIONS[section], entry));
+    if (mode === "apply" && results[i]!.errors.length > 0) break;
+  }
+  return results;
+}
+
+async function runEntry(mode: Mode, section: Section, entry: EntryContext): Promise<EntryResult> {
+  const result: EntryResult = {
+    action: "none",
+    fields: [],
+    errors: [],
+    warnings: [],
+    missing_permission: null,
+  };
+  try {
+    const { write, action, fields = [], warnings = [] } = await section.plan(entry);
+    if (mode === "apply") await write?.();
+    const needed = write ? [section.permissions.apply, "webhooks:manage" as const] : [];
+    return {
+      ...result,
+      action,
+      fields: fields.map(({ field, old, new: next }) => ({ field, old, new: next })),
+      warnings,
+      missing_permission: needed.find((one) => !holds(entry.key, one)) ?? null,
+    };
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.retryable) throw error;
+    const errors = error.details?.errors as FieldError[] | undefined;
+    return {
+      ...result,
+      errors: errors ?? [{ path: "", message: `is refused. ${error.message} ${error.fix}` }],
+    };
+  }
+}
+
+const common = { scope: { by: "caller" }, status: 200 } as const;
+const ofEntries = {
+  ...common,
+  method: "POST",
+  body: entriesGiven,
+  response: resultsShown,
+} as const;
+
+export const configRoutes: Route<ConfigDeps>[] = [
+  route({
+    ...common,
+    method: "GET",
+    path: "/v1/config",
+    permission: "webhooks:read",
+    summary:
+      "For `config export`: read the branding, portal options and endpoints of the calling key's scope.",
+    response: configShown,
+    handler: async ({ key, services }) => {
+      const partner = ownerOf(key), scope = scopeOf(key);
+      const body = {
+        scope: scope.level,
+        branding: await ownBranding(services.kv, partner) ?? {},
+        portal_options: await ownPortalOptions(services.kv, partner) ?? {},
+        default_policy: defaultPolicy({ services, key }),
+        endpoints: await exportEndpoints(services, scope),
+      };
+      return { body };
+    },
+  }),
+  route({
+    ...ofEntries,
+    path: "/v1/config/diff",
+    permission: "webhooks:read",
+    summary: "For `config diff`: check entries of a configuration, and change nothing. " +
+      "Types need `events:read`, policies `tenants:read`, and endpoints `webhooks:manage`.",
+    handler: async (ctx) => ({ body: { results: await runEntries("diff", ctx) } }),
+  }),
+  route({
+    ...ofEntries,
+    path: "/v1/config/apply",
+    permission: "webhooks:manage",
+    summary: "For `config apply`: write entries of a configuration in order, until one is refused. " +
+      "Types need `events:write`, and policies `tenants:manage`.",
+    handler: async (ctx) => ({ body: { results: await runEntries("apply", ctx) } }),
+  }),
+];

@@ -1,0 +1,61 @@
+/** What each section of a configuration provides: it plans the change of one entry, and writes only when asked. */
+import type * as z from "zod";
+import type { TenancyDeps } from "../../../actors/accounts/tenants/tenancy.ts";
+import { invalidRequest } from "../../../lib/errors.ts";
+import type { PartnerId } from "../../../lib/ids.ts";
+import type { JsonText } from "../../../lib/json/json.ts";
+import { readingMs } from "../../../lib/json/large.ts";
+import { nearestField } from "../../../lib/json/meant_field.ts";
+import { fieldErrors, validateRequest } from "../../../lib/json/validate.ts";
+import type { Budget } from "../../../lib/runtime/budget.ts";
+import type { KeyRow, Permission } from "../../../lib/store/rows/control.ts";
+import type { Uses } from "../../server/table.ts";
+import type { ChangeDeps } from "../endpoints/change.ts";
+import type { WarningDeps } from "../endpoints/warnings.ts";
+import type { EntryResult } from "./protocol.ts";
+
+export type ConfigDeps =
+  & ChangeDeps
+  & WarningDeps
+  & TenancyDeps
+  & Uses<"eventTypes" | "memoryBytes" | "budgetOf" | "timers">;
+
+export interface EntryContext {
+  services: ConfigDeps;
+  key: KeyRow;
+  /** Null: the configuration is the platform's. */
+  partner: PartnerId | null;
+  budget: Budget;
+  name: string;
+  /** Null: the entry is to be deleted. */
+  settings: JsonText | null;
+  fileTypes: readonly string[];
+}
+
+export interface Plan extends Pick<EntryResult, "action">, Partial<Pick<EntryResult, "fields" | "warnings">> {
+  write?(): Promise<unknown>;
+}
+
+export interface Section {
+  permissions: { diff: Permission; apply: Permission };
+  /** Runs every check of the write, and changes nothing. @throws ApiError */
+  plan(entry: EntryContext): Promise<Plan>;
+}
+
+export const UNCHANGED: Plan = { action: "none" };
+
+/** @throws ApiError 400 with every fault */
+export const parseSettings = <S extends z.ZodType>(
+  schema: S,
+  { settings, budget }: EntryContext,
+): Promise<z.output<S>> =>
+  budget.run(readingMs(settings?.text.length ?? 0), () => {
+    const parsed = validateRequest(schema, settings?.value);
+    if (parsed.success) return parsed.data as z.output<S>;
+    throw invalidRequest(fieldErrors(parsed.error, "", schema, nearestField));
+  });
+
+/** @throws ApiError 400 */
+export function checkName(problem: string | null | undefined): void {
+  if (problem) throw invalidRequest([{ path: "", message: `has a name that ${problem}` }]);
+}
