@@ -96,7 +96,7 @@ inBrowser(
     await page.goto(`${origin}/docs/api/tenants#post_tenants_by_tenant_id_webhooks`, { waitUntil: "commit" });
     await page.waitForURL("**/docs/api/webhooks#post_tenants_by_tenant_id_webhooks");
 
-    await page.goto(`${origin}/docs/guides/retries#retry-schedule`);
+    await page.goto(`${origin}/docs/guides/endpoints#retry-schedule`);
     await page.getByRole("link", { name: "Search for it" }).click();
     await page.locator(".hits a").first().click();
     await page.waitForURL("**/docs/guides/retries#retry-schedule");
