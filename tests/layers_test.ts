@@ -119,9 +119,10 @@ Deno.test("layers: imports point one way, from room to room", async () => {
     const room = roomOf(file);
     assert.notEqual(room, -1, `${file} is in no room`);
     for (const target of all) {
-      const outside = /^(npm:|node:|https?:|jsr:)|\.json$|^docs\/[\w-]+\.md$|^(CHANGELOG\.md|LICENSE)$/.test(
-        target,
-      ); // imported as text
+      const outside =
+        /^(npm:|node:|https?:|jsr:)|\.json$|^docs\/([\w-]+\.md|images\/.+)$|^(CHANGELOG\.md|LICENSE)$/.test(
+          target,
+        ); // imported as text or bytes
       if (!outside && (roomOf(target) > room || roomOf(target) === -1)) {
         wrong.push(`${file} imports ${target}`);
       }

@@ -105,6 +105,7 @@ const GROUPS: readonly GuideGroup[] = [
     heading: "Events",
     guides: {
       "produce-events": produce,
+      testing,
       postgres,
       "durable-objects": durableObjects,
       "deno-kv": denoKv,
@@ -152,7 +153,6 @@ const GROUPS: readonly GuideGroup[] = [
     guides: {
       clients,
       python,
-      testing,
       go,
       java,
       "generated-clients": generatedClients,
@@ -175,10 +175,10 @@ const GROUPS: readonly GuideGroup[] = [
       command,
       deploy,
       "reverse-proxy": reverseProxy,
+      config,
       "deploy-deno": deployDeno,
       "deno-deploy": denoDeploy,
       workers,
-      config,
     },
   },
   {

@@ -55,7 +55,7 @@ Deno.test("console: after a sign-in, every linked page, script and stylesheet of
   // Both libraries are loaded on demand, from files of their own.
   assert.match(pages.get("/docs/search")!, /<mark>verify<\/mark>/i);
   assert.match(pages.get("/docs/receive")!, /<span class="hljs-keyword">/);
-  await assertServesPicture(`http://127.0.0.1:${env.PM_PORT}`);
+  await assertServesPicture(`http://127.0.0.1:${place.env.PM_PORT}`);
 
   const paths = [...pages.keys()];
   for (

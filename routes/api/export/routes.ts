@@ -35,8 +35,8 @@ const exportQuery = {
       type: "integer",
       minimum: 1,
       maximum: MAX_EXPORT_ROWS,
-      default: MAX_EXPORT_ROWS,
-      description: "The most rows to export. If there are more, the file's last line says so.",
+      description:
+        `The most rows to export. If there are more, the file's last line says so. Default: ${MAX_EXPORT_ROWS}.`,
     }),
 };
 const DOWNLOAD = { produces: ["text/csv", "application/x-ndjson"], status: 200 } as const;

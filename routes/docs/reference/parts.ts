@@ -79,7 +79,7 @@ const RULES: readonly PartRule[] = [
     name: "service",
     title: "Service",
     guide: "monitoring",
-    tags: ["Service", "Status", "DeadLetters", "platform", "metrics"],
+    tags: ["Service", "DeadLetters", "platform", "metrics"],
   },
   { name: "config", title: "Configuration", guide: "config", tags: ["config"] },
   { name: "downloads", title: "Downloads", tags: ["openapi.json", "packages", "docs"] },
