@@ -21,15 +21,7 @@ import { ownerKeys } from "../../lib/store/rows/owners.ts";
 import { makeSealer } from "../../lib/runtime/seal.ts";
 import { type Rates, ratesOf } from "../../lib/settings/rates.ts";
 import { makeTelemetry } from "../../lib/runtime/telemetry.ts";
-import {
-  EVENT_SOURCES,
-  type Id,
-  type IdentityId,
-  makeIds,
-  type OwnedThing,
-  type OwnerKind,
-  type TenantId,
-} from "../../lib/ids.ts";
+import { type Id, type IdentityId, makeIds, type TenantId } from "../../lib/ids.ts";
 import { allRoutes } from "../../routes/all.ts";
 import { createApp } from "../../routes/app.ts";
 import { type Services, servicesOf } from "../../routes/server/services.ts";
@@ -44,11 +36,6 @@ export const ALL = permission.options;
 
 export const START = Date.parse("2026-10-09T12:00:00.000Z");
 export const URL_OK = "https://hooks.example.com/in";
-
-/** The kind of owner that goes by each kind of id. */
-export const KIND_OF = Object.fromEntries(
-  Object.entries(EVENT_SOURCES).filter(([, thing]) => thing !== null).map(([kind, thing]) => [thing, kind]),
-) as Record<OwnedThing, OwnerKind>;
 
 // deno-lint-ignore no-explicit-any
 export type Json = any;

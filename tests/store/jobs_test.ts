@@ -1,9 +1,17 @@
 /** Job rows: where they go, how they are claimed, and which doorbell rings for them (J3, P1). */
 import assert from "node:assert/strict";
-import { dueOf, headOfShard, makeJobs } from "../../lib/store/jobs/jobs.ts";
+import {
+  deliverWrites,
+  dueOf,
+  firstDue,
+  hasJobs,
+  headOfShard,
+  type Jobs,
+  makeJobs,
+} from "../../lib/store/jobs/jobs.ts";
 import type { Write } from "../../lib/store/kv.ts";
 import { type DeliverJob, type FanoutJob, jobKeys } from "../../lib/store/rows/jobs.ts";
-import type { EndpointId, EventId, EventKey } from "../../lib/ids.ts";
+import type { EndpointId, EventId, EventKey, JobId } from "../../lib/ids.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../../lib/limits.ts";
 import { fc, runs } from "../support/runs.ts";
 
@@ -216,4 +224,48 @@ Deno.test("jobs: a row that becomes visible ten seconds after it was due is seen
   } finally {
     kv.close();
   }
+});
+
+const wakeupsIn = (writes: Write[]) => rowsIn(writes).filter(({ key }) => key[0] === "job_wake");
+
+Deno.test("J4: an unclaimed Deliver job goes to its queue with a wake-up, unless its commit surely has one", () => {
+  const table = [["shards", 0, 0, 0], ["moving", "whk_1", 1, 1], ["queues", "whk_1", 1, 0]] as const;
+  const placeOf = ({ row, writes }: ReturnType<Jobs["write"]>) => [row.key[1], wakeupsIn(writes).length];
+  for (const [layout, place, wakeups, wakeupsIfWoken] of table) {
+    const { jobs } = jobsOf({ shards: 1, layout: () => layout });
+    assert.deepEqual(placeOf(jobs.write(deliver("whk_1"), NOW)), [place, wakeups], layout);
+    assert.deepEqual(placeOf(jobs.write(deliver("whk_1"), NOW, true)), [place, wakeupsIfWoken], layout);
+    assert.deepEqual(placeOf(jobs.writeClaimed(deliver("whk_1"))), [0, 0], layout);
+    assert.deepEqual(placeOf(jobs.write(fanout, NOW)), [0, 0], layout);
+  }
+});
+
+Deno.test("J4: a wake-up is a new row, due with its job, but neither in the past nor over a minute ahead", () => {
+  const id = "whk_1" as EndpointId, lastWholeSecond = MINUTE_MS - NOW % SECOND_MS;
+  for (const [jobMs, wakeupMs] of [[-HOUR_MS, 0], [5, 5], [HOUR_MS, lastWholeSecond]] as const) {
+    const key = jobKeys.wakeup(NOW + wakeupMs, id, "ULID-0");
+    assert.deepEqual(jobsOf().jobs.wakeup(id, NOW + jobMs), { op: "set", key, value: true, fresh: true });
+  }
+});
+
+Deno.test("jobs: many deliveries are split into rows of 20, which share one wake-up", () => {
+  const { jobs } = jobsOf({ layout: () => "queues" }), one = deliver("whk_1");
+  const items = Array.from({ length: 40 }, (_, attempt) => ({ ...one.items[0]!, attempt }));
+  assert.deepEqual(
+    rowsIn(deliverWrites(jobs, { endpoint: one.endpoint, items }, NOW)).map(({ value }) => value),
+    [{ ...one, items: items.slice(0, 20) }, true, { ...one, items: items.slice(20) }],
+  );
+});
+
+Deno.test("jobs: whether work exists, and when the first is due, depends on every shard and on the wake-ups", async () => {
+  using kv = await Deno.openKv(":memory:");
+  const state = async () => [await hasJobs(kv), await firstDue(kv, 2)];
+  const wakeup = jobKeys.mergedWakeup(20, "whk_1" as EndpointId);
+  assert.deepEqual(await state(), [false, Infinity]);
+  await kv.set(wakeup, true);
+  assert.deepEqual(await state(), [true, 20]);
+  await kv.set(jobKeys.job(1, 10, "J" as JobId), fanout);
+  assert.deepEqual(await state(), [true, 10]);
+  await kv.delete(wakeup);
+  assert.deepEqual(await state(), [true, 10]);
 });

@@ -1,5 +1,5 @@
 /** Keys of every level, and the tenants and partners they belong to. */
-import type { Id, PartnerId } from "../../lib/ids.ts";
+import { EVENT_SOURCES, type Id, type OwnedThing, type OwnerKind, type PartnerId } from "../../lib/ids.ts";
 import type { KeyLevel, KeyRow } from "../../lib/store/rows/control.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 
@@ -8,6 +8,11 @@ export const PARTNERS = ["ptn_1", "ptn_2"] as PartnerId[];
 export const TENANTS = [["ten_1", PARTNERS[0]], ["ten_2", PARTNERS[1]], ["ten_3", null]].map((
   [id, partner_id],
 ) => ({ id, partner_id }) as TenantRow);
+
+/** The kind of owner that goes by each kind of id. */
+export const KIND_OF = Object.fromEntries(
+  Object.entries(EVENT_SOURCES).filter(([, thing]) => thing !== null).map(([kind, thing]) => [thing, kind]),
+) as Record<OwnedThing, OwnerKind>;
 
 export const keyRow = (level: KeyLevel, fields: Partial<KeyRow> = {}): KeyRow => ({
   id: "key_1" as Id<"key">,

@@ -5,7 +5,8 @@
 import assert from "node:assert/strict";
 import { ownerKeys } from "../../../lib/store/rows/owners.ts";
 import type { ScopeRule } from "../../../routes/server/table.ts";
-import { type Api, KIND_OF, prefixOf, refused, sameBytes, URL_OK, withApi, world } from "../support.ts";
+import { KIND_OF } from "../../support/callers.ts";
+import { type Api, prefixOf, refused, sameBytes, URL_OK, withApi, world } from "../support.ts";
 
 const ULID = "7ZZZZZZZZZZZZZZZZZZZZZZZZZ";
 /** What parameters that are no ids of ours may be. */

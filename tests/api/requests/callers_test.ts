@@ -1,6 +1,6 @@
 /** Who calls: the cache of key rows, the limit of failed authentications, expiry and permissions. */
 import assert from "node:assert/strict";
-import { KEY_CACHE_MS, makeKeyCache } from "../../../actors/accounts/key_cache.ts";
+import { makeKeyCache } from "../../../actors/accounts/key_cache.ts";
 import { basePermission, grants } from "../../../actors/accounts/keys/permissions.ts";
 import { hashKey, mintKey } from "../../../lib/api_key_text.ts";
 import { realIds, realRandom } from "../../../lib/runtime/ports.ts";
@@ -58,7 +58,7 @@ Deno.test("keys: a row is kept for five seconds, a missing one not at all, and a
     };
     await c.store.set(controlKeys.apiKey("a"), rowOf("a"));
     assert.deepEqual([await reads("a"), await reads("a"), await reads("b"), await reads("b")], [1, 0, 1, 1]);
-    c.clock.now += KEY_CACHE_MS - 1;
+    c.clock.now += 4_999;
     assert.equal(await reads("a"), 0);
     c.clock.now += 1;
     assert.deepEqual([await reads("a"), await reads("a")], [1, 0]);

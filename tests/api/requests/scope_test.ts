@@ -11,8 +11,7 @@ import { ownerKeys, type OwnerRef } from "../../../lib/store/rows/owners.ts";
 import { type PartnerRow, tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { resolveScope, surelyReaches } from "../../../routes/server/scope.ts";
 import type { ScopeRule } from "../../../routes/server/table.ts";
-import { covers, keyRow, PARTNERS, TENANTS, WIDE_KEYS } from "../../support/callers.ts";
-import { KIND_OF } from "../support.ts";
+import { covers, keyRow, KIND_OF, PARTNERS, TENANTS, WIDE_KEYS } from "../../support/callers.ts";
 
 const THINGS = Object.keys(KIND_OF) as OwnedThing[];
 /** Two of each kind in each tenant. */
@@ -163,3 +162,15 @@ Deno.test("scope: platform routes are for platform keys; where nothing is named,
       }
     }
   }));
+
+Deno.test("scope: a cached tenant is used only if it is named by its id and the key surely reaches it", async () => {
+  using emptyStore = await Deno.openKv(":memory:");
+  const tenant = TENANTS[0]!;
+  const ask = (id: string, key: KeyRow) =>
+    resolveScope(emptyStore, { by: "tenant", param: "id" }, { id }, key, () => Promise.resolve(tenant));
+  assert.equal((await ask(tenant.id, keyRow("platform"))).tenant, tenant.id);
+  await assert.rejects(ask("acme", keyRow("platform")), { code: "tenant_not_found" });
+  await assert.rejects(ask(tenant.id, keyRow("tenant", { tenant_id: TENANTS[1]!.id })), {
+    code: "tenant_not_found",
+  });
+});

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { EndpointId, EventId, EventKey, JobId } from "../../../lib/ids.ts";
 import { type DeliverJob, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
-import { type Bench, job, withPump } from "./pump_world.ts";
+import { type Bench, early, job, withPump } from "./pump_world.ts";
 import { turn, within } from "../../support/within.ts";
 
 Deno.test(
@@ -121,7 +121,7 @@ Deno.test(
   "F1: rows that are passed over stay where they are, and hide nobody's behind them, however many they are",
   withPump(async (b) => {
     const now = b.time.now;
-    for (let i = 0; i < 1_200; i++) await b.put(`busy${i}`, now - 2_000 + i);
+    await b.putMany(1_200, (i) => [`busy${i}`, now - 2_000 + i]);
     await b.put("free", now);
     b.at.admit = (name) => name.startsWith("free") ? "start" : "pass";
     b.pump.start();
@@ -147,7 +147,7 @@ Deno.test(
 /** 1,200 rows that are passed over, `apart` ms from each other. The last one is due `apart` ms before the clock. */
 const passedOver = async (b: Bench, apart: number) => {
   const now = b.time.now;
-  for (let i = 0; i < 1_200; i++) await b.put(`busy${i}`, now - (1_200 - i) * apart);
+  await b.putMany(1_200, (i) => [`busy${i}`, now - (1_200 - i) * apart]);
   b.at.admit = (name) => name.startsWith("busy") ? "pass" : "start";
 };
 
@@ -356,7 +356,7 @@ for (const what of ["claimed", "moved"] as const) {
     `pump: a row that another isolate ${what} first holds up none of those behind it, page for page`,
     withPump(async (b) => {
       const name = (i: number) => `a${String(i).padStart(3, "0")}`;
-      for (let i = 0; i < 150; i++) await b.put(name(i), b.time.now - 1_000 + i);
+      await b.putMany(150, (i) => [name(i), b.time.now - 1_000 + i]);
       if (what === "moved") b.at.admit = (one) => one === name(0) ? { later: b.time.now + 1 } : "start";
       b.kv.beforeCommit = async () => {
         b.kv.beforeCommit = null;
@@ -428,7 +428,7 @@ Deno.test(
 Deno.test(
   "pump: a backlog longer than a page is taken whole; after each page the other shards have their turn",
   withPump(async (b) => {
-    for (let i = 0; i < 600; i++) await b.put(`a${String(i).padStart(3, "0")}`, b.time.now - 1_000 + i, 0);
+    await b.putMany(600, (i) => [`a${String(i).padStart(3, "0")}`, b.time.now - 1_000 + i]);
     await b.put("other", b.time.now, 1);
     b.pump.start();
     await b.pass(0);
@@ -494,15 +494,6 @@ Deno.test(
     assert.equal(b.kv.enqueued.length, 1, "the claim that was made has its doorbell");
   }, { doorbell: true }),
 );
-
-/** A row that waits for room alone. */
-const early = (endpoint: string): DeliverJob => ({
-  v: 1,
-  kind: "deliver",
-  endpoint: endpoint as EndpointId,
-  items: [],
-  early: true,
-});
 
 Deno.test(
   "pump: rows that may begin early wait while their tenant has no room, behind those of other endpoints",

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
 import { testRunner } from "../../support/background.ts";
 import { makeCommitter } from "../../../lib/store/commit/committer.ts";
-import { type Claim, dueOf, makeJobs } from "../../../lib/store/jobs/jobs.ts";
+import { type Claim, dueOf, type JobsDeps, makeJobs } from "../../../lib/store/jobs/jobs.ts";
 import { type Admission, Pump } from "../../../actors/delivery/scheduling/pump/pump.ts";
-import type { EventKey, JobId } from "../../../lib/ids.ts";
-import { type FanoutJob, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import type { EndpointId, EventKey, JobId } from "../../../lib/ids.ts";
+import { type DeliverJob, type FanoutJob, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { ManualTime } from "../../support/manual_time.ts";
 import { watch } from "../../support/watched_kv.ts";
 import { rest } from "../../support/within.ts";
@@ -18,11 +18,21 @@ export const job = (name: string): FanoutJob => ({
   events: [name as EventKey],
   whose: name,
 });
+
+/** A row that waits for room alone. */
+export const early = (endpoint: string): DeliverJob => ({
+  v: 1,
+  kind: "deliver",
+  endpoint: endpoint as EndpointId,
+  items: [],
+  early: true,
+});
+
 const nameOf = (one: Job): string => one.kind === "fanout" ? String(one.events[0]) : one.endpoint;
 
 export type Bench = Awaited<ReturnType<typeof bench>>;
 
-async function bench(store: Deno.Kv, options: { shards?: number; doorbell?: boolean } = {}) {
+async function bench(store: Deno.Kv, options: Partial<JobsDeps> = {}) {
   const time = new ManualTime(), { timers, pending } = time.group(), kv = watch(store);
   let n = 0;
   const ulid = () => `${String(n++).padStart(6, "0")}`;
@@ -41,8 +51,14 @@ async function bench(store: Deno.Kv, options: { shards?: number; doorbell?: bool
     failed: string[] = [],
     putOff: string[] = [];
   const at = { admit: (_: string): Admission | "start" => "start", taken: (_: string): void => {} };
+  const admit = (one: Job): Admission => {
+    const name = nameOf(one), admission = at.admit(name);
+    asked.push(name);
+    return admission === "start" ? () => void refused.push(name) : admission;
+  };
+  const background = testRunner(timers, () => time.now);
   const pump = new Pump({
-    background: testRunner(timers),
+    background,
     kv,
     committer,
     jobs,
@@ -50,12 +66,12 @@ async function bench(store: Deno.Kv, options: { shards?: number; doorbell?: bool
     timers,
     life: () => 0,
     checksPerCommit: LEAST_CHECKS_PER_COMMIT,
-    admit: (one) => {
-      const name = nameOf(one), admission = at.admit(name);
-      asked.push(name);
-      return admission === "start" ? () => void refused.push(name) : admission;
+    admit,
+    admitQueued: (one) => {
+      const admission = admit(one);
+      assert.ok(typeof admission !== "object", "a queued job is never moved");
+      return admission;
     },
-    admitQueued: () => assert.fail("these jobs are all in shards"),
     hasMemory: () => true,
     take: (claim) => (taken.push(claim), at.taken(nameOf(claim.job))),
     stored: (endpoint) => void putOff.push(endpoint),
@@ -66,6 +82,7 @@ async function bench(store: Deno.Kv, options: { shards?: number; doorbell?: bool
     kv,
     jobs,
     pump,
+    background,
     pending,
     asked,
     taken,
@@ -77,6 +94,17 @@ async function bench(store: Deno.Kv, options: { shards?: number; doorbell?: bool
     names: () => taken.map((claim) => nameOf(claim.job)),
     put: (name: string, due: number, shard = 0) =>
       store.set(jobKeys.job(shard, due, `J-${name}` as JobId), job(name)),
+    /** Puts many rows into shard 0, in few commits. */
+    async putMany(count: number, rowAt: (i: number) => [name: string, due: number]) {
+      for (let from = 0; from < count; from += 500) {
+        const commit = store.atomic();
+        for (let i = from; i < Math.min(count, from + 500); i++) {
+          const [name, due] = rowAt(i);
+          commit.set(jobKeys.job(0, due, `J-${name}` as JobId), job(name));
+        }
+        await commit.commit();
+      }
+    },
     putJob: (one: Job, due: number, id: string) => store.set(jobKeys.job(0, due, id as JobId), one),
     stored: async () => {
       const rows: { due: number; job: Job }[] = [];
