@@ -16,6 +16,13 @@ export interface Ended {
   output: string;
 }
 
+const POLL_MS = 50;
+
+export interface Watchdog {
+  /** Polled every `POLL_MS` while the tests run. True ends them as timed out. */
+  hangs(pid: number): boolean;
+}
+
 export class Copy {
   static readonly #all = new Set<Copy>();
   /** The process group of the tests that run. */
@@ -35,31 +42,38 @@ export class Copy {
   }
 
   /** Runs `deno test` with these arguments. With null nothing is changed. */
-  async test(args: readonly string[], change: Change | null, limitMs: number): Promise<Ended> {
+  async test(
+    args: readonly string[],
+    change: Change | null,
+    limitMs: number,
+    watchdog?: Watchdog,
+  ): Promise<Ended> {
     const path = `${this.root}/${change?.file}`;
     const original = change && await Deno.readTextFile(path);
     if (change) await Deno.writeTextFile(path, change.text);
     const tests = new Deno.Command(Deno.execPath(), {
       args: ["test", "--allow-all", "--no-check", "--quiet", ...args],
       cwd: this.root,
-      env: { FUZZ_SEED: "1", NO_COLOR: "1" },
+      env: { FUZZ_SEED: "1", NO_COLOR: "1", DENO_NO_UPDATE_CHECK: "1" },
       stdout: "piped",
       stderr: "piped",
       detached: true, // a group of its own, with the processes that tests start
     }).spawn();
     this.#running = tests.pid;
     let late = false;
-    const timer = setTimeout(() => {
+    const deadline = performance.now() + limitMs;
+    const timer = setInterval(() => {
+      if (performance.now() < deadline && !watchdog?.hangs(tests.pid)) return;
       late = true;
       this.#kill();
-    }, limitMs);
+    }, POLL_MS);
     try {
       const texts = Promise.all([tests.stdout, tests.stderr].map((pipe) => new Response(pipe).text()));
       const { success } = await tests.status;
       this.#kill(); // a test that failed may leave processes
       return { result: late ? "timed out" : success ? "passed" : "failed", output: (await texts).join("") };
     } finally {
-      clearTimeout(timer);
+      clearInterval(timer);
       if (change) await Deno.writeTextFile(path, original!);
     }
   }

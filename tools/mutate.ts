@@ -1,23 +1,31 @@
 /**
  * Tests the tests of the code that must not be wrong.
  *
- *   deno task mutate [--file F] [--jobs N] [--list]
+ *   deno task mutate [--file F,G] [--lines 12,40] [--jobs N] [--list]
  *
  * It changes that code one small step at a time and runs its tests, which must fail. It prints every change
- * that no test noticed, unless `mutate/justified.ts` says why, and then exits with 1. `mutate/targets.ts`
- * lists the files and their tests.
+ * that no test noticed, unless `mutate/justified.ts` says why, and then exits with 1. A change that makes the
+ * tests hang counts as noticed, and is printed too. `mutate/targets.ts` lists the files and their tests.
  */
 import { Copy, type Ended } from "./copy.ts";
 import { JUSTIFIED, type Justified } from "./mutate/justified.ts";
 import { applied, type Mutant, mutantsOf } from "./mutate/mutants.ts";
 import { type Target, TARGETS } from "./mutate/targets.ts";
+import { prepareTrial, type Trial } from "./mutate/trial.ts";
 
 const TREE = new URL("..", import.meta.url).pathname.replace(/\/$/, "");
 
-interface Result {
+interface Work {
   target: Target;
+  text: string;
+  mutants: Mutant[];
+  /** The mutants that `--lines` leaves out. */
+  skipped: Mutant[];
+}
+
+interface Result {
   mutant: Mutant;
-  result: Ended["result"];
+  result: Ended["result"] | "justified";
 }
 
 const flag = (args: string[], name: string): string | undefined => {
@@ -25,77 +33,83 @@ const flag = (args: string[], name: string): string | undefined => {
   return at === -1 ? undefined : args[at + 1];
 };
 
+function selectWork(args: string[]): Work[] {
+  const files = flag(args, "--file")?.split(","), lines = flag(args, "--lines")?.split(",").map(Number);
+  return TARGETS.filter(({ file }) => files?.some((part) => file.includes(part)) ?? true).map((target) => {
+    const text = Deno.readTextFileSync(`${TREE}/${target.file}`);
+    const { mutants = [], skipped = [] } = Object.groupBy(
+      mutantsOf(text),
+      ({ line }) => lines === undefined || lines.includes(line) ? "mutants" : "skipped",
+    );
+    return { target, text, mutants, skipped };
+  }).filter(({ mutants }) => mutants.length > 0);
+}
+
 async function main(args: string[]): Promise<number> {
-  const only = flag(args, "--file"), workers = Number(flag(args, "--jobs") ?? 2);
-  const targets = TARGETS.filter(({ file }) => only === undefined || file.includes(only));
-  if (targets.length === 0) return complain(`no target is called ${only}`);
-  const work: { target: Target; mutant: Mutant; text: string }[] = [];
-  for (const target of targets) {
-    const text = await Deno.readTextFile(`${TREE}/${target.file}`);
-    for (const mutant of mutantsOf(text)) work.push({ target, mutant, text: applied(text, mutant) });
-  }
+  const selected = selectWork(args), jobs = Number(flag(args, "--jobs") ?? 2);
+  if (selected.length === 0) return complain("no mutant matches --file and --lines");
+  if (!(jobs >= 1)) return complain("--jobs must be at least 1");
   if (args.includes("--list")) {
-    for (const { target, mutant } of work) console.log(`${target.file}:${mutant.line} ${mutant.is}`);
+    for (const { target, mutants } of selected) {
+      for (const { line, is } of mutants) console.log(`${target.file}:${line} ${is}`);
+    }
     return 0;
   }
 
-  const copies = await Promise.all(Array.from({ length: workers }, () => Copy.of(TREE)));
+  const copies = await Promise.all(Array.from({ length: jobs }, () => Copy.of(TREE)));
   try {
-    const limits = new Map<Target, number>();
-    for (const target of targets) {
-      const started = performance.now();
-      const { result, output } = await copies[0]!.test(target.tests, null, 300_000);
-      if (result !== "passed") return complain(`the tests of ${target.file} fail as it is\n${output}`);
-      limits.set(target, 10_000 + 4 * (performance.now() - started));
-    }
-    const results: Result[] = [];
-    let next = 0;
-    await Promise.all(copies.map(async (copy) => {
-      for (let one = work[next++]; one !== undefined; one = work[next++]) {
-        const { target, mutant, text } = one;
-        const { result } = await copy.test(
-          ["--fail-fast", ...target.tests],
-          { file: target.file, text },
-          limits.get(target)!,
-        );
-        results.push({ target, mutant, result });
+    const all: Result[] = [];
+    let stale = 0;
+    for (const work of selected) {
+      const { file } = work.target, started = performance.now(), trials: Trial[] = [];
+      for (const trial of await Promise.all(copies.map((copy) => prepareTrial(copy, work.target)))) {
+        if (typeof trial === "function") trials.push(trial);
+        else return complain(`the tests of ${file} ${trial.result} without a mutant\n${trial.output}`);
       }
-    }));
-    return report(targets, results);
+      const results = await tryMutants(work, trials);
+      for (const { is } of staleJustifications(work, results)) {
+        console.log(`${file}: justified and yet no survivor: ${is}`);
+        stale++;
+      }
+      console.log(`${file}: ${summaryOf(results)} (${Math.round((performance.now() - started) / 1_000)} s)`);
+      all.push(...results);
+    }
+    console.log(summaryOf(all));
+    return stale > 0 || all.some(({ result }) => result === "passed") ? 1 : 0;
   } finally {
     await Promise.all(copies.map((copy) => copy.remove()));
   }
 }
 
-const names = (file: string, mutant: Mutant) => (one: Justified) =>
+const names = (one: Justified, file: string, mutant: Mutant): boolean =>
   one.file === file && one.was === mutant.was && one.is === mutant.is;
 
-function report(targets: readonly Target[], results: Result[]): number {
-  const survivors = results.filter(({ result }) => result === "passed");
-  const open = survivors.filter(({ target, mutant }) => !JUSTIFIED.some(names(target.file, mutant)));
-  for (const { target: { file }, mutant } of open) {
-    console.log(`${file}:${mutant.line} survived\n  - ${mutant.was}\n  + ${mutant.is}`);
-  }
-  const files = new Set(targets.map(({ file }) => file));
-  const stale = JUSTIFIED.filter((one) =>
-    files.has(one.file) && !survivors.some(({ target, mutant }) => names(target.file, mutant)(one))
+async function tryMutants({ target: { file }, text, mutants }: Work, trials: Trial[]): Promise<Result[]> {
+  const results: Result[] = [], waiting = mutants.values();
+  await Promise.all(trials.map(async (trial) => {
+    for (const mutant of waiting) {
+      const { line, was, is } = mutant, ended = await trial(applied(text, mutant));
+      const isJustified = ended === "passed" && JUSTIFIED.some((one) => names(one, file, mutant));
+      const result = isJustified ? "justified" : ended;
+      if (result === "passed") console.log(`${file}:${line} survived\n  - ${was}\n  + ${is}`);
+      if (result === "timed out") console.log(`${file}:${line} timed out: ${is}`);
+      results.push({ mutant, result });
+    }
+  }));
+  return results;
+}
+
+function staleJustifications({ target: { file }, skipped }: Work, results: Result[]): Justified[] {
+  const alive = results.filter(({ result }) => result === "justified").map(({ mutant }) => mutant).concat(
+    skipped,
   );
-  for (const { file, is } of stale) console.log(`${file}: justified and yet no survivor: ${is}`);
-  for (const target of targets) {
-    const its = results.filter((result) => result.target === target);
-    const of = (result: Ended["result"]) => its.filter((one) => one.result === result).length;
-    console.log(
-      `${target.file}: ${its.length} mutants, ${of("failed")} killed, ${of("timed out")} timed out, ${
-        of("passed")
-      } survived`,
-    );
-  }
-  console.log(
-    `${results.length} mutants, ${survivors.length} survived, ${
-      survivors.length - open.length
-    } of them justified`,
-  );
-  return open.length + stale.length === 0 ? 0 : 1;
+  return JUSTIFIED.filter((one) => one.file === file && !alive.some((mutant) => names(one, file, mutant)));
+}
+
+function summaryOf(results: Result[]): string {
+  const count = (result: Result["result"]) => results.filter((one) => one.result === result).length;
+  return `${results.length} mutants, ${count("failed")} killed, ${count("timed out")} timed out, ` +
+    `${count("justified")} justified, ${count("passed")} survived`;
 }
 
 function complain(what: string): number {

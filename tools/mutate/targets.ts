@@ -2,7 +2,10 @@
 
 export interface Target {
   file: string;
+  /** They run in this order until one fails, so the quickest comes first. */
   tests: readonly string[];
+  /** Files that are slow to load. They run only for a mutant that has passed `tests`. */
+  slowTests?: readonly string[];
 }
 
 const GUARD = "tests/http/ssrf/two_guards_test.ts";
@@ -10,17 +13,17 @@ const GUARD = "tests/http/ssrf/two_guards_test.ts";
 export const TARGETS: readonly Target[] = [
   {
     file: "lib/http/ssrf/address.ts",
-    tests: ["tests/http/ssrf/ranges_test.ts", "tests/http/ssrf/networks_test.ts", GUARD],
+    tests: ["tests/http/ssrf/ranges_test.ts"],
+    slowTests: ["tests/http/ssrf/networks_test.ts", GUARD],
   },
   { file: "lib/http/ssrf/ranges.ts", tests: ["tests/http/ssrf/ranges_test.ts", GUARD] },
   {
     file: "lib/http/ssrf/url.ts",
     tests: [
-      "tests/http/ssrf/url_rules_test.ts",
       "tests/http/ssrf/url_constants_test.ts",
-      "tests/http/ssrf/way_out_test.ts",
-      GUARD,
+      "tests/http/ssrf/url_rules_test.ts",
     ],
+    slowTests: ["tests/http/ssrf/way_out_test.ts", GUARD],
   },
   {
     file: "actors/delivery/attempts/retry_schedule.ts",
@@ -30,6 +33,8 @@ export const TARGETS: readonly Target[] = [
     file: "lib/signing/signing.ts",
     tests: [
       "tests/signing/signing_test.ts",
+    ],
+    slowTests: [
       "tests/signing/signature_header_test.ts",
       "tests/signing/v1a_test.ts",
       "tests/standard_webhooks/v2a_test.ts",
@@ -39,12 +44,12 @@ export const TARGETS: readonly Target[] = [
   { file: "actors/accounts/reach.ts", tests: ["tests/accounts/reach_test.ts"] },
   {
     file: "lib/store/jobs/jobs.ts",
-    tests: ["tests/store/jobs_test.ts", "tests/delivery/queues/queues_test.ts"],
+    tests: ["tests/store/jobs_test.ts"],
   },
-  { file: "actors/delivery/scheduling/merge_jobs.ts", tests: ["tests/delivery/pump/pump_test.ts"] },
+  { file: "actors/delivery/scheduling/merge_jobs.ts", tests: ["tests/delivery/pump/merge_jobs_test.ts"] },
   {
     file: "actors/delivery/scheduling/pump/pump.ts",
-    tests: ["tests/delivery/pump/pump_test.ts", "tests/delivery/queues/queues_test.ts"],
+    tests: ["tests/delivery/pump/rounds_test.ts", "tests/delivery/pump/pump_test.ts"],
   },
   { file: "routes/server/auth.ts", tests: ["tests/api/requests/callers_test.ts"] },
   { file: "routes/server/scope.ts", tests: ["tests/api/requests/scope_test.ts"] },
