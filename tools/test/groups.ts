@@ -29,6 +29,7 @@ const SYSTEM_GROUPS: Record<string, RegExp> = {
 
 /** Groups that start first, in this order, so that no long one runs alone at the end. A hint: it never decides what runs. */
 const LONGEST_FIRST: readonly RegExp[] = [
+  /drill_long/,
   /install\/install_system|simulation/,
   /^tests\/(outbox\/postgres|console\/browser)$/,
   /(examples|docs\/start|recipes|runtimes|store\/postgres|pmail\/store|hostile|any_request)_system/,
