@@ -72,7 +72,7 @@ export const importedWithAnotherKey = (appId: string, partner?: string): Refused
     `Cannot import: ${appId} was imported before with ${
       partner ? `a key of the partner ${partner}` : "another key"
     }.`,
-    "Set PYLOTA_KEY to that key. For a second copy pass --separate: Svix's tokens cannot tell the two apart.",
+    "Run the import with that key. For a second copy pass --separate: Svix's tokens cannot tell the two apart.",
   );
 
 /** Null for a platform key. It lists the partners' tenants too, but does not find them by name. */

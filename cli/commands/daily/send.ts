@@ -41,11 +41,13 @@ export const sendCommand: Command = {
     if (line.json) return;
     // A mistyped tenant is created, and has no endpoint.
     const trace: Traced | null = await api.call("GET", `/v1/events/${id}/trace`).catch(nullIfRefused);
-    if (trace?.endpoints.some(({ matched, scope }) => matched && scope === "tenant") === false) {
-      line.notice(
-        `warning: no endpoint of ${tenant} receives it. See why: pylota-webhooks events trace ${id}`,
-      );
-    }
+    const receivers = trace?.endpoints.filter(({ matched }) => matched);
+    if (receivers === undefined || receivers.some(({ scope }) => scope === "tenant")) return;
+    line.notice(
+      receivers.length > 0
+        ? "Only your endpoints for all customers receive it."
+        : `warning: no endpoint of ${tenant} receives it. See why: pylota-webhooks events trace ${id}`,
+    );
   },
 };
 
@@ -71,8 +73,12 @@ async function readData(line: Line): Promise<string> {
 }
 
 function hasPipedInput(): boolean {
-  const input = fstatSync(0);
-  return input.isFIFO() || input.isFile() && input.size > 0;
+  try {
+    const input = fstatSync(0);
+    return input.isFIFO() || input.isFile() && input.size > 0;
+  } catch {
+    return false; // standard input is closed, or a console that cannot be examined
+  }
 }
 
 async function readJsonFile(path: string): Promise<string> {
