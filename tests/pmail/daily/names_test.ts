@@ -60,8 +60,9 @@ Deno.test("names: a key goes only to the URL of its own pair, and the former pai
   for (const [env, expected] of cases) assert.match(outcomeOf(env), expected);
 });
 
+/** A test's path and a prefix in a regular expression are not texts for users. */
 const FORMER_NAME =
-  /(?<!tests\/)\bpmail\b|\bPMAIL_|\bPM_(URL|API_KEY)\b|(`|pylota-webhooks (-- )?)webhooks [a-z]|--webhook\b/;
+  /(?<!tests\/)\bpmail\b|\bPMAIL_(?!\|)|\bPM_(URL|API_KEY)\b|(`|pylota-webhooks (-- )?)webhooks [a-z]|--webhook\b/;
 /** The files that keep the former names working. */
 const IMPLEMENTING =
   /^(cli\/names.ts|lib\/settings\/(config_vars|setting_files|descriptions\/all).ts|ops\/(Containerfile|container\/command.sh))$/;
