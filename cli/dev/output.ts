@@ -1,6 +1,6 @@
 /** What `dev` prints: text for people, or JSON lines for programs such as the clients' test kits. */
 import { onOneLine } from "../../clients/cli/text.js";
-import { EXAMPLE_EVENT } from "./prepare.ts";
+import { CUSTOMER, EXAMPLE_EVENT } from "./prepare.ts";
 import { RECEIVER_PATH } from "./receiver.ts";
 
 interface Ready {
@@ -27,8 +27,10 @@ export interface DevOutput {
 
 export const TEXT_OUTPUT: DevOutput = {
   ready: (service) => console.log(greeting(service)),
-  webhook: ({ type = "", data }, tenant) =>
-    console.log(onOneLine(`✓ verified  ${type}  ${JSON.stringify(data)}${tenant ? `  for ${tenant}` : ""}`)),
+  webhook({ type = "", data }, tenant) {
+    const suffix = tenant === null || tenant === CUSTOMER ? "" : `  for ${tenant}`;
+    console.log(onOneLine(`✓ verified  ${type}  ${JSON.stringify(data)}${suffix}`));
+  },
   error: (message) => console.log(onOneLine(`✗ ${message}`)),
   notice: (text) => console.log(text),
   log: (line) => console.log(line),

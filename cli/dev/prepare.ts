@@ -1,4 +1,5 @@
-/** Gives `dev` its key, event types and endpoint. What an earlier start created on the same store is used again. */
+/** Gives `dev` its key, event types and endpoints. What an earlier start created on the same store is used again. */
+import { Buffer } from "node:buffer";
 import { readFile, writeFile } from "node:fs/promises";
 import { createKey } from "../../actors/accounts/keys/api_keys.ts";
 import { ROLES } from "../../actors/accounts/keys/roles.ts";
@@ -7,10 +8,9 @@ import { hasCode, PRIVATE_MODE } from "../../runtimes/shared/files.ts";
 import type { Service } from "../../service/create_service.ts";
 import { type Json, segment } from "../api.ts";
 import type { Definitions } from "../types/definition.ts";
-import { RECEIVER_PATH } from "./receiver.ts";
 
 /** The quick starts send events to this tenant. */
-const CUSTOMER = "customer_42";
+export const CUSTOMER = "customer_42";
 const EVENT_TYPE = "order.paid";
 /** A text, so that 42.50 goes out as it is written here. */
 const EXAMPLE_DATA = '{"order_id":"ord_1001","amount":42.50,"currency":"EUR"}';
@@ -23,8 +23,13 @@ export class DevError extends OperatorError {
 /** It is kept beside a store that is a file (mode 0600). */
 export interface DevState {
   key: string;
-  webhook_id: string;
+  /** Both endpoints sign with it. */
   secret: string;
+  /** This endpoint gets the events of every tenant. */
+  platform_webhook_id?: string;
+  tenant_id?: string;
+  /** The example tenant also has an endpoint of its own, so that its portal shows deliveries. */
+  webhook_id?: string;
 }
 
 interface Plan {
@@ -53,21 +58,35 @@ export class LocalApi {
     return json;
   }
 
-  async putIfMissing(path: string, body: unknown): Promise<void> {
-    if (!(await this.call("GET", path)).ok) await this.expect("PUT", path, body);
+  async putIfMissing(path: string, body: unknown): Promise<Json> {
+    const { ok, json } = await this.call("GET", path);
+    return ok ? json : await this.expect("PUT", path, body);
   }
 }
 
 /** @throws DevError */
 export async function prepare(server: Service, plan: Plan): Promise<DevState> {
-  const { statePath, types } = plan, earlier = statePath === null ? null : await readState(statePath);
+  const { statePath, types, receiverUrl: url } = plan,
+    earlier = statePath === null ? null : await readState(statePath);
   const isKnown = earlier !== null &&
     (await new LocalApi(server, earlier.key).call("GET", "/v1/webhooks")).ok;
   const api = new LocalApi(server, isKnown ? earlier.key : await newKey(server));
-  const state = await connectReceiver(api, plan.receiverUrl, earlier);
+  const secret = earlier?.secret ??
+    `whsec_${Buffer.from(server.services.random.bytes(32)).toString("base64")}`;
+  const state: DevState = { ...earlier, key: api.key, secret };
+  state.platform_webhook_id = await connect(api, "/v1/webhooks", state.platform_webhook_id, {
+    url: `${url}?tenants=all`,
+    secret,
+    ordering: "owner",
+    description: "Development receiver",
+  });
+  if (plan.hasExampleTenant) {
+    const path = `/v1/tenants/${CUSTOMER}`;
+    state.tenant_id = (await api.putIfMissing(path, { name: "Customer 42" })).id;
+    state.webhook_id = await connect(api, `${path}/webhooks`, state.webhook_id, { url, secret });
+  }
   if (statePath !== null) await writeFile(statePath, JSON.stringify(state, null, 2), { mode: PRIVATE_MODE });
 
-  if (plan.hasExampleTenant) await api.putIfMissing(`/v1/tenants/${CUSTOMER}`, { name: "Customer 42" });
   for (const [name, type] of types ?? []) await api.expect("PUT", `/v1/event-types/${segment(name)}`, type);
   if (types === undefined && !isKnown) {
     await api.putIfMissing(`/v1/event-types/${EVENT_TYPE}`, {
@@ -103,26 +122,21 @@ async function newKey({ services }: Service): Promise<string> {
 }
 
 /**
- * Leaves one endpoint that leads to the receiver. It belongs to the platform, so it gets every tenant's events. Others
- * are deleted: one whose secret is lost, and the tenant's endpoint that releases up to 0.11.0 created.
+ * Points the endpoint of an earlier start at `body.url`, or creates one. An endpoint whose secret is lost is deleted.
+ * @param path the endpoints of the platform or of a tenant
+ * @returns the endpoint's id
  */
-async function connectReceiver(api: LocalApi, url: string, earlier: DevState | null): Promise<DevState> {
-  const listed = async (path: string): Promise<Json[]> =>
-    (await api.call("GET", `${path}?limit=100`)).json.data ?? [];
-  const ofPlatform = await listed("/v1/webhooks"),
-    kept = ofPlatform.find(({ id }) => id === earlier?.webhook_id);
-  if (earlier !== null && kept !== undefined) {
-    await api.expect("PATCH", `/v1/webhooks/${kept.id}`, { url, enabled: true });
-    return { ...earlier, key: api.key };
+async function connect(
+  api: LocalApi,
+  path: string,
+  knownId: string | undefined,
+  body: Json,
+): Promise<string> {
+  const patch = { url: body.url, enabled: true };
+  if (knownId && (await api.call("PATCH", `/v1/webhooks/${knownId}`, patch)).ok) return knownId;
+  const { pathname, search } = new URL(body.url);
+  for (const { id, url } of (await api.expect("GET", `${path}?limit=100`)).data) {
+    if (url?.endsWith(pathname + search)) await api.expect("DELETE", `/v1/webhooks/${id}`);
   }
-  for (const old of [...ofPlatform, ...await listed(`/v1/tenants/${CUSTOMER}/webhooks`)]) {
-    if (old.url?.endsWith(RECEIVER_PATH)) await api.expect("DELETE", `/v1/webhooks/${old.id}`);
-  }
-  const { id, secret } = await api.expect("POST", "/v1/webhooks", {
-    url,
-    events: ["*"],
-    ordering: "owner",
-    description: "Development receiver",
-  });
-  return { key: api.key, webhook_id: id, secret };
+  return (await api.expect("POST", path, { ...body, events: ["*"] })).id;
 }

@@ -4,10 +4,11 @@
  */
 import { Webhook } from "standardwebhooks";
 import { pretty } from "../../lib/json/json.ts";
+import { makeLru } from "../../lib/lru.ts";
 import { CHALLENGE_HEADER, CHALLENGE_RESPONSE_HEADER } from "../../lib/signing/challenge.ts";
 
 export const RECEIVER_PATH = "/dev/receiver";
-const KEPT = 50;
+const KEPT = 50, REMEMBERED_IDS = 10_000;
 const MAX_BODY_BYTES = 1_048_576;
 
 export interface Received {
@@ -26,6 +27,8 @@ export function makeReceiver(
   show: (request: Received) => Promise<void> | void,
 ) {
   const received: Received[] = [];
+  /** Two endpoints may get the same event. The second copy is not shown, but a resend is. */
+  const urlsById = makeLru<string, Set<string>>(REMEMBERED_IDS);
 
   async function take(request: Request): Promise<Response> {
     const body = await request.text();
@@ -49,6 +52,12 @@ export function makeReceiver(
       error,
       body,
     };
+    if (entry.verified) {
+      const urls = urlsById.get(entry.webhook_id) ?? new Set(),
+        isCopy = urls.size > 0 && !urls.has(request.url);
+      urlsById.set(entry.webhook_id, urls.add(request.url));
+      if (isCopy) return new Response(null, { status: 204 });
+    }
     received.unshift(entry);
     received.length = Math.min(received.length, KEPT);
     await show(entry);

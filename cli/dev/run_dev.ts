@@ -1,6 +1,6 @@
 /**
- * The command `dev`: the service on 127.0.0.1, ready to try or to test against. It creates local secrets, a key and an
- * endpoint that leads to its own receiver, and prints each webhook of any tenant. It never runs in production.
+ * The command `dev`: the service on 127.0.0.1, ready to try or to test against. It creates local secrets, a key and
+ * endpoints that lead to its own receiver, and prints each webhook of any tenant. It never runs in production.
  */
 import process from "node:process";
 import { tenantOf } from "../../actors/accounts/tenants/tenancy.ts";

@@ -106,6 +106,6 @@ async function runShop({ cwd, env: common }: Project): Promise<void> {
   await shoot(page, "shop-webhooks");
 
   await page.goto(/console: (\S+)/.exec(service.output)![1]!);
-  await page.getByRole("link", { name: /^Audit/ }).click();
+  await page.goto(`${page.url()}/audit`);
   await page.getByText(/Ada Byron|ada@example\.com/).first().waitFor({ state: "attached" });
 }

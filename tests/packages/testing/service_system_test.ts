@@ -28,13 +28,12 @@ Deno.test("startService: waitFor returns each webhook once, and explains one tha
   assert.equal((await waitFor("order.paid", { where: ({ data }) => data.n === 3, timeoutMs })).sequence, 3);
   for (const n of [1, 2]) assert.equal((await waitFor("order.paid")).data.n, n);
 
+  const failure = (): Promise<string> => waitFor("order.paid", { timeoutMs: 0 }).then(() => "", String);
+  assert.match(await failure(), /order\.paid for 7: \{"n":4\} \(already returned\)/);
+  // The service stores rejections in the background.
   await eventually(
-    "the rejections are listed",
-    async () => (await hooks.rejectedEvents.list()).data.length === 2,
-  );
-  await assert.rejects(
-    waitFor("order.paid", { timeoutMs: 0 }),
-    /order\.paid for 7: \{"n":4\} \(already returned\)[^]*Rejected[^]*data\.n is required/,
+    "the rejection is listed",
+    async () => /Rejected[^]*data\.n is required/.test(await failure()),
   );
   await assert.rejects(waitFor("order.paid", { tenantId: "a" } as never), /its options are/);
   service.clear();

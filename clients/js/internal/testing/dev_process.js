@@ -3,7 +3,7 @@ import { jsonOf, kindOf } from "../json.js";
 
 const COMMAND = "pylota-webhooks";
 /** `NODE_OPTIONS` may hold the test runner's loaders, which would load a `.env` or instrument the service. */
-const NOT_INHERITED = /^\uFEFF?(PM_|PMAIL_|PYLOTA_|OTEL_|DENO_KV_|DENO_DEPLOY|NODE_OPTIONS$)/i;
+const NOT_INHERITED = /^\uFEFF?(PM_|PYLOTA_|OTEL_|DENO_KV_|DENO_DEPLOY|NODE_OPTIONS$)/i;
 const SETTINGS = {
   PM_ENV: "test",
   PM_PORT: "0",

@@ -3,7 +3,7 @@ import { Pylota } from "../../index.js";
 import { startDev, within } from "./dev_process.js";
 
 const WAIT_MS = 3_000;
-const DIAGNOSIS_MS = 500;
+const DIAGNOSIS_MS = 1_000;
 const MAX_LISTED = 20, MAX_DATA_CHARS = 200;
 
 export async function startService(options = {}) {

@@ -21,7 +21,7 @@ Types = Union[str, "os.PathLike[str]", Mapping[str, Any], None]
 Command = Union[str, "os.PathLike[str]", Sequence[str], None]
 
 COMMAND = "pylota-webhooks"
-NOT_INHERITED = re.compile("\ufeff?(PM_|PMAIL_|PYLOTA_|OTEL_|DENO_KV_|DENO_DEPLOY|NODE_OPTIONS$)", re.IGNORECASE)
+NOT_INHERITED = re.compile("\ufeff?(PM_|PYLOTA_|OTEL_|DENO_KV_|DENO_DEPLOY|NODE_OPTIONS$)", re.IGNORECASE)
 SETTINGS = {
     "PM_ENV": "test",
     "PM_PORT": "0",

@@ -22,7 +22,7 @@ Where = Optional[Callable[[Event], object]]
 START_S = 60.0
 WAIT_S = 3.0
 POLL_S = 0.01
-DIAGNOSIS_S = 0.5
+DIAGNOSIS_S = 1.0
 MAX_LISTED = 20
 MAX_DATA_CHARS = 200
 
