@@ -1,6 +1,7 @@
 /** Gives `dev` its key, event types and endpoints. What an earlier start created on the same store is used again. */
 import { Buffer } from "node:buffer";
 import { readFile, writeFile } from "node:fs/promises";
+import { DEV_RECEIVER_ID } from "../../actors/accounts/endpoints/declared/declaration.ts";
 import { createKey } from "../../actors/accounts/keys/api_keys.ts";
 import { ROLES } from "../../actors/accounts/keys/roles.ts";
 import { OperatorError } from "../../lib/errors.ts";
@@ -77,6 +78,7 @@ export async function prepare(server: Service, plan: Plan): Promise<DevState> {
   state.platform_webhook_id = await connect(api, "/v1/webhooks", state.platform_webhook_id, {
     url: `${url}?tenants=all`,
     secret,
+    external_id: DEV_RECEIVER_ID,
     ordering: "owner",
     description: "Development receiver",
   });

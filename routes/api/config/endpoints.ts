@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { withWholeUrl } from "../../../actors/accounts/endpoints/chat/sealed_url.ts";
 import { compareEndpoint } from "../../../actors/accounts/endpoints/declared/compare.ts";
-import { declaredName } from "../../../actors/accounts/endpoints/declared/declaration.ts";
+import { declaredName, DEV_RECEIVER_ID } from "../../../actors/accounts/endpoints/declared/declaration.ts";
 import { exportEndpoint } from "../../../actors/accounts/endpoints/declared/export.ts";
 import {
   createEndpoint,
@@ -125,6 +125,7 @@ async function review(
 export async function exportEndpoints(services: ConfigDeps, scope: Scope): Promise<Record<string, unknown>> {
   const exported = new Map<string, unknown>();
   for (const row of await liveEndpointsOf(services, scope)) {
+    if (row.external_id === DEV_RECEIVER_ID) continue;
     const hasUnknown = (await unknownTypes(services, scope, row.events)).length > 0;
     exported.set(declaredName(row), {
       ...await exportEndpoint(services, row),

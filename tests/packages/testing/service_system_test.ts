@@ -36,6 +36,11 @@ Deno.test("startService: waitFor returns each webhook once, and explains one tha
     async () => /Rejected[^]*data\.n is required/.test(await failure()),
   );
   await assert.rejects(waitFor("order.paid", { tenantId: "a" } as never), /its options are/);
+  const config = await fetch(`${service.url}/v1/config`, {
+    headers: { authorization: `Bearer ${service.key}` },
+  });
+  assert.equal(config.status, 200);
+  assert.doesNotMatch(await config.text(), /receiver/, "config export and --prune leave the receiver alone");
   service.clear();
   await service.stop();
   await assert.rejects(waitFor("order.paid"), /before the service stopped\.\nNothing was received/);

@@ -17,6 +17,9 @@ export const declaredSettings = settingList.filter(([name, { create, show }]) =>
   create && show && name !== "external_id"
 );
 
+/** The `external_id` of the platform endpoint that `dev` creates. It is never exported or pruned. */
+export const DEV_RECEIVER_ID = "pylota-dev-receiver";
+
 /** The endpoint's `external_id`. Without one it gets a name that no edit changes, such as `slack-3f9a1c`. */
 export function declaredName({ id, external_id, integration, destination }: EndpointRow): string {
   const digest = createHash("sha256").update(id).digest("hex").slice(0, 6);
