@@ -39,7 +39,7 @@ export async function firstUse(machine: Machine, command: string, browser: Brows
   await page.locator(`a[href="/console/events/${event.id}"]`).click();
   await page.getByRole("main").getByText(receiver.target).filter({ visible: true }).first().waitFor();
   await page.goto(`${origin}/docs`);
-  await page.getByRole("main").getByRole("link", { name: "deploy", exact: true }).click();
+  await page.getByRole("main").getByRole("link", { name: "servers", exact: true }).click();
   await page.getByRole("heading", { level: 1, name: /^Deploy/ }).waitFor();
   await context.close();
   assert.deepEqual(faults, []);
