@@ -4,7 +4,15 @@
  */
 import assert from "node:assert/strict";
 import type { EndpointId, IdentityId, PartnerId, TenantId } from "../../lib/ids.ts";
-import { filtered, inScope, type MatchEndpoint, type MatchEvent, mismatch } from "../../lib/events/match.ts";
+import {
+  filtered,
+  inScope,
+  type MatchEndpoint,
+  type MatchEvent,
+  mismatch,
+  subscribesTo,
+  takes,
+} from "../../lib/events/match.ts";
 
 const TENANTS = ["ten_1", "ten_2"] as TenantId[], PARTNERS = ["ptn_1", "ptn_2"] as PartnerId[];
 const IDENTITIES = ["idn_1", "idn_2"] as IdentityId[],
@@ -127,4 +135,39 @@ Deno.test("S1: an endpoint with channels needs one in common with the event; one
     ofEvents.map((ofEvent) => mismatch({ ...event, channels: ofEvent }, { ...endpoint, channels }));
   assert.deepEqual(verdicts(), ofEvents.map(() => null));
   assert.deepEqual(verdicts(["a", "b"]), ["channels", null, "channels", null, "channels", "channels"]);
+});
+
+const OPT_IN = "svix.endpoint.created";
+
+Deno.test("S1: the service's own events follow their rules, and an application's event of the same name does not", () => {
+  const tenant = TENANTS[0]!, ofTenant = { tenant_id: tenant }, optedOut = { service_events: false } as const;
+  const scope = { tenant_id: null, partner_id: null };
+  const endpoint = { id: ME, ...scope, events: ["*"], identity_ids: null, enabled: true, deleted_at: null };
+  const table: [
+    type: string,
+    to: Partial<MatchEndpoint>,
+    ofService: string | null,
+    ofApplication: string | null,
+  ][] = [
+    [OPT_IN, {}, "event_type", null],
+    [OPT_IN, { events: [OPT_IN] }, null, "event_type"],
+    [OPT_IN, { ...ofTenant, events: [OPT_IN] }, "other_scope", null],
+    ["svix.endpoint.other", { events: ["svix.*"] }, null, "event_type"],
+    ["svix.endpoint.other", { events: ["svix.endpoint.other"] }, null, null],
+    ["invoice.paid", { events: ["invoice.*"] }, null, null],
+    ["endpoint.failing", ofTenant, null, null],
+    ["endpoint.failing", { ...ofTenant, ...optedOut }, "tenant_policy", null],
+  ];
+  for (const [type, to, ...wanted] of table) {
+    const verdicts = (["platform", "custom"] as const).map((kind) =>
+      mismatch({ type, kind, tenant, partner: null, identity: null, about: null }, { ...endpoint, ...to })
+    );
+    assert.deepEqual(verdicts, wanted, JSON.stringify([type, to]));
+  }
+});
+
+Deno.test("filters: * takes every type, but is not listed as a subscriber of an opt-in type", () => {
+  assert.equal(takes(["*"], OPT_IN), true);
+  assert.deepEqual([["*"], ["svix.*"]].map((events) => subscribesTo(events, OPT_IN)), [false, true]);
+  assert.deepEqual([["*"], ["svix.*"]].map((events) => subscribesTo(events, "a.b")), [true, false]);
 });

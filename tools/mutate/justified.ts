@@ -19,6 +19,8 @@ const HOUSEKEEPING =
 const BATCH = "how many rows a read fetches at once changes its speed alone";
 const NO_TIMER = "cancelling no timer, or one that has run, does nothing";
 const SCRATCH = "whether the shared buffer or a new one is used changes the speed alone";
+const TYPE = "only a type annotation changes";
+const FIRST_ROW = "the first row decides, so reading a second one changes only the cost";
 const COUNTED = "only whether it has changed is looked at, not by how much";
 
 export const JUSTIFIED: readonly Justified[] = [
@@ -129,6 +131,62 @@ export const JUSTIFIED: readonly Justified[] = [
     was: "const batchSize = Math.min(limit, 500);",
     is: "const batchSize = Math.min(limit, 501);",
     reason: BATCH,
+  },
+  {
+    file: "lib/store/jobs/jobs.ts",
+    was: "const { untouched: _, early: __, ...rest }: Job & { untouched?: true; early?: true } = job;",
+    is: "const { untouched: _, early: __, ...rest }: Job | { untouched?: true; early?: true } = job;",
+    reason: TYPE,
+  },
+  {
+    file: "lib/store/jobs/jobs.ts",
+    was: "const { untouched: _, early: __, ...rest }: Job & { untouched?: true; early?: true } = job;",
+    is: "const { untouched: _, early: __, ...rest }: Job & { untouched?: false; early?: true } = job;",
+    reason: TYPE,
+  },
+  {
+    file: "lib/store/jobs/jobs.ts",
+    was: "const { untouched: _, early: __, ...rest }: Job & { untouched?: true; early?: true } = job;",
+    is: "const { untouched: _, early: __, ...rest }: Job & { untouched?: true; early?: false } = job;",
+    reason: TYPE,
+  },
+  {
+    file: "lib/store/jobs/jobs.ts",
+    was: "writes.push(...jobs.write(job, due, i > 0).writes);",
+    is: "writes.push(...jobs.write(job, due, i > 1).writes);",
+    reason: "the index rises in steps of 20, so it is never 1",
+  },
+  {
+    file: "lib/store/jobs/jobs.ts",
+    was:
+      "const heads = await Promise.all(Array.from({ length: shards }, (_, shard) => headOfShard(kv, shard, 1)));",
+    is:
+      "const heads = await Promise.all(Array.from({ length: shards }, (_, shard) => headOfShard(kv, shard, 2)));",
+    reason: FIRST_ROW,
+  },
+  {
+    file: "lib/store/jobs/jobs.ts",
+    was: "const wakeups = await firstRows(kv, jobKeys.wakeups(), 1);",
+    is: "const wakeups = await firstRows(kv, jobKeys.wakeups(), 2);",
+    reason: FIRST_ROW,
+  },
+  {
+    file: "lib/store/jobs/jobs.ts",
+    was: "return (await Array.fromAsync(kv.list<unknown>(range, { limit: 1 }))).length > 0;",
+    is: "return (await Array.fromAsync(kv.list<unknown>(range, { limit: 2 }))).length > 0;",
+    reason: FIRST_ROW,
+  },
+  {
+    file: "actors/delivery/scheduling/pump/pump.ts",
+    was: "#withQueues = false;",
+    is: "#withQueues = true;",
+    reason: "whoever starts the pump pokes it, which sets it",
+  },
+  {
+    file: "actors/delivery/scheduling/pump/pump.ts",
+    was: 'if (layout !== "shards") this.#queues.want(endpoint);',
+    is: 'if (true || (layout !== "shards")) this.#queues.want(endpoint);',
+    reason: "no queue is read in that layout, so it costs only memory and one visit after the upgrade",
   },
   {
     file: "actors/delivery/scheduling/pump/pump.ts",

@@ -684,7 +684,7 @@ Deno.test(
     await b.settle();
     assert.deepEqual(b.taken, []);
     let room = 2;
-    b.at.admit = () => room-- > 0 ? "start" : { later: soon };
+    b.at.admit = (_, isEarly) => isEarly && room-- > 0 ? "start" : { later: soon };
     b.pump.hasRoom("whk_1" as EndpointId);
     await b.settle();
     assert.deepEqual(b.names(), ["whk_1"], "both as one");

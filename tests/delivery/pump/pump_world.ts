@@ -30,6 +30,9 @@ export const early = (endpoint: string): DeliverJob => ({
 
 const nameOf = (one: Job): string => one.kind === "fanout" ? String(one.events[0]) : one.endpoint;
 
+/** Far more than any test needs. */
+const MAX_READS = 200;
+
 export type Bench = Awaited<ReturnType<typeof bench>>;
 
 async function bench(store: Deno.Kv, options: Partial<JobsDeps> = {}) {
@@ -50,9 +53,12 @@ async function bench(store: Deno.Kv, options: Partial<JobsDeps> = {}) {
     refused: string[] = [],
     failed: string[] = [],
     putOff: string[] = [];
-  const at = { admit: (_: string): Admission | "start" => "start", taken: (_: string): void => {} };
-  const admit = (one: Job): Admission => {
-    const name = nameOf(one), admission = at.admit(name);
+  const at = {
+    admit: (_: string, _isEarly?: true): Admission | "start" => "start",
+    taken: (_: string): void => {},
+  };
+  const admit = (one: Job, isEarly?: true): Admission => {
+    const name = nameOf(one), admission = at.admit(name, isEarly);
     asked.push(name);
     return admission === "start" ? () => void refused.push(name) : admission;
   };
@@ -121,7 +127,10 @@ async function bench(store: Deno.Kv, options: Partial<JobsDeps> = {}) {
       return rows;
     },
     async settle() {
-      await rest(() => kv.busy > 0);
+      await rest(() => kv.busy > 0 && kv.reads < MAX_READS);
+      if (kv.reads < MAX_READS) return;
+      void pump.stop();
+      assert.fail("the pump is in a busy loop");
     },
     async pass(ms: number) {
       const end = time.now + ms;

@@ -97,7 +97,7 @@ Deno.test(
     ask("replaced");
     ask("waits");
     await readsOf(b, () => b.pump.start());
-    assert.equal(ran.length, 0);
+    assert.deepEqual([ran, b.pump.sawJobAt], [[], -Infinity]);
     await b.put("later", b.time.now + HOUR_MS);
     await readsOf(b, () => b.pump.poke());
     assert.deepEqual(ran, ["waits"]);
@@ -167,3 +167,19 @@ for (const [rows, isLost, reads] of [[1, true, 1], [2, false, 1], [2, true, 2]] 
     }),
   );
 }
+
+Deno.test(
+  "F1: the look behind a page with a passed-over row offers none of that page's rows again",
+  withPump(async (b) => {
+    await b.putMany(65, (i) => [`a${i}`, b.time.now - 100 + i]);
+    // The claims stay open until the last row has been offered, so their rows can still be read.
+    const lastOffered = Promise.withResolvers<void>();
+    b.kv.beforeCommit = () => lastOffered.promise;
+    b.at.admit = (name) => {
+      if (name === "a64") lastOffered.resolve();
+      return name === "a0" ? "pass" : "start";
+    };
+    await readsOf(b, () => b.pump.start());
+    assert.deepEqual([b.asked.length, b.taken.length], [65, 64]);
+  }),
+);

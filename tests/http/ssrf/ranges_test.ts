@@ -130,3 +130,9 @@ Deno.test("ssrf_ranges: at least one answer, and one bad answer refuses the name
   assert.equal(rule(["127.0.0.1", "93.184.216.34"]), "private_address");
   assert.equal(rule(["93.184.216.34", "8.8.8.8", "::1"]), "private_address");
 });
+
+Deno.test("ssrf_ranges: a DNS64 answer passes only beside the public IPv4 address that it embeds", () => {
+  assert.equal(judgeAnswers(["64:ff9b::808:808", "8.8.8.8"]).ok, true);
+  assert.equal(judgeAnswers(["64:ff9b::808:808", "8.8.4.4"]).ok, false);
+  assert.equal(judgeAnswers(["64:ff9b::a00:1", "10.0.0.1"]).ok, false);
+});
