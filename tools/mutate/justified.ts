@@ -260,4 +260,10 @@ export const JUSTIFIED: readonly Justified[] = [
     is: "writes--;",
     reason: COUNTED,
   },
+  {
+    file: "routes/server/auth.ts",
+    was: "deps: TokenDeps & AuthDeps,",
+    is: "deps: TokenDeps | AuthDeps,",
+    reason: TYPE,
+  },
 ];

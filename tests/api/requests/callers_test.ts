@@ -111,28 +111,6 @@ Deno.test("keys: the first key's row is made when somebody presents it and the s
     assert.equal((await cache().get("first"))?.revoked_at, NOW);
   }));
 
-Deno.test("keys: at most 10,000 rows are kept, and the least recently used makes room", () =>
-  withCache(async (c) => {
-    for (let from = 0; from <= 10_000; from += 500) {
-      const operation = c.store.atomic();
-      for (let i = from; i < from + 500; i++) operation.set(controlKeys.apiKey(`k${i}`), { id: i });
-      await operation.commit();
-    }
-    const get = (i: number) => c.cache.get(`k${i}`);
-    await get(0); // the oldest, but used again below
-    for (let i = 0; i < 10_000; i += 50) await Promise.all(Array.from({ length: 50 }, (_, j) => get(i + j)));
-    let before = c.kv.reads;
-    for (const i of [0, 1, 9_999]) await get(i);
-    assert.equal(c.kv.reads, before, "ten thousand fit");
-    for (let i = 0; i < 10_000; i++) if (i !== 2) await get(i);
-    await get(10_000);
-    before = c.kv.reads;
-    for (const i of [0, 1, 3, 9_999, 10_000]) await get(i);
-    assert.equal(c.kv.reads, before, "one made room");
-    await get(2);
-    assert.equal(c.kv.reads, before + 1, "the least recently used");
-  }));
-
 Deno.test("failed authentications: counted per IPv4 address, per /64 of IPv6 in any spelling, and not when they succeed", () =>
   withCache(async (c) => {
     const table: [client: string, bucket: string][] = [
@@ -280,4 +258,27 @@ Deno.test("keys: a key that has matched needs no HMAC while its row is cached, a
     assert.equal(await c.ask(`Bearer ${text}`), row.id);
     c.cache.forget(lookup);
     assert.equal(await c.ask(`Bearer ${text}`), "unauthenticated");
+  }));
+
+// The slowest test comes last, because a mutation run ends at the first failure.
+Deno.test("keys: at most 10,000 rows are kept, and the least recently used makes room", () =>
+  withCache(async (c) => {
+    for (let from = 0; from <= 10_000; from += 500) {
+      const operation = c.store.atomic();
+      for (let i = from; i < from + 500; i++) operation.set(controlKeys.apiKey(`k${i}`), { id: i });
+      await operation.commit();
+    }
+    const get = (i: number) => c.cache.get(`k${i}`);
+    await get(0); // the oldest, but used again below
+    for (let i = 0; i < 10_000; i += 50) await Promise.all(Array.from({ length: 50 }, (_, j) => get(i + j)));
+    let before = c.kv.reads;
+    for (const i of [0, 1, 9_999]) await get(i);
+    assert.equal(c.kv.reads, before, "ten thousand fit");
+    for (let i = 0; i < 10_000; i++) if (i !== 2) await get(i);
+    await get(10_000);
+    before = c.kv.reads;
+    for (const i of [0, 1, 3, 9_999, 10_000]) await get(i);
+    assert.equal(c.kv.reads, before, "one made room");
+    await get(2);
+    assert.equal(c.kv.reads, before + 1, "the least recently used");
   }));
