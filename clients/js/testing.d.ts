@@ -70,7 +70,7 @@ export interface RunningService<Events = AnyEvents> extends AsyncDisposable {
     type: Type,
     options?: WaitOptions<ReceivedEvent<Events, Type>>,
   ): Promise<ReceivedEvent<Events, Type>>;
-  /** Forgets the webhooks that have arrived. The service keeps its data. */
+  /** Forgets the webhooks of all events accepted so far, even those in flight. The service keeps its data. */
   clear(): void;
   /** Ends the service. It also ends with this process. */
   stop(): Promise<void>;

@@ -10,20 +10,31 @@ export interface Order {
 }
 
 /** Prices in cents. */
-export const PRICES = new Map([["Espresso beans, 1 kg", 2450], ["Hand grinder", 8900], [
-  "Paper filters",
-  490,
-]]);
+export const PRICES = new Map([
+  ["Espresso beans, 1 kg", 2450],
+  ["Hand grinder", 8900],
+  ["Paper filters", 490],
+]);
 
 export async function listOrders(db: Pool, customer: string): Promise<Order[]> {
-  const sql = "select * from orders where customer = $1 order by id desc limit 50";
+  const sql =
+    "select * from orders where customer = $1 order by id desc limit 50";
   return (await db.query<Order>(sql, [customer])).rows;
 }
 
-export function placeOrder(db: Pool, customer: string, item: string): Promise<number> {
+export function placeOrder(
+  db: Pool,
+  customer: string,
+  item: string,
+): Promise<number> {
   return transaction(db, async (tx) => {
-    const sql = "insert into orders (customer, item, cents) values ($1, $2, $3) returning *";
-    const { rows: [{ id }] } = await tx.query<Order>(sql, [customer, item, PRICES.get(item)]);
+    const sql =
+      "insert into orders (customer, item, cents) values ($1, $2, $3) returning *";
+    const { rows: [{ id }] } = await tx.query<Order>(sql, [
+      customer,
+      item,
+      PRICES.get(item),
+    ]);
     await emit(tx, {
       tenant: customer,
       owner: `order-${id}`,
@@ -35,12 +46,22 @@ export function placeOrder(db: Pool, customer: string, item: string): Promise<nu
 }
 
 /** An order that is already paid, or is another customer's, stays as it is and sends nothing. */
-export function payOrder(db: Pool, customer: string, id: number): Promise<void> {
+export function payOrder(
+  db: Pool,
+  customer: string,
+  id: number,
+): Promise<void> {
   return transaction(db, async (tx) => {
-    const sql = "update orders set paid = true where id = $1 and customer = $2 and not paid returning *";
+    const sql =
+      "update orders set paid = true where id = $1 and customer = $2 and not paid returning *";
     const { rows: [order] } = await tx.query<Order>(sql, [id, customer]);
     if (order === undefined) return;
     const data = { order_id: id, cents: order.cents };
-    await emit(tx, { tenant: customer, owner: `order-${id}`, type: "order.paid", data });
+    await emit(tx, {
+      tenant: customer,
+      owner: `order-${id}`,
+      type: "order.paid",
+      data,
+    });
   });
 }

@@ -29,7 +29,7 @@ export function within(promise, ms) {
 }
 
 /** Node's modules are loaded only for a service, so the rest of the kit also runs in browsers and workers. */
-async function load(...names) {
+export async function load(...names) {
   const modules = names.map((name) => `node:${name}`);
   return await Promise.all(
     modules.map(async (name) => await import(/* webpackIgnore: true */ /* @vite-ignore */ name)),

@@ -1,14 +1,16 @@
 /** A throwaway service for tests, and the webhooks that its receiver has verified. */
 import { Pylota } from "../../index.js";
-import { startDev, within } from "./dev_process.js";
+import { load, startDev, within } from "./dev_process.js";
 
 const WAIT_MS = 3_000;
 const DIAGNOSIS_MS = 1_000;
 const MAX_LISTED = 20, MAX_DATA_CHARS = 200;
+const AFTER_CLEAR = "\nThe service ignores a repeated event_id or idempotency key, even after clear().";
 
 export async function startService(options = {}) {
   refuseUnknown("startService", options, ["types", "env", "command", "timeoutMs"]);
-  const inbox = new Inbox();
+  // Fake timers do not reach the clock of a new context.
+  const [vm] = await load("vm"), inbox = new Inbox(vm.runInNewContext("Date.now"));
   const dev = await startDev(options, ({ webhook, tenant }) => inbox.add({ ...webhook, tenant }));
   const { url, key, stop } = dev;
 
@@ -26,6 +28,7 @@ export async function startService(options = {}) {
     throw new Error(
       `No ${wanted} arrived ${outcome ? "before the service stopped" : `within ${timeoutMs} ms`}.` +
         (section("Received", inbox.describe()) || "\nNothing was received.") +
+        (inbox.wasCleared ? AFTER_CLEAR : "") +
         section("Rejected by the service", outcome ? [] : await rejections(url, key)) +
         section("The service's log", dev.log().split("\n").filter(Boolean)),
     );
@@ -34,15 +37,25 @@ export async function startService(options = {}) {
   return {
     url,
     key,
-    hooks: new Pylota(key, { url }),
+    hooks: new Pylota(key, { url, fetch: fetchAndClose }),
     get received() {
       return [...inbox.events];
     },
     waitFor,
-    clear: () => void inbox.events.splice(0),
+    clear: () => inbox.clear(),
     stop,
     [Symbol.asyncDispose ?? Symbol.for("Symbol.asyncDispose")]: stop,
   };
+}
+
+/**
+ * Node 26 waits for `setImmediate` before it reuses a connection, and so would hang under fake timers.
+ * @param {string} url
+ * @param {RequestInit & { headers: Headers }} init
+ */
+function fetchAndClose(url, init) {
+  init.headers.set("connection", "close");
+  return fetch(url, init);
 }
 
 /** Hands each webhook to at most one waiter. */
@@ -51,10 +64,29 @@ class Inbox {
   #ids = new Set();
   #taken = new Set();
   #waiters = new Set();
+  #clearedAt = 0;
+  #now;
+
+  /** @param {() => number} now the real time, which is also the service's */
+  constructor(now) {
+    this.#now = now;
+  }
+
+  get wasCleared() {
+    return this.#clearedAt > 0;
+  }
+
+  /** Also drops the webhooks that are still in flight. */
+  clear() {
+    this.events = [];
+    this.#clearedAt = this.#now();
+    // The next event must not share this millisecond.
+    while (this.#now() === this.#clearedAt);
+  }
 
   /** Delivery is at least once, so a repeated id is dropped. */
   add(event) {
-    if (this.#ids.has(event.id)) return;
+    if (this.#ids.has(event.id) || Date.parse(event.occurred_at) <= this.#clearedAt) return;
     this.#ids.add(event.id);
     this.events.push(event);
     for (const offer of this.#waiters) offer(event);
@@ -91,8 +123,10 @@ class Inbox {
 
 /** The code under test may never have seen these errors, as with an outbox. */
 async function rejections(url, key) {
-  const hooks = new Pylota(key, { url, timeoutMs: DIAGNOSIS_MS, retries: 0 });
-  const rejected = await hooks.rejectedEvents.list({ limit: MAX_LISTED }).then(({ data }) => data, () => []);
+  const hooks = new Pylota(key, { url, timeoutMs: DIAGNOSIS_MS, retries: 0, fetch: fetchAndClose });
+  const listed = hooks.rejectedEvents.list({ limit: MAX_LISTED }).then(({ data }) => data, () => []);
+  // The client's own timeout may be on a fake timer.
+  const rejected = await within(listed, DIAGNOSIS_MS) ?? [];
   return rejected.map(({ type, tenant, code, field, reason }) =>
     `${type} for ${tenant}: ${field ?? code} ${reason}`
   );

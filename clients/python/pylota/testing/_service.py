@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import json
+import subprocess
+import sys
 from contextlib import asynccontextmanager
 from typing import Any, AsyncIterator, Callable, List, Mapping, NamedTuple, Optional, Set, Type, TypeVar
 from typing import get_args, overload
@@ -25,6 +27,7 @@ POLL_S = 0.01
 DIAGNOSIS_S = 1.0
 MAX_LISTED = 20
 MAX_DATA_CHARS = 200
+AFTER_CLEAR = "\nThe service ignores a repeated event_id or idempotency key, even after clear()."
 
 
 def start_service(
@@ -84,6 +87,12 @@ def _wanted(kind: object, tenant: Optional[Id], where: Where[Any]) -> _Wanted:
     return _Wanted(name, None if customer is None else str(customer), where)
 
 
+def _real_time() -> str:
+    """The time in the format of `occurred_at`. Another process reads it, because a test may freeze this one's clock."""
+    script = "import datetime as d; print(d.datetime.now(d.timezone.utc).isoformat(timespec='milliseconds'))"
+    return subprocess.check_output([sys.executable, "-ISc", script], text=True).strip().replace("+00:00", "Z")
+
+
 class _Service:
     def __init__(self, process: DevProcess) -> None:
         self.url = process.ready["url"]
@@ -91,7 +100,7 @@ class _Service:
         self._process = process
         self._clients: List[object] = []
         self._taken: Set[str] = set()
-        self._cleared = 0
+        self._cleared_at = ""
 
     def client(self, kind: Type[Client]) -> Client:
         """A real client of this class, such as a typed one of `types generate --client`."""
@@ -103,11 +112,11 @@ class _Service:
     def received(self) -> List[Json]:
         """Every tenant's webhooks, in the order of their arrival. `tenant` is added: your own id of the customer."""
         with self._process.changed:
-            return list(self._process.webhooks.values())[self._cleared :]
+            return [event for event in self._process.webhooks.values() if event["occurred_at"] >= self._cleared_at]
 
     def clear(self) -> None:
-        """Forgets the webhooks that have arrived. The service keeps its data."""
-        self._cleared = len(self._process.webhooks)
+        """Forgets the webhooks of all events accepted so far, even those in flight. The service keeps its data."""
+        self._cleared_at = _real_time()
 
     def _take(self, wanted: _Wanted) -> Optional[Json]:
         with self._process.changed:
@@ -128,6 +137,7 @@ class _Service:
         return AssertionError(
             f"No {what} arrived {'before the service stopped' if has_ended else f'within {timeout:g} s'}."
             + (_section("Received", received) or "\nNothing was received.")
+            + (AFTER_CLEAR if self._cleared_at else "")
             + _section("Rejected by the service", [] if has_ended else self._rejections())
             + _section("The service's log", list(self._process.log))
         )
