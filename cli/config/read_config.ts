@@ -12,6 +12,9 @@ import { Variables } from "./variables.ts";
 
 const CODE = "invalid_config";
 const SECTIONS = SECTION_NAMES.join(", ");
+/** A secret is shown only once, and a made-up value would rotate it. */
+const UNKNOWN_SECRET_ADVICE = `If you do not know an endpoint's signing secret, remove its "secret" field: ` +
+  "an existing endpoint then keeps its secret. Another value would replace the secret.";
 
 export interface ConfigFile {
   /** Those that the file has. The others are left alone. */
@@ -36,7 +39,12 @@ export async function readConfig(path: string, env: Line["env"]): Promise<Config
         message === "must be a string" ? ": put it in quotes" : ""
       }`
     );
-    throw new Refused(CODE, `Cannot use ${fileName(path)}:${lines.join("")}`, "Nothing was changed.");
+    const advice = variables.lacksSigningSecret ? ` ${UNKNOWN_SECRET_ADVICE}` : "";
+    throw new Refused(
+      CODE,
+      `Cannot use ${fileName(path)}:${lines.join("")}`,
+      `Nothing was changed.${advice}`,
+    );
   }
   refuse([...sectionFaults(document), ...entryFaults(entries, places), ...variables.faults]);
   return { sections, entries, variables, refuse };

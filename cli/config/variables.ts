@@ -49,6 +49,8 @@ export const withReferences = (entry: Entry, names: Set<string>): Entry =>
 /** Replaces references, and remembers their values to keep them out of the output. */
 export class Variables {
   readonly faults: FieldError[] = [];
+  /** Whether the variable of an endpoint's signing secret is not set. */
+  lacksSigningSecret = false;
   readonly #values = new Map<string, string>();
   /** In lower case, as the service reports the names of headers. */
   readonly #paths: string[] = [];
@@ -85,6 +87,7 @@ export class Variables {
     // `echo` and files of Windows leave line ends behind. Spaces may belong to a password.
     const value = (this.env[name] ?? "").replace(/[\r\n]+$/, "");
     if (value.trim() === "") {
+      this.lacksSigningSecret ||= path.endsWith(".secret");
       return this.#refuse(path, `needs the variable ${name}, which is not set or empty`);
     }
     this.#values.set(value, name);

@@ -66,7 +66,7 @@ const ROUTE =
  * `https://example.com/hooks/pylota-cli-1.2.3.tgz` → `https://example.com/hooks`
  * @param {string | undefined} text
  */
-function baseOf(text) {
+export function baseOf(text) {
   if (!text || !/^https?:\/\//i.test(text) || !URL.canParse(text)) return null;
   const { origin, pathname } = new URL(text);
   return origin + pathname.replace(ROUTE, "");

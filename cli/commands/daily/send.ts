@@ -1,10 +1,14 @@
 /** `send`: sends one event. Its data goes out as it was written, so numbers keep their digits (O3). */
 import { existsSync, fstatSync } from "node:fs";
+import { isForUnknownType } from "../../../actors/event_types/catalogue.ts";
 import { jsonProblem } from "../../../lib/json/diagnose.ts";
 import type { Traced } from "../../../routes/api/events/trace.ts";
 import { nullIfRefused, openApi } from "../../api.ts";
 import { type Command, CommandLineError, type Line, Refused } from "../../command.ts";
 import { fileName, readText, STDIN } from "../../files/read_file.ts";
+
+/** The service would reject it as a type, and report that as an incident. */
+const LOOKS_LIKE_DATA = /^\s*[{[@]|^-$/;
 
 export const sendCommand: Command = {
   name: "send",
@@ -22,7 +26,9 @@ export const sendCommand: Command = {
     "pylota-webhooks send customer_42 order.paid --file order.json --id paid-1001 --owner order-1001",
   ],
   async run(line) {
-    const [tenant, type] = line.args, data = await readData(line), api = openApi(line);
+    const [tenant, type] = line.args;
+    if (LOOKS_LIKE_DATA.test(type!)) throw new CommandLineError("give TENANT and TYPE before DATA");
+    const data = await readData(line), api = openApi(line);
     const fields = {
       tenant,
       type,
@@ -34,7 +40,7 @@ export const sendCommand: Command = {
       "POST",
       "/v1/events",
       `${JSON.stringify(fields).slice(0, -1)},"data":${data}}`,
-    );
+    ).catch(explainUnknownType);
     const { id } = sent.event;
     if (sent.duplicate) return line.answer(sent, `${id} has this --id already, so nothing was sent`);
     line.answer(sent, `${id} accepted: ${type} for ${tenant}`);
@@ -50,6 +56,13 @@ export const sendCommand: Command = {
     );
   },
 };
+
+/** The service's advice names a route, where a command is at hand. */
+function explainUnknownType(error: unknown): never {
+  if (!(error instanceof Refused) || !isForUnknownType(error.message)) throw error;
+  const fix = "Correct its name, or register the type with pylota-webhooks types push FILE.";
+  throw new Refused(error.code, error.message, fix, error.details);
+}
 
 /** The text of exactly one JSON value. @throws CommandLineError, Refused */
 async function readData(line: Line): Promise<string> {

@@ -7,7 +7,7 @@ import { ROOT } from "../../support/runtime.ts";
 import { type Ran, runProgram } from "../../support/within.ts";
 
 Deno.test("daily jobs: the guide's commands work, and listen brings a piped event to a local receiver", async () => {
-  await using place = await makePlace({ PM_UNKNOWN_TYPES: "register" });
+  await using place = await makePlace();
   await using _service = await startService(place.env);
   const env = { PYLOTA_URL: `http://127.0.0.1:${place.env.PM_PORT}`, PYLOTA_KEY: FIRST_KEY };
   const PATH = await pathWithCommand(place.folder);
@@ -31,7 +31,7 @@ Deno.test("daily jobs: the guide's commands work, and listen brings a piped even
     `listen 127.0.0.1:${receiver.addr.port}/hook --tenant customer_42 --body data --count 1 --json`;
   await using listener = spawn("pylota-webhooks", {}, [...line.split(" "), "--env-file", envFile]);
   await listener.says(/whsec_/);
-  const piped = "echo '[1.10]' | pylota-webhooks send customer_42 order.paid";
+  const piped = "echo '[1.10]' | pylota-webhooks send customer_42 demo.ping";
   assert.match((await shell(`${piped} || ${piped} -`)).stderr, /- reads standard input/);
   const ended = await listener.done(),
     [hello, webhook] = ended.stdout.trim().split("\n").map((one) => JSON.parse(one));

@@ -52,6 +52,25 @@ Deno.test(
 );
 
 Deno.test(
+  "send: data in the place of TYPE is not sent, since a rejected event is an incident",
+  withApi(async (api) => {
+    await using cli = terminalFor(api.fetch, (await api.key()).secret);
+    for (const data of ['{"a":1}', "[1]", "@order.json", "-"]) {
+      const { code, err } = await cli.run(`send order.paid ${data}`);
+      assert.ok(code === 2 && /give TENANT and TYPE before DATA/.test(err), err);
+    }
+  }),
+);
+
+Deno.test(
+  "send: an unknown type names the command that registers it",
+  withApi(async (api) => {
+    await using cli = terminalFor(api.fetch, (await api.key()).secret);
+    assert.match((await cli.json("send acme order.paid {}")).error.fix, /types push/);
+  }),
+);
+
+Deno.test(
   "endpoints list: all pages of all tenants in the key's reach, while the former command keeps its scope",
   withApi(async (api) => {
     const { platform, p, q, lone } = await accounts(api);
