@@ -1,5 +1,5 @@
 /** A running console over an in-memory store with seeded data, and Chromium to look at it. */
-import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
+import type { Browser, BrowserContext, Page } from "playwright-core";
 import { createKey } from "../../../actors/accounts/keys/api_keys.ts";
 import type { Config } from "../../../lib/settings/config.ts";
 import { realClock, realIds, realNow, realRandom } from "../../../lib/runtime/ports.ts";
@@ -10,49 +10,11 @@ import { parseConfig } from "../../../runtimes/deno/config.ts";
 import { seed, type Seeded } from "../seed.ts";
 import { PATIENCE_MS, within } from "../../support/within.ts";
 import { noNames } from "../../support/no_names.ts";
+import { HAS_CHROMIUM, launch } from "./chromium.ts";
+
+export { HAS_CHROMIUM, launch, signIn } from "./chromium.ts";
 
 const ARTIFACTS = new URL("../../artifacts/", import.meta.url);
-const PLACES = [
-  Deno.env.get("CHROMIUM"),
-  // The same engine without the browser's own interface, which costs more than most pages do.
-  "/usr/bin/chromium-headless-shell",
-  "/usr/bin/chromium",
-  "/usr/bin/chromium-browser",
-  "/usr/bin/google-chrome",
-];
-
-/** Where a Chromium is, or null. */
-function findChromium(): string | null {
-  for (const path of PLACES) {
-    try {
-      if (path && Deno.statSync(path).isFile) return path;
-    } catch {
-      // look on
-    }
-  }
-  return null;
-}
-
-const CHROMIUM = findChromium();
-export const HAS_CHROMIUM = CHROMIUM !== null;
-
-/** Starts a Chromium that resolves no name but localhost. @throws Error if there is none */
-export const launch = (): Promise<Browser> =>
-  chromium.launch({
-    executablePath: CHROMIUM!,
-    timeout: PATIENCE_MS,
-    args: [
-      "--no-sandbox",
-      "--disable-gpu",
-      "--disable-quic",
-      "--no-first-run",
-      "--disable-background-networking",
-      "--disable-component-update",
-      "--disable-sync",
-      "--no-proxy-server",
-      "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost",
-    ],
-  });
 
 export interface Served {
   server: Server;
@@ -145,10 +107,10 @@ Deno.test.afterAll(async () => {
 /** A test with a service of its own. The tests of a file share one browser; their contexts end with each test. */
 export function inBrowser(name: string, body: (browser: Browser, served: Served) => Promise<void>): void {
   Deno.test({
-    name: CHROMIUM === null
+    name: !HAS_CHROMIUM
       ? `${name} (no Chromium: apt-get install chromium-headless-shell, or set CHROMIUM)`
       : name,
-    ignore: CHROMIUM === null,
+    ignore: !HAS_CHROMIUM,
     // Playwright keeps pipes and timers of its own until the process ends.
     sanitizeOps: false,
     sanitizeResources: false,
@@ -172,13 +134,6 @@ export async function newPage(context: BrowserContext): Promise<Page> {
   const page = await context.newPage();
   page.setDefaultTimeout(PATIENCE_MS);
   return page;
-}
-
-export async function signIn(page: Page, origin: string, key: string): Promise<void> {
-  await page.goto(`${origin}/console/sign-in`);
-  await page.getByLabel("API key").fill(key);
-  await page.getByRole("button", { name: "Sign in" }).click();
-  await page.waitForURL(/\/console\/(platform|ptn_|ten_)/);
 }
 
 /** With `SCREENSHOTS=1`, keeps a picture for people under `tests/artifacts/`. */
