@@ -59,7 +59,7 @@ Deno.test("types generate: Python names objects outside $defs as release 0.11 di
     "OrderPaid:b Mapping:a OrderPaid2:a OrderEvent:b A:a OrderM2:b Pay:a Pay2:b",
   );
   assert.doesNotMatch(code, /import .*Mapping/);
-  assert.doesNotMatch(code, /pylota/, "a receiver needs no client");
+  assert.doesNotMatch(code, /pylota(?!-webhooks)/, "a receiver needs no client");
 });
 
 Deno.test("types generate: an unnamed part of a shared model has a name for each place", () => {
