@@ -6,10 +6,9 @@ import assert from "node:assert/strict";
 import { scenario } from "../../sim/scenario.ts";
 import { Rng } from "../../sim/rng.ts";
 import { runScript } from "../../sim/seed.ts";
-import { FAST_SCRIPT, type Plan, survives, survivesEveryCrash } from "./crashes.ts";
+import { type Plan, survives, survivesEveryCrash } from "./crashes.ts";
 
-const MORE_SCRIPTS = [scenario(30), scenario(92, 1)];
-const SCRIPTS = [FAST_SCRIPT, ...MORE_SCRIPTS];
+const SCRIPTS = [scenario(36), scenario(30), scenario(92, 1)];
 /** What the scenarios have to go through between them. */
 const TURNS = [
   "acknowledged",
@@ -22,8 +21,8 @@ const TURNS = [
 ];
 
 Deno.test("outbox_at_least_once: a crash before or after any commit of a scenario loses and leaks nothing", async () => {
-  const met = new Set((await runScript(FAST_SCRIPT)).counts.map(([what]) => what));
-  for (const script of MORE_SCRIPTS) {
+  const met = new Set<string>();
+  for (const script of SCRIPTS) {
     for (const what of await survivesEveryCrash(script)) met.add(what);
   }
   assert.deepEqual(TURNS.filter((turn) => !met.has(turn)), []);

@@ -1,12 +1,8 @@
 /** Runs a scenario with faults of the store at chosen commits. */
 import assert from "node:assert/strict";
-import { scenario } from "../../sim/scenario.ts";
 import type { Script } from "../../sim/script.ts";
 import { type Result, runScript } from "../../sim/seed.ts";
 import type { StoreFault } from "../../sim/weather.ts";
-
-/** The fast tier crashes it at every commit, so the system tier does not do that again. */
-export const FAST_SCRIPT: Script = scenario(36);
 
 export type Plan = Map<number, StoreFault>;
 
