@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import type { BrowserContext, Page } from "playwright-core";
-import { faults } from "../console/browser/page.ts";
+import { COLOUR_RULES, faults } from "../console/browser/page.ts";
 import { inBrowser, newPage } from "../console/browser/support.ts";
 import { eventually } from "../support/within.ts";
 import { docsPaths } from "./support/paths.ts";
@@ -55,12 +55,22 @@ async function brokenWords(page: Page): Promise<string[]> {
   return broken;
 }
 
+/** Each kind of visible element, with its ancestors and classes. The style sheet picks a colour by these. */
+const ELEMENT_KINDS =
+  `[...new Set([...document.body.querySelectorAll("*")].filter((one) => one.checkVisibility())
+  .map(function kind(one) {
+    return one === null ? "" : [kind(one.parentElement), one.tagName, one.classList, one.ariaCurrent].join();
+  }))]`;
+
 inBrowser("docs: every page in a browser, light and wide, dark and narrow", async (browser, { origin }) => {
   const urls = [...await pathsOf(origin), "/docs/search?q=replay"].map((path) => origin + path);
-  const wrong: string[] = [];
+  const wrong: string[] = [], seen = new Set<string>();
   await strictly(await browser.newContext(), urls, async (page) => {
+    const known = seen.size;
+    for (const kind of await page.evaluate<string[]>(ELEMENT_KINDS)) seen.add(kind);
+    const skipped = seen.size === known ? COLOUR_RULES : [];
     wrong.push(
-      ...await faults(page, new URL(page.url()).pathname.slice(1), [["light", 1440], ["dark", 390]]),
+      ...await faults(page, new URL(page.url()).pathname.slice(1), [["light", 1440], ["dark", 390]], skipped),
       ...await brokenWords(page),
     );
   });

@@ -5,8 +5,9 @@ import type { Browser, BrowserContext, Page } from "playwright-core";
 import { newPage, shoot } from "./support.ts";
 
 const AXE = await Deno.readTextFile(createRequire(import.meta.url).resolve("axe-core/axe.min.js"));
-/** The rules whose result depends on colours, and the one that depends on what overflows. */
-const VISUAL_RULES = ["color-contrast", "link-in-text-block", "scrollable-region-focusable"];
+/** The rules whose result depends on colours. They take most of axe's time. */
+export const COLOUR_RULES = ["color-contrast", "link-in-text-block"];
+const VISUAL_RULES = [...COLOUR_RULES, "scrollable-region-focusable"];
 
 /** Opens a page. Its errors, and loads that the policy refuses, fail the test. */
 async function open(context: BrowserContext, errors: string[]): Promise<Page> {
@@ -44,10 +45,13 @@ interface Violation {
  * What axe finds, one line each. It runs through the debugger, which the page's policy does not bind. A dark page has
  * the markup of the light one, so only its visual rules are checked.
  */
-export async function violations(page: Page): Promise<string[]> {
+export async function violations(page: Page, skipped: string[] = []): Promise<string[]> {
   if (!await page.evaluate("'axe' in window")) await page.evaluate(AXE);
   const isDark = await page.evaluate("matchMedia('(prefers-color-scheme: dark)').matches");
-  const options = { resultTypes: ["violations"], ...isDark ? { runOnly: VISUAL_RULES } : {} };
+  const chosen = isDark
+    ? { runOnly: VISUAL_RULES.filter((rule) => !skipped.includes(rule)) }
+    : { rules: Object.fromEntries(skipped.map((rule) => [rule, { enabled: false }])) };
+  const options = { resultTypes: ["violations"], ...chosen };
   const found = await page.evaluate(
     `axe.run(document, ${JSON.stringify(options)}).then(({ violations }) => violations)`,
   ) as Violation[];
@@ -59,14 +63,19 @@ export async function violations(page: Page): Promise<string[]> {
 export type Look = readonly [colorScheme: "light" | "dark", width: number];
 
 /** What is wrong with the loaded page in each look: axe's violations, and sideways scrolling. */
-export async function faults(page: Page, name: string, looks: readonly Look[]): Promise<string[]> {
+export async function faults(
+  page: Page,
+  name: string,
+  looks: readonly Look[],
+  skipped: string[] = [],
+): Promise<string[]> {
   const found: string[] = [];
   for (const [colorScheme, width] of looks) {
     await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
     await page.setViewportSize({ width, height: 900 });
     await shoot(page, `${name.replace(/\W+/g, "-")}-${colorScheme}-${width}`);
     const wide = await page.evaluate("document.documentElement.scrollWidth") as number;
-    const texts = [...wide > width ? [`it is ${wide} px wide`] : [], ...await violations(page)];
+    const texts = [...wide > width ? [`it is ${wide} px wide`] : [], ...await violations(page, skipped)];
     found.push(...texts.map((text) => `${name}, ${colorScheme}, ${width} px: ${text}`));
   }
   return found;
