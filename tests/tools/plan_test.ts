@@ -13,10 +13,10 @@ const PROJECT = {
   scratch: "/tmp/pm",
 };
 
-/** The test files that the first command loads, one list for each isolate. */
+/** The test files that the commands load, one list for each isolate. */
 function isolatesOf(result: Plan): string[][] {
   assert.ok(result.kind === "run", JSON.stringify(result));
-  return result.commands[0]!.filter((arg) => /\.[jt]s$/.test(arg))
+  return result.commands.flat().filter((arg) => /\.[jt]s$/.test(arg))
     .map((path) => result.modules.get(path) ?? [path]);
 }
 

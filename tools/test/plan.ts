@@ -69,6 +69,8 @@ const STORE_DELAYS = "--store-delays";
 /** Flags of `deno test` that choose among its files or report on them, so it has to be given the files themselves. */
 const NEEDS_FILES = /^--(changed|coverage|doc|ignore|related|shard|update-snapshots|watch)\b/;
 
+/** This test limits the duplicates after a kill, which grow with the machine's load. So it runs before the others. */
+const NEEDS_IDLE_MACHINE = "tests/process/failover/kill_long_test.ts";
 const BEFORE_A_RELEASE = [["task", "sim", "--seeds", "2000"], ["task", "mutate"], ["task", "promises"]];
 const COLLECT_COVERAGE = ["--coverage=coverage", "--clean", "--coverage-raw-data-only"];
 
@@ -111,6 +113,10 @@ export function plan(mode: Mode, args: readonly string[], { root, files, cores, 
     for (const file of wanted) chosen.add(file);
     named.add(path);
   }
+  const isWholeLongTier = mode === "long" && args.length === 0;
+  const first = isWholeLongTier && chosen.delete(NEEDS_IDLE_MACHINE)
+    ? [["task", "test:long", NEEDS_IDLE_MACHINE]]
+    : [];
   const inPart = [...chosen].filter(PARTS[part ?? ""] ?? (() => true));
   if (inPart.length === 0) {
     return { kind: "refused", reason: `Cannot run ${part}: it has none of these tests.` };
@@ -122,13 +128,13 @@ export function plan(mode: Mode, args: readonly string[], { root, files, cores, 
   const entries = isDirect ? inPart.sort() : modules.keys();
   const defaults = [...noCheck(flags), ...rareCollections(flags)];
   const commands = [["test", "--parallel", "--allow-all", ...defaults, ...own, ...entries, ...flags]];
-  if (mode === "long" && args.length === 0) commands.push(...BEFORE_A_RELEASE);
+  if (isWholeLongTier) commands.push(...BEFORE_A_RELEASE);
   if (mode === "coverage") {
     const report = ["coverage", "coverage", `--exclude=${notSource(root)}`];
     commands.push([...report, "--html"], report);
   }
   const workers = part === "--part=waiting" ? Math.ceil(cores / 2) : workersOf(tier, cores);
-  return { kind: "run", commands, workers, modules };
+  return { kind: "run", commands: [...first, ...commands], workers, modules };
 }
 
 function split(args: readonly string[]): { paths: string[]; flags: string[] } {
