@@ -15,13 +15,16 @@ interface Example {
   processed: string[];
 }
 
+/** Makes each load a new module, which remembers no event. */
+let loads = 0;
+
 async function loadExample(): Promise<Example> {
   const blocks = await blocksOf("docs/receive-and-verify.md");
   const block = blocks.find(({ code }) => code.includes("function receive("));
   assert.ok(block, "the guide has no function receive");
   const source = `${block.code}
     const processed: string[] = [], console = { log: (line: string) => processed.push(line) };
-    export { processed, secret };`;
+    export { processed, secret }; // ${++loads}`;
   return await import(`data:application/typescript,${encodeURIComponent(source)}`);
 }
 

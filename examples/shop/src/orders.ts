@@ -17,8 +17,7 @@ export const PRICES = new Map([
 ]);
 
 export async function listOrders(db: Pool, customer: string): Promise<Order[]> {
-  const sql =
-    "select * from orders where customer = $1 order by id desc limit 50";
+  const sql = "select * from orders where customer = $1 order by id desc limit 50";
   return (await db.query<Order>(sql, [customer])).rows;
 }
 
@@ -28,8 +27,7 @@ export function placeOrder(
   item: string,
 ): Promise<number> {
   return transaction(db, async (tx) => {
-    const sql =
-      "insert into orders (customer, item, cents) values ($1, $2, $3) returning *";
+    const sql = "insert into orders (customer, item, cents) values ($1, $2, $3) returning *";
     const { rows: [{ id }] } = await tx.query<Order>(sql, [
       customer,
       item,
@@ -52,8 +50,7 @@ export function payOrder(
   id: number,
 ): Promise<void> {
   return transaction(db, async (tx) => {
-    const sql =
-      "update orders set paid = true where id = $1 and customer = $2 and not paid returning *";
+    const sql = "update orders set paid = true where id = $1 and customer = $2 and not paid returning *";
     const { rows: [order] } = await tx.query<Order>(sql, [id, customer]);
     if (order === undefined) return;
     const data = { order_id: id, cents: order.cents };
