@@ -34,8 +34,10 @@ Deno.test(
       const machineOf = (name: string, programs: Record<string, string>) =>
         makeMachine(join(folder, name), programs);
       const newest = { node: SUPPORTED!, ...await installNpm(folder) };
-      // Each install from git is a build. `global_long_test.ts` has those on a new Node, with each npm.
-      const fromGit = { "this machine's Node": await machineOf("a", { node: own }) };
+      const fromGit = {
+        "this machine's Node": await machineOf("a", { node: own }),
+        "a new Node": await machineOf("b", newest),
+      };
       const fromTarball = {
         "this machine's Node": await machineOf("c", { node: own, deno: Deno.execPath() }),
         "a new Node": await machineOf("d", newest),
