@@ -4,6 +4,8 @@ import type { Atomic, Kv } from "../../lib/store/kv.ts";
 export interface WatchedKv extends Kv {
   /** Operations under way. */
   readonly busy: number;
+  /** Resolves when `busy` next falls to 0. */
+  nextIdle(): Promise<void>;
   readonly commits: number;
   readonly reads: number;
   /** The most checks that a commit had. */
@@ -29,12 +31,16 @@ export function watch(kv: Kv): WatchedKv {
     afterCommit: null as WatchedKv["afterCommit"],
     beforeRead: null as WatchedKv["beforeRead"],
   };
+  let idle: PromiseWithResolvers<void> | null = null;
   const during = async <T>(run: () => Promise<T>): Promise<T> => {
     state.busy++;
     try {
       return await run();
     } finally {
-      state.busy--;
+      if (--state.busy === 0) {
+        idle?.resolve();
+        idle = null;
+      }
     }
   };
 
@@ -91,6 +97,7 @@ export function watch(kv: Kv): WatchedKv {
     });
 
   return Object.assign(state, {
+    nextIdle: () => (idle ??= Promise.withResolvers()).promise,
     atomic,
     list,
     get: (key: Deno.KvKey) => read(key, () => kv.get(key)),

@@ -50,11 +50,21 @@ export async function eventually<T>(
 /** Lets `ms` pass, where the time itself is what a test is about. */
 export const pause = (ms: number): Promise<unknown> => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** Waits until nothing has been busy for some turns of the event loop, without letting time pass. */
-export async function rest(busy: () => boolean): Promise<void> {
+/**
+ * Waits until nothing has been busy for some turns of the event loop, without letting time pass.
+ * @param pending work on another thread, if there is any. Polling on every turn would take that thread's CPU time.
+ */
+export async function rest(busy: () => boolean, pending?: () => Promise<void> | undefined): Promise<void> {
   let quiet = -1;
   const look = () => (quiet = busy() ? 0 : quiet + 1) >= QUIET_TURNS;
-  await eventually("the system comes to rest", look, PATIENCE_MS, turn);
+  let wake = () => {};
+  const wait = async () => {
+    const work = pending?.();
+    if (work !== undefined) await new Promise<void>((resolve) => work.then(wake = resolve));
+    await turn();
+  };
+  const poll = setInterval(() => wake(), POLL_MS); // The work of a crashed isolate never ends.
+  await eventually("the system comes to rest", look, PATIENCE_MS, wait).finally(() => clearInterval(poll));
 }
 
 /** A turn of the event loop. */

@@ -109,7 +109,10 @@ export class World {
     const running = () => this.isolates.filter(({ crashed, frozen }) => !crashed && !frozen);
     const isWorking = ({ kv, system }: Isolate) =>
       kv.busy > 0 || !system.background.isIdle(WAIT_FOR_THE_TEST);
-    await rest(() => this.time.rounds + this.offThread > 0 || running().some(isWorking));
+    await rest(
+      () => this.time.rounds + this.offThread > 0 || running().some(isWorking),
+      () => running().find(({ kv }) => kv.busy > 0)?.kv.nextIdle(),
+    );
     for (const { system: { flow }, name } of running()) {
       if (this.net.open + this.net.lookUps === 0 && !flow.d.matcher.busy) {
         assert.equal(
