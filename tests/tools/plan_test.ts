@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { isMode, type Mode, type Plan, plan, tierOf } from "../../tools/test/plan.ts";
 import { testFiles } from "../../tools/test/project_files.ts";
 
-const FAST = ["examples/shop_test.ts", "tests/a/one_test.ts", "tests/ab/system_test.ts"];
-const SYSTEM = ["tests/z/browser_system_test.ts", "tests/a/two_system_test.ts"];
+const FAST = ["tests/a/one_test.ts", "tests/ab/system_test.ts", "examples/shop_test.ts"];
+const SYSTEM = ["tests/recipes/one_system_test.ts", "tests/a/two_system_test.ts"];
 const LONG = ["tests/a/three_long_test.ts"];
 const PROJECT = {
   root: "/home/ada/hooks/",
@@ -62,6 +62,17 @@ Deno.test("test runner: a folder's fast files share an isolate, unless they are 
   assert.ok(!planned("fast", "--isolated").test.includes("--isolated"));
 });
 
+Deno.test("test runner: fast files share an isolate across folders, system files within one, and long files never", () => {
+  const sizes = (mode: Mode, ending: string) => {
+    const files = ["alerts/one", "api/one", "api/two", "contract/one", "contract/two"]
+      .map((name) => `tests/${name}${ending}_test.ts`);
+    return isolatesOf(plan(mode, [], { ...PROJECT, files })).map((group) => group.length);
+  };
+  assert.deepEqual(sizes("fast", ""), [3, 1, 1]);
+  assert.deepEqual(sizes("system", "_system"), [2, 1, 1, 1]);
+  assert.deepEqual(sizes("long", "_long"), [1, 1, 1, 1, 1]);
+});
+
 Deno.test("test runner: the groups of a tier hold each of the project's files once", () => {
   const files = testFiles();
   for (const tier of ["fast", "system", "long"] as const) {
@@ -75,12 +86,12 @@ Deno.test("test runner: a path without a test of the tier is refused, with the t
     const result = plan("fast", [path], PROJECT);
     return result.kind === "refused" ? result.reason : "not refused";
   };
-  assert.match(reason("tests/z"), /another tier\. Run `deno task test:system tests\/z`/);
+  assert.match(reason("tests/recipes"), /another tier\. Run `deno task test:system tests\/recipes`/);
   assert.match(reason("tests/typo"), /there is no test file/);
 });
 
 Deno.test("test runner: flags go on to deno test, and their values are not taken for paths", () => {
-  for (const flags of [["--filter", "examples"], ["--filter=a b", "--fail-fast"], ["--", "tests/z"]]) {
+  for (const flags of [["--filter", "examples"], ["--filter=a b", "--fail-fast"], ["--", "tests/recipes"]]) {
     const { test, files } = planned("fast", ...flags);
     assert.deepEqual([files, test.slice(-flags.length)], [FAST, flags]);
   }
@@ -125,7 +136,7 @@ Deno.test("test runner: the whole long tier also runs 2,000 seeds, mutation and 
 
 Deno.test("test runner: coverage reports the fast tier over source alone", () => {
   const { files, test, after } = planned("coverage");
-  assert.deepEqual([files, test.includes("--coverage=coverage")], [FAST, true]);
+  assert.deepEqual([files, test.includes("--coverage=coverage")], [FAST.toSorted(), true]);
   const excluded = new RegExp(after.at(-1)!.at(-1)!.replace("--exclude=", ""));
   const paths = ["lib/ids.ts", "tests/support/world.ts", "sim/run.ts", "examples/shop_test.ts"];
   assert.deepEqual(paths.filter((path) => !excluded.test(`file:///tests/hooks/${path}`)), ["lib/ids.ts"]);

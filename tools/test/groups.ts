@@ -12,37 +12,44 @@ export interface Group {
   files: string[];
 }
 
-/** Fast files that keep their isolate: they have hooks for the whole file, or depend on a module's caches being empty. */
-const ALONE = /^tests\/(contract\/|hostile\/|lib\/pattern_test|store\/kv_conformance)/;
+/** Files that keep their isolate: they have hooks for the whole file, or depend on a module's caches being empty. */
+const ALONE: readonly RegExp[] = [
+  /^tests\/(contract\/|hostile\/|lib\/pattern_test|store\/kv_conformance)/,
+  /^tests\/(postgres\/(transports|urls\/\w+)|workers\/(contract|engine|hops|store))_system/,
+  /_long_test/,
+];
 
-/**
- * System files that share a PostgreSQL server or a browser, by their group. The others start programs and wait for
- * them, so they overlap better when they are apart.
- */
+/** The fast tier has six groups of similar length. A file joins the first that matches. */
+const FAST_GROUPS: Record<string, RegExp> = {
+  "tests/delivery": /^tests\/delivery\//,
+  "tests/a-b": /^tests\/[ab]/,
+  "tests/c-d": /^tests\/[cd]/,
+  "tests/e-p": /^tests\/[e-p]/,
+  "tests/q-s": /^tests\/[q-s]/,
+  "tests/t-z": /^tests\/[t-z]/,
+};
+
+/** The system tier has a group for each folder, and these, which share a browser or divide a long folder. */
 const SYSTEM_GROUPS: Record<string, RegExp> = {
-  "tests/outbox/postgres": /^tests\/outbox\/postgres\//,
   "tests/console/browser": /^tests\/console\/browser\//,
-  "tests/console/feature_browsers": /^tests\/console\/\w+\/(browser|dialogs)_system/,
   "tests/feature_browsers":
-    /^tests\/(channels|chat|endpoint_labels|filters|mutual_tls|transformations)\/browser_/,
+    /^tests\/(channels|chat|docs|endpoint_labels|filters|mutual_tls|transformations)\/browser_/,
+  "tests/process/failover": /^tests\/process\/failover\//,
+  "tests/simulation/seeds": /^tests\/simulation\/sim_/,
 };
 
 /** Groups that start first, in this order, so that no long one runs alone at the end. A hint: it never decides what runs. */
 const LONGEST_FIRST: readonly RegExp[] = [
   /drill_long/,
-  /install\/install_system|simulation/,
-  /^tests\/(outbox\/postgres|console\/browser)$/,
-  /(examples|docs\/start|recipes|runtimes|store\/postgres|pmail\/store|hostile|any_request)_system/,
-  /browser|failover|hanging|store_away|packages\/.*_system/,
+  /^tests\/(delivery|install|packages|pmail|simulation)|failover/,
+  /^tests\/(console|docs|recipes)|browser|hostile_system/,
 ];
 
-/** The fast files of a feature's folder share an isolate. */
 function sharedNameOf(file: string): string | undefined {
-  if (file.endsWith("_system_test.ts")) {
-    return Object.entries(SYSTEM_GROUPS).find(([, members]) => members.test(file))?.[0];
-  }
-  const isFast = !/_(system|long)_test\.tsx?$/.test(file);
-  return isFast && !ALONE.test(file) ? /^tests\/[^/]+(?=\/)/.exec(file)?.[0] : undefined;
+  if (ALONE.some((pattern) => pattern.test(file))) return undefined;
+  const groups = /_system_test\.tsx?$/.test(file) ? SYSTEM_GROUPS : FAST_GROUPS;
+  return Object.keys(groups).find((name) => groups[name]!.test(file)) ??
+    /^tests\/[^/]+(?=\/)/.exec(file)?.[0];
 }
 
 function rankOf({ name }: Group): number {

@@ -126,8 +126,7 @@ export function plan(mode: Mode, args: readonly string[], { root, files, cores, 
   const groups = isDirect ? [] : groupsOf(inPart, (file) => args.includes(ISOLATED) || named.has(file));
   const modules = new Map(groups.map((group) => [join(scratch, moduleNameOf(group)), group.files]));
   const entries = isDirect ? inPart.sort() : modules.keys();
-  const defaults = [...noCheck(flags), ...rareCollections(flags)];
-  const commands = [["test", "--parallel", "--allow-all", ...defaults, ...own, ...entries, ...flags]];
+  const commands = [["test", "--parallel", "--allow-all", ...noCheck(flags), ...own, ...entries, ...flags]];
   if (isWholeLongTier) commands.push(...BEFORE_A_RELEASE);
   if (mode === "coverage") {
     const report = ["coverage", "coverage", `--exclude=${notSource(root)}`];
@@ -149,12 +148,6 @@ function split(args: readonly string[]): { paths: string[]; flags: string[] } {
 /** `deno task check` checks the types. `deno test` refuses a second flag about them. */
 const noCheck = (flags: string[]): string[] =>
   flags.some((flag) => /^--(no-)?check\b/.test(flag)) ? [] : ["--no-check"];
-
-/** The workers keep all cores busy, so the garbage collector runs rarely and without threads of its own. */
-const rareCollections = (flags: string[]): string[] =>
-  flags.some((flag) => flag.startsWith("--v8-flags")) ? [] : [
-    "--v8-flags=--single-threaded-gc,--min-semi-space-size=32,--max-semi-space-size=32,--initial-old-space-size=256",
-  ];
 
 /** A pattern for the URLs of tests and their tools. */
 const notSource = (root: string): string =>
