@@ -35,6 +35,10 @@ async function write({ kv }: OpenedStore, key: KvKey = KEY, value: unknown = 1):
   return result.ok ? result.versionstamp : assert.fail("it has no check");
 }
 
+/** New sessions leave the sequence a moment ahead of the clock. A real move takes longer than that. */
+const clockPasses = (version: string): Promise<boolean> =>
+  eventually("the clock passes the version", () => BigInt(Date.now()) * 1_000_000n > BigInt(`0x${version}`));
+
 for (const isPooled of [false, true]) {
   test(`a sequence that is behind is repaired ${isPooled ? "behind a pooler" : "directly"}`, async () => {
     const server = await sharedPostgres();
@@ -43,6 +47,7 @@ for (const isPooled of [false, true]) {
     using first = await open(url), second = await open(url);
     const before = await write(second);
 
+    await clockPasses(before);
     await psql(server.url(), RESTART);
     const running = await Promise.all([write(first, ["first"]), write(second, ["second"])]);
     assert.ok(running.every((version) => version > before), "while instances run");

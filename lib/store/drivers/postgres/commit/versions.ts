@@ -5,7 +5,8 @@
  *
  * Each new session moves the sequence to at least the server's time in nanoseconds. Commits count far slower than that,
  * so this passes all earlier versions without reading the table. Where the clock is behind, the sequence still passes
- * the last commit of this process, and the rows that a commit could not overwrite.
+ * the last commit of this process, and the rows that a commit could not overwrite. The clock is also behind for a moment
+ * after many sessions have opened, because each one skips the versions of 20 to 40 ms.
  */
 import type { Buffer } from "node:buffer";
 import { arrayOf, BYTEA } from "../../../../postgres/binary/arrays.ts";
