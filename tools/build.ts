@@ -2,21 +2,29 @@
  * `deno task build`: what the package ships, in `dist/bundle/`. `npm pack` and an install from git run it.
  * It writes nothing to standard output, which belongs to npm then.
  */
+import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type Bundle, bundle, ROOT } from "./build/bundle.ts";
-import { unlinkTemporaryClone } from "./build/global_git_install.ts";
+import { isTemporaryClone, unlinkTemporaryClone } from "./build/global_git_install.ts";
 import { noticesOf } from "./build/notices.ts";
 
 const FOLDER = join(ROOT, "dist", "bundle");
+/** It is written last. */
+const NOTICES = join(FOLDER, "THIRD_PARTY_NOTICES.txt");
 /** Each has its entry in `runtimes/NAME/main.ts`. `bin/pylota-webhooks.cjs` chooses. */
 const PROGRAMS = ["node", "deno", "launcher"];
 
-await rm(FOLDER, { recursive: true, force: true });
-const bundleProgram = (name: string): Promise<Bundle> =>
-  bundle(`runtimes/${name}/main.ts`, join(FOLDER, name));
-const [first, ...others] = PROGRAMS; // one alone, for Deno may still have to download its bundler
-const bundles = [await bundleProgram(first!), ...await Promise.all(others.map(bundleProgram))];
-const notices = await noticesOf(bundles.flatMap(({ packages }) => packages));
-await Deno.writeTextFile(join(FOLDER, "THIRD_PARTY_NOTICES.txt"), notices);
+async function build(): Promise<void> {
+  await rm(FOLDER, { recursive: true, force: true });
+  const bundleProgram = (name: string): Promise<Bundle> =>
+    bundle(`runtimes/${name}/main.ts`, join(FOLDER, name));
+  const [first, ...others] = PROGRAMS; // one alone, for Deno may still have to download its bundler
+  const bundles = [await bundleProgram(first!), ...await Promise.all(others.map(bundleProgram))];
+  const notices = await noticesOf(bundles.flatMap(({ packages }) => packages));
+  await Deno.writeTextFile(NOTICES, notices);
+}
+
+// In its own clone, which nobody edits, npm runs the build twice: once to install and once to pack.
+if (!isTemporaryClone(ROOT) || !existsSync(NOTICES)) await build();
 await unlinkTemporaryClone(ROOT, Deno.env.toObject());
