@@ -5,7 +5,8 @@ import { delimiter, dirname } from "node:path";
 import { JAVASCRIPT_PACKAGE, PYTHON_PACKAGE } from "../../../clients/packages.ts";
 import { RELEASE } from "../../../lib/release.ts";
 import { requireNode } from "../../../tools/test/nodes.ts";
-import { HAS_CHROMIUM, launch, newPage, shoot } from "../../console/browser/support.ts";
+import { showing } from "../../console/browser/page.ts";
+import { HAS_CHROMIUM, launch, newPage } from "../../console/browser/support.ts";
 import { blocksOf, ROOT } from "../../docs/support/blocks.ts";
 import { end, shell } from "../../docs/support/terminal.ts";
 import { cloneInto } from "../../support/clone.ts";
@@ -96,14 +97,15 @@ async function runShop({ cwd, env: common }: Project): Promise<void> {
 
   const browser = stack.adopt(await launch(), (one) => one.close());
   const page = await newPage(await browser.newContext()), portal = page.frameLocator("iframe");
+  const shows = showing(page, "shop");
   await page.goto(`http://127.0.0.1:${env.PORT}`);
   for (const name of ["Place order", "Pay", "Place order"]) await page.getByRole("button", { name }).click();
   await service.says(/✓ verified {2}order\.paid {2}\{"order_id":1001,"cents":2450\}/);
-  await shoot(page, "shop-orders");
+  await shows("Paid", "orders");
   await page.getByRole("link", { name: "Webhooks" }).click();
   await portal.getByRole("link", { name: "Events", exact: true }).click();
   await portal.getByRole("link", { name: "order.paid" }).first().waitFor();
-  await shoot(page, "shop-webhooks");
+  await shows("Webhooks", "webhooks");
 
   await page.goto(/console: (\S+)/.exec(service.output)![1]!);
   await page.goto(`${page.url()}/audit`);
