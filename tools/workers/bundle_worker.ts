@@ -37,9 +37,13 @@ export async function bundleWorker(entry: string, file: string): Promise<void> {
  */
 async function prebuildClients(folder: string): Promise<string> {
   const { ARCHIVES } = await import("../../clients/archives.ts");
-  const built = Object.entries(ARCHIVES).map(([name, build]) =>
-    `${name}: () => Buffer.from("${build(RELEASE).toBase64()}", "base64")`
-  );
+  const { RELEASED } = await import("../../clients/released/files.ts");
+  // A released version is served from its archived files, which the bundle already holds.
+  const built = RELEASE in RELEASED
+    ? []
+    : Object.entries(ARCHIVES).map(([name, build]) =>
+      `${name}: () => Buffer.from("${build(RELEASE).toBase64()}", "base64")`
+    );
   await Deno.writeTextFile(
     join(folder, "archives.js"),
     `import { Buffer } from "node:buffer"; export const ARCHIVES = { ${built.join()} };`,
