@@ -34,6 +34,7 @@ export const launch = (): Promise<Browser> =>
     args: [
       "--no-sandbox",
       "--disable-gpu",
+      "--js-flags=--max-opt=1", // No page stays open long enough to repay the optimizing compilers.
       "--disable-quic",
       "--no-first-run",
       "--disable-background-networking",
