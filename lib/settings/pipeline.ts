@@ -13,9 +13,14 @@ import { EVENTS_DAYS_DEFAULT } from "../store/rows/tenants.ts";
 import type { Variables } from "./config_vars.ts";
 
 export interface PipelineSettings {
-  /** Attempts under way at once of one tenant while it is alone. All tenants together never have twice as many. */
+  /** Attempts under way at once of one tenant while it is alone. */
   maxInFlight: number;
-  /** The same at one endpoint, whatever its pace. */
+  /**
+   * The most attempts in flight over all tenants. Null: twice `maxInFlight`. A process lowers it to what its file
+   * descriptors allow, so it may be below `maxInFlight`.
+   */
+  maxAttempts: number | null;
+  /** The most attempts in flight at one endpoint. */
   maxPerEndpoint: number;
   /** Commits under way at once: what the store can take. */
   commitsInFlight: number;
@@ -61,6 +66,7 @@ export interface PipelineSettings {
 
 export const PIPELINE_DEFAULTS: Readonly<PipelineSettings> = {
   maxInFlight: 512,
+  maxAttempts: null,
   maxPerEndpoint: Infinity,
   commitsInFlight: 1,
   heartbeats: IN_PROCESS,
