@@ -15,6 +15,7 @@ export const RELEASES: Record<string, string> = {
   "0.9.0": "2cb6e228745904b635b6f1e7fa4cd2b9c8b0e1f0",
   "0.10.0": "07a0dd426a75dde02a3c91a4395c9055908476ba",
   "0.11.0": "ccf39fb0e6e339a4b253fc0fbd02ec7229542199",
+  "0.12.0": "16aad0588665dc88bb06420e0a2d950e3be0da99",
 };
 
 /** The newest of the releases and of the tags such as `v1.2.3`, as a name that git knows. A tag wins a tie. */

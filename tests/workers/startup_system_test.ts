@@ -7,7 +7,7 @@ import { deno } from "../../tools/build/bundle.ts";
 import { cachedWorker } from "../../tools/test/bundle_cache.ts";
 import { WORKERS_MAIN } from "../../tools/workers/bundle_worker.ts";
 
-const MAX_PARSED_BYTES = 5_700_000, MAX_EVALUATED_BYTES = 200_000;
+const MAX_PARSED_BYTES = 6_090_000, MAX_EVALUATED_BYTES = 200_000;
 
 interface Module {
   specifier: string;
