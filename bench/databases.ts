@@ -4,27 +4,41 @@ import { postgresPorts } from "../runtimes/deno/sockets.ts";
 
 let made = 0;
 
-/** Gives `work` the URL of an empty database. @param server URL of one whose role may make databases */
-export async function inDatabase<T>(server: string, work: (url: string) => Promise<T>): Promise<T> {
-  const url = await createDatabase(server);
+export const databaseName = (url: string): string => new URL(url).pathname.slice(1);
+
+/**
+ * Gives `work` the URL of a new database.
+ * @param server URL of one whose role may make databases
+ * @param template URL of the database to copy. Without it the new one is empty.
+ */
+export async function inDatabase<T>(
+  server: string,
+  work: (url: string) => Promise<T>,
+  template?: string,
+): Promise<T> {
+  const url = await createDatabase(server, template);
   try {
     return await work(url);
   } finally {
-    await run(server, `drop database ${new URL(url).pathname.slice(1)} with (force)`);
+    await run(server, `drop database ${databaseName(url)} with (force)`);
   }
 }
 
 /** @returns its URL. Who owns the server removes it. */
-export async function createDatabase(server: string): Promise<string> {
+export async function createDatabase(server: string, template?: string): Promise<string> {
   const url = new URL(server);
   url.pathname = `bench_${++made}`;
-  await run(server, `create database bench_${made}`);
+  await run(server, `create database bench_${made}${template ? ` template ${databaseName(template)}` : ""}`);
   return url.href;
 }
 
 export async function firstRow(url: string, sql: string): Promise<Record<string, unknown>> {
+  return (await allRows(url, sql))[0]!;
+}
+
+export async function allRows(url: string, sql: string): Promise<Record<string, unknown>[]> {
   const connection = await open(url);
-  return (await connection.rows(sql).finally(() => connection.close()))[0]!;
+  return await connection.rows(sql).finally(() => connection.close());
 }
 
 async function run(url: string, sql: string): Promise<void> {

@@ -4,6 +4,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   console: "./console.ts",
   cost: "./cost.ts",
   fairness: "./hostile/fairness/main.ts",
+  fleet: "./fleet/main.ts",
   hostile: "./hostile/main.ts",
   neighbour: "./standard/neighbour.ts",
   partitions: "./partitions.ts",

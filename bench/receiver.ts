@@ -10,11 +10,11 @@
  * One signature in 64 is checked with the real secret.
  */
 import { Buffer } from "node:buffer";
-import { createHmac } from "node:crypto";
 import { readFileSync } from "node:fs";
 import net from "node:net";
 import tls from "node:tls";
-import { nowMs, SECRET, type Spread, spread } from "./payload.ts";
+import { header, isSigned, readRequests } from "./http/requests.ts";
+import { nowMs, type Spread, spread } from "./payload.ts";
 
 export interface Stats {
   posts: number;
@@ -57,15 +57,6 @@ const stats = (skip: number): Stats => ({
   latency: spread(latencies),
 });
 
-/** A header of a request head; names are matched as they come from our clients, or in lower case. */
-function header(head: string, name: string): string {
-  let at = head.indexOf(`\r\n${name}: `);
-  if (at < 0) at = head.toLowerCase().indexOf(`\r\n${name}: `);
-  if (at < 0) return "";
-  const from = at + name.length + 4;
-  return head.slice(from, head.indexOf("\r\n", from));
-}
-
 function count(path: string, head: string, body: Buffer): void {
   const at = nowMs();
   const id = header(head, "webhook-id");
@@ -84,9 +75,7 @@ function count(path: string, head: string, body: Buffer): void {
   if (mark >= 0) latencies.push(at - parseFloat(body.toString("latin1", mark + SENT_AT.length, mark + 40)));
   if ((counts.posts & 63) !== 1) return;
   counts.checked++;
-  const signed = `${id}.${header(head, "webhook-timestamp")}.`;
-  const right = "v1," + createHmac("sha256", SECRET).update(signed).update(body).digest("base64");
-  if (!header(head, "webhook-signature").split(" ").includes(right)) counts.bad++;
+  if (!isSigned(head, body)) counts.bad++;
 }
 
 function tellArrived(): void {
@@ -121,26 +110,8 @@ function writeJson(socket: net.Socket, value: unknown): void {
   );
 }
 
-function serve(socket: net.Socket): void {
-  let rest: Buffer | null = null;
-  socket.on("error", () => socket.destroy());
-  socket.on("data", (chunk) => {
-    let input: Buffer = rest === null ? chunk as Buffer : Buffer.concat([rest, chunk as Buffer]);
-    rest = null;
-    while (input.length > 0) {
-      const end = input.indexOf("\r\n\r\n");
-      const head = end < 0 ? "" : input.toString("latin1", 0, end + 2);
-      const need = end < 0 ? Infinity : end + 4 + (Number(header(head, "content-length")) || 0);
-      if (input.length < need) {
-        rest = input;
-        return;
-      }
-      const from = head.indexOf(" ") + 1;
-      answer(socket, head.slice(from, head.indexOf(" ", from)), head, input.subarray(end + 4, need));
-      input = input.subarray(need);
-    }
-  });
-}
+const serve = (socket: net.Socket): void =>
+  readRequests(socket, (path, head, body) => answer(socket, path, head, body));
 
 /** Opens a free port. @param certificates for TLS, a folder with `cert.pem` and `key.pem` */
 function listen(certificates: string | null): Promise<number> {

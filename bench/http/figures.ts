@@ -19,15 +19,22 @@ export function figuresTable(rounds: readonly Round[]): string {
         : `${figure(line.value.median)}${line.unit === "/s" ? "" : " "}${line.unit}`;
     }),
   ]);
-  const head = ["Measure", ...columns.map(({ title }) => title)];
+  return markdownTable(["Measure", ...columns.map(({ title }) => title)], rows);
+}
+
+export function markdownTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const widths = head.map((title, i) => Math.max(title.length, ...rows.map((row) => row[i]!.length)));
   return [head, widths.map((width) => "-".repeat(width)), ...rows]
     .map((row) => `| ${row.map((cell, i) => cell.padEnd(widths[i]!)).join(" | ")} |`).join("\n");
 }
 
 /** @param versions such as "Deno 2.9.6" */
-export function conditions(rounds: number, versions: readonly string[]): string {
-  const cores = cpus(), command = ["deno task bench", ...Deno.args].join(" ");
+export function conditions(
+  rounds: number,
+  versions: readonly string[],
+  args: readonly string[] = Deno.args,
+): string {
+  const cores = cpus(), command = ["deno task bench", ...args].join(" ");
   return `Medians of ${
     rounds === 1 ? "1 round" : `${rounds} rounds`
   } of \`${command}\`, on ${cores.length} cores of ` +

@@ -117,8 +117,9 @@ async function post(producer: Producer, load: Load, key: string, i: number): Pro
     await producer.post({ path: "/v1/events", key, body: event(i), idempotencyKey, status: 201 });
     return;
   }
-  const body = `{"events":[${Array.from({ length: batch }, (_, j) => event(i * batch + j)).join()}]}`;
-  const response = await producer.post({ path: "/v1/events/batch", key, body, idempotencyKey, status: 200 });
-  const refusal = response.indexOf('{"error":');
-  if (refusal >= 0) throw new Error(`Cannot trust this run: ${response.slice(refusal, refusal + 500)}`);
+  await producer.postBatch(
+    key,
+    Array.from({ length: batch }, (_, j) => event(i * batch + j)),
+    idempotencyKey,
+  );
 }

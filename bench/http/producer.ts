@@ -16,6 +16,8 @@ export interface Post {
   idempotencyKey?: string | undefined;
   /** Any other status fails the run. */
   status: number;
+  /** A 429 or 503 is returned too, for a load that may be more than the service can take. */
+  mayOverload?: boolean;
 }
 
 interface Connection {
@@ -43,7 +45,15 @@ export class Producer implements Disposable {
     }
   }
 
-  async #exchange({ path, key, body, idempotencyKey, status }: Post): Promise<string> {
+  /** @param events the JSON of each. @throws unless the service accepts all of them */
+  async postBatch(key: string, events: readonly string[], idempotencyKey?: string): Promise<void> {
+    const body = `{"events":[${events.join()}]}`;
+    const response = await this.post({ path: "/v1/events/batch", key, body, idempotencyKey, status: 200 });
+    const refusal = response.indexOf('{"error":');
+    if (refusal >= 0) throw new Error(`Cannot trust this run: ${response.slice(refusal, refusal + 500)}`);
+  }
+
+  async #exchange({ path, key, body, idempotencyKey, status, mayOverload }: Post): Promise<string> {
     const connection = this.#idle.pop() ?? await this.#connect();
     const request = Buffer.from(
       `POST ${path} HTTP/1.1\r\nhost: 127.0.0.1:${this.port}\r\nauthorization: Bearer ${key}\r\n` +
@@ -54,7 +64,7 @@ export class Producer implements Disposable {
     try {
       for (let at = 0; at < request.length;) at += await connection.socket.write(request.subarray(at));
       const response = await readResponse(connection);
-      if (!response.startsWith(`HTTP/1.1 ${status} `)) {
+      if (!response.startsWith(`HTTP/1.1 ${status} `) && !(mayOverload && isOverload(response))) {
         throw new Error(`the response is ${response.slice(0, 1_500)}`);
       }
       this.#idle.push(connection);
@@ -75,6 +85,8 @@ export class Producer implements Disposable {
     return { socket, input: Buffer.allocUnsafeSlow(READ_BYTES) };
   }
 }
+
+export const isOverload = (response: string): boolean => /^HTTP\/1\.1 (429|503) /.test(response);
 
 async function readResponse({ socket, input }: Connection): Promise<string> {
   let text = "";

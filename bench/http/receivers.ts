@@ -7,13 +7,13 @@ export async function addOrigins(origin: string, count: number, certificates?: s
   return ports.map((port) => `${certificates ? "https" : "http"}://127.0.0.1:${port}`);
 }
 
-/** Writes `ca.pem`, and `cert.pem` with `key.pem` for 127.0.0.1, into `dir`. */
-export async function createCertificates(dir: string): Promise<void> {
+/** Writes `ca.pem`, and `cert.pem` with `key.pem` for a subject alternative name, into `dir`. */
+export async function createCertificates(dir: string, name: string = "IP:127.0.0.1"): Promise<void> {
   const create = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2";
   const commands = [
     `${create} -subj /CN=bench -keyout ca_key.pem -out ca.pem`,
-    `${create} -subj /CN=127.0.0.1 -keyout key.pem -out cert.pem -CA ca.pem -CAkey ca_key.pem ` +
-    "-addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:FALSE",
+    `${create} -subj /CN=receiver -keyout key.pem -out cert.pem -CA ca.pem -CAkey ca_key.pem ` +
+    `-addext subjectAltName=${name} -addext basicConstraints=CA:FALSE`,
   ];
   try {
     for (const command of commands) {
@@ -22,6 +22,6 @@ export async function createCertificates(dir: string): Promise<void> {
       if (!success) throw new Error(new TextDecoder().decode(stderr));
     }
   } catch (cause) {
-    throw new Error(`Cannot measure http_tls: it needs OpenSSL 3. ${(cause as Error).message}`, { cause });
+    throw new Error(`Cannot measure over TLS: it needs OpenSSL 3. ${(cause as Error).message}`, { cause });
   }
 }

@@ -16,7 +16,12 @@ import { RELEASES } from "../suite/releases.ts";
 import { type HttpSizes, measureForwarder, measureService, openReceivers, sessionsOf } from "./session.ts";
 import { BASELINE, BASELINE_PHASES, baselineName, FORWARDER, sideName, type Store } from "./targets.ts";
 
-const DURABLE = { fsync: "on", synchronous_commit: "on", shared_buffers: "256MB", max_wal_size: "4GB" };
+export const DURABLE = {
+  fsync: "on",
+  synchronous_commit: "on",
+  shared_buffers: "256MB",
+  max_wal_size: "4GB",
+};
 
 export interface HttpPlan extends HttpSizes, Runtimes {
   rounds: number;
@@ -91,7 +96,7 @@ async function baselineSides(runtimes: Runtimes, dir: string): Promise<Side[]> {
   return await sidesOf(runtimes, `${root}dist`, root);
 }
 
-async function postgresVersion(): Promise<string> {
+export async function postgresVersion(): Promise<string> {
   const { stdout } = await new Deno.Command(PSQL, { args: ["--version"] }).output();
   return /\d[\d.]*/.exec(new TextDecoder().decode(stdout))?.[0] ?? "of an unknown version";
 }

@@ -36,13 +36,19 @@ export async function createEventType(call: Call): Promise<void> {
   }
 }
 
+/** An endpoint for all types, with the secret that the receivers check. */
+export async function createEndpoint(call: Call, tenant: string, url: string): Promise<void> {
+  const secret = `whsec_${Buffer.from(SECRET).toString("base64")}`;
+  await expecting(201, call("POST", `/v1/tenants/${tenant}/webhooks`, { url, events: ["*"], secret }));
+}
+
 /** A tenant with an endpoint for each of `urls`. @param name is new in the store. @returns the tenants' API keys */
 export async function createTenants(call: Call, name: string, urls: readonly string[]): Promise<string[]> {
-  const keys: string[] = [], secret = `whsec_${Buffer.from(SECRET).toString("base64")}`;
+  const keys: string[] = [];
   await inParallel(urls.length, AT_ONCE, async (i) => {
     const slug = `${name.replaceAll("_", "-")}-${i}`;
     const { id } = await expecting(201, call("POST", "/v1/tenants", { slug, name: slug }));
-    await expecting(201, call("POST", `/v1/tenants/${id}/webhooks`, { url: urls[i], events: ["*"], secret }));
+    await createEndpoint(call, id, urls[i]!);
     keys[i] = await makeTenantKey(call, id);
   });
   return keys;

@@ -43,7 +43,7 @@ export async function overBacklog(side: Side, target: Target, seconds: number): 
   return { readyMs, peakRssMb: peak, deliveries: unique };
 }
 
-interface Serving {
+export interface Serving {
   child: Deno.ChildProcess;
   port: number;
   readyMs: number;
@@ -52,7 +52,7 @@ interface Serving {
 
 /** Starts the service and waits until it is ready. @param env more settings */
 export async function serve(
-  side: Side,
+  side: Pick<Side, "name" | "serve">,
   { file, origin }: Target,
   env: Record<string, string> = {},
 ): Promise<Serving> {

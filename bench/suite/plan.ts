@@ -3,7 +3,7 @@ import { parseArgs } from "node:util";
 import { whyNoPostgres } from "../../tests/support/postgres.ts";
 import { HTTP_PHASES } from "../http/loads.ts";
 import type { HttpPlan } from "../http/run.ts";
-import { STANDARD_PHASES, STORES } from "../http/targets.ts";
+import { STANDARD_PHASES, type Store, STORES } from "../http/targets.ts";
 import { STANDARD } from "../named.ts";
 import { choiceOf, countOf, runtimesOf } from "../runtimes/flags.ts";
 import { ENGINE_PHASES, type EnginePlan } from "./engine_rounds.ts";
@@ -54,6 +54,15 @@ export function parseFlags(args: readonly string[]): Flags {
     .values;
 }
 
+/** The stores that `--stores` names. @throws when this machine lacks one of them */
+export function storesOf(text: string | undefined, otherwise: readonly Store[]): Store[] {
+  const stores = choiceOf("stores", text, STORES) ?? [...otherwise];
+  if (stores.includes("postgres") && whyNoPostgres !== null) {
+    throw new Error(`Cannot use --stores "postgres": ${whyNoPostgres}`);
+  }
+  return stores;
+}
+
 export function planOf(flags: Flags): { http: HttpPlan; engine: EnginePlan } {
   if (flags.bursts !== undefined) {
     throw new Error("Cannot use --bursts without --against: it compares two commits.");
@@ -63,11 +72,7 @@ export function planOf(flags: Flags): { http: HttpPlan; engine: EnginePlan } {
   const names = choiceOf("only", flags.only, [...Object.keys(GROUPS), ...HTTP_PHASES, ...ENGINE_PHASES]);
   const only = names?.flatMap((name) => GROUPS[name] ?? name);
   const wanted = (phase: string): boolean => only?.includes(phase) ?? true;
-  const stores = choiceOf("stores", flags.stores, STORES) ??
-    (flags.quick || whyNoPostgres !== null ? ["file" as const] : [...STORES]);
-  if (stores.includes("postgres") && whyNoPostgres !== null) {
-    throw new Error(`Cannot use --stores "postgres": ${whyNoPostgres}`);
-  }
+  const stores = storesOf(flags.stores, flags.quick || whyNoPostgres !== null ? ["file"] : STORES);
   const common = { rounds, quietMs };
   return {
     http: {

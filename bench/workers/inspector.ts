@@ -1,4 +1,4 @@
-/** V8's inspector in a workerd, for what only the isolate knows. */
+/** V8's inspector in another process, for what only the isolate knows. */
 import { within } from "../../tests/support/within.ts";
 
 export interface Inspector extends Disposable {
@@ -6,8 +6,8 @@ export interface Inspector extends Disposable {
   ask<T>(method: string, params?: object): Promise<T>;
 }
 
-export async function inspect(port: number): Promise<Inspector> {
-  const socket = new WebSocket(`ws://127.0.0.1:${port}/main`);
+export async function inspect(port: number, path: string = "/main"): Promise<Inspector> {
+  const socket = new WebSocket(`ws://127.0.0.1:${port}${path}`);
   const waiting = new Map<number, (result: never) => void>();
   let lastId = 0;
   socket.onmessage = ({ data }) => {

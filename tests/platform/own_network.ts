@@ -19,12 +19,17 @@ const SET_UP = [
   "mount -t tmpfs none /mnt",
   "echo nameserver 127.0.0.1 > /mnt/resolv.conf",
   "mount --bind /mnt/resolv.conf /etc/resolv.conf",
-  'exec "$0" "$@"',
-].join(" && ");
+];
+
+/** The arguments of `unshare` that run a program in that network. @param setUp shell commands that run first */
+export const unshareArgs = (
+  program: readonly string[],
+  setUp: readonly string[] = [],
+): string[] => [...OWN, "sh", "-c", [...SET_UP, ...setUp, 'exec "$0" "$@"'].join(" && "), ...program];
 
 /** Runs a program in that network. */
 export const inNetwork = (...program: string[]): Promise<Ran> =>
-  runProgram("unshare", [...OWN, "sh", "-c", SET_UP, ...program], {
+  runProgram("unshare", unshareArgs(program), {
     cwd: fileURLToPath(new URL("../../", import.meta.url)),
   });
 

@@ -1,0 +1,60 @@
+/**
+ * Runs the rounds in a network namespace with no way out, where this file is the first process. When that process
+ * ends, the kernel ends all others in the namespace.
+ */
+import { deserialize, serialize } from "node:v8";
+import { inNetwork, unshareArgs } from "../../tests/platform/own_network.ts";
+import { spawn } from "../children.ts";
+import type { Round } from "../measures.ts";
+import type { Plan } from "./plan.ts";
+import { NETWORK } from "./receivers/hosts.ts";
+import { runRounds } from "./rounds.ts";
+
+const SET_UP = [
+  `ip route add local ${NETWORK} dev lo`,
+  "echo 0 > /proc/sys/net/ipv4/ip_unprivileged_port_start",
+  'ulimit -n "$(ulimit -H -n)"',
+];
+/** Setting up the network needs the namespace's root, but PostgreSQL refuses to run as root. */
+const AS_ORDINARY_USER = ["unshare", "--user", "--map-user=1000", "--map-group=1000"];
+/** The caller's settings and proxies must not reach the service. */
+const FOREIGN_VARIABLE = /^(PM|PYLOTA|OTEL)_|_PROXY$/i;
+/** The rounds come back in V8's format, because JSON has no infinity. */
+const RESULT_FILE = "rounds.v8";
+
+/** @throws when this machine cannot create the namespace */
+export async function requireNamespace(): Promise<void> {
+  const { code, stderr } = await inNetwork(...AS_ORDINARY_USER, "true")
+    .catch(({ message }) => ({ code: 1, stderr: message }));
+  if (code !== 0) {
+    throw new Error(
+      `Cannot create the fleet's network: it needs unshare, ip and user namespaces. ${stderr.trim()}`,
+    );
+  }
+}
+
+export async function runInNamespace(plan: Plan, dir: string): Promise<Round[]> {
+  const program = [
+    Deno.execPath(),
+    "run",
+    "--quiet",
+    "--allow-all",
+    import.meta.url,
+    JSON.stringify(plan),
+    dir,
+  ];
+  const args = unshareArgs([...AS_ORDINARY_USER, ...program], SET_UP);
+  const child = spawn({ command: "unshare", args, env: { TMPDIR: dir } });
+  await child.stdout.pipeTo(Deno.stdout.writable, { preventClose: true });
+  if (!(await child.status).success) {
+    throw new Error("Cannot measure the fleet: a phase failed, as shown above.");
+  }
+  return deserialize(await Deno.readFile(`${dir}/${RESULT_FILE}`));
+}
+
+if (import.meta.main) {
+  const [plan, dir] = Deno.args;
+  for (const name of Object.keys(Deno.env.toObject())) if (FOREIGN_VARIABLE.test(name)) Deno.env.delete(name);
+  await Deno.writeFile(`${dir}/${RESULT_FILE}`, serialize(await runRounds(JSON.parse(plan!), dir!)));
+  Deno.exit();
+}

@@ -1,0 +1,26 @@
+/** What a phase is, and the sizes that all phases run with. */
+import type { Found } from "../../roles/role.ts";
+import type { Metered } from "../meter.ts";
+import type { Host } from "../receivers/hosts.ts";
+
+export interface Sizes {
+  /** Of the fleet. Twice as many hang in the phase `hanging`. */
+  tenants: number;
+  /** Multiplies the length of every warm-up and measurement. */
+  timeScale: number;
+}
+
+export interface PhaseContext extends Metered, Sizes {
+  random(): number;
+  /** Prints an intermediate result. */
+  note(found: Found): void;
+}
+
+/** A phase gets new receivers, a new service and a new store, with a tenant for each of its hosts. */
+export interface Phase {
+  hosts(tenants: number): Host[];
+  run(context: PhaseContext): Promise<Found>;
+}
+
+/** How long a phase waits for its last events. It is longer than any target's delay. */
+export const GRACE_MS = 3_000;

@@ -1,0 +1,77 @@
+/** The command line of `bench fleet`. A bad value is refused before anything is built. */
+import { resolve } from "node:path";
+import { parseArgs } from "node:util";
+import type { NodeBinary } from "../../tools/test/nodes.ts";
+import type { Store } from "../http/targets.ts";
+import { type Runtime, RUNTIMES } from "../runtimes/faster.ts";
+import { choiceOf, countOf } from "../runtimes/flags.ts";
+import { findNode } from "../runtimes/sides.ts";
+import { storesOf } from "../suite/plan.ts";
+import { errors, hanging, workers } from "./phases/one_tenant.ts";
+import type { Phase, Sizes } from "./phases/phase.ts";
+import { peak, quiet, steady } from "./phases/whole_fleet.ts";
+import { BASELINE, type Build, WORKING_TREE } from "./service/packages.ts";
+
+export const PHASES = { errors, hanging, workers, steady, peak, quiet } satisfies Record<string, Phase>;
+export type PhaseName = keyof typeof PHASES;
+
+const FULL = { rounds: 3, tenants: 1_000, timePercent: 100, quietMs: 2_000 };
+const QUICK = { rounds: 1, tenants: 100, timePercent: 10, quietMs: 0 };
+
+const TEXT = { type: "string" } as const, SWITCH = { type: "boolean" } as const;
+const OPTIONS = {
+  "no-baseline": SWITCH,
+  node: TEXT,
+  only: TEXT,
+  profile: TEXT,
+  quick: SWITCH,
+  rounds: TEXT,
+  runtimes: TEXT,
+  seed: TEXT,
+  stores: TEXT,
+  "time-percent": TEXT,
+};
+
+export interface Setup {
+  runtime: Runtime;
+  store: Store;
+}
+
+export interface Plan extends Sizes {
+  phases: PhaseName[];
+  setups: Setup[];
+  builds: Build[];
+  rounds: number;
+  seed: number;
+  /** The longest wait for an idle machine before a phase. */
+  quietMs: number;
+  /** The receivers always run on Node. */
+  node: NodeBinary;
+  /** The folder for profiles. */
+  profiles: string | undefined;
+}
+
+/** Such as `node-postgres-now`. */
+export const sideOf = ({ runtime, store }: Setup, build: Build): string => `${runtime}-${store}-${build}`;
+
+export function parsePlan(args: string[]): Plan {
+  const flags = parseArgs({ args, options: OPTIONS }).values;
+  const { rounds, tenants, timePercent, quietMs } = flags.quick ? QUICK : FULL;
+  const phases = Object.keys(PHASES) as PhaseName[];
+  const runtimes = choiceOf("runtimes", flags.runtimes ?? "node", RUNTIMES)!;
+  if (flags.profile === "") throw new Error('Cannot use --profile "": give a folder.');
+  return {
+    phases: choiceOf("only", flags.only, phases) ?? phases,
+    builds: flags["no-baseline"] ? [WORKING_TREE] : [BASELINE, WORKING_TREE],
+    rounds: countOf("rounds", flags.rounds, rounds),
+    seed: countOf("seed", flags.seed, 1),
+    timeScale: countOf("time-percent", flags["time-percent"], timePercent) / 100,
+    tenants,
+    quietMs,
+    setups: storesOf(flags.stores, ["postgres"]).flatMap((store) =>
+      runtimes.map((runtime) => ({ runtime, store }))
+    ),
+    node: findNode(flags.node),
+    profiles: flags.profile && resolve(flags.profile),
+  };
+}

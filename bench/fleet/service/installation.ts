@@ -1,0 +1,101 @@
+/** One package on one runtime and store, in production mode. It seeds a store once, and gives each phase a copy. */
+import { existsSync } from "node:fs";
+import { mintKey } from "../../../lib/api_key_text.ts";
+import { realRandom } from "../../../lib/runtime/ports.ts";
+import { denoFlags } from "../../../runtimes/launcher/deno_flags.ts";
+import { expecting, makeApi } from "../../../tests/process/support/api.ts";
+import { stop } from "../../children.ts";
+import { createDatabase, inDatabase } from "../../databases.ts";
+import { NO_LIMITS } from "../../http/session.ts";
+import { createEndpoint, createEventType } from "../../http/tenants.ts";
+import { removeStore } from "../../ours.ts";
+import { inParallel } from "../../payload.ts";
+import type { Runtime } from "../../runtimes/faster.ts";
+import { serve, type Serving } from "../../runtimes/serve.ts";
+import { DOMAIN, externalIdOf, hostNameOf } from "../receivers/hosts.ts";
+import { type Build, packageFolder } from "./packages.ts";
+import { INSPECTOR_PORT } from "./profile.ts";
+
+const SEEDING_CALLERS = 32;
+
+export interface InstallationOptions {
+  build: Build;
+  runtime: Runtime;
+  /** The path of Node's binary. */
+  node: string;
+  /** The run's folder. */
+  dir: string;
+  /** The URL of the PostgreSQL server. Absent: the store is a file. */
+  postgres: string | undefined;
+  /** Opens V8's inspector, for a profile. */
+  inspect: boolean;
+}
+
+export interface Service {
+  pid: number;
+  port: number;
+  /** A platform key. */
+  key: string;
+  /** As `PM_STORE` names it. */
+  store: string;
+  postgres: string | undefined;
+}
+
+export class Installation {
+  readonly #key = mintKey("live", realRandom).text;
+  /** The seeded stores, by their number of tenants. */
+  readonly #templates = new Map<number, string>();
+
+  constructor(readonly options: InstallationOptions) {}
+
+  /** Gives `work` a new process, on a store in which each tenant has an endpoint and no event. */
+  async withService<T>(tenants: number, work: (service: Service) => Promise<T>): Promise<T> {
+    const { postgres, dir, inspect } = this.options;
+    const template = this.#templates.get(tenants) ?? await this.#seed(tenants);
+    const run = async (store: string): Promise<T> => {
+      const { child, port, assertRunning } = await this.#start(store, inspect);
+      try {
+        return await work({ pid: child.pid, port, key: this.#key, store, postgres }).finally(assertRunning);
+      } finally {
+        await stop(child, "SIGKILL"); // A graceful stop would wait for the hanging hosts.
+      }
+    };
+    if (postgres !== undefined) return await inDatabase(postgres, run, template);
+    const file = `${dir}/phase.db`;
+    await Deno.copyFile(template, file);
+    if (existsSync(`${template}-wal`)) await Deno.copyFile(`${template}-wal`, `${file}-wal`);
+    return await run(file).finally(() => removeStore(file));
+  }
+
+  async #seed(tenants: number): Promise<string> {
+    const { postgres, dir, build, runtime } = this.options;
+    const store = postgres ? await createDatabase(postgres) : `${dir}/${build}-${runtime}-${tenants}.db`;
+    const { child, port } = await this.#start(store, false), call = makeApi(port, this.#key);
+    await createEventType(call);
+    await inParallel(tenants, SEEDING_CALLERS, async (tenant) => {
+      const { id } = await expecting(201, call("PUT", `/v1/tenants/${externalIdOf(tenant)}`, {}));
+      await createEndpoint(call, id, `https://${hostNameOf(tenant)}/hook`);
+    });
+    await stop(child);
+    this.#templates.set(tenants, store);
+    return store;
+  }
+
+  #start(store: string, inspect: boolean): Promise<Serving> {
+    const { build, runtime, node, dir } = this.options, folder = packageFolder(build, dir);
+    const flags = inspect ? [`--inspect=127.0.0.1:${INSPECTOR_PORT}`] : [];
+    const [command, ...args] = runtime === "node"
+      ? [node, ...flags, `${folder}/bin/pylota-webhooks.cjs`, "serve"]
+      : [Deno.execPath(), "run", ...flags, ...denoFlags(), `${folder}/dist/bundle/deno/main.js`, "serve"];
+    const side = { name: runtime, serve: { command, args, cwd: dir } };
+    return serve(side, { file: store, origin: `https://${DOMAIN}` }, {
+      ...NO_LIMITS,
+      PM_ENV: "production",
+      PM_ALLOWED_TARGETS: "",
+      PM_FIRST_KEY: this.#key,
+      DENO_CERT: `${dir}/ca.pem`,
+      DENO_NO_PACKAGE_JSON: "1",
+      NODE_EXTRA_CA_CERTS: `${dir}/ca.pem`,
+    });
+  }
+}

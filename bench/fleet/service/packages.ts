@@ -1,0 +1,37 @@
+/** Builds the packages that are measured: the working tree's, and the baseline release's, which is cached. */
+import { existsSync } from "node:fs";
+import { cp } from "node:fs/promises";
+import { ROOT } from "../../../tools/build/bundle.ts";
+import { cacheFolder } from "../../../tools/test/cache.ts";
+import { deno } from "../../children.ts";
+import { unpackCommit } from "../../snapshots.ts";
+import { RELEASES } from "../../suite/releases.ts";
+
+/** The release that targets are a ratio to. */
+export const BASELINE = "0.12.0", WORKING_TREE = "now";
+export type Build = typeof BASELINE | typeof WORKING_TREE;
+
+/** @param dir the run's folder */
+export const packageFolder = (build: Build, dir: string): string =>
+  build === WORKING_TREE ? `${dir}/package` : `${cacheFolder()}/bench/${RELEASES[build]}`;
+
+export async function buildPackage(build: Build, dir: string): Promise<void> {
+  const folder = packageFolder(build, dir);
+  if (build === WORKING_TREE) return await buildInto(folder, ROOT);
+  if (existsSync(folder)) return;
+  const root = `${dir}/baseline/`, partial = `${folder}.${Deno.pid}`;
+  await unpackCommit(RELEASES[build]!, root);
+  await buildInto(partial, root);
+  await Deno.rename(partial, folder).catch(async (error) => {
+    await Deno.remove(partial, { recursive: true });
+    if (!existsSync(folder)) throw error; // Otherwise another run has filled the cache meanwhile.
+  });
+}
+
+async function buildInto(folder: string, root: string): Promise<void> {
+  const { success } = await deno("tools/build.ts", [], {}, root).output();
+  if (!success) throw new Error(`Cannot measure: deno task build failed in ${root}.`);
+  for (const path of ["bin", "dist/bundle", "package.json"]) {
+    await cp(root + path, `${folder}/${path}`, { recursive: true });
+  }
+}

@@ -1,0 +1,113 @@
+/** The application: it sends keyed orders with one platform key, and learns when each one's first attempt arrived. */
+import { SECOND_MS } from "../../lib/limits.ts";
+import { within } from "../../tests/support/within.ts";
+import { isOverload, Producer } from "../http/producer.ts";
+import { inParallel, nowMs, sleep } from "../payload.ts";
+import { order, ORDER_TYPE } from "../standard/order.ts";
+import type { SentEvent } from "./delays.ts";
+import type { Receivers } from "./receivers/client.ts";
+import { externalIdOf } from "./receivers/hosts.ts";
+import type { Service } from "./service/installation.ts";
+
+const CALLERS = 64, BATCH_SIZE = 100, POLL_MS = 100;
+
+export class Traffic implements Disposable {
+  /** An event's index is the `n` of its data. */
+  readonly events: SentEvent[] = [];
+  readonly #producer: Producer;
+  readonly #unanswered = new Set<Promise<unknown>>();
+  #failure: unknown;
+
+  constructor(
+    readonly service: Pick<Service, "port" | "key">,
+    readonly receivers: Pick<Receivers, "takeArrivals">,
+  ) {
+    this.#producer = new Producer(service.port);
+  }
+
+  /**
+   * An open loop: sends at even intervals, and returns when the time is over without waiting for responses. So
+   * consecutive calls make one uninterrupted load.
+   */
+  async offer(perSecond: number, seconds: number, nextTenant: () => number): Promise<SentEvent[]> {
+    const start = nowMs(), sent: SentEvent[] = [];
+    while (sent.length < Math.round(perSecond * seconds)) {
+      const { event, json } = this.#create(nextTenant());
+      const response = this.#post(event, json).catch((error) => this.#failure ??= error)
+        .finally(() => this.#unanswered.delete(response));
+      this.#unanswered.add(response);
+      sent.push(event);
+      const waitMs = start + sent.length * SECOND_MS / perSecond - nowMs();
+      if (waitMs > 0) await sleep(waitMs);
+      if (this.#failure !== undefined) throw this.#failure;
+    }
+    return sent;
+  }
+
+  /** A closed loop: sends `count` events as fast as the service responds. */
+  async burst(count: number, tenantOf: (i: number) => number): Promise<SentEvent[]> {
+    const sent: SentEvent[] = [];
+    await inParallel(count, CALLERS, (i) => {
+      const { event, json } = this.#create(tenantOf(i));
+      sent.push(event);
+      return within("the service responds to an event", this.#post(event, json));
+    });
+    return sent;
+  }
+
+  /** Sends `count` events in batches, one request at a time. @throws unless the service accepts all of them */
+  async batches(count: number, tenantOf: (i: number) => number): Promise<void> {
+    for (let from = 0; from < count; from += BATCH_SIZE) {
+      const length = Math.min(BATCH_SIZE, count - from);
+      const events = Array.from({ length }, (_, i) => this.#create(tenantOf(from + i)).json);
+      await within(
+        "the service responds to a batch",
+        this.#producer.postBatch(this.service.key, events, crypto.randomUUID()),
+      );
+    }
+  }
+
+  /** Brings every event's `delayMs` up to date. */
+  async collect(): Promise<void> {
+    for (const [n, atMs] of await this.receivers.takeArrivals()) {
+      const event = this.events[n];
+      if (event === undefined) {
+        throw new Error("Cannot trust this run: an event arrived that was never sent.");
+      }
+      event.delayMs = Math.min(event.delayMs, atMs - event.sentAtMs);
+    }
+  }
+
+  /** Waits for all responses, and then up to `patienceMs` for the accepted ones of `events` to arrive. */
+  async settle(events: readonly SentEvent[], patienceMs: number): Promise<void> {
+    await within("the service responds to every event", Promise.all(this.#unanswered));
+    if (this.#failure !== undefined) throw this.#failure;
+    for (const deadline = nowMs() + patienceMs;; await sleep(POLL_MS)) {
+      await this.collect();
+      if (nowMs() >= deadline || events.every(({ refused, delayMs }) => refused || delayMs < Infinity)) {
+        return;
+      }
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#producer[Symbol.dispose]();
+  }
+
+  #create(tenant: number): { event: SentEvent; json: string } {
+    const json = JSON.stringify({
+      tenant: externalIdOf(tenant),
+      type: ORDER_TYPE,
+      data: order(this.events.length),
+    });
+    const event = { tenant, sentAtMs: nowMs(), delayMs: Infinity, refused: false };
+    this.events.push(event);
+    return { event, json };
+  }
+
+  async #post(event: SentEvent, body: string): Promise<void> {
+    const { key } = this.service, idempotencyKey = crypto.randomUUID();
+    const request = { path: "/v1/events", key, body, idempotencyKey, status: 201, mayOverload: true };
+    event.refused = isOverload(await this.#producer.post(request));
+  }
+}
