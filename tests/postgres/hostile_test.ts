@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { Connection } from "../../lib/postgres/connection.ts";
 import { pgFaultOf } from "../../lib/postgres/faults.ts";
 import { realIds, realNow } from "../../lib/runtime/ports.ts";
+import { endOfTurn } from "../../runtimes/shared/end_of_turn.ts";
 import { postgresDriver } from "../../lib/store/drivers/postgres/driver.ts";
 import { postgresPorts } from "../support/postgres_ports.ts";
 import { ManualTime } from "../support/manual_time.ts";
@@ -213,7 +214,7 @@ test("postgres: opening the store gives up on a server that is silent after the 
     ended.resolve();
   });
   const ports = { ...postgresPorts, timers: time.group().timers, now: realNow, ids: realIds() };
-  const fault = postgresDriver(ports.sockets).open(server.url, ports).catch(pgFaultOf);
+  const fault = postgresDriver(ports.sockets, endOfTurn).open(server.url, ports).catch(pgFaultOf);
   await within("the client sends a statement", asked.promise);
   assert.equal(time.step(time.now + 30_000), false, "another instance's migration is waited for");
   time.jump(time.now + 60_000);

@@ -4,6 +4,7 @@ import { MINUTE_MS } from "../../lib/limits.ts";
 import { realClock, realIds, realNow } from "../../lib/runtime/ports.ts";
 import type { KvKey } from "../../lib/store/key.ts";
 import { type OpenedStore, openStoreIn } from "../../lib/store/open_store.ts";
+import { endOfTurn } from "../../runtimes/shared/end_of_turn.ts";
 import { postgresDriver } from "../../lib/store/drivers/postgres/driver.ts";
 import { Connection } from "../../lib/postgres/connection.ts";
 import { Pool } from "../../lib/store/drivers/postgres/pool.ts";
@@ -24,7 +25,7 @@ const test = (name: string, fn: () => Promise<void>): void =>
   Deno.test(`store in PostgreSQL: ${name}`, { ignore: (whyNoPostgres ?? whyNoPgBouncer) !== null }, fn);
 
 async function open(url: string, clock: () => number = realClock): Promise<OpenedStore & Disposable> {
-  const storage = { drivers: [postgresDriver(postgresPorts.sockets)], files: null };
+  const storage = { drivers: [postgresDriver(postgresPorts.sockets, endOfTurn)], files: null };
   const store = await openStoreIn(storage, url, { ...postgresPorts, clock, ids: realIds(), now: realNow });
   return { ...store, [Symbol.dispose]: () => store.kv.close() };
 }

@@ -4,6 +4,7 @@ import type { StoreDriver, StorePorts } from "../../../lib/store/drivers/driver.
 import { postgresDriver } from "../../../lib/store/drivers/postgres/driver.ts";
 import { driverIn, type OpenedStore, openStoreIn } from "../../../lib/store/open_store.ts";
 import type { Storage } from "../../../lib/store/storage.ts";
+import { endOfTurn } from "../../shared/end_of_turn.ts";
 import { sockets } from "../sockets.ts";
 import { file } from "./file.ts";
 import { files } from "./files.ts";
@@ -17,7 +18,7 @@ export const storage: Storage = {
     memory,
     platform,
     remote,
-    postgresDriver(sockets),
+    postgresDriver(sockets, endOfTurn),
   ],
   files,
 };

@@ -4,6 +4,7 @@ import { postgresDriver } from "../../../lib/store/drivers/postgres/driver.ts";
 import type { Storage } from "../../../lib/store/storage.ts";
 import { diskRoom } from "../../shared/disk.ts";
 import { files } from "../../shared/files.ts";
+import { endOfTurn } from "../../shared/end_of_turn.ts";
 import { sockets } from "../sockets.ts";
 import { denoOnly } from "./deno_only.ts";
 import { file, memory } from "./drivers.ts";
@@ -14,7 +15,7 @@ export const storage: Storage = {
     file, // first, because any text may name one
     memory,
     denoOnly,
-    postgresDriver(sockets),
+    postgresDriver(sockets, endOfTurn),
   ],
   files: { ...files, disk: (path) => ({ room: () => roomOnDisk(path) }) },
 };

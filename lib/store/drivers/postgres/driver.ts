@@ -12,6 +12,7 @@ import { startExpiry } from "./expiry.ts";
 import { describeFault, explain } from "./explain.ts";
 import { PgKv } from "./kv.ts";
 import { Pool } from "./pool.ts";
+import type { EndOfTurn } from "./read_batcher.ts";
 import { Reservations } from "./reservations.ts";
 import { Layout } from "./schema/layout.ts";
 import { migrate } from "./schema/migrate.ts";
@@ -24,7 +25,7 @@ import { Versions } from "./commit/versions.ts";
 /** Connections of one instance. One more carries the bells. The second writer is there in case the first is cut off. */
 const READERS = 2, WRITERS = 2;
 
-export const postgresDriver = (sockets: Sockets): StoreDriver => ({
+export const postgresDriver = (sockets: Sockets, endOfTurn: EndOfTurn): StoreDriver => ({
   name: "postgres",
   form: "a URL such as postgres://user:password@db.example.com:5432/database",
   can: {
@@ -49,7 +50,8 @@ export const postgresDriver = (sockets: Sockets): StoreDriver => ({
   },
   show: shownAddress,
   async open(url, ports) {
-    const database = await connect(url, ports, sockets), { kv, answers } = overNetwork(database, ports, true);
+    const database = await connect(url, ports, sockets, endOfTurn),
+      { kv, answers } = overNetwork(database, ports, true);
     const { time, readers, writers } = database.d, pools = { read: readers, write: writers };
     return {
       kv,
@@ -68,7 +70,12 @@ function whyAway({ fault }: Pool) {
   return { reason: fault, words: `Its database ${what}. ${fix}` };
 }
 
-async function connect(url: string, storePorts: StorePorts, sockets: Sockets): Promise<PgKv> {
+async function connect(
+  url: string,
+  storePorts: StorePorts,
+  sockets: Sockets,
+  endOfTurn: EndOfTurn,
+): Promise<PgKv> {
   const connections = new Set<Connection>();
   // The URL leads to another server, or soon will. Reads, too, must leave the old one.
   const demoted = () => connections.forEach((connection) => connection.close());
@@ -108,5 +115,5 @@ async function connect(url: string, storePorts: StorePorts, sockets: Sockets): P
   const reservations = new Reservations(readers.sessions[0]!, ports);
   const mover = startQueueMover({ layout, writers, migrate: migrateSchema }, ports);
   const parts = { layout, mover, readers, writers, reservations, bells, expiry, time, versions };
-  return new PgKv({ ...parts, timers: ports.timers, now: time.now, reconnect: demoted });
+  return new PgKv({ ...parts, endOfTurn, timers: ports.timers, now: time.now, reconnect: demoted });
 }

@@ -81,6 +81,13 @@ function readsOf(table: Table, from: string): Record<string, string> {
     [`get_many_${table}`]: `${select} where key = any($1::bytea[])`,
     [`list_${table}`]: `${select} where key >= $1 and key < $2 order by key limit $3::int`,
     [`list_back_${table}`]: `${select} where key >= $1 and key < $2 order by key desc limit $3::int`,
+    // The keys $1 of both tables, and ranges of this one: their starts, ends and limits.
+    [`read_${table}`]: `select key, value, version, 0 from pylota_store.rows where key = any($1::bytea[])
+      union all
+      select r.*, c.position from (
+        select unnest($2::bytea[]), unnest($3::bytea[]), unnest($4::int[]), generate_series(1, cardinality($4::int[]))
+      ) c(low, high, most, position),
+      lateral (${select} where key >= c.low and key < c.high order by key limit c.most) r`,
   };
 }
 
@@ -120,7 +127,7 @@ const STATEMENTS: Record<string, string> = {
   expire_history: expiryOf(HISTORY),
 };
 
-const READS = /^(get|list|time)/;
+const READS = /^(get|list|read|time)/;
 
 /** @throws PgError with the code 25006 when the server takes no writes: it is a standby. */
 export async function refuseStandby(connection: Connection): Promise<void> {
