@@ -2,6 +2,7 @@
  * The running system without its HTTP side. `createService`, the simulator, the bench and the tests all build it here, each from its own ports.
  * Nothing in it reaches for the clock, the network or a file.
  */
+import type { TenantId } from "../lib/ids.ts";
 import { isMemoryTight } from "../lib/memory.ts";
 import { BodyMemory } from "../lib/runtime/fair/body_memory.ts";
 import type { Committer } from "../lib/store/commit/committer.ts";
@@ -66,6 +67,11 @@ export function makeSystem(deps: SystemDeps) {
     ...outbox,
     ...delivery,
     ...accounts,
+    /** Begins the reads that an event of this tenant will need, from its type to its endpoints. */
+    prefetchTenant(tenant: TenantId): void {
+      outbox.eventTypes.prefetch(tenant);
+      if (core.deliveries && core.hotHandOff) pipeline.directory.prefetch(tenant);
+    },
     /** Records the events that were not accepted. */
     rejections,
     /** Whether the platform has an identity or a domain, or ever had one. */

@@ -51,6 +51,8 @@ export interface EventTypes extends TypeCheck {
   /** Whether an event of an unknown type registers that type: by a tenant's policy, else by `PM_UNKNOWN_TYPES`. */
   registersUnknown(scope: Scope): Promise<boolean>;
   sentBy(sender: Sender): RequestTypes;
+  /** See `TypeCache.prefetch`. */
+  prefetch(tenant: TenantId): void;
   /** See `putType`. */
   put(
     whose: ScopeName,
@@ -178,6 +180,7 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
       return policy === undefined ? registersByDefault : policy === "register";
     },
     sentBy: (sender) => new SentTypes(sender),
+    prefetch: (tenant) => cache.prefetch(tenant),
     check,
     names,
     publicNames,

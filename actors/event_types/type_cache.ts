@@ -96,6 +96,11 @@ export class TypeCache {
     return null;
   }
 
+  /** Begins to read whose types a scope sees, unless that is cached. The cache handles a failure. */
+  prefetch(seer: ScopeName): void {
+    this.#sources.get(seer, () => this.#findSources(seer));
+  }
+
   /** Looks again, past what was found absent: another isolate may have registered the type since. */
   async findNow(seer: ScopeName, name: string, budget: Budget): Promise<Compiled | null> {
     for (const whose of await this.#sources.get(seer, () => this.#findSources(seer))) {

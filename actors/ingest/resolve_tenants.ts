@@ -16,6 +16,8 @@ export interface TenantDeps {
   kv: Kv;
   owners: Pick<Owners, "tenantOf">;
   tenantNames: TenantNames;
+  /** Fills the caches that a tenant's event needs, in the round trip that reads the tenant. */
+  prefetchTenant?(tenant: TenantId): void;
 }
 
 /** A tenant as an event names it. Undefined: the principal's own. */
@@ -56,6 +58,9 @@ export async function findTenant(
   name: TenantName,
 ): Promise<TenantRow | null> {
   const { scope } = principal, own = scope.level === "tenant" ? scope.tenant : null;
+  // A partner may name a tenant that is out of its reach, and nothing more is read of such a tenant.
+  const known = scope.level === "partner" ? null : d.tenantNames.knownIdOf(principal, name ?? null);
+  if (known !== null) d.prefetchTenant?.(known);
   const id = name === undefined ? own : await d.tenantNames.cachedIdOf(principal, name);
   if (id === null) {
     throw invalidRequest([{ path: "tenant", message: "is required: the key reaches several tenants" }]);
@@ -63,7 +68,7 @@ export async function findTenant(
   if (parseId("tenant", id) === null) {
     refuseLookalike(id, "tenant");
     if (principal.mayCreateTenants) return null;
-  }
+  } else if (id !== known && id !== name) d.prefetchTenant?.(id);
   try {
     if (scope.level === "platform" || id === own) return await d.owners.tenantOf(id);
     // Not from the cache: the response time must not reveal whether a tenant out of reach exists.

@@ -5,14 +5,21 @@
  */
 import type { EndpointId, PartnerId, TenantId } from "../../../lib/ids.ts";
 import { makeLru } from "../../../lib/lru.ts";
-import { getAll, type Kv, type KvEntry, type Peeked } from "../../../lib/store/kv.ts";
+import { getAll, type Kv, type KvEntry, MAX_GET_MANY_KEYS, type Peeked } from "../../../lib/store/kv.ts";
 import { ENDPOINT_CACHE_MS, endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import { type Policy, type Scope, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
+import {
+  type Policy,
+  type ScopeName,
+  scopeNamed,
+  tenantKeys,
+  type TenantRow,
+} from "../../../lib/store/rows/tenants.ts";
 import type { MatchEvent } from "../../../lib/events/match.ts";
 import { Cache, MAX_ENTRIES } from "../../../lib/runtime/cache.ts";
-import { CACHE_BYTES, capacityOf, fitted, type MemoryDeps } from "../../../lib/memory.ts";
+import { CACHE_BYTES, capacityOf, fitted, isMemoryTight, type MemoryDeps } from "../../../lib/memory.ts";
 import { sameForEndpoints, withPolicy } from "../model/endpoint_policy.ts";
 import type { Target } from "../model/target.ts";
+import { joinTargets } from "./join_targets.ts";
 import { throttledBetween } from "./revision.ts";
 import { rowBytes } from "./row_bytes.ts";
 
@@ -44,6 +51,8 @@ export interface Directory {
   invalidate(): void;
   /** Endpoints of every scope that could see the event, disabled ones included. */
   candidates(event: Pick<MatchEvent, "tenant" | "partner">): Promise<Target[]>;
+  /** Begins to read a tenant's endpoints unless they are cached, so that they share a round trip with other reads. */
+  prefetch(tenant: TenantId): void;
   /** One endpoint, null when it never was. Deleted ones come with `deleted_at`. */
   endpoint(id: EndpointId): Promise<Target | null>;
 }
@@ -65,7 +74,9 @@ export function makeDirectory(deps: MemoryDeps & { kv: Kv; now(): number; clock(
   let storePeeks = false;
   const cacheOf = <K extends string, V>(bytesOf: (value: V) => number): Cache<K, V> =>
     new Cache(now, ENDPOINT_CACHE_MS, ...capacityOf(deps, MAX_ENTRIES, CACHE_BYTES.endpoints, bytesOf));
-  const lists = cacheOf<string, Target[]>((list) => list.reduce((sum, { row }) => sum + rowBytes(row), 0));
+  const lists = cacheOf<ScopeName, Target[]>((list) => list.reduce((sum, { row }) => sum + rowBytes(row), 0));
+  /** The endpoints that each scope had last. Their rows are read together with the scope's index, which saves a round trip. */
+  const lastIds = makeLru<ScopeName, EndpointId[]>(fitted(MAX_KEPT, deps));
   const withFilters = makeLru<EndpointId, KeptRow>(fitted(MAX_KEPT, deps));
   const single = cacheOf<EndpointId, Target | null>((target) => target === null ? 0 : rowBytes(target.row));
   // In a new generation the order gate, too, reads its lines again (Q1).
@@ -137,14 +148,13 @@ export function makeDirectory(deps: MemoryDeps & { kv: Kv; now(): number; clock(
     refresh().catch(() => {}).then(() => renewing = false);
   }
 
-  function candidates(event: Pick<MatchEvent, "tenant" | "partner">): Promise<Target[]> {
-    const listed = lists.get(`${event.tenant} ${event.partner}`, async () => {
-      const scopes: Scope[] = [{ level: "platform" }];
-      if (event.partner !== null) scopes.push({ level: "partner", partner: event.partner });
-      if (event.tenant !== null) scopes.push({ level: "tenant", tenant: event.tenant });
-      const lists = await Promise.all(scopes.map((scope) => load(scope, event.partner)));
-      return lists.flat();
-    });
+  const listOf = (scope: ScopeName): Promise<Target[]> => lists.get(scope, () => load(scope));
+
+  function candidates({ tenant, partner }: Pick<MatchEvent, "tenant" | "partner">): Promise<Target[]> {
+    const scopes = [listOf("platform")];
+    if (partner !== null) scopes.push(listOf(partner));
+    if (tenant !== null) scopes.push(listOf(tenant));
+    const listed = Promise.all(scopes).then(joinTargets);
     return throttledAt.size === 0 ? listed : listed.then(withThrottles);
   }
 
@@ -157,18 +167,25 @@ export function makeDirectory(deps: MemoryDeps & { kv: Kv; now(): number; clock(
     );
   }
 
-  async function load(scope: Scope, partner: PartnerId | null): Promise<Target[]> {
-    const loaded = { generation, sequence };
-    const ids: EndpointId[] = [];
-    for await (const entry of kv.list({ prefix: endpointKeys.endpointsOfScope(scope) })) {
-      ids.push(entry.key[2] as EndpointId);
-    }
-    const [rows, tenant] = await Promise.all([
-      getAll(kv, ids.map(endpointKeys.endpoint)),
-      tenantOf(scope.level === "tenant" && ids.length > 0 ? scope.tenant : null),
+  async function load(name: ScopeName): Promise<Target[]> {
+    const loaded = { generation, sequence }, scope = scopeNamed(name), expected = lastIds.get(name) ?? [];
+    const readRows = (ids: EndpointId[]) =>
+      Promise.all([
+        getAll(kv, ids.map(endpointKeys.endpoint)),
+        tenantOf(scope.level === "tenant" && ids.length > 0 ? scope.tenant : null),
+      ]);
+    const [ids, early] = await Promise.all([
+      Array.fromAsync(
+        kv.list({ prefix: endpointKeys.endpointsOfScope(scope) }),
+        ({ key }) => key[2] as EndpointId,
+      ),
+      readRows(expected),
     ]);
-    if (scope.level === "tenant" && tenant === null) return []; // it has no endpoints, or is deleted
-    const holder = scope.level === "platform" ? null : partner;
+    const isAsExpected = ids.length === expected.length && ids.every((id, i) => id === expected[i]);
+    if (!isAsExpected) lastIds.set(name, ids.length < MAX_GET_MANY_KEYS ? ids : []);
+    const [rows, tenant] = isAsExpected ? early : await readRows(ids);
+    if (ids.length === 0 || scope.level === "tenant" && tenant === null) return []; // a deleted tenant has none
+    const holder = scope.level === "partner" ? scope.partner : tenant?.partner_id ?? null;
     const suspended = await isSuspended(holder);
     const common = { tenantUpdatedAt: tenant?.updated_at, partner: holder, suspended, ...loaded };
     return rows.flatMap((found) =>
@@ -224,6 +241,8 @@ export function makeDirectory(deps: MemoryDeps & { kv: Kv; now(): number; clock(
     current,
     invalidate,
     candidates,
+    // The cache handles a failure. Where memory is tight, it may evict a list before that is used.
+    prefetch: isMemoryTight(deps) ? () => {} : (tenant) => void listOf(tenant),
     endpoint,
   };
 }

@@ -46,6 +46,9 @@ export interface Cause {
 
 export type Attempted = Pick<Cause, "target" | "attempt">;
 
+/** Other reads wait behind those of so many endpoints (F1). */
+const ENDPOINTS_AT_ONCE = 20;
+
 export class EndpointChanges {
   readonly disabled: { endpoint: EndpointId; reason: DisabledReason }[] = [];
   /** The commit also writes their index and Fanout job. */
@@ -53,7 +56,7 @@ export class EndpointChanges {
   /** The rows as they were found, and as they are to be. */
   #found = new Map<EndpointId, KvEntryMaybe<EndpointRow>>();
   #changed = new Map<EndpointId, EndpointRow>();
-  #tenants = new Map<TenantId | null, TenantRow | null>();
+  #tenants = new Map<TenantId | null, Promise<TenantRow | null>>();
   /** Alert notices and audit rows. */
   #otherWrites: Write[] = [];
 
@@ -64,8 +67,22 @@ export class EndpointChanges {
     return this.#changed.size > 0;
   }
 
+  /** Endpoints are read side by side, because all other results wait meanwhile. Each endpoint's causes keep their order. */
+  async addAll(causes: readonly Cause[]): Promise<void> {
+    const groups = [...Map.groupBy(causes, ({ target }) => target.row.id).values()];
+    while (groups.length > 0) {
+      // An endpoint takes at most one of the spare checks.
+      const size = this.spare > 0 ? Math.min(this.spare, ENDPOINTS_AT_ONCE) : ENDPOINTS_AT_ONCE;
+      await Promise.all(
+        groups.splice(0, size).map(async (group) => {
+          for (const cause of group) await this.#add(cause);
+        }),
+      );
+    }
+  }
+
   /** Does nothing if others were faster, or if no check is left. The endpoint's next attempt does it then. */
-  async add(cause: Cause): Promise<void> {
+  async #add(cause: Cause): Promise<void> {
     const { target, attempt, health, reason } = cause, { id } = target.row;
     const counted = reason === "gone" || reason === "requested" || attempt.status === "dead" ||
       this.#changed.has(id);
@@ -128,9 +145,9 @@ export class EndpointChanges {
     }
   }
 
-  async #tenantOf(row: EndpointRow): Promise<TenantRow | null> {
+  #tenantOf(row: EndpointRow): Promise<TenantRow | null> {
     if (!this.#tenants.has(row.tenant_id)) {
-      this.#tenants.set(row.tenant_id, await tenantOfEndpoint(this.d.kv, row));
+      this.#tenants.set(row.tenant_id, tenantOfEndpoint(this.d.kv, row));
     }
     return this.#tenants.get(row.tenant_id)!;
   }

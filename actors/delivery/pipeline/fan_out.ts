@@ -43,6 +43,9 @@ export interface Part {
   deliveries(): Promise<Delivery[]>;
 }
 
+/** The endpoints of so many events are read at once. Other reads wait behind them (F1). */
+const PREFETCHED_EVENTS = 32;
+
 /** An event, and the endpoints that could see it. */
 interface Offered {
   event: StoredEvent;
@@ -60,9 +63,18 @@ export async function fanOut(claim: OpenClaim<FanoutJob>, hot: Hot | null, d: Fa
   const events = hot?.events ?? [...(await loadEvents(d.kv, claim.job.events)).values()];
   const plain: Offered[] = [], withFilters: Offered[] = [];
   let split: FanOutSplit | undefined;
-  for (const event of events) {
+  let targets: Target[] = [], listedFor: StoredEvent | undefined;
+  for (const [i, event] of events.entries()) {
+    if (i % PREFETCHED_EVENTS === 0 && events.length > 1) {
+      for (const { tenant } of events.slice(i, i + PREFETCHED_EVENTS)) {
+        if (tenant !== null) d.directory.prefetch(tenant);
+      }
+    }
     try {
-      const targets = await d.directory.candidates(event);
+      if (event.tenant !== listedFor?.tenant || event.partner !== listedFor.partner) {
+        targets = await d.directory.candidates(event);
+        listedFor = event;
+      }
       const isWide = targets.length > MAX_ENDPOINTS_PER_SCOPE_OWNER;
       if (isWide && (split ??= new FanOutSplit()).defers(event, targets)) continue;
       (targets.some(({ row }) => row.filter) ? withFilters : plain).push({ event, targets });

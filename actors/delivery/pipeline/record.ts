@@ -167,6 +167,7 @@ export class Recorder {
         await this.#health.load(batch.endpoints);
         record = new RecordCommit(this.d, this.#health, batch.spare);
         for (const taken of batch.taken) await record.add(taken);
+        if (record.causes.length > 0) await record.endpoints.addAll(record.causes);
         if (!record.lines.isEmpty) await record.lines.end();
         if (record.exhausted.length > 0) await record.endpoints.addExhausted(record.exhausted);
         const unit = record.unit();

@@ -70,6 +70,8 @@ export class RecordCommit {
   readonly keptOpen: OpenClaim[] = [];
   readonly endpoints: EndpointChanges;
   readonly recorded: { result: Result; gaveUp: boolean; row: AttemptRow }[] = [];
+  /** The attempts that may change their endpoints. Most commits have none, and are built without a read. */
+  readonly causes: Cause[] = [];
   /** The deliveries of applications' events that were given up. */
   readonly exhausted: Attempted[] = [];
   #checks = new Map<string, Check>();
@@ -94,9 +96,8 @@ export class RecordCommit {
         this.#unmark(result.delivery);
         continue;
       }
-      // Most results change no endpoint, and wait for nothing: what is built at once shares the next commit.
       const cause = this.#result(result);
-      if (cause !== null) await this.endpoints.add(cause);
+      if (cause !== null) this.causes.push(cause);
     }
     this.jobs.handOver(claim, handover);
     for (const delivery of handover) this.lines.handOver(delivery);

@@ -19,7 +19,7 @@ import type { Ports } from "../../../lib/runtime/ports.ts";
 import type { Committer, Settled, Unit } from "../../../lib/store/commit/committer.ts";
 import { bytesOf } from "../../../lib/store/events/event_index.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { getAll, setRow, type Write } from "../../../lib/store/kv.ts";
+import { getAll, getValues, setRow, type Write } from "../../../lib/store/kv.ts";
 import { tenantKeys, type TenantRow, type UsageRow } from "../../../lib/store/rows/tenants.ts";
 import { addUp, totalOf } from "../../../lib/store/events/usage.ts";
 import { DiskWatch } from "./disk_watch.ts";
@@ -66,6 +66,8 @@ const MAX_KNOWN = 20_000;
 const CATCH_UP_MS = 5 * SECOND_MS;
 /** So often it goes on with one tenant in that time. */
 const MAX_GOES = 20;
+/** Events wait behind the reads and the commit of so many tenants (F1). */
+const RENEWED_AT_ONCE = 20;
 /** From this store version on, every running release keeps the size of a tenant's types. */
 const TYPES_COUNTED_VERSION = 8;
 
@@ -75,16 +77,24 @@ export class Storage {
   #known = makeLru<TenantId, Known>(MAX_KNOWN);
   /** Tenants with more to add up than one go takes. */
   #behind = new Map<TenantId, TenantRow>();
+  /** Tenants whose rows the next sweep brings up to date, in the order in which they were met. */
+  readonly #stale = new Set<TenantId>();
 
   constructor(readonly d: StorageDeps) {
     this.disk = new DiskWatch(d);
     this.#adding = d.background.activity("usage");
   }
 
-  /** Takes in the row of a tenant that is about to append. When it is old, it is brought up to date meanwhile. */
+  /**
+   * Takes in the row of a tenant that is about to append. An old row is brought up to date: at once if the figure can
+   * refuse events, and otherwise by the next sweep, where many tenants share their reads and commits.
+   */
   met(tenant: TenantRow, row: UsageRow | null): void {
     const known = this.#take(tenant, row);
-    if (this.d.now() - known.until > STALE_MS) void this.#add(tenant, known);
+    if (this.d.now() - known.until <= STALE_MS) return;
+    const canWait = known.quota === null && this.disk.left === null && this.#stale.size < MAX_KNOWN;
+    if (canWait) this.#stale.add(tenant.id);
+    else void this.#add(tenant, known);
   }
 
   /** A commit with these events is durable. */
@@ -165,14 +175,26 @@ export class Storage {
     await this.#add(tenant, this.#of(tenant.id));
   }
 
-  /** Goes on where there was more to add up than one go takes. */
+  /** Brings old rows up to date, and goes on where there was more to add up than one go takes. */
   async catchUp(): Promise<void> {
     const until = this.d.now() + CATCH_UP_MS;
+    await this.#renewStale(until - CATCH_UP_MS / 2);
     for (const tenant of [...this.#behind.values()]) {
       for (let goes = 0; goes < MAX_GOES && this.#behind.has(tenant.id); goes++) {
         if (this.d.now() > until) return;
         await this.renew(tenant);
       }
+    }
+  }
+
+  async #renewStale(until: number): Promise<void> {
+    const stale = [...this.#stale];
+    while (stale.length > 0 && this.d.now() <= until) {
+      const ids = stale.splice(0, RENEWED_AT_ONCE);
+      // A tenant may have been changed or deleted since it was met.
+      const tenants = await getValues(this.d.kv, ids.map(tenantKeys.tenant));
+      await Promise.all(tenants.map((tenant) => tenant && this.renew(tenant)));
+      for (const id of ids) this.#stale.delete(id);
     }
   }
 
