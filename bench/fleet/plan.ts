@@ -9,10 +9,13 @@ import { findNode } from "../runtimes/sides.ts";
 import { storesOf } from "../suite/plan.ts";
 import { errors, hanging, workers } from "./phases/one_tenant.ts";
 import type { Phase, Sizes } from "./phases/phase.ts";
-import { peak, quiet, steady } from "./phases/whole_fleet.ts";
+import { announce, peak, quiet, steady } from "./phases/whole_fleet.ts";
 import { BASELINE, type Build, WORKING_TREE } from "./service/packages.ts";
 
-export const PHASES = { errors, hanging, workers, steady, peak, quiet } satisfies Record<string, Phase>;
+export const PHASES = { errors, hanging, workers, steady, peak, quiet, announce } satisfies Record<
+  string,
+  Phase
+>;
 export type PhaseName = keyof typeof PHASES;
 
 const FULL = { rounds: 3, tenants: 1_000, timePercent: 100, quietMs: 2_000 };

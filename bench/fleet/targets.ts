@@ -38,6 +38,11 @@ const costs = (targets: { cpu?: Target; statements?: Target } = {}): Figure[] =>
   ["resumedPercent", "resumed handshakes, %"],
   ...FOOTPRINT,
 ];
+const ONCE_TO_EACH_HOST: Figure[] = [
+  ["perSecond", "events a second", atLeast(1.4, BASELINE)],
+  ...DELAYS,
+  ...costs({ statements: atMost(3) }),
+];
 
 const FIGURES: Record<PhaseName, Figure[]> = {
   errors: [["promptPercent", "first attempts within 1 s, %", atLeast(99)], ...DELAYS, MAX_OPEN],
@@ -48,6 +53,7 @@ const FIGURES: Record<PhaseName, Figure[]> = {
     ["calmP99Ms", "calm delay, p99, ms"],
     ["onsetMaxMs", "longest delay while they begin to hang, ms"],
     ...DELAYS,
+    ["floodSeconds", "time to accept the hanging tenants' events, s"],
     ["neighboursTried", "hanging hosts that got an attempt"],
     ...FOOTPRINT,
   ],
@@ -58,6 +64,8 @@ const FIGURES: Record<PhaseName, Figure[]> = {
   ],
   steady: [
     ["keptHandshakes", "handshakes in 100 deliveries to hosts that keep connections", atMost(8)],
+    // Without this bound, a build that falls behind would seem to need less CPU.
+    ["p99Ms", "healthy hosts' p99, ms", atMost(1_000)],
     ...DELAYS,
     ["rejectingP99Ms", "delay at rejecting hosts, p99, ms"],
     ...costs({ cpu: atMost(0.7, BASELINE) }),
@@ -67,15 +75,12 @@ const FIGURES: Record<PhaseName, Figure[]> = {
     ...DELAYS,
     ...costs(),
   ],
-  quiet: [
-    ["perSecond", "events a second", atLeast(1.4, BASELINE)],
-    ...DELAYS,
-    ...costs({ statements: atMost(3) }),
-  ],
+  quiet: ONCE_TO_EACH_HOST,
+  announce: ONCE_TO_EACH_HOST,
 };
 
 export interface FleetReport {
-  /** The table of targets, and the table of the other figures. */
+  /** The table of the figures that have no target, followed by the table of targets. */
   markdown: string;
   missed: string[];
 }
@@ -101,7 +106,7 @@ export function reportFleet(setup: Setup, rounds: readonly Round[]): FleetReport
     }
   }
   const head = ["Phase", "Measure", BASELINE, "Now", "Ratio"], tables = [markdownTable(head, others)];
-  if (judged.length > 0) tables.unshift(markdownTable([...head, "Target", "Met"], judged));
+  if (judged.length > 0) tables.push(markdownTable([...head, "Target", "Met"], judged));
   return { markdown: tables.join("\n\n"), missed };
 }
 

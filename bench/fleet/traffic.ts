@@ -56,15 +56,20 @@ export class Traffic implements Disposable {
   }
 
   /** Sends `count` events in batches, one request at a time. @throws unless the service accepts all of them */
-  async batches(count: number, tenantOf: (i: number) => number): Promise<void> {
-    for (let from = 0; from < count; from += BATCH_SIZE) {
-      const length = Math.min(BATCH_SIZE, count - from);
-      const events = Array.from({ length }, (_, i) => this.#create(tenantOf(from + i)).json);
-      await within(
-        "the service responds to a batch",
-        this.#producer.postBatch(this.service.key, events, crypto.randomUUID()),
+  async batches(count: number, tenantOf: (i: number) => number): Promise<SentEvent[]> {
+    const sent: SentEvent[] = [];
+    while (sent.length < count) {
+      const length = Math.min(BATCH_SIZE, count - sent.length);
+      const batch = Array.from({ length }, (_, i) => this.#create(tenantOf(sent.length + i)));
+      const response = this.#producer.postBatch(
+        this.service.key,
+        batch.map(({ json }) => json),
+        crypto.randomUUID(),
       );
+      await within("the service responds to a batch", response);
+      sent.push(...batch.map(({ event }) => event));
     }
+    return sent;
   }
 
   /** Brings every event's `delayMs` up to date. */

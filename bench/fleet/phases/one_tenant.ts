@@ -1,4 +1,5 @@
 /** The phases that watch one tenant: its receiver rejects some events, has few workers, or has hanging neighbours. */
+import { nowMs } from "../../payload.ts";
 import { delaysOf, percentWithin, type SentEvent } from "../delays.ts";
 import { metered } from "../meter.ts";
 import { HEALTHY } from "../receivers/hosts.ts";
@@ -61,16 +62,20 @@ export const hanging: Phase = {
     const calm = await offer(HANGING.calmSeconds);
 
     let flooding = true;
-    const flood = (): Promise<void> =>
-      traffic.batches(neighbours * HANGING.eventsEach, (i) => 1 + i % neighbours).finally(() =>
-        flooding = false
-      );
+    // Every neighbour gets its first event before any gets its other events, so that all begin to hang together.
+    const neighbourOf = (i: number): number =>
+      1 + (i < neighbours ? i : Math.floor((i - neighbours) / (HANGING.eventsEach - 1)));
+    const flood = async (): Promise<number> => {
+      const startMs = nowMs();
+      await traffic.batches(neighbours * HANGING.eventsEach, neighbourOf).finally(() => flooding = false);
+      return (nowMs() - startMs) / 1_000;
+    };
     const offerDuringOnset = async (): Promise<SentEvent[]> => {
       const sent = await offer(HANGING.onsetSeconds);
-      while (flooding) sent.push(...await offer(RAMP_SECONDS));
+      while (flooding) sent.push(...await traffic.offer(HANGING.perSecond, 1, watchedTenant));
       return sent;
     };
-    const [[onset], onsetCost] = await metered(
+    const [[onset, floodSeconds], onsetCost] = await metered(
       { ...context, profile: profile && `${profile}-onset` },
       () => Promise.all([offerDuringOnset(), flood()]),
     );
@@ -83,6 +88,7 @@ export const hanging: Phase = {
       onsetP99Ms: delaysOf(onset).p99Ms,
       onsetMaxMs: delaysOf(onset).maxMs,
       ...delaysOf(settled),
+      floodSeconds,
       neighboursTried: hosts.slice(1).filter(({ requests }) => requests > 0).length,
       ...cost,
       descriptors: Math.max(cost.descriptors!, onsetCost.descriptors!),

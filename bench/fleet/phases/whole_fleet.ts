@@ -15,7 +15,7 @@ import { GRACE_MS, type Phase, type PhaseContext } from "./phase.ts";
 import { highestRate } from "./rate_search.ts";
 
 /** These tenants come after the fleet. Their events compile the service's code, and leave the fleet's caches cold. */
-const WARM_UP_TENANTS = 100, WARM_UP_EVENTS = 3_000;
+const WARM_UP_TENANTS = 100, WARM_UP_EVENTS = 2_000;
 const STEADY_PER_SECOND = 100, STEADY_SECONDS = 30;
 const RAMP_SECONDS = 3, STEP_SECONDS = 10, P99_LIMIT_MS = 1_000;
 const DRAIN_MS = 60_000;
@@ -55,28 +55,30 @@ export const steady: Phase = {
   },
 };
 
-export const quiet: Phase = {
+const onceToEachHost = (method: "burst" | "batches"): Phase => ({
   hosts: (tenants) => healthyHosts(tenants + WARM_UP_TENANTS),
   async run(context) {
     const { traffic, tenants } = context;
     await warmUp(context);
     await sleep(RECORDING_MS);
     const [sent, cost] = await metered(context, async () => {
-      const sent = await traffic.burst(tenants, (i) => i);
+      const sent = await traffic[method](tenants, (i) => i);
       await traffic.settle(sent, DRAIN_MS);
       await sleep(RECORDING_MS);
       return sent;
     });
     return { perSecond: rateOf(sent), ...delaysOf(sent), ...cost };
   },
-};
+});
+
+export const quiet: Phase = onceToEachHost("burst"), announce: Phase = onceToEachHost("batches");
 
 export const peak: Phase = {
   hosts: mixedHosts,
   async run(context) {
     const { traffic, tenants } = context, steps = new Map<number, Found>();
     await warmUp(context);
-    // A service that has run at such rates for a minute has met nearly every host.
+    // A service that has run at such rates for a minute has sent to nearly every host.
     await traffic.settle(sentTo(context, await traffic.burst(tenants, (i) => i), isHealthy), DRAIN_MS);
     const perSecond = await highestRate(async (rate) => {
       const found = await step(context, rate);

@@ -8,6 +8,7 @@ const CASES: [program: string, args: string[], message: RegExp][] = [
   ["svix.ts", ["--rounds", "many"], /^Cannot use --rounds "many": .*\n$/],
   ["svix.ts", ["--round", "3"], /^Unknown option '--round'.*\n$/],
   ["main.ts", ["svix", "--requests", "few"], /^Cannot use --requests "few": .*\n$/],
+  ["main.ts", ["fleet", "--only", "stedy"], /^Cannot use --only "stedy": choose from .*steady.*\n$/],
   ["main.ts", ["peer"], /^Cannot run the benchmark "peer": choose from .*peers.*standard.*\n$/],
 ];
 
