@@ -19,7 +19,7 @@ groups:
           fix: "With an idle CPU, look for one slow receiver or raise PM_MAX_IN_FLIGHT. With the CPU at 100 %, add an instance. See docs/scale.md."
 
       - alert: WebhooksOwnFault
-        expr: sum by (reason) (increase(webhook_delivery_faults_total{reason!="proxy_denied"}[2m])) > 0
+        expr: sum by (reason) (increase(webhook_delivery_faults_total{reason!~"proxy_denied|stale_connection"}[2m])) > 0
         for: 5m
         labels: { severity: page }
         annotations:

@@ -28,7 +28,7 @@ import { allRoutes } from "../routes/all.ts";
 import { createApp, limiterOf, refuseEarly } from "../routes/app.ts";
 import { dialectAt } from "../routes/server/dialects/dialect.ts";
 import { faultOf } from "../routes/server/errors.ts";
-import { deliveriesMs, type Host } from "./host.ts";
+import { deliveriesMs, descriptorBudgetOf, type Host } from "./host.ts";
 import type { Mode, OpenFoundation, Service } from "./modes/mode.ts";
 import { startStandby } from "./modes/standby.ts";
 import { Supervisor } from "./modes/supervisor.ts";
@@ -65,6 +65,7 @@ export function createService(
 /** Opens the store, and starts what its state calls for. */
 async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptions): Promise<Mode> {
   const { timers, clock, lifetime, stopTimes, storage } = host;
+  const descriptors = descriptorBudgetOf(host, parsed); // before the store and the threads open files
   const makeDialer = dialerFactory(host, parsed);
   requireMailer(host, parsed);
   const newFile = isNewFile(parsed.store, storage) ? resolve(parsed.store) : undefined;
@@ -134,6 +135,10 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
     egress_proxy: config.egress.proxy?.host,
   });
   if (!deliveries) log.warn("deliveries_off", { reason: "nothing_is_sent_and_no_outbox_is_read" });
+  if (descriptors !== null && descriptors.limit < descriptors.needed) {
+    const { limit, needed, attempts, inbound } = descriptors;
+    log.warn("open_files_limit_low", { limit, needed, max_attempts: attempts, max_connections: inbound });
+  }
   for (const variable of config.egress.ignoredVariables) {
     log.warn("proxy_variable_ignored", { variable, reason: "deliveries_follow_PM_EGRESS_PROXY_only" });
   }

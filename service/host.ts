@@ -15,7 +15,8 @@ import type { Process } from "../lib/runtime/process_end.ts";
 import type { Ran } from "../lib/runtime/sandbox/sandbox.ts";
 import type { SideAnswer, SideOrder } from "../lib/runtime/workers/side_thread.ts";
 import type { StartThread } from "../lib/runtime/workers/thread.ts";
-import type { Hosting } from "../lib/settings/config.ts";
+import type { Hosting, Settings } from "../lib/settings/config.ts";
+import { type DescriptorBudget, divideDescriptors } from "../lib/settings/descriptor_budget.ts";
 import type { EgressProxy } from "../lib/settings/egress.ts";
 import type { Smtp } from "../lib/settings/smtp.ts";
 
@@ -31,6 +32,11 @@ export interface Host
   pinnedDialer: ((options: DialerOptions) => Dialer) | null;
   /** Makes the only dialer of a platform that resolves names and refuses private addresses by itself. */
   platformDialer?(options: Pick<DialerOptions, "timers" | "clock">): Dialer;
+  /**
+   * How many file descriptors the process may have. If that is above `enough`, any number from `enough` up will do.
+   * Absent: the platform manages them.
+   */
+  descriptorLimit?: ((enough: number) => number) | undefined;
   /** For `PM_HTTP_TRANSPORT=fetch`, and for the identity provider. */
   fetch: typeof fetch;
   /** To the databases of `PM_OUTBOX`, and for probes of the egress proxy. */
@@ -66,6 +72,16 @@ export interface DialerOptions extends Pick<Ports, "timers" | "clock"> {
   permits(url: URL, address: string): boolean;
   /** Every connection is a tunnel through it. */
   proxy?: EgressProxy | null;
+  socketLimits?: DescriptorBudget | undefined;
+}
+
+/** Null where the platform manages the file descriptors. */
+export function descriptorBudgetOf(
+  { descriptorLimit }: Host,
+  { pipeline, outboxes }: Settings,
+): DescriptorBudget | null {
+  const demand = { maxAttempts: pipeline.maxAttempts, outboxes: outboxes.length };
+  return descriptorLimit === undefined ? null : divideDescriptors(demand, descriptorLimit);
 }
 
 export interface Threads {

@@ -3,8 +3,10 @@ import { Doctor, type DoctorDeps } from "../actors/doctor/doctor.ts";
 import type { System } from "../actors/system.ts";
 import type { ProxyHealth } from "../lib/http/proxy/health.ts";
 import { makeSealer } from "../lib/runtime/seal.ts";
+import { descriptorNotes } from "../lib/settings/descriptor_budget.ts";
 import { apiUrlOf } from "../lib/settings/public_url.ts";
 import { VERSIONS } from "../migrations/versions.ts";
+import { descriptorBudgetOf } from "./host.ts";
 import type { Foundation } from "./wire_system.ts";
 
 /** `dialer` is that of deliveries. */
@@ -42,7 +44,7 @@ export function wireDoctor({ host, config, opened, now }: Foundation, parts: Doc
     quotaBytes: config.pipeline.storageQuotaBytes,
     smtp: config.smtp,
     deliveriesOff: !config.pipeline.deliveries,
-    notes: [...config.warnings, ...parts.notes],
+    notes: [...config.warnings, ...parts.notes, ...descriptorNotes(descriptorBudgetOf(host, config))],
     proxyNotes: () => parts.proxyHealth?.notes() ?? [],
     // The console's host need not pass on other paths than the console's.
     origin: () => apiUrlOf(config, parts.state.port),

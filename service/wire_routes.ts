@@ -26,7 +26,7 @@ import type { Away } from "../lib/store/faults/away.ts";
 import { faultOf } from "../routes/server/errors.ts";
 import { type Services, servicesOf } from "../routes/server/services.ts";
 import { SVIX } from "../routes/svix/dialect/route.ts";
-import type { Host } from "./host.ts";
+import { descriptorBudgetOf, type Host } from "./host.ts";
 import { type DoctorParts, wireDoctor } from "./wire_doctor.ts";
 import type { Foundation } from "./wire_system.ts";
 
@@ -47,13 +47,24 @@ export type Handlers = Pick<ListenOptions, "answer" | "answerPlain" | "refuse" |
 
 /** Where and how the HTTP server listens. */
 export function listenSettings(
-  { timers, clock }: Host,
+  runtime: Host,
   settings: Settings,
 ): Omit<ListenOptions, keyof Handlers> {
   const { host, port, trustedProxies: proxies, idleTimeoutMs: idleMs } = settings;
   // The JavaScript and Go SDKs open a connection for each concurrent call.
   const burstPrefix = settings.svixApi ? `${SVIX.prefix}/` : undefined;
-  return { host, port, proxies, idleMs, basePath: settings.publicUrl?.basePath, burstPrefix, timers, clock };
+  const { timers, clock } = runtime, maxConnections = descriptorBudgetOf(runtime, settings)?.inbound;
+  return {
+    host,
+    port,
+    proxies,
+    maxConnections,
+    idleMs,
+    basePath: settings.publicUrl?.basePath,
+    burstPrefix,
+    timers,
+    clock,
+  };
 }
 
 export function wireServices(foundation: Foundation, parts: RouteParts): Services {

@@ -20,7 +20,7 @@ import { type Config, ConfigError, type Settings } from "../lib/settings/config.
 import { settingsOfStore } from "../lib/settings/pipeline.ts";
 import type { OpenedStore } from "../lib/store/open_store.ts";
 import type { Schema } from "../lib/store/versions/schema.ts";
-import type { Host } from "./host.ts";
+import { descriptorBudgetOf, type Host } from "./host.ts";
 
 /** What stands before the system does. */
 export interface Foundation {
@@ -49,7 +49,9 @@ export function dialerFactory(host: Host, settings: Settings): () => Dialer {
     return () => makeFetchDialer({ fetch: host.fetch, timers, permits: permits(settings) });
   }
   if (pinnedDialer !== null) {
-    return () => pinnedDialer({ timers, clock, permits: permits(settings), proxy: settings.egress.proxy });
+    const socketLimits = descriptorBudgetOf(host, settings) ?? undefined;
+    return () =>
+      pinnedDialer({ socketLimits, timers, clock, permits: permits(settings), proxy: settings.egress.proxy });
   }
   throw new ConfigError([
     "PM_HTTP_TRANSPORT must be fetch: this runtime cannot pin a socket to the checked address.",
@@ -86,6 +88,7 @@ export function wireSystem(foundation: Foundation, dialer: Dialer, email: System
     settings: {
       ...config.pipeline,
       ...settingsOfStore(opened),
+      maxAttempts: descriptorBudgetOf(host, config)?.attempts ?? null,
       jobShards: schema.jobShards,
       doorbell: queue,
       repairs: true,

@@ -63,6 +63,11 @@ export const failed = (error: AttemptError, cause?: AttemptCause): Failed => ({
   ...cause && { cause },
 });
 
+/** Nothing at all came back on a connection that had been idle, so a NAT may have forgotten it. */
+export const STALE_CONNECTION = "stale_connection";
+/** No connection was begun, because the process had no socket or no time left for it. */
+export const CONNECT_BACKLOG = "connect_backlog";
+
 /**
  * Codes of socket and client errors that say something about us, not about the receiver (D4): no file descriptors, ports or
  * buffers left, no permission to use the network, a request we built wrongly, a client closed by our own shutdown.
@@ -81,6 +86,8 @@ const OUR_CODES = new Set([
   "UND_ERR_DESTROYED",
   "UND_ERR_CLOSED",
   "shutdown",
+  STALE_CONNECTION,
+  CONNECT_BACKLOG,
   ...Object.keys(PROXY_FAULTS),
   "tls_settings_unsupported",
   "platform_fault",

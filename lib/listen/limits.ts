@@ -32,3 +32,9 @@ invariant(
   CONNECTION_LIMITS.burstPerClient + CONNECTION_LIMITS.connectionsPerClient <= CONNECTION_LIMITS.connections,
   "F1 (one client's burst leaves room for another client)",
 );
+
+/** The limits of a process that has file descriptors for only so many connections. */
+export function limitsWithin(connections: number = CONNECTION_LIMITS.connections): typeof CONNECTION_LIMITS {
+  const burstShare = CONNECTION_LIMITS.burstPerClient / CONNECTION_LIMITS.connections;
+  return { ...CONNECTION_LIMITS, connections, burstPerClient: Math.floor(connections * burstShare) };
+}

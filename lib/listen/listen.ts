@@ -20,6 +20,8 @@ export interface ListenOptions {
    * `burstPerClient` connections, and as many requests to these paths. Its other requests keep their limit.
    */
   burstPrefix?: string | undefined;
+  /** The connections that the process has file descriptors for. Absent: not known. */
+  maxConnections?: number | undefined;
   timers: Timers;
   /** Monotonic ms. */
   clock(): number;

@@ -85,6 +85,10 @@ const FIELDS = {
   in_flight: NUMBER,
   open: NUMBER,
   left_out: NUMBER,
+  limit: NUMBER,
+  needed: NUMBER,
+  max_attempts: NUMBER,
+  max_connections: NUMBER,
 } as const satisfies Record<string, RegExp | "number">;
 
 export type LogField = keyof typeof FIELDS;

@@ -69,6 +69,10 @@ export interface DialRequest {
   inspect?: boolean | undefined;
   /** Asked when the connection is ready, before the first byte of the request. False: nothing is sent, and it fails. */
   mayWrite?: (() => boolean) | undefined;
+  /** Another address is still being dialled for the same attempt. */
+  isHedge?: boolean | undefined;
+  /** A test or a token request, which is not repeated at once. It avoids connections that a NAT may have forgotten. */
+  needsLiveConnection?: boolean | undefined;
   /** The body of a 2xx is needed: the result waits for its end, for this many bytes of it, or for the deadline. */
   maxBodyBytes?: number | undefined;
 }

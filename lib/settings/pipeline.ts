@@ -104,6 +104,7 @@ const MEGABYTE = 1_000_000;
 export const pipelineOf = (v: Variables) =>
   Object.freeze({
     maxInFlight: v.PM_MAX_IN_FLIGHT ?? PIPELINE_DEFAULTS.maxInFlight,
+    maxAttempts: v.PM_MAX_IN_FLIGHT === undefined ? null : 2 * v.PM_MAX_IN_FLIGHT,
     maxPerEndpoint: v.PM_MAX_PER_ENDPOINT ?? PIPELINE_DEFAULTS.maxPerEndpoint,
     retrySchedule: v.PM_RETRY_SCHEDULE ?? PIPELINE_DEFAULTS.retrySchedule,
     retryScale: v.PM_RETRY_SCALE ?? PIPELINE_DEFAULTS.retryScale,

@@ -6,14 +6,16 @@ import { exporting } from "../../lib/runtime/spans.ts";
 import { GRACEFUL_STOP, type ProcessHost } from "../../service/host.ts";
 import { cpuGuard } from "../shared/cpu_guard.ts";
 import { asyncContext } from "../shared/async_context.ts";
+import { descriptorLimit } from "../shared/descriptors.ts";
 import { makeDialer } from "../shared/dialer/dialer.ts";
+import { makeResolver } from "../shared/dns/resolver.ts";
 import { instanceAttributes } from "../shared/otlp_instance.ts";
 import { serveWithNode } from "../shared/server/http_server.ts";
 import { smtpMailer } from "../shared/smtp/mailer.ts";
 import { hosting, readEnv } from "./config.ts";
 import { startTls } from "./tls/dialer_tls.ts";
 import { cron, denoProcess } from "./process.ts";
-import { makeResolver } from "./resolver.ts";
+import { canUseStubResolver, makeRuntimeResolver } from "./resolver.ts";
 import { serveWithDeno } from "./serve.ts";
 import { sockets } from "./sockets.ts";
 import { threads } from "./threads/threads.ts";
@@ -34,7 +36,9 @@ export function denoHost({ onDeploy = false }: { onDeploy?: boolean } = {}): Pro
     clock: realClock,
     timers: realTimers,
     random: realRandom,
-    resolver: makeResolver({ resolveDns: Deno.resolveDns, timers: realTimers }),
+    resolver: !onDeploy && canUseStubResolver()
+      ? makeResolver({ timers: realTimers })
+      : makeRuntimeResolver({ resolveDns: Deno.resolveDns, timers: realTimers }),
     serve: (options) => serveWithNode({ ...options, acceptsAllAtOnce: true }),
     pinnedDialer: (options) =>
       makeDialer({
@@ -43,6 +47,7 @@ export function denoHost({ onDeploy = false }: { onDeploy?: boolean } = {}): Pro
         ownVerifier: verifyReceivers,
         hidesCertificateDates: true,
       }),
+    descriptorLimit,
     fetch,
     sockets,
     mailer: smtpMailer,
@@ -70,6 +75,7 @@ const ON_DEPLOY: Partial<ProcessHost> = {
       "it runs on Deno Deploy",
       makeDialer({ ...options, fallbackTls: startTls, hidesCertificateDates: true }),
     ),
+  descriptorLimit: undefined,
   threads: null,
   metricAttributes: {}, // the platform collects the metrics, and its instances are short-lived
   stdout: null, // it takes what goes through `console`, too

@@ -1,4 +1,7 @@
-/** DNS queries with `Deno.resolveDns`, for the resolver in `runtimes/shared/dns/resolver.ts`. */
+/**
+ * DNS queries with `Deno.resolveDns`, for where the stub resolver may not work. It tells no TTL, so its answers are
+ * not kept.
+ */
 import { DnsFailure } from "../../lib/http/dns_failure.ts";
 import type { Resolver, Timers } from "../../lib/runtime/ports.ts";
 import { localNames } from "../shared/dns/hosts_file.ts";
@@ -12,7 +15,14 @@ export interface ResolverOptions {
   nameServer?: { ipAddr: string; port?: number };
 }
 
-export function makeResolver(options: ResolverOptions): Resolver {
+/** Whether the process may find its name servers and send them queries. On Windows that needs a further permission. */
+export function canUseStubResolver(): boolean {
+  const needed: Deno.PermissionDescriptor[] = [{ name: "net" }, { name: "read", path: "/etc" }];
+  return Deno.build.os !== "windows" &&
+    needed.every((one) => Deno.permissions.querySync(one).state === "granted");
+}
+
+export function makeRuntimeResolver(options: ResolverOptions): Resolver {
   const { timers, nameServer } = options;
   const config = nameServer === undefined
     ? systemConfig()

@@ -3,7 +3,9 @@ import process from "node:process";
 import { realClock, realNow, realRandom, realTimers } from "../../lib/runtime/ports.ts";
 import { GRACEFUL_STOP, type ProcessHost } from "../../service/host.ts";
 import { asyncContext } from "../shared/async_context.ts";
+import { descriptorLimit } from "../shared/descriptors.ts";
 import { makeDialer } from "../shared/dialer/dialer.ts";
+import { makeResolver } from "../shared/dns/resolver.ts";
 import { serveWithNode } from "../shared/server/http_server.ts";
 import { smtpMailer } from "../shared/smtp/mailer.ts";
 import { cpuGuard } from "./cpu_guard.ts";
@@ -11,7 +13,6 @@ import { makeCron } from "./cron.ts";
 import { errorLog } from "./error_log.ts";
 import { limitHeapGrowth } from "./heap.ts";
 import { nodeProcess } from "./process.ts";
-import { makeResolver } from "./resolver.ts";
 import { sockets } from "./sockets.ts";
 import { stdout } from "./stdio.ts";
 import { storage } from "./store/storage.ts";
@@ -31,6 +32,7 @@ export function nodeHost(): ProcessHost {
     resolver: makeResolver({ timers: realTimers }),
     serve: serveWithNode,
     pinnedDialer: makeDialer,
+    descriptorLimit,
     fetch,
     sockets,
     mailer: smtpMailer,

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import type { Socket } from "node:net";
 import { test } from "node:test";
-import { KEEP_ALIVE_MS } from "../../lib/http/response/strict_head.ts";
 import { pinnedLookup } from "../../runtimes/shared/dialer/dialer_connect.ts";
 import { IDLE_CLOSE_RACE_MS } from "../../runtimes/shared/dialer/dialer_connection.ts";
 import { POOL_IDLE_MS, type PoolOptions, Pools } from "../../runtimes/shared/dialer/pools.ts";
@@ -232,7 +231,6 @@ test("a connection is reused when the receiver allows it and not when it says cl
     for (let i = 0; i < 4; i++) assert.equal((await dialer.dial(request(rx.port))).kind, "response");
     assert.equal(rx.connections(), connections);
   }
-  assert(KEEP_ALIVE_MS < 5_000);
 });
 
 test("attempts in flight at once have a connection each and do not queue behind one another", async () => {

@@ -4,7 +4,7 @@ import dgram from "node:dgram";
 import { once } from "node:events";
 import net from "node:net";
 import type { Resolver, Timers } from "../../lib/runtime/ports.ts";
-import * as onNode from "../../runtimes/node/resolver.ts";
+import { makeResolver } from "../../runtimes/shared/dns/resolver.ts";
 import { importOnDeno, RUNTIME } from "../support/runtime.ts";
 import { within } from "../support/within.ts";
 
@@ -12,29 +12,29 @@ export const NOERROR = 0, SERVFAIL = 2, NXDOMAIN = 3, REFUSED = 5;
 /** A longer response over UDP is truncated. */
 const MAX_UDP_BYTES = 512;
 const TYPE: Record<number, string> = { 1: "A", 2: "NS", 28: "AAAA" };
-/** `afterMs`: how long the answer takes. */
+/** `afterMs`: how long the answer takes. `ttl`: in seconds, at most 255, and 0 unless given. */
 export type Zone = (
   name: string,
   type: string,
-) => { rcode: number; data?: number[][]; afterMs?: number } | "silence";
+) => { rcode: number; data?: number[][]; afterMs?: number; ttl?: number } | "silence";
 
 const onDeno = RUNTIME === "deno"
-  ? await importOnDeno<{ makeResolver(options: unknown): Resolver }>("runtimes/deno/resolver.ts")
+  ? await importOnDeno<{ makeRuntimeResolver(options: unknown): Resolver }>("runtimes/deno/resolver.ts")
   : null;
 
-/** This runtime's resolver, which asks only that server. */
+/** A resolver that asks only that server: with `Deno.resolveDns` on Deno, and with the stub resolver on Node. */
 export function resolverAt(
   { nameServer }: { nameServer: { ipAddr: string; port: number } },
   timers: Timers,
 ): Resolver {
-  return onDeno?.makeResolver({ resolveDns: Deno.resolveDns, timers, nameServer }) ??
-    onNode.makeResolver({ timers, servers: [`${nameServer.ipAddr}:${nameServer.port}`] });
+  return onDeno?.makeRuntimeResolver({ resolveDns: Deno.resolveDns, timers, nameServer }) ??
+    makeResolver({ timers, servers: [`${nameServer.ipAddr}:${nameServer.port}`] });
 }
 
 /** @param port any free one unless told */
 export async function nameServer(zone: Zone, port = 0, address = "127.0.0.1") {
   const socket = dgram.createSocket(address.includes(":") ? "udp6" : "udp4");
-  const asked: string[] = [];
+  const asked: string[] = [], clientPorts = new Set<number>();
   const waiting: (() => void)[] = [];
   const late = new Set<ReturnType<typeof setTimeout>>();
   const respond = (query: Uint8Array, maxBytes: number, write: (response: Uint8Array) => void) => {
@@ -52,7 +52,7 @@ export async function nameServer(zone: Zone, port = 0, address = "127.0.0.1") {
     if (answer === "silence") return;
     const records = (answer.data ?? []).map((
       data,
-    ) => [0xc0, 12, 0, query[at + 2]!, 0, 1, 0, 0, 0, 60, 0, data.length, ...data]);
+    ) => [0xc0, 12, 0, query[at + 2]!, 0, 1, 0, 0, 0, answer.ttl ?? 0, 0, data.length, ...data]);
     const header = [query[0]!, query[1]!, 0x81, 0x80 | answer.rcode, 0, 1, 0, records.length, 0, 0, 0, 0];
     const whole = [...header, ...question, ...records.flat()];
     const truncated = [...header.with(2, 0x83).with(7, 0), ...question];
@@ -61,12 +61,14 @@ export async function nameServer(zone: Zone, port = 0, address = "127.0.0.1") {
     else late.add(setTimeout(send, answer.afterMs));
   };
   socket.on("message", (query: Uint8Array, from) => {
+    clientPorts.add(from.port);
     respond(query, MAX_UDP_BYTES, (response) => socket.send(response, from.port, from.address));
   });
   await new Promise<void>((ready) => socket.bind(port, address, () => ready()));
   return {
     nameServer: { ipAddr: "127.0.0.1", port: socket.address().port },
     asked,
+    clientPorts,
     /** Listens on the same port for TCP, where each message follows its length. */
     async alsoOverTcp() {
       const open: net.Socket[] = [];

@@ -1,7 +1,7 @@
 /** A delivery is one POST: no redirect is followed, it ends after 15 s, and 4 KB of the answer are kept. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { turn } from "../support/within.ts";
+import { eventually, turn } from "../support/within.ts";
 import { bare, ManualTimers, OK, receiver, reply, request, testDialer } from "./support.ts";
 
 const text = (bytes: Uint8Array) => new TextDecoder("latin1").decode(bytes);
@@ -62,6 +62,7 @@ test("no_redirects_and_caps: the deadline also ends a connection that was never 
   const timers = new ManualTimers();
   await using dialer = testDialer({ timers });
   const dialled = dialer.dial(request(rx.port, { scheme: "https", timeoutMs: 3_000 }));
+  await eventually("the socket is open", () => rx.connections() === 1);
   timers.advance(3_000);
   assert.deepEqual(bare(await dialled), { kind: "failed", error: "timeout", detail: "deadline" });
   assert.equal(rx.requests.length, 0);

@@ -1,6 +1,6 @@
 /** What only Deno's resolver does: it repeats a slow query in a way that cannot be cancelled. */
 import assert from "node:assert/strict";
-import { makeResolver } from "../../runtimes/deno/resolver.ts";
+import { makeRuntimeResolver } from "../../runtimes/deno/resolver.ts";
 import { DNS_TIMEOUT_MS } from "../../runtimes/shared/dns/resolver.ts";
 import { rest, within } from "../support/within.ts";
 import { nameServer, NXDOMAIN, SERVFAIL } from "./name_server.ts";
@@ -14,7 +14,7 @@ Deno.test("resolver: a look-up that nobody can end is left behind at the deadlin
     return signal ? Promise.reject(new Deno.errors.TimedOut("too slow")) : new Promise(() => {});
   }) as typeof Deno.resolveDns;
   await using dns = await nameServer((name) => ({ rcode: name.startsWith("probe-") ? NXDOMAIN : SERVFAIL }));
-  const resolver = makeResolver({ resolveDns, timers, nameServer: dns.nameServer });
+  const resolver = makeRuntimeResolver({ resolveDns, timers, nameServer: dns.nameServer });
   const all = Array.from({ length: 40 }, (_, i) => resolver.resolve(`h${i}.example.com`));
   const ended = Promise.allSettled(all);
   await rest(() => false);

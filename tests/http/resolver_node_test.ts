@@ -1,11 +1,11 @@
-/** What Node's resolver adds to c-ares: the hosts file, and resends that keep the first query open. */
+/** The stub resolver: the hosts file, and resends that keep the first query open. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { SECOND_MS } from "../../lib/limits.ts";
-import { makeResolver } from "../../runtimes/node/resolver.ts";
+import { makeResolver } from "../../runtimes/shared/dns/resolver.ts";
 import { eventually, within } from "../support/within.ts";
 import { nameServer, NOERROR, NXDOMAIN, type Zone } from "./name_server.ts";
 import { ManualTimers } from "./support.ts";
@@ -18,7 +18,7 @@ const after = (afterMs: number): Zone => (_name, type) => ({
   afterMs,
 });
 
-test("resolver: the hosts file comes before DNS, as on Deno, and a change of it is noticed", async (t) => {
+test("resolver: the hosts file comes before DNS, and a change of it is noticed", async (t) => {
   await using dns = await nameServer(() => ({ rcode: NXDOMAIN }));
   const folder = mkdtempSync(join(tmpdir(), "pm-hosts-")), hostsFile = join(folder, "hosts");
   t.after(() => rmSync(folder, { recursive: true }));

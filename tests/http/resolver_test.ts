@@ -10,7 +10,7 @@ import { eventually, within } from "../support/within.ts";
 import { nameServer, NOERROR, NXDOMAIN, REFUSED, resolverAt, SERVFAIL, type Zone } from "./name_server.ts";
 import { ManualTimers } from "./support.ts";
 
-test("resolver: A and AAAA of the rooted name, every time anew", async () => {
+test("resolver: A and AAAA of the rooted name, every time anew with a TTL of 0", async () => {
   await using dns = await nameServer((_name, type) => ({
     rcode: NOERROR,
     data: type === "A"

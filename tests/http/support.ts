@@ -4,6 +4,7 @@ import net from "node:net";
 import process from "node:process";
 import tls from "node:tls";
 import type { TlsOptions } from "../../runtimes/shared/dialer/dialer_connect.ts";
+import type { SocketLimits } from "../../runtimes/shared/dialer/socket_budget.ts";
 import { makeDialer } from "../../runtimes/shared/dialer/dialer.ts";
 import {
   type Dialer,
@@ -50,7 +51,7 @@ export async function receiver(
     host?: string;
     /** A second loopback address, where it listens on the same port. */
     alsoOn?: string;
-    tls?: { key: string; cert: string };
+    tls?: tls.TlsOptions;
     onConnection?: (socket: net.Socket) => void;
   } = {},
 ): Promise<Receiver> {
@@ -208,6 +209,7 @@ export function testDialer(
     permits?: (url: URL, address: string) => boolean;
     ca?: string;
     maxPools?: number;
+    socketLimits?: SocketLimits;
     proxy?: TlsOptions["proxy"];
   } = {},
 ): Dialer & AsyncDisposable {

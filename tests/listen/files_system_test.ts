@@ -1,20 +1,19 @@
 /** A process can open only so many files, and each connection is one. */
+import assert from "node:assert/strict";
 import { SECOND_MS } from "../../lib/limits.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { inTime } from "../../lib/runtime/waits.ts";
-import { commandOf } from "../process/support/process.ts";
+import { receiver } from "../http/support.ts";
+import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../process/support/api.ts";
+import { commandOf, FIRST_KEY, makePlace, startService } from "../process/support/process.ts";
 import { ROOT } from "../support/runtime.ts";
 import { eventually, within } from "../support/within.ts";
 import { Line } from "./server.ts";
 
 Deno.test("connections: more than the process can open files for do not end the service", async () => {
-  const child = new Deno.Command("sh", {
-    args: [
-      "-c",
-      'ulimit -n 400 && exec "$@"',
-      "sh",
-      ...commandOf("start", { entry: "tests/listen/few_files.ts" }),
-    ],
+  const [program, ...args] = commandOf("start", { entry: "tests/listen/few_files.ts", openFiles: 400 });
+  const child = new Deno.Command(program!, {
+    args,
     cwd: ROOT,
     stdout: "piped",
     stderr: "null",
@@ -42,5 +41,36 @@ Deno.test("connections: more than the process can open files for do not end the 
     for (const line of lines) line.close();
     child.kill("SIGKILL");
     await within("the process ends", child.status);
+  }
+});
+
+Deno.test("connections: with few open files, receivers that hang leave the API its share", async () => {
+  await using rx = await receiver(() => {});
+  await using place = await makePlace({ PM_ALLOWED_TARGETS: `127.0.0.1:${rx.port}` });
+  await using service = await startService(place.env, { openFiles: 256 });
+  await service.says(
+    /"open_files_limit_low","limit":256,"needed":9750,"max_attempts":29,"max_connections":25/,
+  );
+  const call = makeApi(place.env.PM_PORT!, FIRST_KEY);
+  for (let t = 0; t < 10; t++) {
+    const tenant = await makeTenant(call, `tenant-${t}`);
+    for (let i = 0; i < 6; i++) await makeEndpoint(call, tenant, `http://127.0.0.1:${rx.port}/${t}/${i}`);
+    for (const n of "12345") {
+      await expecting(201, call("POST", "/v1/events", { tenant, type: TYPE, data: { n } }));
+    }
+  }
+  await rx.arrived(10);
+  const lines: Line[] = [];
+  try {
+    while (lines.length < 20) {
+      const line = await Line.open(Number(place.env.PM_PORT));
+      lines.push(line);
+      await line.send("GET /health HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
+      await line.until(/"status":"ok"/);
+    }
+    assert.doesNotMatch(service.output, /EMFILE/);
+  } finally {
+    for (const line of lines) line.close();
+    await service.end("SIGKILL");
   }
 });

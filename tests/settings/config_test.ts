@@ -246,8 +246,8 @@ Deno.test("config: .env.example lists exactly the known variables, each with a l
 Deno.test("config: each task that reads the settings may read exactly the variables that are read", () => {
   const wanted = new Set(ENV_NAMES.map((name) => name.replace(/^(PM|PYLOTA_).*/, "$1*")));
   wanted.add("pm*").add("\uFEFF*"); // near misses, and a name behind a byte order mark
-  // undici and pg each ask for two of their own.
-  const ofPackages = ["JEST_WORKER_ID", "UNDICI_NO_WASM_SIMD", "USER", "USERNAME"];
+  // pg asks for two of its own.
+  const ofPackages = ["USER", "USERNAME"];
   const { env, ...rest } = project.permissions.service;
   assert.deepEqual(env.allow.filter((name) => !ofPackages.includes(name)).sort(), [...wanted].sort());
   assert.deepEqual(rest, { net: true, read: true, write: true, sys: ["statfs"] });

@@ -8,6 +8,8 @@ export const IN_PROCESS: readonly string[] = [
   // Guard, DNS, dialer, TLS
   "tests/http/answers_test.ts",
   "tests/http/dialer_test.ts",
+  "tests/http/dialer_idle_test.ts",
+  "tests/http/dialer_sessions_test.ts",
   "tests/http/dialer_fetch_test.ts",
   "tests/http/guard_test.ts",
   "tests/http/hostile_receivers_test.ts",
@@ -18,6 +20,7 @@ export const IN_PROCESS: readonly string[] = [
   "tests/http/own_tls_test.ts",
   "tests/http/proxy_test.ts",
   "tests/http/resolver_test.ts",
+  "tests/http/resolver_cache_test.ts",
   "tests/http/response/causes_test.ts",
   "tests/http/response/property_test.ts",
   "tests/http/response/untidy_test.ts",

@@ -134,7 +134,7 @@ class Attempt {
     const dialled = await dialInTurn(order.of(origin, addresses), {
       dialer,
       timers,
-      dial: (address, mayWrite) => this.#dial(address, mayWrite),
+      dial: (address, mayWrite, isHedge) => this.#dial(address, mayWrite, isHedge),
       leftMs: () => this.#leftMs(),
       mayContinue: () => this.#whyStop(),
     });
@@ -155,7 +155,7 @@ class Attempt {
     return (this.#askedMs += ms) > MAX_ASKED_MS ? "store_slow" : null;
   }
 
-  #dial(address: string, mayWrite?: () => boolean): Promise<DialResult> {
+  #dial(address: string, mayWrite?: () => boolean, isHedge?: boolean): Promise<DialResult> {
     const { headers, body, tls, inspect, maxBodyBytes } = this.request, timeoutMs = this.#leftMs();
     return this.d.dialer.dial({
       url: this.url,
@@ -169,6 +169,8 @@ class Attempt {
       inspect: inspect || this.request.readHeader !== undefined,
       maxBodyBytes,
       mayWrite,
+      isHedge,
+      needsLiveConnection: inspect,
     });
   }
 

@@ -31,7 +31,7 @@ export interface Dialled {
 export interface FallbackDeps {
   dialer: Pick<Dialer, "asksBeforeWriting">;
   timers: Timers;
-  dial(address: string, mayWrite: () => boolean): Promise<DialResult>;
+  dial(address: string, mayWrite: () => boolean, isHedge: boolean): Promise<DialResult>;
   leftMs(): number;
   /** Asked before each address but the first. Null: go on. Otherwise the reason to stop. */
   mayContinue(): Promise<string | null>;
@@ -94,7 +94,7 @@ export function dialInTurn(addresses: readonly string[], d: FallbackDeps): Promi
         }
         return writer === i;
       };
-      d.dial(address, mayWrite).then((result) => {
+      d.dial(address, mayWrite, failures.indexOf(null) < i).then((result) => {
         if (over || writer !== -1 && writer !== i) return;
         if (writer === i || result.kind === "response") return finish({ address, result });
         if (!asksBeforeWriting && !NOT_CONNECTED.has(result.detail)) return finish({ address, result });

@@ -3,7 +3,7 @@ import { makeLru } from "../../lru.ts";
 import type { Network } from "../../private_networks.ts";
 import { literalOf, type UrlVerdict } from "../ssrf/url.ts";
 
-/** URL verdicts are pure, so they may be kept; DNS answers never are. */
+/** URL verdicts are pure, so they may be kept. Addresses are judged anew in every attempt (D3). */
 const MAX_KEPT_CHARS = 2_000_000;
 /** What a verdict counts beside its URL. So 10,000 endpoints with URLs of 70 characters fit. */
 const VERDICT_CHARS = 128;

@@ -2,7 +2,7 @@
  * Recognises a response head that follows RFC 9112 to the letter and leaves no doubt where its body ends. Only such a
  * response's connection is reused. One pass without copying: every delivery pays for it. Pure.
  */
-import { SECOND_MS } from "../../limits.ts";
+import { MINUTE_MS, SECOND_MS } from "../../limits.ts";
 import { MAX_ANSWER_LINES } from "../dial_result.ts";
 import { COLON, CR, equalsIgnoringCase, type Framing, hasNoBody, LF, SPACE, TAB } from "./bytes.ts";
 import type { Field } from "./lenient_head.ts";
@@ -16,11 +16,8 @@ export interface StrictHead {
   keepAliveMs: number;
 }
 
-/**
- * Shorter than the idle time-out of common servers (5 s and up), so that we are the first to close an idle
- * connection.
- */
-export const KEEP_ALIVE_MS = 4 * SECOND_MS;
+/** The longest that a connection stays idle. Most receivers close it earlier, or announce a shorter time. */
+export const KEEP_ALIVE_MS = 15 * MINUTE_MS;
 /** An idle connection is closed this long before the timeout that its receiver has announced. */
 const KEEP_ALIVE_MARGIN_MS = 2 * SECOND_MS;
 const PREFIX = new TextEncoder().encode("HTTP/1.");

@@ -28,7 +28,8 @@ export const DELIVERY = {
     },
     PM_MAX_IN_FLIGHT: {
       about: "The most concurrent attempts of one tenant in one instance. " +
-        "Tenants that are busy at the same time share twice as many.",
+        "When it is set, all tenants together share twice as many. Otherwise they share 4,096, or 1,024 on Workers " +
+        "and Deno Deploy. A low limit on open files reduces that total.",
       default: PIPELINE_DEFAULTS.maxInFlight,
     },
     PM_MAX_PER_ENDPOINT: {

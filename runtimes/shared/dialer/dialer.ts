@@ -2,8 +2,9 @@
  * The delivery client: one POST to one judged address. In: a `DialRequest`. Out: a `DialResult`, never a rejection. Keeps D3: the socket
  * goes to the address it was given.
  *
- * - A request that loses its connection fails, unless it crossed the close of an idle one (`dialer_connection.ts`). We close idle
- *   connections after 4 s, earlier if the answer's `Keep-Alive` says so, so that it is mostly we who close first.
+ * - A request that loses its connection fails, unless it crossed the close of an idle one (`dialer_connection.ts`).
+ * - Silence on a connection that had been idle may be a NAT's doing or the receiver's. The request keeps its whole deadline, so a
+ *   slow receiver gets no duplicate. It then ends as `STALE_CONNECTION`, which is not charged (D4), and a new connection decides.
  * - The status line decides, and settles a 2xx at once. Its body is read on beside, for a second and 4 KB at most, so
  *   that the connection can be used again. The text of any other answer is for people: it is read as far before it is settled.
  *   If a body drips, breaks off or runs on, the status stands and the connection is dropped.
@@ -27,7 +28,9 @@ import { ResponseReader, type ResponseSink } from "../../../lib/http/response/re
 import { tlsFails } from "./dialer_connect.ts";
 import { type Deadlined, Deadlines } from "../../../lib/runtime/deadlines.ts";
 import { Shares } from "../../../lib/runtime/fair/shares.ts";
-import { type AddressPool, partsOf, type PoolOptions, Pools } from "./pools.ts";
+import { CONNECT_BACKLOG, STALE_CONNECTION } from "../../../lib/http/outcome.ts";
+import { type AddressPool, TRUSTED_IDLE_MS } from "./address_pool.ts";
+import { partsOf, type PoolOptions, Pools } from "./pools.ts";
 import type { AnswerBody, Dialer, DialRequest, DialResult, Steps } from "../../../lib/runtime/ports.ts";
 
 /** The real `Dialer`. `close()` ends what is in flight as `shutdown`, which is charged to nobody (D4). */
@@ -50,10 +53,15 @@ export function makeDialer(options: PoolOptions): Dialer {
         request.method,
       );
       if (head === null) return Promise.resolve(failure("connect", "UND_ERR_INVALID_ARG"));
+      const connection = pool.take(request.needsLiveConnection === true);
+      if (connection === null || request.isHedge && !pool.budget.markExtra(connection)) {
+        if (connection !== null) pool.release(connection, 0);
+        return Promise.resolve(failure("connect", CONNECT_BACKLOG));
+      }
       return new Promise((settle) => {
-        const attempt = new Attempt(settle, deadlines, now, request, head, pool, drains);
+        const attempt = new Attempt(settle, deadlines, now, request, head, { pool, connection }, drains);
         deadlines.add(attempt);
-        attempt.connection.send(attempt);
+        connection.send(attempt);
       });
     },
     asksBeforeWriting: true,
@@ -69,6 +77,7 @@ export function makeDialer(options: PoolOptions): Dialer {
 
 /** One request, from its connection to its result. */
 class Attempt implements Deadlined, Exchange, ResponseSink {
+  readonly pool: AddressPool;
   readonly connection: Connection;
   readonly #settle: (result: DialResult) => void;
   /** Set while the body of a settled 2xx is on its way. */
@@ -94,13 +103,18 @@ class Attempt implements Deadlined, Exchange, ResponseSink {
     readonly began: number,
     readonly request: DialRequest,
     readonly head: string,
-    readonly pool: AddressPool,
+    { pool, connection }: { pool: AddressPool; connection: Connection },
     /** Places for answers that are read on after they were settled, by address. */
     readonly drains: Shares,
   ) {
     this.#settle = settle;
     this.deadline = began + request.timeoutMs;
-    this.connection = pool.take();
+    this.pool = pool;
+    this.connection = connection;
+  }
+
+  get url(): string {
+    return this.request.url.href;
   }
 
   get body(): Uint8Array {
@@ -132,7 +146,9 @@ class Attempt implements Deadlined, Exchange, ResponseSink {
     this.deadline = Math.min(this.deadline, this.deadlines.clock() + BODY_READ_MS);
     this.deadlines.add(this);
     if (this.#status >= 300) return;
-    if (!this.drains.has(this.pool.address)) return this.end();
+    if (!this.drains.has(this.pool.address) || !this.pool.budget.markExtra(this.connection)) {
+      return this.end();
+    }
     this.drains.take(this.pool.address, 1);
     this.#settled(new Promise((drained) => this.#drained = drained));
   }
@@ -158,7 +174,11 @@ class Attempt implements Deadlined, Exchange, ResponseSink {
   }
 
   expire(): void {
-    this.end(failure("timeout", "deadline"));
+    const idleMs = this.connection.idleMsBeforeSilence;
+    if (idleMs > TRUSTED_IDLE_MS) {
+      this.pool.noteLoss(idleMs);
+      this.end(failure("timeout", STALE_CONNECTION));
+    } else this.end(failure("timeout", this.#progress() === "idle" ? CONNECT_BACKLOG : "deadline"));
   }
 
   /**
@@ -169,6 +189,7 @@ class Attempt implements Deadlined, Exchange, ResponseSink {
     if (this.#over) return;
     this.#over = true;
     this.deadlines.delete(this);
+    this.pool.state = this.#status > 0 ? "responding" : "failing";
     this.pool.release(this.connection, keepAliveMs);
     const body = this.#size === this.#body.length ? this.#body : this.#body.subarray(0, this.#size);
     if (this.#drained !== null) {

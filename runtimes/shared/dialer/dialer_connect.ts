@@ -2,30 +2,22 @@
  * Connections to a judged address and nowhere else (D3): the look-up is answered with it, while the URL's name stays in SNI and in the
  * certificate check.
  *
- * undici's own connector makes them, with `node:net` and `node:tls`. On Deno Deploy `node:tls` is reported to fail where Deno's own TLS does not:
+ * They are made with `node:net` and `node:tls`. On Deno Deploy `node:tls` is reported to fail where Deno's own TLS does not:
  * the far side sends an alert, or the certificate of another host. After such a fault the connection is made once more, with the host's `fallbackTls`.
  * No request has been sent by then. An endpoint with its own TLS settings never falls back, since `fallbackTls` has no client
  * certificate and trusts the public authorities.
  */
 import type { LookupFunction, Socket } from "node:net";
-import type { TLSSocket } from "node:tls";
-import { buildConnector } from "undici";
-import { CONNECT_TIMEOUT_MS } from "../../../lib/http/dial_result.ts";
+import tls from "node:tls";
 import { classifyCode } from "../../../lib/http/outcome.ts";
 import type { EgressProxy } from "../../../lib/settings/egress.ts";
-import { explainHandshakeFailure } from "./handshake_causes.ts";
-import { openTcp } from "./open_socket.ts";
+import { startHandshake } from "./handshake.ts";
+import { type Connector, createSocket, openTcp, type Target, whenReady } from "./open_socket.ts";
 import { proxyConnector } from "./dialer_proxy.ts";
 import type { TlsIdentity } from "../../../lib/runtime/ports.ts";
 import { identityConnector, type IdentityOptions } from "./identity_connect.ts";
 import type { Turn } from "./paced_stream.ts";
-
-/** Like undici's connector. `told` hears when it begins, and when TCP is there. */
-export type Connector = (
-  target: buildConnector.Options,
-  done: buildConnector.Callback,
-  told?: (step: "begun" | "tcp") => void,
-) => void;
+import type { TlsSession } from "./tls_session.ts";
 
 export interface TlsOptions extends IdentityOptions {
   /** Connects to `address` with another implementation of TLS. Absent: the runtime has one alone. */
@@ -36,32 +28,49 @@ export interface TlsOptions extends IdentityOptions {
   proxy?: EgressProxy | null;
 }
 
-export function makeConnector(url: URL, address: string, options: TlsOptions): Connector {
-  if (!options.proxy) return directConnector(url, address, options);
+/** By `ca`. Creating a context costs about as much as a handshake, so connections without an identity share one. */
+const sharedContexts = new Map<string | undefined, tls.SecureContext>();
+
+function sharedContext(ca: string | undefined): tls.SecureContext {
+  if (!sharedContexts.has(ca)) sharedContexts.set(ca, tls.createSecureContext({ ca }));
+  return sharedContexts.get(ca)!;
+}
+
+/** @param session absent: no session is offered or kept */
+export function makeConnector(
+  url: URL,
+  address: string,
+  options: TlsOptions,
+  session?: TlsSession,
+): Connector {
+  if (!options.proxy) return directConnector(url, address, options, session);
   // Without `fallbackTls`, which opens a socket of its own and would bypass the proxy.
   const { proxy, fallbackTls: _, ...rest } = options;
-  return proxyConnector(proxy, url, address, directConnector(url, address, rest));
+  return proxyConnector(proxy, url, address, directConnector(url, address, rest, session));
 }
 
 /** With `httpSocket` in its target it makes the handshake on that socket, and opens none. */
-function directConnector(url: URL, address: string, { ca, fallbackTls }: TlsOptions): Connector {
-  const connect = buildConnector({
-    lookup: pinnedLookup(url.hostname, address),
-    timeout: CONNECT_TIMEOUT_MS,
-    rejectUnauthorized: true, // said aloud: NODE_TLS_REJECT_UNAUTHORIZED must not turn it off
-    autoSelectFamily: false,
-    ...(ca === undefined ? {} : { ca }),
-  });
+function directConnector(
+  url: URL,
+  address: string,
+  { ca, fallbackTls }: TlsOptions,
+  session?: TlsSession,
+): Connector {
+  const lookup = pinnedLookup(url.hostname, address);
+  const open = async (target: Target, told: Parameters<Connector>[2]): Promise<Socket> => {
+    const socket = target.protocol !== "https:" ? createSocket(target, { lookup }) : startHandshake(target, {
+      lookup,
+      secureContext: sharedContext(ca),
+      rejectUnauthorized: true, // said aloud: NODE_TLS_REJECT_UNAUTHORIZED must not turn it off
+    }, session);
+    return await whenReady(socket.once("connect", () => told?.("tcp")));
+  };
   return (target, done, told) => {
     told?.("begun");
-    // It returns the socket, though its type does not say so.
-    const opening = connect(target, (...[error, socket]) => {
-      if (error === null) done(null, socket);
-      else if (fallbackTls === undefined || !mayBeOurs(error)) done(error, null);
+    open(target, told).then((socket) => done(null, socket), (error) => {
+      if (fallbackTls === undefined || !mayBeOurs(error)) done(error, null);
       else fallbackTls(url, address, ca).then((own) => done(null, own), () => done(error, null));
-    }) as unknown as Socket;
-    if (target.protocol === "https:") explainHandshakeFailure(opening as TLSSocket);
-    if (told) opening.once("connect", () => told("tcp"));
+    });
   };
 }
 
@@ -72,9 +81,11 @@ export function withIdentity(
   identity: TlsIdentity,
   options: TlsOptions,
   turn: Turn,
+  session: TlsSession,
 ): Connector {
-  const secure = identityConnector(url, identity, options, turn);
+  const secure = identityConnector(url, identity, options, turn, session);
   // A handshake of its own for each kind of authority, because Deno's checks differ between them.
+  // The second trusts other authorities, so it does not share the session.
   const securePublicly = identity.withPlatformCa && identity.ca !== undefined
     ? identityConnector(url, { ...identity, ca: undefined }, options, turn)
     : null;
@@ -95,9 +106,9 @@ const mayBeOurs = (error: Error & { code?: unknown }): boolean =>
 
 /** For `Dialer.tlsFails`. */
 export function tlsFails(url: URL, address: string, options: TlsOptions): Promise<boolean> {
-  const { hostname, host, protocol, port } = url;
+  const { hostname, protocol, port } = url;
   return new Promise((answer) =>
-    makeConnector(url, address, options)({ hostname, host, protocol, port }, (error, socket) => {
+    makeConnector(url, address, options)({ hostname, protocol, port }, (error, socket) => {
       socket?.destroy();
       const code = String((error as { code?: unknown } | null)?.code);
       answer(classifyCode(code) === "tls" && !PRIVATE_AUTHORITY.test(code));

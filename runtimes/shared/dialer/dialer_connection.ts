@@ -11,7 +11,7 @@ import type { Socket } from "node:net";
 import type { ResponseReader } from "../../../lib/http/response/response_reader.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
-import type { Connector } from "./dialer_connect.ts";
+import type { Connector } from "./open_socket.ts";
 
 /** A close that crossed our request arrives within a round trip and a retransmission. A later one is the receiver's failure. */
 export const IDLE_CLOSE_RACE_MS = 3 * SECOND_MS;
@@ -23,6 +23,8 @@ const encoder = new TextEncoder();
 
 /** A request, and who hears what becomes of it. */
 export interface Exchange {
+  /** New connections take turns by URL, because tenants may share a host. */
+  readonly url: string;
   /** One character is one byte. */
   readonly head: string;
   readonly body: Uint8Array;
@@ -35,7 +37,12 @@ export interface Exchange {
 }
 
 export interface ConnectionDeps {
-  connect(done: Parameters<Connector>[1], told: Parameters<Connector>[2]): void;
+  /** @param waiting the request that waits for the socket, or null once it has ended */
+  connect(
+    done: Parameters<Connector>[1],
+    told: Parameters<Connector>[2],
+    waiting: () => Exchange | null,
+  ): void;
   /** Monotonic ms. */
   clock(): number;
   timers: Timers;
@@ -43,6 +50,8 @@ export interface ConnectionDeps {
   turn(): Promise<unknown>;
   /** Calls `write` of the connection once the event loop has looked at the sockets. */
   afterPoll(connection: Connection): void;
+  /** The connection has neither a request nor a socket any more. This may be reported twice. */
+  closed(connection: Connection): void;
 }
 
 export class Connection {
@@ -53,6 +62,9 @@ export class Connection {
   /** Null until the request is written. */
   #reader: ResponseReader | null = null;
   #hasTurn = false;
+  #isOpening = false;
+  /** When the last response ended, on `clock`. */
+  #idleSince = NaN;
   /** When the request was written to a reused socket, on `clock`. NaN: the socket is new, or the response has begun. */
   #reusedAt = NaN;
   /** Of the request that was written last. */
@@ -62,6 +74,16 @@ export class Connection {
   #idleTimer: TimerId | null = null;
 
   constructor(readonly d: ConnectionDeps) {}
+
+  /** The time since the last response. */
+  get idleMs(): number {
+    return this.d.clock() - this.#idleSince;
+  }
+
+  /** How long the socket had been idle before the request. NaN: the socket is new, or a byte has arrived since. */
+  get idleMsBeforeSilence(): number {
+    return this.#reusedAt - this.#idleSince;
+  }
 
   send(exchange: Exchange): void {
     this.#exchange = exchange;
@@ -98,8 +120,9 @@ export class Connection {
   keepAlive(ms: number): void {
     this.#exchange = this.#reader = null;
     // L1: the receiver responded to a request that still waits behind another, so more would pile up in memory.
-    if ((this.#socket?.writableLength ?? 0) > this.#requestBytes) return this.#closeSocket();
-    const until = this.d.clock() + ms;
+    if (this.#socket === null || this.#socket.writableLength > this.#requestBytes) return this.#closeSocket();
+    this.#idleSince = this.d.clock();
+    const until = this.#idleSince + ms;
     if (until < this.#idleUntil) this.#cancelIdleTimer();
     this.#idleUntil = until;
     this.#idleTimer ??= this.d.timers.after(ms, () => this.#checkIdle());
@@ -129,22 +152,33 @@ export class Connection {
   }
 
   #open(): void {
-    const exchange = this.#exchange!;
     this.#reader = null;
+    this.#reusedAt = NaN;
+    this.#isOpening = true;
     this.#closeSocket();
-    this.d.connect((...[error, socket]) => {
-      socket?.on("error", (error) => this.#ended(socket, error));
-      if (this.#exchange !== exchange) return void socket?.destroy();
-      if (error !== null) return exchange.fail(error);
-      this.opened.ready = this.d.clock();
-      if (socket.destroyed) return exchange.fail(socket.errored ?? CLOSED);
-      this.#socket = socket;
-      const closed = () => this.#ended(socket, CLOSED);
-      // Data flows from the next tick on, so what a server says first is read as the response.
-      socket.on("end", closed).on("close", closed).on("data", (chunk: Buffer) => this.#read(socket, chunk));
-      socket.resume();
-      this.write();
-    }, (step) => this.opened[step] = this.d.clock());
+    // The socket's listeners outlive the request, so they must not capture it with its body.
+    this.d.connect(
+      (...[error, socket]) => {
+        const exchange = this.#exchange;
+        this.#isOpening = false;
+        socket?.on("error", (error) => this.#ended(socket, error));
+        if (exchange === null) {
+          socket?.destroy();
+          return this.d.closed(this);
+        }
+        if (error !== null) return exchange.fail(error);
+        this.opened.ready = this.d.clock();
+        if (socket.destroyed) return exchange.fail(socket.errored ?? CLOSED);
+        this.#socket = socket;
+        const closed = () => this.#ended(socket, CLOSED);
+        // Data flows from the next tick on, so what a server says first is read as the response.
+        socket.on("end", closed).on("close", closed).on("data", (chunk: Buffer) => this.#read(socket, chunk));
+        socket.resume();
+        this.write();
+      },
+      (step) => this.opened[step] = this.d.clock(),
+      () => this.#exchange,
+    );
   }
 
   /** Whether the receiver may have given up the socket before the request reached it. */
@@ -191,6 +225,7 @@ export class Connection {
     this.#cancelIdleTimer();
     this.#socket?.destroy();
     this.#socket = null;
+    if (this.#exchange === null && !this.#isOpening) this.d.closed(this);
   }
 }
 
@@ -199,5 +234,5 @@ const isIdleTimeout = (chunk: Buffer): boolean =>
   chunk[11] === 0x38 &&
   /^HTTP\/1\.(0 408|1 408.*\nconnection: *close)/is.test(chunk.toString("latin1", 0, PIECE_BYTES));
 
-/** With undici's code for it, like the errors of its connector. */
+/** With the code that `fetch` gives it on Node. */
 const CLOSED = Object.assign(new Error("the other side closed the connection"), { code: "UND_ERR_SOCKET" });

@@ -7,7 +7,7 @@ import { openTunnel } from "../../../lib/http/proxy/tunnel.ts";
 import { realTimers } from "../../../lib/runtime/ports.ts";
 import type { EgressProxy } from "../../../lib/settings/egress.ts";
 import { StreamSocket } from "../sockets/stream_socket.ts";
-import type { Connector } from "./dialer_connect.ts";
+import { type Connector, TCP_KEEP_ALIVE_MS } from "./open_socket.ts";
 
 /**
  * Opens tunnels to the checked address (D3). TLS runs through them, so the proxy sees no content.
@@ -36,7 +36,7 @@ export function proxyConnector(
 /** @throws ProxyError, or `ETIMEDOUT` when the tunnel is not open in time */
 async function connectThroughProxy(proxy: EgressProxy, address: string, port: number): Promise<net.Socket> {
   const stream = net.connect({ host: proxy.host, port: proxy.port, noDelay: true, autoSelectFamily: true });
-  const socket = new StreamSocket(stream);
+  const socket = new StreamSocket(stream.setKeepAlive(true, TCP_KEEP_ALIVE_MS));
   let late = false;
   const timer = realTimers.after(CONNECT_TIMEOUT_MS, () => {
     late = true;

@@ -1,12 +1,9 @@
 /** Tells apart failed TLS handshakes that have the same error code, by the certificate that the server presents. */
 import type tls from "node:tls";
-import { buildConnector } from "undici";
 import type { AttemptCause } from "../../../lib/failures/attempt_causes.ts";
 import { causeOfError } from "../../../lib/http/causes.ts";
-import { CONNECT_TIMEOUT_MS } from "../../../lib/http/dial_result.ts";
 import { realNow } from "../../../lib/runtime/ports.ts";
-import type { Connector } from "./dialer_connect.ts";
-import { openSocket, openTcp } from "./open_socket.ts";
+import { type Connector, createSocket, openTcp, type Target, whenReady } from "./open_socket.ts";
 
 const MAX_CHAIN_LENGTH = 8;
 /** An authority whose key was discarded. Reading one of the platform's needs a permission that the service lacks. */
@@ -53,19 +50,14 @@ export function withDateCheck(connect: Connector, plain: Connector): Connector {
 }
 
 async function checkDates(
-  target: buildConnector.Options,
+  target: Target,
   plain: Connector,
 ): Promise<AttemptCause | undefined> {
   // With a `ca` Deno creates a verifier for this connection alone, so no other one can resume its session.
-  const unverified = buildConnector({
-    rejectUnauthorized: false,
-    ca: NOBODY,
-    maxCachedSessions: 0,
-    timeout: CONNECT_TIMEOUT_MS,
-  });
+  const unverified = { rejectUnauthorized: false, ca: NOBODY };
   const httpSocket = await openTcp(plain, target);
   try {
-    const socket = await openSocket(unverified, { ...target, httpSocket }) as tls.TLSSocket;
+    const socket = await whenReady(createSocket({ ...target, httpSocket }, unverified)) as tls.TLSSocket;
     const chain = presentedChain(socket), now = realNow();
     socket.destroy();
     if (chain.some(({ valid_to }) => Date.parse(valid_to) < now)) return "certificate_expired";

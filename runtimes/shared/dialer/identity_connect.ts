@@ -1,21 +1,17 @@
 /**
  * TLS with an endpoint's own settings: a client certificate, private authorities, or both. It runs over a socket that
  * the caller opens, and hands on the connection only when the server is verified, so before any byte of a request.
- *
- * Sessions are never resumed across identities. On Node they are cached per connector, and a connector belongs to one
- * pool and so to one identity. Deno resumes only under the verifier that began the session, and creates a new one for
- * each connection with `ca` or a key.
  */
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import tls from "node:tls";
-import { buildConnector } from "undici";
-import { CONNECT_TIMEOUT_MS } from "../../../lib/http/dial_result.ts";
 import { literalOf } from "../../../lib/http/ssrf/url.ts";
 import type { TlsIdentity } from "../../../lib/runtime/ports.ts";
 import { nameMismatch } from "../sockets/node_tls.ts";
-import { explainHandshakeFailure } from "./handshake_causes.ts";
+import { startHandshake } from "./handshake.ts";
+import { type Target, whenReady } from "./open_socket.ts";
 import { PacedStream, type Turn } from "./paced_stream.ts";
+import type { TlsSession } from "./tls_session.ts";
 
 /** Opens a connection to the judged address, without TLS. */
 export type OpenSocket = () => Promise<Socket>;
@@ -51,6 +47,7 @@ const preparedIdentities = new WeakMap<TlsIdentity, Prepared>();
 
 /**
  * @param turn awaited before each step of a handshake, whose cost the endpoint's owner chooses (L1)
+ * @param session of this identity alone. An `OwnVerifier` needs the chain, so no session is offered with one.
  * @returns what makes one verified connection. Nothing is parsed before its first call.
  */
 export function identityConnector(
@@ -58,11 +55,11 @@ export function identityConnector(
   identity: TlsIdentity,
   options: IdentityOptions,
   turn: Turn,
-): (target: buildConnector.Options, open: OpenSocket) => Promise<tls.TLSSocket> {
+  session?: TlsSession,
+): (target: Target, open: OpenSocket) => Promise<tls.TLSSocket> {
   const hostname = literalOf(url.hostname) ?? url.hostname, isPrivate = identity.ca !== undefined;
-  const connectors = new Map<tls.SecureVersion, buildConnector.connector>();
 
-  function connectorFor(maxVersion: tls.SecureVersion): buildConnector.connector {
+  function handshake(target: Target, maxVersion: tls.SecureVersion): Promise<tls.TLSSocket> {
     const prepared = prepare(identity, options), isStrict = prepared.verified === undefined;
     const secureContext = prepared.contexts.get(maxVersion) ?? tls.createSecureContext({
       cert: identity.certificate,
@@ -73,15 +70,12 @@ export function identityConnector(
       maxVersion,
     });
     prepared.contexts.set(maxVersion, secureContext);
-    const connector = connectors.get(maxVersion) ?? buildConnector({
+    return whenReady(startHandshake(target, {
       secureContext,
-      timeout: CONNECT_TIMEOUT_MS,
       rejectUnauthorized: isStrict,
       checkServerIdentity: (_, certificate) =>
         isStrict ? nameMismatch(hostname, certificate, isPrivate) : undefined,
-    });
-    connectors.set(maxVersion, connector);
-    return connector;
+    }, isStrict ? session : undefined));
   }
 
   return async (target, open) => {
@@ -90,10 +84,7 @@ export function identityConnector(
       try {
         await turn();
         if (paced.errored) throw paced.errored;
-        return await handshake(connectorFor(maxVersion), {
-          ...target,
-          httpSocket: paced as Duplex as Socket,
-        });
+        return await handshake({ ...target, httpSocket: paced as Duplex as Socket }, maxVersion);
       } catch (error) {
         paced.destroy();
         throw error;
@@ -114,19 +105,6 @@ export function identityConnector(
     }
   };
 }
-
-const handshake = (
-  connect: buildConnector.connector,
-  target: buildConnector.Options,
-): Promise<tls.TLSSocket> =>
-  new Promise((resolve, reject) => {
-    // It returns the socket, though its type does not say so.
-    const opening = connect(
-      target,
-      (...[error, socket]) => error === null ? resolve(socket as tls.TLSSocket) : reject(error),
-    ) as unknown as tls.TLSSocket;
-    explainHandshakeFailure(opening);
-  });
 
 function prepare(identity: TlsIdentity, { ownVerifier }: IdentityOptions): Prepared {
   const prepared = preparedIdentities.get(identity) ??

@@ -53,6 +53,9 @@ export function parseResolvConf(text: string): DnsConfig {
     else if (keyword === "nameserver" && isIP(address.split("%")[0]!) !== 0) {
       servers.push({ address: LOOPBACK[address] ?? address, port: PORT });
       unusual ||= address in LOOPBACK || /%|:.*\./.test(address);
+    } else if (keyword === "nameserver") {
+      const server = parseServer(address); // with a port, which Node's own resolver also accepts
+      if (isIP(server.address) !== 0 && server.port > 0 && server.port < 2 ** 16) servers.push(server);
     }
   }
   return {

@@ -1,8 +1,8 @@
 /**
- * The `Resolver`: A and AAAA of a name. Nothing is cached, because a cached address would not have been checked in this
- * attempt (D3). A failure is classified by whose fault it is (`DnsFailure`, D4).
+ * The `Resolver`: A and AAAA of a name. Answers are kept for their TTL (`answer_cache.ts`). A failure is classified by
+ * whose fault it is (`DnsFailure`, D4).
  *
- *   the runtime's resolver → without a clear result, our stub resolver → without an answer: probe, ask again, probe
+ *   the runtime's resolver, if one is given → without a clear result, our stub resolver → without an answer: probe, ask again, probe
  *
  * A name is charged only if it fails between two probes that succeed. One probe alone may meet a resolver that has just
  * come back.
@@ -12,11 +12,18 @@ import { DNS_FAULTS, DnsFailure, type DnsFault } from "../../../lib/http/dns_fai
 import { MAX_LOOKUP_MS } from "../../../lib/http/own_faults.ts";
 import { embeddedIpv4 } from "../../../lib/http/ssrf/nat64.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
-import { type Addresses, realTimers, type Resolver, type Timers } from "../../../lib/runtime/ports.ts";
+import {
+  type Addresses,
+  realClock,
+  realTimers,
+  type Resolver,
+  type Timers,
+} from "../../../lib/runtime/ports.ts";
 import { inTime } from "../../../lib/runtime/waits.ts";
+import { cacheAnswers, type TimedAddresses } from "./answer_cache.ts";
 import { BothFamilies, type Replies } from "./both_families.ts";
-import type { LocalNames } from "./hosts_file.ts";
-import { configOf, type DnsConfig } from "./resolv_conf.ts";
+import { type LocalNames, localNames } from "./hosts_file.ts";
+import { configOf, type DnsConfig, parseServer, systemConfig } from "./resolv_conf.ts";
 import { DNS_PROBE_MS, ResolverProbe } from "./resolver_probe.ts";
 import { askServers, type RecordType, type Reply, SILENT } from "./stub_resolver.ts";
 
@@ -41,6 +48,15 @@ export interface ResolverDeps {
   timers: Timers;
   config(): DnsConfig;
   local: LocalNames;
+  /** Monotonic ms. Absent: the real clock. */
+  clock?: (() => number) | undefined;
+}
+
+export interface ResolverOptions extends Pick<ResolverDeps, "timers" | "clock"> {
+  /** As `127.0.0.1:5353`. Absent: the system's. */
+  servers?: readonly string[];
+  /** Absent: the system's. */
+  hostsFile?: string;
 }
 
 const NO_SERVERS: ResolverDeps = {
@@ -54,9 +70,17 @@ const FAULTS = { failed: "dns_servfail", refused: "dns_refused", silent: "dns_un
 /** A reply of the runtime's resolver. `unclear`: it hid the code, or sent no query. The stub resolver may know more. */
 type Tentative = Reply & { unclear?: "code" | "unsent"; failure?: DnsFailure };
 
-export function resolverOn(query: Query, { timers, config, local }: ResolverDeps = NO_SERVERS): Resolver {
+/** The resolver of a machine that lets the process send its own queries. */
+export function makeResolver({ timers, clock, servers, hostsFile }: ResolverOptions): Resolver {
+  const config = servers === undefined ? systemConfig() : () => configOf(servers.map(parseServer));
+  return resolverOn(null, { timers, clock, config, local: localNames(hostsFile) });
+}
+
+/** @param query null: only the stub resolver is asked */
+export function resolverOn(query: Query | null, deps: ResolverDeps = NO_SERVERS): Resolver {
+  const { timers, config, local, clock = realClock } = deps;
   const byRuntime = (name: string, type: RecordType, ms: number): Promise<Tentative> =>
-    query(name, type, ms).then(tentative, rejected);
+    query?.(name, type, ms).then(tentative, rejected) ?? Promise.resolve(SILENT);
   const byStub = async (name: string, type: RecordType, ms: number): Promise<Reply> => {
     const records = await local(name, type);
     return records === null
@@ -103,23 +127,26 @@ export function resolverOn(query: Query, { timers, config, local }: ResolverDeps
     throw nameFailure(last.a.code);
   }
 
-  return {
-    async resolve(host): Promise<Addresses> {
-      // Rooted, so that no search domain of this machine is tried in its place.
-      const name = host.endsWith(".") ? host : host + ".";
-      let replies = await both(name, config().needsStub ? byStub : byRuntime, DNS_TIMEOUT_MS);
-      const { failure, unclear }: Tentative = replies.a;
-      if (failure) throw failure;
-      if (unclear === "unsent" && !hasAddress(replies)) replies = await both(name, byStub, DNS_TIMEOUT_MS);
-      const { a, aaaa, complete } = codeOf(replies) === "answer" ? replies : await diagnose(name, replies);
-      const first = a.records[0] ?? aaaa.records[0], addresses = addressesOf(a.records, aaaa.records);
-      if (first !== undefined) probe.resolved(name, first);
-      if (complete) addresses.complete = complete.then(([a, aaaa]) => addressesOf(a.records, aaaa.records));
-      return addresses;
-    },
-    configFault: () => config().fault,
-  };
+  async function lookUp(host: string): Promise<TimedAddresses> {
+    // Rooted, so that no search domain of this machine is tried in its place.
+    const name = host.endsWith(".") ? host : host + ".";
+    let replies = await both(name, query === null || config().needsStub ? byStub : byRuntime, DNS_TIMEOUT_MS);
+    const { failure, unclear }: Tentative = replies.a;
+    if (failure) throw failure;
+    if (unclear === "unsent" && !hasAddress(replies)) replies = await both(name, byStub, DNS_TIMEOUT_MS);
+    const { a, aaaa, complete } = codeOf(replies) === "answer" ? replies : await diagnose(name, replies);
+    const first = a.records[0] ?? aaaa.records[0], addresses = addressesOf(a.records, aaaa.records);
+    if (first !== undefined) probe.resolved(name, first);
+    if (complete) addresses.complete = complete.then(([a, aaaa]) => addressesOf(a.records, aaaa.records));
+    return { addresses, ttlMs: first === undefined ? 0 : Math.min(keepMs(a), keepMs(aaaa)) };
+  }
+
+  return { resolve: cacheAnswers(lookUp, clock), configFault: () => config().fault };
 }
+
+/** A family that failed or is late prevents keeping the other. "No records" without a TTL lasts as long as the other. */
+const keepMs = ({ code, records, ttlMs }: Reply): number =>
+  code !== "answer" ? 0 : ttlMs ?? (records.length === 0 ? Infinity : 0);
 
 const tentative = (records: string[] | null): Tentative =>
   records === null ? { code: "failed", records: [], unclear: "code" } : { code: "answer", records };

@@ -1,15 +1,13 @@
 /**
  * A stub resolver: one DNS question to the configured servers, over UDP, and over TCP when the response is truncated.
- * It stands in where a runtime's own resolver rejects `resolv.conf`, or hides a response's code.
+ * Unlike the runtimes' resolvers, it tells each response's code and TTL, and needs no socket for each query.
  */
 import { Buffer } from "node:buffer";
-import dgram from "node:dgram";
-import net from "node:net";
 import packet from "dns-packet";
-import ipaddr from "ipaddr.js";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { realRandom, type TimerId, type Timers } from "../../../lib/runtime/ports.ts";
 import type { DnsConfig, NameServer } from "./resolv_conf.ts";
+import { send } from "./transports.ts";
 
 export type RecordType = "A" | "AAAA" | "NS";
 
@@ -17,6 +15,8 @@ export interface Reply {
   /** `answer`: NOERROR or NXDOMAIN. `failed`: SERVFAIL, and every code that has no name here. */
   code: "answer" | "refused" | "failed" | "silent";
   records: string[];
+  /** How long the reply may be kept. Absent: it does not say. */
+  ttlMs?: number | undefined;
 }
 
 /** What is used of a message of `dns-packet`. */
@@ -26,7 +26,8 @@ interface Message {
   rcode: string;
   flag_tc: boolean;
   questions: { name: string; type: string }[];
-  answers: { type: string; data: unknown }[];
+  answers: { type: string; ttl: number; data: unknown }[];
+  authorities: { type: string; ttl: number; data: { minimum: number } }[];
 }
 
 export const SILENT: Reply = { code: "silent", records: [] };
@@ -80,7 +81,9 @@ export function askServers(
         if (message === null) return;
         if (message.flag_tc && !overTcp) return query(server, true);
         const code = CODES[message.rcode] ?? "failed";
-        if (code === "answer") return end({ code, records: recordsOf(message, type) });
+        if (code === "answer") {
+          return end({ code, records: recordsOf(message, type), ttlMs: ttlMsOf(message) });
+        }
         if (reply.code !== "failed") reply = { code, records: [] };
         giveUp();
       };
@@ -91,7 +94,7 @@ export function askServers(
           flags: packet.RECURSION_DESIRED,
           questions: [{ name, type }],
         });
-        closers.push((overTcp ? sendTcp : sendUdp)(server, bytes, received, giveUp));
+        closers.push(send(overTcp ? "tcp" : "udp", server, { query: bytes, received, failed: giveUp }));
       } catch {
         giveUp(); // this platform has no such sockets
       }
@@ -120,43 +123,9 @@ const recordsOf = ({ answers }: Message, type: RecordType): string[] => [
   ...new Set(answers.filter((record) => record.type === type).map(({ data }) => String(data))),
 ];
 
-/** @returns what closes the socket */
-type Send = (
-  server: NameServer,
-  query: Uint8Array,
-  received: (response: Uint8Array) => void,
-  failed: () => void,
-) => () => void;
-
-/** On Node a connected socket reports a closed port. On Deno it does not, and takes datagrams from anywhere. */
-const sendUdp: Send = ({ address, port }, query, received, failed) => {
-  const socket = dgram.createSocket(address.includes(":") ? "udp6" : "udp4");
-  let closed = false;
-  socket.on("error", failed).on("message", (response, from) => {
-    if (from.port === port && canonical(from.address) === canonical(address)) received(response);
-  });
-  socket.connect(port, address, (error?: Error) => {
-    if (error) failed();
-    else if (!closed) socket.send(query, (error) => error && failed());
-  });
-  return () => {
-    closed = true;
-    socket.close();
-  };
-};
-
-const canonical = (address: string): string => ipaddr.process(address.split("%")[0]!).toNormalizedString();
-
-/** Each message follows its length, in two bytes. */
-const sendTcp: Send = ({ address, port }, query, received, failed) => {
-  const socket = net.connect({ host: address, port, noDelay: true });
-  let seen = Buffer.alloc(0);
-  socket.on("error", failed).on("close", failed).on("data", (bytes: Uint8Array) => {
-    seen = Buffer.concat([seen, bytes]);
-    if (seen.length < 2 || seen.length < 2 + seen.readUInt16BE()) return;
-    socket.destroy();
-    received(seen.subarray(2, 2 + seen.readUInt16BE()));
-  });
-  socket.write(Buffer.concat([Uint8Array.of(query.length >> 8, query.length), query]));
-  return () => void socket.destroy();
-};
+/** The shortest TTL, that of each CNAME included. An answer without records has its TTL in the SOA record (RFC 2308). */
+function ttlMsOf({ answers, authorities }: Message): number | undefined {
+  const negative = authorities.flatMap(({ type, ttl, data }) => type === "SOA" ? [ttl, data.minimum] : []);
+  const seconds = [...answers.map(({ ttl }) => ttl), ...negative];
+  return seconds.length === 0 ? undefined : Math.min(...seconds) * SECOND_MS;
+}

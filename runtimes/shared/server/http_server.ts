@@ -9,15 +9,15 @@
  * - few pieces of long bodies are read in one round of the event loop, and clients take turns (F1);
  * - a body that nobody wants is not invited, and not listened to for long.
  */
-import { closeSync, openSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
 import { stripBasePath } from "../../../lib/listen/base_path.ts";
-import { CONNECTION_LIMITS, IDLE_TIMEOUT_MS } from "../../../lib/listen/limits.ts";
+import { type CONNECTION_LIMITS, IDLE_TIMEOUT_MS, limitsWithin } from "../../../lib/listen/limits.ts";
 import type { Listening, ListenOptions } from "../../../lib/listen/listen.ts";
 import { Entrance } from "../../../lib/runtime/fair/entrance.ts";
 import type { TimerId } from "../../../lib/runtime/ports.ts";
 import { type Client, clientBehind, isProxy, networkOf } from "../../../lib/listen/client.ts";
+import { canOpen } from "../descriptors.ts";
 import { AcceptPriority } from "./accept_priority.ts";
 import { discard, plainRequestOf, requestOf, send } from "./messages.ts";
 import { type Seat, Seats } from "../../../lib/listen/seats.ts";
@@ -50,6 +50,7 @@ const MAX_PIPELINED = 100;
  */
 const FILES_STEP = 128;
 const SPARE_FILES = 256;
+const FILES_TO_LISTEN = 32;
 /** Pieces of long bodies that are read in one round of the event loop (L1). All clients together may send some 60 MB a second. */
 const READ_IN_A_ROUND = 2;
 
@@ -81,11 +82,12 @@ export class HttpServer {
   #starved = false;
 
   constructor(readonly o: HttpServerOptions) {
-    const limits = this.#limits = o.limits ?? CONNECTION_LIMITS;
+    const limits = this.#limits = o.limits ?? limitsWithin(o.maxConnections);
+    const guaranteed = Math.min(limits.connectionsPerClient, Math.ceil((o.maxConnections ?? Infinity) / 2));
     const perClient = o.burstPrefix === undefined ? limits.connectionsPerClient : limits.burstPerClient;
-    this.#seats = new Seats(limits.connections, perClient, limits.connectionsPerClient);
+    this.#seats = new Seats(limits.connections, perClient, guaranteed);
     this.#requests = new Seats(limits.connections, limits.connectionsPerClient);
-    this.#bursts = new Seats(limits.burstPerClient, limits.burstPerClient, limits.connectionsPerClient);
+    this.#bursts = new Seats(limits.burstPerClient, limits.burstPerClient, guaranteed);
     this.#pieces = new Entrance(o.timers, READ_IN_A_ROUND);
     if (!o.acceptsAllAtOnce) {
       // deno-lint-ignore layers/effects -- the end of this turn, not a time
@@ -129,7 +131,10 @@ export class HttpServer {
   }
 
   #connect(socket: Socket): void {
-    if (this.#connections.size >= this.#lookAt) {
+    if (this.o.maxConnections !== undefined) {
+      // The budget keeps files free, but a runtime may accept a whole burst before the first connection is refused.
+      if (this.o.acceptsAllAtOnce && !canOpen(1)) this.#starved = true;
+    } else if (this.#connections.size >= this.#lookAt) {
       this.#lookAt += FILES_STEP;
       if (!canOpen(SPARE_FILES)) {
         this.#seats.most = this.#connections.size;
@@ -255,21 +260,8 @@ export class HttpServer {
         if (sendingSince !== null && sendingSince < late) socket.destroy();
       }
       if (!canOpen(1)) this.#starved = true;
-      else if (this.#starved && !this.#closing && canOpen(FILES_STEP)) this.#listenAnew();
+      else if (this.#starved && !this.#closing && canOpen(FILES_TO_LISTEN)) this.#listenAnew();
       this.#watch();
     });
-  }
-}
-
-/** Whether the process can open so many more files now. */
-function canOpen(files: number): boolean {
-  const opened: number[] = [];
-  try {
-    while (opened.length < files) opened.push(openSync("/dev/null", "r"));
-    return true;
-  } catch (error) {
-    return (error as { code?: string }).code !== "EMFILE"; // elsewhere there is no such file
-  } finally {
-    for (const file of opened) closeSync(file);
   }
 }

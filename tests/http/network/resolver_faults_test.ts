@@ -106,6 +106,7 @@ test("stub resolver: it passes a silent and a failing server, and repeats a trun
     reply = askServers(`${NAME}.`, "A", DNS_TIMEOUT_MS, configOf(servers), timers);
   timers.advance(1_000);
   assert.deepEqual(await within("the answer", reply), {
+    ttlMs: 0,
     code: "answer",
     records: data.map((one) => one.join(".")),
   });
@@ -140,6 +141,7 @@ test("resolv.conf: its name servers, however it is written", () => {
       "fe80::1%eth0",
     ],
     [[1, 2, 3, 4].map((i) => `nameserver 10.0.0.${i}\n`).join(""), "10.0.0.1 10.0.0.2 10.0.0.3"],
+    ["nameserver 10.0.0.2:5353\nnameserver [::1]:53\nnameserver 10.0.0.3:70000", "10.0.0.2 ::1"],
     ["search example.com\nnameserver\n", "127.0.0.1", "resolv_conf_no_nameserver"],
   ];
   for (const [text, servers, fault = null] of FILES) {

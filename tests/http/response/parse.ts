@@ -38,6 +38,7 @@ export async function parse(
     timers: realTimers,
     turn: pace,
     afterPoll() {},
+    closed() {},
   });
   let over = false, clean = false;
   const end = (keepAliveMs = 0) => {
@@ -57,6 +58,7 @@ export async function parse(
   });
   await new Promise<void>((written) =>
     connection.send({
+      url: "http://hooks.example.com/",
       head: "POST / HTTP/1.1\r\n\r\n",
       body: new Uint8Array(0),
       begin: () => (written(), reader),

@@ -16,6 +16,8 @@ export interface Launch {
   entry?: string;
   /** The URL of a JavaScript module that runs before the program. */
   preload?: string;
+  /** The process's hard limit on open files. */
+  openFiles?: number;
 }
 
 /** The runtime of the processes that a test starts, unless it asks for one. */
@@ -52,7 +54,16 @@ export function wordsOf(task: Task, root = ROOT): string[] {
 
 /** The program and its arguments. A task that only Deno has, such as `demo`, ignores `TEST_RUNTIME`. */
 export function commandOf(task: Task, launch: Launch = {}): string[] {
-  const { root = ROOT, entry, preload } = launch;
+  const { root = ROOT, entry, preload, openFiles } = launch;
+  if (openFiles !== undefined) {
+    return [
+      "sh",
+      "-c",
+      `ulimit -n ${openFiles} && exec "$@"`,
+      "sh",
+      ...commandOf(task, { ...launch, openFiles: undefined }),
+    ];
+  }
   const onNode = root === ROOT ? NODE_ARGUMENTS[task] : undefined;
   if ((launch.runtime ?? (onNode === undefined ? "deno" : TEST_RUNTIME)) === "node") {
     assert.ok(onNode !== undefined, `the task ${task} of ${root} runs on Node`);
