@@ -13,7 +13,7 @@ import type { Timers } from "../../../lib/runtime/ports.ts";
 export type HostState = "unknown" | "responding" | "failing";
 
 /** One receiver's burst must not make the rounds long for the others. */
-const MAX_STEPS_PER_RECEIVER = 6;
+const MAX_STEPS_PER_RECEIVER = 8;
 
 interface Waiter {
   receiver: string;
@@ -63,14 +63,20 @@ export class ConnectQueue {
     if (this.#isRoundPlanned) return;
     this.#isRoundPlanned = true;
     this.timers.after(0, () => {
-      this.#isRoundPlanned = false;
-      this.#begun = 0;
-      this.#steps.clear();
-      for (let misses = 0; this.#begun < this.stepsPerRound && misses < this.#orders.length;) {
-        misses = this.#serveNext() ? 0 : misses + 1;
-      }
-      if (this.#begun > 0) this.#planRound();
+      // After many steps this timer is due at once, and Deno reads few sockets while a timer is due.
+      if (this.#begun >= MAX_STEPS_PER_RECEIVER) this.timers.after(0, () => this.#runRound());
+      else this.#runRound();
     });
+  }
+
+  #runRound(): void {
+    this.#isRoundPlanned = false;
+    this.#begun = 0;
+    this.#steps.clear();
+    for (let misses = 0; this.#begun < this.stepsPerRound && misses < this.#orders.length;) {
+      misses = this.#serveNext() ? 0 : misses + 1;
+    }
+    if (this.#begun > 0) this.#planRound();
   }
 
   #count(receiver: string): void {

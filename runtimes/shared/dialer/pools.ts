@@ -30,8 +30,8 @@ const MAX_POOLS = 8_192;
 /** A pool outlasts its connections, for the sake of its TLS session. */
 export const POOL_IDLE_MS = MAX_SESSION_AGE_MS;
 const SWEEP_EVERY_MS = MINUTE_MS;
-/** Connections that are opened in one round of the event loop. With its handshake, each costs about a millisecond (L1). */
-const OPEN_IN_A_ROUND = 24;
+/** Connections that are opened in one round of the event loop. With its handshake, each costs up to 2 ms (L1). */
+const OPEN_IN_A_ROUND = 32;
 /** Pieces of long heads that are parsed in one round. Each costs up to half a millisecond (L1). */
 const PIECES_IN_A_ROUND = 4;
 /** Steps of handshakes with an endpoint's own TLS settings. Each costs up to tens of milliseconds (L1). */
