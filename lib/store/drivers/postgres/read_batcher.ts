@@ -1,6 +1,9 @@
 /**
- * Batches reads: the keys and ranges that one turn of the event loop asks for share a statement. A statement costs both
- * sides several times as much as a row does. Each read is sent after it was asked for, so it sees all earlier commits.
+ * Batches reads: keys and ranges that are asked for together share a statement. A statement costs both sides several
+ * times as much as a row does. Each read is sent after it was asked for, so it sees all earlier commits.
+ *
+ * While a statement is in flight, new reads wait for the end of the event loop's turn. They are sent earlier if there is
+ * none, or when a response arrives. The server then works during the turn, so a chain of reads takes one turn a step.
  */
 import { Buffer } from "node:buffer";
 import { BYTEA, intArrayOf, stringArrayOf } from "../../../postgres/binary/arrays.ts";
@@ -42,12 +45,19 @@ const POINTER_FAMILIES: ReadonlySet<string> = new Set(["endpoint_of", "job_wake"
 const POINTERS_PER_ROW = 32;
 /** Callers decode their rows, so a large result is handed out over several turns (L1). */
 const MAX_BYTES_PER_TURN = 256 * 1_024;
+/** A caller needs fewer turns of the microtask queue than this from a result to its next reads. */
+const GATHER_HOPS = 40;
+
+async function gather(): Promise<void> {
+  for (let hop = 0; hop < GATHER_HOPS; hop++) await undefined;
+}
 
 const bytesOf = (encoded: string): Buffer => Buffer.from(encoded, "latin1");
 const byteArrayOf = (encoded: readonly string[]): Buffer => stringArrayOf(BYTEA, encoded, "latin1");
 
 export class ReadBatcher {
   #batches: Batch[] = [];
+  #inFlight = 0;
 
   constructor(readonly readers: Pick<Pool, "call">, readonly layout: Layout, readonly endOfTurn: EndOfTurn) {}
 
@@ -70,7 +80,7 @@ export class ReadBatcher {
 
   #batchFor(rows: number): Batch {
     let batch = this.#batches.at(-1);
-    if (batch === undefined) void this.#sendAfterTurn();
+    if (batch === undefined) void (this.#inFlight === 0 ? gather() : this.endOfTurn()).then(() => this.#send());
     if (batch === undefined || batch.rows + rows > MAX_ROWS_PER_BATCH) {
       this.#batches.push(batch = { gets: [], ranges: [], rows: 0 });
     }
@@ -78,13 +88,20 @@ export class ReadBatcher {
     return batch;
   }
 
-  async #sendAfterTurn(): Promise<void> {
-    await this.endOfTurn();
-    for (const batch of this.#batches.splice(0)) {
-      this.#query(batch).then((rows) => handOut(batch, rows, this.endOfTurn)).catch((error) => {
-        for (const { reject } of [...batch.gets, ...batch.ranges]) reject(error);
-      });
+  #send(): void {
+    for (const batch of this.#batches.splice(0)) void this.#run(batch);
+  }
+
+  async #run(batch: Batch): Promise<void> {
+    this.#inFlight++;
+    try {
+      await handOut(batch, await this.#query(batch), this.endOfTurn);
+    } catch (error) {
+      for (const { reject } of [...batch.gets, ...batch.ranges]) reject(error);
     }
+    if (--this.#inFlight === 0 && this.#batches.length === 0) return;
+    await gather();
+    this.#send();
   }
 
   /** Uses the simplest statement that reads the batch. */
