@@ -24,6 +24,7 @@ import { type LogContext, logContextOf } from "../model/log_context.ts";
 import { MAX_RESULTS, RecordBatch } from "./record_batch.ts";
 import { type LingerDeps, RecordLinger } from "./record_linger.ts";
 import type { OutageListener } from "./record_outages.ts";
+import { orderedFirst } from "./record_priority.ts";
 import { RecordCommit, type RecordCommitDeps } from "./record_commit.ts";
 
 export interface RecorderDeps extends RecordCommitDeps, MemoryDeps, LingerDeps {
@@ -91,6 +92,8 @@ export class Recorder {
   #maxLines = Infinity;
   /** Results in one commit. Halved when they were too large for it, as when many endpoints are disabled at once. */
   #maxResults = MAX_RESULTS;
+  /** While results queue up, every other commit begins with ordered deliveries. The commits between them prevent starvation. */
+  #prefersOrdered = false;
   #between: (() => Promise<void>)[] = [];
 
   constructor(readonly d: RecorderDeps) {
@@ -226,7 +229,7 @@ export class Recorder {
       this.d.scheduleOf,
       this.#maxResults,
     );
-    for (const claim of this.#dirty) {
+    for (const claim of this.#prefersOrdered ? orderedFirst(this.#dirty) : this.#dirty) {
       const alone = this.#alone.has(claim);
       if (batch.full || (alone && !batch.empty)) break;
       const overdue = this.#overdue(claim);
@@ -237,6 +240,7 @@ export class Recorder {
       if (left) this.#dirty.add(claim);
       if (alone) break;
     }
+    this.#prefersOrdered = !this.#prefersOrdered && this.#dirty.size > 0;
     return batch;
   }
 

@@ -80,7 +80,9 @@ export class ReadBatcher {
 
   #batchFor(rows: number): Batch {
     let batch = this.#batches.at(-1);
-    if (batch === undefined) void (this.#inFlight === 0 ? gather() : this.endOfTurn()).then(() => this.#send());
+    if (batch === undefined) {
+      void (this.#inFlight === 0 ? gather() : this.endOfTurn()).then(() => this.#send());
+    }
     if (batch === undefined || batch.rows + rows > MAX_ROWS_PER_BATCH) {
       this.#batches.push(batch = { gets: [], ranges: [], rows: 0 });
     }
