@@ -59,6 +59,7 @@ export interface FlowDeps extends Omit<DeliverDeps, "directory"> {
   scheduleOf: RecorderDeps["scheduleOf"];
   nextDelayMs(endpoint: EndpointRow, k: number, retryAfterMs?: number): number | null;
   maxInFlight: number;
+  maxAttempts: number | null;
   maxPerEndpoint: number;
   memoryBytes: number | null;
   /** Monotonic ms. */
@@ -105,11 +106,14 @@ export class Flow {
       expectsWork: () => this.busy,
     });
     d.background.onStop((graceMs) => this.stop(graceMs));
-    this.memory = new MemoryBudget(d.maxInFlight, () => this.#freed(), d);
+    const maxAttempts = d.maxAttempts ?? 2 * d.maxInFlight;
+    this.memory = new MemoryBudget(d.maxInFlight, () => this.#freed(), d, maxAttempts);
     this.lanes = new Lanes({
       ...d,
+      maxAttempts,
       memory: this.memory,
       run: (delivery) => this.#deliver(delivery),
+      record: (result) => (d.incidents.observe(result), this.recorder.add(result)),
       hasRoom: (endpoint) => this.pump.hasRoom(endpoint),
       evicted: (delivery) => this.#defer(delivery),
       rateChanged: (endpoint) => this.rateLimits.changed(endpoint),
@@ -313,13 +317,9 @@ export class Flow {
   }
 
   /** One attempt, in its lane. Never rejects. Null: its claim was lost while it waited, and somebody else answers for it. */
-  async #deliver(delivery: Delivery): Promise<Result | null> {
+  #deliver(delivery: Delivery): Promise<Result | null> {
     delivery.started = true;
-    if (!delivery.claim.open.has(delivery)) return null;
-    const result = await this.#attempts.run(delivery);
-    this.d.incidents.observe(result);
-    this.recorder.add(result);
-    return result;
+    return delivery.claim.open.has(delivery) ? this.#attempts.run(delivery) : Promise.resolve(null);
   }
 
   /** Room was given back: some tenant that had none may have some now. */

@@ -18,7 +18,7 @@ export interface IncidentDeps extends AttemptSourceDeps {
   exchanges: Pick<Exchanges, "latest" | "of">;
   guard: { ownFaults: Pick<OwnFaults, "of"> };
   rejections: RejectionReadDeps["rejections"];
-  lanes: Pick<Lanes, "catchUpMs">;
+  lanes: Pick<Lanes, "catchUpMs" | "bottleneck">;
   outboxes: Pick<Outboxes, "list">;
   recoveries: Pick<Recoveries, "of">;
 }

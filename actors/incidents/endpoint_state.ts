@@ -15,7 +15,7 @@ import type { IncidentDeps } from "./deps.ts";
 import { lastFailure } from "./last_failure.ts";
 import { wordsOf } from "./response_text.ts";
 import { notSince } from "./trouble.ts";
-import { backlogMs, type Waiting, withCurrentRun } from "./waiting.ts";
+import { backlogMs, limitedBy, type Waiting, withCurrentRun } from "./waiting.ts";
 
 export interface EndpointState extends Waiting {
   target: Target;
@@ -69,6 +69,7 @@ export async function readEndpointState(
     last,
     suspended: target.suspended,
     etaMs: backlogMs(d, backlog, row, health),
+    bottleneck: limitedBy(d, backlog, row),
     countedAt: counted.at,
     results: resultsByType(row.id, hours, counted),
     failed: backlog.missed + dead,

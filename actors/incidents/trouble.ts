@@ -19,7 +19,7 @@ import { catchUpKeys } from "../../lib/store/rows/catch_up.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import type { IncidentDeps, Scoped } from "./deps.ts";
-import { backlogMs, type Waiting, withCurrentRun } from "./waiting.ts";
+import { backlogMs, limitedBy, type Waiting, withCurrentRun } from "./waiting.ts";
 
 /**
  * - `failing`: all attempts fail.
@@ -138,6 +138,7 @@ export async function troubleIn(
       suspended,
       health: value,
       etaMs: backlogMs(s, has, row, value),
+      bottleneck: limitedBy(s, has, row),
       countedAt: backlog.at,
     };
     const cause = causeOf(one, s.guard.ownFaults.of([row.id]).length > 0, s.now());

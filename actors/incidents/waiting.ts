@@ -3,6 +3,7 @@ import type { CatchUpRow } from "../../lib/store/rows/catch_up.ts";
 import type { EndpointRow, HealthRow } from "../../lib/store/rows/endpoints.ts";
 import { throttledUntil } from "../delivery/endpoints/throttle.ts";
 import type { EndpointBacklog } from "../delivery/operator/backlog.ts";
+import type { Bottleneck } from "../delivery/scheduling/bottleneck.ts";
 import type { IncidentDeps } from "./deps.ts";
 
 export interface CurrentBacklog extends EndpointBacklog {
@@ -17,6 +18,7 @@ export interface Waiting extends CurrentBacklog {
   suspended: boolean;
   /** How long until nothing waits. Null: unknown. */
   etaMs: number | null;
+  bottleneck: Bottleneck | null;
   /** When its backlog was counted. */
   countedAt: number;
 }
@@ -48,3 +50,7 @@ export function backlogMs(
   const ms = lanes.catchUpMs(row.id, waiting);
   return ms === null ? null : ms + Math.max(0, (next_attempt_at ?? 0) - now());
 }
+
+/** What limits an endpoint that has fallen behind. Null: no due delivery waits for capacity. */
+export const limitedBy = ({ lanes }: Pacing, { due }: EndpointBacklog, row: EndpointRow): Bottleneck | null =>
+  due > 0 && row.enabled && !row.paused_at ? lanes.bottleneck(row.id) : null;

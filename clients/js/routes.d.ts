@@ -921,6 +921,12 @@ export type Webhook = {
       code: string;
       explanation: string;
     };
+    /** What keeps due deliveries from starting, such as `receiver_latency` or `max_per_second`, and the endpoint's concurrency limit. Both are those of the instance that responds. Absent while none waits there. */
+    limited_by?: {
+      code: string;
+      explanation: string;
+      concurrency: number;
+    };
     /** Events that were not delivered because the endpoint was disabled. */
     missed: number;
     /** When the oldest of them occurred. */
@@ -1653,6 +1659,12 @@ export type WebhookCreateAnswer = {
     own_fault?: {
       code: string;
       explanation: string;
+    };
+    /** What keeps due deliveries from starting, such as `receiver_latency` or `max_per_second`, and the endpoint's concurrency limit. Both are those of the instance that responds. Absent while none waits there. */
+    limited_by?: {
+      code: string;
+      explanation: string;
+      concurrency: number;
     };
     /** Events that were not delivered because the endpoint was disabled. */
     missed: number;
@@ -2730,6 +2742,12 @@ export type WebhookListForAllItem = {
       code: string;
       explanation: string;
     };
+    /** What keeps due deliveries from starting, such as `receiver_latency` or `max_per_second`, and the endpoint's concurrency limit. Both are those of the instance that responds. Absent while none waits there. */
+    limited_by?: {
+      code: string;
+      explanation: string;
+      concurrency: number;
+    };
     /** Events that were not delivered because the endpoint was disabled. */
     missed: number;
     /** When the oldest of them occurred. */
@@ -3125,6 +3143,12 @@ export type WebhookUpdateAnswer = {
       code: string;
       explanation: string;
     };
+    /** What keeps due deliveries from starting, such as `receiver_latency` or `max_per_second`, and the endpoint's concurrency limit. Both are those of the instance that responds. Absent while none waits there. */
+    limited_by?: {
+      code: string;
+      explanation: string;
+      concurrency: number;
+    };
     /** Events that were not delivered because the endpoint was disabled. */
     missed: number;
     /** When the oldest of them occurred. */
@@ -3364,6 +3388,12 @@ export type WebhookRotateSecretAnswer = {
     own_fault?: {
       code: string;
       explanation: string;
+    };
+    /** What keeps due deliveries from starting, such as `receiver_latency` or `max_per_second`, and the endpoint's concurrency limit. Both are those of the instance that responds. Absent while none waits there. */
+    limited_by?: {
+      code: string;
+      explanation: string;
+      concurrency: number;
     };
     /** Events that were not delivered because the endpoint was disabled. */
     missed: number;

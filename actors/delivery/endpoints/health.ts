@@ -37,7 +37,7 @@ export function observe(
     return after;
   }
   if (result.alreadyThrottled || result.undeliverable) return health;
-  if (result.partial || result.overtaken) {
+  if (result.partial || result.overtaken || result.scattered) {
     return { ...health, last_failure_at: Math.max(at, health.last_failure_at ?? at) };
   }
   return {

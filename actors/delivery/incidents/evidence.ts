@@ -107,18 +107,18 @@ export class Evidence {
     return repeats && failsAlone(this.types, entry);
   }
 
-  #countFailure({ at, error }: Failed): void {
+  #countFailure({ at, error, scattered }: Failed): void {
     const followsSuccess = error === "timeout"
       ? this.#successes.hasBetween(this.#lastFailedAt, at)
       : this.#succeededSinceFailure;
-    this.#failedInARow = followsSuccess ? 1 : this.#failedInARow + 1;
+    this.#failedInARow = followsSuccess ? 1 : this.#failedInARow + (scattered ? 0 : 1);
     this.#lastFailedAt = at;
     this.#succeededSinceFailure = false;
     if (this.#failedInARow > MAX_COUNTED_IN_A_ROW) return;
     const counts = this.#countsAt(at);
     counts.total++;
     counts.failed++;
-    if (this.#failedInARow === 1) counts.streaks++;
+    if (followsSuccess || this.#failedInARow === 1 && !scattered) counts.streaks++;
   }
 
   #countsAt(at: number): MinuteCounts {

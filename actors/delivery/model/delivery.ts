@@ -115,6 +115,8 @@ export type Result =
     alreadyThrottled?: true;
     /** A later request succeeded while this one hung, so its timeout is not among the failures in a row. */
     overtaken?: true;
+    /** The requests around it in a burst have not failed, so it is not among the failures in a row either. */
+    scattered?: true;
     /** Its type keeps failing while others succeed, so it does not count against the endpoint (`incidents/`). */
     partial?: true;
     /** What was sent and what came back. Absent: nothing was sent. */

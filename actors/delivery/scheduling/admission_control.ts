@@ -11,6 +11,12 @@ import { isSlow, type LaneRate } from "./rate_limits/lane_rate.ts";
 import type { Admission } from "./pump/pump.ts";
 import type { QueueAdmission } from "./pump/queue_pump.ts";
 
+/**
+ * The share key for the memory that is promised to the jobs of endpoints that have not responded recently. Thousands of
+ * those jobs may be due at once, and together they get only one tenant's share.
+ */
+const UNRESPONSIVE_SHARE = "unresponsive";
+
 export class AdmissionControl {
   /** Tenants at their memory limit, whose due jobs were left in the store. */
   #waitingTenants = new Set<string>();
@@ -41,9 +47,15 @@ export class AdmissionControl {
   }
 
   hasMemory(endpoint: EndpointId): boolean {
-    const whose = this.lanes.whose(endpoint) ?? MIXED_SHARE, has = this.memory.has(whose);
+    const whose = this.#shareKeyOf(endpoint), has = this.memory.has(whose);
     if (!has) this.#waitingTenants.add(whose);
     return has;
+  }
+
+  #shareKeyOf(endpoint: EndpointId): string {
+    const whose = this.lanes.whose(endpoint);
+    if (whose === null) return MIXED_SHARE;
+    return this.lanes.isResponsive(endpoint) || !this.memory.has(whose) ? whose : UNRESPONSIVE_SHARE;
   }
 
   #admit<T>(
@@ -52,7 +64,7 @@ export class AdmissionControl {
     early: true | undefined,
     laneFull: (job: DeliverJob) => T,
   ): T | (() => void) | "pass" | "full" {
-    const whose = (job.kind === "fanout" ? job.whose : this.lanes.whose(job.endpoint)) ?? MIXED_SHARE;
+    const whose = job.kind === "fanout" ? job.whose ?? MIXED_SHARE : this.#shareKeyOf(job.endpoint);
     if (stopping || !this.memory.has(whose)) {
       this.#waitingTenants.add(whose);
       return stopping || this.memory.full ? "full" : "pass";

@@ -1,14 +1,21 @@
-/** The state of one endpoint's lane, how many deliveries it accepts (J3), and when the others are due. `lanes.ts` runs it. */
-import { MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
+/** The state of one endpoint's lane, how many deliveries it accepts (J3), and when the others are due. `dispatcher.ts` runs it. */
+import type { EndpointId } from "../../../lib/ids.ts";
+import { DEADLINE_MS, MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
 import { Turns } from "../../../lib/runtime/fair/turns.ts";
 import type { TimerId } from "../../../lib/runtime/ports.ts";
 import { type DeliverItem, isUrgent, MAX_ITEMS_PER_JOB } from "../../../lib/store/rows/jobs.ts";
 import { isEarly } from "../attempts/early_retries.ts";
 import type { Delivery } from "../model/delivery.ts";
-import { ConcurrencyLimit } from "./concurrency_limit.ts";
+import { shareKeyOfEvent } from "../model/share_key.ts";
+import { ConcurrencyLimit } from "./concurrency/concurrency_limit.ts";
 import type { LaneRate } from "./rate_limits/lane_rate.ts";
+import { RequestSpacing } from "./rate_limits/request_spacing.ts";
+import { Responsiveness, type Standing } from "./slots/responsiveness.ts";
+import type { Slot } from "./slots/slot_pools.ts";
+import type { TenantUsage } from "./slots/tenant_usage.ts";
 
-interface LaneDeps {
+export interface LaneDeps {
+  /** The most attempts in flight of one tenant. */
   maxInFlight: number;
   /** Unix ms. */
   now(): number;
@@ -28,10 +35,16 @@ const NEAR_MS = MINUTE_MS;
 const FAR_STEP_MS = 2;
 /** After a throttle a lane holds a row's deliveries and so many windows of them: another throttle sends all of them back. */
 const PROBING_WINDOWS = 4;
+/** A busy lane looks this often for early retries whose scheduled time has come. */
+const PROMOTE_EVERY_MS = SECOND_MS;
 
 export interface Lane {
+  endpoint: EndpointId;
   concurrency: ConcurrencyLimit;
-  /** The `max_per_second` that `concurrency` goes by. */
+  responsiveness: Responsiveness;
+  timeoutMs: number;
+  spacing: RequestSpacing;
+  /** The `max_per_second` that `spacing` goes by. */
   perSecond: number | null;
   /** Null for most endpoints. */
   rate: LaneRate | null;
@@ -39,16 +52,19 @@ export interface Lane {
   reopening: TimerId | null;
   /** Whose share its attempts count for. Null: not known yet. */
   whose: string | null;
+  usage: TenantUsage | null;
   /** By the tenant of the event. */
   waiting: Turns<Delivery>;
   replays: Turns<Delivery>;
   /** When `replays` was last searched for retries that have become due, monotonic ms. */
   promotedAt: number;
-  inFlight: number;
   /** When the last attempt ended, or the first of those under way began, monotonic ms. */
   heardAt: number;
-  /** It stands in the row of those that may start something. */
-  ready: boolean;
+  /** The standing with which it waits for a slot, and since when, monotonic ms. Null: it waits for none. */
+  queuedAs: Standing | null;
+  queuedAt: number;
+  /** A slot that is kept for it while the pump fetches its deliveries. */
+  reservation: { slot: Slot; timer: TimerId } | null;
   /** Wakes it when its pace lets it go on. */
   timer: TimerId | null;
   /** Until when deferred deliveries are spread already at the lane's pace, and beyond it, Unix ms. */
@@ -60,6 +76,8 @@ export interface Lane {
   asked: number;
   /** Rows of it may wait for room in the store. */
   stored: boolean;
+  /** Those rows are fetched only when a slot is reserved for it. */
+  storedForSlot: boolean;
   /** Room promised to jobs that are being claimed or opened. */
   promised: number;
 }
@@ -72,25 +90,32 @@ export interface FullLane {
   isBusy: boolean;
 }
 
-export function newLane(maxWindow: number): Lane {
+export function newLane(endpoint: EndpointId, maxConcurrency: number): Lane {
   return {
-    concurrency: new ConcurrencyLimit(maxWindow),
+    endpoint,
+    concurrency: new ConcurrencyLimit(maxConcurrency),
+    responsiveness: new Responsiveness(),
+    timeoutMs: DEADLINE_MS,
+    spacing: new RequestSpacing(),
     perSecond: null,
     rate: null,
     reopening: null,
     whose: null,
+    usage: null,
     waiting: new Turns(),
     replays: new Turns(),
     promotedAt: -Infinity,
-    inFlight: 0,
     heardAt: 0,
-    ready: false,
+    queuedAs: null,
+    queuedAt: 0,
+    reservation: null,
     timer: null,
     near: 0,
     due: 0,
     far: 0,
     asked: 0,
     stored: false,
+    storedForSlot: false,
     promised: 0,
   };
 }
@@ -101,17 +126,50 @@ export const isBackground = (item: DeliverItem, now: number): boolean =>
 
 export const waitingIn = ({ waiting, replays }: Lane): number => waiting.size + replays.size;
 
+/** The deliveries that wait in the lane, are in flight, or have been promised room. */
+export const sizeOf = (lane: Lane): number => waitingIn(lane) + lane.concurrency.inFlight + lane.promised;
+
+export const standingOf = ({ responsiveness, concurrency }: Lane, at: number): Standing =>
+  responsiveness.standing(at, concurrency.inFlight);
+
+const tenantOf = ({ event }: Delivery): string => event === null ? "" : shareKeyOfEvent(event);
+
+export function enqueue(lane: Lane, delivery: Delivery, d: LaneDeps): void {
+  (isBackground(delivery.item, d.now()) ? lane.replays : lane.waiting).add(tenantOf(delivery), delivery);
+}
+
+/** Takes the next delivery out of a lane that is not empty. */
+export function dequeue(lane: Lane, d: LaneDeps): Delivery {
+  // Without this, a retry that was brought forward would wait for as long as new events keep the lane busy.
+  if (lane.waiting.size > 0 && lane.replays.size > 0 && d.clock() - lane.promotedAt >= PROMOTE_EVERY_MS) {
+    lane.promotedAt = d.clock();
+    const background = lane.replays;
+    lane.replays = new Turns();
+    for (let delivery; (delivery = background.next());) enqueue(lane, delivery, d);
+  }
+  return (lane.waiting.next() ?? lane.replays.next())!;
+}
+
+/** @returns whether the delivery was waiting in the lane */
+export const withdraw = ({ waiting, replays }: Lane, delivery: Delivery): boolean =>
+  waiting.remove(tenantOf(delivery), delivery) || replays.remove(tenantOf(delivery), delivery);
+
 /** How long no attempt of the lane may begin. */
-export const waitMsOf = ({ concurrency, rate }: Lane, d: LaneDeps): number =>
-  Math.max(concurrency.waitMs(d.clock()), rate?.waitMs() ?? 0);
+export const waitMsOf = (lane: Lane, d: LaneDeps): number =>
+  Math.max(paceWaitMsOf(lane, d), lane.rate?.waitMs() ?? 0);
 
 /** The same without a throttle. It holds for what is in the lane, because a throttled lane takes only urgent deliveries. */
-export const paceWaitMsOf = ({ concurrency, rate }: Lane, d: LaneDeps): number =>
-  Math.max(concurrency.waitMs(d.clock()), rate?.slotWaitMs() ?? 0);
+export function paceWaitMsOf({ concurrency, spacing, rate }: Lane, d: LaneDeps): number {
+  const at = d.clock();
+  return Math.max(concurrency.waitMs(at), spacing.waitMs(at), rate?.slotWaitMs() ?? 0);
+}
 
-/** The time from one attempt's start to the next one's. */
-export const intervalMsOf = ({ concurrency, inFlight, heardAt }: Lane, d: LaneDeps): number =>
-  concurrency.intervalMs(inFlight === 0 ? 0 : d.clock() - heardAt);
+/** The time from one attempt's start to the next one's, while deliveries wait. */
+export function intervalMsOf({ concurrency, responsiveness, spacing, heardAt }: Lane, d: LaneDeps): number {
+  const silentMs = concurrency.inFlight === 0 ? 0 : d.clock() - heardAt;
+  const durationMs = Math.max(1, responsiveness.durationMs, silentMs) + concurrency.breaker.pauseMs;
+  return Math.max(spacing.gapMs, durationMs / concurrency.limit);
+}
 
 /**
  * Whether the lane takes so many more now: what it is likely to start well before their claim runs out. More than it ever takes go in
@@ -122,19 +180,29 @@ export function laneTakes(lane: Lane, count: number, replay: boolean, opened: bo
   const intervalMs = intervalMsOf(lane, d);
   const untried = opened ? Infinity : Math.max(d.maxInFlight, QUICK_MS / intervalMs);
   const waiting = Math.min(untried, MAX_WAIT_MS / intervalMs);
-  const room = Math.min(lane.concurrency.window + Math.floor(waiting), roomByRate(lane, d));
+  const room = Math.min(lane.concurrency.limit + Math.floor(waiting), roomByRate(lane, d));
   if (room === 0) return false;
   const most = replay ? Math.ceil(room / 2) : room;
-  return waitingIn(lane) + lane.inFlight + lane.promised + Math.min(count, most) <= most;
+  return sizeOf(lane) + Math.min(count, most) <= most;
+}
+
+/**
+ * Whether the lane takes more while memory is scarce. It then queues only what it will start within a second, and nothing
+ * unless its endpoint is responding. So the backlogs of slow endpoints leave the memory to those that can use it (F2).
+ */
+export function needsMore(lane: Lane, opened: boolean, d: LaneDeps): boolean {
+  const queued = lane.responsiveness.staleness(d.clock()) <= 1 ? QUICK_MS / intervalMsOf(lane, d) : 0;
+  // A job is opened only when there is room for several of its deliveries, because the rest is written back.
+  return sizeOf(lane) < lane.concurrency.limit + Math.floor(opened ? queued : queued / 2);
 }
 
 /** How many deliveries its rate limits let the lane hold, those in flight included. */
 function roomByRate(lane: Lane, d: LaneDeps): number {
-  const { concurrency, rate, inFlight } = lane;
-  if (rate === null) return inFlight + concurrency.startsWithin(MAX_WAIT_MS);
+  const { concurrency, spacing, rate } = lane, { inFlight } = concurrency;
+  if (rate === null) return inFlight + spacing.startsWithin(MAX_WAIT_MS);
   if (rate.isThrottled()) return 0;
-  const probing = rate.probing ? MAX_ITEMS_PER_JOB + PROBING_WINDOWS * concurrency.window : Infinity;
-  return Math.min(probing, inFlight + concurrency.startsWithin(MAX_WAIT_MS - waitMsOf(lane, d)));
+  const probing = rate.probing ? MAX_ITEMS_PER_JOB + PROBING_WINDOWS * concurrency.limit : Infinity;
+  return Math.min(probing, inFlight + spacing.startsWithin(MAX_WAIT_MS - waitMsOf(lane, d)));
 }
 
 /**

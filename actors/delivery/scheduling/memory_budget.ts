@@ -34,10 +34,16 @@ export class MemoryBudget {
   #widths: Lru<string, { average: number }>;
 
   /** @param freed told when room was given back. */
-  constructor(maxInFlight: number, readonly freed: () => void, memory: MemoryDeps = {}) {
+  constructor(
+    maxInFlight: number,
+    readonly freed: () => void,
+    memory: MemoryDeps = {},
+    maxAttempts: number = 0,
+  ) {
     this.#bytes = new Shares(fitted(IN_MEMORY_BYTES, memory));
     this.#widths = makeLru(fitted(MAX_WIDTHS, memory));
-    this.#deliveries = new Shares(IN_MEMORY_FACTOR * maxInFlight);
+    const alone = IN_MEMORY_FACTOR * maxInFlight;
+    this.#deliveries = new Shares(alone, 2 * alone + Math.max(0, maxAttempts - 2 * maxInFlight));
   }
 
   /** Deliveries in memory: waiting, under way and promised. */
@@ -67,7 +73,17 @@ export class MemoryBudget {
 
   /** Whether it is worth a look at what a tenant that had no room has in the store. */
   halfEmpty(whose: string): boolean {
-    return [this.#deliveries, this.#bytes].every((shares) => 2 * shares.held(whose) < shares.free);
+    return [this.#deliveries, this.#bytes].every((shares) => 2 * shares.held(whose) < shares.freeFor(whose));
+  }
+
+  /** Whether the other tenants use more than half of the budget. */
+  isScarce(whose: string | null): boolean {
+    return isHalfUsed(this.#deliveries, whose) || isHalfUsed(this.#bytes, whose);
+  }
+
+  /** The part of the budget for payloads that a delivery takes, from 0 to 1. */
+  partOf({ event }: Delivery): number {
+    return (event?.body?.length ?? 0) / this.#bytes.total;
   }
 
   enter({ target, event }: Delivery): void {
@@ -110,7 +126,7 @@ export class MemoryBudget {
     const likely = events.length * (this.#widths.get(whose)?.average ?? 1);
     return Math.max(
       Math.min(events.length, FANOUT_ROOM),
-      Math.floor(Math.min(likely, this.#deliveries.free / 2)),
+      Math.floor(Math.min(likely, this.#deliveries.freeFor(whose) / 2)),
     );
   }
 
@@ -120,3 +136,7 @@ export class MemoryBudget {
     if (count < 0) this.freed();
   }
 }
+
+const isHalfUsed = (shares: Shares, except: string | null): boolean =>
+  shares.used > shares.total / 2 &&
+  shares.used - (except === null ? 0 : shares.held(except)) > shares.total / 2;

@@ -11,6 +11,8 @@ export function backlogLines(backlog: Json | undefined): ShownLine[] {
   const details: ShownLine[] = [
     ["in backoff", backlog.in_backoff],
     ["due", backlog.due],
+    ["limited by", backlog.limited_by?.explanation],
+    ["concurrency", backlog.limited_by?.concurrency],
     ["next attempt", backlog.next_attempt_at],
     ["catching up", backlog.catching_up ? "yes" : null],
     ["time left", seconds === null ? "unknown" : describeSpan(seconds)],

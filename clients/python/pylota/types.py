@@ -236,6 +236,12 @@ class EndpointBacklogOwnFault(TypedDict):
     explanation: str
 
 
+class EndpointBacklogLimitedBy(TypedDict):
+    code: str
+    explanation: str
+    concurrency: int
+
+
 class _EndpointBacklog(TypedDict):
     # Events that are still to be delivered, retries included.
     waiting: int
@@ -266,6 +272,8 @@ class EndpointBacklog(_EndpointBacklog, total=False):
     throttled_until: str
     # They wait, and use no attempt, because of the service's DNS, network or egress proxy. Present if the instance that responds has met the fault in the last two minutes.
     own_fault: EndpointBacklogOwnFault
+    # What keeps due deliveries from starting, such as `receiver_latency` or `max_per_second`, and the endpoint's concurrency limit. Both are those of the instance that responds. Absent while none waits there.
+    limited_by: EndpointBacklogLimitedBy
 
 
 class _Endpoint(TypedDict):

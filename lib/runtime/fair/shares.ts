@@ -1,5 +1,5 @@
 /**
- * How tenants share what there is of a thing (F1): attempts under way, deliveries in memory, bytes. A partner's and the platform's own
+ * How tenants share what there is of a thing (F1): deliveries in memory, bytes. A partner's and the platform's own
  * endpoints count for them as for a tenant. Where no tenant is known, addresses share in the same way.
  *
  * The rule: whoever holds fewer places than are free may take one more. So
@@ -13,12 +13,20 @@ export class Shares {
   used = 0;
   #held = new Map<string, number>();
 
-  /** @param alone places for one tenant while it is alone. All together never have twice as many. */
-  constructor(readonly alone: number) {}
+  /**
+   * @param alone places for one tenant while it is alone
+   * @param total places for all together, at least twice as many
+   */
+  constructor(readonly alone: number, readonly total: number = 2 * alone) {}
 
   /** Whether it may take one more. @param times how often the free places count: more than once for what cannot be refused well. */
   has(whose: string, times = 1): boolean {
-    return this.held(whose) < times * this.free;
+    return this.held(whose) < times * this.freeFor(whose);
+  }
+
+  /** The free places that count for this tenant. A larger total serves more tenants, and gives none of them more. */
+  freeFor(whose: string): number {
+    return Math.min(this.free, 2 * this.alone - this.held(whose));
   }
 
   held(whose: string): number {
@@ -26,7 +34,7 @@ export class Shares {
   }
 
   get free(): number {
-    return 2 * this.alone - this.used;
+    return this.total - this.used;
   }
 
   /** Takes places. A negative count gives them back. */

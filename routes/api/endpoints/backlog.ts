@@ -2,7 +2,7 @@
 import { throttledUntil } from "../../../actors/delivery/endpoints/throttle.ts";
 import * as z from "zod";
 import { type Backlog, NOTHING } from "../../../actors/delivery/operator/backlog.ts";
-import { backlogMs, type Pacing } from "../../../actors/incidents/waiting.ts";
+import { backlogMs, limitedBy, type Pacing } from "../../../actors/incidents/waiting.ts";
 import { OWN_FAULTS } from "../../../lib/http/own_faults.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import type { EndpointRow, HealthRow } from "../../../lib/store/rows/endpoints.ts";
@@ -40,6 +40,11 @@ export const backlogShown = z.object({
     description: "They wait, and use no attempt, because of the service's DNS, network or egress proxy. " +
       "Present if the instance that responds has met the fault in the last two minutes.",
   }),
+  limited_by: z.object({ code: z.string(), explanation: z.string(), concurrency: z.int() }).optional().meta({
+    description:
+      "What keeps due deliveries from starting, such as `receiver_latency` or `max_per_second`, and the " +
+      "endpoint's concurrency limit. Both are those of the instance that responds. Absent while none waits there.",
+  }),
   missed: z.int().meta({ description: "Events that were not delivered because the endpoint was disabled." }),
   missed_since: instantShown.nullable().meta({ description: "When the oldest of them occurred." }),
   counted_at: instantShown.nullable().meta({
@@ -61,6 +66,7 @@ export function showBacklog(
   const next = isSent && backlog.next_attempt_at !== null
     ? Math.max(backlog.next_attempt_at, until ?? 0)
     : null;
+  const limit = limitedBy(services, backlog, row);
   return {
     waiting: backlog.waiting,
     in_backoff: backlog.in_backoff,
@@ -73,6 +79,14 @@ export function showBacklog(
     ...until !== null && { throttled_until: iso(until) },
     ...fault &&
       { own_fault: { code: fault, explanation: `${OWN_FAULTS[fault].what}. ${OWN_FAULTS[fault].fix}` } },
+    ...limit &&
+      {
+        limited_by: {
+          code: limit.code,
+          explanation: `${limit.what}. ${limit.fix}`,
+          concurrency: limit.concurrency,
+        },
+      },
     missed: backlog.missed,
     missed_since: isoOrNull(backlog.missed_since),
     counted_at: isCounted ? iso(at) : null,

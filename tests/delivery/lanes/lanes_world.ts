@@ -33,12 +33,13 @@ export interface Push {
   tenant?: string;
   replay?: boolean;
   perSecond?: number;
+  bytes?: number;
   /** Makes it a retry that a catch-up has brought forward from this time, Unix ms. */
   scheduledAt?: number;
 }
 
 export function lanesWorld(
-  options: { maxInFlight?: number; maxPerEndpoint?: number; instances?: number } = {},
+  options: { maxInFlight?: number; maxAttempts?: number; maxPerEndpoint?: number; instances?: number } = {},
 ) {
   const time = new ManualTime(), start = time.now, { timers } = time.group();
   const receivers = new Map<string, Receive>(), open = new Map<string, number>();
@@ -54,14 +55,19 @@ export function lanesWorld(
     return new Promise<Result>((resolve) =>
       timers.after(ms, () => {
         open.set(endpoint, open.get(endpoint)! - 1);
-        resolve({ kind: failed ? "failed" : "succeeded", delivery, durationMs: time.now - began } as Result);
+        const error = ms >= DEADLINE_MS ? "timeout" : "status_5xx";
+        resolve(
+          { kind: failed ? "failed" : "succeeded", error, delivery, durationMs: time.now - began } as Result,
+        );
       })
     );
   };
-  const { maxInFlight = 512, maxPerEndpoint = Infinity, instances = 1 } = options;
-  const memory = new MemoryBudget(maxInFlight, () => {});
+  const { maxInFlight = 512, maxPerEndpoint = Infinity, instances = 1, maxAttempts = 2 * maxInFlight } =
+    options;
+  const memory = new MemoryBudget(maxInFlight, () => {}, {}, maxAttempts);
   const lanes = new Lanes({
     maxInFlight,
+    maxAttempts,
     maxPerEndpoint,
     instances: () => instances,
     now: () => time.now + skewMs,
@@ -69,12 +75,14 @@ export function lanesWorld(
     timers,
     memory,
     run,
+    record() {},
     evicted() {},
     rateChanged() {},
     hasRoom: (endpoint) => void hadRoom.push(endpoint),
   });
   return {
     lanes,
+    memory,
     sent,
     /** Endpoints of lanes that sent something away and have room again. */
     hadRoom,
@@ -96,7 +104,7 @@ export function lanesWorld(
           partner_id: null,
           max_per_second: more.perSecond ?? null,
         };
-        const event = { tenant, partner: null, body: new Uint8Array(0) };
+        const event = { tenant, partner: null, body: { length: more.bytes ?? 0 } };
         const early = more.scheduledAt && { forward: time.now, backoff: { due: more.scheduledAt } };
         const item = { replay: more.replay ?? false, ...early };
         lanes.push({ target: { row }, item, event } as unknown as Delivery);

@@ -99,7 +99,10 @@ function explainEndpoint(one: Failing, now: number): [what: string, detail: stri
     case "retrying":
       return ["Earlier events wait for a retry", diagnosis ?? ""];
     case "behind":
-      return ["Deliveries are delayed", "Events arrive faster than they are delivered"];
+      return [
+        "Deliveries are delayed",
+        one.bottleneck?.what ?? "Events arrive faster than they are delivered",
+      ];
     case "own_fault":
       return ["Delayed by a fault on our side", "No attempts are used up"];
     case "throttled":

@@ -169,13 +169,26 @@ function failureOf({ c, endpoint, state }: StateProps): IncidentCause | null {
 
 /** Events are undelivered, although the endpoint has no incident. */
 function delayOf({ c, endpoint: { health, onlySkips }, state }: StateProps): IncidentCause | null {
-  const { retrying = 0, failed, oldest_waiting_at: since } = state;
+  const { retrying = 0, failed, bottleneck, oldest_waiting_at: since } = state;
   if (state.status === "recovering") {
     return {
       name: "recovering",
       tone: "info",
       title: "Undelivered events are being sent",
       hint: "The endpoint succeeds again.",
+    };
+  }
+  if (bottleneck !== null && since !== null && since < c.now - LATE_MS) {
+    const hint = `${bottleneck.what}. ${
+      bottleneck.ours && c.visitor.portal ? "Contact support if this lasts." : bottleneck.fix
+    }`;
+    return {
+      name: "behind",
+      tone: "info",
+      title: "Deliveries are delayed",
+      hint,
+      since,
+      hasResponse: retrying > 0,
     };
   }
   if ((health?.consecutive_failures ?? 0) > 0 && state.last !== null || retrying > 0) {

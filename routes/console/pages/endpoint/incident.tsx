@@ -53,6 +53,7 @@ export function IncidentBanner(p: StateProps): Html {
           of={{
             "Since": cause.since ? zonedMoment(cause.since, c.now) : null,
             ...backlogFacts(p),
+            "Limited by": ["degraded", "recovering"].includes(cause.name) && state.bottleneck?.what,
             "Last response": last && (
               <>
                 <HttpStatus attempt={last} /> <code>{escapeBidi(state.message)}</code>
@@ -80,6 +81,7 @@ function backlogFacts({ c: { now }, state }: StateProps): Record<string, Html> {
       (next - now < SECOND_MS ? "Now" : relative(next, now)),
     "Early retries": isSent && earlyRetries(state),
     "Rate limit": isSent && row.max_per_second ? rateWords(row.max_per_second) : null,
+    "Concurrency limit": isSent && state.bottleneck && count(state.bottleneck.concurrency),
     "Time left": isSent && etaMs !== null && state.status !== "degraded" &&
       (etaMs < LATE_MS ? "A few seconds" : `About ${span(etaMs)}`),
     "Counted": isAged(state.countedAt, now) && relative(state.countedAt, now),

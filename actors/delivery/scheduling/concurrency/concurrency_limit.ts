@@ -1,0 +1,221 @@
+/**
+ * The adaptive concurrency limit of one endpoint. It grows while deliveries wait for it, and shrinks only for overload
+ * (`overload_detector.ts`), for a `Retry-After`, or while the receiver is down (`circuit_breaker.ts`). Keeps F2.
+ *
+ * Slow start triples the limit with each round trip. After an overload the limit grows by a small step a round, and the
+ * step doubles with each normal round. Pure: the caller passes the time, as monotonic ms.
+ */
+import { CircuitBreaker } from "./circuit_breaker.ts";
+import { Load } from "./load.ts";
+import type { Outcome } from "./outcome.ts";
+import { OverloadDetector, type Symptom } from "./overload_detector.ts";
+import { type Permit, type Round, ROUND_SIZE, Rounds } from "./rounds.ts";
+
+export const INITIAL_LIMIT = 16;
+const SLOW_START_FACTOR = 3;
+/**
+ * This many attempts for each ms of latency give 15,000 responses a second, which is all that one process can handle. More
+ * would only cost connections. The fastest receivers wait for this process, and may have the second number.
+ */
+const USEFUL_PER_MS = 15, USEFUL_AT_LEAST = 64;
+/** Each overload by errors costs attempts, so each further one divides the first step by four, down to this. */
+const MIN_STEP = 1 / 64;
+/** Where latency rises with the load, the limit keeps it within this part of the timeout. */
+const TIMEOUT_PART = 0.45;
+/** After a longer outage, the limit from before it is no longer trusted. */
+const BRIEF_OUTAGE_MS = 2_000;
+
+export interface Completion {
+  outcome: Outcome;
+  ms: number;
+  timeoutMs: number;
+  /** Whether deliveries wait in the lane, or for it. */
+  hasBacklog: boolean;
+}
+
+export class ConcurrencyLimit {
+  readonly breaker = new CircuitBreaker();
+  readonly #detector = new OverloadDetector();
+  readonly #rounds = new Rounds();
+  readonly #load = new Load();
+  #limit: number;
+  #limitBeforeProbe = 0;
+  /** The growth in one round. It is infinite in slow start. */
+  #step = Infinity;
+  /** After a `Retry-After`, the limit doubles with each round trip up to this value. */
+  #resumeAt = 0;
+  #overload: { symptom: Symptom; limit: number; firstStep: number } | null = null;
+  /** The smoothed response time of successes, and its lowest value. */
+  #latencyMs = 0;
+  #lowestLatencyMs = Infinity;
+  #attempts = 0;
+  #successes = 0;
+
+  constructor(readonly max: number) {
+    this.#limit = Math.min(INITIAL_LIMIT, max);
+  }
+
+  get inFlight(): number {
+    return this.#load.open + this.#load.stragglers;
+  }
+
+  /** How many attempts may be in flight. */
+  get limit(): number {
+    return this.breaker.isOpen ? 1 : Math.min(this.max, Math.floor(this.#limit) + this.#load.stragglers);
+  }
+
+  /** The sign of overload that keeps the limit down, if any. */
+  get symptom(): Symptom | null {
+    return this.#detector.probing ?? this.#overload?.symptom ?? (this.#detector.hasQueue ? "latency" : null);
+  }
+
+  /** False at a limit that already gives more responses than this process can handle. */
+  get canGrow(): boolean {
+    return this.#limit < this.#usefulLimit;
+  }
+
+  get #usefulLimit(): number {
+    return Math.max(USEFUL_AT_LEAST, USEFUL_PER_MS * this.#lowestLatencyMs, 2 * this.#latencyMs);
+  }
+
+  /** How long no attempt may start, although fewer than the limit are in flight. */
+  waitMs(at: number): number {
+    if (this.breaker.isOpen) return Math.max(0, this.breaker.pausedUntil - at);
+    return this.#load.at(at) >= Math.floor(this.#limit) ? (this.#load.fallsAt ?? at) - at : 0;
+  }
+
+  acquire(at: number): Permit {
+    const permit: Permit = {
+      sequence: ++this.#attempts,
+      startedAt: at,
+      load: this.#load.at(at) + 1,
+      open: this.#load.open + 1,
+      round: null,
+    };
+    this.#load.started(permit);
+    if (!this.breaker.isOpen) permit.round = this.#rounds.add(permit);
+    return permit;
+  }
+
+  /** Whether a failure of this attempt is one of a large burst's scattered failures, and so no sign of an outage. */
+  isScattered({ sequence }: Permit): boolean {
+    return this.#limit > INITIAL_LIMIT && this.breaker.isScattered(sequence, this.inFlight);
+  }
+
+  /** @param completion null if the attempt says nothing about the receiver */
+  release(at: number, permit: Permit, completion: Completion | null): void {
+    const { round } = permit, load = this.#load.at(at);
+    this.#load.ended(permit);
+    round?.ended(permit, completion?.outcome ?? "unrelated", completion?.ms ?? 0);
+    if (completion === null) return;
+    const { outcome, ms, timeoutMs, hasBacklog } = completion;
+    if (outcome === "succeeded") this.#succeeded(at, permit, ms);
+    else if (outcome !== "unrelated") this.breaker.failed(at, permit.sequence, this.inFlight);
+    if (round === null || this.breaker.isOpen) return;
+    if (outcome === "failed" && ms < this.#latencyMs) this.#load.failed(permit, this.#latencyMs);
+    round.saturated ||= hasBacklog && load >= Math.floor(this.#limit);
+    this.#detector.observe(round);
+    for (let complete; (complete = this.#rounds.takeComplete(at, this.#latencyMs));) {
+      this.#judge(complete, timeoutMs);
+    }
+    if (outcome === "succeeded") this.#avoidTimeouts(permit, completion);
+    // The limit stays ahead of the use, so that a burst does not wait for it.
+    const isNeeded = hasBacklog || 2 * Math.max(load, permit.load) > this.#limit;
+    if (isNeeded && outcome !== "failed" && outcome !== "timed_out") this.#grow(round, permit, completion);
+  }
+
+  /** The receiver has asked for a pause. One attempt follows it, and then slow start up to half of the previous limit. */
+  restart(): void {
+    this.#abandonRounds();
+    this.#resumeAt = Math.max(2, this.#limit < 2 ? Math.min(this.#resumeAt, INITIAL_LIMIT) : this.#limit / 2);
+    this.#limit = 1;
+    this.#step = 4;
+    this.breaker.close();
+  }
+
+  #succeeded(at: number, permit: Permit, ms: number): void {
+    if (permit.startedAt - (this.breaker.openedAt ?? at) > BRIEF_OUTAGE_MS) {
+      this.#abandonRounds();
+      this.#limit = Math.min(this.#limit, INITIAL_LIMIT);
+    }
+    this.breaker.succeeded(permit.sequence);
+    this.#latencyMs += (ms - this.#latencyMs) / Math.min(8, ++this.#successes);
+    this.#lowestLatencyMs = Math.min(this.#lowestLatencyMs, this.#latencyMs);
+    this.#load.succeeded(permit, this.#latencyMs);
+  }
+
+  /** A queue at the receiver can reach the timeout sooner than two rounds and a probe can show it. */
+  #avoidTimeouts({ load }: Permit, { ms, timeoutMs }: Completion): void {
+    const latencyMs = Math.min(ms, this.#latencyMs), detector = this.#detector;
+    if (!detector.hasQueue || detector.probing !== null || !detector.isSlow(latencyMs, timeoutMs)) return;
+    this.#limit = Math.min(this.#limit, Math.ceil(load * Math.max(1, TIMEOUT_PART * timeoutMs / latencyMs)));
+  }
+
+  #grow(round: Round, { load }: Permit, { ms, timeoutMs }: Completion): void {
+    if (this.#successes === 0 || !this.#detector.allowsGrowth(round, this.#latencyMs, timeoutMs)) return;
+    const factor = this.#safeFactor(load, Math.max(1, ms, this.#latencyMs), timeoutMs);
+    const ceiling = Math.min(this.max, load * Math.min(SLOW_START_FACTOR, factor), this.#usefulLimit);
+    const step = this.#limit < this.#resumeAt
+      ? 1
+      : Math.min(SLOW_START_FACTOR, this.#step / Math.max(ROUND_SIZE, this.#limit));
+    const successShare = Math.max(0.05, 1 - this.#detector.steadyFailureShare);
+    this.#limit = Math.max(this.#limit, Math.min(ceiling, this.#limit + step / successShare));
+  }
+
+  /** By how much a load may be multiplied. At worst the latency is multiplied too, and must then stay below the timeout. */
+  #safeFactor(load: number, latencyMs: number, timeoutMs: number): number {
+    if (this.#detector.hasQueue) return TIMEOUT_PART * timeoutMs / latencyMs;
+    const hasManyWorkers = load > 1.5 * INITIAL_LIMIT && this.#detector.isUsual(latencyMs);
+    return Math.max(hasManyWorkers ? 2 : 1, Math.sqrt(timeoutMs / latencyMs));
+  }
+
+  #judge(round: Round, timeoutMs: number): void {
+    const verdict = this.#detector.judge(round, timeoutMs);
+    switch (verdict.kind) {
+      case "normal":
+        this.#step *= 2;
+        if (this.#overload !== null && round.load > 3 * this.#overload.limit) this.#overload = null;
+        return;
+      case "suspicious": {
+        // The errors have returned above a limit that a probe has found safe. That needs no second probe.
+        const known = this.#overload;
+        if (verdict.symptom !== "errors" || known?.symptom !== "errors" || round.load <= known.limit) return;
+        this.#abandonRounds();
+        return this.#overloaded(
+          "errors",
+          Math.max(known.limit, Math.floor(round.load * (1 - round.failures.mean))),
+        );
+      }
+      case "probe":
+        this.#limitBeforeProbe = this.#limit;
+        this.#limit = Math.max(1, Math.min(this.#limit, verdict.load));
+        return this.#rounds.discard();
+      case "overloaded":
+        this.#restoreLimit();
+        return this.#overloaded(verdict.symptom, verdict.load);
+      case "not_overloaded":
+        this.#restoreLimit();
+        this.#step = Infinity;
+        this.#overload = null;
+    }
+  }
+
+  #overloaded(symptom: Symptom, load: number): void {
+    const limit = this.#limit = Math.max(1, Math.min(this.#limit, Math.round(load)));
+    const repeated = symptom === "errors" && this.#overload?.symptom === symptom ? this.#overload : null;
+    this.#step = repeated ? Math.max(MIN_STEP, repeated.firstStep / 4) : Math.max(1, limit / 8);
+    this.#overload = { symptom, limit, firstStep: this.#step };
+    this.#resumeAt = 0;
+  }
+
+  #restoreLimit(): void {
+    this.#limit = Math.max(this.#limit, this.#limitBeforeProbe);
+    this.#limitBeforeProbe = 0;
+  }
+
+  #abandonRounds(): void {
+    this.#restoreLimit();
+    this.#rounds.discard();
+    this.#detector.reset();
+  }
+}

@@ -1,0 +1,164 @@
+/**
+ * Tells overload from a receiver that is simply slow or fails a share of its requests (F2). The difference is whether
+ * our concurrency is the cause, so the detector runs an experiment. Pure.
+ *
+ *   normal ── a round is worse than the baseline ──▶ suspicious ── so is the next ──▶ probing, at half the load or less
+ *
+ * If the probe's round is better, the receiver was overloaded. Otherwise the receiver has changed by itself, and what
+ * was measured becomes the baseline. A single bad round may be a pause of this process or a batch of bad events.
+ */
+import type { Round } from "./rounds.ts";
+import { Sample } from "./sample.ts";
+
+export type Symptom = "latency" | "errors";
+
+export type Verdict =
+  | { kind: "normal" | "not_overloaded" }
+  | { kind: "suspicious"; symptom: Symptom }
+  /** The next round must run at this load. */
+  | { kind: "probe"; load: number }
+  /** The receiver copes with this load. */
+  | { kind: "overloaded"; load: number; symptom: Symptom };
+
+/** Latency is high above this multiple of the baseline, plus what a busy process may add to it. */
+const LATENCY_FACTOR = 2, LATENCY_SLACK_MS = 250;
+const USUAL_LATENCY = 1.15;
+/** At half the load, a queue at the receiver halves the latency. This is the midpoint between that and no effect. */
+const IMPROVED_LATENCY = 0.75;
+/** Standard deviations that raise a suspicion, and that confirm it. */
+const SUSPECT_SIGMAS = 2.8, CONFIRM_SIGMAS = 2;
+/** A higher share of failures needs a probe, because the receiver may have been overloaded from its first round on. */
+const MAX_UNPROBED_SHARE = 0.5;
+/** From this correlation on, the concurrency explains half of the variance of the latency. */
+const QUEUE_CORRELATION = 0.7;
+/** A queue at the receiver may use this part of the timeout. */
+const MAX_QUEUE_PART = 1 / 3;
+
+export class OverloadDetector {
+  /** The receiver's latency has been seen to rise with our concurrency. */
+  hasQueue = false;
+  /** The baseline: how the receiver behaves without overload. */
+  #latency = new Sample();
+  #failures = new Sample();
+  #isBaselineProbed = false;
+  #suspect: Round | null = null;
+  #probe: { before: Round; symptom: Symptom } | null = null;
+
+  /** The share of failures that a probe has shown to be independent of our load. */
+  get steadyFailureShare(): number {
+    return this.#isBaselineProbed ? this.#failures.mean : 0;
+  }
+
+  /** What the running probe examines. */
+  get probing(): Symptom | null {
+    return this.#probe?.symptom ?? null;
+  }
+
+  /** Looks at a round that may be incomplete. A first burst shows a queue long before there is a baseline. */
+  observe({ latency, failures: all }: Round): void {
+    // While the concurrency falls, only the quick ones of the later attempts have ended, which also looks like a trend.
+    if (latency.concurrency > all.concurrency + 1 / 2) return;
+    this.hasQueue ||= latency.trend > SUSPECT_SIGMAS && latency.correlation > QUEUE_CORRELATION &&
+      latency.elasticity > 1 / 2;
+  }
+
+  /** Whether this latency is about that of the baseline. */
+  isUsual(latencyMs: number): boolean {
+    return latencyMs <= USUAL_LATENCY * this.#latency.mean;
+  }
+
+  /** @param round may be incomplete */
+  allowsGrowth(round: Round, latencyMs: number, timeoutMs: number): boolean {
+    return this.#probe === null && this.#suspect === null && !this.isSlow(latencyMs, timeoutMs) &&
+      !this.#failsWithLoad(round);
+  }
+
+  isSlow(latencyMs: number, timeoutMs: number): boolean {
+    return this.hasQueue && latencyMs > MAX_QUEUE_PART * timeoutMs ||
+      this.#latency.size > 0 && latencyMs > LATENCY_FACTOR * this.#latency.mean + LATENCY_SLACK_MS;
+  }
+
+  judge(round: Round, timeoutMs: number): Verdict {
+    if (this.#probe !== null) return this.#conclude(round, timeoutMs);
+    const symptom = this.#symptomOf(round, timeoutMs), previous = this.#suspect;
+    this.#suspect = null;
+    if (symptom === null) {
+      this.#learn(round);
+      return { kind: "normal" };
+    }
+    if (round.load === 1) return this.#accept(round); // no lower load can be tried
+    if (previous === null) {
+      this.#suspect = round;
+      return { kind: "suspicious", symptom };
+    }
+    round.failures.merge(previous.failures);
+    this.#probe = { before: round, symptom };
+    // A receiver that sheds load accepts as many requests as it has room for.
+    const factor = symptom === "errors" ? Math.max(1 / 8, Math.min(1 / 2, 1 - round.failures.mean)) : 1 / 2;
+    return { kind: "probe", load: round.load * factor };
+  }
+
+  /** Abandons the suspicion or the probe, and keeps the baseline. */
+  reset(): void {
+    this.#suspect = this.#probe = null;
+  }
+
+  #symptomOf(round: Round, timeoutMs: number): Symptom | null {
+    const { mean, standardError } = round.latency;
+    // High latency does no harm while nothing waits and the timeout is far.
+    const matters = round.saturated || mean > MAX_QUEUE_PART * timeoutMs;
+    if (matters && this.isSlow(mean - standardError, timeoutMs)) return "latency";
+    const failsMost = ({ mean, standardError }: Sample): boolean =>
+      mean - SUSPECT_SIGMAS * standardError > MAX_UNPROBED_SHARE;
+    const isUnexplained = this.steadyFailureShare < MAX_UNPROBED_SHARE / 2 &&
+      [round.failures, this.#failures].some(failsMost);
+    return isUnexplained || this.#failsWithLoad(round) ? "errors" : null;
+  }
+
+  #failsWithLoad({ failures }: Round): boolean {
+    return failures.trend > SUSPECT_SIGMAS || failures.excessOver(this.#failures) > SUSPECT_SIGMAS;
+  }
+
+  /** A worse round at a higher concurrency stays out of the baseline, which would otherwise drift along with an overload. */
+  #learn({ latency, failures, saturated }: Round): void {
+    const usual = this.#latency;
+    if (usual.size === 0 || latency.mean <= usual.mean || latency.concurrency <= usual.concurrency) {
+      usual.merge(latency);
+    }
+    if (!saturated || failures.excessOver(this.#failures) < 1) this.#failures.merge(failures);
+  }
+
+  #conclude(probe: Round, timeoutMs: number): Verdict {
+    const { before, symptom } = this.#probe!;
+    this.#probe = null;
+    const hasImproved = symptom === "latency"
+      ? probe.latency.mean < IMPROVED_LATENCY * before.latency.mean
+      : before.failures.excessOver(probe.failures) > CONFIRM_SIGMAS;
+    if (!hasImproved) {
+      probe.failures.merge(before.failures);
+      return this.#accept(probe);
+    }
+    this.#isBaselineProbed = false;
+    if (symptom === "errors") {
+      if (probe.failures.mean < this.#failures.mean || this.#failures.size === 0) {
+        this.#failures = probe.failures;
+      }
+      return {
+        kind: "overloaded",
+        load: before.load * (1 - before.failures.mean) / (1 - probe.failures.mean),
+        symptom,
+      };
+    }
+    this.hasQueue = true;
+    if (this.isSlow(probe.latency.mean, timeoutMs)) this.#suspect = probe;
+    return { kind: "overloaded", load: probe.load, symptom };
+  }
+
+  #accept({ latency, failures }: Round): Verdict {
+    this.#latency = new Sample().merge(latency);
+    this.#failures = failures;
+    this.#isBaselineProbed = true;
+    this.hasQueue = false;
+    return { kind: "not_overloaded" };
+  }
+}

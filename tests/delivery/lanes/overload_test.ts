@@ -1,0 +1,69 @@
+/** F2: an endpoint's concurrency shrinks for overload, and for nothing else. Times are virtual. */
+import assert from "node:assert/strict";
+import { id } from "./lanes_world.ts";
+import { offeredLoad } from "./offered_load.ts";
+
+const errors = (share, failure, quick = false) => ({ errors: { share, failure, quick } });
+const limitOf = ({ lanes }) => lanes.bottleneck(id("whk_1"))?.code;
+
+for (
+  const [reason, perSecond, behaviour, batch] of [
+    ["5 % of 500", 200, errors(0.05, 500)],
+    ["5 % of 429 that end before the successes of their batch", 200, errors(0.05, 429, true), 25],
+    ["50 % of 503", 50, errors(0.5, 503, true)],
+    ["90 % of 422", 50, errors(0.9, 422)],
+    ["20 % of requests that hang", 50, { medianMs: 20, ...errors(0.2, "hang") }],
+    ["a long tail of response times", 100, { medianMs: 200, sigma: 1.2 }],
+  ]
+) {
+  Deno.test(`F2: a receiver with spare capacity builds no backlog with ${reason}`, async () => {
+    const load = offeredLoad({ medianMs: 1_000, ...behaviour });
+    await load.offer(perSecond, 5, batch);
+    const { p99WaitMs } = await load.offer(perSecond, 12, batch);
+    assert.ok(p99WaitMs < 250, `${p99WaitMs} ms`);
+  });
+}
+
+for (
+  const [change, after] of [
+    ["becomes ten times as slow", { medianMs: 1_000 }],
+    ["begins to fail most requests", { medianMs: 300, ...errors(0.8, 500) }],
+  ]
+) {
+  Deno.test(`F2: a receiver that ${change} at any load keeps up after a probe`, async () => {
+    const load = offeredLoad({ medianMs: 100 });
+    await load.offer(60, 3);
+    load.receiver.behaviour = after;
+    await load.offer(60, 20);
+    assert.equal((await load.offer(60, 5)).p99WaitMs, 0);
+  });
+}
+
+for (const [medianMs, instances] of [[200, 1], [1_000, 1], [3_000, 1], [500, 3]]) {
+  Deno.test(`overload: ${instances} instances keep four workers of ${medianMs} ms busy, without a timeout`, async () => {
+    const load = offeredLoad({ workers: 4, medianMs, sigma: 0.2 }, { instances });
+    const { utilization, timeouts } = await load.offer(10_000 / medianMs, medianMs / 5);
+    assert.ok(utilization > 0.95, `${utilization}`);
+    assert.deepEqual([timeouts, limitOf(load)], [0, "receiver_latency"]);
+  });
+}
+
+Deno.test("overload: a receiver that loses most of its workers gets no timeout from the limit that it had", async () => {
+  const load = offeredLoad({ medianMs: 500 });
+  await load.offer(200, 5);
+  load.receiver.behaviour = { workers: 4, medianMs: 500 };
+  assert.equal((await load.offer(20, 60)).timeouts, 0);
+});
+
+for (const sheds of [429, 500, "reset"]) {
+  Deno.test(`overload: a receiver that sheds load with ${sheds} gets what it can take, and more once it has grown`, async () => {
+    const load = offeredLoad({ workers: 4, medianMs: 200, sheds });
+    await load.offer(30, 15);
+    const { utilization, shedShare } = await load.offer(30, 30);
+    assert.ok(utilization > 0.9 && shedShare < 0.1, `${utilization} busy, ${shedShare} shed`);
+    assert.equal(limitOf(load), "receiver_errors");
+    load.receiver.behaviour = { medianMs: 200 };
+    await load.offer(30, 30);
+    assert.equal(limitOf(load), undefined);
+  });
+}
