@@ -4,9 +4,11 @@
  *   deno task sim --seeds 2000 [--from 1] [--threads 2]    many worlds, none of which may break a rule
  *   deno task sim --seed 77                                one world, with its trace
  *   deno task sim --script '…'                             one world, as a failure printed it
+ *   deno task sim --fleet 80                               one fleet, with the service that its receivers got
  */
 import { HOUR_MS } from "../lib/limits.ts";
 import { runBatch } from "./batch.ts";
+import { fleetOf, hasFleet, runFleet } from "./fleet/service_rules.ts";
 import { runScript, scriptOf } from "./seed.ts";
 import { shrink } from "./shrink.ts";
 import { SOMETIMES } from "./sometimes.ts";
@@ -42,7 +44,17 @@ async function one(script: Script): Promise<boolean> {
   return result.violation === null;
 }
 
+async function oneFleet(seed: number): Promise<boolean> {
+  const { lines, violation } = await runFleet(fleetOf(seed));
+  console.log([`--- the fleet of seed ${seed} ---`, ...lines].join("\n"));
+  if (violation) {
+    console.log(`${violation.rule} broken: ${violation.what}\nagain: deno task sim --fleet ${seed}`);
+  }
+  return violation === null;
+}
+
 async function explain(seed: number, rule: string): Promise<void> {
+  if (hasFleet(seed) && !await oneFleet(seed)) return;
   const small = await shrink(scriptOf(seed), rule);
   const { lines, violation } = await runScript(small);
   console.log(`\n--- seed ${seed}, shrunk to ${small.steps.length} steps ---`);
@@ -80,10 +92,12 @@ async function many(from: number, count: number, threads: number): Promise<boole
   return batch.failed.length === 0 && missing.length === 0;
 }
 
-const script = option("script"), seed = option("seed");
+const script = option("script"), seed = option("seed"), fleet = option("fleet");
 const ok = script !== undefined
   ? await one(JSON.parse(script))
   : seed !== undefined
-  ? await one(scriptOf(Number(seed)))
+  ? await one(scriptOf(Number(seed))) && (!hasFleet(Number(seed)) || await oneFleet(Number(seed)))
+  : fleet !== undefined
+  ? await oneFleet(Number(fleet))
   : await many(Number(option("from") ?? 1), Number(option("seeds") ?? 200), Number(option("threads") ?? 2));
 Deno.exit(ok ? 0 : 1);

@@ -47,11 +47,7 @@ export async function setUp(world: World): Promise<Cast> {
   }
   const tenants = [partners[0]!, partners[1]!, null].map((partner) => {
     const tenant = id("ten") as TenantId;
-    const row: TenantRow = {
-      ...{ id: tenant, partner_id: partner, slug: tenant, name: "t", created_at: at, updated_at: at },
-      policy: { webhook_text_bytes: 1_024, retention: { events_days: 30 } },
-    };
-    rows.push({ key: tenantKeys.tenant(tenant), value: row });
+    rows.push({ key: tenantKeys.tenant(tenant), value: newTenantRow(tenant, partner, at) });
     const identities = [id("idn"), id("idn")] as IdentityId[];
     for (const identity of identities) {
       const owner: OwnerRef = { kind: "mailbox", tenant, id: identity };
@@ -81,9 +77,7 @@ export async function setUp(world: World): Promise<Cast> {
       ...(scope.level === "tenant" ? { tenant_id: scope.tenant } : {}),
       ...(scope.level === "partner" ? { partner_id: scope.partner } : {}),
       filter: !isProbe && rng.chance(0.15) ? rng.pick([...FILTERS.keys()]) : null,
-      ...{ description: null, enabled: true, disabled_reason: null, deleted_at: null },
-      secret_enc: await world.sealer.seal(rng.bytes(32), secretAad("secret_enc", endpoint)),
-      ...{ prev_secret_enc: null, prev_secret_expires_at: null, created_at: at, updated_at: at },
+      ...newEndpointColumns(await world.sealer.seal(rng.bytes(32), secretAad("secret_enc", endpoint)), at),
     };
     if (row.ordering) orders.set(scope, { ...orders.get(scope), [endpoint]: row.order = 1 });
     counts.set(scope, (counts.get(scope) ?? 0) + 1);
@@ -97,6 +91,18 @@ export async function setUp(world: World): Promise<Cast> {
   world.store.seed(rows);
   return cast;
 }
+
+export const newTenantRow = (id: TenantId, partner: PartnerId | null, at: number): TenantRow => ({
+  ...{ id, partner_id: partner, slug: id, name: "t", created_at: at, updated_at: at },
+  policy: { webhook_text_bytes: 1_024, retention: { events_days: 30 } },
+});
+
+/** The columns that every new endpoint has, whatever its scope and settings. */
+export const newEndpointColumns = (secret_enc: string, at: number) =>
+  ({
+    ...{ description: null, enabled: true, disabled_reason: null, deleted_at: null, secret_enc },
+    ...{ prev_secret_enc: null, prev_secret_expires_at: null, created_at: at, updated_at: at },
+  }) satisfies Partial<EndpointRow>;
 
 /** A new endpoint with a host of its own, and filters. */
 export function wantedEndpoint(world: World, cast: Cast, scope: Scope, rng: Rng) {

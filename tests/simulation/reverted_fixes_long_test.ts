@@ -1,5 +1,6 @@
 /** `deno task promises` runs these with a fix reverted, and so shows that 200 seeds are enough to find its fault. */
 import assert from "node:assert/strict";
+import { fleetOf, hasFleet, runFleet } from "../../sim/fleet/service_rules.ts";
 import type { StepKind } from "../../sim/script.ts";
 import { runScript, scriptOf } from "../../sim/seed.ts";
 
@@ -20,3 +21,9 @@ Deno.test("V1: the first seeds with a long outage resume, and hold no permit", (
 
 Deno.test("J1: the first seeds with a failover drop no delivery", () =>
   assertSeedsWithStepHold("failover_mid_job"));
+
+Deno.test("F2: the fleets of the first seeds are served", async () => {
+  for (let seed = 1; seed <= SEEDS; seed++) {
+    if (hasFleet(seed)) assert.equal((await runFleet(fleetOf(seed))).violation, null, `seed ${seed}`);
+  }
+});

@@ -7,7 +7,7 @@ const FAULTS = ["killed", "step_jump", "step_outage", "step_freeze", "throw_afte
 const ENDINGS = ["ended_delivered", "ended_dead", "ended_parked"];
 
 Deno.test(`never lose, never leak: ${FAST_SEEDS} seeds of faults, crashes and clock jumps break no rule`, () =>
-  assertSeedsHold({ from: 1, count: FAST_SEEDS }, [...FAULTS, ...ENDINGS]));
+  assertSeedsHold({ from: 1, count: FAST_SEEDS }, [...FAULTS, ...ENDINGS, "fleet"]));
 
 Deno.test("a seed gives the same trace again, whatever ran before it", async () => {
   const first = await runScript(scriptOf(3));

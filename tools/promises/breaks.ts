@@ -160,9 +160,24 @@ export const BREAKS: readonly Break[] = [
   {
     invariant: "F1",
     fault: "one tenant may take every free slot",
-    was: "this.held(whose) < times * this.free",
-    is: "this.free > 0",
-    test: "while several want more, each has the same share",
+    was: "if (tenant.attempts >= this.perTenant) return null;",
+    is: 'return "main";',
+    test: "a tenant alone uses everything, and a newcomer starts at once",
+  },
+  {
+    invariant: "F2",
+    fault: "every failure shrinks the endpoint's concurrency",
+    was: "if (round === null || this.breaker.isOpen) return;",
+    is:
+      'if (outcome !== "succeeded") this.#overloaded("errors", this.#limit - 1); if (round === null) return;',
+    test: "the fleets of the first seeds",
+  },
+  {
+    invariant: "F2",
+    fault: "hanging endpoints may fill every slot",
+    was: "const reserve = Math.floor(total / 4);",
+    is: "const reserve = 0;",
+    test: "the fleets of the first seeds",
   },
   {
     invariant: "V1",
