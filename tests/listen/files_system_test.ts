@@ -1,5 +1,6 @@
 /** A process can open only so many files, and each connection is one. */
 import assert from "node:assert/strict";
+import { SKIPPABLE } from "../../actors/doctor/finding.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { inTime } from "../../lib/runtime/waits.ts";
@@ -52,6 +53,8 @@ Deno.test("connections: with few open files, receivers that hang leave the API i
     /"open_files_limit_low","limit":256,"needed":9750,"max_attempts":29,"max_connections":25/,
   );
   const call = makeApi(place.env.PM_PORT!, FIRST_KEY);
+  const doctor = await call("POST", "/v1/platform/doctor", { skip: SKIPPABLE });
+  assert.match(doctor.text, /may open only 256 files/);
   for (let t = 0; t < 10; t++) {
     const tenant = await makeTenant(call, `tenant-${t}`);
     for (let i = 0; i < 6; i++) await makeEndpoint(call, tenant, `http://127.0.0.1:${rx.port}/${t}/${i}`);

@@ -1,6 +1,7 @@
 /** The settings of events and their delivery: what is accepted, how much, and how it is sent. */
 import { MAX_RETRIES } from "../../retries/schedule.ts";
 import { TENANT_REQUESTS_PER_MINUTE } from "../../runtime/fair/pacer.ts";
+import { DEFAULT_MAX_ATTEMPTS } from "../descriptor_budget.ts";
 import { PIPELINE_DEFAULTS } from "../pipeline.ts";
 import { EVENT_BYTES_PER_SECOND, EVENTS_PER_SECOND, REQUESTS_PER_MINUTE } from "../rates.ts";
 import type { Group } from "./description.ts";
@@ -28,9 +29,9 @@ export const DELIVERY = {
     },
     PM_MAX_IN_FLIGHT: {
       about: "The most concurrent attempts of one tenant in one instance. " +
-        "When it is set, all tenants together share twice as many. Otherwise they share 4,096, or 1,024 on Workers " +
-        "and Deno Deploy. A low limit on open files reduces that total.",
-      default: PIPELINE_DEFAULTS.maxInFlight,
+        "All tenants together share twice as many, or fewer with a low limit on open files.",
+      unset: `${PIPELINE_DEFAULTS.maxInFlight} for one tenant, and ${DEFAULT_MAX_ATTEMPTS} for all ` +
+        `(${2 * PIPELINE_DEFAULTS.maxInFlight} on Workers and Deno Deploy)`,
     },
     PM_MAX_PER_ENDPOINT: {
       about:
