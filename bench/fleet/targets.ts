@@ -49,6 +49,7 @@ const FIGURES: Record<PhaseName, Figure[]> = {
   hanging: [
     ["p99Ms", "a healthy tenant's p99 beside hanging tenants, ms", atMost(2, "calm")],
     ["onsetP99Ms", "its p99 while they begin to hang, ms", atMost(2_000)],
+    ["floodPercent", "the hanging tenants' events that were accepted in time, %", atLeast(100)],
     ["calmP50Ms", "calm delay, p50, ms"],
     ["calmP99Ms", "calm delay, p99, ms"],
     ["onsetMaxMs", "longest delay while they begin to hang, ms"],
@@ -95,7 +96,11 @@ export function reportFleet(setup: Setup, rounds: readonly Round[]): FleetReport
     const read = (build: Build, field: string) => of(slot(phase, sideOf(setup, build)), field);
     for (const [field, name, target] of figures) {
       const value = read(WORKING_TREE, field), before = read(BASELINE, field);
-      const ratio = ratioOf(value, target?.times === "calm" ? read(WORKING_TREE, "calmP99Ms") : before);
+      const ratio = ratioOf(
+        value,
+        target?.times === "calm" ? read(WORKING_TREE, "calmP99Ms") : before,
+        rounds,
+      );
       const [line] = judge([{ name, unit: "", value, target, ratio: target?.times && ratio }], rounds);
       if (line === undefined) continue;
       const row = [phase, name, medianOf(before), medianOf(value), medianOf(ratio)];
@@ -110,9 +115,13 @@ export function reportFleet(setup: Setup, rounds: readonly Round[]): FleetReport
   return { markdown: tables.join("\n\n"), missed };
 }
 
-/** A ratio to zero or to infinity says nothing. It is NaN, which meets no target. */
-const ratioOf = (value: Measure["value"], base: Measure["value"]): Measure["value"] =>
-  quotient(value, (round) => base(round) === 0 || base(round) === Infinity ? NaN : base(round));
+/** A ratio to zero or to infinity says nothing. If any round has such a base, the ratio is NaN and meets no target. */
+const ratioOf = (
+  value: Measure["value"],
+  base: Measure["value"],
+  rounds: readonly Round[],
+): Measure["value"] =>
+  rounds.map(base).some((x) => x === 0 || x === Infinity) ? () => NaN : quotient(value, base);
 
 const describe = ({ kind, bound, times }: Target): string =>
   `${kind === "at least" ? "≥" : "≤"} ${bound.toLocaleString("en-US")}${times ? ` × ${times}` : ""}`;

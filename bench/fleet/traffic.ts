@@ -55,10 +55,17 @@ export class Traffic implements Disposable {
     return sent;
   }
 
-  /** Sends `count` events in batches, one request at a time. @throws unless the service accepts all of them */
-  async batches(count: number, tenantOf: (i: number) => number): Promise<SentEvent[]> {
-    const sent: SentEvent[] = [];
-    while (sent.length < count) {
+  /**
+   * Sends `count` events in batches, one request at a time. No batch begins after `limitMs`.
+   * @throws when the service refuses an event
+   */
+  async batches(
+    count: number,
+    tenantOf: (i: number) => number,
+    limitMs: number = Infinity,
+  ): Promise<SentEvent[]> {
+    const sent: SentEvent[] = [], deadline = nowMs() + limitMs;
+    while (sent.length < count && nowMs() < deadline) {
       const length = Math.min(BATCH_SIZE, count - sent.length);
       const batch = Array.from({ length }, (_, i) => this.#create(tenantOf(sent.length + i)));
       const response = this.#producer.postBatch(

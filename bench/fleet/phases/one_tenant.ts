@@ -1,5 +1,6 @@
 /** The phases that watch one tenant: its receiver rejects some events, has few workers, or has hanging neighbours. */
 import { nowMs } from "../../payload.ts";
+import type { Found } from "../../roles/role.ts";
 import { delaysOf, percentWithin, type SentEvent } from "../delays.ts";
 import { metered } from "../meter.ts";
 import { HEALTHY } from "../receivers/hosts.ts";
@@ -48,6 +49,8 @@ export const workers: Phase = {
 /** The healthy tenant's shortest window has 1,000 events, and the last window spans two timeouts of 15 s. */
 const HANGING = { eventsEach: 10, perSecond: 50, calmSeconds: 20, onsetSeconds: 40, steadySeconds: 30 };
 const WARM_UP = { perSecond: 200, seconds: 8 };
+/** A saturated service could take many minutes to accept the neighbours' events. */
+const MAX_FLOOD_MS = 90_000;
 
 export const hanging: Phase = {
   hosts: (tenants) => [HEALTHY, ...Array(2 * tenants).fill({ ...HEALTHY, state: "hanging" })],
@@ -65,17 +68,17 @@ export const hanging: Phase = {
     // Every neighbour gets its first event before any gets its other events, so that all begin to hang together.
     const neighbourOf = (i: number): number =>
       1 + (i < neighbours ? i : Math.floor((i - neighbours) / (HANGING.eventsEach - 1)));
-    const flood = async (): Promise<number> => {
-      const startMs = nowMs();
-      await traffic.batches(neighbours * HANGING.eventsEach, neighbourOf).finally(() => flooding = false);
-      return (nowMs() - startMs) / 1_000;
+    const flood = async (): Promise<Found> => {
+      const startMs = nowMs(), count = neighbours * HANGING.eventsEach;
+      const sent = await traffic.batches(count, neighbourOf, MAX_FLOOD_MS).finally(() => flooding = false);
+      return { floodSeconds: (nowMs() - startMs) / 1_000, floodPercent: 100 * sent.length / count };
     };
     const offerDuringOnset = async (): Promise<SentEvent[]> => {
       const sent = await offer(HANGING.onsetSeconds);
       while (flooding) sent.push(...await traffic.offer(HANGING.perSecond, 1, watchedTenant));
       return sent;
     };
-    const [[onset, floodSeconds], onsetCost] = await metered(
+    const [[onset, flooded], onsetCost] = await metered(
       { ...context, profile: profile && `${profile}-onset` },
       () => Promise.all([offerDuringOnset(), flood()]),
     );
@@ -88,7 +91,7 @@ export const hanging: Phase = {
       onsetP99Ms: delaysOf(onset).p99Ms,
       onsetMaxMs: delaysOf(onset).maxMs,
       ...delaysOf(settled),
-      floodSeconds,
+      ...flooded,
       neighboursTried: hosts.slice(1).filter(({ requests }) => requests > 0).length,
       ...cost,
       descriptors: Math.max(cost.descriptors!, onsetCost.descriptors!),
