@@ -2,9 +2,11 @@
  * A copy of the project, in which tests run with one file changed. Each copy runs one test command at a time.
  * Ctrl-C ends what runs, and removes the copies.
  */
+import { envWithoutSettings } from "./test/environment.ts";
+import { isLocalState } from "./test/project_files.ts";
 
 /** What is not copied. The history is linked: some tests run earlier releases. */
-const LEFT_OUT = new Set([".git", "data", "node_modules"]);
+const LEFT_OUT = new Set([".git", "node_modules"]);
 
 export interface Change {
   file: string;
@@ -35,7 +37,7 @@ export class Copy {
     if (this.#all.size === 0) Deno.addSignalListener("SIGINT", this.#interrupted);
     this.#all.add(made);
     for await (const { name } of Deno.readDir(tree)) {
-      if (!LEFT_OUT.has(name)) await copy(`${tree}/${name}`, `${made.root}/${name}`);
+      if (!LEFT_OUT.has(name) && !isLocalState(name)) await copy(`${tree}/${name}`, `${made.root}/${name}`);
     }
     await Deno.symlink(`${tree}/.git`, `${made.root}/.git`);
     return made;
@@ -54,7 +56,8 @@ export class Copy {
     const tests = new Deno.Command(Deno.execPath(), {
       args: ["test", "--allow-all", "--no-check", "--quiet", ...args],
       cwd: this.root,
-      env: { FUZZ_SEED: "1", NO_COLOR: "1", DENO_NO_UPDATE_CHECK: "1" },
+      clearEnv: true,
+      env: { ...envWithoutSettings(), FUZZ_SEED: "1", NO_COLOR: "1", DENO_NO_UPDATE_CHECK: "1" },
       stdout: "piped",
       stderr: "piped",
       detached: true, // a group of its own, with the processes that tests start

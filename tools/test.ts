@@ -9,6 +9,7 @@ import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { pathWithTools } from "./test/cache.ts";
+import { envWithoutSettings } from "./test/environment.ts";
 import { isMode, plan } from "./test/plan.ts";
 import { ROOT, testFiles } from "./test/project_files.ts";
 
@@ -32,6 +33,7 @@ async function main([mode = "", ...args]: string[], scratch: string): Promise<nu
     writeFileSync(path, imports.join(""));
   }
   const env = {
+    ...envWithoutSettings(),
     DENO_JOBS: Deno.env.get("DENO_JOBS") ?? String(planned.workers),
     PATH: pathWithTools(),
     DENO_NO_UPDATE_CHECK: "1", // or each Deno that a test starts would look up its download server
@@ -45,7 +47,7 @@ async function main([mode = "", ...args]: string[], scratch: string): Promise<nu
     });
   }
   for (const args of planned.commands) {
-    running = new Deno.Command(Deno.execPath(), { args, cwd: ROOT, env }).spawn();
+    running = new Deno.Command(Deno.execPath(), { args, cwd: ROOT, clearEnv: true, env }).spawn();
     const { success } = await running.status;
     running = null;
     if (stoppedCode !== 0) return stoppedCode;

@@ -1,7 +1,7 @@
 /** `PM_SMTP_URL` and `PM_SMTP_FROM`. */
 import assert from "node:assert/strict";
 import { inspect } from "node:util";
-import { parseConfig } from "../../runtimes/deno/config.ts";
+import { parseConfig } from "../support/settings.ts";
 
 Deno.test("PM_SMTP_URL takes logins as providers show them, or percent-encoded", () => {
   const table: [login: string, user: string, pass: string][] = [

@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { expecting, makeApi } from "../process/support/api.ts";
 import { makePlace, platformKey, startService } from "../process/support/process.ts";
 import { startReceiver } from "../process/support/receiver.ts";
+import { linkProjectInto } from "../support/clone.ts";
 import { needsPython, PYTHON } from "../support/python.ts";
 import { type Block, blocksOf, program, ROOT } from "./support/blocks.ts";
 import { pathWithCommand } from "./support/installed.ts";
@@ -52,7 +53,8 @@ Deno.test("docs: the blocks marked run do what they say", async (t) => {
   const key = await platformKey(place.env);
   await using _service = await startService(place.env);
   const call = makeApi(place.env.PM_PORT!, key), url = `http://127.0.0.1:${place.env.PM_PORT}`;
-  const cwd = await projectIn(`${place.folder}/project`), backups = `${place.folder}/backups`;
+  const cwd = `${place.folder}/project`, backups = `${place.folder}/backups`;
+  await linkProjectInto(cwd);
   await Deno.mkdir(backups);
   await expecting(201, call("PUT", "/v1/tenants/customer_42", { name: "Customer 42" }));
   const type = { schema: { type: "object" }, example: {} };
@@ -98,12 +100,3 @@ const textOf = ({ code }: Block): string =>
     'from "@pylota/webhooks"',
     'from "./mod.ts"',
   );
-
-/** The project's folder as links, so that blocks can write beside its files. */
-async function projectIn(folder: string): Promise<string> {
-  await Deno.mkdir(folder);
-  for await (const { name } of Deno.readDir(ROOT)) {
-    if (!name.startsWith(".")) await Deno.symlink(ROOT + name, `${folder}/${name}`);
-  }
-  return folder;
-}

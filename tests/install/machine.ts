@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
+import { envWithoutSettings } from "../../tools/test/environment.ts";
 import { Process } from "../process/support/process.ts";
 import { BUILD_PATIENCE_MS, type Ran, runProgram } from "../support/within.ts";
 
@@ -26,9 +27,8 @@ export async function makeMachine(folder: string, programs: Record<string, strin
   for (const [name, path] of Object.entries<string>({ ...Object.fromEntries(basics), ...programs })) {
     await Deno.symlink(path!, join(bin, name!));
   }
-  // The rest of the environment stays: it says where this machine's caches and package registry are.
-  const inherited = Object.entries(Deno.env.toObject()).filter(([name]) =>
-    !/^(PM_|OTEL_|npm_(config_(package|local_prefix)|command)$)/.test(name)
+  const inherited = Object.entries(envWithoutSettings()).filter(([name]) =>
+    !/^npm_(config_(package|local_prefix)|command)$/.test(name)
   );
   const options = (more = {}) => ({
     cwd: home,

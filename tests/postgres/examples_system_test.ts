@@ -5,6 +5,7 @@ import { Connection } from "../../lib/postgres/connection.ts";
 import { postgresPorts } from "../../runtimes/deno/sockets.ts";
 import { blocksOf, program, ROOT } from "../docs/support/blocks.ts";
 import { makePlace } from "../process/support/process.ts";
+import { linkProjectInto } from "../support/clone.ts";
 import { PgServer, whyNoPostgres } from "../support/postgres.ts";
 
 /** Packages of Debian, and a command that fails without them. */
@@ -156,9 +157,7 @@ async function openShop() {
   await main.run("create database shop");
 
   const { folder: project } = stack.use(await makePlace()), folder = `${project}/examples/postgres`;
-  for await (const { name } of Deno.readDir(ROOT)) {
-    if (name !== "examples" && !name.startsWith(".")) await Deno.symlink(ROOT + name, `${project}/${name}`);
-  }
+  await linkProjectInto(project, { except: "examples" });
   await program("cp", ["-r", `${ROOT}examples`, project]);
   await Deno.mkdir(`${folder}/php/vendor`);
   await Deno.writeTextFile(`${folder}/php/vendor/autoload.php`, `<?php ${AUTOLOAD}\n`);

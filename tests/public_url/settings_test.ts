@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { isOurs } from "../../lib/http/ssrf/url.ts";
 import { apiUrlOf, consoleUrlOf } from "../../lib/settings/public_url.ts";
 import { allRoutes } from "../../routes/all.ts";
-import { parseConfig } from "../../runtimes/deno/config.ts";
+import { parseConfig } from "../support/settings.ts";
 import type { Env } from "../process/support/process.ts";
 import { SECRETS } from "../process/support/remote_place.ts";
 import { BASE, startSite } from "./support.ts";

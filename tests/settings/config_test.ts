@@ -7,8 +7,9 @@ import { ConfigError, notesOf } from "../../lib/settings/config.ts";
 import { consoleUrlOf } from "../../lib/settings/public_url.ts";
 import { VARIABLE_NAMES } from "../../lib/settings/config_vars.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
-import { ENV_NAMES, parseConfig } from "../../runtimes/deno/config.ts";
+import { ENV_NAMES } from "../../runtimes/deno/config.ts";
 import { storage } from "../../runtimes/deno/store/storage.ts";
+import { parseConfig } from "../support/settings.ts";
 
 const key = (n: number) => Buffer.from(new Uint8Array(32).fill(n)).toString("base64");
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { inspect } from "node:util";
-import { parseConfig } from "../../runtimes/deno/config.ts";
+import { parseConfig } from "../support/settings.ts";
 
 Deno.test("PM_EGRESS_PROXY takes a URL as providers and people write it, and no dump shows its login", () => {
   for (

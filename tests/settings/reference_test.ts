@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { IDLE_TIMEOUT_MS } from "../../lib/listen/limits.ts";
 import { VARIABLE_NAMES } from "../../lib/settings/config_vars.ts";
 import { GROUPS } from "../../lib/settings/descriptions/all.ts";
-import { parseConfig } from "../../runtimes/deno/config.ts";
+import { parseConfig } from "../support/settings.ts";
 import { settingsFiles, settingsOf } from "../../tools/settings.ts";
 
 const SETTINGS = GROUPS.flatMap(settingsOf);

@@ -5,7 +5,7 @@ import { Line } from "../../cli/command.ts";
 import { SERVICE_FILE_SETTINGS } from "../../lib/settings/setting_files.ts";
 import { mintKey } from "../../lib/api_key_text.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
-import { parseConfig } from "../../runtimes/deno/config.ts";
+import { parseConfig } from "../support/settings.ts";
 import { denoHost } from "../../runtimes/deno/host.ts";
 import { makePlace, type Place } from "../process/support/process.ts";
 

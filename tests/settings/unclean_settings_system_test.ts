@@ -11,7 +11,9 @@ Deno.test("the tasks refuse a misspelt name, also behind a byte order mark in De
     assert.match(started.stderr, /PM_STOER is not a variable of this service; did you mean PM_STORE\?/);
     await writeFile(`${folder}/.env`, "\uFEFFPM_LOGS=off\r\n");
     const [command, ...words] = wordsOf("pmail");
-    await using doctor = spawnDeno([command!, `--env-file=${folder}/.env`, ...words, "doctor"], {});
+    await using doctor = spawnDeno([command!, `--env-file=${folder}/.env`, ...words, "doctor"], {
+      PM_STORE: `${folder}/pm.db`,
+    });
     assert.match((await doctor.done()).stdout, /did you mean PM_LOG\?/);
     const withFile = await run("start", { PM_STORE: `${folder}/pm.db`, PM_PORT: "0" }, [
       "--env-file",

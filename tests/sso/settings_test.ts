@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { inspect } from "node:util";
 import { matchesOf } from "../../actors/accounts/sessions/people.ts";
 import { identityOf } from "../../lib/oidc/identity.ts";
-import { parseConfig } from "../../runtimes/deno/config.ts";
+import { parseConfig } from "../support/settings.ts";
 import { blocksOf } from "../docs/support/blocks.ts";
 import { SECRETS } from "../process/support/remote_place.ts";
 import { assignmentsOf } from "../recipes/variables.ts";

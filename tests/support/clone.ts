@@ -1,9 +1,10 @@
-/** A fresh clone of the project, for tests that start where a user does. */
+/** The project without the developer's data and settings, for tests that start where a user does. */
 import assert from "node:assert/strict";
-import { cp, rm } from "node:fs/promises";
+import { cp, mkdir, readdir, rm, symlink } from "node:fs/promises";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { isLocalState } from "../../tools/test/project_files.ts";
 import { ROOT } from "./runtime.ts";
 import { runProgram } from "./within.ts";
 
@@ -11,6 +12,18 @@ async function git(cwd: string, ...args: string[]): Promise<string> {
   const { code, stdout, stderr } = await runProgram("git", args, { cwd });
   assert.equal(code, 0, stderr);
   return stdout;
+}
+
+/** Fills a folder with links to the project's top-level entries, so that a test can write beside them. */
+export async function linkProjectInto(
+  folder: string,
+  { root = ROOT, except }: { root?: string; except?: string } = {},
+): Promise<void> {
+  await mkdir(folder, { recursive: true });
+  for (const name of await readdir(root)) {
+    if (name === except || name.startsWith(".") || isLocalState(name)) continue;
+    await symlink(join(root, name), join(folder, name));
+  }
 }
 
 /** What has changed here since the last commit is committed there, so that an install from git gets it too. */

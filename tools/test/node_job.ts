@@ -3,9 +3,9 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import process from "node:process";
 import { pathToFileURL } from "node:url";
 import { bundle } from "../build/bundle.ts";
+import { envWithoutSettings } from "./environment.ts";
 import { parseDenoReport, parseNodeReport, type TestCase } from "./junit.ts";
 import type { NodeJob } from "./node_plan.ts";
 import { ROOT } from "./project_files.ts";
@@ -52,7 +52,7 @@ export async function runJob(job: NodeJob, options: JobOptions): Promise<JobResu
   const child = spawn(program, args, {
     cwd: ROOT,
     env: {
-      ...process.env,
+      ...envWithoutSettings(),
       TEST_RUNTIME: "node",
       TEST_NODE: job.node.path,
       TEST_DENO: Deno.execPath(),

@@ -1,5 +1,6 @@
 /** Follows a guide as a person does: terminals, and a service that runs in one of them. */
 import assert from "node:assert/strict";
+import { envWithoutSettings } from "../../../tools/test/environment.ts";
 import { type Place, Process } from "../../process/support/process.ts";
 import { cloneInto } from "../../support/clone.ts";
 import { freePort } from "../../support/free_port.ts";
@@ -13,10 +14,7 @@ const COLD_START_MS = 300_000;
  * as in a terminal: npx starts deno through other processes, which do not hand signals on.
  */
 export function shell(line: string, cwd: string, env: Record<string, string>): Process {
-  // The rest of the environment stays: it says how this machine reaches the package registry.
-  const inherited = Object.fromEntries(
-    Object.entries(Deno.env.toObject()).filter(([name]) => !/^(PM_|PYLOTA_|OTEL_|DENO_DIR$)/.test(name)),
-  );
+  const { DENO_DIR: _, ...inherited } = envWithoutSettings();
   const command = new Deno.Command("setsid", {
     args: ["sh", "-c", `exec ${line}`],
     cwd,
