@@ -17,9 +17,12 @@ Deno.test("README: every task it names is there, and every version of Deno is th
   assert.deepEqual([...versions], [Deno.version.deno]);
 });
 
-Deno.test("README: CI runs its test command", async () => {
-  const [, test] = await commandsOf("Try it");
-  assert.ok((await Deno.readTextFile(`${ROOT}.ci/run`)).includes(`\ntests fast ${test} --\n`));
+Deno.test("README: CI runs its test command beside its dev command", async () => {
+  const [dev, test] = await commandsOf("Try it");
+  assert.ok(
+    (await Deno.readTextFile(`${ROOT}.ci/run`)).includes(`\ntests fast bash .ci/with_dev ${test} --\n`),
+  );
+  assert.match(await Deno.readTextFile(`${ROOT}.ci/with_dev`), new RegExp(`^env .* ${dev} .*&$`, "m"));
 });
 
 Deno.test("README: it is short, and its links to files lead somewhere", async () => {
