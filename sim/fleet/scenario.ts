@@ -63,8 +63,9 @@ export function drawScenario(seed: number, rng: Rng): Scenario {
     for (let i = rng.between(130, 180); i > 0; i--) members.push(broken(usual, spreadMs));
     members.push(steady("spare", 3, { ...HEALTHY, errors }));
     const maxAttempts = rng.pick([null, 512]);
-    // Without a slot for each receiver, nothing tells a quiet one from the broken ones until those have been tried.
-    if (maxAttempts === null) quiet.judgedFrom = outageAt + spreadMs + DEADLINE_MS;
+    // Without a slot for each receiver, one that has not responded lately looks like the broken ones until those time out.
+    const unknown = maxAttempts !== null ? [] : outageAt === 0 ? members : [quiet];
+    for (const member of unknown) member.judgedFrom = outageAt + spreadMs + DEADLINE_MS;
     return { ...common, maxInFlight: 64, maxAttempts };
   }
   const workers = rng.pick([2, 4, 6]), sheds = rng.pick([undefined, undefined, 429, 503]);

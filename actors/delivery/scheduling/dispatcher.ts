@@ -67,7 +67,7 @@ export class Dispatcher {
     const at = this.d.clock(), standing = standingOf(lane, at);
     return lane.reservation !== null ||
       this.#pools.isOpen(standing, at) &&
-        this.#pools.poolFor(standing, lane.usage!, lane.responsiveness, at) !== null;
+        this.#pools.poolFor(standing, lane, at) !== null;
   }
 
   /** Cancels the timer that waits for the lane's rate. */

@@ -63,6 +63,8 @@ export interface Lane {
   /** The standing with which it waits for a slot, and since when, monotonic ms. Null: it waits for none. */
   queuedAs: Standing | null;
   queuedAt: number;
+  /** When a delivery last came for it, monotonic ms. */
+  offeredAt: number;
   /** A slot that is kept for it while the pump fetches its deliveries. */
   reservation: { slot: Slot; timer: TimerId } | null;
   /** Wakes it when its pace lets it go on. */
@@ -108,6 +110,7 @@ export function newLane(endpoint: EndpointId, maxConcurrency: number): Lane {
     heardAt: 0,
     queuedAs: null,
     queuedAt: 0,
+    offeredAt: 0,
     reservation: null,
     timer: null,
     near: 0,

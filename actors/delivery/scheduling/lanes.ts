@@ -237,8 +237,10 @@ export class Lanes {
     return true;
   }
 
+  /** The lane for which a delivery has come. */
   #laneOf(row: Target["row"]): Lane {
     const lane = this.#lane(row.id);
+    lane.offeredAt = this.d.clock();
     if (lane.whose === null) {
       lane.whose = shareKeyOfEndpoint(row);
       this.#usage.set(lane.whose, lane.usage = this.#usage.get(lane.whose) ?? new TenantUsage());

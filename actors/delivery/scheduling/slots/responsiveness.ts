@@ -2,6 +2,7 @@
 
 /** A response is recent for this time, and quick if it took no longer. */
 export const RECENT_MS = 2_000;
+const ACTIVITY_DECAY_MS = 10_000;
 
 /**
  * - `responsive`: its last response, of any status, was quick and is recent.
@@ -13,7 +14,8 @@ export const RECENT_MS = 2_000;
 export type Standing = "responsive" | "idle" | "slow" | "silent" | "hanging";
 
 export class Responsiveness {
-  respondedAt = -Infinity;
+  #activity = 0;
+  #respondedAt = -Infinity;
   /** The smoothed duration of attempts, timeouts included. The first value is a guess. */
   durationMs = 100;
   /** The timeouts since the last response. */
@@ -21,13 +23,14 @@ export class Responsiveness {
   #responseMs = 0;
 
   ended(at: number, ms: number, timedOut: boolean): void {
-    const isFirst = this.respondedAt === -Infinity && this.timeouts === 0;
+    const isFirst = this.#respondedAt === -Infinity && this.timeouts === 0;
     this.durationMs += (ms - this.durationMs) / (isFirst && ms > this.durationMs ? 1 : 8);
     if (!timedOut) {
-      this.respondedAt = at;
+      this.#activity = this.activity(at) + 1;
+      this.#respondedAt = at;
       this.#responseMs = ms;
       this.timeouts = 0;
-    } else if (this.respondedAt <= at - ms / 2) this.timeouts++;
+    } else if (this.#respondedAt <= at - ms / 2) this.timeouts++;
   }
 
   /** Whether its last response was quick. It is also true before the first one. */
@@ -35,9 +38,14 @@ export class Responsiveness {
     return this.#responseMs <= RECENT_MS;
   }
 
+  /** The number of its responses, each of which fades with its age. */
+  activity(at: number): number {
+    return this.#activity * Math.exp((this.#respondedAt - at) / ACTIVITY_DECAY_MS);
+  }
+
   /** The age of the last response, where 1 is the age at which it stops being recent. */
   staleness(at: number): number {
-    return (at - this.respondedAt) / Math.max(RECENT_MS, 2 * this.#responseMs);
+    return (at - this.#respondedAt) / Math.max(RECENT_MS, 2 * this.#responseMs);
   }
 
   standing(at: number, inFlight: number): Standing {

@@ -23,9 +23,14 @@ export interface Slot {
   takenAt: number;
 }
 
+/** What the pools need to know of a lane. */
+interface Claimant {
+  usage: TenantUsage | null;
+  responsiveness: Responsiveness;
+  concurrency: { inFlight: number };
+}
+
 export class SlotPools {
-  /** When a slot was last taken while half of the main pool was free. Whatever fills the pool has begun by then. */
-  calmAt = -Infinity;
   readonly #size: Record<Pool, number>;
   readonly #used: Record<Pool, number> = { main: 0, hanging: 0, reserve: 0, trial: 0 };
   readonly #nextAt = { hanging: -Infinity, trial: -Infinity };
@@ -70,19 +75,19 @@ export class SlotPools {
    * The pool from which an endpoint gets a slot, given that `isOpen` holds. A tenant's share shrinks with the free slots,
    * so a tenant alone gets half of all slots, and busy tenants always leave some for a newcomer.
    */
-  poolFor(standing: Standing, tenant: TenantUsage, endpoint: Responsiveness, at: number): Pool | null {
+  poolFor(standing: Standing, lane: Claimant, at: number): Pool | null {
+    const tenant = lane.usage!;
     if (tenant.attempts >= this.perTenant) return null;
     const fitsMain = tenant.slots < 2 * this.#mainFree;
     if (standing === "hanging") return fitsMain && tenant.hanging < this.#free("hanging") ? "hanging" : null;
     if (fitsMain) return "main";
     if (tenant.slots >= Math.max(0, this.#mainFree) + this.#reserveFree) return null;
-    if (standing === "responsive" && this.#admitsToReserve(endpoint, at)) return "reserve";
+    if (standing === "responsive" && this.#admitsToReserve(lane, at)) return "reserve";
     return (standing === "idle" || tenant.attempts === 0) && this.#trialOpensAt <= at ? "trial" : null;
   }
 
   take(pool: Pool, tenant: TenantUsage, at: number, timeoutMs: number): Slot {
     if (pool === "hanging" || pool === "trial") this.#nextAt[pool] = at + timeoutMs / this.#size[pool];
-    if (this.#mainFree > this.#size.main / 2) this.calmAt = at;
     const slot: Slot = { pool, tenant, weight: 0, takenAt: at };
     tenant.attempts++;
     this.resize(slot, 1);
@@ -110,10 +115,14 @@ export class SlotPools {
     return Math.min(...[this.opensAt("hanging"), this.#trialOpensAt].filter((time) => time > at));
   }
 
-  /** The second half of the reserve needs an ever more recent response. */
-  #admitsToReserve(endpoint: Responsiveness, at: number): boolean {
-    const left = 2 * this.#reserveFree / this.#size.reserve;
-    return left > 0 && endpoint.staleness(at) <= left ** 3;
+  /**
+   * Endpoints that responded just before an outage would fill the reserve. So the fuller it is, the more recent responses
+   * an endpoint needs for each of its attempts, and the younger the last one has to be.
+   */
+  #admitsToReserve({ responsiveness, concurrency }: Claimant, at: number): boolean {
+    const free = this.#reserveFree / this.#size.reserve, untaken = this.#free("reserve") / this.#size.reserve;
+    return free > 0 && concurrency.inFlight + 1 / 2 < responsiveness.activity(at) * untaken ** 2 &&
+      responsiveness.staleness(at) <= (3 * free) ** 2;
   }
 
   get #trialOpensAt(): number {

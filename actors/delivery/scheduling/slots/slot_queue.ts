@@ -54,8 +54,8 @@ export class SlotQueue {
       for (const lane of lanes) {
         if (standing === "responsive" || standing === "slow") this.add(lane, at);
         if (lane.queuedAs !== standing) continue;
-        const pool = this.pools.poolFor(standing, lane.usage!, lane.responsiveness, at);
-        if (pool !== null && (best === null || precedes(lane, pool, best, this.pools.calmAt))) {
+        const pool = this.pools.poolFor(standing, lane, at);
+        if (pool !== null && (best === null || precedes(lane, pool, best, at))) {
           best = { lane, pool };
         }
       }
@@ -64,8 +64,8 @@ export class SlotQueue {
   }
 }
 
-function precedes(lane: Lane, pool: Pool, { lane: other, pool: otherPool }: Turn, calmAt: number): boolean {
-  if (pool === "trial" && otherPool === "trial") return isLikelierToRespond(lane, other, calmAt);
+function precedes(lane: Lane, pool: Pool, { lane: other, pool: otherPool }: Turn, at: number): boolean {
+  if (pool === "trial" && otherPool === "trial") return trialScore(lane, at) > trialScore(other, at);
   if (pool === "trial" || otherPool === "trial") return otherPool === "trial";
   if (pool === "hanging" && otherPool === "hanging" && timeoutsOf(lane) !== timeoutsOf(other)) {
     return timeoutsOf(lane) < timeoutsOf(other);
@@ -77,13 +77,8 @@ function precedes(lane: Lane, pool: Pool, { lane: other, pool: otherPool }: Turn
 const timeoutsOf = ({ responsiveness }: Lane): number => Math.min(MANY_TIMEOUTS, responsiveness.timeouts);
 
 /**
- * An endpoint that has responded since an outage began is no part of it. Of the others, those that have waited longest
- * most likely are, so the latest response or arrival goes first (adaptive LIFO).
+ * How likely an endpoint is to pass a trial. Its recent responses count, and so does a delivery that has just arrived,
+ * because lanes that have waited since an outage began are mostly part of it (adaptive LIFO).
  */
-function isLikelierToRespond(lane: Lane, other: Lane, calmAt: number): boolean {
-  const isSpared = ({ responsiveness }: Lane): boolean => responsiveness.respondedAt > calmAt;
-  const recency = ({ responsiveness, queuedAt }: Lane): number =>
-    Math.max(responsiveness.respondedAt, queuedAt - RECENT_MS);
-  if (lane.responsiveness.wasQuick !== other.responsiveness.wasQuick) return lane.responsiveness.wasQuick;
-  return isSpared(lane) === isSpared(other) ? recency(lane) > recency(other) : isSpared(lane);
-}
+const trialScore = ({ responsiveness, offeredAt }: Lane, at: number): number =>
+  responsiveness.wasQuick ? responsiveness.activity(at) + Math.exp((offeredAt - at) / RECENT_MS) : 0;
