@@ -1,9 +1,11 @@
 /** TLS sessions are resumed within one pool. Deno resumes none under a private authority, such as that of these tests. */
 import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
+import { EventEmitter } from "node:events";
 import { test } from "node:test";
 import type { TLSSocket } from "node:tls";
 import type { TlsIdentity } from "../../lib/runtime/ports.ts";
-import { MAX_SESSION_AGE_MS } from "../../runtimes/shared/dialer/tls_session.ts";
+import { MAX_SESSION_AGE_MS, TlsSession } from "../../runtimes/shared/dialer/tls_session.ts";
 import { RUNTIME } from "../support/runtime.ts";
 import { cert, door, ManualTimers, receiver, reply, request, testDialer } from "./support.ts";
 
@@ -37,6 +39,20 @@ for (const maxVersion of ["TLSv1.2", "TLSv1.3"] as const) {
     assert.deepEqual([await send(), await send()], [FULL, RESUMED]);
   });
 }
+
+// Only some servers renew a ticket, so the socket is a stand-in.
+test("the ticket of a resumed handshake does not postpone the next check of the certificate", () => {
+  let now = 0;
+  const session = new TlsSession(() => now), offered: (string | undefined)[] = [];
+  for (const ticket of ["first", "renewed", "third"]) {
+    session.resume((bytes) => {
+      offered.push(bytes?.toString());
+      return Object.assign(new EventEmitter(), { isSessionReused: () => bytes !== undefined }) as TLSSocket;
+    }).emit("session", Buffer.from(ticket));
+    now += MAX_SESSION_AGE_MS / 2;
+  }
+  assert.deepEqual(offered, [undefined, "first", undefined]);
+});
 
 if (RUNTIME === "node") {
   test("D4: a handshake that is aborted after it offered a session is made again without one", async () => {

@@ -6,8 +6,9 @@ import { eventually } from "../support/within.ts";
 import { startReceiver } from "../process/support/receiver.ts";
 import { json, pmail } from "./support.ts";
 
-/** Runs before the doctor, which then asks no name server. */
-const RESOLVER = "data:text/javascript,Deno.resolveDns = async () => [];";
+/** Runs before the doctor, which then asks no name server: without permissions it uses `Deno.resolveDns`. */
+const RESOLVER = "data:text/javascript,Deno.resolveDns = async () => [];" +
+  "Deno.permissions.querySync = () => ({ state: 'denied' });";
 
 Deno.test("pmail: endpoints, events, keys and dead letters over the API", async (t) => {
   let status = 204;
