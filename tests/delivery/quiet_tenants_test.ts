@@ -4,6 +4,7 @@ import { findTenant } from "../../actors/ingest/resolve_tenants.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { getValues } from "../../lib/store/kv.ts";
 import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
+import { withApi, world as apiWorld } from "../api/support.ts";
 import { type World, world } from "../support/world.ts";
 
 const URL = "https://hooks.example.com/in";
@@ -62,6 +63,28 @@ Deno.test("quiet tenants: one round trip refills the caches of a tenant, its typ
       1,
     ]]);
   }));
+
+Deno.test(
+  "quiet tenants: with a tenant's key, the types are read beside the tenant's row",
+  withApi(async (api) => {
+    const { platform, loneKey } = await apiWorld(api), { kv } = api.services, { list, getMany } = kv;
+    await api.call("PUT", "/v1/event-types/order.paid", { key: platform, body: { schema: {}, example: {} } });
+    await api.idle();
+    api.now += MINUTE_MS;
+    const steps: string[] = [];
+    kv.list = (selector, options) => {
+      if ("prefix" in selector && selector.prefix[0] === "event_type") steps.push("types requested");
+      return list.bind(kv)(selector, options);
+    };
+    kv.getMany = (keys) =>
+      getMany.bind(kv)(keys).finally(() => keys[0]?.[0] === "tenant" && steps.push("tenant read"));
+    const sent = await api.call("POST", "/v1/events", {
+      key: loneKey,
+      body: { type: "order.paid", data: {} },
+    });
+    assert.deepEqual([sent.status, steps], [201, ["types requested", "tenant read"]]);
+  }),
+);
 
 Deno.test("quiet tenants: a fan-out lists its tenants' endpoints side by side, and the platform's once", () =>
   world(async (w) => {

@@ -50,6 +50,8 @@ export async function receive(
   const { row, request, key } = call;
   const url = new URL(request.url);
   try {
+    // A tenant's key says whose event this is. A route with `expect` reads ahead by itself.
+    if (admission && key?.tenant_id && !row.expect) services.prefetchTenant(key.tenant_id);
     await admission?.begin(services.owners.tenantOf);
     const params = parseFields(row.params, call.params, "path");
     const query = parseFields(row.query, row.dialect?.queryOf(url, row) ?? queryOf(url), "query");
