@@ -49,7 +49,7 @@ const DESCRIPTIONS = {
   },
   instance_slots: {
     what: "The tenant's share of the service's concurrent requests is in use",
-    fix: "Add an instance, or raise PM_MAX_IN_FLIGHT and the limit of open files.",
+    fix: "Add an instance, or set PM_MAX_IN_FLIGHT above 2048 and allow enough open files.",
     ours: true,
   },
   instance_memory: {

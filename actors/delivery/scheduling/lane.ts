@@ -35,6 +35,8 @@ const NEAR_MS = MINUTE_MS;
 const FAR_STEP_MS = 2;
 /** After a throttle a lane holds a row's deliveries and so many windows of them: another throttle sends all of them back. */
 const PROBING_WINDOWS = 4;
+/** The pump looks this seldom at the jobs of a lane that waits for a slot, because there may be thousands of such lanes. */
+const STARVED_POLL_MS = 45 * SECOND_MS;
 /** A busy lane looks this often for early retries whose scheduled time has come. */
 const PROMOTE_EVERY_MS = SECOND_MS;
 
@@ -42,6 +44,8 @@ export interface Lane {
   endpoint: EndpointId;
   concurrency: ConcurrencyLimit;
   responsiveness: Responsiveness;
+  /** The URL and the timeout of its latest delivery. */
+  url: string | null;
   timeoutMs: number;
   spacing: RequestSpacing;
   /** The `max_per_second` that `spacing` goes by. */
@@ -60,8 +64,8 @@ export interface Lane {
   promotedAt: number;
   /** When the last attempt ended, or the first of those under way began, monotonic ms. */
   heardAt: number;
-  /** The standing with which it waits for a slot, and since when, monotonic ms. Null: it waits for none. */
-  queuedAs: Standing | null;
+  /** The set in which it waits for a slot, and since when, monotonic ms. Null: it waits for none. */
+  queuedIn: Set<Lane> | null;
   queuedAt: number;
   /** When a delivery last came for it, monotonic ms. */
   offeredAt: number;
@@ -97,6 +101,7 @@ export function newLane(endpoint: EndpointId, maxConcurrency: number): Lane {
     endpoint,
     concurrency: new ConcurrencyLimit(maxConcurrency),
     responsiveness: new Responsiveness(),
+    url: null,
     timeoutMs: DEADLINE_MS,
     spacing: new RequestSpacing(),
     perSecond: null,
@@ -108,7 +113,7 @@ export function newLane(endpoint: EndpointId, maxConcurrency: number): Lane {
     replays: new Turns(),
     promotedAt: -Infinity,
     heardAt: 0,
-    queuedAs: null,
+    queuedIn: null,
     queuedAt: 0,
     offeredAt: 0,
     reservation: null,
@@ -231,4 +236,16 @@ export function deferredUntil(lane: Lane, count: number, d: LaneDeps): number {
     return lane.due;
   }
   return lane.far = Math.ceil(Math.max(lane.far, now + NEAR_MS)) + FAR_STEP_MS;
+}
+
+/**
+ * When the pump next looks at the jobs of a lane that waits for a slot, Unix ms. The lane itself asks as soon as it has one, so
+ * only another instance or a restart waits this long. Each endpoint has its own phase, which spreads the visits evenly.
+ */
+export function nextPollOf({ endpoint }: Lane, now: number): number {
+  let phase = 0;
+  for (let i = 0; i < endpoint.length; i++) {
+    phase = (phase + endpoint.charCodeAt(i)) * 7_919 % STARVED_POLL_MS;
+  }
+  return Math.ceil((now + DEADLINE_MS - phase) / STARVED_POLL_MS) * STARVED_POLL_MS + phase;
 }

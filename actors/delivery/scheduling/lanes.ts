@@ -6,7 +6,6 @@
  * A throttled lane holds only urgent deliveries: the others wait in the store (`rate_limits/`).
  */
 import type { EndpointId } from "../../../lib/ids.ts";
-import { SECOND_MS } from "../../../lib/limits.ts";
 import { timeoutMsOf } from "../attempts/attempt_rules.ts";
 import type { Delivery } from "../model/delivery.ts";
 import { shareKeyOfEndpoint } from "../model/share_key.ts";
@@ -23,6 +22,7 @@ import {
   MAX_WAIT_MS,
   needsMore,
   newLane,
+  nextPollOf,
   paceWaitMsOf,
   sizeOf,
   standingOf,
@@ -48,11 +48,6 @@ export interface LanesDeps extends DispatcherDeps {
 
 /** Lanes kept before those that rest are forgotten. */
 const MAX_LANES = 50_000;
-/**
- * The pump looks this seldom at the jobs of an endpoint that is stalled, because there may be thousands of those. The lane
- * itself asks as soon as it can start one, so only another instance or a restart waits this long.
- */
-const STALLED_POLL_MS = 60 * SECOND_MS;
 
 export class Lanes {
   readonly #lanes = new Map<EndpointId, Lane>();
@@ -78,7 +73,6 @@ export class Lanes {
 
   push(delivery: Delivery): void {
     const { row } = delivery.target, lane = this.#laneOf(row);
-    lane.timeoutMs = timeoutMsOf(row);
     this.#limit(lane, row);
     enqueue(lane, delivery, this.d);
     this.d.memory.enter(delivery);
@@ -218,7 +212,7 @@ export class Lanes {
   /** When deliveries that found no room are due, Unix ms (`deferredUntil`). */
   later(endpoint: EndpointId, count: number): number {
     const lane = this.#lane(endpoint), due = deferredUntil(lane, count, this.d);
-    return this.#dispatcher.isStarved(lane) ? Math.max(due, this.d.now() + STALLED_POLL_MS) : due;
+    return !lane.rate?.defers && this.#dispatcher.isStarved(lane) ? nextPollOf(lane, this.d.now()) : due;
   }
 
   /** A queued job has found the lane full, which now reports when it has room. */
@@ -226,8 +220,9 @@ export class Lanes {
     const lane = this.#lane(endpoint);
     lane.stored = true;
     const waitMs = waitMsOf(lane, this.d), isBusy = waitingIn(lane) + lane.concurrency.inFlight > 0;
-    const isStalled = this.#awaitSlot(lane) || isBusy && lane.responsiveness.timeouts > 0;
-    return { waitMs: isStalled ? Math.max(waitMs, STALLED_POLL_MS) : waitMs, isBusy };
+    const now = this.d.now(), hangs = isBusy && lane.responsiveness.timeouts > 0;
+    const stalledMs = this.#awaitSlot(lane) ? nextPollOf(lane, now) - now : hangs ? lane.timeoutMs : 0;
+    return { waitMs: Math.max(waitMs, stalledMs), isBusy };
   }
 
   /** @returns whether the lane's stored deliveries have to wait for a slot. The lane then queues for one. */
@@ -241,6 +236,9 @@ export class Lanes {
   #laneOf(row: Target["row"]): Lane {
     const lane = this.#lane(row.id);
     lane.offeredAt = this.d.clock();
+    lane.timeoutMs = timeoutMsOf(row);
+    if (lane.url !== row.url) lane.responsiveness.timeouts = 0; // a corrected URL does not wait among the hanging ones
+    lane.url = row.url;
     if (lane.whose === null) {
       lane.whose = shareKeyOfEndpoint(row);
       this.#usage.set(lane.whose, lane.usage = this.#usage.get(lane.whose) ?? new TenantUsage());
@@ -261,7 +259,7 @@ export class Lanes {
   #forgetIdle(): void {
     this.#usage.clear();
     for (const [endpoint, lane] of this.#lanes) {
-      const idle = sizeOf(lane) === 0 && (lane.reopening ?? lane.queuedAs ?? lane.reservation) === null;
+      const idle = sizeOf(lane) === 0 && (lane.reopening ?? lane.queuedIn ?? lane.reservation) === null;
       if (idle && Math.max(lane.near, lane.far) < this.d.now()) this.#lanes.delete(endpoint);
       else if (lane.whose !== null) this.#usage.set(lane.whose, lane.usage!);
     }

@@ -6,10 +6,22 @@ import { type Lane, standingOf } from "../lane.ts";
 import { RECENT_MS, type Standing } from "./responsiveness.ts";
 import type { Pool, SlotPools } from "./slot_pools.ts";
 
-/** Only `responsive` and `slow` end by themselves, so a lane that is found in the wrong set moves to a later one. */
-const STANDINGS: readonly Standing[] = ["responsive", "slow", "idle", "silent", "hanging"];
-/** Hanging endpoints with fewer timeouts go first, because they are likelier to respond. From this many on they are equal. */
-const MANY_TIMEOUTS = 3;
+/**
+ * The standing of each set of lanes. Only `responsive` and `slow` end by themselves, so a lane that is found in the wrong set
+ * moves to a later one. Hanging endpoints have a set for one, two and more timeouts. Those with fewer go first, because
+ * they are likelier to respond.
+ */
+const STANDINGS: readonly Standing[] = [
+  "responsive",
+  "slow",
+  "idle",
+  "silent",
+  "hanging",
+  "hanging",
+  "hanging",
+];
+/** Of the hanging endpoints, only so many that have waited longest are compared. */
+const MAX_HANGING_COMPARED = 32;
 
 export interface Turn {
   lane: Lane;
@@ -18,45 +30,41 @@ export interface Turn {
 
 export class SlotQueue {
   size = 0;
-  readonly #lanes: Record<Standing, Set<Lane>> = {
-    responsive: new Set(),
-    slow: new Set(),
-    idle: new Set(),
-    silent: new Set(),
-    hanging: new Set(),
-  };
+  readonly #sets: Set<Lane>[] = STANDINGS.map(() => new Set());
 
   constructor(readonly pools: SlotPools) {}
 
   /** Adds the lane, or updates its standing. */
   add(lane: Lane, at: number): void {
-    const standing = standingOf(lane, at);
-    if (lane.queuedAs === standing) return;
-    if (lane.queuedAs === null) lane.queuedAt = at;
+    const first = STANDINGS.indexOf(standingOf(lane, at));
+    const set = this.#sets[first + Math.max(0, lane.responsiveness.timeouts - 1)] ?? this.#sets.at(-1)!;
+    if (lane.queuedIn === set) return;
+    if (lane.queuedIn === null) lane.queuedAt = at;
     this.delete(lane);
-    this.#lanes[lane.queuedAs = standing].add(lane);
+    lane.queuedIn = set.add(lane);
     this.size++;
   }
 
   delete(lane: Lane): void {
-    if (lane.queuedAs === null) return;
-    this.#lanes[lane.queuedAs].delete(lane);
-    lane.queuedAs = null;
+    if (lane.queuedIn === null) return;
+    lane.queuedIn.delete(lane);
+    lane.queuedIn = null;
     this.size--;
   }
 
   /** The lane that gets the next slot, or null if none can get one now. */
   next(at: number): Turn | null {
     let best: Turn | null = null;
-    for (const standing of STANDINGS) {
-      const lanes = this.#lanes[standing];
+    for (let i = 0, hanging = 0; i < STANDINGS.length && hanging === 0; i++) {
+      const standing = STANDINGS[i]!, lanes = this.#sets[i]!;
       if (lanes.size === 0 || !this.pools.isOpen(standing, at)) continue;
       for (const lane of lanes) {
         if (standing === "responsive" || standing === "slow") this.add(lane, at);
-        if (lane.queuedAs !== standing) continue;
+        if (lane.queuedIn !== lanes) continue;
         const pool = this.pools.poolFor(standing, lane, at);
         if (pool !== null && (best === null || precedes(lane, pool, best, at))) {
           best = { lane, pool };
+          if (pool === "hanging" && ++hanging === MAX_HANGING_COMPARED) break;
         }
       }
     }
@@ -67,14 +75,9 @@ export class SlotQueue {
 function precedes(lane: Lane, pool: Pool, { lane: other, pool: otherPool }: Turn, at: number): boolean {
   if (pool === "trial" && otherPool === "trial") return trialScore(lane, at) > trialScore(other, at);
   if (pool === "trial" || otherPool === "trial") return otherPool === "trial";
-  if (pool === "hanging" && otherPool === "hanging" && timeoutsOf(lane) !== timeoutsOf(other)) {
-    return timeoutsOf(lane) < timeoutsOf(other);
-  }
   if (lane.usage !== other.usage) return lane.usage!.precedes(other.usage!);
   return (lane.concurrency.inFlight - other.concurrency.inFlight || lane.queuedAt - other.queuedAt) < 0;
 }
-
-const timeoutsOf = ({ responsiveness }: Lane): number => Math.min(MANY_TIMEOUTS, responsiveness.timeouts);
 
 /**
  * How likely an endpoint is to pass a trial. Its recent responses count, and so does a delivery that has just arrived,
