@@ -16,7 +16,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "The oldest due job has waited for over a minute, for five minutes: delivery does not keep up."
-          fix: "With an idle CPU, look for one slow receiver or raise PM_MAX_IN_FLIGHT. With the CPU at 100 %, add an instance. See docs/scale.md."
+          fix: "With an idle CPU, a delayed endpoint's page says what limits it. With the CPU at 100 %, add an instance. See docs/scale.md."
 
       - alert: WebhooksOwnFault
         expr: sum by (reason) (increase(webhook_delivery_faults_total{reason!~"proxy_denied|stale_connection"}[2m])) > 0

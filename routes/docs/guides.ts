@@ -11,6 +11,7 @@ import clients from "../../docs/clients.md" with { type: "text" };
 import command from "../../docs/command.md" with { type: "text" };
 import concepts from "../../docs/concepts.md" with { type: "text" };
 import connections from "../../docs/connections.md" with { type: "text" };
+import concurrency from "../../docs/concurrency.md" with { type: "text" };
 import config from "../../docs/config.md" with { type: "text" };
 import consoleGuide from "../../docs/console.md" with { type: "text" };
 import deleteTenants from "../../docs/delete-tenants.md" with { type: "text" };
@@ -232,6 +233,7 @@ const GROUPS: readonly GuideGroup[] = [
       settings,
       guarantees,
       limits,
+      concurrency,
       performance: performanceGuide,
       connections,
       "postgres-urls": postgresUrls,
