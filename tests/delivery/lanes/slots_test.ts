@@ -46,12 +46,12 @@ Deno.test("F2: hanging endpoints fill at most a quarter of the slots, and wait i
   assert.deepEqual([b.lanes.inFlight, b.lanes.waiting], [32, 0]);
   b.lanes.stored(last);
   assert.deepEqual([b.hadRoom, b.lanes.takes(last, 1, false)], [[], false]);
-  await b.pass(5 * SECOND_MS);
-  assert.deepEqual([b.hadRoom, b.lanes.takes(last, 1, false)], [[last], true]);
   const moved = { id: "whk_78", tenant_id: "ten_78", partner_id: null, url: "https://new.example.com" };
   assert.ok(!b.lanes.takes(moved.id, 1, false));
   b.lanes.see({ row: moved });
   assert.ok(b.lanes.takes(moved.id, 1, false), "a new URL is tried at once");
+  await b.pass(5 * SECOND_MS);
+  assert.deepEqual([b.hadRoom, b.lanes.takes(last, 1, false)], [[last], true]);
 });
 
 Deno.test("F2: the large payloads of hanging endpoints leave memory to others", async () => {

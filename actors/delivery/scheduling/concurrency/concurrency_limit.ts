@@ -12,7 +12,8 @@ import { OverloadDetector, type Symptom } from "./overload_detector.ts";
 import { type Permit, type Round, ROUND_SIZE, Rounds } from "./rounds.ts";
 
 export const INITIAL_LIMIT = 16;
-const SLOW_START_FACTOR = 3;
+/** The growth in one round trip, and the same while requests already queue at the receiver. */
+const SLOW_START_FACTOR = 3, QUEUEING_FACTOR = 1.25;
 /**
  * This many attempts for each ms of latency give 15,000 responses a second, which is all that one process can handle. More
  * would only cost connections. The fastest receivers wait for this process, and may have the second number.
@@ -154,7 +155,11 @@ export class ConcurrencyLimit {
   #grow(round: Round, { load }: Permit, { ms, timeoutMs }: Completion): void {
     if (this.#successes === 0 || !this.#detector.allowsGrowth(round, this.#latencyMs, timeoutMs)) return;
     const factor = this.#safeFactor(load, Math.max(1, ms, this.#latencyMs), timeoutMs);
-    const ceiling = Math.min(this.max, load * Math.min(SLOW_START_FACTOR, factor), this.#usefulLimit);
+    const ceiling = Math.min(
+      this.max,
+      Math.ceil(load * Math.min(SLOW_START_FACTOR, factor)),
+      this.#usefulLimit,
+    );
     const step = this.#limit < this.#resumeAt
       ? 1
       : Math.min(SLOW_START_FACTOR, this.#step / Math.max(ROUND_SIZE, this.#limit));
@@ -164,7 +169,10 @@ export class ConcurrencyLimit {
 
   /** By how much a load may be multiplied. At worst the latency is multiplied too, and must then stay below the timeout. */
   #safeFactor(load: number, latencyMs: number, timeoutMs: number): number {
-    if (this.#detector.hasQueue) return TIMEOUT_PART * timeoutMs / latencyMs;
+    if (this.#detector.hasQueue) {
+      const isQueueing = latencyMs > 2 * this.#lowestLatencyMs;
+      return Math.min(isQueueing ? QUEUEING_FACTOR : Infinity, TIMEOUT_PART * timeoutMs / latencyMs);
+    }
     const hasManyWorkers = load > 1.5 * INITIAL_LIMIT && this.#detector.isUsual(latencyMs);
     return Math.max(hasManyWorkers ? 2 : 1, Math.sqrt(timeoutMs / latencyMs));
   }
