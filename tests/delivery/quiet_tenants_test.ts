@@ -1,6 +1,9 @@
 /** What the events of many quiet tenants read, and how many round trips that takes. */
 import assert from "node:assert/strict";
+import { RepairCheck } from "../../actors/delivery/repair/check.ts";
+import { Pace } from "../../actors/delivery/repair/pace.ts";
 import { findTenant } from "../../actors/ingest/resolve_tenants.ts";
+import { ulidFloor } from "../../lib/ids.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { getValues } from "../../lib/store/kv.ts";
 import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
@@ -116,6 +119,16 @@ Deno.test("quiet tenants: without a quota, the sweep adds up their usage, and th
     ]);
     const rows = await getValues(w.store, tenants.map(({ id }) => tenantKeys.usage(id)));
     assert.deepEqual(rows.map((row) => row?.parts.length), Array(TENANTS).fill(1));
+  }));
+
+Deno.test("quiet tenants: the check for dropped deliveries lists their endpoints side by side", () =>
+  world(async (w) => {
+    await appendToEach(w, await createTenants(w));
+    await w.jump(MINUTE_MS);
+    const { d } = w.first.system.flow, pace = new Pace(d, { checkpoint: () => false, sleep: async () => {} });
+    const check = new RepairCheck({ ...d, ...w.first.system, betweenRecords: (work) => work() }, pace);
+    const trips = await roundTrips(w, () => check.addRange("", ulidFloor(w.now()), () => false));
+    assert.deepEqual([check.report.events, readsOf(trips, "endpoint_of")], [TENANTS, [TENANTS + 1]]);
   }));
 
 Deno.test("F1: a record that changes many endpoints reads them side by side", () =>

@@ -28,6 +28,8 @@ const FRESH_MS = 50;
 /** Asked again in the background this long before that, so that no attempt waits for that read. */
 const RENEW_MS = 35;
 const MAX_KEPT = 10_000;
+/** The endpoints of so many events are read at once. Other reads wait behind them (F1). */
+export const PREFETCHED_EVENTS = 32;
 
 interface KeptRow {
   versionstamp: string;

@@ -11,7 +11,7 @@ import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
 import { fillStates, fillStatesOfNewJob } from "../attempts/delivery_state.ts";
 import type { Delivery, OpenClaim } from "../model/delivery.ts";
-import type { Directory } from "../endpoints/directory.ts";
+import { type Directory, PREFETCHED_EVENTS } from "../endpoints/directory.ts";
 import { leaveOutDeleted } from "../matching/erased_events.ts";
 import { byRules, type Matcher, type Verdict } from "../matching/matcher.ts";
 import { shareKeyOfEvent } from "../model/share_key.ts";
@@ -42,9 +42,6 @@ export interface Part {
   job: Job;
   deliveries(): Promise<Delivery[]>;
 }
-
-/** The endpoints of so many events are read at once. Other reads wait behind them (F1). */
-const PREFETCHED_EVENTS = 32;
 
 /** An event, and the endpoints that could see it. */
 interface Offered {

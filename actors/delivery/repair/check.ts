@@ -18,7 +18,7 @@ import { unpack } from "../../../lib/store/events/event_store.ts";
 import { type Check, getAll } from "../../../lib/store/kv.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { repairKeys } from "../../../lib/store/rows/repair.ts";
-import type { Directory } from "../endpoints/directory.ts";
+import { type Directory, PREFETCHED_EVENTS } from "../endpoints/directory.ts";
 import type { Matcher } from "../matching/matcher.ts";
 import type { FlowObserver, RepairKind } from "../model/observer.ts";
 import type { LineDeps } from "../order/changes.ts";
@@ -41,10 +41,17 @@ const MAX_SUSPECTS = 10_000;
 /** How often `settle` scans again after a conflict. */
 const MAX_ROUNDS = 8;
 
+async function* inChunks<T>(items: AsyncIterable<T>, size: number): AsyncGenerator<T[]> {
+  const chunk: T[] = [];
+  for await (const item of items) if (chunk.push(item) >= size) yield chunk.splice(0);
+  if (chunk.length > 0) yield chunk;
+}
+
 export class RepairCheck {
   readonly report: RepairReport = emptyReport();
   /** Events with a delivery that has a job, and might still lose it. */
   readonly pending = new Set<EventKey>();
+  #refreshed: Promise<void> | undefined;
   #candidates: Candidate[] = [];
   readonly #suspects = new Map<string, Suspect>();
 
@@ -62,9 +69,17 @@ export class RepairCheck {
    */
   async addRange(from: string, to: string, isEnough: () => boolean): Promise<string> {
     const range = { from, to, maxRead: payloadsPerRead(EVENTS_PER_READ, this.d) };
-    for await (const { position, value, versionstamp } of rowsIn(this.d.kv, eventKeys.events(), range)) {
-      await this.#addEvent(position as EventKey, value, versionstamp);
-      if (this.isFull || isEnough()) return behind(position);
+    for await (
+      const rows of inChunks(
+        rowsIn(this.d.kv, eventKeys.events(), range),
+        Math.min(PREFETCHED_EVENTS, range.maxRead),
+      )
+    ) {
+      await this.#prefetch(rows);
+      for (const { position, value, versionstamp } of rows) {
+        await this.#addEvent(position as EventKey, value, versionstamp);
+        if (this.isFull || isEnough()) return behind(position);
+      }
     }
     return to;
   }
@@ -99,8 +114,21 @@ export class RepairCheck {
     }, MAX_ROUNDS);
   }
 
+  /** The caches of most tenants have expired by the time that their events are checked. */
+  async #prefetch(rows: readonly { position: string; value: unknown }[]): Promise<void> {
+    await (this.#refreshed ??= this.d.directory.refresh());
+    for (const { position, value } of rows) {
+      try {
+        const { tenant } = eventRowOf(position as EventKey, value)!;
+        if (tenant !== null) this.d.directory.prefetch(tenant);
+      } catch {
+        // `#addEvent` reports a damaged event.
+      }
+    }
+  }
+
   async #addEvent(key: EventKey, value: unknown, versionstamp: string): Promise<void> {
-    if (this.report.events++ === 0) await this.d.directory.refresh();
+    if (this.report.events++ === 0) await (this.#refreshed ??= this.d.directory.refresh());
     const candidates = await this.#candidatesOf(key, value, versionstamp).catch((error) => {
       if (!(error instanceof InvariantError || error instanceof SyntaxError)) throw error;
       // A damaged event cannot be sent, and must not hold up the check of later ones.
