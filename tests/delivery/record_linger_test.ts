@@ -30,11 +30,14 @@ Deno.test(
 );
 
 Deno.test(
-  "linger: a failure is recorded at once, with the successes before it",
+  "linger: a failure waits too, but one that disables its endpoint is recorded at once, with the results before it",
   lingering(async (w, tenant) => {
     w.net.at(URL, 500);
     await w.done(w.append(tenant));
-    assert.equal(await recorded(w), 5);
+    assert.equal(await recorded(w), 1);
+    w.net.at(URL, 410);
+    await w.done(w.append(tenant));
+    assert.equal(await recorded(w), 6);
   }),
 );
 

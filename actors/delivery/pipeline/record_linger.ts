@@ -1,14 +1,15 @@
 /**
- * Lets successful first attempts share a commit (linger). At an ordinary rate each would otherwise have its own, which
+ * Lets first attempts share a commit (linger). At an ordinary rate each would otherwise have its own, which
  * costs as much as accepting the event. The first result after a pause is recorded at once.
  *
  * The job row covers a result that lingers (J1), so a crash only repeats the request.
  */
 import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
+import { isGone } from "../endpoints/health.ts";
 import type { Result } from "../model/delivery.ts";
 import { asksToDisable } from "../model/delivery_control.ts";
 
-/** A successful first attempt is recorded at most this much later. A crash repeats the requests of that time. */
+/** A first attempt is recorded at most this much later. A crash repeats the requests of that time. */
 export const RECORD_LINGER_MS = 100;
 /** So many results are worth a commit. The limit also bounds the payloads that they keep in memory. */
 export const MAX_LINGERING = 64;
@@ -21,9 +22,13 @@ export interface LingerDeps {
   recordLingerMs: number;
 }
 
-/** A retry, the next event of an ordered owner and a catch-up all wait for the record of the result before them. */
-const isAwaited = ({ kind, delivery }: Result): boolean =>
-  kind !== "succeeded" || delivery.line !== undefined || delivery.state !== null;
+/** A failure that throttles or disables its endpoint is recorded at once. */
+const isOrdinary = (result: Result): boolean =>
+  result.kind === "succeeded" || result.kind === "failed" && !result.retryAfterMs && !isGone(result);
+
+/** The next event of an ordered owner and a catch-up both wait for the record of the result before them. */
+const isAwaited = (result: Result): boolean =>
+  !isOrdinary(result) || result.delivery.line !== undefined || result.delivery.state !== null;
 
 export class RecordLinger {
   #until = -Infinity;

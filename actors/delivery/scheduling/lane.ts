@@ -36,7 +36,7 @@ const FAR_STEP_MS = 2;
 /** After a throttle a lane holds a row's deliveries and so many windows of them: another throttle sends all of them back. */
 const PROBING_WINDOWS = 4;
 /** The pump looks this seldom at the jobs of a lane that waits for a slot, because there may be thousands of such lanes. */
-const STARVED_POLL_MS = 45 * SECOND_MS;
+const STARVED_POLL_MS = 2 * MINUTE_MS;
 /** A busy lane looks this often for early retries whose scheduled time has come. */
 const PROMOTE_EVERY_MS = SECOND_MS;
 

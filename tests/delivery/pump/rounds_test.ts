@@ -183,3 +183,18 @@ Deno.test(
     assert.deepEqual([b.asked.length, b.taken.length], [65, 64]);
   }),
 );
+
+Deno.test(
+  "pump: while a shard holds only rows that are not due, a look reads one of them",
+  withPump(async (b) => {
+    const limits = [], { head } = b.jobs;
+    b.jobs.head = (kv, shard, limit) => (limits.push(limit), head(kv, shard, limit));
+    const look = async () => (b.pump.start(), await b.settle(), limits.splice(0));
+    await b.put("a", b.time.now + 1);
+    assert.deepEqual([await look(), await look()], [[64], [64]]);
+    await b.put("b", b.time.now + 1);
+    assert.deepEqual([await look(), await look()], [[64], [1]]);
+    await b.put("due", b.time.now);
+    assert.deepEqual([await look(), b.names(), await look()], [[1, 64], ["due"], [64]]);
+  }),
+);

@@ -65,6 +65,8 @@ export class Pump {
   #hurried = { at: -Infinity, again: -Infinity };
   /** How far the shards are looked through behind rows that are passed over. */
   #far = new Map<number, Far>();
+  /** Shards whose last page had several rows, none of them due. */
+  readonly #nothingDue = new Set<number>();
   #done: Promise<void> = Promise.resolve();
   /** When it last knew of any row, due or not, Unix ms. */
   sawJobAt = -Infinity;
@@ -210,7 +212,7 @@ export class Pump {
 
   /** Takes what is due in a page of a shard. Where tenants without room have rows there, the rows of others are looked for behind it (F1). */
   async #look(shard: number): Promise<ShardLook> {
-    const rows = await this.d.jobs.head(this.d.kv, shard, PAGE);
+    const rows = await this.#head(shard);
     if (rows.length > 0) this.sawJob();
     const look: ShardLook = {
       claims: [],
@@ -223,6 +225,19 @@ export class Pump {
     if (look.more && passed) await this.#lookFar(shard, rows.at(-1)!.key, look);
     else this.#far.delete(shard);
     return look;
+  }
+
+  /** Each attempt in flight has a claim that is not due. While those fill a shard's head, one row shows that nothing is due. */
+  async #head(shard: number): Promise<KvEntry<Job>[]> {
+    const { jobs, kv, now } = this.d, isNotDue = (row: KvEntry<Job>): boolean => dueOf(row.key) > now();
+    if (this.#nothingDue.has(shard)) {
+      const first = await jobs.head(kv, shard, 1);
+      if (first.every(isNotDue)) return first;
+    }
+    const rows = await jobs.head(kv, shard, PAGE);
+    if (rows.length > 1 && rows.every(isNotDue)) this.#nothingDue.add(shard);
+    else this.#nothingDue.delete(shard);
+    return rows;
   }
 
   /**

@@ -13,6 +13,9 @@
 import { RECENT_MS, type Responsiveness, type Standing } from "./responsiveness.ts";
 import type { TenantUsage } from "./tenant_usage.ts";
 
+/** Each attempt at a hanging endpoint costs a handshake and several commits. This many slots allow about nine a second. */
+const MAX_HANGING = 128;
+
 export type Pool = "main" | "hanging" | "reserve" | "trial";
 
 export interface Slot {
@@ -41,7 +44,7 @@ export class SlotPools {
     const reserve = Math.floor(total / 4);
     this.#size = {
       main: total - reserve,
-      hanging: Math.max(1, Math.min(reserve, perTenant)),
+      hanging: Math.max(1, Math.min(reserve, MAX_HANGING)),
       reserve,
       trial: Math.ceil(reserve / 2),
     };
