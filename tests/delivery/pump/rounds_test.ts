@@ -185,16 +185,16 @@ Deno.test(
 );
 
 Deno.test(
-  "pump: while a shard holds only rows that are not due, a look reads one of them",
+  "pump: while a shard holds only rows that are not due, a look reads a short page",
   withPump(async (b) => {
     const limits = [], { head } = b.jobs;
     b.jobs.head = (kv, shard, limit) => (limits.push(limit), head(kv, shard, limit));
     const look = async () => (b.pump.start(), await b.settle(), limits.splice(0));
-    await b.put("a", b.time.now + 1);
+    await b.putMany(4, (i) => [`a${i}`, b.time.now + 1]);
     assert.deepEqual([await look(), await look()], [[64], [64]]);
     await b.put("b", b.time.now + 1);
-    assert.deepEqual([await look(), await look()], [[64], [1]]);
-    await b.put("due", b.time.now);
-    assert.deepEqual([await look(), b.names(), await look()], [[1, 64], ["due"], [64]]);
+    assert.deepEqual([await look(), await look()], [[64], [4]]);
+    await b.putMany(5, (i) => [`due${i}`, b.time.now]);
+    assert.deepEqual([await look(), b.taken.length, await look()], [[4, 64], 5, [64]]);
   }),
 );

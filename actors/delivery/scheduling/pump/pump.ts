@@ -33,7 +33,7 @@ export interface PumpDeps extends QueuePumpDeps {
   admit(job: Job, early?: true): Admission;
 }
 
-const PAGE = 64;
+const PAGE = 64, SHORT_PAGE = 4;
 /** Rows read at once behind those that are passed over. */
 const FAR_PAGE = 500;
 /** Looks at all that is behind them are this far apart at the least, and take this part of the time at the most. */
@@ -227,15 +227,15 @@ export class Pump {
     return look;
   }
 
-  /** Each attempt in flight has a claim that is not due. While those fill a shard's head, one row shows that nothing is due. */
+  /** Each attempt in flight has a claim that is not due. While those fill a shard's head, a short page has all that is due. */
   async #head(shard: number): Promise<KvEntry<Job>[]> {
     const { jobs, kv, now } = this.d, isNotDue = (row: KvEntry<Job>): boolean => dueOf(row.key) > now();
     if (this.#nothingDue.has(shard)) {
-      const first = await jobs.head(kv, shard, 1);
-      if (first.every(isNotDue)) return first;
+      const first = await jobs.head(kv, shard, SHORT_PAGE);
+      if (first.length < SHORT_PAGE || first.some(isNotDue)) return first;
     }
     const rows = await jobs.head(kv, shard, PAGE);
-    if (rows.length > 1 && rows.every(isNotDue)) this.#nothingDue.add(shard);
+    if (rows.length > SHORT_PAGE && rows.every(isNotDue)) this.#nothingDue.add(shard);
     else this.#nothingDue.delete(shard);
     return rows;
   }
