@@ -90,6 +90,11 @@ Deno.test("T1: an endpoint that times out shows in the metrics, in the alert and
       catching_up: false,
       oldest_waiting_at: iso(start),
       catch_up_seconds: null,
+      limited_by: {
+        code: "receiver_hangs",
+        concurrency: 1,
+        explanation: "The receiver does not respond. It gets few requests until it responds to one.",
+      },
       missed: 0,
       missed_since: null,
     });
