@@ -85,6 +85,8 @@ const SILENT_MS = 5_000, SILENT_DURATIONS = 3;
 export function bottleneckOf(lane: Lane, capacity: Capacity, d: LaneDeps): Bottleneck | null {
   if (waitingIn(lane) + lane.promised === 0 && !lane.stored) return null;
   const code = codeOf(lane, capacity, d);
+  // A retry that is just being fetched is no sign of a busy instance.
+  if (code === "instance_busy" && waitingIn(lane) === 0 && !lane.stored) return null;
   return { code, concurrency: lane.concurrency.limit, ...DESCRIPTIONS[code] };
 }
 

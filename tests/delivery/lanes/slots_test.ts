@@ -91,3 +91,10 @@ for (
     assert.equal(b.lanes.bottleneck(id(HEALTHY.endpoint))?.code, code);
   });
 }
+
+Deno.test("bottleneck: a lane with spare capacity names none while a retry is fetched", () => {
+  const b = lanesWorld();
+  b.push(1, HEALTHY);
+  b.lanes.promise(id(HEALTHY.endpoint), 1);
+  assert.equal(b.lanes.bottleneck(id(HEALTHY.endpoint)), null);
+});
