@@ -12,7 +12,7 @@ for (
     ["5 % of 429 that end before the successes of their batch", 200, errors(0.05, 429, true), 25],
     ["50 % of 503", 50, errors(0.5, 503, true)],
     ["90 % of 422", 50, errors(0.9, 422)],
-    ["20 % of requests that hang", 50, { medianMs: 20, ...errors(0.2, "hang") }],
+    ["20 % of requests that hang", 50, { medianMs: 4, ...errors(0.2, "hang") }],
     ["a long tail of response times", 100, { medianMs: 200, sigma: 1.2 }],
   ]
 ) {
