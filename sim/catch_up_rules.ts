@@ -44,6 +44,8 @@ interface Run {
 export class CatchUpRules {
   readonly #endpoints = new Map<string, Endpoint>();
   readonly #runs = new Map<string, Run>();
+  /** When each endpoint's latest failure in the current commit began. A commit's rows do not come in the order of their attempts. */
+  readonly #failedInCommit = new Map<string, number>();
 
   constructor(readonly facts: Facts) {}
 
@@ -70,6 +72,7 @@ export class CatchUpRules {
 
   landed(changes: Changes): void {
     const { tally } = this.facts.d;
+    this.#failedInCommit.clear();
     const waited = new Set(changes.flatMap(({ key, before }) => attemptsIn(key, before, false)));
     for (const attempt of changes.flatMap(({ key, after }) => attemptsIn(key, after, true))) {
       const { state = "over" } = this.#endpoint(attempt.split(" ")[0]!);
@@ -108,10 +111,11 @@ export class CatchUpRules {
     }
     if (row.status === "succeeded") {
       if (endpoint.hasFailed || isTest) endpoint.causes++;
-      endpoint.hasFailed &&= isTest;
+      endpoint.hasFailed &&= isTest || (this.#failedInCommit.get(id) ?? 0) > row.created_at;
       endpoint.tested ||= isTest;
     } else if (!isTest && row.status !== "skipped") {
       endpoint.hasFailed = true;
+      this.#failedInCommit.set(id, Math.max(this.#failedInCommit.get(id) ?? 0, row.created_at));
       endpoint.wasDown ||= !OF_THE_EVENT.has(row.http_status);
       if (row.attempt === row.first_attempt) endpoint.failedEvents++;
     }
