@@ -67,3 +67,13 @@ for (const sheds of [429, 500, "reset"]) {
     assert.equal(limitOf(load), undefined);
   });
 }
+
+Deno.test("overload: two instances find the limit of a receiver that sheds load, although each hides the other's effect", async () => {
+  const shares = [];
+  for (let seed = 1; seed <= 30; seed++) {
+    const load = offeredLoad({ workers: 6, medianMs: 1_200, sigma: 0.2, sheds: 429 }, { seed, instances: 2 });
+    await load.offer(12, 30);
+    shares.push((await load.offer(12, 30)).shedShare);
+  }
+  assert.ok(shares.filter((share) => share > 0.3).length <= 2, `${shares}`);
+});

@@ -27,6 +27,10 @@ const USUAL_LATENCY = 1.15;
 const IMPROVED_LATENCY = 0.75;
 /** Standard deviations that raise a suspicion, and that confirm it. */
 const SUSPECT_SIGMAS = 2.8, CONFIRM_SIGMAS = 2;
+/** Standard deviations of evidence that has to stand without a confirmation. */
+const CERTAIN_SIGMAS = 3.5;
+/** A probe that fails a higher share than this is more likely a lucky round than the end of an overload. */
+const HIGH_PROBE_SHARE = 1 / 3;
 /** A higher share of failures needs a probe, because the receiver may have been overloaded from its first round on. */
 const MAX_UNPROBED_SHARE = 0.5;
 /** From this correlation on, the concurrency explains half of the variance of the latency. */
@@ -41,6 +45,8 @@ export class OverloadDetector {
   #latency = new Sample();
   #failures = new Sample();
   #isBaselineProbed = false;
+  /** All rounds since the last probe. Beside other senders, one round is too short to show that failures rise with our load. */
+  #recent = new Sample();
   #suspect: Round | null = null;
   #probe: { before: Round; symptom: Symptom } | null = null;
 
@@ -79,6 +85,7 @@ export class OverloadDetector {
   }
 
   judge(round: Round, timeoutMs: number): Verdict {
+    this.#recent.merge(round.failures);
     if (this.#probe !== null) return this.#conclude(round, timeoutMs);
     const symptom = this.#symptomOf(round, timeoutMs), previous = this.#suspect;
     this.#suspect = null;
@@ -86,11 +93,11 @@ export class OverloadDetector {
       this.#learn(round);
       return { kind: "normal" };
     }
-    if (round.load === 1) return this.#accept(round); // no lower load can be tried
     if (previous === null) {
       this.#suspect = round;
       return { kind: "suspicious", symptom };
     }
+    if (round.load === 1) return this.#accept(round); // no lower load can be tried
     round.failures.merge(previous.failures);
     this.#probe = { before: round, symptom };
     // A receiver that sheds load accepts as many requests as it has room for.
@@ -101,6 +108,7 @@ export class OverloadDetector {
   /** Abandons the suspicion or the probe, and keeps the baseline. */
   reset(): void {
     this.#suspect = this.#probe = null;
+    this.#recent = new Sample();
   }
 
   #symptomOf(round: Round, timeoutMs: number): Symptom | null {
@@ -112,7 +120,9 @@ export class OverloadDetector {
       mean - SUSPECT_SIGMAS * standardError > MAX_UNPROBED_SHARE;
     const isUnexplained = this.steadyFailureShare < MAX_UNPROBED_SHARE / 2 &&
       [round.failures, this.#failures].some(failsMost);
-    return isUnexplained || this.#failsWithLoad(round) ? "errors" : null;
+    return isUnexplained || this.#recent.trend > CERTAIN_SIGMAS || this.#failsWithLoad(round)
+      ? "errors"
+      : null;
   }
 
   #failsWithLoad({ failures }: Round): boolean {
@@ -130,10 +140,13 @@ export class OverloadDetector {
 
   #conclude(probe: Round, timeoutMs: number): Verdict {
     const { before, symptom } = this.#probe!;
-    this.#probe = null;
+    const hasTrend = probe.failures.mean < before.failures.mean &&
+      [this.#recent, before.failures, probe.failures].some(({ trend }) => trend > CERTAIN_SIGMAS);
+    const sigmas = probe.failures.mean > HIGH_PROBE_SHARE ? CERTAIN_SIGMAS : CONFIRM_SIGMAS;
+    this.reset();
     const hasImproved = symptom === "latency"
       ? probe.latency.mean < IMPROVED_LATENCY * before.latency.mean
-      : before.failures.excessOver(probe.failures) > CONFIRM_SIGMAS;
+      : hasTrend || before.failures.excessOver(probe.failures) > sigmas;
     if (!hasImproved) {
       probe.failures.merge(before.failures);
       return this.#accept(probe);
@@ -143,9 +156,11 @@ export class OverloadDetector {
       if (probe.failures.mean < this.#failures.mean || this.#failures.size === 0) {
         this.#failures = probe.failures;
       }
+      // The probe's failures are a steady share, unless they too came with the load.
+      const steadyShare = hasTrend ? 0 : probe.failures.mean;
       return {
         kind: "overloaded",
-        load: before.load * (1 - before.failures.mean) / (1 - probe.failures.mean),
+        load: before.load * (1 - before.failures.mean) / (1 - steadyShare),
         symptom,
       };
     }
