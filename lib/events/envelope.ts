@@ -42,17 +42,20 @@ const encoder = new TextEncoder();
 /** Ids, type names and dates hold nothing that JSON escapes: quoting them is enough. */
 const quoted = (safe: string | null) => safe === null ? "null" : `"${safe}"`;
 
-// Making a date text is slow at an event a millisecond. The last one nearly always fits the next event, too.
-let dateMs = NaN;
-let dateText = "";
+// Making a date text is slow, so the text of the latest second is kept: "2026-01-02T03:04:05."
+let secondMs = NaN;
+let secondText = "";
 
 /** RFC 3339 UTC with milliseconds. */
 export function rfc3339(ms: number): string {
-  if (ms !== dateMs) {
-    dateText = new Date(ms).toISOString();
-    dateMs = ms;
+  const fraction = ms - secondMs;
+  if (Number.isInteger(ms) && fraction >= 0 && fraction < 1_000) {
+    return `${secondText}${String(fraction).padStart(3, "0")}Z`;
   }
-  return dateText;
+  const date = new Date(ms), text = date.toISOString();
+  secondMs = date.getTime() - date.getUTCMilliseconds();
+  secondText = text.slice(0, -"000Z".length);
+  return text;
 }
 
 /** An envelope's text up to the value of `data`. Only that value and a closing brace follow. */

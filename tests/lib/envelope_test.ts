@@ -82,3 +82,12 @@ Deno.test("webhook.disabled: the id is an HMAC of what caused it, the same each 
   const tail = bits.match(/.{5}/g)!.map((five) => CROCKFORD[parseInt(five, 2)]).join("");
   assert.equal(id.slice(-16), tail);
 });
+
+Deno.test("a time has the text that Date gives it, whichever time came before", () => {
+  for (const second of [1_767_225_599_000, 0, -1_000, 253_402_300_800_000]) {
+    for (const ms of [7, 0, 42, 999, 1_000, 999, -1, 0.5, 3]) {
+      assert.equal(rfc3339(second + ms), new Date(second + ms).toISOString());
+    }
+  }
+  assert.throws(() => rfc3339(NaN), RangeError);
+});
