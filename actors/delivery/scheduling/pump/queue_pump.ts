@@ -49,6 +49,8 @@ const ROWS_PER_VISIT = 120;
  * of these steps, so that the wake-ups of several instances become one row.
  */
 const SHORT_STEP_MS = SECOND_MS / 2, LONG_STEP_MS = 5 * SECOND_MS;
+/** After visits that all found a full lane, the next wake-ups wait this long. Thousands of hanging endpoints then share rounds. */
+const FULL_LANES_PAUSE_MS = 40;
 
 export class QueuePump {
   /** Endpoints to visit as soon as their tenant has memory, whether or not a wake-up is due. */
@@ -78,14 +80,21 @@ export class QueuePump {
     }
     look.more ||= endpoints.size >= PAGE;
     const turns = endpoints.entries();
+    let fullLanes = 0;
     await Promise.all(Array.from({ length: Math.min(VISITS_AT_ONCE, endpoints.size) }, async () => {
-      for (const [endpoint, wakeups] of turns) await this.#visit(endpoint, wakeups, look);
+      for (const [endpoint, wakeups] of turns) {
+        const { lacks, begin } = await this.#visit(endpoint, wakeups, look);
+        if (lacks === "lane" && begin.length === 0) fullLanes++;
+      }
     }));
+    if (fullLanes > 0 && fullLanes === endpoints.size) {
+      look.next = Math.max(look.next, now + FULL_LANES_PAUSE_MS);
+    }
     return look;
   }
 
   /** Never rejects. Its commits are added to the look, so that those of many visits are merged. */
-  async #visit(endpoint: EndpointId, wakeups: Wakeup[], look: Look): Promise<void> {
+  async #visit(endpoint: EndpointId, wakeups: Wakeup[], look: Look): Promise<Visit> {
     const visit: Visit = { begin: [], next: Infinity, lacks: null };
     const failed = (
       error: unknown,
@@ -96,10 +105,12 @@ export class QueuePump {
       else this.#postpone(visit, "memory");
     } catch (error) {
       for (const { release } of visit.begin) release();
-      return void look.claims.push(Promise.resolve(failed(error)));
+      look.claims.push(Promise.resolve(failed(error)));
+      return visit;
     }
     if (visit.lacks === "memory") this.want(endpoint);
     look.claims.push(this.#commit(endpoint, wakeups, visit, look).catch(failed));
+    return visit;
   }
 
   /** @param takesDeferred deferred jobs may start before they are due */
