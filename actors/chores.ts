@@ -4,6 +4,7 @@
  */
 import { ApiError } from "../lib/errors.ts";
 import type { Task, TaskOptions, Work } from "../lib/runtime/background/task.ts";
+import { pacedScan } from "../lib/store/paced_scan.ts";
 import { indexOldAudit } from "./accounts/audit/backfill.ts";
 import { sealOldUrls } from "./accounts/endpoints/chat/backfill.ts";
 import { purgeTenants } from "./accounts/deletion/purge.ts";
@@ -79,7 +80,11 @@ export function registerChores(d: ChoresDeps, { members, tender, repairer }: Ope
   const wakeups = register({
     async wakeups(run) {
       const handled = failovers;
-      await restoreWakeups(d, handled > 0 ? Infinity : d.now(), run.checkpoint);
+      await restoreWakeups(
+        { ...d, kv: pacedScan(d) },
+        handled > 0 ? Infinity : d.now(),
+        run.checkpoint,
+      );
       failovers -= handled;
     },
   });

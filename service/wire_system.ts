@@ -116,6 +116,7 @@ export function wireSystem(foundation: Foundation, dialer: Dialer, email: System
     now,
     backlog: { read: () => system.backlog.sample() },
     isActive,
+    pacer: system.pacer,
   });
   return { system, stats, sampler, dialer, sandbox: ownSandbox };
 }

@@ -5,7 +5,9 @@
 import type { EndpointId } from "../../../lib/ids.ts";
 import { HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { type Lru, makeLru } from "../../../lib/lru.ts";
+import type { Pacer } from "../../../lib/runtime/fair/pacer.ts";
 import { sharedPass, type SharedPassDeps } from "../../../lib/runtime/shared_pass.ts";
+import { pacedScan } from "../../../lib/store/paced_scan.ts";
 import { type Check, getAll } from "../../../lib/store/kv.ts";
 import type { PendingDeps } from "../../../lib/store/jobs/pending_jobs.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
@@ -32,6 +34,8 @@ const FEW_ROWS = 200;
 const MAX_PASSES = 1_000, PASSES_AT_ONCE = 4;
 /** From so many rows on, samples read a stalled endpoint at 50 rows a second on average, but at least every hour. */
 const KEPT_FROM_ROWS = 1_000, KEPT_MS_PER_ROW = 20, MAX_KEPT_MS = HOUR_MS;
+/** A person may be waiting for the count of all, so it rests less than other scans. */
+const COUNT_REST_MS = 1;
 
 export class BacklogReader {
   readonly #all: Pass<Backlog>;
@@ -39,7 +43,7 @@ export class BacklogReader {
   readonly #passes: Lru<string, Pass<Backlog | null> & { expiresAt: number }> = makeLru(MAX_PASSES);
   readonly #kept = new Map<EndpointId, Kept>();
 
-  constructor(readonly d: PendingDeps & SharedPassDeps) {
+  constructor(readonly d: PendingDeps & SharedPassDeps & { pacer: Pacer }) {
     this.#all = sharedPass(() => this.#countExcept([]), d, sizeOf);
     this.#sampled = sharedPass(() => this.#sample(), d, sizeOf);
   }
@@ -117,7 +121,8 @@ export class BacklogReader {
 
   async #countExcept(skipped: readonly EndpointId[]): Promise<Backlog> {
     const tally: Tally = new Map(), hasQueues = this.d.jobs.layout() === "queues";
-    const counted = await countBacklog(this.d.kv, this.d.now(), rowsOfAll(this.d.kv, { skipped, tally }));
+    const kv = pacedScan(this.d, COUNT_REST_MS);
+    const counted = await countBacklog(kv, this.d.now(), rowsOfAll(kv, { skipped, tally }));
     for (const endpoint of new Set(this.#kept.keys()).difference(new Set(skipped))) {
       this.#kept.delete(endpoint);
     }

@@ -4,7 +4,9 @@
  */
 import { ulidFloor, ulidTime } from "../../../lib/ids.ts";
 import { DAY_MS, MINUTE_MS } from "../../../lib/limits.ts";
+import type { Pacer } from "../../../lib/runtime/fair/pacer.ts";
 import type { Random } from "../../../lib/runtime/ports.ts";
+import { pacedScan } from "../../../lib/store/paced_scan.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { searchKeys } from "../../../lib/store/rows/search.ts";
 import { type Batch, type BatchDeps, BatchWriter, Superseded } from "./batches.ts";
@@ -12,6 +14,8 @@ import { LateEvents, SETTLE_MS } from "./late_events.ts";
 
 export interface IndexerDeps extends BatchDeps {
   random: Pick<Random, "bytes">;
+  /** Absent: the events are read at full speed. */
+  pacer?: Pacer;
 }
 
 /** A rebuild drops the hashes of events that have left, and adds any event that was overlooked. */
@@ -47,7 +51,8 @@ export class Indexer {
     const { intervals, forget } = this.late.pending(),
       { value, versionstamp } = await this.d.kv.get(searchKeys.state());
     this.#seed ??= new DataView(this.d.random.bytes(4).slice().buffer).getInt32(0);
-    const writer = new BatchWriter(this.d, value ?? { seed: this.#seed, upto: "" }, versionstamp);
+    const kv = pacedScan(this.d);
+    const writer = new BatchWriter({ ...this.d, kv }, value ?? { seed: this.#seed, upto: "" }, versionstamp);
     try {
       const isLate = ({ from, to }: Batch) => intervals.some((late) => late.from < to && late.to > from);
       const mayBeLate = intervals.length > 0 && intervals[0]!.from < writer.state.upto;

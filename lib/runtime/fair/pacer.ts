@@ -64,6 +64,11 @@ export class Pacer {
     this.#latestAt = this.clock();
   }
 
+  /** Whether any tenant is active. */
+  hasEvents(): boolean {
+    return this.clock() - this.#latestAt < PACING.activeMs;
+  }
+
   /**
    * Waits until the next piece of a tenant's work may run. Null: it need not wait, nor end a turn.
    * @param usedMs what this request or event has taken so far. Short work is never paced

@@ -6,6 +6,8 @@
  */
 import type { EndpointId } from "../../../../lib/ids.ts";
 import { DAY_MS, MINUTE_MS } from "../../../../lib/limits.ts";
+import type { Pacer } from "../../../../lib/runtime/fair/pacer.ts";
+import { pacedScan } from "../../../../lib/store/paced_scan.ts";
 import { getAll, type Kv, setRow } from "../../../../lib/store/kv.ts";
 import { consoleKeys, HOUR_KEPT_MS, type HourRow, QUARTER_MS } from "../../../../lib/store/rows/console.ts";
 import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
@@ -21,6 +23,8 @@ export interface SamplerDeps extends SummaryDeps {
   backlog: { read(): Promise<Pick<Backlog, "endpoints">> };
   /** Whether this instance has lately seen attempts, jobs or parked deliveries. It must not read the store. */
   isActive(): boolean;
+  /** Absent: a sample is stored at full speed. */
+  pacer?: Pacer;
 }
 
 /** In the place of an instance in the key of an hourly row. */
@@ -52,10 +56,11 @@ export class BacklogSampler {
     for (const [id, one] of (await this.d.backlog.read()).endpoints) {
       if (one.waiting > 0) waiting.set(id, one.waiting);
     }
-    const totals = await totalsOf(kv, waiting), all = totals.get(ALL_ENDPOINTS) ?? 0;
+    const paced = pacedScan(this.d);
+    const totals = await totalsOf(paced, waiting), all = totals.get(ALL_ENDPOINTS) ?? 0;
     this.#hadBacklog = all > 0;
     // The mark comes last: with it, a subject without a value had no backlog.
-    await this.#store([...waiting, ...totals, [SAMPLED, 0]], minute);
+    await this.#store(paced, [...waiting, ...totals, [SAMPLED, 0]], minute);
     if (all !== (last?.waiting ?? 0)) {
       const row = { at: minute, endpoints: waiting.size, waiting: all };
       await committer.commit({ checks: [], writes: [setRow(key, row)] });
@@ -63,12 +68,12 @@ export class BacklogSampler {
     await this.#summarize(minute);
   }
 
-  async #store(values: [subject: string, waiting: number][], minute: number): Promise<void> {
+  async #store(kv: Kv, values: [subject: string, waiting: number][], minute: number): Promise<void> {
     const hour = hourOf(minute), index = (minute - hour) / MINUTE_MS;
     while (values.length > 0) {
       const part = values.splice(0, ROWS_PER_COMMIT);
       const keys = part.map(([subject]) => consoleKeys.hour(subject, hour, SAMPLES));
-      const writes = (await getAll(this.d.kv, keys)).map(({ value }, i) => {
+      const writes = (await getAll(kv, keys)).map(({ value }, i) => {
         const backlog = Array.from(
           { length: Math.max(index + 1, value?.backlog?.length ?? 0) },
           (_, at) => at === index ? part[i]![1] : value?.backlog?.[at] ?? null,
