@@ -133,6 +133,7 @@ function lifeCycleOf(pipeline: Pipeline, storage: Storage, chores: Chores) {
     async stop(graceMs: number): Promise<void> {
       await background.stop(graceMs);
       await pipeline.incidents.flush();
+      await pipeline.notices.flush().catch((error) => pipeline.observer.failed("publish_notices", error));
       await committer.idle();
       await heartbeat.stop();
     },

@@ -46,6 +46,7 @@ import type { IncidentMonitor } from "./incidents/monitor.ts";
 export interface FlowDeps extends Omit<DeliverDeps, "directory"> {
   exchanges: RecorderDeps["exchanges"] & DeliverDeps["exchanges"];
   outages: RecorderDeps["outages"];
+  endpointChanged: RecorderDeps["endpointChanged"];
   incidents: Pick<IncidentMonitor, "observe">;
   background: BackgroundRunner;
   kv: Kv;
@@ -150,7 +151,6 @@ export class Flow {
       adopt: (claim) => this.#hold(claim),
       released: (claim) => this.#release(claim),
       recorded: d.observer.recorded,
-      endpointsChanged: () => (d.directory.invalidate(), d.observer.noticesWritten?.()),
       disabled: d.observer.disabled,
       failed: d.observer.failed,
     });
@@ -335,7 +335,7 @@ export class Flow {
   /** Fanout jobs whose attempts are open for 2 s give them to Deliver rows (J1). */
   #armHandover(): void {
     this.#handover = this.d.timers.after(HANDOVER_CHECK_MS, () => {
-      for (const claim of this.#claims.keys()) if (claim.job.kind === "fanout") this.recorder.touch(claim);
+      for (const claim of this.#claims.keys()) this.recorder.handOverIfDue(claim);
       if (!this.#stopping) this.#armHandover();
     });
   }

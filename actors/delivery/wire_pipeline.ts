@@ -2,6 +2,7 @@
 import { Authenticator } from "../../lib/http/auth/authenticator.ts";
 import { type GuardedHttp, makeGuardedHttp } from "../../lib/http/guard/guarded_http.ts";
 import type { UrlRules } from "../../lib/http/ssrf/url.ts";
+import type { EndpointId } from "../../lib/ids.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import type { Core, CoreDeps } from "../core/wire.ts";
@@ -10,6 +11,7 @@ import { makeExchanges } from "./attempts/exchange_store.ts";
 import { makeScheduleOf, nextDelayMs } from "./attempts/retry_schedule.ts";
 import { withoutSending } from "./deliveries_off.ts";
 import { makeDirectory } from "./endpoints/directory.ts";
+import { NoticePublisher } from "./endpoints/notice_publisher.ts";
 import { makeSecrets } from "./endpoints/secrets.ts";
 import { makeTokenStore } from "./endpoints/stored_tokens.ts";
 import { Flow, type FlowDeps } from "./flow.ts";
@@ -54,7 +56,6 @@ export function wirePipeline(core: Core, deps: PipelineDeps, hooks: PipelineHook
       if (event.tenant !== null) pacer.sawEventOf(event.tenant);
       hooks.fanned(event);
     },
-    noticesWritten: hooks.noticesWritten,
     tested(endpoint, attempt) {
       told.tested?.(endpoint, attempt);
       listeners.wake(attempt.tenant_id);
@@ -62,9 +63,11 @@ export function wirePipeline(core: Core, deps: PipelineDeps, hooks: PipelineHook
   });
   const instances = (): number => heartbeat.living, poke = (): void => flow.pump.poke();
   const heartbeat: Heartbeat = new Heartbeat({ ...core, freed: () => (poke(), hooks.freed()) });
+  const notices = new NoticePublisher(shared);
+  const endpointChanged = (endpoint: EndpointId): void => (notices.add(endpoint), hooks.noticesWritten?.());
   const incidents = new IncidentMonitor({
     ...shared,
-    endpointsChanged: () => (shared.directory.invalidate(), hooks.noticesWritten?.()),
+    endpointChanged,
     fixed: (endpoint) => hooks.outages.streakEnded(endpoint),
   });
   core.watched.onWrite(endpointKeys.endpoints(), (write) => {
@@ -74,6 +77,7 @@ export function wirePipeline(core: Core, deps: PipelineDeps, hooks: PipelineHook
   const flow: Flow = new Flow({
     ...shared,
     incidents,
+    endpointChanged,
     hotHandOff: core.hotHandOff && core.deliveries,
     instances,
     life: () => heartbeat.life(),
@@ -81,7 +85,7 @@ export function wirePipeline(core: Core, deps: PipelineDeps, hooks: PipelineHook
   });
   const listeners: Listeners = new Listeners({ ...shared, instances });
   const betweenRecords = <T>(work: () => Promise<T>): Promise<T> => flow.recorder.between(work);
-  return { ...shared, flow, incidents, heartbeat, listeners, instances, poke, betweenRecords };
+  return { ...shared, flow, incidents, notices, heartbeat, listeners, instances, poke, betweenRecords };
 }
 
 function sharedByStages(core: Core, deps: PipelineDeps, observer: FlowObserver) {

@@ -1,7 +1,7 @@
 /**
  * The endpoint directory: a cache of the endpoints that can see an event. Every change of an endpoint writes one
  * revision row. Each job reads that row once and learns whether anything changed, in any instance. So no cached
- * endpoint is dialled after it was disabled or deleted (D2). A throttle outdates only its own endpoint (`revision.ts`).
+ * endpoint is dialled after it was disabled or deleted (D2). A throttle or a notice outdates only its own endpoint (`revision.ts`).
  */
 import type { EndpointId, PartnerId, TenantId } from "../../../lib/ids.ts";
 import { makeLru } from "../../../lib/lru.ts";
@@ -20,7 +20,7 @@ import { CACHE_BYTES, capacityOf, fitted, isMemoryTight, type MemoryDeps } from 
 import { sameForEndpoints, withPolicy } from "../model/endpoint_policy.ts";
 import type { Target } from "../model/target.ts";
 import { joinTargets } from "./join_targets.ts";
-import { throttledBetween } from "./revision.ts";
+import { namedBetween } from "./revision.ts";
 import { rowBytes } from "./row_bytes.ts";
 
 /** Another isolate's change is seen this much later at the most; a change made in this isolate at once. */
@@ -38,7 +38,7 @@ interface KeptRow {
 }
 
 export interface Directory {
-  /** Counts the changes that this isolate has learned of, except throttles. */
+  /** Counts the changes that this isolate has learned of, except throttles and notices. */
   readonly generation: number;
   /** Reads the revision; drops what is stale. Called once a job, after its events were made and before their endpoints are looked up. */
   refresh(): Promise<void>;
@@ -51,6 +51,8 @@ export interface Directory {
   current(target: Target): Target | Promise<Target | null>;
   /** Called after a commit of this isolate changed an endpoint, a tenant or a partner. */
   invalidate(): void;
+  /** The same for a change that concerns only this endpoint's row, and not whether it may be dialled. */
+  outdate(id: EndpointId): void;
   /** Endpoints of every scope that could see the event, disabled ones included. */
   candidates(event: Pick<MatchEvent, "tenant" | "partner">): Promise<Target[]>;
   /** Begins to read a tenant's endpoints unless they are cached, so that they share a round trip with other reads. */
@@ -63,10 +65,10 @@ export function makeDirectory(deps: MemoryDeps & { kv: Kv; now(): number; clock(
   const { kv, now, clock } = deps;
   let revision: { value: string | null; versionstamp: string | null } | undefined;
   let generation = 0;
-  /** Counts throttles too. */
+  /** Counts throttles and notices too. */
   let sequence = 0;
-  /** `sequence` at each endpoint's latest throttle in this generation. */
-  const throttledAt = new Map<EndpointId, number>();
+  /** `sequence` at each endpoint's latest throttle or notice in this generation. */
+  const outdatedAt = new Map<EndpointId, number>();
   let freshUntil = -Infinity;
   /** The read under way, and the one that begins after it. */
   let begun = Promise.resolve();
@@ -111,23 +113,25 @@ export function makeDirectory(deps: MemoryDeps & { kv: Kv; now(): number; clock(
     const read = await kv.get(endpointKeys.endpointsRevision());
     if (asked === generation) freshUntil = asking + FRESH_MS;
     if (read.versionstamp === revision?.versionstamp) return;
-    const throttled = revision && throttledBetween(revision.value, read.value);
+    const named = revision && namedBetween(revision.value, read.value);
     revision = read;
-    if (!throttled || throttledAt.size > MAX_KEPT) return drop();
-    for (const id of throttled) {
-      throttledAt.set(id, ++sequence);
-      single.delete(id);
-    }
+    if (!named || outdatedAt.size > MAX_KEPT) drop();
+    else named.forEach(outdate);
   }
 
-  const missesThrottle = (target: Target): boolean =>
-    throttledAt.size > 0 && target.sequence < (throttledAt.get(target.row.id) ?? 0);
-  const isCurrent = (target: Target): boolean => target.generation === generation && !missesThrottle(target);
+  function outdate(id: EndpointId): void {
+    outdatedAt.set(id, ++sequence);
+    single.delete(id);
+  }
+
+  const isOutdated = (target: Target): boolean =>
+    outdatedAt.size > 0 && target.sequence < (outdatedAt.get(target.row.id) ?? 0);
+  const isCurrent = (target: Target): boolean => target.generation === generation && !isOutdated(target);
 
   function drop() {
     generation++;
     sequence++;
-    throttledAt.clear();
+    outdatedAt.clear();
     lists.clear();
     single.clear();
   }
@@ -157,15 +161,13 @@ export function makeDirectory(deps: MemoryDeps & { kv: Kv; now(): number; clock(
     if (partner !== null) scopes.push(listOf(partner));
     if (tenant !== null) scopes.push(listOf(tenant));
     const listed = Promise.all(scopes).then(joinTargets);
-    return throttledAt.size === 0 ? listed : listed.then(withThrottles);
+    return outdatedAt.size === 0 ? listed : listed.then(withCurrentRows);
   }
 
-  function withThrottles(targets: Target[]): Target[] | Promise<Target[]> {
-    if (!targets.some(missesThrottle)) return targets;
+  function withCurrentRows(targets: Target[]): Target[] | Promise<Target[]> {
+    if (!targets.some(isOutdated)) return targets;
     return Promise.all(
-      targets.map(async (target) =>
-        missesThrottle(target) ? await endpoint(target.row.id) ?? target : target
-      ),
+      targets.map(async (target) => isOutdated(target) ? await endpoint(target.row.id) ?? target : target),
     );
   }
 
@@ -242,6 +244,7 @@ export function makeDirectory(deps: MemoryDeps & { kv: Kv; now(): number; clock(
     refreshWithCommit,
     current,
     invalidate,
+    outdate,
     candidates,
     // The cache handles a failure. Where memory is tight, it may evict a list before that is used.
     prefetch: isMemoryTight(deps) ? () => {} : (tenant) => void listOf(tenant),

@@ -63,8 +63,8 @@ export class EndpointChanges {
   /** @param spare checks left for endpoints; one for each 410, each request to disable and each death is counted already. */
   constructor(readonly d: EndpointChangesDeps, private spare: number) {}
 
-  get hasChanges(): boolean {
-    return this.#changed.size > 0;
+  get changed(): Iterable<EndpointId> {
+    return this.#changed.keys();
   }
 
   /** Endpoints are read side by side, because all other results wait meanwhile. Each endpoint's causes keep their order. */
@@ -170,7 +170,8 @@ export class EndpointChanges {
       checks.push({ key, versionstamp });
       writes.push(setRow(key, value));
     }
-    if (writes.length > 0) {
+    // Notices are published after the commit (`notice_publisher.ts`).
+    if (this.disabled.length > 0) {
       writes.push(setRow(endpointKeys.endpointsRevision(), this.d.ids.ulid()));
     }
     for (const event of this.events) writes.push(...platformEventWrites(event));

@@ -123,7 +123,6 @@ export async function announce(
   }
   writes.push(
     setRow(endpointKeys.endpoint(row.id), row),
-    setRow(endpointKeys.endpointsRevision(), d.ids.ulid()),
     ...carry.flatMap((event) => platformEventWrites(event)),
   );
   return { writes, carry };

@@ -36,7 +36,7 @@ export interface MonitorDeps extends ReviewDeps, MemoryDeps {
   committer: Committer;
   background: BackgroundRunner;
   observer: Pick<FlowObserver, "failed">;
-  endpointsChanged(): void;
+  endpointChanged(endpoint: EndpointId): void;
   /** What failed has succeeded again, so a catch-up is due. */
   fixed(endpoint: EndpointId): void;
 }
@@ -196,7 +196,7 @@ export class IncidentMonitor {
       if (reviewed.isSuspect || reviewed.isEnding || evidence.deferredAt !== null) {
         this.#schedule(id, evidence);
       }
-      if (reviewed.isAnnounced) this.d.endpointsChanged();
+      if (reviewed.isAnnounced) this.d.endpointChanged(id);
       if (reviewed.isFixed) this.d.fixed(id);
     } catch (error) {
       this.#schedule(id, evidence).restore(delta);

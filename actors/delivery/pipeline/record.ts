@@ -17,6 +17,7 @@ import { HANDOVER_AFTER_MS } from "../../../lib/store/rows/jobs.ts";
 import { NO_STATE } from "../attempts/delivery_state.ts";
 import type { ScheduleOf } from "../attempts/retry_schedule.ts";
 import type { OpenClaim, Result } from "../model/delivery.ts";
+import type { Directory } from "../endpoints/directory.ts";
 import { HealthCache } from "../endpoints/health_cache.ts";
 import type { Lanes } from "../scheduling/lanes.ts";
 import type { Gate } from "../order/gate.ts";
@@ -31,6 +32,7 @@ export interface RecorderDeps extends RecordCommitDeps, MemoryDeps, LingerDeps {
   committer: Committer;
   checksPerCommit: number;
   scheduleOf: ScheduleOf;
+  directory: Directory;
   lanes: Lanes;
   gate: Gate;
   outages: OutageListener;
@@ -46,8 +48,8 @@ export interface RecorderDeps extends RecordCommitDeps, MemoryDeps, LingerDeps {
   released(claim: OpenClaim): void;
   /** The recorder is no longer congested. */
   relieved(): void;
-  /** A commit changed rows of endpoints. */
-  endpointsChanged(): void;
+  /** A commit changed the endpoint's row. */
+  endpointChanged(endpoint: EndpointId): void;
   /** An endpoint was disabled. */
   disabled(endpoint: EndpointId, reason: DisabledReason): void;
   /** Called for each recorded result, after its commit. @param gaveUp the last attempt of a run failed, or the filter did. */
@@ -114,6 +116,11 @@ export class Recorder {
   touch(claim: OpenClaim): void {
     this.#lingering.add(claim);
     this.#start();
+  }
+
+  /** Hands over the open attempts of a Fanout job, if it has been open for too long. */
+  handOverIfDue(claim: OpenClaim): void {
+    if (this.#overdue(claim)) this.touch(claim);
   }
 
   /** Records all results in the order in which they came. */
@@ -299,7 +306,8 @@ export class Recorder {
       this.#forget(claim);
       this.d.released(claim);
     }
-    if (record.endpoints.hasChanges) this.d.endpointsChanged();
+    if (record.endpoints.disabled.length > 0) this.d.directory.invalidate();
+    for (const endpoint of record.endpoints.changed) this.d.endpointChanged(endpoint);
     record.lines.committed(versionstamp);
     record.outages.committed(this.d.outages);
     this.#maxLines = Math.ceil(this.#maxLines * 1.5);

@@ -16,7 +16,7 @@ import { scheduledJobs } from "../../../../lib/store/jobs/pending_jobs.ts";
 import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
 import type { TenantRow } from "../../../../lib/store/rows/tenants.ts";
 import type { Directory } from "../../endpoints/directory.ts";
-import { afterThrottle } from "../../endpoints/revision.ts";
+import { naming, REVISION_TURNS } from "../../endpoints/revision.ts";
 import { type RetryAfter, sharesThrottle, throttleOf, withThrottle } from "../../endpoints/throttle.ts";
 import type { Delivery, Failed, Result } from "../../model/delivery.ts";
 import type { FlowObserver } from "../../model/observer.ts";
@@ -171,7 +171,7 @@ export class RateLimits {
   #commit(endpoint: EndpointId, response: RetryAfter): Promise<null> {
     const { kv, committer, ids } = this.d, takesTurn = this.#saving.size < MAX_IN_TURN;
     let tries = takesTurn ? CHECKED_TRIES : 0;
-    return change(committer, takesTurn ? "throttles" : endpoint, async () => {
+    return change(committer, takesTurn ? REVISION_TURNS : endpoint, async () => {
       const [old, revision] = await Promise.all([
         kv.get(endpointKeys.endpoint(endpoint)),
         tries-- > 0 ? kv.get(endpointKeys.endpointsRevision()) : null,
@@ -182,7 +182,7 @@ export class RateLimits {
         key,
         versionstamp,
       }));
-      const next = revision ? afterThrottle(revision.value, endpoint) : ids.ulid();
+      const next = revision ? naming(revision.value, [endpoint]) : ids.ulid();
       const writes = [setRow(old.key, row), setRow(endpointKeys.endpointsRevision(), next)];
       return { unit: { checks, writes }, result: null };
     });
