@@ -10,6 +10,7 @@ import { storesOf } from "../suite/plan.ts";
 import { errors, hanging, workers } from "./phases/one_tenant.ts";
 import type { Phase, Sizes } from "./phases/phase.ts";
 import { announce, peak, quiet, steady } from "./phases/whole_fleet.ts";
+import { MAX_TENANTS } from "./receivers/hosts.ts";
 import { BASELINE, type Build, WORKING_TREE } from "./service/packages.ts";
 
 export const PHASES = { errors, hanging, workers, steady, peak, quiet, announce } satisfies Record<
@@ -32,6 +33,7 @@ const OPTIONS = {
   runtimes: TEXT,
   seed: TEXT,
   stores: TEXT,
+  tenants: TEXT,
   "time-percent": TEXT,
 };
 
@@ -59,7 +61,9 @@ export const sideOf = ({ runtime, store }: Setup, build: Build): string => `${ru
 
 export function parsePlan(args: string[]): Plan {
   const flags = parseArgs({ args, options: OPTIONS }).values;
-  const { rounds, tenants, timePercent, quietMs } = flags.quick ? QUICK : FULL;
+  const { rounds, tenants: usualTenants, timePercent, quietMs } = flags.quick ? QUICK : FULL;
+  const tenants = countOf("tenants", flags.tenants, usualTenants);
+  if (tenants > MAX_TENANTS) throw new Error(`Cannot use --tenants ${tenants}: give at most ${MAX_TENANTS}.`);
   const phases = Object.keys(PHASES) as PhaseName[];
   const runtimes = choiceOf("runtimes", flags.runtimes ?? "node", RUNTIMES)!;
   if (flags.profile === "") throw new Error('Cannot use --profile "": give a folder.');

@@ -3,8 +3,10 @@
 export const DOMAIN = "fleet.example.com";
 const PREFIX = "45.33";
 /** The SSRF guard accepts only public addresses. Inside the benchmark's namespace, these belong to the loopback. */
-export const NETWORK = `${PREFIX}.0.0/20`;
+export const NETWORK = `${PREFIX}.0.0/16`;
 const HOSTS_PER_SUBNET = 250;
+/** The network has addresses for twice as many hosts, which the phase `hanging` needs. */
+export const MAX_TENANTS = 30_000;
 
 export const LONG_KEEP_ALIVE_MS = 60_000;
 const SHORT_KEEP_ALIVE_MS = 5_000;
