@@ -77,3 +77,14 @@ Deno.test("overload: two instances find the limit of a receiver that sheds load,
   }
   assert.ok(shares.filter((share) => share > 0.3).length <= 2, `${shares}`);
 });
+
+Deno.test("F2: errors that begin together with a higher rate of events are no overload", async () => {
+  for (let seed = 1; seed <= 30; seed++) {
+    const load = offeredLoad({ medianMs: 1_000, sigma: 0.3 }, { seed });
+    await load.offer(10, 30);
+    Object.assign(load.receiver.behaviour, errors(0.05, 503));
+    await load.offer(60, 25);
+    const { p99WaitMs } = await load.offer(60, 5);
+    assert.ok(p99WaitMs < 2_000, `seed ${seed}: ${p99WaitMs} ms`);
+  }
+});

@@ -140,8 +140,9 @@ export class OverloadDetector {
 
   #conclude(probe: Round, timeoutMs: number): Verdict {
     const { before, symptom } = this.#probe!;
+    // The trend of `#recent` confirms nothing, because errors may have begun together with a burst of events.
     const hasTrend = probe.failures.mean < before.failures.mean &&
-      [this.#recent, before.failures, probe.failures].some(({ trend }) => trend > CERTAIN_SIGMAS);
+      [before.failures, probe.failures].some(({ trend }) => trend > CERTAIN_SIGMAS);
     const sigmas = probe.failures.mean > HIGH_PROBE_SHARE ? CERTAIN_SIGMAS : CONFIRM_SIGMAS;
     this.reset();
     const hasImproved = symptom === "latency"
