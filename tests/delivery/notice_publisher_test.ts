@@ -34,6 +34,8 @@ for (const isStopping of [false, true]) {
           `instance ${i} sees the notice`,
         );
         assert.equal(await targetOf(instance, healthy), cached[i]);
+        const list = () => instance.system.directory.candidates({ tenant: failing.id, partner: null });
+        assert.equal(await list(), await list(), "the filters' index is kept");
       }
     }));
 }

@@ -69,6 +69,8 @@ export function makeDirectory(deps: MemoryDeps & { kv: Kv; now(): number; clock(
   let sequence = 0;
   /** `sequence` at each endpoint's latest throttle or notice in this generation. */
   const outdatedAt = new Map<EndpointId, number>();
+  /** Cached lists with their outdated rows replaced. Each stays one array, by which the matcher keeps its index of filters. */
+  const patched = new WeakMap<Target[], Target[]>();
   let freshUntil = -Infinity;
   /** The read under way, and the one that begins after it. */
   let begun = Promise.resolve();
@@ -164,11 +166,12 @@ export function makeDirectory(deps: MemoryDeps & { kv: Kv; now(): number; clock(
     return outdatedAt.size === 0 ? listed : listed.then(withCurrentRows);
   }
 
-  function withCurrentRows(targets: Target[]): Target[] | Promise<Target[]> {
+  function withCurrentRows(listed: Target[]): Target[] | Promise<Target[]> {
+    const targets = patched.get(listed) ?? listed;
     if (!targets.some(isOutdated)) return targets;
     return Promise.all(
       targets.map(async (target) => isOutdated(target) ? await endpoint(target.row.id) ?? target : target),
-    );
+    ).then((current) => (patched.set(listed, current), current));
   }
 
   async function load(name: ScopeName): Promise<Target[]> {
