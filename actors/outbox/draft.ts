@@ -183,7 +183,9 @@ export class Draft implements Tx {
     const { key } = seen;
     const here = this.events.find((event) => event.key === key) ?? this.turn.eventOf(key);
     if (here !== undefined) return appended(here, alias, true);
-    const row = eventRowOf(key, (await this.turn.deps.kv.get(eventKeys.event(key))).value);
+    const { kv } = this.turn.deps, row = eventRowOf(key, (await kv.get(eventKeys.event(key))).value);
+    // A failover between the two reads may have lost the event together with its alias.
+    if (!row && (await kv.get(eventKeys.eventAlias(alias, this.owner))).value?.key !== key) return null;
     const gone = { type: "", seq: 0, at: ulidTime(key) }; // pruned by retention; the alias still holds the id
     return appended({ id: idOfKey(key), ...(row ?? gone), key }, alias, true);
   }
