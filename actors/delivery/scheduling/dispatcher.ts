@@ -18,6 +18,8 @@ import { SlotQueue } from "./slots/slot_queue.ts";
 export interface DispatcherDeps extends LaneDeps {
   /** The most attempts in flight over all tenants. */
   maxAttempts: number;
+  /** Instances that live on the store: each keeps to its part of an endpoint's `max_per_second`. */
+  instances(): number;
   timers: Timers;
   memory: MemoryBudget;
   /** Makes one attempt. Never rejects. Null: nothing was to be done. */
@@ -176,8 +178,8 @@ export class Dispatcher {
     const at = lane.heardAt = this.d.clock();
     let completion: Completion | null = null;
     if (result?.kind === "succeeded" || result?.kind === "failed") {
-      const outcome = outcomeOf(result), ms = result.durationMs;
-      completion = { outcome, ms, timeoutMs, hasBacklog: waitingIn(lane) > 0 || lane.stored };
+      const outcome = outcomeOf(result), ms = result.durationMs, isShared = this.d.instances() > 1;
+      completion = { outcome, ms, timeoutMs, hasBacklog: waitingIn(lane) > 0 || lane.stored, isShared };
       lane.responsiveness.ended(at, ms, outcome === "timed_out");
       // Only its response shows that a request on a new connection has arrived.
       spacing.arrived(wasIdle ? at : at - ms);

@@ -36,8 +36,6 @@ import { TenantUsage } from "./slots/tenant_usage.ts";
 export interface LanesDeps extends DispatcherDeps {
   /** Attempts under way at one endpoint, whatever its pace. */
   maxPerEndpoint: number;
-  /** Instances that live on the store: each keeps to its part of an endpoint's `max_per_second`. */
-  instances(): number;
   /** Rows of its deliveries wait for room in the store, and its lane is about to run dry. */
   hasRoom(endpoint: EndpointId): void;
   /** A delivery has left its lane, which cannot start it in time. */

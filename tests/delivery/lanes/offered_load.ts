@@ -21,7 +21,7 @@ export function offeredLoad(behaviour, { seed = 1, instances = 1 } = {}) {
       durationMs: clock.mono - at,
     };
   };
-  const all = Array.from({ length: instances }, () =>
+  const start = () =>
     new Lanes({
       maxInFlight: 512,
       maxAttempts: 1_024,
@@ -34,13 +34,21 @@ export function offeredLoad(behaviour, { seed = 1, instances = 1 } = {}) {
       run,
       record() {},
       evicted() {},
-    }));
+    });
+  const all = Array.from({ length: instances }, start), offered = [];
   return {
     receiver,
     lanes: all[0],
+    /** The last instance forgets what it has learned, and keeps its backlog. */
+    restart() {
+      const old = all.pop();
+      all.push(start());
+      for (const delivery of offered.flat()) if (old.remove(delivery)) all.at(-1).push(delivery);
+    },
     /** Events arrive at random, in batches. @returns the figures of this period */
     async offer(perSecond, seconds, batch = 1) {
       const deliveries = [], ms = seconds * 1_000;
+      offered.push(deliveries);
       receiver.requests =
         receiver.shed =
         receiver.timeouts =

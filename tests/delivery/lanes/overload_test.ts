@@ -88,3 +88,12 @@ Deno.test("F2: errors that begin together with a higher rate of events are no ov
     assert.ok(p99WaitMs < 2_000, `seed ${seed}: ${p99WaitMs} ms`);
   }
 });
+
+Deno.test("overload: four workers get no timeout when one of three instances restarts and finds their queue full", async () => {
+  for (let seed = 1; seed <= 5; seed++) {
+    const load = offeredLoad({ workers: 4, medianMs: 500, sigma: 0.2 }, { seed, instances: 3 });
+    await load.offer(24, 120);
+    load.restart();
+    assert.equal((await load.offer(24, 180)).timeouts, 0, `seed ${seed}`);
+  }
+});

@@ -32,6 +32,8 @@ export interface Completion {
   timeoutMs: number;
   /** Whether deliveries wait in the lane, or for it. */
   hasBacklog: boolean;
+  /** Whether other instances run on the store. */
+  isShared: boolean;
 }
 
 export class ConcurrencyLimit {
@@ -109,7 +111,7 @@ export class ConcurrencyLimit {
     this.#load.ended(permit);
     round?.ended(permit, completion?.outcome ?? "unrelated", completion?.ms ?? 0);
     if (completion === null) return;
-    const { outcome, ms, timeoutMs, hasBacklog } = completion;
+    const { outcome, ms, hasBacklog } = completion;
     if (outcome === "succeeded") this.#succeeded(at, permit, ms);
     else if (outcome !== "unrelated") this.breaker.failed(at, permit.sequence, this.inFlight);
     if (round === null || this.breaker.isOpen) return;
@@ -117,7 +119,7 @@ export class ConcurrencyLimit {
     round.saturated ||= hasBacklog && load >= Math.floor(this.#limit);
     this.#detector.observe(round);
     for (let complete; (complete = this.#rounds.takeComplete(at, this.#latencyMs));) {
-      this.#judge(complete, timeoutMs);
+      this.#judge(complete, completion);
     }
     if (outcome === "succeeded") this.#avoidTimeouts(permit, completion);
     // The limit stays ahead of the use, so that a burst does not wait for it.
@@ -177,8 +179,8 @@ export class ConcurrencyLimit {
     return Math.max(hasManyWorkers ? 2 : 1, Math.sqrt(timeoutMs / latencyMs));
   }
 
-  #judge(round: Round, timeoutMs: number): void {
-    const verdict = this.#detector.judge(round, timeoutMs);
+  #judge(round: Round, { timeoutMs, isShared }: Completion): void {
+    const verdict = this.#detector.judge(round, timeoutMs, isShared);
     switch (verdict.kind) {
       case "normal":
         this.#step *= 2;

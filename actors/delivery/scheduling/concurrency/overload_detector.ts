@@ -47,6 +47,8 @@ export class OverloadDetector {
   #isBaselineProbed = false;
   /** All rounds since the last probe. Beside other senders, one round is too short to show that failures rise with our load. */
   #recent = new Sample();
+  /** Other instances may fill the room that a probe leaves in a known queue. So it takes a second probe to rule the queue out. */
+  #isInDoubt = false;
   #suspect: Round | null = null;
   #probe: { before: Round; symptom: Symptom } | null = null;
 
@@ -84,9 +86,10 @@ export class OverloadDetector {
       this.#latency.size > 0 && latencyMs > LATENCY_FACTOR * this.#latency.mean + LATENCY_SLACK_MS;
   }
 
-  judge(round: Round, timeoutMs: number): Verdict {
+  /** @param isShared other instances may send to the receiver, too */
+  judge(round: Round, timeoutMs: number, isShared: boolean): Verdict {
     this.#recent.merge(round.failures);
-    if (this.#probe !== null) return this.#conclude(round, timeoutMs);
+    if (this.#probe !== null) return this.#conclude(round, timeoutMs, isShared);
     const symptom = this.#symptomOf(round, timeoutMs), previous = this.#suspect;
     this.#suspect = null;
     if (symptom === null) {
@@ -138,7 +141,7 @@ export class OverloadDetector {
     if (!saturated || failures.excessOver(this.#failures) < 1) this.#failures.merge(failures);
   }
 
-  #conclude(probe: Round, timeoutMs: number): Verdict {
+  #conclude(probe: Round, timeoutMs: number, isShared: boolean): Verdict {
     const { before, symptom } = this.#probe!;
     // The trend of `#recent` confirms nothing, because errors may have begun together with a burst of events.
     const hasTrend = probe.failures.mean < before.failures.mean &&
@@ -148,6 +151,8 @@ export class OverloadDetector {
     const hasImproved = symptom === "latency"
       ? probe.latency.mean < IMPROVED_LATENCY * before.latency.mean
       : hasTrend || before.failures.excessOver(probe.failures) > sigmas;
+    this.#isInDoubt = !this.#isInDoubt && !hasImproved && isShared && symptom === "latency" && this.hasQueue;
+    if (this.#isInDoubt) return { kind: "overloaded", load: probe.load, symptom };
     if (!hasImproved) {
       probe.failures.merge(before.failures);
       return this.#accept(probe);
