@@ -9,6 +9,8 @@ import type { Foundation, WiredSystem } from "./wire_system.ts";
 
 /** A cron skips its next run while one is in progress, so a task that hangs must not hold the run (V1). */
 const MAX_WAIT_MS = 40 * SECOND_MS;
+/** The wait for a sample at the end of a sweep, when the next sweep may be near. */
+const LATE_SAMPLE_WAIT_MS = 5 * SECOND_MS;
 /** Counting a large backlog takes minutes. */
 const COUNT_STUCK_AFTER_MS = 15 * MINUTE_MS;
 
@@ -33,5 +35,7 @@ export function wireSweep(
     await inTime(Promise.all([system.sweep(), sample.wake(), gauges.wake()]), MAX_WAIT_MS, null, timers);
     // The wait also covers retries that fall due meanwhile.
     if (!lifetime.backgroundTimers) await untilIdle(() => background.busy, lifetime.maxSweepMs, host);
+    // A new or idle instance learns of waiting deliveries only in this sweep, and may not live until the next.
+    if (sampler.isOwed) await inTime(sample.wake(), LATE_SAMPLE_WAIT_MS, undefined, timers);
   };
 }

@@ -1,6 +1,7 @@
 /** The runtime is a seam: the whole service runs on a host that is not Deno's. */
 import assert from "node:assert/strict";
 import { Webhook } from "standardwebhooks";
+import { readHours } from "../../actors/delivery/operator/stats.ts";
 import { mintKey } from "../../lib/api_key_text.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
 import { parseSettings } from "../../lib/settings/config.ts";
@@ -29,8 +30,8 @@ async function call({ given }: Portable, method: string, path: string, body: unk
   return answer;
 }
 
-/** Creates an endpoint and sends it one event. @returns the endpoint's secret */
-async function sendEvent(portable: Portable): Promise<string> {
+/** Creates an endpoint and sends it one event. @returns the endpoint */
+async function sendEvent(portable: Portable, { paused = false } = {}) {
   const tenant = await call(portable, "PUT", "/v1/tenants/acme", { name: "Acme" });
   await call(portable, "PUT", "/v1/event-types/order.paid", {
     description: "Paid.",
@@ -41,12 +42,13 @@ async function sendEvent(portable: Portable): Promise<string> {
     url: HOOK,
     events: ["*"],
   });
+  if (paused) await call(portable, "PATCH", `/v1/webhooks/${endpoint.id}`, { paused });
   await call(portable, "POST", "/v1/events", {
     tenant: "acme",
     type: "order.paid",
     data: { order_id: "ord_1" },
   });
-  return endpoint.secret;
+  return endpoint;
 }
 
 Deno.test("host: on a host without threads, files or sockets, an event is delivered and signed", async () => {
@@ -54,7 +56,7 @@ Deno.test("host: on a host without threads, files or sockets, an event is delive
   network.name("hooks.example.com", () => ({ a: ["93.184.216.99"], aaaa: [] }));
   const service = await createService(host, parseSettings(ENV, host));
   try {
-    const secret = await sendEvent(portable);
+    const { secret } = await sendEvent(portable);
     const { address, body, headers } = await eventually("the delivery", () => network.to(HOOK)[0]);
     assert.equal(address, "93.184.216.99", "the host's resolver gave the address");
     const event = new Webhook(secret).verify(body, headers) as { type: string; data: unknown };
@@ -85,6 +87,26 @@ Deno.test("host: without background timers, a sweep lasts until the attempts und
     await within("the service stops", service.stop());
   }
 });
+
+for (const [waiting, settings] of [["parked delivery", { paused: true }], ["retry", {}]]) {
+  Deno.test(`host: an instance that lives for one sweep samples a ${waiting} of an earlier instance`, async () => {
+    const portable = portableHost(ENV), { network } = portable;
+    const host = { ...portable.host, lifetime: { backgroundTimers: false, maxSweepMs: 60_000 } };
+    network.at(HOOK, 500);
+    const earlier = await createService(host, parseSettings(ENV, host));
+    const { id } = await sendEvent(portable, settings)
+      .finally(() => within("the delivery waits", earlier.system.idle()))
+      .finally(() => within("the earlier instance stops", earlier.stop()));
+    const service = await createService(host, parseSettings(ENV, host));
+    try {
+      await within("the sweep ends", service.sweep());
+      const hours = await readHours(service.system.kv, id, Date.now());
+      assert.deepEqual(hours.flatMap(({ backlog }) => backlog ?? []).filter((n) => n !== null), [1]);
+    } finally {
+      await within("the service stops", service.stop());
+    }
+  });
+}
 
 Deno.test("D3: a host that cannot pin a socket starts only when the settings ask for fetch", async () => {
   const host = { ...portableHost(ENV).host, pinnedDialer: null };

@@ -8,16 +8,17 @@ import { SimStore } from "../../sim/store.ts";
 import { Network } from "../support/network.ts";
 import { calmKv } from "../support/sim_kv.ts";
 
-const driver: StoreDriver = {
+/** The store outlives each service that opens it. */
+const driverOf = (store: SimStore): StoreDriver => ({
   name: "simulated",
   form: "simulated",
   can: { commitsInFlight: 1, queue: false, lasting: true, file: false, jobShards: 1, heartbeats: IN_PROCESS },
   takes: (path) => path === "simulated",
   fault: () => null,
   show: (path) => path,
-  open: async (_, { timers }) => ({ kv: calmKv(new SimStore(), timers), checks: MAX_CHECKS_PER_COMMIT }),
+  open: async (_, { timers }) => ({ kv: calmKv(store, timers), checks: MAX_CHECKS_PER_COMMIT }),
   explain: (_, reason) => reason,
-};
+});
 
 const absent = () => Promise.reject(new Error("this host has none"));
 
@@ -31,7 +32,7 @@ export function portableHost(env: Record<string, string>) {
     log: "",
   };
   const host: ProcessHost = {
-    storage: { drivers: [driver], files: null },
+    storage: { drivers: [driverOf(new SimStore())], files: null },
     defaults: () => ({ store: "simulated", host: "127.0.0.1", apiHost: null }),
     now: realNow,
     clock: realClock,

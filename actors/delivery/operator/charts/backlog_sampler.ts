@@ -38,14 +38,21 @@ const LINES_CHECK_MINUTES = 10;
 export class BacklogSampler {
   /** The last sample that this instance knows of was not 0. */
   #hadBacklog = false;
+  #wasIdle = false;
   #summarizedUntil = 0;
 
   constructor(readonly d: SamplerDeps) {}
 
+  /** The last sample was left out because the instance knew of no work, and it has found some since. */
+  get isOwed(): boolean {
+    return this.#wasIdle && this.d.isActive();
+  }
+
   /** Call it every minute. */
   async sample(): Promise<void> {
     const { kv, committer } = this.d, minute = Math.floor(this.d.now() / MINUTE_MS) * MINUTE_MS;
-    if (!this.#hadBacklog && !this.d.isActive() && !await hasLines(kv, minute)) return;
+    this.#wasIdle = !this.#hadBacklog && !this.d.isActive() && !await hasLines(kv, minute);
+    if (this.#wasIdle) return;
     const key = consoleKeys.backlogSample(), { value: last, versionstamp } = await kv.get(key);
     this.#hadBacklog = (last?.waiting ?? 0) > 0;
     if (last !== null && last.at <= minute && minute < last.at + pauseMs(last)) return;
