@@ -31,11 +31,13 @@ export interface PipelineDeps extends CoreDeps {
 }
 
 /** What the pipeline tells the other areas. */
-interface PipelineHooks extends Pick<FlowDeps, "outages">, Pick<FlowObserver, "noticesWritten"> {
+interface PipelineHooks extends Pick<FlowDeps, "outages"> {
   appended(events: readonly StoredEvent[]): void;
   fanned(event: StoredEvent): void;
   /** The claims of a dead instance were released. */
   freed(): void;
+  /** A commit with notices about endpoints is durable. */
+  noticesWritten(): void;
 }
 
 export type Pipeline = ReturnType<typeof wirePipeline>;
@@ -64,7 +66,7 @@ export function wirePipeline(core: Core, deps: PipelineDeps, hooks: PipelineHook
   const instances = (): number => heartbeat.living, poke = (): void => flow.pump.poke();
   const heartbeat: Heartbeat = new Heartbeat({ ...core, freed: () => (poke(), hooks.freed()) });
   const notices = new NoticePublisher(shared);
-  const endpointChanged = (endpoint: EndpointId): void => (notices.add(endpoint), hooks.noticesWritten?.());
+  const endpointChanged = (endpoint: EndpointId): void => (notices.add(endpoint), hooks.noticesWritten());
   const incidents = new IncidentMonitor({
     ...shared,
     endpointChanged,

@@ -19,8 +19,6 @@ export interface FlowObserver {
   /** The one attempt of a test delivery. */
   tested?(endpoint: EndpointId, attempt: AttemptRow): void;
   disabled(endpoint: string, reason: DisabledReason): void;
-  /** A commit with notices about endpoints is durable. */
-  noticesWritten?(): void;
   /** A `Retry-After` began a throttle of the endpoint, for `ms`. */
   throttled?(endpoint: EndpointId, httpStatus: number, ms: number): void;
   /** A stored header of the endpoint is denied, and left out. @param header its name */
