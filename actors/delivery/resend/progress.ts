@@ -5,14 +5,14 @@
 import type { StopReason } from "../../../lib/failures/stop_reasons.ts";
 import type { EndpointId, Id } from "../../../lib/ids.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
+import { storedBytes } from "../../../lib/store/commit/measure.ts";
 import { REPLAY_RUN_KEPT_MS } from "../../../lib/store/ends.ts";
-import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { type Kv, MAX_VALUE_BYTES, setRow, type Write } from "../../../lib/store/kv.ts";
 import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
 import { consoleKeys, type ReplayRunRow } from "../../../lib/store/rows/console.ts";
 import type { RecoveryRow, RecoveryState } from "../../../lib/store/rows/recoveries.ts";
 import { readStates } from "../attempts/delivery_state.ts";
 import { changesOf, type Recoveries, type RecoveryChange } from "../operator/recoveries.ts";
-import { MAX_REPLAY_EVENTS } from "../operator/replay.ts";
 import type { Found } from "./selection.ts";
 
 export interface ResendProgress {
@@ -49,10 +49,11 @@ export function progressWrites(
   created_at: number,
 ): Write[] {
   const key = consoleKeys.replayRun(endpoint, LATEST);
-  if (!exact || events.length > MAX_REPLAY_EVENTS) return [{ op: "delete", key }];
-  if (events.length === 0) return [];
-  const row = { endpoint, events: events.map(({ key, first }) => ({ key, first })), created_at };
-  return [setRow(key, { ...row, ...recovery && { recovery } }, { expireIn: REPLAY_RUN_KEPT_MS })];
+  if (exact && events.length === 0) return [];
+  const listed = events.map(({ key, first }) => ({ key, first }));
+  const row = { endpoint, events: listed, created_at, ...recovery && { recovery } };
+  if (!exact || storedBytes(row) > MAX_VALUE_BYTES) return [{ op: "delete", key }];
+  return [setRow(key, row, { expireIn: REPLAY_RUN_KEPT_MS })];
 }
 
 /** Newest first. */

@@ -20,6 +20,14 @@ Deno.test("resend: `all` has no size limit, except beside an earlier release (U1
     assert.partialDeepStrictEqual(await e.progress(), [{ state: "done", count, delivered: count }]);
   }));
 
+Deno.test("resend: one whose events are too many for the row of its progress succeeds, and sends each once", () =>
+  world(async (w) => {
+    const e = await stage(w), events = await e.send(700, 200);
+    e.fix();
+    assert.equal((await e.resend({ status: "all" })).count, events.length);
+    sameEvents(await e.arrived(40_000), events);
+  }));
+
 Deno.test("resend: a large one sends events of every status once, also across a pause, and no later event", () =>
   world(async (w) => {
     const e = await stage(w), events = [await e.send(150, 200), await e.dead(2), await e.missed(3)];
