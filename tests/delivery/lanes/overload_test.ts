@@ -89,6 +89,47 @@ Deno.test("F2: errors that begin together with a higher rate of events are no ov
   }
 });
 
+for (
+  const [reason, medianMs, { instances = 1, restarts = false }, most] of [
+    ["cannot finish the first burst", 2_000, {}, 20],
+    ["still has the requests of a crashed instance", 800, { restarts: true }, 10],
+    ["seems to hang after a restart", 2_000, { restarts: true }, 50],
+    ["gets the first bursts of three instances", 600, { instances: 3 }, 60],
+  ]
+) {
+  Deno.test(`overload: the timeouts of one worker that ${reason} end, and do not return`, async () => {
+    const load = offeredLoad({ workers: 1, medianMs }, { instances });
+    let { timeouts } = await load.offer(20, 30, 600);
+    if (restarts) load.restart();
+    timeouts += (await load.offer(0, 90)).timeouts;
+    assert.ok(timeouts > 0 && timeouts <= most, `${timeouts} timeouts`);
+    const later = await load.offer(0, 240);
+    assert.ok(later.utilization > 0.95, `${later.utilization}`);
+    assert.equal(later.timeouts, 0);
+  });
+}
+
+// With these seeds, three timeouts come in a row by chance.
+for (
+  const [reason, seed, perSecond, behaviour, batch] of [
+    [
+      "requests that hang in slow batches",
+      39,
+      1,
+      { medianMs: 9_000, sigma: 0.1, ...errors(0.2, "hang") },
+      25,
+    ],
+    ["the slowest responses of a slow receiver", 7, 10, { medianMs: 13_000, sigma: 0.2 }],
+  ]
+) {
+  Deno.test(`F2: ${reason} are not taken for a queue that has overflowed`, async () => {
+    const load = offeredLoad(behaviour, { seed });
+    await load.offer(perSecond, 200, batch);
+    const { p99WaitMs } = await load.offer(perSecond, 100, batch);
+    assert.ok(p99WaitMs < 5_000, `${p99WaitMs} ms`);
+  });
+}
+
 Deno.test("overload: four workers get no timeout when one of three instances restarts and finds their queue full", async () => {
   for (let seed = 1; seed <= 5; seed++) {
     const load = offeredLoad({ workers: 4, medianMs: 500, sigma: 0.2 }, { seed, instances: 3 });

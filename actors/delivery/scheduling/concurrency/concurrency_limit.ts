@@ -1,6 +1,6 @@
 /**
  * The adaptive concurrency limit of one endpoint. It grows while deliveries wait for it, and shrinks only for overload
- * (`overload_detector.ts`), for a `Retry-After`, or while the receiver is down (`circuit_breaker.ts`). Keeps F2.
+ * (`overload_detector.ts`, `timeout_run.ts`), for a `Retry-After`, or while the receiver is down (`circuit_breaker.ts`). Keeps F2.
  *
  * Slow start triples the limit with each round trip. After an overload the limit grows by a small step a round, and the
  * step doubles with each normal round. Pure: the caller passes the time, as monotonic ms.
@@ -10,6 +10,7 @@ import { Load } from "./load.ts";
 import type { Outcome } from "./outcome.ts";
 import { OverloadDetector, type Symptom } from "./overload_detector.ts";
 import { type Permit, type Round, ROUND_SIZE, Rounds } from "./rounds.ts";
+import { TimeoutRun } from "./timeout_run.ts";
 
 export const INITIAL_LIMIT = 16;
 /** The growth in one round trip, and the same while requests already queue at the receiver. */
@@ -25,6 +26,8 @@ const MIN_STEP = 1 / 64;
 const TIMEOUT_PART = 0.45;
 /** After a longer outage, the limit from before it is no longer trusted. */
 const BRIEF_OUTAGE_MS = 2_000;
+/** An outage with timeouts may have been a queue that `INITIAL_LIMIT` overflows, so slow start then begins here. */
+const LIMIT_AFTER_TIMEOUTS = 2;
 
 export interface Completion {
   outcome: Outcome;
@@ -41,6 +44,7 @@ export class ConcurrencyLimit {
   readonly #detector = new OverloadDetector();
   readonly #rounds = new Rounds();
   readonly #load = new Load();
+  readonly #timeouts = new TimeoutRun();
   #limit: number;
   #limitBeforeProbe = 0;
   /** The growth in one round. It is infinite in slow start. */
@@ -93,6 +97,7 @@ export class ConcurrencyLimit {
       startedAt: at,
       load: this.#load.at(at) + 1,
       open: this.#load.open + 1,
+      successes: this.#successes,
       round: null,
     };
     this.#load.started(permit);
@@ -114,6 +119,7 @@ export class ConcurrencyLimit {
     const { outcome, ms, hasBacklog } = completion;
     if (outcome === "succeeded") this.#succeeded(at, permit, ms);
     else if (outcome !== "unrelated") this.breaker.failed(at, permit.sequence, this.inFlight);
+    if (outcome === "timed_out") this.#timedOut(at, permit, completion);
     if (round === null || this.breaker.isOpen) return;
     if (outcome === "failed" && ms < this.#latencyMs) this.#load.failed(permit, this.#latencyMs);
     round.saturated ||= hasBacklog && load >= Math.floor(this.#limit);
@@ -139,12 +145,22 @@ export class ConcurrencyLimit {
   #succeeded(at: number, permit: Permit, ms: number): void {
     if (permit.startedAt - (this.breaker.openedAt ?? at) > BRIEF_OUTAGE_MS) {
       this.#abandonRounds();
-      this.#limit = Math.min(this.#limit, INITIAL_LIMIT);
+      this.#limit = Math.min(this.#limit, this.#timeouts.length > 0 ? LIMIT_AFTER_TIMEOUTS : INITIAL_LIMIT);
+      if (this.#timeouts.length > 0) this.#step = Infinity;
     }
+    this.#timeouts.succeeded(permit, ms);
     this.breaker.succeeded(permit.sequence);
     this.#latencyMs += (ms - this.#latencyMs) / Math.min(8, ++this.#successes);
     this.#lowestLatencyMs = Math.min(this.#lowestLatencyMs, this.#latencyMs);
     this.#load.succeeded(permit, this.#latencyMs);
+  }
+
+  /** The successes during a timeout are what the receiver's queue can hold (Little's law). Without any, it may just hang. */
+  #timedOut(at: number, permit: Permit, { timeoutMs }: Completion): void {
+    const served = this.#successes - permit.successes;
+    if (!this.#timeouts.timedOut(at, permit, timeoutMs, this.#detector.hasQueue) || served === 0) return;
+    this.#abandonRounds();
+    this.#overloaded("latency", TIMEOUT_PART * served);
   }
 
   /** A queue at the receiver can reach the timeout sooner than two rounds and a probe can show it. */
