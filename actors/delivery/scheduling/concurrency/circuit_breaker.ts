@@ -30,19 +30,24 @@ export class CircuitBreaker {
     return this.openedAt !== null;
   }
 
+  /** Whether an attempt that started later has succeeded. */
+  isOvertaken(sequence: number): boolean {
+    return sequence < this.#latestSuccess;
+  }
+
   /**
    * Whether a failure of this attempt only seems to be part of a run. The failures of a burst often end together, before or
    * after its successes, although they did not start in a row.
    * @param sequence the attempt's number, in the order of their starts
    */
   isScattered(sequence: number, inFlight: number): boolean {
-    if (sequence < this.#latestSuccess) return true;
+    if (this.isOvertaken(sequence)) return true;
     const run = this.#run + 1, span = Math.max(this.#last, sequence) - Math.min(this.#first, sequence) + 1;
     return !this.isOpen && run < inFlight && run < MIN_DENSITY * span;
   }
 
   failed(at: number, sequence: number, inFlight: number): void {
-    if (sequence < this.#latestSuccess) return;
+    if (this.isOvertaken(sequence)) return;
     if (!this.isOpen) {
       const isScattered = this.isScattered(sequence, inFlight);
       this.#first = Math.min(this.#first, sequence);

@@ -44,7 +44,7 @@ export class ConcurrencyLimit {
   readonly #detector = new OverloadDetector();
   readonly #rounds = new Rounds();
   readonly #load = new Load();
-  readonly #timeouts = new TimeoutRun();
+  readonly #timeouts = new TimeoutRun(this.breaker);
   #limit: number;
   #limitBeforeProbe = 0;
   /** The growth in one round. It is infinite in slow start. */
@@ -148,7 +148,7 @@ export class ConcurrencyLimit {
       this.#limit = Math.min(this.#limit, this.#timeouts.length > 0 ? LIMIT_AFTER_TIMEOUTS : INITIAL_LIMIT);
       if (this.#timeouts.length > 0) this.#step = Infinity;
     }
-    this.#timeouts.succeeded(permit, ms);
+    this.#timeouts.succeeded(ms);
     this.breaker.succeeded(permit.sequence);
     this.#latencyMs += (ms - this.#latencyMs) / Math.min(8, ++this.#successes);
     this.#lowestLatencyMs = Math.min(this.#lowestLatencyMs, this.#latencyMs);

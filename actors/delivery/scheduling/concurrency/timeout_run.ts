@@ -2,6 +2,7 @@
  * Counts an endpoint's timeouts in a row, to tell a queue that has outgrown the timeout from requests that hang (F2). A
  * queue serves in order, so none of its timeouts is overtaken by a later attempt's success. Pure. Times are monotonic ms.
  */
+import type { CircuitBreaker } from "./circuit_breaker.ts";
 import type { Permit } from "./rounds.ts";
 
 /** A slow receiver with spare capacity has shorter runs by chance. */
@@ -12,13 +13,13 @@ const LATE_PART = 0.75;
 export class TimeoutRun {
   /** The timeouts since the last success, without those that were overtaken. */
   length = 0;
-  #latestSequence = 0;
   #latestMs = 0;
   /** When a timeout was last found overtaken. */
   #overtakenAt = -Infinity;
 
-  succeeded({ sequence }: Permit, ms: number): void {
-    this.#latestSequence = Math.max(this.#latestSequence, sequence);
+  constructor(readonly breaker: Pick<CircuitBreaker, "isOvertaken">) {}
+
+  succeeded(ms: number): void {
     this.#latestMs = ms;
     this.length = 0;
   }
@@ -28,7 +29,7 @@ export class TimeoutRun {
    * @returns whether this timeout shows that its queue has overflowed. That is true once in a run.
    */
   timedOut(at: number, { sequence, startedAt }: Permit, timeoutMs: number, hasQueue: boolean): boolean {
-    if (sequence < this.#latestSequence) {
+    if (this.breaker.isOvertaken(sequence)) {
       this.#overtakenAt = at;
       return false;
     }
