@@ -2,6 +2,7 @@
 import { ApiError } from "../lib/errors.ts";
 import type { Metrics } from "../lib/runtime/metrics.ts";
 import type { Away } from "../lib/store/faults/away.ts";
+import { recordOutage, type StoreHealth } from "../lib/store/faults/outage.ts";
 import { dueOf, dueOfWakeup } from "../lib/store/jobs/jobs.ts";
 import { jobKeys } from "../lib/store/rows/jobs.ts";
 import type { OutboxRow } from "../lib/store/rows/outboxes.ts";
@@ -17,6 +18,7 @@ export interface GaugeDeps
   extends Pick<System, "kv" | "jobs" | "now" | "backlog" | "outboxes" | "storage" | "background"> {
   metrics: Metrics;
   away: Pick<Away, "unless">;
+  storeHealth?: StoreHealth | undefined;
 }
 
 /** Counting stops here, so that a scrape stays cheap. The gauge then means "at least". */
@@ -24,10 +26,15 @@ const MAX_COUNTED = 10_000;
 
 /** Sets the gauges. While the store is away, what is counted in it stays as it was. The rest is wanted just then. */
 export async function measure(d: GaugeDeps): Promise<void> {
-  await d.away.unless("read", () => measureStore(d)).catch((error) => {
+  await d.away.unless("read", () => measureStore(d), { failFast: true }).catch((error) => {
     if (!(error instanceof ApiError) && storeFault(error) === null) throw error;
   });
   const { metrics, storage } = d, { bytes, ofQuota } = storage.largest(), { room } = storage.disk;
+  recordOutage(
+    d.storeHealth?.fault() ?? null,
+    (value, labels) => metrics.gauge("store_unavailable", value, labels),
+  );
+  metrics.gauge("store_connections_missing", d.storeHealth?.missingConnections() ?? 0);
   metrics.gauge("storage_largest_tenant_bytes", bytes);
   metrics.gauge("storage_fullest_quota_ratio", ofQuota);
   if (room !== null) metrics.gauge("storage_disk_free_ratio", room.free / room.size);

@@ -1,9 +1,45 @@
 # Alerting rules for Prometheus. After a change, run: promtool test rules alerts_test.yml
+# Every selector names the job. If yours has another name, replace it throughout both files.
 groups:
   - name: pylota-webhooks
     rules:
+      # The cause is not a label, so an outage stays one alert when its cause changes or differs between instances.
+      - alert: WebhooksStoreUnavailable
+        expr: sum by (job) (store_unavailable{job="pylota-webhooks"}) > 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "The store takes no events from {{ $value }} of the instances:{{ range query `max by (cause) (store_unavailable{job='pylota-webhooks'}) > 0` | sortByLabel `cause` }} {{ .Labels.cause }}{{ end }}."
+          fix: "GET /ready says what to do. Callers get 503, and accepted events wait. See docs/monitoring.md, Store outages."
+
+      # Suppresses the consequences of an outage, until five minutes after it. It follows the alert and not the gauge,
+      # so that nothing is suppressed unless somebody was paged. A suppressed rule needs a longer `for` than that alert.
+      - record: job:store_outage:recent
+        expr: max by (job) (max_over_time(ALERTS{job="pylota-webhooks",alertname="WebhooksStoreUnavailable",alertstate="firing"}[5m]))
+
+      - alert: WebhooksStoreConnectionsShort
+        expr: >-
+          max(store_connections_missing{job="pylota-webhooks"}) > 0
+          unless on () job:store_outage:recent{job="pylota-webhooks"}
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "The store's database allows too few connections. The service works, but more slowly."
+          fix: "Allow five connections for each instance: raise max_connections or the role's limit."
+
+      # Any series counts, because an export by OTLP has no `up`.
+      - alert: WebhooksAbsent
+        expr: absent({job="pylota-webhooks"})
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: "Prometheus knows no instance of the job pylota-webhooks, so no other alert can fire."
+          fix: "Start the service. If it runs, check service discovery and the job's name. See docs/monitoring.md."
+
       - alert: WebhooksDown
-        expr: up{job="pylota-webhooks"} == 0
+        expr: >-
+          up{job="pylota-webhooks"} == 0
+          unless on () job:store_outage:recent{job="pylota-webhooks"}
         for: 2m
         labels: { severity: page }
         annotations:
@@ -11,7 +47,9 @@ groups:
           fix: "GET /ready names the failed check. Events wait in the store meanwhile."
 
       - alert: WebhooksBacklog
-        expr: max(jobs_oldest_due_age_ms) > 60000
+        expr: >-
+          max(jobs_oldest_due_age_ms{job="pylota-webhooks"}) > 60000
+          unless on () job:store_outage:recent{job="pylota-webhooks"}
         for: 5m
         labels: { severity: page }
         annotations:
@@ -19,7 +57,7 @@ groups:
           fix: "With an idle CPU, a delayed endpoint's page says what limits it. With the CPU at 100 %, add an instance. See docs/scale.md."
 
       - alert: WebhooksOwnFault
-        expr: sum by (reason) (increase(webhook_delivery_faults_total{reason!~"proxy_denied|stale_connection"}[2m])) > 0
+        expr: sum by (reason) (increase(webhook_delivery_faults_total{job="pylota-webhooks",reason!~"proxy_denied|stale_connection"}[2m])) > 0
         for: 5m
         labels: { severity: page }
         annotations:
@@ -28,7 +66,7 @@ groups:
 
       # No page: one endpoint on an unusual port is enough to cause it.
       - alert: WebhooksProxyDenies
-        expr: sum(increase(webhook_delivery_faults_total{reason="proxy_denied"}[2m])) > 0
+        expr: sum(increase(webhook_delivery_faults_total{job="pylota-webhooks",reason="proxy_denied"}[2m])) > 0
         for: 5m
         labels: { severity: ticket }
         annotations:
@@ -36,7 +74,10 @@ groups:
           fix: "The log lines delivery_fault name the endpoints. Allow their ports at the proxy, or disable them."
 
       - alert: WebhooksWaiting
-        expr: max(webhook_waiting_oldest_age_ms) > 600000 and max(webhook_waiting_events) > 100
+        expr: >-
+          max(webhook_waiting_oldest_age_ms{job="pylota-webhooks"}) > 600000
+          and max(webhook_waiting_events{job="pylota-webhooks"}) > 100
+          unless on () job:store_outage:recent{job="pylota-webhooks"}
         for: 5m
         labels: { severity: ticket }
         annotations:
@@ -44,7 +85,7 @@ groups:
           fix: "pylota-webhooks doctor names the endpoints. They are failing, slow, throttled by Retry-After, rate-limited or paused."
 
       - alert: WebhooksDegraded
-        expr: max(webhook_degraded_endpoints) > 0
+        expr: max(webhook_degraded_endpoints{job="pylota-webhooks"}) > 0
         for: 5m
         labels: { severity: ticket }
         annotations:
@@ -52,7 +93,7 @@ groups:
           fix: "pylota-webhooks doctor names the endpoints, their failing types and the responses."
 
       - alert: WebhooksMissed
-        expr: max(webhook_missed_events) > 0
+        expr: max(webhook_missed_events{job="pylota-webhooks"}) > 0
         for: 5m
         labels: { severity: ticket }
         annotations:
@@ -61,8 +102,9 @@ groups:
 
       - alert: WebhooksOutboxSlow
         expr: >-
-          histogram_quantile(0.99, sum by (le) (rate(outbox_undispatched_age_ms_bucket[5m]))) > 10000
-          or max(outbox_undispatched_oldest_age_ms) > 60000
+          (histogram_quantile(0.99, sum by (le) (rate(outbox_undispatched_age_ms_bucket{job="pylota-webhooks"}[5m]))) > 10000
+          or max(outbox_undispatched_oldest_age_ms{job="pylota-webhooks"}) > 60000)
+          unless on () job:store_outage:recent{job="pylota-webhooks"}
         for: 10m
         labels: { severity: ticket }
         annotations:
@@ -70,7 +112,9 @@ groups:
           fix: "The store is slow or the process lacks CPU time. Check the disk and the CPU."
 
       - alert: WebhooksAppOutboxStopped
-        expr: max(app_outboxes_stopped) > 0
+        expr: >-
+          max(app_outboxes_stopped{job="pylota-webhooks"}) > 0
+          unless on () job:store_outage:recent{job="pylota-webhooks"}
         for: 2m
         labels: { severity: page }
         annotations:
@@ -78,7 +122,7 @@ groups:
           fix: "The console's first page and pylota-webhooks doctor name the database, the cause and the fix."
 
       - alert: WebhooksAppOutboxRefused
-        expr: max(app_outbox_refused_events) > 0
+        expr: max(app_outbox_refused_events{job="pylota-webhooks"}) > 0
         for: 5m
         labels: { severity: ticket }
         annotations:
@@ -86,7 +130,9 @@ groups:
           fix: "The first page of the console names the types: register them there, or drop the events."
 
       - alert: WebhooksTaskStuck
-        expr: max by (instance, task) (background_task_stuck) > 0
+        expr: >-
+          max by (instance, task) (background_task_stuck{job="pylota-webhooks"}) > 0
+          unless on () job:store_outage:recent{job="pylota-webhooks"}
         for: 2m
         labels: { severity: page }
         annotations:
@@ -94,7 +140,7 @@ groups:
           fix: "Run pylota-webhooks doctor. If the store works, restart that instance. docs/troubleshoot.md, stuck tasks."
 
       - alert: WebhooksDeadLetters
-        expr: max(dlq_items) > 0
+        expr: max(dlq_items{job="pylota-webhooks"}) > 0
         for: 1m
         labels: { severity: page }
         annotations:
@@ -102,7 +148,7 @@ groups:
           fix: "Read the error in GET /v1/platform/dlq, fix the cause, and redrive."
 
       - alert: WebhooksDiskLow
-        expr: min(storage_disk_free_ratio) < 0.2
+        expr: min(storage_disk_free_ratio{job="pylota-webhooks"}) < 0.2
         for: 5m
         labels: { severity: page }
         annotations:
@@ -110,7 +156,9 @@ groups:
           fix: "Enlarge the disk, or shorten retention.events_days of the largest tenants. docs/operate.md, storage."
 
       - alert: WebhooksRetentionBehind
-        expr: max(retention_lag_ms) > 6 * 3600 * 1000
+        expr: >-
+          max(retention_lag_ms{job="pylota-webhooks"}) > 6 * 3600 * 1000
+          unless on () job:store_outage:recent{job="pylota-webhooks"}
         for: 1h
         labels: { severity: ticket }
         annotations:
@@ -118,7 +166,7 @@ groups:
           fix: "pylota-webhooks doctor names the tenants. If the lag falls, wait. docs/operate.md, When retention falls behind."
 
       - alert: WebhooksQuotaNearlyFull
-        expr: max(storage_fullest_quota_ratio) > 0.8
+        expr: max(storage_fullest_quota_ratio{job="pylota-webhooks"}) > 0.8
         for: 10m
         labels: { severity: ticket }
         annotations:
@@ -127,7 +175,8 @@ groups:
 
       - alert: WebhooksLatencyP95
         expr: >-
-          histogram_quantile(0.95, sum by (le, event_class) (rate(webhook_delivery_latency_ms_bucket{first_attempt="succeeded"}[10m]))) > 30000
+          histogram_quantile(0.95, sum by (le, event_class) (rate(webhook_delivery_latency_ms_bucket{job="pylota-webhooks",first_attempt="succeeded"}[10m]))) > 30000
+          unless on () job:store_outage:recent{job="pylota-webhooks"}
         for: 10m
         labels: { severity: page }
         annotations:
@@ -136,7 +185,8 @@ groups:
 
       - alert: WebhooksLatencyP99
         expr: >-
-          histogram_quantile(0.99, sum by (le, event_class) (rate(webhook_delivery_latency_ms_bucket{first_attempt="succeeded"}[10m]))) > 120000
+          histogram_quantile(0.99, sum by (le, event_class) (rate(webhook_delivery_latency_ms_bucket{job="pylota-webhooks",first_attempt="succeeded"}[10m]))) > 120000
+          unless on () job:store_outage:recent{job="pylota-webhooks"}
         for: 10m
         labels: { severity: page }
         annotations:
@@ -145,8 +195,9 @@ groups:
 
       - alert: WebhooksFailing
         expr: >-
-          sum(rate(webhook_attempts_total{result!="succeeded"}[15m])) / sum(rate(webhook_attempts_total[15m])) > 0.5
-          and sum(rate(webhook_attempts_total[15m])) > 0.1
+          sum(rate(webhook_attempts_total{job="pylota-webhooks",result!="succeeded"}[15m]))
+          / sum(rate(webhook_attempts_total{job="pylota-webhooks"}[15m])) > 0.5
+          and sum(rate(webhook_attempts_total{job="pylota-webhooks"}[15m])) > 0.1
         for: 15m
         labels: { severity: ticket }
         annotations:
@@ -157,8 +208,9 @@ groups:
       # also takes the counters of processes that started within its window.
       - alert: WebhooksSecretsDoNotOpen
         expr: >-
-          sum(increase(webhook_attempts_total{result="secret_unavailable"}[10m]) > 0
-          or webhook_attempts_total{result="secret_unavailable"} > 0 and on (job, instance) time() - process_start_time_seconds < 600)
+          sum(increase(webhook_attempts_total{job="pylota-webhooks",result="secret_unavailable"}[10m]) > 0
+          or webhook_attempts_total{job="pylota-webhooks",result="secret_unavailable"} > 0
+          and on (job, instance) time() - process_start_time_seconds{job="pylota-webhooks"} < 600)
         labels: { severity: page }
         annotations:
           summary: "A signing secret cannot be decrypted with the master key."
@@ -166,8 +218,9 @@ groups:
 
       - alert: WebhooksDisabled
         expr: >-
-          sum by (reason) (increase(webhook_disabled_total[1h]) > 0
-          or webhook_disabled_total > 0 and on (job, instance) time() - process_start_time_seconds < 3600)
+          sum by (reason) (increase(webhook_disabled_total{job="pylota-webhooks"}[1h]) > 0
+          or webhook_disabled_total{job="pylota-webhooks"} > 0
+          and on (job, instance) time() - process_start_time_seconds{job="pylota-webhooks"} < 3600)
         labels: { severity: ticket }
         annotations:
           summary: "Endpoints were disabled ({{ $labels.reason }})."
@@ -175,8 +228,9 @@ groups:
 
       - alert: WebhooksDying
         expr: >-
-          sum(increase(webhook_dead_total[1h]) > 0
-          or webhook_dead_total > 0 and on (job, instance) time() - process_start_time_seconds < 3600)
+          sum(increase(webhook_dead_total{job="pylota-webhooks"}[1h]) > 0
+          or webhook_dead_total{job="pylota-webhooks"} > 0
+          and on (job, instance) time() - process_start_time_seconds{job="pylota-webhooks"} < 3600)
         labels: { severity: ticket }
         annotations:
           summary: "Deliveries are dead: every attempt of their retry schedule failed."
@@ -185,8 +239,9 @@ groups:
       # Not confirmations: any customer's typo makes one fail.
       - alert: WebhooksAlertEmailsFailed
         expr: >-
-          sum(increase(alert_emails_total{kind="alert",result="failed"}[1h]) > 0
-          or alert_emails_total{kind="alert",result="failed"} > 0 and on (job, instance) time() - process_start_time_seconds < 3600)
+          sum(increase(alert_emails_total{job="pylota-webhooks",kind="alert",result="failed"}[1h]) > 0
+          or alert_emails_total{job="pylota-webhooks",kind="alert",result="failed"} > 0
+          and on (job, instance) time() - process_start_time_seconds{job="pylota-webhooks"} < 3600)
         labels: { severity: ticket }
         annotations:
           summary: "E-mail alerts were given up: the SMTP server rejected them, or did not take them for 3 days."
@@ -194,8 +249,8 @@ groups:
 
       - alert: WebhooksAlertEmailsDeferred
         expr: >-
-          sum(increase(alert_emails_total{result="deferred"}[10m])) > 0
-          unless sum(increase(alert_emails_total{result="sent"}[10m])) > 0
+          sum(increase(alert_emails_total{job="pylota-webhooks",result="deferred"}[10m])) > 0
+          unless sum(increase(alert_emails_total{job="pylota-webhooks",result="sent"}[10m])) > 0
         for: 30m
         labels: { severity: ticket }
         annotations:
@@ -203,14 +258,17 @@ groups:
           fix: "pylota-webhooks doctor checks the server and the login. The log lines alert_email_deferred name the reason."
 
       - alert: WebhooksGuard
-        expr: sum(increase(webhook_ssrf_blocked_total[15m])) > 10
+        expr: sum(increase(webhook_ssrf_blocked_total{job="pylota-webhooks"}[15m])) > 10
         labels: { severity: ticket }
         annotations:
           summary: "The SSRF guard blocks many attempts: endpoints resolve to addresses that are not public."
           fix: "Find the endpoints by the error ssrf_blocked in their delivery logs, and disable hostile ones."
 
       - alert: WebhooksApiErrors
-        expr: sum(rate(http_requests_total{status="5xx"}[5m])) / sum(rate(http_requests_total[5m])) > 0.01
+        expr: >-
+          sum(rate(http_requests_total{job="pylota-webhooks",status="5xx"}[5m]))
+          / sum(rate(http_requests_total{job="pylota-webhooks"}[5m])) > 0.01
+          unless on () job:store_outage:recent{job="pylota-webhooks"}
         for: 5m
         labels: { severity: page }
         annotations:

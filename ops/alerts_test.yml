@@ -285,3 +285,122 @@ tests:
         eval_time: 90m
         exp_samples:
           - { labels: '{alertname="WebhooksAlertEmailsDeferred"}', value: 1 }
+
+  - name: an outage of the store is one alert that names its cause, and what outlasts it fires afterwards
+    interval: 1m
+    input_series:
+      - series: 'store_unavailable{job="pylota-webhooks",instance="a",cause="unreachable"}'
+        values: "1x9 0x90"
+      - series: 'store_unavailable{job="pylota-webhooks",instance="a",cause="full"}'
+        values: "0x9 1x70 0x19"
+      - series: 'store_unavailable{job="pylota-webhooks",instance="b",cause="full"}'
+        values: "1x80 0x19"
+      - series: 'up{job="pylota-webhooks",instance="c"}'
+        values: "0x80 1x19"
+      - series: 'store_connections_missing{job="pylota-webhooks",instance="a"}'
+        values: "5x80 0x19"
+      - series: 'background_task_stuck{job="pylota-webhooks",instance="a",task="pump"}'
+        values: "1x100"
+      - series: 'http_requests_total{job="pylota-webhooks",instance="a",status="5xx"}'
+        values: "0+60x81 4860x18"
+      - series: 'jobs_oldest_due_age_ms{job="pylota-webhooks",instance="a"}'
+        values: "700000x83 0x16"
+      - series: 'outbox_undispatched_oldest_age_ms{job="pylota-webhooks",instance="a"}'
+        values: "700000x83 0x16"
+      - series: 'webhook_waiting_oldest_age_ms{job="pylota-webhooks",instance="a"}'
+        values: "700000x83 0x16"
+      - series: 'webhook_waiting_events{job="pylota-webhooks",instance="a"}'
+        values: "500x83 0x16"
+      - series: 'app_outboxes_stopped{job="pylota-webhooks",instance="a"}'
+        values: "1x81 0x18"
+      - series: 'retention_lag_ms{job="pylota-webhooks",instance="a"}'
+        values: "30000000x83 0x16"
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="WebhooksStoreUnavailable"}', value: 1 }
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="WebhooksStoreUnavailable"}', value: 1 }
+      - expr: *firing
+        eval_time: 80m
+        exp_samples:
+          - { labels: '{alertname="WebhooksStoreUnavailable"}', value: 1 }
+      - expr: *firing
+        eval_time: 84m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 90m
+        exp_samples:
+          - { labels: '{alertname="WebhooksTaskStuck"}', value: 1 }
+    alert_rule_test:
+      - alertname: WebhooksStoreUnavailable
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { job: pylota-webhooks, severity: page }
+            exp_annotations:
+              summary: "The store takes no events from 2 of the instances: full."
+              fix: "GET /ready says what to do. Callers get 503, and accepted events wait. See docs/monitoring.md, Store outages."
+
+  - name: outages that are too short to page suppress nothing
+    interval: 1m
+    input_series:
+      - series: 'store_unavailable{job="pylota-webhooks",instance="a",cause="full"}'
+        values: "1 0 1 0 1 0 1 0 1"
+      - series: 'store_connections_missing{job="pylota-webhooks",instance="a"}'
+        values: "3x8"
+      - series: 'http_requests_total{job="pylota-webhooks",instance="a",status="5xx"}'
+        values: "0+60x8"
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 8m
+        exp_samples:
+          - { labels: '{alertname="WebhooksApiErrors"}', value: 1 }
+          - { labels: '{alertname="WebhooksStoreConnectionsShort"}', value: 1 }
+
+  - name: a busier application hides no errors
+    interval: 1m
+    input_series:
+      - series: 'http_requests_total{job="pylota-webhooks",instance="a",status="5xx"}'
+        values: "0+60x10"
+      - series: 'http_requests_total{job="billing",status="2xx"}'
+        values: "0+90000x10"
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="WebhooksApiErrors"}', value: 1 }
+
+  - name: another application's faults fire nothing, and an export by OTLP needs no target
+    interval: 1m
+    input_series:
+      - series: 'store_unavailable{job="pylota-webhooks",instance="a",cause="full"}'
+        values: "0x10"
+      - series: 'http_requests_total{job="billing",status="5xx"}'
+        values: "0+60x10"
+      - series: 'dlq_items{job="billing"}'
+        values: "4x10"
+      - series: 'up{job="billing"}'
+        values: "0x10"
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples: []
+
+  - name: a job without targets fires
+    interval: 1m
+    input_series:
+      - series: 'up{job="pylota-webhooks",instance="a"}'
+        values: "1x4 stale"
+      - series: 'up{job="billing"}'
+        values: "1x12"
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 8m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 12m
+        exp_samples:
+          - { labels: '{alertname="WebhooksAbsent"}', value: 1 }

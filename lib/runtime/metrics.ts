@@ -117,6 +117,16 @@ export const METRICS = {
     buckets: HTTP_MS,
   },
   rate_limited_total: { kind: "counter", help: "Requests refused by a rate limit.", labels: ["bucket"] },
+  store_unavailable: {
+    kind: "gauge",
+    help: "1 for the cause that keeps this instance from committing events to its store, else 0.",
+    labels: ["cause"],
+  },
+  store_connections_missing: {
+    kind: "gauge",
+    help: "Connections that this instance lacks because the store's database allows no more.",
+    labels: [],
+  },
   background_task_stuck: {
     kind: "gauge",
     help: "1 while a background task of this instance has work and makes no progress, else 0.",

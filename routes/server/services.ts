@@ -18,6 +18,7 @@ import type { SideWork } from "../../lib/runtime/workers/side_work.ts";
 import type { PublicUrl } from "../../lib/settings/public_url.ts";
 import type { Rates } from "../../lib/settings/rates.ts";
 import type { Away } from "../../lib/store/faults/away.ts";
+import type { StoreHealth } from "../../lib/store/faults/outage.ts";
 
 /** What the routes read of the configuration. */
 export interface RouteConfig {
@@ -85,6 +86,7 @@ export interface ServiceParts {
   doctor: Pick<Doctor, "examine" | "examineDeep" | "receiver">;
   /** What callers are told while a remote store does not answer. */
   away: Pick<Away, "unless">;
+  storeHealth?: StoreHealth | undefined;
 }
 
 /** No request starts, stops or drives the system. */

@@ -19,9 +19,9 @@ const url = (name: string) => `https://${name}.example.com/in`;
 /** Whether an alert of `ops/alerts.yml` fires. Its expression is of the form `max(gauge) > number and …`. */
 async function fires(alert: string, valueOf: (gauge: string) => number): Promise<boolean> {
   const rules = await Deno.readTextFile(new URL("../../ops/alerts.yml", import.meta.url));
-  const expression = new RegExp(`- alert: ${alert}\\n +expr: (.+)\\n`).exec(rules)![1]!;
+  const expression = new RegExp(`- alert: ${alert}\\n +expr: (?:>-)?([^]+?)(?:unless|for:)`).exec(rules)![1]!;
   return expression.split(" and ").every((part) => {
-    const [, gauge, bound] = /^max\((\w+)\) > (\d+)$/.exec(part)!;
+    const [, gauge, bound] = /^max\((\w+)\{.*\}\) > (\d+)$/.exec(part.trim())!;
     return valueOf(gauge!) > Number(bound);
   });
 }

@@ -2,6 +2,7 @@
  * The files of ops/ fit the service: names of metrics and labels, the systemd unit.
  */
 import assert from "node:assert/strict";
+import { parse } from "yaml";
 import { type MetricName, METRICS } from "../../lib/runtime/metrics.ts";
 import type { MetricShape } from "../../lib/runtime/instruments.ts";
 import { guideGroups } from "../../routes/docs/guides.ts";
@@ -26,6 +27,7 @@ const WITH_PANEL: readonly MetricName[] = [
   "http_requests_total",
   "http_ms",
   "rate_limited_total",
+  "store_unavailable",
   "dlq_items",
   "jobs_oldest_due_age_ms",
   "webhook_waiting_events",
@@ -75,7 +77,7 @@ function faultsOf(expression: string): string[] {
       if (!known && !FOREIGN_LABELS.has(label)) faults.push(`grouped by ${label}, which no metric here has`);
     }
   }
-  if (named.size === 0 && !/\bup\b|__name__/.test(bare)) faults.push("names no metric of the service");
+  if (named.size === 0 && !/\bup\b|__name__|^absent\(/.test(bare)) faults.push("names no metric of the service");
   return faults.map((fault) => `${fault}: ${expression}`);
 }
 
@@ -123,9 +125,37 @@ Deno.test("ops: alert rules name metrics and labels that exist, and each says ho
   }
 });
 
+/** The selectors of an expression that lack the matcher `job`. */
+function selectorsWithout(job: string, expression: string): string[] {
+  const bare = expression.replace(
+    /\b(by|on|without|ignoring|group_left|group_right)\s*\([^)]*\)|\[[^\]]*\]/g,
+    "",
+  )
+    .replace(/\b(sum|min|max|avg|count|and|or|unless|bool|offset)\b(?![^{]*\})|\w+\s*\(/g, "");
+  return (bare.match(/[\w:]*\{[^}]*\}|\b[a-z_][\w:]*/gi) ?? []).filter((one) =>
+    !one.split(/[{,}]\s*/).includes(job)
+  );
+}
+
+Deno.test("ops: every selector of every rule and panel names the job", async () => {
+  assert.deepEqual(
+    selectorsWithout(
+      'job="a"',
+      'sum by (le) (rate(x{job="a"}[5m])) / max(y) > 1e3 or z{cron_job="a"} and on (job) up',
+    ),
+    ["y", 'z{cron_job="a"}', "up"],
+  );
+  for (const { rules } of parse(await read("ops/alerts.yml")).groups) {
+    for (const { expr } of rules) assert.deepEqual(selectorsWithout('job="pylota-webhooks"', expr), [], expr);
+  }
+  for (const { targets } of JSON.parse(await read("ops/grafana.json")).panels) {
+    for (const { expr } of targets) assert.deepEqual(selectorsWithout('job="$job"', expr), [], expr);
+  }
+});
+
 Deno.test("ops: a signing secret that does not open calls somebody at once", async () => {
   const rules = (await read("ops/alerts.yml")).split("- alert: ").slice(1);
-  const found = rules.filter((rule) => rule.includes('{result="secret_unavailable"}'));
+  const found = rules.filter((rule) => rule.includes('result="secret_unavailable"}'));
   assert.equal(found.length, 1);
   assert.match(found[0]!, /severity: page/);
   assert.doesNotMatch(found[0]!, /\bfor: /);

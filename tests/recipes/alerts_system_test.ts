@@ -20,7 +20,7 @@ Deno.test("alerts: promtool passes their unit tests, in which every rule fires",
   const cases = await Deno.readTextFile(`${ROOT}/ops/alerts_test.yml`);
   for (const { rules } of parse(await Deno.readTextFile(`${ROOT}/ops/alerts.yml`)).groups) {
     for (const { alert } of rules) {
-      assert.ok(cases.includes(`alertname="${alert}"`), `${alert} is not tested`);
+      assert.ok(alert === undefined || cases.includes(`alertname="${alert}"`), `${alert} is not tested`);
     }
   }
 });
@@ -31,7 +31,7 @@ function inputSeries(scrapes: string[]) {
     new Map(Array.from(text.matchAll(/^(webhook_\S+) (\S+)$/gm), ([, series, value]) => [series, value]))
   );
   return Array.from(samples.at(-1)!.keys(), (series) => ({
-    series,
+    series: series!.replace(/(?:\{(.*)\})?$/, '{job="pylota-webhooks",$1}'),
     values: samples.map((scrape) => scrape.get(series) ?? "_").join(" "),
   }));
 }

@@ -39,11 +39,13 @@ export class Away {
 
   /**
    * Settles as `work` does, unless the store is away and stays so for 5 s. `work` goes on then.
+   * With `failFast`, `work` does not begin while the store is known to be away.
    * @throws ApiError 503 `unavailable`
    */
-  unless<T>(kind: CallKind, work: () => Promise<T>): Promise<T> {
+  unless<T>(kind: CallKind, work: () => Promise<T>, options?: { failFast: boolean }): Promise<T> {
     if (this.d.silence === undefined) return work();
-    if (this.#underWay >= MAX_UNDER_WAY && this.#isAway(kind)) return Promise.reject(unavailable(kind));
+    const mayWait = !options?.failFast && this.#underWay < MAX_UNDER_WAY;
+    if (!mayWait && this.#isAway(kind)) return Promise.reject(unavailable(kind));
     this.#underWay++;
     return new Promise((resolve, reject) => {
       const waiting = { kind, since: this.d.clock(), giveUp: () => reject(unavailable(kind)) };
