@@ -77,16 +77,17 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
   const { config, opened, schema, telemetry: { log } } = foundation;
   const secretsRecord = await checkSecrets(foundation), { deliveries } = config.pipeline;
   const proxyHealth = proxyHealthOf(host, config);
-  const { system, stats, sampler, dialer, sandbox } = wireSystem(
+  const { system, writeProbe, stats, sampler, dialer, sandbox } = wireSystem(
     foundation,
     proxyHealth?.watch(makeDialer()) ?? makeDialer(),
     wireAlerts(foundation, () => state.port),
   );
-  const away = new Away({ silence: opened.silence, timers, clock, log });
+  const away = new Away({ ...opened, timers, clock, log });
   const thread = host.threads && new SideThread(host.threads.sideWork, timers);
   const state = { working: false, port: config.port };
   const services = wireServices(foundation, {
     system,
+    writeProbe,
     dialer,
     away,
     thread,

@@ -8,11 +8,14 @@
  */
 import { MINUTE_MS, SECOND_MS } from "../lib/limits.ts";
 import { listen, type Listening } from "../lib/listen/listen.ts";
+import type { Instrument } from "../lib/runtime/instruments.ts";
 import { type Log, makeLog } from "../lib/runtime/log.ts";
 import { LogOutput } from "../lib/runtime/log_output.ts";
+import { makeInstrument } from "../lib/runtime/metrics.ts";
 import { realIds } from "../lib/runtime/ports.ts";
 import { inTime, pause } from "../lib/runtime/waits.ts";
 import type { ParsedConfig } from "../lib/settings/config.ts";
+import { recordOutage } from "../lib/store/faults/outage.ts";
 import { driverIn } from "../lib/store/open_store.ts";
 import { createService, type Service } from "./create_service.ts";
 import type { Host } from "./host.ts";
@@ -36,6 +39,7 @@ export class Startup {
   /** When each reason was last logged, monotonic ms. */
   readonly #loggedAt = new Map<string, number>();
   #outage: Outage | null = null;
+  #gauge: Instrument | null = null;
   #handlers: Handlers;
   #server: Promise<Listening> | null = null;
   #service: Service | null = null;
@@ -51,6 +55,7 @@ export class Startup {
       ids: realIds(now),
       log: this.#log,
       cause: () => storeAway(this.#outage?.message ?? "The store is being opened."),
+      publicMetrics: () => this.#gauge?.render() ?? null,
     });
   }
 
@@ -98,6 +103,7 @@ export class Startup {
     };
     const attempt = createService({ ...this.host, serve }, this.config).then((service) => {
       this.#service = service;
+      if (this.#outage !== null) this.#setGauge(null); // an exporter repeats the last value
       return null;
     }, (error) => outageOf(error, this.config.store) ?? Promise.reject(error));
     if (await inTime<unknown>(attempt, SLOW_MS, "slow", timers) === "slow") {
@@ -121,7 +127,13 @@ export class Startup {
     });
   }
 
+  #setGauge(fault: string | null): void {
+    const gauge = this.#gauge ??= makeInstrument("store_unavailable", this.host.metricAttributes);
+    recordOutage(fault, (value, labels) => gauge.record(value, labels));
+  }
+
   #report(outage: Outage): void {
+    this.#setGauge(outage.reason);
     this.#outage = outage;
     const { reason } = outage, at = this.host.clock();
     if (this.#stopped || at - (this.#loggedAt.get(reason) ?? -Infinity) < LOG_EVERY_MS) return;

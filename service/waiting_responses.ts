@@ -2,11 +2,14 @@
  * What the HTTP server responds while no pipeline runs, in the forms of the service's own routes: the start waits for
  * the store, or the store is in a transfer.
  */
+import { parseKey } from "../lib/api_key_text.ts";
 import { ApiError } from "../lib/errors.ts";
 import type { Ids } from "../lib/ids.ts";
 import { RELEASE } from "../lib/release.ts";
+import { PROMETHEUS_TEXT } from "../lib/runtime/instruments.ts";
 import type { Log } from "../lib/runtime/log.ts";
 import type { Settings } from "../lib/settings/config.ts";
+import { bearerOf } from "../routes/server/auth.ts";
 import { errorAnswer, faultOf } from "../routes/server/errors.ts";
 import { JSON_HEADERS } from "../routes/server/stages/render.ts";
 import type { Handlers } from "./wire_routes.ts";
@@ -24,10 +27,12 @@ export interface Cause {
 }
 
 export interface WaitingDeps {
-  settings: Pick<Settings, "httpTransport">;
+  settings: Pick<Settings, "httpTransport" | "metrics">;
   ids: Pick<Ids, "next">;
   log: Pick<Log, "error">;
   cause(): Cause;
+  /** Prometheus text, or null. No key can be verified without the store, so it may say no more than the public `/ready`. */
+  publicMetrics?(): string | null;
 }
 
 /** @param problem what is wrong with the store, in sentences */
@@ -39,8 +44,8 @@ export const storeAway = (problem: string): Cause => ({
   ready: false,
 });
 
-/** `/health` is 200, because a restart does not help. Everything else but `/ready` is 503 with `Retry-After`. */
-export function waitingHandlers({ settings, ids, log, cause }: WaitingDeps): Handlers {
+/** `/health` is 200, because a restart does not help. Everything but `/ready` and a scrape is 503 with `Retry-After`. */
+export function waitingHandlers({ settings, ids, log, cause, publicMetrics }: WaitingDeps): Handlers {
   const unavailable = (details?: Record<string, unknown>): Response => {
     const { message, fix } = cause();
     const error = new ApiError("unavailable", `Cannot accept requests now: ${message}`, fix, details, {
@@ -52,12 +57,16 @@ export function waitingHandlers({ settings, ids, log, cause }: WaitingDeps): Han
   const ok = (body: unknown): Response =>
     new Response(JSON.stringify(body), { headers: { ...JSON_HEADERS, "request-id": ids.next("request") } });
   return {
-    async answer({ method, url }) {
+    async answer({ method, url, headers }) {
       const path = method === "GET" || method === "HEAD" ? new URL(url).pathname : null;
       const { note, check, ready } = cause();
       if (path === "/health") {
         const transport = settings.httpTransport === "fetch" ? "fetch" : "socket";
         return ok({ status: "ok", version: RELEASE, transport, notes: [note] });
+      }
+      if (path === "/metrics" && (settings.metrics === "open" || parseKey(bearerOf(headers)) !== null)) {
+        const text = publicMetrics?.();
+        if (text) return new Response(text, { headers: { "content-type": PROMETHEUS_TEXT } });
       }
       if (path !== "/ready") return unavailable();
       const checks = [{ name: "store", ok: false, message: check }];

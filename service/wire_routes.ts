@@ -7,7 +7,6 @@ import { checkReceipt } from "../actors/ingest/receipts.ts";
 import { makeRelayedEvents } from "../actors/ingest/relayed_events.ts";
 import { TURN_DEADLINE_MS } from "../actors/outbox/relay/deadlines.ts";
 import { Relay } from "../actors/outbox/relay/relay.ts";
-import type { System } from "../actors/system.ts";
 import { keyModeOf, parseKey } from "../lib/api_key_text.ts";
 import type { ProxyHealth } from "../lib/http/proxy/health.ts";
 import { BODY_DEADLINE_MS } from "../lib/listen/limits.ts";
@@ -22,17 +21,15 @@ import type { SideThread } from "../lib/runtime/workers/side_thread.ts";
 import { makeSideWork } from "../lib/runtime/workers/side_work.ts";
 import type { Settings } from "../lib/settings/config.ts";
 import { consoleUrlOf } from "../lib/settings/public_url.ts";
-import type { Away } from "../lib/store/faults/away.ts";
 import { faultOf } from "../routes/server/errors.ts";
 import { type Services, servicesOf } from "../routes/server/services.ts";
 import { SVIX } from "../routes/svix/dialect/route.ts";
 import { descriptorBudgetOf, type Host } from "./host.ts";
 import { type DoctorParts, wireDoctor } from "./wire_doctor.ts";
+import { type HealthParts, wireStoreHealth } from "./wire_health.ts";
 import type { Foundation } from "./wire_system.ts";
 
-export interface RouteParts extends Pick<DoctorParts, "dialer"> {
-  system: System;
-  away: Away;
+export interface RouteParts extends Pick<DoctorParts, "dialer">, HealthParts {
   thread: SideThread | null;
   /** Which settings are not as in production. */
   notes: string[];
@@ -73,6 +70,7 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
   const { hashKey, keyPepper, firstKey } = config.secrets;
   return servicesOf(system, {
     away,
+    storeHealth: wireStoreHealth(opened, parts),
     config: {
       hashKey: hashKey.bytes,
       keyPepper: keyPepper.bytes,
@@ -115,6 +113,8 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
           timers,
           instance: system.jobs.instance,
           fault: system.storeFault,
+          writeFault: () => parts.writeProbe.fault,
+          missingConnections: opened.missingConnections,
           working: () => state.working,
           ingestionStuckMs: () => ingestionActivity(system.background).status().stuckMs,
         }).then((checks) => system.isDelivering ? checks : checks.map(withDeliveriesOff)),

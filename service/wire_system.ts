@@ -18,6 +18,7 @@ import { makeSealer } from "../lib/runtime/seal.ts";
 import type { Telemetry } from "../lib/runtime/telemetry.ts";
 import { type Config, ConfigError, type Settings } from "../lib/settings/config.ts";
 import { settingsOfStore } from "../lib/settings/pipeline.ts";
+import { WriteProbe } from "../lib/store/faults/write_probe.ts";
 import type { OpenedStore } from "../lib/store/open_store.ts";
 import type { Schema } from "../lib/store/versions/schema.ts";
 import { descriptorBudgetOf, type Host } from "./host.ts";
@@ -35,6 +36,7 @@ export interface Foundation {
 
 export interface WiredSystem {
   system: System;
+  writeProbe: WriteProbe;
   stats: Stats;
   sampler: BacklogSampler;
   dialer: Dialer;
@@ -100,7 +102,9 @@ export function wireSystem(foundation: Foundation, dialer: Dialer, email: System
     },
     email,
     around: (http) => telling(http, log, metrics),
+    commitFailed: (error) => writeProbe.commitFailed(error),
   });
+  const writeProbe: WriteProbe = new WriteProbe({ kv, background: system.background, random, clock, log });
   // Where the store has no queue, timers and the sweep do all of it.
   if (queue) kv.listenQueue(system.poke).catch((error) => observer.failed("doorbell", error));
   const stats = new Stats({
@@ -118,7 +122,7 @@ export function wireSystem(foundation: Foundation, dialer: Dialer, email: System
     isActive,
     pacer: system.pacer,
   });
-  return { system, stats, sampler, dialer, sandbox: ownSandbox };
+  return { system, writeProbe, stats, sampler, dialer, sandbox: ownSandbox };
 }
 
 function diskOf({ storage: { files } }: Host, path: string, log: Log): Ports["disk"] {

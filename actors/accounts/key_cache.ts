@@ -1,5 +1,5 @@
 /** The rows of API keys by their look-up part, kept for a few seconds. A write in this isolate removes its key at once. */
-import { SECOND_MS } from "../../lib/limits.ts";
+import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { makeLru } from "../../lib/lru.ts";
 import { fitted, type MemoryDeps } from "../../lib/memory.ts";
 import type { Kv } from "../../lib/store/kv.ts";
@@ -7,12 +7,16 @@ import { controlKeys, type KeyRow } from "../../lib/store/rows/control.ts";
 
 /** How long a change by another isolate (a revoked key) may go unnoticed. */
 export const KEY_CACHE_MS = 5 * SECOND_MS;
+/** A key that has been unused for longer may have been revoked long before an outage. */
+const LAST_KNOWN_MS = 15 * MINUTE_MS;
 const MAX_CACHED_KEYS = 10_000;
 
 export interface KeyCache {
   get(lookup: string): Promise<KeyRow | null>;
   /** Whether a key was used here lately. */
   knows(lookup: string): boolean;
+  /** The row as it was last read, for as long as its key stays in use. */
+  lastKnown(lookup: string): KeyRow | null;
   forget(lookup: string): void;
   /** Is told of each key that a request has presented correctly. */
   matched?: ((row: KeyRow) => void) | undefined;
@@ -26,7 +30,9 @@ export interface KeyCacheDeps extends MemoryDeps, Pick<KeyCache, "matched"> {
 }
 
 export function makeKeyCache(deps: KeyCacheDeps): KeyCache {
-  const rows = makeLru<string, { row: KeyRow; until: number }>(fitted(MAX_CACHED_KEYS, deps));
+  const rows = makeLru<string, { row: KeyRow; until: number; usedAt?: number }>(
+    fitted(MAX_CACHED_KEYS, deps),
+  );
   /** Reads under way, for all who want the key meanwhile. */
   const loads = new Map<string, Promise<KeyRow | null>>();
   // A read under way while its key is written must not put the old row back.
@@ -36,7 +42,10 @@ export function makeKeyCache(deps: KeyCacheDeps): KeyCache {
     const seen = writes;
     let { value } = await deps.kv.get(controlKeys.apiKey(lookup));
     if (value === null && lookup === deps.first?.lookup) value = await deps.first.make();
-    if (value === null) return null; // not kept: guesses would push real keys out
+    if (value === null) {
+      rows.delete(lookup);
+      return null; // not kept: guesses would push real keys out
+    }
     if (seen === writes) {
       rows.set(lookup, { row: value, until: deps.now() + KEY_CACHE_MS });
     }
@@ -59,6 +68,12 @@ export function makeKeyCache(deps: KeyCacheDeps): KeyCache {
     },
     matched: deps.matched,
     knows: (lookup) => rows.has(lookup),
+    lastKnown(lookup) {
+      const hit = rows.get(lookup);
+      if (hit === undefined || deps.now() - (hit.usedAt ?? hit.until) > LAST_KNOWN_MS) return null;
+      hit.usedAt = deps.now();
+      return hit.row;
+    },
     forget(lookup) {
       writes++;
       rows.delete(lookup);

@@ -11,7 +11,7 @@ import type { Kv } from "../../lib/store/kv.ts";
 import type { Schema } from "../../lib/store/versions/schema.ts";
 import { watchWrites } from "../../lib/store/watched_committer.ts";
 
-export interface CoreDeps {
+export interface CoreDeps extends Pick<CommitterOptions, "commitFailed"> {
   kv: Kv;
   /** Absent where no other release can run on the store, as in the simulator and the bench. */
   schema?: Schema | undefined;
@@ -34,13 +34,13 @@ export type Core = ReturnType<typeof wireCore>;
 
 const NO_SANDBOX: Sandbox = { run: async () => ({ kind: "busy" }) };
 
-export function wireCore({ kv, schema, sealer, hashKey, ...deps }: CoreDeps, hooks: CoreHooks) {
+export function wireCore({ kv, schema, sealer, hashKey, commitFailed, ...deps }: CoreDeps, hooks: CoreHooks) {
   const { now, signingTime = now, clock, timers, ids, random, cpu, disk, sandbox = NO_SANDBOX } = deps.ports;
   const settings: PipelineSettings = { ...PIPELINE_DEFAULTS, ...deps.settings };
   const { combine, roomOf, failed } = hooks;
   const only = settings.deliveries ? undefined : hooks.tasksWithoutDeliveries;
   const { commitsInFlight: maxInFlight, checksPerCommit: maxChecks, jobShards: shards, doorbell } = settings;
-  const committer = makeCommitter(kv, { maxInFlight, maxChecks, combine, roomOf });
+  const committer = makeCommitter(kv, { maxInFlight, maxChecks, combine, roomOf, commitFailed });
   const layout = () => layoutOf(schema);
   return {
     ...settings,

@@ -18,6 +18,7 @@ export const TASKS_WITHOUT_DELIVERIES: ReadonlySet<string> = new Set([
   "storage",
   "search_index",
   "gauges",
+  "write_probe",
   "rejections",
 ]);
 

@@ -92,9 +92,10 @@ export const PG_FAULTS = {
       "End it: select pg_terminate_backend(PID). The service then recovers by itself.",
   },
   read_only: {
-    what: "takes no writes: it is a standby",
+    what: "takes no writes: it is a standby, or was set to read-only",
     fix:
-      "Give the URL of the primary server, or list all servers in it with target_session_attrs=read-write.",
+      "Give the URL of the primary server, or list all servers in it with target_session_attrs=read-write. " +
+      "On a primary, check default_transaction_read_only, which providers turn on when the disk is nearly full.",
   },
   not_standby: {
     what: "is a primary, and the URL asks for a standby",

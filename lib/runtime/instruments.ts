@@ -19,6 +19,8 @@ export interface MetricShape {
 /** So many combinations of labels a metric holds at most. A mistake in a label cannot eat the memory. */
 export const MAX_SERIES = 2_000;
 
+export const PROMETHEUS_TEXT: string = "text/plain; version=0.0.4; charset=utf-8";
+
 interface Series {
   /** `{a="b"}` without the braces. */
   labels: string;

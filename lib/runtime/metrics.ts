@@ -247,15 +247,18 @@ export interface MetricsRegistry extends Metrics {
 
 const NO_LABELS: Labels = {};
 
+/** One metric, for a process that has no registry yet. */
+export const makeInstrument = (name: MetricName, attributes: Labels = NO_LABELS): Instrument =>
+  new Instrument(name, METRICS[name], otel.getMeter("pylota-webhooks"), attributes);
+
 /** A registry of all `METRICS`. It records the same in the global OpenTelemetry meter. */
 export function makeMetrics(
   attributes: Labels = NO_LABELS,
   earlier: Readonly<Record<string, Totals>> = {},
 ): MetricsRegistry {
-  const meter = otel.getMeter("pylota-webhooks");
   const all = new Map<string, Instrument>();
-  for (const [name, shape] of Object.entries(METRICS)) {
-    const instrument = new Instrument(name, shape, meter, attributes);
+  for (const name of Object.keys(METRICS) as MetricName[]) {
+    const instrument = makeInstrument(name, attributes);
     instrument.restore(earlier[name]);
     all.set(name, instrument);
   }

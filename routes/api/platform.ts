@@ -5,10 +5,12 @@ import { listDeadLetters } from "../../actors/delivery/operator/redrive.ts";
 import { type GaugeDeps, measure } from "../../actors/gauges.ts";
 import { ApiError, notFound } from "../../lib/errors.ts";
 import { describeStuck } from "../../lib/runtime/background/runner.ts";
+import { PROMETHEUS_TEXT } from "../../lib/runtime/instruments.ts";
 import { SHARED_ANSWER_MS } from "../../lib/runtime/shared_pass.ts";
 import { askedOnce, inTime } from "../../lib/runtime/waits.ts";
 import { NETWORK_RECHECK_WAIT_MS, type NetworkFault } from "../../lib/http/own_network.ts";
 import { TLS_FAILS_NOTE } from "../../lib/http/own_tls.ts";
+import { describeShortage } from "../../lib/store/faults/outage.ts";
 import type { DeadLetter } from "../../lib/store/rows/jobs.ts";
 import { each, page, type PageDeps } from "../server/cursor.ts";
 import { instantShown, iso, listOf, listQuery } from "../server/schemas.ts";
@@ -56,7 +58,7 @@ function metricsRoute(open: boolean): Route<GaugeDeps> {
     await measure(services);
     return {
       bytes: new TextEncoder().encode(services.metrics.render()),
-      contentType: "text/plain; version=0.0.4; charset=utf-8",
+      contentType: PROMETHEUS_TEXT,
     };
   };
   let forAll: (() => ReturnType<typeof measured>) | null = null;
@@ -66,7 +68,7 @@ function metricsRoute(open: boolean): Route<GaugeDeps> {
       : measured(services);
   return open
     ? route({ ...shared, permission: "public", scope: "any", handler })
-    : route({ ...shared, permission: "platform:read", scope: "platform", handler });
+    : route({ ...shared, permission: "platform:read", scope: "platform", outlastsStore: true, handler });
 }
 
 type Needs = GaugeDeps & PageDeps & Uses<"ids" | "timers" | "guard" | "ready" | "deliveries">;
@@ -93,6 +95,8 @@ export function platformRoutes(config: RouteConfig): Route<Needs>[] {
         const { version, transport, notes = [] } = config;
         const faults = (await networkFaults(services)).map(({ message }) => message);
         if (services.guard.tlsFailing()) faults.push(TLS_FAILS_NOTE);
+        const missing = services.storeHealth?.missingConnections() ?? 0;
+        if (missing > 0) faults.push(describeShortage(missing));
         const stuck = services.background.stuck();
         faults.push(
           ...stuck.map((task) => `The background task ${describeStuck(task)}. Run: pylota-webhooks doctor.`),

@@ -187,6 +187,8 @@ export interface RouteInput<
   permission: N;
   /** A portal without this feature gets 403. */
   feature?: PortalFeature;
+  /** The route also works while the store is away (`outage_keys.ts`). Its handler must not wait for the store. */
+  outlastsStore?: boolean;
   scope: S;
   /** One line for the OpenAPI document. */
   summary: string;
@@ -260,6 +262,7 @@ export interface Route<_Needs = unknown> extends Readonly<DialectOptions<any, an
   readonly path: string;
   readonly permission: Permission | "public";
   readonly feature?: PortalFeature | undefined;
+  readonly outlastsStore?: boolean | undefined;
   readonly scope: ScopeRule;
   readonly summary: string;
   readonly tag: string;
@@ -319,6 +322,7 @@ export function route<
     path: input.path,
     permission: input.permission,
     feature: input.feature,
+    outlastsStore: input.outlastsStore,
     scope: input.scope,
     summary: input.summary,
     tag: input.tag ?? input.path.replace(/^\/v1\//, "/").split("/")[1] ?? "platform",

@@ -3,6 +3,7 @@ import type { CallKind, Kv } from "../../../lib/store/kv.ts";
 import { deadAfterOf, type Heartbeat, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { codeOf, sentencesOf, type StoreFault, storeFault } from "../../../lib/store/faults/store_fault.ts";
+import { describeShortage } from "../../../lib/store/faults/outage.ts";
 import type { Silence } from "../../../lib/store/drivers/driver.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 import { inTime } from "../../../lib/runtime/waits.ts";
@@ -23,6 +24,9 @@ export interface ReadinessDeps {
   instance: string;
   /** Why the store did not take its last sign of life. */
   fault?(): StoreFault | null;
+  /** Why the store commits no events, although it may take the heartbeat. */
+  writeFault?(): StoreFault | null;
+  missingConnections?: (() => number) | undefined;
   /** False while it starts and stops. */
   working(): boolean;
   /** How long ingestion has been without progress. Null: it is not stuck. */
@@ -34,7 +38,7 @@ const ANSWER_WITHIN_MS = 2 * SECOND_MS;
 /** Never rejects and takes at most 2 s: a store that hangs is an answer, too. */
 export async function readiness(d: ReadinessDeps): Promise<Check[]> {
   const beat = await read(d);
-  const needs = [store(beat), heartbeat(beat, d.now(), d.fault?.() ?? null)];
+  const needs = [store(beat, d), heartbeat(beat, d)];
   return [...needs, work(d.working(), d.ingestionStuckMs?.() ?? null, needs.every(({ ok }) => ok))];
 }
 
@@ -59,20 +63,26 @@ async function read({ kv, silence, timers, instance }: ReadinessDeps): Promise<B
   return await inTime<Beat | null>(row, ANSWER_WITHIN_MS, null, timers) ?? silent();
 }
 
-function store(beat: Beat): Check {
-  return "fault" in beat
-    ? { name: "store", ok: false, message: beat.fault }
-    : { name: "store", ok: true, message: "The store responds." };
+function store(beat: Beat, d: ReadinessDeps): Check {
+  if ("fault" in beat) return { name: "store", ok: false, message: beat.fault };
+  const missing = d.missingConnections?.() ?? 0;
+  return {
+    name: "store",
+    ok: true,
+    message: missing > 0 ? describeShortage(missing) : "The store responds.",
+  };
 }
 
-/** Every few seconds the instance writes a row: while it is fresh, the store takes writes and this process is not starved. */
-function heartbeat(beat: Beat, now: number, fault: StoreFault | null): Check {
+/** Every few seconds the instance writes a row: while it is fresh, the store takes small writes and this process is not starved. */
+function heartbeat(beat: Beat, d: ReadinessDeps): Check {
   const check = (ok: boolean, message: string): Check => ({ name: "heartbeat", ok, message });
   if ("fault" in beat) return check(false, "The heartbeat cannot be read.");
   if (beat.row === null) {
     return check(false, "There is no heartbeat: the instance is starting or has stopped.");
   }
-  const age = now - beat.row.at;
+  const writeFault = d.writeFault?.();
+  if (writeFault) return check(false, `Events cannot be committed. ${sentencesOf(writeFault)}`);
+  const age = d.now() - beat.row.at, fault = d.fault?.() ?? null;
   if (age <= deadAfterOf(beat.row)) return check(true, "The store accepts writes.");
   const seconds = Math.round(age / SECOND_MS);
   return check(

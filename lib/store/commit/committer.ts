@@ -89,6 +89,8 @@ export interface CommitterOptions {
   combine?: (carried: unknown[]) => Combined;
   /** What `combine` may add for one carried item, at most. So much stays free in a commit that holds it. */
   roomOf?: (item: unknown) => Room;
+  /** Is told of each commit that threw. Must not throw. */
+  commitFailed?: ((error: unknown) => void) | undefined;
 }
 
 /**
@@ -205,6 +207,7 @@ export function makeCommitter(kv: Kv, options: CommitterOptions): Committer {
       combined?.settled?.(null);
       // Refused before anything was written, for its size or for one of its rows. The parts may pass.
       if (refused(error) && batch.entries.length > 1) return split(batch);
+      options.commitFailed?.(error);
       for (const entry of batch.entries) entry.reject(error);
       return;
     }

@@ -53,6 +53,8 @@ export interface Opened {
   checks: number;
   /** Absent where the store is in this process. */
   silence?(kind: CallKind): Silence;
+  /** How many connections its database refuses for lack of room. The calls share the others meanwhile. */
+  missingConnections?(): number;
   /** The time that all its instances go by. Absent where they share a machine's clock, or the store tells no time. */
   time?: StoreTime;
   /** How much it may still grow. Absent for a file, whose disk the host is asked about, and where there is no limit. */

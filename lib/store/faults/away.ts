@@ -21,16 +21,18 @@ const MAX_UNDER_WAY = 100;
 export interface AwayDeps {
   /** Absent where the store is in this process. */
   silence?: ((kind: CallKind) => Silence) | undefined;
+  missingConnections?: (() => number) | undefined;
   timers: Timers;
   /** Monotonic ms. */
   clock(): number;
-  log: Pick<Log, "info" | "error">;
+  log: Pick<Log, "info" | "warn" | "error">;
 }
 
 export class Away {
   #waiting = new Set<{ kind: CallKind; since: number; giveUp(): void }>();
   #underWay = 0;
   #away: Record<CallKind, boolean> = { read: false, write: false };
+  #isShort = false;
   #timer: TimerId | null = null;
 
   constructor(readonly d: AwayDeps) {
@@ -62,6 +64,13 @@ export class Away {
     return this.#underWay;
   }
 
+  /** Why the store is away, as a `PgFault` or a `StoreFault`. Null: it responds. */
+  get fault(): string | null {
+    if (!this.#isAway("write")) return null;
+    const { why, fault } = this.d.silence!(this.#away.write ? "write" : "read");
+    return why?.reason ?? fault;
+  }
+
   stop(): void {
     if (this.#timer !== null) this.d.timers.cancel(this.#timer);
   }
@@ -75,12 +84,21 @@ export class Away {
         this.d.log.error("store_away", { kind, error: `store_${fault}`, status, reason: why?.reason, ms });
       } else this.d.log.info("store_back", { kind });
     }
+    this.#logShortage();
     for (const waiting of this.#waiting) {
       if (!this.#isAway(waiting.kind) || this.d.clock() - waiting.since < AWAY_MS) continue;
       this.#waiting.delete(waiting);
       waiting.giveUp();
     }
     this.#timer = this.d.timers.after(LOOK_MS, () => this.#look());
+  }
+
+  #logShortage(): void {
+    const count = this.d.missingConnections?.() ?? 0;
+    if (count > 0 === this.#isShort) return;
+    this.#isShort = count > 0;
+    if (this.#isShort) this.d.log.warn("store_connections_short", { count });
+    else this.d.log.info("store_connections_short_ended");
   }
 
   /** Whoever writes has to read, too. */

@@ -1,5 +1,5 @@
 /** Why the store takes no events, as one of a few causes. They are the labels of the gauge `store_unavailable`. */
-import type { PgFault } from "../../postgres/faults.ts";
+import { PG_FAULTS, type PgFault } from "../../postgres/faults.ts";
 import type { Labels } from "../../runtime/instruments.ts";
 import type { StoreFault } from "./store_fault.ts";
 
@@ -30,3 +30,6 @@ export function recordOutage(fault: string | null, set: (value: number, labels: 
     (causes.find((cause) => CAUSES[cause]!.some((one) => one === fault)) ?? "unreachable");
   for (const cause of causes) set(cause === found ? 1 : 0, { cause });
 }
+
+export const describeShortage = (missing: number): string =>
+  `Connections are short: the store's database refuses ${missing} of this instance's connections. ${PG_FAULTS.no_connection_left.fix}`;

@@ -124,4 +124,7 @@ export const storeKeys = {
   witness: (instance: string, slot: number): Key<number> => ["witness", instance, slot],
   /** What `pylota-webhooks doctor` writes, to see how long that takes. */
   probe: (): Key<number> => ["probe"],
+  /** What `faults/write_probe.ts` writes and deletes. No release copies these families, and each has its own table. */
+  historyProbe: (row: number): Key<Uint8Array> => ["probe", row],
+  queueProbe: (row: number): Key<Uint8Array> => ["witness", "probe", row],
 };

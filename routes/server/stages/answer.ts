@@ -7,6 +7,7 @@ import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { callerOf, demand } from "../auth.ts";
 import { errorAnswer, faultOf } from "../errors.ts";
 import { bringsEvents } from "../event_admission.ts";
+import { withLastKnownKeys } from "../outage_keys.ts";
 import { serve } from "../pipeline.ts";
 import type { RateLimiter } from "../../../actors/ingest/rate_limiter.ts";
 import type { Services } from "../services.ts";
@@ -66,7 +67,8 @@ export async function answer(
   const work = async (): Promise<AnyResponse> => {
     if (row.permission !== "public") {
       const client = routed.client?.address ?? "";
-      key = await (row.dialect?.callerOf ?? callerOf)(request.headers, client, services, limiter);
+      const keys = row.outlastsStore ? withLastKnownKeys(services) : services;
+      key = await (row.dialect?.callerOf ?? callerOf)(request.headers, client, keys, limiter);
       if (!bringsEvents(row, key, request)) Object.assign(headers, limiter.take("key", key.id));
       (row.dialect?.demand ?? demand)(key, row.permission);
     }
@@ -85,7 +87,8 @@ export async function answer(
   };
   try {
     const kind = row.method === "GET" ? "read" : "write";
-    const response = row.permission === "public" ? await work() : await services.away.unless(kind, work);
+    const needsStore = row.permission !== "public" && !row.outlastsStore;
+    const response = await (needsStore ? services.away.unless(kind, work) : work());
     const rejected = intake.results && recordRejections(services, { row, key, routed, intake });
     note(routed, row.method, row.path, response.status, "ok", services, key, rejected);
     return response;
