@@ -5,6 +5,7 @@
  * instance ends in between, or when a listener is away. It is a doorbell and no more.
  *
  * Behind a pooler an instance still notifies, but cannot listen. It polls instead: its handler is called with `null`.
+ * It does the same while the database has no connection left to listen on.
  */
 import { Buffer } from "node:buffer";
 import { MINUTE_MS, SECOND_MS } from "../../../limits.ts";
@@ -13,22 +14,21 @@ import { arrayOf, TEXT } from "../../../postgres/binary/arrays.ts";
 import { isDirect } from "../../../postgres/pooler.ts";
 import type { TimerId } from "../../../runtime/ports.ts";
 import { refuseValue } from "../refusals.ts";
+import { Pool } from "./pool.ts";
 import { PooledCalls } from "./pooled_calls.ts";
 import { Session, type SessionPorts } from "./session.ts";
-import { BEGIN_POOLED, refuseStandby } from "./statements.ts";
+import { BEGIN_POOLED, CHANNEL, refuseStandby, RING } from "./statements.ts";
 import { decodeValue } from "./values.ts";
 
-const CHANNEL = "pylota_store";
 /** What the server takes in one message, as base64. */
 const MAX_MESSAGE_BYTES = 5_900;
 const CHECK_MS = MINUTE_MS;
 const POLL_MS = SECOND_MS / 2;
-const RING = `select pg_notify('${CHANNEL}', message) from unnest($1::text[]) message`;
 /** A timer takes no more. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
 export class Bells {
-  #session: Session | null = null;
+  #pool: Pool | null = null;
   readonly #closed = Promise.withResolvers<void>();
   /** Messages that go out later. */
   readonly #delayed = new Map<TimerId, string>();
@@ -44,6 +44,7 @@ export class Bells {
 
   static async open(
     connect: (options: ConnectionOptions) => Promise<Connection>,
+    lenders: readonly Session[],
     ports: SessionPorts,
   ): Promise<Bells> {
     const bells = new Bells(ports);
@@ -56,7 +57,7 @@ export class Bells {
       }
       void bells.#heard(message);
     };
-    bells.#session = await Session.open(() => connect({ notified }), async (connection) => {
+    const session = await Session.open(() => connect({ notified }), async (connection) => {
       await refuseStandby(connection);
       const listens = await isDirect(connection);
       bells.#setPolling(!listens);
@@ -69,8 +70,18 @@ export class Bells {
       await connection.prepare("ring", RING);
       return (name, values) => connection.call(name, values);
     }, ports);
+    const pollIfRefused = (): void => {
+      if (session.isRefused && bells.#polling === null) bells.#setPolling(true);
+    };
+    pollIfRefused();
+    session.listeners.push(pollIfRefused);
+    bells.#pool = new Pool([session], lenders);
     bells.#check();
     return bells;
+  }
+
+  get session(): Session {
+    return this.#pool!.sessions[0]!;
   }
 
   /** Ends when the store is closed. */
@@ -98,7 +109,7 @@ export class Bells {
     this.#isClosed = true;
     this.#setPolling(false);
     if (rest.size > 0) void this.#send(rest);
-    this.#session!.close();
+    this.#pool!.close();
     this.#closed.resolve();
   }
 
@@ -134,7 +145,7 @@ export class Bells {
 
   async #send(messages: ReadonlySet<string>): Promise<void> {
     const texts = Array.from(messages, (text) => Buffer.from(text));
-    await this.#session!.call("ring", [arrayOf(TEXT, texts)]).catch(() => {}); // it is a doorbell
+    await this.#pool!.call("ring", [arrayOf(TEXT, texts)]).catch(() => {}); // it is a doorbell
   }
 }
 

@@ -22,8 +22,8 @@ import { Session } from "./session.ts";
 import { prepare } from "./statements.ts";
 import { Versions } from "./commit/versions.ts";
 
-/** Connections of one instance. One more carries the bells. The second writer is there in case the first is cut off. */
-const READERS = 2, WRITERS = 2;
+/** An instance has so many readers, and as many writers. One more connection carries the bells. The second writer is there in case the first is cut off. */
+const POOL_SIZE = 2;
 
 export const postgresDriver = (sockets: Sockets, endOfTurn: EndOfTurn): StoreDriver => ({
   name: "postgres",
@@ -52,10 +52,12 @@ export const postgresDriver = (sockets: Sockets, endOfTurn: EndOfTurn): StoreDri
   async open(url, ports) {
     const database = await connect(url, ports, sockets, endOfTurn),
       { kv, answers } = overNetwork(database, ports, true);
-    const { time, readers, writers } = database.d, pools = { read: readers, write: writers };
+    const { time, readers, writers, bells } = database.d, pools = { read: readers, write: writers };
+    const sessions = [...readers.sessions, ...writers.sessions, bells.session];
     return {
       kv,
       checks: MAX_CHECKS_PER_COMMIT - 1, // each commit has a witness
+      missingConnections: () => sessions.filter(({ isRefused }) => isRefused).length,
       silence: (kind) => ({ ...answers.silence(kind), why: whyAway(pools[kind]) }),
       time,
       upgradeObstacle: () => database.d.layout.obstacle,
@@ -79,7 +81,8 @@ async function connect(
   const connections = new Set<Connection>();
   // The URL leads to another server, or soon will. Reads, too, must leave the old one.
   const demoted = () => connections.forEach((connection) => connection.close());
-  const ports = { ...storePorts, sockets, demoted };
+  const sessions: Session[] = [], isSpare = (): boolean => sessions.some(({ isAway }) => !isAway);
+  const ports = { ...storePorts, sockets, demoted, isSpare };
   const open = async (options?: ConnectionOptions) => {
     const connection = await openWithBackoff(url, ports, options);
     connections.add(connection);
@@ -98,16 +101,18 @@ async function connect(
   await migrateSchema();
   using opened = new DisposableStack(); // closes what is open when the next one fails
   const versions = new Versions();
-  const pool = async (size: number) => {
-    const sessions: Session[] = [];
-    while (sessions.length < size) {
-      const session = await Session.open(open, (connection) => prepare(connection, versions, layout), ports);
-      sessions.push(opened.adopt(session, () => session.close()));
-    }
-    return new Pool(sessions);
+  // Readers and writers alternate, so that each pool gets one of only two connections.
+  while (sessions.length < 2 * POOL_SIZE) {
+    const session = await Session.open(open, (connection) => prepare(connection, versions, layout), ports);
+    sessions.push(opened.adopt(session, () => session.close()));
+  }
+  const reading = sessions.filter((_, i) => i % 2 === 0), writing = sessions.filter((_, i) => i % 2 === 1);
+  const readers = new Pool(reading, writing), writers = new Pool(writing, reading);
+  const openForBells = async (options: ConnectionOptions): Promise<Connection> => {
+    await readers.call("time", []); // waits for a session: the bells must not take the only connection
+    return await open(options);
   };
-  const readers = await pool(READERS), writers = await pool(WRITERS);
-  const bells = await Bells.open(open, ports);
+  const bells = await Bells.open(openForBells, sessions, ports);
   opened.move();
   const time = new ServerClock(readers, ports);
   await time.start();

@@ -11,8 +11,13 @@ export class Pool {
   /** Calls that found no session connected. */
   readonly #waiting: (() => void)[] = [];
 
-  constructor(readonly sessions: readonly Session[]) {
-    for (const session of sessions) session.onConnected = () => this.#wake();
+  /** @param lenders sessions of other pools, which take the calls while the database has no connection for this one */
+  constructor(readonly sessions: readonly Session[], readonly lenders: readonly Session[] = []) {
+    for (const session of [...sessions, ...lenders]) {
+      session.listeners.push(() => {
+        if (!session.isAway || this.#borrow() !== undefined) this.#wake();
+      });
+    }
   }
 
   /**
@@ -22,13 +27,20 @@ export class Pool {
    */
   async call(name: string, values: readonly Parameter[]): Promise<Values[]> {
     for (;;) {
-      const session = this.#leastBusy();
+      const own = this.#leastBusy(), session = own.isAway ? this.#borrow() ?? own : own;
       if (session.isAway) await new Promise<void>((resolve) => this.#waiting.push(resolve));
       else {
         const rows = await session.tryCall(name, values);
         if (rows !== null) return rows;
       }
     }
+  }
+
+  /** No other fault allows it: during a failover, a session that is still connected may lead to the old server. */
+  #borrow(): Session | undefined {
+    return this.sessions.some(({ isRefused }) => isRefused)
+      ? this.lenders.findLast(({ isAway }) => !isAway)
+      : undefined;
   }
 
   #wake(): void {
@@ -47,10 +59,10 @@ export class Pool {
     return least;
   }
 
-  /** Why none of them can connect. Null: one is connected, or has yet to try. */
+  /** Why none of them can connect. Null: one is connected or borrowed, or has yet to try. */
   get fault(): PgFault | null {
     const faults = this.sessions.map(({ fault }) => fault);
-    return faults.includes(null) ? null : faults[0]!;
+    return faults.includes(null) || this.#borrow() !== undefined ? null : faults[0]!;
   }
 
   close(): void {

@@ -3,6 +3,7 @@
  *
  * - connected: calls go out at once.
  * - away: it tries to connect again, with exponential backoff. Calls wait.
+ * - refused: it is away because the database allows no more connections. Its pool borrows another session.
  * - closed: calls throw.
  */
 import { SECOND_MS } from "../../../limits.ts";
@@ -33,6 +34,8 @@ export interface SessionPorts {
   clock(): number;
   /** The server takes no writes any more. It ends this connection. */
   demoted(): void;
+  /** Whether another session is connected, so that the store works without this one. */
+  isSpare?(): boolean;
 }
 
 /** Runs a statement by its name, on the connection that it was made for. */
@@ -50,8 +53,8 @@ export class Session {
   /** Tries to connect since a call last succeeded. A pooler may accept each login, and then cut each call. */
   #reconnects = 0;
   #endBackoff = (): void => {};
-  /** Called when it is no longer away. */
-  onConnected = (): void => {};
+  /** Called after each try to connect. */
+  readonly listeners: (() => void)[] = [];
   /** Calls that wait for their answer. */
   #calls = 0;
   /** Why it could not connect again. Null: it is connected, or has yet to try. */
@@ -59,18 +62,23 @@ export class Session {
   readonly #deadlines: Deadlines;
 
   private constructor(
-    first: Prepared,
+    first: Prepared | null,
     readonly connect: () => Promise<Prepared>,
     readonly ports: SessionPorts,
   ) {
     this.#deadlines = new Deadlines(ports.timers, ports.clock);
     this.#connection = first;
-    this.#keep(first);
+    if (first !== null) this.#keep(first);
+    else {
+      this.fault = "no_connection_left";
+      this.#reconnects = 1;
+      this.#connecting = this.#connectAgain();
+    }
   }
 
   /**
    * @param prepare is run on each new connection
-   * @throws what `connect` or `prepare` throws the first time
+   * @throws what `connect` or `prepare` throws the first time. A spare session may begin as refused.
    */
   static async open(
     connect: () => Promise<Connection>,
@@ -89,7 +97,10 @@ export class Session {
         ports.timers.cancel(late);
       }
     };
-    return new Session(await prepared(), prepared, ports);
+    const first = await prepared().catch((error: unknown) =>
+      pgFaultOf(error) === "no_connection_left" && ports.isSpare?.() ? null : Promise.reject(error)
+    );
+    return new Session(first, prepared, ports);
   }
 
   /** How many calls are before the next one. Away, nobody knows when it gets its turn. */
@@ -99,6 +110,10 @@ export class Session {
 
   get isAway(): boolean {
     return this.#connection === null && !this.#closed;
+  }
+
+  get isRefused(): boolean {
+    return this.fault === "no_connection_left";
   }
 
   /** @throws ConnectionEnded when nobody knows whether it was done, PgError, or BadResource after `close` */
@@ -151,21 +166,23 @@ export class Session {
   }
 
   async #connectAgain(): Promise<void> {
-    while (!this.#closed) {
+    while (this.isAway) {
       await this.#backOff();
       if (this.#closed) return;
       const next = await this.connect().catch((error) => (this.fault = pgFaultOf(error), null));
-      if (next === null) continue;
-      this.fault = null;
-      if (this.#closed) return next.connection.close();
-      this.#connection = next;
-      this.#keep(next);
-      return this.onConnected();
+      if (this.#closed) return next?.connection.close();
+      if (next !== null) {
+        this.fault = null;
+        this.#connection = next;
+        this.#keep(next);
+      }
+      for (const listener of this.listeners) listener();
     }
   }
 
   async #backOff(): Promise<void> {
-    const maxMs = LASTING_FAULTS.includes(this.fault) ? MAX_LASTING_BACKOFF_MS : MAX_BACKOFF_MS;
+    const isLasting = LASTING_FAULTS.includes(this.fault) || this.isRefused && this.ports.isSpare?.();
+    const maxMs = isLasting ? MAX_LASTING_BACKOFF_MS : MAX_BACKOFF_MS;
     const ms = backoffMs(this.#reconnects++, FIRST_BACKOFF_MS, maxMs);
     if (ms === 0) return;
     await inTime(

@@ -72,6 +72,10 @@ const RESERVE =
   select null, null, null, null from unnest($3::int[]) as c(lock)
     where pg_advisory_unlock(${RESERVATION_LOCKS}, c.lock) is null`;
 
+/** The channel of `bells.ts`, and the statement that notifies it. */
+export const CHANNEL = "pylota_store";
+export const RING = `select pg_notify('${CHANNEL}', message) from unnest($1::text[]) message`;
+
 const HISTORY = "only pylota_store.rows", QUEUE = "pylota_store.queue";
 
 function readsOf(table: Table, from: string): Record<string, string> {
@@ -121,6 +125,7 @@ const STATEMENTS: Record<string, string> = {
   commit: `select pylota_store.commit(${ARRAYS}) where nextval('pylota_store.versions') > $17::bigint`,
   advance: ADVANCE_VERSIONS,
   reserve: RESERVE,
+  ring: RING,
   time: "select (extract(epoch from clock_timestamp()) * 1000)::bigint",
   layout: READ_RELEASE,
   move_queue: `select pylota_store.move_queue(${MOVED_AT_ONCE})::int`,
