@@ -27,9 +27,9 @@ groups:
           summary: "The store's database allows too few connections. The service works, but more slowly."
           fix: "Allow five connections for each instance: raise max_connections or the role's limit."
 
-      # Any series counts, because an export by OTLP has no `up`.
+      # Any series counts that no rule has written, because an export by OTLP has no `up`.
       - alert: WebhooksAbsent
-        expr: absent({job="pylota-webhooks"})
+        expr: absent({job="pylota-webhooks",__name__!~"ALERTS.*|.*:.*"})
         for: 5m
         labels: { severity: page }
         annotations:
