@@ -192,7 +192,14 @@ async function openFoundation(
   options: ServiceOptions,
 ): Promise<OpenFoundation & { schema: Schema | StoreInTransferError; output: LogOutput | null }> {
   const { timers, clock, random, storage, stdout } = host;
-  const ports = { timers, now: host.now, clock, ids: realIds(host.now), random };
+  const ports = {
+    timers,
+    now: host.now,
+    clock,
+    ids: realIds(host.now),
+    random,
+    credential: parsed.logins?.store,
+  };
   const opened = await openStoreIn(storage, parsed.store, ports);
   const { kv } = opened, now = opened.time?.now ?? host.now;
   const closeAndThrow = (error: unknown): never => {
@@ -211,6 +218,7 @@ async function openFoundation(
     metrics: options.metrics,
   });
   const { log } = telemetry;
+  if (parsed.logins) parsed.logins.files.log = log;
   const schema = await openSchema({ kv, now, timers, jobShards: parsed.jobShards ?? opened.can.jobShards })
     .catch((error) => error instanceof StoreInTransferError ? error : closeAndThrow(error));
   if (schema instanceof Schema && parsed.jobShards !== null && parsed.jobShards !== schema.jobShards) {

@@ -133,12 +133,13 @@ export function wireRelays(foundation: Foundation, services: Services, limiter: 
     detached: true,
     expectsWork: (): boolean => relays.some((relay) => relay.busy),
   };
-  const relays: Relay[] = config.outboxes.map((url) => {
+  const relays: Relay[] = config.outboxes.map((url, i) => {
+    const ports = { timers, clock, sockets, credential: config.logins?.outboxes[i] };
     const { host, port, database } = logFieldsOf(url);
     return new Relay({
       url,
       service: services.outboxes.service,
-      ports: { timers, clock, sockets },
+      ports,
       activity: services.background.activity("outbox_relay", watching),
       send: makeRelayedEvents(services, limiter),
       check: (receipt, tenants) =>

@@ -158,7 +158,8 @@ export class OidcClient {
     callback: URLSearchParams,
     flow: Flow,
   ): Promise<Response> {
-    const credentials = { client_id: client.client_id, client_secret: this.settings.clientSecret() };
+    const { credential } = this.settings, secret = credential?.current ?? this.settings.clientSecret();
+    const credentials = { client_id: client.client_id, client_secret: secret };
     const supported = server.token_endpoint_auth_methods_supported;
     const first = this.#method === "post" && !supported?.includes("client_secret_post")
       ? "basic"
@@ -186,8 +187,9 @@ export class OidcClient {
       const redact = redactor([credentials.client_secret, basic]);
       const description = String(fields.error_description ?? `HTTP status ${status}`).slice(0, 1_000);
       refused = refusal(redact(String(fields.error ?? "invalid_client").slice(0, 100)), redact(description));
-      if (relevanceOf(status, fields) === 2 && fields.error !== "unauthorized_client") break;
+      if (relevanceOf(status, fields) === 2 && fields.error !== "unauthorized_client") throw refused;
     }
+    if (credential?.reload(secret)) return await this.#redeem(server, client, callback, flow);
     throw refused;
   }
 }

@@ -14,6 +14,7 @@ import { faultsBetween } from "./config_rules.ts";
 import { SUCCESSES_LOGGED } from "./descriptions/service.ts";
 import type { Egress } from "./egress.ts";
 import { localSecrets } from "./local_secrets.ts";
+import { type Logins, withLogins } from "./logins.ts";
 import { oidcFaults, oidcOf, type OidcSettings } from "./oidc.ts";
 import { pipelineOf } from "./pipeline.ts";
 import { consoleUrlOf, type PublicUrl, publicUrlFaults } from "./public_url.ts";
@@ -51,6 +52,8 @@ export interface Settings {
   readonly store: string;
   /** `PM_OUTBOX`: URLs of applications' databases whose events are taken. They hold passwords. */
   readonly outboxes: readonly string[];
+  /** Absent when no login came from a `NAME_FILE`. */
+  readonly logins?: Logins;
   readonly publicUrl?: PublicUrl | undefined;
   /** `PM_API_HOST`, or the name that the platform gives the app. */
   readonly apiHost: string | null;
@@ -154,11 +157,12 @@ export function parseSettings(given: Readonly<Record<string, string>>, hosting: 
     addresses: parsed.data.PM_EGRESS_ADDRESSES ?? [],
     ignoredVariables: PROXY_NAMES.filter((name) => name in set),
   };
-  return settingsOf(parsed.data, defaults, {
+  const settings = settingsOf(parsed.data, defaults, {
     store,
     egress,
     warnings: [...names.warnings, ...ofStore.warnings],
   });
+  return withLogins(settings, clean, hosting.storage);
 }
 
 const withValues = (env: Readonly<Record<string, string>>): Record<string, string> =>

@@ -2,6 +2,7 @@
 import { Buffer } from "node:buffer";
 import * as z from "zod";
 import { rangeOf } from "../listen/client.ts";
+import type { Credential } from "../runtime/credential.ts";
 
 /** An HTTP proxy that opens tunnels with CONNECT. */
 export interface EgressProxy {
@@ -10,6 +11,8 @@ export interface EgressProxy {
   port: number;
   /** The value of `Proxy-Authorization`, or null. A function, so that no dump of the settings shows it. */
   authorization(): string | null;
+  /** With `PM_EGRESS_PROXY_FILE`: this proxy with its latest login. */
+  credential?: Credential<EgressProxy>;
 }
 
 /** How deliveries leave the service's network. */

@@ -1,5 +1,6 @@
 /** Parses the `PM_OIDC_*` settings of single sign-on. It contacts nobody, so a provider that is down stops no start. */
 import * as z from "zod";
+import type { Credential } from "../runtime/credential.ts";
 import { artifactIn } from "./clean_text.ts";
 
 export interface OidcSettings {
@@ -7,6 +8,8 @@ export interface OidcSettings {
   clientId: string;
   /** A function, so that no dump of the settings shows it. */
   clientSecret(): string;
+  /** With `PM_OIDC_CLIENT_SECRET_FILE`: the latest secret. */
+  credential?: Credential<string>;
   /** Null: they are chosen from what the provider supports. */
   scopes: readonly string[] | null;
   groupsClaim: string;

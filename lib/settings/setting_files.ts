@@ -67,7 +67,7 @@ export function readSettingFiles(
     else if (files === null) {
       faults.push(`${variable} must not be set: this runtime has no files. Set ${name}.`);
     } else {
-      const content = read(name, path, files);
+      const content = readSettingFile(name, path, files);
       if ("value" in content) env[name] = content.value;
       else faults.push(faultOf(name, path, content.problem, files));
     }
@@ -89,7 +89,7 @@ function faultOf(name: string, path: string, problem: string, files: Files): str
     } that ${problem}. Correct the path. The value itself belongs in ${name}.`;
 }
 
-function read(name: string, path: string, files: Files): Content {
+export function readSettingFile(name: string, path: string, files: Files): Content {
   let bytes: Uint8Array;
   try {
     bytes = files.readStart(path, MAX_FILE_BYTES + 1);

@@ -1,6 +1,7 @@
 /** Parses `PM_SMTP_URL` and `PM_SMTP_FROM`. No message repeats any part of the URL, which holds a password. */
 import * as z from "zod";
 import { parseAddress } from "../email_address.ts";
+import type { Credential } from "../runtime/credential.ts";
 import { percentDecoded } from "../text/text.ts";
 
 export interface SmtpServer {
@@ -24,6 +25,8 @@ export interface Sender {
 export interface Smtp {
   server: SmtpServer;
   from: Sender;
+  /** With `PM_SMTP_URL_FILE`: the server with its latest login. */
+  credential?: Credential<SmtpServer>;
 }
 
 const FORM = "must be a URL such as smtp://user:password@smtp.example.com:587";

@@ -17,7 +17,8 @@ export function hostWith(variables: Variables, names: readonly string[] = []): P
     !READ_AT_START.test(variable) && mayReadVariable(variable)
   );
   const added = addVariables(Object.fromEntries(permitted), process.env);
-  const { env, faults } = readSettingFiles(readEnv(), TOKEN_NAMES, files);
+  const given = readEnv(), { env: read, faults } = readSettingFiles(given, TOKEN_NAMES, files);
+  const env = { ...given, ...read }; // keeps `NAME_FILE`, which is read again when the token is refused
   if (faults.length > 0) throw new ConfigError(faults);
   for (const name of TOKEN_NAMES) if (env[name]) process.env[name] = env[name];
   const host = denoHost({ onDeploy: isOnDeploy(env) });

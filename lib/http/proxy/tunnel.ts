@@ -21,12 +21,16 @@ export async function openTunnel(
   port: number,
 ): Promise<void> {
   const authority = `${address.includes(":") ? `[${address}]` : address}:${port}`;
+  const used = proxy.credential?.current ?? proxy;
   const { status, hasChallenge } = await exchange(
     socket,
-    proxy,
+    used,
     `CONNECT ${authority} HTTP/1.1\r\nHost: ${authority}`,
   );
-  if (status < 200 || status >= 300) throw new ProxyError(codeOf(status, hasChallenge), status);
+  if (status >= 200 && status < 300) return;
+  const code = codeOf(status, hasChallenge);
+  if (code === "proxy_login_refused") proxy.credential?.reload(used); // the delivery is repeated (D4)
+  throw new ProxyError(code, status);
 }
 
 /**
@@ -34,7 +38,7 @@ export async function openTunnel(
  * @throws ProxyError
  */
 export async function probeProxy(socket: Socket, proxy: EgressProxy): Promise<void> {
-  await exchange(socket, proxy, "OPTIONS * HTTP/1.1\r\nMax-Forwards: 0");
+  await exchange(socket, proxy.credential?.current ?? proxy, "OPTIONS * HTTP/1.1\r\nMax-Forwards: 0");
 }
 
 /**

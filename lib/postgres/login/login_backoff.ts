@@ -5,6 +5,7 @@
  * During the backoff, opening fails at once with the last refusal, so callers keep their own retry loops and can stop.
  */
 import { MINUTE_MS, SECOND_MS } from "../../limits.ts";
+import type { Credential } from "../../runtime/credential.ts";
 import { backoffMs, inTime } from "../../runtime/waits.ts";
 import { addressOf } from "../address.ts";
 import { Connection, type ConnectionOptions, type ConnectionPorts } from "../connection.ts";
@@ -19,6 +20,8 @@ const SHARED_LOGIN_WAIT_MS = 2 * SECOND_MS;
 interface BackoffPorts extends ConnectionPorts {
   /** Monotonic ms. */
   clock(): number;
+  /** The URL with its latest login, where it came from a file. */
+  credential?: Credential<string> | undefined;
 }
 
 interface Refusal {
@@ -40,6 +43,23 @@ export async function openWithBackoff(
   ports: BackoffPorts,
   options?: ConnectionOptions,
 ): Promise<Connection> {
+  const { credential } = ports, used = credential?.current ?? url;
+  try {
+    return await openUnlessRefused(used, ports, options);
+  } catch (error) {
+    // The file is also read during the backoff, and a new login does not wait for that of the old one.
+    if (!isRefusal(error) || !credential?.reload(used)) throw error;
+    return await openUnlessRefused(credential.current, ports, options);
+  }
+}
+
+const isRefusal = (error: unknown): boolean => ["log_in_refused", "login_blocked"].includes(pgFaultOf(error));
+
+async function openUnlessRefused(
+  url: string,
+  ports: BackoffPorts,
+  options?: ConnectionOptions,
+): Promise<Connection> {
   const { servers, user, password } = addressOf(url);
   const login = JSON.stringify([servers, user, password.toString("hex")]);
   // Connections that were cut together return together. One finds out for all whether the login still works.
@@ -56,7 +76,7 @@ export async function openWithBackoff(
   try {
     return await Connection.open(url, ports, options);
   } catch (error) {
-    if (["log_in_refused", "login_blocked"].includes(pgFaultOf(error))) {
+    if (isRefusal(error)) {
       const count = (last?.count ?? 0) + 1;
       const retryAt = ports.clock() + backoffMs(count, FIRST_BACKOFF_MS, MAX_BACKOFF_MS);
       refusals.set(isWrongPassword(error) ? login : url, { error, count, retryAt });

@@ -33,6 +33,9 @@ export class Answers {
   readonly #trying: Record<CallKind, Promise<void> | null> = { read: null, write: null };
   readonly #patient: Record<CallKind, Deadlined | null> = { read: null, write: null };
 
+  /** Called when the store has refused a call. */
+  onRefused: (() => void) | undefined;
+
   /** @param clock monotonic ms */
   constructor(readonly timers: Timers, readonly clock: () => number) {
     this.#deadlines = new Deadlines(timers, clock);
@@ -63,6 +66,7 @@ export class Answers {
     const answer = await new Promise<T>((resolve, reject) => {
       const fail = (error: unknown) => {
         if (error instanceof StoreError) this.#lastFault = error;
+        if (error instanceof StoreError && error.fault === "refused") this.onRefused?.();
         reject(error);
       };
       const late = {

@@ -4,6 +4,7 @@
  */
 import type { Ids } from "../../ids.ts";
 import { SECOND_MS } from "../../limits.ts";
+import type { Credential } from "../../runtime/credential.ts";
 import type { DiskRoom, Random, Timers } from "../../runtime/ports.ts";
 import type { CallKind, Kv } from "../kv.ts";
 import type { StoreFault } from "../faults/store_fault.ts";
@@ -44,6 +45,8 @@ export interface StorePorts {
   clock(): number;
   ids: Pick<Ids, "ulid">;
   random: Pick<Random, "bytes">;
+  /** Where it came from a file: the URL of a PostgreSQL store, or the token that the driver `needs`. */
+  credential?: Credential<string> | undefined;
 }
 
 /** A store that was opened, with what only the store itself can tell. */

@@ -23,8 +23,9 @@ export const KV_CONNECT: Abilities = {
 const FEW_CHECKS = 10;
 
 /** Asks the store what it takes. Throws when it refuses the access token. */
-export async function connect(client: Kv, ports: StorePorts): Promise<Opened> {
+export async function connect(client: Kv, ports: StorePorts, onRefused?: () => void): Promise<Opened> {
   const { kv, answers } = overNetwork(client, ports);
+  answers.onRefused = onRefused;
   const checks = await answers.read(() => checksOf(client));
   return { kv, checks: checks - 1, silence: (kind) => answers.silence(kind) }; // each commit has a witness
 }

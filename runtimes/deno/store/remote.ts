@@ -4,8 +4,10 @@ import type { Timers } from "../../../lib/runtime/ports.ts";
 import { inTime } from "../../../lib/runtime/waits.ts";
 import type { StoreDriver } from "../../../lib/store/drivers/driver.ts";
 import { connect, KV_CONNECT } from "../../../lib/store/drivers/kv_connect.ts";
+import { openReopening } from "../../../lib/store/drivers/reopening_client.ts";
 import { StoreError } from "../../../lib/store/faults/store_fault.ts";
 
+const TOKEN_NAME = "DENO_KV_ACCESS_TOKEN";
 const FORM = "a URL such as https://kv.example.com/connect";
 /** `Deno.openKv` has no deadline of its own. */
 const OPEN_TIMEOUT_MS = 10 * SECOND_MS;
@@ -18,12 +20,19 @@ export const remote: StoreDriver = {
   name: "remote",
   form: FORM,
   can: KV_CONNECT,
-  needs: ["DENO_KV_ACCESS_TOKEN"],
+  needs: [TOKEN_NAME],
   backup: "Back it up on its server.",
   takes: (path) => /^https?:\/\//.test(path),
   fault: (path) => URL.canParse(path) ? null : `must be ${FORM}`,
   show: (path) => new URL(path).host,
-  open: async (path, ports) => await connect(await openKv(path, ports.timers), ports),
+  async open(path, ports) {
+    if (ports.credential === undefined) return await connect(await openKv(path, ports.timers), ports);
+    const { client, refused } = await openReopening((token) => {
+      Deno.env.set(TOKEN_NAME, token); // `Deno.openKv` reads it there
+      return openKv(path, ports.timers);
+    }, ports.credential);
+    return await connect(client, ports, refused);
+  },
   explain(path, reason, error) {
     const { host } = new URL(path);
     const detail = error instanceof StoreError && error.cause instanceof Error ? error.cause.message : reason;

@@ -34,6 +34,18 @@ export interface SessionOptions {
 
 /** @param email or a recipient's address, for which only the envelope is tried */
 export async function runSession(
+  smtp: Smtp,
+  options: SessionOptions,
+  email: Email | string,
+  signal?: AbortSignal,
+): Promise<EnvelopeFault | null> {
+  const { credential } = smtp, server = credential?.current ?? smtp.server;
+  const fault = await runOnce({ ...smtp, server }, options, email, signal);
+  if (fault?.reason !== "auth" || !credential?.reload(server)) return fault;
+  return await runOnce({ ...smtp, server: credential.current }, options, email, signal);
+}
+
+async function runOnce(
   { server, from }: Smtp,
   { timers, opensTlsItself = false }: SessionOptions,
   email: Email | string,

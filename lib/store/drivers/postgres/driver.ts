@@ -58,7 +58,7 @@ export const postgresDriver = (sockets: Sockets, endOfTurn: EndOfTurn): StoreDri
       kv,
       checks: MAX_CHECKS_PER_COMMIT - 1, // each commit has a witness
       missingConnections: () => sessions.filter(({ isRefused }) => isRefused).length,
-      silence: (kind) => ({ ...answers.silence(kind), why: whyAway(pools[kind]) }),
+      silence: (kind) => ({ ...answers.silence(kind), why: whyAway(pools[kind], ports) }),
       time,
       upgradeObstacle: () => database.d.layout.obstacle,
     };
@@ -66,10 +66,11 @@ export const postgresDriver = (sockets: Sockets, endOfTurn: EndOfTurn): StoreDri
   explain: (url, _, error) => explain(url, error),
 });
 
-function whyAway({ fault }: Pool) {
+function whyAway({ fault }: Pool, { credential }: StorePorts) {
   if (fault === null) return undefined;
   const { what, fix } = describeFault(fault);
-  return { reason: fault, words: `Its database ${what}. ${fix}` };
+  const file = fault === "log_in_refused" && credential?.problem ? ` ${credential.problem}` : "";
+  return { reason: fault, words: `Its database ${what}. ${fix}${file}` };
 }
 
 async function connect(
