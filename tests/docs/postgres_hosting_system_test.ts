@@ -17,8 +17,11 @@ Deno.test(`${PAGE}: a service moves by logical replication`, { ignore: whyNoPost
   await using receiver = startReceiver();
   const OLD = source.url(), NEW = target.url();
   await using place = await makePlace({ PM_STORE: OLD, PM_ALLOWED_TARGETS: receiver.target });
-  const run = async (stdin: string): Promise<void> => {
-    const ran = await program("sh", ["-eu"], { env: { PATH: Deno.env.get("PATH")!, OLD, NEW }, stdin });
+  const run = async (stdin: string, more: Record<string, string> = {}): Promise<void> => {
+    const ran = await program("sh", ["-eu"], {
+      env: { PATH: Deno.env.get("PATH")!, OLD, NEW, ...more },
+      stdin,
+    });
     assert.equal(ran!.code, 0, ran!.text);
   };
   const [begin, copy, finish] = (await blocksOf(PAGE)).map(({ code }) => code);
@@ -36,6 +39,21 @@ Deno.test(`${PAGE}: a service moves by logical replication`, { ignore: whyNoPost
   const endpoint = { url: receiver.url("/in"), events: ["*"] };
   const { id } = await expecting(201, call("POST", "/v1/tenants/shop/webhooks", endpoint));
   await deliver(1);
+  const grants = (await blocksOf("docs/postgres-views.md"))[0]!.code;
+  await psql(OLD, grants);
+  await psql(NEW, `${grants.split("\n")[0]} create database restored`);
+  // A restore on another server needs the same roles as the move.
+  const backup = (await blocksOf("docs/postgres-store.md")).map(({ code }) => code).filter((code) =>
+    code.includes("webhooks.dump")
+  );
+  await run([`cd "${place.folder}"`, ...backup].join("\n"), {
+    PM_STORE: OLD,
+    RESTORED: target.url("restored"),
+  });
+  assert.equal(
+    await psql(target.url("restored", "analyst"), "select count(*) from pylota_store.events"),
+    "1",
+  );
   await run(dumpSchema!);
   await assert.rejects(openStore(NEW), /pylota_store\.release is empty\. Copy the rows/);
   await run([...subscribe, copy].join("\n"));

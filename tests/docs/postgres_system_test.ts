@@ -157,7 +157,8 @@ follow("a service moves to PostgreSQL, is backed up and comes back", async () =>
     }
   };
 
-  await run(await block("create role webhooks", {}), { sql: server.url() });
+  await run("create role hosted_admin login createrole createdb;", { sql: server.url() });
+  await run(await block("create role webhooks", {}), { sql: server.url("postgres", "hosted_admin") });
   const [settings, create, begin] = (await block("PM_STORE=", addresses)).trim().split("\n");
   await run(`${settings}\n${create}`, { env });
 

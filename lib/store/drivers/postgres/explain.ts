@@ -2,7 +2,8 @@
 import { AddressError, addressOf, shownAddress } from "../../../postgres/address.ts";
 import { PgError } from "../../../postgres/connection.ts";
 import { PG_FAULTS, type PgFault, pgFaultOf } from "../../../postgres/faults.ts";
-import { NewerSchemaError, UnfilledSchemaError } from "./schema/migrate.ts";
+import { UnusableSchemaError } from "./schema/inspect.ts";
+import { NewerSchemaError } from "./schema/migrate.ts";
 
 /** `PG_FAULTS` has advice for an outbox under these codes. */
 const STORE_FAULTS: Partial<Record<PgFault, { what: string; fix: string }>> = {
@@ -25,7 +26,7 @@ export const describeFault = (fault: PgFault): { what: string; fix: string } =>
 export function explain(url: string, error: unknown): string {
   const cannot = `Cannot open the store: PostgreSQL at ${shownAddress(url)}`;
   if (
-    error instanceof AddressError || error instanceof NewerSchemaError || error instanceof UnfilledSchemaError
+    error instanceof AddressError || error instanceof NewerSchemaError || error instanceof UnusableSchemaError
   ) {
     return `${cannot}: ${error.message}`;
   }

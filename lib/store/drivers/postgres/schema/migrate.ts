@@ -7,6 +7,7 @@ import { STATEMENT_MS } from "../statements.ts";
 import decode from "../views/decode.sql" with { type: "text" };
 import views from "../views/views.sql" with { type: "text" };
 import commit from "./commit.sql" with { type: "text" };
+import { brokenSchema, checkMayCreate, inspectTables, UnusableSchemaError } from "./inspect.ts";
 import { READ_RELEASE, type ReleaseRow } from "./layout.ts";
 import queue from "./queue.sql" with { type: "text" };
 import rows from "./rows.sql" with { type: "text" };
@@ -32,19 +33,9 @@ export class NewerSchemaError extends Error {
   override name = "NewerSchemaError";
 }
 
-/** The tables were created for a replication or a restore, which has not filled them. The message is for people. */
-export class UnfilledSchemaError extends Error {
-  override name = "UnfilledSchemaError";
-  constructor() {
-    super(
-      "the table pylota_store.release is empty. Copy the rows of all tables in pylota_store, then start again.",
-    );
-  }
-}
-
 /**
  * @returns why the revisions have to wait, and what to do, for people. Null: the schema is up to date.
- * @throws PgError, UnfilledSchemaError, NewerSchemaError, ConnectionEnded. The caller then closes the connection.
+ * @throws PgError, UnusableSchemaError, NewerSchemaError, ConnectionEnded. The caller then closes the connection.
  */
 export async function migrate(connection: Connection, timers: Timers): Promise<string | null> {
   const obstacle = await inTime<string | null | false>(applySteps(connection), DEADLINE_MS, false, timers);
@@ -60,6 +51,7 @@ async function applySteps(connection: Connection): Promise<string | null> {
     revision = await revisionOf(connection);
     let obstacle: string | null = null;
     if (revision === null) {
+      await checkMayCreate(connection);
       await connection.run(
         `${rows} ${revisionsFrom(0)} update pylota_store.release set moved_before = '\\xff'`,
       );
@@ -100,14 +92,17 @@ async function revise(connection: Connection, revision: number): Promise<string 
 
 /** Null: there is no schema. */
 async function revisionOf(connection: Connection): Promise<number | null> {
-  // Not `to_regclass`: within a transaction it may not see what another one has made since.
-  const tables = await connection.rows(
-    "select from pg_tables where schemaname = 'pylota_store' and tablename = 'release'",
-  );
-  if (tables.length === 0) return null;
+  const tables = await inspectTables(connection);
+  if (tables === "none") return null;
   const [row] = await connection.rows(READ_RELEASE);
-  if (row === undefined) throw new UnfilledSchemaError();
+  // The tables were created for a replication or a restore, which has not filled them.
+  if (row === undefined) {
+    throw new UnusableSchemaError(
+      "the table pylota_store.release is empty. Copy the rows of all tables in pylota_store, then start again.",
+    );
+  }
   const { schema_version: version, revision = 0 }: ReleaseRow = JSON.parse(row.release!);
+  if (version <= VERSION && tables === "broken") throw brokenSchema(); // a newer release may have other tables
   if (version <= VERSION) return revision;
   throw new NewerSchemaError(
     `a newer release changed the store (schema ${version}, this release knows ${VERSION}). Start that release.`,

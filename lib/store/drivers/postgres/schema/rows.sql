@@ -1,5 +1,9 @@
 -- The store's rows, in a schema of their own, as every release creates them. `migrate.ts` lists the revisions that follow.
-create schema pylota_store;
+do $$
+begin
+  -- `if not exists` would need the privilege to create a schema, also where an administrator has prepared it.
+  if to_regnamespace('pylota_store') is null then create schema pylota_store; end if;
+end $$;
 
 -- A change that older releases cannot work with counts it up. A release refuses a store whose number it does not know.
 create table pylota_store.release (schema_version int not null);
