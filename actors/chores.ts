@@ -21,6 +21,7 @@ import type { Owners } from "./outbox/owner.ts";
 import type { Storage } from "./outbox/storage/storage.ts";
 import { OWNER_KINDS } from "./owner_kinds.ts";
 import type { Indexer } from "./search/index/indexer.ts";
+import { registerClockTask } from "./clock/task.ts";
 
 export interface ChoresDeps extends Pipeline {
   owners: Owners;
@@ -109,6 +110,11 @@ export function registerChores(d: ChoresDeps, { members, tender, repairer }: Ope
     storage: () => d.storage.catchUp(),
   }, { detached: true });
   const retention = registerRetention({ ...d, passEnded });
+  const wakeClock = registerClockTask(d, async () => {
+    await d.notifier.sweep(true);
+    repairer?.hurry();
+    wakeAll([...resumable, ...ofWaiting]);
+  });
 
   function passEnded(): void {
     d.indexer.wantMaintenance();
@@ -118,6 +124,7 @@ export function registerChores(d: ChoresDeps, { members, tender, repairer }: Ope
   return {
     resume() {
       isWarm = true;
+      wakeClock(true);
       wakeAll([...resumable, ...ofWaiting, ...incidents]);
     },
     async sweep() {
@@ -125,6 +132,7 @@ export function registerChores(d: ChoresDeps, { members, tender, repairer }: Ope
       // A platform that starts an instance for each sweep bills every read, also that of the repair's due time.
       if (isWarm || isTimeForOldRows(d.now())) wakeAll(repair);
       const checksWakeups = (isWarm || d.kv.onFailover !== undefined) && isTimeForOldRows(d.now());
+      wakeClock(checksWakeups);
       if (failovers > 0 || checksWakeups) wakeAll(wakeups);
       if (d.incidents.hasOpen || isTimeForOldRows(d.now())) wakeAll(incidents);
       const isNew = !isWarm;

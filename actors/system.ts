@@ -97,6 +97,8 @@ const membersOf = (core: Core) => ({
   committer: core.watched as Committer,
   jobs: core.jobs,
   now: core.now,
+  horizon: core.horizon,
+  guardedClock: core.guardedClock,
   ids: core.ids,
   random: core.random,
   sealer: core.sealer,

@@ -157,11 +157,16 @@ export interface Ids {
   ulid(): string;
 }
 
+/** Ids keep their order when the clock goes back by up to this. They follow a larger step, because they date events (K1). */
+const MAX_IDS_AHEAD_MS = 10_000;
+
 export function makeIds(now: () => number, unit: () => number): Ids {
-  const monotonic = monotonicFactory(unit);
-  let last = 0;
-  // When the clock steps back, ULIDs do not: they keep their order within the isolate.
-  const ulid = () => monotonic(last = Math.max(last, now()));
+  let monotonic = monotonicFactory(unit), last = 0;
+  const ulid = (): string => {
+    const at = now();
+    if (at < last - MAX_IDS_AHEAD_MS) [monotonic, last] = [monotonicFactory(unit), at];
+    return monotonic(last = Math.max(last, at));
+  };
   return { ulid, next: <K extends IdKind>(kind: K) => `${PREFIX[kind]}_${ulid()}` as Id<K> };
 }
 

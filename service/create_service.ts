@@ -196,12 +196,13 @@ async function openFoundation(
     timers,
     now: host.now,
     clock,
+    clockFollowsWall: host.cpu.isClockStill,
     ids: realIds(host.now),
     random,
     credential: parsed.logins?.store,
   };
   const opened = await openStoreIn(storage, parsed.store, ports);
-  const { kv } = opened, now = opened.time?.now ?? host.now;
+  const { kv, guardedClock: { now } } = opened;
   const closeAndThrow = (error: unknown): never => {
     kv.close();
     throw error;

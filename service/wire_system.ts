@@ -83,6 +83,7 @@ export function wireSystem(foundation: Foundation, dialer: Dialer, email: System
   const system = makeSystem({
     kv,
     schema,
+    guardedClock: opened.guardedClock,
     ports: { now, signingTime: host.now, clock, timers, random, ids, cpu, resolver, dialer, sandbox, disk },
     rules: config,
     sealer: makeSealer(masterKey.bytes, masterKeyNext?.bytes ?? null, random),

@@ -10,6 +10,7 @@ import { addressKey } from "./tokens.ts";
 
 export interface AlertDeps extends CommitDeps {
   ids: Ids;
+  horizon(): number;
   hashKey: Uint8Array;
 }
 

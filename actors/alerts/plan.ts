@@ -21,7 +21,6 @@ const NO_HISTORY: AlertHistory = { last: null, failing: [], disabled: [], told: 
 
 /** When a notice may be mailed, Unix ms. Null: never. */
 function releaseTime(notice: AlertNotice, history: AlertHistory, now: number): number | null {
-  if (now - notice.at > ALERT_EXPIRY_MS) return null;
   if (notice.kind === "recovered") return history.last === "recovered" || history.last === null ? null : now;
   if (notice.kind === "failing" && notice.continues && history.last === "failing") return null;
   const recent = history[notice.kind].filter((at) => now - at < DAY_MS);
@@ -54,7 +53,8 @@ export function planEmails(d: AlertDeps, target: AlertTarget): Promise<number> {
     let next = notices.length === NOTICES_PER_COMMIT ? now : Infinity;
     const writes: Write[] = [];
     for (const [i, { key, value: notice }] of notices.entries()) {
-      const at = isGone || addresses.size === 0 ? null : releaseTime(notice, history, now);
+      const isExpired = d.horizon() - notice.at > ALERT_EXPIRY_MS;
+      const at = isGone || isExpired || addresses.size === 0 ? null : releaseTime(notice, history, now);
       const isHeld = at !== null && at > now;
       if (isHeld && i === notices.length - 1) {
         next = Math.min(next, at);

@@ -22,6 +22,7 @@ import { type AlertTarget, updateAddress } from "./lists.ts";
 import { planEmails } from "./plan.ts";
 import { type Prepared, type PrepareDeps, prepareEmail } from "./prepare.ts";
 import { headsOf, type Lease, leaseNext, renewLease, settle, type Settlement } from "./queue.ts";
+import { isUnexpired } from "../../lib/runtime/cache.ts";
 
 export interface EmailReport extends AlertTarget {
   /** `deferred`: it is tried again. `failed`: it is given up. `digested`: a digest reports it. */
@@ -94,7 +95,7 @@ export class AlertSender {
 
   async #findWork(): Promise<void> {
     const { kv, now } = this.d, found = new Set<string>();
-    if (now() < this.#pausedUntil) return this.#wakeAt(this.#pausedUntil);
+    if (isUnexpired(this.#pausedUntil, now(), PAUSE_MS)) return this.#wakeAt(this.#pausedUntil);
     for await (const { key } of kv.list({ prefix: alertKeys.notices() })) found.add(taskKeyOf(key));
     for await (const { key, value } of kv.list({ prefix: alertKeys.queues() })) {
       const due = Math.min(...headsOf(value).map((email) => email.due));
@@ -107,7 +108,7 @@ export class AlertSender {
   /** Sends one e-mail, then lets the other queues have their turn. */
   async #visit(run: Run, key: string): Promise<void> {
     // The queue keeps its turn during a pause, so that queues which always fail cannot starve the others.
-    while (!run.checkpoint() && this.d.now() < this.#pausedUntil) {
+    while (!run.checkpoint() && isUnexpired(this.#pausedUntil, this.d.now(), PAUSE_MS)) {
       await run.sleep(Math.min(MINUTE_MS, this.#pausedUntil - this.d.now()));
     }
     if (run.stopping()) return;
@@ -129,7 +130,7 @@ export class AlertSender {
       kind = email.notice?.kind ?? (email.digest ? "digest" : "confirmation");
     const prepared = await prepareEmail(d, lease);
     if (prepared === null) return await this.#settle(run, lease, { kind: "done" });
-    const isExpired = d.now() - email.created_at > ALERT_EXPIRY_MS;
+    const isExpired = d.horizon() - email.created_at > ALERT_EXPIRY_MS;
     if (!isExpired && !await this.#admit(run, lease, prepared)) return;
     const fault: MailFault | null = isExpired
       ? { reason: "timeout" }

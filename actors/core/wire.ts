@@ -10,11 +10,15 @@ import { makeJobs } from "../../lib/store/jobs/jobs.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { Schema } from "../../lib/store/versions/schema.ts";
 import { watchWrites } from "../../lib/store/watched_committer.ts";
+import type { GuardedClock } from "../../lib/store/clock/guarded_clock.ts";
+import { MINUTE_MS } from "../../lib/limits.ts";
 
 export interface CoreDeps extends Pick<CommitterOptions, "commitFailed"> {
   kv: Kv;
   /** Absent where no other release can run on the store, as in the simulator and the bench. */
   schema?: Schema | undefined;
+  /** The clock behind `ports.now`. Absent where that is never wrong, as in the bench. */
+  guardedClock?: GuardedClock | undefined;
   ports: Ports;
   sealer: Pick<Sealer, "seal" | "open">;
   /** The key of deterministic ids. */
@@ -32,9 +36,11 @@ interface CoreHooks extends Pick<CommitterOptions, "combine" | "roomOf"> {
 
 export type Core = ReturnType<typeof wireCore>;
 
+/** Receivers reject a signature whose time is 5 minutes off. */
+const MAX_SIGNING_OFFSET_MS = 4 * MINUTE_MS;
 const NO_SANDBOX: Sandbox = { run: async () => ({ kind: "busy" }) };
 
-export function wireCore({ kv, schema, sealer, hashKey, commitFailed, ...deps }: CoreDeps, hooks: CoreHooks) {
+export function wireCore({ kv, schema, sealer, hashKey, commitFailed, guardedClock, ...deps }: CoreDeps, hooks: CoreHooks) {
   const { now, signingTime = now, clock, timers, ids, random, cpu, disk, sandbox = NO_SANDBOX } = deps.ports;
   const settings: PipelineSettings = { ...PIPELINE_DEFAULTS, ...deps.settings };
   const { combine, roomOf, failed } = hooks;
@@ -49,6 +55,14 @@ export function wireCore({ kv, schema, sealer, hashKey, commitFailed, ...deps }:
     sealer,
     hashKey,
     now,
+    guardedClock,
+    /** The time for deletions and for all else that cannot be undone (K1), Unix ms. */
+    horizon: guardedClock?.horizon ?? now,
+    /** Null: nothing suggests that the time of an attempt or of its signature is wrong. */
+    clockDoubt: (): { confirmed: number } | null =>
+      guardedClock?.isInDoubt || Math.abs(signingTime() - now()) > MAX_SIGNING_OFFSET_MS
+        ? { confirmed: guardedClock?.confirmed() ?? now() }
+        : null,
     signingTime,
     clock,
     isClockStill: cpu.isClockStill,

@@ -45,6 +45,7 @@ import type { IncidentMonitor } from "./incidents/monitor.ts";
 
 export interface FlowDeps extends Omit<DeliverDeps, "directory"> {
   exchanges: RecorderDeps["exchanges"] & DeliverDeps["exchanges"];
+  clockDoubt: RecorderDeps["clockDoubt"];
   outages: RecorderDeps["outages"];
   endpointChanged: RecorderDeps["endpointChanged"];
   incidents: Pick<IncidentMonitor, "observe">;
@@ -293,7 +294,7 @@ export class Flow {
     const result = resultWithoutTurn(delivery, this.d.now());
     if (result !== null) return this.recorder.add(result);
     const rate = this.lanes.see(delivery.target);
-    if (rate && hasOutwaited(rate.row, delivery.item.event, this.d.now())) {
+    if (rate && hasOutwaited(rate.row, delivery.item.event, this.d.horizon())) {
       return this.recorder.add({ kind: "dead", delivery, error: "event_unavailable", at: this.d.now() });
     }
     // `#deliver` runs when its turn comes.

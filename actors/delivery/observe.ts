@@ -97,6 +97,8 @@ export function makeObserver(d: ObserveDeps): FlowObserver {
       log.warn("deliveries_repaired", { endpoint_id, kind, count });
     },
     repairUncertain: (count) => log.warn("deliveries_uncertain", { count }),
+    clockStepped: ({ step, holdoverMs }) =>
+      log.warn("clock_stepped", { ms: step?.ms, result: holdoverMs > 0 ? "own_time_kept" : "followed" }),
     handOffFailed(event, error) {
       log.warn("notifier_handoff_failed", {
         event_id: event.id,

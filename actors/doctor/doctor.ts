@@ -22,11 +22,12 @@ import { DOCTOR_LIMITS, type Finding, SKIPPABLE, type Skippable, warning } from 
 import { checkNetwork, type NetworkDeps } from "./network.ts";
 import { checkOutboxes, checkReportedVersions } from "./outboxes.ts";
 import { checkQuotas, checkRetention, checkRoom } from "./storage.ts";
-import { checkClock, checkDeadLetters, checkJobs, checkSchema, checkTables, storeOpens } from "./store.ts";
+import { checkDeadLetters, checkJobs, checkSchema, checkTables, storeOpens } from "./store.ts";
 import { checkDegraded } from "./degraded.ts";
+import { checkClock } from "./clock.ts";
 
 export type DoctorDeps = EndpointScanDeps & NetworkDeps & ProbeDeps & MailPorts & {
-  store: Pick<OpenedStore, "name" | "time"> & {
+  store: Pick<OpenedStore, "name" | "time"> & Partial<Pick<OpenedStore, "guardedClock">> & {
     isFile: boolean;
     newestVersion: number;
     upgradeObstacle?(): string | null;
@@ -97,7 +98,7 @@ async function checkStore(d: DoctorDeps): Promise<Finding[]> {
     storeOpens(store.name, instances),
     await checkSchema(kv, store.newestVersion),
     ...checkTables(store),
-    await checkClock(kv, now, store.time),
+    ...await checkClock(kv, now, store),
     ...await checkJobs(kv, instances, now),
     ...checkBackground(heartbeats, { instance: d.instance, stuck: d.background.stuck() }),
     await checkDeadLetters(kv),

@@ -1,16 +1,13 @@
-/** Checks of the store: its version, the clock against the times in it, stuck jobs and dead letters. */
+/** Checks of the store: its version, stuck jobs and dead letters. */
 import { firstDue } from "../../lib/store/jobs/jobs.ts";
-import { ulidTime } from "../../lib/ids.ts";
-import type { Opened, StoreTime } from "../../lib/store/drivers/driver.ts";
+import type { Opened } from "../../lib/store/drivers/driver.ts";
 import type { Kv } from "../../lib/store/kv.ts";
-import { eventKeys } from "../../lib/store/rows/events.ts";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import { type SchemaRow, schemaRow, storeKeys } from "../../lib/store/rows/store.ts";
 import { JOB_SHARDS_BEFORE } from "../../lib/store/versions/schema.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { failed, type Finding, ok, warning } from "./finding.ts";
 
-const CLOCK_SLACK_MS = 2 * SECOND_MS;
 /** The sweep finds every due job within a minute. One that waits longer than this is stuck. */
 const STUCK_MS = 2 * MINUTE_MS;
 const MAX_COUNTED = 10_000, PAGE_ROWS = 100;
@@ -60,40 +57,6 @@ export function checkTables(store: Pick<Opened, "upgradeObstacle">): Finding[] {
 /** @param name of the store, for people */
 export const storeOpens = (name: string, instances: number): Finding =>
   ok("store", `${name} opens; ${instances === 1 ? "1 service runs" : `${instances} services run`} on it`);
-
-const SET_CLOCKS =
-  "Set the clock by NTP on every machine of the service. Receivers refuse signatures over 5 minutes off.";
-
-/** Compares this machine's clock with the store's, and finds times in the store that lie in the future. */
-export async function checkClock(kv: Kv, now: () => number, time?: StoreTime): Promise<Finding> {
-  const off = time?.aheadMs() ?? 0;
-  if (off !== 0) {
-    const seconds = Math.round(Math.abs(off) / SECOND_MS);
-    return failed(
-      "clock",
-      `this machine's clock is ${seconds} s ${off > 0 ? "ahead of" : "behind"} the database's`,
-      SET_CLOCKS,
-    );
-  }
-  let ahead = -Infinity, what = "";
-  const note = (at: number, of: string) => {
-    if (at - now() > ahead) [ahead, what] = [at - now(), of];
-  };
-  for await (const { value } of kv.list({ prefix: jobKeys.heartbeats() })) {
-    note(value.at, "an instance's heartbeat");
-  }
-  for await (const { key } of kv.list({ prefix: eventKeys.events() }, { limit: 1, reverse: true })) {
-    note(ulidTime(key[1] as string), "the newest event");
-  }
-  if (ahead > CLOCK_SLACK_MS) {
-    return failed(
-      "clock",
-      `${what} is ${Math.round(ahead / SECOND_MS)} s ahead of this machine's clock`,
-      SET_CLOCKS,
-    );
-  }
-  return ok("clock", `${new Date(now()).toISOString()}, nothing in the store is ahead of it`);
-}
 
 export async function checkDeadLetters(kv: Kv): Promise<Finding> {
   let count = 0, error = "";

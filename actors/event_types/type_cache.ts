@@ -11,7 +11,7 @@ import { type CompiledSchema, compileSchemaInPieces } from "../../lib/json_schem
 import { SECOND_MS } from "../../lib/limits.ts";
 import { type Lru, makeLru } from "../../lib/lru.ts";
 import { type Budget, untimed } from "../../lib/runtime/budget.ts";
-import { Cache, MAX_ENTRIES } from "../../lib/runtime/cache.ts";
+import { Cache, isUnexpired, MAX_ENTRIES } from "../../lib/runtime/cache.ts";
 import { readType, type TypeEntry, type TypeSummary } from "../../lib/store/events/type_row.ts";
 import { ENDPOINT_CACHE_MS } from "../../lib/store/rows/endpoints.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
@@ -89,7 +89,7 @@ export class TypeCache {
     if (early.length > 0) await Promise.all(early);
     for (const whose of all) {
       const hit = this.#loaded.get(idOf(whose, name));
-      if (hit !== undefined && hit.until > this.d.now()) return hit;
+      if (hit !== undefined && isUnexpired(hit.until, this.d.now(), ENDPOINT_CACHE_MS)) return hit;
       const type = await this.#load(whose, name, budget);
       if (type !== null) return type;
     }
@@ -162,8 +162,10 @@ export class TypeCache {
 
   async #load(whose: ScopeName, name: string, budget: Budget): Promise<Compiled | null> {
     const id = idOf(whose, name), hit = this.#loaded.get(id);
-    if (hit !== undefined && hit.until > this.d.now()) return hit;
-    if (hit === undefined && (this.#absent.get(id) ?? 0) > this.d.now()) return null;
+    if (hit !== undefined && isUnexpired(hit.until, this.d.now(), ENDPOINT_CACHE_MS)) return hit;
+    if (hit === undefined && isUnexpired(this.#absent.get(id) ?? 0, this.d.now(), ENDPOINT_CACHE_MS)) {
+      return null;
+    }
     const entry = await this.d.kv.get(eventKeys.eventType(whose, name));
     if (entry.value === null) {
       if (this.#loaded.get(id) === hit) this.#loaded.delete(id);

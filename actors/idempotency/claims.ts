@@ -57,7 +57,7 @@ export async function begin<Reply>(
     if (row === null && resumable && !isAlone) throw inProgress();
 
     let isHeld = row?.response === null && !(row.resumable && isAlone) &&
-      row.started_at + IDEMPOTENCY_RUNNING_MS > d.now();
+      Math.abs(d.now() - row.started_at) < IDEMPOTENCY_RUNNING_MS;
     if (isHeld) {
       const beat = row!.by === undefined || row!.by === d.jobs.instance
         ? undefined

@@ -26,6 +26,7 @@ export interface IdempotencyDeps {
   kv: Kv;
   committer: Committer;
   now(): number;
+  horizon(): number;
   timers: Timers;
   schema: Pick<Schema, "version" | "raisedAt"> | undefined;
   owners: Owners;
@@ -103,8 +104,8 @@ export async function lookUp(d: IdempotencyDeps, { locations, fingerprint }: Req
 export const isClaimRow = (row: RequestRow | null): row is IdempotencyRow =>
   typeof row === "object" && row !== null && !(row instanceof Uint8Array);
 
-async function isLive({ kv, now }: IdempotencyDeps, row: RequestRow): Promise<boolean> {
-  if (endOfRequest(row) <= now()) return false; // a store removes expired rows late
+async function isLive({ kv, horizon }: IdempotencyDeps, row: RequestRow): Promise<boolean> {
+  if (endOfRequest(row) <= horizon()) return false; // a store removes expired rows late
   // A tenant that takes a deleted one's name has the same URLs, and so the same digests, but none of its events.
   return typeof row !== "string" || (await withoutDeletedTenants(kv, await readRows(kv, [row]))).size > 0;
 }

@@ -33,6 +33,7 @@ import {
 } from "./trouble.ts";
 import { holds } from "../accounts/reach.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
+import { isUnexpired } from "../../lib/runtime/cache.ts";
 
 /** An endpoint with its last attempt that failed, if that was looked up. */
 export interface Failing extends Trouble {
@@ -85,7 +86,9 @@ export async function nowOf(s: IncidentDeps, place: Scoped): Promise<Now> {
   let places = known.get(backlog);
   if (places === undefined) known.set(backlog, places = new Map());
   const name = scopeName(place.scope), kept = places.get(name);
-  if (kept !== undefined && s.now() < kept.until) return await kept.now;
+  if (kept !== undefined && (kept.until === Infinity || isUnexpired(kept.until, s.now(), WIDE_KEPT_MS))) {
+    return await kept.now;
+  }
   const entry = { now: look(s, place, backlog, own), until: Infinity };
   places.set(name, entry);
   try {
@@ -106,7 +109,7 @@ const RECENT_MS = 15 * SECOND_MS, MAX_RECENT_PLACES = 50;
 /** The incidents for the count in the navigation, which is not worth the reads on every page. */
 export async function recentNowOf(s: IncidentDeps, place: Scoped): Promise<Pick<Now, "incidents">> {
   const kept = latest.get(s.kv)?.get(scopeName(place.scope));
-  return kept !== undefined && s.now() < kept.at + RECENT_MS ? kept : await nowOf(s, place);
+  return kept !== undefined && Math.abs(s.now() - kept.at) < RECENT_MS ? kept : await nowOf(s, place);
 }
 
 /** The incidents that a key may see. Dead letters and outboxes need `platform:read`, as in the API. */

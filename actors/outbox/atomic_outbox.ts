@@ -32,6 +32,7 @@ import { indexWrites } from "../../lib/store/events/event_index.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import type { Appended, Tx } from "./owner.ts";
 import { Turn } from "./turn.ts";
+import { isUnexpired } from "../../lib/runtime/cache.ts";
 
 export interface OutboxDeps {
   kv: Kv;
@@ -206,7 +207,7 @@ export function makeOutbox(deps: OutboxDeps) {
     const { writes } = jobs.write(job, now());
     writes.push(setRow(jobKeys.heartbeat(WRITER), { at: 0, started_at: 0, release: RELEASE }));
     // The queue gets slow under many messages, so it gets one a second. The row above covers the rest.
-    if (deps.doorbell && now() >= rungUntil) {
+    if (deps.doorbell && !isUnexpired(rungUntil, now(), SECOND_MS)) {
       rungUntil = now() + SECOND_MS;
       writes.push({ op: "enqueue", value: { v: 1, kind: "doorbell", due: now() }, delay: 0 });
     }

@@ -21,7 +21,7 @@ import { orderKeys, type OrdersRow } from "../../lib/store/rows/order.ts";
 import { isNobody, ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import { deletionKeys, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
-import { Cache, MAX_ENTRIES } from "../../lib/runtime/cache.ts";
+import { Cache, isUnexpired, MAX_ENTRIES } from "../../lib/runtime/cache.ts";
 import type { CommitDeps } from "../../lib/store/commit/committer.ts";
 import type { PayloadLayout } from "../../lib/store/events/payload/layout.ts";
 import type { StoreFormat } from "../../lib/store/versions/formats.ts";
@@ -226,7 +226,7 @@ export function makeOwners(deps: OwnerDeps): Owners {
       };
       actors.set(name, actor);
     }
-    if (!actor.busy && deps.now() < sharedUntil) actor.meta = null;
+    if (!actor.busy && isUnexpired(sharedUntil, deps.now(), SHARED_MS)) actor.meta = null;
     return actor;
   }
 
@@ -340,7 +340,8 @@ export function makeOwners(deps: OwnerDeps): Owners {
   }
 
   const shouldReserve = ({ owner, release }: Actor): boolean =>
-    deps.kv.reserve !== undefined && release === null && deps.now() < sharedUntil && !isNobody(owner);
+    deps.kv.reserve !== undefined && release === null && isUnexpired(sharedUntil, deps.now(), SHARED_MS) &&
+    !isNobody(owner);
 
   async function metaOf(owner: OwnerRef): Promise<Meta> {
     if (isNobody(owner)) return { seq: 0, versionstamp: null };

@@ -20,6 +20,8 @@ export interface ChoreDeps {
   kv: Kv;
   owners: Owners;
   now(): number;
+  /** The time for what cannot be undone (K1). */
+  horizon(): number;
   jobs: Pick<Jobs, "instance">;
   /** The process ends: a chore that lasts leaves the rest to the next start. Each call counts as progress. */
   stopping(): boolean;

@@ -92,9 +92,9 @@ function overApi(line: Line): ReadPage {
 
 async function onStore(line: Line, work: (readPage: ReadPage) => Promise<void>): Promise<void> {
   const { host } = line, { clock, timers } = host, settings = line.settings();
-  const { kv, can, checks, time } = await openStore(host, settings.store);
+  const { kv, can, checks, guardedClock: { now, horizon } } = await openStore(host, settings.store);
   try {
-    const now = time?.now ?? host.now, { ulid } = realIds(now);
+    const { ulid } = realIds(now);
     // Opening would raise the version of an old store, which a dry run must leave to the release that runs there.
     const { jobShards: shards } = line.has("dry-run")
       ? { jobShards: (await schemaOf(kv)).job_shards ?? JOB_SHARDS_BEFORE }
@@ -107,6 +107,7 @@ async function onStore(line: Line, work: (readPage: ReadPage) => Promise<void>):
       kv,
       now,
       clock,
+      horizon,
       timers,
       committer: makeCommitter(kv, { maxInFlight: can.commitsInFlight, maxChecks: checks }),
       checksPerCommit: checks,

@@ -10,7 +10,6 @@ import { failed, type Finding, ok, warning } from "../../actors/doctor/finding.t
 import { checkOutboxes } from "../../actors/doctor/outboxes.ts";
 import { checkQuotas, checkRetention, checkRoom } from "../../actors/doctor/storage.ts";
 import {
-  checkClock,
   checkDeadLetters,
   checkJobs,
   checkSchema,
@@ -44,6 +43,7 @@ import { checkReceivers } from "./receivers.ts";
 import { checkSecrets } from "./secrets.ts";
 import { checkWrites } from "./writes.ts";
 import { checkDegraded } from "../../actors/doctor/degraded.ts";
+import { checkClock } from "../../actors/doctor/clock.ts";
 
 const OVER_API = " To check the running service, run: pylota-webhooks doctor --api";
 
@@ -58,13 +58,12 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
   } catch (error) {
     return [...findings, failed("store", (error as Error).message, "See above.")];
   }
-  const { kv, name, can, time } = opened;
+  const { kv, name, can, guardedClock: { now } } = opened;
   try {
-    const now = time?.now ?? host.now,
-      heartbeats = await liveHeartbeats(kv, now),
+    const heartbeats = await liveHeartbeats(kv, now),
       instances = heartbeats.length;
     findings.push(storeOpens(can.file ? parsed.store : name, instances), await checkWrites(kv));
-    findings.push(await checkSchema(kv, VERSIONS.length), await checkClock(kv, host.now, time));
+    findings.push(await checkSchema(kv, VERSIONS.length), ...await checkClock(kv, host.now, opened));
     findings.push(
       ...checkTables(opened),
       ...await checkJobs(kv, instances, now),

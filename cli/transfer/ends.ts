@@ -90,8 +90,11 @@ export const copyOpened = (
   });
 
 /** Runs the routes' handlers in this process. */
-function storeClient({ kv, shown, time }: Place, secrets: SecretChecks, inProcess = false): TransferClient {
-  const now = time?.now ?? realNow;
+function storeClient(
+  { kv, shown, guardedClock: { now } }: Place,
+  secrets: SecretChecks,
+  inProcess = false,
+): TransferClient {
   const deps = {
     kv,
     now,
@@ -154,7 +157,7 @@ async function stoppedSource(place: Place, secrets: SecretChecks, inProcess = fa
     hold: async () => ({
       id,
       schema: status.schema,
-      read: (query) => readPage(place.kv, { ...query, inProcess }, place.time?.now ?? realNow),
+      read: (query) => readPage(place.kv, { ...query, inProcess }, place.guardedClock.now),
       confirm: () => mustBeStopped(place),
     }),
   };

@@ -3,6 +3,10 @@ import { type Lru, makeLru } from "../lru.ts";
 
 export const MAX_ENTRIES = 10_000;
 
+/** Whether a lifetime of `ttlMs` that ends at `until` still runs. One that began while the clock was ahead does not. */
+export const isUnexpired = (until: number, now: number, ttlMs: number): boolean =>
+  until > now && until <= now + ttlMs;
+
 export class Cache<K extends string, V> {
   readonly #entries: Lru<K, { value: Promise<V>; until: number; size: number }>;
 
@@ -19,8 +23,7 @@ export class Cache<K extends string, V> {
   get(key: K, load: () => Promise<V>): Promise<V> {
     const hit = this.#entries.get(key);
     const now = this.now();
-    // Not too old. Nor from the future, as it looks when the clock went back.
-    if (hit !== undefined && hit.until > now && hit.until <= now + this.ttlMs) return hit.value;
+    if (hit !== undefined && isUnexpired(hit.until, now, this.ttlMs)) return hit.value;
     const entry = { value: load(), until: now + this.ttlMs, size: 1 };
     this.#entries.set(key, entry);
     const { sizeOf } = this, isKept = (): boolean => this.#entries.get(key) === entry;

@@ -3,11 +3,14 @@ import { OperatorError } from "../errors.ts";
 import type { Abilities, Opened, StoreDriver, StorePorts } from "./drivers/driver.ts";
 import { patiently } from "./faults/patience.ts";
 import { findDriver, type Storage, storeForms } from "./storage.ts";
+import { GuardedClock } from "./clock/guarded_clock.ts";
 
 export interface OpenedStore extends Opened {
   /** The driver's name, for the log. */
   name: string;
   can: Abilities;
+  /** The time to use with this store. */
+  guardedClock: GuardedClock;
 }
 
 /** The store could not be opened; the message says where and what to do. */
@@ -28,7 +31,14 @@ export async function openStoreIn(storage: Storage, path: string, ports: StorePo
   try {
     // Another process may be making the same file.
     const opened = await patiently(() => driver.open(path, ports), ports.timers);
-    return { ...opened, name: driver.name, can: driver.can };
+    const guardedClock = await GuardedClock.load(opened.kv, {
+      wall: opened.time?.now ?? ports.now,
+      clock: ports.clock,
+      clockFollowsWall: ports.clockFollowsWall,
+      heartbeats: driver.can.heartbeats,
+    }).catch((error) => (opened.kv.close(), Promise.reject(error)));
+    opened.expireBy?.(guardedClock);
+    return { ...opened, name: driver.name, can: driver.can, guardedClock };
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     throw new OpenStoreError(driver.explain(path, reason, error), { cause: error });

@@ -18,6 +18,9 @@ export function makeScheduleOf(service: RetrySchedule): ScheduleOf {
   return (endpoint) => endpoint?.retry_schedule ?? service;
 }
 
+/** Whether a due time is further away than any wait, so that it was computed while the clock was ahead. */
+export const isFarAhead = (due: number, now: number): boolean => due > now + 2 * MAX_DELAY_S * SECOND_MS;
+
 const JITTER = 0.1;
 
 /**

@@ -1,7 +1,7 @@
 /** An endpoint's health: its streak of failures, and when that disables it. Pure. */
 import type { DisabledReason } from "../../../lib/failures/disabled_reasons.ts";
 import type { HealthRow } from "../../../lib/store/rows/endpoints.ts";
-import { HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { HOUR_MS, SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
 import type { Result } from "../model/delivery.ts";
 import { streakAfter } from "./outage.ts";
 import { asksToDisable } from "../model/delivery_control.ts";
@@ -55,7 +55,8 @@ export function worthWriting(before: HealthRow, after: HealthRow): boolean {
   if (after.consecutive_failures !== before.consecutive_failures) return true;
   if (after.failing_since !== before.failing_since) return true;
   if (after.last_failure_at !== before.last_failure_at) return true;
-  return (after.last_success_at ?? 0) - (before.last_success_at ?? -SECOND_MS) >= SECOND_MS;
+  const ms = (after.last_success_at ?? 0) - (before.last_success_at ?? -SECOND_MS);
+  return ms >= SECOND_MS || ms < -VISIBILITY_MS; // No attempt lasts that long, so the clock was ahead.
 }
 
 /** Whether the receiver says that it is gone for good. A receiver that was written for Svix does not mean that by 410. */

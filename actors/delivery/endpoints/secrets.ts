@@ -18,6 +18,7 @@ import { type Signer, v1aSigner, v1Signer, v2aSigner } from "../../../lib/signin
 import { sealAad } from "../../../lib/runtime/seal.ts";
 import { CACHE_BYTES, capacityOf, fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import { type ChallengeKey, v1ChallengeKey, v2aChallengeKey } from "../../../lib/signing/challenge.ts";
+import { isUnexpired } from "../../../lib/runtime/cache.ts";
 
 export const SECRET_CACHE_MS = 60 * SECOND_MS;
 const MAX_CACHED = 10_000;
@@ -96,7 +97,7 @@ export function makeSecrets(
     if (row.destination_enc !== undefined) name += ` ${row.destination_enc}`;
     const hit = cache.get(name);
     // Not too old. Nor from the future, as it looks when the clock went back.
-    const good = hit !== undefined && hit.until > now && hit.until <= now + SECRET_CACHE_MS;
+    const good = hit !== undefined && isUnexpired(hit.until, now, SECRET_CACHE_MS);
     return good ? hit.secrets : load(row, overlap, name, now);
   }
 

@@ -7,8 +7,14 @@
 import { createHmac } from "node:crypto";
 import { typeSent } from "../../../lib/events/bare_body.ts";
 import { ApiError } from "../../../lib/errors.ts";
-import type { EndpointId, EventKey, IdentityId, TenantId } from "../../../lib/ids.ts";
-import { SECOND_MS } from "../../../lib/limits.ts";
+import {
+  type EndpointId,
+  type EventKey,
+  type IdentityId,
+  type TenantId,
+  ulidFloor,
+} from "../../../lib/ids.ts";
+import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { filtered, isServiceEvent } from "../../../lib/events/match.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
@@ -136,7 +142,9 @@ export class Listeners {
     const { kv, now } = this.d, family = eventKeys.eventsOfTenant(listener.tenant);
     let passed: EventKey[] = [], all = true;
     const wanted: EventKey[] = [];
-    for await (const entry of eventsIn(kv, family, { from: behind(place.upTo) })) {
+    // An event from a clock that was ahead would move the place past all new events.
+    const range = { from: behind(place.upTo), to: ulidFloor(now() + MINUTE_MS) };
+    for await (const entry of eventsIn(kv, family, range)) {
       if (place.done.has(entry.key)) continue;
       if (wanted.length === MAX_HEARD || passed.length === MAX_PASSED) {
         all = false;

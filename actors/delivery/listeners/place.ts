@@ -8,7 +8,7 @@
  */
 import { ApiError, invalidRequest } from "../../../lib/errors.ts";
 import { ulidFloor, ulidTime } from "../../../lib/ids.ts";
-import { HOUR_MS } from "../../../lib/limits.ts";
+import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { parts } from "../../../lib/store/events/blocks.ts";
 
 export interface Place {
@@ -42,6 +42,7 @@ export function parsePlace(text: string, now: number): Place {
       "Leave `after` out, to listen from now on.",
     );
   }
+  if (ulidTime(upTo!) > now + 2 * MINUTE_MS) return placeNow(now - LATE_MS); // The clock was ahead.
   return { upTo: upTo!, done: new Set(done) };
 }
 

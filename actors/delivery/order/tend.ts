@@ -22,6 +22,7 @@ import { changeLine, type LineDeps, type Listed, placesIn } from "./changes.ts";
 import { isDeadLetter } from "./holders.ts";
 import { outOfLine, ownerOf, readLine, seqOf } from "./line.ts";
 import { LINES_CHANGED } from "./revision.ts";
+import { isUnexpired } from "../../../lib/runtime/cache.ts";
 
 export interface TendDeps extends LineDeps {
   directory: Directory;
@@ -49,7 +50,7 @@ export class Tender {
 
   async run(stopping: () => boolean): Promise<void> {
     for (const [endpoint, until] of [...this.#changed]) {
-      if (until < this.d.now()) this.#changed.delete(endpoint);
+      if (!isUnexpired(until, this.d.now(), VISIBILITY_MS)) this.#changed.delete(endpoint);
       await tendLines(orderKeys.placesOf(endpoint), this.d, stopping);
     }
     if (this.d.isTime()) await tendLines(orderKeys.places(), this.d, stopping);
@@ -66,7 +67,7 @@ async function tendLines(prefix: Prefix<PlaceRow>, d: TendDeps, stopping: () => 
       if (row.on_dead === "stop" && !await isGone()) return;
       return await removePlace(ref, place, d);
     }
-    if (d.now() - ulidTime(event) < PATIENCE_MS) return;
+    if (Math.abs(d.now() - ulidTime(event)) < PATIENCE_MS) return;
     if (place.state === "out") {
       return await isGone() && await isDeadLetter(d.kv, ref.endpoint, event, place) &&
         await removePlace(ref, place, d);

@@ -22,6 +22,7 @@ import { applyDeliveryControl } from "../model/delivery_control.ts";
 
 export interface DeliverDeps extends RequestDeps {
   now(): number;
+  horizon(): number;
   /** Counts how often others may have taken this instance for dead (`Heartbeat.life`). */
   life(): number;
   transformer: Transformer;
@@ -103,7 +104,7 @@ export async function resultWithoutRequest(delivery: Delivery, d: DeliverDeps): 
     return { kind: "dead", delivery, error: "cancelled", cause: "unsubscribed", at: d.now() };
   }
   if (heldBy(target) !== null) {
-    const past = d.now() > event.at + await d.windowOf(event); // R1
+    const past = d.horizon() > event.at + await d.windowOf(event); // R1
     return past
       ? { kind: "dead", delivery, error: "event_unavailable", at: d.now() }
       : { kind: "parked", delivery };

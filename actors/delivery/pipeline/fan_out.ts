@@ -18,9 +18,11 @@ import { shareKeyOfEvent } from "../model/share_key.ts";
 import type { Target } from "../model/target.ts";
 import { inLine } from "../order/line.ts";
 import { FanOutSplit } from "./fan_out_split.ts";
+import { MIN_STEP_MS } from "../../../lib/store/clock/clock_state.ts";
 
 export interface FanOutDeps {
   kv: Kv;
+  now(): number;
   directory: Directory;
   matcher: Matcher;
   /** Told of every event that was fanned out, once all of its deliveries are made. */
@@ -120,9 +122,11 @@ export async function fanOut(claim: OpenClaim<FanoutJob>, hot: Hot | null, d: Fa
   }
 
   function deliveryOf(event: StoredEvent, target: Target, verdict: Verdict): Delivery | null {
-    // An endpoint made after the event occurred gets it through replay only.
+    // An endpoint made after the event occurred gets it through replay only. A date in the future was written by a
+    // wrong clock, and proves nothing (K1).
+    const { created_at } = target.row;
     const wanted = (verdict === null || verdict.rule === "filter_too_costly") &&
-      target.row.deleted_at === null && target.row.created_at <= event.at;
+      target.row.deleted_at === null && (created_at <= event.at || created_at > d.now() + MIN_STEP_MS);
     const line = inLine(event, orderOf(target.row));
     if (!wanted && line === null) return null;
     const { key, id, type } = event;

@@ -41,10 +41,13 @@ import { checkName, type Taken } from "./record_batch.ts";
 import { RecordJobs, type RecordJobsDeps } from "./record_jobs.ts";
 import { RecordOutages } from "./record_outages.ts";
 import { isAborted } from "../model/delivery_control.ts";
+import { type ClockDoubt, retryIfExcused } from "../attempts/excused_attempts.ts";
 
 export interface RecordCommitDeps extends RecordJobsDeps, FailureIndexDeps {
   kv: Kv;
   directory: OptInDeps["directory"];
+  horizon(): number;
+  clockDoubt(): ClockDoubt | null;
   hashKey: Uint8Array;
   /** When the attempt after the k-th failure of a run to the endpoint comes, ms from now; null after the last. */
   nextDelayMs(endpoint: EndpointRow, k: number, retryAfterMs?: number): number | null;
@@ -211,6 +214,9 @@ export class RecordCommit {
     const named = isNamedByEvent(result);
     const id = named ? firstAttemptId(endpoint, item.event) : idAt(this.d.ids, "delivery", result.at);
     const row = attemptRow(result, id, retry?.due ?? null);
+    if (retry?.item.backoff?.excused) {
+      Object.assign(row, { early: true, early_attempts: retry.item.early_attempts });
+    }
     let health = this.#health.get(endpoint) ?? this.healthCache.of(endpoint);
     if (result.kind === "failed" && result.exchange !== undefined) {
       health = this.d.exchanges.count(endpoint, row, result.exchange, health, result.requestIds);
@@ -243,7 +249,8 @@ export class RecordCommit {
       if (result.partial && result.kind === "succeeded" && !result.disables) return null;
       if (result.partial) health = withoutStreak(health); // it neither reports nor disables the endpoint
     } else if (!gaveUp) return null;
-    const now = this.d.now(), reason = result.kind === "dead" ? null : judge(health, result, now);
+    const now = this.d.now(),
+      reason = result.kind === "dead" ? null : judge(health, result, this.#disablesAt(result));
     const changes = reason !== null || noticesOf(target.row, health, row, now).length > 0 ||
       mayAlert(target.row, { attempt: row, health }, now);
     return changes ? { target, attempt: row, health, reason } : null;
@@ -255,7 +262,13 @@ export class RecordCommit {
     if (isAborted(result)) return null;
     if (isEarly(item, at)) return retryAfterEarly(result, now);
     const delay = this.d.nextDelayMs(target.row, scheduledAttemptOfItem(item), retryAfterMs);
-    return delay === null ? null : retryAt(result, now + delay, now);
+    const doubt = this.d.clockDoubt(), excused = doubt && retryIfExcused(result, doubt, delay === null, now);
+    return excused ?? (delay === null ? null : retryAt(result, now + delay, now));
+  }
+
+  /** The time by which a streak of failures is judged. No streak is long enough while the clock is in doubt (K1). */
+  #disablesAt({ kind }: Recorded): number {
+    return kind === "failed" && this.d.clockDoubt() === null ? this.d.horizon() : 0;
   }
 
   #missed({ target, item }: Delivery): void {

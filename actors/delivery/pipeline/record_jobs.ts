@@ -17,6 +17,7 @@ import {
 import { type Claim, dueOf, type Jobs } from "../../../lib/store/jobs/jobs.ts";
 import { type Delivery, type OpenClaim, openClaim } from "../model/delivery.ts";
 import { heldBy } from "../model/target.ts";
+import { isFarAhead } from "../attempts/retry_schedule.ts";
 
 export interface RecordJobsDeps {
   jobs: Jobs;
@@ -68,6 +69,7 @@ export class RecordJobs {
   /** The next delivery of a line goes on in this instance, with no look of the pump in between. */
   begin(endpoint: EndpointId, item: DeliverItem, notBefore = 0): void {
     const now = this.d.now();
+    if (isFarAhead(notBefore, now)) notBefore = 0;
     if (notBefore > now || !this.d.takesJobs()) this.postpone(endpoint, item, Math.max(now, notBefore));
     else this.#next.push({ endpoint, item });
   }

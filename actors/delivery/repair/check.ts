@@ -30,6 +30,7 @@ import { type Candidate, candidateOf, findSuspects, nameOf, type Suspect } from 
 import { withoutJob } from "./without_job.ts";
 
 export interface CheckDeps extends LineDeps, MemoryDeps, PaceDeps {
+  horizon(): number;
   directory: Directory;
   matcher: Pick<Matcher, "verdicts">;
   checksPerCommit: number;

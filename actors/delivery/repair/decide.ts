@@ -28,6 +28,7 @@ export interface Decision {
 interface DecideDeps {
   kv: Kv;
   now(): number;
+  horizon(): number;
 }
 
 /** @param suspects at least one, all of the same endpoint */
@@ -68,7 +69,7 @@ async function availability(
   return ({ key, erased, tenant, at }) => {
     const days = tenant === null ? Infinity : daysOf.get(tenant);
     return !erased && !deleted.has(key) && days !== undefined &&
-      d.now() - at <= Math.min(REPLAY_WINDOW_MS, days * DAY_MS);
+      d.horizon() - at <= Math.min(REPLAY_WINDOW_MS, days * DAY_MS);
   };
 }
 

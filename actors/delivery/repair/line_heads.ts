@@ -20,14 +20,16 @@ const MAX_INDEX_ENTRIES = 2_000;
 
 /** @param which `expired`: only heads whose event no scan of the replay window would find */
 export async function checkLineHeads(check: RepairCheck, which: "all" | "expired"): Promise<void> {
-  const { kv, directory, now } = check.d;
+  const { kv, directory, horizon } = check.d;
   for await (const listed of placesIn(kv, orderKeys.places())) {
     const { ref, first, place: { state, item: { event: key, line } } } = listed;
     await check.pace.step(1);
     if (!first || state === "stopped") continue;
     const target = await directory.endpoint(ref.endpoint);
     if (target === null || orderOf(target.row) !== ref.order) continue;
-    const event = ulidTime(key) < now() - REPLAY_WINDOW_MS ? undefined : (await readRows(kv, [key])).get(key);
+    const event = ulidTime(key) < horizon() - REPLAY_WINDOW_MS
+      ? undefined
+      : (await readRows(kv, [key])).get(key);
     if (event === undefined) {
       await check.addCandidate({ target, key, event: null, matches: false, line: line! });
     } else if (which === "all") {

@@ -42,22 +42,29 @@ const MAX_GAP_WAIT_MS = DAY_MS;
 export class Repairer {
   /** The stored `due` as last seen. Until then a wake costs no read. */
   #due = 0;
+  #hurries = false;
 
   constructor(readonly d: RepairerDeps) {}
 
+  /** Jobs were lost or moved. The next run is due at once, and checks all pending deliveries that it has time for. */
+  hurry(): void {
+    this.#hurries = true;
+  }
+
   async run(run: Pick<Run, "checkpoint" | "sleep">): Promise<void> {
-    const { kv, now, isBusy } = this.d, began = now();
-    if (!isDue(this.#due, began)) return;
+    const { kv, now, isBusy } = this.d, began = now(), hurries = this.#hurries;
+    if (!hurries && !isDue(this.#due, began)) return;
     const { key, value: stored, versionstamp } = await kv.get(repairKeys.progress());
-    if (stored !== null && !isDue(this.#due = stored.due, began)) return;
+    if (stored !== null && !isDue(this.#due = stored.due, began) && !hurries) return;
     if (stored === null && (await kv.list({ prefix: eventKeys.events() }, { limit: 1 }).next()).done) {
       this.#due = began + INTERVAL_MS; // An unused store gets no row, so that it still counts as empty.
       return;
     }
     const row = stored ?? { cursor: "", due: 0, lines_due: 0 };
     if (!await this.#save({ ...row, due: began + LEASE_MS }, [{ key, versionstamp }])) return;
+    this.#hurries = false;
     try {
-      await this.#check(row, new Pace(this.d, run, isBusy));
+      await this.#check(row, new Pace(this.d, run, isBusy), hurries);
     } catch (error) {
       if (!(error instanceof CheckInterrupted)) throw error;
       await this.#save(row);
@@ -70,13 +77,15 @@ export class Repairer {
     return cursor === "" || cursor < event && this.d.now() - ulidTime(event) < MAX_GAP_WAIT_MS;
   }
 
-  async #check(row: RepairRow, pace: Pace): Promise<void> {
+  async #check(row: RepairRow, pace: Pace, hurries: boolean): Promise<void> {
     const { d } = this, began = d.now();
     const dueAfter = (ms: number): number => began + Math.min(MAX_PAUSE_MS, Math.ceil(ms));
-    const check = new RepairCheck(d, pace), rechecked = await this.#addRechecks(check);
-    const windowStart = ulidFloor(began - REPLAY_WINDOW_MS), settledEnd = ulidFloor(began - CURSOR_LAG_MS);
+    const check = new RepairCheck(d, pace),
+      rechecked = await this.#addRechecks(check, hurries ? Number.MAX_SAFE_INTEGER : began + 1);
+    const windowStart = ulidFloor(d.horizon() - REPLAY_WINDOW_MS),
+      settledEnd = ulidFloor(began - CURSOR_LAG_MS);
     // The first run after an upgrade also checks the newest events, though its cursor stops before them.
-    const to = row.cursor === "" ? ulidFloor(began + 1) : settledEnd,
+    const to = row.cursor === "" || hurries ? ulidFloor(began + 1) : settledEnd,
       minEvents = check.report.events + MIN_EVENTS;
     const reached = await check.addRange(
       row.cursor > windowStart ? row.cursor : windowStart,
@@ -104,12 +113,14 @@ export class Repairer {
   }
 
   /** Rechecks get half of a run at most. */
-  async #addRechecks(check: RepairCheck): Promise<{ deletions: Write[]; hasMore: boolean }> {
-    const prefix = repairKeys.rechecks(), now = this.d.now(), deletions: Write[] = [];
+  async #addRechecks(check: RepairCheck, until: number): Promise<{ deletions: Write[]; hasMore: boolean }> {
+    const prefix = repairKeys.rechecks(),
+      oldest = this.d.horizon() - REPLAY_WINDOW_MS,
+      deletions: Write[] = [];
     for await (
-      const { key, value } of this.d.kv.list({ prefix, end: within(prefix, now + 1) }, { batchSize: 10 })
+      const { key, value } of this.d.kv.list({ prefix, end: within(prefix, until) }, { batchSize: 10 })
     ) {
-      await check.addEvents(value.filter((event) => ulidTime(event) >= now - REPLAY_WINDOW_MS));
+      await check.addEvents(value.filter((event) => ulidTime(event) >= oldest));
       deletions.push({ op: "delete", key });
       if (check.isFull || check.pace.spentMs >= RUN_BUDGET_MS / 2 || deletions.length === RECHECKS_PER_RUN) {
         return { deletions, hasMore: true };

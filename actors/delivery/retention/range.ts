@@ -8,6 +8,8 @@ import type { RetentionCursor } from "../../../lib/store/rows/retention.ts";
 import { EVENTS_DAYS_DEFAULT, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 
 export interface RangeDeps extends CommitDeps {
+  /** Rows are old by this time, and never by `now` (K1). */
+  horizon(): number;
   /** Erases the stored responses to an event whose payload has expired. */
   erasures?: { eraseResponses(event: EventKey): Promise<void> };
 }

@@ -57,6 +57,7 @@ export async function retain(
 ): Promise<Retained> {
   const { value, versionstamp } = await d.kv.get(storeKeys.retention());
   const stored: RetentionRow = value ?? { phase: "tenants", after: null, due: d.now() };
+  if (stored.due > d.now() + BEHIND_MS) stored.due = d.now(); // The clock was ahead when the last pass ended.
   const isBehind = retentionLagMs(stored, d.now()) > BEHIND_MS;
   const progress = new Progress(d.committer, stored, versionstamp, isBehind),
     run = new RetentionRun(d, progress);

@@ -21,7 +21,11 @@ export class AdmissionControl {
   /** Tenants at their memory limit, whose due jobs were left in the store. */
   #waitingTenants = new Set<string>();
 
-  constructor(readonly memory: MemoryBudget, readonly lanes: Lanes, readonly d: { now(): number }) {}
+  constructor(
+    readonly memory: MemoryBudget,
+    readonly lanes: Lanes,
+    readonly d: { now(): number; horizon(): number },
+  ) {}
 
   /** Whether due jobs wait for memory. */
   get hasWaiting(): boolean {
@@ -75,7 +79,7 @@ export class AdmissionControl {
     if (!this.lanes.takes(endpoint, items.length, items.some((item) => isBackground(item, this.d.now())))) {
       const rate = this.lanes.rateOf(endpoint);
       // Opening the job ends them.
-      if (rate && !early && items.some(({ event }) => hasOutwaited(rate.row, event, this.d.now()))) {
+      if (rate && !early && items.some(({ event }) => hasOutwaited(rate.row, event, this.d.horizon()))) {
         return this.memory.promise(whose, job);
       }
       return laneFull(job);

@@ -19,12 +19,16 @@ import { type StoreFault, storeFault } from "../../../lib/store/faults/store_fau
 import type { Schema } from "../../../lib/store/versions/schema.ts";
 import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
 import { TENANT_CACHE_MS } from "../../outbox/owner.ts";
+import type { GuardedClock } from "../../../lib/store/clock/guarded_clock.ts";
+import { clockKeys } from "../../../lib/store/rows/clock.ts";
 
 export interface HeartbeatDeps extends CommitDeps {
   background: BackgroundRunner;
   jobs: Jobs;
   /** Absent where no other release can run on the store, as in the simulator and the bench. */
   schema?: Schema | undefined;
+  /** Its state is saved with the heartbeats. */
+  guardedClock?: GuardedClock | undefined;
   heartbeats: Heartbeats;
   timers: Timers;
   /** Rows became due. */
@@ -37,6 +41,8 @@ export class Heartbeat {
   living = 1;
   /** Why the store did not take the last sign of life. Null: it did, or it has not answered yet. */
   fault: StoreFault | null = null;
+  /** Whether the last look found a heartbeat from a clock that is minutes ahead of this one. */
+  isOtherAhead = false;
   #timer: TimerId | null = null;
   #stopped = false;
   #beating: Promise<void> = Promise.resolve();
@@ -103,6 +109,11 @@ export class Heartbeat {
     const beats: KvEntry<Beat>[] = [];
     for await (const row of this.d.kv.list({ prefix: jobKeys.heartbeats() })) beats.push(row);
     this.living = Math.max(1, beats.length);
+    this.isOtherAhead = beats.some(({ key, value }) =>
+      key[1] !== this.d.jobs.instance && value.at > this.d.now() + VISIBILITY_MS
+    );
+    // That instance may end before its clock is right again, and then others must correct its rows.
+    if (this.isOtherAhead && this.d.guardedClock) this.d.guardedClock.rewound = true;
     // While the store was away nobody could give a sign of life. The others get until this instance's next one.
     if (this.d.now() - this.#writtenAt > 2 * this.d.heartbeats.everyMs) return;
     for (const beat of beats) {
@@ -200,13 +211,16 @@ export class Heartbeat {
     const stuck = this.d.background.stuck().filter(({ task }) => task !== "heartbeat");
     if (stuck.length > 0) value.stuck = stuck;
     const checks = schema === undefined ? [] : [schema.check()];
-    const settled = await this.d.committer.commit({ checks, writes: [setRow(key, value)] })
+    const clock = schema?.isInTransfer ? null : this.d.guardedClock?.unsaved();
+    const writes = [setRow(key, value), ...clock ? [setRow(clockKeys.clock(), clock)] : []];
+    const settled = await this.d.committer.commit({ checks, writes })
       .catch((error) => {
         this.fault = storeFault(error);
         throw error;
       });
     this.fault = null;
     if (settled.ok) {
+      if (clock) this.d.guardedClock!.markSaved(clock);
       this.life(); // nobody may have asked since it fell silent
       this.#aliveAt = this.#writtenAt = at;
     }

@@ -15,6 +15,7 @@ import { hasStaleError, waitsForCode } from "../transform/waiting_for_code.ts";
 import { makeDue, type WaitingDeps } from "./make_due.ts";
 
 export interface SweepDeps extends WaitingDeps {
+  horizon(): number;
   directory: Directory;
   sandbox: Sandbox;
   windowOf(event: StoredEvent): Promise<number>;
@@ -49,10 +50,12 @@ export async function sweep(d: SweepDeps): Promise<void> {
       if (!isStale.has(endpoint)) isStale.set(endpoint, await hasStaleError(d, target.row, key));
       if (isStale.get(endpoint)) return items;
     }
-    const isRecent = d.now() - ulidTime(key) < DAY_MS; // no retention is shorter: nothing to read
+    const isRecent = d.horizon() - ulidTime(key) < DAY_MS; // no retention is shorter: nothing to read
     if (!isRecent) {
       const event = await loadEvent(d.kv, key);
-      if (event === null || event.body === null || d.now() > event.at + await d.windowOf(event)) return items;
+      if (event === null || event.body === null || d.horizon() > event.at + await d.windowOf(event)) {
+        return items;
+      }
     }
     // A held endpoint's later rows have later events. They stay too, unless another tenant's window is shorter.
     const isHeld = heldBy(target) !== null && parked[1] === endpoint;
@@ -69,7 +72,7 @@ async function refanPlatformEvents(d: SweepDeps): Promise<void> {
     const key = row.key[1] as EventKey;
     const age = d.now() - ulidTime(key);
     if (age > MINUTE_MS && age < HOUR_MS) stuck.push(key);
-    if (age >= HOUR_MS) {
+    if (d.horizon() - ulidTime(key) >= HOUR_MS) {
       const checks = [{ key: row.key, versionstamp: row.versionstamp }];
       await d.committer.commit({ checks, writes: [{ op: "delete", key: row.key }] });
     }

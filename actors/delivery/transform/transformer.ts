@@ -30,6 +30,7 @@ import { runsAfterAll } from "./waiting_for_code.ts";
 export interface TransformerDeps extends CommitDeps, MemoryDeps {
   sandbox: Sandbox;
   directory: Pick<Directory, "current">;
+  horizon(): number;
   windowOf(event: StoredEvent): Promise<number>;
 }
 
@@ -105,7 +106,7 @@ export function makeTransformer(d: TransformerDeps): Transformer {
     // A version that came meanwhile has let go on what was parked before.
     const now = await d.directory.current(delivery.target);
     if (now === null || codeVersionOf(now.row) !== version) return { kind: "later", delivery, due: d.now() };
-    return d.now() > event.at + await d.windowOf(event)
+    return d.horizon() > event.at + await d.windowOf(event)
       ? gone()
       : { kind: "parked", delivery, code: version }; // R1
   }

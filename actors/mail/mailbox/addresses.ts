@@ -156,13 +156,13 @@ export async function retireDue(tx: Tx, due: { at: number; address: string }): P
  * @returns how many were retired.
  */
 export async function retireDueAddresses(
-  d: { kv: Kv; owners: Owners; now(): number },
+  d: { kv: Kv; owners: Owners; horizon(): number },
   limit = 100,
 ): Promise<number> {
   const due: { at: number; address: string; owner: OwnerRef }[] = [];
   for await (const { key, value: owner } of d.kv.list({ prefix: mailKeys.retireDues() }, { limit })) {
     const [, at, address] = key;
-    if (Number(at) > d.now()) break;
+    if (Number(at) > d.horizon()) break;
     due.push({ at: Number(at), address: String(address), owner });
   }
   let retired = 0;

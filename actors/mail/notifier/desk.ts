@@ -14,7 +14,17 @@ import {
   type NotifyRow,
 } from "../../../lib/store/rows/mail.ts";
 import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
-import { expired, type MailNews, needsReply, noted, NOTHING, ripe, told, visible } from "./notify.ts";
+import {
+  expired,
+  type MailNews,
+  needsReply,
+  noted,
+  NOTHING,
+  rewound,
+  ripe,
+  told,
+  visible,
+} from "./notify.ts";
 import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { stateKey } from "../mailbox/store.ts";
@@ -42,7 +52,7 @@ export async function updateNotifications(
     const wanted = pref.value;
     const now = d.now();
     const writes: Write[] = [];
-    let row = before;
+    let row = rewound(before, now);
     if (wanted === null || wanted.mode === "off") row = NOTHING;
     else {
       for (const one of news) row = noted(row, one, wanted.filter, now);

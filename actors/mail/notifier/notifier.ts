@@ -23,6 +23,8 @@ import { preferenceChanges } from "../../accounts/audit/fields.ts";
 import { auditWrites } from "../../audit/write.ts";
 import { type DeskDeps, updateNotifications } from "./desk.ts";
 import { isMailNews, newsOf } from "./news.ts";
+import { isUnexpired } from "../../../lib/runtime/cache.ts";
+import { FURTHEST_DUE_MS } from "./notify.ts";
 
 export interface NotifierDeps extends DeskDeps {
   background: BackgroundRunner;
@@ -36,7 +38,7 @@ export interface Notifier {
   /** To be called when a preference of the tenant was changed in this isolate. */
   forget(tenant: TenantId): void;
   /** Makes the notifications that are due. */
-  sweep(): Promise<void>;
+  sweep(afterRewind?: boolean): Promise<void>;
 }
 
 const PREF_CACHE_MS = 60 * SECOND_MS;
@@ -67,7 +69,7 @@ export function makeNotifier(d: NotifierDeps): Notifier {
   function take(event: StoredEvent): void {
     if (!isMailNews(event) || event.tenant === null) return;
     const inbox = inboxOf(event.tenant);
-    if (inbox.followers?.length === 0 && d.now() < inbox.until) return;
+    if (inbox.followers?.length === 0 && isUnexpired(inbox.until, d.now(), PREF_CACHE_MS)) return;
     if (waiting >= MAX_WAITING) return d.failed(event, new Error("too much is waiting"));
     waiting++;
     inbox.waiting.push(event);
@@ -108,7 +110,7 @@ export function makeNotifier(d: NotifierDeps): Notifier {
   }
 
   async function followersOf(tenant: TenantId, inbox: Inbox): Promise<Id<"user">[]> {
-    if (inbox.followers !== null && d.now() < inbox.until) return inbox.followers;
+    if (inbox.followers !== null && isUnexpired(inbox.until, d.now(), PREF_CACHE_MS)) return inbox.followers;
     const { revision } = inbox;
     const followers: Id<"user">[] = [];
     for await (
@@ -130,10 +132,12 @@ export function makeNotifier(d: NotifierDeps): Notifier {
     inbox.revision++;
   }
 
-  async function sweep(): Promise<void> {
+  async function sweep(afterRewind: boolean = false): Promise<void> {
     const due: [TenantId, Id<"user">][] = [];
     const dues = mailKeys.notifyDues();
-    const rows = d.kv.list({ prefix: dues, end: within(dues, d.now() + 1) }, { limit: DUE_PER_SWEEP });
+    const rows = afterRewind
+      ? d.kv.list({ prefix: dues, start: within(dues, d.now() + FURTHEST_DUE_MS) })
+      : d.kv.list({ prefix: dues, end: within(dues, d.now() + 1) }, { limit: DUE_PER_SWEEP });
     for await (const { key } of rows) due.push([key[2] as TenantId, key[3] as Id<"user">]);
     for (const [tenant, user] of due) await updateNotifications(d, tenant, user, []);
   }

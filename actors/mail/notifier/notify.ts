@@ -30,6 +30,9 @@ export interface MailNews {
   needs_reply: boolean;
 }
 
+/** No row is rightly due further ahead. */
+export const FURTHEST_DUE_MS: number = TRIAGE_HOLD_MS + LONGEST_WAIT_MS;
+
 export const NOTHING: NotifyRow = { counted: [], held: [], first_at: null, last_at: null, due: null };
 
 /** The row after one piece of news; the same row when it changes nothing. */
@@ -62,6 +65,13 @@ export function noted(row: NotifyRow, news: MailNews, filter: Filter, now: numbe
 export function expired(row: NotifyRow, now: number): NotifyRow {
   if (!row.held.some((mail) => mail.until <= now)) return row;
   return timed({ ...row, held: row.held.filter((mail) => mail.until > now) });
+}
+
+/** The row without times that a clock wrote while it was ahead. Its counted mail is told of soon. */
+export function rewound(row: NotifyRow, now: number): NotifyRow {
+  if (row.due === null || row.due <= now + FURTHEST_DUE_MS) return row;
+  const held = row.held.map((mail) => ({ ...mail, until: now + TRIAGE_HOLD_MS }));
+  return timed({ ...row, held, ...row.first_at !== null && { first_at: now, last_at: now } });
 }
 
 /** Whether it is time to tell of the counted mail. */

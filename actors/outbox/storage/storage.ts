@@ -230,7 +230,8 @@ export class Storage {
     const known = this.#of(tenant.id);
     known.quota = this.#quotaOf(tenant);
     known.counted = totalOf(row);
-    known.until = Math.max(tenant.created_at, row === null ? 0 : ulidTime(row.upto));
+    const times = [tenant.created_at, row === null ? 0 : ulidTime(row.upto)];
+    known.until = Math.max(0, ...times.filter((at) => at <= this.d.now() + MINUTE_MS));
     known.recent = known.recent.filter(([minute]) => minute + MINUTE_MS > known.until);
     return known;
   }
@@ -252,7 +253,7 @@ export class Storage {
     if (complete) this.#behind.delete(tenant.id);
     else this.#behind.set(tenant.id, tenant);
     // Most tenants are idle. Their rows stay as they are.
-    const same = complete &&
+    const same = complete && row.upto >= (value?.upto ?? "") &&
       JSON.stringify([row.parts, row.types]) === JSON.stringify([value?.parts ?? [], value?.types]);
     const writes: Write[] = same ? [] : [setRow(key, row)];
     const written = same || (await committer.commit({ checks: [{ key, versionstamp }], writes })).ok;

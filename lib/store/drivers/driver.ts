@@ -43,6 +43,8 @@ export interface StorePorts {
   now(): number;
   /** Monotonic ms. */
   clock(): number;
+  /** `clock` steps with the wall clock, as in a Durable Object. */
+  clockFollowsWall?: boolean | undefined;
   ids: Pick<Ids, "ulid">;
   random: Pick<Random, "bytes">;
   /** Where it came from a file: the URL of a PostgreSQL store, or the token that the driver `needs`. */
@@ -60,10 +62,18 @@ export interface Opened {
   missingConnections?(): number;
   /** The time that all its instances go by. Absent where they share a machine's clock, or the store tells no time. */
   time?: StoreTime;
+  /** Starts the removal of expired rows. Absent where the store removes them by its own clock. */
+  expireBy?(clock: ExpiryClock): void;
   /** How much it may still grow. Absent for a file, whose disk the host is asked about, and where there is no limit. */
   room?: () => Promise<DiskRoom>;
   /** Why the driver could not update its tables, and what to do. The store works all the same. Null: they are current. */
   upgradeObstacle?(): string | null;
+}
+
+/** A row's `expireIn` counts from `now`, and the row is removed once `horizon` has passed its end (K1). Both are Unix ms. */
+export interface ExpiryClock {
+  now(): number;
+  horizon(): number;
 }
 
 export interface StoreTime {

@@ -42,6 +42,8 @@ export async function addUp(
   now: number,
   rows = ROWS,
 ): Promise<AddedUp> {
+  // A row from a clock that was ahead would hide all new events, so the count begins again.
+  if (row !== null && ulidTime(row.upto) > now) row = null;
   const family = eventKeys.eventsOfTenant(tenant), from = row?.upto ?? "";
   const settled = ulidFloor(Math.floor((now - SETTLED_MS) / MINUTE_MS) * MINUTE_MS);
   let oldest = Infinity;

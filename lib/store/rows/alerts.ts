@@ -136,6 +136,8 @@ export const alertKeys = {
   queuesOf: (scope: ScopeName): Prefix<QueuedEmail[]> => ["alert_queue", scope],
   queues: (): Prefix<QueuedEmail[]> => ["alert_queue"],
   history: (scope: ScopeName, endpoint: EndpointId): Key<AlertHistory> => ["alert_history", scope, endpoint],
+  limits: (): Prefix<AlertLimit | AlertBudget> => ["alert_limit"],
+  histories: (): Prefix<AlertHistory> => ["alert_history"],
   historiesOf: (scope: ScopeName): Prefix<AlertHistory> => ["alert_history", scope],
   /** @param hash keyed, of a mailbox, of a scope, or of both for a mailbox that has declined */
   limit: (hash: string): Key<AlertLimit> => ["alert_limit", hash],

@@ -283,6 +283,7 @@ export const endpointKeys = {
   certificates: (endpoint: EndpointId): Key<CertificatesRow> => ["certificates", endpoint],
   token: (endpoint: EndpointId): Key<TokenRow> => ["oauth_token", endpoint],
   health: (endpoint: EndpointId): Key<HealthRow> => ["health", endpoint],
+  healths: (): Prefix<HealthRow> => ["health"],
   /** When the last request started, Unix ms. Only for a `max_per_second` below 1. */
   lastRequest: (endpoint: EndpointId): Key<number> => ["last_request", endpoint],
 };

@@ -64,6 +64,8 @@ export const backoff = z.object({
   not_before: ms.optional(),
   /** Early attempts since the last scheduled one, or since the last "retry now". */
   early_failures: z.int().nonnegative().optional(),
+  /** Failures in a row that did not count, because the clock was in doubt. Earlier releases ignore it. */
+  excused: z.int().positive().optional(),
 });
 export type Backoff = z.infer<typeof backoff>;
 

@@ -173,6 +173,7 @@ export const deletionKeys = {
   deletionsUsed: (): Key<"announced" | "known"> => ["tenant_deletions_used"],
   deletion: (tenant: TenantId): Key<DeletionRow> => ["tenant_deletion", tenant],
   purge: (tenant: TenantId): Key<PurgeRow> => ["tenant_purge", tenant],
+  deletions: (): Prefix<DeletionRow> => ["tenant_deletion"],
   purges: (): Prefix<PurgeRow> => ["tenant_purge"],
   purgeScan: (): Key<PurgeScanRow> => ["tenant_purge_scan"],
   /**

@@ -251,6 +251,10 @@ export class Schema {
     return this.#transferBegun.promise;
   }
 
+  get isInTransfer(): boolean {
+    return this.#inTransfer;
+  }
+
   /** A commit with this check fails once the row has changed. `refresh` is due then. */
   check(): Check {
     return { key: storeKeys.schema(), versionstamp: this.#versionstamp };

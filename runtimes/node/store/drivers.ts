@@ -17,7 +17,7 @@ export const file: StoreDriver = {
     // Absolute, so that SQLite does not take a name such as `file:x` for a URI.
     const kv = await SqliteKv.open(resolve(path), random);
     for (const suffix of ["", "-wal", "-shm"]) await makePrivate(path + suffix);
-    return { kv: patient(kv, timers), checks: MAX_CHECKS_PER_COMMIT };
+    return { kv: patient(kv, timers), checks: MAX_CHECKS_PER_COMMIT, expireBy: kv.expireBy };
   },
   explain: (path, reason, error) =>
     `Cannot open the store file ${path}: ${reason}. ` +
@@ -28,9 +28,9 @@ export const file: StoreDriver = {
 
 export const memory: StoreDriver = {
   ...MEMORY_STORE,
-  open: async (_, { random }) => ({
-    kv: await SqliteKv.open(IN_MEMORY, random),
-    checks: MAX_CHECKS_PER_COMMIT,
-  }),
+  async open(_, { random }) {
+    const kv = await SqliteKv.open(IN_MEMORY, random);
+    return { kv, checks: MAX_CHECKS_PER_COMMIT, expireBy: kv.expireBy };
+  },
   explain: (_, reason) => `Cannot open the store in memory: ${reason}.`,
 };

@@ -4,7 +4,7 @@
  */
 import { Buffer } from "node:buffer";
 import { resolve } from "node:path";
-import type { Random } from "../../../lib/runtime/ports.ts";
+import { type Random, realNow, realTimers } from "../../../lib/runtime/ports.ts";
 import { boundsOf, decodeKey, encodeKey } from "../../../lib/store/drivers/key_bytes.ts";
 import { refuseKey, refuseKeys } from "../../../lib/store/drivers/refusals.ts";
 import { deserializeValue } from "../../../lib/store/drivers/v8_values.ts";
@@ -22,15 +22,18 @@ import { IN_MEMORY } from "./protocol.ts";
 import { ReadBatcher, type StoredRow } from "./read_batcher.ts";
 import { StoreThread } from "./store_thread.ts";
 import { decodeValue, versionstampOf } from "./values.ts";
+import type { ExpiryClock } from "../../../lib/store/drivers/driver.ts";
 
 /** Rows that a list reads at a time, as in Deno KV. */
 const DEFAULT_PAGE = 100, MAX_PAGE = 500;
+const EXPIRY_INTERVAL_MS = 1_000;
 
 export class SqliteKv implements Kv {
   static readonly #open = new Set<SqliteKv>();
   static readonly #prestarted = new Map<string, SqliteKv>();
   readonly #reads: ReadBatcher;
   readonly #closed = Promise.withResolvers<void>();
+  #now: () => number = realNow;
 
   private constructor(readonly path: string, readonly writer: StoreThread, readonly reader: StoreThread) {
     this.#reads = new ReadBatcher(reader);
@@ -68,6 +71,18 @@ export class SqliteKv implements Kv {
   static openOn(file: string): SqliteKv | undefined {
     return [...SqliteKv.#open].find(({ path }) => path === resolve(file));
   }
+
+  /** Deletes expired rows until the store closes. Its timer keeps no process alive. */
+  readonly expireBy = ({ now, horizon }: ExpiryClock): void => {
+    this.#now = now;
+    const expire = async (): Promise<void> => {
+      if (!SqliteKv.#open.has(this)) return;
+      // Commits report a locked file or a full disk, and the next run tries again.
+      const hasMore = await this.writer.call("expire", horizon()).catch(() => false);
+      realTimers.after(hasMore ? 0 : EXPIRY_INTERVAL_MS, expire).unref();
+    };
+    realTimers.after(EXPIRY_INTERVAL_MS, expire).unref();
+  };
 
   /** Bytes of the file's unused pages. */
   freeBytes(): Promise<number> {
@@ -108,7 +123,7 @@ export class SqliteKv implements Kv {
   }
 
   atomic(): Atomic {
-    return new Operation(this.writer);
+    return new Operation(this.writer, this.#now);
   }
 
   /** Each call of the thread is one short transaction, so commits go on in between. */

@@ -37,7 +37,7 @@ export class Operation implements Atomic {
   /** Encoded. */
   #peekKey: string | null = null;
 
-  constructor(readonly writer: StoreThread) {}
+  constructor(readonly writer: StoreThread, readonly now: () => number) {}
 
   check(...checks: Check[]): this {
     for (const { key, versionstamp } of checks) this.#checks.push({ encoded: encodeKey(key), versionstamp });
@@ -66,7 +66,7 @@ export class Operation implements Atomic {
 
   async commit(): Promise<CommitResult> {
     refuse(this.#checks, this.#mutations, MAX_CHECKS_PER_COMMIT);
-    const result = await this.writer.call("commit", this.#frame(realNow()));
+    const result = await this.writer.call("commit", this.#frame());
     if (result === NO_VERSION) return { ok: false };
     if (typeof result === "number") return { ok: true, versionstamp: versionstampOf(result) };
     const peeked = result[1] === NO_VERSION ? null : versionstampOf(result[1]);
@@ -78,13 +78,14 @@ export class Operation implements Atomic {
     return this;
   }
 
-  #frame(now: number): ArrayBuffer {
+  #frame(): ArrayBuffer {
     if (this.#peekKey !== null) frames.byte(PEEK).key(this.#peekKey);
     for (const { encoded, versionstamp } of this.#checks) {
       frames.byte(CHECK).key(encoded).number(versionstamp === null ? NO_VERSION : versionOf(versionstamp));
     }
     for (const { encoded, value, afterMs } of this.#mutations) {
-      const at = afterMs === undefined ? NEVER_EXPIRES : Math.floor(now + afterMs);
+      const now = encoded === null ? realNow : this.now; // The queue's listeners go by the machine's clock.
+      const at = afterMs === undefined ? NEVER_EXPIRES : Math.floor(now() + afterMs);
       if (value === null) frames.byte(DELETE).key(encoded!);
       else if (encoded === null) frames.byte(ENQUEUE).bytes(value.bytes).number(at);
       else frames.byte(SET).key(encoded).bytes(value.bytes).byte(value.encoding).number(at);

@@ -38,6 +38,8 @@ export interface Calls {
   read: { request: ArrayBuffer; result: ArrayBuffer };
   /** Encoded keys in ascending order. The result says how many of them are done. */
   scrub: { request: string[]; result: number };
+  /** Deletes some rows that have expired by this time, Unix ms. The result says whether there may be more. */
+  expire: { request: number; result: boolean };
   listen: { request: null; result: null };
   /** Bytes of the file's unused pages. */
   freeBytes: { request: null; result: number };

@@ -101,10 +101,12 @@ export class Engine {
     }
   }
 
-  /** The safety net for an alarm that was lost or given up. */
+  /** The safety net for an alarm that was lost, given up, or set while the clock was ahead. */
   async #revive(): Promise<Response> {
     const at = await this.#storage.getAlarm();
-    if (at === null || at < now() - MINUTE_MS) await this.#storage.setAlarm(now());
+    if (at === null || at < now() - MINUTE_MS || at > now() + 2 * CHORES_EVERY_MS) {
+      await this.#storage.setAlarm(now());
+    }
     return new Response(null, { status: 204 });
   }
 
@@ -136,9 +138,12 @@ export class Engine {
     const minute = Math.floor(now() / MINUTE_MS);
     if (minute === this.#sweptMinute) return;
     this.#sweptMinute = minute;
+    const horizon = this.#table!.expiryClock!.horizon();
     for (let deleted = 0; deleted < MAX_EXPIRED_PER_SWEEP; deleted += EXPIRED_PER_STATEMENT) {
-      const hasMoreKeys = this.#table!.keyExpiry.scanPage(now(), EXPIRED_PER_STATEMENT);
-      if (this.#table!.deleteExpired(now(), EXPIRED_PER_STATEMENT) < EXPIRED_PER_STATEMENT && !hasMoreKeys) {
+      const hasMoreKeys = this.#table!.keyExpiry.scanPage(horizon, EXPIRED_PER_STATEMENT);
+      if (
+        this.#table!.deleteExpired(horizon, EXPIRED_PER_STATEMENT) < EXPIRED_PER_STATEMENT && !hasMoreKeys
+      ) {
         break;
       }
       await pause(1, realTimers);

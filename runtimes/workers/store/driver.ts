@@ -35,8 +35,9 @@ export const objectDriver = (table: Table): StoreDriver => ({
   fault: () => null,
   show: (path) => path,
   open: async (_path, ports) => ({
-    kv: new ObjectKv(table, ports),
+    kv: new ObjectKv(table, { timers: ports.timers, now: () => (table.expiryClock ?? ports).now() }),
     checks: MAX_CHECKS_PER_COMMIT,
+    expireBy: (clock) => void (table.expiryClock = clock),
     room: async () => roomOf(table.storage.sql.databaseSize),
   }),
   explain: (_path, reason) => `Cannot open the Durable Object's storage: ${reason}`,

@@ -10,6 +10,7 @@ import { OperatorError } from "../../../lib/errors.ts";
 import type { TaggedJson } from "../../../lib/store/drivers/tagged_json.ts";
 import type { ObjectStorage, SqlValue } from "../platform.ts";
 import { KeyExpiry } from "./key_expiry.ts";
+import type { ExpiryClock } from "../../../lib/store/drivers/driver.ts";
 
 export interface Row {
   value: TaggedJson;
@@ -54,6 +55,8 @@ class NewerLayoutError extends OperatorError {
 }
 
 export class Table {
+  /** The clock of the service that opened the table last. */
+  expiryClock: ExpiryClock | null = null;
   readonly keyExpiry: KeyExpiry;
   /** The last one given out, and the last one of the reserved block. */
   #version: number;

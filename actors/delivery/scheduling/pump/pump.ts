@@ -86,10 +86,16 @@ export class Pump {
   /** Ends claiming; resolves when no claim is under way. */
   async stop(): Promise<void> {
     this.#stopped = true;
+    this.resetTimer();
+    await this.#done;
+  }
+
+  /** Forgets when to wake, because the clock has stepped, and looks again. */
+  resetTimer(): void {
     if (this.#timer !== null) this.d.timers.cancel(this.#timer);
     this.#timer = null;
     this.#timerDue = Infinity;
-    await this.#done;
+    this.poke();
   }
 
   /** Something may be due: look. */

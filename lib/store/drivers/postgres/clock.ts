@@ -2,7 +2,8 @@
  * The time that all instances of a store go by. Due times, claims and signs of life compare times that several
  * machines wrote. If one of their clocks were wrong, others would take its work for abandoned, and send it again.
  *
- * So a machine whose clock is more than a second off goes by the database's.
+ * So a machine whose clock is more than a second off goes by the database's. Between two looks the monotonic clock
+ * carries that time on, so a step of the machine's clock never shows in it.
  */
 import { SECOND_MS } from "../../../limits.ts";
 import type { Pool } from "./pool.ts";
@@ -14,12 +15,21 @@ const SLACK_MS = SECOND_MS;
 
 export class ServerClock {
   #aheadMs = 0;
+  /** The database's time minus the monotonic clock. Null: no look has succeeded yet. */
+  #offsetMs: number | null = null;
   #repeater: Repeater | null = null;
 
-  constructor(readonly pool: Pool, readonly ports: RepeaterPorts & { now(): number }) {}
+  constructor(readonly pool: Pick<Pool, "call">, readonly ports: RepeaterPorts & { now(): number }) {}
 
   /** Unix ms. */
-  readonly now = (): number => this.ports.now() - this.#aheadMs;
+  readonly now = (): number => {
+    const own = this.ports.now();
+    if (this.#offsetMs !== null) {
+      const ahead = own - this.ports.clock() - this.#offsetMs;
+      if (Math.abs(ahead - this.#aheadMs) > 2 * SLACK_MS) this.#setAhead(ahead);
+    }
+    return own - this.#aheadMs;
+  };
 
   /** How far this machine's clock is ahead of the database's, ms. 0: not worth mentioning. */
   readonly aheadMs = (): number => this.#aheadMs;
@@ -39,7 +49,12 @@ export class ServerClock {
     const [row] = await this.pool.call("time", []);
     const tookMs = this.ports.clock() - asked;
     if (tookMs > SLACK_MS) return; // it may have been read at any time in between
-    const ahead = Math.round(this.ports.now() - tookMs / 2 - Number(row![0]));
-    this.#aheadMs = Math.abs(ahead) > SLACK_MS ? ahead : 0;
+    const time = Number(row![0]) + tookMs / 2;
+    this.#offsetMs = time - asked - tookMs;
+    this.#setAhead(this.ports.now() - time);
+  }
+
+  #setAhead(ms: number): void {
+    this.#aheadMs = Math.abs(ms) > SLACK_MS ? Math.round(ms) : 0;
   }
 }

@@ -60,6 +60,10 @@ export const postgresDriver = (sockets: Sockets, endOfTurn: EndOfTurn): StoreDri
       missingConnections: () => sessions.filter(({ isRefused }) => isRefused).length,
       silence: (kind) => ({ ...answers.silence(kind), why: whyAway(pools[kind], ports) }),
       time,
+      expireBy({ now, horizon }) {
+        database.d.now = now;
+        database.d.expiry = startExpiry(writers, database.d.layout, { ...ports, horizon });
+      },
       upgradeObstacle: () => database.d.layout.obstacle,
     };
   },
@@ -117,9 +121,8 @@ async function connect(
   opened.move();
   const time = new ServerClock(readers, ports);
   await time.start();
-  const expiry = startExpiry(writers, layout, { ...ports, now: time.now });
   const reservations = new Reservations(readers.sessions[0]!, ports);
   const mover = startQueueMover({ layout, writers, migrate: migrateSchema }, ports);
-  const parts = { layout, mover, readers, writers, reservations, bells, expiry, time, versions };
+  const parts = { layout, mover, readers, writers, reservations, bells, time, versions };
   return new PgKv({ ...parts, endOfTurn, timers: ports.timers, now: time.now, reconnect: demoted });
 }

@@ -16,13 +16,17 @@ export const NEVER = 0;
 /** The column `expires` of a row that ends at `at` (Unix ms): hours since 1970, rounded up. */
 export const hourAfter = (at: number): number => Math.min(Math.ceil(at / HOUR_MS), 2 ** 31 - 1);
 
-export function startExpiry(pool: Pool, layout: Layout, ports: RepeaterPorts & { now(): number }): Repeater {
+export function startExpiry(
+  pool: Pool,
+  layout: Layout,
+  ports: RepeaterPorts & { horizon(): number },
+): Repeater {
   let table: Table = "history";
   /** The sweep's progress. Without it each batch would pass the dead index entries of all earlier hours. */
   let fromHour = 0;
   return new Repeater(ports, 0, RETRY_MS, async () => {
     if (layout.state !== "split") table = "history";
-    const began = ports.clock(), hour = Math.floor(ports.now() / HOUR_MS);
+    const began = ports.clock(), hour = Math.floor(ports.horizon() / HOUR_MS);
     const [row] = await pool.call(`expire_${table}`, [`${fromHour}`, `${hour}`]);
     const [removed, lastHour] = row as [number, number];
     if (removed === EXPIRED_AT_ONCE) {

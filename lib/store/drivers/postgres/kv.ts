@@ -18,7 +18,7 @@ import { decodeValue, type Row, stampOf } from "./values.ts";
 export interface PgKvDeps extends OperationDeps {
   readers: Pool;
   reservations: Reservations;
-  expiry: Repeater;
+  expiry?: Repeater;
   mover: Repeater;
   time: ServerClock;
   endOfTurn: EndOfTurn;
@@ -69,7 +69,7 @@ export class PgKv implements Kv {
 
   close(): void {
     const { reservations, readers, writers, bells, expiry, mover, time } = this.d;
-    for (const part of [reservations, readers, writers, bells, expiry, mover, time]) part.close();
+    for (const part of [reservations, readers, writers, bells, expiry, mover, time]) part?.close();
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * A store thread: one SQLite connection, which serves the calls of `../protocol.ts` in order. Between calls, the
- * thread that writes deletes expired rows and polls the queue.
+ * thread that writes polls the queue.
  */
 import type { DatabaseSync } from "node:sqlite";
 import { parentPort, workerData } from "node:worker_threads";
@@ -13,7 +13,7 @@ import { Reader } from "./reader.ts";
 import { Scrubber } from "./scrubber.ts";
 import { Writer } from "./writer.ts";
 
-const EXPIRY_INTERVAL_MS = 1_000, TRUNCATE_RETRY_MS = 1_000;
+const TRUNCATE_RETRY_MS = 1_000;
 /** Only a poll shows what another process has added to the queue. */
 const QUEUE_INTERVAL_MS = 250;
 
@@ -57,9 +57,8 @@ let queuePoll: PeriodicTask | null = null;
 /** The first call opens the file. If that fails, the next one tries again. */
 function open(): Session {
   const db = connect(data.path, data.readOnly);
-  let opened: Session;
   try {
-    opened = retryWhileLocked(() => ({
+    return retryWhileLocked(() => ({
       db,
       reader: new Reader(db),
       writer: data.readOnly ? null : new Writer(db, data.writerId, () => queuePoll?.runIn(0)),
@@ -68,11 +67,6 @@ function open(): Session {
     db.close();
     throw error;
   }
-  const { writer } = opened;
-  if (writer !== null) {
-    new PeriodicTask(EXPIRY_INTERVAL_MS, () => writer.deleteExpired(realNow()) ? 0 : Infinity).run();
-  }
-  return opened;
 }
 
 function startScrubber(db: DatabaseSync): Scrubber {
@@ -106,6 +100,7 @@ function serve(call: Call): unknown {
   const { db, reader, writer } = session ??= open();
   if (call.kind === "read") return reader.read(call.request);
   if (call.kind === "commit") return writer!.commit(call.request, call.id);
+  if (call.kind === "expire") return writer!.deleteExpired(call.request);
   if (call.kind === "scrub") return (scrubber ??= startScrubber(db)).scrub(call.request);
   if (call.kind === "freeBytes") return retryWhileLocked(() => freeBytesOf(db));
   if (call.kind === "listen") listen();
