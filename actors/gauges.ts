@@ -13,9 +13,14 @@ import type { Backlog } from "./delivery/operator/backlog.ts";
 import { whyStopped } from "./outbox/relay/outboxes.ts";
 import type { System } from "./system.ts";
 import { listIncidents } from "./delivery/incidents/read.ts";
+import { HOUR_MS } from "../lib/limits.ts";
+import { lossesIn } from "./incidents/losses.ts";
+import { skipDamaged } from "../lib/store/damage/damaged_row.ts";
 
 export interface GaugeDeps
-  extends Pick<System, "kv" | "jobs" | "now" | "backlog" | "outboxes" | "storage" | "background"> {
+  extends
+    Pick<System, "kv" | "jobs" | "now" | "backlog" | "outboxes" | "storage" | "background">,
+    Partial<Pick<System, "guardedClock" | "clockOffsetMs">> {
   metrics: Metrics;
   away: Pick<Away, "unless">;
   storeHealth?: StoreHealth | undefined;
@@ -27,7 +32,7 @@ const MAX_COUNTED = 10_000;
 /** Sets the gauges. While the store is away, what is counted in it stays as it was. The rest is wanted just then. */
 export async function measure(d: GaugeDeps): Promise<void> {
   await d.away.unless("read", () => measureStore(d), { failFast: true }).catch((error) => {
-    if (!(error instanceof ApiError) && storeFault(error) === null) throw error;
+    if (!(error instanceof ApiError) && storeFault(error) === null) skipDamaged(error);
   });
   const { metrics, storage } = d, { bytes, ofQuota } = storage.largest(), { room } = storage.disk;
   recordOutage(
@@ -35,6 +40,7 @@ export async function measure(d: GaugeDeps): Promise<void> {
     (value, labels) => metrics.gauge("store_unavailable", value, labels),
   );
   metrics.gauge("store_connections_missing", d.storeHealth?.missingConnections() ?? 0);
+  measureClock(d);
   metrics.gauge("storage_largest_tenant_bytes", bytes);
   metrics.gauge("storage_fullest_quota_ratio", ofQuota);
   if (room !== null) metrics.gauge("storage_disk_free_ratio", room.free / room.size);
@@ -44,15 +50,27 @@ export async function measure(d: GaugeDeps): Promise<void> {
   }
 }
 
+function measureClock({ metrics, guardedClock, clockOffsetMs }: GaugeDeps): void {
+  const { step, horizonLagMs = 0 } = guardedClock?.status() ?? {};
+  metrics.gauge("clock_step_ms", step && !step.downtime && step.agoMs < HOUR_MS ? step.ms : 0);
+  metrics.gauge("clock_offset_ms", clockOffsetMs?.() ?? 0);
+  metrics.gauge("clock_horizon_lag_ms", horizonLagMs);
+}
+
 async function measureStore(d: GaugeDeps): Promise<void> {
   const { kv, metrics, jobs, now, backlog } = d;
-  let items = 0, oldest = Infinity;
-  for await (const _ of kv.list({ prefix: jobKeys.deadLetters() }, { limit: MAX_COUNTED })) items++;
+  let items = 0, damaged = 0, oldest = Infinity;
+  for await (const { value } of kv.list({ prefix: jobKeys.deadLetters() }, { limit: MAX_COUNTED })) {
+    if (value.damage === undefined) items++;
+    else damaged++;
+  }
   for (let shard = 0; shard < jobs.shards; shard++) {
     for (const { key } of await jobs.head(kv, shard, 1)) oldest = Math.min(oldest, dueOf(key));
   }
   for (const { key } of await jobs.wakeups(kv, 1)) oldest = Math.min(oldest, dueOfWakeup(key));
   metrics.gauge("dlq_items", items);
+  metrics.gauge("store_damaged_rows", damaged);
+  metrics.gauge("webhook_lost_deliveries", (await lossesIn(kv, { level: "platform" }, now())).count);
   metrics.gauge("jobs_oldest_due_age_ms", ageOf(oldest, now()));
   metrics.gauge("retention_lag_ms", retentionLagMs((await kv.get(storeKeys.retention())).value, now()));
   metrics.gauge("webhook_degraded_endpoints", (await listIncidents(kv)).size);

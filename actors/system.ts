@@ -97,6 +97,7 @@ const membersOf = (core: Core) => ({
   committer: core.watched as Committer,
   jobs: core.jobs,
   now: core.now,
+  clockOffsetMs: core.clockOffsetMs,
   horizon: core.horizon,
   guardedClock: core.guardedClock,
   ids: core.ids,

@@ -20,6 +20,8 @@ import { openSchema } from "../migrations/versions.ts";
 import { onOneLine, visible } from "../clients/cli/text.js";
 import { type OpenedStore, openStoreIn } from "../lib/store/open_store.ts";
 import type { ProcessHost } from "../service/host.ts";
+import { reportOnly } from "../lib/store/damage/row_guard.ts";
+import { keyText } from "../lib/store/damage/damaged_row.ts";
 
 /** The command line is wrong: exit code 2. */
 export class CommandLineError extends Error {}
@@ -277,7 +279,8 @@ export const openStore = (host: ProcessHost, path: string): Promise<OpenedStore>
 export async function withStore<T>(line: Line, work: (store: Store) => Promise<T>): Promise<T> {
   const parsed = line.settings(), { storage } = line.host;
   line.noteIgnoredParameters(parsed.store);
-  const { kv, can, checks } = await openStore(line.host, parsed.store);
+  const { kv, can, checks, rowGuard } = await openStore(line.host, parsed.store);
+  rowGuard.handler = reportOnly((key) => line.notice(`The row ${keyText(key)} is damaged.`));
   try {
     const d = { kv, now: realNow, random: realRandom, storage }, config = await findSecrets(d, parsed);
     const schema = await openSchema({ kv, now: realNow, jobShards: config.jobShards ?? can.jobShards });

@@ -157,14 +157,15 @@ export interface Ids {
   ulid(): string;
 }
 
-/** Ids keep their order when the clock goes back by up to this. They follow a larger step, because they date events (K1). */
-const MAX_IDS_AHEAD_MS = 10_000;
-
-export function makeIds(now: () => number, unit: () => number): Ids {
+/**
+ * @param maxAheadMs Ids keep their order when the clock goes back by up to this, and follow a larger step. Ids date
+ * events, so they must follow a clock that goes back only to correct itself (K1).
+ */
+export function makeIds(now: () => number, unit: () => number, maxAheadMs: number = Infinity): Ids {
   let monotonic = monotonicFactory(unit), last = 0;
   const ulid = (): string => {
     const at = now();
-    if (at < last - MAX_IDS_AHEAD_MS) [monotonic, last] = [monotonicFactory(unit), at];
+    if (at < last - maxAheadMs) [monotonic, last] = [monotonicFactory(unit), at];
     return monotonic(last = Math.max(last, at));
   };
   return { ulid, next: <K extends IdKind>(kind: K) => `${PREFIX[kind]}_${ulid()}` as Id<K> };

@@ -5,11 +5,14 @@ import { eventChannels } from "../lib/events/channels.ts";
 import { ApiError } from "../lib/errors.ts";
 import { aKind, GIVEN_ID_RULE, parseGivenId, parseId } from "../lib/ids.ts";
 import { fieldErrors } from "../lib/json/validate.ts";
-import { realIds, realNow } from "../lib/runtime/ports.ts";
+import { realClock, realIds, realNow } from "../lib/runtime/ports.ts";
 import { makeOutbox as makeRows } from "../actors/outbox/atomic_outbox.ts";
 import { FIRST_USE_ACTION } from "../actors/event_types/first_use.ts";
 import { catalogue } from "../actors/owner_kinds.ts";
 import { stringify } from "../clients/js/internal/json.js";
+import { GuardedClock } from "../lib/store/clock/guarded_clock.ts";
+import { IN_PROCESS } from "../lib/store/drivers/driver.ts";
+import { MIN_STEP_MS } from "../lib/store/clock/clock_state.ts";
 
 /** What {@link Outbox.append} takes. */
 export interface OutboxEvent {
@@ -129,9 +132,10 @@ export class OutboxError extends Error {
  * ```
  */
 export function makeOutbox(kv: Deno.Kv, options: OutboxOptions = {}): Outbox {
-  const ids = realIds();
+  const { now } = new GuardedClock({ wall: realNow, clock: realClock, heartbeats: IN_PROCESS }, null);
+  const ids = realIds(now, MIN_STEP_MS);
   const audit = async (subject: string) =>
-    auditWrites({ now: realNow, ids }, {
+    auditWrites({ now, ids }, {
       action: FIRST_USE_ACTION,
       by: null,
       tenant: null,
@@ -140,7 +144,7 @@ export function makeOutbox(kv: Deno.Kv, options: OutboxOptions = {}): Outbox {
     });
   const rows = makeRows({
     kv,
-    now: realNow,
+    now,
     ids,
     catalogue,
     stringify,

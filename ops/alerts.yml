@@ -147,6 +147,33 @@ groups:
           summary: "The dead-letter queue is not empty: jobs failed 13 times inside the service."
           fix: "Read the error in GET /v1/platform/dlq, fix the cause, and redrive."
 
+      - alert: WebhooksLost
+        expr: max(webhook_lost_deliveries{job="pylota-webhooks"}) > 0
+        for: 1m
+        labels: { severity: ticket }
+        annotations:
+          summary: "In the last day, deliveries have ended without an attempt, and no person chose that."
+          fix: "pylota-webhooks status gives the reason and the endpoints. docs/damage.md, Lost deliveries."
+
+      - alert: WebhooksStoreDamaged
+        expr: max(store_damaged_rows{job="pylota-webhooks"}) > 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "The store has rows that cannot be read."
+          fix: "Check the disk. pylota-webhooks dlq list names each row. docs/damage.md, Damaged rows."
+
+      - alert: WebhooksClockWrong
+        expr: >-
+          max(abs(clock_step_ms{job="pylota-webhooks"})) > 60 * 1000
+          or max(abs(clock_offset_ms{job="pylota-webhooks"})) > 60 * 1000
+          or max(clock_horizon_lag_ms{job="pylota-webhooks"}) > 7 * 24 * 3600 * 1000
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "A clock has stepped or is off by over a minute, or a start has found it over a week ahead."
+          fix: "Check the date on the service's and the database's machines. docs/clocks.md, When a clock is wrong."
+
       - alert: WebhooksDiskLow
         expr: min(storage_disk_free_ratio{job="pylota-webhooks"}) < 0.2
         for: 5m

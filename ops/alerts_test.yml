@@ -404,3 +404,83 @@ tests:
         eval_time: 12m
         exp_samples:
           - { labels: '{alertname="WebhooksAbsent"}', value: 1 }
+
+  - name: lost deliveries fire
+    interval: 1m
+    input_series:
+      - series: 'up{job="pylota-webhooks",instance="a"}'
+        values: "1x6"
+      - series: 'webhook_lost_deliveries{job="pylota-webhooks",instance="a"}'
+        values: "0x2 20x3"
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - { labels: '{alertname="WebhooksLost"}', value: 1 }
+
+  - name: a damaged row fires
+    interval: 1m
+    input_series:
+      - series: 'up{job="pylota-webhooks",instance="a"}'
+        values: "1x6"
+      - series: 'store_damaged_rows{job="pylota-webhooks",instance="a"}'
+        values: "0x2 1x3"
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - { labels: '{alertname="WebhooksStoreDamaged"}', value: 1 }
+
+  - name: a step back fires
+    interval: 1m
+    input_series:
+      - series: 'up{job="pylota-webhooks",instance="a"}'
+        values: "1x6"
+      - series: 'clock_step_ms{job="pylota-webhooks",instance="a"}'
+        values: "0x2 -120000x3"
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - { labels: '{alertname="WebhooksClockWrong"}', value: 1 }
+
+  - name: a machine's clock that is off fires
+    interval: 1m
+    input_series:
+      - series: 'up{job="pylota-webhooks",instance="a"}'
+        values: "1x6"
+      - series: 'clock_offset_ms{job="pylota-webhooks",instance="a"}'
+        values: "0x2 400000x3"
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - { labels: '{alertname="WebhooksClockWrong"}', value: 1 }
+
+  - name: a start a year ahead fires
+    interval: 1m
+    input_series:
+      - series: 'up{job="pylota-webhooks",instance="a"}'
+        values: "1x6"
+      - series: 'clock_horizon_lag_ms{job="pylota-webhooks",instance="a"}'
+        values: "0x2 31536000000x3"
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - { labels: '{alertname="WebhooksClockWrong"}', value: 1 }

@@ -37,6 +37,7 @@ import { listenSettings, wireRelays, wireServices } from "./wire_routes.ts";
 import { checkSecrets, wirePepperProof } from "./wire_secrets.ts";
 import { wireSweep } from "./wire_sweep.ts";
 import { dialerFactory, type Foundation, proxyHealthOf, wireSystem } from "./wire_system.ts";
+import { wireQuarantine } from "./wire_quarantine.ts";
 
 export type { Service };
 
@@ -75,6 +76,8 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
   }
   const foundation: Foundation = { ...found, schema: found.schema };
   const { config, opened, schema, telemetry: { log } } = foundation;
+  opened.takeOverExpiry?.(opened.guardedClock);
+  const onDamage = wireQuarantine(foundation);
   const secretsRecord = await checkSecrets(foundation), { deliveries } = config.pipeline;
   const proxyHealth = proxyHealthOf(host, config);
   const { system, writeProbe, stats, sampler, dialer, sandbox } = wireSystem(
@@ -82,6 +85,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
     proxyHealth?.watch(makeDialer()) ?? makeDialer(),
     wireAlerts(foundation, () => state.port),
   );
+  onDamage(system.rowSetAside);
   const away = new Away({ ...opened, timers, clock, log });
   const thread = host.threads && new SideThread(host.threads.sideWork, timers);
   const state = { working: false, port: config.port };

@@ -22,6 +22,7 @@ import { WriteProbe } from "../lib/store/faults/write_probe.ts";
 import type { OpenedStore } from "../lib/store/open_store.ts";
 import type { Schema } from "../lib/store/versions/schema.ts";
 import { descriptorBudgetOf, type Host } from "./host.ts";
+import { MIN_STEP_MS } from "../lib/store/clock/clock_state.ts";
 
 /** What stands before the system does. */
 export interface Foundation {
@@ -71,7 +72,7 @@ export function proxyHealthOf(
 export function wireSystem(foundation: Foundation, dialer: Dialer, email: SystemDeps["email"]): WiredSystem {
   const { host, config, opened, now, schema, telemetry: { log, metrics, spans } } = foundation;
   const { timers, clock, random, cpu, resolver, threads } = host, { kv, can } = opened;
-  const ids = realIds(now);
+  const ids = realIds(now, MIN_STEP_MS);
   const { masterKey, masterKeyNext, hashKey } = config.secrets;
   const queue = config.doorbell === "auto" && can.queue;
   const { successesLogged } = config;

@@ -25,6 +25,7 @@ const ROOMS: [name: string, files: RegExp][] = [
   ["actors/event_types", /^actors\/event_types\//],
   ["actors/outbox", /^actors\/outbox\//],
   ...DELIVERY_LAYERS,
+  ["actors/clock", /^actors\/clock\//],
   ["actors/accounts", /^actors\/accounts\//],
   ["actors/transfer", /^actors\/transfer\//],
   ["actors/alerts", /^actors\/alerts\//],

@@ -100,6 +100,7 @@ function withPastCapped(value: unknown, now: number, name: string = ""): unknown
   if (typeof value === "number") return PAST.test(name) ? capped(value, now) : value;
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map((item) => withPastCapped(item, now, name));
+  if (Object.getPrototypeOf(value) !== Object.prototype) return value;
   return Object.fromEntries(
     Object.entries(value).map(([name, field]) => [name, withPastCapped(field, now, name)]),
   );

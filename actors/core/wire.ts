@@ -40,13 +40,17 @@ export type Core = ReturnType<typeof wireCore>;
 const MAX_SIGNING_OFFSET_MS = 4 * MINUTE_MS;
 const NO_SANDBOX: Sandbox = { run: async () => ({ kind: "busy" }) };
 
-export function wireCore({ kv, schema, sealer, hashKey, commitFailed, guardedClock, ...deps }: CoreDeps, hooks: CoreHooks) {
+export function wireCore(
+  { kv, schema, sealer, hashKey, commitFailed, guardedClock, ...deps }: CoreDeps,
+  hooks: CoreHooks,
+) {
   const { now, signingTime = now, clock, timers, ids, random, cpu, disk, sandbox = NO_SANDBOX } = deps.ports;
   const settings: PipelineSettings = { ...PIPELINE_DEFAULTS, ...deps.settings };
   const { combine, roomOf, failed } = hooks;
   const only = settings.deliveries ? undefined : hooks.tasksWithoutDeliveries;
   const { commitsInFlight: maxInFlight, checksPerCommit: maxChecks, jobShards: shards, doorbell } = settings;
   const committer = makeCommitter(kv, { maxInFlight, maxChecks, combine, roomOf, commitFailed });
+  const clockOffsetMs = (): number => signingTime() - now();
   const layout = () => layoutOf(schema);
   return {
     ...settings,
@@ -60,9 +64,10 @@ export function wireCore({ kv, schema, sealer, hashKey, commitFailed, guardedClo
     horizon: guardedClock?.horizon ?? now,
     /** Null: nothing suggests that the time of an attempt or of its signature is wrong. */
     clockDoubt: (): { confirmed: number } | null =>
-      guardedClock?.isInDoubt || Math.abs(signingTime() - now()) > MAX_SIGNING_OFFSET_MS
+      guardedClock?.isInDoubt || Math.abs(clockOffsetMs()) > MAX_SIGNING_OFFSET_MS
         ? { confirmed: guardedClock?.confirmed() ?? now() }
         : null,
+    clockOffsetMs,
     signingTime,
     clock,
     isClockStill: cpu.isClockStill,

@@ -25,7 +25,7 @@ import { type DeliverJob, type FanoutJob, isUrgent, type Job } from "../../lib/s
 import { logContextOf } from "./model/log_context.ts";
 import type { FlowObserver } from "./model/observer.ts";
 import { type DeliverDeps, openDeliver, resultWithoutTurn } from "./pipeline/deliver.ts";
-import { type Delivery, type OpenClaim, openClaim, type Result } from "./model/delivery.ts";
+import { type Delivery, expired, type OpenClaim, openClaim, type Result } from "./model/delivery.ts";
 import type { Directory } from "./endpoints/directory.ts";
 import { hasOutwaited } from "./endpoints/throttle.ts";
 import { fanOut, type Hot, type Part } from "./pipeline/fan_out.ts";
@@ -152,6 +152,7 @@ export class Flow {
       adopt: (claim) => this.#hold(claim),
       released: (claim) => this.#release(claim),
       recorded: d.observer.recorded,
+      lost: d.observer.lost,
       disabled: d.observer.disabled,
       failed: d.observer.failed,
     });
@@ -295,7 +296,7 @@ export class Flow {
     if (result !== null) return this.recorder.add(result);
     const rate = this.lanes.see(delivery.target);
     if (rate && hasOutwaited(rate.row, delivery.item.event, this.d.horizon())) {
-      return this.recorder.add({ kind: "dead", delivery, error: "event_unavailable", at: this.d.now() });
+      return this.recorder.add(expired(delivery, this.d.now()));
     }
     // `#deliver` runs when its turn comes.
     if (this.#admission.fitsLane(delivery, rate, this.#stopping)) this.lanes.push(delivery);

@@ -97,6 +97,10 @@ export function makeObserver(d: ObserveDeps): FlowObserver {
       log.warn("deliveries_repaired", { endpoint_id, kind, count });
     },
     repairUncertain: (count) => log.warn("deliveries_uncertain", { count }),
+    lost({ reason, count, endpoint, tenant }) {
+      metrics.count("webhook_lost_total", { reason }, count);
+      log.error("deliveries_lost", { endpoint_id: endpoint ?? undefined, tenant_id: tenant, reason, count });
+    },
     clockStepped: ({ step, holdoverMs }) =>
       log.warn("clock_stepped", { ms: step?.ms, result: holdoverMs > 0 ? "own_time_kept" : "followed" }),
     handOffFailed(event, error) {

@@ -28,6 +28,9 @@ import { Resender } from "./resend/resender.ts";
 import { isTimeForOldRows } from "./retention/task.ts";
 import { unpark } from "./scheduling/make_due.ts";
 import type { Pipeline } from "./wire_pipeline.ts";
+import { discard } from "./operator/damaged_rows.ts";
+import { holdsJob } from "../../lib/store/damage/families.ts";
+import type { Damage } from "../../lib/store/rows/jobs.ts";
 
 export type Operations = ReturnType<typeof wireOperations>;
 
@@ -71,6 +74,13 @@ export function wireOperations(d: Pipeline) {
     /** Finds and repairs the dropped deliveries of a time range. */
     checkRange: (request: RangeRequest) =>
       checkRange(d.deliveries ? request : { ...request, dry_run: true }, d),
+    /** A damaged row was set aside. If it held a job, its deliveries are looked for at once. */
+    rowSetAside({ key }: Damage): void {
+      if (key[0] === "line") members.deliveries.tend(key[1] as EndpointId);
+      if (repairer === null || !holdsJob(key)) return;
+      repairer.hurry();
+      d.background.wake("repair");
+    },
     /** Something may be due: look, and return at once. */
     poke: d.poke,
     /** Why the store did not take this instance's last sign of life. Null: it did. */
@@ -105,6 +115,8 @@ function deliveriesOf(d: Pipeline, catchUps: CatchUps, tender: Tender) {
     previewReplay: (endpoint: EndpointId, selection: Selection) => previewReplay(endpoint, selection, d),
     /** Puts a dead letter's job back. Null when there is none. */
     redrive: (id: Id<"deadLetter">, extra?: Write[]) => redrive(id, d, extra),
+    /** Deletes a damaged row and its dead letter. Null when there is none. */
+    discard: (id: Id<"deadLetter">, extra: Write[]) => discard(id, d, extra),
     /** Puts jobs back in line that were parked while a partner was suspended or an endpoint paused. */
     unpark: (whose: PartnerId | EndpointId) => unpark(whose, d),
     /** Makes due what waits for a throttle that was lifted, or for a rate that has changed. */

@@ -25,6 +25,7 @@ import { checkQuotas, checkRetention, checkRoom } from "./storage.ts";
 import { checkDeadLetters, checkJobs, checkSchema, checkTables, storeOpens } from "./store.ts";
 import { checkDegraded } from "./degraded.ts";
 import { checkClock } from "./clock.ts";
+import { checkLosses } from "./damage.ts";
 
 export type DoctorDeps = EndpointScanDeps & NetworkDeps & ProbeDeps & MailPorts & {
   store: Pick<OpenedStore, "name" | "time"> & Partial<Pick<OpenedStore, "guardedClock">> & {
@@ -101,7 +102,8 @@ async function checkStore(d: DoctorDeps): Promise<Finding[]> {
     ...await checkClock(kv, now, store),
     ...await checkJobs(kv, instances, now),
     ...checkBackground(heartbeats, { instance: d.instance, stuck: d.background.stuck() }),
-    await checkDeadLetters(kv),
+    ...await checkDeadLetters(kv),
+    ...await checkLosses(kv, now()),
     ...await checkDegraded(kv),
     ...await checkBacklog(kv, await d.backlog.read()),
     ...await checkFirstOutboxes(d),

@@ -7,6 +7,8 @@ import { type SchemaRow, schemaRow, storeKeys } from "../../lib/store/rows/store
 import { JOB_SHARDS_BEFORE } from "../../lib/store/versions/schema.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { failed, type Finding, ok, warning } from "./finding.ts";
+import { keyText } from "../../lib/store/damage/damaged_row.ts";
+import { damagedRowsFinding } from "./damage.ts";
 
 /** The sweep finds every due job within a minute. One that waits longer than this is stuck. */
 const STUCK_MS = 2 * MINUTE_MS;
@@ -58,7 +60,8 @@ export function checkTables(store: Pick<Opened, "upgradeObstacle">): Finding[] {
 export const storeOpens = (name: string, instances: number): Finding =>
   ok("store", `${name} opens; ${instances === 1 ? "1 service runs" : `${instances} services run`} on it`);
 
-export async function checkDeadLetters(kv: Kv): Promise<Finding> {
+/** @param damaged the keys of damaged rows that the caller has met, as text */
+export async function checkDeadLetters(kv: Kv, damaged: Set<string> = new Set()): Promise<Finding[]> {
   let count = 0, error = "";
   for await (
     const { value } of kv.list({ prefix: jobKeys.deadLetters() }, {
@@ -66,15 +69,19 @@ export async function checkDeadLetters(kv: Kv): Promise<Finding> {
       batchSize: PAGE_ROWS,
     })
   ) {
-    count++;
-    error = value.error;
+    if (value.damage === undefined) [count, error] = [count + 1, value.error];
+    else damaged.add(keyText(value.damage.key));
   }
-  if (count === 0) return ok("dead letters", "none");
-  return failed(
-    "dead letters",
-    `${count}, the newest for ${error}`,
-    "Fix what failed inside the service (the log says: delivery_fault), then: pylota-webhooks dlq list, pylota-webhooks dlq redrive ID.",
-  );
+  const ofRows = damaged.size === 0 ? [] : [damagedRowsFinding("damaged rows", [...damaged])];
+  if (count === 0) return ofRows.length > 0 ? ofRows : [ok("dead letters", "none")];
+  return [
+    ...ofRows,
+    failed(
+      "dead letters",
+      `${count}, the newest for ${error}`,
+      "Fix what failed inside the service (the log says: delivery_fault), then: pylota-webhooks dlq list, pylota-webhooks dlq redrive ID.",
+    ),
+  ];
 }
 
 /** Finds jobs that are long due, and jobs in shards that no service reads. */

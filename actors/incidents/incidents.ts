@@ -3,7 +3,7 @@
  * host are one, and so are all that are disabled. Faults of the service itself are incidents of the platform.
  */
 import { type Lru, makeLru } from "../../lib/lru.ts";
-import type { Kv } from "../../lib/store/kv.ts";
+import { getValues, type Kv } from "../../lib/store/kv.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import type { IncidentRow } from "../../lib/store/rows/incidents.ts";
 import type { Rejection } from "../../lib/store/rows/rejections.ts";
@@ -34,6 +34,9 @@ import {
 import { holds } from "../accounts/reach.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { isUnexpired } from "../../lib/runtime/cache.ts";
+import { type Losses, lossesIn } from "./losses.ts";
+import type { Damage } from "../../lib/store/rows/jobs.ts";
+import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
 
 /** An endpoint with its last attempt that failed, if that was looked up. */
 export interface Failing extends Trouble {
@@ -45,8 +48,9 @@ export interface Incident {
   /**
    * Of the platform: `stuck` are dead letters, `unrouted` events that are not fanned out, and the others are of the
    * outbox in an application's database. `rejected` are the events that the API did not accept within the last hour.
+   * `damaged` are rows that cannot be read, and `lost` the deliveries that ended without an attempt within the last day.
    */
-  cause: Cause | "stuck" | "unrouted" | "rejected" | OutboxCause;
+  cause: Cause | "stuck" | "damaged" | "lost" | "unrouted" | "rejected" | OutboxCause;
   /** Worst first. None for incidents of the platform. */
   endpoints: Failing[];
   waiting: number;
@@ -58,11 +62,15 @@ export interface Incident {
   said: string | null;
   /** Of `stuck`: the jobs, and the code of their fault. */
   stuck?: { jobs: number; more: boolean; error: string | null };
+  damaged?: { rows: number; more: boolean; first: Damage };
+  /** `named` has the endpoints with the latest losses. */
+  lost?: Losses & { named: EndpointRow[] };
   outbox?: OutboxTrouble;
   rejected?: { events: number; latest: Rejection };
 }
 
-export const affectedEvents = (incident: Incident): number => incident.rejected?.events ?? eventsOf(incident);
+export const affectedEvents = (incident: Incident): number =>
+  incident.rejected?.events ?? incident.lost?.count ?? eventsOf(incident);
 
 export interface Now extends Troubles {
   incidents: Incident[];
@@ -114,8 +122,8 @@ export async function recentNowOf(s: IncidentDeps, place: Scoped): Promise<Pick<
 
 /** The incidents that a key may see. Dead letters and outboxes need `platform:read`, as in the API. */
 export const incidentsFor = (key: KeyRow, { incidents }: Pick<Now, "incidents">): Incident[] =>
-  incidents.filter(({ stuck, outbox, rejected }) =>
-    rejected ? seesRejections(key) : holds(key, "platform:read") || !stuck && !outbox
+  incidents.filter(({ stuck, damaged, outbox, rejected }) =>
+    rejected ? seesRejections(key) : holds(key, "platform:read") || !stuck && !damaged && !outbox
   );
 
 async function look(s: IncidentDeps, place: Scoped, backlog: Backlog, own: TenantEndpoints): Promise<Now> {
@@ -151,8 +159,20 @@ async function look(s: IncidentDeps, place: Scoped, backlog: Backlog, own: Tenan
     })),
   );
   const nothing = { endpoints: [], waiting: 0, missed: 0, given_up: 0, said: null };
+  const more = ours !== null && ours.jobs + ours.damaged.length === MAX_STUCK;
+  if (ours !== null && ours.damaged.length > 0) {
+    const damaged = { rows: ours.damaged.length, more, first: ours.damaged[0]!.damage! };
+    const since = oldest(ours.damaged.map(({ created_at }) => created_at));
+    incidents.push({ ...nothing, cause: "damaged", since, damaged });
+  }
+  const losses = await lossesIn(s.kv, place.scope, s.now());
+  if (losses.count > 0) {
+    const keys = [...losses.endpoints].slice(0, MAX_EXPLAINED).map(endpointKeys.endpoint);
+    const named = (await getValues(s.kv, keys)).filter((row) => row !== null);
+    incidents.push({ ...nothing, cause: "lost", since: losses.since, lost: { ...losses, named } });
+  }
   if (ours !== null && ours.jobs > 0) {
-    const stuck = { jobs: ours.jobs, more: ours.jobs === MAX_STUCK, error: ours.error };
+    const stuck = { jobs: ours.jobs, more, error: ours.error };
     incidents.push({ ...nothing, cause: "stuck", waiting: ours.events, since: ours.since, stuck });
   }
   const { events, oldest_at } = backlog.unrouted;
@@ -169,7 +189,8 @@ async function look(s: IncidentDeps, place: Scoped, backlog: Backlog, own: Tenan
     });
   }
   incidents.sort((a, b) =>
-    Number(needsPerson(b)) - Number(needsPerson(a)) || affectedEvents(b) - affectedEvents(a)
+    Number(isDataLoss(b)) - Number(isDataLoss(a)) || Number(needsPerson(b)) - Number(needsPerson(a)) ||
+    affectedEvents(b) - affectedEvents(a)
   );
   if (ours !== null) {
     // First, for what waits there waits for all endpoints.
@@ -191,6 +212,9 @@ async function look(s: IncidentDeps, place: Scoped, backlog: Backlog, own: Tenan
     counted: backlog,
   };
 }
+
+/** These come before failing receivers, of which a large installation always has more than a page shows. */
+const isDataLoss = ({ cause }: Incident): boolean => cause === "damaged" || cause === "lost";
 
 const sum = (endpoints: readonly Trouble[], what: "waiting" | "missed" | "given_up"): number =>
   endpoints.reduce((total, one) => total + one[what], 0);

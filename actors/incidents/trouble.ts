@@ -17,9 +17,10 @@ import { getAll, type Kv } from "../../lib/store/kv.ts";
 import { attemptKeys, type AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { catchUpKeys } from "../../lib/store/rows/catch_up.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
-import { jobKeys } from "../../lib/store/rows/jobs.ts";
+import { type DeadLetter, jobKeys } from "../../lib/store/rows/jobs.ts";
 import type { IncidentDeps, Scoped } from "./deps.ts";
 import { backlogMs, limitedBy, type Waiting, withCurrentRun } from "./waiting.ts";
+import { skipDamaged } from "../../lib/store/damage/damaged_row.ts";
 
 /**
  * - `failing`: all attempts fail.
@@ -119,7 +120,9 @@ export async function troubleIn(
   const candidates = own === null ? figures : figures.filter(({ id }) => own.has(id));
   const looked = candidates.slice(0, MAX_LOOKED_AT);
   await s.directory.refresh();
-  const targets = await Promise.all(looked.map(({ id }) => s.directory.endpoint(id)));
+  const targets = await Promise.all(
+    looked.map(async ({ id }) => await s.directory.endpoint(id).catch(skipDamaged) ?? null),
+  );
   const here = looked.flatMap((has, i) => {
     const target = targets[i];
     return target && target.row.deleted_at === null && isIn(place, target) ? [{ ...has, target }] : [];
@@ -273,6 +276,8 @@ export interface Stuck {
   of: ReadonlyMap<EndpointId, number>;
   /** Code of the fault that was met last. */
   error: string | null;
+  /** The dead letters of damaged rows, which the other fields leave out. */
+  damaged: DeadLetter[];
 }
 
 /** So many dead letters are counted at the most. */
@@ -281,9 +286,13 @@ export const MAX_STUCK = 1_000;
 /** The dead letters: work of the service itself that failed again and again. */
 export async function stuckJobs(kv: Kv): Promise<Stuck> {
   const of = new Map<EndpointId, number>();
-  const stuck = { jobs: 0, events: 0, since: null as number | null, of, error: null as string | null };
+  const stuck: Stuck = { jobs: 0, events: 0, since: null, of, error: null, damaged: [] };
   const options = { limit: MAX_STUCK, batchSize: 200 };
   for await (const { value } of kv.list({ prefix: jobKeys.deadLetters() }, options)) {
+    if (value.damage !== undefined) {
+      stuck.damaged.push(value);
+      continue;
+    }
     const { job } = value, events = job.kind === "deliver" ? job.items.length : job.events.length;
     stuck.jobs++;
     stuck.events += events;

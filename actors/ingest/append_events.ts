@@ -10,6 +10,7 @@ import { type CustomEvent, customOwner, newEvent } from "../outbox/custom_owner.
 import type { TypeCheck } from "../event_types/event_types.ts";
 import type { Owners, Tx } from "../outbox/owner.ts";
 import { type Group, grouped, nameOf } from "./event_groups.ts";
+import { damagedRow, DamagedRowError } from "../../lib/store/damage/damaged_row.ts";
 
 export interface SentEvent extends CustomEvent {
   tenant: TenantId;
@@ -167,5 +168,6 @@ async function appendEach(tx: Tx, events: readonly CustomEvent[], inOrder: boole
 /** What one event or tenant is refused for. Anything else is the whole request's fault. */
 export function refusal(error: unknown): ApiError {
   if (error instanceof ApiError) return error;
+  if (error instanceof DamagedRowError) return damagedRow(); // The other events of a batch or an outbox go on (K3).
   throw error;
 }

@@ -356,7 +356,10 @@ export function makeOwners(deps: OwnerDeps): Owners {
         orderKeys.ordering(),
         deletionKeys.deletionsUsed(),
       ]);
-      if (value === null) throw notFound("tenant");
+      if (value === null) {
+        await deps.kv.get(key); // A batch leaves a damaged row out. This read throws, so that the caller retries.
+        throw notFound("tenant");
+      }
       deps.storage?.met(value, usage.value);
       const orders = ordering.value && await ordersOf(deps.kv, value);
       const guard = deletions.value === null ? null : { key, versionstamp };

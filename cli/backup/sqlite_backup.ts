@@ -7,6 +7,7 @@
  */
 import { DatabaseSync } from "node:sqlite";
 import { OperatorError } from "../../lib/errors.ts";
+import { isDamagedPage } from "../../lib/store/damage/damaged_row.ts";
 
 /** The copy could not be made; the message says why and what to do. Nothing was left behind. */
 export class BackupError extends OperatorError {
@@ -61,15 +62,42 @@ function copyTable(source: DatabaseSync, target: DatabaseSync, name: string): vo
   for (const row of rows.iterate()) insert.run(...Object.values(row));
 }
 
-function mustBeIntact(database: DatabaseSync, check: "quick_check" | "integrity_check", what: string): void {
-  const result = database.prepare(`PRAGMA ${check}(1)`).get()?.[check];
-  if (result !== "ok") {
-    throw new BackupError(`Cannot use ${what}: it is damaged (${result}). Check the disk.`);
+/** Only `integrity_check` compares the indexes with their tables. */
+type Check = "quick_check" | "integrity_check";
+
+/** The first damage that the check finds, in SQLite's words. Null: there is none. */
+function damageOf(database: DatabaseSync, check: Check): string | null {
+  try {
+    const result = String(database.prepare(`PRAGMA ${check}(1)`).get()?.[check]);
+    return result === "ok" ? null : result.split("\n").at(-1)!;
+  } catch (error) {
+    if (isDamagedPage(error)) return (error as Error).message;
+    throw error;
+  }
+}
+
+/** A service may run on the file meanwhile. @throws BackupError when it cannot be read at all */
+export function damageOfFile(path: string, check: Check): string | null {
+  using database = openToRead(path);
+  try {
+    database.exec(`PRAGMA busy_timeout = ${BUSY_MS}`);
+    return damageOf(database, check);
+  } catch (error) {
+    throw new BackupError(`Cannot open the store file ${path}: ${(error as Error).message}.`, {
+      cause: error,
+    });
+  }
+}
+
+function mustBeIntact(database: DatabaseSync, check: Check, what: string): void {
+  const damage = damageOf(database, check);
+  if (damage !== null) {
+    throw new BackupError(`Cannot use ${what}: it is damaged (${damage}). Check the disk.`);
   }
 }
 
 /** Opens for reading alone. A service beside it is not held up, and the original cannot change. */
-function openToRead(path: string): DatabaseSync {
+export function openToRead(path: string): DatabaseSync {
   try {
     return new DatabaseSync(path, { readOnly: true });
   } catch (error) {

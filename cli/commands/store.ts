@@ -15,6 +15,7 @@ import { copyOpened, freezeAndDrain, withEnd, withSource, withTarget } from "../
 import { mustBeStore, mustExist } from "../transfer/places.ts";
 import { runTransfer, type TransferOptions } from "../transfer/run_transfer.ts";
 import { serviceUrlIn } from "../transfer/service_client.ts";
+import { Salvage } from "../transfer/salvage.ts";
 
 const SAID_EVERY_MS = 5 * SECOND_MS;
 
@@ -32,6 +33,7 @@ const copyCommand: Command = {
       about: "a new file, a database without a store, or an empty service: api+https://HOST",
     },
     replace: { about: "delete the rows of a frozen target" },
+    salvage: { about: "copy what is readable of a damaged store, and list the other rows" },
   },
   examples: [
     "pylota-webhooks store copy --from ./data/pm.db --to postgres://pylota@db.example.com/pylota",
@@ -49,23 +51,47 @@ const copyCommand: Command = {
     if (overApi && String(from) === String(to)) {
       throw new CommandLineError("--from and --to must not be the same service");
     }
+    const salvage = line.has("salvage") ? salvageOf(line, from, to) : null;
     const startedAt = realClock(), notice = (text: string): void => line.notice(text);
     const options = { replace: line.has("replace"), progress: makeProgress(), notice };
     const { secrets = false, ...copied }: Copied & { secrets?: boolean } = overApi
       ? await withSource(
         line,
         from,
+        salvage,
         (source) => withTarget(line, to, (end) => runTransfer(source, end, options)),
       )
-      : await copyOpened(line.host, from, to, options);
+      : await copyOpened(line.host, from, to, options, salvage);
     const seconds = Math.round((realClock() - startedAt) / 100) / 10;
     line.answer(
-      { from: shown(line, from), to: shown(line, to), ...copied, seconds, secrets },
+      {
+        from: shown(line, from),
+        to: shown(line, to),
+        ...copied,
+        seconds,
+        secrets,
+        ...salvage &&
+          {
+            salvage: {
+              lost: [...salvage.lost],
+              rebuilt: [...salvage.rebuilt],
+              complete: salvage.isListComplete,
+            },
+          },
+      },
       `${shown(line, to)}: ${copied.rows} rows, ${copied.bytes} bytes, in ${seconds} s. ` +
-        `Each row was read back and compared.\n${nextSteps(from, to, secrets)}`,
+        `Each row was read back and compared.\n` + (salvage ? `${salvage.report()}\n` : "") +
+        nextSteps(from, to, secrets),
     );
   },
 };
+
+function salvageOf({ host }: Line, from: URL | string, to: URL | string): Salvage {
+  if (from instanceof URL) {
+    throw new CommandLineError("--salvage needs the store of a stopped service as --from");
+  }
+  return new Salvage(typeof to === "string" && driverIn(host.storage, to).can.file ? to : from);
+}
 
 const STORE = { value: "STORE", about: "the service, as api+https://HOST, or its store (default PM_STORE)" };
 

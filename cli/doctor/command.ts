@@ -28,7 +28,7 @@ export const doctorCommand: Command = {
       about: "have the running service check itself (PYLOTA_URL, PYLOTA_KEY), as on Cloudflare Workers",
     },
     skip: { value: "A,B", about: "leave out: dns, endpoints, smtp; with --api also concurrency" },
-    deep: { about: "also find deliveries that have neither a result nor a job, and queue them" },
+    deep: { about: "also check the store for damage, and queue deliveries that have no result and no job" },
     since: { value: "TIME", about: "with --deep: events from this time on, or this age (default 30d)" },
     until: { value: "TIME", about: "with --deep: events before this time (default now)" },
     "dry-run": { about: "with --deep: only report, and queue nothing" },

@@ -18,6 +18,10 @@ import { inWords } from "../../lib/store/faults/store_fault.ts";
 import { openSchema } from "../../migrations/versions.ts";
 import { openApi } from "../api.ts";
 import { CommandLineError, type Line, openStore, Refused } from "../command.ts";
+import { reportOnly } from "../../lib/store/damage/row_guard.ts";
+import { keyText } from "../../lib/store/damage/damaged_row.ts";
+import { checkIntegrity, INTEGRITY } from "./integrity.ts";
+import { damagedRowsFinding } from "../../actors/doctor/damage.ts";
 
 type ReadPage = (request: RangeRequest) => Promise<RangePage>;
 
@@ -58,9 +62,27 @@ export async function examineDeep(
       if (!line.json) line.notice(`Checked ${report.events} events, up to ${reached}.`);
     }
   };
+  const damaged = new Set<string>();
   try {
-    await (line.has("api") ? readAll(overApi(line)) : onStore(line, readAll));
-    return { report, findings: droppedFindings(report) };
+    if (line.has("api")) {
+      await readAll(overApi(line));
+      return { report, findings: droppedFindings(report) };
+    }
+    const integrity = await checkIntegrity(
+      line,
+      damaged,
+      request.since === undefined && request.until === undefined,
+    );
+    // A repair would write to the damaged file.
+    if (integrity.some(({ status }) => status === "failed")) return { report, findings: integrity };
+    await onStore(line, damaged, readAll);
+    return {
+      report,
+      findings: [
+        ...damaged.size > 0 ? [damagedRowsFinding(INTEGRITY, [...damaged])] : integrity,
+        ...droppedFindings(report),
+      ],
+    };
   } catch (thrown) {
     const error = inWords(thrown), hasFix = error instanceof Refused || error instanceof ApiError;
     if (!hasFix && !(error instanceof OperatorError)) throw error;
@@ -90,10 +112,15 @@ function overApi(line: Line): ReadPage {
   };
 }
 
-async function onStore(line: Line, work: (readPage: ReadPage) => Promise<void>): Promise<void> {
+async function onStore(
+  line: Line,
+  damaged: Set<string>,
+  work: (readPage: ReadPage) => Promise<void>,
+): Promise<void> {
   const { host } = line, { clock, timers } = host, settings = line.settings();
-  const { kv, can, checks, guardedClock: { now, horizon } } = await openStore(host, settings.store);
+  const { kv, can, checks, rowGuard, guardedClock: { now, horizon } } = await openStore(host, settings.store);
   try {
+    rowGuard.handler = reportOnly((key) => damaged.add(keyText(key)));
     const { ulid } = realIds(now);
     // Opening would raise the version of an old store, which a dry run must leave to the release that runs there.
     const { jobShards: shards } = line.has("dry-run")

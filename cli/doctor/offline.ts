@@ -44,6 +44,9 @@ import { checkSecrets } from "./secrets.ts";
 import { checkWrites } from "./writes.ts";
 import { checkDegraded } from "../../actors/doctor/degraded.ts";
 import { checkClock } from "../../actors/doctor/clock.ts";
+import { reportOnly } from "../../lib/store/damage/row_guard.ts";
+import { DamagedRowError, keyText } from "../../lib/store/damage/damaged_row.ts";
+import { checkLosses } from "../../actors/doctor/damage.ts";
 
 const OVER_API = " To check the running service, run: pylota-webhooks doctor --api";
 
@@ -59,6 +62,8 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
     return [...findings, failed("store", (error as Error).message, "See above.")];
   }
   const { kv, name, can, guardedClock: { now } } = opened;
+  const damaged = new Set<string>();
+  opened.rowGuard.handler = reportOnly((key) => damaged.add(keyText(key)));
   try {
     const heartbeats = await liveHeartbeats(kv, now),
       instances = heartbeats.length;
@@ -68,16 +73,17 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
       ...checkTables(opened),
       ...await checkJobs(kv, instances, now),
       ...checkBackground(heartbeats),
-      await checkDeadLetters(kv),
     );
-    const rows = await liveEndpoints(kv);
+    // The dead letters are checked last, so that their finding also names the damaged rows that other checks meet.
+    const lettersAt = findings.length, rows = await liveEndpoints(kv);
     findings.push(...await checkDegraded(kv));
     findings.push(...await checkBacklog(kv, await countBacklog(kv, host.now())));
     findings.push(...checkOutboxes(await outboxesIn(kv), host.now()));
     findings.push(...await checkOutboxVersions(kv, parsed.outboxes, host));
     if (can.file && storage.files) findings.push(await checkDisk(storage.files, parsed.store));
     findings.push(await checkQuotas(kv, parsed.pipeline.storageQuotaBytes));
-    findings.push(await checkRetention(kv, now()));
+    findings.push(await checkRetention(kv, now()), ...await checkLosses(kv, now()));
+    findings.splice(lettersAt, 0, ...await checkDeadLetters(kv, damaged));
     const config = await completeConfig(parsed, kv, realRandom, storage),
       { masterKey, masterKeyNext } = config.secrets;
     findings.push(await checkSecrets({ ...host, kv, now }, config));
@@ -105,6 +111,9 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
     }
     return findings;
   } catch (error) {
+    if (error instanceof DamagedRowError) {
+      return [...findings, failed("damaged rows", error.message, "See above.")];
+    }
     const fault = storeFault(error);
     if (fault !== null) {
       const { what, fix } = FAULT_WORDS[fault];

@@ -16,6 +16,7 @@ import { importFrom, pollUntil, type Source, stillActive, type TransferOptions }
 import { serviceClient } from "./service_client.ts";
 import { carrySecrets, secretChecksFor } from "./store_secrets.ts";
 import { TransferClient } from "./transfer_client.ts";
+import { openSource, type Salvage } from "./salvage.ts";
 
 const NO_SECRETS: SecretChecks = {
   PM_MASTER_KEY: "",
@@ -37,12 +38,13 @@ export function withEnd<T>(
 export function withSource<T>(
   line: Line,
   side: URL | string,
+  salvage: Salvage | null,
   work: (source: Source) => Promise<T>,
 ): Promise<T> {
   if (side instanceof URL) {
     return withEnd(line, side, async (client) => await work(await runningSource(client)));
   }
-  return opened(line.host, side, async (place) => {
+  return openSource(line.host, side, salvage, async (place) => {
     await mustBeStopped(place);
     await mustBeWhole(place);
     return await work(await stoppedSource(place, await secretChecksFor(line, place, "source")));
@@ -69,8 +71,9 @@ export const copyOpened = (
   from: string,
   to: string,
   options: TransferOptions,
+  salvage: Salvage | null = null,
 ): Promise<Copied & { secrets: boolean }> =>
-  opened(host, from, async (source) => {
+  openSource(host, from, salvage, async (source) => {
     await mustBeStopped(source);
     await mustBeWhole(source);
     return await opened(host, to, async (target) => {

@@ -166,6 +166,10 @@ export const routesOf = ({ call, list }) => ({
     redrive: (deadLetterId, options) =>
       call("POST", ["v1", "platform", "dlq", deadLetterId, "redrive"], options),
   },
+  dlq: {
+    discard: (deadLetterId, options) =>
+      call("POST", ["v1", "platform", "dlq", deadLetterId, "discard"], options),
+  },
   mail: {
     notificationPreferences: {
       put: (tenant, userId, body) =>

@@ -32,6 +32,7 @@ const FIELDS = {
   // ids
   request_id: ID,
   key_id: ID,
+  dead_letter_id: ID,
   event_id: ID,
   event_key: ID,
   endpoint_id: ID,

@@ -7,6 +7,7 @@ import { ATTEMPT_ERRORS } from "../failures/attempt_errors.ts";
 import { DISABLED_REASONS } from "../failures/disabled_reasons.ts";
 import { invariant } from "../errors.ts";
 import { Instrument, type Labels, type MetricShape, type Totals } from "./instruments.ts";
+import { LOSS_REASONS } from "../failures/loss_reasons.ts";
 
 /** Bounds in ms. 30 s and 120 s are the service objective (docs/monitoring.md). */
 const LATENCY_MS = [
@@ -64,6 +65,17 @@ export const METRICS = {
     help: "Attempts made ahead of the retry schedule, after an outage or on request.",
     labels: ["result"],
     initial: [{ result: "succeeded" }, { result: "failed" }],
+  },
+  webhook_lost_total: {
+    kind: "counter",
+    help: "Deliveries that ended without an attempt, for a reason that no person chose.",
+    labels: ["reason"],
+    initial: Object.keys(LOSS_REASONS).map((reason) => ({ reason })),
+  },
+  webhook_lost_deliveries: {
+    kind: "gauge",
+    help: "Deliveries that all instances have lost in the last 24 hours. A restart does not reset it.",
+    labels: [],
   },
   webhook_repaired_total: {
     kind: "counter",
@@ -137,6 +149,27 @@ export const METRICS = {
     help:
       "Milliseconds since a background task last made progress. It also grows while the task has no work.",
     labels: ["task"],
+  },
+  store_damaged_rows: {
+    kind: "gauge",
+    help: "Damaged rows whose reports have not been cleared. It should be 0.",
+    labels: [],
+  },
+  clock_step_ms: {
+    kind: "gauge",
+    help:
+      "The clock's last step within the last hour, negative for a step back, else 0. Downtime is no step.",
+    labels: [],
+  },
+  clock_offset_ms: {
+    kind: "gauge",
+    help: "How far this machine's clock, which dates signatures, is ahead of the service's time.",
+    labels: [],
+  },
+  clock_horizon_lag_ms: {
+    kind: "gauge",
+    help: "How far deletions are behind the clock, after a step forward or downtime.",
+    labels: [],
   },
   dlq_items: {
     kind: "gauge",

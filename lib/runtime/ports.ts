@@ -206,7 +206,7 @@ export const realRandom: Random = {
 export const realNow = (): number => Date.now();
 export const realClock = (): number => performance.now();
 
-export const realIds = (now = realNow): Ids => makeIds(now, secureUnit);
+export const realIds = (now = realNow, maxAheadMs?: number): Ids => makeIds(now, secureUnit, maxAheadMs);
 
 /**
  * Random numbers are drawn a page at a time. A ULID takes sixteen, and a call of the platform for each would

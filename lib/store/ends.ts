@@ -28,6 +28,7 @@ import { recoveryKeys, type RecoveryRow } from "./rows/recoveries.ts";
 import type { RejectionsRow } from "./rows/rejections.ts";
 import { type EvidenceRow, SILENCE_MS } from "./rows/incidents.ts";
 import { MAX_EVENTS_DAYS } from "./rows/tenants.ts";
+import { LOSSES_KEPT_MS } from "./rows/losses.ts";
 
 /** How long the status of a completed erasure can be read. */
 export const PAYLOAD_ERASURE_KEPT_MS = 30 * DAY_MS;
@@ -82,6 +83,7 @@ const ENDS: Record<string, (row: Row, now: number) => number> = {
   rejections: ({ value }) => (value as RejectionsRow).expires_at,
   payload_erasure: ({ value }, now) =>
     ((value as PayloadErasureRow).completed_at ?? now) + PAYLOAD_ERASURE_KEPT_MS,
+  loss: ({ key }) => ulidTime(key[1] as string) + LOSSES_KEPT_MS,
   outbox_receipts: (_, now) => now + RECEIPTS_KEPT_MS,
   ev_deleted: (_, now) => now + VISIBILITY_MS,
 };

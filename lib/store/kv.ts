@@ -51,6 +51,21 @@ export type KvListSelector<T = unknown> =
   | { prefix: Prefix<T>; end: Bound<T> }
   | { start: Bound<T>; end: Bound<T> };
 
+/** What is left of a range after the row `last` has been read. */
+export function restOf<T>(
+  selector: KvListSelector<T>,
+  last: KvKey,
+  reverse: boolean = false,
+): KvListSelector<T> {
+  if (reverse) {
+    return "start" in selector
+      ? { start: selector.start, end: last }
+      : { prefix: selector.prefix, end: last };
+  }
+  const start = [...last, new Uint8Array()]; // no key lies between the two
+  return "end" in selector ? { start, end: selector.end } : { prefix: selector.prefix, start };
+}
+
 export interface KvListOptions {
   limit?: number;
   reverse?: boolean;
@@ -83,6 +98,8 @@ export interface Kv {
    * It changes no row. Absent where the store has no means for it.
    */
   scrub?(keys: readonly KvKey[]): Promise<void>;
+  /** Reports damage that only the row's reader can see. Absent where no `RowGuard` watches the store. */
+  reportDamage?(key: KvKey): Promise<void>;
   atomic(): Atomic;
   /** Only where the store has a queue. Settles when the store is closed. */
   listenQueue(handler: (message: unknown) => Promise<void> | void): Promise<void>;

@@ -4,11 +4,13 @@ import type { Abilities, Opened, StoreDriver, StorePorts } from "./drivers/drive
 import { patiently } from "./faults/patience.ts";
 import { findDriver, type Storage, storeForms } from "./storage.ts";
 import { GuardedClock } from "./clock/guarded_clock.ts";
+import { RowGuard } from "./damage/row_guard.ts";
 
 export interface OpenedStore extends Opened {
   /** The driver's name, for the log. */
   name: string;
   can: Abilities;
+  rowGuard: RowGuard;
   /** The time to use with this store. */
   guardedClock: GuardedClock;
 }
@@ -31,6 +33,7 @@ export async function openStoreIn(storage: Storage, path: string, ports: StorePo
   try {
     // Another process may be making the same file.
     const opened = await patiently(() => driver.open(path, ports), ports.timers);
+    const rowGuard = new RowGuard(opened.kv);
     const guardedClock = await GuardedClock.load(opened.kv, {
       wall: opened.time?.now ?? ports.now,
       clock: ports.clock,
@@ -38,7 +41,7 @@ export async function openStoreIn(storage: Storage, path: string, ports: StorePo
       heartbeats: driver.can.heartbeats,
     }).catch((error) => (opened.kv.close(), Promise.reject(error)));
     opened.expireBy?.(guardedClock);
-    return { ...opened, name: driver.name, can: driver.can, guardedClock };
+    return { ...opened, name: driver.name, can: driver.can, rowGuard, guardedClock };
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     throw new OpenStoreError(driver.explain(path, reason, error), { cause: error });

@@ -45,6 +45,7 @@ export function pacedScan(
         yield row;
       }
     },
+    reportDamage: kv.reportDamage,
     atomic: () => kv.atomic(),
     listenQueue: (handler) => kv.listenQueue(handler),
     close: () => kv.close(),

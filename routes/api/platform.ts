@@ -16,6 +16,8 @@ import { each, page, type PageDeps } from "../server/cursor.ts";
 import { instantShown, iso, listOf, listQuery } from "../server/schemas.ts";
 import type { ReadyCheck, RouteConfig } from "../server/services.ts";
 import { idOf, type Route, route, type Uses } from "../server/table.ts";
+import { keyText } from "../../lib/store/damage/damaged_row.ts";
+import { adviceOn } from "../../actors/delivery/operator/damaged_rows.ts";
 
 const deadLetterShown = z.object({
   id: idOf("deadLetter"),
@@ -24,16 +26,39 @@ const deadLetterShown = z.object({
   events: z.int().meta({ description: "How many events the job covers." }),
   error: z.string(),
   created_at: instantShown,
+  row: z.object({
+    key: z.string().meta({ description: "The row's key, as a JSON array." }),
+    state: z.string().meta({
+      description: "`removed`, `rebuilt`, `kept`, or `page` for a page of the file.",
+    }),
+    advice: z.string(),
+  }).optional().meta({ description: "The dead letter reports this damaged row, and covers no events." }),
 });
 
-const showDeadLetter = ({ id, job, error, created_at }: DeadLetter) => ({
+const showDeadLetter = ({ id, job, error, created_at, damage }: DeadLetter) => ({
   id,
   kind: job.kind,
   webhook_id: job.kind === "deliver" ? job.endpoint : null,
   events: job.kind === "deliver" ? job.items.length : job.events.length,
   error,
   created_at: iso(created_at),
+  ...damage && { row: { key: keyText(damage.key), state: damage.state, advice: adviceOn(damage) } },
 });
+
+const DEAD_LETTER_ACTIONS = [
+  {
+    verb: "redrive",
+    action: "dead_letter.redriven",
+    status: 202,
+    summary: "Redrive a dead letter: queue its job again.",
+  },
+  {
+    verb: "discard",
+    action: "dead_letter.discarded",
+    status: 200,
+    summary: "Delete a damaged row for good, with its dead letter.",
+  },
+] as const;
 
 /** The messages of the failed checks. */
 const wordsOf = (checks: readonly ReadyCheck[]): string =>
@@ -156,28 +181,32 @@ export function platformRoutes(config: RouteConfig): Route<Needs>[] {
         body: await page(ctx, { list: listDeadLetters(ctx.services.kv), show: each(showDeadLetter) }),
       }),
     }),
-    route({
-      method: "POST",
-      path: "/v1/platform/dlq/{dead_letter_id}/redrive",
-      permission: "platform:ops",
-      scope: "platform",
-      summary: "Redrive a dead letter: queue its job again.",
-      params: { dead_letter_id: idOf("deadLetter") },
-      response: deadLetterShown,
-      status: 202,
-      handler: async ({ params, key, services }) => {
-        const subject = params.dead_letter_id;
-        const extra = auditWrites(services, {
-          action: "dead_letter.redriven",
-          by: key,
-          tenant: null,
-          partner: null,
-          subject,
-        });
-        const item = await services.deliveries.redrive(subject, extra);
-        if (item === null) throw notFound("dead_letter");
-        return { body: showDeadLetter(item) };
-      },
-    }),
+    ...DEAD_LETTER_ACTIONS.map((
+      { verb, action, summary, status },
+    ): Route<Uses<"deliveries" | "now" | "ids">> =>
+      route({
+        method: "POST",
+        path: `/v1/platform/dlq/{dead_letter_id}/${verb}`,
+        permission: "platform:ops",
+        scope: "platform",
+        summary,
+        params: { dead_letter_id: idOf("deadLetter") },
+        response: deadLetterShown,
+        status,
+        handler: async ({ params, key, services }) => {
+          const subject = params.dead_letter_id;
+          const extra = auditWrites(services, {
+            action,
+            by: key,
+            tenant: null,
+            partner: null,
+            subject,
+          });
+          const item = await services.deliveries[verb](subject, extra);
+          if (item === null) throw notFound("dead_letter");
+          return { body: showDeadLetter(item) };
+        },
+      })
+    ),
   ];
 }

@@ -38,6 +38,7 @@ export interface EndpointCreated {
 }
 
 export interface DeadLetterShown {
+  row?: { key: string; state: string; advice: string };
   id: string;
   kind: "fanout" | "deliver";
   webhook_id: string | null;

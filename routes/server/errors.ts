@@ -4,6 +4,7 @@
  */
 import { ApiError, InvariantError } from "../../lib/errors.ts";
 import { codeOf, storeFault } from "../../lib/store/faults/store_fault.ts";
+import { damagedRow, DamagedRowError } from "../../lib/store/damage/damaged_row.ts";
 
 /** Headers and body of an error answer. */
 export interface ErrorAnswer {
@@ -22,7 +23,13 @@ export function errorAnswer(thrown: unknown, requestId: string): ErrorAnswer {
 }
 
 export const asApiError = (thrown: unknown): ApiError =>
-  thrown instanceof ApiError ? thrown : storeFault(thrown) !== null ? unavailable() : internal();
+  thrown instanceof ApiError
+    ? thrown
+    : thrown instanceof DamagedRowError
+    ? damagedRow()
+    : storeFault(thrown) !== null
+    ? unavailable()
+    : internal();
 
 /** A refusal as answers show it. */
 export const shownError = ({ code, message, retryable, fix, details = {} }: ApiError) => ({

@@ -12,6 +12,7 @@ import { explain, failureOf, nextRetryOf } from "../console/pages/dashboard/caus
 import { instantShown, iso, isoOrNull } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
 import { idOf, type Route, route, type Uses } from "../server/table.ts";
+import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 
 const incidentShown = z.object({
   status: z.string().meta({
@@ -58,6 +59,9 @@ const statusShown = z.object({
 export type StatusReport = z.output<typeof statusShown>;
 export type ReportedIncident = z.output<typeof incidentShown>;
 
+const rowsOf = ({ lost, endpoints }: Incident): EndpointRow[] =>
+  lost?.named ?? endpoints.map(({ row }) => row);
+
 function showIncident(
   incident: Incident,
   tenants: ReadonlyMap<TenantId | null, TenantRow>,
@@ -66,14 +70,15 @@ function showIncident(
   const [status, summary, detail] = explain(incident, now);
   return {
     status,
-    summary,
-    detail,
+    // The command prints no detail beside several endpoints.
+    summary: incident.lost ? `${summary}: ${detail}` : summary,
+    detail: incident.lost ? "" : detail,
     http_status: failureOf(incident)?.http_status ?? null,
     events: affectedEvents(incident),
     since: isoOrNull(incident.since),
     next_retry_at: isoOrNull(nextRetryOf(incident, now)),
     outbox: incident.outbox?.row.name ?? null,
-    endpoints: incident.endpoints.map(({ row }) => ({
+    endpoints: rowsOf(incident).map((row) => ({
       id: row.id,
       name: nameOf(row),
       tenant_id: row.tenant_id,
@@ -96,7 +101,7 @@ export const statusRoute: Route<IncidentDeps & Uses<"isDelivering">> = route({
     if (key.level === "identity") throw scopeDenied("the status needs a tenant-level API key or a wider one");
     const now = await nowOf(services, await namedScope(services, key, query));
     const incidents = incidentsFor(key, now), delivering = services.isDelivering;
-    const rows = incidents.flatMap(({ endpoints }) => endpoints.map(({ row }) => row));
+    const rows = incidents.flatMap(rowsOf);
     const tenants = await readTenantsOf(services.kv, rows);
     const complete = now.complete && incidents.length === now.incidents.length;
     const needsAction = !delivering || incidents.some(({ cause }) => cause !== "catching_up");

@@ -14,7 +14,7 @@ import { serveWithNode } from "../shared/server/http_server.ts";
 import { smtpMailer } from "../shared/smtp/mailer.ts";
 import { hosting, readEnv } from "./config.ts";
 import { startTls } from "./tls/dialer_tls.ts";
-import { cron, denoProcess } from "./process.ts";
+import { cron, denoProcess, platformCron } from "./process.ts";
 import { canUseStubResolver, makeRuntimeResolver } from "./resolver.ts";
 import { serveWithDeno } from "./serve.ts";
 import { sockets } from "./sockets.ts";
@@ -69,6 +69,7 @@ export function denoHost({ onDeploy = false }: { onDeploy?: boolean } = {}): Pro
 /** What differs on Deno Deploy. It stops an instance soon after its last request, and gives it 5 s to end. */
 const ON_DEPLOY: Partial<ProcessHost> = {
   serve: serveWithDeno,
+  cron: platformCron,
   // Only `node:tls` can present a client certificate or trust one file alone, and it is reported to fail there.
   pinnedDialer: (options) =>
     withoutIdentities(

@@ -10,10 +10,13 @@
  * code is the signal's. Ctrl-C may come twice, once from the terminal and once from `deno task`.
  */
 import { SECOND_MS } from "../../lib/limits.ts";
-import { realTimers } from "../../lib/runtime/ports.ts";
+import { realNow, realTimers } from "../../lib/runtime/ports.ts";
 import type { Process } from "../../lib/runtime/process_end.ts";
 import { exporting } from "../../lib/runtime/spans.ts";
 import { extendStop, killIn, startWatchdog, stopWatchdog } from "./threads/watchdog.ts";
+import { makeCron } from "../shared/cron.ts";
+import { errorLog } from "../shared/error_log.ts";
+import type { ProcessHost } from "../../service/host.ts";
 
 /** How long the loop may take to run empty once everything is closed. */
 const EMPTY_WITHIN_MS = SECOND_MS;
@@ -23,7 +26,20 @@ const EXIT_WITHIN_MS = 2 * SECOND_MS;
 /** Aborted when the process ends, for what holds the loop until it is told: the schedule of `Deno.cron`. */
 const ended = new AbortController();
 
-export function cron(name: string, schedule: string, run: () => Promise<void>): void {
+/** Not `Deno.cron`: after the clock was a year ahead, that waits a year for its next run. */
+export const cron: ProcessHost["cron"] = makeCron({
+  now: realNow,
+  timers: {
+    ...realTimers,
+    after(ms, run) {
+      const timer = realTimers.after(ms, () => ended.signal.aborted || run());
+      Deno.unrefTimer(timer);
+      return timer;
+    },
+  },
+}, errorLog);
+
+export function platformCron(name: string, schedule: string, run: () => Promise<void>): void {
   Deno.cron(name, schedule, { signal: ended.signal }, run);
 }
 

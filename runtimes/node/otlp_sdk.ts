@@ -28,7 +28,7 @@ import type { LogLevel } from "../../lib/runtime/log.ts";
 import { realClock } from "../../lib/runtime/ports.ts";
 import { askedOnce } from "../../lib/runtime/waits.ts";
 import { instanceAttributes } from "../shared/otlp_instance.ts";
-import { errorLog } from "./error_log.ts";
+import { errorLog } from "../shared/error_log.ts";
 import type { OtlpSettings } from "../shared/otlp_settings.ts";
 
 const NAME = "pylota-webhooks";

@@ -506,6 +506,9 @@ const TABLE: Record<string, Case[]> = {
     }],
     ["a URL to probe", { url: "https://example.com" }, { url: "is not a known field" }],
   ],
+  "POST /v1/platform/dlq/{dead_letter_id}/discard": [
+    ["a field", { now: true }, { now: "is not a known field" }],
+  ],
   "POST /v1/platform/dlq/{dead_letter_id}/redrive": [
     ["a field", { now: true }, { now: "is not a known field" }],
   ],

@@ -77,7 +77,9 @@ function faultsOf(expression: string): string[] {
       if (!known && !FOREIGN_LABELS.has(label)) faults.push(`grouped by ${label}, which no metric here has`);
     }
   }
-  if (named.size === 0 && !/\bup\b|__name__|^absent\(/.test(bare)) faults.push("names no metric of the service");
+  if (named.size === 0 && !/\bup\b|__name__|^absent\(/.test(bare)) {
+    faults.push("names no metric of the service");
+  }
   return faults.map((fault) => `${fault}: ${expression}`);
 }
 

@@ -21,6 +21,7 @@ import { personOfLookup } from "../sessions/people.ts";
 import { type PurgeDeps, remove } from "./progress.ts";
 import { removeRejections } from "./rejections.ts";
 import { endWaiting, endWakeups } from "./waiting_rows.ts";
+import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
 export interface Scanned {
   /** Each with its partner. */
@@ -111,7 +112,7 @@ const jobs = (prefix: Prefix<Job>): Family => async (d, scanned, from) => {
   if (next === null || writes.length > 0) return { writes, next };
   const endpoint = endpointOfKey(next);
   if (endpoint === null) return { writes, next: pastOverdue(d, next) ?? next };
-  const tenant = (await d.kv.get(endpointKeys.endpoint(endpoint))).value?.tenant_id;
+  const tenant = (await d.kv.get(endpointKeys.endpoint(endpoint)).catch(skipDamaged))?.value?.tenant_id;
   return { writes, next: tenant && !scanned.tenants.has(tenant) ? pastEndpoint(prefix, endpoint) : next };
 };
 

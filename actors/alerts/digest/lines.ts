@@ -4,6 +4,7 @@ import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoint
 import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { type AlertDeps, confirmedRecipients } from "../lists.ts";
 import { addressKey } from "../tokens.ts";
+import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
 export interface DigestLine extends DigestEntry {
   row: EndpointRow;
@@ -17,11 +18,11 @@ export async function linesOf(d: AlertDeps, { entries }: AlertDigest, to: string
   const lines = await Promise.all(entries.map(async (entry) => {
     const recipient = (await confirmedRecipients(d.kv, { scope: entry.scope, subject: entry.endpoint }))
       .find(({ address }) => addressKey(d.hashKey, address) === to);
-    const { value: row } = await d.kv.get(endpointKeys.endpoint(entry.endpoint));
+    const row = (await d.kv.get(endpointKeys.endpoint(entry.endpoint)).catch(skipDamaged))?.value ?? null;
     if (recipient === undefined || row === null) return [];
     const tenant = row.tenant_id === null
       ? undefined
-      : (await d.kv.get(tenantKeys.tenant(row.tenant_id))).value;
+      : (await d.kv.get(tenantKeys.tenant(row.tenant_id)).catch(skipDamaged))?.value ?? null;
     return tenant === null ? [] : [{ ...entry, row, account: tenant?.name ?? null, recipient }];
   }));
   return lines.flat();

@@ -32,12 +32,17 @@ export async function readStates(
 ): Promise<StateRead[]> {
   const rows = await readStateRows(kv, events.map((event) => attemptKeys.deliveryState(endpoint, event)));
   const open = events.filter((_, i) => hasNoAttempt(rows[i]!.value));
-  const { ids, marks, ownRows } = await readFirsts(kv, endpoint, open, read);
+  const { ids, marks, ownRows, statuses } = await readFirsts(kv, endpoint, open, read);
   return events.map((event, i) => {
     const { value, versionstamp } = rows[i]!, id = hasNoAttempt(value) ? ids.get(event) : undefined;
     const mark = marks.get(markOf(event)) ?? null;
     if (id === undefined) return { row: value, versionstamp, mark };
-    const row = stateAfter(null, { id, status: "succeeded", attempt: 1, first_attempt: 1 });
+    const row = stateAfter(null, {
+      id,
+      status: statuses.get(event) ?? "succeeded",
+      attempt: 1,
+      first_attempt: 1,
+    });
     return { row, versionstamp, mark, firstAttempt: ownRows.get(event) ?? null };
   });
 }

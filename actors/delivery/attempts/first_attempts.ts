@@ -82,6 +82,8 @@ export function attemptsOfRow(endpoint: EndpointId, position: string, value: Sto
 
 /** First attempts that are on record without a state row. */
 export interface Firsts {
+  /** Of the attempts with their own rows. One that failed is the state only if the state row was damaged (K3). */
+  statuses: Map<EventKey, AttemptRow["status"]>;
   ids: Map<EventKey, AttemptId>;
   /** Versions of the marks there are, by position. */
   marks: Map<string, string>;
@@ -96,14 +98,15 @@ export async function readFirsts(
   events: readonly EventKey[],
   read: typeof getAll = getAll,
 ): Promise<Firsts> {
-  const firsts: Firsts = { ids: new Map(), marks: new Map(), ownRows: new Map() };
+  const firsts: Firsts = { ids: new Map(), marks: new Map(), ownRows: new Map(), statuses: new Map() };
   const alone = events.map((event) => firstAttemptId(endpoint, event));
   const marks = [...new Set(events.map(markOf))];
   const found = await read(kv, [...alone, ...marks].map((at) => attemptKeys.attemptsAt(endpoint, at)));
   for (const [i, event] of events.entries()) {
-    const { versionstamp } = found[i]!;
+    const { value, versionstamp } = found[i]!;
     if (versionstamp === null) continue;
     firsts.ids.set(event, alone[i]!);
+    if (typeof value === "object") firsts.statuses.set(event, value.status);
     firsts.ownRows.set(event, versionstamp);
   }
   for (const [i, mark] of marks.entries()) {

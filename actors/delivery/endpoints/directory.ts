@@ -22,6 +22,7 @@ import type { Target } from "../model/target.ts";
 import { joinTargets } from "./join_targets.ts";
 import { namedBetween } from "./revision.ts";
 import { rowBytes } from "./row_bytes.ts";
+import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
 /** Another isolate's change is seen this much later at the most; a change made in this isolate at once. */
 const FRESH_MS = 50;
@@ -170,7 +171,9 @@ export function makeDirectory(deps: MemoryDeps & { kv: Kv; now(): number; clock(
     const targets = patched.get(listed) ?? listed;
     if (!targets.some(isOutdated)) return targets;
     return Promise.all(
-      targets.map(async (target) => isOutdated(target) ? await endpoint(target.row.id) ?? target : target),
+      targets.map(async (target) =>
+        isOutdated(target) ? await endpoint(target.row.id).catch(skipDamaged) ?? target : target
+      ),
     ).then((current) => (patched.set(listed, current), current));
   }
 

@@ -26,6 +26,7 @@ import {
   svixIdsOf,
   tenantOfEndpoint,
 } from "./svix_events.ts";
+import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
 export interface EndpointChangesDeps extends OptInDeps {
   kv: Kv;
@@ -87,7 +88,8 @@ export class EndpointChanges {
     const counted = reason === "gone" || reason === "requested" || attempt.status === "dead" ||
       this.#changed.has(id);
     if (!counted && this.spare <= 0) return;
-    const found = this.#found.get(id) ?? await this.d.kv.get(endpointKeys.endpoint(id));
+    const found = this.#found.get(id) ?? await this.d.kv.get(endpointKeys.endpoint(id)).catch(skipDamaged);
+    if (found === undefined) return;
     this.#found.set(id, found);
     const row = this.#changed.get(id) ?? found.value;
     if (row === null || !row.enabled || row.deleted_at !== null) return;

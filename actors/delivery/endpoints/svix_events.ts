@@ -11,6 +11,7 @@ import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../../lib/s
 import { svixIdOf } from "../../../lib/svix_ids.ts";
 import type { SvixIds, SvixMessageIds } from "../../outbox/platform/platform_types.ts";
 import type { Directory } from "./directory.ts";
+import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
 export interface OptInDeps {
   schema?: StoreFormat | undefined;
@@ -18,7 +19,7 @@ export interface OptInDeps {
 }
 
 export const tenantOfEndpoint = async (kv: Kv, { tenant_id }: EndpointRow): Promise<TenantRow | null> =>
-  tenant_id && (await kv.get(tenantKeys.tenant(tenant_id))).value;
+  tenant_id && ((await kv.get(tenantKeys.tenant(tenant_id)).catch(skipDamaged))?.value ?? null);
 
 export const svixIdsOf = (tenant: TenantRow, row: EndpointRow): SvixIds => ({
   appId: tenant.svix_id ?? svixIdOf("app", tenant.id),

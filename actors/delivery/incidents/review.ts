@@ -15,6 +15,7 @@ import { announce, type AnnounceDeps } from "./announce.ts";
 import { type Delta, hasFailures, mergeEvidence } from "./evidence.ts";
 import { entryOf } from "./type_streaks.ts";
 import { judgeIncident, type Situation, type Verdict } from "./verdict.ts";
+import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
 export interface ReviewDeps extends AnnounceDeps {
   directory: Pick<Directory, "endpoint">;
@@ -37,7 +38,7 @@ export interface Reviewed extends Verdict {
   isDeferred: boolean;
 }
 
-/** For `change`. Its result is null if the endpoint is gone. */
+/** For `change`. Its result is null if the endpoint is gone or damaged. */
 export async function review(d: ReviewDeps, id: EndpointId, look: Look): Promise<Change<Reviewed | null>> {
   const [[endpoint, stored, current, storedHealth], target] = await Promise.all([
     d.kv.getMany([
@@ -46,7 +47,7 @@ export async function review(d: ReviewDeps, id: EndpointId, look: Look): Promise
       incidentKeys.incident(id),
       endpointKeys.health(id),
     ]),
-    d.directory.endpoint(id),
+    d.directory.endpoint(id).catch((error) => skipDamaged(error) ?? null),
   ]);
   const row = endpoint.value, health = storedHealth.value ?? healthy, now = d.now();
   const checks: Check[] = [endpoint, stored];
@@ -54,7 +55,7 @@ export async function review(d: ReviewDeps, id: EndpointId, look: Look): Promise
     const writes = [stored, current].flatMap(({ key, value }): Write[] =>
       value ? [{ op: "delete", key }] : []
     );
-    return { unit: writes.length > 0 ? { checks, writes } : null, result: null };
+    return { unit: writes.length > 0 ? { checks: [stored], writes } : null, result: null };
   }
   if (health.last_success !== undefined) { // it may be from before there was evidence, and of another instance
     const entry = entryOf(look.known, health.last_success.type);

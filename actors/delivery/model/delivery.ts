@@ -32,6 +32,8 @@ export interface OpenClaim<J extends Job = Job> extends Claim<J> {
   putOff: Job[];
   /** Events that a line cannot take yet. They get a job when this one closes, for two at once could both send them (Q1). */
   refused: Set<EventKey>;
+  /** Events of its job that are gone or damaged, although nobody has erased them (K2). */
+  missing?: EventKey[];
 }
 
 /** One event on its way to one endpoint. `item` is the attempt to make now. */
@@ -124,8 +126,15 @@ export type Result =
     /** Of the response, sealed. */
     requestIds?: string | undefined;
   }
-  /** No attempt can be made any more: recorded dead, without a request. */
-  | { kind: "dead"; delivery: Delivery; error: AttemptError; cause?: AttemptCause; at: number }
+  /** No attempt can be made any more: recorded dead, without a request. `isExpired`: it waited past its window (R1). */
+  | {
+    kind: "dead";
+    delivery: Delivery;
+    error: AttemptError;
+    cause?: AttemptCause;
+    at: number;
+    isExpired?: true;
+  }
   /** The endpoint's code returned `cancel: true`: recorded without a request, and no failure. */
   | { kind: "skipped"; delivery: Delivery; at: number }
   /** The endpoint was disabled when the event was fanned out: no attempt, and a row that says so (T1). */
@@ -162,3 +171,12 @@ export function openClaim<J extends Job>(claim: Claim<J>, takenAt: number): Open
     refused: new Set(),
   };
 }
+
+/** The result of a delivery that has waited past its event's replay window (R1). */
+export const expired = (delivery: Delivery, at: number): Result => ({
+  kind: "dead",
+  delivery,
+  error: "event_unavailable",
+  at,
+  isExpired: true,
+});

@@ -6,6 +6,7 @@ import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { Result } from "./delivery.ts";
 import type { LogContext } from "./log_context.ts";
 import type { ClockStatus } from "../../../lib/store/clock/guarded_clock.ts";
+import type { Loss } from "../../../lib/store/rows/losses.ts";
 
 /** `order`: nothing was to be sent, but later events of an ordered owner waited for the event. */
 export type RepairKind = "first_attempt" | "retry" | "order";
@@ -30,6 +31,7 @@ export interface FlowObserver {
   repaired?(endpoint: EndpointId, kind: RepairKind, count: number): void;
   /** The background check found deliveries that may have been dropped, and did not send them. */
   repairUncertain?(count: number): void;
+  lost?(loss: Loss): void;
   clockStepped?(status: ClockStatus): void;
   /** A fault of ours, by the name of the stage. */
   failed(what: string, error: unknown, about?: LogContext): void;

@@ -4,6 +4,7 @@ import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { type Listing, listRows } from "../../../lib/store/listing.ts";
 import { type DeadLetter, type DeliverItem, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import type { ReplayDeps } from "./replay.ts";
+import { requireRestored } from "./damaged_rows.ts";
 
 /**
  * `extra` rows (audit) join the commit.
@@ -18,6 +19,7 @@ export async function redrive(
 ): Promise<DeadLetter | null> {
   const { key, value, versionstamp } = await d.kv.get(jobKeys.deadLetter(id));
   if (value === null) return null;
+  await requireRestored(d.kv, value);
   const { throws: _, ...job } = value.job;
   let letter: Write = { op: "delete", key };
   if (job.kind === "deliver" && !job.items.every(selects)) {

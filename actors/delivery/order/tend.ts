@@ -23,6 +23,7 @@ import { isDeadLetter } from "./holders.ts";
 import { outOfLine, ownerOf, readLine, seqOf } from "./line.ts";
 import { LINES_CHANGED } from "./revision.ts";
 import { isUnexpired } from "../../../lib/runtime/cache.ts";
+import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
 export interface TendDeps extends LineDeps {
   directory: Directory;
@@ -62,6 +63,7 @@ async function tendLines(prefix: Prefix<PlaceRow>, d: TendDeps, stopping: () => 
   const tend = async ({ ref, place }: Listed): Promise<unknown> => {
     const row = (await d.directory.endpoint(ref.endpoint))?.row, { event } = place.item;
     if (row === undefined || orderOf(row) !== ref.order) return await dissolve(ref, d, stopping);
+    if ((await readLine(d.kv, ref)).row?.ended) return await dissolve(ref, d, stopping); // It was damaged.
     const isGone = async () => (await readRows(d.kv, [event])).get(event)?.erased ?? true;
     if (place.state === "stopped") {
       if (row.on_dead === "stop" && !await isGone()) return;
@@ -82,7 +84,7 @@ async function tendLines(prefix: Prefix<PlaceRow>, d: TendDeps, stopping: () => 
   };
   const tendAll = async () => {
     await d.directory.refresh(); // after the places were read, so that it knows their order
-    await Promise.all(heads.map(tend));
+    await Promise.all(heads.map((head) => tend(head).catch(skipDamaged)));
     heads = [];
   };
   for await (const listed of placesIn(d.kv, prefix)) {

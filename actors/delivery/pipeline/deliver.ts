@@ -12,13 +12,14 @@ import { deadlineMsOf } from "../attempts/attempt_rules.ts";
 import type { Exchanges } from "../attempts/exchange_store.ts";
 import { fillStates, isSuperseded } from "../attempts/delivery_state.ts";
 import { isEarly, withoutForward } from "../attempts/early_retries.ts";
-import type { Delivery, OpenClaim, Result } from "../model/delivery.ts";
+import { type Delivery, expired, type OpenClaim, type Result } from "../model/delivery.ts";
 import { isErased, isOutdated, leaveOutDeleted } from "../matching/erased_events.ts";
 import { heldBy, type Target } from "../model/target.ts";
 import { isSlow } from "../scheduling/rate_limits/lane_rate.ts";
 import { mayBeTransformed, type Transformer } from "../transform/transformer.ts";
 import { request, type RequestDeps } from "./request.ts";
 import { applyDeliveryControl } from "../model/delivery_control.ts";
+import { missingEvents } from "./record_losses.ts";
 
 export interface DeliverDeps extends RequestDeps {
   now(): number;
@@ -38,7 +39,8 @@ export async function openDeliver(claim: OpenClaim<DeliverJob>, d: DeliverDeps):
   const target = await d.directory.endpoint(endpoint);
   if (target === null) return [];
   const { generation } = target;
-  const events = await loadEvents(d.kv, items.map((item) => item.event));
+  const keys = items.map((item) => item.event), events = await loadEvents(d.kv, keys);
+  claim.missing = await missingEvents(keys, events, d);
   const deliveries = items.map((item): Delivery => {
     const event = events.get(item.event) ?? null;
     return {
@@ -105,9 +107,7 @@ export async function resultWithoutRequest(delivery: Delivery, d: DeliverDeps): 
   }
   if (heldBy(target) !== null) {
     const past = d.horizon() > event.at + await d.windowOf(event); // R1
-    return past
-      ? { kind: "dead", delivery, error: "event_unavailable", at: d.now() }
-      : { kind: "parked", delivery };
+    return past ? expired(delivery, d.now()) : { kind: "parked", delivery };
   }
   return null;
 }

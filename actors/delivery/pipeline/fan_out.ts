@@ -18,11 +18,13 @@ import { shareKeyOfEvent } from "../model/share_key.ts";
 import type { Target } from "../model/target.ts";
 import { inLine } from "../order/line.ts";
 import { FanOutSplit } from "./fan_out_split.ts";
-import { MIN_STEP_MS } from "../../../lib/store/clock/clock_state.ts";
+import { missingEvents } from "./record_losses.ts";
+import type { GuardedClock } from "../../../lib/store/clock/guarded_clock.ts";
 
 export interface FanOutDeps {
   kv: Kv;
   now(): number;
+  guardedClock?: Pick<GuardedClock, "rewound"> | undefined;
   directory: Directory;
   matcher: Matcher;
   /** Told of every event that was fanned out, once all of its deliveries are made. */
@@ -59,7 +61,7 @@ interface Offered {
 export async function fanOut(claim: OpenClaim<FanoutJob>, hot: Hot | null, d: FanOutDeps): Promise<Part[]> {
   await (hot?.refreshed ?? d.directory.refresh());
   const { generation } = hot ?? d.directory;
-  const events = hot?.events ?? [...(await loadEvents(d.kv, claim.job.events)).values()];
+  const events = hot?.events ?? await eventsOf(claim, d);
   const plain: Offered[] = [], withFilters: Offered[] = [];
   let split: FanOutSplit | undefined;
   let targets: Target[] = [], listedFor: StoredEvent | undefined;
@@ -122,11 +124,9 @@ export async function fanOut(claim: OpenClaim<FanoutJob>, hot: Hot | null, d: Fa
   }
 
   function deliveryOf(event: StoredEvent, target: Target, verdict: Verdict): Delivery | null {
-    // An endpoint made after the event occurred gets it through replay only. A date in the future was written by a
-    // wrong clock, and proves nothing (K1).
-    const { created_at } = target.row;
+    // An endpoint made after the event occurred gets it through replay only.
     const wanted = (verdict === null || verdict.rule === "filter_too_costly") &&
-      target.row.deleted_at === null && (created_at <= event.at || created_at > d.now() + MIN_STEP_MS);
+      target.row.deleted_at === null && mayHaveExisted(target, event, d);
     const line = inLine(event, orderOf(target.row));
     if (!wanted && line === null) return null;
     const { key, id, type } = event;
@@ -149,6 +149,16 @@ export async function fanOut(claim: OpenClaim<FanoutJob>, hot: Hot | null, d: Fa
     claim.again.push({ v: 1, kind: "fanout", events: [event.key], throws: (claim.job.throws ?? 0) + 1 });
     d.failed(event.key, error);
   }
+}
+
+/** The two dates prove nothing if the endpoint's is in the future, or while the clock has just gone back (K1). */
+const mayHaveExisted = ({ row: { created_at } }: Target, event: StoredEvent, d: FanOutDeps): boolean =>
+  created_at <= event.at || d.guardedClock !== undefined && (d.guardedClock.rewound || created_at > d.now());
+
+async function eventsOf(claim: OpenClaim<FanoutJob>, d: FanOutDeps): Promise<StoredEvent[]> {
+  const found = await loadEvents(d.kv, claim.job.events);
+  claim.missing = await missingEvents(claim.job.events, found, d);
+  return [...found.values()];
 }
 
 const keysOf = (some: readonly Offered[]): EventKey[] => some.map(({ event }) => event.key);

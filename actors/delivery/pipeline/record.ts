@@ -27,6 +27,7 @@ import { type LingerDeps, RecordLinger } from "./record_linger.ts";
 import type { OutageListener } from "./record_outages.ts";
 import { orderedFirst } from "./record_priority.ts";
 import { RecordCommit, type RecordCommitDeps } from "./record_commit.ts";
+import type { Loss } from "../../../lib/store/rows/losses.ts";
 
 export interface RecorderDeps extends RecordCommitDeps, MemoryDeps, LingerDeps {
   committer: Committer;
@@ -54,6 +55,7 @@ export interface RecorderDeps extends RecordCommitDeps, MemoryDeps, LingerDeps {
   disabled(endpoint: EndpointId, reason: DisabledReason): void;
   /** Called for each recorded result, after its commit. @param gaveUp the last attempt of a run failed, or the filter did. */
   recorded(result: Result, gaveUp: boolean): void;
+  lost?: ((loss: Loss) => void) | undefined;
   failed(what: string, error: unknown, about?: LogContext): void;
 }
 
@@ -315,6 +317,7 @@ export class Recorder {
     for (const claim of record.jobs.begun) this.d.open({ ...claim, versionstamp });
     this.d.gate.recorded(record.lines.done);
     for (const { endpoint, reason } of record.endpoints.disabled) this.d.disabled(endpoint, reason);
+    for (const loss of record.losses.all) this.d.lost?.(loss);
     for (const { result, gaveUp, row: { exchange } } of record.recorded) {
       this.d.recorded(result, gaveUp);
       if (exchange?.id === undefined || result.kind !== "failed") continue;

@@ -42,6 +42,7 @@ import { RecordJobs, type RecordJobsDeps } from "./record_jobs.ts";
 import { RecordOutages } from "./record_outages.ts";
 import { isAborted } from "../model/delivery_control.ts";
 import { type ClockDoubt, retryIfExcused } from "../attempts/excused_attempts.ts";
+import { RecordLosses } from "./record_losses.ts";
 
 export interface RecordCommitDeps extends RecordJobsDeps, FailureIndexDeps {
   kv: Kv;
@@ -69,6 +70,7 @@ export class RecordCommit {
   readonly jobs: RecordJobs;
   readonly lines: RecordLines;
   readonly outages = new RecordOutages();
+  readonly losses = new RecordLosses();
   readonly closed: OpenClaim[] = [];
   readonly keptOpen: OpenClaim[] = [];
   readonly endpoints: EndpointChanges;
@@ -112,6 +114,7 @@ export class RecordCommit {
     for (const job of claim.again) this.jobs.again(job);
     for (const job of claim.putOff) this.jobs.putOff(job);
     if (claim.refused.size > 0) this.jobs.again({ v: 1, kind: "fanout", events: [...claim.refused] });
+    this.losses.addUnrouted(claim);
     this.closed.push(claim);
   }
 
@@ -140,6 +143,7 @@ export class RecordCommit {
         ...this.lines.writes,
         ...health.writes,
         ...this.outages.writes,
+        ...this.losses.writes(this.d.ids.ulid),
         ...endpoints.writes,
       ],
       carry: this.endpoints.events,
@@ -235,6 +239,7 @@ export class RecordCommit {
       this.#writes.push({ op: "delete", key: recoveryKeys.missed(endpoint, item.event) });
     }
     const gaveUp = row.status === "dead" && (result.kind === "failed" || row.error === "filter_too_costly");
+    if (result.kind === "dead") this.losses.addEnded(result);
     this.recorded.push({ result, gaveUp, row });
     if (gaveUp && delivery.event?.kind !== "platform") this.exhausted.push({ target, attempt: row });
     if (result.kind === "skipped") return null;

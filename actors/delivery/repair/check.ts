@@ -28,6 +28,7 @@ import { emptyReport, MAX_EXAMPLES, type RepairReport } from "./report.ts";
 import { type Repair, repairsPerCommit, requeue } from "./requeue.ts";
 import { type Candidate, candidateOf, findSuspects, nameOf, type Suspect } from "./suspects.ts";
 import { withoutJob } from "./without_job.ts";
+import { DamagedRowError, skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
 export interface CheckDeps extends LineDeps, MemoryDeps, PaceDeps {
   horizon(): number;
@@ -131,6 +132,7 @@ export class RepairCheck {
   async #addEvent(key: EventKey, value: unknown, versionstamp: string): Promise<void> {
     if (this.report.events++ === 0) await (this.#refreshed ??= this.d.directory.refresh());
     const candidates = await this.#candidatesOf(key, value, versionstamp).catch((error) => {
+      if (error instanceof DamagedRowError) return [];
       if (!(error instanceof InvariantError || error instanceof SyntaxError)) throw error;
       // A damaged event cannot be sent, and must not hold up the check of later ones.
       this.d.observer.failed("repair", error, { event_key: key });
@@ -182,7 +184,7 @@ export class RepairCheck {
   /** Decides in the order of delivery. Suspects that were matched against an outdated endpoint are left pending. */
   async #decide(endpoint: EndpointId, suspects: readonly Suspect[]): Promise<Decision[]> {
     await this.d.directory.refresh();
-    const row = (await this.d.directory.endpoint(endpoint))?.row;
+    const row = (await this.d.directory.endpoint(endpoint).catch(skipDamaged))?.row;
     if (row === undefined || row.deleted_at !== null) return [];
     const { current = [], outdated = [] } = Object.groupBy(
       suspects,

@@ -14,6 +14,7 @@ import { type Listed, placesIn } from "../order/changes.ts";
 import { isLive, readLine, seqOf } from "../order/line.ts";
 import { firstUnseen } from "../order/seen.ts";
 import type { RepairCheck } from "./check.ts";
+import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
 /** Entries of a tenant's index among which the events of one gap are looked for. */
 const MAX_INDEX_ENTRIES = 2_000;
@@ -25,7 +26,7 @@ export async function checkLineHeads(check: RepairCheck, which: "all" | "expired
     const { ref, first, place: { state, item: { event: key, line } } } = listed;
     await check.pace.step(1);
     if (!first || state === "stopped") continue;
-    const target = await directory.endpoint(ref.endpoint);
+    const target = await directory.endpoint(ref.endpoint).catch(skipDamaged) ?? null;
     if (target === null || orderOf(target.row) !== ref.order) continue;
     const event = ulidTime(key) < horizon() - REPLAY_WINDOW_MS
       ? undefined

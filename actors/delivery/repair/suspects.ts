@@ -111,7 +111,8 @@ export function positionsIn(lines: readonly OpenPosition[]): Promise<Position[]>
 function needsJob(suspect: Suspect): boolean {
   const { position } = suspect;
   if (typeof position === "object") return position.state === "out";
-  return position === "unseen" || position === "unordered" && awaitsAttempt(suspect);
+  // A delivery whose place was damaged has left its line without a result (K3).
+  return position === "unseen" || awaitsAttempt(suspect);
 }
 
 /** Whether the delivery's own rows, or else the endpoint's present rules, call for another attempt. */

@@ -11,6 +11,7 @@ const PAGE = 500;
 async function* lettersOf(endpoint: EndpointId, d: ReplayDeps): AsyncGenerator<DeadLetter> {
   const began = d.now();
   for await (const { value } of d.kv.list({ prefix: jobKeys.deadLetters() }, { batchSize: PAGE })) {
+    if (value.damage !== undefined) continue;
     if (value.created_at > began) return;
     if (value.job.kind === "fanout" || value.job.endpoint === endpoint) yield value;
   }

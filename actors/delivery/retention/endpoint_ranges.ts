@@ -17,7 +17,15 @@ import { failureKeys } from "../../../lib/store/rows/failures.ts";
 import { eventsOfRow } from "../attempts/attempt_store.ts";
 import { indexKeysOf } from "../attempts/failure_index.ts";
 import { exchangeId } from "../model/exchange.ts";
-import { EMPTY_PAGE, type Page, pageOfAll, type PageReader, type RangeDeps, readPage } from "./range.ts";
+import {
+  EMPTY_PAGE,
+  horizonOf,
+  type Page,
+  pageOfAll,
+  type PageReader,
+  type RangeDeps,
+  readPage,
+} from "./range.ts";
 import { incidentKeys } from "../../../lib/store/rows/incidents.ts";
 
 export interface RetainedEndpoint {
@@ -47,7 +55,7 @@ const STATES_PER_READ = 250;
 
 /** A missed event can be delivered for as long as it is stored. */
 function missed(d: RangeDeps, { endpoint, windowMs }: RetainedEndpoint, from: string): Promise<Page> {
-  return olderThan(d, recoveryKeys.missedOf(endpoint.id), from, ulidFloor(d.horizon() - windowMs));
+  return olderThan(d, recoveryKeys.missedOf(endpoint.id), from, ulidFloor(horizonOf(d) - windowMs));
 }
 
 async function olderThan(d: RangeDeps, family: Prefix<unknown>, from: string, to: string): Promise<Page> {
@@ -58,7 +66,7 @@ async function olderThan(d: RangeDeps, family: Prefix<unknown>, from: string, to
 /** Lines of orders that have ended, once no instance can append to them any more. */
 async function lines(d: RangeDeps, { endpoint }: RetainedEndpoint): Promise<Page> {
   const dueAt = endpoint.updated_at + HOUR_MS;
-  if (endpoint.order === undefined || dueAt > d.horizon()) return EMPTY_PAGE;
+  if (endpoint.order === undefined || dueAt > horizonOf(d)) return EMPTY_PAGE;
   const prefix = orderKeys.linesOf(endpoint.id),
     end = within(prefix, orderOf(endpoint) ?? endpoint.order + 1);
   return await pageOfAll(d.kv, [{ prefix, end }], () => dueAt);
@@ -66,7 +74,7 @@ async function lines(d: RangeDeps, { endpoint }: RetainedEndpoint): Promise<Page
 
 /** Deliveries that have a state row, with their attempts and their stored requests and responses. */
 async function states(d: RangeDeps, { endpoint, windowMs }: RetainedEndpoint, from: string): Promise<Page> {
-  const { id, deleted_at } = endpoint, until = d.horizon() - windowMs - STATE_GRACE_MS, rows: KvKey[] = [];
+  const { id, deleted_at } = endpoint, until = horizonOf(d) - windowMs - STATE_GRACE_MS, rows: KvKey[] = [];
   const range = { from, to: ulidFloor(until) };
   const page = await readPage(d, attemptKeys.deliveryStatesOf(id), range, ({ key, value }, event) => {
     const isOpen = value.status === null || value.status === "failed" || value.attempt < value.first;
@@ -93,7 +101,7 @@ async function attempts(
   from: string,
 ): Promise<Page> {
   // The last bucket stays, because a block in it may also hold younger attempts.
-  const to = `${PREFIX.delivery}_${ulidFloor(d.horizon() - windowMs - STATE_GRACE_MS - BUCKET_MS)}`;
+  const to = `${PREFIX.delivery}_${ulidFloor(horizonOf(d) - windowMs - STATE_GRACE_MS - BUCKET_MS)}`;
   const old: { key: KvKey; events: EventKey[] }[] = [];
   const page = await readPage(d, attemptKeys.attemptsOf(id), { from, to }, ({ key, value }, position) => {
     const events = eventsOfRow(id, position, value);
@@ -124,7 +132,7 @@ async function eventsWithState(
 /** All rows of an endpoint that was deleted a retention period ago. Its own row goes last. */
 async function deleted(d: RangeDeps, { endpoint, windowMs }: RetainedEndpoint): Promise<Page> {
   const { id } = endpoint, dueAt = (endpoint.deleted_at ?? Infinity) + windowMs + STATE_GRACE_MS;
-  if (dueAt >= d.horizon()) return EMPTY_PAGE;
+  if (dueAt >= horizonOf(d)) return EMPTY_PAGE;
   const families = [
     transformationKeys.transformationsOf,
     attemptKeys.attemptsOf,

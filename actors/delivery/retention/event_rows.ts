@@ -2,10 +2,11 @@
 import type { EventKey } from "../../../lib/ids.ts";
 import { givenIdsOf } from "../../../lib/store/events/event_ids.ts";
 import { eventRowOf, type StoredRow } from "../../../lib/store/events/event_row.ts";
-import { loadEvent } from "../../../lib/store/events/event_store.ts";
+import { unpack } from "../../../lib/store/events/event_store.ts";
 import { type KvKey, within } from "../../../lib/store/key.ts";
 import { getAll, type Kv } from "../../../lib/store/kv.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
 /** On a busy instance each round of reads waits for a turn of the event loop, so a page takes few rounds. */
 const READS_AT_ONCE = 50;
@@ -42,8 +43,8 @@ export async function rowsOfEvents(kv: Kv, family: KvKey, page: readonly Indexed
       const message = messages.get(key);
       if (message !== undefined) mine.push(eventKeys.eventOfMessage(message, key));
       for (let index = 0; index < row.chunks; index++) mine.push(eventKeys.eventChunk(key, index));
-      mine.push(eventKeys.event(key));
     }
+    mine.push(eventKeys.event(key)); // A damaged row reads as absent, and leaves too.
     if (last) mine.push(within(family, first));
     return mine;
   });
@@ -57,7 +58,7 @@ async function messagesOf(kv: Kv, events: Iterable<[EventKey, StoredRow]>): Prom
   const found = new Map<EventKey, string>();
   for (const [key, row] of events) {
     if (row.kind !== "mailbox" || row.erased) continue;
-    const body = row.chunks > 0 ? (await loadEvent(kv, key))?.body : row.body as Uint8Array;
+    const body = await unpack(kv, key, row).then(({ body }) => body, skipDamaged);
     if (!body) continue; // erased meanwhile
     const { message, message_id, source_message_id } = JSON.parse(new TextDecoder().decode(body)).data;
     const id = message?.id ?? message_id ?? source_message_id;

@@ -6,10 +6,11 @@ import { type KvKey, type Prefix, within } from "../../../lib/store/key.ts";
 import type { Kv, KvEntry, KvListSelector } from "../../../lib/store/kv.ts";
 import type { RetentionCursor } from "../../../lib/store/rows/retention.ts";
 import { EVENTS_DAYS_DEFAULT, type TenantRow } from "../../../lib/store/rows/tenants.ts";
+import type { GuardedClock } from "../../../lib/store/clock/guarded_clock.ts";
 
 export interface RangeDeps extends CommitDeps {
-  /** Rows are old by this time, and never by `now` (K1). */
-  horizon(): number;
+  /** Absent where `now` is never wrong. */
+  guardedClock?: Pick<GuardedClock, "horizon"> | undefined;
   /** Erases the stored responses to an event whose payload has expired. */
   erasures?: { eraseResponses(event: EventKey): Promise<void> };
 }
@@ -32,6 +33,9 @@ export const EMPTY_PAGE: Page = { rows: [], read: 0, next: null };
 /** Rows in one read of a family whose values may have 64 KiB. */
 const LARGE_ROWS_PER_READ = 50;
 const FIRST_READ = 16, LARGEST_READ = 500;
+
+/** The time by which rows are old (K1), Unix ms. */
+export const horizonOf = (d: RangeDeps): number => d.guardedClock?.horizon() ?? d.now();
 
 /** How long a tenant keeps its events, in ms. Null stands for the platform. */
 export const windowOf = (tenant: TenantRow | null): number =>

@@ -25,6 +25,7 @@ import { ENDPOINT_RANGES } from "./endpoint_ranges.ts";
 import { Progress, type RangeName, TakenOver } from "./progress.ts";
 import { EMPTY_PAGE, type Page, type PageReader, type RangeDeps, windowOf } from "./range.ts";
 import { TENANT_RANGES } from "./tenant_ranges.ts";
+import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
 export interface RetentionDeps extends RangeDeps {
   /** Recounts what a tenant stores. */
@@ -130,7 +131,8 @@ class RetentionRun {
     const windows: Lru<TenantId | null, number> = makeLru(MAX_CACHED_WINDOWS);
     for await (const { value: endpoint } of this.#unvisited(endpointKeys.endpoints())) {
       const { id, tenant_id: tenant } = endpoint;
-      const windowMs = windows.get(tenant) ?? windowOf(await this.#tenant(tenant));
+      const windowMs = windows.get(tenant) ?? await this.#tenant(tenant).then(windowOf, skipDamaged);
+      if (windowMs === undefined) continue;
       windows.set(tenant, windowMs);
       const work = await this.#visit(ENDPOINT_RANGES, { endpoint, windowMs }, { tenant, endpoint: id });
       pass.after = id;
@@ -151,16 +153,17 @@ class RetentionRun {
     const names = Object.keys(ranges).map((range) => ({ ...whose, range }))
       .filter((name) => !this.progress.isQueued(name) && (name.range !== "outputs" || this.#hasOutputs));
     const pages = await this.#whileCommitting(
-      Promise.all(names.map(({ range }) => ranges[range]!(this.d, subject, ""))),
+      Promise.all(names.map(({ range }) => ranges[range]!(this.d, subject, "").catch(skipDamaged))),
     );
     let work = 0;
-    for (const [i, name] of names.entries()) work += await this.#delete(name, pages[i]!);
+    for (const [i, name] of names.entries()) work += await this.#delete(name, pages[i] ?? EMPTY_PAGE);
     return work;
   }
 
   async #serveBacklog(): Promise<number> {
     const overdue = this.progress.dequeue();
-    const { tenant, page = EMPTY_PAGE } = await this.#whileCommitting(this.#nextPage(overdue));
+    const { tenant = null, page = EMPTY_PAGE } =
+      await this.#whileCommitting(this.#nextPage(overdue).catch(skipDamaged)) ?? {};
     const work = await this.#delete(overdue, page);
     if (page.next === null) {
       await this.progress.commit(true);

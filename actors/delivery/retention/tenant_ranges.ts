@@ -11,6 +11,7 @@ import { transformationKeys } from "../../../lib/store/rows/transformations.ts";
 import { type Indexed, rowsOfEvents } from "./event_rows.ts";
 import {
   EMPTY_PAGE,
+  horizonOf,
   type Page,
   pageOfAll,
   type PageReader,
@@ -35,7 +36,7 @@ async function events(d: RangeDeps, tenant: TenantRow | null, from: string): Pro
   const family: Prefix<EventIndex> = tenant === null
     ? eventKeys.platformEvents()
     : eventKeys.eventsOfTenant(tenant.id);
-  const to = ulidFloor(d.horizon() - windowOf(tenant)), old: Indexed[] = [];
+  const to = ulidFloor(horizonOf(d) - windowOf(tenant)), old: Indexed[] = [];
   const page = await readPage(d, family, { from, to }, ({ value }, position) => {
     const first = position as EventKey, entries = entriesOf(first, value), last = entries.at(-1)!.key;
     if (last >= to) return 0;
@@ -49,7 +50,7 @@ async function events(d: RangeDeps, tenant: TenantRow | null, from: string): Pro
 /** The last bucket stays, because its events may still be stored. */
 function outputs(d: RangeDeps, tenant: TenantRow | null): Promise<Page> {
   const prefix = transformationKeys.outputsOf(tenant?.id ?? null), windowMs = windowOf(tenant);
-  const end = within(prefix, ulidFloor(d.horizon() - windowMs - BUCKET_MS));
+  const end = within(prefix, ulidFloor(horizonOf(d) - windowMs - BUCKET_MS));
   return pageOfAll(d.kv, [{ prefix, end }], (key) => ulidTime(key[prefix.length] as string) + windowMs);
 }
 
@@ -58,7 +59,7 @@ async function payloads(d: RangeDeps, subject: TenantRow | null): Promise<Page> 
   if (subject !== null) return EMPTY_PAGE;
   const due = {
     prefix: eventKeys.payloadExpiries(),
-    end: eventKeys.payloadExpiry(d.horizon() + 1, "" as EventKey),
+    end: eventKeys.payloadExpiry(horizonOf(d) + 1, "" as EventKey),
   };
   const found = await Array.fromAsync(d.kv.list(due, { limit: PAYLOADS_PER_PAGE }));
   for (const [tenant, rows] of Map.groupBy(found, ({ value }) => value)) {

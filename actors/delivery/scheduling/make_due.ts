@@ -30,6 +30,7 @@ import type { Directory } from "../endpoints/directory.ts";
 import { heldBy } from "../model/target.ts";
 import { waitsForCode } from "../transform/waiting_for_code.ts";
 import { groupMergeable, mergeJobs } from "./merge_jobs.ts";
+import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
 export interface WaitingDeps extends CommitDeps {
   jobs: Jobs;
@@ -81,7 +82,9 @@ export async function makeDue(
     for await (const row of range) {
       const { key, value: job } = row;
       if (job.kind !== "deliver") continue;
-      const items = await chosen(job, key);
+      const items = await Promise.resolve(chosen(job, key)).catch((error): DeliverItem[] =>
+        skipDamaged(error) ?? []
+      );
       if (items === null) break;
       if (items.length === 0) continue;
       const left = job.items.filter((item) => !items.includes(item));
@@ -103,7 +106,7 @@ export async function unpark(whose: PartnerId | EndpointId, d: DirectoryDeps): P
   if (!isPartner(whose)) return count;
   await d.directory.refresh();
   for await (const holder of parkedHolders(d.kv)) {
-    const target = isPartner(holder) ? null : await d.directory.endpoint(holder);
+    const target = isPartner(holder) ? null : await d.directory.endpoint(holder).catch(skipDamaged);
     if (target?.partner !== whose || heldBy(target) !== null) continue;
     count += await makeDue(
       [parkedUnder(d.kv, holder)],
@@ -154,8 +157,8 @@ export async function endDeleted(d: DirectoryDeps, stopping: () => boolean): Pro
     for await (const { key, owner, identity } of eventsIn(d.kv, eventKeys.eventsOfTenant(tenant))) {
       if (stopping()) return;
       if (owner !== identity || !mailboxes.has(owner)) continue; // `identity.deleted` is the erasure's own, and is sent
-      if (events.add(key).size === EVENTS_AT_ONCE) await end(tenant);
+      if (events.add(key).size === EVENTS_AT_ONCE) await end(tenant).catch(skipDamaged);
     }
-    if (events.size > 0) await end(tenant);
+    if (events.size > 0) await end(tenant).catch(skipDamaged);
   }
 }

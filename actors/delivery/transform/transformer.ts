@@ -20,7 +20,7 @@ import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { codeVersionOf, transformationKeys } from "../../../lib/store/rows/transformations.ts";
 import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
-import type { Delivery, Result } from "../model/delivery.ts";
+import { type Delivery, expired, type Result } from "../model/delivery.ts";
 import type { Directory } from "../endpoints/directory.ts";
 import type { Output, Skipped } from "./made.ts";
 import { type Run, runCode, runCodeNow } from "./output.ts";
@@ -107,7 +107,7 @@ export function makeTransformer(d: TransformerDeps): Transformer {
     const now = await d.directory.current(delivery.target);
     if (now === null || codeVersionOf(now.row) !== version) return { kind: "later", delivery, due: d.now() };
     return d.horizon() > event.at + await d.windowOf(event)
-      ? gone()
+      ? expired(delivery, d.now())
       : { kind: "parked", delivery, code: version }; // R1
   }
 

@@ -25,13 +25,14 @@ import { ownerKeys, type OwnerRef } from "../../../lib/store/rows/owners.ts";
 import type { Ids, TenantId } from "../../../lib/ids.ts";
 import { domainTypes, type RemoveReason } from "./types.ts";
 import type { Appended, Owners, Tx } from "../../outbox/owner.ts";
-import type { ChoreDeps } from "../../outbox/owner_kind.ts";
+import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
 export interface DomainDeps {
   kv: Kv;
   owners: Owners;
   now(): number;
-  horizon(): number;
+  /** The time by which a domain is suspended or removed (K1). Absent: the clock is never wrong. */
+  horizon?(): number;
   ids: Ids;
 }
 
@@ -77,7 +78,7 @@ export async function recordDomainCheck(
   return await d.owners.run(owner, async (tx) => {
     const row = await load(tx);
     // If the time for suspension or removal has come, that happens first. A due reminder waits for the sweep.
-    const late = elapsed(row, d.horizon());
+    const late = elapsed(row, d.horizon?.() ?? tx.now);
     const step = checked(late === null || late.event?.type === "reminder" ? row : late.row, check, tx.now);
     if ("refused" in step) {
       throw invalidState(
@@ -119,9 +120,9 @@ export async function readDomain(kv: Kv, owner: OwnerRef): Promise<DomainRow> {
  * The sweep calls it every minute.
  * @returns how many were due; a full 500 means there may be more.
  */
-export async function advanceDueDomains(d: Pick<ChoreDeps, "kv" | "owners" | "horizon">): Promise<number> {
+export async function advanceDueDomains(d: Omit<DomainDeps, "ids">): Promise<number> {
   const due: { key: KvKey; owner: OwnerRef }[] = [];
-  const until = ownerKeys.ownerDue("domain", d.horizon() + 1, "");
+  const until = ownerKeys.ownerDue("domain", d.now() + 1, "");
   const rows = d.kv.list(
     { prefix: ownerKeys.ownersDue("domain"), end: until },
     { limit: MAX_DUE_PER_SWEEP, batchSize: MAX_DUE_PER_SWEEP },
@@ -130,11 +131,11 @@ export async function advanceDueDomains(d: Pick<ChoreDeps, "kv" | "owners" | "ho
   const settled = await Promise.allSettled(due.map(({ key, owner }) =>
     d.owners.run(owner, async (tx) => {
       const row = await tx.get(domainKey(owner));
-      const step = row === null ? null : elapsed(row, d.horizon());
+      const step = row === null ? null : elapsed(row, d.now());
       if (step !== null) await save(tx, row, step);
       // Another isolate was faster, and this due row is left over.
       else if (row?.due !== key[1]) tx.delete(key);
-    })
+    }).catch(skipDamaged)
   ));
   // A domain that fails does not stop the others. The next sweep takes it again.
   const failed = settled.find((result) => result.status === "rejected");

@@ -10,5 +10,5 @@ import { domainTypes } from "./types.ts";
 export const domainKind: OwnerKindParts = {
   title: "Domains",
   types: domainTypes,
-  chores: { domains: advanceDueDomains },
+  chores: { domains: (d) => advanceDueDomains({ ...d, now: d.horizon }) },
 };

@@ -28,6 +28,7 @@ import { holds } from "../mailbox/erase.ts";
 import { deleteIdentity, type StartErasure } from "../mailbox/identity.ts";
 import type { Owners, Tx } from "../../outbox/owner.ts";
 import type { ChoreDeps } from "../../outbox/owner_kind.ts";
+import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
 export type { RequestDeps } from "./store.ts";
 export { readRequest } from "./store.ts";
@@ -164,7 +165,7 @@ export async function runDueRequests(d: TurnDeps): Promise<number> {
     const before = turns;
     for (const owner of await dueRequests(d)) {
       if (d.stopping()) return turns;
-      if (!await claim(d, owner)) continue;
+      if (!await claim(d, owner).catch(skipDamaged)) continue;
       const began = d.now();
       const goesOn = () => !d.stopping() && Math.abs(d.now() - began) < TURN_MS; // the clock may go back
       await release(d, owner, await advanceRequest(d, owner, goesOn));

@@ -21,6 +21,7 @@ import type { AddressShape } from "./payloads/shapes.ts";
 import { normalAddress } from "./payloads/suppression.ts";
 import type { Appended, Owners, Tx } from "../../outbox/owner.ts";
 import { type Done, done, emit, loadAddresses, loadIdentity, saveAddresses, saveIdentity } from "./store.ts";
+import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
 export const MAX_ADDRESSES = 20;
 export const RETIRE_AFTER_DAYS_DEFAULT = 30;
@@ -156,17 +157,19 @@ export async function retireDue(tx: Tx, due: { at: number; address: string }): P
  * @returns how many were retired.
  */
 export async function retireDueAddresses(
-  d: { kv: Kv; owners: Owners; horizon(): number },
+  d: { kv: Kv; owners: Owners; now(): number },
   limit = 100,
 ): Promise<number> {
   const due: { at: number; address: string; owner: OwnerRef }[] = [];
   for await (const { key, value: owner } of d.kv.list({ prefix: mailKeys.retireDues() }, { limit })) {
     const [, at, address] = key;
-    if (Number(at) > d.horizon()) break;
+    if (Number(at) > d.now()) break;
     due.push({ at: Number(at), address: String(address), owner });
   }
   let retired = 0;
-  for (const item of due) if (await d.owners.run(item.owner, (tx) => retireDue(tx, item))) retired++;
+  for (const item of due) {
+    if (await d.owners.run(item.owner, (tx) => retireDue(tx, item)).catch(skipDamaged)) retired++;
+  }
   return retired;
 }
 

@@ -10,5 +10,5 @@ import { mailboxTypes } from "./payloads/mailbox.ts";
 export const mailboxKind: OwnerKindParts = {
   title: "Mail and identities",
   types: mailboxTypes,
-  chores: { addresses: (d) => retireDueAddresses(d) },
+  chores: { addresses: (d) => retireDueAddresses({ ...d, now: d.horizon }) },
 };

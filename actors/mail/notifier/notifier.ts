@@ -25,6 +25,7 @@ import { type DeskDeps, updateNotifications } from "./desk.ts";
 import { isMailNews, newsOf } from "./news.ts";
 import { isUnexpired } from "../../../lib/runtime/cache.ts";
 import { FURTHEST_DUE_MS } from "./notify.ts";
+import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
 export interface NotifierDeps extends DeskDeps {
   background: BackgroundRunner;
@@ -139,7 +140,7 @@ export function makeNotifier(d: NotifierDeps): Notifier {
       ? d.kv.list({ prefix: dues, start: within(dues, d.now() + FURTHEST_DUE_MS) })
       : d.kv.list({ prefix: dues, end: within(dues, d.now() + 1) }, { limit: DUE_PER_SWEEP });
     for await (const { key } of rows) due.push([key[2] as TenantId, key[3] as Id<"user">]);
-    for (const [tenant, user] of due) await updateNotifications(d, tenant, user, []);
+    for (const [tenant, user] of due) await updateNotifications(d, tenant, user, []).catch(skipDamaged);
   }
 
   return { take, forget, sweep };

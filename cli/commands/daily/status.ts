@@ -59,7 +59,7 @@ function linesOf(report: StatusReport): string[] {
 function incidentLines(incident: ReportedIncident): string[] {
   const { status, summary, detail, http_status, events, since, next_retry_at, endpoints, outbox } = incident;
   const facts = [
-    `${events} ${events === 1 ? "event" : "events"}`,
+    (events > 0 || endpoints.length > 0 || outbox) && `${events} ${events === 1 ? "event" : "events"}`,
     http_status && `HTTP ${http_status}`,
     outbox && `outbox ${outbox}`,
     since && `since ${since}`,

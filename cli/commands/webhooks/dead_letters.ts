@@ -2,32 +2,57 @@
 import { openApi, segment } from "../../api.ts";
 import { type Command, table } from "../../command.ts";
 import { LIMIT, limitOf } from "./common.ts";
+import { onOneLine } from "../../../clients/cli/text.js";
 
 export const deadLetterCommands: Command[] = [
   {
     name: "dlq list",
     kind: "api",
-    summary: "list jobs that our side failed to process again and again",
+    summary: "list jobs that our side failed to process again and again, and damaged rows",
     options: { limit: LIMIT },
     examples: ["pylota-webhooks dlq list"],
     async run(line) {
       const data = await openApi(line).list("/v1/platform/dlq", {}, limitOf(line));
-      const rows = data.map((
+      const jobs = data.filter(({ row }) => !row), damaged = data.filter(({ row }) => row);
+      const rows = jobs.map((
         item,
       ) => [item.id, item.kind, item.webhook_id, item.events, item.error, item.created_at]);
-      line.answer({ data }, table(rows, ["ID", "KIND", "WEBHOOK", "EVENTS", "ERROR", "SINCE"]));
+      const parts = damaged.map(({ id, error, row, created_at }) =>
+        `${id}  ${error}  ${created_at}\n  ${onOneLine(row.key)}\n  ${row.advice}`
+      );
+      if (parts.length > 0) {
+        parts.push(
+          "dlq redrive ID clears a report. dlq discard ID also deletes a row that is still damaged.",
+        );
+      }
+      if (jobs.length > 0 || parts.length === 0) {
+        parts.unshift(table(rows, ["ID", "KIND", "WEBHOOK", "EVENTS", "ERROR", "SINCE"]));
+      }
+      line.answer({ data }, parts.join("\n\n"));
     },
   },
   {
     name: "dlq redrive",
     kind: "api",
-    summary: "put a dead letter's job back in line",
+    summary: "put a dead letter's job back in line, or clear the report of a damaged row",
     args: ["DEAD_LETTER_ID"],
     options: {},
     examples: ["pylota-webhooks dlq redrive dlq_01K…"],
     async run(line) {
       const item = await openApi(line).call("POST", `/v1/platform/dlq/${segment(line.args[0]!)}/redrive`);
-      line.answer(item, `${item.id} is in line again`);
+      line.answer(item, `${item.id} is ${item.row ? "cleared" : "in line again"}`);
+    },
+  },
+  {
+    name: "dlq discard",
+    kind: "api",
+    summary: "delete a damaged row for good, with its dead letter",
+    args: ["DEAD_LETTER_ID"],
+    options: {},
+    examples: ["pylota-webhooks dlq discard dlq_000…"],
+    async run(line) {
+      const item = await openApi(line).call("POST", `/v1/platform/dlq/${segment(line.args[0]!)}/discard`);
+      line.answer(item, `${item.id} is discarded`);
     },
   },
 ];

@@ -1213,7 +1213,15 @@ class AlertRecipientList(TypedDict):
     email_enabled: bool
 
 
-class DeadLetter(TypedDict):
+class DeadLetterRow(TypedDict):
+    # The row's key, as a JSON array.
+    key: str
+    # `removed`, `rebuilt`, `kept`, or `page` for a page of the file.
+    state: str
+    advice: str
+
+
+class _DeadLetter(TypedDict):
     id: str
     kind: Literal["fanout", "deliver"]
     webhook_id: Union[str, None]
@@ -1221,6 +1229,11 @@ class DeadLetter(TypedDict):
     events: int
     error: str
     created_at: str
+
+
+class DeadLetter(_DeadLetter, total=False):
+    # The dead letter reports this damaged row, and covers no events.
+    row: DeadLetterRow
 
 
 class DeadLetterList(TypedDict):

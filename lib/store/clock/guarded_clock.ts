@@ -8,6 +8,7 @@ import type { Kv } from "../kv.ts";
 import { clockKeys, type ClockRow, clockRow, type ClockStep } from "../rows/clock.ts";
 import { storeKeys } from "../rows/store.ts";
 import { elapse, MIN_STEP_MS, resume, steadyAt, step } from "./clock_state.ts";
+import { skipDamaged } from "../damage/damaged_row.ts";
 
 export interface ClockSources {
   /** Unix ms: the database's time, or else this machine's. */
@@ -51,17 +52,18 @@ export class GuardedClock {
     this.#saved = saved;
     this.#state = { ...structuredClone(saved) ?? steadyAt(wall), wall };
     const gap = wall - (saved?.wall ?? wall);
-    if (gap >= -MIN_STEP_MS && gap <= this.#maxGapMs) resume(this.#state, Math.max(0, gap));
-    else step(this.#state, gap, gap > 0 && this.#state.holdover === 0);
+    const { holdover } = this.#state, endsHoldover = holdover > 0 && gap >= holdover;
+    if (gap >= -MIN_STEP_MS && gap <= this.#maxGapMs && !endsHoldover) resume(this.#state, Math.max(0, gap));
+    else step(this.#state, gap, gap > 0 && holdover === 0);
     // A holdover resumes at the saved time, and rows may have been written after that.
     if (gap < -MIN_STEP_MS) this.#state.rewound = true;
   }
 
   static async load(kv: Pick<Kv, "get">, sources: ClockSources): Promise<GuardedClock> {
-    const saved = clockRow.safeParse((await kv.get(clockKeys.clock())).value).data;
+    const saved = clockRow.safeParse((await kv.get(clockKeys.clock()).catch(skipDamaged))?.value).data;
     if (saved !== undefined) return new GuardedClock(sources, saved);
     // Earlier releases save no clock. While one runs, its next pass of retention is never long overdue.
-    const due = (await kv.get(storeKeys.retention())).value?.due;
+    const due = (await kv.get(storeKeys.retention()).catch(skipDamaged))?.value?.due;
     return new GuardedClock(sources, due && due < sources.wall() - HOUR_MS ? steadyAt(due) : null);
   }
 

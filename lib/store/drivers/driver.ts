@@ -64,6 +64,8 @@ export interface Opened {
   time?: StoreTime;
   /** Starts the removal of expired rows. Absent where the store removes them by its own clock. */
   expireBy?(clock: ExpiryClock): void;
+  /** Makes such a store go by this clock for the rows that are written from now on. Only a service calls it. */
+  takeOverExpiry?(clock: ExpiryClock): void;
   /** How much it may still grow. Absent for a file, whose disk the host is asked about, and where there is no limit. */
   room?: () => Promise<DiskRoom>;
   /** Why the driver could not update its tables, and what to do. The store works all the same. Null: they are current. */

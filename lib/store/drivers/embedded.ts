@@ -3,6 +3,15 @@ import { IN_PROCESS, type StoreDriver } from "./driver.ts";
 
 type Description = Omit<StoreDriver, "open" | "explain">;
 
+/**
+ * About 3,000 years. A service on Deno stores a row's expiry time this much later, so that only the service removes the
+ * row. Earlier releases read such a row as any other, and leave it in the file.
+ */
+export const EXPIRY_OFFSET_MS: number = 1e14;
+
+/** Ten bytes in hex: the version of a file's row, and two zeros. */
+export const versionstampOf = (version: number): string => version.toString(16).padStart(16, "0") + "0000";
+
 /** A file in Deno KV's format. */
 export const FILE_STORE: Description = {
   name: "file",

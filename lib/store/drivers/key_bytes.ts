@@ -72,6 +72,7 @@ export function decodeKey(bytes: Buffer): KvKey {
       const from = at;
       at = bytes.indexOf(0, at);
       while (bytes[at + 1] === 0xff) at = bytes.indexOf(0, at + 2);
+      if (at < 0) throw new RangeError("A part of the key has no end.");
       const part = bytes.subarray(from, at++);
       key.push(type === STRING ? unescaped(part).toString() : new Uint8Array(unescaped(part)));
     } else if (type === NUMBER) {

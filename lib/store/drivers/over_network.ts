@@ -2,8 +2,7 @@
  * A store behind a network, as the rest of the system may use it: the result of every commit is known, and no
  * read waits for ever.
  */
-import type { KvKey } from "../key.ts";
-import type { Kv, KvEntry, KvListOptions, KvListSelector } from "../kv.ts";
+import { type Kv, type KvEntry, type KvListOptions, type KvListSelector, restOf } from "../kv.ts";
 import { Answers } from "./answers.ts";
 import type { StorePorts } from "./driver.ts";
 import { KnownCommits } from "./known_commits.ts";
@@ -55,15 +54,6 @@ async function* inPages<T>(
     if (page.length < limit) return;
     left -= limit;
     const last = page.at(-1)!.key;
-    rest = options.reverse ? upTo(last, selector) : beyond(last, selector);
+    rest = restOf(selector, last, options.reverse);
   }
-}
-
-function beyond<T>(last: KvKey, selector: KvListSelector<T>): KvListSelector<T> {
-  const start = [...last, new Uint8Array()]; // no key lies between the two
-  return "end" in selector ? { start, end: selector.end } : { prefix: selector.prefix, start };
-}
-
-function upTo<T>(end: KvKey, selector: KvListSelector<T>): KvListSelector<T> {
-  return "start" in selector ? { start: selector.start, end } : { prefix: selector.prefix, end };
 }

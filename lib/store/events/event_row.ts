@@ -235,6 +235,7 @@ export function eventRowOf(key: EventKey, value: unknown): StoredRow | null {
 }
 
 const KNOWN_FORM = "O3 (the form of an event row is one of this release or an earlier one)";
+const WHOLE_ROW = "O3 (an event row has all of its fields)";
 
 class PackedRow implements StoredRow {
   declare readonly id?: EventId;
@@ -283,6 +284,7 @@ class PackedRow implements StoredRow {
     this.#form = isCompressed ? read.number() : bytes[3]!;
     invariant(this.#form <= DATA + NEWEST, KNOWN_FORM);
     this.#expandsTo = isCompressed ? read.number() : null;
+    invariant(read.at <= bytes.length, WHOLE_ROW);
     this.#key = key;
     this.#bytes = bytes;
     this.#from = read.at;
@@ -342,7 +344,8 @@ class Reader {
 
   number(): number {
     for (let n = 0, unit = 1;; unit *= 128) {
-      const group = this.#bytes[this.at++]!;
+      const group = this.#bytes[this.at++];
+      invariant(group !== undefined, WHOLE_ROW);
       if (group < 128) return n + group * unit;
       n += (group - 128) * unit;
     }

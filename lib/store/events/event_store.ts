@@ -20,6 +20,7 @@ import { type EventIndexRow, eventKeys, type EventRow } from "../rows/events.ts"
 import { ENDPOINT_EVENTS, type MatchEvent } from "../../events/match.ts";
 import type { PayloadLayout } from "./payload/layout.ts";
 import { type Body, prefetchBodies, readBody } from "./payload/read_bodies.ts";
+import { DamagedRowError } from "../damage/damaged_row.ts";
 
 /** An event as the pipeline carries it. `body` is the envelope bytes, null when the payload was erased. */
 export interface StoredEvent extends MatchEvent {
@@ -90,7 +91,7 @@ export function eventWrites(
 }
 
 /**
- * The events that are still stored, by key. Those that retention removed are missing.
+ * The events that are still stored, by key. Those that retention removed are missing, and so are damaged ones.
  * @param keep which rows the caller may see. Chunks of others are not read, so the time it takes tells
  * nothing of them.
  */
@@ -115,7 +116,16 @@ export async function loadEvents(
     take(key[1] as EventKey, value);
   }
   const found = new Map<EventKey, StoredEvent>(), bodyOf = await prefetchBodies(kv, rows);
-  for (const [key, row] of rows) found.set(key, eventOf(key, row, await bodyOf(key, row)));
+  for (const [key, row] of rows) {
+    try {
+      const body = await bodyOf(key, row);
+      const lacksChunk = body === null && !row.erased && !(await readRows(kv, [key])).get(key)?.erased;
+      if (!lacksChunk) found.set(key, eventOf(key, row, body));
+    } catch (error) {
+      if (!(error instanceof DamagedRowError) || error.isPage || kv.reportDamage === undefined) throw error;
+      await kv.reportDamage(error.key);
+    }
+  }
   return found;
 
   function take(key: EventKey, value: unknown): void {

@@ -8,7 +8,7 @@ import * as z from "zod";
 import { invariant } from "../../errors.ts";
 import type { EndpointId, EventId, EventKey, Id, JobId, PartnerId } from "../../ids.ts";
 import { COMMIT_SLACK_MS, SECOND_MS, VISIBILITY_MS } from "../../limits.ts";
-import type { Key, Prefix } from "../key.ts";
+import type { Key, KvKey, Prefix } from "../key.ts";
 import { id, ms } from "./columns.ts";
 
 export const JOB_RETRY_MS = 30 * SECOND_MS;
@@ -109,12 +109,24 @@ export type FanoutJob = z.infer<typeof fanoutJob>;
 export type DeliverJob = z.infer<typeof deliverJob>;
 export type Job = z.infer<typeof job>;
 
+/** A row that could not be read (`lib/store/damage/`). */
+const damage = z.object({
+  /** For a damaged page of a file: only the family that was read. */
+  key: z.custom<KvKey>(Array.isArray),
+  state: z.enum(["removed", "rebuilt", "kept", "page"]),
+  /** What was left of a job. */
+  bytes: z.custom<Uint8Array>().optional(),
+});
+export type Damage = z.infer<typeof damage>;
+
 export const deadLetter = z.object({
   id: id<Id<"deadLetter">>(),
   job,
   /** Code of the last throw, never its text. */
   error: z.string(),
   created_at: ms,
+  /** The letter reports a damaged row, and its job is empty. */
+  damage: damage.optional(),
 });
 export type DeadLetter = z.infer<typeof deadLetter>;
 

@@ -62,6 +62,7 @@ const OPERATIONS: Readonly<Record<string, Partial<OperationNames>>> = {
   "outboxes.put": { id: "reportOutbox" },
   "alertRecipients.create": { result: "AlertRecipientList" },
   "alertRecipients.resend": { id: "resendAlertConfirmation", result: "AlertRecipientList" },
+  "deadLetters.discard": { result: "DeadLetter" },
   "deadLetters.redrive": { result: "DeadLetter" },
   "doctor.run": { id: "runDoctor", result: "DoctorReport" },
   "/v1/export/events": { id: "exportEvents" },

@@ -4,15 +4,21 @@ import { patient } from "../../../lib/store/faults/patience.ts";
 import { createStoreFile, makePrivate } from "../../shared/files.ts";
 import type { StoreDriver } from "../../../lib/store/drivers/driver.ts";
 import { FILE_STORE } from "../../../lib/store/drivers/embedded.ts";
+import { markUndecodable } from "./undecodable.ts";
+import { deferExpiry } from "./deferred_expiry.ts";
 
 export const file: StoreDriver = {
   ...FILE_STORE,
-  async open(path, { timers }) {
+  async open(path, ports) {
     await createStoreFile(path);
     const kv = await Deno.openKv(path);
     const reader = await Deno.openKv(path).catch((error) => (kv.close(), Promise.reject(error)));
     for (const beside of ["", "-wal", "-shm"]) await makePrivate(path + beside);
-    return { kv: readApart(patient(kv, timers), reader), checks: MAX_CHECKS_PER_COMMIT };
+    return {
+      kv: markUndecodable(readApart(patient(kv, ports.timers), reader)),
+      checks: MAX_CHECKS_PER_COMMIT,
+      takeOverExpiry: (clock) => deferExpiry(kv, path, clock, ports),
+    };
   },
   explain: (path, reason) =>
     `Cannot open the store file ${path}: ${reason}. Check that it is a Deno KV file in a folder ` +

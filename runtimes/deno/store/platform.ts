@@ -2,6 +2,7 @@
 import type { StoreDriver } from "../../../lib/store/drivers/driver.ts";
 import { connect, KV_CONNECT } from "../../../lib/store/drivers/kv_connect.ts";
 import { MAX_HEARTBEAT_MS } from "../../../lib/store/versions/schema.ts";
+import { markUndecodable } from "./undecodable.ts";
 
 const PATH = "platform";
 
@@ -14,7 +15,7 @@ export const platform: StoreDriver = {
   takes: (path) => path === PATH,
   fault: () => null,
   show: (path) => path,
-  open: async (_, ports) => await connect(await Deno.openKv(), ports),
+  open: async (_, ports) => await connect(markUndecodable(await Deno.openKv()), ports),
   explain: (_, reason) =>
     `Cannot open the store: ${reason}. Start with --unstable-kv, or name a file as the store.`,
 };

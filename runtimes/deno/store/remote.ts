@@ -6,6 +6,7 @@ import type { StoreDriver } from "../../../lib/store/drivers/driver.ts";
 import { connect, KV_CONNECT } from "../../../lib/store/drivers/kv_connect.ts";
 import { openReopening } from "../../../lib/store/drivers/reopening_client.ts";
 import { StoreError } from "../../../lib/store/faults/store_fault.ts";
+import { markUndecodable } from "./undecodable.ts";
 
 const TOKEN_NAME = "DENO_KV_ACCESS_TOKEN";
 const FORM = "a URL such as https://kv.example.com/connect";
@@ -49,7 +50,7 @@ async function openKv(url: string, timers: Timers): Promise<Deno.Kv> {
     throw away ? new StoreError("unanswered", { cause: error }) : error;
   });
   const kv = await inTime<Deno.Kv | null>(opening, OPEN_TIMEOUT_MS, null, timers);
-  if (kv !== null) return kv;
+  if (kv !== null) return markUndecodable(kv);
   opening.then((late) => late.close(), () => {});
   throw new StoreError("unanswered", { cause: new Error(`no response in ${OPEN_TIMEOUT_MS / SECOND_MS} s`) });
 }

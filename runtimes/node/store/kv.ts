@@ -21,8 +21,10 @@ import { Operation } from "./operation.ts";
 import { IN_MEMORY } from "./protocol.ts";
 import { ReadBatcher, type StoredRow } from "./read_batcher.ts";
 import { StoreThread } from "./store_thread.ts";
-import { decodeValue, versionstampOf } from "./values.ts";
+import { decodeValue } from "./values.ts";
 import type { ExpiryClock } from "../../../lib/store/drivers/driver.ts";
+import { decodeOrMark } from "../../../lib/store/damage/damaged_row.ts";
+import { versionstampOf } from "../../../lib/store/drivers/embedded.ts";
 
 /** Rows that a list reads at a time, as in Deno KV. */
 const DEFAULT_PAGE = 100, MAX_PAGE = 500;
@@ -165,6 +167,8 @@ function keyToRead(key: KvKey): string {
 const bufferOf = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 
 const entryOf = <T>(key: KvKey, row: StoredRow | null): KvEntryMaybe<T> =>
-  row === null
-    ? { key, value: null, versionstamp: null }
-    : { key, value: decodeValue(row) as T, versionstamp: versionstampOf(row.version) };
+  row === null ? { key, value: null, versionstamp: null } : {
+    key,
+    value: decodeOrMark(decodeValue, row, row.bytes) as T,
+    versionstamp: versionstampOf(row.version),
+  };

@@ -8,7 +8,8 @@ import { type Atomic, type Check, type CommitResult, MAX_CHECKS_PER_COMMIT } fro
 import { FrameWriter } from "./frames.ts";
 import { CHECK, DELETE, ENQUEUE, NEVER_EXPIRES, NO_VERSION, PEEK, SET } from "./protocol.ts";
 import type { StoreThread } from "./store_thread.ts";
-import { encodeValue, type StoredValue, versionOf, versionstampOf } from "./values.ts";
+import { encodeValue, type StoredValue, versionOf } from "./values.ts";
+import { versionstampOf } from "../../../lib/store/drivers/embedded.ts";
 
 interface Mutation extends Mutated {
   /** Null: the key is deleted. */

@@ -7,6 +7,7 @@ import { FrameReader, FrameWriter } from "./frames.ts";
 import { END, GET, NO_ROW, RANGE } from "./protocol.ts";
 import type { StoreThread } from "./store_thread.ts";
 import type { StoredValue } from "./values.ts";
+import { isDamagedPage } from "../../../lib/store/damage/damaged_row.ts";
 
 /** Bounds the work that one response causes on the event loop (L1). The thread bounds its bytes. */
 const MAX_READS_PER_BATCH = 256;
@@ -62,13 +63,14 @@ export class ReadBatcher {
     });
   }
 
-  async #send(): Promise<void> {
-    const batch = this.#waiting.splice(0, MAX_READS_PER_BATCH);
+  async #send(batch: Waiting[] = this.#waiting.splice(0, MAX_READS_PER_BATCH)): Promise<void> {
     let response: FrameReader;
     try {
       response = new FrameReader(await this.reader.call("read", this.#frame(batch)));
     } catch (error) {
-      for (const { reject } of batch) reject(error);
+      // A damaged page fails only the reads that need it (K3).
+      if (isDamagedPage(error) && batch.length > 1) await Promise.all(batch.map((one) => this.#send([one])));
+      else for (const { reject } of batch) reject(error);
       return;
     }
     let served = 0;

@@ -34,9 +34,6 @@ export function decodeValue({ bytes, encoding }: StoredValue): unknown {
   throw new TypeError(`The value encoding ${encoding} is unknown.`);
 }
 
-/** Ten bytes in hex: the version, and two zeros. */
-export const versionstampOf = (version: number): string => version.toString(16).padStart(16, "0") + "0000";
-
 /** Infinity: no row of a file can have this versionstamp. */
 export const versionOf = (versionstamp: string): number =>
   versionstamp.endsWith("0000") ? parseInt(versionstamp.slice(0, 16), 16) : Infinity;

@@ -4,7 +4,7 @@ import process from "node:process";
 import { STOP_KILL_MS } from "../../../lib/limits.ts";
 import { realTimers } from "../../../lib/runtime/ports.ts";
 import { BEAT_MS, startBeats, type WatchdogMessage } from "../../shared/threads/beats.ts";
-import { errorLog } from "../error_log.ts";
+import { errorLog } from "../../shared/error_log.ts";
 import { startWorker } from "./start_worker.ts";
 
 const WATCHDOG_HEAP_MB = 32;

@@ -32,6 +32,7 @@ import { BadResource } from "../../../lib/store/faults/store_fault.ts";
 import { expiresByScan } from "./key_expiry.ts";
 import type { Change, Row, Table } from "./table.ts";
 import { v8Bytes } from "./v8_bytes.ts";
+import { decodeOrMark } from "../../../lib/store/damage/damaged_row.ts";
 
 const PAGE_ROWS = 100, MAX_PAGE_BYTES = 2 * 2 ** 20;
 /** What is read between two yields. A row counts its size, and as much again for finding it. */
@@ -44,7 +45,7 @@ const stampOf = (version: number): string => version.toString(16).padStart(20, "
 const entryOf = <T>(key: KvKey, row: Row | null): KvEntryMaybe<T> =>
   row === null
     ? { key, value: null, versionstamp: null }
-    : { key, value: fromTaggedJson(row.value) as T, versionstamp: stampOf(row.version) };
+    : { key, value: decodeOrMark(fromTaggedJson, row.value, null) as T, versionstamp: stampOf(row.version) };
 
 export class ObjectKv implements Kv {
   #table: Table | null;

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import { makeLog } from "../../../lib/runtime/log.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
-import { makeCron } from "../../../runtimes/node/cron.ts";
+import { makeCron } from "../../../runtimes/shared/cron.ts";
 import { ManualTime } from "../../support/manual_time.ts";
 import { turn } from "../../support/within.ts";
 

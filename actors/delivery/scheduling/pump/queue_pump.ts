@@ -16,6 +16,7 @@ import type { FullLane } from "../lane.ts";
 import { groupMergeable } from "../merge_jobs.ts";
 import { type Begin, claim, type ClaimDeps, type Look } from "./claims.ts";
 import { QueueHeads } from "./queue_heads.ts";
+import { DamagedRowError } from "../../../../lib/store/damage/damaged_row.ts";
 
 /** A function: start the job. `pass`: its tenant has no memory. `full`: nobody has. Otherwise its lane has no room. */
 export type QueueAdmission = (() => void) | "pass" | "full" | FullLane;
@@ -51,6 +52,8 @@ const ROWS_PER_VISIT = 120;
 const SHORT_STEP_MS = SECOND_MS / 2, LONG_STEP_MS = 5 * SECOND_MS;
 /** After visits that all found a full lane, the next wake-ups wait this long. Thousands of hanging endpoints then share rounds. */
 const FULL_LANES_PAUSE_MS = 40;
+/** A queue on a damaged page of the file is tried this often. */
+const DAMAGED_PAUSE_MS = 60 * SECOND_MS;
 
 export class QueuePump {
   /** Endpoints to visit as soon as their tenant has memory, whether or not a wake-up is due. */
@@ -105,7 +108,14 @@ export class QueuePump {
       else this.#postpone(visit, "memory");
     } catch (error) {
       for (const { release } of visit.begin) release();
-      look.claims.push(Promise.resolve(failed(error)));
+      failed(error);
+      // Wake-ups that stay due would fill the page, and hide those of all other endpoints (K3).
+      const later: Visit = { begin: [], next: this.d.now() + DAMAGED_PAUSE_MS, lacks: null };
+      look.claims.push(
+        error instanceof DamagedRowError
+          ? this.#commit(endpoint, wakeups, later, look).catch(failed)
+          : Promise.resolve(false),
+      );
       return visit;
     }
     if (visit.lacks === "memory") this.want(endpoint);

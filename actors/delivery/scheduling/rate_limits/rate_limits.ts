@@ -24,6 +24,7 @@ import type { Lanes } from "../lanes.ts";
 import { makeDue, type WaitingDeps } from "../make_due.ts";
 import { wakeEndpoints } from "../pump/lost_wakeups.ts";
 import { takeSlot } from "./request_slots.ts";
+import { skipDamaged } from "../../../../lib/store/damage/damaged_row.ts";
 
 export interface RateLimitsDeps extends WaitingDeps {
   background: BackgroundRunner;
@@ -134,7 +135,7 @@ export class RateLimits {
 
   async #refresh(endpoint: EndpointId): Promise<void> {
     await this.d.directory.refresh();
-    const target = await this.d.directory.endpoint(endpoint);
+    const target = await this.d.directory.endpoint(endpoint).catch(skipDamaged) ?? null;
     if (target !== null) this.d.lanes.see(target);
   }
 

@@ -1068,6 +1068,21 @@ class AsyncDeadLetters(_Group):
         )
 
 
+class AsyncDlq(_Group):
+    async def discard(
+        self,
+        dead_letter_id: inputs.Id,
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.DeadLetter:
+        """Delete a damaged row for good, with its dead letter."""
+        return await self._call(
+            "POST",
+            ("v1", "platform", "dlq", dead_letter_id, "discard"),
+            idempotency_key=idempotency_key,
+        )
+
+
 class AsyncNotificationPreferences(_Group):
     async def put(
         self,
@@ -1530,4 +1545,5 @@ class AsyncRoutes:
         self.portal_options = AsyncPortalOptions(call)
         self.doctor = AsyncDoctor(call)
         self.dead_letters = AsyncDeadLetters(call)
+        self.dlq = AsyncDlq(call)
         self.mail = AsyncMail(call)

@@ -1056,6 +1056,21 @@ class DeadLetters(_Group):
         )
 
 
+class Dlq(_Group):
+    def discard(
+        self,
+        dead_letter_id: inputs.Id,
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.DeadLetter:
+        """Delete a damaged row for good, with its dead letter."""
+        return self._call(
+            "POST",
+            ("v1", "platform", "dlq", dead_letter_id, "discard"),
+            idempotency_key=idempotency_key,
+        )
+
+
 class NotificationPreferences(_Group):
     def put(
         self,
@@ -1509,4 +1524,5 @@ class Routes:
         self.portal_options = PortalOptions(call)
         self.doctor = Doctor(call)
         self.dead_letters = DeadLetters(call)
+        self.dlq = Dlq(call)
         self.mail = Mail(call)

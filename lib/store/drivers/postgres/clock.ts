@@ -7,7 +7,7 @@
  */
 import { SECOND_MS } from "../../../limits.ts";
 import type { Pool } from "./pool.ts";
-import { Repeater, type RepeaterPorts } from "./repeater.ts";
+import { Repeater, type RepeaterPorts } from "../repeater.ts";
 
 /** An instance counts as dead after 8 s, so a clock that jumps is noticed before. */
 const LOOK_MS = 5 * SECOND_MS;

@@ -4,7 +4,7 @@
  */
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../limits.ts";
 import type { Pool } from "./pool.ts";
-import { Repeater, type RepeaterPorts } from "./repeater.ts";
+import { Repeater, type RepeaterPorts } from "../repeater.ts";
 import type { Layout, Table } from "./schema/layout.ts";
 import { EXPIRED_AT_ONCE } from "./statements.ts";
 

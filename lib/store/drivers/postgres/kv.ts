@@ -11,9 +11,10 @@ import { Operation, type OperationDeps } from "./commit/operation.ts";
 import type { Pool } from "./pool.ts";
 import type { ServerClock } from "./clock.ts";
 import { type EndOfTurn, ReadBatcher } from "./read_batcher.ts";
-import type { Repeater } from "./repeater.ts";
+import type { Repeater } from "../repeater.ts";
 import type { Reservations } from "./reservations.ts";
 import { decodeValue, type Row, stampOf } from "./values.ts";
+import { decodeOrMark } from "../../damage/damaged_row.ts";
 
 export interface PgKvDeps extends OperationDeps {
   readers: Pool;
@@ -82,4 +83,4 @@ function encodeForRead(key: KvKey): string {
 const entryOf = <T>(key: KvKey, row: Row | undefined): KvEntryMaybe<T> =>
   row === undefined
     ? { key, value: null, versionstamp: null }
-    : { key, value: decodeValue(row[1]) as T, versionstamp: stampOf(row[2]) };
+    : { key, value: decodeOrMark(decodeValue, row[1], row[1]) as T, versionstamp: stampOf(row[2]) };

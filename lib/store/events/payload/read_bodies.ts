@@ -4,6 +4,8 @@ import type { Key } from "../../key.ts";
 import { getAll, type Kv, type KvEntryMaybe, MAX_CHUNK_BYTES } from "../../kv.ts";
 import { eventKeys } from "../../rows/events.ts";
 import type { StoredRow } from "../event_row.ts";
+import { DamagedRowError } from "../../damage/damaged_row.ts";
+import { MIN_COMPRESSED_BYTES } from "./compression.ts";
 
 /** Null: the payload was erased, possibly after its event's row was read. */
 export type Body = Uint8Array<ArrayBuffer> | null;
@@ -11,10 +13,13 @@ export type BodyReader = (key: EventKey, row: StoredRow) => Promise<Body>;
 
 /** A few milliseconds of decompression. */
 const BYTES_PER_ROUND = 2 ** 20;
+/** Longer envelopes are stored compressed and with their length, which shows a cut. */
+const MAX_PARSED_BYTES = 2 * MIN_COMPRESSED_BYTES;
+const decoder = new TextDecoder();
 
 export function readBody(kv: Kv, key: EventKey, row: StoredRow): Body | Promise<Body> {
-  if (row.chunks === 0) return row.body as Body;
-  return getAll(kv, chunkKeys(key, row)).then((chunks) => joined(row, chunks));
+  if (row.chunks === 0) return checked(key, () => row.body as Body);
+  return getAll(kv, chunkKeys(key, row)).then((chunks) => joined(key, row, chunks));
 }
 
 /**
@@ -34,14 +39,25 @@ export async function prefetchBodies(kv: Kv, rows: ReadonlyMap<EventKey, StoredR
       await kv.get(eventKeys.event(key));
     }
     const chunks = chunksOf.get(key);
-    return chunks === undefined ? readBody(kv, key, row) : joined(row, chunks);
+    return chunks === undefined ? readBody(kv, key, row) : joined(key, row, chunks);
   };
 }
 
 const chunkKeys = (key: EventKey, { chunks }: StoredRow): Key<Uint8Array>[] =>
   Array.from({ length: chunks }, (_, i) => eventKeys.eventChunk(key, i));
 
-function joined(row: StoredRow, chunks: readonly KvEntryMaybe<Uint8Array>[]): Body {
+function joined(key: EventKey, row: StoredRow, chunks: readonly KvEntryMaybe<Uint8Array>[]): Body {
   const parts = chunks.map(({ value }) => value);
-  return parts.every((part) => part !== null) ? row.join(parts) : null;
+  return parts.every((part) => part !== null) ? checked(key, () => row.join(parts)) : null;
+}
+
+/** @throws DamagedRowError for a body that does not decompress, and for a short one that is not JSON */
+function checked(key: EventKey, decode: () => Body): Body {
+  try {
+    const body = decode();
+    if (body !== null && body.length <= MAX_PARSED_BYTES) JSON.parse(decoder.decode(body));
+    return body;
+  } catch {
+    throw new DamagedRowError(eventKeys.event(key));
+  }
 }

@@ -14,6 +14,7 @@ import { nameOf } from "../../../api/endpoints/name.ts";
 import { count, plural, share, span, zonedMoment } from "../../format.ts";
 import type { outcomeText } from "../../status.tsx";
 import type { Status } from "../../ui/kit.ts";
+import { reasonsText } from "../../../../actors/incidents/losses.ts";
 
 /** Names of event types stand between backticks in `detail`. */
 export type Explanation = [status: Status, what: string, detail: string];
@@ -34,7 +35,27 @@ export function failureOf({ cause, endpoints }: Incident): Parameters<typeof out
   return isShown ? first.last : null;
 }
 
-export function explain({ endpoints, stuck, outbox, rejected }: Incident, now: number): Explanation {
+export function explain(
+  { endpoints, stuck, damaged, lost, outbox, rejected }: Incident,
+  now: number,
+): Explanation {
+  if (lost !== undefined) {
+    const deliveries = `${lost.more ? "At least " : ""}${count(lost.count)} ${
+      lost.count === 1 ? "delivery" : "deliveries"
+    }`;
+    const where = lost.endpoints.size > 1 ? `, at ${plural(lost.endpoints.size, "endpoint")}` : "";
+    return ["failed", `${deliveries} lost without an attempt`, reasonsText(lost) + where];
+  }
+  if (damaged !== undefined) {
+    const { rows, more, first } = damaged;
+    return [
+      "failed",
+      first.state === "page"
+        ? "The store's file is damaged"
+        : `${more ? "At least " : ""}${plural(rows, "damaged row")} in the store`,
+      "`pylota-webhooks dlq list` names each, and says what to do",
+    ];
+  }
   if (rejected !== undefined) {
     const { latest } = rejected;
     return ["rejected", summaryOf(latest), typesText(latest.type ? [latest.type] : [])];

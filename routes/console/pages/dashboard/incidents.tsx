@@ -140,7 +140,7 @@ export async function incidentTable(c: ConsoleContext, place: Place, now: Now): 
       >
         {shown.map((incident) => {
           const [status, what, detail] = explain(incident, c.now), failure = failureOf(incident);
-          const isCounted = !incident.outbox?.row.unseen &&
+          const isCounted = !incident.damaged && !incident.outbox?.row.unseen &&
             !incident.endpoints.some((one) => isUncounted(now.counted, one));
           return (
             <IncidentLine
@@ -162,7 +162,12 @@ export async function incidentTable(c: ConsoleContext, place: Place, now: Now): 
   );
 }
 
-export function linkOf({ cause, endpoints }: Incident, place: Place): string {
+export function linkOf({ cause, endpoints, lost }: Incident, place: Place): string {
+  if (lost !== undefined) {
+    return lost.named.length > 0
+      ? `/console/endpoints/${lost.named[0]!.id}`
+      : `/console/${place.path}/events`;
+  }
   if (cause === "rejected") return `/console/${place.path}/events/rejected`;
   if (endpoints.length === 0) return "/console/system";
   if (endpoints.length === 1) return `/console/endpoints/${endpoints[0]!.row.id}`;
@@ -181,6 +186,7 @@ function whose(
 ): Pick<RowProps, "who" | "part"> {
   const rows = incident.endpoints.map(({ row }) => row), tenant = rows[0]?.tenant_id;
   if (incident.outbox !== undefined) return { who: "Outbox", part: incident.outbox.row.name };
+  if (incident.lost !== undefined) return { who: "Lost deliveries", part: "Last 24 hours" };
   if (incident.cause === "rejected") return { who: "Your application", part: "Last hour" };
   if (tenant === undefined) return { who: "System", part: "This service" };
   if (place.tenant !== null) {

@@ -96,9 +96,9 @@ export async function endpointList(c: ConsoleContext): Promise<PageView> {
         {portal && [
           <OwnFaultNotes c={c} faults={await faultsMet(c, all.map(({ id }) => id))} />,
           <StorageWarning stored={await storedAt(c.services, place, key)} />,
-          incidentsFor(key, now).filter(needsPerson).slice(0, MAX_BANNERS).map((one) => (
-            <Banner incident={one} place={place} now={c.now} />
-          )),
+          incidentsFor(key, now).filter((one) => needsPerson(one) && !one.lost).slice(0, MAX_BANNERS).map((
+            one,
+          ) => <Banner incident={one} place={place} now={c.now} />),
         ]}
         <Card
           flush

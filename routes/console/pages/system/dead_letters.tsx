@@ -10,11 +10,13 @@ import { Card, CopyId, Empty, pager, Table, Th, Time } from "../../ui/kit.ts";
 import { AudienceMark } from "../../parts/audience.tsx";
 import { endpointRows } from "../../reach.ts";
 import { Act } from "../endpoint/frame.tsx";
+import { DamagedRows } from "./damaged_rows.tsx";
 
 export async function deadLettersCard(c: ConsoleContext): Promise<Html> {
   const list = await c.api.call<List<DeadLetterShown>>("GET /v1/platform/dlq", {
     query: { cursor: c.query.get("cursor") ?? undefined },
   });
+  const jobs = list.data.filter(({ row }) => !row), damaged = list.data.filter(({ row }) => row);
   const ids = list.data.flatMap(({ webhook_id }) => webhook_id === null ? [] : [webhook_id as EndpointId]);
   const rows = await endpointRows({ kv: c.services.kv, key: c.visitor.key }, ids);
   const mayResend = holds(c.visitor.key, "platform:ops");
@@ -48,20 +50,26 @@ export async function deadLettersCard(c: ConsoleContext): Promise<Html> {
     );
   };
   const head = ["Error", "Endpoint", "Events", "Since", null].map((text) => <Th>{text}</Th>);
-  const hint = list.data.length > 0 && [
+  const hint = jobs.length > 0 && [
     `These jobs failed 13 times inside the service. ${
       mayResend ? "Fix the cause, then resend." : "An admin can resend them."
     }`,
-    mayResend && list.data.length > 1 && (
+    mayResend && jobs.length > 1 && (
       <Act key="all" c={c} action="/console/dead-letters/redrive">Resend all</Act>
     ),
   ];
+  const footer = pager(c.url, list.next_cursor);
+  const ofRows = damaged.length > 0 && <DamagedRows c={c} letters={damaged} footer={footer} />;
+  if (ofRows && jobs.length === 0) return ofRows;
   return (
-    <Card id="dead-letters" title="Dead letters" hint={hint} flush footer={pager(c.url, list.next_cursor)}>
-      {list.data.length > 0
-        ? <Table label="Dead letters" head={head}>{list.data.map(row)}</Table>
-        : <Empty icon="circleCheck" title="No dead letters">No job has failed inside the service.</Empty>}
-    </Card>
+    <>
+      <Card id="dead-letters" title="Dead letters" hint={hint} flush footer={!ofRows && footer}>
+        {jobs.length > 0
+          ? <Table label="Dead letters" head={head}>{jobs.map(row)}</Table>
+          : <Empty icon="circleCheck" title="No dead letters">No job has failed inside the service.</Empty>}
+      </Card>
+      {ofRows}
+    </>
   );
 }
 
@@ -70,7 +78,7 @@ export async function redriveAll(c: ConsoleContext): Promise<View> {
   const { data } = await c.api.call<List<DeadLetterShown>>("GET /v1/platform/dlq", {
     query: { limit: "100" },
   });
-  for (const { id } of data) {
+  for (const { id } of data.filter(({ row }) => !row)) {
     try {
       await c.api.call("POST /v1/platform/dlq/{dead_letter_id}/redrive", { params: { dead_letter_id: id } });
     } catch (error) {
@@ -81,9 +89,9 @@ export async function redriveAll(c: ConsoleContext): Promise<View> {
 }
 
 export async function redrive(c: ConsoleContext): Promise<View> {
-  await c.api.call("POST /v1/platform/dlq/{dead_letter_id}/redrive", {
+  const { row } = await c.api.call<DeadLetterShown>("POST /v1/platform/dlq/{dead_letter_id}/redrive", {
     params: { dead_letter_id: c.params.dead_letter_id! },
     once: c.form.get("once"),
   });
-  return redirect("/console/system?done=redriven");
+  return redirect(`/console/system?done=${row ? "cleared" : "redriven"}`);
 }

@@ -8,6 +8,7 @@ import { StorageCard, StorageWarning, storedAt } from "./storage.tsx";
 
 const DONE: ReadonlyMap<string | null, string> = new Map([
   ["redriven", "Queued again. It runs at once, with its failure count reset."],
+  ["cleared", "The report is cleared."],
   ["registered", "The type is registered. Its events are sent within a minute."],
 ]);
 

@@ -12,6 +12,7 @@ import type { DatabaseSync, StatementSync } from "node:sqlite";
 import { FrameReader } from "../frames.ts";
 import { CHECK, type Committed, DELETE, NO_VERSION, PEEK, SET } from "../protocol.ts";
 import { inTransaction, prepareAll, retryWhileLocked } from "./connection.ts";
+import { EXPIRY_OFFSET_MS } from "../../../../lib/store/drivers/embedded.ts";
 
 /** The caller then retries for 4 s (`lib/store/faults/patience.ts`), so a commit fails about as soon as on Deno KV. */
 const COMMIT_LOCK_WAIT_MS = 1_000;
@@ -35,9 +36,9 @@ const SQL = {
   markedVersion: "select version from data_version where k = ? and seq = ?",
   pruneMarkers: `delete from data_version where k in
     (select k from data_version where k > 0 order by version desc limit -1 offset ${MARKERS_KEPT})`,
-  anyExpired: "select 1 from kv where expiration_ms between 0 and ? limit 1",
+  anyExpired: "select 1 from kv where expiration_ms between ? and ? limit 1",
   deleteExpired: `delete from kv where k in
-    (select k from kv where expiration_ms between 0 and ? limit ${EXPIRED_PER_COMMIT})`,
+    (select k from kv where expiration_ms between ? and ? limit ${EXPIRED_PER_COMMIT})`,
 };
 
 export class Writer {
@@ -66,10 +67,13 @@ export class Writer {
 
   /** Deletes some expired rows, without waiting for a lock. @returns whether there may be more. */
   deleteExpired(now: number): boolean {
-    if (this.#sql.anyExpired.get(now) === undefined) return false;
+    const from = [0, EXPIRY_OFFSET_MS].find((from) =>
+      this.#sql.anyExpired.get(from, from + now) !== undefined
+    );
+    if (from === undefined) return false;
     return inTransaction(this.db, "begin immediate", () => {
       this.#sql.nextVersion.get();
-      return this.#sql.deleteExpired.run(now).changes === EXPIRED_PER_COMMIT;
+      return this.#sql.deleteExpired.run(from, from + now).changes > 0;
     });
   }
 

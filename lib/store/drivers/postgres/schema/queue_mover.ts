@@ -4,7 +4,7 @@
  */
 import { MINUTE_MS, SECOND_MS } from "../../../../limits.ts";
 import type { Pool } from "../pool.ts";
-import { Repeater, type RepeaterPorts } from "../repeater.ts";
+import { Repeater, type RepeaterPorts } from "../../repeater.ts";
 import { STATEMENT_MS } from "../statements.ts";
 import type { Layout } from "./layout.ts";
 

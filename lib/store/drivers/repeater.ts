@@ -1,5 +1,5 @@
 /** Repeats background work of the driver until the store closes. Drivers lie below the system's background runner. */
-import type { TimerId, Timers } from "../../../runtime/ports.ts";
+import type { TimerId, Timers } from "../../runtime/ports.ts";
 
 export interface RepeaterPorts {
   timers: Timers;

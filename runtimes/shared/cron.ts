@@ -1,4 +1,4 @@
-/** The cron of a Node process: a timer that fires at the start of each minute. */
+/** The cron of a process: a timer that fires at the start of each minute, also after a step of the clock. */
 import { MINUTE_MS } from "../../lib/limits.ts";
 import type { Log } from "../../lib/runtime/log.ts";
 import type { Ports } from "../../lib/runtime/ports.ts";
