@@ -1,6 +1,7 @@
 /** Values as Deno KV keeps them. `tests/store/kv_conformance_test.ts` holds it to the real store. */
 import { serialize } from "node:v8";
 import { refuseValue } from "../lib/store/drivers/refusals.ts";
+import { Undecodable } from "../lib/store/damage/damaged_row.ts";
 
 /** Below this an estimate shows already that a value is within the limit. */
 const SURELY_SMALL_BYTES = 60_000;
@@ -39,6 +40,7 @@ export function copy<T>(value: T): T {
     return value;
   }
   if (Array.isArray(value)) return value.map((item) => copy(item)) as T;
+  if (value instanceof Undecodable) return value;
   if (!isPlain(value)) return structuredClone(value);
   const made: Record<string, unknown> = {};
   for (const name in value) made[name] = copy(value[name]);

@@ -5,6 +5,7 @@
  *   deno task sim --seed 77                                one world, with its trace
  *   deno task sim --script '…'                             one world, as a failure printed it
  *   deno task sim --fleet 80                               one fleet, with the service that its receivers got
+ *   deno task sim --trial 83                               one trial of a wrong clock (odd) or damaged rows (even)
  */
 import { HOUR_MS } from "../lib/limits.ts";
 import { runBatch } from "./batch.ts";
@@ -13,6 +14,7 @@ import { runScript, scriptOf } from "./seed.ts";
 import { shrink } from "./shrink.ts";
 import { SOMETIMES } from "./sometimes.ts";
 import type { Script } from "./script.ts";
+import { hasTrial, runTrial } from "./trials/trials.ts";
 
 const SHOWN_LINES = 60;
 const SHRUNK_FAILURES = 3;
@@ -44,17 +46,21 @@ async function one(script: Script): Promise<boolean> {
   return result.violation === null;
 }
 
-async function oneFleet(seed: number): Promise<boolean> {
-  const { lines, violation } = await runFleet(fleetOf(seed));
-  console.log([`--- the fleet of seed ${seed} ---`, ...lines].join("\n"));
+async function oneBeside(kind: "fleet" | "trial", seed: number): Promise<boolean> {
+  const { lines, violation } = await (kind === "fleet" ? runFleet(fleetOf(seed)) : runTrial(seed));
+  console.log([`--- the ${kind} of seed ${seed} ---`, ...lines].join("\n"));
   if (violation) {
-    console.log(`${violation.rule} broken: ${violation.what}\nagain: deno task sim --fleet ${seed}`);
+    console.log(`${violation.rule} broken: ${violation.what}\nagain: deno task sim --${kind} ${seed}`);
   }
   return violation === null;
 }
 
+/** Runs what a seed has beside its world. */
+const allBeside = async (seed: number): Promise<boolean> =>
+  (!hasFleet(seed) || await oneBeside("fleet", seed)) && (!hasTrial(seed) || await oneBeside("trial", seed));
+
 async function explain(seed: number, rule: string): Promise<void> {
-  if (hasFleet(seed) && !await oneFleet(seed)) return;
+  if (!await allBeside(seed)) return;
   const small = await shrink(scriptOf(seed), rule);
   const { lines, violation } = await runScript(small);
   console.log(`\n--- seed ${seed}, shrunk to ${small.steps.length} steps ---`);
@@ -92,12 +98,14 @@ async function many(from: number, count: number, threads: number): Promise<boole
   return batch.failed.length === 0 && missing.length === 0;
 }
 
-const script = option("script"), seed = option("seed"), fleet = option("fleet");
+const script = option("script"), seed = option("seed"), fleet = option("fleet"), trial = option("trial");
 const ok = script !== undefined
   ? await one(JSON.parse(script))
   : seed !== undefined
-  ? await one(scriptOf(Number(seed))) && (!hasFleet(Number(seed)) || await oneFleet(Number(seed)))
+  ? await one(scriptOf(Number(seed))) && await allBeside(Number(seed))
   : fleet !== undefined
-  ? await oneFleet(Number(fleet))
+  ? await oneBeside("fleet", Number(fleet))
+  : trial !== undefined
+  ? await oneBeside("trial", Number(trial))
   : await many(Number(option("from") ?? 1), Number(option("seeds") ?? 200), Number(option("threads") ?? 2));
 Deno.exit(ok ? 0 : 1);

@@ -83,6 +83,9 @@ export const SOMETIMES: readonly string[] = [
   ],
   ...["claim", "deliver", "fan_out", "heartbeat", "open", "pump", "record", "secret", "sweep", "give_back"]
     .map((what) => `fault_in_${what}`),
+  ...["one", "all", "database"].flatMap((whose) => [`clock_of_${whose}_ahead`, `clock_of_${whose}_behind`]),
+  "clock_step_across_restart",
+  "row_damaged",
 ];
 
 /**

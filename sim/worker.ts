@@ -3,6 +3,7 @@
 import { runScript, scriptOf } from "./seed.ts";
 import { fleetOf, hasFleet, runFleet } from "./fleet/service_rules.ts";
 import type { Report } from "./batch.ts";
+import { hasTrial, runTrial } from "./trials/trials.ts";
 
 /** One seed in so many runs twice. Both runs must have the same trace. */
 const TWICE_EVERY = 40;
@@ -15,6 +16,11 @@ self.onmessage = async ({ data: { from, count } }: MessageEvent<{ from: number; 
     if (hasFleet(seed)) {
       report.violation ??= (await runFleet(fleetOf(seed))).violation;
       counts.push(["fleet", 1]);
+    }
+    if (hasTrial(seed)) {
+      const trial = await runTrial(seed);
+      report.violation ??= trial.violation;
+      for (const what of trial.counts) counts.push([what, 1]);
     }
     self.postMessage(report);
   }

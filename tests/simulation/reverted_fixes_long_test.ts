@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { fleetOf, hasFleet, runFleet } from "../../sim/fleet/service_rules.ts";
 import type { StepKind } from "../../sim/script.ts";
 import { runScript, scriptOf } from "../../sim/seed.ts";
+import { hasTrial, runTrial } from "../../sim/trials/trials.ts";
 
 const SEEDS = 200;
 
@@ -27,3 +28,13 @@ Deno.test("F2: the fleets of the first seeds are served", async () => {
     if (hasFleet(seed)) assert.equal((await runFleet(fleetOf(seed))).violation, null, `seed ${seed}`);
   }
 });
+
+async function assertTrialsHold(first: number): Promise<void> {
+  for (let seed = first; seed <= SEEDS; seed += 2) {
+    if (hasTrial(seed)) assert.equal((await runTrial(seed)).violation, null, `seed ${seed}`);
+  }
+}
+
+Deno.test("K1: the first seeds with a wrong clock lose and postpone nothing", () => assertTrialsHold(1));
+
+Deno.test("K3: the first seeds with damaged rows deliver everything else", () => assertTrialsHold(2));
