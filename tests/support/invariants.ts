@@ -12,6 +12,7 @@ import { inScope } from "../../lib/events/match.ts";
 import { parseSecret, signV1 } from "../../lib/signing/signing.ts";
 import { allAttempts, deadLetters, endpoints, events, jobs, parked, states } from "./rows.ts";
 import type { World } from "./world.ts";
+import { isDamaged } from "../../lib/store/damage/families.ts";
 
 export async function checkInvariants(w: World): Promise<void> {
   await d1OneRowAnAttempt(w);
@@ -21,6 +22,14 @@ export async function checkInvariants(w: World): Promise<void> {
   await p1PointersOnly(w);
   await o1IndexedOnce(w);
   await o4OneIdAnEvent(w);
+  await k3NoIntactRowIsDamaged(w);
+}
+
+/** A service would delete a row that fails its family's check. */
+async function k3NoIntactRowIsDamaged(w: World): Promise<void> {
+  for await (const { key, value } of w.store.list({ prefix: [] }, { batchSize: 500 })) {
+    assert.ok(!isDamaged(key, value), `K3: ${key.join(" ")} is taken for damaged`);
+  }
 }
 
 /** No two events have one id on the wire, whatever ids their producers gave. */

@@ -22,6 +22,8 @@ const NOBODY = 65_534;
 export interface PgOptions {
   /** Lines for `postgresql.conf`. */
   settings?: Record<string, string>;
+  /** Added to the server's environment. */
+  env?: Record<string, string>;
 }
 
 function binaries(): string | null {
@@ -84,7 +86,12 @@ export class PgServer implements AsyncDisposable {
     const child = spawn(join(BINARIES!, "postgres"), [
       ...["-D", join(this.folder, "data"), "-h", "127.0.0.1", "-p", `${this.port}`],
       ...Object.entries(settings).flatMap(([name, value]) => ["-c", `${name}=${value}`]),
-    ], { ...ids, cwd: "/", env: { ...process.env, LC_ALL: "C" }, stdio: ["ignore", "ignore", "pipe"] });
+    ], {
+      ...ids,
+      cwd: "/",
+      env: { ...process.env, ...this.options.env, LC_ALL: "C" },
+      stdio: ["ignore", "ignore", "pipe"],
+    });
     this.#process = child;
     let ended = false;
     child.stderr.setEncoding("utf8").on("data", (text) => this.#log += text).on("end", () => ended = true);

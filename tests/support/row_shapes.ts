@@ -13,6 +13,7 @@ import { searchBatch, searchState } from "../../lib/store/rows/search.ts";
 import { ownerMeta } from "../../lib/store/rows/owners.ts";
 import { certificatesRow } from "../../lib/store/rows/endpoint_auth.ts";
 import { transformationRow } from "../../lib/store/rows/transformations.ts";
+import { isDamaged } from "../../lib/store/damage/families.ts";
 
 /** By the first part of the key. */
 const SHAPES = {
@@ -50,6 +51,7 @@ export const FAMILIES = Object.keys(SHAPES);
 export async function checkShapes(kv: Deno.Kv): Promise<Set<string>> {
   const seen = new Set<string>();
   for await (const { key, value } of kv.list({ prefix: [] })) {
+    assert.ok(!isDamaged(key, value), `K3: ${key.join(" ")} is taken for damaged`);
     const family = String(key[0]);
     if (!Object.hasOwn(SHAPES, family)) continue;
     const shape = SHAPES[family as keyof typeof SHAPES];

@@ -207,4 +207,32 @@ export const BREAKS: readonly Break[] = [
     is: "",
     test: "the version rises once the older instance",
   },
+  {
+    invariant: "K1",
+    fault: "deletions go by the wall clock",
+    was: "Math.floor(this.confirmed() - this.#state.lag)",
+    is: "this.now()",
+    test: "the first seeds with a wrong clock",
+  },
+  {
+    invariant: "K1",
+    fault: "jobs from a clock that was ahead stay where they are",
+    was: "[rewindRows(paced), rewindJobs(paced)]",
+    is: "[rewindRows(paced)]",
+    test: "the first seeds with a wrong clock",
+  },
+  {
+    invariant: "K2",
+    fault: "the commit that ends a delivery does not count it",
+    was: 'if (result.kind === "dead") this.losses.addEnded(result);',
+    is: "",
+    test: "deliveries that expire at a paused endpoint",
+  },
+  {
+    invariant: "K3",
+    fault: "a damaged row fails every read that meets it",
+    was: "return await this.handler.row(row as KvEntry<unknown>, remedyOf(row.key));",
+    is: "throw new DamagedRowError(row.key);",
+    test: "the first seeds with damaged rows",
+  },
 ];

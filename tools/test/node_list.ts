@@ -74,6 +74,7 @@ export const ON_NEWEST_NODE: readonly string[] = [
   // Faults
   "tests/process/failover/kill_system_test.ts",
   "tests/process/disk/",
+  "tests/damage/file_system_test.ts",
   "tests/http/network/network_system_test.ts",
   "tests/listen/files_system_test.ts",
 
