@@ -1,5 +1,6 @@
 /** Calls the HTTP API for the commands, with `PYLOTA_URL` and `PYLOTA_KEY`. */
 import { SECOND_MS } from "../lib/limits.ts";
+import type { Credential } from "../lib/runtime/credential.ts";
 import { MAX_EXPORT_MS } from "../routes/api/export/limits.ts";
 import { type Line, Refused } from "./command.ts";
 import { type Connection, connectionOf, serviceVariables } from "./connection.ts";
@@ -38,10 +39,12 @@ export interface Api {
 /**
  * Reads the settings only with the first call. So a mistake on the command line is reported first.
  * @param waiter waits at a 429, after which the request is sent again. Null: the caller has its own retries.
+ * @param credential the key, for a command that runs long enough to see it rotated
  */
 export function openApi(
   line: Pick<Line, "env" | "notice"> & { json?: boolean },
   waiter: RateLimitWaiter | null = new RateLimitWaiter((text) => line.notice(text)),
+  credential?: Credential<string>,
 ): Api {
   /** A command that polls says each once. */
   const warned = new Set<string>();
@@ -67,7 +70,8 @@ export function openApi(
     read: (response: Response) => Promise<T> | T,
     waitedMs = 0,
   ): Promise<T> {
-    const { origin, prefix, key } = connection ??= connect(), { method, path, body } = sent;
+    const { origin, prefix } = connection ??= connect(), { method, path, body } = sent;
+    const key = credential?.current ?? connection.key;
     const headers: Record<string, string> = { authorization: `Bearer ${key}` };
     if (body !== undefined) headers["content-type"] = "application/json";
     let response: Response, text: string;
@@ -89,6 +93,7 @@ export function openApi(
         `Start the service, or set ${serviceVariables(line.env).url} to its URL.`,
       );
     }
+    if (response.status === 401 && credential?.reload(key)) return await request(sent, read, waitedMs);
     const refused = refusal(response.status, text, origin, serviceVariables(line.env).url);
     refused.status = response.status;
     if (response.status !== 429 || waiter === null) throw refused;

@@ -12,6 +12,7 @@ import { inTime } from "../../lib/runtime/waits.ts";
 import { openApi, segment } from "../api.ts";
 import { type Command, type Line, Refused } from "../command.ts";
 import { POSTGRES, postgresUrl, refusalOf, withPostgres } from "../postgres.ts";
+import { relayLogins } from "../relay_logins.ts";
 import { RemoteService } from "../remote_service.ts";
 
 /** What is being sent may take so long when the process is told to end. Whatever is sent again is a duplicate. */
@@ -26,8 +27,9 @@ export const relayCommand: Command = {
     "PYLOTA_URL=https://hooks.example.com PYLOTA_KEY=pmk_… pylota-webhooks relay --postgres postgres://pylota:…@db.example.com/shop",
   ],
   async run(line) {
-    const url = postgresUrl(line), name = shownAddress(url), api = openApi(line, null);
-    const log = new Log(line, url), remote = new RemoteService(api, line.host.clock);
+    const url = postgresUrl(line), name = shownAddress(url), log = new Log(line, url);
+    const logins = relayLogins(line, url, log), ports = { ...line.host, credential: logins.database };
+    const api = openApi(line, null, logins.key), remote = new RemoteService(api, line.host.clock);
     // A service before 0.6.0 refuses a report that has the version (U1). A newer one shows in its response.
     let takesVersion = false;
     const tell = async ({ sql_version, ...state }: OutboxState) => {
@@ -43,7 +45,7 @@ export const relayCommand: Command = {
     const relay = new Relay({
       url,
       service,
-      ports: line.host,
+      ports,
       send: async (events, receipt) => log.sent(events, await remote.send(events, receipt)),
       async check(receipt, tenants) {
         const found = await remote.check(receipt, tenants);
