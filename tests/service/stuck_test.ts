@@ -1,4 +1,4 @@
-/** A whole service on a manual clock, with one store read that never returns. */
+/** A whole service on a manual clock, with a store read that never returns or commits that fail. */
 import assert from "node:assert/strict";
 import { checkBackground } from "../../actors/doctor/background.ts";
 import { SKIPPABLE } from "../../actors/doctor/finding.ts";
@@ -6,6 +6,7 @@ import { liveHeartbeats } from "../../lib/store/versions/live_instances.ts";
 import { mintKey } from "../../lib/api_key_text.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
 import { parseSettings } from "../../lib/settings/config.ts";
+import { StoreError } from "../../lib/store/faults/store_fault.ts";
 import { mailKeys } from "../../lib/store/rows/mail.ts";
 import { createService } from "../../service/create_service.ts";
 import { linesOf } from "../doctor/support.ts";
@@ -33,6 +34,7 @@ async function start() {
   let hanging = 0;
   return {
     service,
+    kv,
     lines,
     hangAt(part: unknown) {
       kv.beforeRead = (key) => key.includes(part as string) ? (hanging++, hang.promise) : undefined;
@@ -53,7 +55,10 @@ async function start() {
       const headers = { authorization: `Bearer ${KEY}`, "content-type": "application/json" };
       const init = { method: body ? "POST" : "GET", headers, body: JSON.stringify(body) };
       const request = new Request(`http://service.invalid${path}`, init);
-      const response = await within(path, given.server!.answer(request, { address: "192.0.2.1" }));
+      const response = await within(
+        path,
+        given.server!.answer(request, { address: "192.0.2.1", secure: false }),
+      );
       return `${response.status} ${await response.text()}`;
     },
     offlineDoctor: async () => linesOf(checkBackground(await liveHeartbeats(kv, now))),
@@ -107,4 +112,53 @@ Deno.test("V1: an instance whose ingestion hangs is not ready, although its stor
   assert.match(await sent, /^201/);
   await s.pass(2);
   assert.match(await s.call("/ready"), /^200/);
+});
+
+const EVENT = { tenant: "acme", owner: "order-1", type: "order.paid", data: {} };
+
+for (const fault of ["full", "refused"] as const) {
+  Deno.test(`V1: a store that takes only heartbeats (${fault}) is unready until a probe commits`, async () => {
+    await using s = await start();
+    assert.match(await s.call("/v1/events", EVENT), /^201/);
+    s.kv.beforeCommit = (keys) => keys.length > 1 ? Promise.reject(new StoreError(fault)) : undefined;
+    assert.match(await s.call("/v1/events", EVENT), /^503/);
+    for (let probe = 0; probe < 3; probe++) {
+      await s.pass(3);
+      assert.match(await s.call("/ready"), /^503 .*Events cannot be committed/);
+    }
+    assert.ok((await s.call("/metrics")).includes(`store_unavailable{cause="${fault}"} 1`));
+    s.kv.beforeCommit = null;
+    await s.pass(3);
+    assert.match(await s.call("/ready"), /^200/);
+    assert.deepEqual(await Array.fromAsync(s.kv.list({ prefix: ["probe"] })), []);
+  });
+}
+
+Deno.test("ready: commits that fail for one owner's rows cause one probe, and the instance stays ready", async () => {
+  await using s = await start();
+  let probeCommits = 0;
+  s.kv.beforeCommit = (keys) => {
+    if (keys[0]?.[0] === "probe") probeCommits++;
+    if (keys.flat().includes(EVENT.owner)) throw new StoreError("refused");
+  };
+  for (let event = 0; event < 3; event++) {
+    assert.match(await s.call("/v1/events", EVENT), /^503/);
+    assert.match(await s.call("/ready"), /^200/);
+    await s.pass(3);
+  }
+  assert.equal(probeCommits, 2, "one writes, and one deletes");
+});
+
+Deno.test("metrics: a key works through hours without the store, for as long as it stays in use", async () => {
+  await using s = await start();
+  assert.match(await s.call("/metrics"), /^200/);
+  s.kv.beforeRead = () => Promise.reject(new StoreError("refused"));
+  for (let scrape = 0; scrape < 12; scrape++) {
+    await s.pass(600);
+    assert.match(await s.call("/metrics"), /^200/);
+  }
+  assert.match(await s.call("/v1/tenants"), /^503/);
+  await s.pass(3_600);
+  assert.match(await s.call("/metrics"), /^503/);
+  s.kv.beforeRead = null;
 });

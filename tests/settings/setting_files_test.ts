@@ -47,7 +47,10 @@ Deno.test("NAME_FILE: every secret and URL means the same from a file", async ()
   ) => [`${name}_FILE`, fileWith(place, `${values[name]!.replace(",", "\n")}\n`)]);
   const shown = (env: Record<string, string>): string => {
     const config = parseConfig({ ...others, ...env });
-    return JSON.stringify([config, Object.values(config.secrets).map((secret) => secret!.bytes)]);
+    return JSON.stringify(
+      [config, Object.values(config.secrets).map((secret) => secret!.bytes)],
+      (name, value) => name === "logins" || name === "credential" ? undefined : value,
+    );
   };
   assert.equal(shown(Object.fromEntries(files)), shown(values));
 });

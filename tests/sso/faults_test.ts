@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { MAX_PROVIDER_RESPONSE_BYTES, PROVIDER_DEADLINE_MS } from "../../lib/oidc/bounded_fetch.ts";
 import { ManualTime } from "../support/manual_time.ts";
 import { eventually, within } from "../support/within.ts";
+import { secretFile } from "../support/secret_file.ts";
 import { configureSso } from "./person.ts";
 import { newKey, resigned } from "./provider.ts";
 import { DISCOVERY, refusedWith, ssoTest, START } from "./support.ts";
@@ -55,6 +56,14 @@ ssoTest(
     assert.match(api.lines.join(), /"error":"access_denied".*"error":"invalid_client"/);
   },
 );
+
+ssoTest("a refused client secret is read from its file again", async ({ api, idp, signIn, role }) => {
+  using file = secretFile("the-old-secret");
+  configureSso(api, { ...idp.env, PM_OIDC_CLIENT_SECRET: "", PM_OIDC_CLIENT_SECRET_FILE: file.path });
+  file.write(idp.env.PM_OIDC_CLIENT_SECRET!);
+  await signIn("admin");
+  assert.notEqual(await role(), null);
+});
 
 for (const path of [DISCOVERY, "/token", "/jwks", "/me"]) {
   ssoTest(`a provider that hangs at ${path} meets the deadline, and the next sign-in works`, async (site) => {

@@ -71,10 +71,12 @@ Deno.test({
     assert.ok(!service.ended, service.output);
     const base = `http://127.0.0.1:${place.env.PM_PORT}`;
     assert.equal(await statusOf(`${base}/health`), 200, "it lives");
+    assert.match(await (await fetch(`${base}/ready`)).text(), /Events cannot be committed.* no space left/);
     const before = publishers.acknowledged.length;
     await disk.empty();
     await eventually("events are acknowledged again", () => publishers.acknowledged.length > before + 50);
     await publishers.stop();
+    await eventually("it is ready again", async () => await statusOf(`${base}/ready`) === 200);
     const tally = await checkDrained(publishers, receiver, place.env.PM_STORE!);
     assert.equal(tally.unknown, 0, "O1: of what was refused nothing exists");
     await disk.fill();

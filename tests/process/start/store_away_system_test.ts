@@ -36,6 +36,10 @@ Deno.test("start: while PostgreSQL is down it responds 503, and then works", nee
     assert.match(error.message, /database accepts no connection/);
     assert.doesNotMatch(error.message, /127\.0\.0\.1/, "anyone can read it");
   }
+  const scrape = await (await fetch(`${url}/metrics`, { headers })).text();
+  assert.match(scrape, /^store_unavailable{cause="unreachable"} 1$/m);
+  assert.doesNotMatch(scrape, /^(?!store_unavailable)\w/m, "the key was not verified");
+  assert.equal(await statusOf(`${url}/metrics`), 503);
 
   await server.go();
   await isReady(url);

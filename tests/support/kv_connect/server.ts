@@ -25,6 +25,8 @@ export interface KvConnectOptions {
   /** Where the official engine keeps its rows; in memory unless told. */
   file?: string;
   port?: number;
+  /** The token that is valid now. */
+  token?(): string;
   /** Answers before the store does; null passes the request on. */
   before?(request: Request): Promise<Response | null>;
 }
@@ -39,17 +41,19 @@ export class KvConnect implements AsyncDisposable {
   /** For a process that opens the store. */
   readonly env: Record<string, string>;
   readonly #server: Deno.HttpServer<Deno.NetAddr>;
+  readonly #token: () => string;
   readonly #stopped = Promise.withResolvers<void>();
   /** Chooses which calls a fault hits. */
   readonly #rng = new Rng(1);
 
-  constructor(readonly engine: Engine, { port = 0, before }: KvConnectOptions) {
+  constructor(readonly engine: Engine, { port = 0, before, token = () => TOKEN }: KvConnectOptions) {
+    this.#token = token;
     this.#server = Deno.serve(
       { hostname: "127.0.0.1", port, onListen() {} },
       async (request) => await before?.(request) ?? await this.#answer(request),
     );
     this.url = `http://127.0.0.1:${this.#server.addr.port}`;
-    this.env = { PM_STORE: this.url, DENO_KV_ACCESS_TOKEN: TOKEN };
+    this.env = { PM_STORE: this.url, DENO_KV_ACCESS_TOKEN: token() };
   }
 
   /** Starts the counts and the trace anew, and answers with the old ones. */
@@ -75,7 +79,7 @@ export class KvConnect implements AsyncDisposable {
       this.ledger.calls.faults++;
       return new Response("The store is away.", { status: 503 });
     }
-    if (request.headers.get("authorization") !== `Bearer ${TOKEN}`) {
+    if (request.headers.get("authorization") !== `Bearer ${this.#token()}`) {
       return new Response("Invalid access token.", { status: 401 });
     }
     if (pathname === "/") return this.#metadata();
@@ -91,7 +95,7 @@ export class KvConnect implements AsyncDisposable {
     return Response.json({
       version: 3,
       databaseId: "00000000-0000-0000-0000-000000000000",
-      token: TOKEN,
+      token: this.#token(),
       expiresAt: new Date(Date.now() + DAY_MS).toISOString(),
       endpoints: [{ url: "/v2", consistency: "strong" }],
     });
