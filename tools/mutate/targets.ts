@@ -53,6 +53,9 @@ export const TARGETS: readonly Target[] = [
   },
   { file: "routes/server/auth.ts", tests: ["tests/api/requests/callers_test.ts"] },
   { file: "routes/server/scope.ts", tests: ["tests/api/requests/scope_test.ts"] },
-  { file: "actors/accounts/key_cache.ts", tests: ["tests/api/requests/callers_test.ts"] },
+  {
+    file: "actors/accounts/key_cache.ts",
+    tests: ["tests/api/requests/callers_test.ts", "tests/accounts/last_known_keys_test.ts"],
+  },
   { file: "actors/accounts/in_reach.ts", tests: ["tests/api/requests/scope_test.ts"] },
 ];
