@@ -4,6 +4,7 @@ import { correction, showOutbox } from "../../actors/outbox/relay/outboxes.ts";
 import { shownAddress } from "../../lib/postgres/address.ts";
 import { PgError } from "../../lib/postgres/connection.ts";
 import outbox from "../../lib/postgres/outbox.sql" with { type: "text" };
+import { describeEmitters, readOutboxAccess } from "../../lib/postgres/outbox_access.ts";
 import { outdatedOutbox } from "../../lib/postgres/outbox_version.ts";
 import { type Command, CommandLineError, type Line, Refused, table } from "../command.ts";
 import { POSTGRES, postgresUrl, withPostgres } from "../postgres.ts";
@@ -16,9 +17,15 @@ const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 /** The outbox, and what the roles need, as one statement. */
 export function installSql(roles: { application?: string | undefined; relay?: string | undefined }): string {
   const grants: string[] = [];
+  if (roles.application === "public") {
+    throw new CommandLineError(
+      "--application cannot be public: name the application's role, or a group role",
+    );
+  }
   if (roles.application !== undefined) {
     const application = quoted(roles.application);
     grants.push(
+      "perform pylota.restrict_emit();",
       `grant usage on schema pylota to ${application};`,
       `grant execute on function pylota.emit(text, text, text, json, text) to ${application};`,
     );
@@ -65,17 +72,25 @@ export const outboxCommands: Command[] = [
       const sql = installSql({ application: line.text("application"), relay: line.text("relay") });
       if (line.has("print")) return line.answer({ sql }, sql.trimEnd());
       const url = postgresUrl(line), name = shownAddress(url);
-      await withPostgres(line, url, async (connection) => {
+      const { access, denied } = await withPostgres(line, url, async (connection) => {
+        const before = await readOutboxAccess(connection);
         const [{ role, database }] = await connection.rows<{ role: string; database: string }>(
           "select quote_ident(current_user) as role, quote_ident(current_database()) as database",
         ) as [{ role: string; database: string }];
         await connection.run(sql).catch((error) => {
           throw notInstalled(error, role, database) ?? error;
         });
+        const access = await readOutboxAccess(connection);
+        return { access, denied: before.emitters.filter((role) => !access.emitters.includes(role)) };
       });
+      const warning = denied.length === 0
+        ? ""
+        : `Roles that can no longer emit, because no grant names them: ${denied.join(", ")}. ` +
+          "If one of them is an application, run this again with --application ROLE.\n";
       line.answer(
-        { name, installed: true },
+        { name, installed: true, emitters: access.emitters, denied },
         `The outbox is in ${name}. In a transaction of the application:\n\n  ${EXAMPLE}\n\n` +
+          `${describeEmitters(access)}\n${warning}` +
           "Its relay runs in the service with PM_OUTBOX, or by itself: pylota-webhooks relay",
       );
     },
@@ -88,9 +103,13 @@ export const outboxCommands: Command[] = [
     examples: ["pylota-webhooks outbox status --postgres postgres://pylota:…@db.example.com/shop"],
     async run(line) {
       const url = postgresUrl(line), name = shownAddress(url);
-      const { service, ...found } = await withPostgres(line, url, async (connection) => {
+      const { service, access, ...found } = await withPostgres(line, url, async (connection) => {
         const [owner] = await connection.rows<{ id: string }>("select id from pylota.service");
-        return { service: owner?.id ?? null, ...await readState(connection) };
+        return {
+          service: owner?.id ?? null,
+          access: await readOutboxAccess(connection),
+          ...await readState(connection),
+        };
       });
       const { refused, ...shown } = showOutbox({ name, fault: null, ...found });
       const more = refused.count - refused.events.length;
@@ -118,11 +137,12 @@ export const outboxCommands: Command[] = [
       }
       lines.push(
         "",
+        describeEmitters(access),
         service === null
           ? "It belongs to no service yet: the first whose relay finds it takes its events."
           : `Its events go to the service ${service} alone. To give them to another one: pylota-webhooks outbox release`,
       );
-      line.answer({ name, service, ...shown, refused }, lines.join("\n"));
+      line.answer({ name, service, emitters: access.emitters, ...shown, refused }, lines.join("\n"));
     },
   },
   {

@@ -22,7 +22,7 @@
 --                    grant select, insert, delete on pylota.service, pylota.relayed to relay;
 --                    grant insert on pylota.outbox to relay;
 --
--- That one grant of `execute` covers every overload of `emit`.
+-- That one grant of `execute` covers every overload of `emit`. A role such as pg_read_all_data does not replace it.
 --
 -- A transaction that is prepared (PREPARE TRANSACTION) must say `set local pylota.notify = off` first, for PostgreSQL
 -- prepares none that notifies. The relay then finds its events within seconds.
@@ -33,14 +33,119 @@ declare
     select max(substring(p.prosrc from 'outbox_version constant int := ([0-9]+)')::int)
       from pg_catalog.pg_proc p where p.proname = 'emit' and p.pronamespace = to_regnamespace('pylota')
   );
+  inherited record;
+  is_new_schema constant boolean := to_regnamespace('pylota') is null;
 begin
-  if installed > 4 then
+  if installed > 5 then
     raise object_not_in_prerequisite_state using
-      message = format('Cannot install version 4 of the outbox: the database has the newer version %s.', installed),
+      message = format('Cannot install version 5 of the outbox: the database has the newer version %s.', installed),
       hint = 'Keep that version, or install it again with the release that it came from.';
   end if;
-  if to_regnamespace('pylota') is null then
+  if is_new_schema then
     create schema pylota;
+  end if;
+  if to_regprocedure('pylota.emit(text, text, text, json, text)') is null then
+    -- A placeholder, which holds the privileges until it is replaced below.
+    create function pylota.emit(tenant text, owner text, type text, data json, id text default null)
+    returns uuid language plpgsql as 'begin raise ''Cannot emit the event: the outbox is not fully installed.''; end';
+    -- Default privileges were not given with the outbox in mind.
+    for inherited in
+      select 'function pylota.emit(text, text, text, json, text)' as object, a.grantee::regrole::text as grantee
+        from pg_proc p, aclexplode(p.proacl) a
+        where p.oid = to_regprocedure('pylota.emit(text, text, text, json, text)') and a.grantee not in (0, p.proowner)
+      union select 'schema pylota', coalesce(nullif(a.grantee, 0)::regrole::text, 'public')
+        from pg_namespace n, aclexplode(n.nspacl) a
+        where is_new_schema and n.nspname = 'pylota' and a.grantee <> n.nspowner
+    loop
+      execute format('revoke all on %s from %s', inherited.object, inherited.grantee);
+      raise notice 'The default privileges of % do not apply to the %.', inherited.grantee, inherited.object;
+    end loop;
+  end if;
+end $$;
+
+-- Who may emit. After `restrict_emit`, the privilege to execute `emit` alone decides.
+--
+-- Until then `public` has that privilege: after a first installation that names no application, which may be followed
+-- by `grant usage on schema` alone, and after a restore without privileges. `emit` then admits only the members of these
+-- roles, which were given a grant by name. Usage does not count for a role that was set up to read the outbox.
+create or replace function pylota.named_emitters() returns setof oid language sql stable as $$
+  select a.grantee from pg_proc p, aclexplode(coalesce(p.proacl, acldefault('f', p.proowner))) a
+    where p.oid = to_regprocedure('pylota.emit(text, text, text, json, text)') and a.grantee <> 0
+  union all
+  select a.grantee from pg_namespace n, aclexplode(n.nspacl) a
+    where n.nspname = 'pylota' and a.grantee <> 0 and a.privilege_type = 'USAGE'
+      and (has_table_privilege(a.grantee, 'pylota.outbox'::text, 'update')
+        or not has_table_privilege(a.grantee, 'pylota.outbox'::text, 'select'))
+$$;
+
+-- Raises an error unless the caller may emit. A security definer function cannot see its caller, so the role of the
+-- session stands in for it.
+create or replace function pylota.require_emitter(caller name) returns void
+language plpgsql stable security definer set search_path = pg_catalog, pg_temp as $$
+declare
+  emit constant oid := 'pylota.emit(text, text, text, json, text)'::regprocedure;
+begin
+  if has_function_privilege(caller, emit, 'execute') then
+    if not has_function_privilege('public', emit, 'execute') then return; end if;
+    caller := coalesce(nullif(current_setting('role'), 'none'), session_user);
+    if exists (select from pylota.named_emitters() named where pg_has_role(caller, named, 'usage')) then return; end if;
+    -- A role without usage has come through a security definer function of the application, such as a trigger. That is
+    -- certain only if the session cannot change to a role with usage, and irrelevant if it can change to an emitter.
+    if not has_schema_privilege(caller, 'pylota', 'usage') and (
+      exists (select from pylota.named_emitters() named where pg_has_role(session_user, named, 'member'))
+      or not exists (
+        select from pg_roles where pg_has_role(session_user, oid, 'member') and has_schema_privilege(oid, 'pylota', 'usage')
+      )
+    ) then return; end if;
+  end if;
+  raise insufficient_privilege using
+    message = format('Cannot emit the event: permission denied for the role %I.', caller),
+    hint = 'Name the role that calls pylota.emit: pylota-webhooks outbox install --postgres URL --application ROLE';
+end $$;
+grant execute on function pylota.require_emitter(name) to public;
+
+-- Takes `emit` from `public`, and grants it to the roles that relied on that: by default, to `named_emitters`.
+create or replace function pylota.restrict_emit(kept oid[] default null) returns void
+language plpgsql set search_path = pg_catalog, pg_temp as $$
+declare
+  emitter regrole;
+begin
+  if not has_function_privilege('public', 'pylota.emit(text, text, text, json, text)', 'execute') then return; end if;
+  foreach emitter in array coalesce(kept, array(select pylota.named_emitters())) loop
+    execute format('grant execute on function pylota.emit(text, text, text, json, text) to %s', emitter);
+  end loop;
+  revoke execute on function pylota.emit(text, text, text, json, text) from public;
+end $$;
+
+-- Up to version 4, usage of the schema was enough to emit. An upgrade keeps every role that was granted usage. A grant to
+-- `public` keeps the roles that exist now, except those that read all data and cannot write to the outbox.
+do $$
+declare
+  emit constant oid := to_regprocedure('pylota.emit(text, text, text, json, text)');
+  could_emit constant oid[] := array(
+    select oid from pg_roles where rolname !~ '^pg_' and not rolsuper
+      and has_schema_privilege(oid, 'pylota', 'usage') and has_function_privilege(oid, emit, 'execute')
+  );
+  kept text;
+  denied text;
+begin
+  if (select prosrc ~ 'require_emitter|not fully installed' from pg_proc where oid = emit) then return; end if;
+  perform pylota.restrict_emit(array(
+    select a.grantee from pg_namespace n, aclexplode(coalesce(n.nspacl, acldefault('n', n.nspowner))) a
+      where n.nspname = 'pylota' and a.grantee <> 0 and a.privilege_type = 'USAGE'
+    union select emitter from unnest(could_emit) emitter
+      where has_schema_privilege('public', 'pylota', 'usage') and (
+        pg_has_role(emitter, to_regrole('pg_read_all_data'), 'usage') is not true
+        or has_table_privilege(emitter, to_regclass('pylota.outbox'), 'insert')
+      )
+  ));
+  select string_agg(emitter::regrole::text, ', ') filter (where has_function_privilege(emitter, emit, 'execute')),
+      string_agg(emitter::regrole::text, ', ') filter (where not has_function_privilege(emitter, emit, 'execute'))
+    into kept, denied from unnest(could_emit) emitter;
+  raise notice 'Roles that may emit, besides superusers: %.', coalesce(kept, 'none');
+  if denied is not null then
+    raise warning 'Roles that can no longer emit, because no grant names them: %.', denied using
+      hint = 'If one of them is an application: grant execute on function pylota.emit(text, text, text, json, text) to ROLE';
   end if;
 end $$;
 
@@ -116,6 +221,14 @@ create table if not exists pylota.relayed (
   primary key (relayed_at, ordinal)
 );
 
+-- `repair_places` runs as the owner of `emit`, and another role may have created this sequence in an upgrade.
+do $$
+begin
+  execute format('grant select, update on sequence pylota.places_checked to %s', (
+    select proowner::regrole from pg_proc where oid = to_regprocedure('pylota.emit(text, text, text, json, text)')
+  ));
+end $$;
+
 -- The relay of an earlier version gets the grants that this version adds.
 do $$
 declare
@@ -170,8 +283,8 @@ end $$;
 -- exceeds what other sessions can draw meanwhile, so the sequence never goes back. The lock is released at once, because
 -- a lock until the commit could deadlock the application's transactions.
 -- With `here`, only the first caller does that, and records it in `places_checked`.
-create or replace function pylota.advance_places(here bigint default null) returns void
-language plpgsql security definer set search_path = pg_catalog, pg_temp set lock_timeout = 0 as $$
+create or replace function pylota.repair_places(here bigint default null) returns void
+language plpgsql set search_path = pg_catalog, pg_temp set lock_timeout = 0 as $$
 declare
   highest bigint;
 begin
@@ -186,6 +299,19 @@ exception when query_canceled or others then
   perform pg_advisory_unlock(1887005807, 259);
   raise;
 end $$;
+
+-- `repair_places` for the relay, which is known by its grants on the outbox.
+create or replace function pylota.advance_places(here bigint default null) returns void
+language plpgsql security definer set search_path = pg_catalog, pg_temp as $$
+declare
+  caller constant name := coalesce(nullif(current_setting('role'), 'none'), session_user);
+begin
+  if not (has_table_privilege(caller, 'pylota.outbox', 'select') and has_table_privilege(caller, 'pylota.outbox', 'update')) then
+    raise insufficient_privilege using
+      message = format('Cannot repair the outbox''s sequence: the role %I is not a relay.', caller);
+  end if;
+  perform pylota.repair_places(here);
+end $$;
 grant execute on function pylota.advance_places(bigint) to public;
 
 -- Under an earlier version the relay deletes the newest commit, too. Refused events then have the highest numbers.
@@ -196,10 +322,11 @@ insert into pylota.commits
 
 -- The `type` column of an event with these channels. Null and an empty array are none.
 create or replace function pylota.with_channels(type text, channels text[])
-returns text language plpgsql immutable set search_path = pg_catalog, pg_temp as $$
+returns text language plpgsql stable set search_path = pg_catalog, pg_temp as $$
 declare
   problem text;
 begin
+  perform pylota.require_emitter(current_user);
   if coalesce(cardinality(channels), 0) = 0 then return type; end if;
   select format('its channel %s is not valid', coalesce(to_json(left(channel, 140))::text, 'null')) into problem
     from unnest(channels) channel where (channel collate "C" ~ '^[A-Za-z0-9_.:+-]{1,128}$') is not true limit 1;
@@ -285,7 +412,7 @@ end $$;
 create or replace function pylota.emit(tenant text, owner text, type text, data json, id text default null)
 returns uuid language plpgsql security definer set search_path = pg_catalog, pg_temp set enable_seqscan = off as $$
 declare
-  outbox_version constant int := 4;
+  outbox_version constant int := 5;
   -- A relay can serve this outbox if its release installs this version or a later one.
   oldest_relay constant int := 1;
   event uuid := gen_random_uuid();
@@ -299,6 +426,9 @@ declare
   lock text := coalesce(hashtext((emit.tenant || ' ' || emit.owner) collate "C") & 255, 256)::text || ',';
   size int := pylota.size_of(emit.tenant collate "C", emit.owner, emit.type, emit.data, emit.id);
 begin
+  if has_function_privilege('public', 'pylota.emit(text, text, text, json, text)'::regprocedure, 'execute') then
+    perform pylota.require_emitter(current_user);
+  end if;
   if current_setting('session_replication_role') = 'replica' then
     raise object_not_in_prerequisite_state using
       message = 'Cannot emit the event: triggers are off in this session, so it would never be sent.',
@@ -319,14 +449,14 @@ begin
     else
       here := abs(hashtextextended(concat_ws(' ', extract(epoch from pg_postmaster_start_time()), current_database(),
         pg_relation_filenode('pylota.places'), pg_relation_filenode('pylota.commits')), 0) / 2);
-      if not pylota.is_checked(here) then perform pylota.advance_places(here); end if;
+      if not pylota.is_checked(here) then perform pylota.repair_places(here); end if;
     end if;
   else
     highest := batch;
   end if;
   place := nextval('pylota.places');
   if place <= highest then
-    perform pylota.advance_places();
+    perform pylota.repair_places();
     place := nextval('pylota.places');
   end if;
   if batch = '' then
@@ -344,6 +474,7 @@ end $$;
 
 create or replace function pylota.refuse_array_id() returns uuid language plpgsql as $$
 begin
+  perform pylota.require_emitter(current_user);
   raise invalid_parameter_value using
     message = 'Cannot emit the event: its fifth argument is its id, and cannot be an array.',
     hint = 'Pass channels by name: channels => array[''eu''].';
@@ -453,7 +584,7 @@ begin
       insert into pylota.commits values (place, new.batch) on conflict do nothing;
       exit when found;
     end if;
-    perform pylota.advance_places();
+    perform pylota.repair_places();
     place := nextval('pylota.places');
   end loop;
   cleared := set_config('pylota.batch', '', true); -- an assignment is cheaper than `perform`
@@ -496,6 +627,18 @@ end $$;
 -- Whoever may execute them can put them on a table of his own. Casts of its columns' types would then run his code with
 -- the rights of the role that owns the schema. They also check their table, in case of a grant on all functions.
 revoke execute on function pylota.settle(), pylota.go_on(), pylota.correct() from public;
+
+-- Only the functions above call these helpers. They run with their caller's rights, so a grant on all functions gives
+-- nothing away. The functions have several owners after an upgrade by another role.
+do $$
+declare
+  helpers constant text := 'pylota.named_emitters, pylota.restrict_emit, pylota.is_checked, pylota.repair_places, pylota.size_of';
+begin
+  execute format('grant execute on function %s to %s', helpers, (
+    select string_agg(distinct proowner::regrole::text, ', ') from pg_proc where pronamespace = 'pylota'::regnamespace
+  ));
+  execute format('revoke execute on function %s from public', helpers);
+end $$;
 
 do $$
 begin

@@ -11,7 +11,9 @@ import { nextSql, releasedSql } from "./released_sql.ts";
 /** @param urls the doctor's `PM_OUTBOX` */
 async function diagnose(w: World, urls = [w.server.url()]): Promise<string[]> {
   const findings = await checkOutboxVersions(w.api.kv, urls, postgresPorts);
-  return findings.map(({ status, found, mend }) => `${status}: ${found}. ${mend}`);
+  return findings.filter(({ check }) => check.startsWith("outbox SQL")).map(({ status, found, mend }) =>
+    `${status}: ${found}. ${mend}`
+  );
 }
 
 Deno.test(
