@@ -19,13 +19,22 @@ const RETRY_ROUTES_MS = 10 * SECOND_MS;
 const lacksRoute = ({ code, status = 0 }: Refused): boolean =>
   code === "route_not_found" || code === "unexpected_answer" && [401, 403, 404, 405].includes(status);
 
+/** A release up to 0.12.0 refuses the whole request for this field. */
+const lacksTimes = (error: unknown): boolean =>
+  error instanceof Refused && error.code === "invalid_request" && error.message.includes("emitted_at_ms");
+
 export class RemoteService implements RelayService {
   #lacksRoutesUntil = -Infinity;
+  #lacksTimesUntil = -Infinity;
 
   constructor(readonly api: Pick<Api, "call">, readonly clock: () => number) {}
 
   /** @throws Refused when the service takes nothing, StaleReceipt */
-  async send(events: readonly string[], receipt?: ReceiptRequest): Promise<(Refusal | null)[]> {
+  async send(
+    events: readonly string[],
+    receipt?: ReceiptRequest,
+    emittedAt?: readonly number[],
+  ): Promise<(Refusal | null)[]> {
     const unreadable = new Map<number, Refusal>();
     const sent = events.map((text, place) => {
       try {
@@ -39,10 +48,7 @@ export class RemoteService implements RelayService {
         return JSON.stringify({ ...JSON.parse(text), data: undefined });
       }
     });
-    const list = `"events":[${sent.join(",")}]`;
-    const response = (receipt &&
-      await this.#callIfKnown("/v1/relay/events", `{"after":${JSON.stringify(receipt.after)},${list}}`)) ??
-      await this.api.call("POST", "/v1/events/batch", `{"in_order":true,${list}}`);
+    const response = await this.#post(`"events":[${sent.join(",")}]`, receipt, emittedAt);
     if (response.stale) throw new StaleReceipt();
     const results: { error?: Refusal; tenant_id?: string }[] = response.data;
     if (response.receipt) {
@@ -60,6 +66,25 @@ export class RemoteService implements RelayService {
   async check(receipt: string, tenants: readonly string[]): Promise<ReceiptCheck | null> {
     const response = await this.#callIfKnown("/v1/relay/check", { receipt, tenants });
     return response && { surviving: response.surviving, deletedTenants: response.deleted_tenants };
+  }
+
+  /** @param members of the request's body, as JSON */
+  async #post(
+    members: string,
+    receipt: ReceiptRequest | undefined,
+    emittedAt?: readonly number[],
+  ): Promise<Json> {
+    if (emittedAt !== undefined && this.clock() >= this.#lacksTimesUntil) {
+      try {
+        return await this.#post(`"emitted_at_ms":[${emittedAt}],${members}`, receipt);
+      } catch (error) {
+        if (!lacksTimes(error)) throw error;
+        this.#lacksTimesUntil = this.clock() + RETRY_ROUTES_MS;
+      }
+    }
+    return (receipt &&
+      await this.#callIfKnown("/v1/relay/events", `{"after":${JSON.stringify(receipt.after)},${members}}`)) ??
+      await this.api.call("POST", "/v1/events/batch", `{"in_order":true,${members}}`);
   }
 
   /** Null: the service has no such route. */

@@ -32,6 +32,8 @@ export const VERSIONS: readonly StoreVersion[] = [
   // Chat URLs and stored responses about endpoints are sealed. A queued e-mail may be a digest.
   // A recovery may send delivered events.
   { version: 8, release: "0.12.0" },
+  // An event from an application's outbox has a computed id beside its producer's id.
+  { version: 9, release: "0.13.0" },
 ];
 
 /** Opens a store with what this release knows. @throws SchemaTooNewError */

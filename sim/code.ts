@@ -117,8 +117,20 @@ export class CodeRules {
   /** O3: a body is the one that was kept. Or it is the envelope, and the endpoint was without code at some time since. */
   mayArrive(body: Uint8Array, event: EventRecord, since: readonly EndpointRow[]): boolean {
     if (sameBytes(event.body, body)) return since.some((row) => codeVersionOf(row) === null);
-    const delivery = deliveryName(since[0]!.id, event.key);
     this.facts.d.tally.count("received_transformed");
+    return this.#isOutput(body, deliveryName(since[0]!.id, event.key));
+  }
+
+  /** The event of a request. An isolate may still be sending a lost event whose id has come again. */
+  eventOf(host: string, webhookId: string, body: Uint8Array): EventRecord | undefined {
+    const newest = this.facts.eventsById.get(webhookId), endpoint = this.facts.hosts.get(host) ?? "";
+    for (let lost = newest?.earlier; lost !== undefined; lost = lost.earlier) {
+      if (sameBytes(lost.body, body) || this.#isOutput(body, deliveryName(endpoint, lost.key))) return lost;
+    }
+    return newest;
+  }
+
+  #isOutput(body: Uint8Array, delivery: string): boolean {
     return sameBytes(this.#bodies.get(delivery) ?? new Uint8Array(), body) ||
       this.#lostBodies.some(([name, lost]) => name === delivery && sameBytes(lost, body));
   }

@@ -34,6 +34,7 @@ export function checkEnd(world: World): Account {
   }
   checkReleased(world);
   world.outbox.checkOrder();
+  world.outbox.checkIds();
   checkAppends(world);
   checkOwners(world);
   checkIds(world);

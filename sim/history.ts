@@ -44,6 +44,8 @@ export interface EventRecord extends Seen {
   erased: boolean;
   /** When a failover lost it, monotonic ms. */
   lostAt?: number;
+  /** The event that had this id before: an emitted event keeps its id when it comes again after a failover. */
+  earlier?: EventRecord | undefined;
 }
 
 export type EndpointHistory = History<EndpointRow>;

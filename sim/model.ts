@@ -69,7 +69,7 @@ export class Model extends Facts {
 
   sending(host: string, body: Uint8Array, webhookId: string, frozen: Standstill): void {
     this.wire.sending(host, body, webhookId, frozen);
-    this.order.sending(host, webhookId);
+    this.order.sending(host, this.code.eventOf(host, webhookId, body));
   }
 
   received(receipt: Receipt): void {

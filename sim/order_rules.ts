@@ -69,8 +69,8 @@ export class OrderRules {
     }
   }
 
-  sending(host: string, webhookId: string): void {
-    const { facts } = this, endpoint = facts.endpointAt(host), event = facts.eventsById.get(webhookId);
+  sending(host: string, event: EventRecord | undefined): void {
+    const { facts } = this, endpoint = facts.endpointAt(host);
     if (endpoint === undefined || event === undefined || event.seq === null) return;
     const since = this.#orderedSince(endpoint), { id } = endpoint.now, own = deliveryName(id, event.key);
     if (this.#sentAt(event) < since || event.lostAt !== undefined || this.#repeated.has(own)) return;

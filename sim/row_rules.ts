@@ -203,6 +203,7 @@ export class RowRules {
       committed: this.facts.d.mono(),
       asked: this.facts.d.mono() - underWay,
       erased: false,
+      earlier: this.facts.eventsById.get(id),
     };
     this.facts.events.set(key, event);
     this.facts.eventsById.set(id, event);

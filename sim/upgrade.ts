@@ -1,13 +1,14 @@
-/** The store's version as one instance sees it during the upgrade from format 7 to format 8. */
+/** The store's version as one instance sees it during the upgrade from format 7 to the newest format. */
 import { COMPACT_VERSION } from "../lib/store/versions/formats.ts";
 import { storeKeys } from "../lib/store/rows/store.ts";
 import type { Schema } from "../lib/store/versions/schema.ts";
+import { VERSIONS } from "../migrations/versions.ts";
 
 /** For a store without a schema row. Each instance finds out for itself that the old rows have been converted. */
 export function upgradingSchema(msSinceUpgrade: () => number, now: () => number): Schema {
   const schema = {
     get version(): number {
-      return msSinceUpgrade() >= 0 ? COMPACT_VERSION : COMPACT_VERSION - 1;
+      return msSinceUpgrade() >= 0 ? VERSIONS.length : COMPACT_VERSION - 1;
     },
     get raisedAt(): number {
       return now() - msSinceUpgrade();

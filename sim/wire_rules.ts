@@ -113,7 +113,7 @@ export class WireRules {
     if (lately.every((row) => row.paused_at)) {
       this.facts.violated("paused", `${id} is paused and was dialled`);
     }
-    const event = this.facts.eventsById.get(webhookId);
+    const event = this.code.eventOf(host, webhookId, body);
     if (event === undefined) {
       return this.facts.violated("O1", `${webhookId} was sent before it was committed`);
     }
@@ -152,7 +152,7 @@ export class WireRules {
     const verdict = signedBy(receipt, rows, this.facts.d.now() + this.facts.d.discord() + UNDER_WAY_MS);
     if (verdict !== null) this.facts.violated("signing", `${receipt.webhookId} to ${id}: ${verdict}`);
     if (isTest(receipt.body)) return;
-    const event = this.facts.eventsById.get(receipt.webhookId);
+    const event = this.code.eventOf(receipt.host, receipt.webhookId, receipt.body);
     if (event === undefined) {
       return this.facts.violated("O1", `${receipt.webhookId} arrived and was never committed`);
     }

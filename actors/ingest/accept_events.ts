@@ -4,11 +4,14 @@
  *
  *   validate ─▶ find tenants ─▶ create new ones ─▶ charge rate limits ─▶ check types, drop duplicates, append
  */
-import { ApiError } from "../../lib/errors.ts";
+import { ApiError, invalidRequest } from "../../lib/errors.ts";
+import { emittedEventId } from "../../lib/events/emitted_id.ts";
 import type { TenantId } from "../../lib/ids.ts";
 import type { JsonText } from "../../lib/json/json.ts";
 import { cuttingMs } from "../../lib/json/large.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
+import type { TenantRow } from "../../lib/store/rows/tenants.ts";
+import { allowsVersion, EMITTED_ID_VERSION, type StoreFormat } from "../../lib/store/versions/formats.ts";
 import { partnerOf } from "../accounts/principal.ts";
 import { customOwner } from "../outbox/custom_owner.ts";
 import type { EventTypes, TypeCheck } from "../event_types/event_types.ts";
@@ -38,6 +41,8 @@ import { type SenderDeps, senderOf } from "./sender.ts";
 export interface IngestDeps extends TenantDeps, SenderDeps {
   owners: Owners;
   eventTypes: EventTypes;
+  schema: StoreFormat;
+  config: { hashKey: Uint8Array };
 }
 
 /** Records with each commit which events it accepted, so that a repeated request resumes where the first one ended. */
@@ -60,6 +65,8 @@ export interface IngestRequest {
   checkpoints?: Checkpoints | null;
   /** Present for one event under an idempotency key. Both methods throw if the request is a repeat. */
   keyedEvent?: { run: AppendDeps["run"]; requireFree(): Promise<unknown> } | null;
+  /** When an outbox took each event, by index, in Unix ms. These events have an `event_id`, and get a computed id. */
+  emittedAt?: readonly number[] | undefined;
   /** Events that the caller has refused already, by index. */
   refused?: ReadonlyMap<number, ApiError> | undefined;
 }
@@ -98,7 +105,9 @@ async function acceptRest(
     if (results.has(index)) continue;
     const event = await newBudget().run(cuttingMs(json.parsedChars), () => parseEvent(json)).catch(refusal);
     if (event instanceof ApiError) results.set(index, event);
-    else parsed.set(index, event);
+    else if (request.emittedAt && event.event_id === undefined) {
+      results.set(index, invalidRequest([{ path: "event_id", message: "is required with emitted_at_ms" }]));
+    } else parsed.set(index, event);
   }
 
   const types = d.eventTypes.sentBy(senderOf(d, admission.principal, request.registersTypes));
@@ -126,7 +135,7 @@ async function acceptRest(
     const tenant = tenants.get(event.tenant)!;
     if (tenant instanceof ApiError) results.set(index, tenant);
     else if (overLimit.has(tenant.id)) results.set(index, overLimit.get(tenant.id)!);
-    else admitted.set(index, ofTenant(event, tenant.id));
+    else admitted.set(index, ofTenant(d, event, tenant, request.emittedAt?.[index]));
   }
 
   const blocked = request.inOrder ? new BlockedOwners(events.map(ownerNamedIn)) : undefined;
@@ -149,14 +158,23 @@ async function acceptRest(
   return await acceptRest(d, request, events, final, tries - 1);
 }
 
-const ofTenant = ({ type, data, event_id, channels, owner }: ParsedEvent, tenant: TenantId): SentEvent => ({
-  type,
-  data,
-  event_id,
-  channels,
-  owner,
-  tenant,
-});
+function ofTenant(
+  d: IngestDeps,
+  event: ParsedEvent,
+  tenant: TenantRow,
+  emittedAt: number | undefined,
+): SentEvent {
+  const { type, data, event_id, channels, owner } = event;
+  const emittedId = emittedAt !== undefined && allowsVersion(d.schema, EMITTED_ID_VERSION)
+    ? emittedEventId(d.config.hashKey, emittedAt, tenant, {
+      owner,
+      event_id: event_id!,
+      type,
+      data: data as JsonText,
+    })
+    : undefined;
+  return { type, data, event_id, channels, owner, tenant: tenant.id, emittedId };
+}
 
 /** Checks owner and type before the tenant exists, so that a refused event creates no tenant. @throws ApiError */
 function checkForNewTenant(

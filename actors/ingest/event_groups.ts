@@ -19,6 +19,8 @@ const MAX_GROUP_CHARS = 100_000;
 const MAX_GROUP_KEY_BYTES = 50_000;
 /** The keys of an event's rows, without its owner and its `event_id`. */
 const EVENT_KEY_BYTES = 200;
+/** The key of the row that leads from a computed id to its event. */
+const EMITTED_KEY_BYTES = 40;
 /** In UTF-8, of one UTF-16 unit. */
 const MAX_CHAR_BYTES = 3;
 
@@ -31,7 +33,8 @@ export function grouped(events: Iterable<[number, OwnerRef, CustomEvent]>, maxRe
     // Type, owner and channels are also in the index rows of the tenant and of its partner.
     const chars = (data instanceof JsonText ? data.text.length : 0) +
       2 * (type.length + JSON.stringify(owner.id).length) + 3 * channelChars(channels);
-    const keyBytes = EVENT_KEY_BYTES + (event_id ? MAX_CHAR_BYTES * (event_id.length + owner.id.length) : 0);
+    const keyBytes = EVENT_KEY_BYTES + (event.emittedId ? EMITTED_KEY_BYTES : 0) +
+      (event_id ? MAX_CHAR_BYTES * (event_id.length + owner.id.length) : 0);
     // Without an owner's counter the commit checks each `event_id`, and the request's Idempotency-Key.
     const most = isNobody(owner) ? Math.min(MAX_BATCH_EVENTS, maxReads - 1) : MAX_BATCH_EVENTS;
     let group = open.get(name);

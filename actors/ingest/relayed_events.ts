@@ -44,7 +44,7 @@ export function makeRelayedEvents(d: RelayedEventsDeps, limiter: RateLimiter): R
     runUntimed: (...work) => untimed(d.budgetOf(RELAY.id)).run(...work),
   };
 
-  return async (texts, receipt) => {
+  return async (texts, receipt, emittedAt) => {
     const refused = new Map<number, ApiError>();
     const events = await Promise.all(texts.map(async (text, index) => {
       try {
@@ -57,7 +57,7 @@ export function makeRelayedEvents(d: RelayedEventsDeps, limiter: RateLimiter): R
       }
     }));
     const admission = new Admission(limiter, RELAY, { events: MAX_SENT_EVENTS, bytes: () => 0 });
-    const request = { admission, newBudget: () => budget, inOrder: true, refused };
+    const request = { admission, newBudget: () => budget, inOrder: true, refused, emittedAt };
     try {
       const results = await d.away.unless("write", () => acceptWithReceipt(d, request, events, receipt));
       results.forEach((result, index) => {

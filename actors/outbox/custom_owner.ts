@@ -5,7 +5,7 @@
  */
 import { Buffer } from "node:buffer";
 import { invalidRequest } from "../../lib/errors.ts";
-import type { GivenId, TenantId } from "../../lib/ids.ts";
+import type { EventId, GivenId, TenantId } from "../../lib/ids.ts";
 import type { JsonText } from "../../lib/json/json.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import type { OwnerRef } from "../../lib/store/rows/owners.ts";
@@ -22,6 +22,8 @@ export interface CustomEvent extends Pick<NewEvent, "channels" | "raw_type"> {
   data: JsonText | unknown;
   /** If this owner has seen the id before, nothing is appended, and the first event is answered. */
   event_id?: GivenId | undefined;
+  /** Of `emittedEventId`. No producer chooses it (O4). */
+  emittedId?: EventId | undefined;
 }
 
 export interface CustomOwnerDeps {
@@ -80,7 +82,7 @@ export async function appendCustomBatch(
   });
 }
 
-/** Only the fields that a producer may set. */
-export function newEvent({ type, data, event_id, channels, raw_type }: CustomEvent): NewEvent {
-  return { type, data, event_id, channels, raw_type };
+/** Only the fields that ingestion may set. */
+export function newEvent({ type, data, event_id, channels, raw_type, emittedId }: CustomEvent): NewEvent {
+  return { type, data, event_id, channels, raw_type, id: emittedId };
 }

@@ -44,8 +44,8 @@ export interface NewEvent {
    * receiver sees it: another owner may give the same one (O4).
    */
   event_id?: GivenId | undefined;
-  /** An id of ours that is computed from what happened. It counts like `event_id`, and receivers see it. */
-  id?: EventId;
+  /** An id of ours that is computed from what happened. Receivers see it. Without an `event_id`, it counts as one. */
+  id?: EventId | undefined;
   /** Its id has the shape of Svix's API (`messageIdOfKey`). */
   asMessage?: boolean | undefined;
   /** Valid by `eventChannels`. Null and an empty list: none. */

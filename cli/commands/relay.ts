@@ -46,7 +46,7 @@ export const relayCommand: Command = {
       url,
       service,
       ports,
-      send: async (events, receipt) => log.sent(events, await remote.send(events, receipt)),
+      send: async (events, ...rest) => log.sent(events, await remote.send(events, ...rest)),
       async check(receipt, tenants) {
         const found = await remote.check(receipt, tenants);
         log.well("service");

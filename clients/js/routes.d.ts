@@ -3896,6 +3896,8 @@ export type EventCreateBatch = {
     /** What the event happened to, such as an order. Its events are numbered. Without it there is no order. */
     owner?: string;
   }>;
+  /** For an outbox: when each event was emitted, in Unix ms. Every event then needs an `event_id`. It keeps its `webhook-id` if the store loses it and you send it again with the same time and content. */
+  emitted_at_ms?: Array<number>;
   /** After a refused event, later ones of its owner are refused as `held_back`. So each owner's events are accepted only in their order. */
   in_order?: boolean;
 };

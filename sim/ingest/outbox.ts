@@ -50,6 +50,7 @@ export class SimOutbox {
       const event: Waiting = {
         ...{ id: `emitted-${n}`, tenant, owner, event_id: null, data: JSON.stringify(data) },
         type: channels ? `${INGESTED_TYPE} channels:${channels}` : INGESTED_TYPE,
+        emitted_at: `${Math.floor(this.world.model.d.now())}`,
         ...{ batch: `${n}`, place: "1", position: `${n}`, held: "f", upto: "0" },
       };
       this.rows.push({ event, retryAt: null });
@@ -76,6 +77,22 @@ export class SimOutbox {
   missing(): number[] {
     const stored = new Set(this.world.model.events.values().map(({ n }) => n));
     return this.#emitted.filter((n) => !stored.has(n));
+  }
+
+  /** O4: an emitted event has one id, however often the store loses it, and no other event has had that id. */
+  checkIds(): void {
+    const { model, tally, config } = this.world,
+      emitted = new Set(this.#emitted),
+      ids = new Map<number, string>();
+    for (const { n, id, key, earlier } of model.eventsById.values()) {
+      // An instance that still writes an older format computes no ids.
+      if (!emitted.has(n!) || config.upgradeAt !== undefined && id.endsWith(key)) continue;
+      if (ids.has(n!)) model.violated("O4", `emitted event ${n} was ${ids.get(n!)} and came again as ${id}`);
+      ids.set(n!, id);
+      if (earlier === undefined) continue;
+      if (earlier.n !== n) model.violated("O4", `${id} is two events`);
+      tally.count("emitted_id_kept");
+    }
   }
 
   /** O2: an owner's emitted events have their sequences in the order of the application's commits. */

@@ -78,3 +78,12 @@ Deno.test("schema: a note is stored although its conflict is reported before the
   await Promise.all([schema.noteAuditIndexed(), schema.noteFailuresIndexed()]);
   assert.deepEqual([schema.auditIndexed, schema.failuresIndexed], [true, true]);
 });
+
+Deno.test("schema: a store that was created in format 8 needs no backfill after its version rises", async () => {
+  using kv = await Deno.openKv(":memory:");
+  await kv.set(storeKeys.schema(), { version: 8, job_shards: 1 });
+  const schema = await openSchema({ kv, now, jobShards: 1 });
+  await schema.raise();
+  assert.equal(schema.raisedAt, now());
+  assert.ok(schema.failuresIndexed && schema.jobsQueued && schema.urlsSealed && schema.auditIndexed);
+});

@@ -21,6 +21,7 @@ const SHAPES = {
   ev: eventRow,
   ev_alias: eventAlias,
   ev_given: eventGiven,
+  ev_id: eventAlias.shape.key,
   ev_tenant: eventIndex,
   search_state: searchState,
   search_batch: searchBatch,

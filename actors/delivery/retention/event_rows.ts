@@ -1,5 +1,5 @@
 /** Finds all rows of stored events, for retention and for the deletion of a tenant. */
-import type { EventKey } from "../../../lib/ids.ts";
+import { type EventKey, followsFromKey } from "../../../lib/ids.ts";
 import { givenIdsOf } from "../../../lib/store/events/event_ids.ts";
 import { eventRowOf, type StoredRow } from "../../../lib/store/events/event_row.ts";
 import { unpack } from "../../../lib/store/events/event_store.ts";
@@ -34,6 +34,7 @@ export async function rowsOfEvents(kv: Kv, family: KvKey, page: readonly Indexed
     if (row !== null) {
       if (row.partner !== null && key === first) mine.push(eventKeys.eventOfPartner(row.partner, first));
       if (row.kind === "platform") mine.push(eventKeys.platformPending(key));
+      if (row.given && row.id && !followsFromKey(row.id, key)) mine.push(eventKeys.eventOfId(row.id));
       const alias = given.get(key);
       if (alias !== undefined && row.tenant !== null) {
         const owner = { kind: row.kind, tenant: row.tenant, id: row.owner };

@@ -38,6 +38,8 @@ export interface Waiting {
   type: string;
   data: string;
   event_id: string | null;
+  /** Unix ms. */
+  emitted_at: string;
   batch: string;
   place: string;
   /** In the order of commits. */

@@ -20,8 +20,9 @@ export interface RelayService {
   /**
    * Takes events in order, as `POST /v1/events/batch` does with `in_order`. Each is an element of `events`, as JSON.
    * Null: it is taken. @throws StaleReceipt, or another error when the service takes nothing now. All is sent again then.
+   * @param emittedAt for each event, in Unix ms. With it an event has the same id each time that it is sent.
    */
-  send(events: string[], receipt?: ReceiptRequest): Promise<(Refusal | null)[]>;
+  send(events: string[], receipt?: ReceiptRequest, emittedAt?: number[]): Promise<(Refusal | null)[]>;
   /** Null: the service knows no receipts. */
   check?(receipt: string, tenants: readonly string[]): Promise<ReceiptCheck | null>;
 }

@@ -40,6 +40,10 @@ export const SETTINGS = `
   set local plan_cache_mode = force_generic_plan;`;
 export const BEGIN = "begin isolation level read committed;";
 
+/** Of the event `e`. It is part of the event's id, so it must not depend on how a server's version rounds. */
+const EMITTED_AT =
+  "greatest(0, (extract(epoch from date_trunc('milliseconds', e.created_at)) * 1000)::bigint) as emitted_at";
+
 /**
  * From $1 on. Of the commit at $2 the events up to the place $3 are done. `offset 0` and `limit` keep PostgreSQL from
  * going the other way round, from events to commits.
@@ -53,7 +57,7 @@ export const NEXT = `select * from (
     from (
       select position, batch from pylota.commits where position > $1 order by position offset 0
     ) c cross join lateral (
-      select id, tenant, owner, type, data, event_id, batch, place, size from pylota.outbox
+      select id, tenant, owner, type, data, event_id, batch, place, size, ${EMITTED_AT} from pylota.outbox e
         where batch = c.batch and place > case when c.position = $2 then $3 else 0 end and position is null
         order by place limit ${MAX_SENT_EVENTS}
     ) e
@@ -66,6 +70,7 @@ export const NEXT = `select * from (
  */
 export const DUE = `select * from (
     select e.id, e.tenant, e.owner, e.type, e.data, e.event_id, e.batch, e.place, e.position, false as held,
+      ${EMITTED_AT},
       sum(e.size) over (order by first.retry_at, first.place, e.position, e.place) as upto
     from (
       select * from pylota.outbox where retry_at <= now() order by retry_at limit ${MAX_OWNERS}

@@ -136,8 +136,9 @@ export class Turns {
     const issued = (receipt: Receipt): void => void (sent.receipt = receipt);
     // A relay that cannot check a receipt could never get past a stale one.
     const request = service.check && { after, issued };
+    const emittedAt = events.map(({ emitted_at }) => Number(emitted_at));
     try {
-      sent.refusals = await callService(() => service.send(events.map(jsonOf), request), timers);
+      sent.refusals = await callService(() => service.send(events.map(jsonOf), request, emittedAt), timers);
     } catch (error) {
       if (error instanceof TurnOverrun) this.#maxEvents = Math.ceil(events.length / 4);
       throw error;

@@ -2691,6 +2691,8 @@ class _SendEventsRequest(TypedDict):
 
 
 class SendEventsRequest(_SendEventsRequest, total=False):
+    # For an outbox: when each event was emitted, in Unix ms. Every event then needs an `event_id`. It keeps its `webhook-id` if the store loses it and you send it again with the same time and content.
+    emitted_at_ms: inputs.Items[int]
     # After a refused event, later ones of its owner are refused as `held_back`. So each owner's events are accepted only in their order.
     in_order: bool
 

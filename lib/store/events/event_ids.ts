@@ -6,7 +6,9 @@
  *   ["ev_given", "01K6…E"]                                       "paid-1001"
  *
  * The id on the wire is `evt_` and the event's key, or `msg_0` and the key for a message of Svix's API. Either shape
- * finds such an event.
+ * finds such an event. An event from an outbox has a computed id instead (`emitted_id.ts`), and one more row:
+ *
+ *   ["ev_id", "evt_01K6…X"]                                      "01K6…E"
  *
  * Up to release 0.3.0 a producer's id looked like `evt_…` and went out itself. Such an event keeps it: the event's
  * row holds it, and there is no `ev_given` row.
@@ -45,7 +47,7 @@ export async function givenIds(
   const found = new Map<EventKey, GivenId>(), asked = new Set<EventKey>();
   for (const { key, id, given } of events) {
     if (!followsFromKey(id, key)) found.set(key, id);
-    else if (given) asked.add(key);
+    if (given) asked.add(key);
   }
   for (const { key, value } of await getAll(kv, [...asked].map(eventKeys.eventGiven))) {
     if (value !== null) found.set(key[1] as EventKey, value);
@@ -92,6 +94,12 @@ export async function keysOfEachId(
       keysOfGiven(kv, id as GivenId, tenants),
     ]);
     if (row !== null && (row.id === undefined || followsFromKey(row.id, key!)) && sees(row)) return [key!];
+    if (key !== null && row === null) {
+      const { value: emitted } = await kv.get(eventKeys.eventOfId(idOfKey(key)));
+      if (emitted !== null && (await readRows(kv, [emitted])).values().some((row) => sees(row))) {
+        return [emitted];
+      }
+    }
     if (given.length <= MAX_EVENTS_OF_ID) return given;
     throw invalidRequest(
       [{ path: "event_id", message: `names more than ${MAX_EVENTS_OF_ID} events` }],

@@ -81,6 +81,7 @@ export function eventWrites(
   if (message !== undefined) writes.push(setRow(eventKeys.eventOfMessage(message, key), true));
   if (given !== undefined) {
     writes.push(setRow(eventKeys.eventGiven(key), given, { fresh: true }));
+    if (!followsFromKey(event.id, key)) writes.push(setRow(eventKeys.eventOfId(event.id), key));
   }
   const alias = given ?? (row.id === undefined || followsFromKey(row.id, key) ? undefined : row.id);
   if (alias !== undefined && event.tenant !== null) {

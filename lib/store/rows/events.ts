@@ -146,6 +146,8 @@ export const eventKeys = {
     tenant: TenantId,
   ): Prefix<EventAlias> => ["ev_alias", id, kind, tenant],
   eventGiven: (key: EventKey): Key<GivenId> => ["ev_given", key],
+  /** An event by its computed id, if its alias row holds its producer's id. Needs store format 9. */
+  eventOfId: (id: EventId): Key<EventKey> => ["ev_id", id],
   /**
    * The event that a request under an idempotency key created, written in the event's commit. It counts for
    * `FIRST_RESPONSE_TTL_MS` from the event's time. `digest`: of the caller's token, the key and the URL.

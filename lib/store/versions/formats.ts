@@ -4,6 +4,8 @@ import type { Schema } from "./schema.ts";
 
 /** The store version that allows compressed payloads, compact idempotency keys and a queue for each endpoint. */
 export const COMPACT_VERSION = 8;
+/** The store version that allows an event to have both a computed id and its producer's id. */
+export const EMITTED_ID_VERSION = 9;
 
 /** Undefined where no other release can run on the store. */
 export type StoreFormat = Pick<Schema, "version"> | undefined;

@@ -18,6 +18,7 @@ import { KeyedMutex } from "../../runtime/keyed_mutex.ts";
 import { realTimers, type Timers } from "../../runtime/ports.ts";
 import { CONFLICT, retryOnConflict } from "../commit/change.ts";
 import type { Check, Kv } from "../kv.ts";
+import { COMPACT_VERSION } from "./formats.ts";
 import { findRunningRelease, heartbeatsBefore } from "./older_instances.ts";
 import { schemaOfRows, type SchemaRow, schemaRow, storeKeys } from "../rows/store.ts";
 
@@ -287,6 +288,14 @@ export class Schema {
     if ((await heartbeatsBefore(this.d.kv, next.release)).length > 0) return;
     if (this.#inTransfer) return; // the row must keep saying so
     const raised: SchemaRow = { ...this.#row, version: next.version, raised_at: this.d.now() };
+    // A store that was created in format 8 or later needs none of that format's backfills.
+    if (this.#row.version >= COMPACT_VERSION && this.#row.raised_at === undefined) {
+      raised.failures_indexed =
+        raised.jobs_queued =
+        raised.urls_sealed =
+        raised.audit_indexed =
+          true;
+    }
     const { ok } = await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), raised).commit();
     await this.refresh();
     if (!ok) return CONFLICT;

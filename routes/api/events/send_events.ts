@@ -4,7 +4,8 @@ import { acceptEvents, type IngestDeps, type IngestRequest } from "../../../acto
 import type { AcceptedEvent, IngestResult } from "../../../actors/ingest/append_events.ts";
 import { eventBudgets } from "../../../actors/ingest/event_budgets.ts";
 import { sentEvent } from "../../../actors/ingest/event_schema.ts";
-import { ApiError } from "../../../lib/errors.ts";
+import { ApiError, invalidRequest } from "../../../lib/errors.ts";
+import { MAX_EMITTED_AT } from "../../../lib/events/emitted_id.ts";
 import { elementsOf, type JsonText, membersOf } from "../../../lib/json/json.ts";
 import { cuttingMs } from "../../../lib/json/large.ts";
 import { BATCH_DATA, EVENT_DATA } from "../../../lib/json/reader/payloads.ts";
@@ -34,6 +35,11 @@ const refused = z.object({
 export const batchEvents = z.array(z.unknown().meta(z.toJSONSchema(sentEvent, { io: "input" }))).min(1).max(
   MAX_SENT_EVENTS,
 );
+export const emittedTimes = z.array(z.int().min(0).max(MAX_EMITTED_AT)).max(MAX_SENT_EVENTS).optional().meta({
+  description:
+    "For an outbox: when each event was emitted, in Unix ms. Every event then needs an `event_id`. " +
+    "It keeps its `webhook-id` if the store loses it and you send it again with the same time and content.",
+});
 export const batchResults = z.array(z.union([taken, refused]));
 /** The owner of an unreadable event tells which later ones `in_order` holds back. The rest names it in the log of rejections. */
 export const BATCH_ITEMS = {
@@ -80,6 +86,7 @@ export const sendingRoutes: Route<IngestDeps & Uses<"budgetOf">>[] = [
     tag: "events",
     body: z.strictObject({
       events: batchEvents,
+      emitted_at_ms: emittedTimes,
       in_order: z.boolean().optional().meta({
         description: "After a refused event, later ones of its owner are refused as `held_back`. So each " +
           "owner's events are accepted only in their order.",
@@ -91,8 +98,8 @@ export const sendingRoutes: Route<IngestDeps & Uses<"budgetOf">>[] = [
     status: 200,
     events: { atMost: MAX_SENT_EVENTS, in: (body) => body.events.length },
     handler: async (context) => {
-      const { body, parts } = context, { events, newBudget } = await readBatch(context);
-      const results = await send(events, context, { newBudget, inOrder: body.in_order, checkpoints: parts });
+      const { body, parts } = context, { events, ...batch } = await readBatch(context);
+      const results = await send(events, context, { ...batch, inOrder: body.in_order, checkpoints: parts });
       context.intake.results = results;
       return { body: { data: showBatch(results) } };
     },
@@ -101,14 +108,19 @@ export const sendingRoutes: Route<IngestDeps & Uses<"budgetOf">>[] = [
 
 /** The events of a batch as they were written, and the budgets for work on them. */
 export async function readBatch(
-  { json, budget, services, key }: Context,
-): Promise<{ events: JsonText[] } & Pick<IngestRequest, "newBudget">> {
+  { json, budget, services, key, body }: Context & { body: { emitted_at_ms?: number[] | undefined } },
+): Promise<{ events: JsonText[] } & Pick<IngestRequest, "newBudget" | "emittedAt">> {
   const events = await budget.run(
     cuttingMs(2 * json!.parsedChars),
     () => elementsOf(membersOf(json!)!.get("events")!)!,
   );
+  const emittedAt = body.emitted_at_ms;
+  if (emittedAt !== undefined && emittedAt.length !== events.length) {
+    throw invalidRequest([{ path: "emitted_at_ms", message: "must have one time for each event" }]);
+  }
   return {
     events,
+    emittedAt,
     newBudget: eventBudgets(() => services.budgetOf(key.tenant_id ?? key.id, true), services.now),
   };
 }
@@ -120,10 +132,10 @@ export const showBatch = (results: readonly IngestResult[]): unknown[] =>
 async function send(
   events: readonly JsonText[],
   { key, services, admission, refusedItems: refused, keyedEvent }: Context,
-  { newBudget, inOrder, checkpoints = null }: Omit<IngestRequest, "admission">,
+  { newBudget, inOrder, emittedAt, checkpoints = null }: Omit<IngestRequest, "admission">,
 ): Promise<IngestResult[]> {
   if (key.level === "identity") throw scopeDenied("an identity-level key is too narrow");
-  const request = { admission: admission!, newBudget, inOrder, checkpoints, keyedEvent, refused };
+  const request = { admission: admission!, newBudget, inOrder, emittedAt, checkpoints, keyedEvent, refused };
   return await acceptEvents(services, request, events);
 }
 

@@ -9,6 +9,7 @@ import { type JsonText, readJson } from "../../../lib/json/json.ts";
 import { readingMs } from "../../../lib/json/large.ts";
 import { type Budget, untimed } from "../../../lib/runtime/budget.ts";
 import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
+import type { StoredRow } from "../../../lib/store/events/event_row.ts";
 import { loadEvents } from "../../../lib/store/events/event_store.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
@@ -62,13 +63,14 @@ export async function* withPayloads(
   pages: AsyncIterable<Row[]>,
 ): AsyncGenerator<Row[], void> {
   async function withPayload(row: Row): Promise<Row> {
-    // Up to release 0.3.0 an id did not always follow from the event's key.
     const scope: Scope = row.tenant_id === null
       ? { level: "platform" }
       : { level: "tenant", tenant: row.tenant_id };
     const own = row.event_id === row.id ? null : ulidOfEventId(row.id);
-    const keys = own === null ? await keysOfIds(kv, [row.id], scope, () => true) : [own];
-    const events = await loadEvents(kv, keys, (event) => reachesEvent(key, event));
+    const sees = (event: StoredRow): boolean => reachesEvent(key, event);
+    let events = await loadEvents(kv, own === null ? [] : [own], sees);
+    // A computed id does not hold the event's key, nor did every id up to release 0.3.0.
+    if (events.size === 0) events = await loadEvents(kv, await keysOfIds(kv, [row.id], scope, sees), sees);
     const body = [...events.values()].find(({ owner }) => owner === (row.owner_id ?? ""))?.body ?? null;
     if (body === null) return { ...row, payload: null };
     const read = (): JsonText => readJson(new TextDecoder().decode(body));

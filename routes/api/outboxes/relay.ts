@@ -7,7 +7,14 @@ import type { Receipt } from "../../../actors/outbox/relay/session.ts";
 import { BATCH_DATA } from "../../../lib/json/reader/payloads.ts";
 import { MAX_SENT_EVENTS } from "../../../lib/limits.ts";
 import { idOf, type Route, route, type Uses } from "../../server/table.ts";
-import { BATCH_ITEMS, batchEvents, batchResults, readBatch, showBatch } from "../events/send_events.ts";
+import {
+  BATCH_ITEMS,
+  batchEvents,
+  batchResults,
+  emittedTimes,
+  readBatch,
+  showBatch,
+} from "../events/send_events.ts";
 
 const receiptId = z.string().regex(/^[0-9A-Z]{26}\.[0-9A-Z]{26}$/, "must be a receipt of this service");
 
@@ -30,6 +37,7 @@ export const relayRoutes: Route<ReceiptDeps & Uses<"budgetOf" | "isDelivering">>
         description: "The receipt for the previous events, if there is one.",
       }),
       events: batchEvents,
+      emitted_at_ms: emittedTimes,
     }),
     payloads: BATCH_DATA,
     items: BATCH_ITEMS,
@@ -45,8 +53,8 @@ export const relayRoutes: Route<ReceiptDeps & Uses<"budgetOf" | "isDelivering">>
       const { services, admission, refusedItems: refused, body: { after } } = context;
       context.intake.isRelayed = true;
       if (!services.isDelivering) throw deliveriesOff("take events from an outbox");
-      const { events, newBudget } = await readBatch(context);
-      const request = { admission: admission!, newBudget, inOrder: true, refused };
+      const { events, ...batch } = await readBatch(context);
+      const request = { admission: admission!, ...batch, inOrder: true, refused };
       let receipt: string | null = null;
       const issued = ({ id }: Receipt): void => void (receipt = id);
       try {

@@ -34,6 +34,18 @@ Deno.test("retention: what is old leaves within ten minutes of sweeps", () =>
   world(async (w) => {
     const tenant = await w.tenant(null, days(1));
     await w.append(tenant);
+    const emitted = {
+      type: "order.paid",
+      data: {},
+      id: w.first.ids.next("event"),
+      event_id: "paid" as GivenId,
+    };
+    await w.done(
+      w.first.system.owners.run(
+        { kind: "custom", tenant: tenant.id, id: "order" },
+        (tx) => tx.append(emitted),
+      ),
+    );
     await w.jump(DAY_MS + MINUTE_MS);
     for (let minute = 0; minute < 10; minute++) {
       await w.done(w.first.system.sweep());

@@ -12,8 +12,8 @@ import { installVersion3 } from "./released_sql.ts";
 async function relayAll(w: World, app: Connection, changes: Partial<RelayDeps> = {}): Promise<number[]> {
   const sent: number[] = [];
   const relay = w.relay({
-    async send(events, receipt) {
-      const results = await w.send(events, receipt);
+    async send(events, ...rest) {
+      const results = await w.send(events, ...rest);
       sent.push(...events.map((event) => JSON.parse(event).data.n));
       return results;
     },
@@ -110,3 +110,39 @@ Deno.test(
     assert.deepEqual(w.failures, []);
   }),
 );
+
+for (const version of [3, "current"]) {
+  Deno.test(
+    `O4: a lost event keeps its id, with or without a receipt (outbox version: ${version})`,
+    postgres,
+    outbox(async (w) => {
+      const app = await w.open(), url = version === 3 ? await installVersion3(w) : w.server.url();
+      const ids = async (): Promise<string[]> =>
+        (await w.arrived()).map(({ text }) => JSON.parse(text).id).sort();
+      await w.api.call("PUT", "/v1/tenants/customer_42", {
+        key: (await w.api.key()).secret,
+        body: { name: "42" },
+      });
+      const restore = await restorePoint(w.api.kv);
+      await emit(app, "order-1");
+      await emit(app, null, {}, { id: "paid" });
+      let first: string[] | undefined;
+      w.relay({
+        url,
+        async send(...request) {
+          const results = await w.send(...request);
+          if (first !== undefined) return results;
+          first = await ids();
+          await restore();
+          throw new Error("the store failed over before the response");
+        },
+      });
+      await drained(app);
+      assert.deepEqual(await ids(), first);
+      await restore();
+      await emit(app, "order-1");
+      await w.all(3);
+      assert.deepEqual((await ids()).slice(0, 2), first);
+    }),
+  );
+}

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { overallStatus } from "../../../actors/search/delivery_status.ts";
-import { type EventKey, ulidFrom } from "../../../lib/ids.ts";
+import { type EventKey, type GivenId, ulidFrom } from "../../../lib/ids.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { encodeValue } from "../../../lib/store/drivers/postgres/values.ts";
 import { encodeEventRow } from "../../../lib/store/events/event_row.ts";
@@ -105,6 +105,15 @@ test("the views agree with the API on large events, late attempts and each statu
       if (change) await w.done(site.ok("PATCH", path, change));
       await w.done(
         w.append(tenant, [10, 2_000, 90_000].map((size) => ({ data: { text: "x".repeat(size) } }))),
+      );
+      const emitted = {
+        type: "order.paid",
+        data: {},
+        id: w.first.ids.next("event"),
+        event_id: "paid" as GivenId,
+      };
+      await w.done(
+        w.first.system.owners.run({ kind: "custom", tenant: tenant.id, id: "" }, (tx) => tx.append(emitted)),
       );
       return path;
     };

@@ -22,7 +22,7 @@ const MAX_LINE_EVENTS = 100;
 /** A page of parked events ends once it has this much. */
 const MAX_PAGE_BYTES = 4_000_000;
 
-const COLUMNS = "position, id, line, bytes, is_held, is_parked, refused_at";
+const COLUMNS = "position, id, line, bytes, created_at, is_held, is_parked, refused_at";
 const IS_NEW = "position > (select coalesce(max(position), 0) from pylota_outbox where is_held = 1)";
 const IN_LINE = "is_held = 1 and line = ?";
 const THIS_ROW = "position = ? and id = ?";

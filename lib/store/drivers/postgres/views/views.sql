@@ -5,7 +5,7 @@
 -- caller ever sees a row of another family.
 
 -- The hours from the first to the last key, whose ULIDs follow `prefix`. Each has its range of keys.
-create function pylota_store.hours_of(prefix bytea, first_key bytea, last_key bytea)
+create or replace function pylota_store.hours_of(prefix bytea, first_key bytea, last_key bytea)
 returns table (hour timestamptz, start_key bytea, end_key bytea) language sql stable parallel safe as $$
   select pylota_store.instant(n * 3600000),
     prefix || pylota_store.to_base32(n * 3600000, 10)::bytea,
@@ -16,13 +16,13 @@ returns table (hour timestamptz, start_key bytea, end_key bytea) language sql st
   ) n
 $$;
 
-create view pylota_store.events as
+create or replace view pylota_store.events as
 select
   coalesce(e.id, 'evt_' || r.ulid) as id,
-  case when e.id not in ('evt_' || r.ulid, 'msg_0' || r.ulid) then e.id else (
+  coalesce((
     select pylota_store.decode_value(value) #>> '{}' from only pylota_store.rows
       where key = '\002ev_given\000'::bytea || pylota_store.key_part(r.ulid)
-  ) end as event_id,
+  ), case when e.id not in ('evt_' || r.ulid, 'msg_0' || r.ulid) then e.id end) as event_id,
   e.tenant as tenant_id, e.partner as partner_id, e.identity as identity_id, e.type,
   e.kind as owner_kind, nullif(e.owner, '') as owner_id, e.seq as sequence, e.channels, e.erased,
   -- As `history/progress.ts` and `overallStatus`, over the deliveries that have a recorded result.
@@ -88,7 +88,7 @@ where (
   select true from only pylota_store.rows where key = '\002tenant_deletion\000'::bytea || pylota_store.key_part(e.tenant)
 ) is null;
 
-create view pylota_store.attempts as
+create or replace view pylota_store.attempts as
 -- The first key of each endpoint that has attempts, also of a deleted one. Its first 41 bytes end with the endpoint.
 with recursive firsts (first_key) as (
   (select key from only pylota_store.rows where key > '\002attempt\000' and key < '\002attempt\001' order by key limit 1)
