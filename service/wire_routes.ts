@@ -139,7 +139,7 @@ export function wireRelays(foundation: Foundation, services: Services, limiter: 
     return new Relay({
       url,
       service: services.outboxes.service,
-      ports,
+      ports: { ...ports, now: services.now },
       activity: services.background.activity("outbox_relay", watching),
       send: makeRelayedEvents(services, limiter),
       check: (receipt, tenants) =>

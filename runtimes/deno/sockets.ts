@@ -83,4 +83,10 @@ async function startDenoTls(socket: Socket, options: TlsOptions): Promise<TlsSoc
 }
 
 /** What a `Connection` or a `Relay` needs in a command, outside the service. */
-export const postgresPorts = { timers: realTimers, random: realRandom, clock: realClock, sockets };
+export const postgresPorts = {
+  timers: realTimers,
+  random: realRandom,
+  clock: realClock,
+  now: realNow,
+  sockets,
+};

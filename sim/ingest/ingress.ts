@@ -88,7 +88,7 @@ export class Ingress {
     this.relay = new Relay({
       url: "postgres://app.example.com/app",
       service: services.outboxes.service,
-      ports: { timers, clock, sockets: UNUSED },
+      ports: { timers, clock, now: system.now, sockets: UNUSED },
       open: (notified) => world.outbox.open(isolate, notified),
       send: makeRelayedEvents(services, this.limiter),
       check: (receipt, tenants) =>

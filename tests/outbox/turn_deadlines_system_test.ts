@@ -1,7 +1,6 @@
 /** A relay's turn has a lease and a deadline. These tests mostly wait for PostgreSQL's own clock. */
 import assert from "node:assert/strict";
 import { TURN_DEADLINE_MS } from "../../actors/outbox/relay/deadlines.ts";
-import { Queue } from "../../actors/outbox/relay/queue.ts";
 import { TURN_LEASE_MS } from "../../actors/outbox/relay/session.ts";
 import type { Connection } from "../../lib/postgres/connection.ts";
 import sql from "../../lib/postgres/outbox.sql" with { type: "text" };
@@ -11,7 +10,7 @@ import { pause } from "../../lib/runtime/waits.ts";
 import { postgresPorts } from "../../runtimes/deno/sockets.ts";
 import { PgBouncer, whyNoPgBouncer } from "../support/pgbouncer.ts";
 import { eventually, within } from "../support/within.ts";
-import { drained, emit, outbox, postgres } from "./postgres/outbox_world.ts";
+import { drained, emit, outbox, postgres, queueOver } from "./postgres/outbox_world.ts";
 
 Deno.test(
   "outbox in PostgreSQL: a frozen relay loses its turn, and one that waits for a slow service keeps it",
@@ -28,7 +27,7 @@ Deno.test(
     }
     async function freezeInTurn(url: string): Promise<Connection> {
       const session = await w.open(url);
-      assert.ok(await (await Queue.over(session, service)).take("next"));
+      assert.ok(await (await queueOver(session, service)).take("next"));
       return session;
     }
     const direct = await database("direct"), older = await database("older"), slow = await database("slow");
@@ -52,7 +51,7 @@ Deno.test(
       4 * TURN_LEASE_MS,
     );
     assert.ok(
-      await (await Queue.over(await w.open(direct.url), service)).sleep(),
+      await (await queueOver(await w.open(direct.url), service)).sleep(),
       "one is frozen in its sleep",
     );
     w.relay({ url: direct.url });

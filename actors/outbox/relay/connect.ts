@@ -5,6 +5,7 @@ import { readOutboxVersion } from "../../../lib/postgres/outbox_version.ts";
 import type { Ports } from "../../../lib/runtime/ports.ts";
 import { answered } from "./deadlines.ts";
 import { Queue } from "./queue.ts";
+import { RetainedAges } from "./retained/ages.ts";
 import { RetainedMemory, withMemory } from "./retained/memory.ts";
 import { canRetain, RETAINING_VERSION } from "./retained/table.ts";
 import type { OpenOutbox } from "./session.ts";
@@ -16,13 +17,14 @@ export interface ConnectDeps {
   url: string;
   /** The id of the service that gets the events (`Outboxes.service`). */
   service: string;
-  ports: ConnectionPorts & Pick<Ports, "clock">;
+  ports: ConnectionPorts & Pick<Ports, "clock" | "now">;
   /** The role lacks the grants to retain relayed events in the database. Called once. */
   cannotRetain?(): void;
 }
 
 export function postgresOutbox(d: ConnectDeps): OpenOutbox {
   const memory = new RetainedMemory(d.ports.clock);
+  const clocks = { ages: new RetainedAges(d.ports.clock), now: d.ports.now };
   let hasWarned = false;
 
   async function setUp(connection: Connection): Promise<Queue> {
@@ -31,7 +33,7 @@ export function postgresOutbox(d: ConnectDeps): OpenOutbox {
       hasWarned = true;
       d.cannotRetain?.();
     }
-    const queue = await Queue.over(connection, d.service);
+    const queue = await Queue.over(connection, d.service, clocks);
     if (queue.isDirect) await connection.run(`listen ${CHANNEL}`);
     return queue;
   }

@@ -14,7 +14,7 @@ import { OtherService } from "../../../lib/postgres/faults.ts";
 import { isDirect } from "../../../lib/postgres/pooler.ts";
 import { isPassing, type Kept, type Refusal, type Waiting } from "./events.ts";
 import { deleteFinishedCommits, needsRepair, repairSequence } from "./sequence_repair.ts";
-import { canRetain, RetainedTable } from "./retained/table.ts";
+import { canRetain, RetainedTable, type RetentionClocks } from "./retained/table.ts";
 import type { OutboxSession, Receipt, Selection } from "./session.ts";
 import { readState } from "./state.ts";
 import {
@@ -74,10 +74,11 @@ export class Queue implements OutboxSession {
     readonly connection: Connection,
     readonly service: string,
     readonly isDirect: boolean,
+    readonly clocks: RetentionClocks,
   ) {}
 
-  static async over(connection: Connection, service: string): Promise<Queue> {
-    const queue = new Queue(connection, service, await isDirect(connection));
+  static async over(connection: Connection, service: string, clocks: RetentionClocks): Promise<Queue> {
+    const queue = new Queue(connection, service, await isDirect(connection), clocks);
     if (queue.isDirect) {
       await connection.run(SETTINGS.replaceAll("set local", "set"));
       await connection.rows(NO_TIME_LIMIT);
@@ -130,7 +131,9 @@ export class Queue implements OutboxSession {
   /** Ends the first turn on tables that are new to this session. The next turn reads from the start. */
   async #begin(): Promise<void> {
     this.#repairsItself = await repairSequence(this.connection);
-    this.#retained = await canRetain(this.connection) ? new RetainedTable(this.#rows, this.service) : null;
+    this.#retained = await canRetain(this.connection)
+      ? new RetainedTable(this.#rows, this.service, this.clocks)
+      : null;
     await this.connection.run("commit");
     this.#floor = this.#settled = 0;
     this.#last = { position: "0", place: "0" };
@@ -222,12 +225,13 @@ export class Queue implements OutboxSession {
     }
   }
 
-  /** Also notices what changes without a new file: a grant, and a sequence that was set back. */
+  /** Also notices what changes without a new file: a grant, and a sequence or a clock that was set back. */
   async state(): ReturnType<OutboxSession["state"]> {
     const { connection } = this, state = await readState(connection);
     if (await canRetain(connection) !== this.retains || await needsRepair(connection, this.#floor)) {
       this.#file = null;
     }
+    this.#retained?.resetFloor();
     return state;
   }
 

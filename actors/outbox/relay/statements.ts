@@ -16,6 +16,7 @@ export const LOCKS = 1_887_005_807;
 export const LAST_OWNER = 256, SLEEPING = 257, TURN = 258;
 
 const LOCK_WAIT_MS = 10 * SECOND_MS, STATEMENT_MS = 30 * SECOND_MS;
+const MAX_RETRY_DELAY = "interval '60 s'";
 /** Owners that are tried again in a turn, and how many events of each. */
 const MAX_OWNERS = 200, MAX_OF_OWNER = 100;
 
@@ -66,15 +67,16 @@ export const NEXT = `select * from (
 
 /**
  * Events that could not go out and are due again, each with the later ones of its owner. One that somebody is
- * correcting is left for later, for the turn would wait for him.
+ * correcting is left for later, for the turn would wait for him. A time beyond the longest delay is from before
+ * the clock went back, and is due too.
  */
 export const DUE = `select * from (
     select e.id, e.tenant, e.owner, e.type, e.data, e.event_id, e.batch, e.place, e.position, false as held,
       ${EMITTED_AT},
       sum(e.size) over (order by first.retry_at, first.place, e.position, e.place) as upto
     from (
-      select * from pylota.outbox where retry_at <= now() order by retry_at limit ${MAX_OWNERS}
-        for update skip locked
+      select * from pylota.outbox where retry_at is not null and retry_at not between now() and clock_timestamp() + ${MAX_RETRY_DELAY}
+        order by retry_at limit ${MAX_OWNERS} for update skip locked
     ) first cross join lateral (
       select first.* where first.owner is null
       union all (
@@ -106,7 +108,7 @@ export const KEEP = `update pylota.outbox o set (position, refusal, refused_at, 
       case when not kept.soon then coalesce(o.refused_at, now()) end,
       case
         when kept.soon then now() + interval '1 s'
-        when kept.refusal is not null then now() + least(greatest((now() - o.refused_at) / 2, interval '5 s'), interval '60 s')
+        when kept.refusal is not null then now() + least(greatest((now() - o.refused_at) / 2, interval '5 s'), ${MAX_RETRY_DELAY})
       end
     from jsonb_to_record($3::jsonb -> concat(o.batch, ' ', o.place)) kept (position bigint, refusal text, soon bool)
   ) where ${LISTED}`;

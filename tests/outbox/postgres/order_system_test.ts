@@ -1,9 +1,8 @@
 /** Each owner's events go out in the order of their commits, whatever transactions do, and emitting blocks nobody. */
 import assert from "node:assert/strict";
-import { Queue } from "../../../actors/outbox/relay/queue.ts";
 import type { Connection } from "../../../lib/postgres/connection.ts";
 import { within } from "../../support/within.ts";
-import { emit, outbox, postgres, type World } from "./outbox_world.ts";
+import { emit, outbox, postgres, queueOver, type World } from "./outbox_world.ts";
 
 const CONNECTIONS = 16;
 const pick = <T>(items: readonly T[]): T => items[Math.floor(Math.random() * items.length)]!;
@@ -116,7 +115,7 @@ Deno.test(
     const long = await w.open(),
       app = await w.open(),
       relay = await w.open(),
-      queue = await Queue.over(relay, "service");
+      queue = await queueOver(relay, "service");
     await long.run("begin isolation level repeatable read; create table work (id int)");
     const pagesRead = async () => {
       const [row] = await relay.rows(

@@ -1,4 +1,6 @@
 /** An application's database with an outbox, and a service that takes its events through relays. */
+import { Queue } from "../../../actors/outbox/relay/queue.ts";
+import { RetainedAges } from "../../../actors/outbox/relay/retained/ages.ts";
 import { type OutboxState, Relay, type RelayDeps } from "../../../actors/outbox/relay/relay.ts";
 import { Connection } from "../../../lib/postgres/connection.ts";
 import sql from "../../../lib/postgres/outbox.sql" with { type: "text" };
@@ -84,7 +86,7 @@ class OutboxWorld implements World, AsyncDisposable {
     const relay = new Relay({
       url: this.server.url(),
       service: this.api.services.outboxes.service,
-      ports: postgresPorts,
+      ports: { ...postgresPorts, now: () => this.api.now },
       send: this.send,
       check: (receipt, tenants) => checkReceipt(this.api.services.kv, receipt, tenants),
       tell: async (state) => void (this.#told = state),
@@ -168,3 +170,11 @@ export async function numbersOf(w: World, owner: string): Promise<number[]> {
   const own = (await w.arrived()).filter((event) => event.owner === owner);
   return own.sort((a, b) => a.sequence! - b.sequence!).map(({ data }) => data.n!);
 }
+
+/** A relay's session, without the relay. @param clock monotonic ms */
+export const queueOver = (
+  connection: Connection,
+  service: string,
+  clock: () => number = postgresPorts.clock,
+): Promise<Queue> =>
+  Queue.over(connection, service, { ages: new RetainedAges(clock), now: postgresPorts.now });

@@ -1,7 +1,6 @@
 /** A queue's statistics usually say that it is empty. A turn must not read all of it because of that. */
 import assert from "node:assert/strict";
-import { Queue } from "../../../actors/outbox/relay/queue.ts";
-import { outbox, postgres } from "./outbox_world.ts";
+import { outbox, postgres, queueOver } from "./outbox_world.ts";
 
 Deno.test(
   "outbox in PostgreSQL: a turn reads only its own rows, also when the statistics say that there are none",
@@ -11,7 +10,7 @@ Deno.test(
     await app.run(`alter table pylota.outbox set (autovacuum_enabled = off);
     select pylota.emit('customer_42', 'order-' || n, 'order.paid', '{}') from generate_series(1, 500) n;
     update pg_class set reltuples = 0, relpages = 10 where relnamespace = 'pylota'::regnamespace and relkind in ('r', 'i')`);
-    const queue = await Queue.over(session, "service"), events = (await queue.take("next"))!.slice(0, 4);
+    const queue = await queueOver(session, "service"), events = (await queue.take("next"))!.slice(0, 4);
     const rowsRead = async (): Promise<number> => {
       const [row] = await session.rows(
         `select sum(pg_stat_get_xact_tuples_returned(oid)) as rows from pg_class

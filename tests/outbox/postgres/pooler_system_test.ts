@@ -1,10 +1,9 @@
 /** A relay behind a transaction pooler shares the pool's sessions with the application, and perhaps with the store. */
 import assert from "node:assert/strict";
-import { Queue } from "../../../actors/outbox/relay/queue.ts";
 import type { Connection } from "../../../lib/postgres/connection.ts";
 import { PgBouncer, whyNoPgBouncer } from "../../support/pgbouncer.ts";
 import { eventually, within } from "../../support/within.ts";
-import { emit, outbox, postgres } from "./outbox_world.ts";
+import { emit, outbox, postgres, queueOver } from "./outbox_world.ts";
 
 Deno.test(
   "outbox in PostgreSQL: a relay gives up the pool's only session to a service that needs it, and loses no change",
@@ -40,7 +39,7 @@ Deno.test(
   { ignore: postgres.ignore || whyNoPgBouncer !== null },
   outbox(async (w) => {
     await using pooler = await PgBouncer.start(w.server);
-    const queue = await Queue.over(await w.open(pooler.url), w.api.services.outboxes.service);
+    const queue = await queueOver(await w.open(pooler.url), w.api.services.outboxes.service);
     const relayOne = async (app: Connection): Promise<void> => {
       await emit(app, "order-1");
       const events = (await within("the turn begins", queue.take("next")))!;

@@ -1,7 +1,9 @@
 /** The table `pylota.relayed`, which retains relayed events. Every method runs in a turn; `session.ts` describes them. */
+import { ulidFloor } from "../../../../lib/ids.ts";
 import type { Connection } from "../../../../lib/postgres/connection.ts";
 import { MAX_RETAINED_MS, type Receipt } from "../session.ts";
 import { arrayOf, FRONT, type Query } from "../statements.ts";
+import type { RetainedAges } from "./ages.ts";
 
 /** The first version of the outbox that has the table. */
 export const RETAINING_VERSION = 4;
@@ -37,6 +39,9 @@ const TENANTS = `select distinct tenant_id from pylota.relayed where relayed_at 
 /**
  * Moves the newest lost events to the front of the outbox. Like refused events, they hold back the later ones of their
  * owners, under the relay of any release. Events that went to another service stay with that service.
+ *
+ * If no receipt survives, the receipts may just have expired. Events are dropped for that only if two clocks agree on
+ * their age: the database's, and the one in their receipt, which is compared with the ULID $4.
  */
 const REQUEUE = `with lost as (
     delete from pylota.relayed where relayed_at > ${SURVIVED} and relayed_at >= coalesce(
@@ -48,7 +53,10 @@ const REQUEUE = `with lost as (
       case when owner is null or row_number() over (partition by tenant, owner order by relayed_at, ordinal) = 1
         then now() end
     from lost
-    where tenant_id <> all($2::text[]) and service = $3 and relayed_at > now() - interval '${MAX_RETAINED_MS} ms'
+    where tenant_id <> all($2::text[]) and service = $3 and (
+      cardinality($1::text[]) > 0 or split_part(receipt, '.', 2) collate "C" > $4
+        or abs(extract(epoch from now() - relayed_at)) * 1000 < ${MAX_RETAINED_MS}
+    )
     returning 1
   ) select count(*) as events from queued`;
 
@@ -58,12 +66,22 @@ const ONLY_FIRST_IS_DUE = `update pylota.outbox o set retry_at = null where retr
       where earlier.tenant = o.tenant and earlier.owner = o.owner and earlier.position < least(o.position, 0) offset 0
   )`;
 
+/** Deletes turns that are $2 ms old by the database's clock, which counts up to $3, and all up to the turn ($4, $5). */
 const EXPIRE = `with expired as (
     delete from pylota.relayed where relayed_at > $1 and relayed_at <= least(
-      now() - $2::float8 * interval '1 ms',
+      greatest(
+        least(now(), to_timestamp($3::float8 / 1000)) - $2::float8 * interval '1 ms',
+        (select relayed_at from pylota.relayed where relayed_at = $4 and receipt = $5 limit 1)
+      ),
       (select relayed_at from pylota.relayed where relayed_at > $1 order by relayed_at offset ${EVENTS_AT_ONCE} limit 1)
     ) returning relayed_at
-  ) select count(*) as events, to_json(max(relayed_at)) #>> '{}' as floor from expired`;
+  ) select count(*) as events, to_json(max(relayed_at) filter (where relayed_at < now())) #>> '{}' as floor,
+    extract(epoch from clock_timestamp()) * 1000 as now,
+    (
+      select json_build_object('relayed_at', relayed_at, 'receipt', receipt) from pylota.relayed
+        where relayed_at > $1 order by relayed_at desc limit 1
+    ) as newest
+  from expired`;
 
 /** Whether the outbox has the table, and the role its grants. */
 export async function canRetain(connection: Connection): Promise<boolean> {
@@ -71,11 +89,22 @@ export async function canRetain(connection: Connection): Promise<boolean> {
   return row!.can === "t";
 }
 
+export interface RetentionClocks {
+  ages: RetainedAges;
+  /** Unix ms. */
+  now(): number;
+}
+
 export class RetainedTable {
   /** All rows up to this time are deleted. Statements start here, and so skip what a long transaction keeps alive. */
   #floor = "-infinity";
 
-  constructor(readonly query: Query, readonly service: string) {}
+  constructor(readonly query: Query, readonly service: string, readonly clocks: RetentionClocks) {}
+
+  /** After the database's clock went back, another relay may have added rows below the floor. */
+  resetFloor(): void {
+    this.#floor = "-infinity";
+  }
 
   async lastReceipt(): Promise<string | null> {
     const [row] = await this.query(LAST_RECEIPT, [this.#floor]);
@@ -94,13 +123,24 @@ export class RetainedTable {
 
   /** If lost events remain, the last receipt is still stale. So nothing is sent before further calls have moved them all. */
   async requeue(surviving: readonly string[], deletedTenants: readonly string[]): Promise<number> {
-    const [row] = await this.query(REQUEUE, [arrayOf(surviving), arrayOf(deletedTenants), this.service]);
+    const oldest = ulidFloor(this.clocks.now() - MAX_RETAINED_MS);
+    const [row] = await this.query(REQUEUE, [
+      arrayOf(surviving),
+      arrayOf(deletedTenants),
+      this.service,
+      oldest,
+    ]);
     await this.query(ONLY_FIRST_IS_DUE);
     return Number(row!.events);
   }
 
   async expire(ageMs: number): Promise<boolean> {
-    const [row] = await this.query(EXPIRE, [this.#floor, `${ageMs}`]);
+    const { ages } = this.clocks,
+      { relayed_at = "-infinity", receipt = "" } = ages.newestOlderThan(ageMs) ?? {};
+    // The database's clock may have been wrong from the start, so it never ends the long retention of unconfirmed events.
+    const latest = ageMs < MAX_RETAINED_MS ? ages.steadyNow : -Infinity;
+    const [row] = await this.query(EXPIRE, [this.#floor, `${ageMs}`, `${latest}`, relayed_at, receipt]);
+    ages.observe(Number(row!.now), JSON.parse(row!.newest ?? "null"));
     this.#floor = row!.floor ?? this.#floor;
     return Number(row!.events) > EVENTS_AT_ONCE;
   }
