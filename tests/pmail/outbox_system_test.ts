@@ -1,5 +1,6 @@
 /** `pylota-webhooks outbox` and `pylota-webhooks relay` as an operator uses them: a real database with plain roles, and a real service. */
 import assert from "node:assert/strict";
+import { ulidTime } from "../../lib/ids.ts";
 import { Connection } from "../../lib/postgres/connection.ts";
 import { OUTBOX_VERSION } from "../../lib/postgres/outbox_version.ts";
 import { postgresPorts } from "../../runtimes/deno/sockets.ts";
@@ -117,6 +118,13 @@ Deno.test(
         return events.length > 0 && events;
       });
       assert.match((await api("GET", `/v1/events/${event!.id}`)).text, /"amount": ?42\.50/);
+      const [copy] = await eventually("it is retained", async () => {
+        const rows = await admin.rows(
+          "select floor(extract(epoch from created_at) * 1000) as at from pylota.relayed",
+        );
+        return rows.length > 0 && rows;
+      });
+      assert.equal(ulidTime(event!.id), Number(copy!.at), "its id is computed from its emission");
     });
 
     await t.step("the service learns the version of the outbox", async () => {

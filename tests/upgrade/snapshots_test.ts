@@ -32,6 +32,7 @@ for (const release of RELEASES) {
       const seen = await checkShapes(kv);
       const younger = [
         "ev_given",
+        "ev_id",
         "exchange",
         "certificates",
         "transformation",

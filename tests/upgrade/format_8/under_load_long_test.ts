@@ -109,7 +109,7 @@ async function upgrade(t: Deno.TestContext, database: string | null): Promise<vo
   await phase("0.11.0 stops and the format rises, with kill -9 before it applies", async () => {
     callers.ports = [port];
     assert.equal((await old.end("SIGTERM")).code, 0);
-    await eventually("the version rises", async () => (await schemaOf(kv)).version === 8);
+    await eventually("the version rises", async () => (await schemaOf(kv)).version >= 8);
     await kill();
     await start();
     assert.ok(ledger.countUndelivered() >= PENDING);
@@ -117,7 +117,7 @@ async function upgrade(t: Deno.TestContext, database: string | null): Promise<vo
 
   await phase("kill -9 while retries move, and again while parked deliveries move", async () => {
     const schema = await schemaOf(kv);
-    await eventually("format 8 applies", () => writableVersion(schema, Date.now()) === 8, MOVE_PATIENCE_MS);
+    await eventually("format 8 applies", () => writableVersion(schema, Date.now()) >= 8, MOVE_PATIENCE_MS);
     const killAtFirst = async (prefix: KvKey): Promise<void> => {
       await eventually(
         `a row moves to ${prefix}`,
