@@ -17,6 +17,8 @@ import { RemoteService } from "../remote_service.ts";
 
 /** What is being sent may take so long when the process is told to end. Whatever is sent again is a duplicate. */
 const STOP_MS = 8 * SECOND_MS;
+/** A service that installs this version of the outbox, or a later one, takes an outbox's identity. */
+const IDENTITY_VERSION = 5;
 
 export const relayCommand: Command = {
   name: "relay",
@@ -30,13 +32,16 @@ export const relayCommand: Command = {
     const url = postgresUrl(line), name = shownAddress(url), log = new Log(line, url);
     const logins = relayLogins(line, url, log), ports = { ...line.host, credential: logins.database };
     const api = openApi(line, null, logins.key), remote = new RemoteService(api, line.host.clock);
-    // A service before 0.6.0 refuses a report that has the version (U1). A newer one shows in its response.
-    let takesVersion = false;
-    const tell = async ({ sql_version, ...state }: OutboxState) => {
-      const report = showOutbox(takesVersion ? { ...state, sql_version } : state);
-      takesVersion = false; // after a failure, the next report may reach an older instance
+    // An older service refuses a report with fields that it does not know (U1). Its response shows which it knows.
+    let serviceVersion = 0;
+    const tell = async ({ sql_version, identity, ...state }: OutboxState) => {
+      const report = {
+        ...showOutbox(serviceVersion > 0 ? { ...state, sql_version } : state),
+        ...serviceVersion >= IDENTITY_VERSION && { identity },
+      };
+      serviceVersion = 0; // after a failure, the next report may reach an older instance
       const answer = await api.call("PUT", `/v1/outboxes/${segment(state.name)}`, report);
-      takesVersion = answer.sql_version !== undefined;
+      serviceVersion = answer.sql_version ?? 0;
       log.well("service");
       return answer.service as string;
     };

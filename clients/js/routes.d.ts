@@ -4315,6 +4315,11 @@ export type OutboxPut = {
   fault: string | null;
   /** The version of the outbox SQL in the database, if the relay knows it. */
   sql_version?: number;
+  /** Lets the service recognise the outbox at a new address, and forget the old one. */
+  identity?: {
+    ids: Array<string>;
+    instance: string;
+  };
 };
 
 export type Outbox = {

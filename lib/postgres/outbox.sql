@@ -251,6 +251,11 @@ create table if not exists pylota.service (
   is_only boolean primary key default true check (is_only)
 );
 
+-- Identifies the outbox after its database has moved. Logical replication adds the source's id to the target's.
+create table if not exists pylota.ids (id uuid primary key);
+insert into pylota.ids select gen_random_uuid() where not exists (select from pylota.ids);
+grant select on pylota.ids to public;
+
 -- Holds nothing. A row that is inserted here calls `settle` after the triggers that wait already.
 create unlogged table if not exists pylota.rounds (
   batch bigint not null,

@@ -11,12 +11,15 @@ import { PG_FAULTS, type PgFault } from "../../../lib/postgres/faults.ts";
 import type { Committer } from "../../../lib/store/commit/committer.ts";
 import { type Kv, MAX_VALUE_BYTES, setRow, type Write } from "../../../lib/store/kv.ts";
 import { type Listing, listRows } from "../../../lib/store/listing.ts";
-import { outboxKeys, type OutboxRow } from "../../../lib/store/rows/outboxes.ts";
+import { type OutboxIdentity, outboxKeys, type OutboxRow } from "../../../lib/store/rows/outboxes.ts";
 import { capUtf8 } from "../../../lib/text/text.ts";
 import { isForUnknownType } from "../../event_types/catalogue.ts";
+import { ABANDONED_MS, hasMoved } from "./moves.ts";
 
 /** An outbox as its relay sees it. */
-export type OutboxState = Omit<OutboxRow, "told_at" | "unseen">;
+export type OutboxState = Omit<OutboxRow, "told_at" | "unseen" | "identity"> & {
+  identity?: OutboxIdentity | undefined;
+};
 
 type Seen = Pick<OutboxRow, "waiting" | "oldest_at" | "refused" | "unseen">;
 const UNSEEN: Seen = { waiting: 0, oldest_at: null, refused: { count: 0, events: [] }, unseen: true };
@@ -24,7 +27,10 @@ const UNSEEN: Seen = { waiting: 0, oldest_at: null, refused: { count: 0, events:
 export interface Outboxes {
   /** This service's id, by which an outbox knows whose its events are. All instances have the same. */
   readonly service: string;
-  /** Replaces what is known of the outbox. A relay that has yet to reach the database changes its fault alone. */
+  /**
+   * Replaces what is known of the outbox, and forgets the addresses that it has left. A relay that has yet to reach the
+   * database changes its fault alone.
+   */
   tell(state: OutboxState): Promise<void>;
   /** By name. */
   list(): Promise<OutboxRow[]>;
@@ -45,6 +51,7 @@ invariant(
 
 /** A relay tells at least once a minute. One that is silent for so long has ended, or cannot reach the service. */
 const SILENT_MS = 3 * MINUTE_MS;
+invariant(ABANDONED_MS + MINUTE_MS <= SILENT_MS, "a moved outbox is forgotten before it counts as silent");
 
 /** Why an outbox stands still: its fault, or `silent`. Null: it does not. */
 export const whyStopped = ({ fault, told_at }: OutboxRow, now: number): string | null =>
@@ -80,10 +87,10 @@ export function makeOutboxes(
   d: { kv: Kv; committer: Committer; now(): number; hashKey: Uint8Array },
 ): Outboxes {
   /** What waits there, as far as anybody knows. */
-  async function seenOf(state: OutboxState): Promise<Seen> {
+  function seenOf(state: OutboxState, before: OutboxRow | undefined): Seen {
     if (state.fault === "other_service") return UNSEEN; // it is no business of this one
     if (state.fault === null || state.waiting > 0 || state.refused.count > 0) return state;
-    return (await d.kv.get(outboxKeys.outbox(state.name))).value ?? UNSEEN;
+    return before ?? UNSEEN;
   }
 
   return {
@@ -91,8 +98,15 @@ export function makeOutboxes(
       0,
       ID_CHARS,
     ),
-    async tell(state) {
-      const { waiting, oldest_at, refused: { count, events }, unseen } = await seenOf(state);
+    async tell({ identity: reported, ...state }) {
+      const rows = await outboxesIn(d.kv),
+        before = rows.find(({ name }) => name === state.name),
+        now = d.now();
+      const isRead = reported !== undefined && state.fault === null;
+      const identity = isRead
+        ? { ...reported, first_at: before?.identity?.first_at ?? now, last_at: now }
+        : before?.identity;
+      const { waiting, oldest_at, refused: { count, events }, unseen } = seenOf(state, before);
       const shown = events.slice(0, MAX_REFUSED_SHOWN).map((event) => ({
         ...event,
         tenant: cut(event.tenant),
@@ -107,11 +121,17 @@ export function makeOutboxes(
         oldest_at,
         refused: { count, events: shown },
         ...unseen && { unseen },
-        told_at: d.now(),
+        ...identity && { identity },
+        told_at: now,
       };
+      const others = rows.filter((row) => row !== before);
+      const left = isRead ? others.filter((row) => hasMoved(row, value, others)) : [];
       await d.committer.commit({
         checks: [],
-        writes: [setRow(outboxKeys.outbox(state.name), value)],
+        writes: [
+          setRow(outboxKeys.outbox(state.name), value),
+          ...left.map(({ name }): Write => ({ op: "delete", key: outboxKeys.outbox(name) })),
+        ],
       });
     },
     list: () => outboxesIn(d.kv),

@@ -1,6 +1,7 @@
 /** What people are told of an outbox: how much waits, and what was refused. */
 import type { Connection } from "../../../lib/postgres/connection.ts";
 import { readOutboxVersion } from "../../../lib/postgres/outbox_version.ts";
+import { MAX_OUTBOX_IDS, type OutboxIdentity } from "../../../lib/store/rows/outboxes.ts";
 import type { Refusal } from "./events.ts";
 import { MAX_REFUSED_SHOWN, type OutboxState } from "./outboxes.ts";
 import { splitTypeColumn } from "./type_column.ts";
@@ -13,6 +14,19 @@ const REFUSED = `select id, tenant, owner, type, round(extract(epoch from refuse
     refusal
   from pylota.outbox where refused_at is not null order by refused_at limit ${MAX_REFUSED_SHOWN}`;
 
+const INSTANCE =
+  `select concat_ws(' ', extract(epoch from pg_postmaster_start_time()), 'pylota.outbox'::regclass::oid,
+    hashtext(current_database())) as instance,
+  has_table_privilege(to_regclass('pylota.ids'), 'select') as has_ids`;
+
+async function readIdentity(connection: Connection): Promise<OutboxIdentity> {
+  const [row] = await connection.rows(INSTANCE);
+  const ids = row!.has_ids === "t"
+    ? await connection.rows(`select id from pylota.ids order by id limit ${MAX_OUTBOX_IDS}`)
+    : [];
+  return { ids: ids.map(({ id }) => id!), instance: row!.instance! };
+}
+
 /** Goes through all that waits. @throws NewerOutbox */
 export async function readState(connection: Connection): Promise<Omit<OutboxState, "name" | "fault">> {
   // Not pipelined: a pooler may release its server after any of them.
@@ -24,6 +38,7 @@ export async function readState(connection: Connection): Promise<Omit<OutboxStat
   const { waiting, refused, oldest } = all!;
   return {
     sql_version,
+    identity: await readIdentity(connection),
     waiting: Number(waiting),
     oldest_at: oldest === null ? null : Number(oldest),
     refused: {

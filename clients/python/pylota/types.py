@@ -2772,6 +2772,11 @@ class ReportOutboxRequestRefused(TypedDict):
     events: inputs.Items[Union[ReportOutboxRequestRefusedEvent, inputs.Model]]
 
 
+class ReportOutboxRequestIdentity(TypedDict):
+    ids: inputs.Items[inputs.Text]
+    instance: inputs.Text
+
+
 class _ReportOutboxRequest(TypedDict):
     # Committed events that are still to be sent.
     waiting: int
@@ -2784,6 +2789,8 @@ class _ReportOutboxRequest(TypedDict):
 class ReportOutboxRequest(_ReportOutboxRequest, total=False):
     # The version of the outbox SQL in the database, if the relay knows it.
     sql_version: int
+    # Lets the service recognise the outbox at a new address, and forget the old one.
+    identity: Union[ReportOutboxRequestIdentity, inputs.Model]
 
 
 class SendPlatformEventRequestData(TypedDict):

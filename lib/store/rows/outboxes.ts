@@ -17,6 +17,17 @@ export const refusedEvent = z.object({
   fix: z.string(),
 });
 
+export const MAX_OUTBOX_IDS = 20;
+
+/** What identifies an outbox at any address. */
+export const outboxIdentity = z.object({
+  /** The rows of `pylota.ids`, which a copy of the database has too. Up to version 4 an outbox has none. */
+  ids: z.array(z.string().max(100)).max(MAX_OUTBOX_IDS),
+  /** The running server and the database in it. No copy has the same. */
+  instance: z.string().max(100),
+});
+export type OutboxIdentity = z.infer<typeof outboxIdentity>;
+
 /** What a relay said last of the outbox in an application's database. */
 export const outboxRow = z.object({
   /** The database's address without a password: `db.example.com:5432/shop`. */
@@ -32,6 +43,8 @@ export const outboxRow = z.object({
   sql_version: z.int().positive().optional(),
   /** No relay has read yet what waits there. */
   unseen: z.literal(true).optional(),
+  /** With the first and the last time that a relay read it at this address. Relays before 0.13.0 report none. */
+  identity: outboxIdentity.extend({ first_at: ms, last_at: ms }).optional(),
   told_at: ms,
 });
 export type OutboxRow = z.infer<typeof outboxRow>;

@@ -5,7 +5,7 @@ import { auditWrites } from "../../../actors/audit/write.ts";
 import { deliveriesOff } from "../../../actors/delivery/deliveries_off.ts";
 import { MAX_REFUSED_SHOWN, showOutbox } from "../../../actors/outbox/relay/outboxes.ts";
 import { OUTBOX_VERSION } from "../../../lib/postgres/outbox_version.ts";
-import type { OutboxRow } from "../../../lib/store/rows/outboxes.ts";
+import { outboxIdentity, type OutboxRow } from "../../../lib/store/rows/outboxes.ts";
 import { each, page, type PageDeps } from "../../server/cursor.ts";
 import { instant, instantShown, iso, listOf, listQuery, text } from "../../server/schemas.ts";
 import { type Route, route, type Uses } from "../../server/table.ts";
@@ -41,7 +41,12 @@ const fieldsOf = <T extends z.ZodType>(time: T) => ({
   }),
 });
 
-const told = z.strictObject(fieldsOf(instant));
+const told = z.strictObject({
+  ...fieldsOf(instant),
+  identity: z.strictObject(outboxIdentity.shape).optional().meta({
+    description: "Lets the service recognise the outbox at a new address, and forget the old one.",
+  }),
+});
 const shown = z.object({ name, ...fieldsOf(instantShown), told_at: instantShown });
 
 const common = { scope: "platform", tag: "outboxes" } as const;
