@@ -8,12 +8,14 @@ import authentication from "../../docs/authentication.md" with { type: "text" };
 import aws from "../../docs/aws.md" with { type: "text" };
 import chat from "../../docs/chat.md" with { type: "text" };
 import clients from "../../docs/clients.md" with { type: "text" };
+import clocks from "../../docs/clocks.md" with { type: "text" };
 import command from "../../docs/command.md" with { type: "text" };
 import concepts from "../../docs/concepts.md" with { type: "text" };
 import connections from "../../docs/connections.md" with { type: "text" };
 import concurrency from "../../docs/concurrency.md" with { type: "text" };
 import config from "../../docs/config.md" with { type: "text" };
 import consoleGuide from "../../docs/console.md" with { type: "text" };
+import damage from "../../docs/damage.md" with { type: "text" };
 import deleteTenants from "../../docs/delete-tenants.md" with { type: "text" };
 import deliveries from "../../docs/deliveries.md" with { type: "text" };
 import denoDeploy from "../../docs/deno-deploy.md" with { type: "text" };
@@ -204,6 +206,8 @@ const GROUPS: readonly GuideGroup[] = [
       monitoring: withMetrics(monitoring, METRICS),
       logs,
       troubleshoot,
+      damage,
+      clocks,
     },
   },
   {
