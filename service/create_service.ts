@@ -76,7 +76,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
   }
   const foundation: Foundation = { ...found, schema: found.schema };
   const { config, opened, schema, telemetry: { log } } = foundation;
-  opened.takeOverExpiry?.(opened.guardedClock);
+  opened.takeOverExpiry?.(opened.guardedClock, schema);
   const onDamage = wireQuarantine(foundation);
   const secretsRecord = await checkSecrets(foundation), { deliveries } = config.pipeline;
   const proxyHealth = proxyHealthOf(host, config);

@@ -139,7 +139,8 @@ export function wireRelays(foundation: Foundation, services: Services, limiter: 
     return new Relay({
       url,
       service: services.outboxes.service,
-      ports: { ...ports, now: services.now },
+      // The relay asks for the time only to drop a lost event as too old (K1).
+      ports: { ...ports, now: services.horizon },
       activity: services.background.activity("outbox_relay", watching),
       send: makeRelayedEvents(services, limiter),
       check: (receipt, tenants) =>

@@ -25,6 +25,7 @@ import { simSealer } from "./signatures.ts";
 import { SimStore } from "./store.ts";
 import { Tally } from "./tally.ts";
 import { type StoreFault, Weather } from "./weather.ts";
+import { isDamaged } from "../lib/store/damage/families.ts";
 
 const KEPT_LINES = 2_000;
 /** A process that does not stop in time is killed, as a process manager would do. */
@@ -91,6 +92,11 @@ export class World {
     });
     this.store.watch = (landed) => {
       this.trace(`commit ${landed.versionstamp} ${landed.changes.length}`);
+      for (const { key, after } of landed.changes) {
+        if (after !== null && isDamaged(key, after)) {
+          this.model.violated("K3", `${key} would be taken for damaged`);
+        }
+      }
       this.model.landed(landed);
       this.bells.add(landed.messages);
       for (const awaited of this.#awaited) {

@@ -22,17 +22,27 @@ import { DOCTOR_LIMITS, type Finding, SKIPPABLE, type Skippable, warning } from 
 import { checkNetwork, type NetworkDeps } from "./network.ts";
 import { checkOutboxes, checkReportedVersions } from "./outboxes.ts";
 import { checkQuotas, checkRetention, checkRoom } from "./storage.ts";
-import { checkDeadLetters, checkJobs, checkSchema, checkTables, storeOpens } from "./store.ts";
+import {
+  checkConnections,
+  checkDeadLetters,
+  checkJobs,
+  checkSchema,
+  checkTables,
+  storeOpens,
+} from "./store.ts";
 import { checkDegraded } from "./degraded.ts";
 import { checkClock } from "./clock.ts";
 import { checkLosses } from "./damage.ts";
 
 export type DoctorDeps = EndpointScanDeps & NetworkDeps & ProbeDeps & MailPorts & {
-  store: Pick<OpenedStore, "name" | "time"> & Partial<Pick<OpenedStore, "guardedClock">> & {
-    isFile: boolean;
-    newestVersion: number;
-    upgradeObstacle?(): string | null;
-  };
+  store:
+    & Pick<OpenedStore, "name" | "time" | "missingConnections">
+    & Partial<Pick<OpenedStore, "guardedClock">>
+    & {
+      isFile: boolean;
+      newestVersion: number;
+      upgradeObstacle?(): string | null;
+    };
   /** `disk.room` is null where nobody can tell. */
   storage: { disk: { room: DiskRoom | null } };
   background: Pick<BackgroundRunner, "stuck">;
@@ -99,6 +109,7 @@ async function checkStore(d: DoctorDeps): Promise<Finding[]> {
     storeOpens(store.name, instances),
     await checkSchema(kv, store.newestVersion),
     ...checkTables(store),
+    ...checkConnections(store),
     ...await checkClock(kv, now, store),
     ...await checkJobs(kv, instances, now),
     ...checkBackground(heartbeats, { instance: d.instance, stuck: d.background.stuck() }),

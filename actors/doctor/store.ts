@@ -9,6 +9,7 @@ import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { failed, type Finding, ok, warning } from "./finding.ts";
 import { keyText } from "../../lib/store/damage/damaged_row.ts";
 import { damagedRowsFinding } from "./damage.ts";
+import { PG_FAULTS } from "../../lib/postgres/faults.ts";
 
 /** The sweep finds every due job within a minute. One that waits longer than this is stuck. */
 const STUCK_MS = 2 * MINUTE_MS;
@@ -54,6 +55,17 @@ export function checkTables(store: Pick<Opened, "upgradeObstacle">): Finding[] {
   return obstacle === null
     ? []
     : [warning("tables", "the store still has the tables of an earlier release", obstacle)];
+}
+
+export function checkConnections(store: Pick<Opened, "missingConnections">): Finding[] {
+  const missing = store.missingConnections?.() ?? 0;
+  return missing === 0 ? [] : [
+    warning(
+      "connections",
+      `the store's database refuses ${missing} of this instance's connections`,
+      PG_FAULTS.no_connection_left.fix,
+    ),
+  ];
 }
 
 /** @param name of the store, for people */

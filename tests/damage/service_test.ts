@@ -59,7 +59,7 @@ for (const family of ["endpoint", "tenant"]) {
     assert.doesNotMatch(h.log.join("\n"), /pipeline_fault|_failed/);
     const events = ["a", "b"].map((tenant) => ({ tenant, type: "order.paid", data: {} }));
     const { body } = await h.call("POST", "/v1/events/batch", { events });
-    assert.deepEqual(body.results.map(({ error }) => error?.retryable), [
+    assert.deepEqual(body.data.map(({ error }) => error?.retryable), [
       family === "tenant" || undefined,
       undefined,
     ]);

@@ -49,6 +49,7 @@ const JOBS: Record<Job["kind"], Shape> = {
 };
 const job: Shape = (value, key) => JOBS[(value as Job).kind](value, key);
 const eventIndex = block(object({ keys: string, types: arrayOf(string) }), object({ type: string }));
+const attempt = object({ event: string });
 const retention = object({ due: number });
 
 const REMOVED: Record<string, Shape> = {
@@ -58,7 +59,8 @@ const REMOVED: Record<string, Shape> = {
   instance: object({ at: number }),
   health: object({ consecutive_failures: number }),
   pair: object({ attempt: number, ids: arrayOf(string) }),
-  attempt: block(object(), object({ event: string })),
+  // `true` marks a bucket that has blocks.
+  attempt: block(object(), (value, key) => value === true || attempt(value, key)),
   place: object({ state: string, item }),
   orders: object(),
   catch_up: object(),
@@ -98,6 +100,7 @@ const REMOVED: Record<string, Shape> = {
       "ev_erased",
     ],
     ...[
+      "ev_id",
       "ev_given",
       "ev_alias",
       "req",

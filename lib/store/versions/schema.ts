@@ -13,7 +13,7 @@
  * - A transfer (`transfer/`) is announced in the same row, so every instance learns of it in the same way.
  */
 import { invariant, OperatorError } from "../../errors.ts";
-import { GRACEFUL_STOP_MS, MINUTE_MS, SECOND_MS, STOP_EXTENSION_MS } from "../../limits.ts";
+import { DAY_MS, GRACEFUL_STOP_MS, MINUTE_MS, SECOND_MS, STOP_EXTENSION_MS } from "../../limits.ts";
 import { KeyedMutex } from "../../runtime/keyed_mutex.ts";
 import { realTimers, type Timers } from "../../runtime/ports.ts";
 import { CONFLICT, retryOnConflict } from "../commit/change.ts";
@@ -104,7 +104,8 @@ export class StoreInTransferError extends OperatorError {
 /** The version whose forms may be written at the time `now`. */
 export function writableVersion(row: SchemaRow, now: number): number {
   const { version, raised_at = -Infinity } = schemaOfRows(row);
-  return now < raised_at + SETTLED_AFTER_MS ? version - 1 : version;
+  // A raise that is dated days ahead was made while the clock was wrong.
+  return now < raised_at + SETTLED_AFTER_MS && now > raised_at - DAY_MS ? version - 1 : version;
 }
 
 export class Schema {

@@ -11,6 +11,7 @@ import { reachesEvent, scopeOf } from "../../../actors/accounts/reach.ts";
 import * as z from "zod";
 import { instantShown, iso } from "../../server/schemas.ts";
 import { idOf } from "../../server/table.ts";
+import { damagedRow } from "../../../lib/store/damage/damaged_row.ts";
 
 /** As answers show it. Wherever an event is named, `id` and `event_id` mean the same. */
 export const bothIds = {
@@ -84,6 +85,6 @@ export async function eventNamed(
     );
   }
   const event = await loadEvent(kv, at);
-  if (event === null) throw notFound("event");
+  if (event === null) throw (await readRows(kv, [at])).has(at) ? damagedRow() : notFound("event");
   return { event, event_id: given.get(at) ?? null };
 }
