@@ -43,6 +43,7 @@ const NAMES: Readonly<Record<string, [group: string, method: string]>> = {
   "GET /v1/listen": ["events", "listen"],
   "POST /v1/platform/doctor": ["doctor", "run"],
   "GET /v1/platform/dlq": ["deadLetters", "list"],
+  "POST /v1/platform/dlq/{dead_letter_id}/discard": ["deadLetters", "discard"],
   "POST /v1/platform/dlq/{dead_letter_id}/redrive": ["deadLetters", "redrive"],
   "POST /v1/identities/{identity_id}/events": ["identities", "createEvent"],
   "POST /v1/identities/{identity_id}/messages/{message_id}/outcomes": ["messages", "addOutcome"],

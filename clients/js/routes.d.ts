@@ -450,10 +450,8 @@ export interface Routes {
     }): Pages<DeadLetter>;
     /** Redrive a dead letter: queue its job again. */
     redrive(deadLetterId: Id, options?: CallOptions): Promise<DeadLetter>;
-  };
-  readonly dlq: {
     /** Delete a damaged row for good, with its dead letter. */
-    discard(deadLetterId: Id, options?: CallOptions): Promise<Dlq>;
+    discard(deadLetterId: Id, options?: CallOptions): Promise<DeadLetter>;
   };
   /** The part for mail platforms. */
   readonly mail: {
@@ -4482,24 +4480,6 @@ export type Doctor = {
 };
 
 export type DeadLetter = {
-  id: string;
-  kind: "fanout" | "deliver";
-  webhook_id: string | null;
-  /** How many events the job covers. */
-  events: number;
-  error: string;
-  created_at: string;
-  /** The dead letter reports this damaged row, and covers no events. */
-  row?: {
-    /** The row's key, as a JSON array. */
-    key: string;
-    /** `removed`, `rebuilt`, `kept`, or `page` for a page of the file. */
-    state: string;
-    advice: string;
-  };
-};
-
-export type Dlq = {
   id: string;
   kind: "fanout" | "deliver";
   webhook_id: string | null;

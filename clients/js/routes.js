@@ -165,8 +165,6 @@ export const routesOf = ({ call, list }) => ({
     list: (query) => list(["v1", "platform", "dlq"], query),
     redrive: (deadLetterId, options) =>
       call("POST", ["v1", "platform", "dlq", deadLetterId, "redrive"], options),
-  },
-  dlq: {
     discard: (deadLetterId, options) =>
       call("POST", ["v1", "platform", "dlq", deadLetterId, "discard"], options),
   },

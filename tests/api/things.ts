@@ -91,13 +91,16 @@ export async function things(api: Api): Promise<Things> {
     level: "tenant",
     permissions: ["audit:read"],
   });
-  const letter = api.services.ids.next("deadLetter");
-  await api.kv.set(jobKeys.deadLetter(letter), {
-    id: letter,
-    job: { v: 1, kind: "fanout", events: [] },
-    error: "fan_out_failed",
-    created_at: api.now,
-  });
+  const letter = api.services.ids.next("deadLetter"), damaged = api.services.ids.next("deadLetter");
+  for (const id of [letter, damaged]) {
+    await api.kv.set(jobKeys.deadLetter(id), {
+      id,
+      ...id === damaged && { damage: { key: ["probe"], state: "removed" } },
+      job: { v: 1, kind: "fanout", events: [] },
+      error: "fan_out_failed",
+      created_at: api.now,
+    });
+  }
   const recovery = await made("POST", `/v1/webhooks/${endpoint.id}/recoveries`);
   const recoveryKey = recoveryKeys.recovery(endpoint.id, recovery.id);
   await eventually(
@@ -154,6 +157,7 @@ export async function things(api: Api): Promise<Things> {
     key_id: minted.id,
     operator_id: minted.id,
     dead_letter_id: letter,
+    damaged,
     user_id: `usr_${api.services.ids.ulid()}`,
     name: "order.paid",
     [SHARED]: "parcel.sent",
@@ -224,6 +228,7 @@ const PARTICULARS: Record<string, Particular> = {
   "POST /v1/webhooks/{webhook_id}/transformation/try": {
     body: () => ({ code: "export default () => ({ body: 1 })" }),
   },
+  "POST /v1/platform/dlq/{dead_letter_id}/discard": { with: { dead_letter_id: "damaged" } },
   "POST /v1/tenants": { body: () => ({ slug: "new", name: "New" }) },
   "PUT /v1/tenants/{tenant_id}": { body: () => ({ name: "New" }) },
   "PATCH /v1/tenants/{tenant_id}": { body: () => ({ name: "New" }) },

@@ -10,7 +10,7 @@ const DECIDED = {
     parked payload_erasure place portal_link recovering recovery recovery_page rejections replay_run replays req retire_due seq session superseded tenant
     tenant_external tenant_of tenant_purge tenant_purge_endpoint tenant_purge_scan tenant_slug transformation usage
     failure undelivered oauth_token incident evidence`,
-  "stays, or expires by itself": "alert_limit ev_erased ev_request repair_recheck tenant_deletion",
+  "stays, or expires by itself": "alert_limit ev_erased ev_request loss repair_recheck tenant_deletion",
   "holds only hashes and keys, until its batch is rebuilt": "search search_batch search_state",
   "belongs to no tenant":
     `audit_backfill backlog_sample branding failure_backfill url_backfill endpoints_revision ev_platform instance lines_revision local_secrets master_rotation

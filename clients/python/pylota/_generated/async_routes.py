@@ -1067,8 +1067,6 @@ class AsyncDeadLetters(_Group):
             idempotency_key=idempotency_key,
         )
 
-
-class AsyncDlq(_Group):
     async def discard(
         self,
         dead_letter_id: inputs.Id,
@@ -1545,5 +1543,4 @@ class AsyncRoutes:
         self.portal_options = AsyncPortalOptions(call)
         self.doctor = AsyncDoctor(call)
         self.dead_letters = AsyncDeadLetters(call)
-        self.dlq = AsyncDlq(call)
         self.mail = AsyncMail(call)

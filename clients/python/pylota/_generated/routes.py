@@ -1055,8 +1055,6 @@ class DeadLetters(_Group):
             idempotency_key=idempotency_key,
         )
 
-
-class Dlq(_Group):
     def discard(
         self,
         dead_letter_id: inputs.Id,
@@ -1524,5 +1522,4 @@ class Routes:
         self.portal_options = PortalOptions(call)
         self.doctor = Doctor(call)
         self.dead_letters = DeadLetters(call)
-        self.dlq = Dlq(call)
         self.mail = Mail(call)
