@@ -89,23 +89,26 @@ export async function keysOfEachId(
   const tenants = await tenantsOf(kv, scope);
   return await Promise.all(ids.map(async (id) => {
     const key = ulidOfEventId(id);
-    const [row, given] = await Promise.all([
-      key === null ? null : kv.get(eventKeys.event(key)).then(({ value }) => eventRowOf(key, value)),
+    const [named, given] = await Promise.all([
+      key === null ? null : eventOnWire(kv, key),
       keysOfGiven(kv, id as GivenId, tenants),
     ]);
-    if (row !== null && (row.id === undefined || followsFromKey(row.id, key!)) && sees(row)) return [key!];
-    if (key !== null && row === null) {
-      const { value: emitted } = await kv.get(eventKeys.eventOfId(idOfKey(key)));
-      if (emitted !== null && (await readRows(kv, [emitted])).values().some((row) => sees(row))) {
-        return [emitted];
-      }
-    }
+    if (named !== null && sees(named.row)) return [named.key];
     if (given.length <= MAX_EVENTS_OF_ID) return given;
     throw invalidRequest(
       [{ path: "event_id", message: `names more than ${MAX_EVENTS_OF_ID} events` }],
       "Name the events by the ids that receivers see, or ask for those of one tenant.",
     );
   }));
+}
+
+/** The reads are the same whether or not the event exists, so that their duration tells a stranger nothing. */
+async function eventOnWire(kv: Kv, ulid: EventKey): Promise<{ key: EventKey; row: StoredRow } | null> {
+  const { value: emitted } = await kv.get(eventKeys.eventOfId(idOfKey(ulid))), key = emitted ?? ulid;
+  const row = eventRowOf(key, (await kv.get(eventKeys.event(key))).value);
+  return row !== null && (emitted !== null || row.id === undefined || followsFromKey(row.id, key))
+    ? { key, row }
+    : null;
 }
 
 /** The source of a list of a tenant's events that an id names, newest first (`routes/server/cursor.ts`). */
