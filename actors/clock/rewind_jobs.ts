@@ -11,6 +11,7 @@ import type { KvEntry } from "../../lib/store/kv.ts";
 import { type DeliverItem, type Job, jobKeys } from "../../lib/store/rows/jobs.ts";
 import { isFarAhead } from "../delivery/attempts/retry_schedule.ts";
 import type { WaitingDeps } from "../delivery/scheduling/make_due.ts";
+import { VISIBILITY_MS } from "../../lib/limits.ts";
 
 const writtenAt = (key: KvKey): number => ulidTime(key[3] as string);
 
@@ -22,7 +23,7 @@ export async function hasFutureJobs({ kv, jobs, now }: WaitingDeps): Promise<boo
   }
   for (let shard = 0; shard < jobs.shards; shard++) {
     for await (const { key } of kv.list({ prefix: jobKeys.jobsOfShard(shard) }, last)) {
-      if (writtenAt(key) > now() + MIN_STEP_MS) return true;
+      if (writtenAt(key) > now() + VISIBILITY_MS) return true;
     }
   }
   return false;

@@ -117,3 +117,12 @@ Deno.test("K1: the first start after an upgrade does not believe a clock that is
   m.error = YEAR_MS;
   assert.equal((await GuardedClock.load(kv, m.clock.sources)).horizon(), m.truth);
 });
+
+Deno.test("K1: a correction that overshoots by a minute counts at once", () => {
+  const m = new Machine();
+  m.run(20 * MINUTE_MS);
+  m.error = YEAR_MS;
+  m.run(10 * SECOND_MS);
+  m.error = -MINUTE_MS;
+  assert.equal(m.clock.now(), m.truth - MINUTE_MS);
+});

@@ -22,6 +22,7 @@ import { startReceiver } from "../process/support/receiver.ts";
 import { PgServer, whyNoPostgres } from "../support/postgres.ts";
 import { eventually } from "../support/within.ts";
 import { json, pmail } from "./support.ts";
+import { EXPIRY_OFFSET_MS } from "../../lib/store/drivers/embedded.ts";
 
 const EVENTS = 30;
 
@@ -29,7 +30,11 @@ const EVENTS = 30;
 function endsIn(file: string): Map<string, number> {
   using database = new DatabaseSync(file, { readOnly: true });
   const rows = database.prepare("SELECT k, expiration_ms AS at FROM kv WHERE expiration_ms >= 0").all();
-  return new Map(rows.map(({ k, at }) => [decodeKey(Buffer.from(k as Uint8Array)).join(" "), at as number]));
+  return new Map(
+    rows.map((
+      { k, at },
+    ) => [decodeKey(Buffer.from(k as Uint8Array)).join(" "), at as number % EXPIRY_OFFSET_MS]),
+  );
 }
 
 Deno.test(

@@ -170,7 +170,7 @@ Deno.test("doctor: each fault is found, with its mend, and makes it exit 1", asy
   const faults = await found();
   const wanted = [
     /^schema: the store has version 9999/,
-    /^clock: an instance's heartbeat is 3[3-6]\d\d s ahead/,
+    /^clock: an instance's heartbeat is (5[5-9]|60) minutes ahead/,
     /^jobs: the oldest due job has waited [6-9]\d\d s/,
     /^job shards: jobs lie in shard 40, the store has 8/,
     /^dead letters: 1, the newest for open/,

@@ -66,10 +66,13 @@ export function step(state: ClockRow, ms: number, downtime: boolean): void {
   state.last_step = { at: state.wall + state.holdover, ms, downtime };
 }
 
-/** A step that was confirmed by mistake can still be corrected until the horizon has made up half of it. */
+/**
+ * A correction may overshoot, as long as it ends nearer to the confirmed time. A step that was confirmed by mistake can
+ * still be corrected until the horizon has made up half of it.
+ */
 function isCorrection({ unconfirmed, lag }: ClockRow, back: number): boolean {
   const beyond = back - unconfirmed;
-  return beyond <= MIN_STEP_MS || beyond >= lag - MIN_STEP_MS && beyond <= 2 * lag;
+  return beyond <= Math.max(MIN_STEP_MS, unconfirmed) || beyond >= lag - MIN_STEP_MS && beyond <= 2 * lag;
 }
 
 /** The service's time goes back by `ms`, to the wall clock's. */
