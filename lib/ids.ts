@@ -236,6 +236,7 @@ export function ulidTime(id: string): number {
 
 /** The lowest ULID of a millisecond: a bound of a range over time-ordered keys. */
 export const ulidFloor = (timeMs: number): string => ulidFrom(Math.max(0, timeMs), new Uint8Array(10));
+export const MAX_ULID = "7ZZZZZZZZZZZZZZZZZZZZZZZZZ";
 
 export const ULID_BYTES = 16;
 

@@ -115,7 +115,7 @@ function deliveriesOf(d: Pipeline, catchUps: CatchUps, tender: Tender) {
     previewReplay: (endpoint: EndpointId, selection: Selection) => previewReplay(endpoint, selection, d),
     /** Puts a dead letter's job back. Null when there is none. */
     redrive: (id: Id<"deadLetter">, extra?: Write[]) => redrive(id, d, extra),
-    /** Deletes a damaged row and its dead letter. Null when there is none. */
+    /** Deletes or rebuilds a damaged row, and clears its report. Null when there is none. */
     discard: (id: Id<"deadLetter">, extra: Write[]) => discard(id, d, extra),
     /** Puts jobs back in line that were parked while a partner was suspended or an endpoint paused. */
     unpark: (whose: PartnerId | EndpointId) => unpark(whose, d),

@@ -78,6 +78,13 @@ export interface Now extends Troubles {
   counted: Backlog;
 }
 
+/** The deliveries that were missed, given up or lost. One that a filter lost is among those given up. */
+export function failedIn({ found, incidents }: Now): number {
+  const lost = incidents.find(({ cause }) => cause === "lost")?.lost;
+  const others = (lost?.count ?? 0) - (lost?.byReason.get("filter_too_costly") ?? 0);
+  return sum(found, "missed") + sum(found, "given_up") + others;
+}
+
 /** How many endpoints' last failures are looked up. The others that fail are one incident. */
 const MAX_EXPLAINED = 60;
 /** Events are fanned out within milliseconds. */

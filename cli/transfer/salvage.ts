@@ -13,6 +13,16 @@ import { damageOfFile } from "../backup/sqlite_backup.ts";
 import { Refused } from "../command.ts";
 import { mustBeStopped, opened, type Place } from "./places.ts";
 
+/** Without such a row, events would be dropped or misnumbered in silence. The copy gets a value that reads as damaged. */
+const STAYS_DAMAGED: readonly unknown[] = [
+  "partner",
+  "tenant",
+  "tenant_external",
+  "tenant_slug",
+  "endpoint",
+  "seq",
+];
+
 export class Salvage {
   /** The keys of the rows that the copy lacks, and of those that it has with a new value. */
   readonly lost = new Set<string>();
@@ -66,8 +76,11 @@ export class Salvage {
     };
     return {
       ...listing,
-      row: (row, remedy) =>
-        listing.row(row, row.key[0] === storeKeys.schema()[0] ? { kind: "replace", value: schema } : remedy),
+      row: async (row, remedy) => {
+        const isSchema = row.key[0] === storeKeys.schema()[0];
+        const rebuilt = await listing.row(row, isSchema ? { kind: "replace", value: schema } : remedy);
+        return STAYS_DAMAGED.includes(row.key[0]) ? { ...row, value: { damaged: true } } : rebuilt;
+      },
     };
   }
 }

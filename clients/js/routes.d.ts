@@ -450,7 +450,7 @@ export interface Routes {
     }): Pages<DeadLetter>;
     /** Redrive a dead letter: queue its job again. */
     redrive(deadLetterId: Id, options?: CallOptions): Promise<DeadLetter>;
-    /** Delete a damaged row for good, with its dead letter. */
+    /** Delete or rebuild a damaged row, and clear its report. */
     discard(deadLetterId: Id, options?: CallOptions): Promise<DeadLetter>;
   };
   /** The part for mail platforms. */
@@ -3462,7 +3462,7 @@ export type WebhookStatusAnswer = {
     /** Deliveries that wait for their first attempt. */
     pending: number;
     retrying: number;
-    /** Deliveries that a disabled endpoint missed, or that ran out of retries within the last day. */
+    /** Deliveries that a disabled endpoint missed, or that ran out of retries or were lost within the last day. */
     failed: number;
   };
   /** False: over 1,000 endpoints have undelivered events, or the key may not see an incident. Rejected events need `events:read`, and dead letters and outboxes need `platform:read`. */

@@ -56,7 +56,7 @@ const DEAD_LETTER_ACTIONS = [
     verb: "discard",
     action: "dead_letter.discarded",
     status: 200,
-    summary: "Delete a damaged row for good, with its dead letter.",
+    summary: "Delete or rebuild a damaged row, and clear its report.",
   },
 ] as const;
 

@@ -4,7 +4,7 @@
  */
 import { ApiError, InvariantError } from "../../lib/errors.ts";
 import { codeOf, storeFault } from "../../lib/store/faults/store_fault.ts";
-import { damagedRow, DamagedRowError } from "../../lib/store/damage/damaged_row.ts";
+import { damagedRow, DamagedRowError, isDamagedPage } from "../../lib/store/damage/damaged_row.ts";
 
 /** Headers and body of an error answer. */
 export interface ErrorAnswer {
@@ -25,7 +25,7 @@ export function errorAnswer(thrown: unknown, requestId: string): ErrorAnswer {
 export const asApiError = (thrown: unknown): ApiError =>
   thrown instanceof ApiError
     ? thrown
-    : thrown instanceof DamagedRowError
+    : thrown instanceof DamagedRowError || isDamagedPage(thrown)
     ? damagedRow()
     : storeFault(thrown) !== null
     ? unavailable()

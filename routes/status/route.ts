@@ -2,7 +2,13 @@
 import * as z from "zod";
 import { readTenantsOf } from "../../actors/accounts/lists.ts";
 import type { IncidentDeps } from "../../actors/incidents/deps.ts";
-import { affectedEvents, type Incident, incidentsFor, nowOf } from "../../actors/incidents/incidents.ts";
+import {
+  affectedEvents,
+  failedIn,
+  type Incident,
+  incidentsFor,
+  nowOf,
+} from "../../actors/incidents/incidents.ts";
 import type { TenantId } from "../../lib/ids.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
@@ -46,7 +52,7 @@ const statusShown = z.object({
     retrying: z.int(),
     failed: z.int().meta({
       description:
-        "Deliveries that a disabled endpoint missed, or that ran out of retries within the last day.",
+        "Deliveries that a disabled endpoint missed, or that ran out of retries or were lost within the last day.",
     }),
   }),
   complete: z.boolean().meta({
@@ -113,7 +119,7 @@ export const statusRoute: Route<IncidentDeps & Uses<"isDelivering">> = route({
       backlog: {
         pending: Math.max(0, now.waiting - now.retrying),
         retrying: now.retrying,
-        failed: now.found.reduce((sum, { missed, given_up }) => sum + missed + given_up, 0),
+        failed: failedIn(now),
       },
       complete,
       counted_at: iso(now.counted.at),

@@ -36,12 +36,13 @@ Deno.test("K3: zeroed pages fail doctor --deep and a copy, and a salvage saves o
   await Deno.writeFile(file, bytes);
 
   assert.match((await integrityOf(h.env, 1)).found, /file is damaged/);
+  const source = Buffer.from(await Deno.readFile(file)); // The doctor has written its probe.
   const refused = await pmail(h.env, "store", "copy", "--to", copy);
   assert.match(`${refused.code} ${refused.stderr}`, /^1 .*it is damaged[^]*--salvage/);
   const { salvage } = await json(h.env, ["store", "copy", "--salvage", "--to", copy]);
   assert.deepEqual([new Set(salvage.lost), salvage.complete], [before.difference(await keysOf(copy)), true]);
   assert.ok(salvage.lost.length >= 2 && salvage.lost.length <= 2 * PAGE / 300, `${salvage.lost.length}`);
-  assert.ok(bytes.equals(await Deno.readFile(file)), "the source is unchanged");
+  assert.ok(source.equals(await Deno.readFile(file)), "the source is unchanged");
 
   const lost = ids.filter((id) => salvage.lost.includes(`["ev","${id.slice(4)}"]`));
   for (const [PM_STORE, status] of [[file, 500], [copy, 404]]) {
@@ -71,5 +72,28 @@ Deno.test("K3: a cut row fails doctor --deep and a copy by its key, and a salvag
   ]]);
   h.env.PM_STORE = copy.at(-1);
   await h.start();
+  await h.arrive(await h.send("a"));
+});
+
+Deno.test("K3: a tenant and an endpoint that a salvage cannot read are still reported in the copy", async () => {
+  await using h = await hosted();
+  await h.endpoint("a");
+  await h.endpoint("b");
+  const keys = [(await h.rows("endpoint"))[1].key, (await h.rows("tenant"))[0].key];
+  await h.stop();
+  for (const key of keys) cutInFile(h.env.PM_STORE, key);
+  const copy = `${h.folder}/copy.db`, texts = keys.map((key) => JSON.stringify(key));
+  assert.deepEqual(
+    (await json(h.env, ["store", "copy", "--salvage", "--to", copy])).salvage.lost.sort(),
+    texts,
+  );
+  h.env.PM_STORE = copy;
+  await json(h.env, DEEP.filter((flag) => flag !== "--dry-run"), 1);
+  await h.start();
+  const letters = (await h.get("/v1/platform/dlq")).data;
+  assert.deepEqual(letters.map(({ row }) => row.key).sort(), texts);
+  for (const { id } of letters) {
+    assert.equal((await h.call("POST", `/v1/platform/dlq/${id}/discard`)).status, 200);
+  }
   await h.arrive(await h.send("a"));
 });

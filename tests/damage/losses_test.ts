@@ -28,8 +28,9 @@ Deno.test("K2: deliveries that expire at a paused endpoint show for a day, also 
 
   await h.stop();
   await h.start();
-  const { state, incidents: [{ summary, events, endpoints }] } = await h.get("/v1/status");
+  const { state, backlog, incidents: [{ summary, events, endpoints }] } = await h.get("/v1/status");
   assert.deepEqual([state, events, endpoints.map(({ id }) => id)], ["incident", 3, [endpoint]]);
+  assert.equal(backlog.failed, 3);
   assert.equal(summary, "3 deliveries lost without an attempt: 3 waited past the retention period");
   assert.equal((await h.get("/v1/status?tenant_id=a")).incidents[0].events, 3);
   assert.deepEqual((await h.get("/v1/status?tenant_id=b")).incidents, []);

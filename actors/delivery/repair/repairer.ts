@@ -5,7 +5,7 @@
  *
  * Its work is limited to a share of time: the longer a run works, the later the next one is due.
  */
-import { type EventKey, type Ids, ulidFloor, ulidTime } from "../../../lib/ids.ts";
+import { type EventKey, type Ids, MAX_ULID, ulidFloor, ulidTime } from "../../../lib/ids.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, REPLAY_WINDOW_MS } from "../../../lib/limits.ts";
 import type { Run } from "../../../lib/runtime/background/task.ts";
 import { within } from "../../../lib/store/key.ts";
@@ -85,7 +85,8 @@ export class Repairer {
     const windowStart = ulidFloor(d.horizon() - REPLAY_WINDOW_MS),
       settledEnd = ulidFloor(began - CURSOR_LAG_MS);
     // The first run after an upgrade also checks the newest events, though its cursor stops before them.
-    const to = row.cursor === "" || hurries ? ulidFloor(began + 1) : settledEnd,
+    // A lost job may also hold events that were accepted while the clock was ahead.
+    const to = hurries ? MAX_ULID : row.cursor === "" ? ulidFloor(began + 1) : settledEnd,
       minEvents = check.report.events + MIN_EVENTS;
     const reached = await check.addRange(
       row.cursor > windowStart ? row.cursor : windowStart,

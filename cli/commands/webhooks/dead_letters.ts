@@ -22,7 +22,7 @@ export const deadLetterCommands: Command[] = [
       );
       if (parts.length > 0) {
         parts.push(
-          "dlq redrive ID clears a report. dlq discard ID also deletes a row that is still damaged.",
+          "dlq redrive ID clears a report. dlq discard ID also deletes or rebuilds a row that is still damaged.",
         );
       }
       if (jobs.length > 0 || parts.length === 0) {
@@ -46,7 +46,7 @@ export const deadLetterCommands: Command[] = [
   {
     name: "dlq discard",
     kind: "api",
-    summary: "delete a damaged row for good, with its dead letter",
+    summary: "delete or rebuild a damaged row, and clear its report",
     args: ["DEAD_LETTER_ID"],
     options: {},
     examples: ["pylota-webhooks dlq discard dlq_000…"],

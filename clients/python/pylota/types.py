@@ -771,7 +771,7 @@ class StatusReportBacklog(TypedDict):
     # Deliveries that wait for their first attempt.
     pending: int
     retrying: int
-    # Deliveries that a disabled endpoint missed, or that ran out of retries within the last day.
+    # Deliveries that a disabled endpoint missed, or that ran out of retries or were lost within the last day.
     failed: int
 
 

@@ -14,12 +14,19 @@ import type { Key } from "../key.ts";
 import type { Kv } from "../kv.ts";
 import { storeKeys } from "../rows/store.ts";
 import { type StoreFault, storeFault } from "./store_fault.ts";
+import { isDamagedPage } from "../damage/damaged_row.ts";
+import { eventKeys } from "../rows/events.ts";
+import { type EventKey, MAX_ULID } from "../../ids.ts";
 
 const REPEAT_MS = 3 * SECOND_MS;
 /** A row that keeps failing in a healthy store causes one probe in this time. */
 const FALSE_ALARM_PAUSE_MS = MINUTE_MS;
 /** These faults stop the heartbeat too, and a probe would only wait behind it. */
 const NOT_PROBED: readonly (StoreFault | null)[] = [null, "locked", "unanswered"];
+
+const faultOf = (error: unknown): StoreFault | null => isDamagedPage(error) ? "broken" : storeFault(error);
+/** No event has this key. Its deletion reads the page of a file to which new events are added. */
+const LAST_EVENT = eventKeys.event(MAX_ULID as EventKey);
 
 type ProbeRow = readonly [key: Key<Uint8Array>, bytes: number];
 const rowsOf = (count: number, row: (i: number) => ProbeRow): ProbeRow[] =>
@@ -56,7 +63,7 @@ export class WriteProbe {
   }
 
   commitFailed(error: unknown): void {
-    const fault = storeFault(error);
+    const fault = faultOf(error);
     if (NOT_PROBED.includes(fault)) return;
     if (fault === "full") this.#record(fault);
     else if (this.#fault === null) this.#task.wakeAfter(Math.max(0, this.#pausedUntil - this.d.clock()));
@@ -70,10 +77,11 @@ export class WriteProbe {
       await PROBE_ROWS.reduce((commit, [key, bytes]) => commit.set(key, random.bytes(bytes)), kv.atomic())
         .commit();
       await PROBE_ROWS.reduce((commit, [key]) => commit.delete(key), kv.atomic()).commit();
+      await kv.atomic().delete(LAST_EVENT).commit();
       this.#record(null);
     } catch (error) {
-      this.#record(storeFault(error) ?? this.#fault);
-      if (storeFault(error) === null) throw error;
+      this.#record(faultOf(error) ?? this.#fault);
+      if (faultOf(error) === null) throw error;
     }
   }
 

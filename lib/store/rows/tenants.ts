@@ -161,6 +161,9 @@ export const tenantKeys = {
     scope: Scope,
     external: ExternalId,
   ): Key<TenantId> => ["tenant_external", scopeName(scope), external],
+  tenantSlugs: (scope: ScopeName): Prefix<TenantId> => ["tenant_slug", scope],
+  tenantExternals: (scope: ScopeName): Prefix<TenantId> => ["tenant_external", scope],
+  tenantsOfPartners: (): Prefix<true> => ["tenant_of"],
   tenantOfPartner: (partner: PartnerId, tenant: TenantId): Key<true> => ["tenant_of", partner, tenant],
   tenantsOfPartner: (partner: PartnerId): Prefix<true> => ["tenant_of", partner],
 };

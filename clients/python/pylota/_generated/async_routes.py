@@ -1073,7 +1073,7 @@ class AsyncDeadLetters(_Group):
         *,
         idempotency_key: Optional[inputs.Id] = None,
     ) -> types.DeadLetter:
-        """Delete a damaged row for good, with its dead letter."""
+        """Delete or rebuild a damaged row, and clear its report."""
         return await self._call(
             "POST",
             ("v1", "platform", "dlq", dead_letter_id, "discard"),

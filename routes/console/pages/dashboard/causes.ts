@@ -53,7 +53,7 @@ export function explain(
       first.state === "page"
         ? "The store's file is damaged"
         : `${more ? "At least " : ""}${plural(rows, "damaged row")} in the store`,
-      "`pylota-webhooks dlq list` names each, and says what to do",
+      "See `pylota-webhooks dlq list`",
     ];
   }
   if (rejected !== undefined) {

@@ -1,7 +1,7 @@
 /** The dashboard's figures. Each comes from the hourly statistics or the backlog's count, so none needs a scan. */
 import { addSlot, emptySlot } from "../../../../actors/delivery/operator/charts/slots.ts";
 import { type Hour, totalOf } from "../../../../actors/delivery/operator/stats.ts";
-import type { Now } from "../../../../actors/incidents/incidents.ts";
+import { failedIn, type Now } from "../../../../actors/incidents/incidents.ts";
 import { bucketOf, quantile } from "../../../../lib/histogram.ts";
 import { DEADLINE_MS, MAX_DEADLINE_MS } from "../../../../lib/limits.ts";
 import { isUncounted } from "../../parts/count_age.ts";
@@ -18,7 +18,7 @@ export function Figures(p: { chart: ChartProps; now: Now; events: string | null 
   const total = emptySlot(0), { waiting, retrying, found, complete, counted } = p.now;
   for (const bar of p.chart.bars) addSlot(total, bar);
   const attempts = total.succeeded + total.failed,
-    failed = found.reduce((sum, one) => sum + one.missed + one.given_up, 0);
+    failed = failedIn(p.now);
   // A disabled endpoint gets no further attempt.
   const stranded = found.reduce((sum, one) => sum + (one.row.enabled ? 0 : one.waiting), 0);
   const parts = Object.entries({
