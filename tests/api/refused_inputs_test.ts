@@ -723,7 +723,9 @@ Deno.test(
 /** Every id that could stand in that place. */
 function swapped(row: Route, name: string, wrong: string): Record<string, string> {
   const other = Object.fromEntries(
-    ["quarantined_id", "outbound_id", "active_address_id", "tenant_recipient_id"].map((id) => [id, wrong]),
+    ["quarantined_id", "outbound_id", "active_address_id", "tenant_recipient_id", "damaged"].map((
+      id,
+    ) => [id, wrong]),
   );
   return nameOf(row).includes(`{${name}}`) ? { ...other, [name]: wrong } : {};
 }
