@@ -1,5 +1,7 @@
 /** A service on a file with damaged rows. */
 import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
+import { DatabaseSync } from "node:sqlite";
 import { retain } from "../../actors/delivery/retention/retain.ts";
 import { DAY_MS } from "../../lib/limits.ts";
 import { hosted } from "../support/hosted.ts";
@@ -76,3 +78,38 @@ for (const family of ["endpoint", "tenant"]) {
     await h.arrive(waiting);
   });
 }
+
+Deno.test("K3: /ready fails while the page that takes new events is damaged", async () => {
+  await using h = await hosted();
+  for (const word of ["first", "mark"]) await h.send("a", 30, { text: word.padEnd(300, "x") });
+  await h.stop();
+  const file = h.env.PM_STORE, page = 4_096;
+  {
+    using database = new DatabaseSync(file);
+    database.exec("PRAGMA wal_checkpoint(TRUNCATE)");
+  }
+  const bytes = Buffer.from(await Deno.readFile(file));
+  for (let at = 0; at < bytes.length; at += page) {
+    const one = bytes.subarray(at, at + page), isLeaf = one[0] === 0x0a;
+    // A start reads the endpoints, which lie just before the first events.
+    if (isLeaf && one.includes("markx") && !one.includes("firstx")) one.fill(0);
+  }
+  await Deno.writeFile(file, bytes);
+  await h.start();
+  const { body } = await h.call("POST", "/v1/events", { tenant: "a", type: "order.paid", data: {} });
+  assert.match(body.error.message, /is damaged/);
+  await eventually("the instance is not ready", async () => (await h.call("GET", "/ready")).status === 503);
+});
+
+Deno.test("K3: a damaged job's event arrives although it was accepted while the clock was ahead", async () => {
+  await using h = await hosted();
+  const endpoint = await h.endpoint("a");
+  await h.pause(endpoint);
+  h.errorMs = 3 * DAY_MS;
+  const ids = await h.send("a");
+  await eventually("it is parked", async () => (await h.rows("parked")).length === 1);
+  h.errorMs = 0;
+  cutInFile(h.env.PM_STORE, (await h.rows("parked"))[0].key, 20);
+  await h.pause(endpoint, false);
+  await h.arrive(ids);
+});
