@@ -82,16 +82,20 @@ for (const family of ["endpoint", "tenant"]) {
 Deno.test("K3: /ready fails while the page that takes new events is damaged", async () => {
   await using h = await hosted();
   for (const word of ["first", "mark"]) await h.send("a", 30, { text: word.padEnd(300, "x") });
+  // These rows sort right after the events, so the damage covers the last event's neighbours wherever a page ends.
+  const padding = h.service.system.kv.atomic();
+  for (let n = 0; n < 60; n++) padding.set(["ev_a", n], (n < 30 ? "mark" : "first").padEnd(300, "x"));
+  await padding.commit();
   await h.stop();
   const file = h.env.PM_STORE, page = 4_096;
   {
     using database = new DatabaseSync(file);
-    database.exec("PRAGMA wal_checkpoint(TRUNCATE)");
+    database.exec("VACUUM; PRAGMA wal_checkpoint(TRUNCATE)");
   }
   const bytes = Buffer.from(await Deno.readFile(file));
   for (let at = 0; at < bytes.length; at += page) {
     const one = bytes.subarray(at, at + page), isLeaf = one[0] === 0x0a;
-    // A start reads the endpoints, which lie just before the first events.
+    // The pages at both ends also hold rows that a start needs.
     if (isLeaf && one.includes("markx") && !one.includes("firstx")) one.fill(0);
   }
   await Deno.writeFile(file, bytes);
