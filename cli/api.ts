@@ -5,6 +5,7 @@ import { MAX_EXPORT_MS } from "../routes/api/export/limits.ts";
 import { type Line, Refused } from "./command.ts";
 import { type Connection, connectionOf, serviceVariables } from "./connection.ts";
 import { RateLimitWaiter } from "./rate_limit_waiter.ts";
+import { abortableBody } from "../lib/http/response/abortable_body.ts";
 
 // deno-lint-ignore no-explicit-any
 export type Json = any;
@@ -123,7 +124,7 @@ export function openApi(
         path: `${path}?${searchOf(query)}`,
         timeoutMs: MAX_EXPORT_MS + MAX_ANSWER_MS,
       };
-      const body = await request(sent, (response) => response.body!);
+      const body = await request(sent, (response) => abortableBody(response)!);
       try {
         yield* body;
       } catch (error) {

@@ -18,6 +18,7 @@ import { spelledHeaders } from "./request_head.ts";
 import { USES_FETCH, withoutIdentities } from "./without_identities.ts";
 import { Shares } from "../runtime/fair/shares.ts";
 import type { Dialer, DialRequest, DialResult, Timers } from "../runtime/ports.ts";
+import { abortableBody } from "./response/abortable_body.ts";
 
 export interface FetchDialerOptions {
   fetch: typeof globalThis.fetch;
@@ -57,7 +58,7 @@ export function makeFetchDialer(options: FetchDialerOptions): Dialer {
         return stop.signal.aborted ? failure("timeout", "deadline") : fromError(error);
       }
       if (response.ok && request.maxBodyBytes !== undefined) {
-        const body = await readCapped(response.body, request.maxBodyBytes).finally(over);
+        const body = await readCapped(abortableBody(response), request.maxBodyBytes).finally(over);
         const { status, headers } = response;
         return { kind: "response", status, retryAfter: null, body, headers: headersToKeep(headers) };
       }
@@ -66,7 +67,7 @@ export function makeFetchDialer(options: FetchDialerOptions): Dialer {
       const drained = ok && drains.has(request.address);
       if (drained) drains.take(request.address, 1);
       else if (ok) stop.abort();
-      const body = readCapped(response.body).finally(() => {
+      const body = readCapped(abortableBody(response)).finally(() => {
         over();
         if (drained) drains.take(request.address, -1);
       });

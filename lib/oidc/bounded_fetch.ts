@@ -7,6 +7,7 @@ import { fromFetchError } from "../http/fetch_failure.ts";
 import { SECOND_MS } from "../limits.ts";
 import type { Timers } from "../runtime/ports.ts";
 import { SignInError } from "./errors.ts";
+import { abortableBody } from "../http/response/abortable_body.ts";
 
 export const PROVIDER_DEADLINE_MS = 10 * SECOND_MS;
 /** Two tokens with thousands of groups fit. */
@@ -31,10 +32,10 @@ export async function boundedFetch(
     new SignInError(code, `The identity provider at ${new URL(url).host} ${what}.`, fix);
   const timer = timers.after(PROVIDER_DEADLINE_MS, () => controller.abort());
   try {
-    const { body, status, headers } = await send(url, { ...init, redirect: "manual", signal });
+    const response = await send(url, { ...init, redirect: "manual", signal }), { status, headers } = response;
     const parts: Uint8Array[] = [];
     let size = 0;
-    for await (const part of body ?? []) {
+    for await (const part of abortableBody(response) ?? []) {
       size += part.length;
       if (size > MAX_PROVIDER_RESPONSE_BYTES) {
         throw failure("response_too_large", "sent too large a response");

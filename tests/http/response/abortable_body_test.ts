@@ -1,0 +1,46 @@
+/** A body that stalls ends at its deadline, also after a garbage collection. */
+import assert from "node:assert/strict";
+import { Session } from "node:inspector/promises";
+import { BODY_READ_MS } from "../../../lib/http/dial_result.ts";
+import { makeFetchDialer } from "../../../lib/http/dialer_fetch.ts";
+import { boundedFetch, PROVIDER_DEADLINE_MS } from "../../../lib/oidc/bounded_fetch.ts";
+import { turn, within } from "../../support/within.ts";
+import { ManualTimers, receiver, request } from "../support.ts";
+
+/** `--expose-gc` would change the whole process, which other tests share. */
+async function collectGarbage() {
+  const session = new Session();
+  session.connect();
+  await within("the garbage is collected", session.post("HeapProfiler.collectGarbage"));
+  session.disconnect();
+}
+
+/** @param read starts a request with these ports, and settles when the body has ended */
+async function afterDeadline(deadlineMs, read) {
+  await using rx = await receiver((socket) => socket.write("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n"));
+  const timers = new ManualTimers(), head = Promise.withResolvers();
+  const ports = { timers, fetch: (url, init) => fetch(url, init).finally(head.resolve) };
+  const result = read(ports, new URL(`http://127.0.0.1:${rx.port}/`));
+  await within("the head arrives", head.promise);
+  await turn();
+  await collectGarbage();
+  timers.advance(deadlineMs);
+  const ended = await within("the read ends", result);
+  await rx.closed(1);
+  return ended;
+}
+
+Deno.test("fetch transport: a stalled body loses its connection after a garbage collection too", async () => {
+  const body = await afterDeadline(BODY_READ_MS, async (ports, url) => {
+    const dialer = makeFetchDialer({ ...ports, permits: () => true });
+    return (await dialer.dial(request(Number(url.port), { url }))).body;
+  });
+  assert.deepEqual(body, new Uint8Array());
+});
+
+Deno.test("sso: a provider's stalled body meets the deadline after a garbage collection too", async () => {
+  await assert.rejects(
+    afterDeadline(PROVIDER_DEADLINE_MS, (ports, url) => boundedFetch(ports, url.href, {})),
+    /did not respond within 10 seconds/,
+  );
+});
