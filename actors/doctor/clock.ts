@@ -12,10 +12,11 @@ import { failed, type Finding, ok, warning } from "./finding.ts";
 const CLOCK_SLACK_MS = 2 * SECOND_MS;
 const SET_CLOCKS =
   "Set the clock by NTP on every machine of the service. Receivers refuse signatures over 5 minutes off.";
-const UNITS: readonly [ms: number, name: string][] = [[DAY_MS, "days"], [HOUR_MS, "hours"], [
-  MINUTE_MS,
-  "minutes",
-]];
+const UNITS: readonly [ms: number, name: string][] = [
+  [DAY_MS, "days"],
+  [HOUR_MS, "hours"],
+  [MINUTE_MS, "minutes"],
+];
 
 function lengthOf(ms: number): string {
   const [size, name] = UNITS.find(([size]) => Math.abs(ms) >= 2 * size) ?? [SECOND_MS, "s"];

@@ -13,8 +13,8 @@ export function damagedRowsFinding(check: string, keys: readonly string[]): Find
     `${keys.length === 1 ? "1 row is" : `${keys.length} rows are`} damaged: ${
       keys.slice(0, NAMED).join(", ")
     }${more}`,
-    "Check the disk. Once the service has read such a row, pylota-webhooks dlq list says what to do. " +
-      "pylota-webhooks store copy --salvage copies the store without them.",
+    "Check the disk. After pylota-webhooks doctor --deep, pylota-webhooks dlq list says what to do with each row. " +
+      "pylota-webhooks store copy --salvage saves what is readable.",
   );
 }
 

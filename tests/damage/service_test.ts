@@ -117,3 +117,23 @@ Deno.test("K3: a damaged job's event arrives although it was accepted while the 
   await h.pause(endpoint, false);
   await h.arrive(ids);
 });
+
+Deno.test("K3: a damaged record of the secrets or of the last import is removed, and the service works", async () => {
+  await using h = await hosted();
+  await h.endpoint("a");
+  const secrets = ["retention", "secrets"],
+    { kv } = h.service.system,
+    { value: record } = await kv.get(secrets);
+  await kv.atomic().set(secrets, { ...record, master_keys: 7 }).set(["last_import"], { id: "one" }).commit();
+  await h.stop();
+  cutInFile(h.env.PM_STORE, ["last_import"]);
+  await h.start();
+  await h.arrive(await h.send("a"));
+  const [rebuilt, last] = await h.service.system.kv.getMany([secrets, ["last_import"]]);
+  assert.deepEqual([rebuilt.value.master_keys, last.value], [record.master_keys, null]);
+  const { data } = await h.get("/v1/platform/dlq");
+  assert.deepEqual(data.map(({ row }) => `${row.key} ${row.state}`).sort(), [
+    '["last_import"] removed',
+    '["retention","secrets"] removed',
+  ]);
+});

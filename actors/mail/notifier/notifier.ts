@@ -38,7 +38,7 @@ export interface Notifier {
   take(event: StoredEvent): void;
   /** To be called when a preference of the tenant was changed in this isolate. */
   forget(tenant: TenantId): void;
-  /** Makes the notifications that are due. */
+  /** Makes the notifications that are due. With `afterRewind`, it reschedules those from a clock that was ahead. */
   sweep(afterRewind?: boolean): Promise<void>;
 }
 
