@@ -3,9 +3,10 @@
  * middle of the work.
  */
 import assert from "node:assert/strict";
+import { checkReceipt } from "../../../actors/ingest/receipts.ts";
 import sql from "../../../lib/postgres/outbox.sql" with { type: "text" };
-import { eventually } from "../../support/within.ts";
-import { emit, outbox, postgres } from "./outbox_world.ts";
+import { eventually, within } from "../../support/within.ts";
+import { drained, emit, outbox, postgres } from "./outbox_world.ts";
 
 Deno.test(
   "outbox in PostgreSQL: databases that are not in UTF-8 send what was written, or refuse it at once",
@@ -63,11 +64,25 @@ Deno.test(
   postgres,
   outbox(async (w) => {
     const app = await w.open();
-    w.relay();
-    for (let n = 0; n < 60; n++) await emit(app, "order-1", { n });
+    const replaced = Promise.withResolvers<unknown>();
+    let isDue = false;
+    w.relay({
+      // A drop can deadlock with any statement of the relay. While the relay checks a receipt, it runs none.
+      async check(receipt, tenants) {
+        if (isDue) {
+          isDue = false;
+          await app.run(`drop schema pylota cascade; ${sql}`).then(replaced.resolve, replaced.reject);
+        }
+        return await checkReceipt(w.api.services.kv, receipt, tenants);
+      },
+    });
+    for (let n = 0; n < 60; n++) {
+      await emit(app, "order-1", { n });
+      await drained(app); // Only several turns raise the position from which the relay reads.
+    }
     await w.all(60);
-    // A turn reads this table first. To lock the others before it could be a deadlock.
-    await app.run(`begin; lock table pylota.service; drop schema pylota cascade; ${sql}; commit`);
+    isDue = true;
+    await within("the tables are replaced", replaced.promise);
     await emit(app, "order-1", { n: 60 });
     await w.all(61);
     assert.deepEqual(w.failures, []);
