@@ -1,9 +1,11 @@
 /** A body that stalls ends at its deadline, also after a garbage collection. */
 import assert from "node:assert/strict";
 import { Session } from "node:inspector/promises";
+import { openApi } from "../../../cli/api.ts";
 import { BODY_READ_MS } from "../../../lib/http/dial_result.ts";
 import { makeFetchDialer } from "../../../lib/http/dialer_fetch.ts";
 import { boundedFetch, PROVIDER_DEADLINE_MS } from "../../../lib/oidc/bounded_fetch.ts";
+import { FIRST_KEY } from "../../process/support/process.ts";
 import { turn, within } from "../../support/within.ts";
 import { ManualTimers, receiver, request } from "../support.ts";
 
@@ -43,4 +45,20 @@ Deno.test("sso: a provider's stalled body meets the deadline after a garbage col
     afterDeadline(PROVIDER_DEADLINE_MS, (ports, url) => boundedFetch(ports, url.href, {})),
     /did not respond within 10 seconds/,
   );
+});
+
+Deno.test("export: a stalled download meets the deadline after a garbage collection too", async () => {
+  await using rx = await receiver((socket) => socket.write("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nid"));
+  const env = { PM_URL: `http://127.0.0.1:${rx.port}`, PM_API_KEY: FIRST_KEY };
+  const parts = openApi({ env, notice: assert.fail }).download("/export", {});
+  // The request starts synchronously, so no other code sees the replacement.
+  const deadline = new AbortController(), { timeout } = AbortSignal;
+  AbortSignal.timeout = () => deadline.signal;
+  const first = parts.next();
+  AbortSignal.timeout = timeout;
+  await within("the first bytes arrive", first);
+  await turn();
+  await collectGarbage();
+  deadline.abort(new DOMException("The deadline has passed.", "TimeoutError"));
+  await assert.rejects(within("the download ends", parts.next()), { code: "export_incomplete" });
 });
