@@ -13,7 +13,7 @@ export const CONNECTION_LIMITS = {
   requestMs: 60 * SECOND_MS,
   /** A client must take each piece of its answer within this time. */
   pieceMs: 30 * SECOND_MS,
-  /** A client that still sends a body which nobody reads has this long to see the answer. */
+  /** After the response, a client must send each piece of an unread body within this time. */
   lingerMs: 2 * SECOND_MS,
   /** How often deadlines are looked at. */
   lookEveryMs: SECOND_MS,

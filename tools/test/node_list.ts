@@ -48,6 +48,7 @@ export const IN_PROCESS: readonly string[] = [
   "tests/listen/http_server_test.ts",
   "tests/listen/service_test.ts",
   "tests/listen/streaming_test.ts",
+  "tests/listen/unread_body_test.ts",
 
   // Stores
   "tests/store/conformance/v8_values_test.ts",

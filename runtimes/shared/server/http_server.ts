@@ -12,7 +12,12 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
 import { stripBasePath } from "../../../lib/listen/base_path.ts";
-import { type CONNECTION_LIMITS, IDLE_TIMEOUT_MS, limitsWithin } from "../../../lib/listen/limits.ts";
+import {
+  BODY_DEADLINE_MS,
+  type CONNECTION_LIMITS,
+  IDLE_TIMEOUT_MS,
+  limitsWithin,
+} from "../../../lib/listen/limits.ts";
 import type { Listening, ListenOptions } from "../../../lib/listen/listen.ts";
 import { Entrance } from "../../../lib/runtime/fair/entrance.ts";
 import type { TimerId } from "../../../lib/runtime/ports.ts";
@@ -237,10 +242,29 @@ export class HttpServer {
       seat.idle();
       if (this.#closing) socket.destroySoon();
     }
-    if (req.complete || socket.destroyed) return;
-    // Who still sends would not see the answer if the connection broke now, and may send his next request here.
-    discard(req, () => this.#pieces.pass(connection.address));
-    this.o.timers.after(this.#limits.lingerMs, () => void (req.complete || socket.destroy()));
+    if (!req.complete && !socket.destroyed) this.#discardBody(connection, req);
+  }
+
+  /**
+   * Discards an unread body while it keeps arriving, up to a body's deadline. A reset would hide the response from a client
+   * that still sends. It would also fail the client's next request, which may wait behind the body in the kernel's buffers.
+   */
+  #discardBody({ socket, address }: Connection, req: IncomingMessage): void {
+    const { timers, clock } = this.o, { lingerMs } = this.#limits, until = clock() + BODY_DEADLINE_MS;
+    let isThrottled = false, hasProgressed = false;
+    discard(req, async () => {
+      isThrottled = true;
+      await this.#pieces.pass(address);
+      isThrottled = false;
+      hasProgressed = true;
+    });
+    const check = (): void => {
+      if (req.complete || socket.destroyed) return;
+      if (!(hasProgressed || isThrottled) || clock() >= until) return void socket.destroy();
+      hasProgressed = false;
+      timers.after(lingerMs, check);
+    };
+    timers.after(lingerMs, check);
   }
 
   #listenAnew(): void {
