@@ -1,6 +1,6 @@
 /** What the routes and the relays work with, on top of the system. */
 import { withDeliveriesOff } from "../actors/delivery/deliveries_off.ts";
-import { readiness } from "../actors/delivery/operator/readiness.ts";
+import { readiness } from "../actors/delivery/readiness.ts";
 import { ingestionActivity } from "../actors/ingest/fair_semaphore.ts";
 import type { RateLimiter } from "../actors/ingest/rate_limiter.ts";
 import { checkReceipt } from "../actors/ingest/receipts.ts";

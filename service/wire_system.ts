@@ -1,7 +1,7 @@
 /** Everything below HTTP, on an open store: the dialer, the sandbox and the delivery pipeline. */
 import { makeObserver } from "../actors/delivery/observe.ts";
-import { BacklogSampler } from "../actors/delivery/operator/charts/backlog_sampler.ts";
-import { Stats } from "../actors/delivery/operator/stats.ts";
+import { BacklogSampler } from "../actors/delivery/stats/charts/backlog_sampler.ts";
+import { Stats } from "../actors/delivery/stats/stats.ts";
 import { RECORD_LINGER_MS } from "../actors/delivery/pipeline/record_linger.ts";
 import { makeSystem, type System, type SystemDeps } from "../actors/system.ts";
 import { makeFetchDialer } from "../lib/http/dialer_fetch.ts";

@@ -21,7 +21,7 @@ import {
 import { updatePartner } from "../actors/accounts/tenants/tenancy.ts";
 import { setTransformation } from "../actors/accounts/endpoints/transformations.ts";
 import { deleteEvents } from "../actors/delivery/matching/erased_events.ts";
-import type { Selection } from "../actors/delivery/operator/replay.ts";
+import type { Selection } from "../actors/delivery/resend/replay/replay.ts";
 import type { Isolate } from "./isolate.ts";
 import { MOODS } from "./acts.ts";
 import { NEVER_FAILS, skipping } from "./code.ts";

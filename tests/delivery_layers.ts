@@ -3,7 +3,7 @@ const FOLDERS = [
   "model", // the types that all others share
   "endpoints", // directory, secrets, health
   "attempts", // what is stored of an attempt, and when the next one is due
-  "incidents", // of degraded endpoints
+  "degradation", // finds degraded endpoints
   "matching", // which endpoints receive an event
   "transform", // an endpoint's own code
   "scheduling", // when work runs
@@ -11,9 +11,11 @@ const FOLDERS = [
   "pipeline", // hand-off, fan-out, deliver, record
   "catch_up", // early retries after an outage
   "listeners", // long polling
-  "operator", // replay, recovery, cancel, trace
-  "history", // lists and counts of past events and attempts
-  "resend", // picks a catch-up, a recovery or a replay
+  "stats", // the backlog, hourly counts, charts
+  "history", // lists, counts and traces of past events and attempts
+  "resend", // replay, recovery, redrive, and the choice among them
+  "cancel", // ends waiting deliveries
+  "trials", // test deliveries, challenges, dry runs
   "repair", // of dropped deliveries
   "erasure", // of payloads, on request
   "retention", // deletes old rows

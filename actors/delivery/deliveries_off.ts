@@ -4,7 +4,7 @@
  */
 import { ApiError } from "../../lib/errors.ts";
 import type { GuardedHttp } from "../../lib/http/guard/guarded_http.ts";
-import type { Check } from "./operator/readiness.ts";
+import type { Check } from "./readiness.ts";
 
 export const DELIVERIES_OFF_NOTE: string =
   "Deliveries are off (--no-deliveries or PM_DELIVERIES=off): no webhook or e-mail is sent, and no outbox is read.";

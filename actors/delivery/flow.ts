@@ -41,7 +41,7 @@ import { Pump } from "./scheduling/pump/pump.ts";
 import { Recorder, type RecorderDeps } from "./pipeline/record.ts";
 import { AdmissionControl } from "./scheduling/admission_control.ts";
 import { AttemptRunner } from "./pipeline/attempt_runner.ts";
-import type { IncidentMonitor } from "./incidents/monitor.ts";
+import type { IncidentMonitor } from "./degradation/monitor.ts";
 
 export interface FlowDeps extends Omit<DeliverDeps, "directory"> {
   exchanges: RecorderDeps["exchanges"] & DeliverDeps["exchanges"];

@@ -20,7 +20,7 @@ import { Matcher } from "./matching/matcher.ts";
 import type { FlowObserver } from "./model/observer.ts";
 import { Heartbeat } from "./scheduling/heartbeat.ts";
 import { makeTransformer } from "./transform/transformer.ts";
-import { IncidentMonitor } from "./incidents/monitor.ts";
+import { IncidentMonitor } from "./degradation/monitor.ts";
 
 export interface PipelineDeps extends CoreDeps {
   /** Which URLs may be dialled. */

@@ -2,7 +2,7 @@
 import { withPolicies } from "../accounts/tenants/scope_policy.ts";
 import { allFail } from "../delivery/endpoints/outage.ts";
 import { throttledUntil } from "../delivery/endpoints/throttle.ts";
-import type { Backlog } from "../delivery/operator/backlog.ts";
+import type { Backlog } from "../delivery/stats/backlog.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { rateWords } from "../../lib/rate_words.ts";
 import { getAll, type Kv } from "../../lib/store/kv.ts";

@@ -1,7 +1,7 @@
 /** Reports degraded endpoints: some event types, or a large share of requests, fail while others succeed. */
 import type { Kv } from "../../lib/store/kv.ts";
 import type { IncidentRow, LastFailure } from "../../lib/store/rows/incidents.ts";
-import { listIncidents } from "../delivery/incidents/read.ts";
+import { listIncidents } from "../delivery/degradation/read.ts";
 import { DOCTOR_LIMITS, type Finding, warning } from "./finding.ts";
 
 export async function checkDegraded(kv: Kv): Promise<Finding[]> {

@@ -8,7 +8,7 @@ import type { Smtp } from "../../lib/settings/smtp.ts";
 import type { OpenedStore } from "../../lib/store/open_store.ts";
 import { liveHeartbeats } from "../../lib/store/versions/live_instances.ts";
 import { outboxKeys } from "../../lib/store/rows/outboxes.ts";
-import type { Backlog } from "../delivery/operator/backlog.ts";
+import type { Backlog } from "../delivery/stats/backlog.ts";
 import type { RangePage, RangeRequest } from "../delivery/repair/check_range.ts";
 import { checkBackground } from "./background.ts";
 import { checkBacklog } from "./backlog.ts";

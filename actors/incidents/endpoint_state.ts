@@ -7,10 +7,10 @@ import { type EndpointStatus, endpointStatus } from "../accounts/endpoints/statu
 import type { EndpointSummary } from "../accounts/endpoints/summaries.ts";
 import { allFail } from "../delivery/endpoints/outage.ts";
 import type { Target } from "../delivery/model/target.ts";
-import { type Backlog, NOTHING } from "../delivery/operator/backlog.ts";
-import { recentHours } from "../delivery/operator/charts/recent_hours.ts";
-import { type Hour, totalOf } from "../delivery/operator/stats.ts";
-import { resultsByType, type TypeResult } from "../delivery/operator/type_results.ts";
+import { type Backlog, NOTHING } from "../delivery/stats/backlog.ts";
+import { recentHours } from "../delivery/stats/charts/recent_hours.ts";
+import { type Hour, totalOf } from "../delivery/stats/stats.ts";
+import { resultsByType, type TypeResult } from "../delivery/stats/type_results.ts";
 import type { IncidentDeps } from "./deps.ts";
 import { lastFailure } from "./last_failure.ts";
 import { wordsOf } from "./response_text.ts";

@@ -2,7 +2,7 @@
 import type { CatchUpRow } from "../../lib/store/rows/catch_up.ts";
 import type { EndpointRow, HealthRow } from "../../lib/store/rows/endpoints.ts";
 import { throttledUntil } from "../delivery/endpoints/throttle.ts";
-import type { EndpointBacklog } from "../delivery/operator/backlog.ts";
+import type { EndpointBacklog } from "../delivery/stats/backlog.ts";
 import type { Bottleneck } from "../delivery/scheduling/bottleneck.ts";
 import type { IncidentDeps } from "./deps.ts";
 

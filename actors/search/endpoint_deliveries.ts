@@ -17,7 +17,7 @@ import { isInRange } from "../delivery/history/page.ts";
 import { type DeliveryStatus, type Progress, ProgressReader } from "../delivery/history/progress.ts";
 import { recordedEvents } from "../delivery/history/recorded_events.ts";
 import type { Target } from "../delivery/model/target.ts";
-import type { EndpointBacklog } from "../delivery/operator/backlog.ts";
+import type { EndpointBacklog } from "../delivery/stats/backlog.ts";
 import { type Candidate, type Candidates, eventsOfScope } from "./candidates.ts";
 import type { EventSearch, SearchDeps, SearchPosition, SearchRequest } from "./event_search.ts";
 

@@ -1,5 +1,5 @@
 /** The 30 days behind the console's longest charts, as a service that restarts every ten minutes leaves them. */
-import { ALL_ENDPOINTS, hourOf } from "../../actors/delivery/operator/stats.ts";
+import { ALL_ENDPOINTS, hourOf } from "../../actors/delivery/stats/stats.ts";
 import { countDuration } from "../../lib/histogram.ts";
 import { HOUR_MS } from "../../lib/limits.ts";
 import type { Kv } from "../../lib/store/kv.ts";

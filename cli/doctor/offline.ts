@@ -1,6 +1,6 @@
 /** The doctor on the store itself, with the settings and the network of this machine. It writes a probe row and deletes it. */
 import { DELIVERIES_OFF_NOTE } from "../../actors/delivery/deliveries_off.ts";
-import { countBacklog } from "../../actors/delivery/operator/backlog.ts";
+import { countBacklog } from "../../actors/delivery/stats/backlog.ts";
 import { checkBackground } from "../../actors/doctor/background.ts";
 import { checkBacklog } from "../../actors/doctor/backlog.ts";
 import { checkCertificates } from "../../actors/doctor/certificates.ts";

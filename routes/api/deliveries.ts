@@ -4,7 +4,7 @@ import type { TypeDeps } from "../../actors/accounts/subscriptions/check_subscri
 import { auditWrites } from "../../actors/audit/write.ts";
 import { throttledUntil } from "../../actors/delivery/endpoints/throttle.ts";
 import * as z from "zod";
-import { MAX_REPLAY_IDS } from "../../actors/delivery/operator/replay.ts";
+import { MAX_REPLAY_IDS } from "../../actors/delivery/resend/replay/replay.ts";
 import { invalidRequest } from "../../lib/errors.ts";
 import { givenId } from "../../lib/json/id_schemas.ts";
 import { attemptStatus } from "../../lib/store/rows/attempts.ts";
@@ -12,7 +12,7 @@ import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { type EndpointRow, scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
 import { type Scope, scopeName } from "../../lib/store/rows/tenants.ts";
 import { attemptOf } from "../../actors/delivery/attempts/attempt_store.ts";
-import type { Example } from "../../actors/delivery/operator/test_delivery.ts";
+import type { Example } from "../../actors/delivery/trials/test_delivery.ts";
 import { typeSeen } from "../../actors/event_types/seen_types.ts";
 import { documented } from "../../actors/event_types/documented.ts";
 import { isShownTo, type Viewer } from "../../actors/event_types/labels.ts";

@@ -1,7 +1,7 @@
 /** Ordered endpoints: which owners wait, for which event, and skipping that one. */
 import * as z from "zod";
 import { live } from "../../actors/accounts/endpoints/endpoints.ts";
-import { MAX_HEADS } from "../../actors/delivery/operator/backlog.ts";
+import { MAX_HEADS } from "../../actors/delivery/stats/backlog.ts";
 import { ulidTime } from "../../lib/ids.ts";
 import { givenId } from "../../lib/json/id_schemas.ts";
 import { readRows } from "../../lib/store/events/event_store.ts";

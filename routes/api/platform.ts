@@ -1,7 +1,7 @@
 /** Running the service: health, readiness, metrics, dead letters. */
 import * as z from "zod";
 import { auditWrites } from "../../actors/audit/write.ts";
-import { listDeadLetters } from "../../actors/delivery/operator/redrive.ts";
+import { listDeadLetters } from "../../actors/delivery/resend/redrive/redrive.ts";
 import { type GaugeDeps, measure } from "../../actors/gauges.ts";
 import { ApiError, notFound } from "../../lib/errors.ts";
 import { describeStuck } from "../../lib/runtime/background/runner.ts";
@@ -17,7 +17,7 @@ import { instantShown, iso, listOf, listQuery } from "../server/schemas.ts";
 import type { ReadyCheck, RouteConfig } from "../server/services.ts";
 import { idOf, type Route, route, type Uses } from "../server/table.ts";
 import { keyText } from "../../lib/store/damage/damaged_row.ts";
-import { adviceOn } from "../../actors/delivery/operator/damaged_rows.ts";
+import { adviceOn } from "../../actors/delivery/resend/redrive/damaged_rows.ts";
 
 const deadLetterShown = z.object({
   id: idOf("deadLetter"),

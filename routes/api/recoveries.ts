@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { live } from "../../actors/accounts/endpoints/endpoints.ts";
 import type { TypeDeps } from "../../actors/accounts/subscriptions/check_subscriptions.ts";
-import type { RecoveryChange } from "../../actors/delivery/operator/recoveries.ts";
+import type { RecoveryChange } from "../../actors/delivery/resend/recovery/recoveries.ts";
 import { STOP_REASONS } from "../../lib/failures/stop_reasons.ts";
 import { requireStorablePatterns } from "../../lib/store/events/type_patterns.ts";
 import { loss, type RecoveryRow, recoveryState } from "../../lib/store/rows/recoveries.ts";

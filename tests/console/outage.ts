@@ -4,7 +4,7 @@
  */
 import { createEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import { createTenant } from "../../actors/accounts/tenants/tenancy.ts";
-import { hourOf } from "../../actors/delivery/operator/stats.ts";
+import { hourOf } from "../../actors/delivery/stats/stats.ts";
 import type { AttemptError } from "../../lib/failures/attempt_errors.ts";
 import {
   type EndpointId,

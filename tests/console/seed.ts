@@ -5,7 +5,7 @@
 import { createEndpoint, type EndpointDeps } from "../../actors/accounts/endpoints/endpoints.ts";
 import { indexWrites } from "../../lib/store/events/event_index.ts";
 import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";
-import { hourOf } from "../../actors/delivery/operator/stats.ts";
+import { hourOf } from "../../actors/delivery/stats/stats.ts";
 import { createPartner, createTenant } from "../../actors/accounts/tenants/tenancy.ts";
 import { buildEnvelope } from "../../lib/events/envelope.ts";
 import { countDuration } from "../../lib/histogram.ts";

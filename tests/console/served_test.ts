@@ -3,7 +3,7 @@
  * graceful stop keeps the counts.
  */
 import assert from "node:assert/strict";
-import { ALL_ENDPOINTS, readHours, totalOf } from "../../actors/delivery/operator/stats.ts";
+import { ALL_ENDPOINTS, readHours, totalOf } from "../../actors/delivery/stats/stats.ts";
 import { createKey } from "../../actors/accounts/keys/api_keys.ts";
 import type { Config } from "../../lib/settings/config.ts";
 import { realIds, realNow, realRandom } from "../../lib/runtime/ports.ts";

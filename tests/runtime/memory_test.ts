@@ -1,6 +1,6 @@
 /** What follows the setting `memoryBytes`. */
 import assert from "node:assert/strict";
-import { receivable } from "../../actors/delivery/operator/replay.ts";
+import { receivable } from "../../actors/delivery/resend/replay/replay.ts";
 import { MemoryBudget } from "../../actors/delivery/scheduling/memory_budget.ts";
 import { MAX_BODY_BYTES, MAX_ENVELOPE_BYTES } from "../../lib/limits.ts";
 import { capacityOf, fitted, MAX_PAYLOADS_PER_READ } from "../../lib/memory.ts";

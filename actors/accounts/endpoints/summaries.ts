@@ -17,7 +17,7 @@ import { eventsWaiting } from "../../delivery/transform/waiting_for_code.ts";
 import { withPolicies } from "../tenants/scope_policy.ts";
 import { catchUpKeys, type CatchUpRow } from "../../../lib/store/rows/catch_up.ts";
 import { type IncidentRow, SILENCE_MS } from "../../../lib/store/rows/incidents.ts";
-import { readIncidents } from "../../delivery/incidents/read.ts";
+import { readIncidents } from "../../delivery/degradation/read.ts";
 
 export interface EndpointSummary {
   /** A chat's URL is masked, for every visitor. */

@@ -18,7 +18,7 @@ import { catchUpKeys, type CatchUpRow, type OutageRow } from "../../../lib/store
 import { endpointKeys, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { healthy } from "../endpoints/health.ts";
 import { outageSince, outageSinceForTest, streakOf } from "../endpoints/outage.ts";
-import type { IncidentMonitor } from "../incidents/monitor.ts";
+import type { IncidentMonitor } from "../degradation/monitor.ts";
 
 export interface TransitionDeps extends CommitDeps {
   incidents: Pick<IncidentMonitor, "failingTypes">;

@@ -4,7 +4,7 @@ import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import type { Directory } from "../endpoints/directory.ts";
 import type { Target } from "../model/target.ts";
-import type { Backlog } from "../operator/backlog.ts";
+import type { Backlog } from "../stats/backlog.ts";
 import { AttemptCounter, type AttemptCounts } from "./attempt_counter.ts";
 import { readOpenDeliveries } from "./open_deliveries.ts";
 import { isInWindow } from "./page.ts";

@@ -1,5 +1,5 @@
 /**
- * Where the deliveries of many events stand, in short: what lists show. `operator/trace.ts` explains one event.
+ * Where the deliveries of many events stand, in short: what lists show. `history/trace.ts` explains one event.
  *
  * A delivery with an attempt has a state, and a missed one has a row. Without either, the event waits if the
  * endpoint receives it (J1). An endpoint that has changed since the event no longer tells that, so job rows do.

@@ -9,7 +9,7 @@ import { readRows } from "../../../lib/store/events/event_store.ts";
 import type { DeliveryState } from "../../../lib/store/rows/attempts.ts";
 import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { type DeliveryStatus, ProgressReader } from "../history/progress.ts";
-import { dueRetries } from "../operator/due_retries.ts";
+import { dueRetries } from "./replay/due_retries.ts";
 import {
   MAX_ATTEMPTS_OF_DELIVERY,
   MAX_SCANNED,
@@ -18,7 +18,7 @@ import {
   type ReplayDeps,
   seenBy,
   withState,
-} from "../operator/replay.ts";
+} from "./replay/replay.ts";
 import type { Search } from "./find_undelivered.ts";
 import {
   type CountedStatus,

@@ -12,8 +12,8 @@ import { isIndexComplete, stageOf } from "../attempts/failure_index.ts";
 import { idsIn } from "../history/failures/failed_attempts.ts";
 import { holderFamilies } from "../history/open_deliveries.ts";
 import type { Target } from "../model/target.ts";
-import { lossOf } from "../operator/losses.ts";
-import { MAX_ATTEMPTS_OF_DELIVERY, receivable, type ReplayDeps } from "../operator/replay.ts";
+import { lossOf } from "./recovery/losses.ts";
+import { MAX_ATTEMPTS_OF_DELIVERY, receivable, type ReplayDeps } from "./replay/replay.ts";
 import { type Found, type FoundEvent, type ResendSelection, takesTime, takesType } from "./selection.ts";
 
 export interface Search {

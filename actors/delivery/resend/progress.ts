@@ -12,7 +12,7 @@ import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
 import { consoleKeys, type ReplayRunRow } from "../../../lib/store/rows/console.ts";
 import type { RecoveryRow, RecoveryState } from "../../../lib/store/rows/recoveries.ts";
 import { readStates } from "../attempts/delivery_state.ts";
-import { changesOf, type Recoveries, type RecoveryChange } from "../operator/recoveries.ts";
+import { changesOf, type Recoveries, type RecoveryChange } from "./recovery/recoveries.ts";
 import type { Found } from "./selection.ts";
 
 export interface ResendProgress {

@@ -18,9 +18,9 @@ import { allowsVersion, COMPACT_VERSION } from "../../../lib/store/versions/form
 import type { CatchUps } from "../catch_up/catch_ups.ts";
 import { throttledUntil, withThrottleLifted } from "../endpoints/throttle.ts";
 import { heldBy, type Target } from "../model/target.ts";
-import type { Recoveries, RecoverySelection } from "../operator/recoveries.ts";
-import { despiteThrottle, MAX_REPLAY_EVENTS, queueRuns, type ReplayDeps } from "../operator/replay.ts";
-import { deadLetteredEvents, redriveSelected } from "./dead_letters.ts";
+import type { Recoveries, RecoverySelection } from "./recovery/recoveries.ts";
+import { despiteThrottle, MAX_REPLAY_EVENTS, queueRuns, type ReplayDeps } from "./replay/replay.ts";
+import { deadLetteredEvents, redriveSelected } from "./redrive/dead_letters.ts";
 import { findStored, type StoredFind, withoutQueued } from "./find_stored.ts";
 import { findFailed, findPending, findRetrying, type Search } from "./find_undelivered.ts";
 import { progressWrites, readProgress, type ResendProgress } from "./progress.ts";

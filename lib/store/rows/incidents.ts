@@ -1,5 +1,5 @@
 /**
- * Incidents of degraded endpoints, and the evidence for them (`actors/delivery/incidents/`).
+ * Incidents of degraded endpoints, and the evidence for them (`actors/delivery/degradation/`).
  *
  *   ["incident", "whk_1"]   { since: 1790000000000, types: [{ type: "invoice.paid", events: 19, … }], share: null }
  *   ["evidence", "whk_1"]   { types: [{ type: "order.paid", succeeded_at: 1790000540000, … }], minutes: […], … }

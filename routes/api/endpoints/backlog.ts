@@ -1,7 +1,7 @@
 /** What waits for an endpoint and what it missed, as the API shows it. */
 import { throttledUntil } from "../../../actors/delivery/endpoints/throttle.ts";
 import * as z from "zod";
-import { type Backlog, NOTHING } from "../../../actors/delivery/operator/backlog.ts";
+import { type Backlog, NOTHING } from "../../../actors/delivery/stats/backlog.ts";
 import { backlogMs, limitedBy, type Pacing } from "../../../actors/incidents/waiting.ts";
 import { OWN_FAULTS } from "../../../lib/http/own_faults.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";

@@ -3,7 +3,7 @@ import * as z from "zod";
 import { withWholeUrl } from "../../../actors/accounts/endpoints/chat/sealed_url.ts";
 import { listEndpoints, type SelectedEndpoint } from "../../../actors/accounts/endpoints/list.ts";
 import { endpointName, findEndpoint } from "../../../actors/accounts/endpoints/names.ts";
-import { readIncidents } from "../../../actors/delivery/incidents/read.ts";
+import { readIncidents } from "../../../actors/delivery/degradation/read.ts";
 import { invalidRequest } from "../../../lib/errors.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";

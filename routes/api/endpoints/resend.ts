@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { live } from "../../../actors/accounts/endpoints/endpoints.ts";
 import type { TypeDeps } from "../../../actors/accounts/subscriptions/check_subscriptions.ts";
-import { MAX_REPLAY_IDS } from "../../../actors/delivery/operator/replay.ts";
+import { MAX_REPLAY_IDS } from "../../../actors/delivery/resend/replay/replay.ts";
 import { MAX_COUNTED } from "../../../actors/delivery/resend/resender.ts";
 import { LOSSES, REPLAYED, type StatusSelector } from "../../../actors/delivery/resend/selection.ts";
 import { givenId } from "../../../lib/json/id_schemas.ts";

@@ -1,7 +1,7 @@
 /** "Retry now": every delivery that waits for a retry at an endpoint is tried at once. */
 import * as z from "zod";
 import { live } from "../../../actors/accounts/endpoints/endpoints.ts";
-import { NOTHING } from "../../../actors/delivery/operator/backlog.ts";
+import { NOTHING } from "../../../actors/delivery/stats/backlog.ts";
 import { instantShown, iso } from "../../server/schemas.ts";
 import { idOf, type Route, route, type Uses } from "../../server/table.ts";
 import { audit, type AuditDeps } from "../deliveries.ts";

@@ -7,7 +7,7 @@ import { policyOfScope } from "../../../actors/accounts/tenants/scope_policy.ts"
 import { timeoutMsOf } from "../../../actors/delivery/attempts/attempt_rules.ts";
 import { throttledUntil } from "../../../actors/delivery/endpoints/throttle.ts";
 import { withPolicy } from "../../../actors/delivery/model/endpoint_policy.ts";
-import type { Backlog } from "../../../actors/delivery/operator/backlog.ts";
+import type { Backlog } from "../../../actors/delivery/stats/backlog.ts";
 import { headersNotSent } from "../../../lib/http/endpoint_headers.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
@@ -24,7 +24,7 @@ import { backlogShown, showBacklog } from "./backlog.ts";
 import { seesWholeUrls } from "./chat.ts";
 import { showVerification, verificationShown } from "./verification_shown.ts";
 import { tlsWarningsOf, warnings } from "./warnings.ts";
-import { readIncidents } from "../../../actors/delivery/incidents/read.ts";
+import { readIncidents } from "../../../actors/delivery/degradation/read.ts";
 import { incidentShown, showIncident } from "../../../actors/outbox/platform/incident_shown.ts";
 import type { IncidentRow } from "../../../lib/store/rows/incidents.ts";
 

@@ -11,7 +11,7 @@ import { attemptError } from "../../../lib/store/rows/attempts.ts";
 import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { holds, reachesEndpoint } from "../../../actors/accounts/reach.ts";
 import type { GivenIds } from "../../../lib/store/events/event_ids.ts";
-import type { EndpointTrace } from "../../../actors/delivery/operator/trace.ts";
+import type { EndpointTrace } from "../../../actors/delivery/history/trace.ts";
 import { deliveryShown, showDelivery } from "../endpoints/delivery_shown.ts";
 import { bothIds, eventNamed } from "./event_named.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";

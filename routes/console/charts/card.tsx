@@ -1,12 +1,12 @@
 /** The charts of a place or an endpoint, with the links that choose their range. */
-import type { Source } from "../../../actors/delivery/operator/charts/day_summaries.ts";
-import { recentHours } from "../../../actors/delivery/operator/charts/recent_hours.ts";
+import type { Source } from "../../../actors/delivery/stats/charts/day_summaries.ts";
+import { recentHours } from "../../../actors/delivery/stats/charts/recent_hours.ts";
 import {
   firstCountedHour,
   readSeries,
   withKnownZeros,
-} from "../../../actors/delivery/operator/charts/series.ts";
-import { ALL_ENDPOINTS, type Hour, sumHours } from "../../../actors/delivery/operator/stats.ts";
+} from "../../../actors/delivery/stats/charts/series.ts";
+import { ALL_ENDPOINTS, type Hour, sumHours } from "../../../actors/delivery/stats/stats.ts";
 import type { Now } from "../../../actors/incidents/incidents.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Endpoint, Place } from "../reach.ts";

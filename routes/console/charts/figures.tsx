@@ -1,7 +1,7 @@
 /** The three charts of a range, and a table with the same figures. */
-import type { Interval } from "../../../actors/delivery/operator/charts/series.ts";
-import { addSlot, emptySlot } from "../../../actors/delivery/operator/charts/slots.ts";
-import { LATENCY_SLOT_MINUTES } from "../../../actors/delivery/operator/stats.ts";
+import type { Interval } from "../../../actors/delivery/stats/charts/series.ts";
+import { addSlot, emptySlot } from "../../../actors/delivery/stats/charts/slots.ts";
+import { LATENCY_SLOT_MINUTES } from "../../../actors/delivery/stats/stats.ts";
 import { quantile } from "../../../lib/histogram.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { count, plural, span } from "../format.ts";

@@ -1,5 +1,5 @@
 /** The small charts in a table's row. */
-import { type Hour, totalOf } from "../../../actors/delivery/operator/stats.ts";
+import { type Hour, totalOf } from "../../../actors/delivery/stats/stats.ts";
 import { count, plural } from "../format.ts";
 import type { Html } from "../table.ts";
 import type { Tone } from "../ui/kit.ts";

@@ -1,5 +1,5 @@
 /** Whether a figure is too old to be shown as it is. Pure. */
-import type { Backlog } from "../../../actors/delivery/operator/backlog.ts";
+import type { Backlog } from "../../../actors/delivery/stats/backlog.ts";
 import type { Waiting } from "../../../actors/incidents/waiting.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { count } from "../format.ts";

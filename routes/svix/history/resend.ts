@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { reachesTenant } from "../../../actors/accounts/reach.ts";
 import { tenantOf } from "../../../actors/accounts/tenants/tenancy.ts";
-import { MAX_ATTEMPTS_OF_DELIVERY } from "../../../actors/delivery/operator/replay.ts";
+import { MAX_ATTEMPTS_OF_DELIVERY } from "../../../actors/delivery/resend/replay/replay.ts";
 import { invalidRequest, invalidState, notFound } from "../../../lib/errors.ts";
 import { DAY_MS } from "../../../lib/limits.ts";
 import { STOP_REASONS } from "../../../lib/failures/stop_reasons.ts";

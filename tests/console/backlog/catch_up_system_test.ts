@@ -1,6 +1,6 @@
 /** The end of an outage in Chromium: the backlog arrives and the open pages follow, without a click. */
 import assert from "node:assert/strict";
-import { NOTHING } from "../../../actors/delivery/operator/backlog.ts";
+import { NOTHING } from "../../../actors/delivery/stats/backlog.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import { eventually } from "../../support/within.ts";
 import { faults, type Look, withPage } from "../browser/page.ts";

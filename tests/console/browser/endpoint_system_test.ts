@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Page } from "playwright-core";
 import type { EndpointId } from "../../../lib/ids.ts";
-import { NOTHING } from "../../../actors/delivery/operator/backlog.ts";
+import { NOTHING } from "../../../actors/delivery/stats/backlog.ts";
 import { endpointKeys, type EndpointRow, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { eventually } from "../../support/within.ts";

@@ -5,9 +5,9 @@ import {
   listIntervalAttempts,
   type Position,
 } from "../../../actors/delivery/history/interval_attempts.ts";
-import { BacklogSampler } from "../../../actors/delivery/operator/charts/backlog_sampler.ts";
-import { dayOf, emptySlot } from "../../../actors/delivery/operator/charts/slots.ts";
-import { NOTHING } from "../../../actors/delivery/operator/backlog.ts";
+import { BacklogSampler } from "../../../actors/delivery/stats/charts/backlog_sampler.ts";
+import { dayOf, emptySlot } from "../../../actors/delivery/stats/charts/slots.ts";
+import { NOTHING } from "../../../actors/delivery/stats/backlog.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { consoleKeys } from "../../../lib/store/rows/console.ts";

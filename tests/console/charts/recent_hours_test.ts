@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { hourOf, readHours } from "../../../actors/delivery/operator/stats.ts";
+import { hourOf, readHours } from "../../../actors/delivery/stats/stats.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { consoleKeys } from "../../../lib/store/rows/console.ts";
-import { FINISHED_HOURS_TTL_MS, recentHours } from "../../../actors/delivery/operator/charts/recent_hours.ts";
+import { FINISHED_HOURS_TTL_MS, recentHours } from "../../../actors/delivery/stats/charts/recent_hours.ts";
 import { withApi } from "../../api/support.ts";
 
 const ENDPOINT = "whk_1" as EndpointId;

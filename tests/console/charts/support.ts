@@ -3,7 +3,7 @@ import { testRunner } from "../../support/background.ts";
 import { attemptRow } from "../../../actors/delivery/attempts/attempt_row.ts";
 import { attemptWrite } from "../../../actors/delivery/attempts/attempt_store.ts";
 import type { Recorded } from "../../../actors/delivery/model/delivery.ts";
-import { Stats } from "../../../actors/delivery/operator/stats.ts";
+import { Stats } from "../../../actors/delivery/stats/stats.ts";
 import { idAt } from "../../../lib/ids.ts";
 import type { Services } from "../../../routes/server/services.ts";
 

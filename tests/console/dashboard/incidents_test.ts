@@ -1,6 +1,6 @@
 /** The first page says what needs a person, and its figures are those of the rows in the store. */
 import assert from "node:assert/strict";
-import { hourOf } from "../../../actors/delivery/operator/stats.ts";
+import { hourOf } from "../../../actors/delivery/stats/stats.ts";
 import { type EventKey, idAt } from "../../../lib/ids.ts";
 import { attemptKeys } from "../../../lib/store/rows/attempts.ts";
 import { consoleKeys } from "../../../lib/store/rows/console.ts";

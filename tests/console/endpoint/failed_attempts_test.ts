@@ -1,7 +1,7 @@
 /** The pages of failed attempts, and the export of an endpoint's attempts. */
 import assert from "node:assert/strict";
 import { listIntervalAttempts, MAX_SKIPPED } from "../../../actors/delivery/history/interval_attempts.ts";
-import { hourOf } from "../../../actors/delivery/operator/stats.ts";
+import { hourOf } from "../../../actors/delivery/stats/stats.ts";
 import { consoleKeys } from "../../../lib/store/rows/console.ts";
 import { inPortal } from "../backlog/support.ts";
 import { signedIn } from "../support.ts";

@@ -3,7 +3,7 @@
  * picture and those who do not.
  */
 import assert from "node:assert/strict";
-import type { TraceState } from "../../../actors/delivery/operator/trace.ts";
+import type { TraceState } from "../../../actors/delivery/history/trace.ts";
 import type { Delivery } from "../../../routes/console/shapes.ts";
 import { type Lane, MAX_LANES, TracePicture } from "../../../routes/console/pages/event/trace_picture.tsx";
 import { withApi } from "../../api/support.ts";

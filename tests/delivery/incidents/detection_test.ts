@@ -1,6 +1,6 @@
 /** What makes an endpoint degraded, and what does not. */
 import assert from "node:assert/strict";
-import { MAX_TRACKED_TYPES } from "../../../actors/delivery/incidents/type_streaks.ts";
+import { MAX_TRACKED_TYPES } from "../../../actors/delivery/degradation/type_streaks.ts";
 import { checkDegraded } from "../../../actors/doctor/degraded.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { HOUR_S } from "../../../lib/retries/schedule.ts";

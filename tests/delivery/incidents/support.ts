@@ -1,7 +1,7 @@
 /** An endpoint whose receiver rejects invoices, with an alert recipient and a second endpoint that hears about it. */
 import { type EndpointStatus, endpointStatus } from "../../../actors/accounts/endpoints/status.ts";
 import { readEndpoints } from "../../../actors/accounts/endpoints/summaries.ts";
-import { REVIEW_EVERY_MS } from "../../../actors/delivery/incidents/monitor.ts";
+import { REVIEW_EVERY_MS } from "../../../actors/delivery/degradation/monitor.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { HOUR_S } from "../../../lib/retries/schedule.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";

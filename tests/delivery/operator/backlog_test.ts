@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { updatePartner } from "../../../actors/accounts/tenants/tenancy.ts";
-import { NOTHING } from "../../../actors/delivery/operator/backlog.ts";
+import { NOTHING } from "../../../actors/delivery/stats/backlog.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";

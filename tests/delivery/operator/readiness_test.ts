@@ -1,6 +1,6 @@
 /** `/ready` says in words what is wrong, whatever the store does. */
 import assert from "node:assert/strict";
-import { type Check, readiness } from "../../../actors/delivery/operator/readiness.ts";
+import { type Check, readiness } from "../../../actors/delivery/readiness.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { realTimers } from "../../../lib/runtime/ports.ts";

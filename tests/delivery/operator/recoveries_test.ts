@@ -1,7 +1,7 @@
 /** Recoveries: what an endpoint missed, what is dead and what fails is delivered again, in order and once. */
 import assert from "node:assert/strict";
 import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
-import type { Recoveries } from "../../../actors/delivery/operator/recoveries.ts";
+import type { Recoveries } from "../../../actors/delivery/resend/recovery/recoveries.ts";
 import type { Appended } from "../../../actors/outbox/owner.ts";
 import type { ApiError } from "../../../lib/errors.ts";
 import type { EndpointId } from "../../../lib/ids.ts";

@@ -8,7 +8,7 @@ import {
   STATS_FLUSH_MS,
   sumHours,
   totalOf,
-} from "../../../actors/delivery/operator/stats.ts";
+} from "../../../actors/delivery/stats/stats.ts";
 import type { Result } from "../../../actors/delivery/model/delivery.ts";
 import { bucketOf, countDuration, quantile } from "../../../lib/histogram.ts";
 import { DEADLINE_MS, HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";

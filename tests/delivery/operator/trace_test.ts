@@ -4,7 +4,7 @@ import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts"
 import { loadEvent } from "../../../lib/store/events/event_store.ts";
 import type { Appended } from "../../../actors/outbox/owner.ts";
 import { updatePartner } from "../../../actors/accounts/tenants/tenancy.ts";
-import type { EndpointTrace } from "../../../actors/delivery/operator/trace.ts";
+import type { EndpointTrace } from "../../../actors/delivery/history/trace.ts";
 import type { EndpointId, EventId, EventKey } from "../../../lib/ids.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { ownerKeys } from "../../../lib/store/rows/owners.ts";

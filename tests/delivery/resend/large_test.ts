@@ -1,6 +1,6 @@
 /** A resend of more stored events than one replay takes. A low `count_limit` makes a few events take the same way. */
 import assert from "node:assert/strict";
-import { MAX_REPLAY_EVENTS } from "../../../actors/delivery/operator/replay.ts";
+import { MAX_REPLAY_EVENTS } from "../../../actors/delivery/resend/replay/replay.ts";
 import { Resender } from "../../../actors/delivery/resend/resender.ts";
 import { world } from "../../support/world.ts";
 import { PAST_RETRY_MS, sameEvents, stage } from "./support.ts";

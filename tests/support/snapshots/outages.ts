@@ -4,8 +4,8 @@
  */
 import assert from "node:assert/strict";
 import type { Recorded } from "../../../actors/delivery/model/delivery.ts";
-import { BacklogSampler } from "../../../actors/delivery/operator/charts/backlog_sampler.ts";
-import { Stats } from "../../../actors/delivery/operator/stats.ts";
+import { BacklogSampler } from "../../../actors/delivery/stats/charts/backlog_sampler.ts";
+import { Stats } from "../../../actors/delivery/stats/stats.ts";
 import { BatchWriter } from "../../../actors/search/index/batches.ts";
 import { ulidFloor } from "../../../lib/ids.ts";
 import { DAY_MS, HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";

@@ -1,7 +1,7 @@
 /** Stores the result of a challenge. A pass resumes an unverified endpoint; a failure never pauses a verified one. */
 import { change } from "../../../../lib/store/commit/change.ts";
 import { endpointKeys, type EndpointRow, isUnverified } from "../../../../lib/store/rows/endpoints.ts";
-import { type Challenged, changedMeanwhile } from "../../../delivery/operator/challenge.ts";
+import { type Challenged, changedMeanwhile } from "../../../delivery/trials/challenge.ts";
 import { isSameReceiver } from "../../../delivery/pipeline/request.ts";
 import { type By, changed, type EndpointDeps, live } from "../endpoints.ts";
 

@@ -1,8 +1,8 @@
 /** The attempts behind one bar of a chart. */
 import { scanEndpointIds } from "../../../../actors/accounts/lists.ts";
 import { GROUP_SIZE, listIntervalAttempts } from "../../../../actors/delivery/history/interval_attempts.ts";
-import type { Source } from "../../../../actors/delivery/operator/charts/day_summaries.ts";
-import { readSeries } from "../../../../actors/delivery/operator/charts/series.ts";
+import type { Source } from "../../../../actors/delivery/stats/charts/day_summaries.ts";
+import { readSeries } from "../../../../actors/delivery/stats/charts/series.ts";
 import { ApiError } from "../../../../lib/errors.ts";
 import type { EndpointId } from "../../../../lib/ids.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../../lib/limits.ts";

@@ -2,7 +2,7 @@
 import { readEndpoints } from "../../../../actors/accounts/endpoints/summaries.ts";
 import { brandingOf } from "../../../../actors/accounts/portal/branding.ts";
 import { holds } from "../../../../actors/accounts/reach.ts";
-import { firstCountedHour } from "../../../../actors/delivery/operator/charts/series.ts";
+import { firstCountedHour } from "../../../../actors/delivery/stats/charts/series.ts";
 import { takes } from "../../../../lib/events/match.ts";
 import { stringify } from "../../../../lib/json/json.ts";
 import type { Permission } from "../../../../lib/store/rows/control.ts";

@@ -1,6 +1,6 @@
 /** The dashboard's figures. Each comes from the hourly statistics or the backlog's count, so none needs a scan. */
-import { addSlot, emptySlot } from "../../../../actors/delivery/operator/charts/slots.ts";
-import { type Hour, totalOf } from "../../../../actors/delivery/operator/stats.ts";
+import { addSlot, emptySlot } from "../../../../actors/delivery/stats/charts/slots.ts";
+import { type Hour, totalOf } from "../../../../actors/delivery/stats/stats.ts";
 import { failedIn, type Now } from "../../../../actors/incidents/incidents.ts";
 import { bucketOf, quantile } from "../../../../lib/histogram.ts";
 import { DEADLINE_MS, MAX_DEADLINE_MS } from "../../../../lib/limits.ts";

@@ -1,6 +1,6 @@
 /** An endpoint's last 24 hours: its totals, and its results by event type. */
 import { longestAttemptMs } from "../../../../actors/delivery/attempts/attempt_rules.ts";
-import { totalOf } from "../../../../actors/delivery/operator/stats.ts";
+import { totalOf } from "../../../../actors/delivery/stats/stats.ts";
 import { quantile } from "../../../../lib/histogram.ts";
 import { totalText } from "../../parts/count_age.ts";
 import { count, share, spanOrDash } from "../../format.ts";

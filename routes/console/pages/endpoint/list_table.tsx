@@ -1,8 +1,8 @@
 /** Endpoints as a table, each with its status and its last 24 hours. */
 import { endpointStatus } from "../../../../actors/accounts/endpoints/status.ts";
-import { NOTHING } from "../../../../actors/delivery/operator/backlog.ts";
-import { recentHours } from "../../../../actors/delivery/operator/charts/recent_hours.ts";
-import { totalOf } from "../../../../actors/delivery/operator/stats.ts";
+import { NOTHING } from "../../../../actors/delivery/stats/backlog.ts";
+import { recentHours } from "../../../../actors/delivery/stats/charts/recent_hours.ts";
+import { totalOf } from "../../../../actors/delivery/stats/stats.ts";
 import type { Now } from "../../../../actors/incidents/incidents.ts";
 import { eventsOf } from "../../../../actors/incidents/trouble.ts";
 import { kindNameOf, kindTitle } from "../../../../lib/destinations/kinds.ts";

@@ -1,5 +1,5 @@
 /** The status of a delivery in an event's trace, and the reason for it. */
-import type { TraceRule, TraceState } from "../../../../actors/delivery/operator/trace.ts";
+import type { TraceRule, TraceState } from "../../../../actors/delivery/history/trace.ts";
 import { DELIVERY_STATUSES } from "../../../../actors/search/delivery_status.ts";
 import type { Traced } from "../../../api/events/trace.ts";
 import type { Status } from "../../ui/kit.ts";

@@ -6,7 +6,7 @@
  * of the wide one would be too small to read. The picture's description says the same in words. The
  * table of deliveries says more.
  */
-import type { TraceRule, TraceState } from "../../../../actors/delivery/operator/trace.ts";
+import type { TraceRule, TraceState } from "../../../../actors/delivery/history/trace.ts";
 import { UNSENT } from "../../../../lib/failures/attempt_errors.ts";
 import { MAX_ATTEMPTS } from "../../../../lib/retries/schedule.ts";
 import { plural, relative } from "../../format.ts";

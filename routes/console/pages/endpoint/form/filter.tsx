@@ -4,7 +4,7 @@ import { holds } from "../../../../../actors/accounts/reach.ts";
 import { filterWarnings } from "../../../../../actors/accounts/subscriptions/filter_warnings.ts";
 import { typeWarnings } from "../../../../../actors/accounts/subscriptions/type_warnings.ts";
 import type { Receiver } from "../../../../../actors/delivery/matching/matcher.ts";
-import type { FilterTried } from "../../../../../actors/delivery/operator/try_filter.ts";
+import type { FilterTried } from "../../../../../actors/delivery/trials/try_filter.ts";
 import { MAX_CHANNELS, storedChannels } from "../../../../../lib/events/channels.ts";
 import { filterText, MAX_FILTER_CHARS } from "../../../../../lib/filter/compile.ts";
 import type { FilterWarning } from "../../../../../lib/filter/review/review.ts";

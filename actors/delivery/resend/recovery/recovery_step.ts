@@ -8,25 +8,25 @@
  * At an ordered endpoint new events wait behind past ones of their owner (Q1). So there it holds the lines and queues everything. After
  * that it only counts.
  */
-import { ApiError } from "../../../lib/errors.ts";
-import type { EventKey } from "../../../lib/ids.ts";
-import { REPLAY_WINDOW_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { takes } from "../../../lib/events/match.ts";
-import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { type Check, setRow, type Write } from "../../../lib/store/kv.ts";
-import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
-import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
-import { type Loss, recoveryKeys, type RecoveryRow } from "../../../lib/store/rows/recoveries.ts";
-import { orderOf } from "../../../lib/store/orders.ts";
-import { storeFault } from "../../../lib/store/faults/store_fault.ts";
-import type { StopReason } from "../../../lib/failures/stop_reasons.ts";
-import { payloadsPerRead } from "../../../lib/memory.ts";
-import { readStates } from "../attempts/delivery_state.ts";
-import { heldBy, type Target } from "../model/target.ts";
-import { setHold, withHold } from "../order/holds.ts";
-import { dueRetries } from "./due_retries.ts";
+import { ApiError } from "../../../../lib/errors.ts";
+import type { EventKey } from "../../../../lib/ids.ts";
+import { REPLAY_WINDOW_MS, SECOND_MS } from "../../../../lib/limits.ts";
+import { takes } from "../../../../lib/events/match.ts";
+import { loadEvents, type StoredEvent } from "../../../../lib/store/events/event_store.ts";
+import { type Check, setRow, type Write } from "../../../../lib/store/kv.ts";
+import { catchUpKeys } from "../../../../lib/store/rows/catch_up.ts";
+import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
+import { type Loss, recoveryKeys, type RecoveryRow } from "../../../../lib/store/rows/recoveries.ts";
+import { orderOf } from "../../../../lib/store/orders.ts";
+import { storeFault } from "../../../../lib/store/faults/store_fault.ts";
+import type { StopReason } from "../../../../lib/failures/stop_reasons.ts";
+import { payloadsPerRead } from "../../../../lib/memory.ts";
+import { readStates } from "../../attempts/delivery_state.ts";
+import { heldBy, type Target } from "../../model/target.ts";
+import { setHold, withHold } from "../../order/holds.ts";
+import { dueRetries } from "../replay/due_retries.ts";
 import { behind, end, losses, lossOf, type Lost } from "./losses.ts";
-import { checkName } from "../pipeline/record_batch.ts";
+import { checkName } from "../../pipeline/record_batch.ts";
 import {
   checksOf,
   fit,
@@ -36,7 +36,7 @@ import {
   type Queued,
   type ReplayDeps,
   withState,
-} from "./replay.ts";
+} from "../replay/replay.ts";
 
 /** Queued events that may wait for their attempt: a few at first, for the endpoint may still be broken. */
 const FEW_OPEN = 24, MAX_OPEN = 48;

@@ -2,18 +2,18 @@
  * The next events of a recovery that also sends delivered ones. It walks the scope's event index, oldest first, where
  * another recovery walks the endpoint's losses.
  */
-import { type EventKey, ulidFloor } from "../../../lib/ids.ts";
-import { REPLAY_WINDOW_MS } from "../../../lib/limits.ts";
-import { entriesOfScope } from "../../../lib/store/events/event_index.ts";
-import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
-import type { RecoveryRow } from "../../../lib/store/rows/recoveries.ts";
-import { MAX_STATE_CHECKS } from "../attempts/delivery_state.ts";
-import { ProgressReader } from "../history/progress.ts";
-import type { Target } from "../model/target.ts";
-import { end } from "../operator/losses.ts";
-import type { NextEvents } from "../operator/recovery_step.ts";
-import { newRuns, type ReplayDeps } from "../operator/replay.ts";
-import { mayTake, selectStored, type StoredFind, withoutQueued } from "./find_stored.ts";
+import { type EventKey, ulidFloor } from "../../../../lib/ids.ts";
+import { REPLAY_WINDOW_MS } from "../../../../lib/limits.ts";
+import { entriesOfScope } from "../../../../lib/store/events/event_index.ts";
+import { scopeOfEndpoint } from "../../../../lib/store/rows/endpoints.ts";
+import type { RecoveryRow } from "../../../../lib/store/rows/recoveries.ts";
+import { MAX_STATE_CHECKS } from "../../attempts/delivery_state.ts";
+import { ProgressReader } from "../../history/progress.ts";
+import type { Target } from "../../model/target.ts";
+import { end } from "./losses.ts";
+import type { NextEvents } from "./recovery_step.ts";
+import { newRuns, type ReplayDeps } from "../replay/replay.ts";
+import { mayTake, selectStored, type StoredFind, withoutQueued } from "../find_stored.ts";
 
 /** A step that finds nothing in so many entries of the index commits its position. */
 const MAX_ENTRIES = 500;

@@ -1,9 +1,9 @@
 /** Puts a dead letter's job back with a clean count, and removes the dead letter in the same commit. */
-import type { Id } from "../../../lib/ids.ts";
-import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
-import { type Listing, listRows } from "../../../lib/store/listing.ts";
-import { type DeadLetter, type DeliverItem, jobKeys } from "../../../lib/store/rows/jobs.ts";
-import type { ReplayDeps } from "./replay.ts";
+import type { Id } from "../../../../lib/ids.ts";
+import { type Kv, setRow, type Write } from "../../../../lib/store/kv.ts";
+import { type Listing, listRows } from "../../../../lib/store/listing.ts";
+import { type DeadLetter, type DeliverItem, jobKeys } from "../../../../lib/store/rows/jobs.ts";
+import type { ReplayDeps } from "../replay/replay.ts";
 import { requireRestored } from "./damaged_rows.ts";
 
 /**

@@ -9,30 +9,30 @@
  * The instance that starts one goes on with it. The sweep looks for those that nobody goes on with: after a crash, and when an endpoint
  * was paused.
  */
-import { ApiError, invalidState, notFound } from "../../../lib/errors.ts";
-import type { EndpointId, EventKey, Id } from "../../../lib/ids.ts";
-import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { takes } from "../../../lib/events/match.ts";
-import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
-import type { Run, Task } from "../../../lib/runtime/background/task.ts";
-import { change } from "../../../lib/store/commit/change.ts";
-import type { Unit } from "../../../lib/store/commit/committer.ts";
-import type { Write } from "../../../lib/store/kv.ts";
-import { type Listing, listRows } from "../../../lib/store/listing.ts";
+import { ApiError, invalidState, notFound } from "../../../../lib/errors.ts";
+import type { EndpointId, EventKey, Id } from "../../../../lib/ids.ts";
+import { MINUTE_MS, SECOND_MS } from "../../../../lib/limits.ts";
+import { takes } from "../../../../lib/events/match.ts";
+import type { BackgroundRunner } from "../../../../lib/runtime/background/runner.ts";
+import type { Run, Task } from "../../../../lib/runtime/background/task.ts";
+import { change } from "../../../../lib/store/commit/change.ts";
+import type { Unit } from "../../../../lib/store/commit/committer.ts";
+import type { Write } from "../../../../lib/store/kv.ts";
+import { type Listing, listRows } from "../../../../lib/store/listing.ts";
 import {
   type Loss,
   recoveryKeys,
   type RecoveryRow,
   type RecoveryState,
-} from "../../../lib/store/rows/recoveries.ts";
-import { orderOf } from "../../../lib/store/orders.ts";
-import { allowsVersion, COMPACT_VERSION } from "../../../lib/store/versions/formats.ts";
-import type { LogContext } from "../model/log_context.ts";
-import type { Target } from "../model/target.ts";
-import { withHold } from "../order/holds.ts";
+} from "../../../../lib/store/rows/recoveries.ts";
+import { orderOf } from "../../../../lib/store/orders.ts";
+import { allowsVersion, COMPACT_VERSION } from "../../../../lib/store/versions/formats.ts";
+import type { LogContext } from "../../model/log_context.ts";
+import type { Target } from "../../model/target.ts";
+import { withHold } from "../../order/holds.ts";
 import { begin, losses } from "./losses.ts";
 import { counted, KEPT_MS, recoveryWrites, type Step, step, type StepDeps } from "./recovery_step.ts";
-import { receivable } from "./replay.ts";
+import { receivable } from "../replay/replay.ts";
 
 export interface RecoveriesDeps extends StepDeps {
   background: BackgroundRunner;

@@ -21,7 +21,7 @@ import { backoffOf, covers, MAX_EARLY_FAILURES } from "../attempts/early_retries
 import { listPlaces } from "../order/changes.ts";
 import { failedVersionOf } from "../transform/waiting_for_code.ts";
 import { type BacklogRows, rowsOfAll } from "./backlog_rows.ts";
-import { listIncidents } from "../incidents/read.ts";
+import { listIncidents } from "../degradation/read.ts";
 
 /** Times are Unix ms. `oldest_waiting_at` and `missed_since`: when the oldest event occurred, or null. */
 export interface EndpointBacklog {

@@ -6,14 +6,14 @@
  *
  * What is on its way already is no loss: it was queued by a replay or another recovery, and has no attempt since.
  */
-import { type EndpointId, type EventKey, ulidFloor, ulidTime } from "../../../lib/ids.ts";
-import { REPLAY_WINDOW_MS } from "../../../lib/limits.ts";
-import { type Prefix, within } from "../../../lib/store/key.ts";
-import type { Kv, KvEntry } from "../../../lib/store/kv.ts";
-import { attemptKeys, type DeliveryState } from "../../../lib/store/rows/attempts.ts";
-import { type Loss, recoveryKeys, type RecoveryRow } from "../../../lib/store/rows/recoveries.ts";
-import { readAttempts } from "../attempts/attempt_store.ts";
-import { MAX_FIRST_LAG_MS } from "../attempts/delivery_state.ts";
+import { type EndpointId, type EventKey, ulidFloor, ulidTime } from "../../../../lib/ids.ts";
+import { REPLAY_WINDOW_MS } from "../../../../lib/limits.ts";
+import { type Prefix, within } from "../../../../lib/store/key.ts";
+import type { Kv, KvEntry } from "../../../../lib/store/kv.ts";
+import { attemptKeys, type DeliveryState } from "../../../../lib/store/rows/attempts.ts";
+import { type Loss, recoveryKeys, type RecoveryRow } from "../../../../lib/store/rows/recoveries.ts";
+import { readAttempts } from "../../attempts/attempt_store.ts";
+import { MAX_FIRST_LAG_MS } from "../../attempts/delivery_state.ts";
 
 /** Which losses. `created_at`: what was tried after it is left to its own retries. */
 export type Losses = Pick<RecoveryRow, "what" | "since" | "until" | "by_attempts" | "created_at">;

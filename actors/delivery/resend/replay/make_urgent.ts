@@ -1,14 +1,14 @@
 /** Lets one delivery that waits for a throttle go ahead. It moves to another job row, so it is still sent once (T1). */
-import type { EndpointId, EventKey } from "../../../lib/ids.ts";
-import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { scheduledJobs } from "../../../lib/store/jobs/pending_jobs.ts";
-import { orderOf } from "../../../lib/store/orders.ts";
-import type { DeliveryState } from "../../../lib/store/rows/attempts.ts";
-import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import type { DeliverItem, DeliverJob } from "../../../lib/store/rows/jobs.ts";
-import { changeLine, type LineDeps } from "../order/changes.ts";
-import { inLine, lineOf } from "../order/line.ts";
-import { makeDue, mayEnd, type WaitingDeps } from "../scheduling/make_due.ts";
+import type { EndpointId, EventKey } from "../../../../lib/ids.ts";
+import type { StoredEvent } from "../../../../lib/store/events/event_store.ts";
+import { scheduledJobs } from "../../../../lib/store/jobs/pending_jobs.ts";
+import { orderOf } from "../../../../lib/store/orders.ts";
+import type { DeliveryState } from "../../../../lib/store/rows/attempts.ts";
+import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
+import type { DeliverItem, DeliverJob } from "../../../../lib/store/rows/jobs.ts";
+import { changeLine, type LineDeps } from "../../order/changes.ts";
+import { inLine, lineOf } from "../../order/line.ts";
+import { makeDue, mayEnd, type WaitingDeps } from "../../scheduling/make_due.ts";
 
 const asUrgent = ({ early: _, ...job }: DeliverJob): DeliverJob => ({
   ...job,

@@ -14,7 +14,7 @@ import type { Directory } from "../endpoints/directory.ts";
 import { cancelPlaces, mayLeave } from "../order/cancel_places.ts";
 import { type LineDeps, placesIn } from "../order/changes.ts";
 import { asCancelled, makeDue, mayEnd, type WaitingDeps } from "../scheduling/make_due.ts";
-import type { IncidentMonitor } from "../incidents/monitor.ts";
+import type { IncidentMonitor } from "../degradation/monitor.ts";
 
 /** Events of these types that occurred from `since` until before `until`, Unix ms. Absent: all. */
 export interface CancelChoice {

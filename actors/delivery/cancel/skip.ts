@@ -7,7 +7,7 @@ import { cancelIn } from "../order/cancel_places.ts";
 import { isDeadLetter, isItemOf } from "../order/holders.ts";
 import { type Standing, standingOf } from "../order/standing.ts";
 import { cancelJobs } from "./cancel.ts";
-import { newRuns, type ReplayDeps, withState } from "./replay.ts";
+import { newRuns, type ReplayDeps, withState } from "../resend/replay/replay.ts";
 
 /**
  * `extra` rows (audit) are written once it is done.

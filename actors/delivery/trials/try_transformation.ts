@@ -9,7 +9,7 @@ import { loadEvent, readRows } from "../../../lib/store/events/event_store.ts";
 import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { cleanText } from "../../../lib/text/text.ts";
 import type { Target } from "../model/target.ts";
-import { receivable, type ReplayDeps } from "./replay.ts";
+import { receivable, type ReplayDeps } from "../resend/replay/replay.ts";
 import { HELLO } from "./test_delivery.ts";
 import { isLenientCode } from "../transform/lenient_code.ts";
 import type { Made } from "../transform/made.ts";

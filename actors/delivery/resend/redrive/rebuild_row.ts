@@ -2,20 +2,20 @@
  * Rebuilds a damaged row from other rows, where its absence would do harm: a missing name would create a second tenant,
  * and a missing counter would give out sequences again (O2). Each rebuild scans, so only an operator starts one.
  */
-import type { ExternalId, PartnerId, TenantId } from "../../../lib/ids.ts";
-import { eventsIn } from "../../../lib/store/events/event_index.ts";
-import { readRows } from "../../../lib/store/events/event_store.ts";
-import type { KvKey } from "../../../lib/store/key.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
-import { eventKeys } from "../../../lib/store/rows/events.ts";
+import type { ExternalId, PartnerId, TenantId } from "../../../../lib/ids.ts";
+import { eventsIn } from "../../../../lib/store/events/event_index.ts";
+import { readRows } from "../../../../lib/store/events/event_store.ts";
+import type { KvKey } from "../../../../lib/store/key.ts";
+import type { Kv } from "../../../../lib/store/kv.ts";
+import { eventKeys } from "../../../../lib/store/rows/events.ts";
 import {
   MAX_EVENTS_DAYS,
   type PartnerRow,
   type ScopeName,
   tenantKeys,
   type TenantRow,
-} from "../../../lib/store/rows/tenants.ts";
-import { TEXT_BYTES_DEFAULT } from "../../../lib/text/text.ts";
+} from "../../../../lib/store/rows/tenants.ts";
+import { TEXT_BYTES_DEFAULT } from "../../../../lib/text/text.ts";
 
 /** @returns the row's new value, or null if the row is to be deleted */
 export async function rebuildRow(kv: Kv, key: KvKey, now: number): Promise<unknown> {

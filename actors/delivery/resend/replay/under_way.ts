@@ -2,11 +2,11 @@
  * Which first attempts of the hot path may be under way. Such an attempt has a claimed Fanout row until it is recorded, and its record checks
  * that row. So where there is no row, no such record is to come (J2, D1).
  */
-import type { EventKey } from "../../../lib/ids.ts";
-import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { getAll } from "../../../lib/store/kv.ts";
-import { eventKeys } from "../../../lib/store/rows/events.ts";
-import { fanoutJobsSince, type PendingDeps } from "../../../lib/store/jobs/pending_jobs.ts";
+import type { EventKey } from "../../../../lib/ids.ts";
+import type { StoredEvent } from "../../../../lib/store/events/event_store.ts";
+import { getAll } from "../../../../lib/store/kv.ts";
+import { eventKeys } from "../../../../lib/store/rows/events.ts";
+import { fanoutJobsSince, type PendingDeps } from "../../../../lib/store/jobs/pending_jobs.ts";
 
 /** Job rows looked through before it is left at "may be". */
 const MAX_JOBS = 2_000;

@@ -1,7 +1,7 @@
 /** Finds the retries that may be in flight. A new run of such a delivery would send its event twice. */
-import type { EndpointId, EventKey } from "../../../lib/ids.ts";
-import { SECOND_MS } from "../../../lib/limits.ts";
-import { readAttempts } from "../attempts/attempt_store.ts";
+import type { EndpointId, EventKey } from "../../../../lib/ids.ts";
+import { SECOND_MS } from "../../../../lib/limits.ts";
+import { readAttempts } from "../../attempts/attempt_store.ts";
 import type { Queued, ReplayDeps } from "./replay.ts";
 
 /** A retry that is due so soon may begin before a new run is committed. */

@@ -1,12 +1,12 @@
 /** `GET /ready`: whether this instance can take work, each thing it needs with what is wrong in words. */
-import type { CallKind, Kv } from "../../../lib/store/kv.ts";
-import { deadAfterOf, type Heartbeat, jobKeys } from "../../../lib/store/rows/jobs.ts";
-import { SECOND_MS } from "../../../lib/limits.ts";
-import { codeOf, sentencesOf, type StoreFault, storeFault } from "../../../lib/store/faults/store_fault.ts";
-import { describeShortage } from "../../../lib/store/faults/outage.ts";
-import type { Silence } from "../../../lib/store/drivers/driver.ts";
-import type { Timers } from "../../../lib/runtime/ports.ts";
-import { inTime } from "../../../lib/runtime/waits.ts";
+import type { CallKind, Kv } from "../../lib/store/kv.ts";
+import { deadAfterOf, type Heartbeat, jobKeys } from "../../lib/store/rows/jobs.ts";
+import { SECOND_MS } from "../../lib/limits.ts";
+import { codeOf, sentencesOf, type StoreFault, storeFault } from "../../lib/store/faults/store_fault.ts";
+import { describeShortage } from "../../lib/store/faults/outage.ts";
+import type { Silence } from "../../lib/store/drivers/driver.ts";
+import type { Timers } from "../../lib/runtime/ports.ts";
+import { inTime } from "../../lib/runtime/waits.ts";
 
 export interface Check {
   name: "store" | "heartbeat" | "work";

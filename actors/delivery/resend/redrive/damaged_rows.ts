@@ -1,15 +1,15 @@
 /** What an operator can do with the dead letter of a damaged row (`lib/store/damage/`). */
-import { invalidState } from "../../../lib/errors.ts";
-import type { EventKey, Id, Ids } from "../../../lib/ids.ts";
-import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
-import { SALVAGE_ADVICE, skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
-import { holdsJob } from "../../../lib/store/damage/families.ts";
-import { loadEvent } from "../../../lib/store/events/event_store.ts";
-import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
-import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
-import { eventKeys } from "../../../lib/store/rows/events.ts";
-import { type Damage, type DeadLetter, jobKeys } from "../../../lib/store/rows/jobs.ts";
-import { staysBehind } from "../../../lib/store/transfer/page.ts";
+import { invalidState } from "../../../../lib/errors.ts";
+import type { EventKey, Id, Ids } from "../../../../lib/ids.ts";
+import type { CommitDeps } from "../../../../lib/store/commit/committer.ts";
+import { SALVAGE_ADVICE, skipDamaged } from "../../../../lib/store/damage/damaged_row.ts";
+import { holdsJob } from "../../../../lib/store/damage/families.ts";
+import { loadEvent } from "../../../../lib/store/events/event_store.ts";
+import { type Kv, setRow, type Write } from "../../../../lib/store/kv.ts";
+import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
+import { eventKeys } from "../../../../lib/store/rows/events.ts";
+import { type Damage, type DeadLetter, jobKeys } from "../../../../lib/store/rows/jobs.ts";
+import { staysBehind } from "../../../../lib/store/transfer/page.ts";
 import { rebuildRow } from "./rebuild_row.ts";
 
 const AFTER_DISCARD: Record<string, string> = {

@@ -1,9 +1,9 @@
 /** A delivery whose job is a dead letter looks pending or retrying, but nothing sends it. A resend must do that. */
-import type { EndpointId, EventKey } from "../../../lib/ids.ts";
-import { type DeadLetter, type DeliverItem, jobKeys } from "../../../lib/store/rows/jobs.ts";
-import { redrive } from "../operator/redrive.ts";
-import type { ReplayDeps } from "../operator/replay.ts";
-import { type ResendSelection, takesTime, takesType } from "./selection.ts";
+import type { EndpointId, EventKey } from "../../../../lib/ids.ts";
+import { type DeadLetter, type DeliverItem, jobKeys } from "../../../../lib/store/rows/jobs.ts";
+import { redrive } from "./redrive.ts";
+import type { ReplayDeps } from "../replay/replay.ts";
+import { type ResendSelection, takesTime, takesType } from "../selection.ts";
 
 const PAGE = 500;
 
