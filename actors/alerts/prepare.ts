@@ -17,7 +17,7 @@ import type { BrandingRow } from "../../lib/store/rows/console.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { type ScopeName, scopeNamed, tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { brandingOf } from "../accounts/portal/branding.ts";
-import type { Exchanges } from "../delivery/attempts/exchange_store.ts";
+import type { Exchanges } from "../delivery/attempts/responses/exchange_store.ts";
 import { alertContent, type AlertFacts, confirmationContent, digestContent } from "./content.ts";
 import { largestScope } from "./digest/collect.ts";
 import { linesOf } from "./digest/lines.ts";

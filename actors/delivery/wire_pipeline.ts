@@ -7,7 +7,7 @@ import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import type { Core, CoreDeps } from "../core/wire.ts";
 import { makeEventPolicies } from "./attempts/event_policies.ts";
-import { makeExchanges } from "./attempts/exchange_store.ts";
+import { makeExchanges } from "./attempts/responses/exchange_store.ts";
 import { makeScheduleOf, nextDelayMs } from "./attempts/retry_schedule.ts";
 import { withoutSending } from "./deliveries_off.ts";
 import { makeDirectory } from "./endpoints/directory.ts";

@@ -2,7 +2,7 @@
 import type { OwnFaults } from "../../lib/http/own_faults.ts";
 import type { EndpointId } from "../../lib/ids.ts";
 import type { Scope } from "../../lib/store/rows/tenants.ts";
-import type { Exchanges } from "../delivery/attempts/exchange_store.ts";
+import type { Exchanges } from "../delivery/attempts/responses/exchange_store.ts";
 import type { Directory } from "../delivery/endpoints/directory.ts";
 import type { AttemptSourceDeps } from "../delivery/history/failures/failed_attempts.ts";
 import type { Backlog } from "../delivery/stats/backlog.ts";

@@ -7,7 +7,7 @@ import { getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { attemptKeys, type DeliveryState } from "../../../lib/store/rows/attempts.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { scopeNamed } from "../../../lib/store/rows/tenants.ts";
-import type { Exchanges } from "../attempts/exchange_store.ts";
+import type { Exchanges } from "../attempts/responses/exchange_store.ts";
 import type { Directory } from "../endpoints/directory.ts";
 import { inBatches } from "../history/list_attempts.ts";
 import { announceErasure } from "../matching/erased_events.ts";

@@ -9,7 +9,7 @@ import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_st
 import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
 import { type DeliverJob, isUrgent, JOB_RETRY_MS } from "../../../lib/store/rows/jobs.ts";
 import { deadlineMsOf } from "../attempts/attempt_rules.ts";
-import type { Exchanges } from "../attempts/exchange_store.ts";
+import type { Exchanges } from "../attempts/responses/exchange_store.ts";
 import { fillStates, isSuperseded } from "../attempts/delivery_state.ts";
 import { isEarly, withoutForward } from "../attempts/early_retries.ts";
 import { type Delivery, expired, type OpenClaim, type Result } from "../model/delivery.ts";

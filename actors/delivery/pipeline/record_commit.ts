@@ -32,7 +32,7 @@ import type { Delivery, OpenClaim, Recorded, Result } from "../model/delivery.ts
 import { type Attempted, type Cause, EndpointChanges } from "../endpoints/endpoint_changes.ts";
 import { mayAlert } from "../endpoints/alert_notices.ts";
 import { noticesOf } from "../endpoints/notices.ts";
-import type { Exchanges } from "../attempts/exchange_store.ts";
+import type { Exchanges } from "../attempts/responses/exchange_store.ts";
 import { judge, observe, withoutStreak } from "../endpoints/health.ts";
 import type { HealthCache } from "../endpoints/health_cache.ts";
 import { RecordLines } from "./record_lines.ts";

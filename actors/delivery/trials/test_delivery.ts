@@ -20,7 +20,7 @@ import type { DeliverDeps } from "../pipeline/deliver.ts";
 import { request } from "../pipeline/request.ts";
 import { addressesOf, exchangeId } from "../model/exchange.ts";
 import { formatOf } from "../model/request_format.ts";
-import type { Exchanges } from "../attempts/exchange_store.ts";
+import type { Exchanges } from "../attempts/responses/exchange_store.ts";
 import { type FailureIndexDeps, indexedAttemptWrites } from "../attempts/failure_index.ts";
 import { indexWrites } from "../../../lib/store/events/event_index.ts";
 import { eventWrites } from "../../../lib/store/events/event_store.ts";

@@ -1,7 +1,7 @@
 /** What an attempt sent and got back, as far as the visitor may see it. */
 import { readsAnswers } from "../../../../actors/accounts/reach.ts";
 import { readCalledUrls } from "../../../../actors/delivery/attempts/called_urls.ts";
-import { headersOfAttempt } from "../../../../actors/delivery/attempts/exchange_store.ts";
+import { headersOfAttempt } from "../../../../actors/delivery/attempts/responses/exchange_store.ts";
 import type { Exchange } from "../../../../actors/delivery/model/exchange.ts";
 import { spellingsOfAttempt } from "../../../../actors/delivery/model/request_format.ts";
 import { JSON_TYPE } from "../../../../actors/delivery/transform/body.ts";

@@ -11,26 +11,26 @@
  * An exchange is written after its attempt, by a commit of its own, so that no delivery depends on it. While attempts point to it, it is
  * looked up once a minute. So one that is not there, or was erased with its event, is written with a later attempt.
  */
-import { EVENT_TYPE_HEADER } from "../../../lib/events/bare_body.ts";
-import { type EndpointId, type EventKey, type ExchangeId, ulidTime } from "../../../lib/ids.ts";
-import { DAY_MS, MINUTE_MS, REPLAY_WINDOW_MS } from "../../../lib/limits.ts";
-import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
-import { Cache } from "../../../lib/runtime/cache.ts";
-import { sealAad, type Sealer } from "../../../lib/runtime/seal.ts";
-import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
-import { eventRowOf } from "../../../lib/store/events/event_row.ts";
-import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { within } from "../../../lib/store/key.ts";
-import { setRow, type Write } from "../../../lib/store/kv.ts";
-import { attemptKeys, type AttemptRow, type ExchangeRow } from "../../../lib/store/rows/attempts.ts";
-import { endpointKeys, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
-import { eventKeys } from "../../../lib/store/rows/events.ts";
-import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
-import type { Delivery } from "../model/delivery.ts";
-import { requestIdsOf } from "../model/request_ids.ts";
-import { withMaskedUrl } from "../model/exchange_url.ts";
-import { addSvixHeaders } from "../model/request_format.ts";
-import type { LogContext } from "../model/log_context.ts";
+import { EVENT_TYPE_HEADER } from "../../../../lib/events/bare_body.ts";
+import { type EndpointId, type EventKey, type ExchangeId, ulidTime } from "../../../../lib/ids.ts";
+import { DAY_MS, MINUTE_MS, REPLAY_WINDOW_MS } from "../../../../lib/limits.ts";
+import type { BackgroundRunner } from "../../../../lib/runtime/background/runner.ts";
+import { Cache } from "../../../../lib/runtime/cache.ts";
+import { sealAad, type Sealer } from "../../../../lib/runtime/seal.ts";
+import type { CommitDeps } from "../../../../lib/store/commit/committer.ts";
+import { eventRowOf } from "../../../../lib/store/events/event_row.ts";
+import type { StoredEvent } from "../../../../lib/store/events/event_store.ts";
+import { within } from "../../../../lib/store/key.ts";
+import { setRow, type Write } from "../../../../lib/store/kv.ts";
+import { attemptKeys, type AttemptRow, type ExchangeRow } from "../../../../lib/store/rows/attempts.ts";
+import { endpointKeys, type HealthRow } from "../../../../lib/store/rows/endpoints.ts";
+import { eventKeys } from "../../../../lib/store/rows/events.ts";
+import { tenantKeys } from "../../../../lib/store/rows/tenants.ts";
+import type { Delivery } from "../../model/delivery.ts";
+import { requestIdsOf } from "../../model/request_ids.ts";
+import { withMaskedUrl } from "../../model/exchange_url.ts";
+import { addSvixHeaders } from "../../model/request_format.ts";
+import type { LogContext } from "../../model/log_context.ts";
 import {
   addressesOf,
   countAnswer,
@@ -38,7 +38,7 @@ import {
   exchangeId,
   type Kept,
   printOf,
-} from "../model/exchange.ts";
+} from "../../model/exchange.ts";
 import { idsAadOf, isStoredWith, sharedAnswer, unseal } from "./shared_response.ts";
 
 export interface ExchangeDeps extends CommitDeps {

@@ -3,14 +3,14 @@
  * whose response headers are those of one attempt. The others show only their own request ids, which they keep sealed
  * in their rows.
  */
-import type { EndpointId, EventKey } from "../../../lib/ids.ts";
-import { sealAad, type Sealer, SealError } from "../../../lib/runtime/seal.ts";
-import { eventRowOf } from "../../../lib/store/events/event_row.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
-import { attemptKeys, type AttemptRow, type Timing } from "../../../lib/store/rows/attempts.ts";
-import { eventKeys } from "../../../lib/store/rows/events.ts";
-import { type Exchange, exchangeId, type Kept } from "../model/exchange.ts";
-import { readAttempts } from "./attempt_store.ts";
+import type { EndpointId, EventKey } from "../../../../lib/ids.ts";
+import { sealAad, type Sealer, SealError } from "../../../../lib/runtime/seal.ts";
+import { eventRowOf } from "../../../../lib/store/events/event_row.ts";
+import type { Kv } from "../../../../lib/store/kv.ts";
+import { attemptKeys, type AttemptRow, type Timing } from "../../../../lib/store/rows/attempts.ts";
+import { eventKeys } from "../../../../lib/store/rows/events.ts";
+import { type Exchange, exchangeId, type Kept } from "../../model/exchange.ts";
+import { readAttempts } from "../attempt_store.ts";
 
 export const idsAadOf = (endpoint: EndpointId, event: EventKey): string =>
   sealAad("attempts", "request_ids", `${endpoint}/${event}`);
