@@ -3,7 +3,7 @@ import { notFound } from "../../lib/errors.ts";
 import type { EndpointId } from "../../lib/ids.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { catchUpKeys } from "../../lib/store/rows/catch_up.ts";
-import { type EndpointStatus, endpointStatus } from "../accounts/endpoints/status.ts";
+import { type EndpointStatus, endpointStatus } from "../delivery/endpoints/status.ts";
 import type { EndpointSummary } from "../accounts/endpoints/summaries.ts";
 import { allFail } from "../delivery/endpoints/outage.ts";
 import type { Target } from "../delivery/model/target.ts";
@@ -50,7 +50,7 @@ export async function readEndpointState(
     endpoint.catchUp ?? kv.get(catchUpKeys.run(row.id)).then(({ value }) => value),
   ]);
   if (target === null) throw notFound("webhook");
-  const backlog = counted.endpoints.get(row.id) ?? NOTHING, status = endpointStatus(endpoint, d.now());
+  const backlog = counted.endpoints.get(row.id) ?? NOTHING, { status } = endpointStatus(endpoint, d.now());
   const givenUp = totalOf(hours).given_up?.[row.id] ?? 0;
   const isWell = status === "healthy" && !health?.consecutive_failures && !backlog.retrying && givenUp === 0;
   const [dead, last] = await Promise.all([

@@ -1,5 +1,24 @@
-/** The status that people see for each cause of an incident. */
+/** The cause of an incident for each reason of an endpoint's status, and the status that people see for each cause. */
+import type { EndpointReason } from "../delivery/endpoints/status.ts";
 import type { Cause } from "./trouble.ts";
+
+/** Null: the endpoint accepts events, so its undelivered events decide the cause. */
+export const CAUSE_BY_REASON: Readonly<Record<EndpointReason, Cause | null>> = {
+  deleted: "off",
+  disabled_manually: "off",
+  disabled_automatically: "off",
+  unverified: "paused",
+  paused_manually: "paused",
+  partner_suspended: "held",
+  attempts_failing: "failing",
+  transformation_failing: "code",
+  types_failing: "degraded",
+  share_failing: "degraded",
+  throttled: "throttled",
+  nothing_delivered: null,
+  catching_up: null,
+  no_incident: null,
+};
 
 export const WORST_FIRST = [
   "failing",

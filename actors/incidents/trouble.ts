@@ -2,8 +2,7 @@
  * The endpoints of a place whose events are in backoff, wait too long, were missed or were given up, each with its cause.
  * All others have no figure in the backlog, so nothing is read of them.
  */
-import { endpointStatus } from "../accounts/endpoints/status.ts";
-import { allFail } from "../delivery/endpoints/outage.ts";
+import { endpointStatus } from "../delivery/endpoints/status.ts";
 import { throttleOf } from "../delivery/endpoints/throttle.ts";
 import type { Target } from "../delivery/model/target.ts";
 import { type Backlog, NOTHING } from "../delivery/stats/backlog.ts";
@@ -19,6 +18,7 @@ import { catchUpKeys } from "../../lib/store/rows/catch_up.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { type DeadLetter, jobKeys } from "../../lib/store/rows/jobs.ts";
 import type { IncidentDeps, Scoped } from "./deps.ts";
+import { CAUSE_BY_REASON } from "./statuses.ts";
 import { backlogMs, limitedBy, type Waiting, withCurrentRun } from "./waiting.ts";
 import { skipDamaged } from "../../lib/store/damage/damaged_row.ts";
 
@@ -174,25 +174,22 @@ function isIn({ scope }: Scoped, { row, partner }: Target): boolean {
 
 function causeOf(t: Omit<Trouble, "cause">, hasOwnFault: boolean, present: number): Cause | null {
   const now = t.countedAt;
-  const isFailing = allFail(t.row, t.health), isDegraded = t.row.degraded !== undefined;
+  const { reason } = endpointStatus(
+    { ...t, codeFails: t.for_code !== undefined, catchUp: t.run ?? null },
+    present,
+  );
   // An outage may have begun after the count.
-  const isUncounted = isFailing && (t.health?.last_failure_at ?? 0) > now;
-  if (eventsOf(t) === 0 && !(t.row.enabled && (isDegraded || isUncounted))) return null;
-  if (!t.row.enabled) return "off";
-  if (t.suspended && t.waiting > 0) return "held";
-  if (t.row.paused_at) return "paused";
-  if (isFailing) return "failing";
-  if (t.for_code !== undefined) return "code";
-  if (isDegraded) return "degraded";
+  const isUncounted = reason === "attempts_failing" && (t.health?.last_failure_at ?? 0) > now;
+  if (eventsOf(t) === 0 && !isUncounted && !(t.row.enabled && t.row.degraded !== undefined)) return null;
+  const cause = CAUSE_BY_REASON[reason];
+  if (cause !== null) return cause;
   if (t.stopped > 0) return "stopped";
   if (t.missed > 0) return "missed";
   const late = t.waiting > 0 && t.oldest_waiting_at! < now - BEHIND_MS, until = throttleOf(t.row)?.until ?? 0;
   // A backlog between two short throttles has the same cause.
-  if (t.waiting > 0 && until > now || late && until > now - MINUTE_MS) return "throttled";
+  if (late && until > now - MINUTE_MS) return "throttled";
   if (hasOwnFault && t.waiting > 0) return "own_fault";
-  if (endpointStatus({ ...t, codeFails: false, catchUp: t.run ?? null }, present) === "recovering") {
-    return "catching_up";
-  }
+  if (reason === "catching_up") return "catching_up";
   if (late) {
     const queued = t.waiting - t.in_backoff;
     if (queued / (t.row.max_per_second ?? Infinity) * SECOND_MS > MINUTE_MS) return "rate_limited";

@@ -868,6 +868,23 @@ export type Webhook = {
     /** The whole filter as it was probably meant. */
     suggestion?: Record<string, unknown>;
   }>;
+  /** Its health, as the console and the portal show it. */
+  status: "disabled" | "paused" | "failing" | "degraded" | "new" | "recovering" | "healthy";
+  /** Why it has this `status`. */
+  status_reason:
+    | "disabled_manually"
+    | "disabled_automatically"
+    | "unverified"
+    | "paused_manually"
+    | "partner_suspended"
+    | "attempts_failing"
+    | "transformation_failing"
+    | "types_failing"
+    | "share_failing"
+    | "throttled"
+    | "nothing_delivered"
+    | "catching_up"
+    | "no_incident";
   enabled: boolean;
   disabled_reason: "manual" | "gone" | "failing" | "requested" | null;
   /** When it was paused. Its deliveries wait, and none is lost. */
@@ -1614,6 +1631,23 @@ export type WebhookCreateAnswer = {
     /** The whole filter as it was probably meant. */
     suggestion?: Record<string, unknown>;
   }>;
+  /** Its health, as the console and the portal show it. */
+  status: "disabled" | "paused" | "failing" | "degraded" | "new" | "recovering" | "healthy";
+  /** Why it has this `status`. */
+  status_reason:
+    | "disabled_manually"
+    | "disabled_automatically"
+    | "unverified"
+    | "paused_manually"
+    | "partner_suspended"
+    | "attempts_failing"
+    | "transformation_failing"
+    | "types_failing"
+    | "share_failing"
+    | "throttled"
+    | "nothing_delivered"
+    | "catching_up"
+    | "no_incident";
   enabled: boolean;
   disabled_reason: "manual" | "gone" | "failing" | "requested" | null;
   /** When it was paused. Its deliveries wait, and none is lost. */
@@ -2696,6 +2730,23 @@ export type WebhookListForAllItem = {
     /** The whole filter as it was probably meant. */
     suggestion?: Record<string, unknown>;
   }>;
+  /** Its health, as the console and the portal show it. */
+  status: "disabled" | "paused" | "failing" | "degraded" | "new" | "recovering" | "healthy";
+  /** Why it has this `status`. */
+  status_reason:
+    | "disabled_manually"
+    | "disabled_automatically"
+    | "unverified"
+    | "paused_manually"
+    | "partner_suspended"
+    | "attempts_failing"
+    | "transformation_failing"
+    | "types_failing"
+    | "share_failing"
+    | "throttled"
+    | "nothing_delivered"
+    | "catching_up"
+    | "no_incident";
   enabled: boolean;
   disabled_reason: "manual" | "gone" | "failing" | "requested" | null;
   /** When it was paused. Its deliveries wait, and none is lost. */
@@ -3097,6 +3148,23 @@ export type WebhookUpdateAnswer = {
     /** The whole filter as it was probably meant. */
     suggestion?: Record<string, unknown>;
   }>;
+  /** Its health, as the console and the portal show it. */
+  status: "disabled" | "paused" | "failing" | "degraded" | "new" | "recovering" | "healthy";
+  /** Why it has this `status`. */
+  status_reason:
+    | "disabled_manually"
+    | "disabled_automatically"
+    | "unverified"
+    | "paused_manually"
+    | "partner_suspended"
+    | "attempts_failing"
+    | "transformation_failing"
+    | "types_failing"
+    | "share_failing"
+    | "throttled"
+    | "nothing_delivered"
+    | "catching_up"
+    | "no_incident";
   enabled: boolean;
   disabled_reason: "manual" | "gone" | "failing" | "requested" | null;
   /** When it was paused. Its deliveries wait, and none is lost. */
@@ -3343,6 +3411,23 @@ export type WebhookRotateSecretAnswer = {
     /** The whole filter as it was probably meant. */
     suggestion?: Record<string, unknown>;
   }>;
+  /** Its health, as the console and the portal show it. */
+  status: "disabled" | "paused" | "failing" | "degraded" | "new" | "recovering" | "healthy";
+  /** Why it has this `status`. */
+  status_reason:
+    | "disabled_manually"
+    | "disabled_automatically"
+    | "unverified"
+    | "paused_manually"
+    | "partner_suspended"
+    | "attempts_failing"
+    | "transformation_failing"
+    | "types_failing"
+    | "share_failing"
+    | "throttled"
+    | "nothing_delivered"
+    | "catching_up"
+    | "no_incident";
   enabled: boolean;
   disabled_reason: "manual" | "gone" | "failing" | "requested" | null;
   /** When it was paused. Its deliveries wait, and none is lost. */

@@ -13,7 +13,6 @@ import {
 import { partnerInReach, tenantInReach } from "../../actors/accounts/in_reach.ts";
 import { readTenants } from "../../actors/accounts/lists.ts";
 import { holds, scopeOf } from "../../actors/accounts/reach.ts";
-import { withPolicy } from "../../actors/delivery/model/endpoint_policy.ts";
 import { notFound } from "../../lib/errors.ts";
 import type { EndpointId, PartnerId, TenantId } from "../../lib/ids.ts";
 import type { Kv } from "../../lib/store/kv.ts";
@@ -117,7 +116,7 @@ export async function endpointOf(r: Reach, id: string): Promise<Endpoint & { pla
     readHealth(r.kv, row.id),
     placeOfScope(r, scopeOfEndpoint(row)),
   ]);
-  return { ...await summarize(r.kv, withPolicy(row, place.tenant?.policy), health), place };
+  return { ...(await summarize(r.kv, [{ row, health, tenant: place.tenant }]))[0]!, place };
 }
 
 /** The endpoints of a place, newest first. @throws ApiError 403 */

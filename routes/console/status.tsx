@@ -3,11 +3,11 @@ import { causeText } from "../../lib/destinations/causes.ts";
 import type { Delivery } from "./shapes.ts";
 import { StatusBadge } from "./ui/kit.ts";
 import type { Html } from "./table.ts";
-import { endpointStatus, type StatusFacts } from "../../actors/accounts/endpoints/status.ts";
+import { endpointStatus, type StatusFacts } from "../../actors/delivery/endpoints/status.ts";
 
 export const EndpointBadge = (
   { endpoint, now, quiet = false }: { endpoint: StatusFacts; now: number; quiet?: boolean },
-): Html => <StatusBadge status={endpointStatus(endpoint, now)} quiet={quiet} />;
+): Html => <StatusBadge status={endpointStatus(endpoint, now).status} quiet={quiet} />;
 
 /** `204`, `503`, or why there was no answer: `timeout`, `no connection` */
 export const outcomeText = (

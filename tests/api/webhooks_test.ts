@@ -95,6 +95,8 @@ Deno.test(
       failing_share: null,
       paused_at: null,
       throttled_until: null,
+      status: "new",
+      status_reason: "nothing_delivered",
       previous_secret_expires_at: null,
       headers: {},
       public_key: null,

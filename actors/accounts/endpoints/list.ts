@@ -3,22 +3,17 @@ import type { EndpointId } from "../../../lib/ids.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { type Listing, listRows, resolved } from "../../../lib/store/listing.ts";
 import { endpointKeys, type EndpointRow, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
-import type { Scope, TenantRow } from "../../../lib/store/rows/tenants.ts";
+import type { Scope } from "../../../lib/store/rows/tenants.ts";
 import { eventsWaiting } from "../../delivery/transform/waiting_for_code.ts";
 import { listEndpointIds, readTenantsOf } from "../lists.ts";
 import { readHealth } from "./endpoints.ts";
+import type { SelectedEndpoint } from "./status_facts.ts";
 import { readEndpointRows } from "./summaries.ts";
 
 export interface EndpointFilter {
   scope: Scope;
   includesTenants: boolean;
   onlyFailing: boolean;
-}
-
-export interface SelectedEndpoint {
-  row: EndpointRow;
-  tenant: TenantRow | null;
-  health: HealthRow | null;
 }
 
 /** Null stands for an endpoint that the filter leaves out, so a page can bound how many rows it reads. */

@@ -343,6 +343,10 @@ class _Endpoint(TypedDict):
     auth: Union[EndpointAuthBasic, EndpointAuthBearer, EndpointAuthOauth2, None]
     # The key is never shown.
     tls: Union[EndpointTls, None]
+    # Its health, as the console and the portal show it.
+    status: Literal["disabled", "paused", "failing", "degraded", "new", "recovering", "healthy"]
+    # Why it has this `status`.
+    status_reason: Literal["disabled_manually", "disabled_automatically", "unverified", "paused_manually", "partner_suspended", "attempts_failing", "transformation_failing", "types_failing", "share_failing", "throttled", "nothing_delivered", "catching_up", "no_incident"]
     enabled: bool
     disabled_reason: Union[Literal["manual", "gone", "failing", "requested"], None]
     # When it was paused. Its deliveries wait, and none is lost.
@@ -710,6 +714,10 @@ class _ListEndpointsForAllItem(TypedDict):
     auth: Union[EndpointAuthBasic, EndpointAuthBearer, EndpointAuthOauth2, None]
     # The key is never shown.
     tls: Union[EndpointTls, None]
+    # Its health, as the console and the portal show it.
+    status: Literal["disabled", "paused", "failing", "degraded", "new", "recovering", "healthy"]
+    # Why it has this `status`.
+    status_reason: Literal["disabled_manually", "disabled_automatically", "unverified", "paused_manually", "partner_suspended", "attempts_failing", "transformation_failing", "types_failing", "share_failing", "throttled", "nothing_delivered", "catching_up", "no_incident"]
     enabled: bool
     disabled_reason: Union[Literal["manual", "gone", "failing", "requested"], None]
     # When it was paused. Its deliveries wait, and none is lost.
@@ -1366,6 +1374,10 @@ class _CreateEndpointResult(TypedDict):
     auth: Union[EndpointAuthBasic, EndpointAuthBearer, EndpointAuthOauth2, None]
     # The key is never shown.
     tls: Union[EndpointTls, None]
+    # Its health, as the console and the portal show it.
+    status: Literal["disabled", "paused", "failing", "degraded", "new", "recovering", "healthy"]
+    # Why it has this `status`.
+    status_reason: Literal["disabled_manually", "disabled_automatically", "unverified", "paused_manually", "partner_suspended", "attempts_failing", "transformation_failing", "types_failing", "share_failing", "throttled", "nothing_delivered", "catching_up", "no_incident"]
     enabled: bool
     disabled_reason: Union[Literal["manual", "gone", "failing", "requested"], None]
     # When it was paused. Its deliveries wait, and none is lost.

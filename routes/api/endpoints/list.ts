@@ -1,7 +1,8 @@
 /** A page of endpoints: those of one scope, or of all tenants that the key can access. */
 import * as z from "zod";
 import { withWholeUrl } from "../../../actors/accounts/endpoints/chat/sealed_url.ts";
-import { listEndpoints, type SelectedEndpoint } from "../../../actors/accounts/endpoints/list.ts";
+import { listEndpoints } from "../../../actors/accounts/endpoints/list.ts";
+import { type SelectedEndpoint, withStatusFacts } from "../../../actors/accounts/endpoints/status_facts.ts";
 import { endpointName, findEndpoint } from "../../../actors/accounts/endpoints/names.ts";
 import { readIncidents } from "../../../actors/delivery/degradation/read.ts";
 import { invalidRequest } from "../../../lib/errors.ts";
@@ -72,10 +73,10 @@ async function showBatch(
     services.backlog.read(rows.map(({ id }) => id)),
     readIncidents(services.kv, rows),
   ]);
+  const facts = await withStatusFacts(services.kv, batch.filter((one) => one !== null), backlog);
   return await Promise.all(batch.map(async (one) => {
     if (one === null) return null;
-    const { row, health, tenant } = one,
-      view = { services, key, backlog, incidents, health, policy: tenant?.policy };
+    const { row, tenant } = one, view = { ...facts[rows.indexOf(row)]!, services, key, backlog, incidents };
     return {
       ...showEndpoint(await withWholeUrl(services, row), view),
       ...query.include_tenants === "true" && { tenant_external_id: tenant?.external_id ?? null },

@@ -18,8 +18,7 @@ import {
 import { createBody, updateBody } from "../../../actors/accounts/endpoints/settings/all.ts";
 import { ownSecret } from "../../../actors/accounts/endpoints/settings/credentials.ts";
 import { firstCodeOf, resolveNewUrl } from "../../../actors/accounts/endpoints/settings/url.ts";
-import { policyOfScope } from "../../../actors/accounts/tenants/scope_policy.ts";
-import { endpointCreated, endpointShown, type ShowDeps, showEndpoint, shown } from "./shown.ts";
+import { endpointCreated, endpointShown, type ShowDeps, shown } from "./shown.ts";
 import { changeWarnings, type WarningDeps, warnings, warningsOf } from "./warnings.ts";
 import { type ChangeDeps, changeEndpoint } from "./change.ts";
 import { allEndpointsQuery, endpointListed, endpointsPage, endpointsQuery } from "./list.ts";
@@ -44,9 +43,7 @@ async function create(ctx: Create, scope: Scope) {
   const readable = await secretReadable(services.kv, scope.level === "tenant" ? scope.tenant : null);
   const { row, secret } = await createEndpoint(services, scope, body, key, budget);
   if (row.ordering) await services.deliveries.orderKnown();
-  const policy = await policyOfScope(services.kv, scope),
-    backlog = { endpoints: new Map(), at: row.created_at };
-  const endpoint = showEndpoint(row, { services, key, health: null, backlog, policy });
+  const endpoint = await shown(services, row, key, { endpoints: new Map(), at: row.created_at });
   const warned = await warningsOf(ctx, row, firstCodeOf(body.transformation), body);
   return { body: { ...endpoint, secret, ...readable, ...warned } };
 }

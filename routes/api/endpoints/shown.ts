@@ -3,7 +3,13 @@ import * as z from "zod";
 import { withWholeUrl } from "../../../actors/accounts/endpoints/chat/sealed_url.ts";
 import { readHealth } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { namesThrough, type SettingName, SETTINGS } from "../../../actors/accounts/endpoints/settings/all.ts";
-import { policyOfScope } from "../../../actors/accounts/tenants/scope_policy.ts";
+import { type SelectedEndpoint, withStatusFacts } from "../../../actors/accounts/endpoints/status_facts.ts";
+import { readTenantsOf } from "../../../actors/accounts/lists.ts";
+import {
+  ENDPOINT_REASONS,
+  endpointStatus,
+  type StatusFacts,
+} from "../../../actors/delivery/endpoints/status.ts";
 import { timeoutMsOf } from "../../../actors/delivery/attempts/attempt_rules.ts";
 import { throttledUntil } from "../../../actors/delivery/endpoints/throttle.ts";
 import { withPolicy } from "../../../actors/delivery/model/endpoint_policy.ts";
@@ -11,13 +17,7 @@ import type { Backlog } from "../../../actors/delivery/stats/backlog.ts";
 import { headersNotSent } from "../../../lib/http/endpoint_headers.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import {
-  disabledReason,
-  type EndpointRow,
-  type HealthRow,
-  scopeOfEndpoint,
-} from "../../../lib/store/rows/endpoints.ts";
-import type { Policy } from "../../../lib/store/rows/tenants.ts";
+import { disabledReason, type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
 import { idOf, type Uses } from "../../server/table.ts";
 import { backlogShown, showBacklog } from "./backlog.ts";
@@ -31,13 +31,11 @@ import type { IncidentRow } from "../../../lib/store/rows/incidents.ts";
 export type ShowDeps = Uses<"kv" | "now" | "sealer" | "guard" | "lanes" | "backlog" | "scheduleOf">;
 
 /** What a response is made from besides the endpoint's row. */
-interface View {
+interface View extends SelectedEndpoint, StatusFacts {
   services: ShowDeps;
   key: KeyRow;
-  health: HealthRow | null;
   backlog: Pick<Backlog, "endpoints" | "at">;
-  incidents?: ReadonlyMap<string, IncidentRow>;
-  policy: Policy | undefined;
+  incidents: ReadonlyMap<string, IncidentRow>;
 }
 
 /** A field of the response. It is left out while its value is undefined. */
@@ -51,7 +49,7 @@ const unlessEmpty = <T>(list: T[]): T[] | undefined => list.length > 0 ? list : 
 
 const ofIncident = (
   name: keyof typeof incidentShown.shape,
-): Field => [incidentShown.shape[name], (row, { incidents }) => showIncident(incidents?.get(row.id))[name]];
+): Field => [incidentShown.shape[name], (row, { incidents }) => showIncident(incidents.get(row.id))[name]];
 
 /** These settings as fields. A field that `FIELDS` has already keeps its place there. */
 const settings = (...names: SettingName[]): Record<string, Field> =>
@@ -63,6 +61,9 @@ const settings = (...names: SettingName[]): Record<string, Field> =>
 /** The settings of the list through this one, or all. `enabled` stands with the state. */
 const through = (last?: SettingName): Record<string, Field> =>
   settings(...namesThrough(last).filter((name) => name !== "enabled"));
+
+/** No response has a deleted endpoint. */
+const { deleted: _, ...REASONS } = ENDPOINT_REASONS;
 
 const FIELDS: [name: string, Field][] = Object.entries({
   id: field(idOf("endpoint"), (row) => row.id),
@@ -79,14 +80,14 @@ const FIELDS: [name: string, Field][] = Object.entries({
   ),
   effective_timeout_seconds: field(
     z.int().meta({ description: "The effective timeout." }),
-    (row, { policy }) => timeoutMsOf(withPolicy(row, policy)) / SECOND_MS,
+    (row, { tenant }) => timeoutMsOf(withPolicy(row, tenant?.policy)) / SECOND_MS,
   ),
   effective_max_per_second: field(
     z.number().nullable().meta({
       description:
         "The effective rate limit: its own, else its tenant's `policy.endpoint_max_per_second`. Null: none.",
     }),
-    (row, { policy }) => withPolicy(row, policy).max_per_second ?? null,
+    (row, { tenant }) => withPolicy(row, tenant?.policy).max_per_second ?? null,
   ),
   ...through("require_verification"),
   verification: field(verificationShown, showVerification),
@@ -112,6 +113,16 @@ const FIELDS: [name: string, Field][] = Object.entries({
         "Certificates of `tls` that have expired, or do within 30 days. Absent when there is none.",
     }),
     (row, { services }) => unlessEmpty(tlsWarningsOf(services, row)),
+  ),
+  status: field(
+    z.enum([...new Set<string>(Object.values(REASONS))]).meta({
+      description: "Its health, as the console and the portal show it.",
+    }),
+    (_, view) => endpointStatus(view, view.services.now()).status,
+  ),
+  status_reason: field(
+    z.enum(Object.keys(REASONS)).meta({ description: "Why it has this `status`." }),
+    (_, view) => endpointStatus(view, view.services.now()).reason,
   ),
   ...settings("enabled"),
   disabled_reason: field(disabledReason.nullable(), (row) => row.disabled_reason),
@@ -169,23 +180,20 @@ export const showEndpoint = (row: EndpointRow, view: View): Record<string, unkno
     ),
   );
 
+/** @param counted its backlog, if that is known */
 export async function shown(
   services: ShowDeps,
   row: EndpointRow,
   key: KeyRow,
+  counted?: View["backlog"],
 ): Promise<Record<string, unknown>> {
-  const [[health = null], backlog, policy, incidents] = await Promise.all([
+  const [[health = null], backlog, tenants, incidents] = await Promise.all([
     readHealth(services.kv, [row.id]),
-    services.backlog.read(row.id),
-    policyOfScope(services.kv, scopeOfEndpoint(row)),
+    counted ?? services.backlog.read(row.id),
+    readTenantsOf(services.kv, [row]),
     readIncidents(services.kv, [row]),
   ]);
-  return showEndpoint(await withWholeUrl(services, row), {
-    services,
-    key,
-    health,
-    backlog,
-    policy,
-    incidents,
-  });
+  const tenant = tenants.get(row.tenant_id) ?? null;
+  const [facts] = await withStatusFacts(services.kv, [{ row, health, tenant }], counted);
+  return showEndpoint(await withWholeUrl(services, row), { ...facts!, services, key, backlog, incidents });
 }

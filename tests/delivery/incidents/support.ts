@@ -1,5 +1,5 @@
 /** An endpoint whose receiver rejects invoices, with an alert recipient and a second endpoint that hears about it. */
-import { type EndpointStatus, endpointStatus } from "../../../actors/accounts/endpoints/status.ts";
+import { type EndpointStatus, endpointStatus } from "../../../actors/delivery/endpoints/status.ts";
 import { readEndpoints } from "../../../actors/accounts/endpoints/summaries.ts";
 import { REVIEW_EVERY_MS } from "../../../actors/delivery/degradation/monitor.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
@@ -47,7 +47,7 @@ export class Shop {
 
   async status(): Promise<EndpointStatus> {
     const { w, endpoint } = this.s;
-    return endpointStatus((await readEndpoints(w.store, [endpoint.id]))[0]!, w.now());
+    return endpointStatus((await readEndpoints(w.store, [endpoint.id]))[0]!, w.now()).status;
   }
 
   /** `invoice.paid 422 10` for each failing type that the API shows. */

@@ -1,5 +1,5 @@
 /** The endpoints of a place and below it. It is the portal's first page, so there it also shows the incidents. */
-import { endpointStatus, type StatusFacts } from "../../../../actors/accounts/endpoints/status.ts";
+import { endpointStatus, type StatusFacts } from "../../../../actors/delivery/endpoints/status.ts";
 import { readEndpoints } from "../../../../actors/accounts/endpoints/summaries.ts";
 import { holds } from "../../../../actors/accounts/reach.ts";
 import type { ListedEndpoint } from "../../../../actors/accounts/roster.ts";
@@ -137,9 +137,9 @@ async function matcherOf(
     ? await endpointsOf({ kv: c.services.kv, key: c.visitor.key }, place)
     : found.map((one) => ({ ...one, codeFails: one.cause === "code", catchUp: null }));
   const ids = new Set(
-    candidates.filter((one) => filter === "waiting" || endpointStatus(one, c.now) === filter).map(({ row }) =>
-      row.id
-    ),
+    candidates.filter((one) => filter === "waiting" || endpointStatus(one, c.now).status === filter).map((
+      { row },
+    ) => row.id),
   );
   return ({ id }) => ids.has(id);
 }

@@ -1,5 +1,5 @@
 /** Endpoints as a table, each with its status and its last 24 hours. */
-import { endpointStatus } from "../../../../actors/accounts/endpoints/status.ts";
+import { endpointStatus } from "../../../../actors/delivery/endpoints/status.ts";
 import { NOTHING } from "../../../../actors/delivery/stats/backlog.ts";
 import { recentHours } from "../../../../actors/delivery/stats/charts/recent_hours.ts";
 import { totalOf } from "../../../../actors/delivery/stats/stats.ts";
@@ -49,7 +49,8 @@ export async function endpointTable(
             { ...counted.endpoints.get(row.id) ?? NOTHING, given_up: 0 },
         );
         const owner = row.tenant_id && tenants.get(row.tenant_id);
-        const url = row.url.replace(/^https?:\/\//, ""), tone = toneOf(endpointStatus(endpoint, c.now));
+        const url = row.url.replace(/^https?:\/\//, ""),
+          tone = toneOf(endpointStatus(endpoint, c.now).status);
         return (
           <tr>
             <td class="fill" data-at="title">

@@ -1,0 +1,79 @@
+/** An endpoint's status and its reason. Every surface looks its words up from these. Pure. */
+import { MINUTE_MS } from "../../../lib/limits.ts";
+import type { CatchUpRow } from "../../../lib/store/rows/catch_up.ts";
+import { type EndpointRow, type HealthRow, isUnverified } from "../../../lib/store/rows/endpoints.ts";
+import { SILENCE_MS } from "../../../lib/store/rows/incidents.ts";
+import { incidentOf } from "./alert_notices.ts";
+import { allFail } from "./outage.ts";
+import { throttledUntil } from "./throttle.ts";
+
+/** The status that each reason gives. The first reason that applies wins. */
+export const ENDPOINT_REASONS = {
+  deleted: "deleted",
+  disabled_manually: "disabled",
+  disabled_automatically: "disabled",
+  unverified: "paused",
+  paused_manually: "paused",
+  partner_suspended: "paused",
+  attempts_failing: "failing",
+  transformation_failing: "failing",
+  types_failing: "degraded",
+  share_failing: "degraded",
+  throttled: "degraded",
+  nothing_delivered: "new",
+  catching_up: "recovering",
+  no_incident: "healthy",
+} as const;
+
+export type EndpointReason = keyof typeof ENDPOINT_REASONS;
+export type EndpointStatus = typeof ENDPOINT_REASONS[EndpointReason];
+
+export interface StatusFacts {
+  row: EndpointRow;
+  health: HealthRow | null;
+  /** Whether its partner is suspended. */
+  suspended: boolean;
+  /** Events wait because its transformation has failed on them. That costs no attempt, so `health` does not show it. */
+  codeFails: boolean;
+  /** Needed only if `mayCatchUp`. */
+  catchUp: CatchUpRow | null;
+}
+
+/** A catch-up without a success for so long does not shrink the backlog. */
+const STALLED_MS = MINUTE_MS;
+
+export function endpointStatus(
+  facts: StatusFacts,
+  now: number,
+): { status: EndpointStatus; reason: EndpointReason } {
+  const reason = reasonOf(facts, now);
+  return { status: ENDPOINT_REASONS[reason], reason };
+}
+
+function reasonOf({ row, health, suspended, codeFails, catchUp }: StatusFacts, now: number): EndpointReason {
+  if (row.deleted_at !== null) return "deleted";
+  const isManual = (row.disabled_reason ?? "manual") === "manual";
+  if (!row.enabled) return isManual ? "disabled_manually" : "disabled_automatically";
+  if (row.paused_at) return isUnverified(row) ? "unverified" : "paused_manually";
+  if (suspended) return "partner_suspended";
+  if (allFail(row, health)) return "attempts_failing";
+  if (codeFails) return "transformation_failing";
+  if (row.degraded !== undefined) return row.degraded.types.length > 0 ? "types_failing" : "share_failing";
+  if (throttledUntil(row, now) !== null) return "throttled";
+  if (health === null || health.last_success_at === null) return "nothing_delivered";
+  const awaitsAllClear = row.catch_up !== false &&
+    health.last_success_at >= Math.max(incidentOf(row) ?? Infinity, now - STALLED_MS);
+  return awaitsAllClear || isShrinking(health, catchUp, now) ? "catching_up" : "no_incident";
+}
+
+/** Whether the endpoint has succeeded after a recent failure. */
+export function mayCatchUp(health: HealthRow | null): boolean {
+  const sinceFailure = (health?.last_success_at ?? 0) - (health?.last_failure_at ?? Infinity);
+  return sinceFailure >= 0 && sinceFailure < SILENCE_MS;
+}
+
+function isShrinking(health: HealthRow, catchUp: CatchUpRow | null, now: number): boolean {
+  if (catchUp?.state !== "running" || catchUp.not_before > now) return false;
+  const askedAt = catchUp.cause === "manual" ? catchUp.until : 0;
+  return mayCatchUp(health) && health.last_success_at! >= Math.max(askedAt, now - STALLED_MS);
+}
