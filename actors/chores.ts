@@ -22,7 +22,6 @@ import type { Storage } from "./outbox/storage/storage.ts";
 import { OWNER_KINDS } from "./owner_kinds.ts";
 import type { Indexer } from "./search/index/indexer.ts";
 import { registerClockTask } from "./clock/task.ts";
-import { pinDeliveryRules } from "./accounts/tenants/pin_delivery_rules.ts";
 
 export interface ChoresDeps extends Pipeline {
   owners: Owners;
@@ -32,8 +31,6 @@ export interface ChoresDeps extends Pipeline {
 }
 
 export interface Chores {
-  /** What has to precede the first delivery. It never fails, because the sweep repeats it. */
-  prepare(): Promise<void>;
   /** Resumes the work that an earlier process or a dead instance left in the store. */
   resume(): void;
   /** To be called every minute. Resolves when the maintenance tasks have run; resumable work may take longer. */
@@ -108,10 +105,7 @@ export function registerChores(d: ChoresDeps, { members, tender, repairer }: Ope
           background.wake("deleted");
         },
       }),
-    async schema() {
-      await pinDeliveryRules({ ...d, kv: pacedScan(d) });
-      await d.schema?.raise();
-    },
+    schema: async () => await d.schema?.raise(),
     notifications: () => d.notifier.sweep(),
     storage: () => d.storage.catchUp(),
   }, { detached: true });
@@ -128,7 +122,6 @@ export function registerChores(d: ChoresDeps, { members, tender, repairer }: Ope
   }
 
   return {
-    prepare: () => pinDeliveryRules(d).catch((error) => d.observer.failed("schema", error)),
     resume() {
       isWarm = true;
       wakeClock(true);

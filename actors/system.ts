@@ -121,7 +121,6 @@ function lifeCycleOf(pipeline: Pipeline, storage: Storage, chores: Chores) {
     async start(goOn = true): Promise<void> {
       await storage.disk.start();
       await heartbeat.start();
-      await chores.prepare();
       if (pipeline.deliveries) flow.start();
       if (goOn) chores.resume();
     },

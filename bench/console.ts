@@ -285,7 +285,7 @@ function recorded(endpoint: EndpointId, rows: AttemptRow[]): Write[] {
   const failed = rows.filter(({ status }) => status !== "succeeded");
   return [
     ...firstWrites(endpoint, rows.filter((row) => !failed.includes(row))),
-    ...failed.flatMap((row) => indexedAttemptWrites(undefined, endpoint, null, row)),
+    ...failed.flatMap((row) => indexedAttemptWrites(endpoint, null, row)),
   ];
 }
 

@@ -7,6 +7,7 @@
  */
 import { RELEASE } from "../lib/release.ts";
 import { Schema, type SchemaDeps, type StoreVersion } from "../lib/store/versions/schema.ts";
+import { pinDeliveryRules } from "./pin_delivery_rules.ts";
 
 export const VERSIONS: readonly StoreVersion[] = [
   { version: 1, release: "0.1.0" },
@@ -31,7 +32,7 @@ export const VERSIONS: readonly StoreVersion[] = [
   // An endpoint may have `v2a`, verification, delivery control and a `destination`.
   // Chat URLs and stored responses about endpoints are sealed. A queued e-mail may be a digest.
   // A recovery may send delivered events.
-  { version: 8, release: "0.12.0" },
+  { version: 8, release: "0.12.0", prepare: pinDeliveryRules },
   // An event from an application's outbox has a computed id beside its producer's id.
   // An origin that may embed the portal may have a wildcard.
   // In a file, a row's expiry time may have an offset that keeps Deno KV from removing the row.

@@ -1,5 +1,5 @@
 /** The store's version as one instance sees it during the upgrade from format 7 to the newest format. */
-import { COMPACT_VERSION } from "../lib/store/versions/formats.ts";
+import { FORMAT_8 } from "../lib/store/versions/formats.ts";
 import { storeKeys } from "../lib/store/rows/store.ts";
 import type { Schema } from "../lib/store/versions/schema.ts";
 import { VERSIONS } from "../migrations/versions.ts";
@@ -8,7 +8,7 @@ import { VERSIONS } from "../migrations/versions.ts";
 export function upgradingSchema(msSinceUpgrade: () => number, now: () => number): Schema {
   const schema = {
     get version(): number {
-      return msSinceUpgrade() >= 0 ? VERSIONS.length : COMPACT_VERSION - 1;
+      return msSinceUpgrade() >= 0 ? VERSIONS.length : FORMAT_8 - 1;
     },
     get raisedAt(): number {
       return now() - msSinceUpgrade();

@@ -13,7 +13,6 @@ import type { Run, Task } from "../../lib/runtime/background/task.ts";
 import type { Mailer, MailFault } from "../../lib/runtime/mailer.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { ALERT_EXPIRY_MS } from "../../lib/store/ends.ts";
-import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../lib/store/versions/formats.ts";
 import type { KvKey } from "../../lib/store/key.ts";
 import { ALERT_LEASE_MS, alertKeys, isEndpointSubject } from "../../lib/store/rows/alerts.ts";
 import { chargeBudgets, refundBudgets } from "./budget.ts";
@@ -32,7 +31,6 @@ export interface EmailReport extends AlertTarget {
 }
 
 export interface SenderDeps extends PrepareDeps {
-  schema: StoreFormat;
   mailer: Mailer;
   timers: Timers;
   background: BackgroundRunner;
@@ -163,12 +161,11 @@ export class AlertSender {
   /** Charges the budgets. @returns false if the e-mail has gone into a digest, or waits for room */
   async #admit(run: Run, lease: Lease, prepared: Prepared): Promise<boolean> {
     const { d } = this, { target, email } = lease, { notice, failures } = email;
-    const mayDigest = notice !== null && allowsVersion(d.schema, COMPACT_VERSION);
-    const freeAt = mayDigest && await followsDigest(d, lease)
+    const freeAt = notice !== null && await followsDigest(d, lease)
       ? Infinity
       : await chargeBudgets(d, prepared.scope, email);
     if (freeAt === null) return true;
-    if (mayDigest) {
+    if (notice !== null) {
       const due = d.now() + Math.ceil(DIGEST_DELAY_MS * d.retryScale);
       await this.#settle(run, lease, {
         ...done(notice.kind, prepared, true),

@@ -5,7 +5,7 @@ import type { Ports, Sandbox } from "../../lib/runtime/ports.ts";
 import type { Sealer } from "../../lib/runtime/seal.ts";
 import { PIPELINE_DEFAULTS, type PipelineSettings } from "../../lib/settings/pipeline.ts";
 import { type CommitterOptions, makeCommitter } from "../../lib/store/commit/committer.ts";
-import { layoutOf } from "../../lib/store/jobs/job_queues.ts";
+import type { JobLayout } from "../../lib/store/jobs/job_queues.ts";
 import { makeJobs } from "../../lib/store/jobs/jobs.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { Schema } from "../../lib/store/versions/schema.ts";
@@ -51,7 +51,7 @@ export function wireCore(
   const { commitsInFlight: maxInFlight, checksPerCommit: maxChecks, jobShards: shards, doorbell } = settings;
   const committer = makeCommitter(kv, { maxInFlight, maxChecks, combine, roomOf, commitFailed });
   const clockOffsetMs = (): number => signingTime() - now();
-  const layout = () => layoutOf(schema);
+  const layout = (): JobLayout => schema?.jobsQueued === false ? "moving" : "queues";
   return {
     ...settings,
     kv,

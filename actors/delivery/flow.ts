@@ -158,8 +158,7 @@ export class Flow {
     });
     this.pump = new Pump({
       ...d,
-      admit: (job, early) =>
-        this.recorder.congested ? "full" : this.#admission.admit(job, this.#stopping, early),
+      admit: (job) => this.recorder.congested ? "full" : this.#admission.admit(job, this.#stopping),
       admitQueued: (job) =>
         this.recorder.congested ? "full" : this.#admission.admitQueued(job, this.#stopping),
       hasMemory: (endpoint) => this.#takesJobs && this.#admission.hasMemory(endpoint),

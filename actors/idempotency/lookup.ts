@@ -14,7 +14,6 @@ import { endOfRequest } from "../../lib/store/ends.ts";
 import { withoutDeletedTenants } from "../../lib/store/events/deleted_tenants.ts";
 import { decodePointer } from "../../lib/store/events/event_pointer.ts";
 import { readRows } from "../../lib/store/events/event_store.ts";
-import { allowsVersion, COMPACT_VERSION } from "../../lib/store/versions/formats.ts";
 import type { Key } from "../../lib/store/key.ts";
 import { type Check, getAll, type Kv } from "../../lib/store/kv.ts";
 import { controlKeys, type IdempotencyRow, type RequestRow } from "../../lib/store/rows/control.ts";
@@ -28,7 +27,7 @@ export interface IdempotencyDeps {
   now(): number;
   horizon(): number;
   timers: Timers;
-  schema: Pick<Schema, "version" | "raisedAt"> | undefined;
+  schema: Pick<Schema, "raisedAt"> | undefined;
   owners: Owners;
   jobs: { instance: string };
 }
@@ -62,7 +61,6 @@ const OLD_ROWS = new WeakMap<Owners, Cache<"any", boolean>>();
 /** `RequestKey.locations` for a key of `/v1`. */
 export async function locationsOf(d: IdempotencyDeps, id: RequestKey["id"]): Promise<Key<RequestRow>[]> {
   const compact = controlKeys.request(...id), old = controlKeys.idempotency(...id);
-  if (!allowsVersion(d.schema, COMPACT_VERSION)) return [old, compact];
   let cache = OLD_ROWS.get(d.owners);
   if (cache === undefined) OLD_ROWS.set(d.owners, cache = new Cache(d.now, OLD_ROWS_CACHE_MS, 1));
   return await cache.get("any", () => mayHaveOldRows(d)) ? [compact, old] : [compact];

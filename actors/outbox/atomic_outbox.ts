@@ -91,7 +91,7 @@ export type Outbox = ReturnType<typeof makeOutbox>;
 export function makeOutbox(deps: OutboxDeps) {
   const { kv, now, ids, catalogue, stringify = JSON.stringify } = deps;
   const jobs = makeJobs({ now, ulid: ids.ulid, instance: WRITER, shards: SHARDS, doorbell: false });
-  const { sender } = deps, format = { version: 0 };
+  const { sender } = deps;
   const eventTypes = makeEventTypes({
     kv,
     committer: makeCommitter(kv, { maxInFlight: 1 }),
@@ -100,7 +100,6 @@ export function makeOutbox(deps: OutboxDeps) {
     unknownTypes: deps.unknownTypes ?? "refuse",
     registerOption: 'the option unknownTypes: "register"',
   });
-  const turnDeps = { ...deps, schema: format };
   const operations = new WeakMap<Atomic, Carried>();
   let rungUntil = -Infinity;
 
@@ -131,11 +130,8 @@ export function makeOutbox(deps: OutboxDeps) {
       const run = <T>(owner: OwnerRef, command: (tx: Tx) => Promise<T> | T) =>
         turnOnto(operation, carried, owner, row, command);
       const registers = (row.policy?.unknown_types ?? deps.unknownTypes) === "register";
-      if (schema !== null) {
-        // The library is no instance of the service, so it reads for itself which forms the store takes (U1).
-        format.version = writableVersion(schema, now());
-        requireReadable(format.version, event, catalogue);
-      }
+      // The library is no instance of the service, so it reads for itself which forms the store takes (U1).
+      if (schema !== null) requireReadable(writableVersion(schema, now()), event, catalogue);
       const request = sender && registers ? eventTypes.sentBy(sender) : undefined,
         types = request ?? eventTypes;
       const made = await appendCustom({ owners: { run }, types }, customOwner(tenant, owner), {
@@ -174,7 +170,7 @@ export function makeOutbox(deps: OutboxDeps) {
     const before = carried.seqs.get(name) ?? { seq: meta.value ?? 0, versionstamp: meta.versionstamp };
     const orders = ordering.value && !carried.seqs.has(name) ? await ordersOf(kv, tenant) : null;
     const turn = new Turn(
-      turnDeps,
+      deps,
       owner,
       tenant,
       before,

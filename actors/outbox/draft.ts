@@ -10,7 +10,6 @@ import { indexRoom } from "../../lib/store/events/event_index.ts";
 import { eventRowOf } from "../../lib/store/events/event_row.ts";
 import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";
 import type { PayloadLayout } from "../../lib/store/events/payload/layout.ts";
-import { allowsVersion, COMPACT_VERSION } from "../../lib/store/versions/formats.ts";
 import type { Key, KvKey } from "../../lib/store/key.ts";
 import { type Check, setRow, type Write } from "../../lib/store/kv.ts";
 import { type EventAlias, eventKeys } from "../../lib/store/rows/events.ts";
@@ -148,8 +147,7 @@ export class Draft implements Tx {
   }
 
   #layoutFor(alias: GivenId | null): PayloadLayout {
-    const { schema, payloadLayout = "plain" } = this.turn.deps;
-    if (!allowsVersion(schema, COMPACT_VERSION)) return "plain";
+    const { payloadLayout = "plain" } = this.turn.deps;
     const hasLongKey = alias !== null && alias.length + this.owner.id.length > SHORT_ALIAS_CHARS;
     return payloadLayout === "paged" && hasLongKey ? "compressed" : payloadLayout;
   }

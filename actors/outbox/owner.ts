@@ -24,7 +24,6 @@ import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { Cache, isUnexpired, MAX_ENTRIES } from "../../lib/runtime/cache.ts";
 import type { CommitDeps } from "../../lib/store/commit/committer.ts";
 import type { PayloadLayout } from "../../lib/store/events/payload/layout.ts";
-import type { StoreFormat } from "../../lib/store/versions/formats.ts";
 import { newLines, ordersOf } from "../../lib/store/orders.ts";
 import { fitted, type MemoryDeps } from "../../lib/memory.ts";
 import type { Storage } from "./storage/storage.ts";
@@ -125,7 +124,6 @@ export interface Owners {
 
 export interface OwnerDeps extends CommitDeps, MemoryDeps {
   ids: Ids;
-  schema?: StoreFormat;
   /** Default: plain. */
   payloadLayout?: PayloadLayout;
   /** See `Owners`. */

@@ -2,12 +2,8 @@
 import * as z from "zod";
 import { ROLE_NAMES, roleOf } from "../../actors/accounts/keys/roles.ts";
 import { isPerson } from "../../actors/accounts/sessions/people.ts";
-import {
-  endSignIns,
-  listSignIns,
-  type SignIn,
-  type SignInDeps,
-} from "../../actors/accounts/sessions/sign_ins.ts";
+import { endSignIns, listSignIns, type SignIn } from "../../actors/accounts/sessions/sign_ins.ts";
+import type { PortalDeps } from "../../actors/accounts/portal/portal.ts";
 import type { OperatorId } from "../../lib/store/rows/console.ts";
 import { permission } from "../../lib/store/rows/control.ts";
 import { each, page, type PageDeps } from "../server/cursor.ts";
@@ -42,7 +38,7 @@ const showSignIn = ({ key, sessions, signed_in_at }: SignIn): SignInShown => ({
   signed_in_at: iso(signed_in_at),
 });
 
-export const signInRoutes: Route<SignInDeps & PageDeps>[] = [
+export const signInRoutes: Route<PortalDeps & PageDeps>[] = [
   route({
     method: "GET",
     path: "/v1/sign-ins",

@@ -9,7 +9,6 @@ import { Buffer } from "node:buffer";
 import { createCipheriv, createHmac, timingSafeEqual } from "node:crypto";
 import { CURSOR_TTL_MS } from "../../actors/delivery/listeners/place.ts";
 import { ApiError, invalidRequest } from "../../lib/errors.ts";
-import { allowsVersion, type StoreFormat } from "../../lib/store/versions/formats.ts";
 import type { Bounds, Listed, Listing } from "../../lib/store/listing.ts";
 import type { Uses } from "./table.ts";
 
@@ -27,12 +26,9 @@ export interface CursorScope {
   /** Method, path and filters. */
   operation: string;
   keyId: string;
-  format?: StoreFormat;
 }
 
-/** From this store version on, every running release opens an encrypted cursor. */
-const ENCRYPTED_VERSION = 8;
-/** Marks an encrypted payload. A plain one is a JSON array, whose base64url begins with `W`. */
+/** Marks an encrypted payload. A plain one, from before store format 8, is a JSON array, whose base64url begins with `W`. */
 const ENCRYPTED = "e";
 const CURSOR = new RegExp(String.raw`^c_(${ENCRYPTED})?([\w-]+)\.([\w-]+)$`);
 
@@ -40,14 +36,12 @@ export const cursorScopeOf = ({ services, operation, key }: PageContext): Cursor
   hashKey: services.config.hashKey,
   operation,
   keyId: key.id,
-  format: services.schema,
 });
 
 /** `c_eJ8rK2x…XQ.pT3f…`: base64url of the encrypted `[expiry, position]`, a dot, base64url of the MAC. */
 export function makeCursor(after: string, now: number, scope: CursorScope): string {
   const plain = Buffer.from(JSON.stringify([now + CURSOR_TTL_MS, after])).toString("base64url");
-  const isEncrypted = allowsVersion(scope.format, ENCRYPTED_VERSION), mac = macOf(plain, scope, isEncrypted);
-  const payload = isEncrypted ? ENCRYPTED + applyCipher(plain, mac, scope) : plain;
+  const mac = macOf(plain, scope, true), payload = ENCRYPTED + applyCipher(plain, mac, scope);
   return `c_${payload}.${mac.toString("base64url")}`;
 }
 
@@ -92,7 +86,7 @@ function macOf(payload: string, scope: CursorScope, isEncrypted: boolean): Buffe
 const badCursor = () =>
   invalidRequest([{ path: "cursor", message: "is not a cursor of this list, its filters and this key" }]);
 
-export type PageDeps = Uses<"now" | "config" | "schema">;
+export type PageDeps = Uses<"now" | "config">;
 
 /** What `page` needs of a handler's context. */
 export interface PageContext {

@@ -130,7 +130,7 @@ Deno.test(
     };
     await api.services.committer.commit({
       checks: [],
-      writes: indexedAttemptWrites(undefined, made.id, null, row),
+      writes: indexedAttemptWrites(made.id, null, row),
     });
     const see = async (key: string) =>
       (await followed(await signedIn(api, key), `/console/endpoints/${made.id}/deliveries/${id}`)).text;

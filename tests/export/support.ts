@@ -41,7 +41,7 @@ export async function withAttempts(api: Api, key: string, tenant: string, owners
     } as AttemptRow;
     await api.services.committer.commit({
       checks: [],
-      writes: indexedAttemptWrites(undefined, endpoint.id, null, row),
+      writes: indexedAttemptWrites(endpoint.id, null, row),
     });
   }
   return endpoint.id as string;

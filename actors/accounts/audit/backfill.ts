@@ -11,7 +11,7 @@ import { type AuditRow, controlKeys } from "../../../lib/store/rows/control.ts";
 import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
-import { COMPACT_VERSION } from "../../../lib/store/versions/formats.ts";
+import { FORMAT_8 } from "../../../lib/store/versions/formats.ts";
 import type { Schema } from "../../../lib/store/versions/schema.ts";
 import { endpointOfEntry } from "../../audit/write.ts";
 
@@ -32,7 +32,7 @@ export async function indexOldAudit(
   run: Pick<Run, "checkpoint" | "sleep">,
 ): Promise<void> {
   const { kv, committer, schema } = d, key = storeKeys.auditBackfill();
-  if (schema === undefined || schema.versionEverywhere < COMPACT_VERSION) return;
+  if (schema === undefined || schema.versionEverywhere < FORMAT_8) return;
   const all = listRows(kv, controlKeys.auditOf({ level: "platform" }));
   while (!schema.auditIndexed && !run.checkpoint()) {
     const began = d.clock(), cursor = await kv.get(key);

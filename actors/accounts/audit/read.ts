@@ -14,7 +14,6 @@ import {
   tenantKeys,
   type TenantRow,
 } from "../../../lib/store/rows/tenants.ts";
-import { allowsVersion, COMPACT_VERSION } from "../../../lib/store/versions/formats.ts";
 import type { Schema } from "../../../lib/store/versions/schema.ts";
 import { actorOf } from "../../audit/actor.ts";
 import { isAboutType } from "../../audit/write.ts";
@@ -38,7 +37,7 @@ export async function listAudit(
   const isWithin = row !== null && (row.tenant_id === null || tenant !== null) &&
     ["platform", row.tenant_id, row.partner_id, tenant?.partner_id].includes(scopeName(scope));
   const own = isWithin ? scopeOfEndpoint(row) : scope;
-  const isIndexed = allowsVersion(schema, COMPACT_VERSION) && schema?.auditIndexed !== false;
+  const isIndexed = schema?.auditIndexed !== false;
   // Without the endpoint's row its scope is unknown, unless the caller has named a tenant.
   if (!isIndexed || !isWithin && scope.level !== "tenant") return listRows(kv, controlKeys.auditOf(own));
   return resolved(

@@ -4,7 +4,6 @@ import type { Unit } from "../../../lib/store/commit/committer.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
 import type { Directory } from "../../delivery/endpoints/directory.ts";
 import { endpointData } from "../../delivery/endpoints/notices.ts";
 import {
@@ -18,7 +17,6 @@ import { platformEvent, platformEventWrites } from "../../outbox/platform/platfo
 export interface ChangeEventDeps {
   kv: Kv;
   ids: Ids;
-  schema?: StoreFormat;
   directory: Pick<Directory, "refresh" | "candidates">;
 }
 

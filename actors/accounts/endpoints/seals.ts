@@ -11,14 +11,12 @@ import { type SignatureVersion, v1aKeyPair } from "../../../lib/signing/signing.
 import type { Random } from "../../../lib/runtime/ports.ts";
 import type { Sealer } from "../../../lib/runtime/seal.ts";
 import { secretAad } from "../../delivery/endpoints/secrets.ts";
-import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 
 /** Signatures an endpoint asks for; `v1` is always among them. */
 export type SignatureVersions = readonly SignatureVersion[];
 
 interface SealDeps {
   random: Random;
-  schema?: StoreFormat;
   sealer: Pick<Sealer, "seal" | "open">;
 }
 
@@ -82,7 +80,6 @@ export async function withVersions(
   if (ed25519_versions.length === 0) return bare;
   const signing = v1a_enc === undefined ? { ...bare, ...await newKey(d, row.id) } : keyed;
   if (!versions.includes("v2a")) return signing;
-  requireVersion(d.schema, COMPACT_VERSION, "v2a");
   return { ...signing, ed25519_versions };
 }
 

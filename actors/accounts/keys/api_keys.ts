@@ -11,7 +11,6 @@ import { controlKeys, type KeyLevel, type KeyRow, type Permission } from "../../
 import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { scopeName, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
-import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { actorOf } from "../../audit/actor.ts";
 import { type AuditEntry, auditWrites } from "../../audit/write.ts";
 import { keyChanges } from "../audit/fields.ts";
@@ -22,7 +21,6 @@ import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import type { Random } from "../../../lib/runtime/ports.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { tenantOf } from "../tenants/tenancy.ts";
-import { storedPermissions } from "./permissions.ts";
 import { ROLES } from "./roles.ts";
 
 export interface KeyDeps extends CommitDeps {
@@ -31,7 +29,6 @@ export interface KeyDeps extends CommitDeps {
   /** `PM_KEY_PEPPER`. */
   pepper: Uint8Array;
   mode: KeyMode;
-  schema?: StoreFormat;
 }
 
 /** What a new key shall be. The id that its level needs defaults to the calling key's own. */
@@ -65,7 +62,7 @@ export async function createKey(d: KeyDeps, spec: KeySpec, by: KeyRow | null): P
     name: spec.name,
     level: spec.level,
     ...subject,
-    permissions: storedPermissions(d.schema, spec.permissions),
+    permissions: [...new Set(spec.permissions)],
     expires_at: spec.expires_at,
   };
   if (by !== null) refuseWider("make", draft, by);

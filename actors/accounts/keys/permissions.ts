@@ -1,11 +1,5 @@
-/** Which permission includes which, and which of them a store may hold. Pure. */
+/** Which permission includes which. Pure. */
 import { type KeyLevel, type Permission, permission } from "../../../lib/store/rows/control.ts";
-import {
-  allowsVersion,
-  COMPACT_VERSION,
-  requireVersion,
-  type StoreFormat,
-} from "../../../lib/store/versions/formats.ts";
 
 /** The next wider permission, which includes this one. */
 const INCLUDED_IN: Partial<Record<Permission, Permission>> = {
@@ -48,15 +42,3 @@ export const atLevel = (list: readonly Permission[], level: KeyLevel): Permissio
 /** The same rights, without the narrower permissions that a base permission of the list includes. */
 export const withoutIncluded = (list: readonly Permission[]): Permission[] =>
   list.filter((one) => basePermission(one) === one || !list.includes(basePermission(one)));
-
-/**
- * The list as a key or a link stores it. Release 0.11.0 ignores a narrower permission, so it would refuse the
- * holder's requests, and could not revoke such a key (U1).
- * @throws ApiError 409 for a narrower permission while that release may be running
- */
-export function storedPermissions(format: StoreFormat, list: readonly Permission[]): Permission[] {
-  const stored = [...new Set(allowsVersion(format, COMPACT_VERSION) ? list : withoutIncluded(list))];
-  const narrower = stored.find((one) => basePermission(one) !== one);
-  if (narrower !== undefined) requireVersion(format, COMPACT_VERSION, `the permission ${narrower}`);
-  return stored;
-}

@@ -9,7 +9,6 @@ import { getValues, type Kv, setRow, type Write } from "../../../lib/store/kv.ts
 import { consoleKeys, type PortalOptionsRow } from "../../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
-import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { auditWrites } from "../../audit/write.ts";
 import { portalOptionChanges } from "../audit/fields.ts";
 import type { BrandingDeps } from "./branding.ts";
@@ -33,17 +32,15 @@ export async function portalOptionsOfTenant(kv: Kv, tenant: TenantId): Promise<P
 }
 
 export interface PortalOptionsDeps extends BrandingDeps {
-  schema?: StoreFormat;
 }
 
-/** @param given null removes the options @throws ApiError 409 while a release that ignores them may be running (U1) */
+/** @param given null removes the options */
 export async function setPortalOptions(
   d: PortalOptionsDeps,
   partner: PartnerId | null,
   given: PortalOptionsRow | null,
   by: KeyRow,
 ): Promise<void> {
-  if (given !== null) requireVersion(d.schema, COMPACT_VERSION, "portal options");
   const subject = partner ?? "platform", key = consoleKeys.portalOptions(subject);
   const action = given === null ? "portal_options.removed" : "portal_options.set";
   await change(d.committer, key.join(" "), async () => {

@@ -23,7 +23,6 @@ import type { By } from "../../audit/actor.ts";
 import { changesOf } from "../../audit/changes.ts";
 import { auditWrites } from "../../audit/write.ts";
 import type { KeyDeps } from "../keys/api_keys.ts";
-import { storedPermissions } from "../keys/permissions.ts";
 import { holds } from "../reach.ts";
 import type { Random } from "../../../lib/runtime/ports.ts";
 import { keyOfLookup, lookupOfKey, type PeopleDeps } from "../sessions/people.ts";
@@ -98,7 +97,7 @@ export async function createPortalLink(
       id,
       lookup,
       tenant_id: input.tenant.id,
-      permissions: storedPermissions(d.schema, grantedBy(by, input.mode)),
+      permissions: grantedBy(by, input.mode),
       created_at: now,
       expires_at: now + input.ttlMs,
       actor: portalActor(input.user, by),

@@ -15,15 +15,12 @@ import {
   type SignInRow,
 } from "../../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { auditWrites } from "../../audit/write.ts";
 import { signInChanges } from "../audit/fields.ts";
 import { refuseStronger } from "../keys/key_rules.ts";
 import { isGood, newToken, type PortalDeps, tokenHash } from "../portal/portal.ts";
 import { keyOfLookup, matchesOf, personId, personKey } from "./people.ts";
 import { closeSession, readSession, SESSION_MS } from "./sessions.ts";
-
-export type SignInDeps = PortalDeps & { schema?: StoreFormat };
 
 /** A further sign-in ends the oldest session. So the row fits one value, and one commit can end all. */
 export const MAX_SESSIONS_PER_OPERATOR = 200;
@@ -39,7 +36,7 @@ const save = (row: SignInRow, now: number): Write =>
   setRow(consoleKeys.signIn(row.id), row, { expireIn: Math.max(1, row.expires_at - now) });
 
 const auditOf = (
-  d: SignInDeps,
+  d: PortalDeps,
   action: string,
   by: KeyRow | null,
   { id }: SignInRow,
@@ -53,7 +50,7 @@ function sessionWrite(hash: string, lookup: string, now: number): Write {
 
 /** Commits what `build` makes of an operator's row, unless the row has changed meanwhile. */
 function update(
-  d: SignInDeps,
+  d: PortalDeps,
   id: OperatorId,
   build: (row: SignInRow | null, now: number) => Promise<Write[]> | Write[],
 ): Promise<void> {
@@ -69,7 +66,7 @@ function update(
 
 /** @param key absent for a person @returns the token for the cookie */
 async function addSession(
-  d: SignInDeps,
+  d: PortalDeps,
   operator: Pick<SignInRow, "id" | "lookup" | "person">,
   key?: KeyRow,
 ): Promise<string> {
@@ -95,8 +92,8 @@ async function addSession(
 }
 
 /** Starts a session of an API key, which the caller has checked. @returns the token for the cookie */
-export async function signInKey(d: SignInDeps, key: KeyRow, lookup: string): Promise<string> {
-  if (key.level === "platform" && allowsVersion(d.schema, COMPACT_VERSION)) {
+export async function signInKey(d: PortalDeps, key: KeyRow, lookup: string): Promise<string> {
+  if (key.level === "platform") {
     return await addSession(d, { id: key.id, lookup, person: null }, key);
   }
   const token = newToken(d.random), hash = tokenHash("session", token, d.pepper);
@@ -109,7 +106,7 @@ export async function signInKey(d: SignInDeps, key: KeyRow, lookup: string): Pro
  * earlier sessions and links.
  * @returns the token for the cookie, or null if the person has no role
  */
-export async function signInPerson(d: SignInDeps, identity: Identity): Promise<string | null> {
+export async function signInPerson(d: PortalDeps, identity: Identity): Promise<string | null> {
   const { issuer, roles } = d.oidc!.settings, { subject, name, email } = identity;
   const id = personId(issuer, subject), matches = matchesOf(identity, roles);
   if (matches.length > 0) {
@@ -124,7 +121,7 @@ export async function signInPerson(d: SignInDeps, identity: Identity): Promise<s
 }
 
 /** Ends one session, of the console or of a portal. */
-export async function signOut(d: SignInDeps, token: string): Promise<void> {
+export async function signOut(d: PortalDeps, token: string): Promise<void> {
   const session = await readSession(d, token);
   if (session === null) return;
   await closeSession(d, token, session);
@@ -144,7 +141,7 @@ export async function signOut(d: SignInDeps, token: string): Promise<void> {
  * @param by null when the provider no longer gives the person a role
  * @throws ApiError 403 when the operator may do more than `by`
  */
-export function endSignIns(d: SignInDeps, id: OperatorId, by: KeyRow | null): Promise<void> {
+export function endSignIns(d: PortalDeps, id: OperatorId, by: KeyRow | null): Promise<void> {
   return update(d, id, async (row) => {
     if (row === null) return [];
     const key = await keyOfLookup(d, row.lookup);
@@ -166,7 +163,7 @@ export interface SignIn {
 }
 
 /** Null: the operator has no access that could be ended. */
-async function signInOf(d: SignInDeps, row: SignInRow | null): Promise<SignIn | null> {
+async function signInOf(d: PortalDeps, row: SignInRow | null): Promise<SignIn | null> {
   const now = d.now();
   if (row === null || row.expires_at <= now) return null;
   const sessions = row.sessions.filter(({ expires_at }) => expires_at > now);
@@ -175,11 +172,11 @@ async function signInOf(d: SignInDeps, row: SignInRow | null): Promise<SignIn | 
   return key !== null && isGood(key, now) ? { key, signed_in_at: row.signed_in_at, sessions } : null;
 }
 
-export const readSignIn = async (d: SignInDeps, id: OperatorId): Promise<SignIn | null> =>
+export const readSignIn = async (d: PortalDeps, id: OperatorId): Promise<SignIn | null> =>
   signInOf(d, (await d.kv.get(consoleKeys.signIn(id))).value);
 
 /** People first, then keys. */
-export const listSignIns = (d: SignInDeps): Listing<SignIn | null> =>
+export const listSignIns = (d: PortalDeps): Listing<SignIn | null> =>
   resolved(
     listRows(d.kv, consoleKeys.signIns()),
     (rows) => Promise.all(rows.map(({ value }) => signInOf(d, value))),

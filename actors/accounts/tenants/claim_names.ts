@@ -4,7 +4,6 @@ import type { ExternalId, PartnerId } from "../../../lib/ids.ts";
 import { refuseLookalike } from "../../../lib/json/lookalike_ids.ts";
 import { type Check, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { type Scope, scopeNamed, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 
 /** Whose names are unique among each other: a partner's tenants, or those of no partner. */
 export const namesakesOf = (partner: PartnerId | null): Scope => scopeNamed(partner ?? "platform");
@@ -51,17 +50,12 @@ export async function claimNames(
   return { checks, writes };
 }
 
-/**
- * The tenant without its `external_id`, and the write that frees that name. Null: there is none to free.
- * @throws ApiError 409 while an earlier release may run, which caches a name for as long as its tenant exists (U1)
- */
+/** The tenant without its `external_id`, and the write that frees that name. Null: there is none to free. */
 export function releaseExternalId(
   { external_id: name, ...tenant }: TenantRow,
   wanted: Names,
-  format: StoreFormat,
 ): { tenant: TenantRow; writes: Write[] } | null {
   if (name === undefined || name === wanted.external_id) return null;
-  requireVersion(format, COMPACT_VERSION, "changes of a uid");
   const key = tenantKeys.tenantExternal(namesakesOf(tenant.partner_id), name);
   return { tenant, writes: name === tenant.svix_id ? [] : [{ op: "delete", key }] };
 }

@@ -5,12 +5,6 @@ import {
   EVENTS_DAYS_DEFAULT,
   type Policy,
 } from "../../../lib/store/rows/tenants.ts";
-import {
-  allowsVersion,
-  COMPACT_VERSION,
-  requireVersion,
-  type StoreFormat,
-} from "../../../lib/store/versions/formats.ts";
 import { TEXT_BYTES_DEFAULT } from "../../../lib/text/text.ts";
 
 /** A policy as a caller gives it: absent fields stay as they are (or at their defaults). */
@@ -76,8 +70,7 @@ export const SVIX_POLICY: PolicyPatch = {
 
 const same = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
 
-export function patchedPolicy(base: Policy, patch: PolicyPatch = {}, format?: StoreFormat): Policy {
-  if (patch.require_verification) requireVersion(format, COMPACT_VERSION, "require_verification");
+export function patchedPolicy(base: Policy, patch: PolicyPatch = {}): Policy {
   const defaults = base.endpoint_defaults ?? WHEN_ABSENT.endpoint_defaults;
   const given = {
     ...patch,
@@ -94,16 +87,10 @@ export function patchedPolicy(base: Policy, patch: PolicyPatch = {}, format?: St
     retention: { events_days: patch.retention?.events_days ?? base.retention.events_days },
     ...Object.fromEntries(stored),
   };
-  // An earlier release drops the field with any change of the tenant. While one may run, no field means standard (U1).
-  const implied = deliveryRulesOf(policy);
-  const delivery_rules = patch.delivery_rules ?? base.delivery_rules ??
-    (allowsVersion(format, COMPACT_VERSION) ? deliveryRulesOf(base) : "standard");
-  if (patch.delivery_rules === "svix" && implied !== "svix") {
-    requireVersion(format, COMPACT_VERSION, 'delivery_rules "svix"');
-  }
+  const delivery_rules = patch.delivery_rules ?? deliveryRulesOf(base);
   // It is stored wherever the other fields could be taken for Svix's, so that changing those never changes the rules.
   const isStored = base.delivery_rules !== undefined ||
-    [delivery_rules, deliveryRulesOf(base), implied].includes("svix");
+    [delivery_rules, deliveryRulesOf(base), deliveryRulesOf(policy)].includes("svix");
   return isStored ? { ...policy, delivery_rules } : policy;
 }
 

@@ -31,14 +31,12 @@ import { partnerChanges, tenantChanges } from "../audit/fields.ts";
 import { refuseTwin } from "../imports/twins.ts";
 import { claimNames, namesakesOf, releaseExternalId, taken } from "./claim_names.ts";
 import { changedFields, DEFAULT_POLICY, newPolicy, patchedPolicy, type PolicyPatch } from "./policy.ts";
-import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 
 export { DEFAULT_POLICY, type PolicyPatch };
 
 export interface TenancyDeps extends CommitDeps {
   ids: Ids;
-  schema?: StoreFormat;
   /** `retention.events_days` of a new tenant. Absent: that of `DEFAULT_POLICY`. */
   eventsDays?: number;
   /** Absent where nothing is delivered. */
@@ -181,7 +179,7 @@ export async function createTenant(d: TenancyDeps, input: NewTenant, by: By): Pr
       ...metadata && { metadata },
       slug,
       name: input.name ?? external!,
-      policy: patchedPolicy(newPolicy(d.eventsDays), input.policy, d.schema),
+      policy: patchedPolicy(newPolicy(d.eventsDays), input.policy),
       created_at: now,
       updated_at: now,
     };
@@ -230,14 +228,14 @@ export async function updateTenant(
   const updated = await change(d.committer, id, async () => {
     const { value: old, versionstamp } = await d.kv.get(tenantKeys.tenant(id));
     if (old === null) throw notFound("tenant");
-    const released = patch.releasesExternalId ? releaseExternalId(old, patch, d.schema) : null;
+    const released = patch.releasesExternalId ? releaseExternalId(old, patch) : null;
     const row: TenantRow = {
       ...released?.tenant ?? old,
       ...patch.svix_token_digest !== undefined && { svix_token_digest: patch.svix_token_digest },
       ...patch.external_id !== undefined && { external_id: patch.external_id },
       ...patch.svix_id !== undefined && { svix_id: patch.svix_id },
       name: patch.name ?? old.name,
-      policy: patchedPolicy(old.policy, patch.policy, d.schema),
+      policy: patchedPolicy(old.policy, patch.policy),
       updated_at: d.now(),
     };
     const isOperator = by === null || by.level === "platform" || by.level === "partner";

@@ -8,7 +8,6 @@
  * that succeeds has no entry. Entries only name candidates: readers (`history/failures/`) judge the rows themselves.
  */
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
-import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import { setRow, type Write } from "../../../lib/store/kv.ts";
 import type { AttemptRow, DeliveryState } from "../../../lib/store/rows/attempts.ts";
@@ -18,12 +17,12 @@ import { attemptWrite, stateAfter, stateWrite } from "./attempt_store.ts";
 
 export interface FailureIndexDeps {
   /** Absent where no other release can have written to the store. */
-  schema?: Pick<Schema, "version" | "failuresIndexed"> | undefined;
+  schema?: Pick<Schema, "failuresIndexed"> | undefined;
 }
 
 /** False until the backfill has added the history of older releases. Lists then scan all rows. */
 export const isIndexComplete = ({ schema }: FailureIndexDeps): boolean =>
-  schema === undefined || allowsVersion(schema, COMPACT_VERSION) && schema.failuresIndexed;
+  schema === undefined || schema.failuresIndexed;
 
 export const isFailure = (status: string | null): status is FailureStatus =>
   status === "failed" || status === "dead";
@@ -38,39 +37,31 @@ export function stageOf(state: DeliveryState | null): UndeliveredStage | null {
 
 /** Moves a delivery's entry along with its state. */
 export function stageWrites(
-  format: StoreFormat,
   endpoint: EndpointId,
   event: EventKey,
   before: DeliveryState | null,
   after: DeliveryState,
 ): Write[] {
   const from = stageOf(before), to = stageOf(after), writes: Write[] = [];
-  if (from === to || !allowsVersion(format, COMPACT_VERSION)) return writes;
+  if (from === to) return writes;
   if (from !== null) writes.push({ op: "delete", key: failureKeys.undelivered(endpoint, from, event) });
   if (to !== null) writes.push(setRow(failureKeys.undelivered(endpoint, to, event), true));
   return writes;
 }
 
-export const failureWrites = (
-  format: StoreFormat,
-  endpoint: EndpointId,
-  { id, status }: AttemptRow,
-): Write[] =>
-  isFailure(status) && allowsVersion(format, COMPACT_VERSION)
-    ? [setRow(failureKeys.failure(endpoint, status, id), true)]
-    : [];
+export const failureWrites = (endpoint: EndpointId, { id, status }: AttemptRow): Write[] =>
+  isFailure(status) ? [setRow(failureKeys.failure(endpoint, status, id), true)] : [];
 
 /** An attempt's row, the state of its delivery, and their index entries. @param before the state until then */
 export const indexedAttemptWrites = (
-  format: StoreFormat,
   endpoint: EndpointId,
   before: DeliveryState | null,
   row: AttemptRow,
 ): Write[] => [
   attemptWrite(endpoint, row),
   stateWrite(endpoint, row.event, before, row),
-  ...failureWrites(format, endpoint, row),
-  ...stageWrites(format, endpoint, row.event, before, stateAfter(before, row)),
+  ...failureWrites(endpoint, row),
+  ...stageWrites(endpoint, row.event, before, stateAfter(before, row)),
 ];
 
 /** Every entry that a delivery may have. Its state tells the status of the last attempt only. */

@@ -9,7 +9,6 @@ import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { attemptKeys } from "../../../lib/store/rows/attempts.ts";
 import { endpointKeys, type EndpointRow, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import type { IncidentRow } from "../../../lib/store/rows/incidents.ts";
-import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { platformEvent, platformEventWrites } from "../../outbox/platform/platform_event.ts";
 import { showIncident } from "../../outbox/platform/incident_shown.ts";
 import { incidentOf, withNotice } from "../endpoints/alert_notices.ts";
@@ -20,7 +19,6 @@ import { svixIdsIfUsed, tenantOfEndpoint } from "../endpoints/svix_events.ts";
 export interface AnnounceDeps {
   kv: Kv;
   ids: Ids;
-  schema?: StoreFormat;
   now(): number;
 }
 
@@ -38,12 +36,8 @@ export interface IncidentChange {
 /** Types that an e-mail names. Its queue row holds a copy for each address. */
 const MAX_MAILED_TYPES = 3;
 
-/**
- * An earlier release would send `endpoint.degraded` to the endpoint that it is about (U1). An application that has
- * its own type of that name keeps it, and its receivers get no events of another shape.
- */
+/** An application that has its own type `endpoint.degraded` keeps it, and its receivers get no events of another shape. */
 async function mayEmit(d: AnnounceDeps, { row, partner }: IncidentChange): Promise<boolean> {
-  if (!allowsVersion(d.schema, COMPACT_VERSION)) return false;
   const scopes = ([row.tenant_id, partner, "platform"] as const).filter((scope) => scope !== null);
   const own = await d.kv.getMany(scopes.map((scope) => eventKeys.eventType(scope, "endpoint.degraded")));
   return own.every(({ value }) => value === null);

@@ -10,12 +10,10 @@ import type { LogContext } from "../model/log_context.ts";
 import { sealAad, type Sealer, SealError } from "../../../lib/runtime/seal.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
-import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { setRow, type Write } from "../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 
 export interface StoredTokenDeps extends CommitDeps {
-  schema: StoreFormat;
   sealer: Pick<Sealer, "seal" | "open">;
   background: BackgroundRunner;
   failed(what: string, error: unknown, about: LogContext): void;
@@ -70,10 +68,7 @@ export function makeTokenStore(d: StoredTokenDeps): TokenStore {
       }
     },
     save(endpoint, version, state) {
-      // U1: an earlier release would leave the row behind when it deletes a tenant or rotates the master key.
-      if (allowsVersion(d.schema, COMPACT_VERSION)) {
-        saving.track(write(endpoint, version, state)).catch((error) => failed(endpoint, error));
-      }
+      saving.track(write(endpoint, version, state)).catch((error) => failed(endpoint, error));
     },
   };
 }

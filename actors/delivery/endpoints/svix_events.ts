@@ -7,14 +7,12 @@ import type { Kv } from "../../../lib/store/kv.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { deliveryRulesOf, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { svixIdOf } from "../../../lib/svix_ids.ts";
 import type { SvixIds, SvixMessageIds } from "../../outbox/platform/platform_types.ts";
 import type { Directory } from "./directory.ts";
 import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
 export interface OptInDeps {
-  schema?: StoreFormat | undefined;
   directory: Pick<Directory, "candidates">;
 }
 
@@ -59,7 +57,7 @@ export const lastAttemptOf = ({ id, http_status, created_at }: AttemptRow): obje
 
 /**
  * Whether an opt-in event about the endpoint is written: only for a subscriber, so that nobody else pays for it. A
- * disabled subscriber counts, because it can recover what it missed. An earlier release would send it to `*` (U1).
+ * disabled subscriber counts, because it can recover what it missed.
  */
 export async function hasSubscriber(
   d: OptInDeps,
@@ -67,7 +65,7 @@ export async function hasSubscriber(
   { tenant_id: tenant }: EndpointRow,
   partner: PartnerId | null,
 ): Promise<boolean> {
-  if (tenant === null || !allowsVersion(d.schema, COMPACT_VERSION)) return false;
+  if (tenant === null) return false;
   const event = { type, tenant, partner, identity: null, about: null };
   return (await d.directory.candidates({ tenant: null, partner })).some(({ row }) =>
     filtered(event, row) === null

@@ -232,7 +232,7 @@ export class RecordCommit {
       (named ? firsts.named : firsts.late).push(row);
     } else {
       const before = delivery.state?.row ?? null;
-      this.#writes.push(...indexedAttemptWrites(this.d.schema, endpoint, before, row));
+      this.#writes.push(...indexedAttemptWrites(endpoint, before, row));
     }
     if (row.error === "endpoint_disabled" && !delivery.state?.row?.succeeded) this.#missed(delivery);
     else if (mayBeCalledMissed(delivery)) {

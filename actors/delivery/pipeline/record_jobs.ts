@@ -16,7 +16,6 @@ import {
 } from "../../../lib/store/rows/jobs.ts";
 import { type Claim, dueOf, type Jobs } from "../../../lib/store/jobs/jobs.ts";
 import { type Delivery, type OpenClaim, openClaim } from "../model/delivery.ts";
-import { heldBy } from "../model/target.ts";
 import { isFarAhead } from "../attempts/retry_schedule.ts";
 
 export interface RecordJobsDeps {
@@ -86,7 +85,7 @@ export class RecordJobs {
   park({ target, item }: Delivery, code?: number): void {
     const id = item.event + this.d.ids.ulid() as JobId;
     const key = code === undefined
-      ? jobKeys.parked(this.d.jobs.layout() === "shards" ? heldBy(target)! : target.row.id, id)
+      ? jobKeys.parked(target.row.id, id)
       : jobKeys.parkedForCode(target.row.id, id, code);
     this.writes.push(setRow(key, deliverJob(target.row.id, [item])));
   }

@@ -14,7 +14,6 @@ import { change } from "../../../lib/store/commit/change.ts";
 import { setRow, type Write } from "../../../lib/store/kv.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import type { Loss } from "../../../lib/store/rows/recoveries.ts";
-import { allowsVersion, COMPACT_VERSION } from "../../../lib/store/versions/formats.ts";
 import type { CatchUps } from "../catch_up/catch_ups.ts";
 import { throttledUntil, withThrottleLifted } from "../endpoints/throttle.ts";
 import { heldBy, type Target } from "../model/target.ts";
@@ -81,7 +80,7 @@ export class Resender {
     if (!target.row.enabled) {
       throw invalidState("Cannot resend: the endpoint is disabled.", "Enable it first.");
     }
-    const plan = await this.#plan({ target, selection, limit: this.#recoversStored ? limit : MAX_COUNTED });
+    const plan = await this.#plan({ target, selection, limit });
     const isSingle = selection.event_ids?.length === 1 && plan.events.length <= 1;
     if (plan.replay) {
       const events = isSingle ? await despiteThrottle(target, plan.replay, d) : plan.replay;
@@ -107,19 +106,12 @@ export class Resender {
     return readProgress(endpoint, this.d);
   }
 
-  /** An earlier release would end such a recovery without sending its events (U1). */
-  get #recoversStored(): boolean {
-    return allowsVersion(this.d.schema, COMPACT_VERSION);
-  }
-
   async #plan(search: Search): Promise<Plan> {
     const { d } = this, { target, selection } = search, { status, event_ids } = selection;
     if (event_ids !== undefined || !isUndelivered(status)) {
       const { events, exact } = await findStored(search, d), count = events.length;
       const isLarge = event_ids === undefined && (!exact || count > MAX_REPLAY_EVENTS);
-      if (!isLarge || isUndelivered(status) || !this.#recoversStored) {
-        return { events, exact, replay: events };
-      }
+      if (!isLarge || isUndelivered(status)) return { events, exact, replay: events };
       const what = status === "all" ? LOSSES.undelivered : [];
       return { events, exact, recover: { what, stored: { status, count, exact } } };
     }

@@ -33,21 +33,13 @@ export class AdmissionControl {
   }
 
   /** What the pump may do with a due job of a shard. */
-  admit(job: Job, stopping: boolean, early?: true): Admission {
-    return this.#admit(job, stopping, early, ({ endpoint, items }) => {
-      const stays = early && this.lanes.rateOf(endpoint)?.defers;
-      return { later: this.lanes.later(endpoint, stays ? 0 : items.length) };
-    });
+  admit(job: Job, stopping: boolean): Admission {
+    return this.#admit(job, stopping, (due) => ({ later: this.lanes.later(due.endpoint, due.items.length) }));
   }
 
   /** The same for a job in its endpoint's queue, where it stays if the lane is full. */
   admitQueued(job: DeliverJob, stopping: boolean): QueueAdmission {
-    return this.#admit(
-      job,
-      stopping,
-      undefined,
-      ({ endpoint }) => this.lanes.awaitRoom(endpoint),
-    );
+    return this.#admit(job, stopping, ({ endpoint }) => this.lanes.awaitRoom(endpoint));
   }
 
   hasMemory(endpoint: EndpointId): boolean {
@@ -65,7 +57,6 @@ export class AdmissionControl {
   #admit<T>(
     job: Job,
     stopping: boolean,
-    early: true | undefined,
     laneFull: (job: DeliverJob) => T,
   ): T | (() => void) | "pass" | "full" {
     const whose = job.kind === "fanout" ? job.whose ?? MIXED_SHARE : this.#shareKeyOf(job.endpoint);
@@ -79,7 +70,7 @@ export class AdmissionControl {
     if (!this.lanes.takes(endpoint, items.length, items.some((item) => isBackground(item, this.d.now())))) {
       const rate = this.lanes.rateOf(endpoint);
       // Opening the job ends them.
-      if (rate && !early && items.some(({ event }) => hasOutwaited(rate.row, event, this.d.horizon()))) {
+      if (rate && items.some(({ event }) => hasOutwaited(rate.row, event, this.d.horizon()))) {
         return this.memory.promise(whose, job);
       }
       return laneFull(job);

@@ -21,7 +21,7 @@ import type { WaitingDeps } from "./make_due.ts";
 import { replaceRows } from "./pump/claims.ts";
 
 export interface MoveDeps extends WaitingDeps {
-  schema: Pick<Schema, "noteJobsQueued"> | undefined;
+  schema: Pick<Schema, "noteJobsQueued" | "versionEverywhere"> | undefined;
   /** Monotonic ms. */
   clock(): number;
 }
@@ -34,6 +34,7 @@ const PAUSE_PER_COMMIT = 2, MIN_PAUSE_MS = 2, MAX_PAUSE_MS = 1_000;
 const MAX_PASSES = 3;
 
 export async function moveOldJobs(d: MoveDeps, run: Run): Promise<void> {
+  if (d.schema !== undefined && d.schema.versionEverywhere < 8) return;
   for (let pass = 0; pass < MAX_PASSES && d.jobs.layout() === "moving"; pass++) {
     let found = await moveRange(d, run, shardedJobs(d.kv), (rows) => toQueues(d, rows));
     for await (const holder of parkedHolders(d.kv)) {

@@ -99,7 +99,7 @@ export async function testDelivery(
       writes: [
         ...eventWrites(event),
         ...indexWrites([event]),
-        ...indexedAttemptWrites(d.schema, endpoint, null, row),
+        ...indexedAttemptWrites(endpoint, null, row),
         ...output?.writes ?? [],
         ...extra,
       ],

@@ -24,12 +24,10 @@ import { tenantKeys, type TenantRow, type UsageRow } from "../../../lib/store/ro
 import { addUp, totalOf } from "../../../lib/store/events/usage.ts";
 import { DiskWatch } from "./disk_watch.ts";
 import { diskLow, quotaReached } from "./refusals.ts";
-import { allowsVersion, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 import type { ListDeps } from "../../event_types/seen_types.ts";
 import { countTypes, hasTypes } from "../../event_types/type_usage.ts";
 
 export interface StorageDeps extends ListDeps {
-  schema: StoreFormat;
   committer: Committer;
   now(): number;
   background: BackgroundRunner;
@@ -68,8 +66,6 @@ const CATCH_UP_MS = 5 * SECOND_MS;
 const MAX_GOES = 20;
 /** Events wait behind the reads and the commit of so many tenants (F1). */
 const RENEWED_AT_ONCE = 20;
-/** From this store version on, every running release keeps the size of a tenant's types. */
-const TYPES_COUNTED_VERSION = 8;
 
 export class Storage {
   readonly disk: DiskWatch;
@@ -143,7 +139,7 @@ export class Storage {
     ]);
     if (tenant === null) throw notFound("tenant");
     await this.requireRoom(id, growth);
-    const before = value?.types ?? await this.#countTypes(id);
+    const before = value?.types ?? { bytes: await countTypes(this.d, id), exact: true };
     const types = { ...before, bytes: Math.max(0, (before.bytes ?? 0) + growth) };
     const row: UsageRow = { upto: ulidFloor(0), parts: [], ...value, types };
     const settled = await this.d.committer.commit({
@@ -221,11 +217,6 @@ export class Storage {
     return (policy.storage_quota_bytes ?? this.d.storageQuotaBytes) || null;
   }
 
-  async #countTypes(tenant: TenantId): Promise<{ bytes: number | null; exact: boolean }> {
-    const exact = allowsVersion(this.d.schema, TYPES_COUNTED_VERSION);
-    return { bytes: await countTypes(this.d, tenant), exact };
-  }
-
   #take(tenant: TenantRow, row: UsageRow | null): Known {
     const known = this.#of(tenant.id);
     known.quota = this.#quotaOf(tenant);
@@ -248,8 +239,8 @@ export class Storage {
     const { value, versionstamp } = await kv.get(key);
     const windowMs = tenant.policy.retention.events_days * DAY_MS;
     const { row, complete } = await addUp(kv, tenant.id, value, windowMs, now());
-    const { bytes, exact } = value?.types?.exact ? value.types : await this.#countTypes(tenant.id);
-    if (bytes !== null || row.parts.length > 0) row.types = { bytes: bytes ?? 0, exact };
+    const bytes = value?.types?.exact ? value.types.bytes : await countTypes(this.d, tenant.id);
+    if (bytes !== null || row.parts.length > 0) row.types = { bytes: bytes ?? 0, exact: true };
     if (complete) this.#behind.delete(tenant.id);
     else this.#behind.set(tenant.id, tenant);
     // Most tenants are idle. Their rows stay as they are.

@@ -9,21 +9,11 @@
  * have different queues, which prevents head-of-line blocking. All queues of an endpoint form one range of keys.
  */
 import type { EndpointId } from "../../ids.ts";
-import { allowsVersion, COMPACT_VERSION } from "../versions/formats.ts";
 import type { KvKey } from "../key.ts";
 import { type DeliverJob, isUrgent, type QueueName } from "../rows/jobs.ts";
-import type { Schema } from "../versions/schema.ts";
 
-/**
- * Where unclaimed Deliver jobs are. `shards`: among all other jobs, as an older release expects. `moving`: new jobs
- * go to the queues, and old jobs may still be in the shards. `queues`: the old jobs have moved.
- */
-export type JobLayout = "shards" | "moving" | "queues";
-
-export function layoutOf(schema: Pick<Schema, "version" | "jobsQueued"> | undefined): JobLayout {
-  if (!allowsVersion(schema, COMPACT_VERSION)) return "shards";
-  return schema === undefined || schema.jobsQueued ? "queues" : "moving";
-}
+/** Where unclaimed Deliver jobs are. `moving`: those from before format 8 may still be in the shards. */
+export type JobLayout = "moving" | "queues";
 
 export function queueOf({ endpoint, items, early, cancelled }: DeliverJob): QueueName {
   if (cancelled) return `${endpoint}/cancelled`;

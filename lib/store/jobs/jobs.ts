@@ -65,7 +65,7 @@ export interface JobsDeps {
   instance: string;
   shards: number;
   doorbell: boolean;
-  /** The default is `shards`, which every release reads. */
+  /** The default is `queues`. */
   layout?(): JobLayout;
 }
 
@@ -75,7 +75,7 @@ const MERGE_WITHIN_MS = MINUTE_MS;
 const LATE_MS = 10 * SECOND_MS;
 
 export function makeJobs(deps: JobsDeps): Jobs {
-  const { layout = () => "shards" } = deps;
+  const { layout = () => "queues" } = deps;
   const rung = new Set<number>();
   /** By shard: a due time before which nothing was found, and when that was last looked for, both Unix ms. */
   const heads = new Map<number | "wakeups", { from: number; lookedAt: number }>();
@@ -94,13 +94,12 @@ export function makeJobs(deps: JobsDeps): Jobs {
 
   function put(job: Job, due: number, isWoken = false) {
     const jobId = deps.ulid() as JobId;
-    const isQueued = job.kind === "deliver" && job.by === undefined && layout() !== "shards";
+    const isQueued = job.kind === "deliver" && job.by === undefined;
     const key = isQueued
       ? jobKeys.queued(queueOf(job), due, jobId)
       : jobKeys.job(shardOf(job.kind === "deliver" ? job.endpoint : job.whose ?? jobId), due, jobId);
     const writes: Write[] = [setRow(key, job)];
-    // The layout can change between two jobs of a commit, but it never skips `moving`.
-    if (isQueued && !(isWoken && layout() === "queues")) writes.push(wakeup(job.endpoint, due, jobId));
+    if (isQueued && !isWoken) writes.push(wakeup(job.endpoint, due, jobId));
     const bucket = ring(due, writes);
     return { row: { key, due, job }, writes, undo: () => void (bucket !== null && rung.delete(bucket)) };
   }

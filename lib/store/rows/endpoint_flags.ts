@@ -4,7 +4,6 @@
  * reads `row.delivery_control` for a flag that is off by default, and `row.catch_up === false` for one that is on.
  */
 import * as z from "zod";
-import { COMPACT_VERSION } from "../versions/formats.ts";
 
 /** The part of the form, of the endpoint's page and of the command's help in which a setting stands. */
 export type Section = "general" | "channels" | "format" | "receiver" | "retries";
@@ -73,7 +72,6 @@ export const FLAGS = {
       "and `disable` disables the endpoint. Default: false.",
     option: { about: "obey the response header webhook-delivery (default off)" },
     section: "receiver",
-    since: COMPACT_VERSION,
   }),
 };
 export type FlagName = keyof typeof FLAGS;

@@ -2,8 +2,8 @@
 import { invalidState } from "../../errors.ts";
 import type { Schema } from "./schema.ts";
 
-/** The store version that allows compressed payloads, compact idempotency keys and a queue for each endpoint. */
-export const COMPACT_VERSION = 8;
+/** The store version of release 0.12.0. Its forms are always written, and `migrations/` converts the older ones. */
+export const FORMAT_8 = 8;
 /** The store version that allows an event to have both a computed id and its producer's id. */
 export const EMITTED_ID_VERSION = 9;
 /** The store version that allows a wildcard in the origins that may embed the portal. */

@@ -5,7 +5,7 @@
  *   ["schema"]   { version: 2, job_shards: 8 }
  *
  * - A start reads this row, and nothing else. It refuses a version that it does not know.
- * - A start raises a store from before version 7 at once. It refuses to while a release that would misread it runs.
+ * - A start raises a store from before version 8 at once. It refuses to while a release that would misread it runs.
  * - The minute's sweep raises the version by one when every sign of life is of a release that knows the next.
  * - Each sign of life checks that the row is still the same. So an instance that the sweep did not see, because
  *   it was starting or hung, learns of the raise within seconds. If its release is too old, it ends.
@@ -18,8 +18,8 @@ import { KeyedMutex } from "../../runtime/keyed_mutex.ts";
 import { realTimers, type Timers } from "../../runtime/ports.ts";
 import { CONFLICT, retryOnConflict } from "../commit/change.ts";
 import type { Check, Kv } from "../kv.ts";
-import { COMPACT_VERSION } from "./formats.ts";
-import { findRunningRelease, heartbeatsBefore } from "./older_instances.ts";
+import { FORMAT_8 } from "./formats.ts";
+import { findRunningRelease, heartbeatsBefore, isBefore } from "./older_instances.ts";
 import { schemaOfRows, type SchemaRow, schemaRow, storeKeys } from "../rows/store.ts";
 
 export interface StoreVersion {
@@ -27,6 +27,8 @@ export interface StoreVersion {
   version: number;
   /** The first release that knows it. */
   release: string;
+  /** Changes the rows whose meaning depends on this version, before a start raises the store to it. It may be repeated. */
+  prepare?(kv: Kv): Promise<void>;
 }
 
 export interface SchemaDeps {
@@ -44,9 +46,9 @@ export interface SchemaDeps {
 /** The longest pause between two signs of life of an instance. */
 export const MAX_HEARTBEAT_MS = 10 * SECOND_MS;
 /** Forms up to this version are written without asking: a start raises an older store to it. */
-const ALWAYS_WRITTEN = 7;
-/** The last release that can run beside all earlier ones. */
-const BRIDGE_RELEASE = "0.11.0";
+const ALWAYS_WRITTEN = FORMAT_8;
+/** A rolling upgrade from a release before `before` has to pass through the release `via`. */
+const BRIDGE_RELEASES = [{ before: "0.9.0", via: "0.11.0" }, { before: "0.12.0", via: "0.12.0" }];
 /** Up to 0.2.0 the store did not say how many job shards it has. This was the default. */
 export const JOB_SHARDS_BEFORE = 8;
 const SETTLED_AFTER_MS = MINUTE_MS;
@@ -70,10 +72,11 @@ export class SchemaTooNewError extends OperatorError {
 export class OlderReleaseRunningError extends OperatorError {
   override name = "OlderReleaseRunningError";
   constructor(running: string, oldestAllowed: string) {
+    const path = BRIDGE_RELEASES.filter(({ before }) => isBefore(running, before)).map(({ via }) => via);
     super(
       `Cannot run on this store: release ${running} is running on it, and only ${oldestAllowed} or later can share ` +
         `a store with this release. Stop every instance of ${running} and try again. ` +
-        `To upgrade without downtime, upgrade to ${BRIDGE_RELEASE} first.`,
+        `To upgrade without downtime, first upgrade to ${path.join(" and then to ")}.`,
     );
   }
 }
@@ -145,20 +148,17 @@ export class Schema {
       if (row?.job_shards !== undefined && row.version >= ALWAYS_WRITTEN) {
         return new Schema(d, row, versionstamp);
       }
+      const made: SchemaRow = row === null
+        ? { version: newest, job_shards: d.jobShards }
+        : { ...row, job_shards: row.job_shards ?? Math.max(d.jobShards, JOB_SHARDS_BEFORE) };
       if (row !== null && row.version < ALWAYS_WRITTEN) {
-        const { release } = d.versions[ALWAYS_WRITTEN - 1]!;
-        const running = await findRunningRelease(
-          { timers: realTimers, ...d },
-          release,
-        );
-        if (running !== null) {
-          throw new OlderReleaseRunningError(running, release);
-        }
+        const { release, prepare } = d.versions[ALWAYS_WRITTEN - 1]!;
+        const running = await findRunningRelease({ timers: realTimers, ...d }, release);
+        if (running !== null) throw new OlderReleaseRunningError(running, release);
+        await prepare?.(d.kv);
+        made.version = ALWAYS_WRITTEN;
+        made.raised_at = d.now(); // Without it, the store would count as new, and no migration would run.
       }
-      const made: SchemaRow = row === null ? { version: newest, job_shards: d.jobShards } : {
-        version: Math.max(row.version, ALWAYS_WRITTEN),
-        job_shards: row.job_shards ?? Math.max(d.jobShards, JOB_SHARDS_BEFORE),
-      };
       // Another process may be faster. What is there then is read.
       await d.kv.atomic().check({ key: storeKeys.schema(), versionstamp }).set(storeKeys.schema(), made)
         .commit();
@@ -166,7 +166,7 @@ export class Schema {
     });
   }
 
-  /** Forms of this version may be written. To be read are those of every version that the release knows. */
+  /** Forms of this version, and those up to `ALWAYS_WRITTEN`, may be written. To be read are those of every version that the release knows. */
   get version(): number {
     return writableVersion(this.#row, this.d.now());
   }
@@ -290,7 +290,7 @@ export class Schema {
     if (this.#inTransfer) return; // the row must keep saying so
     const raised: SchemaRow = { ...this.#row, version: next.version, raised_at: this.d.now() };
     // A store that was created in format 8 or later needs none of that format's backfills.
-    if (this.#row.version >= COMPACT_VERSION && this.#row.raised_at === undefined) {
+    if (this.#row.version >= FORMAT_8 && this.#row.raised_at === undefined) {
       raised.failures_indexed =
         raised.jobs_queued =
         raised.urls_sealed =

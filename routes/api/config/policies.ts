@@ -49,7 +49,7 @@ export const policies: Section = {
       return { action: "create", write: () => createTenant(services, tenant, key) };
     }
     const before = showPolicy(old.policy),
-      after = showPolicy(patchedPolicy(old.policy, policy, services.schema));
+      after = showPolicy(patchedPolicy(old.policy, policy));
     const warnings: FieldError[] = unstatedFields(defaultPolicy(entry), after, policy).map((path) => ({
       path,
       message: "is set on the service and not in the file, so it stays as it is",

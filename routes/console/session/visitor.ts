@@ -4,7 +4,6 @@ import { portalOptionsOfTenant } from "../../../actors/accounts/portal/options.t
 import { keyOfSession, readSession } from "../../../actors/accounts/sessions/sessions.ts";
 import { PORTAL_REMEMBERED_MS } from "../../../lib/store/ends.ts";
 import type { SessionRow } from "../../../lib/store/rows/console.ts";
-import { allowsVersion, COMPACT_VERSION } from "../../../lib/store/versions/formats.ts";
 import { hasLostItsTenant } from "../../server/deleted_tenants.ts";
 import type { Services } from "../../server/services.ts";
 import { lookOf } from "../look.ts";
@@ -47,15 +46,14 @@ export async function* visitorsOf(c: Browser): AsyncGenerator<Visitor & { mount:
 
 /** Sets a new portal's cookie and removes surplus ones. Each tenant's newest goes last, so reloads close no other portal. */
 export async function addPortal(c: Browser, token: string, isCrossSite: boolean): Promise<Mount> {
-  const { schema, random, now } = c.services, id = Buffer.from(random.bytes(5)).toString("hex");
+  const { random, now } = c.services, id = Buffer.from(random.bytes(5)).toString("hex");
   const open = (await sessionsOf(c)).filter(({ portal, expires_at }) => portal && expires_at > now());
   const newest = [...Map.groupBy(open, ({ portal }) => portal!.tenant_id).values()].map(([first]) => first!);
   const kept = [...new Set([...newest, ...open])].slice(0, MAX_PORTALS - 1).map(({ mount }) => mount.cookie);
   for (const name of c.cookies.tokens.keys()) {
     if (name.startsWith("portal_") && !kept.includes(name)) c.cookies.set(name, "", 0, isCrossSite);
   }
-  // An instance of the previous release knows only one cookie (U1).
-  const mount = mountOfCookie(allowsVersion(schema, COMPACT_VERSION) ? `portal_${id}` : "session");
+  const mount = mountOfCookie(`portal_${id}`);
   c.cookies.set(mount.cookie, token, PORTAL_REMEMBERED_MS, isCrossSite);
   return mount;
 }

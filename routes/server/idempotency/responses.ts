@@ -12,7 +12,6 @@ import {
 import type { RequestKey } from "../../../actors/idempotency/lookup.ts";
 import { JsonText } from "../../../lib/json/json.ts";
 import { makeSealer, type Sealer } from "../../../lib/runtime/seal.ts";
-import { allowsVersion, COMPACT_VERSION } from "../../../lib/store/versions/formats.ts";
 import { joinResponse } from "../../../lib/store/response_chunks.ts";
 import type { IdempotencyRow } from "../../../lib/store/rows/control.ts";
 import type { Services } from "../services.ts";
@@ -30,7 +29,7 @@ export async function storedBody(
 ): Promise<string> {
   if (secret !== null) return await sealerOf(d, secret).seal(encoder.encode(body), id[2]);
   const kept = oneTime.length === 0 ? body : withoutSecrets(body, oneTime);
-  if (!isAboutEndpoint(kept) || !allowsVersion(d.schema, COMPACT_VERSION)) return kept;
+  if (!isAboutEndpoint(kept)) return kept;
   return await sealResponse({ hashKey: d.config.hashKey, random: d.random }, id, kept);
 }
 

@@ -7,7 +7,7 @@ import { SECOND_MS } from "../../../../lib/limits.ts";
 import type { Run } from "../../../../lib/runtime/background/task.ts";
 import { change } from "../../../../lib/store/commit/change.ts";
 import type { Committer } from "../../../../lib/store/commit/committer.ts";
-import { COMPACT_VERSION } from "../../../../lib/store/versions/formats.ts";
+import { FORMAT_8 } from "../../../../lib/store/versions/formats.ts";
 import type { KvKey, Prefix } from "../../../../lib/store/key.ts";
 import { type Kv, type KvEntry, setRow, type Write } from "../../../../lib/store/kv.ts";
 import { joinResponse, splitResponse } from "../../../../lib/store/response_chunks.ts";
@@ -41,7 +41,7 @@ const FAMILIES = [
 
 export async function sealOldUrls(d: UrlBackfillDeps, run: Pick<Run, "checkpoint" | "sleep">): Promise<void> {
   const { kv, committer, schema } = d, key = storeKeys.urlBackfill();
-  if (schema === undefined || schema.versionEverywhere < COMPACT_VERSION) return;
+  if (schema === undefined || schema.versionEverywhere < FORMAT_8) return;
   while (!schema.urlsSealed && !run.checkpoint()) {
     const began = d.clock(),
       cursor = await kv.get(key),

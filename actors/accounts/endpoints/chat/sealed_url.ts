@@ -8,20 +8,17 @@
 import { maskedUrl } from "../../../../lib/destinations/chat/masking.ts";
 import { serviceOf, serviceOfUrl, traitsOfUrl } from "../../../../lib/destinations/chat/services.ts";
 import { type Sealer, SealError } from "../../../../lib/runtime/seal.ts";
-import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../../../lib/store/versions/formats.ts";
 import { type EndpointRow, withUrlAs } from "../../../../lib/store/rows/endpoints.ts";
 import { secretAad } from "../../../delivery/endpoints/secrets.ts";
 
 export interface UrlSealDeps {
   sealer: Pick<Sealer, "seal" | "open">;
-  schema?: StoreFormat;
 }
 
 /** The row as it is stored. A row that needs no change is returned itself. */
 export async function withSealedUrl(d: UrlSealDeps, row: EndpointRow): Promise<EndpointRow> {
   const masked = maskedUrl(row);
   if (row.url_enc !== undefined) return masked === row.url ? row : withUrlAs(row, masked);
-  if (!allowsVersion(d.schema, COMPACT_VERSION)) return row;
   if (serviceOf(row) === null) {
     // An older release may have left a copy of the chat's URL that the endpoint had before.
     return [row.platform_url, row.throttle?.url].some((url) => url && serviceOfUrl(url))

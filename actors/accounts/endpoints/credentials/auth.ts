@@ -4,7 +4,6 @@ import { type Auth, isUsernameSecret, MASK } from "../../../../lib/http/auth/cre
 import { maskParams } from "../../../../lib/http/auth/extra_params.ts";
 import type { GuardedHttp } from "../../../../lib/http/guard/guarded_http.ts";
 import type { Sealer } from "../../../../lib/runtime/seal.ts";
-import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../../lib/store/versions/formats.ts";
 import type { KeyRow } from "../../../../lib/store/rows/control.ts";
 import type { AuthShown } from "../../../../lib/store/rows/endpoint_auth.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
@@ -70,12 +69,10 @@ export async function withAuth(
 /**
  * Call it once the row has its `auth` and its `tls`.
  * @param old the endpoint before this change
- * @throws ApiError 400 for a client that cannot authenticate; 409 while a release runs that would send another request (U1)
+ * @throws ApiError 400 for a client that cannot authenticate
  */
-export function checkOAuth2Client(format: StoreFormat, { auth, tls }: EndpointRow, old?: EndpointRow): void {
-  if (auth?.type !== "oauth2") return;
-  if (auth.extra_params !== undefined) requireVersion(format, COMPACT_VERSION, "extra token parameters");
-  if (auth.client_secret !== null) return;
+export function checkOAuth2Client({ auth, tls }: EndpointRow, old?: EndpointRow): void {
+  if (auth?.type !== "oauth2" || auth.client_secret !== null) return;
   if (!tls?.client_certificate) {
     throw invalidRequest([
       old?.tls?.client_certificate
@@ -95,7 +92,6 @@ export function checkOAuth2Client(format: StoreFormat, { auth, tls }: EndpointRo
       message: "must use https for a client without a secret",
     }]);
   }
-  requireVersion(format, COMPACT_VERSION, "OAuth2 without a client secret");
 }
 
 function checkAuthorizationIsFree(row: EndpointRow, isAuthNew: boolean): void {

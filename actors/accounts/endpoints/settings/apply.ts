@@ -37,8 +37,8 @@ export async function checkSettings(input: Values, edit: Edit): Promise<Values> 
 }
 
 async function checkWholeRow(row: EndpointRow, commit: Commit): Promise<EndpointRow> {
-  const { d, old } = commit;
-  checkOAuth2Client(d.schema, row, old);
+  const { old } = commit;
+  checkOAuth2Client(row, old);
   if (row.destination) await checkFitsDestination(row, commit);
   // The reserve covers the reason, so that a full row can still be disabled.
   checkRowSize(old ? { ...row, disabled_reason: old.disabled_reason } : row);

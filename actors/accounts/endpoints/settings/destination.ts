@@ -16,11 +16,7 @@ import {
 } from "../../../../lib/destinations/schemas.ts";
 import { type ApiError, type FieldError, invalidRequest, invalidState } from "../../../../lib/errors.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
-import {
-  COMPACT_VERSION,
-  requireVersion,
-  S3_REQUEST_VERSION,
-} from "../../../../lib/store/versions/formats.ts";
+import { requireVersion, S3_REQUEST_VERSION } from "../../../../lib/store/versions/formats.ts";
 import { secretAad } from "../../../delivery/endpoints/secrets.ts";
 import { openHeaders } from "../credentials/header_changes.ts";
 import { isSameOrigin } from "../credentials/url_credentials.ts";
@@ -116,7 +112,6 @@ export const destination = setting({
   async apply(row, given, { d, old }) {
     if (!given) return row;
     const { config, credentials, seen } = given;
-    requireVersion(d.schema, COMPACT_VERSION, "destination");
     if (JSON.stringify(seen) !== JSON.stringify(old?.destination)) {
       throw invalidState("Cannot change the destination: another request has just changed it.", "Try again.");
     }

@@ -5,7 +5,6 @@
 import { invalidRequest, invalidState } from "../../../../lib/errors.ts";
 import { isChatHost } from "../../../../lib/destinations/chat/services.ts";
 import { kindOf } from "../../../../lib/destinations/kinds.ts";
-import { COMPACT_VERSION, requireVersion } from "../../../../lib/store/versions/formats.ts";
 import { type EndpointRow, isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 import { VERIFY_FIRST } from "../../../delivery/model/target.ts";
 import { policyOfScope } from "../../tenants/scope_policy.ts";
@@ -45,7 +44,6 @@ async function withVerification(
     refuse("cannot be turned off: the tenant's policy requires verification");
   }
   if (isOn && isChat) refuse("must be off for a chat service, which cannot respond to a challenge");
-  if (isOn && !wasOn) requireVersion(d.schema, COMPACT_VERSION, "require_verification");
 
   const wasUnverified = old !== undefined && isUnverified(old);
   const wasPaused = Boolean(wasUnverified ? before?.stays_paused : old?.paused_at);

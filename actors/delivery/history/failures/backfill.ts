@@ -6,7 +6,7 @@ import type { EndpointId, EventKey } from "../../../../lib/ids.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
 import type { Run } from "../../../../lib/runtime/background/task.ts";
 import type { Committer } from "../../../../lib/store/commit/committer.ts";
-import { COMPACT_VERSION } from "../../../../lib/store/versions/formats.ts";
+import { FORMAT_8 } from "../../../../lib/store/versions/formats.ts";
 import { after } from "../../../../lib/store/key.ts";
 import { getAll, type Kv, type KvEntryMaybe, setRow } from "../../../../lib/store/kv.ts";
 import { attemptKeys, type DeliveryState } from "../../../../lib/store/rows/attempts.ts";
@@ -32,7 +32,7 @@ export async function backfillFailures(
   run: Pick<Run, "checkpoint" | "sleep">,
 ): Promise<void> {
   const { kv, committer, schema } = d, key = failureKeys.backfill(), prefix = attemptKeys.deliveryStates();
-  if (schema === undefined || schema.versionEverywhere < COMPACT_VERSION) return;
+  if (schema === undefined || schema.versionEverywhere < FORMAT_8) return;
   while (!schema.failuresIndexed && !run.checkpoint()) {
     const began = d.clock(), { value: cursor, versionstamp } = await kv.get(key);
     const start = cursor && after(attemptKeys.deliveryState(cursor.endpoint, cursor.event));
@@ -63,8 +63,8 @@ async function indexDelivery(d: BackfillDeps, entry: KvEntryMaybe<DeliveryState>
   if (state === null || indexKeysOf(endpoint, event, state).length === 0) return;
   const attempts = await getAll(d.kv, state.ids.map((id) => attemptKeys.attempt(endpoint, id)));
   const writes = [
-    ...stageWrites(d.schema, endpoint, event, null, state),
-    ...attempts.flatMap(({ value }) => value === null ? [] : failureWrites(d.schema, endpoint, value)),
+    ...stageWrites(endpoint, event, null, state),
+    ...attempts.flatMap(({ value }) => value === null ? [] : failureWrites(endpoint, value)),
   ];
   while (writes.length > 0) {
     const { ok } = await d.committer.commit({

@@ -26,7 +26,6 @@ import {
   type RecoveryState,
 } from "../../../../lib/store/rows/recoveries.ts";
 import { orderOf } from "../../../../lib/store/orders.ts";
-import { allowsVersion, COMPACT_VERSION } from "../../../../lib/store/versions/formats.ts";
 import type { LogContext } from "../../model/log_context.ts";
 import type { Target } from "../../model/target.ts";
 import { withHold } from "../../order/holds.ts";
@@ -255,8 +254,7 @@ export class Recoveries {
       types: types ? [...types] : null,
       since: since ?? null,
       until: until ?? now + 1,
-      // An earlier release would send every older loss, too (U1).
-      ...by_attempts && allowsVersion(this.d.schema, COMPACT_VERSION) && { by_attempts },
+      ...by_attempts && { by_attempts },
       ...resend && { resend },
       ...stored && { stored },
       state: "running",

@@ -299,7 +299,7 @@ export async function newRuns(
       : { ...row, first };
     for (const check of checksOf(endpoint, event.key, state)) checks.set(checkName(check), check);
     writes.push(setRow(attemptKeys.deliveryState(endpoint, event.key), opened));
-    writes.push(...stageWrites(d.schema, endpoint, event.key, row, opened));
+    writes.push(...stageWrites(endpoint, event.key, row, opened));
     writes.push({ op: "delete", key: recoveryKeys.missed(endpoint, event.key) });
     if (row !== null && retryWaits(row) && place?.state !== "waits") {
       writes.push(setRow(recoveryKeys.superseded(endpoint, event.key, row.first), true));

@@ -29,8 +29,8 @@ export type Admission = (() => void) | "pass" | "full" | { later: number };
 export interface PumpDeps extends QueuePumpDeps {
   background: BackgroundRunner;
   timers: Timers;
-  /** Asked for each due row, in due order. @param early it is not due yet, and stays where it is if it has no room. */
-  admit(job: Job, early?: true): Admission;
+  /** Asked for each due row, in due order. */
+  admit(job: Job): Admission;
 }
 
 const PAGE = 64, SHORT_PAGE = 4;
@@ -41,8 +41,6 @@ const FAR_PAUSE_MS = SECOND_MS / 4;
 const FAR_PART = 1 / 10;
 /** A row may become visible this much later than it is due. */
 const LATE_MS = 2 * SECOND_MS;
-/** Rows of a shard among which those are looked for that may begin early. The looks take this part of the time at the most. */
-const EARLY_ROWS = 5_000, EARLY_PART = 1 / 10;
 /** What was read so lately is not read again. */
 const GLANCED_MS = 5 * SECOND_MS;
 /** Pause after the store refused a claim. */
@@ -59,10 +57,6 @@ export class Pump {
   /** Whether the next round looks at the queues, too. */
   #withQueues = false;
   readonly #queues: QueuePump;
-  /** Endpoints that have room again before their rows in a shard are due. Only stores from before format 8 have such rows. */
-  #early = new Set<EndpointId>();
-  /** When the last look for their rows began, and when the next one may, Unix ms. */
-  #hurried = { at: -Infinity, again: -Infinity };
   /** How far the shards are looked through behind rows that are passed over. */
   #far = new Map<number, Far>();
   /** Shards whose last page had several rows, none of them due. */
@@ -130,14 +124,9 @@ export class Pump {
     this.#onJob = null;
   }
 
-  /**
-   * An endpoint has room. Its rows that wait for nothing else begin now: they are due as its pace was when there was none, and that may have
-   * been a bad moment.
-   */
+  /** The endpoint's lane has room, so its deferred jobs may start before they are due. */
   hasRoom(endpoint: EndpointId): void {
-    const layout = this.d.jobs.layout();
-    if (layout !== "queues") this.#early.add(endpoint);
-    if (layout !== "shards") this.#queues.want(endpoint);
+    this.#queues.want(endpoint);
     this.poke();
   }
 
@@ -160,7 +149,6 @@ export class Pump {
       const operation = this.#activity.begin();
       try {
         await this.#round(operation.progress);
-        await this.#hurry();
         operation.end();
       } catch (error) {
         operation.end("failed");
@@ -179,7 +167,7 @@ export class Pump {
     const { shards } = this.d.jobs;
     const first = this.#turn++;
     // A platform that starts an instance for each sweep bills every read of an idle store.
-    if (first === 0 && this.d.jobs.layout() !== "shards" && await this.#findsNothing()) return;
+    if (first === 0 && await this.#findsNothing()) return;
     for (;; progress()) {
       const looks: Look[] = [];
       let answered: boolean[] = [];
@@ -187,7 +175,7 @@ export class Pump {
         if (!this.#withQueues || this.#stopped) return;
         this.#withQueues = false;
         this.#lookedAt = this.d.now();
-        if (this.d.jobs.layout() !== "shards") looks.push(await this.#queues.look());
+        looks.push(await this.#queues.look());
       };
       try {
         // Queues and shards take turns at being first, because the first may use up a tenant's memory.
@@ -265,37 +253,6 @@ export class Pump {
       if (dueOf(far.from) < now - LATE_MS) far.from = within(jobKeys.jobsOfShard(shard), now - LATE_MS);
       far.again = Math.min(far.again, now + FAR_PAUSE_MS + (now - far.began) / FAR_PART);
       look.next = Math.min(look.next, far.again);
-    }
-  }
-
-  async #hurry(): Promise<void> {
-    for (const endpoint of this.#early) {
-      const now = this.d.now(), { at, again } = this.#hurried;
-      if (at <= now && now < again) return this.noteDue(again);
-      this.#early.delete(endpoint);
-      if (await this.#takeEarly(endpoint)) continue;
-      this.#early.add(endpoint); // behind the others
-      return; // whoever frees room pokes
-    }
-  }
-
-  /** @returns false: the endpoint has room, but its tenant or this instance has none. */
-  async #takeEarly(endpoint: EndpointId): Promise<boolean> {
-    const shard = jobKeys.jobsOfShard(this.d.jobs.shardOf(endpoint));
-    const at = this.d.now(), selector = { prefix: shard, start: within(shard, at) }, begin: Begin[] = [];
-    try {
-      for await (const row of this.d.kv.list(selector, { limit: EARLY_ROWS, batchSize: FAR_PAGE })) {
-        const job = row.value;
-        if (job.kind !== "deliver" || job.endpoint !== endpoint || !job.early) continue;
-        const admission = this.#stopped ? "full" : this.d.admit(job, true);
-        if (typeof admission === "string") return false;
-        if (typeof admission === "object") break; // the lane has all it takes, and tells when it has room again
-        begin.push({ row, release: admission });
-      }
-      return true;
-    } finally {
-      this.#hurried = { at, again: at + (this.d.now() - at) / EARLY_PART };
-      await Promise.all(this.#claimAll(begin));
     }
   }
 

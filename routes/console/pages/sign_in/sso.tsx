@@ -6,17 +6,15 @@ import { networkOf } from "../../../../lib/listen/client.ts";
 import type { OidcClient } from "../../../../lib/oidc/client.ts";
 import { SignInError } from "../../../../lib/oidc/errors.ts";
 import type { Identity } from "../../../../lib/oidc/identity.ts";
-import { COMPACT_VERSION, requireVersion } from "../../../../lib/store/versions/formats.ts";
 import { CALLBACK_PATH, FLOW_MS, START_PATH, startFlow, takeFlow } from "../../session/flow.ts";
 import { visitorsOf } from "../../session/visitor.ts";
 import { door, type Html, type OpenContext, type OpenRow, redirect, type View } from "../../table.ts";
 import { Facts, Note } from "../../ui/kit.ts";
 import { enter, safeNext, ssoUrl } from "./page.tsx";
 
-/** @throws ApiError 404 while single sign-on is off, 409 while an earlier release may run (U1) */
+/** @throws ApiError 404 while single sign-on is off */
 function clientOf({ services }: OpenContext): OidcClient {
   if (services.oidc === undefined) throw notFound("route");
-  requireVersion(services.schema, COMPACT_VERSION, "single sign-on");
   return services.oidc;
 }
 

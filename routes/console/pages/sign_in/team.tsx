@@ -4,7 +4,6 @@ import { holds } from "../../../../actors/accounts/reach.ts";
 import { isPerson } from "../../../../actors/accounts/sessions/people.ts";
 import { readSignIn } from "../../../../actors/accounts/sessions/sign_ins.ts";
 import type { OperatorId } from "../../../../lib/store/rows/console.ts";
-import { allowsVersion, COMPACT_VERSION } from "../../../../lib/store/versions/formats.ts";
 import type { SignInShown } from "../../../api/sign_ins.ts";
 import { plural } from "../../format.ts";
 import { type Place, placeOf } from "../../reach.ts";
@@ -39,9 +38,6 @@ async function teamPage(c: ConsoleContext): Promise<View> {
     <>
       <SettingsHead c={c} place={place} />
       {c.query.get("done") === "ended" && <Note tone="ok" title="The sessions have ended." />}
-      {!allowsVersion(c.services.schema, COMPACT_VERSION) && (
-        <Note tone="warn" title="Sign-ins are listed once every instance has been upgraded." />
-      )}
       <Card flush footer={pager(c.url, next_cursor)}>
         <Table label="Sign-ins" head={head}>{data.map((shown) => signInRow(c, shown))}</Table>
       </Card>
