@@ -146,6 +146,7 @@ export class EventSearch {
     let tenants: Promise<TenantId[]> | undefined;
     return {
       kv,
+      key,
       scope,
       tenants: (ids) => tenants ??= tenantsWithId(kv, ids, scope),
       sees: (row) =>

@@ -14,9 +14,12 @@ import { isInRange } from "../delivery/history/page.ts";
 import { type Candidate, type Candidates, eventsOfScope, type Names } from "./candidates.ts";
 import { eventsWithId } from "./exact_ids.ts";
 import { type Match, SCAN_STEP_ROWS, type Strategy } from "./search_run.ts";
+import { TenantWords } from "./tenant_words.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
 
 export interface Source {
   kv: Kv;
+  key: KeyRow;
   scope: Scope;
   sees(row: StoredRow): boolean;
   /** The events that may pass the request's filters. */
@@ -128,17 +131,25 @@ export async function findText(
   const foldedNames = new Set(text.names.map((name) => looseName(fold(name))));
   const isExact = afterHits ? await exactTest(source, text) : null;
   let given: GivenIds = new Map(), bodyOf: BodyReader;
+  const words = new TenantWords(source, text.words);
   return {
     isScan: true,
     candidates: source.filtered({ ...range, maxRead: SCAN_STEP_ROWS }),
     mayMatch: () => true,
     async prepare(rows) {
-      [given, bodyOf] = await Promise.all([givenIdsOf(kv, rows), prefetchBodies(kv, rows)]);
+      [given, bodyOf] = await Promise.all([
+        givenIdsOf(kv, rows),
+        prefetchBodies(kv, rows),
+        words.prefetch(Array.from(rows, ([, row]) => row.tenant)),
+      ]);
     },
     async judge(key, row, pause) {
       if (isExact !== null && (isExact(row, given.get(key)) || fieldOf(row) !== null)) return undefined;
+      if (text.idEnd !== undefined && (row.id ?? key).endsWith(text.idEnd)) {
+        return { field: "id", exact: false, snippet: null };
+      }
       const body = await bodyOf(key, row);
-      const found = await matchText<Match["field"]>(text.words, [
+      const found = await matchText<Match["field"]>(words.requiredOf(row.tenant), [
         ["owner_id", row.owner],
         ["event_id", given.get(key) ?? ""],
         ["payload", body === null ? "" : dataTextOf(body)],

@@ -17,6 +17,8 @@ export interface SearchText {
   words: Word[];
   /** It has the shape of an event's or a tenant's id. */
   isOurId: boolean;
+  /** The end of an event's id that it may be. Lists show `evt_…FPV52B`. */
+  idEnd: string | undefined;
   /** Hits by id do not end the search: it is a number alone, like `#1001`, or was typed in full width. */
   isAmbiguous: boolean;
 }
@@ -42,6 +44,7 @@ const QUOTES = `"'\`‘’‚“”„«»‹›`;
 const LEADING = `${QUOTES}<([{ `, TRAILING = `${QUOTES}>)]} ,;:.`;
 const OUR_ID = /^(evt_|ten_|msg_0|app_0)([0-7][0-9a-hjkmnp-tv-z]{25})$/i;
 const BARE_ULID = /^[0-7][0-9a-hjkmnp-tv-z]{25}$/i;
+const SHORT_ID = /^(?:evt_|msg_)? ?(?:…|\.{2,3})? ?([0-9a-hjkmnp-tv-z]{6,25})$/i;
 /** A copied header line or e-mail link, with the value that is meant. */
 const LABELLED = /^(?:(?:webhook|svix)[-_]id["']? ?[:=](.+)|mailto:([^?]+).*)$/i;
 /** As in `Order no. 1001`. */
@@ -83,6 +86,7 @@ export function parseSearchText(typed: string, inLongerNumbers = false): SearchT
     names: [...names].filter((name) => parseGivenId(name) !== null),
     words: wordsOf(unlabelled, inLongerNumbers),
     isOurId: prefix !== undefined,
+    idEnd: SHORT_ID.exec(narrow)?.[1]?.toUpperCase(),
     isAmbiguous: /^#? ?\d+$/.test(unlabelled) || narrow !== dashed && prefix === undefined,
   };
 }

@@ -227,3 +227,24 @@ Deno.test(
     assert.deepEqual(idsOf(...await allPages(api, identityKey, { limit: "1" })), own.map(({ id }) => id));
   }),
 );
+
+Deno.test(
+  "search: finds the short id of a list, and a tenant's name beside other words",
+  withApi(async (api) => {
+    const key = (await api.key()).secret, data = '"data":{"invoice":"inv_77"}';
+    await api.call("PUT", "/v1/tenants/cus_9", { key, body: { name: "Müller & Sons, Ltd." } });
+    const wanted = await send(api, key, "cus_9", data), end = wanted.slice(-6);
+    await send(api, key, "cus_9", '"data":{"invoice":"inv_78"}');
+    await send(api, key, "1001", data);
+    const found = async (q, as = key) => idsOf(...await allPages(api, as, { q }));
+    const short = [`evt_…${end}`, `evt_...${end}`, `…${end}`, end.toLowerCase()];
+    for (const q of [...short, "Müller & Sons, Ltd. inv_77", "inv_77 muller", "cus_9 inv_77"]) {
+      assert.deepEqual(await found(q), [wanted], q);
+    }
+    for (const q of ["Müller Sons", "1001 inv_77", "Müller inv_79"]) assert.deepEqual(await found(q), [], q);
+    const reader = (await api.key({ permissions: ["events:read"] })).secret;
+    assert.deepEqual([await found("muller inv_77", reader), await found("cus_9 inv_77", reader)], [[], [
+      wanted,
+    ]]);
+  }, OPEN_TYPES),
+);

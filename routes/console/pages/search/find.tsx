@@ -129,7 +129,7 @@ function soleHit(words: string, { tenants, endpoints }: Roster, results: Results
   const isName = !isNumber && names.some((name) => name?.toLowerCase() === words.toLowerCase());
   if (results !== null && !results.page?.search.complete && !isName) return null;
   const events = results?.page?.data ?? [], matched = events[0]?.matched;
-  const isEventId = matched?.exact && ["id", "event_id"].includes(matched.field) && !isNumber;
+  const isEventId = (matched?.field === "id" || matched?.exact && matched.field === "event_id") && !isNumber;
   if (events.length > 0 && !isEventId) return null;
   const hits = [
     ...events.map(({ id }) => `/console/events/${id}`),
