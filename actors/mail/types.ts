@@ -1,6 +1,6 @@
 /**
- * The mail product's event types, and whether this platform has mail at all. Until it has, pages keep all that is
- * about mail in one closed group.
+ * The mail product's event types, and whether this platform has mail at all. Until it has, the console and the portal
+ * leave mail out, and the docs site keeps it in one closed group.
  */
 import type { Kv } from "../../lib/store/kv.ts";
 import { ownerKeys } from "../../lib/store/rows/owners.ts";

@@ -233,8 +233,10 @@ Deno.test(
     const [row] = (await api.call("GET", "/v1/webhooks", { key: platform })).body.data;
     assert.deepEqual(row.events, ["order.paid", "message.sent"]);
     const edit = await visitor.get(`/console/endpoints/${row.id}/settings/events`);
-    assert.match(edit.text, /<textarea id="custom_events" name="events"[^>]*>order\.paid<\/textarea>/);
-    assert.match(edit.text, /<input type="checkbox" name="events" value="message\.sent" checked/);
+    assert.match(
+      edit.text,
+      /<textarea id="custom_events" name="events"[^>]*>order\.paid\nmessage\.sent<\/textarea>/,
+    );
     const refused = await visitor.post(`/console/endpoints/${row.id}/settings/events`, {
       ...form,
       events: "message.snet",

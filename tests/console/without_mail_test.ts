@@ -1,6 +1,6 @@
 /**
- * A platform without mail: a shop. No page of its console shows a mail type or route but in the closed group, whoever
- * looks. Once there is an identity, the group stands open.
+ * A platform without mail: a shop. No page of its console shows a mail type or route, whoever
+ * looks. Once there is an identity, the pages show them.
  */
 import assert from "node:assert/strict";
 import { consoleKeys } from "../../lib/store/rows/console.ts";
@@ -12,7 +12,7 @@ import { signedIn, Visitor } from "./support.ts";
 
 const RUN = "7ZZZZZZZZZZZZZZZZZZZZZZZZZ";
 /** Names things of mail in the text that people read. */
-const OF_MAIL = /\bidentit(y|ies)\b|\bidn_|\bmailbox/i;
+const OF_MAIL = /\bidentit(y|ies)\b|\bidn_|\bmail(box| text)/i;
 
 /** A partner's shop with types, an endpoint, an event and an attempt, and the visitors who may look at it. */
 async function shop(api: Api) {
@@ -69,7 +69,7 @@ async function shop(api: Api) {
 }
 
 Deno.test(
-  "without mail: no page of the console shows a mail type or route outside the closed group, whoever looks",
+  "without mail: no page of the console shows a mail type or route, whoever looks",
   withApi(async (api) => {
     const { visitors, things } = await shop(api);
     const unseen = new Set(consoleRows.filter(({ method }) => method === "GET").map(({ path }) => path));
@@ -85,7 +85,7 @@ Deno.test(
           api.now += 500; // the rate of one key
           if (status !== 200) continue;
           assert.deepEqual(mailWordsOutsideGroup(text), [], address);
-          const read = text.replace(/<details[^>]* data-mail.*?<\/details>/gs, "").replace(/<[^>]*>/g, " ")
+          const read = text.replace(/<[^>]*>/g, " ")
             .replaceAll("identity_id", "");
           assert.equal(OF_MAIL.exec(read)?.[0], undefined, address);
           unseen.delete(path);
@@ -97,7 +97,7 @@ Deno.test(
 );
 
 Deno.test(
-  "without mail: the group stands open from the first identity on, also when that is deleted again",
+  "without mail: mail's types are shown from the first identity on, also when that is deleted again",
   withApi(async (api) => {
     const { tenant, platform: visitor } = await shop(api);
     const shown = async () => {
@@ -127,7 +127,7 @@ Deno.test(
       assert.doesNotMatch(text, /message\.received|member\.joined|billing\.|data-mail/, path);
     }
     const { text } = await platform.get(`/console/${tenant}/event-types`);
-    assert.match(text, /message\.received/, "operators see them all");
+    assert.doesNotMatch(text, /message\.received|member\.joined|billing\./);
   }),
 );
 

@@ -132,9 +132,9 @@ async function fillFor(
   place: Place,
   row: EndpointRow | null,
 ): Promise<ReceiverFill & { types: string[] }> {
-  const { own, service, mail, mailInUse } = await typesFor(c, place), { key } = c.visitor;
+  const { own, service, mail } = await typesFor(c, place), { key } = c.visitor;
   const maySeeTypes = holds(key, "events:read") || holds(key, "webhooks:operate");
-  const types = [...maySeeTypes ? own : [], ...mailInUse ? mail : [], ...service]
+  const types = [...maySeeTypes ? own : [], ...mail, ...service]
     .flatMap((family) => family.types.map(({ name }) => name))
     .filter((name) => row === null || takes(row.events, name));
   const type = types.find((name) => name === c.query.get("type")) ?? types[0] ?? "webhook.test";

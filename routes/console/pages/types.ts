@@ -30,10 +30,7 @@ export interface TypesOfPlace {
   archived: Family[];
   service: Family[];
   mail: Family[];
-  /**
-   * Whether mail stands open beside the others. Until the platform has mail it is one closed group, and customers in
-   * the portal have none.
-   */
+  /** Until the platform has mail, `mail` is empty. */
   mailInUse: boolean;
   /** Whether an endpoint may name types that were not sent yet: they are registered on first use. */
   registersUnknown: boolean;
@@ -55,7 +52,7 @@ export async function typesFor({ services, visitor }: ConsoleContext, place: Pla
     .filter(({ name }) => !taken.has(name))
     .filter(({ name }) => !place.tenant || !OPT_IN_EVENTS.has(name))
     .filter(({ name }) => place.tenant?.policy.endpoint_events !== false || !SERVICE_TYPES.has(name))
-    .filter(({ name }) => mailInUse || !visitor.portal || BY_ITSELF.has(familyOf(name)));
+    .filter(({ name }) => mailInUse || BY_ITSELF.has(familyOf(name)));
   return {
     own: byFamily(own.reverse()),
     archived: byFamily(archived.reverse()),

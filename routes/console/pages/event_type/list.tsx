@@ -14,7 +14,7 @@ export const namesOf = (families: readonly Family[]): string[] =>
 export function TypeList(
   p: { c: ConsoleContext; place: Place; types: TypesOfPlace; current: string | undefined },
 ): Html {
-  const { c, place, current, types: { own, archived, service, mail, mailInUse } } = p;
+  const { c, place, current, types: { own, archived, service, mail } } = p;
   const words = c.query.get("q")?.trim().slice(0, MAX_SEARCH_CHARS) ?? "",
     isShort = namesOf(own).length <= MAX_UNFOLDED;
   const group = (title: string, families: readonly Family[], isOpen: boolean): Html => {
@@ -24,7 +24,7 @@ export function TypeList(
       );
     const open = isOpen || words !== "" || types.some(({ name }) => name === current);
     return types.length > 0 && (
-      <details data-group={title} data-mail={families === mail || undefined} open={open}>
+      <details data-group={title} open={open}>
         <summary>
           <Icon name="chevronRight" />
           {title}
@@ -46,7 +46,7 @@ export function TypeList(
   const groups = [
     ...own.map((family) => group(family.name ?? "General", [family], isShort)),
     group("Built-in", service, own.length === 0),
-    group("Mail", mail, mailInUse),
+    group("Mail", mail, true),
     group("Archived", archived, false),
   ].filter(Boolean);
   const total = namesOf([...own, ...service, ...mail, ...archived]).length;

@@ -136,7 +136,7 @@ async function actOrCount(c: ConsoleContext, { name, verb, route, body, preview 
     preview(endpoint, choice, dryRun),
     typesFor(c, place),
   ]);
-  const names = namesOf([...types.own, ...types.mailInUse ? types.mail : []]);
+  const names = namesOf([...types.own, ...types.mail]);
   const since = endpoint.degraded?.since ?? endpoint.health?.failing_since ?? null;
   const buttons = (
     <>

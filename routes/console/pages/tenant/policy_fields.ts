@@ -88,13 +88,20 @@ export const EVENT_FIELDS: Record<string, PolicyField> = {
     levels: ["platform"],
   },
   storage_quota_bytes: { label: "Storage quota in bytes", hint: LIMIT_HINT, levels: ["platform"] },
+};
+
+export const MAIL_FIELDS: Record<string, PolicyField> = {
   webhook_text_bytes: {
     label: "Mail text per event in bytes",
     hint: `How much of a message's text a mail event includes: 0 to ${TEXT_BYTES_MAX}.`,
   },
 };
 
-export const POLICY_FIELDS: Record<string, PolicyField> = { ...ENDPOINT_FIELDS, ...EVENT_FIELDS };
+export const POLICY_FIELDS: Record<string, PolicyField> = {
+  ...ENDPOINT_FIELDS,
+  ...EVENT_FIELDS,
+  ...MAIL_FIELDS,
+};
 
 export function policyText(policy: Policy, path: string): string {
   const child = (value: unknown, name: string): unknown => (value as Record<string, unknown>)[name];

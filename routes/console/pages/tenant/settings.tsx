@@ -19,7 +19,14 @@ import {
 import { StorageCard, StorageWarning, storedAt } from "../system/storage.tsx";
 import { EXTERNAL_ID_HINT, METADATA_FIELD } from "./create.tsx";
 import { TenantHead } from "./head.tsx";
-import { ENDPOINT_FIELDS, EVENT_FIELDS, POLICY_FIELDS, policyBody, policyText } from "./policy_fields.ts";
+import {
+  ENDPOINT_FIELDS,
+  EVENT_FIELDS,
+  MAIL_FIELDS,
+  POLICY_FIELDS,
+  policyBody,
+  policyText,
+} from "./policy_fields.ts";
 
 import { type Labels, type Refusal, RefusalNote, refusalOf } from "../../forms/refusal.tsx";
 
@@ -47,10 +54,11 @@ export async function tenantSettingsPage(c: ConsoleContext): Promise<View> {
   const here = `/console/${place.path}/settings`;
   const refused = form.size === 0 ? undefined : await save(c, tenant.id);
   if (refused === null) return redirect(`${here}?done=saved`);
-  const [limit, [endpoints], stored] = await Promise.all([
+  const [limit, [endpoints], stored, mailInUse] = await Promise.all([
     endpointLimitOf(services, place.scope),
     countEndpoints(services.kv, [tenant]),
     storedAt(services, place, key),
+    services.mail.inUse(),
   ]);
   const mayChange = holds(key, "tenants:manage");
   const id = (text?: string): Html => text && <code>{escapeBidi(text)}</code>;
@@ -75,7 +83,7 @@ export async function tenantSettingsPage(c: ConsoleContext): Promise<View> {
   const sections = {
     General: [names, field({ ...METADATA_FIELD, stored: metadataText(tenant.metadata) })],
     Endpoints: policy(ENDPOINT_FIELDS),
-    Events: policy(EVENT_FIELDS),
+    Events: policy({ ...EVENT_FIELDS, ...mailInUse && MAIL_FIELDS }),
   };
   const cards = Object.entries(sections).map(([title, fields]) => (
     <Card title={title}>

@@ -57,7 +57,7 @@ export const typesPart: Part = {
 };
 
 function Picker({ f }: { f: EndpointForm }): Html {
-  const { own, service, mail, mailInUse, registersUnknown } = f.types!;
+  const { own, service, mail, registersUnknown } = f.types!;
   const chosen = new Set(chosenTypes(f)), shown = new Set([ALL]), error = f.refusal?.errors.get("events");
   const seesDescriptions = holds(f.c.visitor.key, "events:read");
   const group = (title: string, families: readonly Family[], isOpen: boolean): Html => {
@@ -65,16 +65,14 @@ function Picker({ f }: { f: EndpointForm }): Html {
     const choices = families.flatMap(choicesOf).filter(({ name }) => !shown.has(name) && shown.add(name));
     const count = choices.filter(({ name }) => chosen.has(name)).length;
     return choices.length > 0 && (
-      <details data-group data-mail={families === mail ? "" : undefined} open={isOpen || count > 0}>
+      <details data-group open={isOpen || count > 0}>
         <summary>
           <Icon name="chevronRight" />
           <b class="grow clip">{title}</b>
           <small class="link" data-selected>{count > 0 && `${count} selected`}</small>
           <small>
             {plural(
-              families.flatMap(({ types }) =>
-                types
-              ).length,
+              families.flatMap(({ types }) => types).length,
               "type",
             )}
           </small>
@@ -95,7 +93,7 @@ function Picker({ f }: { f: EndpointForm }): Html {
   const groups = [
     ...own.map((family, i) => group(family.name?.slice(0, -2) ?? "General", [family], i === 0)),
     group("Built-in", service, false),
-    group("Mail", mail, mailInUse),
+    group("Mail", mail, true),
   ];
   const others = [...chosen].filter((name) => !shown.has(name));
   return (
