@@ -34,7 +34,7 @@ import { isInFrame } from "./look.ts";
 import { ErrorBody } from "./pages/error.tsx";
 import { incidentsFor, recentNowOf } from "../../actors/incidents/incidents.ts";
 import { noticeLook } from "./pages/portal/notices.tsx";
-import { homeOf, type Place, placeOf } from "./reach.ts";
+import type { Place } from "./reach.ts";
 import { consoleRows, openRows } from "./rows.ts";
 import { Cookies } from "./session/cookies.ts";
 import { type Mount, mounted, mountedHtml, mountOfPath } from "./session/mounts.ts";
@@ -44,6 +44,7 @@ import { door, page, patternOf } from "./table.ts";
 import { needsPerson } from "../../actors/incidents/trouble.ts";
 import { resolveTimeFields } from "./time/input.ts";
 import { inViewerZone } from "./time/viewer_zone.ts";
+import { readScope, rememberScope } from "./session/chosen_scope.ts";
 
 // deno-lint-ignore no-explicit-any
 type AnyContext = HonoContext<any>;
@@ -54,6 +55,7 @@ const FORM_TYPE = "application/x-www-form-urlencoded";
 const GUEST_COOKIE_MS = HOUR_MS;
 /** So long a page waits for the number beside "Dashboard". A long backlog's first count takes longer. */
 const BADGE_MS = 250;
+const DASHBOARD_ROUTE = "/console/{scope}";
 
 const withPattern = <R extends { path: string }>(row: R) => ({ row, pattern: patternOf(row.path) });
 const OPEN = openRows.map(withPattern);
@@ -193,6 +195,8 @@ class ConsoleRequest {
   async #render(view: View): Promise<Response> {
     if (view.kind === "file") return keptAnswer(view.kept, this.c.req.raw);
     const look = view.kind === "door" ? view.look : this.visitor?.look;
+    // The frame may set a cookie.
+    const framed = view.kind === "page" && await this.#framed(view, this.visitor!);
     const headers = new Headers(portalHeaders(this.mount.preview ? ["'self'"] : look?.embed_origins ?? []));
     for (const cookie of this.cookies.changes) headers.append("set-cookie", cookie);
     if (view.kind === "download") {
@@ -206,7 +210,7 @@ class ConsoleRequest {
     headers.set("content-type", "text/html; charset=utf-8");
     const html = view.kind === "door"
       ? view.html ?? await doorText(view, isInFrame(this.c.req.raw))
-      : `<!doctype html>${await (await this.#framed(view, this.visitor!)).toString()}`;
+      : `<!doctype html>${await framed.toString()}`;
     return new Response(mountedHtml(this.mount, html), { status: view.status ?? 200, headers });
   }
 
@@ -218,8 +222,9 @@ class ConsoleRequest {
   }
 
   async #framed(view: PageView, visitor: Visitor): Promise<Html> {
-    const place: Place = view.place ??
-      await placeOf({ kv: this.services.kv, key: visitor.key }, homeOf(visitor.key));
+    const { cookies, services } = this, c = { cookies, services, visitor };
+    const place = this.route === DASHBOARD_ROUTE && view.place || await readScope(c, view.place);
+    rememberScope(c, place, this.c.req.raw);
     const needs = view.needs ?? await this.#needs(place, visitor, view.status);
     const Frame = visitor.portal ? PortalFrame : ConsoleFrame;
     return (
@@ -229,6 +234,7 @@ class ConsoleRequest {
         visitor={visitor}
         look={visitor.look ?? null}
         place={place}
+        pagePlace={view.place}
         nav={view.nav ?? null}
         csrf={this.csrf}
         reloadable={this.c.req.method === "GET"}

@@ -57,7 +57,7 @@ export interface ConsoleContext extends RequestContext {
 export interface PageView {
   kind: "page";
   title: string;
-  /** The place it shows, for the navigation. Without it, the visitor's own scope. */
+  /** The place it shows. Without it, the page is the same in every scope. */
   place?: Place;
   /** The entry of the navigation that is current. */
   nav?: NavName;

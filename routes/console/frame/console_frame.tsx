@@ -8,6 +8,8 @@ import { Icon, Initials, MAX_SEARCH_CHARS } from "../ui/kit.ts";
 import { Brand, Document } from "./document.tsx";
 import { type FrameProps, Main } from "./main.tsx";
 import { navigation, reachesTenants } from "./nav.ts";
+import { homeOf } from "../reach.ts";
+import { holds } from "../../../actors/accounts/reach.ts";
 
 export const ConsoleFrame = (p: FrameProps): Html => (
   <Document title={p.title} look={null}>
@@ -19,12 +21,34 @@ export const ConsoleFrame = (p: FrameProps): Html => (
         </div>
         <div>
           <TopBar {...p} />
-          <Main {...p} />
+          <Main
+            {...p}
+            body={
+              <>
+                <ScopeNote {...p} />
+                {p.body}
+              </>
+            }
+          />
         </div>
       </div>
     </body>
   </Document>
 );
+
+/** Says that a page leaves out other tenants, and offers the other scope. */
+function ScopeNote({ place, pagePlace, visitor: { key } }: FrameProps): Html {
+  if (pagePlace === undefined || pagePlace.path === homeOf(key)) return null;
+  const kind = pagePlace.scope.level;
+  return (
+    <small class="break" id="scope-note">
+      This page shows only the {kind} <b>{pagePlace.name}</b>.{" "}
+      {holds(key, "webhooks:read") && (pagePlace.path === place.path
+        ? <a class="link" href={`/console/${homeOf(key)}`}>Switch to all tenants</a>
+        : <a class="link" href={`/console/${pagePlace.path}`}>Switch to this {kind}</a>)}
+    </small>
+  );
+}
 
 function accessOf(key: KeyRow): string {
   const role = roleOf(key);

@@ -12,7 +12,10 @@ export interface FrameProps {
   visitor: Visitor;
   /** The application's, in its portal. */
   look: Look | null;
+  /** The scope of the navigation. */
   place: Place;
+  /** The place of the page, which may be a tenant within that scope. */
+  pagePlace: Place | undefined;
   nav: NavName | null;
   csrf: string;
   environment: string;

@@ -3,9 +3,9 @@ import type { Services } from "../../server/services.ts";
 
 /**
  * A portal's cookie is named after the id in its URLs. `guest` names a browser before it signs in. `sso_…` holds a sign-in
- * that is in progress at the identity provider (`flow.ts`).
+ * that is in progress at the identity provider (`flow.ts`). `scope` holds the tenant or partner that an operator has chosen.
  */
-export type CookieName = "guest" | "session" | `portal_${string}` | `sso_${string}`;
+export type CookieName = "guest" | "session" | "scope" | `portal_${string}` | `sso_${string}`;
 
 export class Cookies {
   /** The request's tokens, oldest cookie first. A cookie that is given twice is left out. */

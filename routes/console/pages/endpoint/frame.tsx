@@ -10,6 +10,7 @@ import { Copy, Form, Icon, Menu } from "../../ui/kit.ts";
 import { mayManage, mayOperate } from "./acts.tsx";
 import { SettingNotices } from "./settings/notices.tsx";
 import { AudienceMark } from "../../parts/audience.tsx";
+import { listInScope } from "../../session/chosen_scope.ts";
 
 export const baseOf = ({ id }: Pick<EndpointRow, "id">): string => `/console/endpoints/${id}`;
 
@@ -24,7 +25,7 @@ export function EndpointHead(p: EndpointProps & { hasUndelivered?: boolean }): H
   const operates = mayOperate(c.visitor, endpoint), isBelow = c.url.pathname !== base;
   return (
     <>
-      <a class="back" href={isBelow ? base : `/console/${place.path}/endpoints`}>
+      <a class="back" href={isBelow ? base : listInScope(c, place, "endpoints")}>
         <Icon name="chevronLeft" />
         {isBelow ? "Deliveries" : "Endpoints"}
       </a>

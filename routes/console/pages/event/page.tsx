@@ -29,6 +29,7 @@ import { typePath } from "../types.ts";
 import { DeliveryTable, type NamedDelivery } from "./deliveries.tsx";
 import { isOpen, statusOf, worstStatus } from "./states.ts";
 import { TracePicture } from "./trace_picture.tsx";
+import { listInScope } from "../../session/chosen_scope.ts";
 
 const LIVE_MS = 2_000;
 /** The start of an envelope, which has its type. */
@@ -63,7 +64,7 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
           <span id="event-status" data-with="deliveries">{status && <StatusBadge status={status} />}</span>
         }
         lead={<code>{event.id}</code>}
-        back={[`/console/${place.path}/events`, "Events"]}
+        back={[listInScope(c, place, "events"), "Events"]}
       >
         <CopyId id={event.id} />
         {erase}

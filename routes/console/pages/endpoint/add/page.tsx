@@ -21,6 +21,7 @@ import { secretPart } from "../form/signatures.tsx";
 import { destinationPart, urlPart } from "../form/target.tsx";
 import { chosenTypes, identitiesPart, typesPart } from "../form/types.tsx";
 import { allCustomersPart } from "./all_customers.tsx";
+import { listInScope } from "../../../session/chosen_scope.ts";
 
 export const TITLE = "Add endpoint";
 
@@ -45,7 +46,7 @@ export const offeredKinds = (c: ConsoleContext): KindName[] =>
   );
 
 export async function addPage(f: EndpointForm): Promise<PageView> {
-  const { c, place } = f, list = `/console/${place.path}/endpoints`, offered = offeredKinds(c);
+  const { c, place } = f, list = listInScope(c, place, "endpoints"), offered = offeredKinds(c);
   const fields = (parts: readonly Part[]): Html =>
     parts.filter((part) => isOffered(f, part)).map((part) => {
       const kinds = offered.filter((kind) => appliesTo(part.setting, kind));

@@ -13,6 +13,7 @@ import { secretPart } from "../form/signatures.tsx";
 import { baseOf } from "../frame.tsx";
 import { type SettingsForm, settingsForm } from "./frame.tsx";
 import { NewSecret } from "./secret.tsx";
+import { listInScope } from "../../../session/chosen_scope.ts";
 
 const expiryText = (hours: number): string =>
   hours === 0 ? "Now" : `In ${hours < 48 ? plural(hours, "hour") : plural(hours / 24, "day")}`;
@@ -103,5 +104,5 @@ export async function deleteEndpoint(c: ConsoleContext): Promise<View> {
     );
   }
   await c.api.call("DELETE /v1/webhooks/{webhook_id}", { params: { webhook_id: f.row.id } });
-  return redirect(`/console/${f.place.path}/endpoints?done=deleted`);
+  return redirect(`${listInScope(f.c, f.place, "endpoints")}?done=deleted`);
 }
