@@ -23,7 +23,6 @@ import { tryOut } from "./trials/try_transformation.ts";
 import { Tender } from "./order/tend.ts";
 import { checkRange, type RangeRequest } from "./repair/check_range.ts";
 import { Repairer } from "./repair/repairer.ts";
-import { nextStored } from "./resend/recovery/next_stored.ts";
 import { Resender } from "./resend/resender.ts";
 import { isTimeForOldRows } from "./retention/task.ts";
 import { unpark } from "./scheduling/make_due.ts";
@@ -36,7 +35,7 @@ export type Operations = ReturnType<typeof wireOperations>;
 
 export function wireOperations(d: Pipeline) {
   const backlog = new BacklogReader(d),
-    recoveries = new Recoveries({ ...d, nextStored }),
+    recoveries = new Recoveries(d),
     catchUps = new CatchUps(d);
   const repairer = d.repairs ? new Repairer({ ...d, isBusy: () => d.flow.busy }) : null;
   const tender = new Tender({ ...d, repairer, isTime: () => isTimeForOldRows(d.now()) });
@@ -111,7 +110,7 @@ function deliveriesOf(d: Pipeline, catchUps: CatchUps, tender: Tender) {
     /** Queues a replay. Throws `invalid_request` over 1,000 events. */
     replay: (endpoint: EndpointId, selection: Selection, extra?: Write[]) =>
       replay(endpoint, selection, d, extra),
-    /** What a replay would queue now: each event with the number of its first attempt. Changes nothing. */
+    /** What a replay would queue now. Changes nothing. */
     previewReplay: (endpoint: EndpointId, selection: Selection) => previewReplay(endpoint, selection, d),
     /** Puts a dead letter's job back. Null when there is none. */
     redrive: (id: Id<"deadLetter">, extra?: Write[]) => redrive(id, d, extra),

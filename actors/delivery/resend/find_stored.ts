@@ -1,31 +1,23 @@
 /** Finds the events of a resend that needs a replay: events named by id, or a window that includes delivered ones. */
-import { takes } from "../../../lib/events/match.ts";
-import { type EndpointId, type EventKey, ulidFloor } from "../../../lib/ids.ts";
-import { REPLAY_WINDOW_MS } from "../../../lib/limits.ts";
+import type { EndpointId, EventKey } from "../../../lib/ids.ts";
 import { payloadsPerRead } from "../../../lib/memory.ts";
-import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
-import { entriesOfScope } from "../../../lib/store/events/event_index.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
 import type { DeliveryState } from "../../../lib/store/rows/attempts.ts";
-import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { type DeliveryStatus, ProgressReader } from "../history/progress.ts";
 import { dueRetries } from "./replay/due_retries.ts";
 import {
   MAX_ATTEMPTS_OF_DELIVERY,
-  MAX_SCANNED,
   type Queued,
   receivable,
   type ReplayDeps,
-  seenBy,
   withState,
 } from "./replay/replay.ts";
-import type { Search } from "./find_undelivered.ts";
+import { candidates, type Search } from "./candidates.ts";
 import {
   type CountedStatus,
   type Found,
   type FoundEvent,
   type StatusSelector,
-  takesTime,
   takesType,
 } from "./selection.ts";
 
@@ -43,8 +35,6 @@ const STATUSES: Record<DeliveryStatus | "unsent", [CountedStatus, StatusSelector
   unsent: ["other", []],
 };
 
-/** An index entry of another type costs so much less than an event that is read. */
-const ENTRIES_PER_EVENT = 10;
 const PAGE = 250;
 
 export async function findStored(search: Search, d: ReplayDeps): Promise<Found<StoredFind>> {
@@ -92,30 +82,5 @@ export async function withoutQueued(
   );
 }
 
-/** Judges an entry of the event index, which may lack the type. */
-export const mayTake = ({ target, selection }: Omit<Search, "limit">, type: string | undefined): boolean =>
-  type === undefined || takes(target.row.events, type) && takesType(selection, type);
-
 const isDelivered = (state: DeliveryState | null): boolean =>
   state?.status === "succeeded" && state.attempt >= state.first;
-
-async function candidates(
-  { target, selection, limit }: Search,
-  d: ReplayDeps,
-): Promise<{ keys: EventKey[]; exact: boolean }> {
-  const scope = scopeOfEndpoint(target.row), { event_ids, since = 0, until } = selection;
-  if (event_ids !== undefined) {
-    const named = new Set(await keysOfIds(d.kv, event_ids, scope, seenBy(target)));
-    return { keys: [...named].filter((key) => takesTime(selection, key)), exact: true };
-  }
-  const from = Math.max(since, d.now() - REPLAY_WINDOW_MS), keys: EventKey[] = [];
-  const to = until === undefined ? until : ulidFloor(Math.max(from, until));
-  let entries = Math.min(MAX_SCANNED, limit * ENTRIES_PER_EVENT);
-  for await (
-    const { key, type } of entriesOfScope(d.kv, scope, { from: ulidFloor(from), to, reverse: true })
-  ) {
-    if (keys.length === limit || entries-- === 0) return { keys, exact: false };
-    if (mayTake({ target, selection }, type)) keys.push(key);
-  }
-  return { keys, exact: true };
-}

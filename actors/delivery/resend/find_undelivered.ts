@@ -11,17 +11,10 @@ import { hasNoAttempt, readStates } from "../attempts/delivery_state.ts";
 import { isIndexComplete, stageOf } from "../attempts/failure_index.ts";
 import { idsIn } from "../history/failures/failed_attempts.ts";
 import { holderFamilies } from "../history/open_deliveries.ts";
-import type { Target } from "../model/target.ts";
+import type { Search } from "./candidates.ts";
 import { lossOf } from "./recovery/losses.ts";
 import { MAX_ATTEMPTS_OF_DELIVERY, receivable, type ReplayDeps } from "./replay/replay.ts";
-import { type Found, type FoundEvent, type ResendSelection, takesTime, takesType } from "./selection.ts";
-
-export interface Search {
-  target: Target;
-  selection: ResendSelection;
-  /** How many deliveries of each status are examined. */
-  limit: number;
-}
+import { type Found, type FoundEvent, takesTime, takesType } from "./selection.ts";
 
 /** Jobs also hold retries, and are cheaper to examine than states. */
 const JOB_ITEMS_PER_DELIVERY = 3;

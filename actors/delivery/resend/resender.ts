@@ -20,8 +20,9 @@ import { heldBy, type Target } from "../model/target.ts";
 import type { Recoveries, RecoverySelection } from "./recovery/recoveries.ts";
 import { despiteThrottle, MAX_REPLAY_EVENTS, queueRuns, type ReplayDeps } from "./replay/replay.ts";
 import { deadLetteredEvents, redriveSelected } from "./redrive/dead_letters.ts";
+import type { Search } from "./candidates.ts";
 import { findStored, type StoredFind, withoutQueued } from "./find_stored.ts";
-import { findFailed, findPending, findRetrying, type Search } from "./find_undelivered.ts";
+import { findFailed, findPending, findRetrying } from "./find_undelivered.ts";
 import { progressWrites, readProgress, type ResendProgress } from "./progress.ts";
 import { type CountedStatus, type Found, isUndelivered, LOSSES, type ResendSelection } from "./selection.ts";
 

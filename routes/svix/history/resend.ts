@@ -60,7 +60,7 @@ export const resendRoutes: Route<AuditDeps & Uses<"deliveries" | "recoveries" | 
         throw invalidState("Cannot resend this message: the endpoint is disabled.", "Enable it first.");
       }
       const selection = { keys: [event.key] };
-      if ((await services.deliveries.previewReplay(endpoint.id, selection)).length === 0) {
+      if ((await services.deliveries.previewReplay(endpoint.id, selection)).queued.length === 0) {
         throw svixError(400, "generic_error", NOT_RESENT);
       }
       const extra = await audit(services, "webhook.redelivered", endpoint, key, { event_ids: [event.id] });

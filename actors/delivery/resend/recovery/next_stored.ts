@@ -5,15 +5,19 @@
 import { type EventKey, ulidFloor } from "../../../../lib/ids.ts";
 import { REPLAY_WINDOW_MS } from "../../../../lib/limits.ts";
 import { entriesOfScope } from "../../../../lib/store/events/event_index.ts";
+import type { Check, Write } from "../../../../lib/store/kv.ts";
 import { scopeOfEndpoint } from "../../../../lib/store/rows/endpoints.ts";
 import type { RecoveryRow } from "../../../../lib/store/rows/recoveries.ts";
 import { MAX_STATE_CHECKS } from "../../attempts/delivery_state.ts";
 import { ProgressReader } from "../../history/progress.ts";
 import type { Target } from "../../model/target.ts";
 import { end } from "./losses.ts";
-import type { NextEvents } from "./recovery_step.ts";
+import { mayTake } from "../candidates.ts";
 import { newRuns, type ReplayDeps } from "../replay/replay.ts";
-import { mayTake, selectStored, type StoredFind, withoutQueued } from "../find_stored.ts";
+import { selectStored, type StoredFind, withoutQueued } from "../find_stored.ts";
+
+/** The recovery after it has queued some events, and what the commit needs for them. */
+export type NextEvents = [RecoveryRow, Check[], Write[]];
 
 /** A step that finds nothing in so many entries of the index commits its position. */
 const MAX_ENTRIES = 500;

@@ -30,10 +30,10 @@ import type { LogContext } from "../../model/log_context.ts";
 import type { Target } from "../../model/target.ts";
 import { withHold } from "../../order/holds.ts";
 import { begin, losses } from "./losses.ts";
-import { counted, KEPT_MS, recoveryWrites, type Step, step, type StepDeps } from "./recovery_step.ts";
-import { receivable } from "../replay/replay.ts";
+import { counted, KEPT_MS, recoveryWrites, type Step, step } from "./recovery_step.ts";
+import { receivable, type ReplayDeps } from "../replay/replay.ts";
 
-export interface RecoveriesDeps extends StepDeps {
+export interface RecoveriesDeps extends ReplayDeps {
   background: BackgroundRunner;
   failed(what: string, error: unknown, about?: LogContext): void;
 }

@@ -26,6 +26,7 @@ import { heldBy, type Target } from "../../model/target.ts";
 import { setHold, withHold } from "../../order/holds.ts";
 import { dueRetries } from "../replay/due_retries.ts";
 import { behind, end, losses, lossOf, type Lost } from "./losses.ts";
+import { type NextEvents, nextStored } from "./next_stored.ts";
 import { checkName } from "../../pipeline/record_batch.ts";
 import {
   checksOf,
@@ -52,17 +53,9 @@ export const KEPT_MS = REPLAY_WINDOW_MS;
 /** `moved`: go on. `outrun`: a line has changed, do it again. `waits`: look again later. `over`: there is nothing to do here, or another instance does it. */
 export type Step = "moved" | "outrun" | "waits" | "over";
 
-/** The recovery after it has queued some events, and what the commit needs for them. */
-export type NextEvents = [RecoveryRow, Check[], Write[]];
-
-export interface StepDeps extends ReplayDeps {
-  /** Queues up to `room` events of a recovery that has `stored`. */
-  nextStored(row: RecoveryRow, target: Target, room: number, d: ReplayDeps): Promise<NextEvents>;
-}
-
 export async function step(
   { endpoint, id }: Pick<RecoveryRow, "endpoint" | "id">,
-  d: StepDeps,
+  d: ReplayDeps,
 ): Promise<Step> {
   const key = recoveryKeys.recovery(endpoint, id);
   const { value: row, versionstamp } = await d.kv.get(key);
@@ -206,10 +199,10 @@ async function next(
   row: RecoveryRow,
   target: Target,
   room: number,
-  d: StepDeps,
+  d: ReplayDeps,
   otherChecks: readonly Check[] = [],
 ): Promise<NextEvents> {
-  if (row.stored) return await d.nextStored(row, target, room, d);
+  if (row.stored) return await nextStored(row, target, room, d);
   const page: Lost[] = [];
   for await (const lost of losses(d.kv, row.endpoint, row, row.from, room)) {
     if (page.push(lost) === room) break;

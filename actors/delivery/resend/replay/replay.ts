@@ -4,25 +4,20 @@
  * place in its owner's line, by its sequence (Q1).
  */
 import { ApiError, invalidRequest, notFound } from "../../../../lib/errors.ts";
-import type { StoredRow } from "../../../../lib/store/events/event_row.ts";
-import { type EndpointId, type EventKey, ulidFloor } from "../../../../lib/ids.ts";
+import type { EndpointId, EventKey } from "../../../../lib/ids.ts";
 import { type Check, setRow, type Write } from "../../../../lib/store/kv.ts";
 import { attemptKeys, type AttemptStatus, type DeliveryState } from "../../../../lib/store/rows/attempts.ts";
-import { scopeOfEndpoint } from "../../../../lib/store/rows/endpoints.ts";
 import { type DeliverItem, KEEP_OFF_MS } from "../../../../lib/store/rows/jobs.ts";
 import type { PlaceRow } from "../../../../lib/store/rows/order.ts";
 import { recoveryKeys } from "../../../../lib/store/rows/recoveries.ts";
-import { REPLAY_WINDOW_MS, VISIBILITY_MS } from "../../../../lib/limits.ts";
+import { VISIBILITY_MS } from "../../../../lib/limits.ts";
 import { longestAttemptMs } from "../../attempts/attempt_rules.ts";
-import { inScope } from "../../../../lib/events/match.ts";
 import { deliverWrites } from "../../../../lib/store/jobs/jobs.ts";
 import { orderOf } from "../../../../lib/store/orders.ts";
 import { MAX_ATTEMPTS_OF_DELIVERY } from "../../attempts/early_retries.ts";
 import { throttledUntil } from "../../endpoints/throttle.ts";
 import { ofDeletedOwners } from "../../matching/erased_events.ts";
 import type { Matcher } from "../../matching/matcher.ts";
-import { keysOfIds } from "../../../../lib/store/events/event_ids.ts";
-import { keysOfScope } from "../../../../lib/store/events/event_index.ts";
 import { withoutDeletedTenants } from "../../../../lib/store/events/deleted_tenants.ts";
 import { loadEvents, readRows, type StoredEvent } from "../../../../lib/store/events/event_store.ts";
 import { type MemoryDeps, payloadsPerRead } from "../../../../lib/memory.ts";
@@ -35,6 +30,7 @@ import { beingSent } from "../../order/holders.ts";
 import { type HoldDeps, setHold } from "../../order/holds.ts";
 import { isSeen } from "../../order/seen.ts";
 import { checkName } from "../../pipeline/record_batch.ts";
+import { candidates, seenBy } from "../candidates.ts";
 import { makeUrgent, makeUrgentInLine } from "./make_urgent.ts";
 import { underWay } from "./under_way.ts";
 
@@ -54,8 +50,6 @@ export type Selection =
 
 export const MAX_REPLAY_EVENTS = 1_000;
 export const MAX_REPLAY_IDS = 100;
-/** Events looked at for one request before it is asked to be narrower. */
-export const MAX_SCANNED = 50_000;
 export { MAX_ATTEMPTS_OF_DELIVERY };
 
 /** For so long lines stay held when the process dies during a replay. */
@@ -68,7 +62,7 @@ export async function replay(
   d: ReplayDeps,
   extra: Write[] = [],
 ): Promise<{ queued: number }> {
-  const { target, queued } = await select(endpoint, selection, d);
+  const { target, queued } = await previewReplay(endpoint, selection, d);
   const named = "keys" in selection ? selection.keys : "event_ids" in selection ? selection.event_ids : [];
   await queueRuns(target, named.length === 1 ? await despiteThrottle(target, queued, d) : queued, d, extra);
   return { queued: queued.length };
@@ -114,20 +108,8 @@ export async function queueRuns(
   d.poke();
 }
 
-/**
- * What a replay of the selection would queue now, in order, each with the number of its first attempt. Changes nothing.
- * @throws as `replay` does.
- */
+/** What a replay of the selection would queue now, in order. Changes nothing. @throws as `replay` does. */
 export async function previewReplay(
-  endpoint: EndpointId,
-  selection: Selection,
-  d: ReplayDeps,
-): Promise<{ key: EventKey; first: number }[]> {
-  const { queued } = await select(endpoint, selection, d);
-  return queued.map(({ event, state }) => ({ key: event.key, first: (state.row?.attempt ?? 0) + 1 }));
-}
-
-async function select(
   endpoint: EndpointId,
   selection: Selection,
   d: ReplayDeps,
@@ -135,33 +117,19 @@ async function select(
   await d.directory.refresh();
   const target = await d.directory.endpoint(endpoint);
   if (target === null || target.row.deleted_at !== null) throw notFound("webhook");
-  const wanted = "keys" in selection
-    ? selection.keys
-    : "event_ids" in selection
-    ? await keysOfIds(d.kv, selection.event_ids, scopeOfEndpoint(target.row), seenBy(target))
-    : await keysInWindow(target, selection, d);
-  const events = await receivable(target, wanted, d);
-  const queued = await withStatus(target, events, "status" in selection ? selection.status : undefined, d);
+  const { keys, exact } = "keys" in selection
+    ? { ...selection, exact: true }
+    : await candidates({ target, selection: { ...selection, status: "all" }, limit: Infinity }, d);
+  if (!exact) throw tooMany();
+  const status = "status" in selection ? selection.status : undefined;
+  const queued = (await withState(target, await receivable(target, keys.toSorted(), d), d)).filter((
+    { state: { row } },
+  ) =>
+    (row?.attempt ?? 0) < MAX_ATTEMPTS_OF_DELIVERY &&
+    (status === undefined || row !== null && isIn(row, status))
+  );
   if (queued.length > MAX_REPLAY_EVENTS) throw tooMany();
   return { target, queued };
-}
-
-export const seenBy = ({ row }: Target) => (event: StoredRow): boolean =>
-  inScope({ ...event, about: null }, row);
-
-async function keysInWindow(
-  target: Target,
-  window: { since: number; until: number },
-  d: ReplayDeps,
-): Promise<EventKey[]> {
-  const since = Math.max(window.since, d.now() - REPLAY_WINDOW_MS);
-  const range = { from: ulidFloor(since), to: ulidFloor(Math.max(since, window.until)) };
-  const found: EventKey[] = [];
-  for await (const key of keysOfScope(d.kv, scopeOfEndpoint(target.row), range)) {
-    found.push(key);
-    if (found.length > MAX_SCANNED) throw tooMany();
-  }
-  return found;
 }
 
 /** Those the endpoint would receive. */
@@ -200,19 +168,6 @@ export interface Queued {
   cancelled?: true;
   /** Its first attempt does not wait for a throttle. */
   urgent?: true;
-}
-
-async function withStatus(
-  target: Target,
-  events: StoredEvent[],
-  status: AttemptStatus | undefined,
-  d: ReplayDeps,
-): Promise<Queued[]> {
-  const all = await withState(target, events, d);
-  return all.filter(({ state: { row } }) =>
-    (row === null || row.attempt < MAX_ATTEMPTS_OF_DELIVERY) &&
-    (status === undefined || (row !== null && isIn(row, status)))
-  );
 }
 
 export async function withState(
