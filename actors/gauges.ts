@@ -4,7 +4,7 @@ import type { Metrics } from "../lib/runtime/metrics.ts";
 import type { Away } from "../lib/store/faults/away.ts";
 import { recordOutage, type StoreHealth } from "../lib/store/faults/outage.ts";
 import { dueOf, dueOfWakeup } from "../lib/store/jobs/jobs.ts";
-import { jobKeys } from "../lib/store/rows/jobs.ts";
+import { DeadLetters } from "../lib/store/jobs/pending_jobs.ts";
 import type { OutboxRow } from "../lib/store/rows/outboxes.ts";
 import { retentionLagMs } from "../lib/store/rows/retention.ts";
 import { storeKeys } from "../lib/store/rows/store.ts";
@@ -25,9 +25,6 @@ export interface GaugeDeps
   away: Pick<Away, "unless">;
   storeHealth?: StoreHealth | undefined;
 }
-
-/** Counting stops here, so that a scrape stays cheap. The gauge then means "at least". */
-const MAX_COUNTED = 10_000;
 
 /** Sets the gauges. While the store is away, what is counted in it stays as it was. The rest is wanted just then. */
 export async function measure(d: GaugeDeps): Promise<void> {
@@ -60,7 +57,7 @@ function measureClock({ metrics, guardedClock, clockOffsetMs }: GaugeDeps): void
 async function measureStore(d: GaugeDeps): Promise<void> {
   const { kv, metrics, jobs, now, backlog } = d;
   let items = 0, damaged = 0, oldest = Infinity;
-  for await (const { value } of kv.list({ prefix: jobKeys.deadLetters() }, { limit: MAX_COUNTED })) {
+  for await (const value of new DeadLetters(kv)) {
     if (value.damage === undefined) items++;
     else damaged++;
   }

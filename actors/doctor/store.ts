@@ -2,6 +2,7 @@
 import { firstDue } from "../../lib/store/jobs/jobs.ts";
 import type { Opened } from "../../lib/store/drivers/driver.ts";
 import type { Kv } from "../../lib/store/kv.ts";
+import { DeadLetters } from "../../lib/store/jobs/pending_jobs.ts";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import { type SchemaRow, schemaRow, storeKeys } from "../../lib/store/rows/store.ts";
 import { JOB_SHARDS_BEFORE } from "../../lib/store/versions/schema.ts";
@@ -13,7 +14,6 @@ import { PG_FAULTS } from "../../lib/postgres/faults.ts";
 
 /** The sweep finds every due job within a minute. One that waits longer than this is stuck. */
 const STUCK_MS = 2 * MINUTE_MS;
-const MAX_COUNTED = 10_000, PAGE_ROWS = 100;
 
 /** The row about the store itself. A store where no service has started yet has none. */
 export async function schemaOf(kv: Kv): Promise<SchemaRow> {
@@ -75,12 +75,8 @@ export const storeOpens = (name: string, instances: number): Finding =>
 /** @param damaged the keys of damaged rows that the caller has met, as text */
 export async function checkDeadLetters(kv: Kv, damaged: Set<string> = new Set()): Promise<Finding[]> {
   let count = 0, error = "";
-  for await (
-    const { value } of kv.list({ prefix: jobKeys.deadLetters() }, {
-      limit: MAX_COUNTED,
-      batchSize: PAGE_ROWS,
-    })
-  ) {
+  const letters = new DeadLetters(kv);
+  for await (const value of letters) {
     if (value.damage === undefined) [count, error] = [count + 1, value.error];
     else damaged.add(keyText(value.damage.key));
   }
@@ -90,7 +86,7 @@ export async function checkDeadLetters(kv: Kv, damaged: Set<string> = new Set())
     ...ofRows,
     failed(
       "dead letters",
-      `${count}, the newest for ${error}`,
+      `${count}${letters.isCut ? " or more, one" : ", the newest"} for ${error}`,
       "Fix what failed inside the service (the log says: delivery_fault), then: pylota-webhooks dlq list, pylota-webhooks dlq redrive ID.",
     ),
   ];

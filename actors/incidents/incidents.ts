@@ -21,7 +21,6 @@ import {
   type Cause,
   eventsOf,
   isIncident,
-  MAX_STUCK,
   needsPerson,
   oldest,
   stuckJobs,
@@ -166,7 +165,7 @@ async function look(s: IncidentDeps, place: Scoped, backlog: Backlog, own: Tenan
     })),
   );
   const nothing = { endpoints: [], waiting: 0, missed: 0, given_up: 0, said: null };
-  const more = ours !== null && ours.jobs + ours.damaged.length === MAX_STUCK;
+  const more = ours?.more ?? false;
   if (ours !== null && ours.damaged.length > 0) {
     const damaged = { rows: ours.damaged.length, more, first: ours.damaged[0]!.damage! };
     const since = oldest(ours.damaged.map(({ created_at }) => created_at));

@@ -16,7 +16,8 @@ import { getAll, type Kv } from "../../lib/store/kv.ts";
 import { attemptKeys, type AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { catchUpKeys } from "../../lib/store/rows/catch_up.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
-import { type DeadLetter, jobKeys } from "../../lib/store/rows/jobs.ts";
+import { DeadLetters } from "../../lib/store/jobs/pending_jobs.ts";
+import type { DeadLetter } from "../../lib/store/rows/jobs.ts";
 import type { IncidentDeps, Scoped } from "./deps.ts";
 import { CAUSE_BY_REASON } from "./statuses.ts";
 import { backlogMs, limitedBy, type Waiting, withCurrentRun } from "./waiting.ts";
@@ -275,17 +276,16 @@ export interface Stuck {
   error: string | null;
   /** The dead letters of damaged rows, which the other fields leave out. */
   damaged: DeadLetter[];
+  /** There are more dead letters than were counted. */
+  more: boolean;
 }
-
-/** So many dead letters are counted at the most. */
-export const MAX_STUCK = 1_000;
 
 /** The dead letters: work of the service itself that failed again and again. */
 export async function stuckJobs(kv: Kv): Promise<Stuck> {
   const of = new Map<EndpointId, number>();
-  const stuck: Stuck = { jobs: 0, events: 0, since: null, of, error: null, damaged: [] };
-  const options = { limit: MAX_STUCK, batchSize: 200 };
-  for await (const { value } of kv.list({ prefix: jobKeys.deadLetters() }, options)) {
+  const stuck: Stuck = { jobs: 0, events: 0, since: null, of, error: null, damaged: [], more: false };
+  const letters = new DeadLetters(kv);
+  for await (const value of letters) {
     if (value.damage !== undefined) {
       stuck.damaged.push(value);
       continue;
@@ -297,5 +297,5 @@ export async function stuckJobs(kv: Kv): Promise<Stuck> {
     stuck.error = value.error;
     if (job.kind === "deliver") of.set(job.endpoint, (of.get(job.endpoint) ?? 0) + events);
   }
-  return stuck;
+  return { ...stuck, more: letters.isCut };
 }

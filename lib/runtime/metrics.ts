@@ -173,7 +173,7 @@ export const METRICS = {
   },
   dlq_items: {
     kind: "gauge",
-    help: "Dead letters: jobs that kept throwing inside the service. It should be 0.",
+    help: "Dead letters: jobs that kept throwing inside the service, counted up to 10,000. It should be 0.",
     labels: [],
   },
   storage_largest_tenant_bytes: {

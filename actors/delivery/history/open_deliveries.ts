@@ -3,17 +3,16 @@
  * letters and places in lines. The scan is bounded and says if it saw all.
  */
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
-import type { Prefix } from "../../../lib/store/key.ts";
 import {
   claimedJobs,
-  type JobRange,
+  DeadLetters,
   parkedJobs,
   type PendingDeps,
   queuedJobs,
   scheduledJobs,
   shardedJobs,
 } from "../../../lib/store/jobs/pending_jobs.ts";
-import { type DeliverItem, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import type { DeliverItem, Job } from "../../../lib/store/rows/jobs.ts";
 import { orderKeys } from "../../../lib/store/rows/order.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import type { Target } from "../model/target.ts";
@@ -32,7 +31,7 @@ const PAGE = 100;
 
 /**
  * Each family of rows that may hold deliveries of these endpoints. A row is given as a job, or as null if it holds none.
- * Nothing is read until a family is iterated.
+ * Nothing is read until a family is iterated, and the caller bounds each.
  */
 export function* holderFamilies(
   d: PendingDeps,
@@ -40,21 +39,21 @@ export function* holderFamilies(
   batchSize: number,
   withFanouts = true,
 ): Generator<AsyncIterable<Job | null>> {
-  async function* read<T>(prefix: Prefix<T>, jobOf: (value: T) => Job | null): AsyncGenerator<Job | null> {
-    for await (const { value } of d.kv.list({ prefix }, { batchSize })) yield jobOf(value);
-  }
-  async function* jobsOf(range: JobRange): AsyncGenerator<Job> {
-    for await (const { value } of range) yield value;
+  async function* read<T>(rows: AsyncIterable<T>, jobOf: (row: T) => Job | null): AsyncGenerator<Job | null> {
+    for await (const row of rows) yield jobOf(row);
   }
   const ids = targets.map(({ row }) => row.id);
   const scheduled = withFanouts ? [shardedJobs(d.kv), ...queuedJobs(d, ids)] : scheduledJobs(d, ids);
-  yield* [...scheduled, ...claimedJobs(d, ids), ...parkedJobs(d, targets)].map(jobsOf);
-  yield read(jobKeys.deadLetters(), ({ job }) => job);
+  yield* [...scheduled, ...claimedJobs(d, ids), ...parkedJobs(d, targets)].map((rows) =>
+    read(rows, ({ value }) => value)
+  );
+  yield read(new DeadLetters(d.kv, Infinity), ({ job }) => job);
   for (const { row: { id: endpoint, order } } of targets) {
     if (order === undefined) continue;
     yield read(
-      orderKeys.placesOf(endpoint),
-      ({ state, item }) => state === "waits" ? { v: 1, kind: "deliver", endpoint, items: [item] } : null,
+      d.kv.list({ prefix: orderKeys.placesOf(endpoint) }, { batchSize }),
+      ({ value: { state, item } }) =>
+        state === "waits" ? { v: 1, kind: "deliver", endpoint, items: [item] } : null,
     );
   }
 }

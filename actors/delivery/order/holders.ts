@@ -1,12 +1,10 @@
 /** Which row has a delivery that its line has sent out. Nothing leads from a place to that row, so rows are looked through. It only reads. */
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
-import { claimedJobs, type PendingDeps } from "../../../lib/store/jobs/pending_jobs.ts";
-import { type DeliverItem, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { claimedJobs, DeadLetters, type PendingDeps } from "../../../lib/store/jobs/pending_jobs.ts";
+import type { DeliverItem } from "../../../lib/store/rows/jobs.ts";
 import type { PlaceRow } from "../../../lib/store/rows/order.ts";
 import { isOut } from "./line.ts";
-
-const MAX_ROWS = 5_000, SOME = { limit: MAX_ROWS, batchSize: 500 };
 
 /** Whether it is the item that this place has sent out. */
 export const isItemOf = (place: PlaceRow) => ({ event, line }: DeliverItem): boolean =>
@@ -31,7 +29,7 @@ export async function isDeadLetter(
   event: EventKey,
   place: PlaceRow | null,
 ): Promise<boolean> {
-  for await (const { value: { job } } of kv.list({ prefix: jobKeys.deadLetters() }, SOME)) {
+  for await (const { job } of new DeadLetters(kv, Infinity)) {
     const has = job.kind === "fanout"
       ? place === null && job.events.includes(event)
       : place !== null && job.endpoint === endpoint && job.items.some(isItemOf(place));

@@ -13,10 +13,9 @@ import { readRows } from "../../../lib/store/events/event_store.ts";
 import { deliverWrites } from "../../../lib/store/jobs/jobs.ts";
 import type { Prefix } from "../../../lib/store/key.ts";
 import { setRow, type Write } from "../../../lib/store/kv.ts";
-import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { type LineRef, orderKeys, type PlaceRow } from "../../../lib/store/rows/order.ts";
 import { orderOf, ownerName } from "../../../lib/store/orders.ts";
-import { shardedJobs } from "../../../lib/store/jobs/pending_jobs.ts";
+import { DeadLetters, shardedJobs } from "../../../lib/store/jobs/pending_jobs.ts";
 import type { Directory } from "../endpoints/directory.ts";
 import { changeLine, type LineDeps, type Listed, placesIn } from "./changes.ts";
 import { isDeadLetter } from "./holders.ts";
@@ -132,14 +131,15 @@ export async function dissolve(ref: LineRef, d: LineDeps, stopping: () => boolea
 async function ownersToCome(d: TendDeps): Promise<Set<string> | null> {
   const events = new Set<EventKey>(), until = d.now() - PATIENCE_MS / 2;
   // Twice, for a row that moves meanwhile may be passed by.
-  const letters = d.kv.list({ prefix: jobKeys.deadLetters() }, { batchSize: 500 });
+  const letters = new DeadLetters(d.kv);
   for (const range of [shardedJobs(d.kv), letters, shardedJobs(d.kv)]) {
-    for await (const { value } of range) {
-      const job = "job" in value ? value.job : value;
+    for await (const row of range) {
+      const job = "job" in row ? row.job : row.value;
       if (job.kind !== "fanout") continue;
       for (const event of job.events) if (ulidTime(event) < until) events.add(event);
       if (events.size > MAX_UNROUTED) return null;
     }
   }
+  if (letters.isCut) return null;
   return new Set((await readRows(d.kv, [...events])).values().map((row) => ownerName(ownerOf(row))));
 }

@@ -10,6 +10,7 @@
  */
 import { type EndpointId, type EventKey, ulidTime } from "../../../lib/ids.ts";
 import { dueOf } from "../../../lib/store/jobs/jobs.ts";
+import { DeadLetters } from "../../../lib/store/jobs/pending_jobs.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import { getAll, type Kv, type KvEntry } from "../../../lib/store/kv.ts";
 import { catchUpKeys, type CatchUpRow, isCatchUpRow } from "../../../lib/store/rows/catch_up.ts";
@@ -90,7 +91,7 @@ export const NOTHING: EndpointBacklog = {
   missed_since: null,
 };
 
-const PAGE = 500, MAX_TYPES = 100;
+const MAX_TYPES = 100;
 export const MAX_HEADS = 100;
 /**
  * A claimed row keeps all its deliveries until the last one is done, and those that go on have another row by then. So many are compared, to
@@ -158,9 +159,7 @@ export async function countBacklog(
   for await (const { key, value } of rows(jobKeys.parkedAll())) {
     add(value, undefined, failedVersionOf(key) !== undefined);
   }
-  for await (const { value } of kv.list({ prefix: jobKeys.deadLetters() }, { batchSize: PAGE })) {
-    if (value.job.kind === "deliver") add(value.job);
-  }
+  for await (const { job } of new DeadLetters(kv, Infinity)) if (job.kind === "deliver") add(job);
   const lines = new Map<EndpointId, Lines>();
   let head: Head | null = null;
   for await (

@@ -13,7 +13,7 @@ import { endpointOfKey } from "./job_queues.ts";
 import { dueOf, type Jobs } from "./jobs.ts";
 import { after, type Bound, type KvKey, type Prefix, within } from "../key.ts";
 import type { Kv, KvEntry, KvListSelector } from "../kv.ts";
-import { type DeliverJob, type Job, jobKeys } from "../rows/jobs.ts";
+import { type DeadLetter, type DeliverJob, type Job, jobKeys } from "../rows/jobs.ts";
 
 export interface PendingDeps {
   kv: Kv;
@@ -125,6 +125,25 @@ export const pendingJobs = (d: PendingDeps, recipients: readonly Recipient[]): J
   ...parkedJobs(d, recipients),
   ...scheduledJobs(d, recipients.map(({ row }) => row.id)),
 ];
+
+export const MAX_DEAD_LETTERS = 10_000;
+
+/** One scan of all tenants' dead letters, oldest first. A caller that must act on every one passes `Infinity`. */
+export class DeadLetters {
+  /** Whether the scan has ended at its limit, and left some out. */
+  isCut = false;
+
+  constructor(readonly kv: Kv, readonly limit: number = MAX_DEAD_LETTERS) {}
+
+  async *[Symbol.asyncIterator](): AsyncGenerator<DeadLetter> {
+    let seen = 0;
+    for await (const { value } of read(this.kv, { prefix: jobKeys.deadLetters() })) {
+      this.isCut = seen++ === this.limit;
+      if (this.isCut) return;
+      yield value;
+    }
+  }
+}
 
 /** All rows of all shards, among them every Fanout job. */
 export const shardedJobs = (kv: Kv): JobRange =>

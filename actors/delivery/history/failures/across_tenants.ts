@@ -6,6 +6,7 @@ import { type EndpointId, type EventKey, parseId } from "../../../../lib/ids.ts"
 import { merged } from "../../../../lib/merged.ts";
 import type { Range } from "../../../../lib/store/events/blocks.ts";
 import { endpointOfKey } from "../../../../lib/store/jobs/job_queues.ts";
+import { DeadLetters } from "../../../../lib/store/jobs/pending_jobs.ts";
 import type { Prefix } from "../../../../lib/store/key.ts";
 import type { Kv } from "../../../../lib/store/kv.ts";
 import { failureKeys } from "../../../../lib/store/rows/failures.ts";
@@ -113,8 +114,10 @@ async function untriedGroups(d: UndeliveredDeps): Promise<Group[] | null> {
       Array.from({ length: d.jobs.shards }, (_, shard) => scan(jobKeys.jobsOfShard(shard), 2, untriedOfJob)),
     ),
     await scan(jobKeys.parkedAll(), 2, untriedOfJob),
-    await scan(jobKeys.deadLetters(), 1, ({ job }) => untriedOfJob(job)),
   ]);
+  const letters = new DeadLetters(d.kv),
+    events = await Array.fromAsync(letters, ({ job }) => untriedOfJob(job));
+  groups?.push({ prefix: jobKeys.deadLetters(), events: events.flat(), isCut: letters.isCut });
   return groups && groups.filter(({ events, isCut }) => isCut || events.length > 0);
 }
 

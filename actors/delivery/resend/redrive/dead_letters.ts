@@ -1,16 +1,15 @@
 /** A delivery whose job is a dead letter looks pending or retrying, but nothing sends it. A resend must do that. */
 import type { EndpointId, EventKey } from "../../../../lib/ids.ts";
-import { type DeadLetter, type DeliverItem, jobKeys } from "../../../../lib/store/rows/jobs.ts";
+import { DeadLetters } from "../../../../lib/store/jobs/pending_jobs.ts";
+import type { DeadLetter, DeliverItem } from "../../../../lib/store/rows/jobs.ts";
 import { redrive } from "./redrive.ts";
 import type { ReplayDeps } from "../replay/replay.ts";
 import { type ResendSelection, takesTime, takesType } from "../selection.ts";
 
-const PAGE = 500;
-
 /** The endpoint's dead letters, and those of Fanout jobs. One that is written meanwhile is left out. */
 async function* lettersOf(endpoint: EndpointId, d: ReplayDeps): AsyncGenerator<DeadLetter> {
   const began = d.now();
-  for await (const { value } of d.kv.list({ prefix: jobKeys.deadLetters() }, { batchSize: PAGE })) {
+  for await (const value of new DeadLetters(d.kv, Infinity)) {
     if (value.damage !== undefined) continue;
     if (value.created_at > began) return;
     if (value.job.kind === "fanout" || value.job.endpoint === endpoint) yield value;
