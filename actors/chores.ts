@@ -3,17 +3,13 @@
  * that fails or hangs holds up no other. Code that leaves work for a chore also wakes it at once, by its name.
  */
 import { ApiError } from "../lib/errors.ts";
-import type { Task, TaskOptions, Work } from "../lib/runtime/background/task.ts";
+import type { Run, Task, TaskOptions, Work } from "../lib/runtime/background/task.ts";
 import { pacedScan } from "../lib/store/paced_scan.ts";
-import { indexOldAudit } from "./accounts/audit/backfill.ts";
-import { sealOldUrls } from "./accounts/endpoints/chat/backfill.ts";
 import { purgeTenants } from "./accounts/deletion/purge.ts";
 import { isTimeForOldRows, registerRetention } from "./delivery/retention/task.ts";
 import { endDeleted } from "./delivery/scheduling/make_due.ts";
-import { moveOldJobs } from "./delivery/scheduling/move_old_jobs.ts";
 import { restoreWakeups } from "./delivery/scheduling/pump/lost_wakeups.ts";
 import { sweep } from "./delivery/scheduling/sweep.ts";
-import { backfillFailures } from "./delivery/history/failures/backfill.ts";
 import type { Operations } from "./delivery/wire_operations.ts";
 import type { Pipeline } from "./delivery/wire_pipeline.ts";
 import type { Notifier } from "./mail/notifier/notifier.ts";
@@ -23,7 +19,11 @@ import { OWNER_KINDS } from "./owner_kinds.ts";
 import type { Indexer } from "./search/index/indexer.ts";
 import { registerClockTask } from "./clock/task.ts";
 
+/** The tasks of `migrations/`, by name. */
+export type Migrations = Readonly<Record<string, (d: Pipeline, run: Run) => Promise<void>>>;
+
 export interface ChoresDeps extends Pipeline {
+  migrations: Migrations;
   owners: Owners;
   storage: Storage;
   notifier: Notifier;
@@ -59,16 +59,14 @@ export function registerChores(d: ChoresDeps, { members, tender, repairer }: Ope
 
   const ofOwners = Object.values(OWNER_KINDS).flatMap((kind) => Object.entries(kind.chores))
     .map(([name, chore]): [string, Work<void>] => [name, (run) => chore({ ...d, stopping: run.checkpoint })]);
+  const migrations = Object.entries(d.migrations)
+    .map(([name, migrate]): [string, Work<void>] => [name, (run) => migrate(d, run)]);
   const resumable = register({
-    ...Object.fromEntries(ofOwners),
-    failure_index: (run) => backfillFailures(d, run),
+    ...Object.fromEntries([...ofOwners, ...migrations]),
     search_index: (run) => d.indexer.run(run.checkpoint),
     lines: (run) => tender.run(run.checkpoint),
     recoveries: () => recoveries.goOn(),
     payload_erasures: (run) => erasures.resume(run.checkpoint),
-    old_jobs: (run) => moveOldJobs(d, run),
-    chat_urls: (run) => sealOldUrls(d, run),
-    audit_index: (run) => indexOldAudit(d, run),
     tenant_deletions: (run) => purgeTenants({ ...d, stopping: run.checkpoint }),
   });
   // These only move waiting deliveries. The sweep wakes them if there are any, which spares an idle store two reads.

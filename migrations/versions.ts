@@ -3,11 +3,11 @@
  *
  * What older releases read past, such as a new field, needs no version. Anything else gets the next one here.
  * The code then asks `schema.version` before it writes the new form (`lib/store/versions/schema.ts` says why). It reads
- * the older form, too, for rows are not moved.
+ * the older form, too. Where older rows have to be converted or indexed, `all.ts` lists a migration.
  */
 import { RELEASE } from "../lib/release.ts";
 import { Schema, type SchemaDeps, type StoreVersion } from "../lib/store/versions/schema.ts";
-import { pinDeliveryRules } from "./pin_delivery_rules.ts";
+import { pinDeliveryRules } from "./format_8/pin_delivery_rules.ts";
 
 export const VERSIONS: readonly StoreVersion[] = [
   { version: 1, release: "0.1.0" },

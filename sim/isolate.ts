@@ -5,6 +5,7 @@
  */
 import { RECORD_LINGER_MS } from "../actors/delivery/pipeline/record_linger.ts";
 import { makeSystem, type System } from "../actors/system.ts";
+import { MIGRATIONS } from "../migrations/all.ts";
 import { ApiError } from "../lib/errors.ts";
 import type { DialResult, Timers } from "../lib/runtime/ports.ts";
 import { overNetwork } from "../lib/store/drivers/over_network.ts";
@@ -70,6 +71,7 @@ export class Isolate {
     model.retries.services.add(retrySchedule);
     const { upgradeAt } = config;
     this.system = makeSystem({
+      migrations: MIGRATIONS,
       kv: this.port,
       schema: upgradeAt === undefined ? undefined : upgradingSchema(() => clock.mono + skew - upgradeAt, now),
       ports: {

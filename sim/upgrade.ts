@@ -4,24 +4,25 @@ import { storeKeys } from "../lib/store/rows/store.ts";
 import type { Schema } from "../lib/store/versions/schema.ts";
 import { VERSIONS } from "../migrations/versions.ts";
 
+/** Longer than the clocks of two instances differ. */
+const SETTLED_MS = 10_000;
+
 /** For a store without a schema row. Each instance finds out for itself that the old rows have been converted. */
 export function upgradingSchema(msSinceUpgrade: () => number, now: () => number): Schema {
+  const migrated = new Set<string>();
   const schema = {
     get version(): number {
-      return msSinceUpgrade() >= 0 ? VERSIONS.length : FORMAT_8 - 1;
+      return msSinceUpgrade() >= 0 ? VERSIONS.length : FORMAT_8;
+    },
+    get versionEverywhere(): number {
+      return msSinceUpgrade() >= SETTLED_MS ? VERSIONS.length : FORMAT_8 - 1;
     },
     get raisedAt(): number {
       return now() - msSinceUpgrade();
     },
     release: "simulated",
-    jobsQueued: false as boolean,
-    noteJobsQueued: async (): Promise<void> => void (schema.jobsQueued = true),
-    auditIndexed: false as boolean,
-    noteAuditIndexed: async (): Promise<void> => void (schema.auditIndexed = true),
-    urlsSealed: false as boolean,
-    noteUrlsSealed: async (): Promise<void> => void (schema.urlsSealed = true),
-    failuresIndexed: false as boolean,
-    noteFailuresIndexed: async (): Promise<void> => void (schema.failuresIndexed = true),
+    isMigrated: (flag) => migrated.has(flag),
+    noteMigrated: async (flag) => void migrated.add(flag),
     check: () => ({ key: storeKeys.schema(), versionstamp: null }),
     refresh: () => Promise.resolve(),
     raise: () => Promise.resolve(),

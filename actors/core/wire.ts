@@ -51,7 +51,7 @@ export function wireCore(
   const { commitsInFlight: maxInFlight, checksPerCommit: maxChecks, jobShards: shards, doorbell } = settings;
   const committer = makeCommitter(kv, { maxInFlight, maxChecks, combine, roomOf, commitFailed });
   const clockOffsetMs = (): number => signingTime() - now();
-  const layout = (): JobLayout => schema?.jobsQueued === false ? "moving" : "queues";
+  const layout = (): JobLayout => schema?.isMigrated("jobs_queued") === false ? "moving" : "queues";
   return {
     ...settings,
     kv,
@@ -81,7 +81,7 @@ export function wireCore(
     /** For changes of tenants, partners and endpoints, which caches must hear of. Events and attempts bypass it. */
     watched: watchWrites(committer),
     jobs: makeJobs({ now, ulid: ids.ulid, instance: ids.ulid(), shards, doorbell, layout }),
-    background: new BackgroundRunner({ only, timers, clock, failed }),
+    background: new BackgroundRunner({ only, timers, clock, isClockStill: cpu.isClockStill, failed }),
     pacer: new Pacer(timers, clock),
   };
 }

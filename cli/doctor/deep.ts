@@ -139,7 +139,7 @@ async function onStore(
       timers,
       committer: makeCommitter(kv, { maxInFlight: can.commitsInFlight, maxChecks: checks }),
       checksPerCommit: checks,
-      jobs: makeJobs({ now, ulid, instance: ulid(), shards, doorbell: false }),
+      jobs: makeJobs({ now, ulid, instance: ulid(), shards, doorbell: false, layout: () => "moving" }),
       directory: makeDirectory({ kv, now, clock }),
       matcher: new Matcher({ timers, clock, cpu: host.cpu }),
       observer: {

@@ -1,6 +1,6 @@
 /** No row holds a chat's URL in plain text, while deliveries and responses have all of it. */
 import assert from "node:assert/strict";
-import { ROWS_PER_STEP, sealOldUrls } from "../../actors/accounts/endpoints/chat/backfill.ts";
+import { ROWS_PER_STEP, sealOldUrls } from "../../migrations/format_8/seal_urls.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { controlKeys } from "../../lib/store/rows/control.ts";
 import { endpointKeys, type EndpointRow, isTrustedUrl } from "../../lib/store/rows/endpoints.ts";

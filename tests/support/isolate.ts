@@ -1,6 +1,7 @@
 /** One isolate of a world: a system with its own ids, committer, caches and timers, over the shared store. */
 import { makeObserver } from "../../actors/delivery/observe.ts";
 import { makeSystem, type System, type SystemDeps } from "../../actors/system.ts";
+import { MIGRATIONS } from "../../migrations/all.ts";
 import { makeLog } from "../../lib/runtime/log.ts";
 import { makeMetrics, type Metrics } from "../../lib/runtime/metrics.ts";
 import type { Ports, Random } from "../../lib/runtime/ports.ts";
@@ -83,6 +84,7 @@ export function makeIsolate(w: World, name: string, options: IsolateOptions): Is
   const log = makeLog("info", w.now, (line) => void lines.push(JSON.parse(line)));
   const told = makeObserver({ metrics, log, now: w.now, spans: null, successesLogged });
   const system = makeSystem({
+    migrations: MIGRATIONS,
     kv,
     schema,
     email,

@@ -22,7 +22,7 @@ import { tenantOf } from "../tenants/tenancy.ts";
 
 export interface AuditReadDeps {
   kv: Kv;
-  schema?: Pick<Schema, "version" | "auditIndexed"> | undefined;
+  schema?: Pick<Schema, "isMigrated"> | undefined;
 }
 
 /** The rows of a scope. With `endpoint` it has at least that endpoint's rows, and the caller drops any others. */
@@ -37,7 +37,7 @@ export async function listAudit(
   const isWithin = row !== null && (row.tenant_id === null || tenant !== null) &&
     ["platform", row.tenant_id, row.partner_id, tenant?.partner_id].includes(scopeName(scope));
   const own = isWithin ? scopeOfEndpoint(row) : scope;
-  const isIndexed = schema?.auditIndexed !== false;
+  const isIndexed = schema?.isMigrated("audit_indexed") !== false;
   // Without the endpoint's row its scope is unknown, unless the caller has named a tenant.
   if (!isIndexed || !isWithin && scope.level !== "tenant") return listRows(kv, controlKeys.auditOf(own));
   return resolved(

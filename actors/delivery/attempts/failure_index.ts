@@ -17,12 +17,12 @@ import { attemptWrite, stateAfter, stateWrite } from "./attempt_store.ts";
 
 export interface FailureIndexDeps {
   /** Absent where no other release can have written to the store. */
-  schema?: Pick<Schema, "failuresIndexed"> | undefined;
+  schema?: Pick<Schema, "isMigrated"> | undefined;
 }
 
 /** False until the backfill has added the history of older releases. Lists then scan all rows. */
 export const isIndexComplete = ({ schema }: FailureIndexDeps): boolean =>
-  schema === undefined || schema.failuresIndexed;
+  schema === undefined || schema.isMigrated("failures_indexed");
 
 export const isFailure = (status: string | null): status is FailureStatus =>
   status === "failed" || status === "dead";

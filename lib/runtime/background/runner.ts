@@ -9,12 +9,11 @@ import { invariant } from "../../errors.ts";
 import { SECOND_MS } from "../../limits.ts";
 import type { Timers } from "../ports.ts";
 import { Activity, type ActivityOptions, type ActivityStatus } from "./activity.ts";
+import { type BudgetDeps, ReadBudget } from "./read_budget.ts";
 import { Task, type TaskOptions, type Work } from "./task.ts";
 
-export interface RunnerDeps {
+export interface RunnerDeps extends BudgetDeps {
   timers: Timers;
-  /** Monotonic ms. */
-  clock(): number;
   /** The only tasks that run. Absent: all do. */
   only?: ReadonlySet<string> | undefined;
   /** Reports a failed run of a task. */
@@ -35,8 +34,11 @@ export class BackgroundRunner {
   readonly #tasks = new Map<string, Pick<Task, "wake" | "stop">>();
   readonly #stopHooks: ((graceMs: number) => unknown)[] = [];
   #change: PromiseWithResolvers<void> | null = null;
+  readonly budget: ReadBudget;
 
-  constructor(readonly d: RunnerDeps) {}
+  constructor(readonly d: RunnerDeps) {
+    this.budget = new ReadBudget(d);
+  }
 
   /** Registers a task. Its name is a label of metrics and appears in `/health`, so it holds no id or address. */
   task<K = void>(name: string, work: Work<K>, options: TaskOptions<K> = {}): Task<K> {
@@ -45,6 +47,7 @@ export class BackgroundRunner {
     const task = new Task<K>({
       ...this.d,
       activity: this.activity(name, options),
+      budget: this.budget,
       work,
       concurrency,
       failed,

@@ -7,15 +7,14 @@
  */
 import type { TimerId, Timers } from "../ports.ts";
 import type { Activity, ActivityOptions, Operation } from "./activity.ts";
+import type { PacedReader, ReadBudget } from "./read_budget.ts";
 
-/** What a task's function gets for one run. */
-export interface Run extends Pick<Operation, "progress" | "waitFor"> {
+/** What a task's function gets for one run. A pause that is long enough to look stuck should use `wakeAfter`. */
+export interface Run extends Pick<Operation, "progress" | "waitFor">, PacedReader {
   /** Whether the runner is stopping. The run should then end soon, and leave the rest of its work in the store. */
   stopping(): boolean;
   /** Reports progress, and returns `stopping()`. Long work calls it between two steps. */
   checkpoint(): boolean;
-  /** Resolves after `ms`, or at a stop. A pause that is long enough to look stuck should use `wakeAfter`. */
-  sleep(ms: number): Promise<void>;
 }
 
 export type Work<K> = (run: Run, key: K) => Promise<unknown>;
@@ -29,6 +28,7 @@ export interface TaskOptions<K> extends ActivityOptions {
 
 export interface TaskDeps<K> {
   activity: Activity;
+  budget: ReadBudget;
   work: Work<K>;
   concurrency: number;
   timers: Timers;
@@ -112,12 +112,14 @@ export class Task<K = void> {
   }
 
   #contextOf({ progress, waitFor }: Operation): Run {
+    const wait = (ms: number): Promise<void> =>
+      this.#stopping || ms <= 0 ? Promise.resolve() : waitFor(this.#sleep(ms));
     return {
       progress,
       waitFor,
       stopping: () => this.#stopping,
       checkpoint: () => (progress(), this.#stopping),
-      sleep: (ms) => this.#stopping || ms <= 0 ? Promise.resolve() : waitFor(this.#sleep(ms)),
+      ...this.d.budget.open(this, wait),
     };
   }
 

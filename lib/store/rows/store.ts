@@ -115,9 +115,9 @@ export const storeKeys = {
   retention: (): Key<RetentionRow> => ["retention"],
   /** In this family because every release copies it with the store, and takes a store that has only it for new (U1). */
   secretsRecord: (): Key<SecretsRecord> => ["retention", "secrets"],
-  /** Where `actors/accounts/endpoints/chat/backfill.ts` resumes. */
+  /** Where `migrations/format_8/seal_urls.ts` resumes. */
   urlBackfill: (): Key<{ family: number; from: KvKey | null }> => ["url_backfill"],
-  /** The oldest audit row that `actors/accounts/audit/backfill.ts` has indexed. */
+  /** The oldest audit row that `migrations/format_8/index_audit.ts` has indexed. */
   auditBackfill: (): Key<string> => ["audit_backfill"],
   masterRotation: (): Key<MasterRotationRow> => ["master_rotation"],
   /** Number of the last commit that went through a slot of a process (`drivers/known_commits.ts`). */

@@ -13,6 +13,15 @@ export const DEFERRED_EXPIRY_VERSION = 9;
 /** The store version that allows an S3 endpoint to have S3's own request headers, and a path in `endpoint_url`. */
 export const S3_REQUEST_VERSION = 9;
 
+/** The flag of each migration in the schema row, and the store version to which that migration converts rows. */
+export const MIGRATION_VERSIONS = {
+  failures_indexed: FORMAT_8,
+  jobs_queued: FORMAT_8,
+  urls_sealed: FORMAT_8,
+  audit_indexed: FORMAT_8,
+} as const;
+export type MigrationFlag = keyof typeof MIGRATION_VERSIONS;
+
 /** Undefined where no other release can run on the store. */
 export type StoreFormat = Pick<Schema, "version"> | undefined;
 

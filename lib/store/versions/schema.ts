@@ -18,7 +18,7 @@ import { KeyedMutex } from "../../runtime/keyed_mutex.ts";
 import { realTimers, type Timers } from "../../runtime/ports.ts";
 import { CONFLICT, retryOnConflict } from "../commit/change.ts";
 import type { Check, Kv } from "../kv.ts";
-import { FORMAT_8 } from "./formats.ts";
+import { FORMAT_8, MIGRATION_VERSIONS, type MigrationFlag } from "./formats.ts";
 import { findRunningRelease, heartbeatsBefore, isBefore } from "./older_instances.ts";
 import { schemaOfRows, type SchemaRow, schemaRow, storeKeys } from "../rows/store.ts";
 
@@ -181,13 +181,14 @@ export class Schema {
     return this.#row.raised_at;
   }
 
-  /** Whether a store of format 8 has all its failures in the index: after the backfill, or since it was created. */
-  get failuresIndexed(): boolean {
-    return this.#row.failures_indexed ?? this.#row.raised_at === undefined;
+  /** Whether the store has no row that the migration converts: it has ended, or the store never had an older version. */
+  isMigrated(flag: MigrationFlag): boolean {
+    const row = this.#row;
+    return row[flag] ?? (row.raised_at === undefined && row.version >= MIGRATION_VERSIONS[flag]);
   }
 
-  noteFailuresIndexed(): Promise<void> {
-    return this.#note({ failures_indexed: true });
+  noteMigrated(flag: MigrationFlag): Promise<void> {
+    return this.#note({ [flag]: true });
   }
 
   get release(): string {
@@ -204,33 +205,6 @@ export class Schema {
 
   noteSecretsChecked(digest: string): Promise<void> {
     return this.#note({ secrets_checked: { digest, at: this.d.now() } });
-  }
-
-  /** Whether a store of format 8 has no jobs in the older layout: they have moved, or it was created in this format. */
-  get jobsQueued(): boolean {
-    return this.#row.jobs_queued ?? this.#row.raised_at === undefined;
-  }
-
-  noteJobsQueued(): Promise<void> {
-    return this.#note({ jobs_queued: true });
-  }
-
-  /** Whether a store of format 8 has no chat URL in plain text. */
-  get urlsSealed(): boolean {
-    return this.#row.urls_sealed ?? this.#row.raised_at === undefined;
-  }
-
-  noteUrlsSealed(): Promise<void> {
-    return this.#note({ urls_sealed: true });
-  }
-
-  /** Whether a store of format 8 has every audit row about an endpoint in that endpoint's index. */
-  get auditIndexed(): boolean {
-    return this.#row.audit_indexed ?? this.#row.raised_at === undefined;
-  }
-
-  noteAuditIndexed(): Promise<void> {
-    return this.#note({ audit_indexed: true });
   }
 
   /** Does nothing if the row has changed meanwhile. The notes of one instance take turns, so they never conflict. */
@@ -280,7 +254,7 @@ export class Schema {
 
   /** Raises the version by one, if there is a next one and no instance lives that does not know it. */
   raise(): Promise<void> {
-    return retryOnConflict(() => this.#tryRaise()); // The backfills of the same sweep write the row too.
+    return retryOnConflict(() => this.#tryRaise()); // The migrations of the same sweep write the row too.
   }
 
   async #tryRaise(): Promise<void | typeof CONFLICT> {
@@ -289,13 +263,9 @@ export class Schema {
     if ((await heartbeatsBefore(this.d.kv, next.release)).length > 0) return;
     if (this.#inTransfer) return; // the row must keep saying so
     const raised: SchemaRow = { ...this.#row, version: next.version, raised_at: this.d.now() };
-    // A store that was created in format 8 or later needs none of that format's backfills.
-    if (this.#row.version >= FORMAT_8 && this.#row.raised_at === undefined) {
-      raised.failures_indexed =
-        raised.jobs_queued =
-        raised.urls_sealed =
-        raised.audit_indexed =
-          true;
+    // With `raised_at`, only the flags tell which migrations the store never needed.
+    for (const flag of Object.keys(MIGRATION_VERSIONS) as MigrationFlag[]) {
+      if (this.isMigrated(flag)) raised[flag] = true;
     }
     const { ok } = await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), raised).commit();
     await this.refresh();

@@ -1,6 +1,6 @@
 /** U1: the failures that older releases stored are listed before, during and after the backfill of the index. */
 import assert from "node:assert/strict";
-import { backfillFailures, STATES_PER_STEP } from "../../../actors/delivery/history/failures/backfill.ts";
+import { backfillFailures, STATES_PER_STEP } from "../../../migrations/format_8/index_failures.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { makeCommitter } from "../../../lib/store/commit/committer.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";

@@ -2,10 +2,10 @@
  * Keeps the tenants of releases up to 0.11.0 on the standard delivery rules. From store version 8 on, a policy without
  * `delivery_rules` may mean Svix's (`deliveryRulesOf`), so the field is written before the version rises.
  */
-import { CONFLICT, retryOnConflict } from "../lib/store/commit/change.ts";
-import { getAll, type Kv } from "../lib/store/kv.ts";
-import { endpointKeys } from "../lib/store/rows/endpoints.ts";
-import { deliveryRulesOf, tenantKeys, type TenantRow } from "../lib/store/rows/tenants.ts";
+import { CONFLICT, retryOnConflict } from "../../lib/store/commit/change.ts";
+import { getAll, type Kv } from "../../lib/store/kv.ts";
+import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
+import { deliveryRulesOf, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 
 /** Each tenant needs a check, and every store takes this many in a commit. */
 const TENANTS_PER_COMMIT = 9;
