@@ -45,6 +45,7 @@ export const secretCommands: Command[] = [{
         sealer,
         progress: ({ endpoints, resealed }) =>
           console.error(`${endpoints} endpoints, ${resealed} values re-encrypted`),
+        responseProgress: (count) => console.error(`${count} stored responses re-encrypted`),
       });
       const { unopenable } = done, finished = unopenable.length === 0;
       const where = line.env.PM_MASTER_KEY_FILE || line.env.PM_MASTER_KEY ||

@@ -809,6 +809,8 @@ export type Webhook = {
   } | null;
   /** Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false. */
   delivery_control: boolean;
+  /** Whether the responses to successful attempts are stored too, like those to failed attempts. Default: false. */
+  keep_successful_responses: boolean;
   /** Names only: every value is `***`. */
   headers: Record<string, string>;
   /** Names that an earlier release stored and that are refused now. Absent when there is none. */
@@ -1032,7 +1034,7 @@ export type Delivery = {
   created_at: string;
   /** The URL that was called, also if the endpoint has another by now. A chat's ends in `***`. Null: there was no request, a release before 0.12.0 did not record it, or the key may not read endpoints. */
   url: string | null;
-  /** The request, without the event itself. Stored for failed attempts and tests, while the tenant's policy allows it. `***` stands for a value that is not kept. Null: nothing was kept, or the key may not read events, or is of one identity. */
+  /** The request, without the event itself. Stored for failed attempts, for tests and with `keep_successful_responses`, while the tenant's policy allows it. `***` stands for a value that is not kept. Null: nothing was kept, or the key may not read events, or is of one identity. */
   request: {
     url: string;
     address: string | null;
@@ -1046,7 +1048,7 @@ export type Delivery = {
     /** `headers` has lower-case names. These are the names that are sent in another spelling, such as `X-Api-Key`. Absent: none. */
     header_spellings?: Array<string>;
   } | null;
-  /** The endpoint's response. Null: there was none, or there is no `request` either. */
+  /** The endpoint's response. Null: `response_missing` says why. */
   response: {
     status: number;
     headers: Record<string, string>;
@@ -1056,12 +1058,35 @@ export type Delivery = {
     stored_with?: {
       delivery_id: string | null;
     };
-    /** How many attempts got this response since the endpoint's last success. Null: a test. */
+    /** How many attempts got this response since the endpoint's last success. Null: a test, a success, or a failure past the response budget. */
     same: {
       count: number;
       since: string;
     } | null;
   } | null;
+  /** Present when `response` is null. */
+  response_missing?: {
+    reason:
+      | "not_sent"
+      | "no_response"
+      | "forbidden"
+      | "erased"
+      | "policy"
+      | "success"
+      | "over_budget"
+      | "expired"
+      | "unreadable"
+      | "pending"
+      | "earlier_release"
+      | "not_stored";
+    /** The reason, for people. */
+    message: string;
+    /** The latest failed attempt of the same delivery whose response is stored. Null: none is known. */
+    stored: {
+      id: string;
+      attempt: number;
+    } | null;
+  };
   /** Present when the attempt failed for lack of an OAuth2 token: the token URL and its response. `request.address` and `timing` are then of that request. */
   token_request?: {
     url: string;
@@ -1572,6 +1597,8 @@ export type WebhookCreateAnswer = {
   } | null;
   /** Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false. */
   delivery_control: boolean;
+  /** Whether the responses to successful attempts are stored too, like those to failed attempts. Default: false. */
+  keep_successful_responses: boolean;
   /** Names only: every value is `***`. */
   headers: Record<string, string>;
   /** Names that an earlier release stored and that are refused now. Absent when there is none. */
@@ -1868,6 +1895,8 @@ export type WebhookCreate = {
   require_verification?: boolean;
   /** Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false. */
   delivery_control?: boolean;
+  /** Whether the responses to successful attempts are stored too, like those to failed attempts. Default: false. */
+  keep_successful_responses?: boolean;
   /** Custom headers for every request, by name. They replace all stored ones. Their values are encrypted. In an update, `***` keeps the stored value. */
   headers?: Record<string, string> | null;
   /** `v1` (HMAC) is required and the default. `v2a` and `v1a` add an Ed25519 signature. */
@@ -2671,6 +2700,8 @@ export type WebhookListForAllItem = {
   } | null;
   /** Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false. */
   delivery_control: boolean;
+  /** Whether the responses to successful attempts are stored too, like those to failed attempts. Default: false. */
+  keep_successful_responses: boolean;
   /** Names only: every value is `***`. */
   headers: Record<string, string>;
   /** Names that an earlier release stored and that are refused now. Absent when there is none. */
@@ -2950,6 +2981,8 @@ export type WebhookUpdate = {
   require_verification?: boolean;
   /** Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false. */
   delivery_control?: boolean;
+  /** Whether the responses to successful attempts are stored too, like those to failed attempts. Default: false. */
+  keep_successful_responses?: boolean;
   enabled?: boolean;
   /** A paused endpoint gets nothing, loses nothing and uses up no attempts. `false` also ends the wait that its receiver asked for (`throttled_until`). */
   paused?: boolean;
@@ -3089,6 +3122,8 @@ export type WebhookUpdateAnswer = {
   } | null;
   /** Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false. */
   delivery_control: boolean;
+  /** Whether the responses to successful attempts are stored too, like those to failed attempts. Default: false. */
+  keep_successful_responses: boolean;
   /** Names only: every value is `***`. */
   headers: Record<string, string>;
   /** Names that an earlier release stored and that are refused now. Absent when there is none. */
@@ -3352,6 +3387,8 @@ export type WebhookRotateSecretAnswer = {
   } | null;
   /** Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false. */
   delivery_control: boolean;
+  /** Whether the responses to successful attempts are stored too, like those to failed attempts. Default: false. */
+  keep_successful_responses: boolean;
   /** Names only: every value is `***`. */
   headers: Record<string, string>;
   /** Names that an earlier release stored and that are refused now. Absent when there is none. */

@@ -4,6 +4,7 @@
  *
  * A status does not show who sent it (the application, or a proxy in front of it), nor whether the signature was verified.
  * So the first sentence states only the status, and every cause is worded as a possibility.
+ * No text refers to the response's body, which may be empty, hidden or not stored. A page that has it shows it.
  */
 import { causeText } from "./causes.ts";
 import { ATTEMPT_ERRORS, type AttemptError } from "../failures/attempt_errors.ts";
@@ -13,7 +14,7 @@ import { SECOND_MS } from "../limits.ts";
 const STATUSES: Record<number, [phrase: string, help: string]> = {
   400: [
     "Bad Request",
-    "It may have rejected the payload or the signature. Read the response body; if it names the signature, check that the receiver uses this endpoint's secret and verifies the raw body, not parsed JSON.",
+    "It may have rejected the payload or the signature. For the signature, check that the receiver uses this endpoint's secret and verifies the raw body, not parsed JSON.",
   ],
   401: [
     "Unauthorized",
@@ -21,7 +22,7 @@ const STATUSES: Record<number, [phrase: string, help: string]> = {
   ],
   403: [
     "Forbidden",
-    "A firewall, bot filter or CSRF check may have blocked the request, or signature verification may have failed. Check the response body and the receiver's logs to see which.",
+    "A firewall, bot filter or CSRF check may have blocked the request, or signature verification may have failed. Check the receiver's logs to see which.",
   ],
   404: [
     "Not Found",
@@ -37,7 +38,7 @@ const STATUSES: Record<number, [phrase: string, help: string]> = {
   ],
   409: [
     "Conflict",
-    "It may have processed this event already. Read the response body; a receiver should respond to a duplicate with a 2xx status.",
+    "It may have processed this event already. A receiver should respond to a duplicate with a 2xx status.",
   ],
   413: [
     "Content Too Large",
@@ -49,7 +50,7 @@ const STATUSES: Record<number, [phrase: string, help: string]> = {
   ],
   422: [
     "Unprocessable Content",
-    "The payload probably failed its validation. Check the response body for the field that it rejected.",
+    "The payload probably failed its validation. Compare the payload with the fields that it expects.",
   ],
   429: [
     "Too Many Requests",
@@ -57,7 +58,7 @@ const STATUSES: Record<number, [phrase: string, help: string]> = {
   ],
   500: [
     "Internal Server Error",
-    "Its application probably threw an error. Check the response body and the receiver's logs.",
+    "Its application probably threw an error. Check the receiver's logs.",
   ],
   502: [
     "Bad Gateway",

@@ -15,11 +15,11 @@ export const ATTEMPT_ERRORS = {
     "The receiver responded with a 3xx status, and redirects are not followed. Set the endpoint to the final URL; a redirect to a login page usually means that the route requires a session. If the receiver does the work before it redirects, as Google Apps Script does, add that status to the endpoint's success statuses.",
   // A response gets the code of its own status if there is one, else that of its class (lib/http/outcome.ts).
   status_4xx:
-    "The receiver responded with a 4xx status. It probably rejected something in the request. Check the response body and the receiver's logs.",
+    "The receiver responded with a 4xx status. It probably rejected something in the request. Check the receiver's logs.",
   status_410:
     "The receiver responded with 410 Gone. By default this disables the endpoint, except in response to a test. If that was not intended, check the URL and the route, and enable the endpoint if it is disabled.",
   status_5xx:
-    "The receiver responded with a 5xx status. The error may be in the application, or in a proxy or CDN in front of it. Check the response body and their logs.",
+    "The receiver responded with a 5xx status. The error may be in the application, or in a proxy or CDN in front of it. Check their logs.",
   ssrf_blocked:
     "SSRF protection blocked the request, so nothing was sent. Usually the host resolves to a private or reserved IP address: check its DNS records, or use a public https URL.",
   invalid_url: "The endpoint's URL is not allowed, so nothing was sent. Edit the endpoint and fix its URL.",

@@ -63,10 +63,10 @@ export function makeFetchDialer(options: FetchDialerOptions): Dialer {
         return { kind: "response", status, retryAfter: null, body, headers: headersToKeep(headers) };
       }
       deadlines.push(timers.after(BODY_READ_MS, () => stop.abort()));
-      const { status, ok } = response;
-      const drained = ok && drains.has(request.address);
+      const { status, ok } = response, endsAtHead = ok && !request.keepsSuccess;
+      const drained = endsAtHead && drains.has(request.address);
       if (drained) drains.take(request.address, 1);
-      else if (ok) stop.abort();
+      else if (endsAtHead) stop.abort();
       const body = readCapped(abortableBody(response)).finally(() => {
         over();
         if (drained) drains.take(request.address, -1);
@@ -76,7 +76,7 @@ export function makeFetchDialer(options: FetchDialerOptions): Dialer {
         kind: "response",
         status,
         retryAfter: ok ? null : response.headers.get("retry-after"), // the platform builds `headers` at their first use
-        body: ok ? body : await body,
+        body: endsAtHead ? body : await body,
         ...(!ok || request.inspect) && { headers: headersToKeep(response.headers) },
       };
     },

@@ -67,6 +67,8 @@ export interface DialRequest {
   tls?: TlsIdentity | undefined;
   /** A 2xx also tells its headers and steps. Any other result tells them anyway. */
   inspect?: boolean | undefined;
+  /** The response will be stored, so the result waits for the body of a 2xx as for that of a failure. */
+  keepsSuccess?: boolean | undefined;
   /** Asked when the connection is ready, before the first byte of the request. False: nothing is sent, and it fails. */
   mayWrite?: (() => boolean) | undefined;
   /** Another address is still being dialled for the same attempt. */

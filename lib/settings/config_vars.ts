@@ -205,6 +205,7 @@ export const VARIABLES = z.strictObject({
   PM_ENDPOINTS_PER_TENANT: whole(1, MAX_ENDPOINTS_PER_TENANT).optional(),
   PM_RETENTION_DAYS: whole(1, MAX_EVENTS_DAYS).optional(),
   PM_STORAGE_QUOTA_MB: whole(1, 999_999_999).optional(),
+  PM_RESPONSE_BUDGET_MB: whole(0, 999_999_999).optional(),
   PM_EVENTS_PER_SECOND: whole(0, MAX_RATE).optional(),
   PM_EVENT_BYTES_PER_SECOND: whole(0, MAX_RATE).optional(),
   PM_REQUESTS_PER_MINUTE: whole(0, MAX_RATE).optional(),

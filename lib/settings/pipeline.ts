@@ -12,6 +12,8 @@ import type { OpenedStore } from "../store/open_store.ts";
 import { EVENTS_DAYS_DEFAULT } from "../store/rows/tenants.ts";
 import type { Variables } from "./config_vars.ts";
 
+export const MEGABYTE = 1_000_000;
+
 export interface PipelineSettings {
   /** Attempts under way at once of one tenant while it is alone. */
   maxInFlight: number;
@@ -35,6 +37,8 @@ export interface PipelineSettings {
   retrySchedule: RetrySchedule;
   /** Factor on every retry schedule, in (0, 1]. */
   retryScale: number;
+  /** What an instance stores of one tenant's responses in a week. */
+  responseBudgetBytes: number;
   /** A commit rings the store's queue for jobs that fall due later. */
   doorbell: boolean;
   /**
@@ -75,6 +79,7 @@ export const PIPELINE_DEFAULTS: Readonly<PipelineSettings> = {
   jobShards: 8,
   retrySchedule: DEFAULT_SCHEDULE,
   retryScale: 1,
+  responseBudgetBytes: 500 * MEGABYTE,
   doorbell: false,
   hotHandOff: true,
   recordLingerMs: 0,
@@ -98,8 +103,6 @@ export const settingsOfStore = ({ can, checks }: OpenedStore) =>
     payloadLayout: can.file ? "paged" : "compressed",
   }) satisfies Partial<PipelineSettings>;
 
-const MEGABYTE = 1_000_000;
-
 /** The settings that the environment decides. */
 export const pipelineOf = (v: Variables) =>
   Object.freeze({
@@ -109,6 +112,9 @@ export const pipelineOf = (v: Variables) =>
     retrySchedule: v.PM_RETRY_SCHEDULE ?? PIPELINE_DEFAULTS.retrySchedule,
     retryScale: v.PM_RETRY_SCALE ?? PIPELINE_DEFAULTS.retryScale,
     storageQuotaBytes: v.PM_STORAGE_QUOTA_MB === undefined ? null : v.PM_STORAGE_QUOTA_MB * MEGABYTE,
+    responseBudgetBytes: v.PM_RESPONSE_BUDGET_MB === undefined
+      ? PIPELINE_DEFAULTS.responseBudgetBytes
+      : v.PM_RESPONSE_BUDGET_MB * MEGABYTE,
     endpointsPerTenant: v.PM_ENDPOINTS_PER_TENANT ?? PIPELINE_DEFAULTS.endpointsPerTenant,
     eventsDays: v.PM_RETENTION_DAYS ?? PIPELINE_DEFAULTS.eventsDays,
     hotHandOff: v.PM_HOT_HANDOFF !== "off",

@@ -103,6 +103,7 @@ Deno.test(
       require_verification: false,
       verification: null,
       delivery_control: false,
+      keep_successful_responses: false,
       signature_versions: ["v1"],
       legacy_signature: null,
       tls: null,

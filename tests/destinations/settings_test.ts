@@ -20,6 +20,7 @@ const MATRIX: [marks: string, setting: SettingName, value: unknown][] = [
   [".www...R", "svix_headers", true],
   [".www...R", "legacy_signature", { header: "x-old", value: "{hex}", secret: "a" }],
   ["....RRRR", "success_statuses", [409]],
+  ["........", "keep_successful_responses", true],
   [".wwwRRRR", "delivery_control", true],
   [".RRRRRRR", "require_verification", true],
   [".wwwwwww", "tls", { client_certificate: client.cert, client_key: client.key }],

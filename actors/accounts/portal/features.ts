@@ -44,6 +44,7 @@ const FEATURES = {
       "catch_up",
       "require_verification",
       "delivery_control",
+      "keep_successful_responses",
     ],
   },
   request_format: {

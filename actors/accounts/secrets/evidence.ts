@@ -7,8 +7,7 @@ import { getAll, type Kv } from "../../../lib/store/kv.ts";
 import { attemptKeys } from "../../../lib/store/rows/attempts.ts";
 import { controlKeys } from "../../../lib/store/rows/control.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
-import { aadOf } from "../../delivery/attempts/responses/exchange_store.ts";
-import { unseal } from "../../delivery/attempts/responses/shared_response.ts";
+import { aadOf, unseal } from "../../delivery/attempts/responses/sealing.ts";
 import { earlierPrintOf, type Kept, printOf } from "../../delivery/model/exchange.ts";
 
 export type Evidence = "right" | "wrong" | "none";

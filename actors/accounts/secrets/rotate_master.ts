@@ -1,6 +1,6 @@
 /**
  * `pylota-webhooks secrets rotate-master`: seals every sealed value of every endpoint again under the next master key.
- * After that, the old key opens nothing any more.
+ * Stored responses follow. After that, the old key opens nothing any more.
  *
  * - A killed run can go on where it was: each commit holds the rows and how far the run has come.
  * - Services that have both keys may run meanwhile. A row that one of them changed is read and sealed again.
@@ -19,6 +19,7 @@ import { type Sealer, SealError } from "../../../lib/runtime/seal.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { auditWrites } from "../../audit/write.ts";
 import { SEALED_COLUMNS, type SealedColumn, secretAad } from "../../delivery/endpoints/secrets.ts";
+import { resealResponses } from "../../delivery/attempts/responses/reseal.ts";
 
 export interface RotateDeps extends CommitDeps {
   ids: Ids;
@@ -26,6 +27,8 @@ export interface RotateDeps extends CommitDeps {
   sealer: Sealer;
   /** Called after every batch of endpoints. */
   progress?(done: Progress): void;
+  /** Called with the number of stored responses that are sealed again so far. */
+  responseProgress?(count: number): void;
 }
 
 export interface Progress {
@@ -43,6 +46,8 @@ export interface Unopenable {
 }
 
 export interface Rotated extends Progress {
+  /** Stored responses sealed again in this run. */
+  responses: number;
   /** The last endpoint that an earlier, killed run had done, or null. */
   resumedAfter: EndpointId | null;
   /** Values of deleted endpoints are left out: nothing asks for them again. */
@@ -58,7 +63,7 @@ const MAX_PASSES = 5;
 export async function rotateMaster(d: RotateDeps): Promise<Rotated> {
   const found = (await d.kv.get(storeKeys.masterRotation())).value;
   const resumedAfter = found?.kid === d.sealer.kid ? found.after : null;
-  const done: Rotated = { endpoints: 0, resealed: 0, resumedAfter, unopenable: [] };
+  const done: Rotated = { endpoints: 0, resealed: 0, responses: 0, resumedAfter, unopenable: [] };
   for (let pass = 0, from = resumedAfter;; pass++, from = null) {
     const before = done.resealed;
     done.endpoints = 0;
@@ -68,6 +73,7 @@ export async function rotateMaster(d: RotateDeps): Promise<Rotated> {
     if (from === null && done.resealed === before) break;
     if (pass === MAX_PASSES) throw keepsAppearing();
   }
+  done.responses = await resealResponses(d, (count) => d.responseProgress?.(count));
   const writes: Write[] = [{ op: "delete", key: storeKeys.masterRotation() }];
   if (done.resealed > 0 || resumedAfter !== null) {
     const entry = { action: "master_key.rotated", by: null, tenant: null, partner: null };

@@ -11,17 +11,17 @@ import { TENANT_CACHE_MS } from "../../outbox/owner.ts";
 export function makeEventPolicies(d: Pick<Core, "kv" | "now" | "memoryBytes" | "watched">) {
   const policies = new Cache<TenantId, Policy | undefined>(d.now, TENANT_CACHE_MS, fitted(MAX_ENTRIES, d));
   d.watched.onWrite(tenantKeys.tenants(), () => policies.clear());
-  const policyOf = ({ tenant }: StoredEvent): Promise<Policy | undefined> =>
+  const policyOf = ({ tenant }: Pick<StoredEvent, "tenant">): Promise<Policy | undefined> =>
     tenant === null
       ? Promise.resolve(undefined)
       : policies.get(tenant, async () => (await d.kv.get(tenantKeys.tenant(tenant))).value?.policy);
   return {
     /** How long an event stays replayable, from `occurred_at` (R1). */
-    async windowOf(event: StoredEvent): Promise<number> {
+    async windowOf(event: Pick<StoredEvent, "tenant">): Promise<number> {
       const days = (await policyOf(event))?.retention.events_days ?? Infinity;
       return Math.min(REPLAY_WINDOW_MS, days * DAY_MS);
     },
-    keepsAnswers: async (event: StoredEvent): Promise<boolean> =>
+    keepsAnswers: async (event: Pick<StoredEvent, "tenant">): Promise<boolean> =>
       (await policyOf(event))?.keep_answers ?? true,
   };
 }

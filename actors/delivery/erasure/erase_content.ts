@@ -1,5 +1,6 @@
 /** Erases what holds the content of events: payloads, transformation outputs and stored responses. Safe to repeat. */
 import { type EndpointId, type EventKey, type Ids, type TenantId, ulidTime } from "../../../lib/ids.ts";
+import { CONFLICT, retryOnConflict } from "../../../lib/store/commit/change.ts";
 import type { Committer } from "../../../lib/store/commit/committer.ts";
 import { erasePayloads } from "../../../lib/store/events/payload/erase_payload.ts";
 import type { StoredRow } from "../../../lib/store/events/event_row.ts";
@@ -64,7 +65,7 @@ export async function eraseResponses(d: ContentDeps, events: Events): Promise<vo
       if (value >= Math.min(oldest.at, ulidTime(keys[0]!))) endpoints.push(key.at(-1) as EndpointId);
     }
   }
-  // Responses are kept of failures and tests, and each of those has a state row.
+  // Every delivery with a stored response has a state row.
   const found = await inBatches(endpoints, async (endpoint) => {
     const states = await getAll(d.kv, keys.map((key) => attemptKeys.deliveryState(endpoint, key)));
     return states.flatMap(({ value: state }, i) =>
@@ -82,13 +83,15 @@ async function eraseOfDelivery(
 ): Promise<void> {
   const attempts = await getAll(d.kv, state.ids.map((id) => attemptKeys.attempt(endpoint, id)));
   await d.exchanges.eraseOfEvent(endpoint, event, attempts.flatMap(({ value }) => value ?? []));
-  await inBatches(attempts, async ({ key, value: row, versionstamp }) => {
-    if (row?.exchange?.request_ids === undefined) return;
-    const { request_ids: _, ...exchange } = row.exchange;
-    // The check fails only if the row was deleted or erased meanwhile.
-    await d.committer.commit({
-      checks: [{ key, versionstamp }],
-      writes: [setRow(key, { ...row, exchange })],
-    });
-  });
+  await inBatches(attempts, (entry) =>
+    retryOnConflict(async () => {
+      const { key, value: row } = entry;
+      if (row?.exchange?.request_ids === undefined) return;
+      const { request_ids: _, ...exchange } = row.exchange;
+      if (
+        (await d.committer.commit({ checks: [entry], writes: [setRow(key, { ...row, exchange })] })).ok
+      ) return;
+      entry = await d.kv.get(attemptKeys.attempt(endpoint, row.id)); // a key rotation may have rewritten it
+      return CONFLICT;
+    }));
 }

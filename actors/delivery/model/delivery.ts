@@ -88,6 +88,9 @@ export interface OpenLine extends LineRead {
   waiting: Delivery[];
 }
 
+/** The result of an attempt that tried to send a request. */
+export type RequestResult = Result & { kind: "succeeded" | "failed" };
+
 /** How an attempt ended, before it is recorded. */
 export type Result =
   | {
@@ -99,6 +102,8 @@ export type Result =
     disables?: true;
     /** Another type may still fail, so this is no recovery yet (`incidents/`). */
     partial?: true;
+    /** Only where the endpoint keeps successful responses. */
+    exchange?: Kept | undefined;
   }
   | {
     kind: "failed";

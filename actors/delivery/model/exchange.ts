@@ -4,7 +4,7 @@ import type { AttemptError } from "../../../lib/failures/attempt_errors.ts";
 import type { Seen, Sent } from "../../../lib/http/guard/guarded_http.ts";
 import { type AttemptId, type EventKey, type ExchangeId, ulidTime } from "../../../lib/ids.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
-import type { FailedAddress, Timing } from "../../../lib/store/rows/attempts.ts";
+import type { AttemptRow, FailedAddress, Timing } from "../../../lib/store/rows/attempts.ts";
 import type { AnswerSeen, HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { cleanText } from "../../../lib/text/text.ts";
 import { MASK } from "../../../lib/http/auth/credentials.ts";
@@ -28,7 +28,7 @@ export interface Exchange {
   address: string | null;
   /** The other addresses that were dialled, in vain. Absent: none. */
   failed_addresses?: FailedAddress[] | undefined;
-  /** How many attempts got this response since the endpoint's last success, and the first of them (Unix ms). Null: a test. */
+  /** How many attempts got this response since the endpoint's last success, and the first of them (Unix ms). Null: not counted. */
   same: { count: number; since: number } | null;
   /**
    * The response was stored with another attempt, which got the same status and body. `answer.headers` then holds only
@@ -50,6 +50,13 @@ const PRINT_CHARS = 16;
 
 export const exchangeId = (event: EventKey, attempt: number): ExchangeId =>
   `${event}.${attempt}` as ExchangeId;
+
+/** The row of a delivery's latest failure past the response budget. No attempt has the number 0. */
+export const latestFailureId = (event: EventKey): ExchangeId => exchangeId(event, 0);
+
+/** The row that an attempt's exchange was written to. Undefined: none. */
+export const exchangeIdOf = ({ exchange, event, status }: AttemptRow): ExchangeId | undefined =>
+  exchange?.over_budget && status !== "succeeded" ? latestFailureId(event) : exchange?.id;
 
 /** @param own the endpoint's own headers and the signature of an old system: their values are not kept */
 export async function keptOf(

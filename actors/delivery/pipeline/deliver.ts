@@ -163,6 +163,7 @@ export async function attempt(delivery: Delivery, d: DeliverDeps, limits: Reques
         httpStatus: outcome.httpStatus,
         durationMs,
         at,
+        exchange: sent.exchange,
       }, header);
     case "failed": {
       const { exchange } = sent, sealing = exchange && d.exchanges.sealRequestIds(delivery, exchange);

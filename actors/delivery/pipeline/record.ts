@@ -318,11 +318,9 @@ export class Recorder {
     this.d.gate.recorded(record.lines.done);
     for (const { endpoint, reason } of record.endpoints.disabled) this.d.disabled(endpoint, reason);
     for (const loss of record.losses.all) this.d.lost?.(loss);
-    for (const { result, gaveUp, row: { exchange } } of record.recorded) {
+    for (const { result, gaveUp, row } of record.recorded) {
       this.d.recorded(result, gaveUp);
-      if (exchange?.id === undefined || result.kind !== "failed") continue;
-      const { target, event } = result.delivery;
-      void this.d.exchanges.keep(target.row.id, exchange.id, event!, result.exchange!);
+      if (result.kind === "failed" || result.kind === "succeeded") this.d.exchanges.recorded(result, row);
     }
   }
 }

@@ -53,7 +53,7 @@ export interface RecordCommitDeps extends RecordJobsDeps, FailureIndexDeps {
   /** When the attempt after the k-th failure of a run to the endpoint comes, ms from now; null after the last. */
   nextDelayMs(endpoint: EndpointRow, k: number, retryAfterMs?: number): number | null;
   linesRevision: LinesRevision;
-  exchanges: Pick<Exchanges, "count" | "keep">;
+  exchanges: Pick<Exchanges, "count" | "recorded">;
 }
 
 /** Clocks of instances may differ by so much. */
@@ -222,10 +222,12 @@ export class RecordCommit {
       Object.assign(row, { early: true, early_attempts: retry.item.early_attempts });
     }
     let health = this.#health.get(endpoint) ?? this.healthCache.of(endpoint);
-    if (result.kind === "failed" && result.exchange !== undefined) {
-      health = this.d.exchanges.count(endpoint, row, result.exchange, health, result.requestIds);
+    if (result.kind === "failed" || result.kind === "succeeded") {
+      health = this.d.exchanges.count(result, row, health);
     }
-    if (row.status === "succeeded" && (named || item.attempt === 1 && onlyReplaysInterfere(delivery))) {
+    // Erasure and retention find a stored response through its delivery's state row.
+    const isBare = row.status === "succeeded" && row.exchange === undefined;
+    if (isBare && (named || item.attempt === 1 && onlyReplaysInterfere(delivery))) {
       // Such a first attempt is the delivery's state itself: it needs no state row.
       let firsts = this.#firsts.get(endpoint);
       if (firsts === undefined) this.#firsts.set(endpoint, firsts = { named: [], late: [] });

@@ -49,7 +49,7 @@ interface How {
   run?: number;
 }
 
-/** `exchange` is there of a failure, and of a test. */
+/** `exchange` is there of a failure, of a test, and of a success whose endpoint keeps it. */
 export type Requested = Sent & { exchange?: Kept };
 
 /**
@@ -88,6 +88,7 @@ export async function request(
     return now !== null && isSameReceiver(now.row, target.row) && await wanted(now);
   };
   const trusted = isTrustedUrl(target.row);
+  const keepsSuccess = target.row.keep_successful_responses === true;
   const { auth, credentials } = secrets;
   const built = kind.buildRequest({
     url,
@@ -100,6 +101,7 @@ export async function request(
     timeoutMs: timeoutMsOf(target.row),
     tls,
     inspect: test,
+    keepsSuccess,
     readHeader: challenge ? CHALLENGE_RESPONSE_HEADER : target.row.delivery_control && "webhook-delivery",
     readResponse: kind.readResponse,
     wanted: stillWanted,
@@ -113,7 +115,7 @@ export async function request(
     successStatuses: target.row.success_statuses,
     trusted: isTrustedTokenUrl(target.row),
   });
-  let sent = challenge ? answered : applySuccessStatuses(answered, target.row, test);
+  let sent = challenge ? answered : applySuccessStatuses(answered, target.row, test || keepsSuccess);
   if (sent.seen === undefined) return sent;
   // An error about a signature may quote the request.
   if (credentials !== null) {

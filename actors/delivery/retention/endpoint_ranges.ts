@@ -16,7 +16,7 @@ import { transformationKeys } from "../../../lib/store/rows/transformations.ts";
 import { failureKeys } from "../../../lib/store/rows/failures.ts";
 import { eventsOfRow } from "../attempts/attempt_store.ts";
 import { indexKeysOf } from "../attempts/failure_index.ts";
-import { exchangeId } from "../model/exchange.ts";
+import { exchangeId, latestFailureId } from "../model/exchange.ts";
 import {
   EMPTY_PAGE,
   horizonOf,
@@ -84,6 +84,9 @@ async function states(d: RangeDeps, { endpoint, windowMs }: RetainedEndpoint, fr
         attemptKeys.attempt(id, attempt),
         attemptKeys.exchange(id, exchangeId(event as EventKey, i + 1)),
       );
+    }
+    if (value.ids.length > 1 || !value.succeeded) {
+      rows.push(attemptKeys.exchange(id, latestFailureId(event as EventKey)));
     }
     rows.push(...indexKeysOf(id, event as EventKey, value), key);
     return value.ids.length;

@@ -333,6 +333,8 @@ class _Endpoint(TypedDict):
     verification: Union[EndpointVerification, None]
     # Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false.
     delivery_control: bool
+    # Whether the responses to successful attempts are stored too, like those to failed attempts. Default: false.
+    keep_successful_responses: bool
     # Names only: every value is `***`.
     headers: Dict[str, str]
     signature_versions: List[Literal["v1", "v1a", "v2a"]]
@@ -418,13 +420,26 @@ class _AttemptResponse(TypedDict):
     headers: Dict[str, str]
     # The first 2 KB, as text.
     body: str
-    # How many attempts got this response since the endpoint's last success. Null: a test.
+    # How many attempts got this response since the endpoint's last success. Null: a test, a success, or a failure past the response budget.
     same: Union[AttemptResponseSame, None]
 
 
 class AttemptResponse(_AttemptResponse, total=False):
     # Present when the response is stored with another attempt, which got the same status and body. `headers` then has only this attempt's own request ids, such as `x-request-id`, and `location`. `delivery_id` is the attempt that has all of its headers, or null if it is not known.
     stored_with: SharedBody
+
+
+class AttemptResponseMissingStored(TypedDict):
+    id: str
+    attempt: int
+
+
+class AttemptResponseMissing(TypedDict):
+    reason: Literal["not_sent", "no_response", "forbidden", "erased", "policy", "success", "over_budget", "expired", "unreadable", "pending", "earlier_release", "not_stored"]
+    # The reason, for people.
+    message: str
+    # The latest failed attempt of the same delivery whose response is stored. Null: none is known.
+    stored: Union[AttemptResponseMissingStored, None]
 
 
 class _AttemptTokenRequest(TypedDict):
@@ -493,9 +508,9 @@ class _Attempt(TypedDict):
     created_at: str
     # The URL that was called, also if the endpoint has another by now. A chat's ends in `***`. Null: there was no request, a release before 0.12.0 did not record it, or the key may not read endpoints.
     url: Union[str, None]
-    # The request, without the event itself. Stored for failed attempts and tests, while the tenant's policy allows it. `***` stands for a value that is not kept. Null: nothing was kept, or the key may not read events, or is of one identity.
+    # The request, without the event itself. Stored for failed attempts, for tests and with `keep_successful_responses`, while the tenant's policy allows it. `***` stands for a value that is not kept. Null: nothing was kept, or the key may not read events, or is of one identity.
     request: Union[AttemptRequest, None]
-    # The endpoint's response. Null: there was none, or there is no `request` either.
+    # The endpoint's response. Null: `response_missing` says why.
     response: Union[AttemptResponse, None]
     # The endpoint's `body` and `svix_headers` when this attempt was made.
     sent_as: AttemptSentAs
@@ -506,6 +521,8 @@ class _Attempt(TypedDict):
 
 
 class Attempt(_Attempt, total=False):
+    # Present when `response` is null.
+    response_missing: AttemptResponseMissing
     # Present when the attempt failed for lack of an OAuth2 token: the token URL and its response. `request.address` and `timing` are then of that request.
     token_request: AttemptTokenRequest
 
@@ -704,6 +721,8 @@ class _ListEndpointsForAllItem(TypedDict):
     verification: Union[EndpointVerification, None]
     # Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false.
     delivery_control: bool
+    # Whether the responses to successful attempts are stored too, like those to failed attempts. Default: false.
+    keep_successful_responses: bool
     # Names only: every value is `***`.
     headers: Dict[str, str]
     signature_versions: List[Literal["v1", "v1a", "v2a"]]
@@ -1364,6 +1383,8 @@ class _CreateEndpointResult(TypedDict):
     verification: Union[EndpointVerification, None]
     # Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false.
     delivery_control: bool
+    # Whether the responses to successful attempts are stored too, like those to failed attempts. Default: false.
+    keep_successful_responses: bool
     # Names only: every value is `***`.
     headers: Dict[str, str]
     signature_versions: List[Literal["v1", "v1a", "v2a"]]
@@ -2427,6 +2448,8 @@ class EndpointCreate(_EndpointCreate, total=False):
     require_verification: bool
     # Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false.
     delivery_control: bool
+    # Whether the responses to successful attempts are stored too, like those to failed attempts. Default: false.
+    keep_successful_responses: bool
     # Custom headers for every request, by name. They replace all stored ones. Their values are encrypted. In an update, `***` keeps the stored value.
     headers: Union[Mapping[Any, inputs.Text], inputs.Model, None]
     # `v1` (HMAC) is required and the default. `v2a` and `v1a` add an Ed25519 signature.
@@ -2598,6 +2621,8 @@ class EndpointUpdate(TypedDict, total=False):
     require_verification: bool
     # Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false.
     delivery_control: bool
+    # Whether the responses to successful attempts are stored too, like those to failed attempts. Default: false.
+    keep_successful_responses: bool
     enabled: bool
     # A paused endpoint gets nothing, loses nothing and uses up no attempts. `false` also ends the wait that its receiver asked for (`throttled_until`).
     paused: bool

@@ -23,7 +23,7 @@ export const AWS_CAUSES = {
     label: "wrong region",
     does: "is in another region",
     text:
-      "The destination is in another region. Set the destination's region to the one that the response names.",
+      "The destination is in another region. Set the destination's region to the one that it was created in.",
   },
   aws_clock_skew: {
     label: "clocks differ",
@@ -53,7 +53,7 @@ export const AWS_CAUSES = {
     label: "request rejected",
     does: "rejects its requests",
     text:
-      "The destination rejected the request. The response body names the error: check the destination's fields against it.",
+      "The destination rejected the request. Check the destination's fields, and send a test to see AWS's own error.",
   },
   aws_unexpected_response: {
     label: "unexpected response",

@@ -31,7 +31,7 @@ export function chatDiagnosis(
     return {
       what: `${title} responded with 400 Bad Request.`,
       help:
-        " It probably rejected the message, which the endpoint's transformation creates. Check the response body.",
+        " It probably rejected the message, which the endpoint's transformation creates. Check the transformation's output.",
     };
   }
   return status !== 429 ? null : {

@@ -156,7 +156,8 @@ class Attempt {
   }
 
   #dial(address: string, mayWrite?: () => boolean, isHedge?: boolean): Promise<DialResult> {
-    const { headers, body, tls, inspect, maxBodyBytes } = this.request, timeoutMs = this.#leftMs();
+    const { headers, body, tls, inspect, keepsSuccess, maxBodyBytes } = this.request,
+      timeoutMs = this.#leftMs();
     return this.d.dialer.dial({
       url: this.url,
       method: this.request.method,
@@ -166,7 +167,8 @@ class Attempt {
       body,
       timeoutMs,
       tls,
-      inspect: inspect || this.request.readHeader !== undefined,
+      inspect: inspect || keepsSuccess || this.request.readHeader !== undefined,
+      keepsSuccess,
       maxBodyBytes,
       mayWrite,
       isHedge,
@@ -185,7 +187,7 @@ class Attempt {
     if (kind !== "ours" && result.kind === "failed" && this.#leftMs() < -MAX_TIMER_LAG_MS) {
       return ours(STOOD_STILL);
     }
-    if (kind === "ours" || kind === "succeeded" && !request.inspect) return reached;
+    if (kind === "ours" || kind === "succeeded" && !request.inspect && !request.keepsSuccess) return reached;
     const headers = result.kind === "response" ? result.headers ?? {} : null;
     const timing = { lookup_ms: this.#lookupMs, ...result.steps ?? NO_STEPS };
     const seen: Seen = { address: this.d.dialer.resolvesNames ? null : address, timing, headers };

@@ -27,6 +27,8 @@ export interface SendRequest {
   endpoint?: EndpointId;
   /** A success also tells what was `seen` of it. */
   inspect?: boolean;
+  /** The same for a delivery, as in a `DialRequest`. */
+  keepsSuccess?: boolean;
   /** A header that is needed of every response, also of a success. */
   readHeader?: ControlHeader | undefined;
   /** As in a `DialRequest`. */

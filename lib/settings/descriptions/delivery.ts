@@ -2,7 +2,7 @@
 import { MAX_RETRIES } from "../../retries/schedule.ts";
 import { TENANT_REQUESTS_PER_MINUTE } from "../../runtime/fair/pacer.ts";
 import { DEFAULT_MAX_ATTEMPTS } from "../descriptor_budget.ts";
-import { PIPELINE_DEFAULTS } from "../pipeline.ts";
+import { MEGABYTE, PIPELINE_DEFAULTS } from "../pipeline.ts";
 import { EVENT_BYTES_PER_SECOND, EVENTS_PER_SECOND, REQUESTS_PER_MINUTE } from "../rates.ts";
 import type { Group } from "./description.ts";
 
@@ -126,6 +126,12 @@ export const LIMITS = {
       about:
         "How many megabytes of events and event types a tenant may store, unless its policy sets another quota.",
       unset: "no quota",
+    },
+    PM_RESPONSE_BUDGET_MB: {
+      about:
+        "How many megabytes of responses an instance stores for one tenant. The budget refills in a week. " +
+        "Past it, only the latest failure of each delivery keeps its response.",
+      default: PIPELINE_DEFAULTS.responseBudgetBytes / MEGABYTE,
     },
   },
 } as const satisfies Group;

@@ -36,10 +36,12 @@ export const failedAddress = z.object({
 });
 export type FailedAddress = z.infer<typeof failedAddress>;
 
-/** What an attempt that failed, or a test, keeps of its request. */
+/** What a failed attempt, a test or a kept success stores of its request. */
 export const attemptExchange = z.object({
-  /** The `exchange` row that has the request and its answer. Absent: the answer was not kept. */
+  /** The `exchange` row that has the request and its answer. Absent: the answer has no lasting row. */
   id: id<ExchangeId>().optional(),
+  /** The response budget was used up. A failure's response is stored until the delivery's next such failure. */
+  over_budget: z.literal(true).optional(),
   /** The address that was dialled. Null: none. */
   address: z.string().nullable(),
   /** The attempt's other addresses. Absent: it dialled no other. */
@@ -63,6 +65,8 @@ export const exchangeRow = z.object({
   expires_at: ms.optional(),
   /** Its response was erased with an event. An attempt of another event that gets the same one stores it again. */
   replaceable: z.literal(true).optional(),
+  /** In the row of a delivery's latest failure: the number of that attempt. */
+  attempt: z.int().positive().optional(),
 });
 export type ExchangeRow = z.infer<typeof exchangeRow>;
 
@@ -199,6 +203,7 @@ export const attemptKeys = {
     exchange: ExchangeId,
   ): Key<ExchangeRow> => ["exchange", endpoint, exchange],
   exchangesOf: (endpoint: EndpointId): Prefix<ExchangeRow> => ["exchange", endpoint],
+  exchanges: (): Prefix<ExchangeRow> => ["exchange"],
   /** Exchanges with events of an identity. An erasure finds them here. */
   exchangeOfIdentity: (
     identity: IdentityId,

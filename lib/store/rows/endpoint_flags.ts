@@ -4,6 +4,7 @@
  * reads `row.delivery_control` for a flag that is off by default, and `row.catch_up === false` for one that is on.
  */
 import * as z from "zod";
+import { RESPONSES_VERSION } from "../versions/formats.ts";
 
 /** The part of the form, of the endpoint's page and of the command's help in which a setting stands. */
 export type Section = "general" | "channels" | "format" | "receiver" | "retries";
@@ -72,6 +73,20 @@ export const FLAGS = {
       "and `disable` disables the endpoint. Default: false.",
     option: { about: "obey the response header webhook-delivery (default off)" },
     section: "receiver",
+  }),
+  keep_successful_responses: flag({
+    default: false,
+    label: "Stored responses",
+    help: "A response is stored encrypted, with its headers and the first 2 KB of its body.",
+    api:
+      "Whether the responses to successful attempts are stored too, like those to failed attempts. Default: false.",
+    option: {
+      about: "also store the responses to successful attempts (default off)",
+      line: "keep successes",
+    },
+    section: "retries",
+    choices: { off: "Failures only", on: "Failures and successes" },
+    since: RESPONSES_VERSION,
   }),
 };
 export type FlagName = keyof typeof FLAGS;

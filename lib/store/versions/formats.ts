@@ -12,6 +12,8 @@ export const WILDCARD_ORIGIN_VERSION = 9;
 export const DEFERRED_EXPIRY_VERSION = 9;
 /** The store version that allows an S3 endpoint to have S3's own request headers, and a path in `endpoint_url`. */
 export const S3_REQUEST_VERSION = 9;
+/** The store version that allows compressed responses, and an endpoint that keeps its successful ones. */
+export const RESPONSES_VERSION = 9;
 
 /** The flag of each migration in the schema row, and the store version to which that migration converts rows. */
 export const MIGRATION_VERSIONS = {

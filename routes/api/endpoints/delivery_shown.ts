@@ -24,6 +24,7 @@ import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
 import { idOf, type Uses } from "../../server/table.ts";
 import { bothIds } from "../events/event_named.ts";
 import { spellingsShown, transformedShown } from "../transformations.ts";
+import { MISSING_REASONS, type MissingReason } from "../../../actors/delivery/attempts/responses/missing.ts";
 
 export const deliveryShown = z.object({
   id: idOf("delivery"),
@@ -128,9 +129,9 @@ export const exchangeShown = deliveryShown.extend({
     headers,
     header_spellings: spellingsShown,
   }).nullable().meta({
-    description:
-      "The request, without the event itself. Stored for failed attempts and tests, while the tenant's " +
-      "policy allows it. `***` stands for a value that is not kept. Null: nothing was kept, or the key may " +
+    description: "The request, without the event itself. Stored for failed attempts, for tests and with " +
+      "`keep_successful_responses`, while the tenant's policy allows it. `***` stands for a value that is not kept. " +
+      "Null: nothing was kept, or the key may " +
       "not read events, or is of one identity.",
   }),
   response: z.object({
@@ -139,11 +140,20 @@ export const exchangeShown = deliveryShown.extend({
     body: z.string().meta({ description: "The first 2 KB, as text." }),
     stored_with: sharedResponse,
     same: sameAnswer.nullable().meta({
-      description: "How many attempts got this response since the endpoint's last success. Null: a test.",
+      description: "How many attempts got this response since the endpoint's last success. " +
+        "Null: a test, a success, or a failure past the response budget.",
     }),
   }).nullable().meta({
-    description: "The endpoint's response. Null: there was none, or there is no `request` either.",
+    description: "The endpoint's response. Null: `response_missing` says why.",
   }),
+  response_missing: z.object({
+    reason: z.enum(Object.keys(MISSING_REASONS) as MissingReason[]),
+    message: z.string().meta({ description: "The reason, for people." }),
+    stored: z.object({ id: idOf("delivery"), attempt: z.int() }).nullable().meta({
+      description:
+        "The latest failed attempt of the same delivery whose response is stored. Null: none is known.",
+    }),
+  }).optional().meta({ description: "Present when `response` is null." }),
   token_request: z.object({
     url: z.string(),
     status: z.int().nullable(),
@@ -172,10 +182,18 @@ export async function showWithExchange(
   row: AttemptRow,
   key: KeyRow,
 ): Promise<Omit<z.infer<typeof exchangeShown>, "transformed" | "sent_as">> {
-  const [shown, exchange] = await Promise.all([
+  const [attempt, exchange] = await Promise.all([
     showOne(services, endpoint, row, key),
     readsAnswers(key) ? services.exchanges.of(endpoint.id, row) : null,
   ]);
+  const shown = exchange?.answer && exchange.token_url === undefined ? attempt : {
+    ...attempt,
+    response_missing: await services.exchanges.whyMissing(
+      endpoint.id,
+      row,
+      readsAnswers(key) ? exchange : "hidden",
+    ),
+  };
   if (exchange === null) {
     return { ...shown, request: null, response: null, timing: row.exchange?.timing ?? null };
   }

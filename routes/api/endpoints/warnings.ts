@@ -49,6 +49,7 @@ export async function warningsOf(
     ...await filterWarnings(services, row, key, budget),
     ...tlsWarningsOf(services, row),
     ...await scheduleWarnings(services, row),
+    ...await storageWarnings(services, row),
   ];
   return found.length > 0 ? { warnings: found } : {};
 }
@@ -64,12 +65,26 @@ export async function changeWarnings(
   if (patch.filter !== undefined || patch.events || patch.retry_schedule || patch.url) {
     return await warningsOf(context, row, undefined, patch);
   }
-  const found = [...await settingWarnings(services.sealer, row, patch), ...tlsWarningsOf(services, row)];
+  const found = [
+    ...await settingWarnings(services.sealer, row, patch),
+    ...tlsWarningsOf(services, row),
+    ...await storageWarnings(services, row),
+  ];
   return found.length > 0 ? { warnings: found } : {};
 }
 
 export const tlsWarningsOf = ({ now, guard }: Uses<"now" | "guard">, row: EndpointRow): FieldError[] =>
   tlsWarnings(row, now(), guard.whyNoTls).map(({ path, message }) => ({ path, message }));
+
+/** Warns of successful responses that the tenant's policy does not let the endpoint keep. */
+export async function storageWarnings({ kv }: Uses<"kv">, row: EndpointRow): Promise<FieldError[]> {
+  if (!row.keep_successful_responses) return [];
+  if ((await policyOfScope(kv, scopeOfEndpoint(row)))?.keep_answers ?? true) return [];
+  return [{
+    path: "keep_successful_responses",
+    message: "has no effect, because the account's policy (keep_answers) turns stored responses off",
+  }];
+}
 
 /** Warns of an own schedule that lasts longer than the tenant keeps its events. */
 async function scheduleWarnings({ kv }: WarningDeps, row: EndpointRow): Promise<FieldError[]> {

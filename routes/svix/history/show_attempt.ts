@@ -66,7 +66,7 @@ export async function showAttempts(
     calledUrls.set(id, async (row) => called(row) ?? await fallback(row.created_at));
   }
   return await inBatches(attempts, async ({ endpoint, row }): Promise<AttemptOut> => {
-    const name = `${endpoint.id} ${row.event} ${row.exchange?.id}`;
+    const name = `${endpoint.id} ${row.event} ${row.exchange?.id ?? row.id}`;
     if (!exchanges.has(name)) exchanges.set(name, services.exchanges.of(endpoint.id, row));
     const exchange = await exchanges.get(name)!;
     return {
@@ -80,7 +80,7 @@ export async function showAttempts(
         exchange?.url ?? await calledUrls.get(endpoint.id)!(row),
         key,
       ),
-      response: withContent ? responseOf(row, exchange) : "",
+      response: withContent ? await responseOf(services, { endpoint, row }, exchange) : "",
       responseStatusCode: row.http_status ?? 0,
       responseDurationMs: row.duration_ms,
       ...showStatus(outcomeOf(row), view),
@@ -111,10 +111,18 @@ async function urlOf(
 }
 
 /** Without a response it says why there was none. The token URL's response is not the endpoint's. */
-function responseOf(row: AttemptRow, exchange: Exchange | null): string {
+async function responseOf(
+  { exchanges }: Uses<"exchanges">,
+  { endpoint, row }: ListedAttempt,
+  exchange: Exchange | null,
+): Promise<string> {
   if (exchange?.erased) return "EXPUNGED";
   if (exchange?.answer && exchange.token_url === undefined) return exchange.answer.body;
-  return row.http_status === null ? explain(row) ?? "" : "";
+  if (row.http_status === null) return explain(row) ?? "";
+  if (row.status === "succeeded" && row.exchange === undefined) return "";
+  const { reason, message, stored } = await exchanges.whyMissing(endpoint.id, row, exchange);
+  if (reason === "erased") return "EXPUNGED";
+  return stored === null ? message : `${message} See the attempt ${svixIdOf("atmpt", stored.id)}.`;
 }
 
 /** A test, or the attempt that begins a replay. The retries of a replay are scheduled. */

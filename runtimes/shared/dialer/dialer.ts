@@ -145,7 +145,7 @@ class Attempt implements Deadlined, Exchange, ResponseSink {
     this.#mayCutBody = false;
     this.deadline = Math.min(this.deadline, this.deadlines.clock() + BODY_READ_MS);
     this.deadlines.add(this);
-    if (this.#status >= 300) return;
+    if (this.#status >= 300 || this.request.keepsSuccess) return;
     if (!this.drains.has(this.pool.address) || !this.pool.budget.markExtra(this.connection)) {
       return this.end();
     }

@@ -9,8 +9,11 @@ import type { DialRequest, DialResult } from "../../../lib/runtime/ports.ts";
 import { fromTaggedJson, toTaggedJson } from "../../../lib/store/drivers/tagged_json.ts";
 
 /** A `DialRequest` that can travel. */
-export interface Order
-  extends Pick<DialRequest, "method" | "headers" | "body" | "timeoutMs" | "inspect" | "maxBodyBytes"> {
+export interface Order extends
+  Pick<
+    DialRequest,
+    "method" | "headers" | "body" | "timeoutMs" | "inspect" | "keepsSuccess" | "maxBodyBytes"
+  > {
   url: string;
 }
 

@@ -25,9 +25,18 @@ export function pooledDialer(d: SendersDeps & HopLimitDeps & { fetch: typeof fet
         ownOpen++;
         return await own.dial(request).finally(() => ownOpen--);
       }
-      const { url, method, body, timeoutMs, inspect, maxBodyBytes } = request,
+      const { url, method, body, timeoutMs, inspect, keepsSuccess, maxBodyBytes } = request,
         headers = spelledHeaders(request);
-      return await senders.send({ url: url.href, method, headers, body, timeoutMs, inspect, maxBodyBytes });
+      return await senders.send({
+        url: url.href,
+        method,
+        headers,
+        body,
+        timeoutMs,
+        inspect,
+        keepsSuccess,
+        maxBodyBytes,
+      });
     }),
     close() {
       isClosed = true;

@@ -51,6 +51,7 @@ const EVERYTHING = {
   success_statuses: [409],
   catch_up: false,
   delivery_control: true,
+  keep_successful_responses: true,
   body: "data",
   svix_headers: true,
   headers: { "x-route": "stored-secret" },

@@ -144,22 +144,6 @@ Deno.test(
 );
 
 Deno.test(
-  "exchange: an endpoint that answers something new each time has five answers kept a minute",
-  failing(async (w, { tenant, id }) => {
-    w.net.at(URL, (_, nth) => answer(`request ${nth}`));
-    await send(w, tenant, 12);
-    assert.equal(await stored(w, id), 5);
-    const rows = await attempts(w, id), without = rows.filter(({ exchange }) => exchange!.id === undefined);
-    assert.deepEqual([rows.length, without.length], [12, 7]);
-    assert.equal(await w.first.system.exchanges.of(id, without[0]!), null);
-    assert.equal(without[0]!.exchange!.timing.first_byte_ms, 40);
-    await w.jump(MINUTE_MS);
-    await send(w, tenant, 12);
-    assert.ok(await stored(w, id) > 5, "the next minute has room again");
-  }),
-);
-
-Deno.test(
   "exchange: a success keeps nothing, and neither does a fault of ours (D4)",
   failing(async (w, { tenant, id }) => {
     w.net.at(URL, (_, nth) => nth === 1 ? { kind: "failed", error: "connect", detail: "EMFILE" } : 200);

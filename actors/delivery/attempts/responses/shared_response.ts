@@ -4,16 +4,14 @@
  * in their rows.
  */
 import type { EndpointId, EventKey } from "../../../../lib/ids.ts";
-import { sealAad, type Sealer, SealError } from "../../../../lib/runtime/seal.ts";
+import type { Sealer } from "../../../../lib/runtime/seal.ts";
 import { eventRowOf } from "../../../../lib/store/events/event_row.ts";
 import type { Kv } from "../../../../lib/store/kv.ts";
 import { attemptKeys, type AttemptRow, type Timing } from "../../../../lib/store/rows/attempts.ts";
 import { eventKeys } from "../../../../lib/store/rows/events.ts";
 import { type Exchange, exchangeId, type Kept } from "../../model/exchange.ts";
 import { readAttempts } from "../attempt_store.ts";
-
-export const idsAadOf = (endpoint: EndpointId, event: EventKey): string =>
-  sealAad("attempts", "request_ids", `${endpoint}/${event}`);
+import { idsAadOf, unseal } from "./sealing.ts";
 
 /** Whether an exchange was stored with this attempt. Its id alone does not tell: a later attempt writes one that is missing. */
 export function isStoredWith(
@@ -22,20 +20,6 @@ export function isStoredWith(
 ): boolean {
   return exchange?.id === exchangeId(event, attempt) && request.headers["webhook-id"] === event_id &&
     Object.entries(timing).every(([step, ms]) => exchange.timing[step as keyof Timing] === ms);
-}
-
-/** Null: its master key is gone. */
-export async function unseal<T>(
-  sealer: Pick<Sealer, "open">,
-  sealed: string,
-  aad: string,
-): Promise<T | null> {
-  try {
-    return JSON.parse(new TextDecoder().decode(await sealer.open(sealed, aad)));
-  } catch (error) {
-    if (error instanceof SealError) return null;
-    throw error;
-  }
 }
 
 /** What is true of an attempt in a response that another attempt stored. */

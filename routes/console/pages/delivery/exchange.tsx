@@ -1,5 +1,4 @@
 /** An attempt's response and request, and why it failed. A response is untrusted, and is shown only as text. */
-import { readsAnswers } from "../../../../actors/accounts/reach.ts";
 import type { Exchange } from "../../../../actors/delivery/model/exchange.ts";
 import { attributesOf } from "../../../../lib/destinations/attributes.ts";
 import { causeText } from "../../../../lib/destinations/causes.ts";
@@ -60,7 +59,7 @@ export function unsentAdvice({ endpoint: { row }, delivery: { status } }: Delive
 }
 
 export function ResponseBlock(p: SentProps & { id: string }): Html {
-  const { endpoint: { row }, attempt, sent: { exchange } } = p, response = exchange?.answer;
+  const { endpoint: { row }, attempt, sent: { exchange, missing } } = p, response = exchange?.answer;
   const original = exchange?.shared?.attempt;
   return (
     <Code
@@ -69,11 +68,18 @@ export function ResponseBlock(p: SentProps & { id: string }): Html {
       wrap
       note={<HttpStatus attempt={attempt} />}
       json={/^\s*[{[]/.test(response?.body ?? "")}
-      text={response ? escapeBidi(pretty(response.body)) || "No body" : whyNoResponse(p)}
+      text={response ? escapeBidi(pretty(response.body)) || "No body" : missing!.message}
       action={response?.body ? undefined : ""}
     >
       {exchange?.token_url && (
         <small>Token request to {exchange.token_url}: {response?.status ?? "no response"}</small>
+      )}
+      {missing?.stored && (
+        <small>
+          <a class="link" href={`${baseOf(row)}/deliveries/${missing.stored.id}`}>
+            See the response to attempt {missing.stored.attempt}
+          </a>
+        </small>
       )}
       <Explanation {...p} />
       {response && (
@@ -90,15 +96,6 @@ export function ResponseBlock(p: SentProps & { id: string }): Html {
       )}
     </Code>
   );
-}
-
-function whyNoResponse({ c, attempt, delivery, sent }: SentProps): string {
-  if (attempt.http_status === null) return "No response arrived.";
-  if (sent.exchange?.erased || delivery.row.erased) return "The response was erased.";
-  if (attempt.status === "succeeded") return "Only the status of a successful response is stored.";
-  return readsAnswers(c.visitor.key)
-    ? "The response is not stored."
-    : "Your key does not read every event, and a response may echo one.";
 }
 
 /** It is open where the receiver has not explained the failure itself. */

@@ -10,6 +10,7 @@ import { bareBody } from "../../../../lib/events/bare_body.ts";
 import { showTransformed } from "../../../api/transformations.ts";
 import type { ConsoleContext } from "../../table.ts";
 import type { AttemptProps } from "./exchange.tsx";
+import type { MissingResponse } from "../../../../actors/delivery/attempts/responses/missing.ts";
 
 export interface SentRequest {
   /** Null: the endpoint has changed since, and the attempt did not keep its URL. */
@@ -22,9 +23,11 @@ export interface SentRequest {
   /** Of the transformation that created the body. */
   version?: number;
   exchange: Exchange | null;
+  /** Null: `exchange` has a response. */
+  missing: MissingResponse | null;
 }
 
-/** Every request has these. Of an attempt that succeeded no more is known. */
+/** Every request has these. Without an exchange no more is known. */
 const STANDARD_HEADERS = {
   "content-type": JSON_TYPE,
   "webhook-id": "",
@@ -49,7 +52,11 @@ export async function readSent(p: AttemptProps): Promise<SentRequest> {
     ...content.header_spellings ?? [],
     ...exchange ? spellingsOfAttempt(row, attempt, exchange) : [],
   ];
-  return { ...content, url, headers, spellings, exchange };
+  const isHidden = !p.delivery.row.erased && (content.body === null || !readsAnswers(c.visitor.key));
+  const missing = exchange?.answer
+    ? null
+    : await c.services.exchanges.whyMissing(row.id, attempt, isHidden ? "hidden" : exchange);
+  return { ...content, url, headers, spellings, exchange, missing };
 }
 
 /** The envelope, the data alone, or the transformation's output. */

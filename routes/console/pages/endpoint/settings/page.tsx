@@ -16,6 +16,7 @@ import { baseOf } from "../frame.tsx";
 import { hasSection, type SettingsForm, settingsForm, settingsFrame } from "./frame.tsx";
 import { SecretCard } from "./secret.tsx";
 import { SECTIONS } from "./sections.ts";
+import { storageWarnings } from "../../../../api/endpoints/warnings.ts";
 
 export async function showSection(c: ConsoleContext, name: string): Promise<View> {
   const f = await settingsForm(c);
@@ -48,9 +49,9 @@ async function sectionPage(f: SettingsForm, name: string): Promise<PageView> {
   if (name === "events") f.types = await typesFor(c, f.place);
   const warnings = name === "events" && c.form.size === 0 && !f.isReadOnly
     ? await matchWarnings(c, f.endpoint.row)
-    : (await settingWarnings(c.services.sealer, row)).filter(({ path }) =>
-      [...usual, ...rare].some(({ setting }) => setting === path.split(".")[0])
-    );
+    : [...await settingWarnings(c.services.sealer, row), ...await storageWarnings(c.services, row)].filter((
+      { path },
+    ) => [...usual, ...rare].some(({ setting }) => setting === path.split(".")[0]));
   const help = (topic?: TopicName): Html => topic && <HelpLink topic={topic} visitor={c.visitor} />;
   const card = (
     <Card
