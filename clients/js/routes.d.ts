@@ -3303,6 +3303,8 @@ export type WebhookRotateSecret = {
   overlap_hours?: number;
   /** A secret that the receiver has already: `whsec_` and 24 to 75 bytes in base64. Without it one is generated. */
   secret?: string;
+  /** Decides which secret stops signing at once if an overlap is still running. True: the newest, and the previous one keeps its expiry. False or absent: the previous one. The same holds for Ed25519 keys. */
+  keep_previous?: boolean;
 };
 
 export type WebhookRotateSecretAnswer = {
@@ -3441,7 +3443,7 @@ export type WebhookRotateSecretAnswer = {
       }>
       | null;
   } | null;
-  /** Certificates of `tls` that have expired, or do within 30 days. Absent when there is none. */
+  /** What a rotation during an overlap did, and certificates of `tls` that expire. Absent when there is none. */
   warnings?: Array<{
     path: string;
     message: string;
@@ -3669,6 +3671,8 @@ export type WebhookCancelAnswer = {
 export type WebhookTest = {
   /** Sends this type's registered example, or `{}` if it has none. Absent: a `webhook.test`. */
   type?: string;
+  /** Replaces the example. It is sent exactly as written, and is not checked against the type's schema. Needs `webhooks:manage`. */
+  data?: unknown;
 };
 
 export type WebhookTestAnswer = {

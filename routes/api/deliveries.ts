@@ -12,15 +12,17 @@ import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { type EndpointRow, scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
 import { type Scope, scopeName } from "../../lib/store/rows/tenants.ts";
 import { attemptOf } from "../../actors/delivery/attempts/attempt_store.ts";
-import type { Example } from "../../actors/delivery/trials/test_delivery.ts";
+import { type Example, HELLO } from "../../actors/delivery/trials/test_delivery.ts";
 import { typeSeen } from "../../actors/event_types/seen_types.ts";
 import { documented } from "../../actors/event_types/documented.ts";
 import { isShownTo, type Viewer } from "../../actors/event_types/labels.ts";
 import { requestFormatOf } from "../../actors/accounts/endpoints/settings/request_format.ts";
 import { live, partnerOfEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
-import { readJson } from "../../lib/json/json.ts";
+import { membersOf, readJson } from "../../lib/json/json.ts";
+import { EVENT_DATA } from "../../lib/json/reader/payloads.ts";
 import { nearest } from "../../lib/nearest.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../lib/events/type_names.ts";
+import { demand } from "../server/auth.ts";
 import type { PageDeps } from "../server/cursor.ts";
 import { instantShown, iso, listQuery, windowEnd, windowStart } from "../server/schemas.ts";
 import {
@@ -53,6 +55,10 @@ const tested = deliveryShown.extend({
 const testBody = z.strictObject({
   type: z.string().min(1).max(MAX_TYPE_NAME_CHARS).optional().meta({
     description: "Sends this type's registered example, or `{}` if it has none. Absent: a `webhook.test`.",
+  }),
+  data: z.unknown().optional().meta({
+    description:
+      "Replaces the example. It is sent exactly as written, and is not checked against the type's schema. Needs `webhooks:manage`.",
   }),
 });
 
@@ -248,15 +254,22 @@ export const deliveryRoutes: Route<Needs>[] = [
     summary: "Send a test event now, also to a disabled endpoint, and return its attempt.",
     params,
     body: testBody,
+    payloads: EVENT_DATA,
     response: tested,
     status: 200,
-    handler: async ({ params: { webhook_id }, body: { type }, endpoint, key, services }) => {
+    handler: async ({ params: { webhook_id }, body: { type }, json, endpoint, key, services }) => {
       live(endpoint);
+      const data = json && membersOf(json)?.get("data");
+      // Signing any payload is as powerful as knowing the secret.
+      if (data) demand(key, "webhooks:manage");
       const example = type === undefined
-        ? undefined
+        ? HELLO
         : await exampleOf(services, scopeOfEndpoint(endpoint), type, key);
       const extra = await audit(services, "webhook.tested", endpoint, key);
-      const { row, answer } = await services.deliveries.test(webhook_id, extra, example);
+      const { row, answer } = await services.deliveries.test(webhook_id, extra, {
+        ...example,
+        ...data && { data },
+      });
       const until = throttledUntil(endpoint, services.now());
       return {
         body: {

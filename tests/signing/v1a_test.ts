@@ -53,6 +53,26 @@ Deno.test("v1a: the header carries v1 first and v1a behind it, afresh at every a
     assert.match(w.net.to("https://plain.example.com/")[0]!.signature, /^v1,[^ ]+$/);
   }));
 
+for (const isAddedLater of [false, true]) {
+  Deno.test(`v1a: replacing the newest key keeps the one from ${isAddedLater ? "during" : "before"} the overlap`, () =>
+    world(async (w) => {
+      const tenant = await w.tenant(), { id } = await w.endpoint(tenant, URL), { system } = w.first;
+      const rotate = () => w.done(rotateSecret(system, id, 24, null, undefined, true));
+      if (isAddedLater) await rotate();
+      const inUse = await w.done(updateEndpoint(system, id, { signature_versions: ["v1", "v1a"] }, null));
+      const lost = await rotate(), newest = await rotate();
+      await w.append(tenant);
+      await w.settle();
+      const request = w.net.to(URL)[0]!, signatures = request.signature.split(" ").slice(2);
+      assert.deepEqual(
+        [inUse, lost.row, newest.row].map((row) =>
+          signatures.some((one) => verifies(row.v1a_public!, one, request))
+        ),
+        [true, false, true],
+      );
+    }));
+}
+
 Deno.test("v1a: a rotation makes a new key too; both keys sign during the overlap, the new one after", () =>
   world(async (w) => {
     const tenant = await w.tenant();

@@ -31,7 +31,7 @@ import { claimNames } from "./names.ts";
 import { withOrder } from "./order.ts";
 import { withRotatedKey } from "./seals.ts";
 import { alertDeletions, withAlertNotice } from "../../delivery/endpoints/alert_notices.ts";
-import { hasSecret, newSecret, resealed } from "./credentials/signing_secret.ts";
+import { hasSecret, newSecret, overlapEnd, resealed } from "./credentials/signing_secret.ts";
 import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
 import type { TypeDeps } from "../subscriptions/check_subscriptions.ts";
 import { demandOfferedChanges, demandOfferedEndpoint } from "../portal/enforce.ts";
@@ -154,6 +154,7 @@ export async function updateEndpoint(
  * A new secret, and a new Ed25519 key where there is one; the old ones sign beside them for `overlapHours` (0 to 168). The old value is opened and sealed again, because the
  * column is part of its associated data. `given` is a secret of the caller's own: `whsec_…`. The current one changes nothing,
  * except that an overlap of 0 ends the previous secret and key.
+ * @param keepPrevious during an overlap, replaces only the newest secret and key. The previous ones keep their expiry.
  * @throws ApiError 503 when the old secret does not open and an overlap is asked for.
  */
 export async function rotateSecret(
@@ -162,6 +163,7 @@ export async function rotateSecret(
   overlapHours: number,
   by: By,
   given?: string,
+  keepPrevious: boolean = false,
 ): Promise<{ row: EndpointRow; secret: string }> {
   const { secret, sealed } = await newSecret(d, id, given);
   const row = await change(d.committer, id, async () => {
@@ -170,11 +172,15 @@ export async function rotateSecret(
     const isRepeat = given !== undefined && await hasSecret(d, old, secret);
     if (isRepeat && (overlapHours > 0 || old.prev_secret_enc === null)) return { unit: null, result: old };
     const now = d.now(), { prev_v1a_enc: _, ...withCurrentKey } = old;
+    const isKept = keepPrevious && overlapEnd(old, now) !== null;
     const row: EndpointRow = {
       ...isRepeat ? withCurrentKey : await withRotatedKey(d, old, overlapHours > 0),
       secret_enc: isRepeat ? old.secret_enc : sealed,
-      prev_secret_enc: overlapHours === 0 ? null : await resealed(d, old),
-      prev_secret_expires_at: overlapHours === 0 ? null : now + Math.round(overlapHours * HOUR_MS),
+      // A key that was added during the overlap has no predecessor, and has just become the previous key itself.
+      ...isKept ? old.prev_v1a_enc && { prev_v1a_enc: old.prev_v1a_enc } : {
+        prev_secret_enc: overlapHours === 0 ? null : await resealed(d, old),
+        prev_secret_expires_at: overlapHours === 0 ? null : now + Math.round(overlapHours * HOUR_MS),
+      },
       updated_at: now,
     };
     const writes = await changed(d, old, row, { action: "webhook.secret_rotated", by });

@@ -190,11 +190,22 @@ export const endpointCommands: Command[] = [
     kind: "api",
     summary: "rotate the signing secret; the old one also signs during the overlap",
     args: ["ENDPOINT"],
-    options: { ...IN_TENANT, "overlap-hours": { value: "N", about: "0 to 168 (default 24)" }, ...SECRET },
-    examples: ["pylota-webhooks endpoints rotate whk_01K… --overlap-hours 48"],
+    options: {
+      ...IN_TENANT,
+      "overlap-hours": { value: "N", about: "0 to 168 (default 24)" },
+      "keep-previous": {
+        about: "during an overlap, replace only the newest secret; the previous one keeps its expiry",
+      },
+      ...SECRET,
+    },
+    examples: [
+      "pylota-webhooks endpoints rotate whk_01K… --overlap-hours 48",
+      "pylota-webhooks endpoints rotate whk_01K… --keep-previous",
+    ],
     async run(line) {
       const webhook = await openApi(line).call("POST", `${await endpointPath(line)}/rotate-secret`, {
         overlap_hours: line.whole("overlap-hours", 0, MAX_OVERLAP_HOURS),
+        keep_previous: line.has("keep-previous") || undefined,
         secret: await readSecret(line, "secret"),
       });
       line.warn(webhook.warnings);

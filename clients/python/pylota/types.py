@@ -2645,6 +2645,8 @@ class RotateEndpointSecretRequest(TypedDict, total=False):
     overlap_hours: int
     # A secret that the receiver has already: `whsec_` and 24 to 75 bytes in base64. Without it one is generated.
     secret: inputs.Text
+    # Decides which secret stops signing at once if an overlap is still running. True: the newest, and the previous one keeps its expiry. False or absent: the previous one. The same holds for Ed25519 keys.
+    keep_previous: bool
 
 
 class ReplayEventsRequestWithEventIds(TypedDict):
@@ -2678,6 +2680,8 @@ class CancelDeliveriesRequest(TypedDict, total=False):
 class TestEndpointRequest(TypedDict, total=False):
     # Sends this type's registered example, or `{}` if it has none. Absent: a `webhook.test`.
     type: inputs.Text
+    # Replaces the example. It is sent exactly as written, and is not checked against the type's schema. Needs `webhooks:manage`.
+    data: Any
 
 
 class ResendEventsRequest(TypedDict, total=False):

@@ -24,7 +24,7 @@ import { DryRunCommitter } from "../../../lib/store/commit/dry_run.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
 import { changeEndpoint } from "../endpoints/change.ts";
-import { warningsOf } from "../endpoints/warnings.ts";
+import { rotationWarnings, warningsOf } from "../endpoints/warnings.ts";
 import {
   checkName,
   type ConfigDeps,
@@ -115,7 +115,9 @@ async function planUpdate(entry: EntryContext, given: NewEndpoint, old: Endpoint
     if (patch !== undefined) await changeEndpoint(entry, old, patch);
     if (code !== undefined && !row.paused_at) await services.deliveries.unpark(old.id);
   }
-  return { action: "update", fields, warnings: await review(entry, row, code ?? undefined, given), write };
+  const warnings = await review(entry, row, code ?? undefined, given);
+  if (secret !== undefined) warnings.push(...rotationWarnings(old, services.now()));
+  return { action: "update", fields, warnings, write };
 }
 
 async function review(

@@ -19,7 +19,14 @@ import { createBody, updateBody } from "../../../actors/accounts/endpoints/setti
 import { ownSecret } from "../../../actors/accounts/endpoints/settings/credentials.ts";
 import { firstCodeOf, resolveNewUrl } from "../../../actors/accounts/endpoints/settings/url.ts";
 import { endpointCreated, endpointShown, type ShowDeps, shown } from "./shown.ts";
-import { changeWarnings, type WarningDeps, warnings, warningsOf } from "./warnings.ts";
+import {
+  changeWarnings,
+  rotationWarnings,
+  tlsWarningsOf,
+  type WarningDeps,
+  warnings,
+  warningsOf,
+} from "./warnings.ts";
 import { type ChangeDeps, changeEndpoint } from "./change.ts";
 import { allEndpointsQuery, endpointListed, endpointsPage, endpointsQuery } from "./list.ts";
 import { readBackRoutes, secretReadable } from "./read_back.ts";
@@ -168,15 +175,45 @@ const endpointRoutes: Route<Deps>[] = [
         description: "How long requests are also signed with the old secret.",
       }),
       secret: ownSecret,
+      keep_previous: z.boolean().optional().meta({
+        description:
+          "Decides which secret stops signing at once if an overlap is still running. True: the newest, " +
+          "and the previous one keeps its expiry. False or absent: the previous one. The same holds for Ed25519 keys.",
+      }),
+    }).refine((body) => !body.keep_previous || body.overlap_hours > 0, {
+      path: ["keep_previous"],
+      message: "contradicts overlap_hours 0, which ends every old secret. Leave out one of them",
     }),
-    response: endpointCreated,
+    response: endpointCreated.extend({
+      warnings: warnings.meta({
+        description:
+          "What a rotation during an overlap did, and certificates of `tls` that expire. Absent when there is none.",
+      }),
+    }),
     status: 200,
     oneTime: ["secret"],
-    handler: async ({ params, body, endpoint, key, services }) => {
-      const { overlap_hours, secret: given } = body;
+    handler: async ({ body, json, endpoint, key, services }) => {
+      const { overlap_hours, secret: given, keep_previous } = body;
       const readable = await secretReadable(services.kv, endpoint.tenant_id);
-      const { row, secret } = await rotateSecret(services, params.webhook_id, overlap_hours, key, given);
-      return { body: { ...await shown(services, row, key), secret, ...readable } };
+      const { row, secret } = await rotateSecret(
+        services,
+        endpoint.id,
+        overlap_hours,
+        key,
+        given,
+        keep_previous,
+      );
+      const found = row.secret_enc === endpoint.secret_enc
+        ? []
+        : rotationWarnings(endpoint, services.now(), json?.value ?? {});
+      return {
+        body: {
+          ...await shown(services, row, key),
+          secret,
+          ...readable,
+          ...found.length > 0 && { warnings: [...found, ...tlsWarningsOf(services, row)] },
+        },
+      };
     },
   }),
 ];

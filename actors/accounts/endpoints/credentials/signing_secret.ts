@@ -23,11 +23,17 @@ export async function newSecret(
   return { secret: formatSecret(bytes), sealed };
 }
 
+/** When the previous secret stops signing, in Unix ms. Null: only the current secret signs. */
+export const overlapEnd = ({ prev_secret_expires_at: end }: EndpointRow, now: number): number | null =>
+  (end ?? 0) > now ? end : null;
+
+/** `whsec_…`. Null: it cannot be decrypted. */
+export const currentSecret = (d: SecretDeps, row: EndpointRow): Promise<string | null> =>
+  d.sealer.open(row.secret_enc, secretAad("secret_enc", row.id)).then(formatSecret, () => null);
+
 /** A secret that cannot be decrypted equals none, so that a rotation can replace it. */
-export async function hasSecret(d: SecretDeps, row: EndpointRow, secret: string): Promise<boolean> {
-  const current = await d.sealer.open(row.secret_enc, secretAad("secret_enc", row.id)).catch(() => null);
-  return current !== null && formatSecret(current) === secret;
-}
+export const hasSecret = async (d: SecretDeps, row: EndpointRow, secret: string): Promise<boolean> =>
+  await currentSecret(d, row) === secret;
 
 export async function resealed(d: SecretDeps, row: EndpointRow): Promise<string> {
   let plain: Uint8Array<ArrayBuffer>;
