@@ -10,24 +10,8 @@ import { readAttempts } from "../delivery/attempts/attempt_store.ts";
 import { readState } from "../delivery/attempts/delivery_state.ts";
 import type { Directory } from "../delivery/endpoints/directory.ts";
 import type { ListedEvent } from "../delivery/history/list_events.ts";
-import {
-  type DeliveryStatus,
-  type Progress,
-  type ProgressDeps,
-  ProgressReader,
-} from "../delivery/history/progress.ts";
+import { type Progress, type ProgressDeps, ProgressReader } from "../delivery/history/progress.ts";
 import type { Target } from "../delivery/model/target.ts";
-
-/** What needs attention comes first. An event has the first status that one of its deliveries has. */
-export const DELIVERY_STATUSES = [
-  "failed",
-  "missed",
-  "retrying",
-  "waiting",
-  "succeeded",
-  "cancelled",
-  "skipped",
-] as const satisfies readonly DeliveryStatus[];
 
 export interface EndpointDelivery extends Progress {
   endpoint: EndpointRow;
@@ -44,10 +28,6 @@ const ENDPOINTS_PER_POOL = 32, ENDPOINTS_AT_ONCE = 4;
 const MAX_LOOK_BACK = 10;
 /** Each may hold the waiting deliveries of its endpoints in memory. */
 const MAX_SHARED_READERS = 4;
-
-/** `none`: it was for none of the endpoints. */
-export const overallStatus = (deliveries: readonly Progress[]): DeliveryStatus | "none" =>
-  DELIVERY_STATUSES.find((status) => deliveries.some((one) => one.status === status)) ?? "none";
 
 /**
  * @param events all within the key's reach

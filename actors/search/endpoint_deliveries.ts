@@ -14,7 +14,8 @@ import { candidateEvents } from "../delivery/history/failures/undelivered_events
 import type { ListedEvent } from "../delivery/history/list_events.ts";
 import { readOpenDeliveries } from "../delivery/history/open_deliveries.ts";
 import { isInRange } from "../delivery/history/page.ts";
-import { type DeliveryStatus, type Progress, ProgressReader } from "../delivery/history/progress.ts";
+import { type Progress, ProgressReader } from "../delivery/history/progress.ts";
+import type { DeliveryStatus } from "../delivery/history/status.ts";
 import { recordedEvents } from "../delivery/history/recorded_events.ts";
 import type { Target } from "../delivery/model/target.ts";
 import type { EndpointBacklog } from "../delivery/stats/backlog.ts";
@@ -86,7 +87,7 @@ async function isCommonType({ kv }: SearchDeps, { target, type }: DeliveryReques
 function streamsOf(d: SearchDeps, request: DeliveryRequest, range: Range): Candidates[] {
   const { target, statuses } = request;
   const missed = (): Candidates => idsIn<EventKey>(d.kv, recoveryKeys.missedOf(target.row.id), range);
-  if (statuses === undefined || !isIndexComplete(d)) {
+  if (statuses === undefined || !isIndexComplete(d) || target.row.deleted_at !== null) {
     return [recordedEvents(d.kv, target.row, range), missed(), pendingEvents(d, request, range)];
   }
   return statuses.map((status) => {

@@ -6,16 +6,10 @@ import type { Scope } from "../../lib/store/rows/tenants.ts";
 import { tenantOf } from "../accounts/tenants/tenancy.ts";
 import { candidatesAcrossTenants, type WideScope } from "../delivery/history/failures/across_tenants.ts";
 import { candidateEvents, type UndeliveredDeps } from "../delivery/history/failures/undelivered_events.ts";
-import type { DeliveryStatus, ProgressReader } from "../delivery/history/progress.ts";
+import type { ProgressReader } from "../delivery/history/progress.ts";
+import { DELIVERY_STATUSES, type DeliveryStatus, overallStatus } from "../delivery/history/status.ts";
 import { type Candidate, eventsOfScope } from "./candidates.ts";
-import {
-  deliveriesOf,
-  DELIVERY_STATUSES,
-  type EndpointDelivery,
-  isVisible,
-  overallStatus,
-  type StatusDeps,
-} from "./delivery_status.ts";
+import { deliveriesOf, type EndpointDelivery, isVisible, type StatusDeps } from "./delivery_status.ts";
 import type { Strategy } from "./search_run.ts";
 
 export const STATUS_FILTERS = ["undelivered", "failed_or_missed", ...DELIVERY_STATUSES] as const;

@@ -67,7 +67,9 @@ function traceText({ event, endpoints }: Json): string {
   for (const endpoint of endpoints) {
     const detail = endpoint.rule === "channels" ? "(the event has none of the endpoint's)" : endpoint.clause;
     const why = endpoint.rule === null ? "" : `: ${endpoint.rule} ${detail ?? ""}`.trimEnd();
-    lines.push(`${endpoint.webhook_id} (${endpoint.scope}) ${endpoint.state}${why}`);
+    // A retry keeps its state while its endpoint is disabled, but is not sent.
+    const state = endpoint.status === "failed" && endpoint.state !== "dead" ? "failed" : endpoint.state;
+    lines.push(`${endpoint.webhook_id} (${endpoint.scope}) ${state}${why}`);
     for (const attempt of endpoint.attempts) {
       if (attempt.status === "skipped") {
         lines.push(`  #${attempt.attempt} ${attempt.created_at} skipped by the code: nothing was sent`);
@@ -103,6 +105,9 @@ function traceText({ event, endpoints }: Json): string {
       lines.push(
         `  #${attempt} next ${at ?? "at any moment"}${error === null ? "" : `, would end dead: ${error}`}`,
       );
+    }
+    if (endpoint.status && endpoint.matched) {
+      lines.push(`  status: ${endpoint.status} (${endpoint.status_reason})`);
     }
   }
   if (endpoints.length === 0) lines.push("no endpoint that your key can access");

@@ -4197,6 +4197,31 @@ export type EventTraceAnswer = {
       | null;
     /** Of the rule `filter`: the JSON of the clause that failed. */
     clause?: string;
+    /** The delivery's status, as in the list of events. `none`: it has no delivery here. */
+    status: "failed" | "missed" | "retrying" | "waiting" | "succeeded" | "cancelled" | "skipped" | "none";
+    /** Why it has this `status`. */
+    status_reason:
+      | "delivered"
+      | "skipped_by_code"
+      | "cancelled"
+      | "event_unavailable"
+      | "no_retry_left"
+      | "endpoint_disabled"
+      | "endpoint_paused"
+      | "partner_suspended"
+      | "throttled"
+      | "rate_limited"
+      | "waiting_for_code"
+      | "waiting_in_order"
+      | "dead_lettered"
+      | "waiting_for_fan_out"
+      | "queued"
+      | "in_flight"
+      | "backoff"
+      | "unknown"
+      | "not_matched"
+      | "forgotten";
+    /** Its stage in the pipeline. Prefer `status`. */
     state:
       | "not_matched"
       | "waiting_for_fan_out"

@@ -47,7 +47,7 @@ export const SERVICE_TYPES: ReadonlySet<string> = new Set([
   "tenant.policy_updated",
 ]);
 
-export const isServiceEvent = ({ kind, type }: MatchEvent): boolean =>
+export const isServiceEvent = ({ kind, type }: Pick<MatchEvent, "kind" | "type">): boolean =>
   kind === "platform" && SERVICE_TYPES.has(type);
 
 /** What matching needs of an event. `about` is the endpoint that one of `ENDPOINT_EVENTS` is about. */

@@ -5,14 +5,13 @@
  * endpoint receives it (J1). An endpoint that has changed since the event no longer tells that, so job rows do.
  */
 import type { AttemptId, EndpointId, EventKey } from "../../../lib/ids.ts";
-import { filtered } from "../../../lib/events/match.ts";
+import { filtered, isServiceEvent } from "../../../lib/events/match.ts";
 import type { StoredRow } from "../../../lib/store/events/event_row.ts";
 import { loadEvent } from "../../../lib/store/events/event_store.ts";
 import type { Key } from "../../../lib/store/key.ts";
 import type { getAll, Kv } from "../../../lib/store/kv.ts";
 import type { PendingDeps } from "../../../lib/store/jobs/pending_jobs.ts";
-import type { AttemptRow, DeliveryState } from "../../../lib/store/rows/attempts.ts";
-import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { readAttempts } from "../attempts/attempt_store.ts";
 import { readStates } from "../attempts/delivery_state.ts";
@@ -22,15 +21,16 @@ import { heldBy, type Target } from "../model/target.ts";
 import type { ListedEvent } from "./list_events.ts";
 import { type OpenDeliveries, readOpenDeliveries } from "./open_deliveries.ts";
 import { pooledReads } from "./pooled_reads.ts";
+import {
+  type DeliveryFacts,
+  type DeliveryStatus,
+  deliveryStatus,
+  isUntried,
+  needsLastAttempt,
+} from "./status.ts";
 
 /** How an attempt ended. `failed` includes the last attempt of a dead delivery. */
 export type AttemptOutcome = "succeeded" | "failed" | "cancelled" | "skipped";
-
-/**
- * By the latest run of the delivery. `waiting`: it has no attempt yet, whatever holds it up. `retrying`: it has one,
- * and a retry or a replay is to come. `failed`: none is to come.
- */
-export type DeliveryStatus = AttemptOutcome | "waiting" | "retrying" | "missed";
 
 export interface Progress {
   status: DeliveryStatus;
@@ -46,8 +46,6 @@ export interface ProgressDeps extends PendingDeps {
 
 export const outcomeOf = ({ status, error }: Pick<AttemptRow, "status" | "error">): AttemptOutcome =>
   error === "cancelled" ? "cancelled" : status === "dead" ? "failed" : status;
-
-const untimed = (status: DeliveryStatus): Progress => ({ status, nextAttemptAt: null });
 
 /** Serves one request, which reads job rows once at most. Calls for several endpoints at once share their reads. */
 export class ProgressReader {
@@ -67,20 +65,24 @@ export class ProgressReader {
   async at(endpoint: EndpointId, events: readonly ListedEvent[]): Promise<(Progress | null)[]> {
     const target = this.#targets.get(endpoint);
     if (target === undefined) return events.map(() => null);
-    const found = await this.#recorded(target, events.map(({ key }) => key));
-    const unknown = events.filter(({ key, row }) => !found.has(key) && target.row.created_at <= row.at);
-    const unsure = unknown.filter(({ row }) => !rulesDecide(target.row, row));
+    const found = await this.facts(target, events.map(({ key }) => key));
+    const isRecorded = ({ key }: ListedEvent): boolean =>
+      found.get(key)!.missed || found.get(key)!.state !== null;
+    const unsure = events.filter((event) =>
+      !isRecorded(event) && target.row.created_at <= event.row.at && !rulesDecide(target, event.row)
+    );
     let open: OpenDeliveries | null = null;
     if (unsure.length > 0) {
       open = await (this.#open ??= readOpenDeliveries(this.d, [...this.#targets.values()]));
       // A delivery may have ended, and left its job row, since its state was read.
-      for (const late of await this.#recorded(target, unsure.map(({ key }) => key))) found.set(...late);
+      for (const late of await this.facts(target, unsure.map(({ key }) => key))) found.set(...late);
     }
-    for (const event of unknown) {
-      if (found.has(event.key)) continue;
-      if (await this.#waits(target.row, event, open)) found.set(event.key, untimed("waiting"));
+    const all: (Progress | null)[] = [];
+    for (const event of events) {
+      const isForIt = isRecorded(event) || await this.#waits(target, event, open);
+      all.push(isForIt ? progressOf(found.get(event.key)!, this.d.now()) : null);
     }
-    return events.map(({ key }) => found.get(key) ?? null);
+    return all;
   }
 
   /** As `readAttempts`, without reading again what `at` has read. */
@@ -103,8 +105,10 @@ export class ProgressReader {
     return rows;
   };
 
-  async #waits(endpoint: EndpointRow, { key, row }: ListedEvent, open: OpenDeliveries | null) {
-    if (open !== null && !rulesDecide(endpoint, row)) {
+  async #waits(target: Target, { key, row }: ListedEvent, open: OpenDeliveries | null) {
+    const endpoint = target.row;
+    if (endpoint.created_at > row.at) return false;
+    if (open !== null && !rulesDecide(target, row)) {
       if (open.byEndpoint.get(endpoint.id)!.has(key)) return true;
       if (open.complete && !open.unrouted.has(key)) return false;
     }
@@ -119,8 +123,8 @@ export class ProgressReader {
     return !endpoint.filter || await this.d.matcher.verdict(event, endpoint) === null;
   }
 
-  /** Those of the events that have a state or were missed. */
-  async #recorded(target: Target, events: readonly EventKey[]): Promise<Map<EventKey, Progress>> {
+  /** What is on record of each event. */
+  async facts(target: Target, events: readonly EventKey[]): Promise<Map<EventKey, DeliveryFacts>> {
     const { kv } = this.d, { id } = target.row;
     const [states, missed] = await Promise.all([
       readStates(kv, id, events, this.#readFirsts, this.#readStateRows),
@@ -128,36 +132,26 @@ export class ProgressReader {
     ]);
     const lastIds = states.flatMap(({ row }) => row !== null && needsLastAttempt(row) ? row.ids.at(-1)! : []);
     const attempts = new Map((await this.attempts(id, lastIds)).map((row) => [row?.event, row]));
-    const found = new Map<EventKey, Progress>();
-    for (const [i, event] of events.entries()) {
-      const state = states[i]!.row;
-      if (missed[i]!.value !== null) found.set(event, untimed("missed"));
-      else if (state !== null) found.set(event, this.#ofState(target, state, attempts.get(event) ?? null));
-      if (state !== null && state.ids.length > 0) found.get(event)!.lastAttempt = state.ids.at(-1)!;
-    }
-    return found;
-  }
-
-  #ofState(target: Target, state: DeliveryState, last: AttemptRow | null): Progress {
-    if (state.status === null) return untimed("waiting");
-    // What comes due at a disabled endpoint ends without a request.
-    const { enabled } = target.row;
-    if (state.attempt < state.first) return untimed(enabled ? "retrying" : "failed");
-    const due = last?.next_attempt_at ?? null;
-    if (due === null) return untimed(outcomeOf(last ?? { status: state.status, error: null }));
-    if (!enabled) return untimed("failed");
-    if (heldBy(target) !== null) return untimed("retrying");
-    return {
-      status: "retrying",
-      nextAttemptAt: Math.max(due, throttledUntil(target.row, this.d.now()) ?? 0),
-    };
+    return new Map(events.map((event, i) => {
+      const last = attempts.get(event) ?? null;
+      return [event, { target, state: states[i]!.row, missed: missed[i]!.value !== null, last }];
+    }));
   }
 }
 
-/** Only the attempt's row has the time of the retry, and tells a cancelled delivery from a dead one. */
-const needsLastAttempt = ({ status, final }: DeliveryState): boolean =>
-  status === "failed" || status === "dead" && final === true;
+function progressOf(facts: DeliveryFacts, now: number): Progress {
+  const { target, state, last } = facts,
+    { status } = deliveryStatus(facts, now),
+    lastAttempt = state?.ids.at(-1);
+  const due = status === "retrying" && !isUntried(state) && heldBy(target) === null && last?.next_attempt_at;
+  const nextAttemptAt = due ? Math.max(due, throttledUntil(target.row, now) ?? 0) : null;
+  return { status, nextAttemptAt, ...lastAttempt && { lastAttempt } };
+}
 
-/** Whether the endpoint's present rules say what fan-out has decided. A filter needs the payload for that. */
-const rulesDecide = (endpoint: EndpointRow, event: StoredRow): boolean =>
-  endpoint.updated_at < event.at && !(endpoint.filter && event.erased);
+/** Whether the endpoint's present rules, and its tenant's, say what fan-out has decided. A filter needs the payload for that. */
+export const rulesDecide = (
+  { row, tenantUpdatedAt = 0 }: Target,
+  event: Pick<StoredRow, "at" | "kind" | "type" | "erased">,
+): boolean =>
+  row.updated_at < event.at && !(row.filter && event.erased) &&
+  !(isServiceEvent(event) && tenantUpdatedAt > event.at);

@@ -2,27 +2,29 @@
  * What becomes of an event, endpoint by endpoint: who receives it, which rule says no to the others, every attempt so far, and what comes next
  * and when. It only reads. The rules are those of fan-out (S1). The caller says which endpoints a trace may name.
  */
-import type { EndpointId } from "../../../lib/ids.ts";
 import type { AttemptError } from "../../../lib/failures/attempt_errors.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { within } from "../../../lib/store/key.ts";
-import { getAll, type Kv } from "../../../lib/store/kv.ts";
-import type { AttemptRow, DeliveryState } from "../../../lib/store/rows/attempts.ts";
+import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import { jobKeys } from "../../../lib/store/rows/jobs.ts";
-import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { DAY_MS } from "../../../lib/limits.ts";
-import { isServiceEvent, type Mismatch, mismatch } from "../../../lib/events/match.ts";
-import { holdersOf, type PendingDeps } from "../../../lib/store/jobs/pending_jobs.ts";
+import { filtered, type Mismatch } from "../../../lib/events/match.ts";
+import type { PendingDeps } from "../../../lib/store/jobs/pending_jobs.ts";
 import type { Directory } from "../endpoints/directory.ts";
 import { throttledUntil } from "../endpoints/throttle.ts";
 import type { Matcher, Verdict } from "../matching/matcher.ts";
 import { withoutPolicy } from "../model/endpoint_policy.ts";
-import { heldBy, type Target } from "../model/target.ts";
 import { codeErrorOf } from "../transform/waiting_for_code.ts";
-import { readAttempts } from "../attempts/attempt_store.ts";
-import { readState } from "../attempts/delivery_state.ts";
 import { type Awaited, standingOf } from "../order/standing.ts";
+import { ProgressReader, rulesDecide } from "./progress.ts";
+import {
+  type DeliveryFacts,
+  type DeliveryReason,
+  type DeliveryStatus,
+  deliveryStatus,
+  isOpen,
+  isUntried,
+  type Position,
+} from "./status.ts";
 import { type Found, lookThroughJobs } from "./trace_jobs.ts";
 
 export interface TraceDeps extends PendingDeps {
@@ -31,35 +33,37 @@ export interface TraceDeps extends PendingDeps {
   windowOf(event: StoredEvent): Promise<number>;
 }
 
-/**
- * Where the delivery of an event to an endpoint stands.
- * - `not_matched`: the rule says why.
- * - `waiting_for_fan_out`, `queued`, `in_flight`: its first attempt, or that of a replay, is still to be recorded.
- * - `held`: its partner is suspended, or it is paused.
- * - `waiting_in_order`: an earlier event of its owner has not ended. `waitsFor` names it.
- * - `missed`: the endpoint was disabled. A replay or a recovery sends it.
- * - `waiting_for_code`: the endpoint's transformation has failed on it.
- * - `skipped`: the endpoint's transformation returned `cancel: true`.
- * - `dead_lettered`: our processing of it failed again and again; an operator redrives it.
- * - `forgotten`: retention took its rows.
- * - `unknown`: too many jobs are waiting to look through.
- */
-export type TraceState =
-  | "not_matched"
-  | "waiting_for_fan_out"
-  | "queued"
-  | "in_flight"
-  | "retrying"
-  | "held"
-  | "waiting_in_order"
-  | "missed"
-  | "waiting_for_code"
-  | "succeeded"
-  | "skipped"
-  | "dead"
-  | "dead_lettered"
-  | "forgotten"
-  | "unknown";
+/** The older vocabulary, which has a status and its reason in one word. */
+export const TRACE_STATES = [
+  "not_matched",
+  "waiting_for_fan_out",
+  "queued",
+  "in_flight",
+  "retrying",
+  "held",
+  "waiting_in_order",
+  "missed",
+  "waiting_for_code",
+  "succeeded",
+  "skipped",
+  "dead",
+  "dead_lettered",
+  "forgotten",
+  "unknown",
+] as const;
+export type TraceState = typeof TRACE_STATES[number];
+
+/** The state of a delivery that has ended or is held. That of any other is its position. */
+const STATES: Partial<Record<DeliveryReason, TraceState>> = {
+  delivered: "succeeded",
+  skipped_by_code: "skipped",
+  cancelled: "dead",
+  event_unavailable: "dead",
+  no_retry_left: "dead",
+  endpoint_disabled: "missed",
+  endpoint_paused: "held",
+  partner_suspended: "held",
+};
 
 /** `changed_since`: it matches now, and did not when the event was fanned out. */
 export type TraceRule = Mismatch | "filter" | "created_after_event" | "changed_since";
@@ -74,6 +78,9 @@ export interface NextAttempt {
 
 export interface EndpointTrace {
   endpoint: EndpointRow;
+  /** `none`: the event was not for this endpoint, or retention has taken its rows. */
+  status: DeliveryStatus | "none";
+  reason: DeliveryReason | "not_matched" | "forgotten";
   state: TraceState;
   rule: TraceRule | null;
   /** Of `filter`: the part of it that says no. Absent when the payload is gone. */
@@ -104,174 +111,99 @@ export async function trace(
 ): Promise<EndpointTrace[]> {
   await d.directory.refresh();
   const targets = (await d.directory.candidates(event)).filter(({ row }) => shown(row));
-  const [states, missed, verdicts] = await Promise.all([
-    Promise.all(targets.map(({ row }) => readState(d.kv, row.id, event.key))),
-    getAll(d.kv, targets.map(({ row }) => recoveryKeys.missed(row.id, event.key))),
-    d.matcher.verdicts(event, targets),
-  ]);
-  const open = targets.filter(({ row }, i) => {
-    const state = states[i]!.row;
-    return isOpen(state) || state?.status === "failed" && Boolean(row.max_per_second);
-  });
-  const found = await lookThroughJobs(event, open.map(({ row }) => row), d);
-  const until = event.at + await d.windowOf(event);
-  return await Promise.all(targets.map(async (target, i): Promise<EndpointTrace> => {
-    const state = states[i]!.row, { row } = target, verdict = verdicts[i] ?? null;
-    const attempts = await attemptsOf(d.kv, row.id, state);
-    const place: Place = missed[i]!.value
-      ? { state: "missed" }
-      : state === null
-      ? await whileHeld(d.kv, event, target, verdict, found) ??
-        beforeFirst(event, target, verdict, found, until, d.now())
-      : afterSome(event, target, state, attempts.at(-1) ?? null, found, until);
-    const replayable = event.body !== null && until > d.now() && verdict === null;
+  const reader = new ProgressReader(d, targets);
+  const readFacts = (): Promise<DeliveryFacts[]> =>
+    Promise.all(targets.map(async (target) => (await reader.facts(target, [event.key])).get(event.key)!));
+  const [before, verdicts] = await Promise.all([readFacts(), d.matcher.verdicts(event, targets)]);
+  const open = before.filter((one, i) => isOpen(one) && (one.state || !verdicts[i] || mayDiffer(one, event)));
+  const found = await lookThroughJobs(event, open, d);
+  const until = event.at + await d.windowOf(event), now = d.now(), scene = { event, found, until, now };
+  // A delivery may have ended, and left its job row, since its state was read.
+  const all = open.some(({ state }) => state === null) ? await readFacts() : before;
+  return await Promise.all(all.map(async (facts, i): Promise<EndpointTrace> => {
+    const { target: { row }, state } = facts, verdict = verdicts[i] ?? null;
+    const attempts = await reader.attempts(row.id, state?.ids.slice(-MAX_ATTEMPTS_SHOWN) ?? []);
     const standing = await standingOf(d.kv, row, event);
-    const waits = standing?.place ? standing.place.state !== "stopped" : place.state !== "not_matched";
-    const waitsFor = waits ? standing?.awaits ?? null : null;
-    const next = { attempt: standing?.place?.item.attempt ?? 1, at: null, error: null };
-    const codeError = isOpen(state) ? await codeErrorOf(d.kv, row, event) : null;
+    const absent = standing?.place ? null : whyAbsent(facts, verdict, scene);
+    const waitsFor = !absent && isOpen(facts) ? standing?.awaits ?? null : null;
+    const codeError = !absent && isOpen(facts) ? await codeErrorOf(d.kv, row, event) : null;
+    const position = codeError !== null
+      ? "waiting_for_code"
+      : waitsFor
+      ? "waiting_in_order"
+      : positionOf(facts, scene);
     return {
       endpoint: withoutPolicy(row),
       rule: null,
       next: null,
-      ...waitsFor === null
-        ? whileThrottled(place, row, d.now()) ?? whileRateLimited(place, row, found)
-        : { state: "waiting_in_order", next },
+      ...absent ?? explain(facts, position, scene),
+      ...codeError !== null && { codeError },
       waitsFor,
       holdsUp: Boolean(standing?.place) && standing!.awaits === null,
-      ...codeError !== null && { state: "waiting_for_code", rule: null, next: null, codeError },
-      attempts,
-      replayableUntil: replayable ? until : null,
+      attempts: attempts.filter((one) => one !== null),
+      replayableUntil: event.body !== null && until > now && verdict === null ? until : null,
     };
   }));
 }
 
-type Place =
-  & Pick<EndpointTrace, "state">
-  & Partial<Pick<EndpointTrace, "rule" | "clause" | "next" | "throttledUntil" | "rateLimit">>;
+/** `until`: the end of the event's replay window. */
+type Scene = { event: StoredEvent; found: Found; until: number; now: number };
+type Explanation = Pick<EndpointTrace, "status" | "reason" | "state"> & Partial<EndpointTrace>;
 
-/** No attempt comes before the end of the endpoint's throttle. Null: none holds it up. */
-function whileThrottled(place: Place, row: EndpointRow, now: number): Place | null {
-  const until = throttledUntil(row, now), { state, next } = place;
-  if (until === null || !next || next.error !== null || state === "held" || state === "in_flight") {
-    return null;
+const mayDiffer = ({ target }: DeliveryFacts, event: StoredEvent): boolean =>
+  !rulesDecide(target, { ...event, erased: event.body === null });
+
+/** Why the event has no delivery at this endpoint. Null: it has one, because a row answers for it (J1) or will. */
+function whyAbsent(facts: DeliveryFacts, verdict: Verdict, scene: Scene): Explanation | null {
+  const { row } = facts.target, { event, found, until, now } = scene;
+  const hasJob = found.deliver.has(row.id) || found.parked.has(row.id) || found.dead.has(row.id);
+  if (facts.state !== null || facts.missed || hasJob) return null;
+  const absent = (rule: TraceRule): Explanation => (
+    { status: "none", reason: "not_matched", state: "not_matched", rule: row.enabled ? rule : "disabled" }
+  );
+  if (verdict?.rule === "filter") return { ...absent("filter"), ...verdict };
+  const rule = filtered(event, row) ?? (row.created_at > event.at ? "created_after_event" : null);
+  if (rule !== null) return absent(rule);
+  if (now > until + DAY_MS) return { status: "none", reason: "forgotten", state: "forgotten" };
+  if (found.fanout || found.deadFanout || found.unsure.has(row.id) || !mayDiffer(facts, event)) return null;
+  return absent(row.filter && event.body === null ? "filter" : "changed_since");
+}
+
+function positionOf({ target: { row: { id } }, state }: DeliveryFacts, { found }: Scene): Position {
+  const job = found.deliver.get(id), isDead = found.dead.has(id) || state === null && found.deadFanout;
+  if (isDead && !job && !found.parked.has(id)) return "dead_lettered";
+  if (!isUntried(state)) return "backoff";
+  if (job || state || found.parked.has(id)) return job?.claimed ? "in_flight" : "queued";
+  if (found.fanout) return found.fanout.claimed ? "in_flight" : "waiting_for_fan_out";
+  return found.unsure.has(id) ? "unknown" : "in_flight";
+}
+
+function explain(facts: DeliveryFacts, position: Position, { event, found, until, now }: Scene): Explanation {
+  const { target: { row, suspended }, state: stored, last } = facts, rate = row.max_per_second;
+  const own = found.deliver.get(row.id), job = own ?? (stored === null ? found.fanout : null);
+  // Deliveries are also deferred for a slow receiver. The rate is the cause if it is low, or more wait than a second lets through.
+  const isBacklog = (found.ready.get(row.id) ?? 0) > Math.max(1, rate ?? 0);
+  const isRateLimited = Boolean(
+    rate && (job?.claimed ? isBacklog : own?.deferred && (rate <= 1 || isBacklog)),
+  );
+  const told = deliveryStatus({ ...facts, position, isRateLimited }, now), { reason } = told;
+  if (!isOpen(facts)) return { ...told, state: STATES[reason]! };
+  const state = STATES[reason] === "held" ? "held" : position === "backoff" ? "retrying" : position;
+  if (state === "waiting_for_code" || state === "dead_lettered" || state === "unknown") {
+    return { ...told, state };
   }
-  return { ...place, next: { ...next, at: Math.max(next.at ?? 0, until) }, throttledUntil: until };
-}
-
-/** Deliveries are also deferred for a slow receiver. The rate is the cause if it is low, or more wait than a second lets through. */
-function whileRateLimited(place: Place, { id, max_per_second: rate }: EndpointRow, found: Found): Place {
-  const job = found.deliver.get(id), { state, next } = place;
-  if (!rate || !next || next.error !== null || state === "held") return place;
-  const isBacklog = (found.ready.get(id) ?? 0) > Math.max(1, rate);
-  // It waits in an instance's memory. The time of its row is the end of that instance's claim.
-  if ((job ?? found.fanout)?.claimed) {
-    return isBacklog ? { ...place, next: { ...next, at: null }, rateLimit: rate } : place;
-  }
-  if (!job?.deferred || rate > 1 && !isBacklog) return place;
-  return { ...place, next: { ...next, at: job.at }, rateLimit: rate };
-}
-
-/** Whether a job row may answer for it whose time the state does not tell. */
-const isOpen = (state: DeliveryState | null): boolean => state === null || state.attempt < state.first;
-
-async function attemptsOf(kv: Kv, endpoint: EndpointId, state: DeliveryState | null): Promise<AttemptRow[]> {
-  const ids = (state?.ids ?? []).slice(-MAX_ATTEMPTS_SHOWN);
-  return (await readAttempts(kv, endpoint, ids)).filter((row) => row !== null);
-}
-
-/** Whether fan-out may have matched the event by other settings, or by another policy of the tenant. */
-const changedSince = ({ row, tenantUpdatedAt = 0 }: Target, event: StoredEvent): boolean =>
-  row.updated_at > event.at || isServiceEvent(event) && tenantUpdatedAt > event.at;
-
-/** A held endpoint whose filter or policy may have changed since the event: its parked row tells what fan-out has decided. */
-async function whileHeld(
-  kv: Kv,
-  event: StoredEvent,
-  target: Target,
-  verdict: Verdict,
-  found: Found,
-): Promise<Place | null> {
-  const { row } = target;
-  const mayDiffer = Boolean(row.filter) || isServiceEvent(event) && changedSince(target, event);
-  if (heldBy(target) === null || !mayDiffer || !row.enabled || row.created_at > event.at) return null;
-  for (const holder of holdersOf([target])) {
-    const [start, end] = ["", "~"].map((rest) => within(jobKeys.parkedOf(holder), event.key + rest));
-    for await (const { value } of kv.list({ start: start!, end: end! })) {
-      if (value.endpoint !== row.id) continue;
-      return verdict && { state: "held", next: { attempt: 1, at: null, error: null } };
-    }
-  }
-  const isLeftOut = !found.unsure.has(row.id) && !found.dead && found.fanout === null &&
-    !found.deliver.has(row.id);
-  return isLeftOut && verdict === null && changedSince(target, event)
-    ? { state: "not_matched", rule: "changed_since" }
-    : null;
-}
-
-/** Nothing was recorded yet: was it for this endpoint at all, and who answers for it (J1)? */
-function beforeFirst(
-  event: StoredEvent,
-  target: Target,
-  verdict: Verdict,
-  found: Found,
-  until: number,
-  now: number,
-): Place {
-  const { row } = target;
-  const rule = mismatch(event, row);
-  const job = found.deliver.get(row.id);
-  if (job === undefined) {
-    if (rule !== null) return { state: "not_matched", rule };
-    if (verdict?.rule === "filter") return { state: "not_matched", ...verdict };
-    if (row.created_at > event.at) return { state: "not_matched", rule: "created_after_event" };
-    if (now > until + DAY_MS) return { state: "forgotten" };
-    if (found.fanout === null && heldBy(target) === null) {
-      if (found.dead) return { state: "dead_lettered" };
-      if (found.unsure.has(row.id)) return { state: "unknown" };
-      if (row.filter && event.body === null) return { state: "not_matched", rule: "filter" };
-      // Nobody answers for it and nothing was tried: fan-out passed it by under an older version of the endpoint.
-      return changedSince(target, event)
-        ? { state: "not_matched", rule: "changed_since" }
-        : { state: "in_flight", next: { attempt: 1, at: null, error: null } };
-    }
-  }
-  const next = upcoming(event, target, 1, (job ?? found.fanout)?.at ?? null, until);
-  if (heldBy(target) !== null && next.error === null) return { state: "held", next: { ...next, at: null } };
-  if (job !== undefined) return { state: job.claimed ? "in_flight" : "queued", next };
-  return { state: found.fanout!.claimed ? "in_flight" : "waiting_for_fan_out", next };
-}
-
-function afterSome(
-  event: StoredEvent,
-  target: Target,
-  state: DeliveryState,
-  last: AttemptRow | null,
-  found: Found,
-  until: number,
-): Place {
-  const replayed = state.attempt < state.first;
-  if (!replayed && state.status === "succeeded") return { state: "succeeded" };
-  if (!replayed && state.status === "skipped") return { state: "skipped" };
-  if (!replayed && state.status === "dead") return { state: "dead" };
-  if (!replayed && last !== null && last.next_attempt_at === null) return { state: "dead" }; // a test: tried once
-  const job = found.deliver.get(target.row.id);
-  const at = replayed ? job?.at ?? null : last?.next_attempt_at ?? null;
-  const next = upcoming(event, target, replayed ? state.first : state.attempt + 1, at, until);
-  if (heldBy(target) !== null && next.error === null) return { state: "held", next: { ...next, at: null } };
-  if (!replayed) return { state: "retrying", next };
-  return { state: job?.claimed ? "in_flight" : "queued", next };
-}
-
-/** What an attempt at `at` comes to without a request, as things stand (deliver.ts, `resultWithoutRequest`). */
-function upcoming(
-  event: StoredEvent,
-  { row, suspended }: Target,
-  attempt: number,
-  at: number | null,
-  until: number,
-): NextAttempt {
-  if (!row.enabled) return { attempt, at, error: "endpoint_disabled" };
-  const gone = event.body === null || suspended && at !== null && at > until;
-  return { attempt, at, error: gone ? "event_unavailable" : null };
+  const at = (position === "backoff" ? last?.next_attempt_at : job?.at) ?? null;
+  // What the attempt comes to without a request, as things stand (deliver.ts, `resultWithoutRequest`).
+  const isGone = event.body === null || suspended && at !== null && at > until;
+  const error = !row.enabled ? "endpoint_disabled" : isGone ? "event_unavailable" : null;
+  const dueAt = (at: number | null): Explanation => ({
+    ...told,
+    state,
+    next: { attempt: (stored?.attempt ?? 0) + 1, at, error },
+  });
+  // The time of a claimed row is the end of its claim.
+  if (reason === "rate_limited") return { ...dueAt(job!.claimed ? null : job!.at), rateLimit: rate! };
+  if (reason !== "throttled") return dueAt(state === "held" || state === "waiting_in_order" ? null : at);
+  const end = throttledUntil(row, now)!;
+  return { ...dueAt(Math.max(at ?? 0, end)), throttledUntil: end };
 }

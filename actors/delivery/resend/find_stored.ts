@@ -2,8 +2,8 @@
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
 import { payloadsPerRead } from "../../../lib/memory.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
-import type { DeliveryState } from "../../../lib/store/rows/attempts.ts";
-import { type DeliveryStatus, ProgressReader } from "../history/progress.ts";
+import { ProgressReader } from "../history/progress.ts";
+import { type DeliveryStatus, endingOf, isUntried } from "../history/status.ts";
 import { dueRetries } from "./replay/due_retries.ts";
 import {
   MAX_ATTEMPTS_OF_DELIVERY,
@@ -55,15 +55,14 @@ export async function selectStored(
 ): Promise<StoredFind[]> {
   const stored = await receivable(target, keys, d);
   const page = await withState(target, stored.filter(({ type }) => takesType(selection, type)), d);
-  const unsettled = page.filter(({ state }) => !isDelivered(state.row)).map(({ event }) => event.key);
+  const unsettled = page.filter(({ state }) => !isDelivered(state)).map(({ event }) => event.key);
   const listed = Array.from(await readRows(d.kv, unsettled), ([key, row]) => ({ key, row }));
   const statuses = new Map(
     (await progress.at(target.row.id, listed)).map((one, i) => [listed[i]!.key, one?.status]),
   );
   return page.flatMap(({ event, state }) => {
     const { key } = event, first = (state.row?.attempt ?? 0) + 1;
-    const [status, selectors] =
-      STATUSES[isDelivered(state.row) ? "succeeded" : statuses.get(key) ?? "unsent"];
+    const [status, selectors] = STATUSES[isDelivered(state) ? "succeeded" : statuses.get(key) ?? "unsent"];
     const isSelected = selection.status === "all" || selectors.includes(selection.status);
     return isSelected && first <= MAX_ATTEMPTS_OF_DELIVERY ? { key, status, first, event, state } : [];
   });
@@ -82,5 +81,4 @@ export async function withoutQueued(
   );
 }
 
-const isDelivered = (state: DeliveryState | null): boolean =>
-  state?.status === "succeeded" && state.attempt >= state.first;
+const isDelivered = ({ row }: Queued["state"]): boolean => !isUntried(row) && endingOf(row!) === "delivered";

@@ -13,7 +13,8 @@ import { consoleKeys, type ReplayRunRow } from "../../../lib/store/rows/console.
 import type { RecoveryRow, RecoveryState } from "../../../lib/store/rows/recoveries.ts";
 import { readStates } from "../attempts/delivery_state.ts";
 import { changesOf, type Recoveries, type RecoveryChange } from "./recovery/recoveries.ts";
-import type { Found } from "./selection.ts";
+import { endingOf, isUntried } from "../history/status.ts";
+import { type Found, PROGRESS_OF } from "./selection.ts";
 
 export interface ResendProgress {
   state: RecoveryState;
@@ -89,10 +90,9 @@ async function progressOfRun(
   const tally = { delivered: 0, failed: 0, gone: 0 };
   let queued = 0, retrying = 0;
   for (const [i, { row }] of states.entries()) {
-    if (row !== null && row.attempt >= events[i]!.first) {
-      tally[row.status === "succeeded" ? "delivered" : row.final ? "gone" : "failed"]++;
-    } else if (row === null || row.attempt < row.first) queued++;
-    else if (row.status === "failed") retrying++;
+    if (row !== null && row.attempt >= events[i]!.first) tally[PROGRESS_OF[endingOf(row)]]++;
+    else if (isUntried(row)) queued++;
+    else if (row!.status === "failed") retrying++;
     else if (recovery?.state === "done") tally.gone++;
   }
   const figures = {

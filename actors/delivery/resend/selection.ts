@@ -2,6 +2,7 @@
 import { takes } from "../../../lib/events/match.ts";
 import { type EventKey, ulidTime } from "../../../lib/ids.ts";
 import { type Loss, storedSelector } from "../../../lib/store/rows/recoveries.ts";
+import type { Ending } from "../history/status.ts";
 
 /** The selectors of undelivered events, each with what a recovery calls them. */
 export const LOSSES = {
@@ -30,6 +31,15 @@ export interface ResendSelection {
 
 /** `other`: skipped, cancelled, or from before the endpoint subscribed. */
 export type CountedStatus = "pending" | "retrying" | "failed" | "delivered" | "other";
+
+/** What an attempt of a resend counts as in its progress. `gone` is no fault of the endpoint. */
+export const PROGRESS_OF: Readonly<Record<Ending, "delivered" | "failed" | "gone">> = {
+  delivered: "delivered",
+  no_retry_left: "failed",
+  skipped_by_code: "gone",
+  cancelled: "gone",
+  event_unavailable: "gone",
+};
 
 export interface FoundEvent {
   key: EventKey;

@@ -1108,6 +1108,11 @@ class _EventTraceEndpoint(TypedDict):
     matched: bool
     # The rule that excludes the event.
     rule: Union[Literal["deleted", "disabled", "test_events_are_never_fanned_out", "other_scope", "about_itself", "event_type", "identity_filter", "tenant_policy", "channels", "filter", "created_after_event", "changed_since"], None]
+    # The delivery's status, as in the list of events. `none`: it has no delivery here.
+    status: Literal["failed", "missed", "retrying", "waiting", "succeeded", "cancelled", "skipped", "none"]
+    # Why it has this `status`.
+    status_reason: Literal["delivered", "skipped_by_code", "cancelled", "event_unavailable", "no_retry_left", "endpoint_disabled", "endpoint_paused", "partner_suspended", "throttled", "rate_limited", "waiting_for_code", "waiting_in_order", "dead_lettered", "waiting_for_fan_out", "queued", "in_flight", "backoff", "unknown", "not_matched", "forgotten"]
+    # Its stage in the pipeline. Prefer `status`.
     state: Literal["not_matched", "waiting_for_fan_out", "queued", "in_flight", "retrying", "held", "waiting_in_order", "missed", "waiting_for_code", "succeeded", "skipped", "dead", "dead_lettered", "forgotten", "unknown"]
     attempts: List[ListAttemptsItem]
     next: Union[EventTraceEndpointNext, None]

@@ -7,7 +7,7 @@
  *
  * A scan is no snapshot. Ranges come in the order in which jobs move between them, and each is read when it is iterated.
  */
-import { type EndpointId, parseId, type PartnerId } from "../../ids.ts";
+import { type EndpointId, type EventKey, parseId, type PartnerId } from "../../ids.ts";
 import { SECOND_MS, VISIBILITY_MS } from "../../limits.ts";
 import { endpointOfKey } from "./job_queues.ts";
 import { dueOf, type Jobs } from "./jobs.ts";
@@ -119,6 +119,15 @@ export const holdersOf = (recipients: readonly Recipient[]): (EndpointId | Partn
 
 export const parkedJobs = (d: Pick<PendingDeps, "kv">, recipients: readonly Recipient[]): JobRange[] =>
   holdersOf(recipients).map((holder) => parkedUnder(d.kv, holder));
+
+/** A parked row holds one delivery, and its id begins with the event's key. */
+export async function isParked(kv: Kv, recipient: Recipient, event: EventKey): Promise<boolean> {
+  for (const prefix of holdersOf([recipient]).map(jobKeys.parkedOf)) {
+    const rows = read(kv, { start: within(prefix, event), end: within(prefix, `${event}~`) });
+    for await (const { value } of rows) if (value.endpoint === recipient.row.id) return true;
+  }
+  return false;
+}
 
 /** All Deliver jobs of the endpoints, except dead letters. */
 export const pendingJobs = (d: PendingDeps, recipients: readonly Recipient[]): JobRange[] => [

@@ -11,29 +11,12 @@ import { attemptError } from "../../../lib/store/rows/attempts.ts";
 import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { holds, reachesEndpoint } from "../../../actors/accounts/reach.ts";
 import type { GivenIds } from "../../../lib/store/events/event_ids.ts";
-import type { EndpointTrace } from "../../../actors/delivery/history/trace.ts";
+import { DELIVERY_REASONS, DELIVERY_STATUSES } from "../../../actors/delivery/history/status.ts";
+import { type EndpointTrace, TRACE_STATES } from "../../../actors/delivery/history/trace.ts";
 import { deliveryShown, showDelivery } from "../endpoints/delivery_shown.ts";
 import { bothIds, eventNamed } from "./event_named.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
 import { idOf, type Route, route, type Uses } from "../../server/table.ts";
-
-const STATES = [
-  "not_matched",
-  "waiting_for_fan_out",
-  "queued",
-  "in_flight",
-  "retrying",
-  "held",
-  "waiting_in_order",
-  "missed",
-  "waiting_for_code",
-  "succeeded",
-  "skipped",
-  "dead",
-  "dead_lettered",
-  "forgotten",
-  "unknown",
-] as const satisfies readonly EndpointTrace["state"][];
 
 const RULES = [
   "deleted",
@@ -58,7 +41,13 @@ const endpointTraced = z.object({
   clause: z.string().optional().meta({
     description: "Of the rule `filter`: the JSON of the clause that failed.",
   }),
-  state: z.enum(STATES),
+  status: z.enum([...DELIVERY_STATUSES, "none"]).meta({
+    description: "The delivery's status, as in the list of events. `none`: it has no delivery here.",
+  }),
+  status_reason: z.enum([...DELIVERY_REASONS, "not_matched", "forgotten"]).meta({
+    description: "Why it has this `status`.",
+  }),
+  state: z.enum(TRACE_STATES).meta({ description: "Its stage in the pipeline. Prefer `status`." }),
   attempts: z.array(deliveryShown),
   next: z.object({
     attempt: z.int(),
@@ -114,6 +103,8 @@ const showTrace = (
     endpoint,
     rule,
     clause,
+    status,
+    reason,
     state,
     attempts,
     next,
@@ -133,6 +124,8 @@ const showTrace = (
   matched: state !== "not_matched",
   rule,
   ...clause !== undefined && { clause },
+  status,
+  status_reason: reason,
   state,
   attempts: attempts.map((row) => showDelivery(endpoint.id, row, given, owners, urlOf)),
   next: next === null ? null : { attempt: next.attempt, at: isoOrNull(next.at), error: next.error },

@@ -1,6 +1,7 @@
 /** One page of an event search, as the API shows it. */
 import type { TypeDeps } from "../../../actors/accounts/subscriptions/check_subscriptions.ts";
-import { type EndpointDelivery, overallStatus } from "../../../actors/search/delivery_status.ts";
+import type { EndpointDelivery } from "../../../actors/search/delivery_status.ts";
+import { overallStatus } from "../../../actors/delivery/history/status.ts";
 import type { SearchPosition } from "../../../actors/search/event_search.ts";
 import { parseSearchText } from "../../../lib/search/search_text.ts";
 import { givenIdsOf } from "../../../lib/store/events/event_ids.ts";

@@ -1,6 +1,7 @@
 /** The statuses of our attempts and deliveries as Svix's API numbers and names them. Pure. */
 import * as z from "zod";
-import type { DeliveryStatus, Progress } from "../../../actors/delivery/history/progress.ts";
+import type { Progress } from "../../../actors/delivery/history/progress.ts";
+import type { DeliveryStatus } from "../../../actors/delivery/history/status.ts";
 import { instantShown, isoOrNull } from "../../server/schemas.ts";
 
 /** Each at the index of its number. */

@@ -1,7 +1,7 @@
 /** The SQL views show what the API shows, for the rows of every release, and nothing else of the store. */
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { overallStatus } from "../../../actors/search/delivery_status.ts";
+import { overallStatus } from "../../../actors/delivery/history/status.ts";
 import { type EventKey, type GivenId, ulidFrom } from "../../../lib/ids.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { encodeValue } from "../../../lib/store/drivers/postgres/values.ts";

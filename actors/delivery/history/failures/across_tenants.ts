@@ -15,7 +15,7 @@ import { orderKeys } from "../../../../lib/store/rows/order.ts";
 import { recoveryKeys } from "../../../../lib/store/rows/recoveries.ts";
 import type { Target } from "../../model/target.ts";
 import { inBatches } from "../list_attempts.ts";
-import type { DeliveryStatus } from "../progress.ts";
+import type { DeliveryStatus } from "../status.ts";
 import { idsIn } from "./failed_attempts.ts";
 import { type Group, skipScan } from "./skip_scan.ts";
 import {

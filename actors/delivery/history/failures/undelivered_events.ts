@@ -15,7 +15,8 @@ import { type FailureIndexDeps, isIndexComplete } from "../../attempts/failure_i
 import type { Target } from "../../model/target.ts";
 import { readOpenDeliveries } from "../open_deliveries.ts";
 import { isInRange } from "../page.ts";
-import type { DeliveryStatus, ProgressDeps } from "../progress.ts";
+import type { ProgressDeps } from "../progress.ts";
+import { type DeliveryStatus, openStatus } from "../status.ts";
 import { idsIn } from "./failed_attempts.ts";
 
 export type UndeliveredDeps = ProgressDeps & FailureIndexDeps;
@@ -64,12 +65,11 @@ export const hasIndex = (d: FailureIndexDeps, statuses: readonly DeliveryStatus[
   isIndexComplete(d) && !statuses.includes("succeeded") && !statuses.includes("skipped");
 
 export function indexesOf(
-  { id, enabled }: EndpointRow,
+  row: EndpointRow,
   statuses: readonly DeliveryStatus[],
 ): Prefix<unknown>[] {
-  const indexes: Prefix<unknown>[] = [];
-  // An open delivery counts as failed while its endpoint is disabled.
-  if (statuses.includes(enabled ? "retrying" : "failed")) indexes.push(failureKeys.undeliveredIn(id, "open"));
+  const { id } = row, indexes: Prefix<unknown>[] = [];
+  if (statuses.includes(openStatus(row, true))) indexes.push(failureKeys.undeliveredIn(id, "open"));
   if (statuses.includes("failed") || statuses.includes("cancelled")) {
     indexes.push(failureKeys.undeliveredIn(id, "ended"));
   }

@@ -22,6 +22,8 @@ import { storeFault } from "../../../../lib/store/faults/store_fault.ts";
 import type { StopReason } from "../../../../lib/failures/stop_reasons.ts";
 import { payloadsPerRead } from "../../../../lib/memory.ts";
 import { readStates } from "../../attempts/delivery_state.ts";
+import { endingOf } from "../../history/status.ts";
+import { PROGRESS_OF } from "../selection.ts";
 import { heldBy, type Target } from "../../model/target.ts";
 import { setHold, withHold } from "../../order/holds.ts";
 import { dueRetries } from "../replay/due_retries.ts";
@@ -186,8 +188,9 @@ export async function counted(row: RecoveryRow, d: Pick<ReplayDeps, "kv">): Prom
   const open = row.open.filter((_, i) => {
     const state = states[i]!.row;
     if (state !== null && state.attempt < state.first) return true;
-    if (state?.status === "succeeded") delivered++, failures = 0;
-    else if (state?.final) queued--, gone++; // somebody cancelled it, or its event is gone: no fault of the endpoint
+    const result = state && PROGRESS_OF[endingOf(state)];
+    if (result === "delivered") delivered++, failures = 0;
+    else if (result === "gone") queued--, gone++;
     else failed++, failures++;
     return false;
   });

@@ -14,10 +14,10 @@ import { toInputTime } from "../../time/input.ts";
 import { Empty, Field, Icon, Live, Moment, SearchBox, StatusBadge, statusWord, Tabs } from "../../ui/kit.ts";
 import { mayOperate } from "../endpoint/acts.tsx";
 import { baseOf, type EndpointProps } from "../endpoint/frame.tsx";
-import { TypeName } from "../events/cells.tsx";
+import { STATUS_OF, TypeName } from "../events/cells.tsx";
 import { ExportMenu } from "../export/menu.tsx";
 import { listHref, paneHref } from "./links.ts";
-import { DeliveryPane, deliveryStatus } from "./pane.tsx";
+import { DeliveryPane } from "./pane.tsx";
 import { type DeliveryList, exportOf, FILTERS, filterValue, STATUS_FILTERS } from "./query.ts";
 import type { StateProps } from "../endpoint/incident.tsx";
 
@@ -156,14 +156,14 @@ function ActiveFilters({ c }: EndpointProps): Html {
   );
 }
 
-function Row({ c, endpoint, list, open, delivery }: ListProps & { delivery: ListedDelivery }): Html {
+function Row({ c, list, open, delivery }: ListProps & { delivery: ListedDelivery }): Html {
   const { key, row, attempt } = delivery, id = row.id ?? idOfKey(key);
   const { lead, rest } = list.excerpts.get(key) ?? { lead: row.kind === "custom" ? row.owner : "", rest: id };
   return (
     <li id={`delivery-${key}`}>
       <a href={paneHref(c, id)} data-into="endpoint" aria-current={key === open?.key ? "true" : undefined}>
         <span class="status">
-          <StatusBadge quiet status={deliveryStatus(endpoint.row, delivery)} />
+          <StatusBadge quiet status={STATUS_OF[delivery.status]} />
         </span>
         <span class="grow">
           <b class="clip">

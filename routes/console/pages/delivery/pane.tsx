@@ -1,17 +1,15 @@
 /** One delivery: its status, its attempts, and the request and response of the chosen attempt. */
-import type { Progress } from "../../../../actors/delivery/history/progress.ts";
 import { holds } from "../../../../actors/accounts/reach.ts";
 import { scheduledAttemptOf } from "../../../../actors/delivery/attempts/early_retries.ts";
 import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.ts";
 import type { DeliveryHistory } from "../../../../actors/delivery/history/read_delivery.ts";
 import { hasRequest } from "../../../../lib/failures/attempt_errors.ts";
 import { pretty } from "../../../../lib/json/json.ts";
-import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { escapeBidi, relative, span } from "../../format.ts";
 import { offers } from "../../offers.ts";
 import { HttpStatus } from "../../parts/attempt_status.tsx";
 import type { Html } from "../../table.ts";
-import { Code, Form, Icon, Moment, type Status, StatusBadge } from "../../ui/kit.ts";
+import { Code, Form, Icon, Moment, StatusBadge } from "../../ui/kit.ts";
 import { mayOperate } from "../endpoint/acts.tsx";
 import { baseOf, type EndpointProps } from "../endpoint/frame.tsx";
 import { STATUS_OF, TypeName } from "../events/cells.tsx";
@@ -23,15 +21,9 @@ export interface DeliveryProps extends EndpointProps {
   delivery: DeliveryHistory;
 }
 
-/** What was still to be sent when its endpoint was deleted is never sent. */
-export const deliveryStatus = (endpoint: EndpointRow, { status }: Progress): Status =>
-  endpoint.deleted_at !== null && (status === "waiting" || status === "retrying")
-    ? "cancelled"
-    : STATUS_OF[status];
-
 export function DeliveryPane(p: DeliveryProps & { typeSent: string | undefined }): Html {
   const { c, endpoint, delivery } = p, { id, givenId, row: event, attempts } = delivery;
-  const status = deliveryStatus(endpoint.row, delivery);
+  const status = STATUS_OF[delivery.status];
   const chosen = attempts.find(({ attempt }) => String(attempt) === c.query.get("attempt")) ??
     attempts.at(-1);
   const mayPassThrottle = !endpoint.row.ordering && throttledUntil(endpoint.row, c.now) !== null;

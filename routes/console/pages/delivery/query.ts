@@ -1,10 +1,9 @@
 /** Reads the deliveries that the page's query selects. */
 import { holds } from "../../../../actors/accounts/reach.ts";
 import { attemptOf } from "../../../../actors/delivery/attempts/attempt_store.ts";
-import type { DeliveryStatus } from "../../../../actors/delivery/history/progress.ts";
+import { DELIVERY_STATUSES, type DeliveryStatus } from "../../../../actors/delivery/history/status.ts";
 import type { Target } from "../../../../actors/delivery/model/target.ts";
 import type { EndpointBacklog } from "../../../../actors/delivery/stats/backlog.ts";
-import { DELIVERY_STATUSES } from "../../../../actors/search/delivery_status.ts";
 import { findDeliveries, type ListedDelivery } from "../../../../actors/search/endpoint_deliveries.ts";
 import { readExcerpts } from "../../../../actors/search/excerpts.ts";
 import { invalidRequest } from "../../../../lib/errors.ts";

@@ -19,7 +19,7 @@ import {
   withQuery,
 } from "../../ui/kit.ts";
 import { type AttemptProps, NotSent, ResponseBlock } from "../delivery/exchange.tsx";
-import { deliveryStatus } from "../delivery/pane.tsx";
+import { STATUS_OF } from "../events/cells.tsx";
 import { readSent } from "../delivery/sent.ts";
 import { typesFor } from "../types.ts";
 import { baseOf, type EndpointProps } from "./frame.tsx";
@@ -142,7 +142,7 @@ async function TestResult(p: AttemptProps): Promise<Html> {
   return (
     <>
       <div class="row">
-        <StatusBadge status={deliveryStatus(row, delivery)} />
+        <StatusBadge status={STATUS_OF[delivery.status]} />
         <small class="grow">
           {span(attempt.duration_ms)} · <Moment at={attempt.created_at} now={c.now} seconds />
         </small>

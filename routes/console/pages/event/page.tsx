@@ -27,7 +27,9 @@ import { eraseMenu } from "../erasure/links.tsx";
 import { TypeName } from "../events/cells.tsx";
 import { typePath } from "../types.ts";
 import { DeliveryTable, type NamedDelivery } from "./deliveries.tsx";
-import { isOpen, statusOf, worstStatus } from "./states.ts";
+import { isOpen, statusOf } from "./states.ts";
+import { overallStatus } from "../../../../actors/delivery/history/status.ts";
+import { STATUS_OF } from "../events/cells.tsx";
 import { TracePicture } from "./trace_picture.tsx";
 import { listInScope } from "../../session/chosen_scope.ts";
 
@@ -49,7 +51,7 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
     return { ...one, row, name: row ? nameOf(row) : one.webhook_id };
   }).sort((a, b) => Number(a.rule !== null) - Number(b.rule !== null));
   const matched = deliveries.filter(({ rule }) => rule === null),
-    status = worstStatus(matched);
+    status = matched.length > 0 && !matched.some(statusOf) ? null : STATUS_OF[overallStatus(matched)];
   const lanes = deliveries.map((one) => {
     const status = statusOf(one);
     return { ...one, tone: toneOf(status ?? "skipped"), word: status ? statusWord(status) : "Expired" };

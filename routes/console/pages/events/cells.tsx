@@ -1,5 +1,5 @@
 /** What lists show of an event: its status, its payload's first values, and a response. */
-import type { DeliveryStatus } from "../../../../actors/delivery/history/progress.ts";
+import type { DeliveryStatus } from "../../../../actors/delivery/history/status.ts";
 import type { Excerpt } from "../../../../lib/search/excerpt.ts";
 import { escapeBidi } from "../../format.ts";
 import type { Html } from "../../table.ts";
