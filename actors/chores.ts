@@ -18,6 +18,7 @@ import type { Storage } from "./outbox/storage/storage.ts";
 import { OWNER_KINDS } from "./owner_kinds.ts";
 import type { Indexer } from "./search/index/indexer.ts";
 import { registerClockTask } from "./clock/task.ts";
+import { REPAIR_TASK, repairIndex } from "./incidents/index/repair.ts";
 
 /** The tasks of `migrations/`, by name. */
 export type Migrations = Readonly<Record<string, (d: Pipeline, run: Run) => Promise<void>>>;
@@ -75,6 +76,9 @@ export function registerChores(d: ChoresDeps, { members, tender, repairer }: Ope
     catch_up: () => catchUps.resumeAll(),
   });
   const incidents = register({ open_incidents: () => d.incidents.sweep() }, { detached: true });
+  const troubles = register({
+    [REPAIR_TASK]: (run) => repairIndex({ ...d, ...members, kv: pacedScan(d) }, run),
+  }, { detached: true });
   let failovers = 0;
   const wakeups = register({
     async wakeups(run) {
@@ -124,6 +128,8 @@ export function registerChores(d: ChoresDeps, { members, tender, repairer }: Ope
       isWarm = true;
       wakeClock(true);
       wakeAll([...resumable, ...ofWaiting, ...incidents]);
+      // The migration waits until the earlier release has stopped, and readers need the entries now.
+      if (d.schema?.isMigrated("troubles_indexed") === false) wakeAll(troubles);
     },
     async sweep() {
       wakeAll(resumable);
@@ -136,6 +142,7 @@ export function registerChores(d: ChoresDeps, { members, tender, repairer }: Ope
       const isNew = !isWarm;
       pump.whenJobsExist(() => {
         wakeAll(ofWaiting);
+        if (isTimeForOldRows(d.now())) wakeAll(troubles);
         // A new instance does not know whether the last one left old rows. On a store in use that is worth a read.
         if (isNew) retention.wake(true);
       });

@@ -13,14 +13,21 @@ import type { Backlog } from "./delivery/stats/backlog.ts";
 import { whyStopped } from "./outbox/relay/outboxes.ts";
 import type { System } from "./system.ts";
 import { listIncidents } from "./delivery/degradation/read.ts";
-import { HOUR_MS } from "../lib/limits.ts";
+import { HOUR_MS, MINUTE_MS } from "../lib/limits.ts";
 import { lossesIn } from "./incidents/losses.ts";
 import { skipDamaged } from "../lib/store/damage/damaged_row.ts";
+import { isUnexpired } from "../lib/runtime/cache.ts";
+import { survey } from "./incidents/index/survey.ts";
+import { repairIfCostly } from "./incidents/index/repair.ts";
+import { faultOf, outagesOf } from "./incidents/faults.ts";
+import { isIncident } from "./incidents/trouble.ts";
 
-export interface GaugeDeps
-  extends
-    Pick<System, "kv" | "jobs" | "now" | "backlog" | "outboxes" | "storage" | "background">,
-    Partial<Pick<System, "guardedClock" | "clockOffsetMs">> {
+export interface GaugeDeps extends
+  Pick<
+    System,
+    "kv" | "jobs" | "now" | "backlog" | "outboxes" | "storage" | "background" | "schema" | "lanes" | "guard"
+  >,
+  Partial<Pick<System, "guardedClock" | "clockOffsetMs">> {
   metrics: Metrics;
   away: Pick<Away, "unless">;
   storeHealth?: StoreHealth | undefined;
@@ -71,8 +78,33 @@ async function measureStore(d: GaugeDeps): Promise<void> {
   metrics.gauge("jobs_oldest_due_age_ms", ageOf(oldest, now()));
   metrics.gauge("retention_lag_ms", retentionLagMs((await kv.get(storeKeys.retention())).value, now()));
   metrics.gauge("webhook_degraded_endpoints", (await listIncidents(kv)).size);
-  measureBacklog(metrics, await backlog.sample(), now());
+  const counted = await backlog.sample();
+  measureBacklog(metrics, counted, now());
+  await measureTroubles(d, counted);
   measureOutboxes(metrics, await d.outboxes.list(), now());
+}
+
+/** Scrapes repeat a survey of more endpoints than this only once a minute. */
+const FEW_ENDPOINTS = 100;
+const surveyedUntil = new WeakMap<Metrics, number>();
+
+async function measureTroubles(d: GaugeDeps, counted: Backlog): Promise<void> {
+  const { metrics, now } = d;
+  if (isUnexpired(surveyedUntil.get(metrics) ?? 0, now(), MINUTE_MS)) return;
+  const troubles = await survey(d, { scope: { level: "platform" } }, { counted, own: null });
+  const { surveyed, found } = troubles, { tenants, recent } = outagesOf(surveyed, now());
+  repairIfCostly(d, troubles);
+  if (surveyed.length > FEW_ENDPOINTS) surveyedUntil.set(metrics, now() + MINUTE_MS);
+  metrics.gauge("webhook_failing_endpoints", surveyed.filter(({ status }) => status === "failing").length);
+  metrics.gauge("webhook_outage_tenants", tenants);
+  metrics.gauge("webhook_recent_outage_tenants", recent);
+  for (const fault of ["service", "receiver"]) {
+    metrics.gauge(
+      "webhook_incident_endpoints",
+      found.filter((one) => isIncident(one) && faultOf(one) === fault).length,
+      { fault },
+    );
+  }
 }
 
 function measureOutboxes(metrics: Metrics, outboxes: readonly OutboxRow[], now: number): void {

@@ -5,10 +5,12 @@ import { indexFailures } from "./format_8/index_failures.ts";
 import { queueJobs } from "./format_8/queue_jobs.ts";
 import { sealUrls } from "./format_8/seal_urls.ts";
 import { migrate } from "./runner.ts";
+import { indexTroubles } from "./format_9/index_troubles.ts";
 
 export const MIGRATIONS: Migrations = {
   failure_index: (d, run) => migrate(indexFailures, d, run),
   old_jobs: (d, run) => migrate(queueJobs, d, run),
   chat_urls: (d, run) => migrate(sealUrls, d, run),
   audit_index: (d, run) => migrate(indexAudit, d, run),
+  trouble_index: (d, run) => migrate(indexTroubles, d, run),
 };

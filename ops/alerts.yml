@@ -1,5 +1,6 @@
 # Alerting rules for Prometheus. After a change, run: promtool test rules alerts_test.yml
 # Every selector names the job. If yours has another name, replace it throughout both files.
+# `fault` says who has to act. Some customers are always down, so their receivers page only when many fail at once.
 groups:
   - name: pylota-webhooks
     rules:
@@ -7,7 +8,7 @@ groups:
       - alert: WebhooksStoreUnavailable
         expr: sum by (job) (store_unavailable{job="pylota-webhooks"}) > 0
         for: 1m
-        labels: { severity: page }
+        labels: { fault: service, severity: page }
         annotations:
           summary: "The store takes no events from {{ $value }} of the instances:{{ range query `max by (cause) (store_unavailable{job='pylota-webhooks'}) > 0` | sortByLabel `cause` }} {{ .Labels.cause }}{{ end }}."
           fix: "GET /ready says what to do. Callers get 503, and accepted events wait. See docs/monitoring.md, Store outages."
@@ -22,7 +23,7 @@ groups:
           max(store_connections_missing{job="pylota-webhooks"}) > 0
           unless on () job:store_outage:recent{job="pylota-webhooks"}
         for: 5m
-        labels: { severity: ticket }
+        labels: { fault: service, severity: ticket }
         annotations:
           summary: "The store's database allows too few connections. The service works, but more slowly."
           fix: "Allow five connections for each instance: raise max_connections or the role's limit."
@@ -31,7 +32,7 @@ groups:
       - alert: WebhooksAbsent
         expr: absent({job="pylota-webhooks",__name__!~"ALERTS.*|.*:.*"})
         for: 5m
-        labels: { severity: page }
+        labels: { fault: service, severity: page }
         annotations:
           summary: "Prometheus knows no instance of the job pylota-webhooks, so no other alert can fire."
           fix: "Start the service. If it runs, check service discovery and the job's name. See docs/monitoring.md."
@@ -41,7 +42,7 @@ groups:
           up{job="pylota-webhooks"} == 0
           unless on () job:store_outage:recent{job="pylota-webhooks"}
         for: 2m
-        labels: { severity: page }
+        labels: { fault: service, severity: page }
         annotations:
           summary: "An instance of the webhook service does not respond to its scrape."
           fix: "GET /ready names the failed check. Events wait in the store meanwhile."
@@ -51,7 +52,7 @@ groups:
           max(jobs_oldest_due_age_ms{job="pylota-webhooks"}) > 60000
           unless on () job:store_outage:recent{job="pylota-webhooks"}
         for: 5m
-        labels: { severity: page }
+        labels: { fault: service, severity: page }
         annotations:
           summary: "The oldest due job has waited for over a minute, for five minutes: delivery does not keep up."
           fix: "With an idle CPU, a delayed endpoint's page says what limits it. With the CPU at 100 %, add an instance. See docs/scale.md."
@@ -59,7 +60,7 @@ groups:
       - alert: WebhooksOwnFault
         expr: sum by (reason) (increase(webhook_delivery_faults_total{job="pylota-webhooks",reason!~"proxy_denied|stale_connection"}[2m])) > 0
         for: 5m
-        labels: { severity: page }
+        labels: { fault: service, severity: page }
         annotations:
           summary: "Deliveries wait for a fault on our side ({{ $labels.reason }}). They use no attempt."
           fix: "/health and pylota-webhooks doctor say what to check. The log lines delivery_fault name the endpoints."
@@ -68,10 +69,31 @@ groups:
       - alert: WebhooksProxyDenies
         expr: sum(increase(webhook_delivery_faults_total{job="pylota-webhooks",reason="proxy_denied"}[2m])) > 0
         for: 5m
-        labels: { severity: ticket }
+        labels: { fault: service, severity: ticket }
         annotations:
           summary: "The egress proxy denies tunnels, and those deliveries wait."
           fix: "The log lines delivery_fault name the endpoints. Allow their ports at the proxy, or disable them."
+
+      - alert: WebhooksHeldUp
+        expr: >-
+          max(webhook_incident_endpoints{job="pylota-webhooks",fault="service"}) > 0
+          unless on () job:store_outage:recent{job="pylota-webhooks"}
+        for: 15m
+        labels: { fault: service, severity: ticket }
+        annotations:
+          summary: "A limit or a fault of the service has delayed the deliveries to some endpoints for 15 minutes."
+          fix: "pylota-webhooks status --service names the endpoints and the cause."
+
+      - alert: WebhooksManyReceiversDown
+        expr: >-
+          max(webhook_recent_outage_tenants{job="pylota-webhooks"}) >= 10
+          and max(webhook_recent_outage_tenants{job="pylota-webhooks"}) >= 0.02 * max(webhook_outage_tenants{job="pylota-webhooks"})
+          unless on () job:store_outage:recent{job="pylota-webhooks"}
+        for: 2m
+        labels: { fault: receiver, severity: page }
+        annotations:
+          summary: "The receivers of {{ $value }} tenants began to fail in the last 15 minutes."
+          fix: "pylota-webhooks status lists the newest incidents first. Check the service's network, and recent changes to your events."
 
       - alert: WebhooksWaiting
         expr: >-
@@ -79,7 +101,7 @@ groups:
           and max(webhook_waiting_events{job="pylota-webhooks"}) > 100
           unless on () job:store_outage:recent{job="pylota-webhooks"}
         for: 5m
-        labels: { severity: ticket }
+        labels: { fault: receiver, severity: info }
         annotations:
           summary: "Over 100 events wait for endpoints, the oldest for over ten minutes."
           fix: "pylota-webhooks doctor names the endpoints. They are failing, slow, throttled by Retry-After, rate-limited or paused."
@@ -87,7 +109,7 @@ groups:
       - alert: WebhooksDegraded
         expr: max(webhook_degraded_endpoints{job="pylota-webhooks"}) > 0
         for: 5m
-        labels: { severity: ticket }
+        labels: { fault: receiver, severity: info }
         annotations:
           summary: "At some endpoints an event type, or a large share of requests, keeps failing."
           fix: "pylota-webhooks doctor names the endpoints, their failing types and the responses."
@@ -95,7 +117,7 @@ groups:
       - alert: WebhooksMissed
         expr: max(webhook_missed_events{job="pylota-webhooks"}) > 0
         for: 5m
-        labels: { severity: ticket }
+        labels: { fault: receiver, severity: info }
         annotations:
           summary: "Events were not delivered because their endpoints were disabled."
           fix: "pylota-webhooks doctor names the endpoints. Enable and recover each one once its receiver is fixed, or delete it."
@@ -106,7 +128,7 @@ groups:
           or max(outbox_undispatched_oldest_age_ms{job="pylota-webhooks"}) > 60000)
           unless on () job:store_outage:recent{job="pylota-webhooks"}
         for: 10m
-        labels: { severity: ticket }
+        labels: { fault: service, severity: ticket }
         annotations:
           summary: "One event in a hundred waits over 10 s for its fan-out, or one still waits after a minute."
           fix: "The store is slow or the process lacks CPU time. Check the disk and the CPU."
@@ -116,7 +138,7 @@ groups:
           max(app_outboxes_stopped{job="pylota-webhooks"}) > 0
           unless on () job:store_outage:recent{job="pylota-webhooks"}
         for: 2m
-        labels: { severity: page }
+        labels: { fault: service, severity: page }
         annotations:
           summary: "An application's outbox has stopped. Its events wait in its database."
           fix: "The console's first page and pylota-webhooks doctor name the database, the cause and the fix."
@@ -124,7 +146,7 @@ groups:
       - alert: WebhooksAppOutboxRefused
         expr: max(app_outbox_refused_events{job="pylota-webhooks"}) > 0
         for: 5m
-        labels: { severity: ticket }
+        labels: { fault: sender, severity: ticket }
         annotations:
           summary: "Events in an application's outbox were refused, usually because their type is not registered."
           fix: "The first page of the console names the types: register them there, or drop the events."
@@ -134,7 +156,7 @@ groups:
           max by (instance, task) (background_task_stuck{job="pylota-webhooks"}) > 0
           unless on () job:store_outage:recent{job="pylota-webhooks"}
         for: 2m
-        labels: { severity: page }
+        labels: { fault: service, severity: page }
         annotations:
           summary: "The background task {{ $labels.task }} of {{ $labels.instance }} makes no progress."
           fix: "Run pylota-webhooks doctor. If the store works, restart that instance. docs/troubleshoot.md, stuck tasks."
@@ -142,7 +164,7 @@ groups:
       - alert: WebhooksDeadLetters
         expr: max(dlq_items{job="pylota-webhooks"}) > 0
         for: 1m
-        labels: { severity: page }
+        labels: { fault: service, severity: page }
         annotations:
           summary: "The dead-letter queue is not empty: jobs failed 13 times inside the service."
           fix: "Read the error in GET /v1/platform/dlq, fix the cause, and redrive."
@@ -150,7 +172,7 @@ groups:
       - alert: WebhooksLost
         expr: max(webhook_lost_deliveries{job="pylota-webhooks"}) > 0
         for: 1m
-        labels: { severity: ticket }
+        labels: { fault: service, severity: ticket }
         annotations:
           summary: "In the last day, deliveries have ended without an attempt, and no person chose that."
           fix: "pylota-webhooks status gives the reason and the endpoints. docs/damage.md, Lost deliveries."
@@ -158,7 +180,7 @@ groups:
       - alert: WebhooksStoreDamaged
         expr: max(store_damaged_rows{job="pylota-webhooks"}) > 0
         for: 1m
-        labels: { severity: page }
+        labels: { fault: service, severity: page }
         annotations:
           summary: "The store has rows that cannot be read."
           fix: "Check the disk. pylota-webhooks dlq list names each row. docs/damage.md, Damaged rows."
@@ -169,7 +191,7 @@ groups:
           or max(abs(clock_offset_ms{job="pylota-webhooks"})) > 60 * 1000
           or max(clock_horizon_lag_ms{job="pylota-webhooks"}) > 7 * 24 * 3600 * 1000
         for: 1m
-        labels: { severity: page }
+        labels: { fault: service, severity: page }
         annotations:
           summary: "A clock has stepped or is off by over a minute, or a start has found it over a week ahead."
           fix: "Check the date on the service's and the database's machines. docs/clocks.md, When a clock is wrong."
@@ -177,7 +199,7 @@ groups:
       - alert: WebhooksDiskLow
         expr: min(storage_disk_free_ratio{job="pylota-webhooks"}) < 0.2
         for: 5m
-        labels: { severity: page }
+        labels: { fault: service, severity: page }
         annotations:
           summary: "Under 20 % of the store's disk is free. Under 10 %, new events of the largest tenants are refused."
           fix: "Enlarge the disk, or shorten retention.events_days of the largest tenants. docs/operate.md, storage."
@@ -187,7 +209,7 @@ groups:
           max(retention_lag_ms{job="pylota-webhooks"}) > 6 * 3600 * 1000
           unless on () job:store_outage:recent{job="pylota-webhooks"}
         for: 1h
-        labels: { severity: ticket }
+        labels: { fault: service, severity: ticket }
         annotations:
           summary: "Retention is over six hours behind: old events stay stored, and the store grows."
           fix: "pylota-webhooks doctor names the tenants. If the lag falls, wait. docs/operate.md, When retention falls behind."
@@ -195,17 +217,27 @@ groups:
       - alert: WebhooksQuotaNearlyFull
         expr: max(storage_fullest_quota_ratio{job="pylota-webhooks"}) > 0.8
         for: 10m
-        labels: { severity: ticket }
+        labels: { fault: sender, severity: ticket }
         annotations:
           summary: "A tenant has used over 80 % of its storage quota. At 100 % its new events are refused."
           fix: "pylota-webhooks doctor names it. Raise storage_quota_bytes, or shorten retention.events_days."
+
+      # A paused, slow or recovering receiver gets its first attempts late. While receivers have incidents, the latency
+      # alerts therefore also need a sign of delay in the service itself.
+      - record: job:only_receivers_late:recent
+        expr: >-
+          max by (job) (max_over_time(webhook_incident_endpoints{job="pylota-webhooks",fault="receiver"}[15m])) > 0
+          unless on () max_over_time(webhook_incident_endpoints{job="pylota-webhooks",fault="service"}[10m]) > 0
+          unless on () max_over_time(jobs_oldest_due_age_ms{job="pylota-webhooks"}[10m]) > 10000
+          unless on () max_over_time(outbox_undispatched_oldest_age_ms{job="pylota-webhooks"}[10m]) > 10000
 
       - alert: WebhooksLatencyP95
         expr: >-
           histogram_quantile(0.95, sum by (le, event_class) (rate(webhook_delivery_latency_ms_bucket{job="pylota-webhooks",first_attempt="succeeded"}[10m]))) > 30000
           unless on () job:store_outage:recent{job="pylota-webhooks"}
+          unless on () job:only_receivers_late:recent{job="pylota-webhooks"}
         for: 10m
-        labels: { severity: page }
+        labels: { fault: service, severity: page }
         annotations:
           summary: "p95 of delivery latency is over 30 s for {{ $labels.event_class }} events (inbound: received mail; other: all other events)."
           fix: "Check the backlog and the outbox first, then slow or rate-limited endpoints."
@@ -214,8 +246,9 @@ groups:
         expr: >-
           histogram_quantile(0.99, sum by (le, event_class) (rate(webhook_delivery_latency_ms_bucket{job="pylota-webhooks",first_attempt="succeeded"}[10m]))) > 120000
           unless on () job:store_outage:recent{job="pylota-webhooks"}
+          unless on () job:only_receivers_late:recent{job="pylota-webhooks"}
         for: 10m
-        labels: { severity: page }
+        labels: { fault: service, severity: page }
         annotations:
           summary: "p99 of delivery latency is over 120 s for {{ $labels.event_class }} events (inbound: received mail; other: all other events)."
           fix: "Check the backlog and the outbox first, then slow or rate-limited endpoints."
@@ -226,7 +259,7 @@ groups:
           / sum(rate(webhook_attempts_total{job="pylota-webhooks"}[15m])) > 0.5
           and sum(rate(webhook_attempts_total{job="pylota-webhooks"}[15m])) > 0.1
         for: 15m
-        labels: { severity: ticket }
+        labels: { fault: receiver, severity: info }
         annotations:
           summary: "Over half of all attempts fail."
           fix: "Group attempts by result. dns, connect or tls at all endpoints points to your network, status_5xx at one endpoint to its receiver."
@@ -238,7 +271,7 @@ groups:
           sum(increase(webhook_attempts_total{job="pylota-webhooks",result="secret_unavailable"}[10m]) > 0
           or webhook_attempts_total{job="pylota-webhooks",result="secret_unavailable"} > 0
           and on (job, instance) time() - process_start_time_seconds{job="pylota-webhooks"} < 600)
-        labels: { severity: page }
+        labels: { fault: service, severity: page }
         annotations:
           summary: "A signing secret cannot be decrypted with the master key."
           fix: "Set PM_MASTER_KEY to the key that encrypted it, and the new one as PM_MASTER_KEY_NEXT. See docs/secrets.md, Rotate the master key."
@@ -248,7 +281,7 @@ groups:
           sum by (reason) (increase(webhook_disabled_total{job="pylota-webhooks"}[1h]) > 0
           or webhook_disabled_total{job="pylota-webhooks"} > 0
           and on (job, instance) time() - process_start_time_seconds{job="pylota-webhooks"} < 3600)
-        labels: { severity: ticket }
+        labels: { fault: receiver, severity: info }
         annotations:
           summary: "Endpoints were disabled ({{ $labels.reason }})."
           fix: "Tell their customers. Once a receiver is fixed, enable its endpoint and recover what it missed."
@@ -258,7 +291,7 @@ groups:
           sum(increase(webhook_dead_total{job="pylota-webhooks"}[1h]) > 0
           or webhook_dead_total{job="pylota-webhooks"} > 0
           and on (job, instance) time() - process_start_time_seconds{job="pylota-webhooks"} < 3600)
-        labels: { severity: ticket }
+        labels: { fault: receiver, severity: info }
         annotations:
           summary: "Deliveries are dead: every attempt of their retry schedule failed."
           fix: "Replay them once the receiver is fixed, before retention deletes the events (30 days by default)."
@@ -269,7 +302,7 @@ groups:
           sum(increase(alert_emails_total{job="pylota-webhooks",kind="alert",result="failed"}[1h]) > 0
           or alert_emails_total{job="pylota-webhooks",kind="alert",result="failed"} > 0
           and on (job, instance) time() - process_start_time_seconds{job="pylota-webhooks"} < 3600)
-        labels: { severity: ticket }
+        labels: { fault: service, severity: ticket }
         annotations:
           summary: "E-mail alerts were given up: the SMTP server rejected them, or did not take them for 3 days."
           fix: "The log lines alert_email_failed name the endpoint and the reason. See docs/email-alerts.md, Troubleshoot missing e-mails."
@@ -279,14 +312,14 @@ groups:
           sum(increase(alert_emails_total{job="pylota-webhooks",result="deferred"}[10m])) > 0
           unless sum(increase(alert_emails_total{job="pylota-webhooks",result="sent"}[10m])) > 0
         for: 30m
-        labels: { severity: ticket }
+        labels: { fault: service, severity: ticket }
         annotations:
           summary: "The SMTP server has taken no e-mail for 30 minutes, and some wait."
           fix: "pylota-webhooks doctor checks the server and the login. The log lines alert_email_deferred name the reason."
 
       - alert: WebhooksGuard
         expr: sum(increase(webhook_ssrf_blocked_total{job="pylota-webhooks"}[15m])) > 10
-        labels: { severity: ticket }
+        labels: { fault: receiver, severity: ticket }
         annotations:
           summary: "The SSRF guard blocks many attempts: endpoints resolve to addresses that are not public."
           fix: "Find the endpoints by the error ssrf_blocked in their delivery logs, and disable hostile ones."
@@ -297,7 +330,7 @@ groups:
           / sum(rate(http_requests_total{job="pylota-webhooks"}[5m])) > 0.01
           unless on () job:store_outage:recent{job="pylota-webhooks"}
         for: 5m
-        labels: { severity: page }
+        labels: { fault: service, severity: page }
         annotations:
           summary: "Over 1 % of API requests end with 5xx."
           fix: "The log lines http_failed name the route and the error's class."

@@ -339,7 +339,7 @@ tests:
       - alertname: WebhooksStoreUnavailable
         eval_time: 20m
         exp_alerts:
-          - exp_labels: { job: pylota-webhooks, severity: page }
+          - exp_labels: { job: pylota-webhooks, fault: service, severity: page }
             exp_annotations:
               summary: "The store takes no events from 2 of the instances: full."
               fix: "GET /ready says what to do. Callers get 503, and accepted events wait. See docs/monitoring.md, Store outages."
@@ -484,3 +484,127 @@ tests:
         eval_time: 6m
         exp_samples:
           - { labels: '{alertname="WebhooksClockWrong"}', value: 1 }
+
+  - name: 1,600 customers that are down call nobody, until many more fail at once
+    interval: 1m
+    input_series:
+      - series: 'webhook_incident_endpoints{job="pylota-webhooks",instance="a",fault="receiver"}'
+        values: "1600x90"
+      - series: 'webhook_outage_tenants{job="pylota-webhooks",instance="a"}'
+        values: "1600x40 1700x49"
+      - series: 'webhook_recent_outage_tenants{job="pylota-webhooks",instance="a"}'
+        values: "31x40 100x14 5x34"
+      - series: 'webhook_waiting_events{job="pylota-webhooks",instance="a"}'
+        values: "9600x90"
+      - series: 'webhook_waiting_oldest_age_ms{job="pylota-webhooks",instance="a"}'
+        values: "86400000x90"
+      - series: 'webhook_missed_events{job="pylota-webhooks",instance="a"}'
+        values: "500x90"
+      - series: 'webhook_degraded_endpoints{job="pylota-webhooks",instance="a"}'
+        values: "30x90"
+      - series: 'webhook_dead_total{job="pylota-webhooks",instance="a",event_class="other"}'
+        values: "0+5x90"
+      - series: 'webhook_disabled_total{job="pylota-webhooks",instance="a",reason="failing"}'
+        values: "0+1x90"
+      - series: 'webhook_attempts_total{job="pylota-webhooks",instance="a",result="connect"}'
+        values: "0+600x90"
+      - series: 'webhook_delivery_latency_ms_bucket{job="pylota-webhooks",instance="a",event_class="other",first_attempt="succeeded",le="30000"}'
+        values: "0x90"
+      - series: 'webhook_delivery_latency_ms_bucket{job="pylota-webhooks",instance="a",event_class="other",first_attempt="succeeded",le="60000"}'
+        values: "0+100x90"
+      - series: 'webhook_delivery_latency_ms_bucket{job="pylota-webhooks",instance="a",event_class="other",first_attempt="succeeded",le="+Inf"}'
+        values: "0+100x90"
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 40m
+        exp_samples:
+          - { labels: '{alertname="WebhooksWaiting"}', value: 1 }
+          - { labels: '{alertname="WebhooksMissed"}', value: 1 }
+          - { labels: '{alertname="WebhooksDegraded"}', value: 1 }
+          - { labels: '{alertname="WebhooksDying"}', value: 1 }
+          - { labels: '{alertname="WebhooksDisabled"}', value: 1 }
+          - { labels: '{alertname="WebhooksFailing"}', value: 1 }
+      - expr: &calling 'count by (alertname) (ALERTS{alertstate="firing",severity!="info"})'
+        eval_time: 40m
+        exp_samples: []
+      - expr: *calling
+        eval_time: 44m
+        exp_samples:
+          - { labels: '{alertname="WebhooksManyReceiversDown"}', value: 1 }
+      - expr: *calling
+        eval_time: 60m
+        exp_samples: []
+
+  - name: nine customers that fail at once do not page, and ten do
+    interval: 1m
+    input_series:
+      - series: 'webhook_outage_tenants{job="pylota-webhooks",instance="a"}'
+        values: "9x5 10x5"
+      - series: 'webhook_recent_outage_tenants{job="pylota-webhooks",instance="a"}'
+        values: "9x5 10x5"
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 9m
+        exp_samples:
+          - { labels: '{alertname="WebhooksManyReceiversDown"}', value: 1 }
+
+  - name: beside customers that are down, latency pages when the service holds up endpoints
+    interval: 1m
+    input_series:
+      - series: 'webhook_incident_endpoints{job="pylota-webhooks",instance="a",fault="receiver"}'
+        values: "1600x90"
+      - series: 'webhook_incident_endpoints{job="pylota-webhooks",instance="a",fault="service"}'
+        values: "1x90"
+      - series: 'webhook_delivery_latency_ms_bucket{job="pylota-webhooks",instance="a",event_class="other",first_attempt="succeeded",le="30000"}'
+        values: "0x90"
+      - series: 'webhook_delivery_latency_ms_bucket{job="pylota-webhooks",instance="a",event_class="other",first_attempt="succeeded",le="60000"}'
+        values: "0+100x90"
+      - series: 'webhook_delivery_latency_ms_bucket{job="pylota-webhooks",instance="a",event_class="other",first_attempt="succeeded",le="+Inf"}'
+        values: "0+100x90"
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="WebhooksLatencyP95"}', value: 1 }
+          - { labels: '{alertname="WebhooksHeldUp"}', value: 1 }
+
+  - name: beside customers that are down, latency pages when jobs are overdue
+    interval: 1m
+    input_series:
+      - series: 'webhook_incident_endpoints{job="pylota-webhooks",instance="a",fault="receiver"}'
+        values: "1600x90"
+      - series: 'jobs_oldest_due_age_ms{job="pylota-webhooks",instance="a"}'
+        values: "40000x90"
+      - series: 'webhook_delivery_latency_ms_bucket{job="pylota-webhooks",instance="a",event_class="other",first_attempt="succeeded",le="30000"}'
+        values: "0x90"
+      - series: 'webhook_delivery_latency_ms_bucket{job="pylota-webhooks",instance="a",event_class="other",first_attempt="succeeded",le="60000"}'
+        values: "0+100x90"
+      - series: 'webhook_delivery_latency_ms_bucket{job="pylota-webhooks",instance="a",event_class="other",first_attempt="succeeded",le="+Inf"}'
+        values: "0+100x90"
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="WebhooksLatencyP95"}', value: 1 }
+
+  - name: beside customers that are down, latency pages when fan-out is late
+    interval: 1m
+    input_series:
+      - series: 'webhook_incident_endpoints{job="pylota-webhooks",instance="a",fault="receiver"}'
+        values: "1600x90"
+      - series: 'outbox_undispatched_oldest_age_ms{job="pylota-webhooks",instance="a"}'
+        values: "40000x90"
+      - series: 'webhook_delivery_latency_ms_bucket{job="pylota-webhooks",instance="a",event_class="other",first_attempt="succeeded",le="30000"}'
+        values: "0x90"
+      - series: 'webhook_delivery_latency_ms_bucket{job="pylota-webhooks",instance="a",event_class="other",first_attempt="succeeded",le="60000"}'
+        values: "0+100x90"
+      - series: 'webhook_delivery_latency_ms_bucket{job="pylota-webhooks",instance="a",event_class="other",first_attempt="succeeded",le="+Inf"}'
+        values: "0+100x90"
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="WebhooksLatencyP95"}', value: 1 }

@@ -6,24 +6,26 @@ import type { Exchanges } from "../delivery/attempts/responses/exchange_store.ts
 import type { Directory } from "../delivery/endpoints/directory.ts";
 import type { AttemptSourceDeps } from "../delivery/history/failures/failed_attempts.ts";
 import type { Backlog } from "../delivery/stats/backlog.ts";
-import type { Recoveries } from "../delivery/resend/recovery/recoveries.ts";
 import type { Lanes } from "../delivery/scheduling/lanes.ts";
 import type { RejectionReadDeps } from "../ingest/rejections/read.ts";
 import type { Outboxes } from "../outbox/relay/outboxes.ts";
+import type { BackgroundRunner } from "../../lib/runtime/background/runner.ts";
 
 export interface IncidentDeps extends AttemptSourceDeps {
   now(): number;
-  backlog: { read(endpoints?: readonly EndpointId[]): Promise<Backlog> };
+  backlog: { read(endpoints?: readonly EndpointId[]): Promise<Backlog>; sample(): Promise<Backlog> };
+  background: Pick<BackgroundRunner, "wake">;
   directory: Pick<Directory, "refresh" | "endpoint">;
   exchanges: Pick<Exchanges, "latest" | "of">;
   guard: { ownFaults: Pick<OwnFaults, "of"> };
   rejections: RejectionReadDeps["rejections"];
   lanes: Pick<Lanes, "catchUpMs" | "bottleneck">;
   outboxes: Pick<Outboxes, "list">;
-  recoveries: Pick<Recoveries, "of">;
 }
 
 /** Whose incidents are read. The caller has checked that the key reaches the scope. */
 export interface Scoped {
   scope: Scope;
 }
+
+export type SurveyDeps = Omit<IncidentDeps, "directory" | "exchanges" | "rejections" | "outboxes">;

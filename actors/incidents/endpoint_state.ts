@@ -14,7 +14,7 @@ import { resultsByType, type TypeResult } from "../delivery/stats/type_results.t
 import type { IncidentDeps } from "./deps.ts";
 import { lastFailure } from "./last_failure.ts";
 import { wordsOf } from "./response_text.ts";
-import { notSince } from "./trouble.ts";
+import { notSince } from "./index/given_up.ts";
 import { backlogMs, limitedBy, type Waiting, withCurrentRun } from "./waiting.ts";
 
 export interface EndpointState extends Waiting {

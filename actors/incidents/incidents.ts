@@ -1,80 +1,66 @@
 /**
- * What needs a person in a place, one incident for each cause, worst first: endpoints that fail in the same way at the same
+ * What needs a person in a place, one incident for each cause: endpoints that fail in the same way at the same
  * host are one, and so are all that are disabled. Faults of the service itself are incidents of the platform.
  */
 import { type Lru, makeLru } from "../../lib/lru.ts";
-import { getValues, type Kv } from "../../lib/store/kv.ts";
-import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
-import type { IncidentRow } from "../../lib/store/rows/incidents.ts";
+import type { Kv } from "../../lib/store/kv.ts";
 import type { Rejection } from "../../lib/store/rows/rejections.ts";
 import { scopeName } from "../../lib/store/rows/tenants.ts";
-import { readIncidents } from "../delivery/degradation/read.ts";
 import type { Backlog } from "../delivery/stats/backlog.ts";
-import { firstCodeError } from "../delivery/transform/waiting_for_code.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { rejectionsIn, seesRejections } from "../ingest/rejections/read.ts";
 import type { IncidentDeps, Scoped } from "./deps.ts";
-import { lastFailure } from "./last_failure.ts";
 import { type OutboxCause, outboxesInTrouble, type OutboxTrouble } from "./outbox_trouble.ts";
-import { wordsOf } from "./response_text.ts";
-import {
-  type Cause,
-  eventsOf,
-  isIncident,
-  needsPerson,
-  oldest,
-  stuckJobs,
-  type TenantEndpoints,
-  tenantEndpoints,
-  type Trouble,
-  troubleIn,
-  type Troubles,
-} from "./trouble.ts";
+import { type Cause, eventsOf, isIncident, needsPerson, oldest, stuckJobs, type Trouble } from "./trouble.ts";
 import { holds } from "../accounts/reach.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { isUnexpired } from "../../lib/runtime/cache.ts";
 import { type Losses, lossesIn } from "./losses.ts";
 import type { Damage } from "../../lib/store/rows/jobs.ts";
 import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
-
-/** An endpoint with its last attempt that failed, if that was looked up. */
-export interface Failing extends Trouble {
-  last: AttemptRow | null;
-  degraded: IncidentRow | null;
-}
+import { readById, type TenantEndpoints, tenantEndpoints } from "./index/candidates.ts";
+import { type Survey, survey } from "./index/survey.ts";
+import { repairIfCostly } from "./index/repair.ts";
+import { positionAt } from "./index/listing.ts";
+import { type Fault, faultOf, type Outages, outagesOf } from "./faults.ts";
 
 export interface Incident {
+  /** Names the incident within its scope, while it lasts. */
+  key: string;
+  fault: Fault;
   /**
    * Of the platform: `stuck` are dead letters, `unrouted` events that are not fanned out, and the others are of the
    * outbox in an application's database. `rejected` are the events that the API did not accept within the last hour.
    * `damaged` are rows that cannot be read, and `lost` the deliveries that ended without an attempt within the last day.
    */
   cause: Cause | "stuck" | "damaged" | "lost" | "unrouted" | "rejected" | OutboxCause;
-  /** Worst first. None for incidents of the platform. */
-  endpoints: Failing[];
+  /** The newest trouble comes first. None for incidents of the platform. */
+  endpoints: Trouble[];
   waiting: number;
   missed: number;
   given_up: number;
-  /** When the oldest of these events occurred. */
+  /** When it began, Unix ms. */
   since: number | null;
-  /** What the worst endpoint responded last. */
-  said: string | null;
   /** Of `stuck`: the jobs, and the code of their fault. */
   stuck?: { jobs: number; more: boolean; error: string | null };
   damaged?: { rows: number; more: boolean; first: Damage };
-  /** `named` has the endpoints with the latest losses. */
+  /** `named` has the endpoints with losses, the latest first. */
   lost?: Losses & { named: EndpointRow[] };
   outbox?: OutboxTrouble;
-  rejected?: { events: number; latest: Rejection };
+  rejected?: { events: number; more: boolean; latest: Rejection };
 }
 
 export const affectedEvents = (incident: Incident): number =>
   incident.rejected?.events ?? incident.lost?.count ?? eventsOf(incident);
 
-export interface Now extends Troubles {
+/** Whether a limit has made `affectedEvents` a lower bound. */
+export const isCutOff = ({ rejected, lost, stuck }: Incident): boolean =>
+  (rejected ?? lost ?? stuck)?.more ?? false;
+
+export interface Now extends Survey {
+  /** In descending order of `positionOf`. */
   incidents: Incident[];
-  /** The count behind the figures. */
-  counted: Backlog;
+  outages: Outages;
 }
 
 /** The deliveries that were missed, given up or lost. One that a filter lost is among those given up. */
@@ -84,8 +70,6 @@ export function failedIn({ found, incidents }: Now): number {
   return sum(found, "missed") + sum(found, "given_up") + others;
 }
 
-/** How many endpoints' last failures are looked up. The others that fail are one incident. */
-const MAX_EXPLAINED = 60;
 /** Events are fanned out within milliseconds. */
 const UNROUTED_MS = MINUTE_MS;
 
@@ -94,12 +78,13 @@ const known = new WeakMap<Backlog, Map<string, { now: Promise<Now>; until: numbe
 /** A large backlog is counted seldom. The endpoints' health is read again after this time: a tenant's, and a wider place's. */
 const TENANT_KEPT_MS = 2 * SECOND_MS, WIDE_KEPT_MS = 10 * SECOND_MS;
 
-export async function nowOf(s: IncidentDeps, place: Scoped): Promise<Now> {
+/** @param fresh reads the endpoints again, even if a recent result is at hand */
+export async function nowOf(s: IncidentDeps, place: Scoped, fresh = false): Promise<Now> {
   const own = await tenantEndpoints(s.kv, place);
-  const backlog = await s.backlog.read(own === null ? undefined : [...own]);
+  const backlog = await s.backlog.read(own ?? undefined);
   let places = known.get(backlog);
   if (places === undefined) known.set(backlog, places = new Map());
-  const name = scopeName(place.scope), kept = places.get(name);
+  const name = scopeName(place.scope), kept = fresh ? undefined : places.get(name);
   if (kept !== undefined && (kept.until === Infinity || isUnexpired(kept.until, s.now(), WIDE_KEPT_MS))) {
     return await kept.now;
   }
@@ -134,111 +119,108 @@ export const incidentsFor = (key: KeyRow, { incidents }: Pick<Now, "incidents">)
 
 async function look(s: IncidentDeps, place: Scoped, backlog: Backlog, own: TenantEndpoints): Promise<Now> {
   const ours = place.scope.level === "platform" ? await stuckJobs(s.kv) : null;
-  const troubles = await troubleIn(s, place, backlog, ours?.of ?? new Map(), own);
-  const found = troubles.found.filter(isIncident),
-    degraded = await readIncidents(s.kv, found.map(({ row }) => row));
-  const failing = await Promise.all(found.map(async (one, i): Promise<Failing> => {
-    const incident = one.cause === "degraded" ? degraded.get(one.row.id) ?? null : null;
-    return {
-      ...one,
-      degraded: incident,
-      last: i < MAX_EXPLAINED ? await lastFailure(s.kv, one.row.id, incident) : null,
-    };
-  }));
-  const incidents: Incident[] = await Promise.all(
-    Array.from(Map.groupBy(failing, causeKey).values(), async (endpoints) => ({
+  const troubles = await survey(s, place, { counted: backlog, own, stuck: ours?.of });
+  repairIfCostly(s, troubles);
+  const incidents = Array.from(
+    Map.groupBy(troubles.found.filter(isIncident), causeKey),
+    ([key, endpoints]): Incident => ({
+      key,
+      fault: faultOf(endpoints[0]!),
       cause: endpoints[0]!.cause,
       endpoints,
       waiting: sum(endpoints, "waiting"),
       missed: sum(endpoints, "missed"),
       given_up: sum(endpoints, "given_up"),
-      since: oldest(
-        endpoints.flatMap((one) =>
-          one.degraded ? [one.degraded.since] : [
-            one.oldest_waiting_at,
-            one.missed_since,
-            one.cause === "failing" ? one.health!.failing_since : null,
-          ]
-        ),
-      ),
-      said: await said(s, endpoints[0]!),
-    })),
+      since: endpoints.at(-1)!.since,
+    }),
   );
-  const nothing = { endpoints: [], waiting: 0, missed: 0, given_up: 0, said: null };
+  const add = (one: Pick<Incident, "cause" | "since"> & Partial<Incident>): void =>
+    void incidents.push({
+      key: one.cause,
+      fault: "service",
+      endpoints: [],
+      waiting: 0,
+      missed: 0,
+      given_up: 0,
+      ...one,
+    });
   const more = ours?.more ?? false;
   if (ours !== null && ours.damaged.length > 0) {
     const damaged = { rows: ours.damaged.length, more, first: ours.damaged[0]!.damage! };
     const since = oldest(ours.damaged.map(({ created_at }) => created_at));
-    incidents.push({ ...nothing, cause: "damaged", since, damaged });
+    add({ cause: "damaged", since, damaged });
   }
   const losses = await lossesIn(s.kv, place.scope, s.now());
   if (losses.count > 0) {
-    const keys = [...losses.endpoints].slice(0, MAX_EXPLAINED).map(endpointKeys.endpoint);
-    const named = (await getValues(s.kv, keys)).filter((row) => row !== null);
-    incidents.push({ ...nothing, cause: "lost", since: losses.since, lost: { ...losses, named } });
+    const rows = await readById(s.kv, [...losses.endpoints], endpointKeys.endpoint);
+    const named = Array.from(rows.values(), ({ value }) => value);
+    // The other reasons lie with an endpoint: it accepted nothing for the whole retention period, or has a costly filter.
+    const fault = losses.byReason.has("event_missing") ? "service" : "receiver";
+    add({ cause: "lost", fault, since: losses.since, lost: { ...losses, named } });
   }
   if (ours !== null && ours.jobs > 0) {
     const stuck = { jobs: ours.jobs, more, error: ours.error };
-    incidents.push({ ...nothing, cause: "stuck", waiting: ours.events, since: ours.since, stuck });
+    add({ cause: "stuck", waiting: ours.events, since: ours.since, stuck });
   }
   const { events, oldest_at } = backlog.unrouted;
   if (ours !== null && oldest_at !== null && oldest_at < backlog.at - UNROUTED_MS) {
-    incidents.push({ ...nothing, cause: "unrouted", waiting: events, since: oldest_at });
+    add({ cause: "unrouted", waiting: events, since: oldest_at });
   }
-  const { count, entries } = await rejectionsIn(s, place.scope, s.now() - HOUR_MS);
+  const { count, entries, isPartial } = await rejectionsIn(s, place.scope, s.now() - HOUR_MS);
   if (count > 1) {
-    incidents.push({
-      ...nothing,
+    add({
       cause: "rejected",
+      fault: "sender",
       since: entries.at(-1)!.first_at,
-      rejected: { events: count, latest: entries[0]! },
+      rejected: { events: count, more: isPartial, latest: entries[0]! },
     });
   }
-  incidents.sort((a, b) =>
-    Number(isDataLoss(b)) - Number(isDataLoss(a)) || Number(needsPerson(b)) - Number(needsPerson(a)) ||
-    affectedEvents(b) - affectedEvents(a)
-  );
-  if (ours !== null) {
-    // First, for what waits there waits for all endpoints.
-    incidents.unshift(
-      ...(await outboxesInTrouble(s)).map((outbox): Incident => ({
-        ...nothing,
-        cause: outbox.cause,
-        waiting: outbox.events,
-        since: outbox.cause === "outbox_stopped"
-          ? outbox.row.oldest_at
-          : oldest(outbox.row.refused.events.map(({ since }) => since)),
-        outbox,
-      })),
-    );
+  for (const outbox of ours === null ? [] : await outboxesInTrouble(s)) {
+    const { cause, row, events: waiting } = outbox, isStopped = cause === "outbox_stopped";
+    const since = isStopped ? row.oldest_at : oldest(row.refused.events.map(({ since }) => since));
+    add({
+      key: `${cause} ${row.name}`,
+      fault: isStopped ? "service" : "sender",
+      cause,
+      waiting,
+      since,
+      outbox,
+    });
   }
+  const positions = new Map(incidents.map((one) => [one, positionOf(one)]));
+  incidents.sort((a, b) => positions.get(a)! < positions.get(b)! ? 1 : -1);
   return {
     ...troubles,
+    complete: troubles.complete && !losses.more,
     incidents,
-    counted: backlog,
+    outages: outagesOf(troubles.surveyed, s.now()),
   };
 }
 
-/** These come before failing receivers, of which a large installation always has more than a page shows. */
-const isDataLoss = ({ cause }: Incident): boolean => cause === "damaged" || cause === "lost";
+/**
+ * Failing receivers come last, because a large installation always has more of them than a page shows. Within each rank
+ * the newest incident comes first.
+ */
+export function positionOf(incident: Incident): string {
+  const { fault, cause, since, key } = incident;
+  const rank = fault === "service"
+    ? 4
+    : fault === "sender"
+    ? 3
+    : cause === "lost"
+    ? 2
+    : Number(needsPerson(incident));
+  return rank + positionAt(since ?? 0, key);
+}
 
 const sum = (endpoints: readonly Trouble[], what: "waiting" | "missed" | "given_up"): number =>
   endpoints.reduce((total, one) => total + one[what], 0);
 
 /** Endpoints with the same text are one incident. */
-function causeKey({ cause, row, last }: Failing): string {
+function causeKey({ cause, row, last }: Trouble): string {
   if (cause === "off" || cause === "paused" || cause === "held" || !needsPerson({ cause })) return cause;
   if (cause !== "failing") return row.id;
-  return last === null
-    ? cause
-    : [cause, new URL(row.url).host, last.http_status, last.error, last.cause].join(" ");
-}
-
-/** What an endpoint that fails responded last, or how its code failed. */
-async function said(s: IncidentDeps, { cause, row, last }: Failing): Promise<string | null> {
-  if (cause === "code") return await firstCodeError(s.kv, row);
-  if (last === null || cause !== "failing" && cause !== "degraded" && cause !== "backoff") return null;
-  const exchange = await (cause === "failing" ? s.exchanges.latest(row.id) : s.exchanges.of(row.id, last));
-  const words = wordsOf(exchange?.answer?.body ?? "");
-  return words === "" ? null : words;
+  return [cause, new URL(row.url).host, last?.http_status, last?.error, last?.cause].filter(Boolean).join(
+    " ",
+  );
 }

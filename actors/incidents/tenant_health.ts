@@ -5,6 +5,8 @@ import type { IncidentDeps } from "./deps.ts";
 import { nowOf } from "./incidents.ts";
 import { type CauseStatus, STATUS_BY_CAUSE, WORST_FIRST } from "./statuses.ts";
 import { eventsOf, isIncident } from "./trouble.ts";
+import { positionAt } from "./index/listing.ts";
+import type { Listed } from "../../lib/store/listing.ts";
 
 export interface TenantHealth {
   status: CauseStatus;
@@ -13,27 +15,26 @@ export interface TenantHealth {
 }
 
 export interface TenantsHealth {
-  /** Those that are not healthy, worst first. */
-  troubled: TenantId[];
-  /** Null: too many endpoints are in trouble to tell. */
-  of(tenant: TenantId): TenantHealth | null;
+  /** Those that are not healthy, the newest incident first. */
+  troubled: Listed<TenantId>[];
+  of(tenant: TenantId): TenantHealth;
 }
 
 export async function healthOfTenants(d: IncidentDeps, scope: Scope): Promise<TenantsHealth> {
-  const { found, complete } = await nowOf(d, { scope });
-  const health = new Map<TenantId, TenantHealth>();
+  const { found } = await nowOf(d, { scope });
+  const health = new Map<TenantId, TenantHealth>(), troubled: Listed<TenantId>[] = [];
   for (const [tenant, troubles] of Map.groupBy(found, ({ row }) => row.tenant_id)) {
     if (tenant === null) continue;
-    const statuses = new Set(troubles.filter(isIncident).map(({ cause }) => STATUS_BY_CAUSE[cause]));
+    const incidents = troubles.filter(isIncident);
+    if (incidents.length > 0) troubled.push({ id: positionAt(incidents[0]!.since, tenant), value: tenant });
+    const statuses = new Set(incidents.map(({ cause }) => STATUS_BY_CAUSE[cause]));
     health.set(tenant, {
       status: WORST_FIRST.find((status) => statuses.has(status)) ?? "healthy",
       undelivered: troubles.reduce((sum, trouble) => sum + eventsOf(trouble), 0),
     });
   }
   return {
-    troubled: WORST_FIRST.slice(0, -1).flatMap((status) =>
-      [...health.keys()].filter((id) => health.get(id)!.status === status)
-    ),
-    of: (tenant) => health.get(tenant) ?? (complete ? { status: "healthy", undelivered: 0 } : null),
+    troubled: troubled.sort((a, b) => a.id < b.id ? 1 : -1),
+    of: (tenant) => health.get(tenant) ?? { status: "healthy", undelivered: 0 },
   };
 }

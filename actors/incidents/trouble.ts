@@ -1,27 +1,18 @@
-/**
- * The endpoints of a place whose events are in backoff, wait too long, were missed or were given up, each with its cause.
- * All others have no figure in the backlog, so nothing is read of them.
- */
-import { endpointStatus } from "../delivery/endpoints/status.ts";
+/** Why an endpoint's events are not delivered, and since when. */
+import type { EndpointReason, EndpointStatus } from "../delivery/endpoints/status.ts";
 import { throttleOf } from "../delivery/endpoints/throttle.ts";
-import type { Target } from "../delivery/model/target.ts";
-import { type Backlog, NOTHING } from "../delivery/stats/backlog.ts";
-import { recentHours } from "../delivery/stats/charts/recent_hours.ts";
-import { ALL_ENDPOINTS, totalOf } from "../delivery/stats/stats.ts";
-import { type AttemptSourceDeps, candidateAttempts } from "../delivery/history/failures/failed_attempts.ts";
 import type { AttemptError } from "../../lib/failures/attempt_errors.ts";
-import type { EndpointId, EventKey } from "../../lib/ids.ts";
+import type { EndpointId } from "../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
-import { getAll, type Kv } from "../../lib/store/kv.ts";
-import { attemptKeys, type AttemptRow } from "../../lib/store/rows/attempts.ts";
-import { catchUpKeys } from "../../lib/store/rows/catch_up.ts";
-import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
+import type { Kv } from "../../lib/store/kv.ts";
+import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { DeadLetters } from "../../lib/store/jobs/pending_jobs.ts";
 import type { DeadLetter } from "../../lib/store/rows/jobs.ts";
-import type { IncidentDeps, Scoped } from "./deps.ts";
 import { CAUSE_BY_REASON } from "./statuses.ts";
-import { backlogMs, limitedBy, type Waiting, withCurrentRun } from "./waiting.ts";
-import { skipDamaged } from "../../lib/store/damage/damaged_row.ts";
+import type { Waiting } from "./waiting.ts";
+import type { TenantRow } from "../../lib/store/rows/tenants.ts";
+import type { Failure } from "../../lib/store/rows/troubles.ts";
+import type { IncidentRow } from "../../lib/store/rows/incidents.ts";
 
 /**
  * - `failing`: all attempts fail.
@@ -69,116 +60,55 @@ export function isIncident({ cause, retrying = 0, given_up, waiting, due, in_bac
   return retrying + given_up > 1 || waiting > due + in_backoff;
 }
 
-export interface Trouble extends Waiting {
-  cause: Cause;
+interface Facts extends Waiting {
+  status: EndpointStatus;
+  reason: EndpointReason;
   /** Events that were given up within the last day. */
   given_up: number;
   /** Owners that are stopped. */
   stopped: number;
 }
 
-export interface Troubles {
-  /** Worst first. */
-  found: Trouble[];
-  /** Events on their way to any endpoint of the place, also to those that need nobody. */
-  waiting: number;
-  /** Of those, the ones that have had an attempt and will get another. */
-  retrying: number;
-  /** False: more endpoints than were looked at have something. */
-  complete: boolean;
+/** An endpoint as a survey has found it (`index/survey.ts`). */
+export interface Surveyed extends Facts {
+  tenant: Pick<TenantRow, "id" | "name" | "external_id"> | null;
+  /** Null: its events are delivered in time, or it has none. */
+  cause: Cause | null;
+  /** When its trouble began, Unix ms. */
+  since: number;
+  /** Its latest failed attempt. */
+  last: Failure | null;
+  degraded: IncidentRow | null;
+}
+
+export interface Trouble extends Surveyed {
+  cause: Cause;
 }
 
 /** A retry may take so long without anybody being told. */
 const BEHIND_MS = 5 * MINUTE_MS;
 /** Beside so many due first attempts, retries are not what delays the endpoint. */
 const LONG_QUEUE = 1_000;
-/** No incident has more endpoints than this. */
-export const MAX_LOOKED_AT = 1_000;
 
 /** How many events of an endpoint are not where they should be. */
 export const eventsOf = (t: Pick<Trouble, "waiting" | "missed" | "given_up">): number =>
   t.waiting + t.missed + t.given_up;
 
-/** @param stuck events of dead letters, which are an incident of their own. */
-export async function troubleIn(
-  s: IncidentDeps,
-  place: Scoped,
-  backlog: Backlog,
-  stuck: ReadonlyMap<EndpointId, number>,
-  own: TenantEndpoints,
-): Promise<Troubles> {
-  const given = await givenUp(s, place, own);
-  const figures = [...new Set([...backlog.endpoints.keys(), ...given.keys(), ...own ?? []])].map((id) => {
-    const has = backlog.endpoints.get(id) ?? NOTHING;
-    return {
-      ...has,
-      id,
-      waiting: Math.max(0, has.waiting - (stuck.get(id) ?? 0)),
-      given_up: given.get(id) ?? 0,
-      stopped: backlog.lines.get(id)?.stopped ?? 0,
-    };
-  }).sort((a, b) => eventsOf(b) - eventsOf(a));
-  const candidates = own === null ? figures : figures.filter(({ id }) => own.has(id));
-  const looked = candidates.slice(0, MAX_LOOKED_AT);
-  await s.directory.refresh();
-  const targets = await Promise.all(
-    looked.map(async ({ id }) => await s.directory.endpoint(id).catch(skipDamaged) ?? null),
-  );
-  const here = looked.flatMap((has, i) => {
-    const target = targets[i];
-    return target && target.row.deleted_at === null && isIn(place, target) ? [{ ...has, target }] : [];
-  });
-  const [health, runs] = await Promise.all([
-    getAll(s.kv, here.map(({ id }) => endpointKeys.health(id))),
-    getAll(s.kv, here.map(({ id }) => catchUpKeys.run(id))),
-  ]);
-  const caused = here.flatMap(({ target, id: _, given_up, stopped, ...has }, i): Trouble[] => {
-    const { row, suspended } = target, { value } = health[i]!;
-    const one = {
-      ...withCurrentRun(has, runs[i]!.value),
-      given_up,
-      stopped,
-      row,
-      suspended,
-      health: value,
-      etaMs: backlogMs(s, has, row, value),
-      bottleneck: limitedBy(s, has, row),
-      countedAt: backlog.at,
-    };
-    const cause = causeOf(one, s.guard.ownFaults.of([row.id]).length > 0, s.now());
-    return cause === null ? [] : [{ ...one, cause }];
-  }).sort((a, b) => Number(needsPerson(b)) - Number(needsPerson(a)));
-  const recovering = await Promise.all(caused.map((one) => isRecovering(s, one)));
-  const found = caused.filter((_, i) => !recovering[i]), recovered = caused.filter((_, i) => recovering[i]);
-  return {
-    found,
-    waiting: here.reduce((sum, { waiting }) => sum + waiting, 0) +
-      recovered.reduce((sum, { missed }) => sum + missed, 0),
-    retrying: here.reduce((sum, { retrying = 0, target }) => sum + (target.row.enabled ? retrying : 0), 0),
-    complete: candidates.length <= MAX_LOOKED_AT,
-  };
-}
-
-/** Whether what it lost is being delivered. Then it needs nobody. */
-async function isRecovering({ recoveries }: IncidentDeps, { cause, row }: Trouble): Promise<boolean> {
-  if (cause !== "missed" && cause !== "given_up") return false;
-  return (await recoveries.of(row.id))[0]?.state === "running";
-}
-
 export const oldest = (times: readonly (number | null)[]): number | null =>
   times.reduce((a, b) => a === null ? b : b === null ? a : Math.min(a, b), null);
 
-function isIn({ scope }: Scoped, { row, partner }: Target): boolean {
-  if (scope.level === "tenant") return row.tenant_id === scope.tenant;
-  return scope.level === "platform" || partner === scope.partner;
+export function sinceOf({ reason, row, health, oldest_waiting_at, missed_since }: Facts): number {
+  const began = reason === "attempts_failing"
+    ? health?.failing_since
+    : CAUSE_BY_REASON[reason] === "degraded"
+    ? row.degraded?.since
+    : null;
+  return began ?? oldest([oldest_waiting_at, missed_since]) ?? health?.failing_since ??
+    (row.enabled ? health?.last_failure_at : null) ?? row.updated_at;
 }
 
-function causeOf(t: Omit<Trouble, "cause">, hasOwnFault: boolean, present: number): Cause | null {
-  const now = t.countedAt;
-  const { reason } = endpointStatus(
-    { ...t, codeFails: t.for_code !== undefined, catchUp: t.run ?? null },
-    present,
-  );
+export function causeOf(t: Facts, hasOwnFault: boolean): Cause | null {
+  const { reason, countedAt: now } = t;
   // An outage may have begun after the count.
   const isUncounted = reason === "attempts_failing" && (t.health?.last_failure_at ?? 0) > now;
   if (eventsOf(t) === 0 && !isUncounted && !(t.row.enabled && t.row.degraded !== undefined)) return null;
@@ -200,33 +130,6 @@ function causeOf(t: Omit<Trouble, "cause">, hasOwnFault: boolean, present: numbe
   return t.in_backoff > 0 ? "retrying" : null;
 }
 
-/** Null: the place is not a tenant. */
-export type TenantEndpoints = ReadonlySet<EndpointId> | null;
-
-export async function tenantEndpoints(kv: Kv, { scope }: Scoped): Promise<TenantEndpoints> {
-  if (scope.level !== "tenant") return null;
-  const rows = kv.list({ prefix: endpointKeys.endpointsOfScope(scope) });
-  return new Set(await Array.fromAsync(rows, ({ key }) => key.at(-1) as EndpointId));
-}
-
-/** The endpoints whose events were given up within the last day. @param own a tenant's, which are read one by one. */
-async function givenUp(
-  { kv, now, schema }: IncidentDeps,
-  { scope }: Scoped,
-  own: TenantEndpoints,
-): Promise<ReadonlyMap<EndpointId, number>> {
-  const subjects = own !== null ? [...own] : [scope.level === "partner" ? scope.partner : ALL_ENDPOINTS];
-  const lists = await Promise.all(subjects.map((subject) => recentHours({ kv, now }, subject, now())));
-  const named = lists.flatMap((hours) =>
-    Object.entries(totalOf(hours).given_up ?? {}) as [EndpointId, number][]
-  );
-  return new Map(
-    await Promise.all(
-      named.map(async ([id, events]) => [id, await notSince({ kv, schema }, id, events)] as const),
-    ),
-  );
-}
-
 /** These deliveries ended without an attempt, and nothing is wrong with their endpoint. */
 const WITHOUT_ATTEMPT: ReadonlySet<AttemptError | null> = new Set([
   "endpoint_disabled",
@@ -236,35 +139,6 @@ const WITHOUT_ATTEMPT: ReadonlySet<AttemptError | null> = new Set([
 
 export const hasFailed = ({ status, error }: AttemptRow): boolean =>
   status !== "succeeded" && status !== "skipped" && !WITHOUT_ATTEMPT.has(error);
-
-/** Attempts of an endpoint that are looked through for those that were the last of their delivery. */
-const MAX_ATTEMPTS_READ = 100;
-
-/** Of the events that were given up, those that nobody has sent again since. Where none is found, nobody knows better. */
-export async function notSince(
-  d: AttemptSourceDeps,
-  endpoint: EndpointId,
-  events: number,
-): Promise<number> {
-  const dead = new Set<EventKey>();
-  let read = 0, endings = 0;
-  for await (
-    const value of candidateAttempts(d, endpoint, ["dead"], { reverse: true })
-  ) {
-    if (value.status === "dead" && hasFailed(value)) {
-      dead.add(value.event);
-      endings++;
-    }
-    if (endings === events || ++read === MAX_ATTEMPTS_READ) break;
-  }
-  const states = await getAll(
-    d.kv,
-    [...dead].map((event) => attemptKeys.deliveryState(endpoint, event)),
-  );
-  const again = states.filter(({ value }) => value?.status !== "dead").length;
-  // An event whose resend also failed was counted each time.
-  return again > 0 && again === dead.size ? 0 : events - again - (endings - dead.size);
-}
 
 export interface Stuck {
   jobs: number;

@@ -212,6 +212,26 @@ export const METRICS = {
     help: "Milliseconds since the oldest pending or retrying event occurred; 0 when none waits.",
     labels: [],
   },
+  webhook_incident_endpoints: {
+    kind: "gauge",
+    help: "Endpoints with an incident, by whose fault it is: service or receiver.",
+    labels: ["fault"],
+  },
+  webhook_failing_endpoints: {
+    kind: "gauge",
+    help: "Endpoints whose status is failing.",
+    labels: [],
+  },
+  webhook_outage_tenants: {
+    kind: "gauge",
+    help: "Tenants with a receiver that is down.",
+    labels: [],
+  },
+  webhook_recent_outage_tenants: {
+    kind: "gauge",
+    help: "Tenants with a receiver that went down in the last 15 minutes.",
+    labels: [],
+  },
   webhook_degraded_endpoints: {
     kind: "gauge",
     help:

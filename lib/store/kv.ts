@@ -170,6 +170,8 @@ export function setRow<T = never>(key: Key<T>, value: NoInfer<T>, options?: SetO
 
 /** Reads that one caller has under way. A file does one after the other, and others wait behind them (F1). */
 const READS_AT_ONCE = 4;
+/** For a bulk read that a person waits for: the reads at once, and the rows of a page. Each is one statement on PostgreSQL. */
+export const BULK_READS = 50, BULK_ROWS = 1_000;
 
 /** `getMany` without its limit on the number of keys, and without its snapshot. */
 export async function getAll<T>(

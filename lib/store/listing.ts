@@ -54,6 +54,12 @@ export function listScanned<T>(scan: (bounds: Bounds) => AsyncGenerator<Listed<T
   };
 }
 
+/** A list in memory, in descending order of its positions. */
+export const listSorted = <T>(items: readonly Listed<T>[]): Listing<T> =>
+  listScanned(async function* ({ from = "", to }) {
+    yield* items.filter(({ id }) => id >= from && (to === undefined || id < to));
+  });
+
 /** The list of what an index points to. @param load returns one value for each entry of a batch, in the same order */
 export function resolved<T, U>(index: Listing<T>, load: (entries: Listed<T>[]) => Promise<U[]>): Listing<U> {
   return (bounds) => {

@@ -7,7 +7,10 @@ import {
   failedIn,
   type Incident,
   incidentsFor,
+  isCutOff,
+  type Now,
   nowOf,
+  positionOf,
 } from "../../actors/incidents/incidents.ts";
 import type { TenantId } from "../../lib/ids.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
@@ -15,12 +18,35 @@ import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { namedScope } from "../api/api_keys.ts";
 import { nameOf } from "../api/endpoints/name.ts";
 import { explain, failureOf, nextRetryOf } from "../console/pages/dashboard/causes.ts";
-import { instantShown, iso, isoOrNull } from "../server/schemas.ts";
+import { instantShown, iso, isoOrNull, listQuery } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
 import { idOf, type Route, route, type Uses } from "../server/table.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import { FAULTS } from "../../actors/incidents/faults.ts";
+import { listSorted } from "../../lib/store/listing.ts";
+import { page, type PageDeps } from "../server/cursor.ts";
+
+const MAX_INCIDENTS = 1_000;
+
+const pageSize = z.string()
+  .refine(
+    (text) => /^[1-9]\d*$/.test(text) && Number(text) <= MAX_INCIDENTS,
+    `must be a whole number from 1 to ${MAX_INCIDENTS}`,
+  )
+  .optional().transform((text) => Number(text ?? MAX_INCIDENTS))
+  .meta({
+    type: "integer",
+    minimum: 1,
+    maximum: MAX_INCIDENTS,
+    description: `The incidents on a page. Default: ${MAX_INCIDENTS}.`,
+  });
 
 const incidentShown = z.object({
+  fault: z.enum(FAULTS).meta({
+    description:
+      "Who has to act. `service`: its operator. `sender`: the application whose events are rejected. " +
+      "`receiver`: the endpoint's owner.",
+  }),
   status: z.string().meta({
     description: "As on the dashboard, such as `failing`, `degraded` or `rejected`.",
   }),
@@ -28,6 +54,7 @@ const incidentShown = z.object({
   detail: z.string(),
   http_status: z.int().nullable().meta({ description: "The receiver's last failed response." }),
   events: z.int().meta({ description: "How many events are undelivered or were rejected." }),
+  events_exact: z.boolean().meta({ description: "False: `events` is a lower bound." }),
   since: instantShown.nullable(),
   next_retry_at: instantShown.nullable(),
   outbox: z.string().nullable().meta({ description: "The name of the outbox that has the incident." }),
@@ -45,8 +72,31 @@ const statusShown = z.object({
       "`incident`: a person must act. `warning`: single events have failed or are being retried, " +
       "an endpoint is recovering, or the report is not `complete`.",
   }),
+  service_state: z.enum(["ok", "unknown", "incident"]).meta({
+    description:
+      "`incident`: the service has a fault or is not `delivering`, or the outages are `widespread`. " +
+      "Single receivers that are down do not count. `unknown`: the key may not see a fault.",
+  }),
   delivering: z.boolean().meta({ description: "False: this instance runs with `--no-deliveries`." }),
-  incidents: z.array(incidentShown).meta({ description: "The worst comes first." }),
+  incidents: z.array(incidentShown).meta({
+    description: "One page. Faults of the service come first, then those of the sender, " +
+      "then those of receivers, each with the newest first.",
+  }),
+  next_cursor: z.string().nullable().meta({ description: "Pass it as `cursor` for further incidents." }),
+  totals: z.object({
+    incidents: z.object({ service: z.int(), sender: z.int(), receiver: z.int() }).meta({
+      description: "By `fault`.",
+    }),
+    endpoints: z.object({ failing: z.int(), degraded: z.int(), recovering: z.int(), disabled: z.int() }).meta(
+      { description: "By `status`." },
+    ),
+    tenants: z.int().meta({ description: "Tenants with an incident at an endpoint." }),
+  }).meta({ description: "Over all pages." }),
+  outages: z.object({
+    tenants: z.int().meta({ description: "Tenants with a receiver that is down." }),
+    recent: z.int().meta({ description: "Tenants with a receiver that went down in the last 15 minutes." }),
+    widespread: z.boolean().meta({ description: "So many are `recent` that they probably share a cause." }),
+  }),
   backlog: z.object({
     pending: z.int().meta({ description: "Deliveries that wait for their first attempt." }),
     retrying: z.int(),
@@ -56,7 +106,7 @@ const statusShown = z.object({
     }),
   }),
   complete: z.boolean().meta({
-    description: "False: over 1,000 endpoints have undelivered events, or the key may not see an incident. " +
+    description: "False: `backlog.failed` is a lower bound, or the key may not see an incident. " +
       "Rejected events need `events:read`, and dead letters and outboxes need `platform:read`.",
   }),
   counted_at: instantShown,
@@ -70,17 +120,19 @@ const rowsOf = ({ lost, endpoints }: Incident): EndpointRow[] =>
 
 function showIncident(
   incident: Incident,
-  tenants: ReadonlyMap<TenantId | null, TenantRow>,
+  tenants: ReadonlyMap<TenantId | null, Pick<TenantRow, "external_id"> | null>,
   now: number,
 ): ReportedIncident {
   const [status, summary, detail] = explain(incident, now);
   return {
+    fault: incident.fault,
     status,
     // The command prints no detail beside several endpoints.
     summary: incident.lost ? `${summary}: ${detail}` : summary,
     detail: incident.lost ? "" : detail,
     http_status: failureOf(incident)?.http_status ?? null,
     events: affectedEvents(incident),
+    events_exact: !isCutOff(incident),
     since: isoOrNull(incident.since),
     next_retry_at: isoOrNull(nextRetryOf(incident, now)),
     outbox: incident.outbox?.row.name ?? null,
@@ -93,29 +145,56 @@ function showIncident(
   };
 }
 
-export const statusRoute: Route<IncidentDeps & Uses<"isDelivering">> = route({
+function totalsOf({ surveyed }: Now, incidents: readonly Incident[]): StatusReport["totals"] {
+  const totals = {
+    incidents: { service: 0, sender: 0, receiver: 0 },
+    endpoints: { failing: 0, degraded: 0, recovering: 0, disabled: 0 },
+    tenants:
+      new Set(incidents.flatMap(({ endpoints }) => endpoints.flatMap(({ row }) => row.tenant_id ?? []))).size,
+  };
+  for (const { fault } of incidents) totals.incidents[fault]++;
+  for (const { status } of surveyed) {
+    if (status in totals.endpoints) totals.endpoints[status as keyof typeof totals.endpoints]++;
+  }
+  return totals;
+}
+
+export const statusRoute: Route<IncidentDeps & PageDeps & Uses<"isDelivering">> = route({
   method: "GET",
   path: "/v1/status",
   permission: "webhooks:read",
   scope: { by: "caller" },
   summary: "Read the current incidents and the backlog of all endpoints that the key can access.",
   tag: "webhooks",
-  query: { tenant_id: tenantRef.optional() },
+  query: { tenant_id: tenantRef.optional(), limit: pageSize, cursor: listQuery.cursor },
   response: statusShown,
   status: 200,
-  handler: async ({ query, key, services }) => {
+  handler: async (ctx) => {
+    const { query, key, services } = ctx;
     if (key.level === "identity") throw scopeDenied("the status needs a tenant-level API key or a wider one");
     const now = await nowOf(services, await namedScope(services, key, query));
     const incidents = incidentsFor(key, now), delivering = services.isDelivering;
-    const rows = incidents.flatMap(rowsOf);
-    const tenants = await readTenantsOf(services.kv, rows);
+    const tenants = new Map([
+      ...await readTenantsOf(services.kv, incidents.flatMap(({ lost }) => lost?.named ?? [])),
+      ...now.found.map(({ row, tenant }) => [row.tenant_id, tenant] as const),
+    ]);
+    const { data, next_cursor } = await page(ctx, {
+      list: listSorted(incidents.map((value) => ({ id: positionOf(value), value }))),
+    });
+    const shown = data as Incident[], totals = totalsOf(now, incidents);
+    const hasFault = !delivering || totals.incidents.service > 0 || now.outages.widespread;
+    const hidesFault = now.incidents.some(({ fault }) => fault === "service");
     const complete = now.complete && incidents.length === now.incidents.length;
     const needsAction = !delivering || incidents.some(({ cause }) => cause !== "catching_up");
     const isClear = complete && now.found.length === 0 && now.retrying === 0;
     const body: StatusReport = {
       state: needsAction ? "incident" : isClear ? "ok" : "warning",
+      service_state: hasFault ? "incident" : hidesFault ? "unknown" : "ok",
       delivering,
-      incidents: incidents.map((incident) => showIncident(incident, tenants, services.now())),
+      incidents: shown.map((incident) => showIncident(incident, tenants, services.now())),
+      next_cursor,
+      totals,
+      outages: now.outages,
       backlog: {
         pending: Math.max(0, now.waiting - now.retrying),
         retrying: now.retrying,

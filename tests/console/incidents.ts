@@ -10,8 +10,8 @@ export const needsOn = (html: string) => Number(/id="needs"[^>]*>(?:<span[^>]*>)
 export async function incidentsOn(visitor: Visitor, path: string) {
   const { status, text } = await visitor.get(path);
   assert.equal(status, 200, text);
-  const table = /id="incidents".*?<\/section>/s.exec(text)?.[0] ?? "";
-  const rows = table.split("<tr").slice(2).map((html) => {
+  const table = /id="incidents".*?<\/section>(?!<section)/s.exec(text)?.[0] ?? "";
+  const rows = table.split("<tr").filter((html) => html.includes("fill who")).map((html) => {
     const cells = Array.from(html.matchAll(/<td.*?<\/td>/gs), ([cell]) => plain(cell));
     return {
       who: plain(/<a [^>]*>(.*?)<\/a>/s.exec(html)![1]!),

@@ -6,6 +6,7 @@ import { parse } from "yaml";
 import { type MetricName, METRICS } from "../../lib/runtime/metrics.ts";
 import type { MetricShape } from "../../lib/runtime/instruments.ts";
 import { guideGroups } from "../../routes/docs/guides.ts";
+import { WIDESPREAD } from "../../actors/incidents/faults.ts";
 
 const ROOT = new URL("../../", import.meta.url);
 /** Files that only a running process names: each is the start of a thread. */
@@ -109,7 +110,7 @@ Deno.test("ops: alert rules name metrics and labels that exist, and each says ho
       .trim();
     assert.deepEqual(faultsOf(expression), []);
     assert.match(rule, /summary: ".+"\n\s+fix: ".+"/);
-    assert.match(rule, /severity: (page|ticket) }/);
+    assert.match(rule, /{ fault: (service|sender|receiver), severity: (page|ticket|info) }/);
     for (const name of Object.keys(METRICS)) if (expression.includes(name)) used.add(name);
   }
   for (
@@ -153,6 +154,15 @@ Deno.test("ops: every selector of every rule and panel names the job", async () 
   for (const { targets } of JSON.parse(await read("ops/grafana.json")).panels) {
     for (const { expr } of targets) assert.deepEqual(selectorsWithout('job="$job"', expr), [], expr);
   }
+});
+
+Deno.test("ops: beside the service's faults, only widespread outages page, at the thresholds of `status`", async () => {
+  const [{ rules }] = parse(await read("ops/alerts.yml")).groups;
+  const [rule, ...others] = rules.filter(({ labels }) =>
+    labels?.severity === "page" && labels.fault !== "service"
+  );
+  assert.deepEqual([rule.alert, others], ["WebhooksManyReceiversDown", []]);
+  assert.deepEqual(rule.expr.match(/(?<=>= )[\d.]+/g).map(Number), [WIDESPREAD.tenants, WIDESPREAD.share]);
 });
 
 Deno.test("ops: a signing secret that does not open calls somebody at once", async () => {

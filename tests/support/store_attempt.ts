@@ -14,7 +14,7 @@ export async function storeAttempt(
   const operation = kv.atomic();
   writeAll(operation, [
     attemptWrite(endpoint, row),
-    ...failureWrites(undefined, endpoint, row),
+    ...failureWrites(endpoint, row),
   ]);
   await operation.commit();
 }

@@ -33,6 +33,7 @@ import { type Indexed, rowsOfEvents } from "../../delivery/retention/event_rows.
 import type { PurgeDeps } from "./progress.ts";
 import { WiderEndpoints } from "./wider_endpoints.ts";
 import { incidentKeys } from "../../../lib/store/rows/incidents.ts";
+import { troubleKeys } from "../../../lib/store/rows/troubles.ts";
 
 type Pages = AsyncGenerator<KvKey[]>;
 
@@ -112,6 +113,8 @@ async function* endpointRows(kv: Kv, endpoint: EndpointId): Pages {
     endpointKeys.certificates(endpoint),
     endpointKeys.token(endpoint),
     endpointKeys.health(endpoint),
+    troubleKeys.entry(endpoint),
+    troubleKeys.givenUp(endpoint),
     incidentKeys.incident(endpoint),
     incidentKeys.evidence(endpoint),
     endpointKeys.lastRequest(endpoint),

@@ -41,6 +41,7 @@ import { applySettings, checkSettings } from "./settings/apply.ts";
 import { changedSettings, matchingBefore } from "./settings/changes.ts";
 import { resolveChangedUrl, resolveNewUrl } from "./settings/url.ts";
 import { incidentKeys } from "../../../lib/store/rows/incidents.ts";
+import { troubleKeys, UNEXPLAINED } from "../../../lib/store/rows/troubles.ts";
 
 export type { EndpointPatch };
 export type By = Author | null;
@@ -254,6 +255,7 @@ export async function changed(
   return [
     setRow(endpointKeys.endpoint(row.id), await withSealedUrl(d, row)),
     setRow(endpointKeys.endpointsRevision(), d.ids.ulid()),
+    ...old.enabled && !row.enabled ? [setRow(troubleKeys.entry(row.id), UNEXPLAINED)] : [],
     ...auditWrites(d, { ...entry, tenant: row.tenant_id, partner, subject: row.id, changes }),
   ];
 }

@@ -2,9 +2,8 @@
 import type { EndpointId } from "../../../lib/ids.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { type Listing, listRows, resolved } from "../../../lib/store/listing.ts";
-import { endpointKeys, type EndpointRow, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
+import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
-import { eventsWaiting } from "../../delivery/transform/waiting_for_code.ts";
 import { listEndpointIds, readTenantsOf } from "../lists.ts";
 import { readHealth } from "./endpoints.ts";
 import type { SelectedEndpoint } from "./status_facts.ts";
@@ -13,7 +12,6 @@ import { readEndpointRows } from "./summaries.ts";
 export interface EndpointFilter {
   scope: Scope;
   includesTenants: boolean;
-  onlyFailing: boolean;
 }
 
 /** Null stands for an endpoint that the filter leaves out, so a page can bound how many rows it reads. */
@@ -31,7 +29,7 @@ export function listEndpoints(kv: Kv, filter: EndpointFilter): Listing<SelectedE
 async function select(
   kv: Kv,
   batch: readonly (EndpointRow | null)[],
-  { scope, onlyFailing }: EndpointFilter,
+  { scope }: EndpointFilter,
 ): Promise<(SelectedEndpoint | null)[]> {
   const live = batch.flatMap((row) => row?.deleted_at === null ? [row] : []),
     tenants = await readTenantsOf(kv, live);
@@ -41,16 +39,8 @@ async function select(
   });
   const healths = await readHealth(kv, inScope.map(({ id }) => id));
   const selected = new Map<EndpointRow | null, SelectedEndpoint>();
-  await Promise.all(inScope.map(async (row, i) => {
-    const health = healths[i] ?? null;
-    if (onlyFailing && !await isFailing(kv, row, health)) return;
-    selected.set(row, { row, health, tenant: tenants.get(row.tenant_id) ?? null });
-  }));
+  for (const [i, row] of inScope.entries()) {
+    selected.set(row, { row, health: healths[i] ?? null, tenant: tenants.get(row.tenant_id) ?? null });
+  }
   return batch.map((row) => selected.get(row) ?? null);
-}
-
-async function isFailing(kv: Kv, row: EndpointRow, health: HealthRow | null): Promise<boolean> {
-  if (!row.enabled) return (row.disabled_reason ?? "manual") !== "manual";
-  if (row.degraded !== undefined || (health?.consecutive_failures ?? 0) > 0) return true;
-  return (await eventsWaiting(kv, row)).length > 0;
 }

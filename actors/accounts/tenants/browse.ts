@@ -21,7 +21,7 @@ export interface TenantQuery {
   search: string;
   /** The last tenant of the previous page. */
   after: TenantId | null;
-  /** Only these, which the key reaches. */
+  /** Only these, in this order. The key reaches them. */
   among?: readonly TenantId[] | undefined;
   /** Without a search, the first few of these lead the first page. */
   urgent?: readonly TenantId[] | undefined;
@@ -39,9 +39,7 @@ export async function browseTenants(
   for (const tenant of after === null ? await readTenants(kv, leading) : []) {
     if (tenant !== null && reachesTenant(key, tenant)) tenants.push(tenant);
   }
-  const candidates = among
-    ? await readTenants(kv, among.filter((one) => after === null || one < after).sort().reverse())
-    : scanTenants(kv, scopeOf(key), after, true);
+  const candidates = among ? readInPages(kv, among) : scanTenants(kv, scopeOf(key), after, true);
   let scanned = 0;
   for await (const tenant of candidates) {
     if (tenant === null || leading.includes(tenant.id)) continue;
@@ -53,6 +51,11 @@ export async function browseTenants(
     if (++scanned === MAX_SCANNED) return { tenants, next: tenant.id };
   }
   return { tenants, next: null };
+}
+
+async function* readInPages(kv: Kv, ids: readonly TenantId[]): AsyncGenerator<TenantRow | null> {
+  const size = TENANTS_PER_PAGE + 1;
+  for (let i = 0; i < ids.length; i += size) yield* await readTenants(kv, ids.slice(i, i + size));
 }
 
 /** How many endpoints each tenant has. */

@@ -43,6 +43,12 @@ import { RecordOutages } from "./record_outages.ts";
 import { isAborted } from "../model/delivery_control.ts";
 import { type ClockDoubt, retryIfExcused } from "../attempts/excused_attempts.ts";
 import { RecordLosses } from "./record_losses.ts";
+import {
+  type TroubleEntry,
+  troubleEntryOf,
+  troubleKeys,
+  UNEXPLAINED,
+} from "../../../lib/store/rows/troubles.ts";
 
 export interface RecordCommitDeps extends RecordJobsDeps, FailureIndexDeps {
   kv: Kv;
@@ -84,6 +90,7 @@ export class RecordCommit {
   /** First attempts that are the state of their deliveries themselves, by endpoint. */
   #firsts = new Map<EndpointId, { named: AttemptRow[]; late: AttemptRow[] }>();
   #health = new Map<EndpointId, HealthRow>();
+  #troubles = new Map<EndpointId, TroubleEntry>();
   #deliveries = new Set<string>();
 
   /** @param spare checks left for changes of endpoints. */
@@ -133,6 +140,9 @@ export class RecordCommit {
     for (const [endpoint, { named, late }] of this.#firsts) {
       if (named.length > 0) this.#writes.push(...firstWrites(endpoint, named));
       if (late.length > 0) this.#writes.push(...lateWrites(endpoint, late));
+    }
+    for (const [endpoint, entry] of this.#troubles) {
+      this.#writes.push(setRow(troubleKeys.entry(endpoint), entry));
     }
     const health = this.healthCache.write(this.#health), endpoints = this.endpoints.end();
     return {
@@ -250,6 +260,7 @@ export class RecordCommit {
     if (result.kind !== "dead") {
       const before = health;
       this.#health.set(endpoint, health = observe(before, result));
+      if (result.kind === "failed") this.#troubles.set(endpoint, troubleEntryOf(health, row));
       if (before.failing_since !== null || result.kind === "failed") {
         this.outages.add(endpoint, before, health);
       }
@@ -258,6 +269,7 @@ export class RecordCommit {
     } else if (!gaveUp) return null;
     const now = this.d.now(),
       reason = result.kind === "dead" ? null : judge(health, result, this.#disablesAt(result));
+    if (reason !== null && result.kind !== "failed") this.#troubles.set(endpoint, UNEXPLAINED);
     const changes = reason !== null || noticesOf(target.row, health, row, now).length > 0 ||
       mayAlert(target.row, { attempt: row, health }, now);
     return changes ? { target, attempt: row, health, reason } : null;

@@ -27,6 +27,7 @@ import {
   readPage,
 } from "./range.ts";
 import { incidentKeys } from "../../../lib/store/rows/incidents.ts";
+import { troubleKeys } from "../../../lib/store/rows/troubles.ts";
 
 export interface RetainedEndpoint {
   endpoint: EndpointRow;
@@ -154,6 +155,8 @@ async function deleted(d: RangeDeps, { endpoint, windowMs }: RetainedEndpoint): 
   if (page.next !== null) return page;
   page.rows.push(
     endpointKeys.health(id),
+    troubleKeys.entry(id),
+    troubleKeys.givenUp(id),
     incidentKeys.incident(id),
     incidentKeys.evidence(id),
     endpointKeys.certificates(id),

@@ -12,7 +12,7 @@ import { type EndpointId, type EventKey, ulidTime } from "../../../lib/ids.ts";
 import { dueOf } from "../../../lib/store/jobs/jobs.ts";
 import { DeadLetters } from "../../../lib/store/jobs/pending_jobs.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
-import { getAll, type Kv, type KvEntry } from "../../../lib/store/kv.ts";
+import { BULK_READS, getAll, type Kv, type KvEntry } from "../../../lib/store/kv.ts";
 import { catchUpKeys, type CatchUpRow, isCatchUpRow } from "../../../lib/store/rows/catch_up.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { type DeliverItem, type DeliverJob, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
@@ -185,7 +185,7 @@ export async function countBacklog(
   }
   const counted = new Set(endpoints.keys());
   for (const endpoint of only === null ? (await listIncidents(kv)).keys() : [only]) of(endpoint);
-  const stored = await getAll(kv, [...endpoints.keys()].map(endpointKeys.endpoint));
+  const stored = await getAll(kv, [...endpoints.keys()].map(endpointKeys.endpoint), BULK_READS);
   for (const { key, value } of stored) {
     // What is left of a deleted endpoint waits for nothing. Nobody will send it.
     if (value === null || value.deleted_at !== null) endpoints.delete(key[1] as EndpointId);

@@ -36,15 +36,20 @@ const MAX_PASSES = 1_000, PASSES_AT_ONCE = 4;
 const KEPT_FROM_ROWS = 1_000, KEPT_MS_PER_ROW = 20, MAX_KEPT_MS = HOUR_MS;
 /** A person may be waiting for the count of all, so it rests less than other scans. */
 const COUNT_REST_MS = 1;
+/** For a person, a count of up to so many rows is current, and reads full pages without a rest. */
+const PROMPT_ROWS = 20_000;
 
 export class BacklogReader {
   readonly #all: Pass<Backlog>;
   readonly #sampled: Pass<Backlog>;
   readonly #passes: Lru<string, Pass<Backlog | null> & { expiresAt: number }> = makeLru(MAX_PASSES);
   readonly #kept = new Map<EndpointId, Kept>();
+  /** How many requests wait for the count of all, and how many deliveries the last one found. */
+  #waiters = 0;
+  #size = 0;
 
   constructor(readonly d: PendingDeps & SharedPassDeps & { pacer: Pacer }) {
-    this.#all = sharedPass(() => this.#countExcept([]), d, sizeOf);
+    this.#all = sharedPass(() => this.#countAll(), d, sizeOf, PROMPT_ROWS);
     this.#sampled = sharedPass(() => this.#sample(), d, sizeOf);
   }
 
@@ -53,7 +58,10 @@ export class BacklogReader {
    * of all.
    */
   async read(endpoints?: EndpointId | readonly EndpointId[]): Promise<Backlog> {
-    if (endpoints === undefined || this.d.jobs.layout() !== "queues") return await this.#all.read();
+    if (endpoints === undefined || this.d.jobs.layout() !== "queues") {
+      this.#waiters++;
+      return await this.#all.read().finally(() => this.#waiters--);
+    }
     if (typeof endpoints === "string") return await this.#ofEndpoint(endpoints);
     const whole = await this.#shared("all", () => this.#countIfFew());
     if (whole !== null) return whole;
@@ -69,7 +77,7 @@ export class BacklogReader {
 
   /** Counts all, for metrics and charts. A large backlog is seldom read again while its endpoint accepts nothing. */
   sample(): Promise<Backlog> {
-    return this.#kept.size === 0 ? this.read() : this.#sampled.read();
+    return this.#kept.size === 0 ? this.#all.read() : this.#sampled.read();
   }
 
   async #ofEndpoint(endpoint: EndpointId): Promise<Backlog> {
@@ -92,13 +100,10 @@ export class BacklogReader {
     return pass.read();
   }
 
-  async #countIfFew(): Promise<Backlog | null> {
-    try {
-      return await countBacklog(this.d.kv, this.d.now(), rowsOfAll(this.d.kv, { maxRows: FEW_ROWS }));
-    } catch (error) {
-      if (error instanceof TooManyRowsError) return null;
-      throw error;
-    }
+  #countIfFew(): Promise<Backlog | null> {
+    return countBacklog(this.d.kv, this.d.now(), rowsOfAll(this.d.kv, { maxRows: FEW_ROWS })).catch(
+      nullIfTooMany,
+    );
   }
 
   async #sample(): Promise<Backlog> {
@@ -119,10 +124,19 @@ export class BacklogReader {
     return withParts(rest, parts);
   }
 
-  async #countExcept(skipped: readonly EndpointId[]): Promise<Backlog> {
+  async #countAll(): Promise<Backlog> {
+    const isPrompt = this.#waiters > 0 && this.#size <= PROMPT_ROWS;
+    const counted = isPrompt && await this.#countExcept([], PROMPT_ROWS).catch(nullIfTooMany) ||
+      await this.#countExcept([]);
+    this.#size = sizeOf(counted);
+    return counted;
+  }
+
+  /** @param maxRows absent: the scan is paced */
+  async #countExcept(skipped: readonly EndpointId[], maxRows = Infinity): Promise<Backlog> {
     const tally: Tally = new Map(), hasQueues = this.d.jobs.layout() === "queues";
-    const kv = pacedScan(this.d, COUNT_REST_MS);
-    const counted = await countBacklog(kv, this.d.now(), rowsOfAll(kv, { skipped, tally }));
+    const kv = maxRows === Infinity ? pacedScan(this.d, COUNT_REST_MS) : this.d.kv;
+    const counted = await countBacklog(kv, this.d.now(), rowsOfAll(kv, { skipped, tally, maxRows }));
     for (const endpoint of new Set(this.#kept.keys()).difference(new Set(skipped))) {
       this.#kept.delete(endpoint);
     }
@@ -132,6 +146,11 @@ export class BacklogReader {
     }
     return counted;
   }
+}
+
+function nullIfTooMany(error: unknown): null {
+  if (error instanceof TooManyRowsError) return null;
+  throw error;
 }
 
 /** `base`, with the figures of some endpoints taken from other counts. */

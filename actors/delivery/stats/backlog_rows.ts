@@ -2,7 +2,7 @@
 import type { EndpointId } from "../../../lib/ids.ts";
 import { endpointOfKey } from "../../../lib/store/jobs/job_queues.ts";
 import { type Prefix, within } from "../../../lib/store/key.ts";
-import type { Check, Kv, KvEntry } from "../../../lib/store/kv.ts";
+import { BULK_ROWS, type Check, type Kv, type KvEntry } from "../../../lib/store/kv.ts";
 import {
   claimedJobs,
   type JobRange,
@@ -45,7 +45,7 @@ export function rowsOfAll(
   } = {},
 ): BacklogRows {
   async function* family<T>(prefix: Prefix<T>): AsyncGenerator<KvEntry<T>> {
-    for await (const row of rowsExcept(kv, prefix, skipped, Math.min(PAGE, maxRows + 1))) {
+    for await (const row of rowsExcept(kv, prefix, skipped, Math.min(BULK_ROWS, maxRows + 1))) {
       if (maxRows-- === 0) throw new TooManyRowsError();
       const endpoint = endpointOfKey(row.key);
       if (endpoint !== null) tally?.set(endpoint, { rows: (tally.get(endpoint)?.rows ?? 0) + 1, last: row });

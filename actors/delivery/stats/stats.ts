@@ -20,7 +20,10 @@ export const STATS_FLUSH_MS = 5 * SECOND_MS;
 /** Events wait behind a commit of many rows (F1). At a stop none do, and time is short. */
 const ROWS_PER_UNIT = 20, ROWS_AT_STOP = 500;
 /** An hour's row names so many endpoints at the most whose deliveries were given up. */
-const MAX_NAMED = 100;
+export const MAX_NAMED = 100;
+/** The others are named in further rows of this subject, which no chart has to read. */
+export const overflowOf = (subject: string): string => `${subject}/given_up`;
+const MAX_NAMED_IN_OVERFLOW = 500;
 
 /** An attempt counts at its own time, as lists show it, unless it is recorded later than this. */
 export const LATE_RESULT_MS = 10 * MINUTE_MS;
@@ -41,6 +44,8 @@ export const ALL_ENDPOINTS = "all";
 interface Entry {
   subject: string;
   hour: number;
+  /** Tells apart the rows of an overflow. */
+  part: string;
   row: HourRow;
   dirty: boolean;
 }
@@ -70,7 +75,7 @@ export class Stats {
       const counted = this.#row(subject, hour);
       if (gaveUp) {
         counted.dead++;
-        countGivenUp(counted, row.id);
+        this.#countGivenUp(subject, hour, row.id);
       }
       if (kind === "skipped" && delivery.state?.row?.status !== "skipped") {
         counted.skipped = (counted.skipped ?? 0) + 1;
@@ -88,12 +93,22 @@ export class Stats {
     }
   };
 
-  #row(subject: string, hour: number): HourRow {
-    const name = `${subject} ${hour}`;
+  #countGivenUp(subject: string, hour: number, endpoint: EndpointId): void {
+    for (let part = 0;; part++) {
+      const row = part === 0 ? this.#row(subject, hour) : this.#row(overflowOf(subject), hour, `/${part}`);
+      const named = row.given_up ??= {}, most = part === 0 ? MAX_NAMED : MAX_NAMED_IN_OVERFLOW;
+      if (named[endpoint] === undefined && Object.keys(named).length >= most) continue;
+      named[endpoint] = (named[endpoint] ?? 0) + 1;
+      return;
+    }
+  }
+
+  #row(subject: string, hour: number, part = ""): HourRow {
+    const name = `${subject} ${hour}${part}`;
     let entry = this.#entries.get(name);
     if (entry === undefined) {
       const row: HourRow = { succeeded: 0, failed: 0, dead: 0, took: [], latency: [] };
-      this.#entries.set(name, entry = { subject, hour, row, dirty: false });
+      this.#entries.set(name, entry = { subject, hour, part, row, dirty: false });
     }
     if (!entry.dirty) this.#arm();
     entry.dirty = true;
@@ -113,8 +128,8 @@ export class Stats {
       );
       if (part.length === 0) continue; // another flush was faster
       const writes = part.map((
-        { subject, hour, row },
-      ): Write => (setRow(consoleKeys.hour(subject, hour, this.d.instance), structuredClone(row), {
+        { subject, hour, part: suffix, row },
+      ): Write => (setRow(consoleKeys.hour(subject, hour, this.d.instance + suffix), structuredClone(row), {
         expireIn: HOUR_KEPT_MS,
       })));
       for (const entry of part) entry.dirty = false;
@@ -139,12 +154,6 @@ export class Stats {
     this.#task.stop();
     await this.flush();
   }
-}
-
-function countGivenUp(row: HourRow, endpoint: EndpointId): void {
-  const named = row.given_up ??= {};
-  if (named[endpoint] === undefined && Object.keys(named).length >= MAX_NAMED) return;
-  named[endpoint] = (named[endpoint] ?? 0) + 1;
 }
 
 function countMinute(row: HourRow, place: number): void {

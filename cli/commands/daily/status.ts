@@ -2,7 +2,8 @@
 import { onOneLine } from "../../../clients/cli/text.js";
 import type { ReportedIncident, StatusReport } from "../../../routes/status/route.ts";
 import { openApi, searchOf } from "../../api.ts";
-import type { Command } from "../../command.ts";
+import { type Command, CommandLineError } from "../../command.ts";
+import { WIDESPREAD_ADVICE, widespreadText } from "../../../actors/incidents/faults.ts";
 
 const MAX_PRINTED_INCIDENTS = 20, MAX_PRINTED_ENDPOINTS = 3;
 
@@ -13,21 +14,87 @@ export const statusCommand: Command = {
   options: {
     tenant: { value: "ID", about: "only this tenant's, by your id or ten_…" },
     strict: { about: "also exit 1 at a warning, such as a single event that is being retried" },
+    service: {
+      about: "exit 1 only for a fault of the service, or when many receivers begin to fail at once",
+    },
   },
-  examples: ["pylota-webhooks status", "pylota-webhooks status --tenant customer_42 --strict --json"],
+  examples: [
+    "pylota-webhooks status",
+    "pylota-webhooks status --service",
+    "pylota-webhooks status --tenant customer_42 --strict --json",
+  ],
   async run(line) {
-    const query = searchOf({ tenant_id: line.text("tenant") });
-    const report: StatusReport = await openApi(line).call("GET", `/v1/status?${query}`);
-    line.answer(report, linesOf(report).map(onOneLine).join("\n"));
+    const onlyService = line.has("service"), tenant_id = line.text("tenant"), api = openApi(line);
+    if (onlyService && (line.has("strict") || tenant_id !== undefined)) {
+      throw new CommandLineError("give --service without --strict and --tenant: it judges the whole service");
+    }
+    const read = (cursor?: string): Promise<StatusReport> =>
+      api.call("GET", `/v1/status?${searchOf({ tenant_id, cursor })}`);
+    const report = await read();
+    if (onlyService && report.service_state === undefined) {
+      throw new CommandLineError("--service needs a service of release 0.13.0 or later");
+    }
+    while (line.json && report.next_cursor) {
+      const { incidents, next_cursor } = await read(report.next_cursor);
+      report.incidents.push(...incidents);
+      report.next_cursor = next_cursor;
+    }
+    line.answer(report, (onlyService ? serviceLines(report) : linesOf(report)).map(onOneLine).join("\n"));
+    if (onlyService) return report.service_state === "ok" ? 0 : 1;
     return report.state === "ok" || report.state === "warning" && !line.has("strict") ? 0 : 1;
   },
 };
 
-function headline({ state, delivering, incidents, complete }: StatusReport): string {
+const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
+
+/** A service before 0.13.0 sends no `totals`. */
+const countIncidents = ({ totals, incidents }: StatusReport): number =>
+  totals ? Object.values(totals.incidents).reduce((sum, count) => sum + count) : incidents.length;
+
+/** One line about the service, and one about its customers' receivers. */
+function faultLines({ totals, service_state, delivering, outages }: StatusReport): string[] {
+  const { incidents: { service, receiver }, endpoints, tenants } = totals;
+  const faults = !delivering
+    ? "deliveries are off"
+    : service > 0
+    ? plural(service, "fault")
+    : service_state === "unknown"
+    ? "unknown, because the key lacks platform:read"
+    : outages.widespread
+    ? "no known fault"
+    : "no fault";
+  const statuses = Object.entries(endpoints).flatMap(([status, count]) =>
+    count > 0 ? `${count} ${status}` : []
+  );
+  return [
+    `Service: ${faults}`,
+    `Receivers: ${plural(receiver, "incident")}${
+      receiver > 0 && tenants > 0 ? ` at ${plural(tenants, "tenant")}` : ""
+    }` +
+    (statuses.length > 0 ? ` (endpoints: ${statuses.join(", ")})` : ""),
+    ...outages.widespread ? [`${widespreadText(outages)} ${WIDESPREAD_ADVICE}`] : [],
+  ];
+}
+
+const serviceLines = (report: StatusReport): string[] => [
+  report.service_state === "ok" ? "✓ The service works" : "✗ The service needs attention",
+  ...faultLines(report),
+  ...listed(report.incidents, report.totals.incidents.service),
+];
+
+/** The first `total` incidents, as far as they fit. */
+function listed(incidents: readonly ReportedIncident[], total: number): string[] {
+  const shown = incidents.slice(0, Math.min(total, MAX_PRINTED_INCIDENTS)), rest = total - shown.length;
+  return [
+    ...shown.flatMap(incidentLines),
+    ...rest > 0 ? ["", `--json lists the other incidents (${rest}).`] : [],
+  ];
+}
+
+function headline(report: StatusReport): string {
+  const { state, delivering, complete } = report;
   if (!delivering) return "✗ Nothing is delivered, because the service runs with --no-deliveries.";
-  if (state === "incident") {
-    return `✗ ${incidents.length} ${incidents.length === 1 ? "incident" : "incidents"}`;
-  }
+  if (state === "incident") return `✗ ${plural(countIncidents(report), "incident")}`;
   if (state === "ok") return "✓ No incidents";
   return complete ? "! Some events have failed or are being retried." : "! There may be an incident.";
 }
@@ -37,13 +104,13 @@ function linesOf(report: StatusReport): string[] {
   const lines = [
     headline(report),
     `Backlog: ${pending} pending, ${retrying} retrying, ${failed} failed (counted at ${report.counted_at})`,
-    ...incidents.slice(0, MAX_PRINTED_INCIDENTS).flatMap(incidentLines),
+    ...report.totals && report.state !== "ok" ? faultLines(report) : [],
+    ...listed(incidents, countIncidents(report)),
   ];
-  if (incidents.length > MAX_PRINTED_INCIDENTS) lines.push("", "--json lists the other incidents.");
   if (!report.complete) {
     lines.push(
       "",
-      "This report is incomplete: too many endpoints have a backlog, or the key lacks events:read or platform:read.",
+      "This report is incomplete: more deliveries have failed than were counted, or the key lacks events:read or platform:read.",
     );
   }
   if (retrying + failed > 0) {
@@ -59,7 +126,8 @@ function linesOf(report: StatusReport): string[] {
 function incidentLines(incident: ReportedIncident): string[] {
   const { status, summary, detail, http_status, events, since, next_retry_at, endpoints, outbox } = incident;
   const facts = [
-    (events > 0 || endpoints.length > 0 || outbox) && `${events} ${events === 1 ? "event" : "events"}`,
+    (events > 0 || endpoints.length > 0 || outbox) &&
+    (incident.events_exact === false ? "at least " : "") + plural(events, "event"),
     http_status && `HTTP ${http_status}`,
     outbox && `outbox ${outbox}`,
     since && `since ${since}`,

@@ -4,6 +4,7 @@ import { type Command, CommandLineError, table } from "../../command.ts";
 import { collectionPath, LIMIT, limitOf, TENANT } from "./common.ts";
 import { shownUrl } from "./options/chat_options.ts";
 import { audienceOf, stateOf } from "./state.ts";
+import type { EndpointStatus } from "../../../actors/delivery/endpoints/status.ts";
 
 type Column = [head: string, cell: (endpoint: Json) => unknown];
 
@@ -11,14 +12,19 @@ const TENANT_COLUMN: Column = [
   "TENANT",
   (one) => one.tenant_external_id ?? one.tenant_id ?? `(${audienceOf(one)})`,
 ];
+const STATUSES = [
+  "new",
+  "healthy",
+  "degraded",
+  "failing",
+  "recovering",
+  "paused",
+  "disabled",
+] satisfies EndpointStatus[];
 const ALL_TENANTS_HINT = "To list the endpoints of all tenants, run: pylota-webhooks endpoints list";
 
-function healthOf(endpoint: Json): string {
-  const state = stateOf(endpoint);
-  if (state !== "enabled") return state;
-  if (endpoint.degraded_since) return "degraded";
-  return endpoint.consecutive_failures > 0 || endpoint.backlog.waiting_for_code > 0 ? "failing" : state;
-}
+/** A service before 0.13.0 sends no `status`. */
+const statusOf = (endpoint: Json): string => endpoint.enabled && endpoint.status || stateOf(endpoint);
 
 /** @param leading the columns after the id */
 function endpointTable(endpoints: readonly Json[], leading: readonly Column[]): string {
@@ -41,8 +47,10 @@ export const listEndpointsCommand: Command = {
     tenant: { ...TENANT, about: "only this tenant's, by your id or ten_…" },
     own: { about: "only those of your key's own scope, without its tenants'" },
     failing: {
-      about: "only those whose last attempt failed, that are degraded, or that the service disabled",
+      about:
+        "only those whose last attempt failed, whatever their status, that are degraded, or that the service disabled",
     },
+    status: { value: "STATUS", about: "only those with this status", choices: STATUSES },
     limit: { ...LIMIT, about: "at most this many, newest first (default: all)" },
   },
   examples: [
@@ -53,12 +61,19 @@ export const listEndpointsCommand: Command = {
     const hasTenant = line.text("tenant") !== undefined, onlyFailing = line.has("failing");
     if (hasTenant && line.has("own")) throw new CommandLineError("give --tenant or --own, not both");
     const isWide = !hasTenant && !line.has("own");
-    const query = { ...isWide && { include_tenants: "true" }, ...onlyFailing && { failing: "true" } };
+    const query = {
+      ...isWide && { include_tenants: "true" },
+      ...onlyFailing && { failing: "true" },
+      status: line.text("status"),
+    };
     const limit = line.text("limit") === undefined ? Infinity : limitOf(line);
     const data = await openApi(line).list(collectionPath(line), query, limit);
-    const columns: Column[] = [["STATE", healthOf], ["WAITING", ({ backlog }) => backlog.waiting]];
+    const columns: Column[] = [["STATE", statusOf], ["WAITING", ({ backlog }) => backlog.waiting]];
     const text = endpointTable(data, hasTenant ? columns : [TENANT_COLUMN, ...columns]);
-    line.answer({ data }, onlyFailing && data.length === 0 ? "No endpoint is failing." : text);
+    line.answer(
+      { data },
+      onlyFailing && !query.status && data.length === 0 ? "No endpoint is failing." : text,
+    );
   },
 };
 

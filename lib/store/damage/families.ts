@@ -10,6 +10,7 @@ import type { Job } from "../rows/jobs.ts";
 import type { PurgeRow } from "../rows/tenants.ts";
 import { Undecodable } from "./damaged_row.ts";
 import type { LineRow } from "../rows/order.ts";
+import { UNEXPLAINED } from "../rows/troubles.ts";
 
 export type Remedy =
   /** The row is deleted. The service builds it again, or can do without it. */
@@ -85,6 +86,7 @@ const REMOVED: Record<string, Shape> = {
   search: string,
   incident: object({ since: number, types: arrayOf(object()) }),
   evidence: object({ saved_at: number, types: arrayOf(object()) }),
+  given_up: object({ left: number }),
   loss: arrayOf(object({ reason: string, count: number })),
   rejections: object({ entries: arrayOf(object()) }),
   alert_notice: object({ kind: string, at: number }),
@@ -109,7 +111,7 @@ const REMOVED: Record<string, Shape> = {
   ev_id: string,
   ...Object.fromEntries([
     ...["backlog_sample", "ev_pending", "req", "idem", "ev_request", "sign_in", "portal_link"],
-    ...["notification", "last_import"],
+    ...["notification", "last_import", "trouble_backfill"],
     ...["failure_backfill", "url_backfill", "audit_backfill", "master_rotation", "witness", "probe"],
   ].map((family) => [family, any])),
 };
@@ -120,6 +122,7 @@ const REPLACED: Record<string, [Shape, unknown]> = {
     object({ from: number, seen: number }),
     { from: 1, seen: 0, turn: 0, ended: true } satisfies LineRow,
   ],
+  trouble: [object({ as_of: number }), UNEXPLAINED],
   tenant_deletions_used: [string, "announced"],
   tenant_purge: [
     object({ stage: string, due: number }),

@@ -19,6 +19,8 @@ export const storeSchema = z.object({
   urls_sealed: z.literal(true).optional(),
   /** The audit rows from before format 8 are in their endpoints' indexes. */
   audit_indexed: z.literal(true).optional(),
+  /** The index of troubled endpoints has those from before format 9. */
+  troubles_indexed: z.literal(true).optional(),
 });
 export type StoreSchema = z.infer<typeof storeSchema>;
 

@@ -14,6 +14,8 @@ export const DEFERRED_EXPIRY_VERSION = 9;
 export const S3_REQUEST_VERSION = 9;
 /** The store version that allows compressed responses, and an endpoint that keeps its successful ones. */
 export const RESPONSES_VERSION = 9;
+/** The store version in which every instance maintains the index of troubled endpoints. */
+const TROUBLE_INDEX_VERSION = 9;
 
 /** The flag of each migration in the schema row, and the store version to which that migration converts rows. */
 export const MIGRATION_VERSIONS = {
@@ -21,6 +23,7 @@ export const MIGRATION_VERSIONS = {
   jobs_queued: FORMAT_8,
   urls_sealed: FORMAT_8,
   audit_indexed: FORMAT_8,
+  troubles_indexed: TROUBLE_INDEX_VERSION,
 } as const;
 export type MigrationFlag = keyof typeof MIGRATION_VERSIONS;
 

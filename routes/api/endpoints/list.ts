@@ -11,6 +11,16 @@ import type { Scope } from "../../../lib/store/rows/tenants.ts";
 import { page, type PageContext } from "../../server/cursor.ts";
 import { listQuery } from "../../server/schemas.ts";
 import { endpointShown, type ShowDeps, showEndpoint, shown } from "./shown.ts";
+import {
+  ENDPOINT_REASONS,
+  type EndpointStatus,
+  endpointStatus,
+} from "../../../actors/delivery/endpoints/status.ts";
+import type { Backlog } from "../../../actors/delivery/stats/backlog.ts";
+import type { IncidentDeps } from "../../../actors/incidents/deps.ts";
+import { nowOf } from "../../../actors/incidents/incidents.ts";
+import { hasFailures, INDEXED_STATUSES, listSurveyed } from "../../../actors/incidents/index/listing.ts";
+import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 
 export const endpointsQuery = {
   ...listQuery,
@@ -20,7 +30,12 @@ export const endpointsQuery = {
   failing: z.enum(["true", "false"]).optional().meta({
     description:
       "Only endpoints whose last attempt or transformation failed, that are degraded, or that the service " +
-      "disabled. A page may then be short or empty and still have a `next_cursor`.",
+      "disabled. The newest incident comes first.",
+  }),
+  status: z.enum([...new Set(Object.values(ENDPOINT_REASONS))]).exclude(["deleted"]).optional().meta({
+    description:
+      "Only endpoints with this `status`. With `new`, `healthy` or `paused`, a page may be short or " +
+      "empty and still have a `next_cursor`. With the others, the newest incident comes first.",
   }),
 };
 
@@ -39,7 +54,7 @@ export const endpointListed = endpointShown.extend({
 });
 
 type ListContext = PageContext & {
-  services: ShowDeps;
+  services: ShowDeps & IncidentDeps;
   key: KeyRow;
   query: z.output<z.ZodObject<typeof allEndpointsQuery>>;
 };
@@ -48,38 +63,68 @@ export async function endpointsPage(ctx: ListContext, scope: Scope): ReturnType<
   const { services, query, key } = ctx;
   const includesTenants = query.include_tenants === "true", onlyFailing = query.failing === "true";
   if (query.external_id === undefined) {
+    if (onlyFailing || INDEXED_STATUSES.includes(query.status!)) return await troubledPage(ctx, scope);
     return await page(ctx, {
-      list: listEndpoints(services.kv, { scope, includesTenants, onlyFailing }),
+      list: listEndpoints(services.kv, { scope, includesTenants }),
       show: (batch) => showBatch(ctx, batch.map(({ value }) => value)),
     });
   }
-  if (includesTenants || onlyFailing) {
+  if (includesTenants || onlyFailing || query.status !== undefined) {
     throw invalidRequest([{
       path: "external_id",
-      message: "cannot be combined with include_tenants or failing",
+      message: `cannot be combined with ${query.status ? "status" : "include_tenants or failing"}`,
     }]);
   }
   const row = await findEndpoint(services.kv, scope, query.external_id);
   return { data: row === null ? [] : [await shown(services, row, key)], next_cursor: null };
 }
 
+const matches = (
+  { query }: ListContext,
+  facts: Parameters<typeof hasFailures>[0],
+  status: EndpointStatus,
+): boolean => (query.status ?? status) === status && (query.failing !== "true" || hasFailures(facts));
+
+/** A page from the index. Later pages share the first one's survey while that is recent. */
+async function troubledPage(ctx: ListContext, scope: Scope): ReturnType<typeof page> {
+  const { services, query } = ctx;
+  const { surveyed, counted } = await nowOf(services, { scope }, query.cursor === undefined);
+  const chosen = surveyed.filter(({ row, health, for_code, status }) =>
+    (query.include_tenants === "true" || scopeOfEndpoint(row).level === scope.level) &&
+    matches(ctx, { row, health, codeFails: for_code !== undefined }, status)
+  );
+  return await page(ctx, {
+    list: listSurveyed(services.kv, scope, chosen),
+    show: (batch) => showBatch(ctx, batch.map(({ value }) => value), counted),
+  });
+}
+
 async function showBatch(
-  { services, key, query }: ListContext,
+  ctx: ListContext,
   batch: (SelectedEndpoint | null)[],
+  counted?: Backlog,
 ): Promise<unknown[]> {
-  const rows = batch.flatMap((one) => one?.row ?? []);
-  if (rows.length === 0) return batch;
+  const { services, key, query } = ctx;
+  const found = (await withStatusFacts(services.kv, batch.filter((one) => one !== null), counted))
+    .filter((one) => matches(ctx, one, endpointStatus(one, services.now()).status));
+  const rows = found.map(({ row }) => row);
+  if (rows.length === 0) return batch.map(() => null);
   const [backlog, incidents] = await Promise.all([
-    services.backlog.read(rows.map(({ id }) => id)),
+    counted ?? services.backlog.read(rows.map(({ id }) => id)),
     readIncidents(services.kv, rows),
   ]);
-  const facts = await withStatusFacts(services.kv, batch.filter((one) => one !== null), backlog);
   return await Promise.all(batch.map(async (one) => {
-    if (one === null) return null;
-    const { row, tenant } = one, view = { ...facts[rows.indexOf(row)]!, services, key, backlog, incidents };
+    const facts = found.find(({ row }) => row === one?.row);
+    if (facts === undefined) return null;
     return {
-      ...showEndpoint(await withWholeUrl(services, row), view),
-      ...query.include_tenants === "true" && { tenant_external_id: tenant?.external_id ?? null },
+      ...showEndpoint(await withWholeUrl(services, facts.row), {
+        ...facts,
+        services,
+        key,
+        backlog,
+        incidents,
+      }),
+      ...query.include_tenants === "true" && { tenant_external_id: facts.tenant?.external_id ?? null },
     };
   }));
 }

@@ -35,6 +35,7 @@ import { listOf } from "../../server/schemas.ts";
 import { scopeDenied } from "../../server/scope.ts";
 import { idOf, type Route, route, type Uses } from "../../server/table.ts";
 import { verifyRoute } from "./verify.ts";
+import type { IncidentDeps } from "../../../actors/incidents/deps.ts";
 
 type Deps = ChangeDeps & ShowDeps & WarningDeps & PageContext["services"] & Uses<"tenantNames" | "budgetOf">;
 
@@ -55,7 +56,7 @@ async function create(ctx: Create, scope: Scope) {
   return { body: { ...endpoint, secret, ...readable, ...warned } };
 }
 
-const endpointRoutes: Route<Deps>[] = [
+const endpointRoutes: Route<Deps & IncidentDeps>[] = [
   route({
     method: "POST",
     path: "/v1/tenants/{tenant_id}/webhooks",

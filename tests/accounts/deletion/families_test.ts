@@ -13,7 +13,7 @@ const DECIDED = {
   "stays, or expires by itself": "alert_limit ev_erased ev_request loss repair_recheck tenant_deletion",
   "holds only hashes and keys, until its batch is rebuilt": "search search_batch search_state",
   "belongs to no tenant":
-    `audit_backfill backlog_sample branding failure_backfill url_backfill endpoints_revision ev_platform instance lines_revision local_secrets master_rotation
+    `audit_backfill backlog_sample branding failure_backfill url_backfill trouble_backfill endpoints_revision ev_platform instance lines_revision local_secrets master_rotation
     last_import ordering outbox outbox_receipts partner portal_options probe repair repair_fence retention schema sign_in tenant_deletions_used witness`,
 };
 

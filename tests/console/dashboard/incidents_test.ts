@@ -9,7 +9,6 @@ import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { wordsOf } from "../../../actors/incidents/response_text.ts";
 import { nowOf } from "../../../actors/incidents/incidents.ts";
 import { type Place, placeOf } from "../../../routes/console/reach.ts";
-import { tenantEndpoints, troubleIn } from "../../../actors/incidents/trouble.ts";
 import { type Api, withApi, world } from "../../api/support.ts";
 import { eventually } from "../../support/within.ts";
 import { storeAttempt } from "../../support/store_attempt.ts";
@@ -23,7 +22,7 @@ async function count(api: Api, prefix: Deno.KvKey): Promise<number> {
 }
 
 Deno.test(
-  "dashboard: the title counts the incidents, the worst comes first, and each says whose, why and how many events",
+  "dashboard: the title counts the incidents, the service's own come first, then the newest, and each says whose, why and how many events",
   withApi(async (api) => {
     const o = await seedOutage(api.services);
     const visitor = await signedIn(api, (await api.key()).secret);
@@ -31,16 +30,17 @@ Deno.test(
     assert.equal(needs, 5);
     assert.match(text, /<title>Dashboard \(5\) · /);
     assert.deepEqual(rows.map((row) => [row.who, row.status, row.events]), [
-      ["Hooli", "failing", o.waiting.ledger],
-      ["2 tenants", "disabled", o.missed],
-      ["Acme Retail", "failing", o.waiting.fulfilment],
-      ["Hooli", "failed", o.missedBefore],
       ["System", "failed", o.stuck],
+      ["Hooli", "failing", o.waiting.ledger],
+      ["Acme Retail", "failing", o.waiting.fulfilment],
+      ["2 tenants", "disabled", o.missed],
+      ["Hooli", "failed", o.missedBefore],
     ]);
     assert.equal(await count(api, recoveryKeys.allMissed()), o.missed + o.missedBefore);
-    const [ledger, off, fulfilment, analytics] = rows;
+    const [, ledger, fulfilment, off, analytics] = rows;
+    assert.match(text, /Service faults .*dead letter.*>Incidents .*Ledger/s);
     assert.match(ledger!.text, /Ledger.* timeout /);
-    assert.match(off!.text, /3 endpoints.*CRM, Portal hooks and 1 more/);
+    assert.match(off!.text, /3 endpoints.*Edge gateway, Portal hooks and 1 more/);
     assert.ok(fulfilment!.cause.startsWith(`500 ${SAID.replaceAll('"', "&quot;")}`), fulfilment!.cause);
     assert.ok(analytics!.html.includes(`/endpoints/${o.analytics.id}/resend`));
   }),
@@ -53,7 +53,7 @@ Deno.test(
     const own = await signedIn(api, (await api.key({ level: "tenant", tenant_id: hooli })).secret);
     const { needs, rows, text } = await incidents(own, `/console/${hooli}`);
     assert.equal(needs, 3);
-    assert.deepEqual(rows.map((row) => row.who), ["Ledger", "Analytics", "Edge gateway"]);
+    assert.deepEqual(rows.map((row) => row.who), ["Ledger", "Edge gateway", "Analytics"]);
     assert.equal(rows[0]!.events, waiting.ledger);
     assert.ok(!/Acme|Globex|Fulfilment|stuck/i.test(text));
     assert.equal(needsOn((await own.get(`/console/${hooli}/events`)).text), 3);
@@ -131,6 +131,7 @@ Deno.test(
     assert.equal(needs, 1);
     assert.match(rows[0]!.text, /Event lake.* Failed /);
     await api.kv.set(attemptKeys.deliveryState(healthy.id, dead.event), { ...state, status: "succeeded" });
+    await api.kv.set(recoveryKeys.replays(healthy.id), true);
     await eventually("the page knows", async () => {
       return (await incidents(visitor, "/console/platform")).rows.length === 0;
     });
@@ -141,11 +142,8 @@ Deno.test(
   "dashboard: what is being delivered again needs nobody, and is on its way",
   withApi(async (api) => {
     const { analytics, globex, missedBefore } = await seedOutage(api.services);
-    const row = { id: api.services.ids.next("recovery"), endpoint: analytics.id, state: "running" };
-    await api.kv.set(recoveryKeys.recovery(analytics.id, row.id), row);
-    const backlog = await api.services.backlog.read();
-    const of = async (place: Place) =>
-      troubleIn(api.services, place, backlog, new Map(), await tenantEndpoints(api.kv, place));
+    await api.kv.set(recoveryKeys.running(analytics.id, api.services.ids.next("recovery")), true);
+    const of = (place: Place) => nowOf(api.services, place);
     const places = { kv: api.kv, key: (await api.key()).row };
     const hooli = await of(await placeOf(places, analytics.tenant_id!));
     assert.ok(!hooli.found.some((one) => one.row.id === analytics.id));
@@ -256,8 +254,8 @@ Deno.test(
     const backlog = await api.services.backlog.read(); // the same one for both
     const services = { ...api.services, backlog: { read: () => Promise.resolve(backlog) } };
     const place = await placeOf({ kv: api.kv, key: (await api.key()).row }, "platform");
-    const away = { ...services.directory, refresh: () => Promise.reject(new Error("away")) };
-    await assert.rejects(nowOf({ ...services, directory: away }, place), /away/);
+    const away = { flush: () => Promise.reject(new Error("away")) };
+    await assert.rejects(nowOf({ ...services, rejections: away }, place), /away/);
     assert.deepEqual((await nowOf(services, place)).incidents, []);
   }),
 );

@@ -156,7 +156,9 @@ for (const size of [2, 51]) {
       }
       await p.send(5, 502);
       const { states, rows } = await look(p);
-      assert.deepEqual([states, rows[0].html.match(/whk_/g).length], [[["failing", 5 * size]], size]);
+      assert.deepEqual(states, [["failing", 5 * size]]);
+      const dialog = await p.w.done(p.visitor.get(/href="([^"]+resend[^"]+)"/.exec(rows[0].html)![1]));
+      assert.match(dialog.text, new RegExp(`events of ${size} endpoints`));
     }),
   );
 }

@@ -1,6 +1,6 @@
 /** The badge, the cause and the figures of an endpoint's page in each state of an outage. */
 import assert from "node:assert/strict";
-import { notSince } from "../../../actors/incidents/trouble.ts";
+import { notSince } from "../../../actors/incidents/index/given_up.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import { responding } from "../../chat/support.ts";
 import { response } from "../../support/network.ts";

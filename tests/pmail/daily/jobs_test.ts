@@ -106,7 +106,7 @@ Deno.test(
     }
     assert.match(
       (await cli.run("endpoints list --limit 2")).out,
-      /\(all customers\) .*\nwhk_\w+ +c4 +enabled/,
+      /\(all customers\) .*\nwhk_\w+ +c4 +new/,
     );
   }),
 );
@@ -141,7 +141,7 @@ Deno.test(
     await using cli = terminalFor(api.fetch, platform);
     const { code, out } = await cli.run("status");
     assert.equal(code, 1);
-    assert.match(out, /^✗ 5 incidents[^]*Ledger[^]*HTTP 500[^]*dead letter/);
+    assert.match(out, /^✗ 5 incidents[^]*dead letter[^]*Ledger[^]*HTTP 500/);
     assert.match((await cli.run(`status --tenant ${hooli}`)).out, /^✗ 3 incidents/);
     for (const key of [p.key, p.tenantKey]) assert.equal((await cli.json("status", key)).state, "ok");
     const narrow = await cli.json("status", (await api.key({ permissions: ["webhooks:read"] })).secret);

@@ -1,8 +1,8 @@
 /** An incident in a few words: its status, what happens, and one detail. Pure. */
 import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.ts";
-import type { Failing, Incident } from "../../../../actors/incidents/incidents.ts";
+import type { Incident } from "../../../../actors/incidents/incidents.ts";
 import { STATUS_BY_CAUSE } from "../../../../actors/incidents/statuses.ts";
-import { oldest } from "../../../../actors/incidents/trouble.ts";
+import { oldest, type Trouble } from "../../../../actors/incidents/trouble.ts";
 import { summaryOf } from "../../../../actors/ingest/rejections/read.ts";
 import { wordsOf } from "../../../../actors/outbox/relay/outboxes.ts";
 import { diagnose } from "../../../../lib/destinations/diagnosis.ts";
@@ -15,6 +15,7 @@ import { count, plural, share, span, zonedMoment } from "../../format.ts";
 import type { outcomeText } from "../../status.tsx";
 import type { Status } from "../../ui/kit.ts";
 import { reasonsText } from "../../../../actors/incidents/losses.ts";
+import type { Failure } from "../../../../lib/store/rows/troubles.ts";
 
 /** Names of event types stand between backticks in `detail`. */
 export type Explanation = [status: Status, what: string, detail: string];
@@ -25,11 +26,17 @@ export const firstOf = (names: readonly string[]): string =>
 
 export const typesText = (types: readonly string[]): string => firstOf(types.map((type) => `\`${type}\``));
 
+/** A degraded endpoint's latest failure may be a stray one, and then its incident has the failure that matters. */
+function lastOf({ last, degraded }: Trouble): Pick<Failure, "error" | "cause" | "http_status"> | null {
+  const named = degraded?.types[0] ?? degraded?.share;
+  return !named || named.error === last?.error && named.http_status === last.http_status ? last : named;
+}
+
 /** The failure that stands for the whole incident. Null: it has none, or several. */
 export function failureOf({ cause, endpoints }: Incident): Parameters<typeof outcomeText>[0] | null {
   const [first] = endpoints;
   if (first === undefined || endpoints.length > 1 && cause !== "failing") return null;
-  if (cause === "degraded") return first.last ?? first.degraded?.types[0] ?? first.degraded?.share ?? null;
+  if (cause === "degraded") return lastOf(first);
   const isShown = ["failing", "backoff", "given_up", "stopped"].includes(cause) ||
     cause === "off" && first.row.disabled_reason !== "manual";
   return isShown ? first.last : null;
@@ -95,8 +102,9 @@ const DISABLED_BY: Readonly<Record<DisabledReason | "manual", string>> = {
   requested: "Disabled at the receiver’s request",
 };
 
-function explainEndpoint(one: Failing, now: number): [what: string, detail: string] {
-  const { row, last, degraded } = one,
+function explainEndpoint(one: Trouble, now: number): [what: string, detail: string] {
+  const { row, degraded } = one,
+    last = lastOf(one),
     diagnosis = last && diagnose(last)?.what.replace(/\.$/, "");
   const failure = diagnosis ?? "Attempts fail";
   switch (one.cause) {

@@ -4,24 +4,38 @@ import {
   affectedEvents,
   type Incident,
   incidentsFor,
+  isCutOff,
   type Now,
+  positionOf,
 } from "../../../../actors/incidents/incidents.ts";
 import { needsPerson } from "../../../../actors/incidents/trouble.ts";
-import type { TenantId } from "../../../../lib/ids.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
 import { isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
 import { isAged, isUncounted } from "../../parts/count_age.ts";
 import { count, moment, plural, relative, span } from "../../format.ts";
 import { HttpStatus } from "../../parts/attempt_status.tsx";
-import { type Place, tenantNames } from "../../reach.ts";
+import { nameFor, type Place } from "../../reach.ts";
 import type { ConsoleContext, Html } from "../../table.ts";
-import { Card, Form, Icon, Initials, Moment, Prose, StatusBadge, Table, Th } from "../../ui/kit.ts";
+import {
+  Card,
+  Form,
+  Icon,
+  Initials,
+  Moment,
+  Note,
+  pager,
+  Prose,
+  StatusBadge,
+  Table,
+  Th,
+} from "../../ui/kit.ts";
 import { explain, type Explanation, failureOf, firstOf, nextRetryOf } from "./causes.ts";
+import { messageOf } from "../../../../actors/incidents/describe.ts";
+import type { KeyRow } from "../../../../lib/store/rows/control.ts";
+import { WIDESPREAD_ADVICE, widespreadText } from "../../../../actors/incidents/faults.ts";
 
-const MAX_ROWS = 20;
-/** The ids of more endpoints than this go into a form. */
-const MAX_IDS_IN_URL = 50;
+const PAGE = 20;
 
 interface RowProps {
   href: string;
@@ -33,6 +47,8 @@ interface RowProps {
   since: number | null;
   /** Null: not counted yet. */
   events: number | null;
+  /** A limit has cut off the count. */
+  isPartial: boolean;
   nextRetry?: number | null;
   now: number;
   /** The action. */
@@ -79,7 +95,7 @@ function IncidentLine({ explanation: [status, what, detail], since, nextRetry, n
         )}
       </td>
       <td class="num" data-at="aside" data-unit={status === "rejected" ? status : "undelivered"}>
-        <b>{p.events === null ? "–" : count(p.events)}</b>
+        <b>{p.events === null ? "–" : count(p.events) + (p.isPartial ? "+" : "")}</b>
       </td>
       <td class="num muted optional">
         {!nextRetry ? "–" : nextRetry - now < SECOND_MS ? "now" : relative(nextRetry, now)}
@@ -89,80 +105,93 @@ function IncidentLine({ explanation: [status, what, detail], since, nextRetry, n
   );
 }
 
+/** The faults of the service have a card of their own, above a page of the other incidents. */
 export async function incidentTable(c: ConsoleContext, place: Place, now: Now): Promise<Html> {
-  const { key } = c.visitor, incidents = incidentsFor(key, now), shown = incidents.slice(0, MAX_ROWS);
-  const names = await tenantNames(
-    { kv: c.services.kv, key },
-    shown.map(({ endpoints }) => endpoints[0]?.row.tenant_id ?? null),
+  const incidents = incidentsFor(c.visitor.key, now), cursor = c.query.get("cursor");
+  const later = cursor ? incidents.filter((one) => positionOf(one) < cursor) : incidents;
+  // All incidents of a later page may have ended.
+  const rest = later.length > 0 ? later : incidents, shown = rest.slice(0, PAGE);
+  const lines = await Promise.all(shown.map((one) => incidentLine(c, place, now, one)));
+  const hint = (
+    <>
+      {isAged(now.counted.at, c.now) && `Counted ${relative(now.counted.at, c.now)} · `}
+      <a class="link" href={`/console/${place.path}/incidents/resolved`}>View resolved</a>
+    </>
   );
-  const needed = incidents.filter(needsPerson).length, rest = incidents.length - shown.length;
-  const age = isAged(now.counted.at, c.now) && `Counted ${relative(now.counted.at, c.now)}`;
   if (incidents.length === 0) {
-    return (
-      <Card
-        id="incidents"
-        flush
-        title={
-          <span class="row">
-            <Icon name="circleCheck" class="toned ok" />No delivery incidents
-          </span>
-        }
-        hint={age}
-      />
+    const title = (
+      <span class="row">
+        <Icon name="circleCheck" class="toned ok" />No delivery incidents
+      </span>
     );
+    return <Card id="incidents" flush title={title} hint={hint} />;
   }
+  const endpoints = incidents.reduce((sum, one) => sum + one.endpoints.length, 0);
+  const footer = incidents.length > shown.length && [
+    `${plural(incidents.length, "incident")} at ${plural(endpoints, "endpoint")}, newest first`,
+    pager(c.url, rest.length > PAGE ? positionOf(shown.at(-1)!) : null),
+  ];
+  const titles = [...new Set(shown.map(cardOf))];
   return (
-    <Card
-      id="incidents"
-      flush
-      hint={age}
-      title={
-        <span class="row">Incidents {needed > 0 && <span class="count bad">{count(needed)}</span>}</span>
-      }
-      footer={(rest > 0 || !now.complete) && (
-        <>
-          {rest > 0
-            ? `${count(rest)} more are not shown.`
-            : "Only the endpoints with the most events were checked."}
-          <a class="link push" href={`/console/${place.path}/endpoints?state=waiting`}>View endpoints</a>
-        </>
+    <div class="stack" id="incidents">
+      {now.outages.widespread && (
+        <Note tone="bad" title={widespreadText(now.outages)}>{WIDESPREAD_ADVICE}</Note>
       )}
-    >
-      <Table
-        label="Incidents"
-        layout="list"
-        head={[
-          [place.tenant ? "Endpoint" : "Tenant", "Status", "Cause", "Since"].map((name) => <Th>{name}</Th>),
-          <Th num>Undelivered</Th>,
-          <Th num optional>Next retry</Th>,
-          <Th optional />,
-        ]}
-      >
-        {shown.map((incident) => {
-          const [status, what, detail] = explain(incident, c.now), failure = failureOf(incident);
-          const isCounted = !incident.damaged && !incident.outbox?.row.unseen &&
-            !incident.endpoints.some((one) => isUncounted(now.counted, one));
-          return (
-            <IncidentLine
-              {...whose(incident, place, names)}
-              href={linkOf(incident, place)}
-              now={c.now}
-              explanation={[status, readsAnswers(key) && incident.said || what, detail]}
-              chip={failure && <HttpStatus attempt={failure} />}
-              since={incident.since}
-              events={isCounted ? affectedEvents(incident) : null}
-              nextRetry={nextRetryOf(incident, c.now)}
+      {titles.map((title) => {
+        const needed = incidents.filter((one) => cardOf(one) === title && needsPerson(one)).length;
+        return (
+          <Card
+            flush
+            title={
+              <span class="row">{title} {needed > 0 && <span class="count bad">{count(needed)}</span>}</span>
+            }
+            {...title === titles.at(-1) && { hint, footer }}
+          >
+            <Table
+              label={title}
+              layout="list"
+              head={[
+                [place.tenant ? "Endpoint" : "Tenant", "Status", "Cause", "Since"].map((name) => (
+                  <Th>{name}</Th>
+                )),
+                <Th num>Undelivered</Th>,
+                <Th num optional>Next retry</Th>,
+                <Th optional />,
+              ]}
             >
-              {actionOf(c, incident, place)}
-            </IncidentLine>
-          );
-        })}
-      </Table>
-    </Card>
+              {lines.filter((_, i) => cardOf(shown[i]!) === title)}
+            </Table>
+          </Card>
+        );
+      })}
+    </div>
   );
 }
 
-export function linkOf({ cause, endpoints, lost }: Incident, place: Place): string {
+const cardOf = ({ fault }: Incident): string => fault === "service" ? "Service faults" : "Incidents";
+
+async function incidentLine(c: ConsoleContext, place: Place, now: Now, incident: Incident): Promise<Html> {
+  const { key } = c.visitor, [status, what, detail] = explain(incident, c.now), failure = failureOf(incident);
+  const isCounted = !incident.damaged && !incident.outbox?.row.unseen &&
+    !incident.endpoints.some((one) => isUncounted(now.counted, one));
+  return (
+    <IncidentLine
+      {...whose(incident, place, key)}
+      href={linkOf(incident, place)}
+      now={c.now}
+      explanation={[status, readsAnswers(key) && await messageOf(c.services, incident) || what, detail]}
+      chip={failure && <HttpStatus attempt={failure} />}
+      since={incident.since}
+      events={isCounted ? affectedEvents(incident) : null}
+      isPartial={isCutOff(incident)}
+      nextRetry={nextRetryOf(incident, c.now)}
+    >
+      {actionOf(c, incident, place)}
+    </IncidentLine>
+  );
+}
+
+export function linkOf({ key, cause, endpoints, lost }: Incident, place: Place): string {
   if (lost !== undefined) {
     return lost.named.length > 0
       ? `/console/endpoints/${lost.named[0]!.id}`
@@ -171,9 +200,7 @@ export function linkOf({ cause, endpoints, lost }: Incident, place: Place): stri
   if (cause === "rejected") return `/console/${place.path}/events/rejected`;
   if (endpoints.length === 0) return "/console/system";
   if (endpoints.length === 1) return `/console/endpoints/${endpoints[0]!.row.id}`;
-  return `/console/${place.path}/endpoints?state=${
-    cause === "failing" || cause === "off" ? cause : "waiting"
-  }`;
+  return `/console/${place.path}/endpoints?incident=${encodeURIComponent(key)}`;
 }
 
 export const endpointsText = ({ endpoints }: Incident): string =>
@@ -182,9 +209,9 @@ export const endpointsText = ({ endpoints }: Incident): string =>
 function whose(
   incident: Incident,
   place: Place,
-  names: ReadonlyMap<TenantId, string>,
+  key: KeyRow,
 ): Pick<RowProps, "who" | "part"> {
-  const rows = incident.endpoints.map(({ row }) => row), tenant = rows[0]?.tenant_id;
+  const rows = incident.endpoints.map(({ row }) => row), tenant = incident.endpoints[0]?.tenant;
   if (incident.outbox !== undefined) return { who: "Outbox", part: incident.outbox.row.name };
   if (incident.lost !== undefined) return { who: "Lost deliveries", part: "Last 24 hours" };
   if (incident.cause === "rejected") return { who: "Your application", part: "Last hour" };
@@ -197,7 +224,7 @@ function whose(
   }
   const tenants = new Set(rows.map(({ tenant_id }) => tenant_id)).size;
   return {
-    who: tenants > 1 ? plural(tenants, "tenant") : tenant === null ? "All customers" : names.get(tenant)!,
+    who: tenants > 1 ? plural(tenants, "tenant") : tenant === null ? "All customers" : nameFor(key, tenant),
     part: endpointsText(incident),
   };
 }
@@ -221,17 +248,16 @@ function actionOf(c: ConsoleContext, incident: Incident, place: Place): Html {
     return <a class="button small" href={`${base}/settings/transformation`}>{text}{which}</a>;
   }
   if (!holds(key, "webhooks:operate")) return null;
-  const button = (action: string, text: string, values?: Record<string, string>): Html => (
-    <Form c={c} action={action} values={values} inline>
+  const button = (action: string, text: string): Html => (
+    <Form c={c} action={action} inline>
       <button type="submit" class="button small">{text}{which}</button>
     </Form>
   );
   if (RESENT.includes(cause)) {
-    const several = `/console/${place.path}/resend`,
-      href = ids.length === 1 ? `${base}/resend` : `${several}?webhook_id=${ids}`;
-    return ids.length > MAX_IDS_IN_URL
-      ? button(several, "Resend…", { webhook_id: ids.join(), count: "1" })
-      : <a class="button small" href={href} data-dialog>Resend…{which}</a>;
+    const href = ids.length === 1
+      ? `${base}/resend`
+      : `/console/${place.path}/resend?incident=${encodeURIComponent(incident.key)}`;
+    return <a class="button small" href={href} data-dialog>Resend…{which}</a>;
   }
   if (ids.length > 1) return null;
   if (cause === "off") return button(`${base}/enable`, "Enable");

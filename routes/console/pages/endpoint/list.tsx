@@ -1,16 +1,15 @@
 /** The endpoints of a place and below it. It is the portal's first page, so there it also shows the incidents. */
-import { endpointStatus, type StatusFacts } from "../../../../actors/delivery/endpoints/status.ts";
 import { readEndpoints } from "../../../../actors/accounts/endpoints/summaries.ts";
 import { holds } from "../../../../actors/accounts/reach.ts";
 import type { ListedEndpoint } from "../../../../actors/accounts/roster.ts";
 import { type Incident, incidentsFor, type Now, nowOf } from "../../../../actors/incidents/incidents.ts";
-import { eventsOf, needsPerson } from "../../../../actors/incidents/trouble.ts";
+import { eventsOf, isIncident, needsPerson, type Surveyed } from "../../../../actors/incidents/trouble.ts";
 import { count, moment, plural } from "../../format.ts";
 import { listedIn, named, textsOf } from "../../listing.ts";
 import { PLAIN } from "../../look.ts";
 import { offers } from "../../offers.ts";
 import { faultsMet, OwnFaultNotes } from "../../own_faults.tsx";
-import { endpointsOf, type Place, placeOf } from "../../reach.ts";
+import { type Place, placeOf } from "../../reach.ts";
 import { outcomeText } from "../../status.tsx";
 import { type ConsoleContext, type Html, page, type PageView, type Visitor } from "../../table.ts";
 import {
@@ -35,6 +34,8 @@ import { ResendNote } from "../resend/progress.tsx";
 import { StorageWarning, storedAt } from "../system/storage.tsx";
 import { limitNote } from "./add/limit.tsx";
 import { endpointTable } from "./list_table.tsx";
+import { INDEXED_STATUSES } from "../../../../actors/incidents/index/listing.ts";
+import { maskedUrl } from "../../../../lib/destinations/chat/masking.ts";
 
 /** The keys are the values of `?state=`. */
 const FILTERS = {
@@ -56,19 +57,24 @@ export async function endpointList(c: ConsoleContext): Promise<PageView> {
   const place = await placeOf(reach, c.params.scope!), wide = place.tenant === null;
   const asked = c.query.get("state") ?? "", filter = Object.hasOwn(FILTERS, asked) ? asked as Filter : "all";
   const words = (c.query.get("q") ?? "").trim();
-  const [{ endpoints: all, complete }, now] = await Promise.all([
-    listedIn(c.services, reach, place),
-    nowOf(c.services, place),
+  const [{ endpoints: all, tenants, complete }, now] = await Promise.all([
+    listedIn(c.services, reach, place, words),
+    nowOf(c.services, place, !c.query.has("cursor")),
   ]);
-  const filtered = all.filter(await matcherOf(c, place, now, filter));
-  const fits = words === "" ? filtered : await named(c.services, filtered, words, textsOf);
+  const incident = c.query.get("incident") || null, filtered = select(all, now, filter, incident);
+  const owners = new Map(tenants.map(({ id, name, external }) => [id, [name, external]]));
+  const isCutOff = !complete && filter === "all" && incident === null;
+  const fits = words === ""
+    ? filtered
+    : await named(c.services, filtered, words, (one) => [...textsOf(one), ...owners.get(one.tenant!) ?? []]);
   const from = Math.max(0, Math.floor(Number(c.query.get("cursor"))) || 0);
   const shown = await readEndpoints(kv, fits.slice(from, from + PAGE).map(({ id }) => id));
   const atLimit = mayCreate(place, c.visitor) && !wide ? await limitNote(c, place) : null;
+  const banners = incidentsFor(key, now).filter((one) => needsPerson(one) && !one.lost);
   const tabs = Object.entries(FILTERS).map(([state, text]) => ({
     text,
-    href: withQuery(c.url, { state, done: null }),
-    current: state === filter,
+    href: withQuery(c.url, { state, done: null, incident: null }),
+    current: state === filter && incident === null,
   }));
   return page(
     "Endpoints",
@@ -85,10 +91,10 @@ export async function endpointList(c: ConsoleContext): Promise<PageView> {
       {c.query.get("done") === "deleted" && <Note tone="ok" title="The endpoint is deleted." />}
       <ResendNote c={c} />
       {atLimit}
-      {(all.length >= SEARCHED_FROM || filter !== "all" || words !== "") && (
+      {(all.length >= SEARCHED_FROM || filter !== "all" || words !== "" || incident !== null) && (
         <form class="toolbar" role="search" aria-label="Endpoints">
-          <SearchBox label="Search name, URL or external ID" value={words} />
-          <Hidden values={{ state: filter }} />
+          <SearchBox label={`Search ${wide ? "tenant, " : ""}name, URL or external ID`} value={words} />
+          <Hidden values={incident === null ? { state: filter } : { incident }} />
           <Tabs label="Status" as="segments" tabs={tabs} />
         </form>
       )}
@@ -96,14 +102,16 @@ export async function endpointList(c: ConsoleContext): Promise<PageView> {
         {portal && [
           <OwnFaultNotes c={c} faults={await faultsMet(c, all.map(({ id }) => id))} />,
           <StorageWarning stored={await storedAt(c.services, place, key)} />,
-          incidentsFor(key, now).filter((one) => needsPerson(one) && !one.lost).slice(0, MAX_BANNERS).map((
-            one,
-          ) => <Banner incident={one} place={place} now={c.now} />),
+          banners.slice(0, MAX_BANNERS).map((one) => <Banner incident={one} place={place} now={c.now} />),
+          banners.length > MAX_BANNERS && (
+            <p class="muted">The list shows {plural(banners.length - MAX_BANNERS, "more incident")}.</p>
+          ),
         ]}
         <Card
           flush
-          footer={fits.length > PAGE && [
-            `${complete ? "" : "The newest "}${plural(fits.length, "endpoint")}`,
+          footer={(fits.length > PAGE || isCutOff || incident !== null) && [
+            plural(fits.length, "endpoint") + (incident === null ? "" : " of one incident") +
+            (isCutOff ? ". Older endpoints without an incident are left out: open their tenant." : ""),
             pager(c.url, from + PAGE < fits.length ? String(from + PAGE) : null),
           ]}
         >
@@ -125,23 +133,36 @@ export async function endpointList(c: ConsoleContext): Promise<PageView> {
   );
 }
 
-async function matcherOf(
-  c: ConsoleContext,
-  place: Place,
-  { found }: Now,
+/** The endpoints of a tab, or of the incident with the key `incident`. Troubled endpoints come first, the newest trouble on top. */
+function select(
+  all: readonly ListedEndpoint[],
+  now: Now,
   filter: Filter,
-): Promise<(endpoint: ListedEndpoint) => boolean> {
-  if (filter === "all" || filter === "off") return ({ enabled }) => filter === "all" || !enabled;
-  // A tenant has few endpoints, so those that fail with nothing undelivered are found, too.
-  const candidates: StatusFacts[] = place.tenant !== null && filter !== "waiting"
-    ? await endpointsOf({ kv: c.services.kv, key: c.visitor.key }, place)
-    : found.map((one) => ({ ...one, codeFails: one.cause === "code", catchUp: null }));
-  const ids = new Set(
-    candidates.filter((one) => filter === "waiting" || endpointStatus(one, c.now).status === filter).map((
-      { row },
-    ) => row.id),
-  );
-  return ({ id }) => ids.has(id);
+  incident: string | null,
+): ListedEndpoint[] {
+  const listed = ({ row }: Surveyed): ListedEndpoint => ({
+    ...row,
+    url: maskedUrl(row),
+    tenant: row.tenant_id,
+    partner: row.partner_id,
+  });
+  if (incident !== null) {
+    return now.incidents.find(({ key }) => key === incident)?.endpoints.map(listed) ?? [];
+  }
+  if (filter === "waiting") return now.found.map(listed);
+  if (filter !== "all") {
+    return now.surveyed.filter(({ status }) => status === (filter === "off" ? "disabled" : filter)).map(
+      listed,
+    );
+  }
+  const ids = new Set(now.found.filter(isIncident).map(({ row }) => row.id));
+  for (const { row, status, reason } of now.surveyed) {
+    if (INDEXED_STATUSES.includes(status) && reason !== "disabled_manually") ids.add(row.id);
+  }
+  return [
+    ...now.surveyed.filter(({ row }) => ids.has(row.id)).map(listed),
+    ...all.filter(({ id }) => !ids.has(id)),
+  ];
 }
 
 /** The API makes an endpoint in a tenant, or in the calling key's own scope. */

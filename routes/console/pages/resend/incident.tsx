@@ -1,16 +1,18 @@
 /** The dialog that resends all undelivered events of several endpoints, such as those of one incident. */
-import { MAX_LOOKED_AT } from "../../../../actors/incidents/trouble.ts";
 import { ApiError, invalidRequest } from "../../../../lib/errors.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
 import { plural } from "../../format.ts";
-import { endpointRows, placeOf, tenantNames } from "../../reach.ts";
-import { type ConsoleContext, page, redirect, type View } from "../../table.ts";
-import { Dialog, Table, Th } from "../../ui/kit.ts";
+import { endpointRows, type Place, placeOf, tenantNames } from "../../reach.ts";
+import { type ConsoleContext, type Html, page, redirect, type View } from "../../table.ts";
+import { Dialog, Note, Table, Th } from "../../ui/kit.ts";
 import { listed } from "./choice.ts";
 import { CountButton, countLimit, doneQuery } from "./dialogs.tsx";
 import { type Counted, DuplicatesHint, eventsText, figure } from "./fields.tsx";
+import { nowOf } from "../../../../actors/incidents/incidents.ts";
 
 const MAX_SHOWN = 8;
+/** A request resends to so many endpoints. The dialog then opens again, for the rest. */
+const ENDPOINTS_PER_REQUEST = 500;
 
 /** An endpoint that was disabled or deleted meanwhile is left out. @throws ApiError if that leaves none */
 async function resendEach(c: ConsoleContext, ids: string[], dry_run: boolean): Promise<Map<string, Counted>> {
@@ -33,19 +35,46 @@ const sumOf = (counts: Counted[], isComplete: boolean): Counted => ({
   exact: isComplete && counts.every(({ exact }) => exact),
 });
 
-/** A form with `count` also opens it, for more endpoints than a URL holds. */
+/** The ids of `webhook_id`, or of the endpoints of `incident`. With `after`, only those that an earlier request has left. */
+async function chosenIds(c: ConsoleContext, place: Place, given: URLSearchParams): Promise<string[]> {
+  const key = given.get("incident"), after = given.get("after") ?? "";
+  const ids = key
+    ? (await nowOf(c.services, place)).incidents.find((one) => one.key === key)?.endpoints.map(({ row }) =>
+      row.id
+    )
+    : listed(given.getAll("webhook_id").join());
+  if (!key && ids === undefined && c.form.size > 0) {
+    throw invalidRequest([{ path: "webhook_id", message: "must name at least one endpoint" }]);
+  }
+  return [...new Set(ids)].filter((id) => id > after).sort();
+}
+
+/** A form with `count` only counts further. */
 export async function incidentDialog(c: ConsoleContext): Promise<View> {
   const reach = { kv: c.services.kv, key: c.visitor.key }, place = await placeOf(reach, c.params.scope!);
-  const named = listed((c.form.size > 0 ? c.form : c.query).getAll("webhook_id").join());
-  const ids = [...new Set(named)], back = `/console/${place.path}`;
-  if (named === undefined && c.form.size === 0) return redirect(back);
-  if (named === undefined || named.length > MAX_LOOKED_AT) {
-    throw invalidRequest([{ path: "webhook_id", message: `must name 1 to ${MAX_LOOKED_AT} endpoints` }]);
+  const given = c.form.size > 0 ? c.form : c.query, incident = given.get("incident");
+  const ids = await chosenIds(c, place, given), back = `/console/${place.path}`;
+  if (ids.length === 0) {
+    return redirect(c.form.size > 0 ? `${back}?${doneQuery("resend", sumOf([], true))}` : back);
   }
+  let after = given.get("after") ?? "", progress: Html = null;
   if (c.form.size > 0 && !c.form.has("count")) {
-    const sent = [...(await resendEach(c, ids, false)).values()];
-    return redirect(`${back}?${doneQuery("resend", sumOf(sent, true))}&skipped=${ids.length - sent.length}`);
+    const part = ids.splice(0, ENDPOINTS_PER_REQUEST),
+      sent = [...(await resendEach(c, part, false)).values()];
+    if (ids.length === 0) {
+      return redirect(
+        `${back}?${doneQuery("resend", sumOf(sent, true))}&skipped=${part.length - sent.length}`,
+      );
+    }
+    after = part.at(-1)!;
+    progress = (
+      <Note tone="warn" title={`${plural(ids.length, "endpoint")} left`}>
+        Started to resend {eventsText(sumOf(sent, true))} at {sent.length} of{" "}
+        {plural(part.length, "endpoint")}. Resend again for the rest.
+      </Note>
+    );
   }
+  const values: Record<string, string> = incident ? { incident, after } : { webhook_id: ids.join() };
   const counts = await resendEach(c, ids.slice(0, MAX_SHOWN), true), others = ids.length - MAX_SHOWN;
   const rows = (await endpointRows(reach, [...counts.keys()])).filter((row) => row !== null);
   const tenants = await tenantNames(reach, place.tenant ? [] : rows.map(({ tenant_id }) => tenant_id));
@@ -53,7 +82,7 @@ export async function incidentDialog(c: ConsoleContext): Promise<View> {
   return page(
     "Resend events",
     <Dialog
-      {...{ c, back, title: "Resend events", action: `${back}/resend`, values: { webhook_id: ids.join() } }}
+      {...{ c, back, title: "Resend events", action: `${back}/resend`, values }}
       lead={`All undelivered events of ${plural(ids.length, "endpoint")}`}
       into="dialog"
       buttons={[
@@ -63,6 +92,7 @@ export async function incidentDialog(c: ConsoleContext): Promise<View> {
         </button>,
       ]}
     >
+      {progress}
       <div class="card">
         <Table label="Endpoints" layout="compact" head={[<Th>Endpoint</Th>, <Th num>Undelivered</Th>]}>
           {rows.map((row) => (

@@ -101,8 +101,11 @@ const NameCell = ({ id, name, note }: { id: string; name: string; note: string }
 );
 
 async function tenantList(c: ConsoleContext, search: string, health: TenantsHealth | null): Promise<Html> {
-  const { services, visitor: { key } } = c, after = parseId("tenant", c.query.get("cursor"));
-  const urgent = health?.troubled, among = c.query.get("view") === "incidents" ? urgent : undefined;
+  const { services, visitor: { key } } = c, cursor = c.query.get("cursor"), after = parseId("tenant", cursor);
+  const troubled = health?.troubled ?? [], urgent = troubled.map(({ value }) => value);
+  const among = health && c.query.get("view") === "incidents"
+    ? urgent.filter((_, i) => !cursor || troubled[i]!.id < cursor)
+    : undefined;
   const { tenants, next } = await browseTenants(services, key, { search, after, among, urgent });
   const [endpoints, usage, partners] = await Promise.all([
     countEndpoints(services.kv, tenants),
@@ -143,7 +146,7 @@ async function tenantList(c: ConsoleContext, search: string, health: TenantsHeal
     <Th num={i > 1}>{text}</Th>
   ));
   return (
-    <Card flush footer={pager(c.url, next)}>
+    <Card flush footer={pager(c.url, among && next ? troubled[urgent.indexOf(next)]!.id : next)}>
       {tenants.length > 0
         ? <Table label="Tenants" layout="list" head={head}>{tenants.map(row)}</Table>
         : search || among || after
