@@ -4,13 +4,13 @@
  * - C1: an early attempt uses no scheduled one. If it fails, the delivery is due as before.
  * - C2: each early attempt of a delivery has a cause of its own: a success after failures, or a person who asked.
  *   The failures of one bad event are a cause only with a test. With catch-up switched off no success is one.
- * - Nothing is brought forward while the endpoint's catch-up is stopped.
+ * - A change of the endpoint is the cause of one probe. Nothing else is brought forward while the endpoint's catch-up is stopped.
  *
  * `drill.ts` checks that a catch-up stops in time, and that it brings everything forward in the end.
  */
 import type { KvKey } from "../lib/store/key.ts";
 import type { AttemptRow } from "../lib/store/rows/attempts.ts";
-import { catchUpKeys, type CatchUpRow } from "../lib/store/rows/catch_up.ts";
+import { catchUpKeys, type CatchUpRow, type ProbeRow } from "../lib/store/rows/catch_up.ts";
 import type { Job } from "../lib/store/rows/jobs.ts";
 import { type Rollback, saveCopies } from "./checkpoint.ts";
 import { type Changes, type Facts, FAMILY } from "./facts.ts";
@@ -23,7 +23,7 @@ interface Endpoint {
   /** Successes after a failure, and requests of a person. */
   causes: number;
   asked: boolean;
-  /** A test has succeeded. */
+  /** A test has succeeded, or a probe was sent. */
   tested: boolean;
   /** Since the last success. */
   hasFailed: boolean;
@@ -74,9 +74,17 @@ export class CatchUpRules {
     const { tally } = this.facts.d;
     this.#failedInCommit.clear();
     const waited = new Set(changes.flatMap(({ key, before }) => attemptsIn(key, before, false)));
+    const probed = new Set<string>();
+    for (const { key, before, after } of changes) {
+      if (key[0] !== CATCH_UP || key[2] !== "probe" || !(after as ProbeRow | null)?.sent) continue;
+      if (before === null || (before as ProbeRow).sent) continue;
+      const endpoint = this.#endpoint(key[1] as string);
+      Object.assign(endpoint, { causes: endpoint.causes + 1, tested: true });
+      probed.add(key[1] as string);
+    }
     for (const attempt of changes.flatMap(({ key, after }) => attemptsIn(key, after, true))) {
-      const { state = "over" } = this.#endpoint(attempt.split(" ")[0]!);
-      if (waited.has(attempt) && state !== "running") {
+      const id = attempt.split(" ")[0]!, { state = "over" } = this.#endpoint(id);
+      if (waited.has(attempt) && state !== "running" && !probed.delete(id)) {
         this.facts.violated("C2", `${attempt} was brought forward by a catch-up that is ${state}`);
       }
     }

@@ -57,3 +57,7 @@ export function auditWrites(d: { now(): number; ids: Ids }, entry: AuditEntry): 
   if (endpoint !== null) writes.push(setRow(controlKeys.auditIndex(own, endpoint, id), true));
   return writes;
 }
+
+/** The id of the entry that `auditWrites` has returned. Null: there are no writes. */
+export const auditIdOf = ([first]: readonly Write[]): AuditRow["id"] | null =>
+  first?.op === "set" ? (first.value as AuditRow).id : null;

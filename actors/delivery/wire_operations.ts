@@ -2,7 +2,7 @@
 import type { EndpointId, Id, PartnerId } from "../../lib/ids.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import type { Write } from "../../lib/store/kv.ts";
-import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { CatchUps } from "./catch_up/catch_ups.ts";
 import { deliveriesOff } from "./deliveries_off.ts";
@@ -37,6 +37,11 @@ export function wireOperations(d: Pipeline) {
   const backlog = new BacklogReader(d),
     recoveries = new Recoveries(d),
     catchUps = new CatchUps(d);
+  // A probe begins with its change, or when the endpoint is enabled, resumed or verified afterwards.
+  d.watched.onWrite(endpointKeys.endpoints(), (write) => {
+    const row = write.op === "set" ? write.value as EndpointRow : null;
+    if (row?.changes && d.deliveries) catchUps.probe(row.id);
+  });
   const repairer = d.repairs ? new Repairer({ ...d, isBusy: () => d.flow.busy }) : null;
   const tender = new Tender({ ...d, repairer, isTime: () => isTimeForOldRows(d.now()) });
   const members = {

@@ -35,6 +35,7 @@ import { isPublic, labelsOf } from "./labels.ts";
 import { compiledBytes, tooSlow, type TypeCache } from "./type_cache.ts";
 import { parseId } from "../../lib/ids.ts";
 import { rowBytes, typeBytes, type TypeQuota } from "./type_usage.ts";
+import { auditIdOf } from "../audit/write.ts";
 
 export interface RegistryDeps extends CommitDeps, MemoryDeps {
   catalogue: Catalogue;
@@ -171,12 +172,15 @@ async function commitType(
 ): Promise<StoredType | null> {
   const { name } = summary, { schemaText, needsText, compiled } = type;
   const row = storedType(summary, schemaText, type.exampleText, type.schemasText);
+  const old = before && await readType(d.kv, whose, { value: before, versionstamp: versionstamp! });
+  const extra = audit?.(old, row) ?? [];
+  const hasNewSchema = old !== null && (old.schemaText !== schemaText || old.schemasText !== row.schemasText);
+  const schemaChange = hasNewSchema ? { at: row.updated_at, audit: auditIdOf(extra) } : old?.schema_change;
+  if (schemaChange) row.schema_change = schemaChange;
   const inline = needsText ? null : await untimed(budget).run(PIECE_MS, () => inlineRow(row));
   const writes = typeWrites(whose, row, inline, before);
   if (before === null) await checkNewName(d, whose, name, "name");
   const checks = [{ key: eventKeys.eventType(whose, name), versionstamp }];
-  const extra =
-    audit?.(before && await readType(d.kv, whose, { value: before, versionstamp: versionstamp! }), row) ?? [];
   const commit = () =>
     commitCounted(d, whose, { checks, writes: [...writes, ...extra] }, before, inline ?? row);
   const settled = await (before === null ? withinLimit(d, whose, name, "name", commit) : commit());

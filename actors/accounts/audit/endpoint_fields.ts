@@ -76,7 +76,7 @@ export async function endpointChanges(
   return changesOf(before, await fieldsOf(sealer, row, old), PUBLIC_FIELDS);
 }
 
-const spellingsIn = ({ header_spellings = [], legacy_spellings = [] }: EndpointRow): string =>
+export const spellingsIn = ({ header_spellings = [], legacy_spellings = [] }: EndpointRow): string =>
   [...header_spellings, ...legacy_spellings].sort().join();
 
 /** Whether an edit has changed a setting, or the letter case of a header's name. */

@@ -42,11 +42,13 @@ function seesValues(key: KeyRow, action: string): boolean {
   }
 }
 
+/** For `showActor`. An endpoint's history needs only webhooks:read, which does not tell who the team is. */
+export const actorViewer = (key: KeyRow): KeyRow | null =>
+  holds(key, "audit:read") || isOfPortal(key) ? key : null;
+
 /** @param rows of a scope that the key reaches */
 export async function showAudit(kv: Kv, key: KeyRow, rows: AuditRow[]): Promise<AuditView[]> {
   const [details, hidden] = await Promise.all([readDetails(kv, rows), aboutHiddenTypes(kv, key, rows)]);
-  // An endpoint's history needs only webhooks:read, which does not tell who the team is.
-  const viewer = holds(key, "audit:read") || isOfPortal(key) ? key : null;
   return rows.map(({ id, at, action, key_id, tenant_id, partner_id, subject }, i) => {
     const { actor, changes: known } = details[i]!, changes = known ?? [];
     return {
@@ -57,7 +59,7 @@ export async function showAudit(kv: Kv, key: KeyRow, rows: AuditRow[]): Promise<
       tenant_id,
       partner_id,
       subject: hidden.has(id) ? "(hidden)" : subject,
-      actor: showActor(actor, viewer),
+      actor: showActor(actor, actorViewer(key)),
       changes: seesValues(key, action) ? changes : changes.map(withoutValues),
       ...known?.length === 0 && /^(webhook|tenant)\.updated$/.test(action) && { unchanged: true as const },
     };

@@ -18,7 +18,7 @@ import type { GuardedHttp } from "../../../lib/http/guard/guarded_http.ts";
 import { UNBOUNDED } from "../../../lib/runtime/budget.ts";
 import type { Random, Sandbox } from "../../../lib/runtime/ports.ts";
 import type { Sealer } from "../../../lib/runtime/seal.ts";
-import { type AuditEntry, auditWrites } from "../../audit/write.ts";
+import { type AuditEntry, auditIdOf, auditWrites } from "../../audit/write.ts";
 import { pastUrlWrites } from "../../delivery/attempts/called_urls.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { endpointChanges, hasChanged } from "../audit/endpoint_fields.ts";
@@ -42,6 +42,7 @@ import { changedSettings, matchingBefore } from "./settings/changes.ts";
 import { resolveChangedUrl, resolveNewUrl } from "./settings/url.ts";
 import { incidentKeys } from "../../../lib/store/rows/incidents.ts";
 import { troubleKeys, UNEXPLAINED } from "../../../lib/store/rows/troubles.ts";
+import { withRequestChange } from "./request_changes.ts";
 
 export type { EndpointPatch };
 export type By = Author | null;
@@ -136,7 +137,6 @@ export async function updateEndpoint(
       writes,
     });
     await demandOfferedChanges(edit, old, next);
-    if (!old.enabled && !next.enabled && next.url !== old.url) next.url_replaced_at = d.now();
     const { row, writes: notices } = await withAlertNotice(d, old, next, null);
     const before = matchingBefore(old, changedSettings(old, row));
     writes.push(
@@ -252,10 +252,16 @@ export async function changed(
     ...entry.changes ?? [],
   ];
   const partner = await partnerOfEndpoint(d.kv, row);
+  const revision = setRow(endpointKeys.endpointsRevision(), d.ids.ulid());
+  const audit = auditWrites(d, { ...entry, tenant: row.tenant_id, partner, subject: row.id, changes });
+  const edited = entry.action === CREATED || row.deleted_at !== null
+    ? { row, writes: [] }
+    : await withRequestChange(d, old, row, { id: auditIdOf(audit)!, changes });
   return [
-    setRow(endpointKeys.endpoint(row.id), await withSealedUrl(d, row)),
-    setRow(endpointKeys.endpointsRevision(), d.ids.ulid()),
+    setRow(endpointKeys.endpoint(row.id), await withSealedUrl(d, edited.row)),
+    revision,
     ...old.enabled && !row.enabled ? [setRow(troubleKeys.entry(row.id), UNEXPLAINED)] : [],
-    ...auditWrites(d, { ...entry, tenant: row.tenant_id, partner, subject: row.id, changes }),
+    ...audit,
+    ...edited.writes,
   ];
 }

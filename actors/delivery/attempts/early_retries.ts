@@ -49,15 +49,18 @@ export function backoffOf(item: DeliverItem, job: DeliverJob, key: KvKey, now: n
   return backoff.due > now ? backoff : null;
 }
 
+export type Coverage = Pick<CatchUpRow, "cause" | "since" | "until" | "except" | "change">;
+
 /** Whether the catch-up brings forward an item that waits with this backoff. */
 export function covers(
-  { cause, since, until, except }: Pick<CatchUpRow, "cause" | "since" | "until" | "except">,
+  { cause, since, until, except, change }: Coverage,
   item: DeliverItem,
   { failed_at, not_before = 0, early_failures = 0 }: Backoff,
   now: number,
 ): boolean {
   if (failed_at < since || failed_at > until || item.attempt >= MAX_ATTEMPTS_OF_DELIVERY) return false;
   if (except?.includes(item.type)) return false;
+  if (change && failed_at <= change.at && (change.new_url || not_before <= now)) return true;
   return cause === "manual" || not_before <= now && early_failures < MAX_EARLY_FAILURES;
 }
 

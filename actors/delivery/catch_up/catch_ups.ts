@@ -1,7 +1,7 @@
 /**
  * Catch-up: when an endpoint succeeds after an outage, or somebody asks for it, its waiting retries are tried now.
  * Read this first of this folder. `endpoints/outage.ts` says what an outage is, `transitions.ts` has the states, and
- * `attempts/early_retries.ts` what an early attempt means for its delivery.
+ * `attempts/early_retries.ts` what an early attempt means for its delivery. `probe.ts` tries one retry after a change.
  *
  * The instance that records the success runs the catch-up. The sweep finds those that nobody runs.
  */
@@ -19,6 +19,7 @@ import { findPending, OutageWatch } from "./outage_watch.ts";
 import { type Step, step, type StepDeps } from "./step.ts";
 import { begin } from "./transitions.ts";
 import { isUnverified } from "../../../lib/store/rows/endpoints.ts";
+import { stepProbe } from "./probe.ts";
 
 export interface CatchUpsDeps extends StepDeps, FeederDeps {
   background: BackgroundRunner;
@@ -37,6 +38,7 @@ export class CatchUps {
   readonly #scanner: JobScanner;
   readonly #watch: OutageWatch;
   readonly #task: Task<EndpointId>;
+  readonly #probes: Task<EndpointId>;
   /** Endpoints that may have recovered since their outages were read. */
   readonly #unchecked = new Set<EndpointId>();
   readonly #waitingForTurn: (() => void)[] = [];
@@ -54,6 +56,14 @@ export class CatchUps {
         d.failed("catch_up", error, { endpoint_id });
         this.#task.wakeAfter(AFTER_FAULT_MS, endpoint_id);
       },
+    });
+    this.#probes = d.background.task<EndpointId>("catch_up_probe", async (_, endpoint) => {
+      const next = await stepProbe(endpoint, d);
+      if (next === "succeeded") this.resume(endpoint);
+      else if (next !== "idle") this.#probes.wakeAfter(next, endpoint);
+    }, {
+      concurrency: MAX_STEPS,
+      failed: (error, endpoint_id) => d.failed("catch_up", error, { endpoint_id }),
     });
     this.#scanner = new JobScanner(d, () => this.#running);
     this.#watch = new OutageWatch({ ...d, recovered: (endpoint) => this.resume(endpoint) });
@@ -78,14 +88,14 @@ export class CatchUps {
         )
         : invalidState("Cannot retry now: the endpoint's partner is suspended.", "Reactivate it first.");
     }
-    await begin(endpoint, "manual", this.d, extra);
+    await begin(endpoint, "manual", this.d, { extra });
     this.resume(endpoint);
   }
 
   /** A test delivery has succeeded, with the example of `type`. Never rejects: the test stands without its catch-up. */
   async tested(endpoint_id: EndpointId, type?: string): Promise<void> {
     try {
-      if (await begin(endpoint_id, "test", this.d, [], type)) this.resume(endpoint_id);
+      if (await begin(endpoint_id, "test", this.d, { testedType: type })) this.resume(endpoint_id);
     } catch (error) {
       this.d.failed("catch_up", error, { endpoint_id });
     }
@@ -102,10 +112,16 @@ export class CatchUps {
     this.#task.wake(endpoint);
   }
 
-  /** `resume` for each endpoint that needs it. */
+  /** Goes on with the endpoint's probe, if it has one. Returns at once. */
+  probe(endpoint: EndpointId): void {
+    this.#probes.wake(endpoint);
+  }
+
+  /** `resume` and `probe` for each endpoint that needs it. */
   async resumeAll(): Promise<void> {
-    const { pending, failing } = await findPending(this.d);
+    const { pending, probes, failing } = await findPending(this.d);
     for (const endpoint of pending) this.resume(endpoint);
+    for (const endpoint of probes) this.probe(endpoint);
     this.#watch.replace(failing);
   }
 

@@ -11,7 +11,7 @@ import type { CatchUpRow } from "../../../lib/store/rows/catch_up.ts";
 import type { Backoff, DeliverItem, Job } from "../../../lib/store/rows/jobs.ts";
 import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import { futureJobs, type PendingDeps } from "../../../lib/store/jobs/pending_jobs.ts";
-import { backoffOf, covers } from "../attempts/early_retries.ts";
+import { backoffOf, type Coverage, covers } from "../attempts/early_retries.ts";
 
 export interface JobScannerDeps extends MemoryDeps, PendingDeps {
   /** Monotonic ms. */
@@ -38,7 +38,7 @@ interface Request {
 
 /** The items of a job row that the catch-up brings forward, each with its backoff. */
 export function coveredItems(
-  row: CatchUpRow,
+  row: Coverage,
   key: Key<Job>,
   job: Job,
   now: number,

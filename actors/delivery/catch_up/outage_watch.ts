@@ -9,8 +9,9 @@ import type { Task } from "../../../lib/runtime/background/task.ts";
 import { getAll, type Kv, type KvEntry } from "../../../lib/store/kv.ts";
 import {
   catchUpKeys,
-  type CatchUpRow,
+  type FamilyRow,
   isCatchUpRow,
+  isProbeRow,
   type OutageRow,
 } from "../../../lib/store/rows/catch_up.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
@@ -72,19 +73,25 @@ export class OutageWatch {
 export interface Pending {
   /** Endpoints whose catch-up is to begin or to go on. */
   pending: Set<EndpointId>;
+  /** Those that have a probe. */
+  probes: EndpointId[];
   /** Those whose outage lasts. */
   failing: Map<EndpointId, OutageRow>;
 }
 
-/** Reads all outages and catch-ups, and deletes those that have expired. */
+/** Reads all outages, probes and catch-ups, and deletes those that have expired. */
 export async function findPending(d: TransitionDeps): Promise<Pending> {
-  const found: Pending = { pending: new Set(), failing: new Map() };
-  let page: KvEntry<OutageRow | CatchUpRow>[] = [];
+  const found: Pending = { pending: new Set(), probes: [], failing: new Map() };
+  let page: KvEntry<FamilyRow>[] = [];
   const judge = async () => {
     const endpoints = page.map(({ key }) => key[1] as EndpointId);
     const health = await getAll(d.kv, endpoints.map(endpointKeys.health));
     for (const [i, row] of page.entries()) {
       const endpoint = endpoints[i]!, { value } = health[i]!;
+      if (isProbeRow(row.value)) {
+        found.probes.push(endpoint);
+        continue;
+      }
       const isPending = isCatchUpRow(row.value)
         ? row.value.state !== "stopped"
         : value !== null && isOver(row.value, value);

@@ -52,7 +52,9 @@ export async function step(feeder: Feeder, foundNothingAt: string | null, d: Ste
   if (target === null || target.row.deleted_at !== null || isOff) return await moved(remove(run, d));
   const failing =
     target.row.degraded?.types.filter((type) => type !== row.tested && !row.except?.includes(type)) ?? [];
-  if (row.cause === "recovery" && failing.length > 0) return await moved(leaveOut(run, failing, d));
+  if (row.cause === "recovery" && !row.change && failing.length > 0) {
+    return await moved(leaveOut(run, failing, d));
+  }
   const failures = failuresSinceStart(row, health), left = failuresLeft(row, health);
   const failsAgain = left <= 0 && (feeder.queue.length > 0 || !feeder.isIdle);
   if (row.state === "running" && (!target.row.enabled || failsAgain)) return await stopped();

@@ -2,7 +2,7 @@
  * The states of an endpoint's catch-up. Each change is one commit, under a check of its row.
  *
  *   outage ── a success, a test ──▶ running ── nothing is left ──▶ settling ──▶ no row
- *     ▲          "retry now" ─────▶   │
+ *     ▲   "retry now", a probe ───▶   │
  *     └────────── stopped ◀───────────┘ the endpoint fails again
  *
  * The recorder writes an outage's row with the failure that makes it one, and the catch-up that follows deletes it.
@@ -14,7 +14,12 @@ import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { type Check, type KvEntryMaybe, setRow, type Write } from "../../../lib/store/kv.ts";
-import { catchUpKeys, type CatchUpRow, type OutageRow } from "../../../lib/store/rows/catch_up.ts";
+import {
+  catchUpKeys,
+  type CatchUpRow,
+  type OutageRow,
+  type ProbeRow,
+} from "../../../lib/store/rows/catch_up.ts";
 import { endpointKeys, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { healthy } from "../endpoints/health.ts";
 import { outageSince, outageSinceForTest, streakOf } from "../endpoints/outage.ts";
@@ -36,7 +41,7 @@ const FIRST_DELAY_MS = 2 * SECOND_MS, LAST_DELAY_MS = 10 * MINUTE_MS;
 /** No retry waits for so long after a failure. */
 const OUTAGE_KEPT_MS = 2 * MAX_RETRY_AFTER_MS;
 
-const checkOf = ({ key, versionstamp }: Check): Check => ({ key, versionstamp });
+export const checkOf = ({ key, versionstamp }: Check): Check => ({ key, versionstamp });
 
 export const isOver = (outage: OutageRow, health: HealthRow): boolean =>
   outage.last_success_at !== health.last_success_at;
@@ -45,19 +50,26 @@ export const isOver = (outage: OutageRow, health: HealthRow): boolean =>
 export const isExpired = (health: HealthRow, now: number): boolean =>
   now - (health.last_failure_at ?? 0) > OUTAGE_KEPT_MS;
 
-/** Begins or extends the endpoint's catch-up, if the trigger calls for one. `extra` rows (audit) ride along. @returns whether it did. */
+interface BeginOptions {
+  /** Audit rows that join the commit. */
+  extra?: Write[];
+  testedType?: string | undefined;
+  /** The success is that of a probe, so the catch-up covers all failures before it, also without an outage. */
+  probe?: ProbeRow;
+}
+
+/** Begins or extends the endpoint's catch-up, if the trigger calls for one. @returns whether it did. */
 export function begin(
   endpoint: EndpointId,
   trigger: Trigger,
   d: TransitionDeps,
-  extra: Write[] = [],
-  testedType?: string,
+  { extra = [], testedType, probe }: BeginOptions = {},
 ): Promise<boolean> {
   return change(d.committer, `catch_up ${endpoint}`, async () => {
     // The outages first: a health row from before one of them would look like its end.
     const outages = await Array.fromAsync(d.kv.list({ prefix: catchUpKeys.outagesOf(endpoint) }));
     const nothing = { unit: null, result: false };
-    if (trigger === "success" && outages.length === 0) return nothing;
+    if (trigger === "success" && outages.length === 0 && !probe) return nothing;
     const [run, stored, { value: row }] = await Promise.all([
       d.kv.get(catchUpKeys.run(endpoint)),
       d.kv.get(endpointKeys.health(endpoint)),
@@ -67,7 +79,7 @@ export function begin(
     const ended = outages.filter(({ value }) => trigger !== "success" || isOver(value, health));
     const failing = row === null ? [] : d.incidents.failingTypes(row),
       tested = failing.find((type) => type === testedType);
-    const own = trigger === "manual" || tested !== undefined
+    const own = trigger === "manual" || tested !== undefined || probe
       ? 0
       : trigger === "test"
       ? outageSinceForTest(health)
@@ -77,7 +89,13 @@ export function begin(
     const writes: Write[] = [...extra, ...ended.map(({ key }): Write => ({ op: "delete", key }))];
     if (trigger === "manual" || row !== null && row.catch_up !== false) {
       const next = running(run.value, trigger, since, health, now);
-      const except = next.cause === "manual" ? [] : failing.filter((type) => type !== tested);
+      const fix = probe ?? (run.value?.state === "running" ? run.value.change : undefined);
+      if (fix) next.change = { at: fix.at, new_url: fix.new_url };
+      // The same success may have begun a catch-up already. What has failed in that one is not tried again.
+      if (probe?.sent && ended.length === 0) {
+        next.until = Math.max(probe.at, probe.sent.at, run.value?.until ?? 0);
+      }
+      const except = next.cause === "manual" || fix ? [] : failing.filter((type) => type !== tested);
       if (tested !== undefined) next.tested = tested;
       writes.push(setRow(catchUpKeys.run(endpoint), except.length > 0 ? { ...next, except } : next));
     } else if (run.value?.state === "stopped") writes.push({ op: "delete", key: run.key });

@@ -6,6 +6,7 @@ import type { Result } from "../model/delivery.ts";
 import { streakAfter } from "./outage.ts";
 import { asksToDisable } from "../model/delivery_control.ts";
 import { ENDPOINT_EVENTS } from "../../../lib/events/match.ts";
+import { NONE_TRIED } from "../../../lib/store/rows/request_changes.ts";
 
 const FAILURES_TO_DISABLE = 100;
 const FAILING_SPAN_MS = 24 * HOUR_MS;
@@ -24,12 +25,23 @@ export const withoutStreak = ({ streak: _, ...health }: HealthRow): HealthRow =>
   failing_since: null,
 });
 
+/** Notes which of the endpoint's changes the attempt had. */
+function withTried(health: HealthRow, { kind, delivery }: Result): HealthRow {
+  const number = delivery.target.row.changes?.at(-1)?.number;
+  if (number === undefined) return health;
+  const tried = { ...health.tried ?? NONE_TRIED }, outcome = kind === "succeeded" ? kind : "failed";
+  tried[outcome] = Math.max(tried[outcome], number);
+  if (outcome === "failed" && health.failing_since === null) tried.first_failed = number;
+  return { ...health, tried };
+}
+
 /** Adds one attempt to the streak. `failing_since` is the first failure since the last success. */
 export function observe(
   health: HealthRow,
   result: Result & { kind: "succeeded" | "failed" },
 ): HealthRow {
   const { at } = result;
+  health = withTried(health, result);
   if (result.kind === "succeeded") {
     const after = withoutStreak(health), { type } = result.delivery.item;
     after.last_success_at = at;
@@ -55,6 +67,7 @@ export function worthWriting(before: HealthRow, after: HealthRow): boolean {
   if (after.consecutive_failures !== before.consecutive_failures) return true;
   if (after.failing_since !== before.failing_since) return true;
   if (after.last_failure_at !== before.last_failure_at) return true;
+  if (after.tried?.succeeded !== before.tried?.succeeded) return true;
   const ms = (after.last_success_at ?? 0) - (before.last_success_at ?? -SECOND_MS);
   return ms >= SECOND_MS || ms < -VISIBILITY_MS; // No attempt lasts that long, so the clock was ahead.
 }

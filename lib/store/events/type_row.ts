@@ -22,7 +22,7 @@ export type TypeSummary = Omit<EventTypeRow, "schema" | "example" | "chunks">;
 /** The summary alone, of a row or a stored type. */
 export function summaryOf(type: TypeSummary): TypeSummary {
   const { name, description, created_at, updated_at } = type;
-  const { first_use, archived, deprecated, group, feature_flags } = type;
+  const { first_use, archived, deprecated, group, feature_flags, schema_change } = type;
   return {
     name,
     description,
@@ -33,6 +33,7 @@ export function summaryOf(type: TypeSummary): TypeSummary {
     ...deprecated && { deprecated },
     ...group && { group },
     ...feature_flags && { feature_flags },
+    ...schema_change && { schema_change },
   };
 }
 

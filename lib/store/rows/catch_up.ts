@@ -3,15 +3,25 @@
  *
  *   ["catch_up", "whk_1", "outage", 0]   { last_success_at: 1790000000000 }
  *   ["catch_up", "whk_1", "run"]         { state: "running", cause: "recovery", since: 0, until: 1790000540000, … }
+ *   ["catch_up", "whk_1", "probe"]       { at: 1790000530000, new_url: true }
  */
 import * as z from "zod";
-import type { EndpointId } from "../../ids.ts";
+import type { EndpointId, EventKey } from "../../ids.ts";
 import type { Key, Prefix } from "../key.ts";
-import { ms } from "./columns.ts";
+import { id, ms } from "./columns.ts";
 
 /** An outage that no catch-up has followed yet. It is over once the endpoint's health has another `last_success_at`. */
 export const outageRow = z.object({ last_success_at: ms.nullable() });
 export type OutageRow = z.infer<typeof outageRow>;
+
+/** A change to what the endpoint is sent. With a new URL, the former receiver's `Retry-After` no longer counts. */
+const change = z.object({ at: ms, new_url: z.boolean() });
+
+/** A change that is to be tried with one waiting retry. `sent`: that retry has been brought forward. */
+export const probeRow = change.extend({
+  sent: z.object({ event: id<EventKey>(), attempt: z.int().positive(), at: ms }).optional(),
+});
+export type ProbeRow = z.infer<typeof probeRow>;
 
 export const catchUpRow = z.object({
   /** `stopped`: the endpoint failed again. `settling`: done, but for attempts that were in flight when it began. */
@@ -25,6 +35,8 @@ export const catchUpRow = z.object({
   except: z.array(z.string()).optional(),
   /** Such a type that it covers, because a test of that type has succeeded. */
   tested: z.string().optional(),
+  /** Its probe has succeeded. It then covers all types, and the early failures before the change do not count. */
+  change: change.optional(),
   /** The endpoint's streak of failures when it began. Those do not stop it. */
   streak: z.object({ since: ms.nullable(), failures: z.int().nonnegative() }),
   /** How often it has stopped. From the second time on it resumes with a delay, at `not_before`. */
@@ -33,13 +45,17 @@ export const catchUpRow = z.object({
 });
 export type CatchUpRow = z.infer<typeof catchUpRow>;
 
+export type FamilyRow = OutageRow | CatchUpRow | ProbeRow;
+
 export const catchUpKeys = {
   /** @param since its catch-up covers the failures from then on, Unix ms. 0: all. */
   outage: (endpoint: EndpointId, since: number): Key<OutageRow> => ["catch_up", endpoint, "outage", since],
   outagesOf: (endpoint: EndpointId): Prefix<OutageRow> => ["catch_up", endpoint, "outage"],
   run: (endpoint: EndpointId): Key<CatchUpRow> => ["catch_up", endpoint, "run"],
-  allOf: (endpoint: EndpointId): Prefix<OutageRow | CatchUpRow> => ["catch_up", endpoint],
-  all: (): Prefix<OutageRow | CatchUpRow> => ["catch_up"],
+  probe: (endpoint: EndpointId): Key<ProbeRow> => ["catch_up", endpoint, "probe"],
+  allOf: (endpoint: EndpointId): Prefix<FamilyRow> => ["catch_up", endpoint],
+  all: (): Prefix<FamilyRow> => ["catch_up"],
 };
 
-export const isCatchUpRow = (row: OutageRow | CatchUpRow): row is CatchUpRow => "state" in row;
+export const isCatchUpRow = (row: FamilyRow): row is CatchUpRow => "state" in row;
+export const isProbeRow = (row: FamilyRow): row is ProbeRow => "new_url" in row;

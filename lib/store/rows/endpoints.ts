@@ -10,6 +10,7 @@ import { authShown, type CertificatesRow, tlsSummary, type TokenRow } from "./en
 import { flagColumns } from "./endpoint_flags.ts";
 import { type Scope, scopeName } from "./tenants.ts";
 import type { SignatureVersion } from "../../signing/signing.ts";
+import { requestChange, triedChanges } from "./request_changes.ts";
 
 /** The highest `max_per_second` that an endpoint can be given. */
 export const MAX_PER_SECOND = 65_535;
@@ -109,7 +110,9 @@ export const endpointRow = z.object({
   /** Absent: it needs no verification. */
   verification: verification.optional(),
   throttle: throttle.optional(),
-  /** When it last got another URL while it was disabled. Only pages read it. */
+  /** The latest changes to what it is sent, the oldest first. */
+  changes: z.array(requestChange).optional(),
+  /** When a release before 0.13.0 last gave it another URL while it was disabled. */
   url_replaced_at: ms.optional(),
   /** The newest version of its code. `removed_at`: that one took the code away. Absent: it never had any. */
   transformation: z.object({ version: z.int().positive(), removed_at: ms.nullable() }).optional(),
@@ -242,6 +245,8 @@ export const healthRow = z.object({
   last_success_at: ms.nullable(),
   last_failure_at: ms.nullable(),
   streak: streak.optional(),
+  /** Absent until an attempt follows one of the endpoint's `changes`. */
+  tried: triedChanges.optional(),
   /** It has its own time, because releases before 0.12.0 pass it on unchanged. */
   last_success: z.object({ type: z.string(), at: ms }).optional(),
   /** The last different answers of failed attempts, the latest first. */

@@ -13,6 +13,7 @@ import {
   type EventKey,
   type EventSource,
   type GivenId,
+  type Id,
   type IdentityId,
   type OwnerKind,
   type PartnerId,
@@ -113,6 +114,8 @@ export const eventTypeRow = z.object({
   group: z.string().optional(),
   /** Only customers with one of these are shown it. */
   feature_flags: z.array(z.string()).optional(),
+  /** The last change of its schema, which an incident may name, with its entry in the audit log. */
+  schema_change: z.object({ at: ms, audit: id<Id<"audit">>().nullable() }).optional(),
   /** `schemas`: by version, and not enforced. They are always in chunks. */
   chunks: z.object({
     schema: z.int().positive(),

@@ -1,0 +1,65 @@
+/** Records a change to what an endpoint is sent: in its row for incidents, and as the request for a probe. */
+import type { Id } from "../../../lib/ids.ts";
+import type { Kv, Write } from "../../../lib/store/kv.ts";
+import type { FieldChange } from "../../../lib/store/rows/audit.ts";
+import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { type ChangeKind, changeKind, type RequestChange } from "../../../lib/store/rows/request_changes.ts";
+import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
+import { urlHashOf } from "../../delivery/attempts/called_urls.ts";
+import { probeWrites } from "../../delivery/catch_up/probe.ts";
+import { spellingsIn } from "../audit/endpoint_fields.ts";
+
+const MAX_CHANGES = 5;
+
+/** By an audited field, or by the setting that it is a member of. */
+const KIND_BY_FIELD: Readonly<Record<string, ChangeKind>> = {
+  url: "url",
+  destination: "destination",
+  auth: "auth",
+  tls: "tls",
+  headers: "headers",
+  secret: "secret",
+  signature_versions: "signatures",
+  legacy_signature: "signatures",
+  "transformation.code": "code",
+  body: "format",
+  svix_headers: "format",
+  timeout_seconds: "timeout",
+  success_statuses: "success_statuses",
+};
+
+function kindsOf(old: EndpointRow, row: EndpointRow, fields: readonly FieldChange[]): ChangeKind[] {
+  const kinds = new Set(
+    fields.map(({ field }) => KIND_BY_FIELD[field] ?? KIND_BY_FIELD[field.split(".")[0]!]),
+  );
+  const hadOverlap = (old.prev_secret_expires_at ?? 0) > row.updated_at;
+  if (hadOverlap && row.prev_secret_enc === null) kinds.add("overlap");
+  if (!kinds.has("signatures") && spellingsIn(old) !== spellingsIn(row)) kinds.add("headers");
+  return changeKind.options.filter((kind) => kinds.has(kind));
+}
+
+/** @param entry the change's entry in the audit log */
+export async function withRequestChange(
+  d: { kv: Kv; schema?: StoreFormat },
+  old: EndpointRow,
+  row: EndpointRow,
+  entry: { id: Id<"audit">; changes: readonly FieldChange[] },
+): Promise<{ row: EndpointRow; writes: Write[] }> {
+  const kinds = kindsOf(old, row, entry.changes), earlier = old.changes ?? [];
+  if (kinds.length === 0) return { row, writes: [] };
+  const { value: health } = await d.kv.get(endpointKeys.health(row.id));
+  const change: RequestChange = {
+    number: (earlier.at(-1)?.number ?? 0) + 1,
+    at: row.updated_at,
+    kinds,
+    audit: entry.id,
+    ...kinds.includes("url") && { past_url: urlHashOf(old) },
+    ...kinds.includes("secret") && row.prev_secret_expires_at &&
+      { overlap_until: row.prev_secret_expires_at },
+  };
+  // However many corrections are tried, the change before the incident stays.
+  const since = old.degraded?.since ?? health?.failing_since ?? 0;
+  const dropped = earlier.findLastIndex(({ at }) => at <= since) === 0 ? 1 : 0;
+  const changes = [...earlier.length < MAX_CHANGES ? earlier : earlier.toSpliced(dropped, 1), change];
+  return { row: { ...row, changes }, writes: probeWrites(d.schema, { ...row, changes }, health) };
+}

@@ -1,0 +1,132 @@
+/**
+ * A probe: after a change to what an endpoint is sent, one waiting retry is tried early (C1). If it succeeds, a catch-up
+ * of all others begins. The change's own commit writes the probe's row, so there is one probe per change, whichever
+ * instance sends it, and also after a crash (C2). Only the first event of an ordered line has a retry (Q1).
+ *
+ *   a change ──▶ requested ── a retry is brought forward ──▶ sent ── its attempt is recorded ──▶ no row
+ */
+import type { EndpointId } from "../../../lib/ids.ts";
+import { COMMIT_SLACK_MS, MAX_DEADLINE_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { deliverWrites } from "../../../lib/store/jobs/jobs.ts";
+import { futureJobs, type PendingDeps } from "../../../lib/store/jobs/pending_jobs.ts";
+import { type Check, type KvEntry, setRow, type Write } from "../../../lib/store/kv.ts";
+import { catchUpKeys, type ProbeRow } from "../../../lib/store/rows/catch_up.ts";
+import { endpointKeys, type EndpointRow, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
+import type { Backoff, DeliverItem, DeliverJob } from "../../../lib/store/rows/jobs.ts";
+import { allowsVersion, PROBE_VERSION, type StoreFormat } from "../../../lib/store/versions/formats.ts";
+import { readState } from "../attempts/delivery_state.ts";
+import { withForward } from "../attempts/early_retries.ts";
+import { throttledUntil } from "../endpoints/throttle.ts";
+import { heldBy } from "../model/target.ts";
+import type { FeederDeps } from "./feeder.ts";
+import { coveredItems } from "./job_scanner.ts";
+import type { StepDeps } from "./step.ts";
+import { begin, checkOf, isExpired, remove } from "./transitions.ts";
+
+type ProbeDeps = StepDeps & FeederDeps & PendingDeps;
+
+/** Job rows that are read: to choose among candidates, and to find the first one. */
+const ROWS_TO_CHOOSE = 100, ROWS_TO_FIND = 2_000;
+const FIRST_LOOK_MS = 20;
+/** An attempt with the former settings may begin so long after the time of the change. */
+const IN_EFFECT_MS = SECOND_MS;
+
+/** For the commit of the endpoint's latest change. None if no retry can be waiting. */
+export function probeWrites(format: StoreFormat, row: EndpointRow, health: HealthRow | null): Write[] {
+  if (health === null || isExpired(health, row.updated_at)) return [];
+  if (row.catch_up === false || !allowsVersion(format, PROBE_VERSION)) return [];
+  const new_url = (row.changes ?? []).some(({ number, kinds }) =>
+    number > (health.tried?.failed ?? 0) && kinds.includes("url")
+  );
+  const at = Math.max(row.updated_at, health.last_failure_at ?? 0);
+  return [setRow(catchUpKeys.probe(row.id), { at, new_url })];
+}
+
+/** @returns the time until the next step, in ms. `idle`: there is no probe, or the endpoint gets no requests. */
+export async function stepProbe(endpoint: EndpointId, d: ProbeDeps): Promise<number | "idle" | "succeeded"> {
+  const [probe, run, { value: health }] = await d.kv.getMany([
+    catchUpKeys.probe(endpoint),
+    catchUpKeys.run(endpoint),
+    endpointKeys.health(endpoint),
+  ]);
+  if (probe.value === null) return "idle";
+  await d.directory.refresh();
+  const target = await d.directory.endpoint(endpoint), now = d.now(), { at, sent } = probe.value;
+  const end = (): Promise<"idle"> => remove(probe, d).then(() => "idle");
+  if (target === null || target.row.deleted_at !== null || target.row.catch_up === false) return await end();
+  if (health === null || isExpired(health, now)) return await end();
+  if (!target.row.enabled || heldBy(target) !== null) return "idle";
+  if (sent !== undefined) {
+    const { row: state } = await readState(d.kv, endpoint, sent.event);
+    if (state !== null && state.attempt < sent.attempt) {
+      return Math.min(MINUTE_MS, Math.max(FIRST_LOOK_MS, Math.ceil((now - sent.at) / 2)));
+    }
+    if (state?.status !== "succeeded") return await end();
+    await begin(endpoint, "success", d, { probe: probe.value });
+    await end();
+    return "succeeded";
+  }
+  const throttled = throttledUntil(target.row, now);
+  if (throttled !== null) return throttled - now;
+  const retry = await chooseRetry(target.row, probe.value, health, d);
+  // An attempt that was in flight at the change may still fail.
+  if (retry === null) {
+    return now - at > MAX_DEADLINE_MS + COMMIT_SLACK_MS ? await end() : Math.max(SECOND_MS, now - at);
+  }
+  await send(probe, retry, run.value?.state === "stopped" ? run : null, d);
+  return FIRST_LOOK_MS;
+}
+
+interface Candidate {
+  entry: KvEntry<DeliverJob>;
+  item: DeliverItem;
+  backoff: Backoff;
+}
+
+/** Prefers a type that fails alone. Then the event that was tried least, which is the least likely to be a bad one. */
+async function chooseRetry(
+  row: EndpointRow,
+  change: ProbeRow,
+  health: HealthRow,
+  d: ProbeDeps,
+): Promise<Candidate | null> {
+  const isUntried = (health.tried?.failed ?? 0) < (row.changes?.at(-1)?.number ?? 0);
+  const until = change.at + (isUntried ? IN_EFFECT_MS : 0), candidates: Candidate[] = [];
+  let read = 0;
+  for await (const entry of futureJobs(d, [row.id])) {
+    const { key, value: job } = entry;
+    if (job.kind !== "deliver" || job.endpoint !== row.id) continue;
+    for (const one of coveredItems({ cause: "recovery", since: 0, until, change }, key, job, d.now())) {
+      candidates.push({ ...one, entry: entry as KvEntry<DeliverJob> });
+    }
+    if (++read >= (candidates.length > 0 ? ROWS_TO_CHOOSE : ROWS_TO_FIND)) break;
+  }
+  const failing = d.incidents.failingTypes(row);
+  return candidates.sort(({ item: a }, { item: b }) =>
+    Number(failing.includes(b.type)) - Number(failing.includes(a.type)) || a.attempt - b.attempt ||
+    (a.event < b.event ? 1 : -1)
+  )[0] ?? null;
+}
+
+/** @param stopped a stopped catch-up, which would put the retry back. The row of its outage stays. */
+async function send(
+  probe: KvEntry<ProbeRow>,
+  retry: Candidate,
+  stopped: Check | null,
+  d: ProbeDeps,
+): Promise<void> {
+  const { entry, item, backoff } = retry, { key, value: job } = entry, at = d.now();
+  const rest = job.items.filter((other) => other !== item);
+  const items = [withForward({ cause: "manual", until: probe.value.at }, item, backoff)];
+  const checks = [checkOf(probe), checkOf(entry)];
+  const writes: Write[] = [
+    setRow(probe.key, { ...probe.value, sent: { event: item.event, attempt: item.attempt, at } }),
+    rest.length === 0 ? { op: "delete", key } : setRow(key, { ...job, items: rest }),
+    ...deliverWrites(d.jobs, { endpoint: job.endpoint, items }, at),
+  ];
+  if (stopped !== null) {
+    checks.push(checkOf(stopped));
+    writes.push({ op: "delete", key: stopped.key });
+  }
+  if ((await d.committer.commit({ checks, writes })).ok) d.poke();
+}
