@@ -5,11 +5,11 @@
  *   https://ana:pw@example.com/hooks/v2/8fK2x/run?token=abc#x  →  https://***@example.com/hooks/v2/***?token=***#***
  */
 import { MASK } from "../../lib/http/auth/credentials.ts";
-import { isCommonWord } from "./path_words.ts";
+import { isCommonWord, readsAsName } from "./path_words.ts";
 
 /** More than the longest URL. The rest of a text is dropped. */
 const MAX_TEXT_CHARS = 4_096;
-const MAX_SEGMENT_CHARS = 24, MAX_UNKNOWN_CHARS = 7;
+const MAX_PARAMETER_CHARS = 24, MAX_SEGMENT_CHARS = 48, MAX_NAME_CHARS = 15, MAX_UNKNOWN_CHARS = 7;
 
 const SECRET_NAME = /secret|token|passw|passphrase|pwd|credential|authorization|signature|cookie|hmac/i;
 const SECRET_WORD = /^(\w*key|auth|pass|pw|sig|jwt|bearer|pin|dsn)s?$/i;
@@ -24,24 +24,40 @@ const isWord = (text: string): boolean =>
 
 const wordsOf = (text: string): string[] => text.split(/[-_.]|(?<=[a-z]{3})(?=[A-Z][a-z]{3})/);
 
-const isWords = (text: string): boolean => text.length <= MAX_SEGMENT_CHARS && wordsOf(text).every(isWord);
+const isWords = (text: string): boolean => text.length <= MAX_PARAMETER_CHARS && wordsOf(text).every(isWord);
 
-/** Random letters may read as a word, so a segment keeps only a few characters beside common words. */
-const isHarmless = (segment: string): boolean =>
-  isWords(segment) &&
-  wordsOf(segment).filter((word) => !isCommonWord(word)).join("-").length <= MAX_UNKNOWN_CHARS;
+/** Random letters may pass `isWord`. So beside common words a segment may have only a few characters, or a name. */
+function isHarmless(segment: string, freeChars: number = MAX_UNKNOWN_CHARS): boolean {
+  const words = wordsOf(segment);
+  if (segment.length > MAX_SEGMENT_CHARS || !words.every(isWord)) return false;
+  const unknown = words.filter((word) => !isCommonWord(word) && !/^v\d$/.test(word)),
+    { length } = unknown.join("-");
+  return length <= freeChars ||
+    length <= MAX_NAME_CHARS && unknown.length <= 2 &&
+      unknown.every((word) => readsAsName(word.toLowerCase()));
+}
 
 /** Services where the whole path is the credential, however it reads. */
 const SECRET_PATH_HOST =
   /(^|\.)(zapier\.com|ifttt\.com|make\.com|ntfy\.sh|smee\.io|webhook\.site|hkdk\.events)$/i;
 
-/** The path ends at its first segment that may be a token, or may announce one. */
+/** Hides the segments that may be a token, and all from one that announces a token. Neighbours share one mask. */
 function maskPath(path: string): string {
   const segments = path.split("/");
   const announces = (segment: string, i: number): boolean =>
     isSecretName(segment) && !(i === segments.length - 1 && /^(token|auth)$/.test(segment));
-  const first = segments.findIndex((segment, i) => !isHarmless(segment) || announces(segment, i));
-  return first < 0 ? path : [...segments.slice(0, first), MASK].join("/");
+  const kept: string[] = [];
+  for (const [i, segment] of segments.entries()) {
+    // A token may have slashes, so a short piece after a hidden one is not harmless.
+    const followsMask = kept.at(-1) === MASK, isAnnounced = announces(segment, i);
+    const isShown = followsMask
+      ? isHarmless(segment, 0) && (segment.length > 4 || isCommonWord(segment) || /^v\d$/.test(segment))
+      : isHarmless(segment);
+    if (isShown && !isAnnounced) kept.push(segment);
+    else if (!followsMask) kept.push(MASK);
+    if (isAnnounced) break;
+  }
+  return kept.join("/");
 }
 
 /** A parameter without a value may itself be the token. */

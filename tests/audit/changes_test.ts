@@ -181,3 +181,19 @@ Deno.test(
     assert.deepEqual([(await s.last(secret)).name, (await s.last()).name], [[null, "***"], [null, "Dana"]]);
   }),
 );
+
+Deno.test(
+  "the console hides the entries of portal links until they are asked for, and the API lists them",
+  withScene(async (s) => {
+    await s.portal();
+    const admin = await signedIn(s.api, s.w.platform), all = (await s.log()).length;
+    const rows = async (query: string): Promise<number> =>
+      (await admin.get(`/console/platform/audit?${query}`)).text.match(/audit-entry/g)!.length;
+    assert.deepEqual([
+      await rows(""),
+      await rows("portal_links=include"),
+      await rows("action=portal_link.used"),
+    ], [all - 2, all, 1]);
+    assert.equal((await s.log("portal_links=exclude")).length, all - 2);
+  }),
+);

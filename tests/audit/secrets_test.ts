@@ -17,6 +17,8 @@ Deno.test("a URL keeps its host and its words, alone and in a text", () => {
       ["https://ana:12/ss@example.com/", "https://***"],
       ["https://example.com/services/T01/B02/word", "https://example.com/services/***"],
       ["https://example.com/api/webhooks/123456789/word", "https://example.com/api/webhooks/***"],
+      ["https://example.com/in/8fK2xQ9z/ab/orders/v1", "https://example.com/in/***/orders/v1"],
+      ["https://example.com/in/correct-horse-staple", "https://example.com/in/***"],
       ["https://example.com/token/banana", "https://example.com/***"],
       ["https://example.com/in/qzxkvbtwe", "https://example.com/in/***"],
       ["https://example.com/in;session=word", "https://example.com/***"],
@@ -36,17 +38,38 @@ Deno.test("a URL keeps its host and its words, alone and in a text", () => {
   }
 });
 
-Deno.test("a random token of 8 characters or more is hidden in a path, also if it reads as a word", () => {
-  const random = seeded(1), letters = "abcdefghijklmnopqrstuvwxyz";
-  for (const alphabet of [letters, "0123456789abcdef", `${letters}${letters.toUpperCase()}0123456789-_`]) {
-    for (let i = 0; i < 2_000; i++) {
-      const token = Array.from({ length: 8 + i % 10 }, () => alphabet[Math.floor(random() * alphabet.length)])
-        .join("");
-      assert.equal(
-        maskUrl(`https://example.com/acme-webhooks/${token}`),
-        "https://example.com/acme-webhooks/***",
-      );
-    }
+Deno.test("a name in a path is kept, also with a typing error", () => {
+  for (
+    const name
+      of "tallyport talyport Salesforce quickbooks woocommerce pagerduty rechnungen integratoins north-star ledgerly-invoice-webhooks-v2"
+        .split(" ")
+  ) {
+    const url = `https://example.com/integrations/${name}/v1`;
+    assert.equal(maskUrl(url), url);
+  }
+});
+
+Deno.test("a random token is hidden in a path, but for a few short ones that read as a name", () => {
+  const random = seeded(1),
+    letters = "abcdefghijklmnopqrstuvwxyz",
+    base64 = `${letters}${letters.toUpperCase()}0123456789-_`;
+  const cases: [alphabet: string, length: number, mayShow: number][] = [
+    ["0123456789abcdef", 8, 0],
+    [base64, 8, 2],
+    [base64, 12, 0],
+    [letters, 8, 140],
+    [letters, 12, 10],
+    [letters, 16, 0],
+  ];
+  for (const [alphabet, length, mayShow] of cases) {
+    const tokens = Array.from(
+      { length: 2_000 },
+      () => Array.from({ length }, () => alphabet[Math.floor(random() * alphabet.length)]).join(""),
+    );
+    const shown = tokens.filter((token) =>
+      maskUrl(`https://example.com/acme-webhooks/${token}`) !== "https://example.com/acme-webhooks/***"
+    );
+    assert.ok(shown.length <= mayShow, shown.join());
   }
 });
 

@@ -47,6 +47,10 @@ const auditQuery = {
   action: z.string().min(1).max(64).optional().meta({
     description: "Only this action, such as `key.created`.",
   }),
+  portal_links: z.enum(["include", "exclude"]).optional().meta({
+    description:
+      "`exclude` leaves out `portal_link.created` and `portal_link.used`, which each view of a portal adds.",
+  }),
   since: windowStart.optional(),
   until: windowEnd.optional(),
   webhook_id: idOf("endpoint").optional(),
@@ -81,6 +85,7 @@ async function auditPage(
   const isWanted = (row: AuditRow): boolean =>
     (row.action === (query.action ?? row.action) ||
       row.action === "webhook.updated" && STATE_ACTIONS.has(query.action!)) &&
+    !(query.portal_links === "exclude" && /^portal_link\.(created|used)$/.test(row.action)) &&
     (endpoint === undefined || endpointOfEntry(row) === endpoint);
   const body = await page(ctx, {
     list: await listAudit(services, scope, endpoint),

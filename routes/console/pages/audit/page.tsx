@@ -14,10 +14,19 @@ import { entryTable, readEntries } from "./entries.tsx";
 
 const FILTERS = ["actor", "webhook_id", "action", "since", "until"];
 
+/** Each view of a portal adds two entries, which would bury the changes. */
+const showsLinks = ({ query }: ConsoleContext): boolean =>
+  (query.get("portal_links") ?? (query.get("actor") && "include")) === "include" ||
+  Boolean(query.get("action")?.trim().startsWith("portal_link."));
+
 /** The page's filters as the API takes them. */
 function auditFilters(c: ConsoleContext, place: Place): Record<string, string | undefined> {
   const tenant_id = place.tenant === null && c.query.get("tenant_id")?.trim();
-  return { ...tenant_id ? { tenant_id } : scopeFilter(place), ...filtersOf(c, FILTERS) };
+  return {
+    ...tenant_id ? { tenant_id } : scopeFilter(place),
+    ...filtersOf(c, FILTERS),
+    portal_links: showsLinks(c) ? "include" : "exclude",
+  };
 }
 
 export const exportAudit = async (c: ConsoleContext): Promise<DownloadView> =>
@@ -55,6 +64,12 @@ export async function auditPage(c: ConsoleContext): Promise<PageView> {
           {SUGGESTED_ACTIONS.map((action) => <option value={action} />)}
         </datalist>
         <TimeRange from="since" to="until" given={given} />
+        <Field id="portal_links" label="Portal links">
+          <select class="input" id="portal_links" name="portal_links">
+            <option value="exclude">Hidden</option>
+            <option value="include" selected={showsLinks(c)}>Shown</option>
+          </select>
+        </Field>
         <button type="submit" class="button">Filter</button>
       </form>
       <Card flush footer={pager(c.url, list.next_cursor)}>
