@@ -43,6 +43,7 @@ import { svixRoutes } from "./svix/all.ts";
 import { traceRoutes } from "./api/events/trace.ts";
 import { transformationRoutes } from "./api/transformations.ts";
 import { webhookRoutes } from "./api/endpoints/routes.ts";
+import { incidentRoute } from "./api/endpoints/incident.ts";
 
 const rows: readonly Route[] = [
   ...tenantRoutes,
@@ -52,6 +53,7 @@ const rows: readonly Route[] = [
   ...signInRoutes,
   ...webhookRoutes,
   statusRoute,
+  incidentRoute,
   ...deliveryRoutes,
   ...recoveryRoutes,
   ...orderRoutes,

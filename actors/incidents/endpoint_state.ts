@@ -16,6 +16,9 @@ import { lastFailure } from "./last_failure.ts";
 import { wordsOf } from "./response_text.ts";
 import { notSince } from "./index/given_up.ts";
 import { backlogMs, limitedBy, type Waiting, withCurrentRun } from "./waiting.ts";
+import { type Change, findChanges } from "./changes/find.ts";
+import { readFormerUrl } from "./changes/former_url.ts";
+import { untriedText } from "./changes/show.ts";
 
 export interface EndpointState extends Waiting {
   target: Target;
@@ -30,9 +33,14 @@ export interface EndpointState extends Waiting {
   last: AttemptRow | null;
   /** The message in that attempt's response. May be empty. */
   message: string;
+  /** The change before its failures, and the URL that it replaced. */
+  change: Change | null;
+  formerUrl: string | null;
+  /** Such as `URL changed, not tried yet`. */
+  untried: string | null;
 }
 
-type StateDeps = Omit<IncidentDeps, "backlog"> & {
+export type StateDeps = Omit<IncidentDeps, "backlog"> & {
   backlog: { read(endpoint: EndpointId): Promise<Backlog> };
 };
 
@@ -58,6 +66,7 @@ export async function readEndpointState(
     isWell ? null : lastFailure(kv, row.id, row.enabled && !allFail(row, health) ? endpoint.degraded : null),
   ]);
   const exchange = last !== null && readsResponses ? await d.exchanges.of(row.id, last) : null;
+  const change = (await findChanges(kv, [{ ...endpoint, last }])).get(row.id) ?? null;
   return {
     ...withCurrentRun(backlog, run),
     row,
@@ -67,6 +76,9 @@ export async function readEndpointState(
     hours,
     counted,
     last,
+    change,
+    formerUrl: change?.kind === "url" ? await readFormerUrl(kv, row, change.own?.number) : null,
+    untried: untriedText(row, health, last),
     suspended: target.suspended,
     etaMs: backlogMs(d, backlog, row, health),
     bottleneck: limitedBy(d, backlog, row),

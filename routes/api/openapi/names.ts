@@ -44,6 +44,7 @@ const OPERATIONS: Readonly<Record<string, Partial<OperationNames>>> = {
   "webhooks.test": { result: "Attempt" },
   "webhooks.order": { id: "getEndpointOrder", result: "EndpointOrder" },
   "webhooks.status": { id: "getStatus", result: "StatusReport" },
+  "webhooks.incident": { id: "getEndpointIncident", result: "EndpointIncident" },
   "webhooks.skip": { id: "skipEvent" },
   "webhooks.history": { id: "listEndpointHistory", result: "AuditEventList" },
   "transformations.put": { request: "TransformationInput", result: "TransformationVersion" },

@@ -1,5 +1,4 @@
 /** Names what keeps an endpoint's events from arriving. Of several causes, the first one here is shown. */
-import { allFail } from "../../../../actors/delivery/endpoints/outage.ts";
 import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.ts";
 import type { EndpointState } from "../../../../actors/incidents/endpoint_state.ts";
 import { chatDiagnosis } from "../../../../lib/destinations/chat/diagnosis.ts";
@@ -7,7 +6,6 @@ import { CHAT_SERVICES, serviceOf } from "../../../../lib/destinations/chat/serv
 import { diagnose } from "../../../../lib/destinations/diagnosis.ts";
 import { DISABLED_REASONS } from "../../../../lib/failures/disabled_reasons.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
-import { isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 import { plural, relative, share, zonedMoment } from "../../format.ts";
 import { HelpLink } from "../../help/links.tsx";
 import { offers } from "../../offers.ts";
@@ -17,6 +15,7 @@ import { type Tone, toneOf } from "../../ui/kit.ts";
 import { mayOperate } from "./acts.tsx";
 import { baseOf } from "./frame.tsx";
 import type { StateProps } from "./incident.tsx";
+import { type EndpointReason, endpointStatus } from "../../../../actors/delivery/endpoints/status.ts";
 
 export interface IncidentCause {
   name: string;
@@ -33,11 +32,23 @@ export interface IncidentCause {
 /** An event that has waited for less is on its way. */
 export const LATE_MS = 10 * SECOND_MS;
 
-export const incidentCause = (p: StateProps): IncidentCause | null => holdOf(p) ?? failureOf(p) ?? delayOf(p);
+export function incidentCause(p: StateProps): IncidentCause | null {
+  const { reason } = endpointStatus(p.endpoint, p.c.now), { untried, retrying, row } = p.state;
+  const cause = holdOf(p, reason) ?? failureOf(p, reason) ?? delayOf(p);
+  if (untried === null || cause === null || !["failing", "degraded", "retrying"].includes(cause.name)) {
+    return cause;
+  }
+  const hint = !retrying
+    ? "The next event or a resend will try it."
+    : row.catch_up === false
+    ? "Early retries are off. Resend an event to try it now."
+    : "One waiting event is tried first. If it arrives, the others follow.";
+  return { ...cause, name: "untried", tone: "info", title: untried, hint };
+}
 
 /** No requests are sent. */
-function holdOf({ c, endpoint: { row }, state }: StateProps): IncidentCause | null {
-  if (row.deleted_at !== null) {
+function holdOf({ c, endpoint: { row }, state }: StateProps, reason: EndpointReason): IncidentCause | null {
+  if (reason === "deleted") {
     return {
       name: "deleted",
       tone: "idle",
@@ -45,8 +56,8 @@ function holdOf({ c, endpoint: { row }, state }: StateProps): IncidentCause | nu
       hint: "Its deliveries stay until they expire.",
     };
   }
-  if (!row.enabled) return disabledCause(state);
-  if (isUnverified(row)) {
+  if (state.status === "disabled") return disabledCause(state);
+  if (reason === "unverified") {
     const failure = row.verification?.failure;
     return {
       name: "unverified",
@@ -61,7 +72,7 @@ function holdOf({ c, endpoint: { row }, state }: StateProps): IncidentCause | nu
       action: "Verify",
     };
   }
-  if (row.paused_at) {
+  if (reason === "paused_manually") {
     const hint = `Events wait until ${mayOperate(c.visitor, { row }) ? "you resume" : "it is resumed"}.`;
     return {
       name: "paused",
@@ -72,7 +83,7 @@ function holdOf({ c, endpoint: { row }, state }: StateProps): IncidentCause | nu
       action: "Resume",
     };
   }
-  if (state.suspended) {
+  if (reason === "partner_suspended") {
     const hint = c.visitor.portal
       ? "Events wait. Contact support."
       : "Events wait until the partner is reactivated.";
@@ -88,7 +99,7 @@ function holdOf({ c, endpoint: { row }, state }: StateProps): IncidentCause | nu
   };
 }
 
-function disabledCause({ row, health }: EndpointState): IncidentCause {
+function disabledCause({ row, untried }: EndpointState): IncidentCause {
   const reason = row.disabled_reason ?? "manual", cause = { name: "disabled", action: "Enable" } as const;
   if (reason === "manual") {
     return {
@@ -98,9 +109,9 @@ function disabledCause({ row, health }: EndpointState): IncidentCause {
       hint: "New events are not queued, but can be resent later.",
     };
   }
-  const hasNewUrl = (row.url_replaced_at ?? -1) >= (health?.last_failure_at ?? 0), chat = serviceOf(row);
-  const hint = hasNewUrl
-    ? "Its URL has changed since. Enable it, then resend."
+  const chat = serviceOf(row);
+  const hint = untried
+    ? `${untried}. Enable it, then resend.`
     : reason === "gone" && chat !== null
     ? `${
       CHAT_SERVICES[chat].title
@@ -112,13 +123,13 @@ function disabledCause({ row, health }: EndpointState): IncidentCause {
     tone: "bad",
     title: "Disabled automatically",
     hint,
-    hasResponse: !hasNewUrl && reason !== "requested",
+    hasResponse: !untried && reason !== "requested",
   };
 }
 
-function failureOf({ c, endpoint, state }: StateProps): IncidentCause | null {
+function failureOf({ c, endpoint, state }: StateProps, reason: EndpointReason): IncidentCause | null {
   const { row, health, degraded } = endpoint, { last, results } = state;
-  if (allFail(row, health)) {
+  if (reason === "attempts_failing") {
     const title = `All requests fail${withOutcome(last)}`;
     return {
       name: "failing",
@@ -129,7 +140,7 @@ function failureOf({ c, endpoint, state }: StateProps): IncidentCause | null {
       hasResponse: true,
     };
   }
-  if (endpoint.codeFails || state.for_code !== undefined) {
+  if (reason === "transformation_failing") {
     const link = offers(c, "transformations") && (
       <a href={`${baseOf(row)}/settings/transformation`}>See the error</a>
     );

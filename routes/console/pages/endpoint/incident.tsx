@@ -13,6 +13,7 @@ import { paneHref } from "../delivery/links.ts";
 import { mayOperate } from "./acts.tsx";
 import { incidentCause, LATE_MS } from "./cause.tsx";
 import { Act, baseOf, type EndpointProps } from "./frame.tsx";
+import { ChangeLine } from "./change.tsx";
 
 export interface StateProps extends EndpointProps {
   state: EndpointState;
@@ -29,6 +30,8 @@ export function IncidentBanner(p: StateProps): Html {
     );
   }
   const last = cause.hasResponse ? state.last : null;
+  const isOutdated = last !== null &&
+    (state.untried !== null || last.created_at < (endpoint.row.changes?.at(-1)?.at ?? 0));
   return (
     <section
       class={`card incident ${cause.tone}`}
@@ -48,13 +51,14 @@ export function IncidentBanner(p: StateProps): Html {
           </Act>
         )}
       </div>
+      {cause.name !== "deleted" && (cause.name === "code" || !state.untried) && <ChangeLine {...p} />}
       {cause.name !== "deleted" && (
         <Facts
           of={{
             "Since": cause.since ? zonedMoment(cause.since, c.now) : null,
             ...backlogFacts(p),
             "Limited by": ["degraded", "recovering"].includes(cause.name) && state.bottleneck?.what,
-            "Last response": last && (
+            [isOutdated ? "Response before the change" : "Last response"]: last && (
               <>
                 <HttpStatus attempt={last} /> <code>{escapeBidi(state.message)}</code>
               </>

@@ -20,6 +20,8 @@ export interface EndpointForm {
   kind: KindName;
   isReadOnly: boolean;
   refusal: Refusal | null;
+  /** Fills the URL field, to undo a change. */
+  formerUrl?: string | null;
   /** The result of "Test filter". */
   tried?: Html;
   /** Read only for a form with the picker of event types. */

@@ -22,7 +22,7 @@ export const urlPart: Part = {
       f={f}
       name="url"
       label="URL"
-      stored={f.row?.url}
+      stored={f.formerUrl ?? f.row?.url}
       placeholder="https://"
       hint={f.row && hasMask(f.row.url) &&
         "*** stands for its secret part. Leave it, or paste a whole new URL."}

@@ -16,7 +16,7 @@ import { sectionPath, SECTIONS } from "./sections.ts";
 type Found = Endpoint & { place: Place };
 export type SettingsForm = EndpointForm & { row: EndpointRow; endpoint: Found };
 
-function formOf(c: ConsoleContext, endpoint: Found): SettingsForm {
+export function formOf(c: ConsoleContext, endpoint: Found): SettingsForm {
   const row = withoutPolicy(endpoint.row),
     kind = kindNameOf(row);
   return {

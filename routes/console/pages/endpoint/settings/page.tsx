@@ -17,9 +17,13 @@ import { hasSection, type SettingsForm, settingsForm, settingsFrame } from "./fr
 import { SecretCard } from "./secret.tsx";
 import { SECTIONS } from "./sections.ts";
 import { storageWarnings } from "../../../../api/endpoints/warnings.ts";
+import { readFormerUrl } from "../../../../../actors/incidents/changes/former_url.ts";
 
 export async function showSection(c: ConsoleContext, name: string): Promise<View> {
   const f = await settingsForm(c);
+  if (name === "general" && !f.isReadOnly) {
+    f.formerUrl = await readFormerUrl(c.services.kv, f.row, Number(c.query.get("undo")));
+  }
   return hasSection(f, name) ? await sectionPage(f, name) : redirect(`${baseOf(f.row)}/settings`);
 }
 
@@ -86,6 +90,7 @@ async function sectionPage(f: SettingsForm, name: string): Promise<PageView> {
   const body = (
     <>
       {c.query.get("done") === "saved" && <Note tone="ok" title="Saved." />}
+      {f.formerUrl && <Note tone="info" title="The previous URL is filled in. Save to restore it." />}
       {name === "signing" && <SecretCard f={f} />}
       {usual.length + rare.length > 0 && form}
       {name === "general" && <Details f={f} />}
