@@ -125,6 +125,7 @@ export function wireSystem(foundation: Foundation, dialer: Dialer, email: System
     backlog: { read: () => system.backlog.sample() },
     isActive,
     pacer: system.pacer,
+    background: system.background,
   });
   return { system, writeProbe, stats, sampler, dialer, sandbox: ownSandbox };
 }

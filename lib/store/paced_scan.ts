@@ -2,6 +2,7 @@
  * The store as one long scan reads it: in time slices, with a rest after each (F1). A delivery needs about ten rounds of the
  * event loop, and a scan at full speed would add a page of rows to each.
  */
+import type { BackgroundRunner } from "../runtime/background/runner.ts";
 import { type Pacer, PACING } from "../runtime/fair/pacer.ts";
 import { pause } from "../runtime/waits.ts";
 import type { Kv, KvEntry, KvListOptions, KvListSelector } from "./kv.ts";
@@ -12,9 +13,12 @@ const SLICE_MS = 1, LATE_PART = 1 / 4;
 /** A driver may decode a whole page at once. */
 const PAGE_ROWS = 100;
 
-/** The scan runs at full speed while no tenant has events, and without a pacer. @param restMs after each slice */
+/**
+ * The scan runs at full speed while no tenant has events, and without a pacer.
+ * @param restMs after each slice, and longer while other readers use up the background budget
+ */
 export function pacedScan(
-  { kv, pacer }: { kv: Kv; pacer?: Pacer },
+  { kv, pacer, background }: { kv: Kv; pacer?: Pacer; background?: BackgroundRunner },
   restMs: number = PACING.rest * SLICE_MS,
 ): Kv {
   if (pacer === undefined) return kv;
@@ -24,8 +28,9 @@ export function pacedScan(
     (rows += count) > FREE_ROWS && clock() >= sliceEnd && pacer.hasEvents();
 
   async function rest(): Promise<void> {
-    const due = clock() + restMs;
-    await pause(restMs, timers);
+    const ms = background?.budget.restAfter(rest, SLICE_MS, SLICE_MS / (SLICE_MS + restMs)) ?? restMs;
+    const due = clock() + ms;
+    await pause(ms, timers);
     // A saturated event loop ends the rest late. The slice grows with that delay, so that the scan keeps up with a flood.
     sliceEnd = clock() + Math.max(SLICE_MS, LATE_PART * (clock() - due));
   }

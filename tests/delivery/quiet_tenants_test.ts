@@ -125,7 +125,8 @@ Deno.test("quiet tenants: the check for dropped deliveries lists their endpoints
   world(async (w) => {
     await appendToEach(w, await createTenants(w));
     await w.jump(MINUTE_MS);
-    const { d } = w.first.system.flow, pace = new Pace(d, { checkpoint: () => false, sleep: async () => {} });
+    const { d } = w.first.system.flow,
+      pace = new Pace({ checkpoint: () => false, pace: async () => 0, sleep: async () => {} });
     const check = new RepairCheck({ ...d, ...w.first.system, betweenRecords: (work) => work() }, pace);
     const trips = await roundTrips(w, () => check.addRange("", ulidFloor(w.now()), () => false));
     assert.deepEqual([check.report.events, readsOf(trips, "endpoint_of")], [TENANTS, [TENANTS + 1]]);

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { Pacer } from "../../lib/runtime/fair/pacer.ts";
 import { pacedScan } from "../../lib/store/paced_scan.ts";
+import { testRunner } from "../support/background.ts";
 
 const ROW_MS = 0.1, ROWS = 1_000;
 
@@ -31,3 +32,19 @@ for (
     assert.ok(rests >= least && rests <= most, `${rests} rests`);
   });
 }
+
+Deno.test("F1: a scan rests longer while other readers use up the budget", async () => {
+  using kv = await Deno.openKv(":memory:");
+  let now = 0;
+  const rests = [], timers = { after: (ms, resume) => (rests.push(ms), resume()) }, clock = () => now;
+  const pacer = new Pacer(timers, clock), background = testRunner(timers, clock);
+  const paced = pacedScan({ kv, pacer, background }), read = () => paced.getMany(Array(10).fill(["row"]));
+  pacer.sawEventOf("ten_a");
+  for (let i = 0; i < 50; i++) await read();
+  for (const share of [0.5, 0.8]) {
+    background.budget.restAfter("retention", 10, share);
+    now++;
+    await read();
+  }
+  assert.deepEqual(rests, [4, 9]);
+});

@@ -23,14 +23,14 @@ import type { Matcher } from "../matching/matcher.ts";
 import type { FlowObserver, RepairKind } from "../model/observer.ts";
 import type { LineDeps } from "../order/changes.ts";
 import { decide, type Decision } from "./decide.ts";
-import type { Pace, PaceDeps } from "./pace.ts";
+import type { Pace } from "./pace.ts";
 import { emptyReport, MAX_EXAMPLES, type RepairReport } from "./report.ts";
 import { type Repair, repairsPerCommit, requeue } from "./requeue.ts";
 import { type Candidate, candidateOf, findSuspects, nameOf, type Suspect } from "./suspects.ts";
 import { withoutJob } from "./without_job.ts";
 import { DamagedRowError, skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
-export interface CheckDeps extends LineDeps, MemoryDeps, PaceDeps {
+export interface CheckDeps extends LineDeps, MemoryDeps {
   horizon(): number;
   directory: Directory;
   matcher: Pick<Matcher, "verdicts">;

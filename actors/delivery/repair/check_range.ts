@@ -1,6 +1,7 @@
 /** Checks the events of a time range on request, one page at a time. It leaves the background check's cursor alone. */
 import { ulidFloor } from "../../../lib/ids.ts";
 import { REPLAY_WINDOW_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { type BudgetDeps, ReadBudget } from "../../../lib/runtime/background/read_budget.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
 import { type CheckDeps, RepairCheck } from "./check.ts";
@@ -27,10 +28,11 @@ const PAGE_MS = 3 * SECOND_MS;
 
 export async function checkRange(
   request: RangeRequest,
-  d: CheckDeps & { timers: Timers },
+  d: CheckDeps & BudgetDeps & { timers: Timers },
 ): Promise<RangePage> {
   const { since = 0, until = Infinity, cursor = "" } = request, now = d.now();
-  const pace = new Pace(d, { checkpoint: () => false, sleep: (ms) => pause(ms, d.timers) });
+  const reader = new ReadBudget(d).open(request, (ms) => pause(ms, d.timers));
+  const pace = new Pace({ ...reader, checkpoint: () => false });
   const check = new RepairCheck(d, pace, request.dry_run);
   const positionOf = (at: number): string =>
     ulidFloor(Math.min(now + 1, Math.max(at, now - REPLAY_WINDOW_MS)));

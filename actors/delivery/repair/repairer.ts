@@ -51,7 +51,7 @@ export class Repairer {
     this.#hurries = true;
   }
 
-  async run(run: Pick<Run, "checkpoint" | "sleep">): Promise<void> {
+  async run(run: Run): Promise<void> {
     const { kv, now, isBusy } = this.d, began = now(), hurries = this.#hurries;
     if (!hurries && !isDue(this.#due, began)) return;
     const { key, value: stored, versionstamp } = await kv.get(repairKeys.progress());
@@ -64,7 +64,7 @@ export class Repairer {
     if (!await this.#save({ ...row, due: began + LEASE_MS }, [{ key, versionstamp }])) return;
     this.#hurries = false;
     try {
-      await this.#check(row, new Pace(this.d, run, isBusy), hurries);
+      await this.#check(row, new Pace(run, isBusy), hurries);
     } catch (error) {
       if (!(error instanceof CheckInterrupted)) throw error;
       await this.#save(row);

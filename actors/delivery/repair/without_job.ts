@@ -23,7 +23,7 @@ export async function withoutJob(
 ): Promise<readonly Suspect[]> {
   for (const pauseMs of PAUSES_MS) {
     if (suspects.length === 0) break;
-    if (pauseMs > 0) await pace.pause(pauseMs);
+    if (pauseMs > 0) await pace.run.sleep(pauseMs);
     const unheld = await scan(d, suspects, pace, pending), all = [...unheld.values()];
     const unchanged: Suspect[] = [];
     for (let i = 0; i < all.length; i += PAGE) {

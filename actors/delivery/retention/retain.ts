@@ -19,7 +19,7 @@ import { type OverdueRange, retentionLagMs, type RetentionRow } from "../../../l
 import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { transformationKeys } from "../../../lib/store/rows/transformations.ts";
-import type { Pace } from "../repair/pace.ts";
+import type { Run } from "../../../lib/runtime/background/task.ts";
 import { hasOutputs } from "../transform/output_store.ts";
 import { ENDPOINT_RANGES } from "./endpoint_ranges.ts";
 import { Progress, type RangeName, TakenOver } from "./progress.ts";
@@ -40,22 +40,18 @@ export interface Retained {
   state: "done" | "unfinished" | "taken_over";
 }
 
-export type RetentionPace = Pick<Pace, "step" | "spentMs">;
-
 /** A run saves its progress and ends after this much work. */
 export const RUN_MS: number = 2 * SECOND_MS;
 /** The hourly pass alone causes a lag of over an hour. */
 const BEHIND_MS = 2 * HOUR_MS;
-const UNPACED: RetentionPace = { spentMs: 0, step: () => Promise.resolve() };
+/** The share of time that retention asks of the read budget: usually, and once it is behind. */
+const SHARE = 0.5, SHARE_WHEN_BEHIND = 0.8;
 /** A read that finds nothing costs about as much as deleting so many rows. */
 const ROWS_PER_LOOK = 10;
 const SUBJECTS_PER_READ = 50, MAX_CACHED_WINDOWS = 1_000;
 
-/** One run: continues the pass that is due, and the backlog. Without a pace it runs until both are done. */
-export async function retain(
-  d: RetentionDeps,
-  paceFor: (isBehind: boolean) => RetentionPace = () => UNPACED,
-): Promise<Retained> {
+/** One run: continues the pass that is due, and the backlog. Outside a task it runs until both are done. */
+export async function retain(d: RetentionDeps, task?: Pick<Run, "pace" | "checkpoint">): Promise<Retained> {
   const { value, versionstamp } = await d.kv.get(storeKeys.retention());
   const stored: RetentionRow = value ?? { phase: "tenants", after: null, due: d.now() };
   if (stored.due > d.now() + BEHIND_MS) stored.due = d.now(); // The clock was ahead when the last pass ended.
@@ -63,11 +59,15 @@ export async function retain(
   const progress = new Progress(d.committer, stored, versionstamp, isBehind),
     run = new RetentionRun(d, progress);
   if (!run.hasWork) return { deleted: 0, state: "done" };
-  const pace = paceFor(isBehind);
+  const share = isBehind ? SHARE_WHEN_BEHIND : SHARE;
   try {
-    do await pace.step(await run.step()); while (run.hasWork && pace.spentMs < RUN_MS);
+    for (let workMs = 0; run.hasWork && workMs < RUN_MS;) {
+      const rows = await run.step();
+      workMs += await task?.pace(rows, share) ?? 0;
+      if (task?.checkpoint()) return { deleted: progress.deleted, state: "unfinished" };
+    }
     await progress.save();
-    await pace.step(0);
+    await task?.pace(0, share);
   } catch (error) {
     if (error instanceof TakenOver) return { deleted: progress.deleted, state: "taken_over" };
     throw error;

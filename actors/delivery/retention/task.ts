@@ -2,7 +2,6 @@
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import type { Task } from "../../../lib/runtime/background/task.ts";
-import { Pace, type PaceDeps } from "../repair/pace.ts";
 import { retain, type RetentionDeps } from "./retain.ts";
 
 export interface RetentionTask {
@@ -15,22 +14,18 @@ export interface RetentionTask {
 
 /** What is old can wait. While there is something to delete, retention goes on every minute. */
 export const RETENTION_LOOK_MINUTES = 10;
-/** The share of time that retention works, waits for the store included: usually, and once it is behind. */
-const SHARE = 0.5, SHARE_WHEN_BEHIND = 0.8;
-
-const restFactorOf = (isBehind: boolean): number => 1 / (isBehind ? SHARE_WHEN_BEHIND : SHARE) - 1;
 
 /** Old rows are looked for only in some minutes, which spares an idle store most of those reads. */
 export const isTimeForOldRows = (now: number): boolean =>
   Math.floor(now / MINUTE_MS) % RETENTION_LOOK_MINUTES === 0;
 
 export function registerRetention(
-  d: RetentionDeps & PaceDeps & { background: BackgroundRunner },
+  d: RetentionDeps & { background: BackgroundRunner },
 ): RetentionTask {
   let mayHaveWork = false;
   const task: Task = d.background.task("retention", async (run) => {
     if (!mayHaveWork) return;
-    const { state } = await retain(d, (isBehind) => new Pace(d, run, null, restFactorOf(isBehind)));
+    const { state } = await retain(d, run);
     mayHaveWork = state !== "done";
     // The runner stays busy between the runs, so Workers and Deploy keep the instance running.
     if (state === "unfinished") void task.wake();

@@ -19,8 +19,10 @@ export interface PacedReader {
   sleep(ms: number): Promise<void>;
 }
 
-/** The share of all readers together. A reader that asks for more raises the budget to its own share. */
-export const TOTAL_SHARE = 0.5;
+/** The share of all readers together: enough for retention and the search index, which both have to keep up with events. */
+const TOTAL_SHARE = 0.7;
+/** A reader that asks for more than the total is urgent, and gets its whole share. The others then divide this share. */
+const SHARE_BESIDE_URGENT = 0.1;
 const DEFAULT_SHARE = 0.2, ESTIMATED_ROW_MS = 0.05;
 /** A reader yields to the event loop after this much work (L1). */
 const SLICE_MS = 10;
@@ -41,8 +43,10 @@ export class ReadBudget {
       if (other === reader || until < now) this.#readers.delete(other);
     }
     const shares = [share, ...this.#readers.values().map((other) => other.share)];
-    const excess = Math.max(1, shares.reduce((a, b) => a + b) / Math.max(TOTAL_SHARE, ...shares));
-    const restMs = Math.min(Math.max(1, Math.ceil(sliceMs * (excess / share - 1))), MAX_REST_MS);
+    const ordinary = shares.filter((one) => one <= TOTAL_SHARE);
+    const total = ordinary.length < shares.length ? SHARE_BESIDE_URGENT : TOTAL_SHARE;
+    const excess = share > TOTAL_SHARE ? 1 : Math.max(1, ordinary.reduce((a, b) => a + b) / total);
+    const restMs = Math.min(Math.max(1, Math.round(sliceMs * (excess / share - 1))), MAX_REST_MS);
     this.#readers.set(reader, { share, until: now + restMs + sliceMs + OVERDUE_MS });
     return restMs;
   }

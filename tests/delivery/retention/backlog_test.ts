@@ -29,11 +29,8 @@ const lagOf = async (w: World): Promise<number> =>
 
 /** A run that ends after so many steps. */
 function runSteps(w: World, steps: number): Promise<Retained> {
-  const pace = {
-    spentMs: 0,
-    step: async (): Promise<void> => void (pace.spentMs = --steps > 0 ? 0 : Infinity),
-  };
-  return w.done(retain(w.first.system, () => pace));
+  const pace = async (): Promise<number> => --steps > 0 ? 0 : Infinity;
+  return w.done(retain(w.first.system, { pace, checkpoint: () => false }));
 }
 
 async function tenantWithEvents(w: World, pages: number): Promise<TenantRow> {
@@ -196,8 +193,13 @@ for (const { why, lagMs, isClockStill, restFactor } of PACES) {
       const own = w.time.group().timers;
       const timers: Timers = { ...own, after: (ms, run) => (restedMs += ms, own.after(0, run)) };
       const clock = (): number => workedMs + restedMs;
-      const background = new BackgroundRunner({ timers, clock, failed: (_, error) => assert.ifError(error) });
-      await registerRetention({ ...w.first.system, clock, isClockStill, background }).wake(true);
+      const background = new BackgroundRunner({
+        timers,
+        clock,
+        isClockStill,
+        failed: (_, error) => assert.ifError(error),
+      });
+      await registerRetention({ ...w.first.system, background }).wake(true);
       await eventually("a platform may stop the instance", () => !background.busy);
       assert.equal(await count(w, recoveryKeys.missedOf(id)), 0);
       if (isClockStill) assert.ok(restedMs >= 150, `${restedMs} ms for the estimated work`);

@@ -251,10 +251,10 @@ Deno.test("retention: goes on where it stopped, in bounded commits, and is done 
     await w.jump(2 * DAY_MS);
     let most = 0;
     w.first.kv.beforeCommit = (touched) => void (most = Math.max(most, touched.length));
-    const oneStep = { spentMs: Infinity, step: () => Promise.resolve() };
+    const oneStep = { pace: async () => Infinity, checkpoint: () => false };
     const d = { kv: w.first.kv, committer: w.first.system.committer, now: w.now };
     const deleted: number[] = [];
-    for (let count = -1; count !== 0;) deleted.push(count = (await w.done(retain(d, () => oneStep))).deleted);
+    for (let count = -1; count !== 0;) deleted.push(count = (await w.done(retain(d, oneStep))).deleted);
     w.first.kv.beforeCommit = null;
     assert.deepEqual(await families(w), {});
     // Each tenant has 600 events and two index rows.

@@ -6,6 +6,7 @@
  */
 import type { EndpointId } from "../../../../lib/ids.ts";
 import { DAY_MS, MINUTE_MS } from "../../../../lib/limits.ts";
+import type { BackgroundRunner } from "../../../../lib/runtime/background/runner.ts";
 import type { Pacer } from "../../../../lib/runtime/fair/pacer.ts";
 import { pacedScan } from "../../../../lib/store/paced_scan.ts";
 import { getAll, type Kv, setRow } from "../../../../lib/store/kv.ts";
@@ -25,6 +26,7 @@ export interface SamplerDeps extends SummaryDeps {
   isActive(): boolean;
   /** Absent: a sample is stored at full speed. */
   pacer?: Pacer;
+  background?: BackgroundRunner;
 }
 
 /** In the place of an instance in the key of an hourly row. */
