@@ -22,6 +22,7 @@ import { isNewFile } from "../lib/settings/store_setting.ts";
 import { Away } from "../lib/store/faults/away.ts";
 import { firstDue } from "../lib/store/jobs/jobs.ts";
 import { openStoreIn } from "../lib/store/open_store.ts";
+import { reportOnly } from "../lib/store/damage/row_guard.ts";
 import { Schema, StoreInTransferError } from "../lib/store/versions/schema.ts";
 import { openSchema } from "../migrations/versions.ts";
 import { allRoutes } from "../routes/all.ts";
@@ -224,8 +225,11 @@ async function openFoundation(
   });
   const { log } = telemetry;
   if (parsed.logins) parsed.logins.files.log = log;
+  // The raise of an old store reads every tenant. The quarantine takes over later, and reports what is damaged.
+  opened.rowGuard.handler = reportOnly(() => {});
   const schema = await openSchema({ kv, now, timers, jobShards: parsed.jobShards ?? opened.can.jobShards })
     .catch((error) => error instanceof StoreInTransferError ? error : closeAndThrow(error));
+  opened.rowGuard.handler = null;
   if (schema instanceof Schema && parsed.jobShards !== null && parsed.jobShards !== schema.jobShards) {
     log.warn("job_shards_ignored", { count: schema.jobShards }); // the store was made with so many
   }

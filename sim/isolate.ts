@@ -20,7 +20,7 @@ import { SimKv, StoreError } from "./kv.ts";
 import { isDead } from "./net.ts";
 import { anyServiceSchedule, STANDARD } from "./retry_rules.ts";
 import type { Rng } from "./rng.ts";
-import { upgradingSchema } from "./upgrade.ts";
+import { upgradingSchema, writeJobsInFormat7 } from "./upgrade.ts";
 import type { World } from "./world.ts";
 
 const HASH_KEY = new Uint8Array(32).fill(7);
@@ -123,6 +123,7 @@ export class Isolate {
         failed: (what, error) => this.#failed(what, error),
       },
     });
+    if (upgradeAt !== undefined) writeJobsInFormat7(this.system.jobs, () => clock.mono + skew < upgradeAt);
     this.#slowFilters(rng.fork("filters"));
     this.ingress = config.ingestion
       ? new Ingress(this, remote && ((kind) => remote.answers.silence(kind)))

@@ -16,7 +16,7 @@ export interface Config {
   postgres?: boolean;
   /** Each isolate has the HTTP app and a relay (`ingest/`), and `liveness.ts` probes them after the faults. */
   ingestion?: boolean;
-  /** The store has format 7 until about then, monotonic ms. Absent: it was created in the newest format. */
+  /** Jobs have format 7 until about then, monotonic ms. Absent: the store was created in the newest format. */
   upgradeAt?: number;
   hotHandOff: boolean;
   /** Successes wait to share a commit, as in a service. */

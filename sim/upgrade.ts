@@ -1,4 +1,8 @@
 /** The store's version as one instance sees it during the upgrade from format 7 to the newest format. */
+import type { JobId } from "../lib/ids.ts";
+import type { Jobs } from "../lib/store/jobs/jobs.ts";
+import { setRow } from "../lib/store/kv.ts";
+import { jobKeys } from "../lib/store/rows/jobs.ts";
 import { FORMAT_8 } from "../lib/store/versions/formats.ts";
 import { storeKeys } from "../lib/store/rows/store.ts";
 import type { Schema } from "../lib/store/versions/schema.ts";
@@ -28,4 +32,16 @@ export function upgradingSchema(msSinceUpgrade: () => number, now: () => number)
     raise: () => Promise.resolve(),
   } satisfies Partial<Schema>;
   return schema as unknown as Schema;
+}
+
+/** While `isOlder` holds, the instance stands for an earlier release, and writes its waiting deliveries to the shards. */
+export function writeJobsInFormat7(jobs: Jobs, isOlder: () => boolean): void {
+  const { write } = jobs;
+  jobs.write = (job, due) => {
+    const made = write(job, due);
+    if (job.kind !== "deliver" || !isOlder()) return made;
+    const key = jobKeys.job(jobs.shardOf(job.endpoint), due, made.row.key[3] as JobId);
+    const doorbells = made.writes.filter(({ op }) => op === "enqueue");
+    return { ...made, row: { ...made.row, key }, writes: [setRow(key, made.row.job), ...doorbells] };
+  };
 }

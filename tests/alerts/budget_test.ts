@@ -135,16 +135,3 @@ Deno.test(
     assert.deepEqual([s.mail.alerts().length, sizes(s)], [30, [2]]);
   }),
 );
-
-Deno.test(
-  "U1: before store version 8 an alert over the budget waits, and no digest is stored",
-  scene(async (s) => {
-    s.w.first.system.alerts!.d.schema = { version: 7 };
-    await s.subscribe(OPS, s.ofTenant);
-    await flood(s, 2);
-    await disable(s, 2);
-    assert.deepEqual([s.mail.alerts().length, mentioning(await dump(s.w), ["digest."])], [30, []]);
-    await s.w.jump(HOUR_MS);
-    assert.equal(s.mail.alerts().length, 32);
-  }),
-);

@@ -1,6 +1,5 @@
 /** The audit log over time: the service's own changes, a tenant's deletion, and the rows of earlier releases. */
 import assert from "node:assert/strict";
-import { indexOldAudit } from "../../migrations/format_8/index_audit.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { controlKeys } from "../../lib/store/rows/control.ts";
 import { storeKeys } from "../../lib/store/rows/store.ts";
@@ -10,6 +9,7 @@ import { complete, firstSite, siteOf } from "../accounts/deletion/support.ts";
 import { type Json, URL_OK } from "../api/support.ts";
 import { responding } from "../chat/support.ts";
 import { Visitor } from "../console/support.ts";
+import { migrateSteps } from "../support/migrations.ts";
 import { World, world } from "../support/world.ts";
 import { storedAudit } from "./support.ts";
 
@@ -77,14 +77,9 @@ Deno.test("U1: old rows are found by paging, and at once when they are indexed",
     [],
   ]);
 
-  const backfill = (steps: number): Promise<void> =>
-    indexOldAudit({ ...system, clock: w.now }, {
-      checkpoint: () => steps-- === 0,
-      sleep: () => Promise.resolve(),
-    });
-  await schema.raise();
+  const backfill = (steps: number): Promise<void> => migrateSteps("audit_index", system, steps);
   await backfill(99);
-  assert.ok(!schema.auditIndexed, "an earlier release may still write");
+  assert.ok(!schema.isMigrated("audit_indexed"), "an earlier release may still write");
   await w.jump(2 * MINUTE_MS);
   await backfill(2);
   system.background.wake("audit_index");

@@ -84,16 +84,3 @@ Deno.test("oauth2: a client has a secret or a certificate, and one without a sec
       named,
     ]);
   }));
-
-Deno.test("U1: a token request that an earlier release would send differently waits for store version 8", () =>
-  world(async (w) => {
-    const e = await withOAuth2(w, { tls }),
-      system = { ...w.first.system, schema: { version: 7, failuresIndexed: false } };
-    for (const more of [{ extra_params }, { client_secret: null }]) {
-      await assert.rejects(
-        updateEndpoint(system, e.id, { auth: { ...CLIENT, ...more } }, null),
-        /earlier release/,
-      );
-    }
-    await w.done(updateEndpoint(system, e.id, { auth: { ...CLIENT, extra_params: {} } }, null));
-  }));

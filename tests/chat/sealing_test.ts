@@ -1,7 +1,12 @@
 /** No row holds a chat's URL in plain text, while deliveries and responses have all of it. */
 import assert from "node:assert/strict";
-import { ROWS_PER_STEP, sealOldUrls } from "../../migrations/format_8/seal_urls.ts";
-import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
+import { ROWS_PER_STEP } from "../../migrations/format_8/seal_urls.ts";
+import { openResponse } from "../../actors/accounts/endpoints/chat/sealed_responses.ts";
+import { withWholeUrl } from "../../actors/accounts/endpoints/chat/sealed_url.ts";
+import type { System } from "../../actors/system.ts";
+import { setRow, type Write } from "../../lib/store/kv.ts";
+import { joinResponse, splitResponse } from "../../lib/store/response_chunks.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { controlKeys } from "../../lib/store/rows/control.ts";
 import { endpointKeys, type EndpointRow, isTrustedUrl } from "../../lib/store/rows/endpoints.ts";
 import { storeKeys } from "../../lib/store/rows/store.ts";
@@ -9,6 +14,7 @@ import { openSchema } from "../../migrations/versions.ts";
 import { dump, familyOf, mentioning, type Site, siteOf } from "../accounts/deletion/support.ts";
 import type { Json } from "../api/support.ts";
 import { HASH_KEY } from "../support/isolate.ts";
+import { migrateSteps } from "../support/migrations.ts";
 import { World, world } from "../support/world.ts";
 import { DIALLED, responding, TOKEN, URLS } from "./support.ts";
 
@@ -75,7 +81,30 @@ Deno.test("a new URL replaces a sealed one, also one with the same mask or that 
     }
   }));
 
-Deno.test("U1: URLs stay readable for the previous release, and are sealed once every instance has version 8", async () => {
+/** Unseals every endpoint, and the responses of the platform's requests with these idempotency keys. */
+async function toFormat7(system: System, names: string[]): Promise<void> {
+  const { kv, committer, random } = system, writes: Write[] = [];
+  for await (const { key, value } of kv.list({ prefix: endpointKeys.endpoints() })) {
+    const { url_enc: _, url_traits: __, ...plain } = await withWholeUrl(system, value);
+    writes.push(setRow(key, plain));
+  }
+  const [caller] = await Array.fromAsync(kv.list({ prefix: controlKeys.apiKeysById() }));
+  for (const name of names) {
+    const id = [caller!.key[1] as string, "platform", name] as const;
+    const { key, value }: Json = await kv.get(controlKeys.request(...id));
+    const sealed = await joinResponse(kv, id, value.response);
+    const body = await openResponse({ hashKey: HASH_KEY, random }, id, sealed!);
+    const { response, chunks } = splitResponse(id, 201, body, { expireIn: HOUR_MS });
+    writes.push(
+      { op: "delete", key },
+      setRow(controlKeys.idempotency(...id), { ...value, response }),
+      ...chunks,
+    );
+  }
+  await committer.commit({ checks: [], writes });
+}
+
+Deno.test("U1: the URLs of format 7 are sealed once every instance has version 8", async () => {
   using store = await Deno.openKv(":memory:");
   await store.set(storeKeys.schema(), { version: 7, job_shards: 1 });
   const w = new World(store, 1), schema = await openSchema({ kv: store, now: w.now, jobShards: 1 });
@@ -88,6 +117,7 @@ Deno.test("U1: URLs stay readable for the previous release, and are sealed once 
   }
   const { id } = await create("small"), moved = await create("moved");
   await site.ok("DELETE", `/v1/webhooks/${(await create("large", large)).id}`);
+  await toFormat7(system, ["small", "moved", "large"]);
   await store.set(endpointKeys.endpoint(moved.id), {
     ...await rowOf(w, moved.id),
     url: "https://example.com/",
@@ -97,13 +127,8 @@ Deno.test("U1: URLs stay readable for the previous release, and are sealed once 
   }
   const repeats = async (): Promise<Json[]> => [await create("small"), await create("large", large)];
   const before = await repeats();
-  const backfill = (steps: number): Promise<void> =>
-    sealOldUrls({ ...system, hashKey: HASH_KEY, clock: w.now }, {
-      checkpoint: () => steps-- === 0,
-      sleep: () => Promise.resolve(),
-    });
+  const backfill = (steps: number): Promise<void> => migrateSteps("chat_urls", system, steps);
 
-  await schema.raise();
   await w.jump(MINUTE_MS);
   await backfill(9);
   assert.deepEqual([await leaks(w), (await rowOf(w, id)).url], [
@@ -115,7 +140,7 @@ Deno.test("U1: URLs stay readable for the previous release, and are sealed once 
   assert.deepEqual(await leaks(w), ["idem", "idem_chunk"]);
   system.background.wake("chat_urls");
   await w.settle();
-  assert.deepEqual([await leaks(w), schema.urlsSealed, await repeats()], [[], true, before]);
+  assert.deepEqual([await leaks(w), schema.isMigrated("urls_sealed"), await repeats()], [[], true, before]);
   assert.equal(await dialledBy(w, site, id), URLS.slack);
   await w.done(system.stop(0));
 });

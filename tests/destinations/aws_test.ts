@@ -160,12 +160,6 @@ test("a line from a credentials file is read as its value", {}, async ({ call, p
   assert.match(requests()[0]!.headers["authorization"]!, /Credential=AKIAOTHER01234567890\//);
 });
 
-test("U1: no destination is stored while an earlier release may run", {}, async ({ api, key, list }) => {
-  Object.assign(api.services, { schema: { version: 7 } });
-  const { status, body } = await api.call("POST", list, { key, body: { events, destination } });
-  assert.deepEqual([status, body.error.code], [409, "invalid_state"]);
-});
-
 test("D4: AWS's word that our clock is wrong uses no attempt", {}, async (site) => {
   site.respond((_, nth) => nth === 1 ? SKEWED : sqs.accepted);
   await site.send();

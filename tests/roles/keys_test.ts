@@ -2,8 +2,6 @@
 import assert from "node:assert/strict";
 import { createKey } from "../../actors/accounts/keys/api_keys.ts";
 import { ROLE_LABELS, ROLE_NAMES, roleOf, ROLES } from "../../actors/accounts/keys/roles.ts";
-import { createPortalLink } from "../../actors/accounts/portal/portal.ts";
-import type { Permission } from "../../lib/store/rows/control.ts";
 import { SVIX_ON } from "../api/isolation/svix_applications.ts";
 import { ALL, type Json, refused, withApi, world } from "../api/support.ts";
 import { fill } from "../console/management/support.ts";
@@ -123,28 +121,6 @@ Deno.test(
     const relay = ["POST /v1/relay/check", "PUT /v1/outboxes/{name}"];
     assert.deepEqual(open.sort(), [...sending.map((path) => `POST ${path}`), ...relay].sort());
   }, SVIX_ON),
-);
-
-Deno.test(
-  "U1: no key or link stores a narrower permission while release 0.11.0 may run",
-  withApi(async (api) => {
-    const d = { ...api.services, schema: { version: 7 } };
-    const create = (permissions: readonly Permission[]) =>
-      createKey(d, { name: "n", level: "platform", permissions: [...permissions], expires_at: null }, null);
-    const { row, secret } = await create(ALL);
-    assert.deepEqual([row.permissions, row.permissions.length], [ROLES.admin, 10]);
-    await assert.rejects(create(ROLES.viewer), { code: "invalid_state" });
-    const link = {
-      tenant: await api.services.owners.tenantOf(await api.tenant(secret, "shop")),
-      ttlMs: 60_000,
-    };
-    await assert.rejects(createPortalLink(d, { ...link, mode: "operate" }, row), { code: "invalid_state" });
-    assert.deepEqual((await createPortalLink(d, { ...link, mode: "manage" }, row)).row.permissions, [
-      "webhooks:read",
-      "webhooks:manage",
-      "events:read",
-    ]);
-  }),
 );
 
 Deno.test(

@@ -190,16 +190,6 @@ ssoTest("a rotated signing key works at once", async ({ idp, signIn }) => {
   assert.equal((await signIn("admin")).status, 303);
 });
 
-ssoTest(
-  "U1: beside release 0.11.0 only keys sign in, and no new kind of row is written",
-  async ({ api, browser, rows }) => {
-    Object.assign(api.services, { schema: { version: 7 } });
-    refusedWith(await browser.get(START), 409, /earlier release/);
-    await browser.signIn((await api.key()).secret);
-    assert.doesNotMatch(JSON.stringify(await rows()), /"sign_in"/);
-  },
-);
-
 ssoTest("without the settings nothing offers it", async ({ api, browser }) => {
   api.services.oidc = undefined;
   assert.doesNotMatch((await browser.get("/console/sign-in")).text, /single sign-on/);

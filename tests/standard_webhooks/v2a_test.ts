@@ -70,27 +70,3 @@ Deno.test(
     assert.ok(text.includes(shown.public_key));
   }),
 );
-
-Deno.test(
-  "U1: what an earlier release would ignore is refused below store version 8",
-  scene(async ({ api, key, tenant, create }) => {
-    Object.assign(api.services, { schema: { version: 7 } });
-    const { id } = await create({
-      signature_versions: ["v1", "v1a"],
-      require_verification: false,
-      delivery_control: false,
-    });
-    for (
-      const [path, body] of [
-        [`/v1/webhooks/${id}`, { signature_versions: ["v1", "v2a"] }],
-        [`/v1/webhooks/${id}`, { require_verification: true }],
-        [`/v1/webhooks/${id}`, { delivery_control: true }],
-        [`/v1/tenants/${tenant.id}`, { policy: { require_verification: true } }],
-      ] as const
-    ) {
-      const { status, text } = await api.call("PATCH", path, { key, body });
-      assert.equal(status, 409, text);
-      assert.match(text, /an earlier release/);
-    }
-  }),
-);

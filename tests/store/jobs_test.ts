@@ -70,7 +70,7 @@ Deno.test("jobs: all of an endpoint share a shard whatever their ids, Fanout job
   const counts = Array(8).fill(0);
   for (let i = 0; i < 800; i++) {
     const endpoint = `whk_${i}`;
-    const shards = [1, 2, 3].map((due) => shardOf(jobs.write(deliver(endpoint), NOW + due).row.key));
+    const shards = [1, 2, 3].map(() => shardOf(jobs.writeClaimed(deliver(endpoint)).row.key));
     assert.equal(new Set(shards).size, 1);
     counts[shards[0]!]++;
   }
@@ -84,7 +84,7 @@ Deno.test("jobs: all of an endpoint share a shard whatever their ids, Fanout job
     return Number([...text].reduce(step, 2_166_136_261n) % 8n);
   };
   for (const at of ["whk_1", "whk_2", "whk_\u00e9", "whk_01K7"]) {
-    assert.equal(shardOf(jobs.write(deliver(at), NOW).row.key), fnv(at), at);
+    assert.equal(shardOf(jobs.writeClaimed(deliver(at)).row.key), fnv(at), at);
   }
 });
 
@@ -95,7 +95,7 @@ Deno.test("doorbell: one a second-bucket within two minutes, a minute-bucket bey
       const { jobs } = jobsOf();
       const rung = new Set<number>();
       for (const delay of delays) {
-        const { writes, row } = jobs.write(deliver("whk_1"), NOW + delay);
+        const { writes, row } = jobs.write(deliver("whk_1"), NOW + delay, true);
         const bells = bellsIn(writes);
         assert.deepEqual(rowsIn(writes), [{ op: "set", key: row.key, value: row.job }]);
         const size = delay <= 2 * MINUTE_MS ? SECOND_MS : MINUTE_MS;
@@ -229,15 +229,12 @@ Deno.test("jobs: a row that becomes visible ten seconds after it was due is seen
 const wakeupsIn = (writes: Write[]) => rowsIn(writes).filter(({ key }) => key[0] === "job_wake");
 
 Deno.test("J4: an unclaimed Deliver job goes to its queue with a wake-up, unless its commit surely has one", () => {
-  const table = [["shards", 0, 0, 0], ["moving", "whk_1", 1, 1], ["queues", "whk_1", 1, 0]] as const;
   const placeOf = ({ row, writes }: ReturnType<Jobs["write"]>) => [row.key[1], wakeupsIn(writes).length];
-  for (const [layout, place, wakeups, wakeupsIfWoken] of table) {
-    const { jobs } = jobsOf({ shards: 1, layout: () => layout });
-    assert.deepEqual(placeOf(jobs.write(deliver("whk_1"), NOW)), [place, wakeups], layout);
-    assert.deepEqual(placeOf(jobs.write(deliver("whk_1"), NOW, true)), [place, wakeupsIfWoken], layout);
-    assert.deepEqual(placeOf(jobs.writeClaimed(deliver("whk_1"))), [0, 0], layout);
-    assert.deepEqual(placeOf(jobs.write(fanout, NOW)), [0, 0], layout);
-  }
+  const { jobs } = jobsOf({ shards: 1 });
+  assert.deepEqual(placeOf(jobs.write(deliver("whk_1"), NOW)), ["whk_1", 1]);
+  assert.deepEqual(placeOf(jobs.write(deliver("whk_1"), NOW, true)), ["whk_1", 0]);
+  assert.deepEqual(placeOf(jobs.writeClaimed(deliver("whk_1"))), [0, 0]);
+  assert.deepEqual(placeOf(jobs.write(fanout, NOW)), [0, 0]);
 });
 
 Deno.test("J4: a wake-up is a new row, due with its job, but neither in the past nor over a minute ahead", () => {

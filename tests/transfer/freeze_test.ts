@@ -102,18 +102,18 @@ Deno.test("freeze: a stop in standby, or while the mode changes, leaves no timer
 
 Deno.test("U1: a frozen store has a version that no release knows, and raising the version does not thaw it", async () => {
   await using world = new World();
-  const file = await world.filledFile("a"), { kv } = await openStore(file);
+  const file = await world.filledFile("a", 8), { kv } = await openStore(file);
   try {
     const deps = { kv, now: Date.now, release: "9.0.0", versions: VERSIONS, jobShards: 1 };
     const schema = await Schema.open(deps);
     assert.equal((await world.store("freeze", ["--store", file], {})).error, undefined);
     await schema.refresh();
     await schema.raise();
-    assert.deepEqual([schema.version, schema.jobShards], [7, 3]);
+    assert.deepEqual([schema.version, schema.jobShards], [8, 3]);
     assert.ok((await kv.get(storeKeys.schema())).value!.version > 1_000);
     await assert.rejects(Schema.open(deps), /it is frozen for a copy.*pylota-webhooks store thaw/);
     assert.equal((await world.store("thaw", ["--store", file], {})).result.state, "running");
-    assert.deepEqual((await kv.get(storeKeys.schema())).value, { version: 7, job_shards: 3 });
+    assert.deepEqual((await kv.get(storeKeys.schema())).value, { version: 8, job_shards: 3 });
   } finally {
     kv.close();
   }

@@ -71,11 +71,11 @@ Deno.test("U1: the version rises after a backfill has written the schema row, an
   store(async (w) => {
     const open = () => Schema.open({ kv: w.store, now: w.now, jobShards: 1, ...NEW });
     const backfill = await open(), stale = [await open(), await open()];
-    await backfill.noteUrlsSealed();
+    await backfill.noteMigrated("urls_sealed");
     for (const schema of stale) {
       await schema.raise();
       assert.equal(await stored(w), BEFORE + 1);
-      assert.ok(schema.urlsSealed);
+      assert.ok(schema.isMigrated("urls_sealed"));
     }
   }));
 

@@ -134,9 +134,9 @@ async function moveToNode(version: string, canShare: boolean): Promise<void> {
   await checkAttempts(path);
 }
 
-Deno.test("U1: a store that 0.11.0 on Deno left in a kill opens on Node, whole, and drains; and back again", {
+Deno.test("U1: a store that 0.12.0 on Deno left in a kill opens on Node, whole, and drains; and back again", {
   ignore: !hasNode(),
-}, () => moveToNode("0.11.0", true));
+}, () => moveToNode("0.12.0", true));
 
 Deno.test("U1: Node refuses the store of a running 0.4.0, and drains it right after a kill", {
   ignore: !hasNode(),

@@ -1,5 +1,5 @@
 /**
- * U1: each release from 0.9.0 on runs beside this one on one store, under load, until it ends. Its code comes out of
+ * U1: each release from 0.12.0 on runs beside this one on one store, under load, until it ends. Its code comes out of
  * the repository's history.
  */
 import assert from "node:assert/strict";
@@ -80,7 +80,7 @@ async function withoutOwner(now: Call, earlier: Call, { id: tenant, path }: Tena
 }
 
 for (const [release, commit] of Object.entries(RELEASES)) {
-  if (isBefore(release, "0.9.0")) continue;
+  if (isBefore(release, "0.12.0")) continue;
   Deno.test(`U1: under load beside release ${release}`, async (t) => {
     await findCommit(commit).catch(() =>
       assert.fail(`${commit} is not in this clone: git fetch --unshallow`)

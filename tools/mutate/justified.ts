@@ -184,12 +184,6 @@ export const JUSTIFIED: readonly Justified[] = [
   },
   {
     file: "actors/delivery/scheduling/pump/pump.ts",
-    was: 'if (layout !== "shards") this.#queues.want(endpoint);',
-    is: 'if (true || (layout !== "shards")) this.#queues.want(endpoint);',
-    reason: "no queue is read in that layout, so it costs only memory and one visit after the upgrade",
-  },
-  {
-    file: "actors/delivery/scheduling/pump/pump.ts",
     was: "#again = false;",
     is: "#again = true;",
     reason: "whoever starts the pump pokes it, which sets it",
@@ -235,18 +229,6 @@ export const JUSTIFIED: readonly Justified[] = [
     was: "if (dueOf(far.from) < now - LATE_MS) far.from = within(jobKeys.jobsOfShard(shard), now - LATE_MS);",
     is: "if (dueOf(far.from) <= now - LATE_MS) far.from = within(jobKeys.jobsOfShard(shard), now - LATE_MS);",
     reason: "it may read the rows of one millisecond again",
-  },
-  {
-    file: "actors/delivery/scheduling/pump/pump.ts",
-    was: "const EARLY_ROWS = 5_000, EARLY_PART = 1 / 10;",
-    is: "const EARLY_ROWS = 5001, EARLY_PART = 1 / 10;",
-    reason: "how far it looks is a matter of cost: what it misses begins when it is due",
-  },
-  {
-    file: "actors/delivery/scheduling/pump/pump.ts",
-    was: "if (at <= now && now < again) return this.noteDue(again);",
-    is: "if (at < now && now < again) return this.noteDue(again);",
-    reason: "a look that began in this millisecond took no time, and asks for no pause",
   },
   {
     file: "actors/accounts/key_cache.ts",

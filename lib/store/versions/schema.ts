@@ -166,9 +166,9 @@ export class Schema {
     });
   }
 
-  /** Forms of this version, and those up to `ALWAYS_WRITTEN`, may be written. To be read are those of every version that the release knows. */
+  /** Forms of this version may be written. To be read are those of every version that the release knows. */
   get version(): number {
-    return writableVersion(this.#row, this.d.now());
+    return Math.max(ALWAYS_WRITTEN, writableVersion(this.#row, this.d.now()));
   }
 
   /** The version that every instance writes by now, also one whose clock is behind or whose commit was slow. */
@@ -259,7 +259,7 @@ export class Schema {
 
   async #tryRaise(): Promise<void | typeof CONFLICT> {
     const next = this.d.versions[this.#row.version];
-    if (next === undefined || this.version < this.#row.version) return;
+    if (next === undefined || writableVersion(this.#row, this.d.now()) < this.#row.version) return;
     if ((await heartbeatsBefore(this.d.kv, next.release)).length > 0) return;
     if (this.#inTransfer) return; // the row must keep saying so
     const raised: SchemaRow = { ...this.#row, version: next.version, raised_at: this.d.now() };

@@ -148,36 +148,40 @@ test("idempotency: a stream of repeats fails one commit, and none of the new eve
   assert.deepEqual([calls.conflicts, (await rows("ev")).length], [1, 51]);
 });
 
-for (const formats of [[7, 7], [7, 8], [8, 7], [8, 8]] as const) {
-  test(`U1: instances that write formats ${formats.join(" and ")} create one event for a key`, async ({ one, two, send, rows }) => {
-    [one, two].forEach(({ services }, i) =>
-      services.schema = { version: formats[i]!, failuresIndexed: false, raisedAt: one.now }
-    );
-    await send(two, "before any old row");
-    for (
-      const [i, way] of [...WAYS, ["/v1/events/batch", { events: [OF_ACME] }] as [string, object]].entries()
-    ) {
-      const first = await send(one, `k${i}`, ...way);
-      two.now += 2_000; // it no longer reads keys first
-      assertReplays(await send(two, `k${i}`, ...way), first);
-    }
-    const racing = await Promise.all([one, two, one, two].map((api) => send(api, "race")));
-    assert.equal(new Set(racing.map(({ text }) => text)).size, 1);
-    assert.equal((await rows("ev")).length, 6);
-    assert.equal((await rows("req")).length > 0, formats.some((format) => format === 8));
-  });
+test("two instances create one event for a key", async ({ one, two, send, rows }) => {
+  for (
+    const [i, way] of [...WAYS, ["/v1/events/batch", { events: [OF_ACME] }] as [string, object]].entries()
+  ) {
+    const first = await send(one, `k${i}`, ...way);
+    two.now += 2_000; // it no longer reads keys first
+    assertReplays(await send(two, `k${i}`, ...way), first);
+  }
+  const racing = await Promise.all([one, two, one, two].map((api) => send(api, "race")));
+  assert.equal(new Set(racing.map(({ text }) => text)).size, 1);
+  assert.equal((await rows("ev")).length, 5);
+});
+
+/** Sends an event under the key `k`, and rewrites the key's row as format 7 stored it. */
+async function sendInFormat7({ one, send, rows }: Pick<Scene, "one" | "send" | "rows">): Promise<Answer> {
+  one.services.schema = { version: 8, raisedAt: one.now };
+  const first = await send(one, "k"), [row] = await rows("req"), [caller] = await rows("key_id");
+  await one.kv.atomic().delete(row!.key).set(["idem", caller!.key[1]!, "platform", "k"], {
+    fingerprint: decodePointer(row!.value as Uint8Array).fingerprint,
+    response: { status: first.status, body: first.text },
+    started_at: one.now,
+    expires_at: one.now + IDEMPOTENCY_TTL_MS,
+  }).commit();
+  return first;
 }
 
-test("U1: a key of format 7 is found long after the switch", async ({ one, two, send }) => {
-  one.services.schema = { version: 7, failuresIndexed: false };
-  const first = await send(one, "k");
+test("U1: a key of format 7 is found long after the switch", async ({ one, two, send, rows }) => {
+  const first = await sendInFormat7({ one, send, rows });
   two.now += 29 * DAY_MS;
   assertReplays(await send(two, "k"), first);
 });
 
 test("U1: the lease of a release that died is taken over at once, and its committed event is reported", async ({ one, two, send, rows }) => {
-  one.services.schema = { version: 7, failuresIndexed: false };
-  const first = await send(one, "k"), { key, value } = (await rows("idem"))[0]!;
+  const first = await sendInFormat7({ one, send, rows }), { key, value } = (await rows("idem"))[0]!;
   const lease = { ...value as object, response: null }, { tenant_id: tenant, event } = first.body;
   await one.kv.set(key, { ...lease, ran: { result: [{ tenant, ...event, duplicate: false }] } });
   assert.equal((await send(two, "k")).text, first.text);

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { checkQuotas } from "../../../actors/doctor/storage.ts";
 import { makeEventTypes } from "../../../actors/event_types/event_types.ts";
-import { Storage } from "../../../actors/outbox/storage/storage.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
+import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { signedIn } from "../../console/support.ts";
 import { world } from "../../support/world.ts";
 import { type Answer, type Api, refused, withApi } from "../support.ts";
@@ -99,17 +99,16 @@ Deno.test(
   }, { unknownTypes: "register" }),
 );
 
-Deno.test("U1: types are counted again until no earlier release can change them", () =>
+Deno.test("U1: types are counted again if their count is from before format 8", () =>
   world(async (w) => {
-    const tenant = await w.tenant(), { system } = w.first, schema = { version: 7 };
-
-    const storage = new Storage({ ...system.storage.d, schema });
-    const earlier = makeEventTypes({ ...system, storage: undefined });
-    for (const [i, version] of [7, 7, 8].entries()) {
-      await w.done(earlier.put(tenant.id, { name: `type${i}`, schema: schemaOf(10) }));
-      schema.version = version;
+    const tenant = await w.tenant(), { system } = w.first;
+    const earlier = makeEventTypes({ ...system, storage: undefined }), key = tenantKeys.usage(tenant.id);
+    for (const count of [1, 2]) {
+      await w.done(earlier.put(tenant.id, { name: `type${count}`, schema: schemaOf(10) }));
       w.skewMs += 5 * MINUTE_MS;
-      const [usage] = await w.done(storage.usageOf([tenant]));
-      assert.equal(Math.round(usage!.bytes / 10_000), i + 1);
+      const [usage] = await w.done(system.storage.usageOf([tenant]));
+      assert.equal(Math.round(usage!.bytes / 10_000), count);
+      const row = (await system.kv.get(key)).value!;
+      await w.store.set(key, { ...row, types: { ...row.types, exact: false } });
     }
   }));

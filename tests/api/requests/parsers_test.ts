@@ -225,12 +225,11 @@ Deno.test("Retry-After: seconds and every HTTP date mean what they say; any othe
   );
 });
 
-Deno.test("U1: a cursor hides its position, and has the earlier form while an earlier release may run", () => {
+Deno.test("U1: a cursor hides its position, and a plain one of an earlier release still opens", () => {
   const now = 1_800_000_000_000, position = "01K6ZZZZZZZZZZZZZZZZZZZZZZ";
   const ofRelease011 = "c_WzE4MDAwODY0MDAwMDAsIjAxSzZaWlpaWlpaWlpaWlpaWlpaWlpaWlpaIl0.44BKDjTjylf3Zc6-0HMUug";
   const shows = (cursor: string): boolean =>
     [2, 3, 4, 5].some((start) => Buffer.from(cursor.slice(start), "base64url").includes(position));
   assert.deepEqual([ofRelease011, makeCursor(position, now, scope)].map(shows), [true, false]);
   assert.equal(openCursor(ofRelease011, now, scope), position);
-  assert.equal(makeCursor(position, now, { ...scope, format: { version: 7 } }), ofRelease011);
 });

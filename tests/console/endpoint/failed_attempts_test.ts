@@ -70,7 +70,7 @@ Deno.test(
       failedOnly: true,
     };
     for (const failuresIndexed of [true, false]) {
-      const deps = { kv, schema: failuresIndexed ? schema : { version: 7, failuresIndexed } };
+      const deps = { kv, schema: failuresIndexed ? schema : { isMigrated: () => false } };
       const { attempts, isPartial } = await listIntervalAttempts(deps, request);
       assert.deepEqual([attempts.length, isPartial], failuresIndexed ? [1, false] : [0, true]);
     }

@@ -82,14 +82,3 @@ Deno.test(
     assert.equal((await browser.get(page)).location, "/console/portal");
   }),
 );
-
-Deno.test(
-  "U1: beside release 0.11.0 a portal gets the cookie that it knows, and options are refused",
-  withApi(async (api) => {
-    const { platform: key, a, browser, open } = await setUp(api);
-    Object.assign(api.services, { schema: { version: 7 } });
-    assert.equal(await open(a), `/console/${a}/endpoints`);
-    assert.ok(browser.cookies.has("pm_session"));
-    assert.equal((await api.call("PUT", "/v1/portal-options", { key, body: {} })).status, 409);
-  }),
-);

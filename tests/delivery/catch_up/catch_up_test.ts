@@ -345,7 +345,7 @@ Deno.test("U1: an outage and retries as release 0.8.0 stored them catch up", () 
     assert.equal(await e.delivered(), 13);
   }));
 
-Deno.test("in store format 7, endpoints that recover together share their passes over the job rows", () =>
+Deno.test("until the old jobs have moved, endpoints that recover together share their passes over the job rows", () =>
   world(async (w) => {
     const tenant = await w.tenant(), urls = Array.from({ length: 12 }, (_, i) => `${URL}/${i}`);
     for (const url of urls) await w.endpoint(tenant, url, { retry_schedule: [3_600] });
@@ -355,7 +355,7 @@ Deno.test("in store format 7, endpoints that recover together share their passes
     let passes = 0;
     const { kv } = w.first, list = kv.list.bind(kv);
     kv.list = ((selector: { prefix?: unknown[] }, options?: { limit?: number }) => {
-      if (selector.prefix?.[0] === "job" && options?.limit === undefined) passes++;
+      if (selector.prefix?.join() === "job,0" && options?.limit === undefined) passes++;
       return list(selector as never, options);
     }) as typeof kv.list;
     await w.append(tenant);

@@ -1,6 +1,6 @@
 /** U1: the failures that older releases stored are listed before, during and after the backfill of the index. */
 import assert from "node:assert/strict";
-import { backfillFailures, STATES_PER_STEP } from "../../../migrations/format_8/index_failures.ts";
+import { STATES_PER_STEP } from "../../../migrations/format_8/index_failures.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { makeCommitter } from "../../../lib/store/commit/committer.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
@@ -8,25 +8,24 @@ import { openSchema } from "../../../migrations/versions.ts";
 import { siteOf } from "../../accounts/deletion/support.ts";
 import { answerAsReceivers, opened, RELEASES } from "../../support/snapshots/opened.ts";
 import { watch } from "../../support/watched_kv.ts";
+import { migrateSteps } from "../../support/migrations.ts";
 import { World } from "../../support/world.ts";
 import { allOf, checkEventFilters, checkIndex, indexKeys, pickyEndpoint, refusedEvents } from "./support.ts";
 
 for (const release of RELEASES) {
-  Deno.test(`upgrade from ${release}: its failures are added to the index`, () =>
+  Deno.test(`upgrade from ${release}: every migration ends, and its failures are in the index`, () =>
     opened(release, async (kv, facts) => {
       const w = new World(kv, 1);
       w.time.now = facts.now;
       answerAsReceivers(w, facts);
-      await kv.set(storeKeys.schema(), {
-        version: 8,
-        job_shards: 8,
-        raised_at: facts.now - HOUR_MS,
-      });
-      const schema = await openSchema({ kv, now: w.now, jobShards: 8 });
+      // The raise has settled, while the retries of the snapshot still wait.
+      const schema = await openSchema({ kv, now: () => w.now() + HOUR_MS, jobShards: 8 });
       const site = await siteOf(w, await w.isolate({ schema }));
       await w.done(w.first.system.sweep());
       await w.advance(2 * SECOND_MS);
-      assert.ok(schema.failuresIndexed);
+      for (const flag of ["failures_indexed", "jobs_queued", "urls_sealed", "audit_indexed"] as const) {
+        assert.ok(schema.isMigrated(flag), flag);
+      }
       await checkIndex(w);
       assert.ok(
         (await checkEventFilters(site, `&tenant_id=${facts.tenant}`)).includes(
@@ -45,15 +44,7 @@ Deno.test("U1: the backfill waits for all instances, resumes after a stop, and y
     { tenant, id } = await pickyEndpoint(w);
   const count = STATES_PER_STEP + 5, kv = watch(store);
   const backfill = (steps: number) =>
-    backfillFailures({
-      kv,
-      committer: makeCommitter(kv, { maxInFlight: 1 }),
-      schema,
-      clock: w.now,
-    }, {
-      checkpoint: () => steps-- === 0,
-      sleep: () => Promise.resolve(),
-    });
+    migrateSteps("failure_index", { kv, committer: makeCommitter(kv, { maxInFlight: 1 }), schema }, steps);
   async function checkLists(undelivered: number): Promise<void> {
     assert.equal(
       (await allOf(site, `/v1/webhooks/${id}/deliveries?status=failed`)).length,
@@ -67,7 +58,7 @@ Deno.test("U1: the backfill waits for all instances, resumes after a stop, and y
   await site.ok("PATCH", `/v1/webhooks/${id}`, { retry_schedule: [3_600] });
   await w.done(w.append(tenant, Array(count).fill(refusedEvents(1, 0)).flat()));
   await w.advance(5 * SECOND_MS);
-  await schema.raise();
+  for (const key of await indexKeys(w)) await store.delete(key.split(" ")); // Format 7 has no index.
   await w.jump(MINUTE_MS);
   await backfill(9);
   assert.deepEqual([schema.version, await indexKeys(w)], [8, []]);
@@ -75,7 +66,7 @@ Deno.test("U1: the backfill waits for all instances, resumes after a stop, and y
 
   await w.jump(MINUTE_MS);
   await backfill(1);
-  assert.ok(!schema.failuresIndexed && (await indexKeys(w)).length > 0);
+  assert.ok(!schema.isMigrated("failures_indexed") && (await indexKeys(w)).length > 0);
   await checkLists(count);
 
   kv.beforeCommit = async () => {
@@ -84,7 +75,7 @@ Deno.test("U1: the backfill waits for all instances, resumes after a stop, and y
     await w.advance(20 * SECOND_MS);
   };
   await backfill(9);
-  assert.ok(schema.failuresIndexed);
+  assert.ok(schema.isMigrated("failures_indexed"));
   await checkIndex(w);
   await checkLists(0);
 });
@@ -93,6 +84,14 @@ Deno.test("backfills that end together are all noted", async () => {
   using kv = await Deno.openKv(":memory:");
   await kv.set(storeKeys.schema(), { version: 8, job_shards: 1, raised_at: 0 });
   const schema = await openSchema({ kv, now: () => HOUR_MS, jobShards: 1 });
-  await Promise.all([schema.noteAuditIndexed(), schema.noteFailuresIndexed(), schema.noteUrlsSealed()]);
-  assert.deepEqual([schema.auditIndexed, schema.failuresIndexed, schema.urlsSealed], [true, true, true]);
+  await Promise.all([
+    schema.noteMigrated("audit_indexed"),
+    schema.noteMigrated("failures_indexed"),
+    schema.noteMigrated("urls_sealed"),
+  ]);
+  assert.deepEqual([
+    schema.isMigrated("audit_indexed"),
+    schema.isMigrated("failures_indexed"),
+    schema.isMigrated("urls_sealed"),
+  ], [true, true, true]);
 });

@@ -54,11 +54,11 @@ async function bench(store: Deno.Kv, options: Partial<JobsDeps> = {}) {
     failed: string[] = [],
     putOff: string[] = [];
   const at = {
-    admit: (_: string, _isEarly?: true): Admission | "start" => "start",
+    admit: (_: string): Admission | "start" => "start",
     taken: (_: string): void => {},
   };
-  const admit = (one: Job, isEarly?: true): Admission => {
-    const name = nameOf(one), admission = at.admit(name, isEarly);
+  const admit = (one: Job): Admission => {
+    const name = nameOf(one), admission = at.admit(name);
     asked.push(name);
     return admission === "start" ? () => void refused.push(name) : admission;
   };

@@ -5,8 +5,6 @@ import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { type Bench, early, job, withPump } from "./pump_world.ts";
 
-const QUEUES = { layout: () => "queues" };
-
 /** What the pump reads because of `cause`, in order. `all` is one read over every job and wake-up. */
 async function readsOf(b: Bench, cause: () => unknown): Promise<string[]> {
   const reads: string[] = [];
@@ -27,7 +25,7 @@ Deno.test(
     assert.deepEqual(await readsOf(b, () => b.pump.glance()), []);
     assert.deepEqual(await readsOf(b, () => b.pass(MINUTE_MS - 1)), []);
     assert.deepEqual(await readsOf(b, () => b.pass(1)), ["wake-ups", "shard"]);
-  }, QUEUES),
+  }),
 );
 
 Deno.test(
@@ -37,7 +35,7 @@ Deno.test(
       await readsOf(b, look);
       assert.deepEqual(await readsOf(b, () => b.pump.pokeShards()), ["shard"]);
     }
-  }, QUEUES),
+  }),
 );
 
 Deno.test(
@@ -49,7 +47,7 @@ Deno.test(
       assert.deepEqual(await readsOf(b, () => b.pump.poke()), ["wake-ups", "shard"]);
       assert.deepEqual(await readsOf(b, () => b.pump.poke()), ["shard", "wake-ups"]);
     }
-  }, QUEUES),
+  }),
 );
 
 Deno.test(
@@ -62,7 +60,7 @@ Deno.test(
     await b.put("b", b.time.now);
     b.at.admit = () => (b.pump.poke(), "start");
     assert.deepEqual(await readsOf(b, () => b.pump.poke()), ["wake-ups", "shard", "shard", "wake-ups"]);
-  }, QUEUES),
+  }),
 );
 
 Deno.test(
@@ -71,24 +69,25 @@ Deno.test(
     await b.put("a", b.time.now);
     b.at.admit = () => (void b.pump.stop(), "start");
     assert.deepEqual(await readsOf(b, () => b.pump.start()), ["all", "shard"]);
-  }, { ...QUEUES, shards: 2 }),
+  }, { shards: 2 }),
 );
 
-for (const [layout, found] of Object.entries({ shards: [1], moving: [1, 2], queues: [2] })) {
-  Deno.test(
-    `U1: an endpoint with room gets its deferred jobs from where the layout "${layout}" has them`,
-    withPump(async (b) => {
-      const id = "whk_1" as EndpointId, due = b.time.now + HOUR_MS;
-      await b.putJob({ ...early(id), throws: 1 }, due, "J1");
-      const queued = jobKeys.queued(`${id}/deferred`, due, "J2" as JobId);
-      await b.kv.atomic().set(queued, { ...early(id), throws: 2 }).commit();
-      await readsOf(b, () => b.pump.start());
-      assert.deepEqual(b.taken, []);
-      await readsOf(b, () => b.pump.hasRoom(id));
-      assert.deepEqual(b.taken.map(({ job }) => job.throws).sort(), found);
-    }, { layout: () => layout }),
-  );
-}
+Deno.test(
+  "U1: an endpoint with room gets its deferred jobs at once, and those of format 7 when they are due",
+  withPump(async (b) => {
+    const id = "whk_1" as EndpointId, due = b.time.now + HOUR_MS;
+    await b.putJob({ ...early(id), throws: 1 }, due, "J1");
+    const queued = jobKeys.queued(`${id}/deferred`, due, "J2" as JobId);
+    await b.kv.atomic().set(queued, { ...early(id), throws: 2 }).commit();
+    await readsOf(b, () => b.pump.start());
+    assert.deepEqual(b.taken, []);
+    await readsOf(b, () => b.pump.hasRoom(id));
+    assert.deepEqual(b.taken.map(({ job }) => job.throws), [2]);
+    b.time.now = due;
+    await readsOf(b, () => b.pump.poke());
+    assert.ok(b.taken.some(({ job }) => job.throws === 1));
+  }),
+);
 
 Deno.test(
   "pump: work that needs jobs runs once, at once within two minutes of a job, or else with the next job",
@@ -136,7 +135,7 @@ Deno.test(
       await b.putJob({ ...job(name), whose }, b.time.now, name);
     }
     b.at.admit = (name) => name === "a1" || name === "none1" ? "pass" : "start";
-    assert.deepEqual(await readsOf(b, () => b.pump.start()), ["shard"]);
+    assert.deepEqual(await readsOf(b, () => b.pump.start()), ["all", "shard", "wake-ups"]);
     assert.deepEqual(b.names(), ["b1", "none2"]);
   }),
 );
@@ -150,7 +149,7 @@ Deno.test(
       b.pump.poke();
       throw new Error("the store is gone");
     };
-    assert.deepEqual(await readsOf(b, () => b.pump.start()), ["shard"]);
+    assert.deepEqual(await readsOf(b, () => b.pump.start()), ["all", "shard", "wake-ups"]);
   }),
 );
 
@@ -163,7 +162,7 @@ for (const [rows, isLost, reads] of [[1, true, 1], [2, false, 1], [2, true, 2]] 
         b.kv.beforeCommit = null;
         if (isLost) await b.kv.atomic().delete(jobKeys.job(0, b.time.now, "J0" as JobId)).commit();
       };
-      assert.equal((await readsOf(b, () => b.pump.start())).length, reads);
+      assert.equal((await readsOf(b, () => b.pump.start())).filter((read) => read === "shard").length, reads);
     }),
   );
 }

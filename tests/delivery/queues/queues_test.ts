@@ -7,7 +7,7 @@ import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { firstDue } from "../../../lib/store/jobs/jobs.ts";
 import { setRow } from "../../../lib/store/kv.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
-import { upgradingSchema } from "../../../sim/upgrade.ts";
+import { upgradingSchema, writeJobsInFormat7 } from "../../../sim/upgrade.ts";
 import { meterRows } from "../../support/row_meter.ts";
 import { jobs } from "../../support/rows.ts";
 import { type World, world } from "../../support/world.ts";
@@ -136,29 +136,47 @@ Deno.test("J4: the sweep restores a lost wake-up within ten minutes", () =>
     assert.equal(w.net.received.length, 1);
   }));
 
-Deno.test("U1: jobs keep their old keys in format 7, and then move in steps that survive a crash", () => {
-  let isUpgraded = false;
-  const schema = upgradingSchema(() => isUpgraded ? 0 : -1, Date.now),
-    options = { schema, checksPerCommit: 20 };
+Deno.test("U1: the jobs of format 7 move in steps that survive a crash", () => {
+  let isUpgraded = false, workedMs = 0;
+  const schema = upgradingSchema(() => isUpgraded ? HOUR_MS : -1, Date.now),
+    options = { schema, checksPerCommit: 20, workedMs: () => workedMs };
   return world(async (w) => {
     const { system, partner, tenant, id, items } = await setUp(w, 100);
+    writeJobsInFormat7(system.jobs, () => !isUpgraded);
     await enqueue(system, id, items, w.now() + HOUR_MS);
     await w.done(updatePartner(system, partner, { status: "suspended" }, null));
     await w.done(w.append(tenant, 5));
+    for (const { key, value } of await Array.fromAsync(w.store.list({ prefix: jobKeys.parkedOf(id) }))) {
+      await w.store.atomic().delete(key).set(key.with(1, partner), value).commit();
+    }
     await w.done(system.sweep());
     const before = await jobs(w), moved = async () => (await keysOf(w, jobKeys.queue(id))).length;
     assert.deepEqual([await moved(), await keysOf(w, jobKeys.wakeups())], [0, []]);
     assert.equal((await keysOf(w, jobKeys.parkedOf(partner))).length, 5);
 
     isUpgraded = true;
+    w.first.kv.beforeCommit = () => void (workedMs += 10);
     await w.done(system.sweep());
-    assert.deepEqual([await moved(), schema.jobsQueued], [10, false], "it pauses after each commit");
+    assert.deepEqual(
+      [await moved(), schema.isMigrated("jobs_queued")],
+      [10, false],
+      "it rests after a slice",
+    );
     assert.equal((await system.backlog.read(id)).endpoints.get(id)!.waiting, 105);
     assert.equal((await system.deliveries.previewCancel(id, {})).count, 105);
     w.first.crash();
-    const next = (await w.isolate(options)).system;
+    isUpgraded = false;
+    const { system: next, kv } = await w.isolate(options);
+    kv.beforeCommit = async (keys) => { // One commit of the move conflicts.
+      const old = keys.find(([family, shard]) => family === "job" && typeof shard === "number");
+      if (old === undefined) return;
+      kv.beforeCommit = null;
+      await w.store.set(old, (await w.store.get(old)).value);
+    };
+    isUpgraded = true;
+    await w.done(next.sweep());
     await w.advance(SECOND_MS);
-    assert.ok(schema.jobsQueued);
+    assert.ok(schema.isMigrated("jobs_queued"));
     assert.deepEqual(await jobs(w), before.map((row) => ({ ...row, key: row.key.with(1, id) })));
     assert.equal((await keysOf(w, jobKeys.parkedOf(id))).length, 5);
 

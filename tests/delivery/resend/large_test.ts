@@ -1,19 +1,13 @@
 /** A resend of more stored events than one replay takes. A low `count_limit` makes a few events take the same way. */
 import assert from "node:assert/strict";
 import { MAX_REPLAY_EVENTS } from "../../../actors/delivery/resend/replay/replay.ts";
-import { Resender } from "../../../actors/delivery/resend/resender.ts";
 import { world } from "../../support/world.ts";
 import { PAST_RETRY_MS, sameEvents, stage } from "./support.ts";
 
-Deno.test("resend: `all` has no size limit, except beside an earlier release (U1)", () =>
+Deno.test("resend: `all` has no size limit", () =>
   world(async (w) => {
     const e = await stage(w), events = await e.send(MAX_REPLAY_EVENTS + 1, 200);
     e.fix();
-    const beside = new Resender({
-      ...w.first.system.resender.d,
-      schema: { version: 7, failuresIndexed: false },
-    });
-    await assert.rejects(w.done(beside.resend(e.id, { status: "all" })), { status: 400 });
     const { count, exact } = await e.resend({ status: "all" });
     assert.deepEqual([count, exact], [events.length, true]);
     sameEvents(await e.arrived(40_000), events);

@@ -1,6 +1,5 @@
 /** Operational webhooks for users of the Svix API. */
 import assert from "node:assert/strict";
-import { createEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { catalogue } from "../../../actors/owner_kinds.ts";
 import type { Json } from "../../api/support.ts";
 import { type Scene, urlOf } from "../history/scene.ts";
@@ -79,15 +78,6 @@ Deno.test(
           .data.length;
       assert.deepEqual([await count(s.token), await count(secret)], [1, 0], query);
     }
-    const beside = { ...s.w.first.system, schema: { version: 7 } };
-    await createEndpoint(
-      beside,
-      { level: "tenant", tenant: s.tenant.id },
-      { url: urlOf("c"), events: ["*"] },
-      null,
-    );
-    await s.w.settle();
-    assert.equal(s.w.net.received.length, 1, "U1: none while an earlier release may run");
     succeeded(await s.call("POST", "/msg", { eventType: "endpoint.created", payload: {} }), 202);
     assert.deepEqual([typesAt(s, "own"), typesAt(s, "all")], [["endpoint.created"], ["endpoint.created"]]);
   }),

@@ -118,23 +118,6 @@ Deno.test(
   }),
 );
 
-Deno.test("U1: beside an older release, Svix's rules can be turned off, and come only when asked for", () => {
-  const { delivery_rules: _, ...others } = SVIX_POLICY;
-  const rulesAfter = (base, patch, version = 7) => deliveryRulesOf(patchedPolicy(base, patch, { version }));
-  assert.throws(
-    () => rulesAfter(DEFAULT_POLICY, { delivery_rules: "svix" }),
-    /delivery_rules.*earlier release/,
-  );
-  assert.equal(rulesAfter(DEFAULT_POLICY, { delivery_rules: "svix" }, 8), "svix");
-  assert.equal(
-    rulesAfter({ ...EARLIER, delivery_rules: "svix" }, { delivery_rules: "standard" }),
-    "standard",
-  );
-  for (const base of [DEFAULT_POLICY, EARLIER]) {
-    assert.deepEqual([rulesAfter(base, SVIX_POLICY), rulesAfter(base, others)], ["svix", "standard"]);
-  }
-});
-
 for (const [version, rules] of [[7, "standard"], [8, "svix"]]) {
   Deno.test(`an application from a store of version ${version} keeps the rules ${rules}`, async () => {
     await using h = await hosted();
@@ -145,12 +128,9 @@ for (const [version, rules] of [[7, "standard"], [8, "svix"]]) {
     {
       using kv = await Deno.openKv(h.env.PM_STORE);
       await kv.atomic().set(key, older).set(schema.key, { ...schema.value, version }).commit();
+      await kv.set(["tenant", "ten_0"], "A damaged row does not prevent the start.");
     }
     await h.start();
-    assert.equal(await rulesNow(), rules);
-    await h.service.system.kv.atomic().set(key, older).commit(); // as an older instance changes it
-    await h.service.sweep();
-    assert.equal((await h.service.system.kv.get(schema.key)).value.version, version + 1);
     assert.equal(await rulesNow(), rules);
     assert.equal(
       (await h.get(`/v1/webhooks/${endpoint}`)).effective_timeout_seconds,

@@ -5,19 +5,18 @@ import { RELEASES } from "../../../bench/suite/releases.ts";
 import type { EventKey } from "../../../lib/ids.ts";
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
-import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { expecting, makeApi, makeTenant, TYPE } from "../../process/support/api.ts";
 import { FIRST_KEY, makePlace, startService } from "../../process/support/process.ts";
 import { noise } from "../../support/payloads.ts";
 
-Deno.test("U1: payloads are compressed only from format 8 on, and an older mod.ts can still report a duplicate", async () => {
+Deno.test("U1: payloads are compressed, and an older mod.ts can still report a duplicate", async () => {
   await using place = await makePlace();
   const { env, folder } = place, call = makeApi(env.PM_PORT!, FIRST_KEY), data = { n: noise(2_000) };
   await unpackCommit(RELEASES["0.11.0"]!, `${folder}/release/`);
   const older: { eventRowOf: typeof eventRowOf } = await import(
     `file://${folder}/release/lib/store/events/event_row.ts`
   );
-  await using first = await startService(env);
+  await using _service = await startService(env);
   using kv = await Deno.openKv(env.PM_STORE);
   const tenant = await makeTenant(call, "acme");
   async function stored(event_id?: string): Promise<[EventKey, unknown]> {
@@ -33,10 +32,4 @@ Deno.test("U1: payloads are compressed only from format 8 on, and an older mod.t
   assert.throws(() => older.eventRowOf(...anonymous), /O3/);
   const { type, seq } = older.eventRowOf(...given)!;
   assert.deepEqual([type, seq], [TYPE, 2]);
-
-  await first.end("SIGKILL");
-  await kv.set(storeKeys.schema(), { ...(await kv.get<object>(storeKeys.schema())).value, version: 7 });
-  await using _second = await startService(env);
-  const { body } = older.eventRowOf(...await stored())!;
-  assert.deepEqual(JSON.parse(new TextDecoder().decode(body as Uint8Array)).data, data);
 });

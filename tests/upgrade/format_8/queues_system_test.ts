@@ -76,22 +76,20 @@ for (const store of ["a file", "PostgreSQL"]) {
     using _closing = { [Symbol.dispose]: () => kv.close() };
     while (sent < BACKLOG) await send(older, BATCH);
 
-    await using beside = await startService(ours);
-    for (const call of [newer, older, newer]) await send(call, 50);
     await eventually("all events are fanned out", async () => {
       for await (const { value } of shardedJobs(kv)) if (value.kind === "fanout") return false;
       return true;
     }, DEADLINE_MS);
-    await Promise.all([release.end("SIGKILL"), beside.end("SIGKILL")]);
-    assert.equal(await hasQueues(kv), false, "the release could read every job");
+    await release.end("SIGKILL");
     await splitJobs(kv);
 
     const schema = async () => (await kv.get(storeKeys.schema())).value!;
-    await kv.atomic().set(storeKeys.schema(), {
-      ...await schema(),
-      version: 8,
-      raised_at: Date.now() - MINUTE_MS,
-    }).commit();
+    await using first = await startService(ours);
+    await first.end("SIGKILL");
+    const raised = await schema();
+    assert.deepEqual([raised.version, raised.jobs_queued], [8, undefined]);
+    await kv.atomic().set(storeKeys.schema(), { ...raised, raised_at: raised.raised_at! - 2 * MINUTE_MS })
+      .commit();
     await using interrupted = await startService(ours);
     await eventually("the move has begun", () => hasQueues(kv));
     await interrupted.end("SIGKILL");

@@ -1,6 +1,7 @@
 /**
- * U1, J1: a store of release 0.11.0 with a backlog and live idempotency keys rises to format 8 under load, and the new
- * release is killed in every phase. `UPGRADE_PENDING` sets the backlog (default 200,000), and `TEST_RUNTIME` the new
+ * U1, J1: a store of release 0.11.0 with a backlog and live idempotency keys rises to format 8 under load, by way of
+ * 0.12.0. The new release is killed in every phase.
+ * `UPGRADE_PENDING` sets the backlog (default 200,000), and `TEST_RUNTIME` the new
  * release's runtime.
  */
 import assert from "node:assert/strict";
@@ -9,7 +10,6 @@ import type { KvKey } from "../../../lib/store/key.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { type SchemaRow, storeKeys } from "../../../lib/store/rows/store.ts";
-import { writableVersion } from "../../../lib/store/versions/schema.ts";
 import { openStore } from "../../../runtimes/deno/store/storage.ts";
 import { attemptsOf, makeApi } from "../../process/support/api.ts";
 import { drain } from "../../process/support/drain.ts";
@@ -36,7 +36,7 @@ assert.ok(
   PENDING >= 2_000,
   "UPGRADE_PENDING must be a number from 2000 on: fewer rows move before a kill can hit.",
 );
-const MOVE_PATIENCE_MS = MINUTE_MS + PATIENCE_MS + 5 * PENDING;
+const MOVE_PATIENCE_MS = 2 * MINUTE_MS + PATIENCE_MS + 5 * PENDING;
 const ENTRY = "tests/upgrade/format_8/support/quick_sweeps.ts";
 const SETTINGS: Env = { PM_METRICS: "open", PM_EVENTS_PER_SECOND: "0", PM_EVENT_BYTES_PER_SECOND: "0" };
 
@@ -64,6 +64,7 @@ async function upgrade(t: Deno.TestContext, database: string | null): Promise<vo
   });
   const { env } = place, store = env.PM_STORE!, port = env.PM_PORT!, oldPort = String(freePort());
   const release = await unpackRelease("0.11.0", place.folder);
+  const bridgeRelease = await unpackRelease("0.12.0", place.folder), bridgePort = String(freePort());
   await using stack = new AsyncDisposableStack();
   const old = stack.use(await release.start({ ...env, PM_PORT: oldPort })), instances: Process[] = [];
   const callers = stack.use(new KeyedCallers(ledger, [oldPort]));
@@ -88,36 +89,35 @@ async function upgrade(t: Deno.TestContext, database: string | null): Promise<vo
     await drain(() => (ledger.countUndelivered(), customers.untried.size));
     callers.start([tenants.live, tenants.ordered]);
     await callers.accepted(100);
-    await start();
   });
+  const bridge = stack.use(await bridgeRelease.start({ ...env, PM_PORT: bridgePort }));
   // The test opens the store only now, so that the service is the first to change PostgreSQL's tables.
   const kv = stack.adopt((await openStore(store)).kv, (kv) => kv.close());
 
-  await phase("both releases serve and deliver in format 7, also after kill -9", async () => {
-    callers.ports = [oldPort, port];
+  await phase("0.12.0 replaces 0.11.0", async () => {
+    callers.ports = [bridgePort];
     await callers.accepted(100);
-    await kill();
-    await start();
-    const before = await attemptsOf(oldPort);
-    await callers.accepted(200);
-    assert.ok(await attemptsOf(oldPort) > before && await attemptsOf(port) > 0);
-    assert.equal((await schemaOf(kv)).version, 7);
+    assert.equal((await old.end("SIGTERM")).code, 0);
     const jobs = await countOldJobs(kv);
     assert.ok(jobs > PENDING / 3, `${jobs} job rows`);
   });
 
-  await phase("0.11.0 stops and the format rises, with kill -9 before it applies", async () => {
-    callers.ports = [port];
-    assert.equal((await old.end("SIGTERM")).code, 0);
-    await eventually("the version rises", async () => (await schemaOf(kv)).version >= 8);
+  await phase("this release writes format 8 while 0.12.0 still writes 7, also after kill -9", async () => {
+    await start();
+    assert.equal((await schemaOf(kv)).version, 8);
+    callers.ports = [bridgePort, port];
+    await callers.accepted(100);
     await kill();
     await start();
+    const before = await attemptsOf(bridgePort);
+    await callers.accepted(200);
+    assert.ok(await attemptsOf(bridgePort) > before && await attemptsOf(port) > 0);
+    callers.ports = [port];
+    assert.equal((await bridge.end("SIGTERM")).code, 0);
     assert.ok(ledger.countUndelivered() >= PENDING);
   });
 
   await phase("kill -9 while retries move, and again while parked deliveries move", async () => {
-    const schema = await schemaOf(kv);
-    await eventually("format 8 applies", () => writableVersion(schema, Date.now()) >= 8, MOVE_PATIENCE_MS);
     const killAtFirst = async (prefix: KvKey): Promise<void> => {
       await eventually(
         `a row moves to ${prefix}`,
@@ -159,7 +159,7 @@ async function upgrade(t: Deno.TestContext, database: string | null): Promise<vo
       await noJobsLeft(store).finally(() => ledger.assertAllDelivered());
       assert.equal((await instances.at(-1)!.end("SIGTERM")).code, 0);
       // The background repair would hide a dropped delivery.
-      for (const { output } of instances) assert.doesNotMatch(output, /deliveries_repaired/);
+      for (const { output } of [bridge, ...instances]) assert.doesNotMatch(output, /deliveries_repaired/);
       assert.ok(await checkAttempts(store) > PENDING);
       assert.ok(!await hasRows(kv, jobKeys.deadLetters()) && !await hasRows(kv, jobKeys.parkedAll()));
     },
