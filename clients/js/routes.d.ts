@@ -89,8 +89,10 @@ export interface Routes {
       cursor?: string;
       /** Only the endpoint with this `external_id`, `svix_id` or id. */
       external_id?: Id;
-      /** Only endpoints whose last attempt or transformation failed, that are degraded, or that the service disabled. A page may then be short or empty and still have a `next_cursor`. */
+      /** Only endpoints whose last attempt or transformation failed, that are degraded, or that the service disabled. The newest incident comes first. */
       failing?: "true" | "false" | boolean;
+      /** Only endpoints with this `status`. With `new`, `healthy` or `paused`, a page may be short or empty and still have a `next_cursor`. With the others, the newest incident comes first. */
+      status?: "disabled" | "paused" | "failing" | "degraded" | "new" | "recovering" | "healthy";
     }): Pages<Webhook>;
     /** Create an endpoint that receives the events of all customers: of every tenant with a platform key, of all the partner's tenants with a partner key, future ones included. Tenant and identity keys are refused. For one customer's URL use `POST /v1/tenants/{tenant_id}/webhooks`. */
     createForAll<Url extends string | undefined = never>(
@@ -105,8 +107,10 @@ export interface Routes {
       cursor?: string;
       /** Only the endpoint with this `external_id`, `svix_id` or id. */
       external_id?: Id;
-      /** Only endpoints whose last attempt or transformation failed, that are degraded, or that the service disabled. A page may then be short or empty and still have a `next_cursor`. */
+      /** Only endpoints whose last attempt or transformation failed, that are degraded, or that the service disabled. The newest incident comes first. */
       failing?: "true" | "false" | boolean;
+      /** Only endpoints with this `status`. With `new`, `healthy` or `paused`, a page may be short or empty and still have a `next_cursor`. With the others, the newest incident comes first. */
+      status?: "disabled" | "paused" | "failing" | "degraded" | "new" | "recovering" | "healthy";
       /** Also list the endpoints of every tenant and partner that the key can access. A page may then be short or empty and still have a `next_cursor`. */
       include_tenants?: "true" | "false" | boolean;
     }): Pages<WebhookListForAllItem>;
@@ -130,7 +134,13 @@ export interface Routes {
     status(query?: {
       /** The tenant's id (`ten_…`), or your own id of it. */
       tenant_id?: Id;
+      /** The incidents on a page. Default: 1000. */
+      limit?: number;
+      /** The `next_cursor` of the previous page. */
+      cursor?: string;
     }): Promise<WebhookStatusAnswer>;
+    /** Read why an endpoint's deliveries fail, and which change came before that. */
+    incident(webhookId: Id): Promise<WebhookIncidentAnswer>;
     /** Replay events, by their ids or by a time range of occurred_at. */
     replay(webhookId: Id, body: WebhookReplay, options?: CallOptions): Promise<WebhookReplayAnswer>;
     /** Cancel an endpoint's pending deliveries, by types and by a time range of occurred_at. */
@@ -399,6 +409,8 @@ export interface Routes {
       partner_id?: string;
       /** Only this action, such as `key.created`. */
       action?: string;
+      /** `exclude` leaves out `portal_link.created` and `portal_link.used`, which each view of a portal adds. */
+      portal_links?: "include" | "exclude";
       /** From this time on. A date alone means 00:00 UTC. */
       since?: string | Date;
       /** Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day. */
@@ -3589,10 +3601,14 @@ export type WebhookSecretAnswer = {
 export type WebhookStatusAnswer = {
   /** `incident`: a person must act. `warning`: single events have failed or are being retried, an endpoint is recovering, or the report is not `complete`. */
   state: "ok" | "warning" | "incident";
+  /** `incident`: the service has a fault or is not `delivering`, or the outages are `widespread`. Single receivers that are down do not count. `unknown`: the key may not see a fault. */
+  service_state: "ok" | "unknown" | "incident";
   /** False: this instance runs with `--no-deliveries`. */
   delivering: boolean;
-  /** The worst comes first. */
+  /** One page. Faults of the service come first, then those of the sender, then those of receivers, each with the newest first. */
   incidents: Array<{
+    /** Who has to act. `service`: its operator. `sender`: the application whose events are rejected. `receiver`: the endpoint's owner. */
+    fault: "service" | "sender" | "receiver";
     /** As on the dashboard, such as `failing`, `degraded` or `rejected`. */
     status: string;
     /** What happens, in words for people. */
@@ -3602,6 +3618,8 @@ export type WebhookStatusAnswer = {
     http_status: number | null;
     /** How many events are undelivered or were rejected. */
     events: number;
+    /** False: `events` is a lower bound. */
+    events_exact: boolean;
     since: string | null;
     next_retry_at: string | null;
     /** The name of the outbox that has the incident. */
@@ -3615,6 +3633,34 @@ export type WebhookStatusAnswer = {
       tenant_external_id: string | null;
     }>;
   }>;
+  /** Pass it as `cursor` for further incidents. */
+  next_cursor: string | null;
+  /** Over all pages. */
+  totals: {
+    /** By `fault`. */
+    incidents: {
+      service: number;
+      sender: number;
+      receiver: number;
+    };
+    /** By `status`. */
+    endpoints: {
+      failing: number;
+      degraded: number;
+      recovering: number;
+      disabled: number;
+    };
+    /** Tenants with an incident at an endpoint. */
+    tenants: number;
+  };
+  outages: {
+    /** Tenants with a receiver that is down. */
+    tenants: number;
+    /** Tenants with a receiver that went down in the last 15 minutes. */
+    recent: number;
+    /** So many are `recent` that they probably share a cause. */
+    widespread: boolean;
+  };
   backlog: {
     /** Deliveries that wait for their first attempt. */
     pending: number;
@@ -3622,9 +3668,52 @@ export type WebhookStatusAnswer = {
     /** Deliveries that a disabled endpoint missed, or that ran out of retries or were lost within the last day. */
     failed: number;
   };
-  /** False: over 1,000 endpoints have undelivered events, or the key may not see an incident. Rejected events need `events:read`, and dead letters and outboxes need `platform:read`. */
+  /** False: `backlog.failed` is a lower bound, or the key may not see an incident. Rejected events need `events:read`, and dead letters and outboxes need `platform:read`. */
   complete: boolean;
   counted_at: string;
+};
+
+export type WebhookIncidentAnswer = {
+  /** Null: nothing fails. */
+  incident: {
+    /** `code`: its transformation fails. `disabled`: by the service. `retrying`: any other failed attempts. */
+    cause: "failing" | "degraded" | "code" | "disabled" | "retrying";
+    since: string | null;
+    /** What happens, in words for people. */
+    summary: string;
+    help: string | null;
+    /** The types that fail while others succeed. */
+    event_types: Array<string>;
+    /** Of the latest failed attempt. */
+    event_id: string | null;
+    http_status: number | null;
+    /** From that attempt's response, or the transformation's error, if the key may read responses. */
+    message: string | null;
+    /** The endpoint was changed after its last attempt, so that attempt is not described. */
+    untried: boolean;
+    /** The change between the last success and the first failure. */
+    change: {
+      kind:
+        | "destination"
+        | "url"
+        | "auth"
+        | "tls"
+        | "headers"
+        | "secret"
+        | "overlap"
+        | "signatures"
+        | "code"
+        | "format"
+        | "timeout"
+        | "success_statuses"
+        | "schema";
+      /** Such as `The URL was changed`. */
+      summary: string;
+      at: string;
+      /** Who made it. A name needs `audit:read`. Null: nobody did, or the key may not know. */
+      by: string | null;
+    } | null;
+  } | null;
 };
 
 export type WebhookReplay = {

@@ -41,6 +41,7 @@ export const routesOf = ({ call, list }) => ({
     verify: (webhookId, options) => call("POST", ["v1", "webhooks", webhookId, "verify"], options),
     secret: (webhookId) => call("GET", ["v1", "webhooks", webhookId, "secret"]),
     status: (query) => call("GET", ["v1", "status"], { query }),
+    incident: (webhookId) => call("GET", ["v1", "webhooks", webhookId, "incident"]),
     replay: (webhookId, body, options) =>
       call("POST", ["v1", "webhooks", webhookId, "replay"], { body, ...options }),
     cancel: (webhookId, body, options) =>

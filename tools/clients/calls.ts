@@ -64,7 +64,7 @@ function callOf(verb: string, path: string, spec: Json): ClientCall {
   const query = spec.parameters.filter((parameter: Parameter) => parameter.in === "query");
   const body = spec.requestBody?.content["application/json"]?.schema;
   const answer = successBody(spec.responses);
-  const paged = query.some(({ name }: Parameter) => name === "cursor");
+  const paged = query.some(({ name }: Parameter) => name === "cursor") && "data" in answer.properties;
   return {
     ...clientName({ method: verb, path }),
     operation: pascalCase(operationNames({ method: verb, path }).id),

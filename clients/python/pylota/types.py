@@ -792,6 +792,8 @@ class StatusReportIncidentEndpoint(TypedDict):
 
 
 class StatusReportIncident(TypedDict):
+    # Who has to act. `service`: its operator. `sender`: the application whose events are rejected. `receiver`: the endpoint's owner.
+    fault: Literal["service", "sender", "receiver"]
     # As on the dashboard, such as `failing`, `degraded` or `rejected`.
     status: str
     # What happens, in words for people.
@@ -801,12 +803,45 @@ class StatusReportIncident(TypedDict):
     http_status: Union[int, None]
     # How many events are undelivered or were rejected.
     events: int
+    # False: `events` is a lower bound.
+    events_exact: bool
     since: Union[str, None]
     next_retry_at: Union[str, None]
     # The name of the outbox that has the incident.
     outbox: Union[str, None]
     # Empty for rejected events, and for an incident of the service or an outbox.
     endpoints: List[StatusReportIncidentEndpoint]
+
+
+class StatusReportTotalsIncidents(TypedDict):
+    service: int
+    sender: int
+    receiver: int
+
+
+class StatusReportTotalsEndpoints(TypedDict):
+    failing: int
+    degraded: int
+    recovering: int
+    disabled: int
+
+
+class StatusReportTotals(TypedDict):
+    # By `fault`.
+    incidents: StatusReportTotalsIncidents
+    # By `status`.
+    endpoints: StatusReportTotalsEndpoints
+    # Tenants with an incident at an endpoint.
+    tenants: int
+
+
+class StatusReportOutages(TypedDict):
+    # Tenants with a receiver that is down.
+    tenants: int
+    # Tenants with a receiver that went down in the last 15 minutes.
+    recent: int
+    # So many are `recent` that they probably share a cause.
+    widespread: bool
 
 
 class StatusReportBacklog(TypedDict):
@@ -820,14 +855,55 @@ class StatusReportBacklog(TypedDict):
 class StatusReport(TypedDict):
     # `incident`: a person must act. `warning`: single events have failed or are being retried, an endpoint is recovering, or the report is not `complete`.
     state: Literal["ok", "warning", "incident"]
+    # `incident`: the service has a fault or is not `delivering`, or the outages are `widespread`. Single receivers that are down do not count. `unknown`: the key may not see a fault.
+    service_state: Literal["ok", "unknown", "incident"]
     # False: this instance runs with `--no-deliveries`.
     delivering: bool
-    # The worst comes first.
+    # One page. Faults of the service come first, then those of the sender, then those of receivers, each with the newest first.
     incidents: List[StatusReportIncident]
+    # Pass it as `cursor` for further incidents.
+    next_cursor: Union[str, None]
+    # Over all pages.
+    totals: StatusReportTotals
+    outages: StatusReportOutages
     backlog: StatusReportBacklog
-    # False: over 1,000 endpoints have undelivered events, or the key may not see an incident. Rejected events need `events:read`, and dead letters and outboxes need `platform:read`.
+    # False: `backlog.failed` is a lower bound, or the key may not see an incident. Rejected events need `events:read`, and dead letters and outboxes need `platform:read`.
     complete: bool
     counted_at: str
+
+
+class EndpointIncidentIncidentChange(TypedDict):
+    kind: Literal["destination", "url", "auth", "tls", "headers", "secret", "overlap", "signatures", "code", "format", "timeout", "success_statuses", "schema"]
+    # Such as `The URL was changed`.
+    summary: str
+    at: str
+    # Who made it. A name needs `audit:read`. Null: nobody did, or the key may not know.
+    by: Union[str, None]
+
+
+class EndpointIncidentIncident(TypedDict):
+    # `code`: its transformation fails. `disabled`: by the service. `retrying`: any other failed attempts.
+    cause: Literal["failing", "degraded", "code", "disabled", "retrying"]
+    since: Union[str, None]
+    # What happens, in words for people.
+    summary: str
+    help: Union[str, None]
+    # The types that fail while others succeed.
+    event_types: List[str]
+    # Of the latest failed attempt.
+    event_id: Union[str, None]
+    http_status: Union[int, None]
+    # From that attempt's response, or the transformation's error, if the key may read responses.
+    message: Union[str, None]
+    # The endpoint was changed after its last attempt, so that attempt is not described.
+    untried: bool
+    # The change between the last success and the first failure.
+    change: Union[EndpointIncidentIncidentChange, None]
+
+
+class EndpointIncident(TypedDict):
+    # Null: nothing fails.
+    incident: Union[EndpointIncidentIncident, None]
 
 
 class ListAttemptsItem(TypedDict):

@@ -193,12 +193,19 @@ class Webhooks(_Group):
         cursor: Optional[inputs.Text] = None,
         external_id: Optional[inputs.Id] = None,
         failing: Union[bool, str, None] = None,
+        status: Union[Literal["disabled", "paused", "failing", "degraded", "new", "recovering", "healthy"], inputs.Enum, str, None] = None,
     ) -> Pages[types.Endpoint, types.EndpointList]:
         """List a tenant's endpoints, newest first."""
         return Pages(
             self._call,
             ("v1", "tenants", tenant, "webhooks"),
-            query={"limit": limit, "cursor": cursor, "external_id": external_id, "failing": failing},
+            query={
+                "limit": limit,
+                "cursor": cursor,
+                "external_id": external_id,
+                "failing": failing,
+                "status": status,
+            },
         )
 
     def create_for_all(
@@ -219,6 +226,7 @@ class Webhooks(_Group):
         cursor: Optional[inputs.Text] = None,
         external_id: Optional[inputs.Id] = None,
         failing: Union[bool, str, None] = None,
+        status: Union[Literal["disabled", "paused", "failing", "degraded", "new", "recovering", "healthy"], inputs.Enum, str, None] = None,
         include_tenants: Union[bool, str, None] = None,
     ) -> Pages[types.ListEndpointsForAllItem, types.ListEndpointsForAllResult]:
         """List the endpoints of the calling key's own scope, newest first. With `include_tenants=true` it
@@ -231,6 +239,7 @@ class Webhooks(_Group):
                 "cursor": cursor,
                 "external_id": external_id,
                 "failing": failing,
+                "status": status,
                 "include_tenants": include_tenants,
             },
         )
@@ -280,9 +289,23 @@ class Webhooks(_Group):
         """Read the signing secret, if the tenant's policy has readable_secrets. Each read is audited."""
         return self._call("GET", ("v1", "webhooks", webhook_id, "secret"))
 
-    def status(self, *, tenant_id: Optional[inputs.Id] = None) -> types.StatusReport:
+    def status(
+        self,
+        *,
+        tenant_id: Optional[inputs.Id] = None,
+        limit: Optional[int] = None,
+        cursor: Optional[inputs.Text] = None,
+    ) -> types.StatusReport:
         """Read the current incidents and the backlog of all endpoints that the key can access."""
-        return self._call("GET", ("v1", "status"), query={"tenant_id": tenant_id})
+        return self._call(
+            "GET",
+            ("v1", "status"),
+            query={"tenant_id": tenant_id, "limit": limit, "cursor": cursor},
+        )
+
+    def incident(self, webhook_id: inputs.Id) -> types.EndpointIncident:
+        """Read why an endpoint's deliveries fail, and which change came before that."""
+        return self._call("GET", ("v1", "webhooks", webhook_id, "incident"))
 
     def replay(
         self,
@@ -876,6 +899,7 @@ class AuditEvents(_Group):
         tenant_id: Optional[inputs.Id] = None,
         partner_id: Optional[inputs.Text] = None,
         action: Optional[inputs.Text] = None,
+        portal_links: Union[Literal["include", "exclude"], inputs.Enum, str, None] = None,
         since: Optional[inputs.Time] = None,
         until: Optional[inputs.Time] = None,
         webhook_id: Optional[inputs.Text] = None,
@@ -891,6 +915,7 @@ class AuditEvents(_Group):
                 "tenant_id": tenant_id,
                 "partner_id": partner_id,
                 "action": action,
+                "portal_links": portal_links,
                 "since": since,
                 "until": until,
                 "webhook_id": webhook_id,
