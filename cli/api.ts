@@ -20,7 +20,7 @@ const READING_POSTS = ["/v1/config/diff", "/v1/platform/doctor"];
 
 export interface Api {
   /** The answer's JSON, null without a body. @param body text is sent as it is @throws Refused */
-  call(method: string, path: string, body?: unknown): Promise<Json>;
+  call(method: string, path: string, body?: unknown, timeoutMs?: number): Promise<Json>;
   /** The answer's text as it came. @throws Refused */
   text(path: string): Promise<string>;
   /** A streamed response's body, as it arrives. @throws Refused, also when it breaks off */
@@ -53,8 +53,9 @@ export function openApi(
   const warned = new Set<string>();
   let connection: Connection | undefined;
 
-  async function send(method: string, path: string, body?: unknown): Promise<string> {
-    return await request({ method, path, body, timeoutMs: MAX_ANSWER_MS }, (response) => response.text());
+  async function send(method: string, path: string, body?: unknown, limitMs = Infinity): Promise<string> {
+    const timeoutMs = Math.min(limitMs, MAX_ANSWER_MS);
+    return await request({ method, path, body, timeoutMs }, (response) => response.text());
   }
 
   /** @param read takes a successful response */
@@ -107,8 +108,8 @@ export function openApi(
     );
   }
 
-  const call = async (method: string, path: string, body?: unknown) => {
-    const text = await send(method, path, body);
+  const call = async (method: string, path: string, body?: unknown, timeoutMs?: number) => {
+    const text = await send(method, path, body, timeoutMs);
     return text === "" ? null : JSON.parse(text);
   };
 

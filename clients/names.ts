@@ -15,6 +15,7 @@ const NAMES: Readonly<Record<string, [group: string, method: string]>> = {
   "POST /v1/webhooks": ["webhooks", "createForAll"],
   "GET /v1/webhooks": ["webhooks", "listForAll"],
   "POST /v1/webhooks/{webhook_id}/cancellations": ["webhooks", "cancel"],
+  "GET /v1/webhooks/{webhook_id}/resends/{resend_id}": ["webhooks", "getResend"],
   "PUT /v1/tenants/{tenant_id}/event-types/{name}": ["eventTypes", "putForTenant"],
   "PATCH /v1/tenants/{tenant_id}/event-types/{name}": ["eventTypes", "updateForTenant"],
   "GET /v1/tenants/{tenant_id}/event-types/{name}": ["eventTypes", "getForTenant"],

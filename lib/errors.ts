@@ -61,6 +61,7 @@ export type NotFoundThing =
   | "event_type"
   | "dead_letter"
   | "recovery"
+  | "resend"
   | "alert_recipient"
   | "route"; // deno-fmt-ignore
 

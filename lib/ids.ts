@@ -36,6 +36,7 @@ export const PREFIX = {
   notification: "ntf",
   portalLink: "plk",
   recovery: "rec",
+  resend: "rsd",
   alertRecipient: "alr",
   payloadErasure: "per",
   rejection: "rej",

@@ -3,7 +3,7 @@ import type { Command } from "../command.ts";
 import { importCommand } from "../import/command.ts";
 import { withCurrentGroup } from "../names.ts";
 import { portalCommand } from "./daily/portal.ts";
-import { resendCommand } from "./daily/resend.ts";
+import { resendCommand } from "./resend/command.ts";
 import { sendCommand } from "./daily/send.ts";
 import { statusCommand } from "./daily/status.ts";
 import { alertCommands } from "./webhooks/alerts.ts";

@@ -149,6 +149,8 @@ export interface Routes {
     test(webhookId: Id, body?: WebhookTest, options?: CallOptions): Promise<WebhookTestAnswer>;
     /** Resend an endpoint's undelivered events, or those selected by id, status, type and time. */
     resend(webhookId: Id, body?: WebhookResend, options?: CallOptions): Promise<WebhookResendAnswer>;
+    /** Read the progress of a resend that was started with `track`. */
+    getResend(webhookId: Id, resendId: Id): Promise<WebhookGetResendAnswer>;
     /** Retry every delivery that waits in backoff now, without using up its scheduled attempts. */
     retryNow(webhookId: Id, options?: CallOptions): Promise<WebhookRetryNowAnswer>;
     /** Read which owners wait at an ordered endpoint, and for which events. */
@@ -3840,6 +3842,8 @@ export type WebhookResend = {
     | "skipped"
     | "cancelled";
   event_ids?: Array<string>;
+  /** Return a `resend_id`, by which the result can be read for a day. A dry run has none. */
+  track?: boolean;
   /** How many deliveries of each status are examined for the counts. It does not limit what is sent. */
   count_limit?: number;
 };
@@ -3861,11 +3865,30 @@ export type WebhookResendAnswer = {
   held: boolean;
   /** The recovery that was started for some or all of the events. It can be paused and cancelled. */
   recovery_id: string | null;
+  /** Present with `track`. */
+  resend_id?: string;
   /** Present when a part of the request selects nothing and is probably a mistake. */
   warnings?: Array<{
     path: string;
     message: string;
   }>;
+};
+
+export type WebhookGetResendAnswer = {
+  id: string;
+  /** `done`: each event has had an attempt, or cannot be sent. */
+  state: "running" | "paused" | "done" | "cancelled" | "stopped";
+  /** Why it stopped by itself, and what to do. */
+  reason: string | null;
+  /** The events that the resend counted. If it was not `exact`, it sends more. */
+  count: number;
+  delivered: number;
+  /** Events whose latest attempt failed. They are retried like any other. */
+  failed: number;
+  /** Events that were skipped, cancelled or erased, or are no longer subscribed to. */
+  gone: number;
+  waiting: number;
+  created_at: string;
 };
 
 export type WebhookRetryNowAnswer = {

@@ -50,6 +50,7 @@ export const routesOf = ({ call, list }) => ({
       call("POST", ["v1", "webhooks", webhookId, "test"], { body, ...options }),
     resend: (webhookId, body, options) =>
       call("POST", ["v1", "webhooks", webhookId, "resend"], { body, ...options }),
+    getResend: (webhookId, resendId) => call("GET", ["v1", "webhooks", webhookId, "resends", resendId]),
     retryNow: (webhookId, options) => call("POST", ["v1", "webhooks", webhookId, "retry-now"], options),
     order: (webhookId) => call("GET", ["v1", "webhooks", webhookId, "order"]),
     skip: (webhookId, body, options) =>

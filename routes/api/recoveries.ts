@@ -20,7 +20,7 @@ import {
 import { checkOperationTypes } from "../server/selectors.ts";
 import { idOf, type Route, route, type Uses } from "../server/table.ts";
 import { audit, type AuditDeps } from "./deliveries.ts";
-import { resendRoute } from "./endpoints/resend.ts";
+import { resendRoute, trackedResendRoute } from "./endpoints/resend.ts";
 import { retryNowRoute } from "./endpoints/retry_now.ts";
 
 const figure = (description: string) => z.int().meta({ description });
@@ -94,6 +94,7 @@ const params = { webhook_id: idOf("endpoint"), recovery_id: idOf("recovery") };
 
 export const recoveryRoutes: Route<AuditDeps & PageDeps & TypeDeps & Uses<"recoveries">>[] = [
   resendRoute,
+  trackedResendRoute,
   retryNowRoute,
   route({
     method: "POST",

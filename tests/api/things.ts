@@ -101,6 +101,10 @@ export async function things(api: Api): Promise<Things> {
       created_at: api.now,
     });
   }
+  const { resend_id } = await made("POST", `/v1/webhooks/${endpoint.id}/resend`, {
+    status: "missed",
+    track: true,
+  });
   const recovery = await made("POST", `/v1/webhooks/${endpoint.id}/recoveries`);
   const recoveryKey = recoveryKeys.recovery(endpoint.id, recovery.id);
   await eventually(
@@ -141,6 +145,7 @@ export async function things(api: Api): Promise<Things> {
     webhook_id: endpoint.id,
     delivery_id: delivery.id,
     recovery_id: recovery.id,
+    resend_id,
     recipient_id: await recipient(`/v1/webhooks/${endpoint.id}`, "ops@example.com"),
     tenant_recipient_id: await recipient(`/v1/tenants/${tenant}`, "it@example.com"),
     event_id: received.events[0].id,

@@ -106,20 +106,24 @@ test("F1: a 2xx is settled by its status line, and its connection is kept if the
   await rx.closed(1);
 });
 
-test("F1: another answer than a 2xx waits for its text, a second at most", async () => {
-  await using rx = await receiver(reply("HTTP/1.1 400 No\r\nContent-Length: 99\r\n\r\nwrong signature"));
-  const timers = new ManualTimers();
-  await using dialer = testDialer({ timers });
-  const dialled = dialer.dial(request(rx.port));
-  await rx.arrived(1);
-  await using other = await receiver(reply(OK));
-  for (let i = 0; i < 5; i++) await dialer.dial(request(other.port)); // by then the answer has been read
-  timers.advance(BODY_READ_MS);
-  const result = await dialled;
-  assert(result.kind === "response");
-  assert.equal(new TextDecoder().decode(await result.body), "wrong signature");
-  await rx.closed(1);
-});
+for (const [what, status] of [["another answer than a 2xx", 400], ["a 2xx that is stored", 200]]) {
+  test(`F1: ${what} waits for its text, a second at most`, async () => {
+    await using rx = await receiver(
+      reply(`HTTP/1.1 ${status} No\r\nContent-Length: 99\r\n\r\nwrong signature`),
+    );
+    const timers = new ManualTimers();
+    await using dialer = testDialer({ timers });
+    const dialled = dialer.dial(request(rx.port, { keepsSuccess: status === 200 }));
+    await rx.arrived(1);
+    await using other = await receiver(reply(OK));
+    for (let i = 0; i < 5; i++) await dialer.dial(request(other.port)); // by then the answer has been read
+    timers.advance(BODY_READ_MS);
+    const result = await dialled;
+    assert(result.kind === "response" && result.body instanceof Uint8Array);
+    assert.equal(new TextDecoder().decode(result.body), "wrong signature");
+    await rx.closed(1);
+  });
+}
 
 test(
   "F1: however many bodies an address never ends, another address finds room",

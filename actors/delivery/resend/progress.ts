@@ -78,7 +78,7 @@ export async function readProgress(endpoint: EndpointId, d: ProgressDeps): Promi
   );
 }
 
-async function progressOfRun(
+export async function progressOfRun(
   { endpoint, events, created_at }: ReplayRunRow,
   recovery: RecoveryRow | undefined,
   kv: Kv,

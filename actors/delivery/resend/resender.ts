@@ -25,6 +25,7 @@ import { findStored, type StoredFind, withoutQueued } from "./find_stored.ts";
 import { findFailed, findPending, findRetrying } from "./find_undelivered.ts";
 import { progressWrites, readProgress, type ResendProgress } from "./progress.ts";
 import { type CountedStatus, type Found, isUndelivered, LOSSES, type ResendSelection } from "./selection.ts";
+import { readTracked, trackResend } from "./tracking.ts";
 
 export interface ResenderDeps extends ReplayDeps {
   recoveries: Recoveries;
@@ -41,6 +42,8 @@ export interface Resent {
   /** The events wait until the endpoint is resumed, or its partner is reactivated. */
   held: boolean;
   recovery_id: Id<"recovery"> | null;
+  /** Of a tracked resend. */
+  resend_id?: Id<"resend">;
 }
 
 interface Plan extends Found {
@@ -76,6 +79,7 @@ export class Resender {
     selection: ResendSelection,
     audit: readonly Write[] = [],
     limit: number = MAX_COUNTED,
+    isTracked = false,
   ): Promise<Resent> {
     const { d } = this, target = await this.#target(endpoint), extra = [...audit];
     if (!target.row.enabled) {
@@ -99,7 +103,13 @@ export class Resender {
     if (!isSingle && mayHaveEvents(plan) || !plan.replay && !isFiltered(selection)) {
       await this.#liftThrottle(target);
     }
-    return resultOf(target, plan, recovery);
+    const result = resultOf(target, plan, recovery);
+    return isTracked ? { ...result, resend_id: await trackResend(d, endpoint, plan, recovery) } : result;
+  }
+
+  /** @throws ApiError 404 */
+  tracked(endpoint: EndpointId, id: Id<"resend">): Promise<ResendProgress> {
+    return readTracked(this.d.kv, endpoint, id);
   }
 
   /** The endpoint's unfinished resends, and the latest one if it is recent. */

@@ -1,11 +1,10 @@
 /** `send`: sends one event. Its data goes out as it was written, so numbers keep their digits (O3). */
-import { existsSync, fstatSync } from "node:fs";
+import { fstatSync } from "node:fs";
 import { isForUnknownType } from "../../../actors/event_types/catalogue.ts";
-import { jsonProblem } from "../../../lib/json/diagnose.ts";
 import type { Traced } from "../../../routes/api/events/trace.ts";
 import { nullIfRefused, openApi } from "../../api.ts";
-import { type Command, CommandLineError, type Line, Refused } from "../../command.ts";
-import { fileName, readText, STDIN } from "../../files/read_file.ts";
+import { type Command, CommandLineError, Refused } from "../../command.ts";
+import { bodyWithData, readData } from "../../files/event_data.ts";
 
 /** The service would reject it as a type, and report that as an incident. */
 const LOOKS_LIKE_DATA = /^\s*[{[@]|^-$/;
@@ -28,7 +27,7 @@ export const sendCommand: Command = {
   async run(line) {
     const [tenant, type] = line.args;
     if (LOOKS_LIKE_DATA.test(type!)) throw new CommandLineError("give TENANT and TYPE before DATA");
-    const data = await readData(line), api = openApi(line);
+    const data = await readData(line, line.args[2]) ?? defaultData(), api = openApi(line);
     const fields = {
       tenant,
       type,
@@ -36,11 +35,7 @@ export const sendCommand: Command = {
       owner: line.text("owner"),
       channels: line.list("channels"),
     };
-    const sent = await api.call(
-      "POST",
-      "/v1/events",
-      `${JSON.stringify(fields).slice(0, -1)},"data":${data}}`,
-    ).catch(explainUnknownType);
+    const sent = await api.call("POST", "/v1/events", bodyWithData(fields, data)).catch(explainUnknownType);
     const { id } = sent.event;
     if (sent.duplicate) return line.answer(sent, `${id} has this --id already, so nothing was sent`);
     line.answer(sent, `${id} accepted: ${type} for ${tenant}`);
@@ -64,25 +59,10 @@ function explainUnknownType(error: unknown): never {
   throw new Refused(error.code, error.message, fix, error.details);
 }
 
-/** The text of exactly one JSON value. @throws CommandLineError, Refused */
-async function readData(line: Line): Promise<string> {
-  const given = line.args[2], file = line.text("file");
-  if (file !== undefined) {
-    if (given !== undefined) throw new CommandLineError("give DATA or --file, not both");
-    return await readJsonFile(file);
-  }
-  if (given === undefined) {
-    // Reading unasked could hang, or take the input of a shell loop. Ignoring the input would send an empty event.
-    if (hasPipedInput()) throw new CommandLineError("give DATA: - reads standard input, and '{}' is no data");
-    return "{}";
-  }
-  if (given === STDIN || given.startsWith("@")) return await readJsonFile(given.replace(/^@/, ""));
-  const text = given.trim(), problem = jsonProblem(text);
-  if (problem === null) return text;
-  if (existsSync(given)) {
-    throw new CommandLineError(`DATA names a file. To send its content, write --file ${given}`);
-  }
-  throw new CommandLineError(`DATA ${problem.message}. If your shell removes quotes, use --file`);
+/** Reading unasked could hang, or take the input of a shell loop. Ignoring the input would send an empty event. */
+function defaultData(): string {
+  if (hasPipedInput()) throw new CommandLineError("give DATA: - reads standard input, and '{}' is no data");
+  return "{}";
 }
 
 function hasPipedInput(): boolean {
@@ -92,14 +72,4 @@ function hasPipedInput(): boolean {
   } catch {
     return false; // standard input is closed, or a console that cannot be examined
   }
-}
-
-async function readJsonFile(path: string): Promise<string> {
-  const text = await readText(path), problem = text.trim() === "" ? "is empty" : jsonProblem(text)?.message;
-  if (problem === undefined) return text;
-  throw new Refused(
-    "invalid_json",
-    `Cannot read ${fileName(path)}: it ${problem}.`,
-    "Give the event's data as one JSON value.",
-  );
 }

@@ -1,21 +1,51 @@
 /** `pylota-webhooks endpoints test`, `retry`, `replay` and `skip`: deliveries to one endpoint. */
 import { realNow } from "../../../lib/runtime/ports.ts";
 import { attemptStatus } from "../../../lib/store/rows/attempts.ts";
-import { isoOf, openApi } from "../../api.ts";
-import { type Command, CommandLineError } from "../../command.ts";
+import { isoOf, type Json, nullIfRefused, openApi } from "../../api.ts";
+import { type Command, CommandLineError, type Line } from "../../command.ts";
 import { endpointPath, IN_TENANT } from "./common.ts";
 import { resendSince, warnIneffective } from "../../option_warnings.ts";
+import { bodyWithData, readData } from "../../files/event_data.ts";
+import { resultLine } from "../trace/attempts.ts";
+
+/** A successful test says nothing about other types. */
+async function noteFailingTypes(line: Line, path: string, tested: string | undefined): Promise<void> {
+  const webhook = await openApi(line).call("GET", path).catch(nullIfRefused);
+  const types = webhook?.failing_types?.flatMap(({ type }: Json) => type === tested ? [] : type) ?? [];
+  if (types.length > 0) {
+    line.notice(
+      `warning: events of ${types.join(", ")} fail at this endpoint. Test with --type ${types[0]}.`,
+    );
+  } else if (tested === undefined && webhook?.consecutive_failures > 0) {
+    line.notice("warning: the latest real event failed at this endpoint. Test its type with --type.");
+  }
+}
 
 export const deliveryCommands: Command[] = [
   {
     name: "endpoints test",
     kind: "api",
-    summary: "send one webhook.test now; exit 1 when it does not succeed",
+    summary: "send one test event now; exit 1 when it does not succeed",
     args: ["ENDPOINT"],
-    options: IN_TENANT,
-    examples: ["pylota-webhooks endpoints test whk_01K…"],
+    options: {
+      ...IN_TENANT,
+      type: {
+        value: "TYPE",
+        about: "an event of this type, with its example as data (default webhook.test)",
+      },
+      data: { value: "DATA", about: "this data instead: JSON, @FILE, or - for standard input" },
+      file: { value: "FILE", about: "read DATA from this file" },
+    },
+    examples: [
+      "pylota-webhooks endpoints test whk_01K…",
+      `pylota-webhooks endpoints test whk_01K… --type invoice.paid --data '{"invoice_id":"1001"}'`,
+    ],
     async run(line) {
-      const attempt = await openApi(line).call("POST", `${await endpointPath(line)}/test`);
+      const type = line.text("type"),
+        data = await readData(line, line.text("data")),
+        path = await endpointPath(line);
+      const body = data === undefined ? { type } : bodyWithData({ type }, data);
+      const attempt = await openApi(line).call("POST", `${path}/test`, body);
       if (attempt.status === "skipped") {
         line.answer(attempt, `skipped by the code: nothing was sent (${attempt.event_id})`);
         return 0;
@@ -32,6 +62,10 @@ export const deliveryCommands: Command[] = [
             : "") +
           (attempt.answer ? `\n${attempt.answer}` : ""),
       );
+      if (!line.json) {
+        line.notice(resultLine(attempt.http_status, attempt.url));
+        if (attempt.status === "succeeded") await noteFailingTypes(line, path, type);
+      }
       return attempt.status === "succeeded" ? 0 : 1;
     },
   },

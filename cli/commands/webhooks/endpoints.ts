@@ -1,7 +1,7 @@
 /** `pylota-webhooks endpoints create`, `list`, `show`, `update`, `delete`, `rotate` and `secret`: endpoints and their settings. */
 import { MAX_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.ts";
 import { onOneLine } from "../../../clients/cli/text.js";
-import { type Json, openApi } from "../../api.ts";
+import { isoOf, type Json, nullIfRefused, openApi } from "../../api.ts";
 import { type Command, CommandLineError, type Line } from "../../command.ts";
 import { confirmLoss } from "../../service_target.ts";
 import { backlogLines } from "./backlog_lines.ts";
@@ -15,6 +15,8 @@ import { readSecret, secretOptions } from "./secret_option.ts";
 import { isUnverified, signatureVersions } from "./options/receiver_options.ts";
 import { audienceOf, stateOf } from "./state.ts";
 import { warnIneffective } from "../../option_warnings.ts";
+import { changeText } from "../../../actors/incidents/changes/show.ts";
+import type { EndpointIncident } from "../../../routes/api/endpoints/incident.ts";
 
 const SECRET = secretOptions("secret", "one that the receiver has already, whsec_… (default: a new one)");
 
@@ -26,6 +28,8 @@ function describe(webhook: Json): string {
     ["scope", webhook.tenant_id ?? webhook.partner_id ?? webhook.scope],
     ["events of", audienceOf(webhook)],
     ["state", stateOf(webhook)],
+    ["status", webhook.status && `${webhook.status} (${webhook.status_reason})`],
+    ...webhook.incident ? incidentLines(webhook.incident) : [],
     [
       "waits until",
       webhook.throttled_until && `${webhook.throttled_until}, because the receiver asked (Retry-After)`,
@@ -43,6 +47,17 @@ function describe(webhook: Json): string {
   const width = Math.max(...lines.map(([label]) => label.length));
   return lines.map(([label, value]) => `${label.padEnd(width)}  ${onOneLine(String(value))}`).join("\n");
 }
+
+const incidentLines = (
+  { since, summary, message, change, help, event_id }: EndpointIncident,
+): ShownLine[] => [
+  ["since", since],
+  ["cause", summary],
+  ["message", message],
+  ["change", change && changeText(change, (ms) => isoOf(ms)!)],
+  ["advice", help?.trim()],
+  ["details", event_id && `pylota-webhooks events trace ${event_id}`],
+];
 
 const secretNote = (webhook: Json): string =>
   webhook.secret_readable ? "pylota-webhooks endpoints secret shows it again" : "shown this once";
@@ -114,7 +129,7 @@ export const endpointCommands: Command[] = [
   {
     name: "endpoints show",
     kind: "api",
-    summary: "show an endpoint's settings and state",
+    summary: "show an endpoint's settings, its status and why it fails",
     args: ["ENDPOINT"],
     options: IN_TENANT,
     examples: [
@@ -122,7 +137,9 @@ export const endpointCommands: Command[] = [
       "pylota-webhooks endpoints show billing --tenant customer_42",
     ],
     async run(line) {
-      const webhook = await openApi(line).call("GET", await endpointPath(line));
+      const api = openApi(line), path = await endpointPath(line), webhook = await api.call("GET", path);
+      // A service before 0.13.0 lacks this route.
+      Object.assign(webhook, await api.call("GET", `${path}/incident`).catch(nullIfRefused));
       line.warn(webhook.warnings);
       line.answer(webhook, describe(webhook));
     },

@@ -951,6 +951,23 @@ class AttemptList(_AttemptList, total=False):
     warnings: List[AttemptListWarningsItem]
 
 
+class ResendProgress(TypedDict):
+    id: str
+    # `done`: each event has had an attempt, or cannot be sent.
+    state: Literal["running", "paused", "done", "cancelled", "stopped"]
+    # Why it stopped by itself, and what to do.
+    reason: Union[str, None]
+    # The events that the resend counted. If it was not `exact`, it sends more.
+    count: int
+    delivered: int
+    # Events whose latest attempt failed. They are retried like any other.
+    failed: int
+    # Events that were skipped, cancelled or erased, or are no longer subscribed to.
+    gone: int
+    waiting: int
+    created_at: str
+
+
 class RecoveryList(TypedDict):
     data: List[Recovery]
     next_cursor: Union[str, None]
@@ -1603,6 +1620,8 @@ class _ResendEventsResult(TypedDict):
 
 
 class ResendEventsResult(_ResendEventsResult, total=False):
+    # Present with `track`.
+    resend_id: str
     # Present when a part of the request selects nothing and is probably a mistake.
     warnings: List[AttemptListWarningsItem]
 
@@ -2777,6 +2796,8 @@ class ResendEventsRequest(TypedDict, total=False):
     # Default: `undelivered` (pending, `retrying` and `failed`), or `all` with `event_ids`. `failed` is `dead` (no retry is left) and `missed` (the endpoint was disabled).
     status: Union[Literal["undelivered", "retrying", "failed", "dead", "missed", "all", "delivered", "skipped", "cancelled"], inputs.Enum]
     event_ids: inputs.Items[inputs.Id]
+    # Return a `resend_id`, by which the result can be read for a day. A dry run has none.
+    track: bool
     # How many deliveries of each status are examined for the counts. It does not limit what is sent.
     count_limit: int
 

@@ -15,6 +15,9 @@ import {
 } from "../../server/selectors.ts";
 import { idOf, type Route, route, type Uses } from "../../server/table.ts";
 import { audit, type AuditDeps, selectionBody } from "../deliveries.ts";
+import { STOP_REASONS } from "../../../lib/failures/stop_reasons.ts";
+import { recoveryState } from "../../../lib/store/rows/recoveries.ts";
+import { instantShown, iso } from "../../server/schemas.ts";
 
 const resendBody = selectionBody.safeExtend({
   status: z.enum([...Object.keys(LOSSES) as StatusSelector[], ...REPLAYED]).optional().meta({
@@ -22,6 +25,9 @@ const resendBody = selectionBody.safeExtend({
       "`failed` is `dead` (no retry is left) and `missed` (the endpoint was disabled).",
   }),
   event_ids: z.array(givenId).min(1).max(MAX_REPLAY_IDS).optional(),
+  track: z.boolean().optional().meta({
+    description: "Return a `resend_id`, by which the result can be read for a day. A dry run has none.",
+  }),
   count_limit: z.int().min(1).max(MAX_COUNTED).default(MAX_COUNTED).meta({
     description:
       "How many deliveries of each status are examined for the counts. It does not limit what is sent.",
@@ -49,6 +55,7 @@ const resent = z.object({
     description:
       "The recovery that was started for some or all of the events. It can be paused and cancelled.",
   }),
+  resend_id: idOf("resend").optional().meta({ description: "Present with `track`." }),
   warnings: selectorWarnings,
 });
 
@@ -64,7 +71,7 @@ export const resendRoute: Route<AuditDeps & TypeDeps & Uses<"resender">> = route
   response: resent,
   status: 202,
   otherSuccesses: { 200: { description: "A dry run: what would be sent.", response: resent } },
-  handler: async ({ params: { webhook_id }, body: { dry_run, count_limit, ...body }, ...context }) => {
+  handler: async ({ params: { webhook_id }, body: { dry_run, count_limit, track, ...body }, ...context }) => {
     const { endpoint, key, services } = context, { resender } = services;
     live(endpoint);
     const status = body.status ?? (body.event_ids ? "all" : "undelivered"), selection = { ...body, status };
@@ -82,6 +89,47 @@ export const resendRoute: Route<AuditDeps & TypeDeps & Uses<"resender">> = route
     }
     requireStorablePatterns(body.types ?? [], "types");
     const extra = await audit(services, "webhook.resent", endpoint, key, body);
-    return { body: withWarnings(await resender.resend(webhook_id, selection, extra, count_limit), warnings) };
+    return {
+      body: withWarnings(await resender.resend(webhook_id, selection, extra, count_limit, track), warnings),
+    };
+  },
+});
+
+const resendShown = z.object({
+  id: idOf("resend"),
+  state: recoveryState.meta({ description: "`done`: each event has had an attempt, or cannot be sent." }),
+  reason: z.string().nullable().meta({ description: "Why it stopped by itself, and what to do." }),
+  count: z.int().meta({
+    description: "The events that the resend counted. If it was not `exact`, it sends more.",
+  }),
+  delivered: z.int(),
+  failed: z.int().meta({
+    description: "Events whose latest attempt failed. They are retried like any other.",
+  }),
+  gone: z.int().meta({
+    description: "Events that were skipped, cancelled or erased, or are no longer subscribed to.",
+  }),
+  waiting: z.int(),
+  created_at: instantShown,
+});
+export type ResendShown = z.output<typeof resendShown>;
+
+const FAILS_AGAIN = "The endpoint is failing again. Fix the receiver, then resend.";
+
+export const trackedResendRoute: Route<Uses<"resender">> = route({
+  method: "GET",
+  path: "/v1/webhooks/{webhook_id}/resends/{resend_id}",
+  permission: "webhooks:read",
+  scope: { by: "endpoint", param: "webhook_id" },
+  summary: "Read the progress of a resend that was started with `track`.",
+  params: { webhook_id: idOf("endpoint"), resend_id: idOf("resend") },
+  response: resendShown,
+  status: 200,
+  handler: async ({ params: { resend_id: id }, endpoint, services }) => {
+    const progress = await services.resender.tracked(live(endpoint).id, id);
+    const { state, stopped_by, delivered, failed, gone } = progress, count = progress.count!;
+    const reason = stopped_by === "failing" ? FAILS_AGAIN : stopped_by && STOP_REASONS[stopped_by];
+    const waiting = count - delivered - failed - gone, created_at = iso(progress.created_at);
+    return { body: { id, state, reason, count, delivered, failed, gone, waiting, created_at } };
   },
 });

@@ -40,6 +40,7 @@ const OPERATIONS: Readonly<Record<string, Partial<OperationNames>>> = {
   "headers.list": { id: "getEndpointHeaders", result: "CustomHeaders" },
   "webhooks.replay": { id: "replayEvents" },
   "webhooks.resend": { id: "resendEvents" },
+  "webhooks.getResend": { id: "getResend", result: "ResendProgress" },
   "webhooks.cancel": { id: "cancelDeliveries" },
   "webhooks.test": { result: "Attempt" },
   "webhooks.order": { id: "getEndpointOrder", result: "EndpointOrder" },

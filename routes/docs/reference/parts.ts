@@ -60,6 +60,7 @@ const RULES: readonly PartRule[] = [
     guide: "outages",
     first: [
       "resendEvents",
+      "getResend",
       "cancelDeliveries",
       "redeliverAttempt",
       "replayEvents",

@@ -371,6 +371,10 @@ class AsyncWebhooks(_Group):
             idempotency_key=idempotency_key,
         )
 
+    async def get_resend(self, webhook_id: inputs.Id, resend_id: inputs.Id) -> types.ResendProgress:
+        """Read the progress of a resend that was started with `track`."""
+        return await self._call("GET", ("v1", "webhooks", webhook_id, "resends", resend_id))
+
     async def retry_now(
         self,
         webhook_id: inputs.Id,

@@ -367,6 +367,10 @@ class Webhooks(_Group):
             idempotency_key=idempotency_key,
         )
 
+    def get_resend(self, webhook_id: inputs.Id, resend_id: inputs.Id) -> types.ResendProgress:
+        """Read the progress of a resend that was started with `track`."""
+        return self._call("GET", ("v1", "webhooks", webhook_id, "resends", resend_id))
+
     def retry_now(
         self,
         webhook_id: inputs.Id,

@@ -7,10 +7,16 @@ import {
 } from "../../../actors/delivery/resend/selection.ts";
 import { parseId } from "../../../lib/ids.ts";
 import type { Traced } from "../../../routes/api/events/trace.ts";
-import { isoOf, type Json, openApi, segment } from "../../api.ts";
+import { isoOf, type Json, nullIfRefused, openApi, segment } from "../../api.ts";
 import { type Command, CommandLineError, type Line, Refused } from "../../command.ts";
 import { endpointPath, IN_TENANT } from "../webhooks/common.ts";
 import { resendSince } from "../../option_warnings.ts";
+import { SECOND_MS } from "../../../lib/limits.ts";
+import { realClock } from "../../../lib/runtime/ports.ts";
+import { addResponse, attemptLines } from "../trace/attempts.ts";
+import { describeWaited, EXIT_CODES, waitForResend } from "./wait.ts";
+
+const DEFAULT_TIMEOUT_S = 120, MAX_TIMEOUT_S = 43_200;
 
 export const resendCommand: Command = {
   name: "resend",
@@ -29,9 +35,11 @@ export const resendCommand: Command = {
       choices: [...Object.keys(LOSSES), ...REPLAYED],
     },
     "dry-run": { about: "only count, and send nothing" },
+    wait: { about: "wait for the attempts; exit 0 if all are delivered, 1 if not, 3 at the timeout" },
+    timeout: { value: "SECONDS", about: `how long --wait waits (default ${DEFAULT_TIMEOUT_S})` },
   },
   examples: [
-    "pylota-webhooks resend evt_01K…",
+    "pylota-webhooks resend evt_01K… --wait",
     "pylota-webhooks resend --endpoint whk_01K… --since 2h --dry-run",
     "pylota-webhooks resend --endpoint billing --tenant customer_42",
   ],
@@ -40,6 +48,9 @@ export const resendCommand: Command = {
     if (event !== undefined && parseId("endpoint", event) !== null) {
       throw new CommandLineError(`EVENT_ID is the id of an endpoint; write --endpoint ${event}`);
     }
+    const waits = line.has("wait"), timeout = line.whole("timeout", 1, MAX_TIMEOUT_S);
+    if (timeout !== undefined && !waits) throw new CommandLineError("--timeout needs --wait");
+    if (waits && line.has("dry-run")) throw new CommandLineError("give --wait or --dry-run, not both");
     const body = {
       event_ids: event === undefined ? undefined : [event],
       since: isoOf(resendSince(line)),
@@ -47,6 +58,7 @@ export const resendCommand: Command = {
       types: line.list("types"),
       status: line.text("status"),
       dry_run: line.has("dry-run"),
+      track: waits || undefined,
     };
     let data: Json[];
     if (endpoint !== undefined) data = [await resendTo(line, await endpointPath(line, endpoint), body)];
@@ -55,20 +67,64 @@ export const resendCommand: Command = {
     else data = await resendEvent(line, event, body);
     const count = data.reduce((sum, one) => sum + one.count, 0), hasErrors = data.some(({ error }) => error);
     if (event !== undefined && count === 0 && !hasErrors) {
+      // After a correction the service may deliver the event by itself, even while this command runs.
+      if (waits && await isDelivered(line, event, data)) {
+        return line.answer(
+          { count, dry_run: false, data },
+          `${event} is already delivered, so nothing was resent`,
+        );
+      }
       throw nothingToResend(
         event,
         "it does not match the endpoint or the options, it is too old, or its payload is erased",
         `See why: pylota-webhooks events trace ${event}`,
       );
     }
-    const { dry_run } = body;
-    line.answer(
-      { count, dry_run, data },
-      data.map((one) => `${one.webhook_id}: ${describe(one, dry_run)}`).join("\n"),
-    );
-    return hasErrors ? 1 : 0;
+    const { dry_run } = body, started = data.map((one) => `${one.webhook_id}: ${describe(one, dry_run)}`);
+    if (!waits) {
+      line.answer({ count, dry_run, data }, started.join("\n"));
+      return hasErrors ? 1 : 0;
+    }
+    if (!line.json) line.answer(null, started.join("\n"));
+    const deadline = realClock() + (timeout ?? DEFAULT_TIMEOUT_S) * SECOND_MS;
+    const running = data.filter((one) => one.count > 0 || one.exact === false);
+    for (const one of running) one.result = await waitForResend(line, one, body, deadline);
+    if (event !== undefined) await addAttempts(line, event, running);
+    if (line.json || running.length > 0) {
+      line.answer({ count, dry_run, data }, running.flatMap(resultLines).join("\n"));
+    }
+    const outcomes = running.map(({ result }) => result.outcome);
+    if (hasErrors || outcomes.includes("failed")) return EXIT_CODES.failed;
+    return outcomes.includes("timeout") ? EXIT_CODES.timeout : EXIT_CODES.delivered;
   },
 };
+
+/** Null: the key may not read it. */
+const traceOf = (line: Line, event: string): Promise<Traced | null> =>
+  openApi(line).call("GET", `/v1/events/${segment(event)}/trace`).catch(nullIfRefused);
+
+async function isDelivered(line: Line, event: string, resent: Json[]): Promise<boolean> {
+  const delivered = (await traceOf(line, event))?.endpoints.filter(({ status }) => status === "succeeded");
+  return resent.every(({ webhook_id }) => delivered?.some((one) => one.webhook_id === webhook_id));
+}
+
+/** Adds the attempt that each finished resend of one event has made. */
+async function addAttempts(line: Line, event: string, resent: Json[]): Promise<void> {
+  const finished = resent.filter(({ result }) => result.waiting === 0);
+  const trace = finished.length === 0 ? null : await traceOf(line, event);
+  for (const { webhook_id, result } of finished) {
+    result.attempt = trace?.endpoints.find((one) => one.webhook_id === webhook_id)?.attempts.at(-1);
+    if (result.attempt?.error) await addResponse(openApi(line), result.attempt);
+  }
+}
+
+function resultLines({ webhook_id, exact, result }: Json): string[] {
+  const { attempt, outcome } = result, lines = [`${webhook_id}: ${describeWaited(result, exact)}`];
+  if (attempt) {
+    lines.push(...attemptLines(attempt), ...attempt.explanation ? [`  ${attempt.explanation}`] : []);
+  } else if (outcome !== "delivered") lines.push(`  See why: pylota-webhooks endpoints show ${webhook_id}`);
+  return lines;
+}
 
 const nothingToResend = (event: string, why: string, fix: string): Refused =>
   new Refused("nothing_to_resend", `Cannot resend ${event}: ${why}.`, fix);
@@ -88,7 +144,7 @@ async function resendEvent(line: Line, id: string, body: object): Promise<Json[]
     throw nothingToResend(id, "no endpoint receives it", `See why: pylota-webhooks events trace ${event.id}`);
   }
   const targets = matched.filter(({ state }) => state !== "succeeded" || !isUndelivered(status));
-  if (targets.length === 0) {
+  if (targets.length === 0 && !line.has("wait")) {
     throw nothingToResend(
       id,
       "every endpoint has received it",

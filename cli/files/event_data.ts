@@ -1,0 +1,36 @@
+/** An event's data from the command line, a file or standard input. It stays text, so numbers keep their digits (O3). */
+import { existsSync } from "node:fs";
+import { jsonProblem } from "../../lib/json/diagnose.ts";
+import { CommandLineError, type Line, Refused } from "../command.ts";
+import { fileName, readText, STDIN } from "./read_file.ts";
+
+/** The text of exactly one JSON value, from `given` or `--file`. Undefined: neither is there. @throws CommandLineError, Refused */
+export async function readData(line: Line, given: string | undefined): Promise<string | undefined> {
+  const file = line.text("file");
+  if (file !== undefined) {
+    if (given !== undefined) throw new CommandLineError("give DATA or --file, not both");
+    return await readJsonFile(file);
+  }
+  if (given === undefined) return undefined;
+  if (given === STDIN || given.startsWith("@")) return await readJsonFile(given.replace(/^@/, ""));
+  const text = given.trim(), problem = jsonProblem(text);
+  if (problem === null) return text;
+  if (existsSync(given)) {
+    throw new CommandLineError(`DATA names a file. To send its content, write --file ${given}`);
+  }
+  throw new CommandLineError(`DATA ${problem.message}. If your shell removes quotes, use --file`);
+}
+
+async function readJsonFile(path: string): Promise<string> {
+  const text = await readText(path), problem = text.trim() === "" ? "is empty" : jsonProblem(text)?.message;
+  if (problem === undefined) return text;
+  throw new Refused(
+    "invalid_json",
+    `Cannot read ${fileName(path)}: it ${problem}.`,
+    "Give the event's data as one JSON value.",
+  );
+}
+
+/** A request's body with the data as it was written. */
+export const bodyWithData = (fields: object, data: string): string =>
+  `${JSON.stringify({ ...fields, data: 0 }).slice(0, -"0}".length)}${data}}`;
