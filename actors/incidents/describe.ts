@@ -5,10 +5,11 @@ import type { IncidentDeps } from "./deps.ts";
 import type { Incident } from "./incidents.ts";
 import { lastFailure } from "./last_failure.ts";
 import { wordsOf } from "./response_text.ts";
+import { untriedOf } from "./changes/of_incidents.ts";
 
 /** What the incident's first endpoint responded last, or how its code failed. */
 export async function messageOf(d: IncidentDeps, { endpoints: [first] }: Incident): Promise<string | null> {
-  if (first === undefined) return null;
+  if (first === undefined || untriedOf(first) !== null) return null;
   const { cause, row, last, degraded } = first;
   if (cause === "code") return await firstCodeError(d.kv, row);
   const attempt = degraded

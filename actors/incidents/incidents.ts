@@ -23,6 +23,7 @@ import { type Survey, survey } from "./index/survey.ts";
 import { repairIfCostly } from "./index/repair.ts";
 import { positionAt } from "./index/listing.ts";
 import { type Fault, faultOf, type Outages, outagesOf } from "./faults.ts";
+import { untriedOf } from "./changes/of_incidents.ts";
 
 export interface Incident {
   /** Names the incident within its scope, while it lasts. */
@@ -217,9 +218,10 @@ const sum = (endpoints: readonly Trouble[], what: "waiting" | "missed" | "given_
   endpoints.reduce((total, one) => total + one[what], 0);
 
 /** Endpoints with the same text are one incident. */
-function causeKey({ cause, row, last }: Trouble): string {
+function causeKey(one: Trouble): string {
+  const { cause, row, last } = one;
   if (cause === "off" || cause === "paused" || cause === "held" || !needsPerson({ cause })) return cause;
-  if (cause !== "failing") return row.id;
+  if (cause !== "failing" || untriedOf(one) !== null) return row.id;
   return [cause, new URL(row.url).host, last?.http_status, last?.error, last?.cause].filter(Boolean).join(
     " ",
   );

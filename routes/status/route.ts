@@ -25,8 +25,10 @@ import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { FAULTS } from "../../actors/incidents/faults.ts";
 import { listSorted } from "../../lib/store/listing.ts";
 import { page, type PageDeps } from "../server/cursor.ts";
+import { changesBefore, type IncidentChange } from "../../actors/incidents/changes/of_incidents.ts";
+import { changeShown } from "../../actors/incidents/changes/show.ts";
 
-const MAX_INCIDENTS = 1_000;
+const MAX_INCIDENTS = 1_000, MAX_WITH_CHANGE = 20;
 
 const pageSize = z.string()
   .refine(
@@ -56,6 +58,10 @@ const incidentShown = z.object({
   events: z.int().meta({ description: "How many events are undelivered or were rejected." }),
   events_exact: z.boolean().meta({ description: "False: `events` is a lower bound." }),
   since: instantShown.nullable(),
+  change: changeShown.extend({ webhook_id: idOf("endpoint") }).nullable().optional().meta({
+    description:
+      `The change before the failures of one of its endpoints. Only the first ${MAX_WITH_CHANGE} incidents of a page have this field.`,
+  }),
   next_retry_at: instantShown.nullable(),
   outbox: z.string().nullable().meta({ description: "The name of the outbox that has the incident." }),
   endpoints: z.array(z.object({
@@ -122,6 +128,7 @@ function showIncident(
   incident: Incident,
   tenants: ReadonlyMap<TenantId | null, Pick<TenantRow, "external_id"> | null>,
   now: number,
+  before: IncidentChange | null | undefined,
 ): ReportedIncident {
   const [status, summary, detail] = explain(incident, now);
   return {
@@ -134,6 +141,7 @@ function showIncident(
     events: affectedEvents(incident),
     events_exact: !isCutOff(incident),
     since: isoOrNull(incident.since),
+    change: before && { ...before.change, webhook_id: before.row.id },
     next_retry_at: isoOrNull(nextRetryOf(incident, now)),
     outbox: incident.outbox?.row.name ?? null,
     endpoints: rowsOf(incident).map((row) => ({
@@ -182,6 +190,7 @@ export const statusRoute: Route<IncidentDeps & PageDeps & Uses<"isDelivering">> 
       list: listSorted(incidents.map((value) => ({ id: positionOf(value), value }))),
     });
     const shown = data as Incident[], totals = totalsOf(now, incidents);
+    const changes = await changesBefore(services.kv, key, shown.slice(0, MAX_WITH_CHANGE));
     const hasFault = !delivering || totals.incidents.service > 0 || now.outages.widespread;
     const hidesFault = now.incidents.some(({ fault }) => fault === "service");
     const complete = now.complete && incidents.length === now.incidents.length;
@@ -191,7 +200,7 @@ export const statusRoute: Route<IncidentDeps & PageDeps & Uses<"isDelivering">> 
       state: needsAction ? "incident" : isClear ? "ok" : "warning",
       service_state: hasFault ? "incident" : hidesFault ? "unknown" : "ok",
       delivering,
-      incidents: shown.map((incident) => showIncident(incident, tenants, services.now())),
+      incidents: shown.map((incident, i) => showIncident(incident, tenants, services.now(), changes[i])),
       next_cursor,
       totals,
       outages: now.outages,

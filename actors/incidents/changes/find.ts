@@ -4,7 +4,7 @@ import { DAY_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 import type { Key } from "../../../lib/store/key.ts";
 import { getValues, type Kv } from "../../../lib/store/kv.ts";
-import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
+import type { Failure } from "../../../lib/store/rows/troubles.ts";
 import type { Actor } from "../../../lib/store/rows/audit.ts";
 import { controlKeys } from "../../../lib/store/rows/control.ts";
 import type { EndpointRow, HealthRow } from "../../../lib/store/rows/endpoints.ts";
@@ -21,7 +21,7 @@ export interface ChangeSubject {
   row: EndpointRow;
   health: HealthRow | null;
   degraded: IncidentRow | null;
-  last: AttemptRow | null;
+  last: Failure | null;
   codeFails?: boolean;
 }
 
@@ -32,7 +32,7 @@ export interface Change extends Suspect {
 }
 
 /** What fails at an endpoint, since when, and which kinds of change can be the cause. */
-interface Failure extends ChangeSubject, Onset {
+interface Failing extends ChangeSubject, Onset {
   type: string | undefined;
   kinds: readonly ChangeKind[];
 }
@@ -51,13 +51,7 @@ export async function findChanges(
   ]);
   const failures = subjects.flatMap((subject, i) => failureOf(subject, evidence[i]!, parked[i]!) ?? []);
   const schemas = await schemaChanges(kv, failures);
-  const found = failures.map((one, i) =>
-    likeliest(
-      [...ownSuspects(one.row), ...schemas[i]!].filter(({ kind }) => one.kinds.includes(kind)),
-      one,
-      one.last,
-    )
-  );
+  const found = failures.map((one, i) => suspectOf(one, schemas[i]!));
   const details = await readEach(
     kv,
     found.map((one) => one?.audit && controlKeys.auditDetail(one.audit.scope, one.audit.id)),
@@ -69,11 +63,24 @@ export async function findChanges(
   );
 }
 
+const suspectOf = (one: Failing, schemas: readonly Suspect[]): Suspect | null =>
+  likeliest(
+    [...ownSuspects(one.row), ...schemas].filter(({ kind }) => one.kinds.includes(kind)),
+    one,
+    one.last,
+  );
+
+/** Whether the endpoint's own row shows a change before its failures. It needs no read. */
+export function hasOwnChange(subject: ChangeSubject): boolean {
+  const failing = subject.row.changes && failureOf(subject, null, null);
+  return Boolean(failing && suspectOf(failing, []));
+}
+
 function failureOf(
   subject: ChangeSubject,
   evidence: EvidenceRow | null,
   parked: DeliverItem | null,
-): Failure | null {
+): Failing | null {
   const { row, health, degraded, last } = subject;
   const after = health?.last_success_at ?? 0, tried = health?.tried ?? NONE_TRIED;
   const failure = { ...subject, after, type: last?.event_type, kinds: relevantKinds(health, last) };
@@ -106,7 +113,7 @@ async function firstParked(kv: Kv, row: EndpointRow): Promise<DeliverItem | null
 }
 
 /** For each failure, the last change to the schema of its type, in the narrowest scope that defines the type. */
-async function schemaChanges(kv: Kv, failures: readonly Failure[]): Promise<Suspect[][]> {
+async function schemaChanges(kv: Kv, failures: readonly Failing[]): Promise<Suspect[][]> {
   const names = failures.map(({ type, kinds }) => kinds.includes("schema") ? type : undefined);
   const tenantIds = failures.map(({ row, last }) => row.tenant_id ?? last?.tenant_id);
   const tenants = await readEach(kv, tenantIds.map((id, i) => id && names[i] ? tenantKeys.tenant(id) : null));

@@ -1,6 +1,6 @@
 /** What a key sees of the change before an incident, and the words for it. Pure. */
 import * as z from "zod";
-import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
+import type { Failure } from "../../../lib/store/rows/troubles.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { EndpointRow, HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { type ChangeKind, changeKind } from "../../../lib/store/rows/request_changes.ts";
@@ -67,7 +67,7 @@ export const changeText = ({ summary, at, by }: ChangeShown, formatTime: (ms: nu
 export function untriedText(
   row: EndpointRow,
   health: HealthRow | null,
-  last: AttemptRow | null = null,
+  last: Failure | null = null,
 ): string | null {
   const kind = untriedKind(row, health, last);
   return kind && `${WORDS[kind][1]}, not tried yet`;

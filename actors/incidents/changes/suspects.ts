@@ -1,7 +1,7 @@
 /** Which of an endpoint's changes may have caused its failures, and which no attempt has tried yet. Pure. */
 import type { Id } from "../../../lib/ids.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
-import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
+import type { Failure } from "../../../lib/store/rows/troubles.ts";
 import { type EndpointRow, type HealthRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import {
   type ChangeKind,
@@ -52,7 +52,7 @@ const OF_CREDENTIALS: readonly ChangeKind[] = [
 const OF_SIGNING: readonly ChangeKind[] = ["secret", "overlap", "signatures"];
 
 /** The kinds of change that can cause or end the endpoint's failures. */
-export function relevantKinds(health: HealthRow | null, last: AttemptRow | null): readonly ChangeKind[] {
+export function relevantKinds(health: HealthRow | null, last: Failure | null): readonly ChangeKind[] {
   const isUnreached = health !== null && streakOf(health)?.blame === "connection";
   return isUnreached && !last?.http_status && last?.error !== "secret_unavailable"
     ? OF_CONNECTION
@@ -89,7 +89,7 @@ function precedes({ at, own }: Suspect, { after, since, tried }: Onset): boolean
 export function likeliest(
   suspects: readonly Suspect[],
   onset: Onset,
-  last: AttemptRow | null,
+  last: Failure | null,
 ): Suspect | null {
   const isUnauthorized = last?.http_status === 401 || last?.http_status === 403;
   const fit = ({ kind, own }: Suspect): number =>
@@ -107,7 +107,7 @@ export function likeliest(
 export function untriedKind(
   row: EndpointRow,
   health: HealthRow | null,
-  last: AttemptRow | null,
+  last: Failure | null,
 ): ChangeKind | null {
   if (!health?.last_failure_at) return null;
   const { succeeded, failed } = health.tried ?? NONE_TRIED;

@@ -4,6 +4,7 @@ import type { ReportedIncident, StatusReport } from "../../../routes/status/rout
 import { openApi, searchOf } from "../../api.ts";
 import { type Command, CommandLineError } from "../../command.ts";
 import { WIDESPREAD_ADVICE, widespreadText } from "../../../actors/incidents/faults.ts";
+import { changeText } from "../../../actors/incidents/changes/show.ts";
 
 const MAX_PRINTED_INCIDENTS = 20, MAX_PRINTED_ENDPOINTS = 3;
 
@@ -137,6 +138,10 @@ function incidentLines(incident: ReportedIncident): string[] {
     `  ${one.tenant_external_id ?? one.tenant_id ?? "(all customers)"}  ${one.id}  ${one.name}`
   );
   if (endpoints.length > named.length) named.push(`  and ${endpoints.length - named.length} more`);
+  if (incident.change) {
+    const whose = endpoints.length > 1 ? `${incident.change.webhook_id}: ` : "";
+    named.push(`  ${whose}${changeText(incident.change, (ms) => new Date(ms).toISOString())}`);
+  }
   // With several endpoints, the detail only repeats their names.
   const more = detail === "" || endpoints.length > 1 ? "" : ` (${detail})`;
   return ["", `${status}: ${summary}${more}`, `  ${facts.filter(Boolean).join(", ")}`, ...named];

@@ -5,6 +5,7 @@ import { FAILS_ON_FIRST } from "../../transformations/support.ts";
 import { inPortal, type Portal, URL } from "../backlog/support.ts";
 import { fieldsOf } from "../endpoint_form/support.ts";
 import { look, press } from "./support.ts";
+import { signedIn } from "../support.ts";
 
 const WRONG = `${URL}/wrong`, TYPE = "/v1/event-types/order.paid";
 
@@ -46,6 +47,7 @@ Deno.test(
 Deno.test(
   "change: each kind is named hours later at a quiet endpoint, and its correction is tried",
   inPortal(async (p) => {
+    p.w.secrets.delete(p.id);
     const cases: [kind: string, method: string, path: string, body: (n: number) => object][] = [
       ["auth", "PATCH", "", (n) => ({ auth: { type: "bearer", token: `t${n}` } })],
       ["headers", "PATCH", "", (n) => ({ header_changes: { "x-a": `${n}` } })],
@@ -97,6 +99,7 @@ Deno.test(
 Deno.test(
   "change: the end of an overlap is named, also after another rotation",
   inPortal(async (p) => {
+    p.w.secrets.delete(p.id);
     await p.call("POST", `${p.base}/rotate-secret`, { overlap_hours: 1 });
     await p.send(1, 200);
     await p.w.jump(2 * HOUR_MS);
@@ -111,6 +114,7 @@ Deno.test(
 Deno.test(
   "change: a secret is not blamed for a refused connection",
   inPortal(async (p) => {
+    p.w.secrets.delete(p.id);
     await p.call("POST", `${p.base}/rotate-secret`, { overlap_hours: 0 });
     await p.send(6, {
       kind: "failed",
@@ -181,7 +185,26 @@ Deno.test(
     assert.match(page.text("incident"), /^URL changed, not tried yet/);
     assert.equal(page.facts["Response before the change"], "502");
     assert.partialDeepStrictEqual(await incident(p), { untried: true, http_status: null });
+    assert.partialDeepStrictEqual((await p.call("GET", "/v1/status")).incidents[0], {
+      summary: "URL changed, not tried yet",
+      http_status: null,
+    });
+    assert.match(await p.first(), /URL changed, not tried yet/);
     await p.w.advance(6 * SECOND_MS);
     assert.match((await look(p)).text("incident"), /^All requests fail with 404/);
+  }),
+);
+
+Deno.test(
+  "change: an incident of several endpoints names the one that was changed",
+  inPortal(async (p) => {
+    await breakUrl(p);
+    await p.w.endpoint(p.tenant, `${URL}/other`);
+    p.w.net.at(`${URL}/other`, 404);
+    await p.send(6, 200);
+    const [{ endpoints, change }] = (await p.call("GET", "/v1/status")).incidents;
+    assert.deepEqual([endpoints.length, change.webhook_id, change.by], [2, p.id, "Operations"]);
+    const dashboard = await p.w.done((await signedIn(p.api, p.key)).get("/console/platform"));
+    assert.match(dashboard.text, /wrong: The URL was changed at \S+ by Operations/);
   }),
 );

@@ -16,6 +16,7 @@ import type { outcomeText } from "../../status.tsx";
 import type { Status } from "../../ui/kit.ts";
 import { reasonsText } from "../../../../actors/incidents/losses.ts";
 import type { Failure } from "../../../../lib/store/rows/troubles.ts";
+import { untriedOf } from "../../../../actors/incidents/changes/of_incidents.ts";
 
 /** Names of event types stand between backticks in `detail`. */
 export type Explanation = [status: Status, what: string, detail: string];
@@ -36,6 +37,7 @@ function lastOf({ last, degraded }: Trouble): Pick<Failure, "error" | "cause" | 
 export function failureOf({ cause, endpoints }: Incident): Parameters<typeof outcomeText>[0] | null {
   const [first] = endpoints;
   if (first === undefined || endpoints.length > 1 && cause !== "failing") return null;
+  if (untriedOf(first) !== null) return null;
   if (cause === "degraded") return lastOf(first);
   const isShown = ["failing", "backoff", "given_up", "stopped"].includes(cause) ||
     cause === "off" && first.row.disabled_reason !== "manual";
@@ -107,6 +109,8 @@ function explainEndpoint(one: Trouble, now: number): [what: string, detail: stri
     last = lastOf(one),
     diagnosis = last && diagnose(last)?.what.replace(/\.$/, "");
   const failure = diagnosis ?? "Attempts fail";
+  const untried = one.cause === "off" ? null : untriedOf(one);
+  if (untried !== null) return [untried, "The failures came before the change"];
   switch (one.cause) {
     case "failing":
       return [failure, "All requests"];

@@ -13,7 +13,7 @@ import { SECOND_MS } from "../../../../lib/limits.ts";
 import { isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
 import { isAged, isUncounted } from "../../parts/count_age.ts";
-import { count, moment, plural, relative, span } from "../../format.ts";
+import { count, escapeBidi, moment, plural, relative, span } from "../../format.ts";
 import { HttpStatus } from "../../parts/attempt_status.tsx";
 import { nameFor, type Place } from "../../reach.ts";
 import type { ConsoleContext, Html } from "../../table.ts";
@@ -34,6 +34,8 @@ import { explain, type Explanation, failureOf, firstOf, nextRetryOf } from "./ca
 import { messageOf } from "../../../../actors/incidents/describe.ts";
 import type { KeyRow } from "../../../../lib/store/rows/control.ts";
 import { WIDESPREAD_ADVICE, widespreadText } from "../../../../actors/incidents/faults.ts";
+import { changesBefore, type IncidentChange } from "../../../../actors/incidents/changes/of_incidents.ts";
+import { changeText } from "../../../../actors/incidents/changes/show.ts";
 
 const PAGE = 20;
 
@@ -44,6 +46,8 @@ interface RowProps {
   explanation: Explanation;
   /** The response in short. */
   chip?: Html;
+  /** The change before the incident, as a sentence. */
+  change: string | null;
   since: number | null;
   /** Null: not counted yet. */
   events: number | null;
@@ -83,6 +87,7 @@ function IncidentLine({ explanation: [status, what, detail], since, nextRetry, n
             <small class="clip">
               <Prose text={detail} />
             </small>
+            {p.change && <small class="change-note">{escapeBidi(p.change)}</small>}
           </div>
         </div>
       </td>
@@ -111,7 +116,8 @@ export async function incidentTable(c: ConsoleContext, place: Place, now: Now): 
   const later = cursor ? incidents.filter((one) => positionOf(one) < cursor) : incidents;
   // All incidents of a later page may have ended.
   const rest = later.length > 0 ? later : incidents, shown = rest.slice(0, PAGE);
-  const lines = await Promise.all(shown.map((one) => incidentLine(c, place, now, one)));
+  const changes = await changesBefore(c.services.kv, c.visitor.key, shown);
+  const lines = await Promise.all(shown.map((one, i) => incidentLine(c, place, now, one, changes[i]!)));
   const hint = (
     <>
       {isAged(now.counted.at, c.now) && `Counted ${relative(now.counted.at, c.now)} · `}
@@ -170,7 +176,13 @@ export async function incidentTable(c: ConsoleContext, place: Place, now: Now): 
 
 const cardOf = ({ fault }: Incident): string => fault === "service" ? "Service faults" : "Incidents";
 
-async function incidentLine(c: ConsoleContext, place: Place, now: Now, incident: Incident): Promise<Html> {
+async function incidentLine(
+  c: ConsoleContext,
+  place: Place,
+  now: Now,
+  incident: Incident,
+  before: IncidentChange | null,
+): Promise<Html> {
   const { key } = c.visitor, [status, what, detail] = explain(incident, c.now), failure = failureOf(incident);
   const isCounted = !incident.damaged && !incident.outbox?.row.unseen &&
     !incident.endpoints.some((one) => isUncounted(now.counted, one));
@@ -181,6 +193,9 @@ async function incidentLine(c: ConsoleContext, place: Place, now: Now, incident:
       now={c.now}
       explanation={[status, readsAnswers(key) && await messageOf(c.services, incident) || what, detail]}
       chip={failure && <HttpStatus attempt={failure} />}
+      change={before &&
+        (incident.endpoints.length > 1 ? `${nameOf(before.row)}: ` : "") +
+          changeText(before.change, (ms) => moment(ms, c.now))}
       since={incident.since}
       events={isCounted ? affectedEvents(incident) : null}
       isPartial={isCutOff(incident)}
