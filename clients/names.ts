@@ -41,6 +41,7 @@ const NAMES: Readonly<Record<string, [group: string, method: string]>> = {
   "GET /v1/events": ["events", "search"],
   "GET /v1/portal-options": ["portalOptions", "get"],
   "GET /v1/status": ["webhooks", "status"],
+  "GET /v1/usage": ["usage", "list"],
   "GET /v1/listen": ["events", "listen"],
   "POST /v1/platform/doctor": ["doctor", "run"],
   "GET /v1/platform/dlq": ["deadLetters", "list"],

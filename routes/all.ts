@@ -44,6 +44,7 @@ import { traceRoutes } from "./api/events/trace.ts";
 import { transformationRoutes } from "./api/transformations.ts";
 import { webhookRoutes } from "./api/endpoints/routes.ts";
 import { incidentRoute } from "./api/endpoints/incident.ts";
+import { usageRoutes } from "./api/tenants/usage.ts";
 
 const rows: readonly Route[] = [
   ...tenantRoutes,
@@ -62,6 +63,7 @@ const rows: readonly Route[] = [
   ...searchRoutes,
   ...eventRoutes,
   ...rejectedEventRoutes,
+  ...usageRoutes,
   ...listenRoutes,
   ...traceRoutes,
   ...erasureRoutes,

@@ -81,7 +81,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
   const onDamage = wireQuarantine(foundation);
   const secretsRecord = await checkSecrets(foundation), { deliveries } = config.pipeline;
   const proxyHealth = proxyHealthOf(host, config);
-  const { system, writeProbe, stats, sampler, dialer, sandbox } = wireSystem(
+  const { system, writeProbe, stats, usageCounter, sampler, dialer, sandbox } = wireSystem(
     foundation,
     proxyHealth?.watch(makeDialer()) ?? makeDialer(),
     wireAlerts(foundation, () => state.port),
@@ -93,6 +93,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
   const services = wireServices(foundation, {
     system,
     writeProbe,
+    usageCounter,
     dialer,
     away,
     thread,
@@ -131,6 +132,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
   state.working = true;
   state.port = server.port;
   if (lifetime.backgroundTimers) system.alerts?.wake(); // its links need the port
+  if (lifetime.backgroundTimers) void system.background.wake("usage_rollup"); // the last stop has left a journal
   log.info("started", {
     port: server.port,
     env: config.env,
@@ -176,6 +178,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
       sandbox.close();
       await inTime(answered, stopTimes.requestsMs, undefined, timers);
       server.end();
+      await usageCounter.flush();
       await stats.stop();
       await system.committer.idle();
       await dialer.close();

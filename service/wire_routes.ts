@@ -31,6 +31,7 @@ import type { Foundation } from "./wire_system.ts";
 
 export interface RouteParts extends Pick<DoctorParts, "dialer">, HealthParts {
   thread: SideThread | null;
+  usageCounter: NonNullable<Services["usageCounter"]>;
   /** Which settings are not as in production. */
   notes: string[];
   proxyHealth: ProxyHealth | null;
@@ -70,6 +71,7 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
   const { hashKey, keyPepper, firstKey } = config.secrets;
   return servicesOf(system, {
     away,
+    usageCounter: parts.usageCounter,
     storeHealth: wireStoreHealth(opened, parts),
     config: {
       hashKey: hashKey.bytes,

@@ -24,6 +24,7 @@ import type { OpenedStore } from "../lib/store/open_store.ts";
 import type { Schema } from "../lib/store/versions/schema.ts";
 import { descriptorBudgetOf, type Host } from "./host.ts";
 import { MIN_STEP_MS } from "../lib/store/clock/clock_state.ts";
+import { UsageCounter } from "../actors/delivery/stats/usage/counter.ts";
 
 /** What stands before the system does. */
 export interface Foundation {
@@ -40,6 +41,7 @@ export interface WiredSystem {
   system: System;
   writeProbe: WriteProbe;
   stats: Stats;
+  usageCounter: UsageCounter;
   sampler: BacklogSampler;
   dialer: Dialer;
   sandbox: FairSandbox;
@@ -102,7 +104,12 @@ export function wireSystem(foundation: Foundation, dialer: Dialer, email: System
     },
     observer: {
       ...observer,
-      recorded: (result, dead) => (observer.recorded(result, dead), stats.recorded(result, dead)),
+      recorded(result, dead) {
+        observer.recorded(result, dead);
+        stats.recorded(result, dead);
+        usageCounter.recorded(result);
+      },
+      closed: (claim) => usageCounter.closed(claim),
     },
     email,
     around: (http) => telling(http, log, metrics),
@@ -117,6 +124,7 @@ export function wireSystem(foundation: Foundation, dialer: Dialer, email: System
     now,
     instance: ids.ulid(),
   });
+  const usageCounter: UsageCounter = new UsageCounter({ ...system, timers });
   const isActive = (): boolean => now() - Math.max(stats.countedAt, system.sawWorkAt()) < 1.5 * MINUTE_MS;
   const sampler = new BacklogSampler({
     kv,
@@ -127,7 +135,7 @@ export function wireSystem(foundation: Foundation, dialer: Dialer, email: System
     pacer: system.pacer,
     background: system.background,
   });
-  return { system, writeProbe, stats, sampler, dialer, sandbox: ownSandbox };
+  return { system, writeProbe, stats, usageCounter, sampler, dialer, sandbox: ownSandbox };
 }
 
 function diskOf({ storage: { files } }: Host, path: string, log: Log): Ports["disk"] {

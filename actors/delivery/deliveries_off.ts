@@ -20,6 +20,7 @@ export const TASKS_WITHOUT_DELIVERIES: ReadonlySet<string> = new Set([
   "gauges",
   "write_probe",
   "rejections",
+  "usage_rollup",
 ]);
 
 /** @param action continues "Cannot …" */

@@ -152,6 +152,7 @@ export class Flow {
       adopt: (claim) => this.#hold(claim),
       released: (claim) => this.#release(claim),
       recorded: d.observer.recorded,
+      closed: d.observer.closed,
       lost: d.observer.lost,
       disabled: d.observer.disabled,
       failed: d.observer.failed,

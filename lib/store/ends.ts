@@ -29,6 +29,8 @@ import type { RejectionsRow } from "./rows/rejections.ts";
 import { type EvidenceRow, SILENCE_MS } from "./rows/incidents.ts";
 import { MAX_EVENTS_DAYS } from "./rows/tenants.ts";
 import { LOSSES_KEPT_MS } from "./rows/losses.ts";
+import { USAGE_KEPT_MS, WRITER_KEPT_MS } from "./rows/counts.ts";
+import { RESOLVED_KEPT_MS, type ResolvedIncident } from "./rows/resolved_incidents.ts";
 
 /** How long the status of a completed erasure can be read. */
 export const PAYLOAD_ERASURE_KEPT_MS = 30 * DAY_MS;
@@ -62,6 +64,12 @@ export function endOfRequest(row: RequestRow): number {
 const ENDS: Record<string, (row: Row, now: number) => number> = {
   hour: ({ key }) => (key[2] as number) + HOUR_MS + HOUR_KEPT_MS,
   day: ({ key }) => (key[2] as number) + DAY_MS + HOUR_KEPT_MS,
+  count_day: ({ key }) => (key[2] as number) + DAY_MS + HOUR_KEPT_MS,
+  count_top: ({ key }) => (Math.floor(key[3] as number / DAY_MS) + 1) * DAY_MS + HOUR_KEPT_MS,
+  count_usage: ({ key }) => (key[1] as number) + DAY_MS + USAGE_KEPT_MS,
+  count_writer: (_, now) => now + WRITER_KEPT_MS,
+  incident_begun: ({ key }) => (key[2] as number) + RESOLVED_KEPT_MS,
+  incident_resolved: ({ value }) => (value as ResolvedIncident).ended_at + RESOLVED_KEPT_MS,
   exchange: ({ value }, now) => (value as ExchangeRow).expires_at ?? now + REPLAY_WINDOW_MS,
   past_url: ({ value }) => (value as PastUrlRow).until + PAST_URL_KEPT_MS,
   recovery: ({ value }) => (value as RecoveryRow).updated_at + REPLAY_WINDOW_MS,

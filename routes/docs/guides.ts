@@ -80,6 +80,7 @@ import transformations from "../../docs/transformations.md" with { type: "text" 
 import troubleshoot from "../../docs/troubleshoot.md" with { type: "text" };
 import typeFiles from "../../docs/type-files.md" with { type: "text" };
 import upgrade from "../../docs/upgrade.md" with { type: "text" };
+import usage from "../../docs/usage.md" with { type: "text" };
 import workers from "../../docs/workers.md" with { type: "text" };
 import type { MetricShape } from "../../lib/runtime/instruments.ts";
 import { METRICS } from "../../lib/runtime/metrics.ts";
@@ -145,6 +146,7 @@ const GROUPS: readonly GuideGroup[] = [
     heading: "Customers",
     guides: {
       tenants,
+      usage,
       portal,
       "email-alerts": emailAlerts,
       erase,

@@ -19,6 +19,7 @@ import type { PublicUrl } from "../../lib/settings/public_url.ts";
 import type { Rates } from "../../lib/settings/rates.ts";
 import type { Away } from "../../lib/store/faults/away.ts";
 import type { StoreHealth } from "../../lib/store/faults/outage.ts";
+import type { UsageCounter } from "../../actors/delivery/stats/usage/counter.ts";
 
 /** What the routes read of the configuration. */
 export interface RouteConfig {
@@ -88,6 +89,8 @@ export interface ServiceParts {
   doctor: Pick<Doctor, "examine" | "examineDeep" | "receiver">;
   /** What callers are told while a remote store does not answer. */
   away: Pick<Away, "unless">;
+  /** Absent where nothing is counted. */
+  usageCounter?: Pick<UsageCounter, "refresh">;
   storeHealth?: StoreHealth | undefined;
 }
 

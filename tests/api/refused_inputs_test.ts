@@ -489,6 +489,9 @@ const TABLE: Record<string, Case[]> = {
   "GET /v1/webhooks/{webhook_id}/deliveries/export": [
     ["too many rows", "max_rows=100001", { max_rows: "must be a whole number from 1 to 100000" }],
   ],
+  "GET /v1/usage": [["no day", "until=now", {
+    until: TIME_RULE,
+  }]],
   "GET /v1/rejected-events": [["no time", "until=now", { until: TIME_RULE }]],
   "GET /v1/audit-events": [
     ["no time", "until=now", { until: TIME_RULE }],

@@ -245,6 +245,7 @@ const PARTICULARS: Record<string, Particular> = {
   "GET /v1/keys": { query: ({ tenant_id }) => `tenant_id=${tenant_id}` },
   "GET /v1/listen": { query: ({ tenant_id }) => `tenant_id=${tenant_id}` },
   "GET /v1/status": { query: ({ tenant_id }) => `tenant_id=${tenant_id}` },
+  "GET /v1/usage": { query: ({ tenant_id }) => `tenant_id=${tenant_id}` },
   "GET /v1/rejected-events": { query: ({ tenant_id }) => `tenant_id=${tenant_id}` },
   "GET /v1/audit-events": { query: ({ tenant_id }) => `tenant_id=${tenant_id}` },
   "GET /v1/export/audit-events": { query: ({ tenant_id }) => `tenant_id=${tenant_id}` },

@@ -17,7 +17,9 @@ export const newSecrets = (): Env => ({
 
 /** The sweep of a running service writes these, whenever its minute comes. */
 const isHousekeeping = ([family, , , instance]: Deno.KvKey): boolean =>
-  /^(retention|usage|backlog_sample|day|search(_state|_batch)?|repair(_recheck)?)$/.test(String(family)) ||
+  /^(retention|usage|backlog_sample|day|count_\w+|search(_state|_batch)?|repair(_recheck)?)$/.test(
+    String(family),
+  ) ||
   family === "hour" && instance === "backlog";
 
 export interface Contents {

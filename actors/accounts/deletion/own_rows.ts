@@ -9,6 +9,7 @@ import {
   type IdentityId,
   OWNER_KIND_NAMES,
   type TenantId,
+  ulidTime,
 } from "../../../lib/ids.ts";
 import { entriesOf } from "../../../lib/store/events/event_index.ts";
 import type { KvKey, Prefix } from "../../../lib/store/key.ts";
@@ -34,6 +35,10 @@ import type { PurgeDeps } from "./progress.ts";
 import { WiderEndpoints } from "./wider_endpoints.ts";
 import { incidentKeys } from "../../../lib/store/rows/incidents.ts";
 import { troubleKeys } from "../../../lib/store/rows/troubles.ts";
+import { DAY_MS } from "../../../lib/limits.ts";
+import { countKeys, USAGE_KEPT_MS } from "../../../lib/store/rows/counts.ts";
+import { keysOfResolved, resolvedKeys } from "../../../lib/store/rows/resolved_incidents.ts";
+import { startsOf } from "../../delivery/stats/usage/read.ts";
 
 type Pages = AsyncGenerator<KvKey[]>;
 
@@ -64,7 +69,13 @@ export async function* ownRows(d: PurgeDeps, deletion: DeletionRow, isFinal: boo
       if (isFinal) yield [key];
     }
   }
+  for await (const rows of pages(kv, resolvedKeys.resolvedOf(tenant))) {
+    yield rows.flatMap(({ value }) => keysOfResolved(value, deletion.partner_id));
+  }
+  const days = startsOf(DAY_MS, Math.max(ulidTime(tenant), d.now() - USAGE_KEPT_MS) - DAY_MS, d.now());
+  yield days.map((day) => countKeys.usage(day, deletion.partner_id, tenant));
   yield* allUnder(kv, [
+    countKeys.daysOf(tenant),
     transformationKeys.outputsOf(tenant),
     erasureKeys.unfinishedOf(tenant),
     erasureKeys.statusesOf(tenant),
@@ -122,6 +133,7 @@ async function* endpointRows(kv: Kv, endpoint: EndpointId): Pages {
   ];
   const families = [
     catchUpKeys.allOf,
+    resolvedKeys.begunOf,
     recoveryKeys.runningOf,
     recoveryKeys.recoveriesOf,
     recoveryKeys.recoveryPagesOf,

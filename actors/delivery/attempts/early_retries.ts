@@ -73,6 +73,7 @@ export const withForward = (
   ...item,
   backoff: cause === "manual" ? { ...backoff, early_failures: 0 } : backoff,
   forward: until,
+  ...cause === "manual" && { resent: true },
 });
 
 /** A delivery's next attempt, and when its job row is due, Unix ms. */

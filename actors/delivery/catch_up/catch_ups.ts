@@ -20,6 +20,7 @@ import { type Step, step, type StepDeps } from "./step.ts";
 import { begin } from "./transitions.ts";
 import { isUnverified } from "../../../lib/store/rows/endpoints.ts";
 import { stepProbe } from "./probe.ts";
+import { resolveFailing } from "../endpoints/resolved_incidents.ts";
 
 export interface CatchUpsDeps extends StepDeps, FeederDeps {
   background: BackgroundRunner;
@@ -133,7 +134,9 @@ export class CatchUps {
     while (!run.checkpoint()) {
       const next: Step = await this.#inTurn(async () => {
         if (run.stopping()) return { kind: "over" };
-        if (this.#unchecked.delete(endpoint)) await begin(endpoint, "success", this.d);
+        if (this.#unchecked.delete(endpoint)) {
+          await Promise.all([resolveFailing(endpoint, this.d), begin(endpoint, "success", this.d)]);
+        }
         return await step(feeder, foundNothingAt, this.d);
       });
       foundNothingAt = null;

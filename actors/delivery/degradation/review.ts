@@ -16,6 +16,7 @@ import { type Delta, hasFailures, mergeEvidence } from "./evidence.ts";
 import { entryOf } from "./type_streaks.ts";
 import { judgeIncident, type Situation, type Verdict } from "./verdict.ts";
 import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
+import { resolvedDegradedWrites } from "../endpoints/resolved_incidents.ts";
 
 export interface ReviewDeps extends AnnounceDeps {
   directory: Pick<Directory, "endpoint">;
@@ -92,6 +93,7 @@ export async function review(d: ReviewDeps, id: EndpointId, look: Look): Promise
     endsOutage: awaitsAllClear && !isDeferred,
   });
   const isAnnounced = writes.length > 0, hasRecovered = open !== null && incident === null && !isUnresolved;
+  if (hasRecovered) writes.push(...resolvedDegradedWrites(target, open, now));
   let since = fixed.length > 0 || hasRecovered ? 0 : fixedSince;
   if (isExplained) {
     checks.push(storedHealth);

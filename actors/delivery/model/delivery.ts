@@ -34,6 +34,15 @@ export interface OpenClaim<J extends Job = Job> extends Claim<J> {
   refused: Set<EventKey>;
   /** Events of its job that are gone or damaged, although nobody has erased them (K2). */
   missing?: EventKey[];
+  /** The events that it has fanned out. They are counted when it closes. */
+  routed?: Routed[];
+}
+
+/** An event without its payload, and the endpoints that it matched. */
+export interface Routed extends Pick<StoredEvent, "key" | "type" | "tenant" | "partner"> {
+  /** The service has created it by itself. */
+  isService: boolean;
+  targets: Target[];
 }
 
 /** One event on its way to one endpoint. `item` is the attempt to make now. */

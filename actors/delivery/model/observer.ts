@@ -3,7 +3,7 @@ import type { DisabledReason } from "../../../lib/failures/disabled_reasons.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
-import type { Result } from "./delivery.ts";
+import type { OpenClaim, Result } from "./delivery.ts";
 import type { LogContext } from "./log_context.ts";
 import type { ClockStatus } from "../../../lib/store/clock/guarded_clock.ts";
 import type { Loss } from "../../../lib/store/rows/losses.ts";
@@ -18,6 +18,8 @@ export interface FlowObserver {
   fanned(event: StoredEvent, since: number): void;
   /** @param gaveUp the last attempt of a run failed, or the filter did. */
   recorded(result: Result, gaveUp: boolean): void;
+  /** A commit has deleted the job row of the claim. */
+  closed?(claim: OpenClaim): void;
   /** The one attempt of a test delivery. */
   tested?(endpoint: EndpointId, attempt: AttemptRow): void;
   disabled(endpoint: string, reason: DisabledReason): void;

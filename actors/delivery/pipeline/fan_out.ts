@@ -20,6 +20,7 @@ import { inLine } from "../order/line.ts";
 import { FanOutSplit } from "./fan_out_split.ts";
 import { missingEvents } from "./record_losses.ts";
 import type { GuardedClock } from "../../../lib/store/clock/guarded_clock.ts";
+import { isServiceEvent } from "../../../lib/events/match.ts";
 
 export interface FanOutDeps {
   kv: Kv;
@@ -113,8 +114,20 @@ export async function fanOut(claim: OpenClaim<FanoutJob>, hot: Hot | null, d: Fa
           : await d.matcher.shortlist(event, all);
         const ofEvent = targets.map((target, i) => deliveryOf(event, target, verdicts[i] ?? null));
         if (event.kind === "platform") claim.platform.push(event.key);
-        const before = deliveries.length;
-        for (const delivery of ofEvent) if (delivery !== null) deliveries.push(delivery);
+        const before = deliveries.length, { key, type, tenant, partner } = event, matched: Target[] = [];
+        for (const delivery of ofEvent) {
+          if (delivery === null) continue;
+          deliveries.push(delivery);
+          if (delivery.unsent !== "unwanted") matched.push(delivery.target);
+        }
+        (claim.routed ??= []).push({
+          key,
+          type,
+          tenant,
+          partner,
+          isService: isServiceEvent(event),
+          targets: matched,
+        });
         d.fanned(event, deliveries.length - before);
       } catch (error) {
         goOnAlone(event, error);
@@ -140,6 +153,7 @@ export async function fanOut(claim: OpenClaim<FanoutJob>, hot: Hot | null, d: Fa
       started: false,
     };
     if (line !== null) delivery.item.line = line;
+    if (claim.job.resent) delivery.item.resent = true;
     if (!wanted) delivery.unsent = "unwanted";
     else if (verdict !== null) delivery.unsent = "filter_too_costly";
     return delivery;

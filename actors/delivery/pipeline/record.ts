@@ -55,6 +55,7 @@ export interface RecorderDeps extends RecordCommitDeps, MemoryDeps, LingerDeps {
   disabled(endpoint: EndpointId, reason: DisabledReason): void;
   /** Called for each recorded result, after its commit. @param gaveUp the last attempt of a run failed, or the filter did. */
   recorded(result: Result, gaveUp: boolean): void;
+  closed?: ((claim: OpenClaim) => void) | undefined;
   lost?: ((loss: Loss) => void) | undefined;
   failed(what: string, error: unknown, about?: LogContext): void;
 }
@@ -305,6 +306,7 @@ export class Recorder {
       }
     }
     for (const claim of record.closed) {
+      this.d.closed?.(claim);
       this.#forget(claim);
       this.d.released(claim);
     }

@@ -49,6 +49,7 @@ import {
   troubleKeys,
   UNEXPLAINED,
 } from "../../../lib/store/rows/troubles.ts";
+import { begunWrites } from "../endpoints/resolved_incidents.ts";
 
 export interface RecordCommitDeps extends RecordJobsDeps, FailureIndexDeps {
   kv: Kv;
@@ -71,6 +72,12 @@ const SKEW_MS = 5 * SECOND_MS;
  */
 const mayBeCalledMissed = ({ item, state, target }: Delivery): boolean =>
   state !== null && item.attempt === item.first && target.row.updated_at > ulidTime(item.event) - SKEW_MS;
+
+/** A job that continues a Fanout job keeps what that one tells the statistics. */
+const continuing = (from: Job, job: Job): Job =>
+  from.kind === "fanout"
+    ? { ...job, ...from.repeated && { repeated: true }, ...from.resent && { resent: true } }
+    : job;
 
 export class RecordCommit {
   readonly jobs: RecordJobs;
@@ -118,9 +125,11 @@ export class RecordCommit {
     for (const event of claim.platform) {
       this.#writes.push({ op: "delete", key: eventKeys.platformPending(event) });
     }
-    for (const job of claim.again) this.jobs.again(job);
-    for (const job of claim.putOff) this.jobs.putOff(job);
-    if (claim.refused.size > 0) this.jobs.again({ v: 1, kind: "fanout", events: [...claim.refused] });
+    for (const job of claim.again) this.jobs.again(continuing(claim.job, job));
+    for (const job of claim.putOff) this.jobs.putOff(continuing(claim.job, job));
+    if (claim.refused.size > 0) {
+      this.jobs.again(continuing(claim.job, { v: 1, kind: "fanout", events: [...claim.refused] }));
+    }
     this.losses.addUnrouted(claim);
     this.closed.push(claim);
   }
@@ -263,6 +272,7 @@ export class RecordCommit {
       if (result.kind === "failed") this.#troubles.set(endpoint, troubleEntryOf(health, row));
       if (before.failing_since !== null || result.kind === "failed") {
         this.outages.add(endpoint, before, health);
+        this.#writes.push(...begunWrites(target.row, before, health, row));
       }
       if (result.partial && result.kind === "succeeded" && !result.disables) return null;
       if (result.partial) health = withoutStreak(health); // it neither reports nor disables the endpoint

@@ -32,7 +32,11 @@ export function groupMergeable<M extends Pick<Move, "row">>(moves: readonly M[],
     }
     const [name, items, most] = job.kind === "deliver"
       ? [`${job.endpoint} ${job.cancelled}`, job.items.length, MAX_ITEMS_PER_JOB]
-      : [`${job.whose} ${job.untouched}`, job.events.length, MAX_EVENTS_PER_JOB];
+      : [
+        `${job.whose} ${job.untouched} ${job.repeated} ${job.resent}`,
+        job.events.length,
+        MAX_EVENTS_PER_JOB,
+      ];
     let group = open.get(name);
     if (group === undefined || group.moves.length === maxRows || group.items + items > most) {
       open.set(name, group = { moves: [], items: 0 });

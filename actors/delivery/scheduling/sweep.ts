@@ -78,7 +78,7 @@ async function refanPlatformEvents(d: SweepDeps): Promise<void> {
     }
   }
   if (stuck.length === 0) return;
-  const job: FanoutJob = { v: 1, kind: "fanout", events: stuck };
+  const job: FanoutJob = { v: 1, kind: "fanout", events: stuck, repeated: true };
   await d.committer.commit({ checks: [], writes: d.jobs.write(job, d.now()).writes });
   d.poke();
 }

@@ -14,6 +14,7 @@ import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/commit/committer.ts";
 import type { FlowObserver } from "../model/observer.ts";
 import { countType } from "./type_results.ts";
+import { isResend } from "../../../lib/store/rows/jobs.ts";
 
 /** How late the figures are at the most. */
 export const STATS_FLUSH_MS = 5 * SECOND_MS;
@@ -82,10 +83,13 @@ export class Stats {
       }
       if (kind !== "succeeded" && kind !== "failed") continue;
       counted[kind]++;
+      if (kind === "succeeded" && delivery.state?.row?.succeeded) {
+        counted.repeated = (counted.repeated ?? 0) + 1;
+      }
       countType(counted, result, gaveUp);
       countMinute(counted, 2 * minute + (kind === "succeeded" ? 0 : 1));
       countDuration(counted.took, result.durationMs);
-      if (kind === "succeeded" && !delivery.item.replay && delivery.event !== null) {
+      if (kind === "succeeded" && !isResend(delivery.item) && delivery.event !== null) {
         const latency = Math.max(0, result.at + result.durationMs - delivery.event.at);
         countDuration(counted.latency, latency);
         countDuration(latencySlot(counted, Math.floor(minute / LATENCY_SLOT_MINUTES)), latency);
@@ -193,13 +197,15 @@ export async function readHoursOfAll(
     { length: Math.max(0, until - from) / HOUR_MS },
     (_, i) => emptyHour(from + i * HOUR_MS),
   );
+  // On PostgreSQL, short ranges then share a statement, and a long one needs few.
+  const batchSize = Math.min(500, 20 + 4 * hours.length);
   for (let i = 0; i < subjects.length && from < until; i += SUBJECTS_AT_ONCE) {
     await Promise.all(
       subjects.slice(i, i + SUBJECTS_AT_ONCE).map(async (subject) => {
         const family = consoleKeys.hoursOf(subject),
           start = within(family, from),
           end = within(family, until);
-        for await (const { key, value } of kv.list({ start, end }, { batchSize: 100 })) {
+        for await (const { key, value } of kv.list({ start, end }, { batchSize })) {
           const hour = hours[((key[2] as number) - from) / HOUR_MS];
           if (hour !== undefined) addHour(hour, value);
         }
@@ -223,6 +229,7 @@ function addTotals(into: HourRow, from: HourRow): void {
   into.failed += from.failed;
   into.dead += from.dead;
   if (from.skipped) into.skipped = (into.skipped ?? 0) + from.skipped;
+  if (from.repeated) into.repeated = (into.repeated ?? 0) + from.repeated;
   addHistogram(into.took, from.took);
   addHistogram(into.latency, from.latency);
   for (const [name, by] of Object.entries(from.given_up ?? {})) {

@@ -127,9 +127,11 @@ export const hourRow = z.object({
   dead: z.int().nonnegative(),
   /** Events that the endpoint's code skipped. Absent: none. */
   skipped: z.int().positive().optional(),
+  /** Those of `succeeded` whose event had arrived before. Absent: none. */
+  repeated: z.int().positive().optional(),
   /** Milliseconds an attempt took. */
   took: z.array(z.int().nonnegative()),
-  /** Milliseconds from `occurred_at` to the receiver's 2xx, without replays. */
+  /** Milliseconds from `occurred_at` to the receiver's 2xx, without resends. */
   latency: z.array(z.int().nonnegative()),
   /**
    * Attempts by minute: those that succeeded and those that failed in the first minute, then those of the second,

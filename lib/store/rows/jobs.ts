@@ -35,6 +35,10 @@ export const fanoutJob = z.object({
   deliveries: z.int().optional(),
   /** Nobody has claimed it yet, so no first attempt of its events is under way. */
   untouched: z.literal(true).optional(),
+  /** Another job has the same events, and they count as usage there. Earlier releases ignore it. */
+  repeated: z.literal(true).optional(),
+  /** Its deliveries are `resent`. */
+  resent: z.literal(true).optional(),
   /** The instance that holds the claim, while there is one. */
   by: z.string().optional(),
   /** How often processing threw. */
@@ -78,6 +82,8 @@ export const deliverItem = z.object({
   replay: z.boolean(),
   /** See `isUrgent`. Earlier releases ignore it, and let the delivery wait. */
   urgent: z.literal(true).optional(),
+  /** A person has resent it without a replay: by "retry now" or a redrive. Earlier releases ignore it. */
+  resent: z.literal(true).optional(),
   line: inLine.optional(),
   backoff: backoff.optional(),
   /** The `until` of the catch-up that has brought it forward. This and the next need store format 7. */
@@ -90,6 +96,9 @@ export type DeliverItem = z.infer<typeof deliverItem>;
 /** Whether somebody has resent this one event during a throttle. That attempt does not wait for it, but its retries do. */
 export const isUrgent = ({ urgent, attempt, first }: DeliverItem): boolean =>
   urgent === true && attempt === first;
+
+/** Whether a person has asked for the delivery, so that its latency says nothing about the service. */
+export const isResend = ({ replay, urgent, resent }: DeliverItem): boolean => replay || !!urgent || !!resent;
 
 export const deliverJob = z.object({
   v: z.literal(1),

@@ -28,6 +28,8 @@ export const MIGRATION_VERSIONS = {
   troubles_indexed: TROUBLE_INDEX_VERSION,
 } as const;
 export type MigrationFlag = keyof typeof MIGRATION_VERSIONS;
+/** The store version from which every running release counts usage. */
+export const COUNTS_VERSION = 9;
 
 /** Undefined where no other release can run on the store. */
 export type StoreFormat = Pick<Schema, "version"> | undefined;

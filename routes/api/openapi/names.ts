@@ -66,6 +66,7 @@ const OPERATIONS: Readonly<Record<string, Partial<OperationNames>>> = {
   "alertRecipients.resend": { id: "resendAlertConfirmation", result: "AlertRecipientList" },
   "deadLetters.discard": { result: "DeadLetter" },
   "deadLetters.redrive": { result: "DeadLetter" },
+  "usage.list": { result: "DailyUsageList" },
   "doctor.run": { id: "runDoctor", result: "DoctorReport" },
   "/v1/export/events": { id: "exportEvents" },
   "/v1/webhooks/{webhook_id}/deliveries/export": { id: "exportAttempts" },

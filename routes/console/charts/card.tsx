@@ -6,7 +6,13 @@ import {
   readSeries,
   withKnownZeros,
 } from "../../../actors/delivery/stats/charts/series.ts";
-import { ALL_ENDPOINTS, type Hour, sumHours } from "../../../actors/delivery/stats/stats.ts";
+import {
+  ALL_ENDPOINTS,
+  type Hour,
+  hourOf,
+  minutesOf,
+  sumHours,
+} from "../../../actors/delivery/stats/stats.ts";
 import type { Now } from "../../../actors/incidents/incidents.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Endpoint, Place } from "../reach.ts";
@@ -23,12 +29,13 @@ import {
 } from "./figures.tsx";
 import { Legend } from "./plot.tsx";
 import { type ChartRange, edgesOf, type RangeName, rangeNamed, RANGES } from "./ranges.ts";
+import { HOUR_MS } from "../../../lib/limits.ts";
 
 export interface ChartOptions {
   /** The last 24 hours, which the page has read. */
   hours: readonly Hour[];
-  /** The range unless the URL names one. */
-  usual: RangeName;
+  /** The range unless the URL names one. Absent: 24 hours, or the last hour if that has all attempts so far. */
+  usual?: RangeName;
 }
 
 /** @param endpoints a tenant's. Wider places have hourly rows of their own. */
@@ -63,7 +70,6 @@ export async function readPlaceChart(
   );
   const chart = await readChart(c, source, {
     hours,
-    usual: "day",
     createdAt: (place.tenant ?? place.partner)?.created_at ?? 0,
     latest: { at: now.counted.at, waiting: now.waiting },
   });
@@ -126,23 +132,30 @@ interface Known extends ChartOptions {
 }
 
 async function readChart(c: ConsoleContext, source: Source, options: Known): Promise<ChartProps> {
-  const range = RANGES[rangeNamed(c.query.get("range"), options.usual)];
-  const bars = await readBars(c, source, edgesOf(range, c.now, viewerZone()), options);
+  // A daily summary can outlive the hourly rows of release 0.8.0. The empty bars after it are still unknown.
+  const knownFrom = Math.min(
+    c.now,
+    Math.max(options.createdAt, await firstCountedHour(c.services.kv) ?? c.now),
+  );
+  const usual = options.usual ?? (isYoung(options.hours, knownFrom, c.now) ? "hour" : "day");
+  const range = RANGES[rangeNamed(c.query.get("range"), usual)];
+  const bars = await readBars(c, source, edgesOf(range, c.now, viewerZone()), { ...options, knownFrom });
   return { range, bars, list: `${c.url.pathname}/activity`, plain: c.visitor.portal };
 }
+
+const attemptsIn = (spans: readonly Pick<Hour, "succeeded" | "failed">[]): number =>
+  spans.reduce((sum, { succeeded, failed }) => sum + succeeded + failed, 0);
+
+const isYoung = (hours: readonly Hour[], knownFrom: number, now: number): boolean =>
+  knownFrom >= hourOf(now - HOUR_MS) && attemptsIn(minutesOf(hours, now)) === attemptsIn(hours);
 
 async function readBars(
   { services, now }: ConsoleContext,
   source: Source,
   edges: readonly number[],
-  { hours, createdAt, latest }: Known,
+  { hours, knownFrom, latest }: Known & { knownFrom: number },
 ): Promise<Bar[]> {
-  const [counted, firstHour] = await Promise.all([
-    readSeries(services, source, edges, now, hours),
-    firstCountedHour(services.kv),
-  ]);
-  // A daily summary can outlive the hourly rows of release 0.8.0. The empty bars after it are still unknown.
-  const knownFrom = Math.min(now, Math.max(createdAt, firstHour ?? now));
+  const counted = await readSeries(services, source, edges, now, hours);
   const bars = (await withKnownZeros(services, counted, now)).map((bar): Bar =>
     bar.until > knownFrom || bar.succeeded + bar.failed + (bar.backlog ?? 0) > 0
       ? { ...bar, known: true }

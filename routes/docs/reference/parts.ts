@@ -46,7 +46,7 @@ const RULES: readonly PartRule[] = [
     tags: ["Endpoints"],
   },
   { name: "event-types", title: "Event types", guide: "event-types", tags: ["EventTypes"] },
-  { name: "tenants", title: "Tenants", guide: "tenants", first: ["putTenant"], tags: ["Tenants"] },
+  { name: "tenants", title: "Tenants", guide: "tenants", first: ["putTenant"], tags: ["Tenants", "Usage"] },
   {
     name: "portal",
     title: "Customer portal",

@@ -45,6 +45,7 @@ const NAMED: Record<string, { id: string; reached: Who[]; denied?: Who[] }> = {
   "DELETE /v1/events/{event_id}/payload": { id: "custom_event_id", reached: OF_TENANT },
   "GET /v1/listen": { id: "tenant_id", reached: [...OF_TENANT, ...IDENTITIES] },
   "GET /v1/status": { id: "tenant_id", reached: OF_TENANT, denied: IDENTITIES },
+  "GET /v1/usage": { id: "tenant_id", reached: OF_TENANT, denied: IDENTITIES },
   "GET /v1/rejected-events": { id: "tenant_id", reached: OF_TENANT, denied: IDENTITIES },
   "GET /v1/audit-events": { id: "tenant_id", reached: OF_TENANT, denied: IDENTITIES },
   "GET /v1/export/audit-events": { id: "tenant_id", reached: OF_TENANT, denied: IDENTITIES },

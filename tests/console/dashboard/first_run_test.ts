@@ -51,8 +51,8 @@ Deno.test(
     );
     await steps("");
     const { figures, text } = await incidentsOn(visitor, HOME);
-    assert.deepEqual([parseInt(figures.delivered), parseInt(figures["success-rate"])], [3, 75]);
-    assert.match(text, /id="top-types".*order\.paid.*<td class="num">3</s);
+    assert.equal(figures.delivered, "– Not counted yet");
+    assert.match(text, /3 delivered, 1 failed attempt/);
   }),
 );
 

@@ -26,6 +26,8 @@ export async function redrive(
     letter = setRow(key, { ...value, job: { ...job, items: job.items.filter((item) => !selects(item)) } });
     job.items = job.items.filter(selects);
   }
+  if (job.kind === "fanout") job.resent = true;
+  else job.items = job.items.map((item) => ({ ...item, resent: true }));
   const { writes } = d.jobs.write(job as DeadLetter["job"], d.now());
   const settled = await d.committer.commit({
     checks: [{ key, versionstamp }],

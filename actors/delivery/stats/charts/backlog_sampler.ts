@@ -98,7 +98,9 @@ export class BacklogSampler {
   async #summarize(now: number): Promise<void> {
     const until = firstOpenDay(now);
     if (until === this.#summarizedUntil) return;
-    await readDays(this.d, { name: ALL_ENDPOINTS, subjects: [ALL_ENDPOINTS] }, until - 2 * DAY_MS, now);
+    for (const name of [ALL_ENDPOINTS, SAMPLED]) {
+      await readDays(this.d, { name, subjects: [name] }, until - 2 * DAY_MS, now);
+    }
     this.#summarizedUntil = until;
   }
 }

@@ -6,19 +6,15 @@ import { bucketOf, quantile } from "../../../../lib/histogram.ts";
 import { DEADLINE_MS, MAX_DEADLINE_MS } from "../../../../lib/limits.ts";
 import { isUncounted } from "../../parts/count_age.ts";
 import type { ChartProps } from "../../charts/figures.tsx";
-import { Meter } from "../../charts/sparkline.tsx";
-import { count, plural, share, spanOrDash } from "../../format.ts";
+import { count, spanOrDash } from "../../format.ts";
 import type { Html } from "../../table.ts";
-import { Card, Empty, Figure, Table, Th } from "../../ui/kit.ts";
-
-const MAX_TOP_TYPES = 5;
+import { Figure } from "../../ui/kit.ts";
 
 /** @param p.events the path of the list of events. Null: the visitor may not open it. */
-export function Figures(p: { chart: ChartProps; now: Now; events: string | null }): Html {
+export function Figures(p: { chart: ChartProps; now: Now; events: string | null; children: Html }): Html {
   const total = emptySlot(0), { waiting, retrying, found, complete, counted } = p.now;
   for (const bar of p.chart.bars) addSlot(total, bar);
-  const attempts = total.succeeded + total.failed,
-    failed = failedIn(p.now);
+  const failed = failedIn(p.now);
   // A disabled endpoint gets no further attempt.
   const stranded = found.reduce((sum, one) => sum + (one.row.enabled ? 0 : one.waiting), 0);
   const parts = Object.entries({
@@ -29,14 +25,7 @@ export function Figures(p: { chart: ChartProps; now: Now; events: string | null 
   const isUnknown = parts.length === 0 && found.some((one) => isUncounted(counted, one));
   return (
     <dl class="card figures">
-      <Figure id="delivered" name="Delivered" value={count(total.succeeded)}>{p.chart.range.label}</Figure>
-      <Figure
-        id="success-rate"
-        name="Success rate"
-        value={attempts === 0 ? "–" : share(total.succeeded, attempts)}
-      >
-        of {plural(attempts, "attempt")}
-      </Figure>
+      {p.children}
       <Figure
         id="undelivered"
         name="Undelivered"
@@ -65,44 +54,4 @@ export function responseTimeText(hours: readonly Hour[]): string {
   return `Response time in 24 hours: median ${spanOrDash(quantile(took, 0.5, most))}, p95 ${
     spanOrDash(quantile(took, 0.95, most))
   }`;
-}
-
-export function TopTypes({ hours, events }: { hours: readonly Hour[]; events: string | null }): Html {
-  const top = Array.from(
-    Map.groupBy(hours.flatMap(({ types = [] }) => types), ({ type }) => type),
-    ([type, counts]) => ({ type, delivered: counts.reduce((sum, one) => sum + one.delivered, 0) }),
-  )
-    .filter(({ delivered }) => delivered > 0).sort((a, b) => b.delivered - a.delivered).slice(
-      0,
-      MAX_TOP_TYPES,
-    );
-  return (
-    <Card id="top-types" title="Top event types" hint="Last 24 hours" flush>
-      {top.length === 0 ? <Empty title="No deliveries counted" /> : (
-        <Table
-          label="Top event types"
-          layout="compact"
-          head={[<Th>Event type</Th>, <Th optional>Volume</Th>, <Th num>Delivered</Th>]}
-        >
-          {top.map(({ type, delivered }) => (
-            <tr>
-              <td>
-                {type === null || events === null
-                  ? <span class="clip">{type ?? "Other types"}</span>
-                  : (
-                    <a class="row-link clip mono" href={`${events}?type=${encodeURIComponent(type)}`}>
-                      {type}
-                    </a>
-                  )}
-              </td>
-              <td class="optional">
-                <Meter share={delivered / top[0]!.delivered} tone="idle" />
-              </td>
-              <td class="num">{count(delivered)}</td>
-            </tr>
-          ))}
-        </Table>
-      )}
-    </Card>
-  );
 }

@@ -13,8 +13,9 @@ import { endpointList, NoEndpoints } from "../endpoint/list.tsx";
 import { ResendNote } from "../resend/progress.tsx";
 import { StorageWarning, storedAt } from "../system/storage.tsx";
 import { checklist, isFirstRun } from "./checklist.tsx";
-import { Figures, responseTimeText, TopTypes } from "./figures.tsx";
+import { Figures, responseTimeText } from "./figures.tsx";
 import { incidentTable } from "./incidents.tsx";
+import { volumeParts } from "./volume.tsx";
 
 export async function dashboard(c: ConsoleContext): Promise<View> {
   if (c.visitor.portal) return await endpointList(c);
@@ -54,6 +55,12 @@ async function overview(
   incidents: Html,
 ): Promise<Html> {
   const { chart, hours } = await readPlaceChart(c, place, endpoints, now);
+  const { figures, cards, hasEvents } = await volumeParts(c, place, chart.bars[0]!.at);
+  const backlog = (
+    <Card title="Pending or retrying" hint="Highest sample" flush>
+      <BacklogChart {...chart} />
+    </Card>
+  );
   const events = holds(c.visitor.key, "events:read") ? `/console/${place.path}/events` : null;
   return (
     <>
@@ -65,6 +72,7 @@ async function overview(
       {place.tenant !== null && endpoints.length === 0
         ? (
           <>
+            {hasEvents && <Figures chart={chart} now={now} events={events}>{figures}</Figures>}
             {incidents}
             <Card flush>
               <NoEndpoints c={c} place={place} />
@@ -73,18 +81,17 @@ async function overview(
         )
         : (
           <>
-            <Figures chart={chart} now={now} events={events} />
+            <Figures chart={chart} now={now} events={events}>{figures}</Figures>
             {incidents}
             <div class="columns">
               <AttemptsCard chart={chart} />
               <Card title="Latency" hint={<LatencyLegend />} flush footer={responseTimeText(hours)}>
                 <LatencyChart {...chart} />
               </Card>
-              <Card title="Pending or retrying" hint="Highest sample" flush>
-                <BacklogChart {...chart} />
-              </Card>
-              <TopTypes hours={hours} events={events} />
+              {cards}
+              {cards.length === 1 && backlog}
             </div>
+            {cards.length > 1 && backlog}
           </>
         )}
     </>

@@ -5,6 +5,7 @@ import { homeOf } from "../../reach.ts";
 import { type ConsoleRow, ENDPOINT, get, moved, post, redirect } from "../../table.ts";
 import { endpointList } from "../endpoint/list.tsx";
 import { dashboard } from "./page.tsx";
+import { resolvedIncidents } from "./resolved.tsx";
 
 export const dashboardRows: readonly ConsoleRow[] = [
   get(
@@ -16,6 +17,7 @@ export const dashboardRows: readonly ConsoleRow[] = [
   get("/{scope}", "webhooks:read", dashboard),
   get("/{scope}/activity", "webhooks:read", placeActivity),
   get("/{scope}/endpoints", "webhooks:read", endpointList),
+  get("/{scope}/incidents/resolved", "webhooks:read", resolvedIncidents),
   get("/{scope}/verify", "webhooks:read", verifyPage),
   post("/{scope}/verify", "webhooks:manage", verifyPage),
   moved("/{scope}/start", "/{scope}/verify"),

@@ -9,22 +9,27 @@ import type { Html } from "../../table.ts";
 import { Card, Empty, Figure, Table, Th } from "../../ui/kit.ts";
 import { listHref } from "../delivery/links.ts";
 import type { StateProps } from "./incident.tsx";
+import { deliveriesText } from "../dashboard/volume.tsx";
 
 /** For operators. The portal has no percentiles. */
-export function Totals({ state: { row, health, hours } }: StateProps): Html {
-  const { succeeded, failed, skipped, dead, latency, took } = totalOf(hours), from = hours[0]!.hour;
+export function Totals({ state: { row, health, hours, results, missed } }: StateProps): Html {
+  const { succeeded, repeated = 0, failed, skipped, dead, latency, took } = totalOf(hours),
+    from = hours[0]!.hour;
   const percentiles = (name: string, counts: typeof took, maxMs?: number): Html => (
     <Figure name={`${name} p95`} value={spanOrDash(quantile(counts, 0.95, maxMs))}>
       Median {spanOrDash(quantile(counts, 0.5, maxMs))}
     </Figure>
   );
-  const rate = succeeded + failed === 0
+  const delivered = succeeded - repeated,
+    deliveries = results.reduce((sum, { undelivered }) => sum + undelivered, delivered + missed);
+  const rate = succeeded + failed === 0 || deliveries === 0
     ? "None counted"
-    : `${share(succeeded, succeeded + failed)} of attempts`;
+    : `${share(delivered, deliveries)} of ${deliveriesText(deliveries)}`;
+  const notes = [rate, repeated && `${count(repeated)} sent again`, skipped && `${count(skipped)} skipped`];
   return (
     <dl class="card figures" id="figures">
       <Figure name="Delivered in 24 h" value={totalText(succeeded, health?.last_success_at, from)}>
-        {skipped ? `${rate}, ${count(skipped)} skipped` : rate}
+        {notes.filter(Boolean).join(", ")}
       </Figure>
       <Figure name="Failed attempts" value={totalText(failed, health?.last_failure_at, from)}>
         {count(dead)} with no retry left
