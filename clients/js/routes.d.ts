@@ -331,6 +331,22 @@ export interface Routes {
       until?: string | Date;
     }): Pages<RejectedEvent>;
   };
+  readonly usage: {
+    /** List events and deliveries by tenant and UTC day, newest first. Days without any are left out. */
+    list(query?: {
+      /** The page size. Default: 25. */
+      limit?: number;
+      /** The `next_cursor` of the previous page. */
+      cursor?: string;
+      /** The tenant's id (`ten_…`), or your own id of it. */
+      tenant_id?: Id;
+      partner_id?: string;
+      /** The first day, at most 400 days ago. By default the range has 30 days. */
+      since?: string;
+      /** The day after the last one. By default the range ends with today. The same date as `since` selects that day. */
+      until?: string;
+    }): Pages<Usage>;
+  };
   readonly owners: {
     /** Erase the payloads of all events that one owner has now. This cannot be undone. */
     erasePayloads(tenant: Id, body: OwnerErasePayloads, options?: CallOptions): Promise<Owner>;
@@ -3623,6 +3639,29 @@ export type WebhookStatusAnswer = {
     /** False: `events` is a lower bound. */
     events_exact: boolean;
     since: string | null;
+    /** The change before the failures of one of its endpoints. Only the first 20 incidents of a page have this field. */
+    change?: {
+      kind:
+        | "destination"
+        | "url"
+        | "auth"
+        | "tls"
+        | "headers"
+        | "secret"
+        | "overlap"
+        | "signatures"
+        | "code"
+        | "format"
+        | "timeout"
+        | "success_statuses"
+        | "schema";
+      /** Such as `The URL was changed`. */
+      summary: string;
+      at: string;
+      /** Who made it. A name needs `audit:read`. Null: nobody did, or the key may not know. */
+      by: string | null;
+      webhook_id: string;
+    } | null;
     next_retry_at: string | null;
     /** The name of the outbox that has the incident. */
     outbox: string | null;
@@ -4469,6 +4508,23 @@ export type RejectedEvent = {
   /** The first invalid field, such as `data.currency`. `*` replaces a key that may be data. */
   field: string | null;
   reason: string;
+};
+
+export type Usage = {
+  /** The UTC day on which the events were accepted, such as `2026-10-01`. */
+  day: string;
+  tenant_id: string;
+  /** Your own id of the tenant. */
+  external_id: string | null;
+  partner_id: string | null;
+  /** Accepted events, without duplicates, tests and the service's own events. */
+  events: number;
+  /** One for each event and each of the tenant's endpoints that it matched. Retries add none. */
+  deliveries: number;
+  /** The deliveries that have arrived so far, also on a later day. */
+  delivered: number;
+  /** False: the day is still being counted, or it began before `counted_since`. */
+  complete: boolean;
 };
 
 export type OwnerErasePayloads = {

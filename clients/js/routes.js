@@ -94,6 +94,9 @@ export const routesOf = ({ call, list }) => ({
   rejectedEvents: {
     list: (query) => list(["v1", "rejected-events"], query),
   },
+  usage: {
+    list: (query) => list(["v1", "usage"], query),
+  },
   owners: {
     erasePayloads: (tenant, body, options) =>
       call("POST", ["v1", "tenants", tenant, "payload-erasures"], { body, ...options }),

@@ -783,6 +783,16 @@ class CustomHeaders(TypedDict):
     sensitive: List[str]
 
 
+class StatusReportIncidentChange(TypedDict):
+    kind: Literal["destination", "url", "auth", "tls", "headers", "secret", "overlap", "signatures", "code", "format", "timeout", "success_statuses", "schema"]
+    # Such as `The URL was changed`.
+    summary: str
+    at: str
+    # Who made it. A name needs `audit:read`. Null: nobody did, or the key may not know.
+    by: Union[str, None]
+    webhook_id: str
+
+
 class StatusReportIncidentEndpoint(TypedDict):
     id: str
     name: str
@@ -791,7 +801,7 @@ class StatusReportIncidentEndpoint(TypedDict):
     tenant_external_id: Union[str, None]
 
 
-class StatusReportIncident(TypedDict):
+class _StatusReportIncident(TypedDict):
     # Who has to act. `service`: its operator. `sender`: the application whose events are rejected. `receiver`: the endpoint's owner.
     fault: Literal["service", "sender", "receiver"]
     # As on the dashboard, such as `failing`, `degraded` or `rejected`.
@@ -811,6 +821,11 @@ class StatusReportIncident(TypedDict):
     outbox: Union[str, None]
     # Empty for rejected events, and for an incident of the service or an outbox.
     endpoints: List[StatusReportIncidentEndpoint]
+
+
+class StatusReportIncident(_StatusReportIncident, total=False):
+    # The change before the failures of one of its endpoints. Only the first 20 incidents of a page have this field.
+    change: Union[StatusReportIncidentChange, None]
 
 
 class StatusReportTotalsIncidents(TypedDict):
@@ -872,7 +887,7 @@ class StatusReport(TypedDict):
     counted_at: str
 
 
-class EndpointIncidentIncidentChange(TypedDict):
+class EndpointIncidentChange(TypedDict):
     kind: Literal["destination", "url", "auth", "tls", "headers", "secret", "overlap", "signatures", "code", "format", "timeout", "success_statuses", "schema"]
     # Such as `The URL was changed`.
     summary: str
@@ -881,7 +896,7 @@ class EndpointIncidentIncidentChange(TypedDict):
     by: Union[str, None]
 
 
-class EndpointIncidentIncident(TypedDict):
+class EndpointIncident(TypedDict):
     # `code`: its transformation fails. `disabled`: by the service. `retrying`: any other failed attempts.
     cause: Literal["failing", "degraded", "code", "disabled", "retrying"]
     since: Union[str, None]
@@ -898,12 +913,12 @@ class EndpointIncidentIncident(TypedDict):
     # The endpoint was changed after its last attempt, so that attempt is not described.
     untried: bool
     # The change between the last success and the first failure.
-    change: Union[EndpointIncidentIncidentChange, None]
+    change: Union[EndpointIncidentChange, None]
 
 
-class EndpointIncident(TypedDict):
+class GetEndpointIncidentResult(TypedDict):
     # Null: nothing fails.
-    incident: Union[EndpointIncidentIncident, None]
+    incident: Union[EndpointIncident, None]
 
 
 class ListAttemptsItem(TypedDict):
@@ -1148,6 +1163,37 @@ class _RejectedEventList(TypedDict):
 
 class RejectedEventList(_RejectedEventList, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
+    warnings: List[AttemptListWarningsItem]
+
+
+class DailyUsage(TypedDict):
+    # The UTC day on which the events were accepted, such as `2026-10-01`.
+    day: str
+    tenant_id: str
+    # Your own id of the tenant.
+    external_id: Union[str, None]
+    partner_id: Union[str, None]
+    # Accepted events, without duplicates, tests and the service's own events.
+    events: int
+    # One for each event and each of the tenant's endpoints that it matched. Retries add none.
+    deliveries: int
+    # The deliveries that have arrived so far, also on a later day.
+    delivered: int
+    # False: the day is still being counted, or it began before `counted_since`.
+    complete: bool
+
+
+class _DailyUsageList(TypedDict):
+    data: List[DailyUsage]
+    next_cursor: Union[str, None]
+    # Usage before this time is unknown, not zero. Null: counting has not begun.
+    counted_since: Union[str, None]
+    # Later events may not be included yet.
+    counted_until: str
+
+
+class DailyUsageList(_DailyUsageList, total=False):
+    # Present when the range begins before `counted_since`.
     warnings: List[AttemptListWarningsItem]
 
 

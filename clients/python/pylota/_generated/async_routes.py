@@ -307,7 +307,7 @@ class AsyncWebhooks(_Group):
             query={"tenant_id": tenant_id, "limit": limit, "cursor": cursor},
         )
 
-    async def incident(self, webhook_id: inputs.Id) -> types.EndpointIncident:
+    async def incident(self, webhook_id: inputs.Id) -> types.GetEndpointIncidentResult:
         """Read why an endpoint's deliveries fail, and which change came before that."""
         return await self._call("GET", ("v1", "webhooks", webhook_id, "incident"))
 
@@ -718,6 +718,32 @@ class AsyncRejectedEvents(_Group):
                 "partner_id": partner_id,
                 "type": type,
                 "q": q,
+                "since": since,
+                "until": until,
+            },
+        )
+
+
+class AsyncUsage(_Group):
+    def list(
+        self,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[inputs.Text] = None,
+        tenant_id: Optional[inputs.Id] = None,
+        partner_id: Optional[inputs.Text] = None,
+        since: Optional[inputs.Time] = None,
+        until: Optional[inputs.Time] = None,
+    ) -> AsyncPages[types.DailyUsage, types.DailyUsageList]:
+        """List events and deliveries by tenant and UTC day, newest first. Days without any are left out."""
+        return AsyncPages(
+            self._call,
+            ("v1", "usage"),
+            query={
+                "limit": limit,
+                "cursor": cursor,
+                "tenant_id": tenant_id,
+                "partner_id": partner_id,
                 "since": since,
                 "until": until,
             },
@@ -1562,6 +1588,7 @@ class AsyncRoutes:
         self.transformations = AsyncTransformations(call)
         self.events = AsyncEvents(call)
         self.rejected_events = AsyncRejectedEvents(call)
+        self.usage = AsyncUsage(call)
         self.owners = AsyncOwners(call)
         self.event_types = AsyncEventTypes(call)
         self.outboxes = AsyncOutboxes(call)

@@ -303,7 +303,7 @@ class Webhooks(_Group):
             query={"tenant_id": tenant_id, "limit": limit, "cursor": cursor},
         )
 
-    def incident(self, webhook_id: inputs.Id) -> types.EndpointIncident:
+    def incident(self, webhook_id: inputs.Id) -> types.GetEndpointIncidentResult:
         """Read why an endpoint's deliveries fail, and which change came before that."""
         return self._call("GET", ("v1", "webhooks", webhook_id, "incident"))
 
@@ -714,6 +714,32 @@ class RejectedEvents(_Group):
                 "partner_id": partner_id,
                 "type": type,
                 "q": q,
+                "since": since,
+                "until": until,
+            },
+        )
+
+
+class Usage(_Group):
+    def list(
+        self,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[inputs.Text] = None,
+        tenant_id: Optional[inputs.Id] = None,
+        partner_id: Optional[inputs.Text] = None,
+        since: Optional[inputs.Time] = None,
+        until: Optional[inputs.Time] = None,
+    ) -> Pages[types.DailyUsage, types.DailyUsageList]:
+        """List events and deliveries by tenant and UTC day, newest first. Days without any are left out."""
+        return Pages(
+            self._call,
+            ("v1", "usage"),
+            query={
+                "limit": limit,
+                "cursor": cursor,
+                "tenant_id": tenant_id,
+                "partner_id": partner_id,
                 "since": since,
                 "until": until,
             },
@@ -1544,6 +1570,7 @@ class Routes:
         self.transformations = Transformations(call)
         self.events = Events(call)
         self.rejected_events = RejectedEvents(call)
+        self.usage = Usage(call)
         self.owners = Owners(call)
         self.event_types = EventTypes(call)
         self.outboxes = Outboxes(call)
