@@ -1,5 +1,5 @@
 // Runs in the application's page. Each <iframe data-portal>, also one that is added later, is sized to its content and
-// takes the page's light or dark mode.
+// takes the page's light or dark mode. With `data-url-param="page"`, the portal's page is kept in that query parameter.
 (() => {
   const POLL_MS = 250;
   const portals = () => [...document.querySelectorAll("iframe[data-portal]")];
@@ -21,7 +21,11 @@
     if (colours.get(frame) === color) return;
     colours.set(frame, color);
     const scheme = frame.style.colorScheme = schemeOf(color);
-    frame.contentWindow.postMessage({ type: "portal.scheme", scheme }, "*");
+    frame.contentWindow.postMessage({
+      type: "portal.scheme",
+      scheme,
+      keepsHistory: Boolean(frame.dataset.urlParam),
+    }, "*");
   }
 
   /** Scrolls to a point `top` px down the frame, unless it is already in the upper half of the window. */
@@ -34,8 +38,60 @@
     frame.style.scrollMarginTop = scrollMarginTop;
   }
 
-  addEventListener("message", ({ source, data }) => {
+  /** The parameter is left out for this page. */
+  const FIRST_PAGE = "/endpoints";
+  /**
+   * For each frame with `data-url-param`: its session's URL (`base`), its `page`, and why its next page comes (`cause`):
+   * "visitor" for a click in the frame, "url" for a change of this page's URL.
+   */
+  const states = new WeakMap();
+  const pageInUrl = (frame) => new URLSearchParams(location.search).get(frame.dataset.urlParam) || FIRST_PAGE;
+
+  /** The other parameters keep their spelling. */
+  function urlWith(name, page) {
+    const url = new URL(location.href);
+    const pairs = url.search.slice(1).split("&").filter((pair) =>
+      pair && !new URLSearchParams(pair).has(name)
+    );
+    if (page !== FIRST_PAGE) pairs.push(`${new URLSearchParams({ [name]: page })}`.replaceAll("%2F", "/"));
+    url.search = pairs.join("&");
+    return url;
+  }
+
+  /** Opens the URL's page in the frame. The service checks that the value names a page of the portal. */
+  function followUrl(frame) {
+    const state = states.get(frame), page = pageInUrl(frame);
+    if (!state || state.page === page) return;
+    Object.assign(state, { page, cause: "url" });
+    frame.contentWindow.location.replace(`${state.base}/open?${new URLSearchParams({ page })}`);
+  }
+
+  function followFrame(frame, origin, { page, mount, isRestored }) {
+    const state = states.get(frame), base = origin + mount;
+    // On Back, the browser may restore another page than the URL names, even one of an earlier session.
+    if (state?.cause === "url" && isRestored) state.page = base === state.base ? page : null;
+    else if (typeof page !== "string" || !mount.startsWith("/")) return;
+    else if (state?.base !== base) states.set(frame, { base, page });
+    else {
+      if (page !== pageInUrl(frame)) {
+        const url = urlWith(frame.dataset.urlParam, page);
+        history[state.cause === "visitor" ? "pushState" : "replaceState"](history.state, "", url);
+      }
+      Object.assign(state, { page: pageInUrl(frame), cause: null });
+    }
+    followUrl(frame);
+  }
+
+  addEventListener("popstate", () => {
+    for (const frame of portals().filter((one) => states.has(one))) {
+      states.get(frame).cause = "url";
+      followUrl(frame);
+    }
+  });
+  addEventListener("message", ({ source, origin, data }) => {
     const frame = portals().find(({ contentWindow }) => contentWindow === source);
+    if (frame?.dataset.urlParam && data?.type === "portal.page") followFrame(frame, origin, data);
+    if (states.has(frame) && data?.type === "portal.navigate") states.get(frame).cause = "visitor";
     if (!frame || data?.type !== "svix.iframe-resizer-height") return;
     frame.style.height = `${Number(data.payload.contentHeight)}px`;
     const { isNewPage, hasAnchor, anchorTop } = data.payload, isInUse = document.activeElement === frame;
@@ -48,4 +104,6 @@
   });
   portals().forEach(sendScheme);
   setInterval(() => portals().forEach(sendScheme), POLL_MS);
+  // A router changes the URL without an event.
+  setInterval(() => portals().forEach(followUrl), POLL_MS);
 })();

@@ -211,7 +211,19 @@ class ConsoleRequest {
     const html = view.kind === "door"
       ? view.html ?? await doorText(view, isInFrame(this.c.req.raw))
       : `<!doctype html>${await framed.toString()}`;
-    return new Response(mountedHtml(this.mount, html), { status: view.status ?? 200, headers });
+    return new Response(mountedHtml(this.mount, this.#reopenable(html)), {
+      status: view.status ?? 200,
+      headers,
+    });
+  }
+
+  /** Tells the script which URL Back and a reload open in place of a POST (`history.js`). */
+  #reopenable(html: string): string {
+    if (this.c.req.method !== "POST") return html;
+    const hasPage = [...OPEN, ...ROWS].some(({ row, pattern }) =>
+      row.method === "GET" && pattern.test(this.url.pathname)
+    );
+    return html.replace("<html ", `<html data-reopen="${hasPage ? "self" : "referrer"}" `);
   }
 
   /** The badge's number. Null: not counted in time. A 404 has no badge, so that its bytes never vary. */

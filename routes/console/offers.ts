@@ -2,7 +2,7 @@
 import type { SettingName } from "../../actors/accounts/endpoints/settings/all.ts";
 import { featureOfSetting, type PortalFeature } from "../../actors/accounts/portal/features.ts";
 import type { KindName } from "../../lib/destinations/kinds.ts";
-import type { ConsoleRow, Visitor } from "./table.ts";
+import type { ConsoleContext, ConsoleRow, Visitor } from "./table.ts";
 
 export const offers = ({ visitor }: { visitor: Visitor }, feature: PortalFeature | undefined): boolean =>
   feature === undefined || !visitor.options?.disabled_features.includes(feature);
@@ -16,3 +16,10 @@ export const offersKind = ({ visitor }: { visitor: Visitor }, kind: KindName): b
 /** Rows that respond 403 in a portal without the feature. */
 export const ofFeature = (feature: PortalFeature, rows: readonly ConsoleRow[]): ConsoleRow[] =>
   rows.map((row) => ({ ...row, feature }));
+
+/** Whether pages point to a feature. Only an operator can add the mail server that e-mail alerts need. */
+export const advertises = (
+  c: Pick<ConsoleContext, "visitor" | "services">,
+  feature: PortalFeature,
+): boolean =>
+  offers(c, feature) && !(feature === "email_alerts" && c.visitor.portal && c.services.alerts === null);

@@ -11,6 +11,7 @@ import { eventTypeRows } from "./pages/event_type/rows.ts";
 import { eventRows } from "./pages/events/rows.ts";
 import { keyRows } from "./pages/keys/rows.ts";
 import { portalRows } from "./pages/portal/entry.tsx";
+import { openPageRow } from "./pages/portal/open_page.ts";
 import { portalSetupRows } from "./pages/portal/page.tsx";
 import { resendRows } from "./pages/resend/rows.ts";
 import { signInRows, signOutRows } from "./pages/sign_in/page.tsx";
@@ -29,7 +30,7 @@ export const openRows: readonly OpenRow[] = [
   alertLinkRow,
 ];
 
-export const consoleRows: readonly ConsoleRow[] = [
+const pageRows: readonly ConsoleRow[] = [
   ...signOutRows,
   get("/help", "session", helpPage),
   ...alertRecipientRows,
@@ -45,3 +46,5 @@ export const consoleRows: readonly ConsoleRow[] = [
   ...endpointFormRows,
   ...endpointRows,
 ];
+
+export const consoleRows: readonly ConsoleRow[] = [...pageRows, openPageRow(pageRows)];

@@ -78,7 +78,7 @@ Deno.test(
       assert.doesNotMatch(text, /Pylota|Outpost|Deno\b|release \d|\bPM_|pmail/);
       assert.match(
         text,
-        /<h1[^]*Using this portal[^]*Resend[^]*mail alerts[^]*Requests, responses/,
+        /<h1[^]*Using this portal[^]*Resend[^]*Requests, responses/,
       );
       assert.equal(text.match(/<h1/g)!.length, 1);
       for (const fact of ["$startsWith", "contentType", "structuredClone", "Europe/Berlin"]) {
@@ -103,7 +103,6 @@ Deno.test(
     const { platform: key, lone } = await world(api), customer = await customerOf(api, key, lone);
     const texts = {
       resend: ["Resend…"],
-      email_alerts: ["E-mail alerts", "or get e-mail"],
       filters: ["Filter events", "$startsWith"],
       transformations: ["Transform requests", "structuredClone"],
       authentication: ["Authenticate requests"],

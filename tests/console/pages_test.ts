@@ -124,7 +124,7 @@ Deno.test(
     const { loneKey, lone } = await world(api);
     const visitor = await signedIn(api, loneKey),
       evil = `"><script>alert(1)</script><img src=x onerror=alert(1)>`;
-    const made = await visitor.post(`/console/${lone}/endpoints/new`, {
+    const made = await visitor.submit(`/console/${lone}/endpoints/new`, {
       url: URL_OK,
       all: "1",
       description: evil,
@@ -161,11 +161,11 @@ Deno.test(
 
       once: once(),
     };
-    const made = await visitor.post(`/console/${lone}/endpoints/new`, form);
+    const made = await visitor.submit(`/console/${lone}/endpoints/new`, form);
     const secret = /whsec_[A-Za-z0-9+/=]+/.exec(made.text)?.[0];
     assert.ok(secret, made.text);
-    const again = await visitor.post(`/console/${lone}/endpoints/new`, form);
-    assert.ok(!again.text.includes("whsec_"), "a reload makes no second endpoint and shows no secret");
+    const again = await visitor.submit(`/console/${lone}/endpoints/new`, form);
+    assert.ok(again.text.includes(secret), "a form that is sent twice leads to the same endpoint");
     const { body: list } = await api.call("GET", `/v1/tenants/${lone}/webhooks`, { key: loneKey });
     assert.equal(list.data.length, 1);
     const [row] = list.data, base = `/console/endpoints/${row.id}`;
@@ -197,11 +197,11 @@ Deno.test(
     assert.ok(!(await visitor.get(`${base}/settings/signing`)).text.includes("x-old"));
     const tested = await visitor.post(`${base}/test`, { once: once() });
     assert.equal(statesOf((await visitor.get(tested.location!)).text).test, "delivered");
-    const rotated = await visitor.post(`${base}/rotate-secret`, { overlap_hours: "24", once: once() });
+    const rotated = await visitor.submit(`${base}/rotate-secret`, { overlap_hours: "24", once: once() });
     const next = /whsec_[A-Za-z0-9+/=]+/.exec(rotated.text)?.[0];
     assert.ok(next && next !== secret);
     const own = { secret: next, overlap_hours: "0", once: once() };
-    assert.ok((await visitor.post(`${base}/rotate-secret`, own)).text.includes(next), "one of his own");
+    assert.ok((await visitor.submit(`${base}/rotate-secret`, own)).text.includes(next), "one of his own");
     assert.equal((await visitor.post(`${base}/disable`)).location, base);
     const shown = (await api.call("GET", `/v1/webhooks/${row.id}`, { key: loneKey })).body;
     assert.deepEqual(
@@ -225,7 +225,7 @@ Deno.test(
       events: "order.paid\nmessage.sent message.sent",
       once: api.services.ids.ulid(),
     };
-    const made = await visitor.post("/console/platform/endpoints/new", {
+    const made = await visitor.submit("/console/platform/endpoints/new", {
       ...form,
       all_customers: "confirmed",
     });

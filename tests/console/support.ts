@@ -45,6 +45,12 @@ export class Visitor {
     return await this.send("POST", path, sent, body);
   }
 
+  /** Sends a form, and opens the page that it leads to. */
+  async submit(path: string, fields: Record<string, string> = {}): Promise<Got> {
+    const got = await this.post(path, fields);
+    return got.location === null ? got : await this.get(got.location);
+  }
+
   async send(method: string, path: string, headers: Record<string, string>, body?: string): Promise<Got> {
     const cookie = [...this.cookies].map(([name, value]) => `${name}=${value}`).join("; ");
     const init: RequestInit = { method, headers: { ...(cookie === "" ? {} : { cookie }), ...headers } };

@@ -62,11 +62,11 @@ Deno.test(
       const pages = [
         settings,
 
-        (await customer.post(add, { url: URL_OK, all: "1" })).text,
+        (await customer.submit(add, { url: URL_OK, all: "1" })).text,
       ];
       for (const text of pages) {
         assert.equal(
-          /shown only once/.test(text),
+          /It is shown only/.test(text),
           !readable_secrets,
         );
       }

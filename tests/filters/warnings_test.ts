@@ -99,7 +99,7 @@ Deno.test(
     const fields = { url: URL_OK, all: "1", filter: '{ "<b>.tier": "gold" }' };
     const path = `/console/${lone}/endpoints/new`;
     for (
-      const page of [await visitor.post(path, { ...fields, try: "1" }), await visitor.post(path, fields)]
+      const page of [await visitor.post(path, { ...fields, try: "1" }), await visitor.submit(path, fields)]
     ) {
       assert.match(page.text, /not as a path/);
       assert.ok(page.text.includes("{&quot;&lt;b&gt;&quot;:{&quot;tier&quot;:&quot;gold&quot;}}"));

@@ -216,7 +216,10 @@ async function inForm(path: string, text: string, world: World): Promise<void> {
     "next",
     ...path.includes("/event-types/") ? ["schema", "example"] : [],
   ];
-  const body = `csrf=${csrf}&${names.map((name) => `${name}=${value}`).join("&")}`;
+  // Copies in other fields would put the form over its size limit.
+  const body = `csrf=${csrf}&${
+    (path.endsWith("/setup") ? ["payload"] : names).map((name) => `${name}=${value}`).join("&")
+  }`;
   await ask(world, "POST", target, body, {
     "content-type": "application/x-www-form-urlencoded",
     authorization: "",

@@ -93,7 +93,9 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
   await t.step("endpoints rotate makes a new secret", async () => {
     const rotated = await json(env, ["webhooks", "rotate", hook, "--overlap-hours", "1"]);
     assert.notEqual(rotated.secret, receiver.secrets.get("/in"));
-    receiver.secrets.set("/in", rotated.secret);
+    const replaced = await json(env, ["endpoints", "rotate", hook, "--keep-previous"]);
+    assert.equal(replaced.previous_secret_expires_at, rotated.previous_secret_expires_at);
+    receiver.secrets.set("/in", replaced.secret);
     assert.equal((await json(env, ["webhooks", "test", hook])).status, "succeeded");
     assert.equal(receiver.accepted("/in").at(-1)!.error, null);
   });

@@ -20,9 +20,9 @@ export interface TokenDeps extends PeopleDeps {
   pepper: Uint8Array;
 }
 
-type SessionDeps = Pick<PortalDeps, "kv" | "committer" | "now" | "random" | "pepper">;
+export type SessionDeps = Pick<PortalDeps, "kv" | "committer" | "now" | "random" | "pepper">;
 
-const rowKey = (d: SessionDeps, token: string): Key<SessionRow> =>
+export const rowKey = (d: SessionDeps, token: string): Key<SessionRow> =>
   consoleKeys.session(tokenHash("session", token, d.pepper));
 
 /** A portal's row outlives its session, so that the expiry page has the application's brand and return link. */

@@ -36,10 +36,10 @@ export function ordersPage(user: string, orders: Order[]): string {
   return layout("Orders", user, content);
 }
 
-/** The script fits the frame to its content, and gives it the page's light or dark mode. */
+/** The script fits the frame to its content, gives it the page's light or dark mode, and keeps its page in `?page=`. */
 export function webhooksPage(user: string, portalUrl: string): string {
   const content = `
-    <iframe data-portal src="${escape(portalUrl)}" title="Webhooks"
+    <iframe data-portal data-url-param="page" src="${escape(portalUrl)}" title="Webhooks"
       allow="clipboard-write" referrerpolicy="origin" width="100%" height="650" frameborder="0"></iframe>
     <script async src="${escape(new URL("assets/embed.js", portalUrl).href)}"></script>`;
   return layout("Webhooks", user, content);

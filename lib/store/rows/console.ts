@@ -37,6 +37,8 @@ export const sessionRow = z.object({
   }).nullable(),
   created_at: ms,
   expires_at: ms,
+  /** The signing secrets that it may see again (`new_secrets.ts`), newest first. Release 0.12.0 ignores them. */
+  new_secrets: z.array(z.object({ digest: z.string(), until: ms })).optional(),
 });
 export type SessionRow = z.infer<typeof sessionRow>;
 

@@ -6,6 +6,7 @@ import mono from "@fontsource-variable/jetbrains-mono/files/jetbrains-mono-latin
 import embedScript from "../../../clients/embed.js" with { type: "text" };
 import icon from "./icon.svg" with { type: "text" };
 import controlsScript from "./scripts/controls.js" with { type: "text" };
+import historyScript from "./scripts/history.js" with { type: "text" };
 import portalScript from "./scripts/portal.js" with { type: "text" };
 import resendScript from "./scripts/resend.js" with { type: "text" };
 import searchScript from "./scripts/search.js" with { type: "text" };
@@ -74,6 +75,7 @@ const STYLES: readonly string[] = [
 /** The scripts share one scope, and the first defines what the others use. */
 const SCRIPTS: readonly string[] = [
   updatesScript,
+  historyScript,
   controlsScript,
   zoneScript,
   portalScript,

@@ -1,6 +1,6 @@
 /** Cuts the portal's rendered guide: to one section, or to the features that the portal offers. */
 import { FEATURE_NAMES, type PortalFeature } from "../../../actors/accounts/portal/features.ts";
-import { offers } from "../offers.ts";
+import { advertises } from "../offers.ts";
 import type { ConsoleContext } from "../table.ts";
 
 /** What describes each feature: sections by their anchors, and list items, paragraphs and sentences by their start. */
@@ -39,7 +39,9 @@ export function sectionOf(html: string, anchor: string): Section | null {
 }
 
 export const withoutWithheld = (c: ConsoleContext, html: string): string =>
-  FEATURE_NAMES.flatMap((feature) => offers(c, feature) ? [] : FEATURE_TEXTS[feature] ?? []).reduce<string>(
+  FEATURE_NAMES.flatMap((feature) => advertises(c, feature) ? [] : FEATURE_TEXTS[feature] ?? []).reduce<
+    string
+  >(
     (rest, text) => rest.replace(typeof text === "string" ? sectionOf(rest, text)?.whole ?? "" : text, ""),
     html,
   );

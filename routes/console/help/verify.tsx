@@ -14,7 +14,7 @@ import { EgressAddresses } from "../egress_addresses.tsx";
 import { lookOf, PLAIN } from "../look.ts";
 import { typesFor } from "../pages/types.ts";
 import { endpointsOf, type Place, placeOf } from "../reach.ts";
-import { type ConsoleContext, page, type View } from "../table.ts";
+import { type ConsoleContext, type Html, page, type View } from "../table.ts";
 import { CodeText } from "../ui/code_text.tsx";
 import { Card, Code, Form, Head, Menu, Tabs, withQuery } from "../ui/kit.ts";
 import { HelpLink } from "./links.tsx";
@@ -30,7 +30,6 @@ export async function verifyPage(c: ConsoleContext): Promise<View> {
   );
   const row = rows.find(({ id }) => id === c.query.get("endpoint")) ?? rows[0] ?? null;
   const { types, ...fill } = await fillFor(c, place, row);
-  const shown = FRAMEWORKS.find(({ id }) => id === c.query.get("framework")) ?? FRAMEWORKS[0]!;
   const canForward = tenant !== null && holds(key, "webhooks:manage") && holds(key, "events:read");
   const command = tenant && c.form.has("listen") &&
     await commandFor(c, tenant.id) + listenOptions(row, place);
@@ -77,22 +76,7 @@ export async function verifyPage(c: ConsoleContext): Promise<View> {
           <a class="button primary" href={`/console/endpoints/${row.id}/test`} data-dialog>Send test</a>
         )}
       </Head>
-      <Tabs
-        label="Framework"
-        as="segments"
-        tabs={FRAMEWORKS.map(({ id, title }) => ({
-          href: withQuery(c.url, { framework: id }),
-          text: title,
-          current: id === shown.id,
-        }))}
-      />
-      {shown.install && <Code id="install" label="Install" text={shown.install} wrap />}
-      <Code
-        id="receiver"
-        label={shown.title}
-        note={row && <small class="clip">{nameOf(row)}</small>}
-        text={<CodeText text={shown.code(fill)} />}
-      />
+      <ReceiverCode url={c.url} fill={fill} note={row && <small class="clip">{nameOf(row)}</small>} />
       <div class="row loose wrap">
         {(["signatures", "challenge", "failures"] as const).map((topic) => (
           <HelpLink topic={topic} visitor={c.visitor} />
@@ -127,7 +111,24 @@ export async function verifyPage(c: ConsoleContext): Promise<View> {
   );
 }
 
-async function fillFor(
+/** The code of the framework that the URL names. @param p.into the element that choosing another one updates */
+export function ReceiverCode(p: { url: URL; fill: ReceiverFill; note?: Html; into?: string }): Html {
+  const shown = FRAMEWORKS.find(({ id }) => id === p.url.searchParams.get("framework")) ?? FRAMEWORKS[0]!;
+  const tabs = FRAMEWORKS.map(({ id, title }) => ({
+    href: withQuery(p.url, { framework: id }),
+    text: title,
+    current: id === shown.id,
+  }));
+  return (
+    <>
+      <Tabs label="Framework" as="segments" tabs={tabs} into={p.into} />
+      {shown.install && <Code id="install" label="Install" text={shown.install} wrap />}
+      <Code id="receiver" label={shown.title} note={p.note} text={<CodeText text={shown.code(p.fill)} />} />
+    </>
+  );
+}
+
+export async function fillFor(
   c: ConsoleContext,
   place: Place,
   row: EndpointRow | null,

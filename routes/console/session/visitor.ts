@@ -1,6 +1,7 @@
 /** Finds a browser's sessions, and who it is in each. Every request reads its session, so an ended one counts at once. */
 import { Buffer } from "node:buffer";
 import { portalOptionsOfTenant } from "../../../actors/accounts/portal/options.ts";
+import { newSecretsOf } from "../../../actors/accounts/sessions/new_secrets.ts";
 import { keyOfSession, readSession } from "../../../actors/accounts/sessions/sessions.ts";
 import { PORTAL_REMEMBERED_MS } from "../../../lib/store/ends.ts";
 import type { SessionRow } from "../../../lib/store/rows/console.ts";
@@ -49,7 +50,10 @@ export async function addPortal(c: Browser, token: string, isCrossSite: boolean)
   const { random, now } = c.services, id = Buffer.from(random.bytes(5)).toString("hex");
   const open = (await sessionsOf(c)).filter(({ portal, expires_at }) => portal && expires_at > now());
   const newest = [...Map.groupBy(open, ({ portal }) => portal!.tenant_id).values()].map(([first]) => first!);
-  const kept = [...new Set([...newest, ...open])].slice(0, MAX_PORTALS - 1).map(({ mount }) => mount.cookie);
+  const withSecrets = open.filter((session) => newSecretsOf(session, now()).length > 0);
+  const kept = [...new Set([...newest, ...withSecrets, ...open])].slice(0, MAX_PORTALS - 1).map(({ mount }) =>
+    mount.cookie
+  );
   for (const name of c.cookies.tokens.keys()) {
     if (name.startsWith("portal_") && !kept.includes(name)) c.cookies.set(name, "", 0, isCrossSite);
   }

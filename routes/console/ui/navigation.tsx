@@ -20,11 +20,17 @@ export interface Tab {
 
 /** @param p.as `segments` for a filter, `nav` for a list at the side */
 export const Tabs = (
-  p: { label: string; tabs: readonly Tab[]; as?: "segments" | "nav"; children?: Html },
+  p: {
+    label: string;
+    tabs: readonly Tab[];
+    as?: "segments" | "nav";
+    into?: string | undefined;
+    children?: Html;
+  },
 ): Html => (
   <nav class={p.as ?? "tabs"} aria-label={p.label}>
     {p.tabs.map(({ href, text, current }) => (
-      <a href={href} aria-current={current ? "page" : undefined}>{text}</a>
+      <a href={href} data-into={p.into} aria-current={current ? "page" : undefined}>{text}</a>
     ))}
     {p.children}
   </nav>

@@ -1,5 +1,6 @@
 /** A running console over an in-memory store with seeded data, and Chromium to look at it. */
 import type { Browser, BrowserContext, Page } from "playwright-core";
+import { Webhook } from "standardwebhooks";
 import { createKey } from "../../../actors/accounts/keys/api_keys.ts";
 import type { Config } from "../../../lib/settings/config.ts";
 import { realClock, realIds, realNow, realRandom } from "../../../lib/runtime/ports.ts";
@@ -28,8 +29,8 @@ export interface Served {
   /** The `webhook-id` of each request that it responded to with 2xx. */
   accepted: string[];
   receiver: string;
-  /** What the receiver answers from now on. */
-  answer: { status: number; body: string | null };
+  /** What the receiver answers from now on. With `secret`, a request that does not verify gets 401. */
+  answer: { status: number; body: string | null; secret?: string };
   /** Runs `work` while the service's monotonic clock stands still, so that no time budget runs out. */
   untimed(work: () => Promise<void>): Promise<void>;
   close(): Promise<void>;
@@ -41,6 +42,12 @@ async function serve(): Promise<Served> {
   const receiver = Deno.serve({ port: 0, hostname: "127.0.0.1", onListen: () => {} }, async (request) => {
     requests.push({ headers: Object.fromEntries(request.headers), body: await request.text() });
     received.push(new URL(request.url).pathname);
+    try {
+      const { body, headers } = requests.at(-1)!;
+      if (answer.secret) new Webhook(answer.secret).verify(body, headers);
+    } catch {
+      return new Response(null, { status: 401 });
+    }
     if (answer.status < 300) accepted.push(request.headers.get("webhook-id")!);
     return new Response(answer.body, { status: answer.status });
   });

@@ -94,12 +94,13 @@ inBrowser(
       await signIn(page, served.origin, served.key);
       await page.goto(`${base}/settings/signing`);
       await page.getByRole("link", { name: "Rotate secret…" }).click();
-      await dialog.getByLabel("The old secret expires").selectOption("0");
+      await dialog.getByLabel("The current secret expires").selectOption("0");
       await dialog.getByLabel("Signing secret").fill("short");
       await page.keyboard.press("Enter");
-      await dialog.locator("#secret[aria-invalid]").clear();
+      await dialog.locator("#own_secret[aria-invalid]").clear();
       await dialog.getByRole("button", { name: "Rotate secret" }).click();
-      const secret = await dialog.locator("code#secret").innerText();
+      const secret = await page.locator("code#secret").innerText();
+      await page.waitForLoadState();
       assert.deepEqual(await faults(page, "rotated", LOOKS), []);
       await call("POST", `/v1/webhooks/${id}/test`);
       const { body, headers } = served.requests.at(-1)!;
@@ -109,6 +110,14 @@ inBrowser(
         1,
         "the chosen overlap survives the error",
       );
+
+      await call("POST", `/v1/webhooks/${id}/rotate-secret`, {});
+      await page.getByRole("link", { name: "Rotate secret…" }).click();
+      await dialog.waitFor();
+      assert.ok(await dialog.getByLabel("The newest secret expires").isHidden());
+      await dialog.getByLabel("End the old secret now").check();
+      await dialog.getByLabel("The newest secret expires").waitFor();
+      assert.deepEqual(await faults(page, "rotate again", LOOKS), []);
 
       await page.goto(`${base}/settings`);
       await page.getByRole("link", { name: "Delete endpoint…" }).click();

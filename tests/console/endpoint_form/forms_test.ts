@@ -84,7 +84,7 @@ Deno.test(
       const refused = await submit(customer, add, { ...typed, max_per_second: "fast" });
       assert.equal(refused.status, 400);
       assert.partialDeepStrictEqual(fieldsOf(refused.text), typed);
-      const { status, text } = await customer.post(add, { ...fieldsOf(refused.text), max_per_second: "" });
+      const { status, text } = await customer.submit(add, { ...fieldsOf(refused.text), max_per_second: "" });
       assert.deepEqual([status, secrets.filter((secret) => text.includes(secret))], [200, []], kind);
       assert.notEqual((await newest()).id, expected.id);
       assert.deepEqual(essence(await newest()), essence(expected));
@@ -228,7 +228,7 @@ Deno.test(
     assert.equal((await submit(customer, `${base}/settings/events`, { filter: "" })).status, 403);
     await submit(customer, `${base}/settings/events`, { events: "order.sent" });
     assert.deepEqual(await newest(), { ...before, events: ["order.sent"] });
-    assert.equal((await submit(customer, add, { url: URL_OK })).status, 200);
+    assert.equal((await submit(customer, add, { url: URL_OK })).status, 303);
   }),
 );
 
@@ -246,7 +246,11 @@ Deno.test(
     ] as const;
     for (const [path, name, value] of cases) {
       const { status, text } = await submit(operator, `${base}/${path}`, { token: "t", [name]: value });
-      assert.deepEqual([status, text.includes(`id="${name}-error"`), fieldsOf(text)[name]!.trim()], [
+      assert.deepEqual([
+        status,
+        new RegExp(`id="(own_)?${name}-error"`).test(text),
+        fieldsOf(text)[name]!.trim(),
+      ], [
         400,
         true,
         value,
@@ -311,7 +315,7 @@ Deno.test(
     assert.deepEqual(await newest(), before);
     // Withdrawn fields that were left alone are no obstacle.
     assert.equal((await submitLate(`${base}/settings/events`, { events: "order.sent" })).status, 303);
-    assert.equal((await submitLate(add, { url: URL_OK })).status, 200);
+    assert.equal((await submitLate(add, { url: URL_OK })).status, 303);
   }),
 );
 

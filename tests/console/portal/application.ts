@@ -28,14 +28,16 @@ export interface Application extends AsyncDisposable {
   link(tenant: string): Promise<string>;
   /** Loads the application's page, with a portal for each tenant. */
   show(page: Page, tenants: string[], snippet?: string): Promise<Frame[]>;
+  /** From now on, each load of the page has a new link, and a frame with `data-url-param="page"`. */
+  keepPageInUrl(tenant: string, createdBy: "HTML" | "a script"): void;
 }
 
 export async function startApplication(served: Served): Promise<Application> {
-  let body = "";
+  let body: string | (() => Promise<string>) = "";
   const server = Deno.serve(
     { port: 0, hostname: "127.0.0.1", onListen() {} },
-    () =>
-      new Response(HEAD + body, {
+    async () =>
+      new Response(HEAD + (typeof body === "string" ? body : await body()), {
         headers: { "content-type": "text/html", "referrer-policy": "no-referrer" },
       }),
   );
@@ -63,6 +65,18 @@ export async function startApplication(served: Served): Promise<Application> {
       await page.goto(app.origin);
       const elements = await page.locator("iframe").elementHandles();
       return await Promise.all(elements.map(async (element) => (await element.contentFrame())!));
+    },
+    keepPageInUrl(tenant, createdBy) {
+      body = async () => {
+        const html = portalSnippet(served.origin).replace(
+          '"PORTAL_URL"',
+          `"${await app.link(tenant)}" data-url-param="page"`,
+        );
+        return createdBy === "HTML" ? html : html.replace(
+          /<iframe[^]*<\/iframe>/,
+          "<script>document.body.insertAdjacentHTML('beforeend', `$&`)</script>",
+        );
+      };
     },
     [Symbol.asyncDispose]: () => server.shutdown(),
   };

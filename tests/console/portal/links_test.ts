@@ -79,7 +79,7 @@ Deno.test(
       const form = { url: URL_OK, all: "1", once: api.services.ids.ulid() };
       assert.equal(
         (await visitor.post(`/console/${lone}/endpoints/new`, form)).status,
-        mode === "read" ? 403 : 200,
+        mode === "read" ? 403 : 303,
       );
       assert.equal(
         (await visitor.post(`/console/${lone}/access`, { mode, minutes: "15" })).status,

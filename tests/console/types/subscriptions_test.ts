@@ -31,7 +31,7 @@ Deno.test(
   withApi(async (api) => {
     const { call, key } = await shop(api), visitor = await signedIn(api, key);
     const form = { url: URL_OK, events: "order.payed\norder.paid", filter: '{"a.b":1}' };
-    const created = await visitor.post("/console/platform/endpoints/new", {
+    const created = await visitor.submit("/console/platform/endpoints/new", {
       ...form,
       all_customers: "confirmed",
     });

@@ -20,6 +20,7 @@ function embed(root) {
     if (anchor()) reportHeight({ anchorTop: anchor().getBoundingClientRect().top + scrollY });
   }
   reportHeight({ isNewPage: true, hasAnchor: anchor() !== null });
+  document.addEventListener("replaced", () => reportHeight({ isNewPage: true }));
   // `:target`, which changes a phone's layout, is set after these events.
   for (const type of ["load", "popstate"]) addEventListener(type, () => setTimeout(reportAnchor));
   document.addEventListener("toggle", ({ target }) => {

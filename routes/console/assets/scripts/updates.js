@@ -110,26 +110,35 @@ on("submit", "form", async (form, event) => {
   const isPost = attribute("method") === "post", label = [...submitter?.childNodes ?? []];
   if (isPost && auto === undefined && (into || !attribute("target"))) form.ariaBusy = "true";
   if (busy) submitter?.replaceChildren(busy);
-  if (!into) return;
+  if (!into && (!hostKeepsHistory || attribute("target"))) return;
   event.preventDefault();
   const url = new URL(attribute("action") ?? "", location.href), action = latestAction = ++actions;
   const body = new URLSearchParams(new FormData(form, submitter));
   if (!isPost) url.search = body;
+  if (!isPost && !into) return visit(url);
   const { response, page } = await load(url, isPost ? { method: "POST", body } : {}).catch(() => ({}));
   if (auto !== undefined && action !== actions) return;
   actions++;
   form.ariaBusy = null;
   if (busy) submitter?.replaceChildren(...label);
   form.querySelector("[data-failure]")?.remove();
-  if (page && update(into, page)) {
+  if (into && page && update(into, page)) {
     if (follow !== undefined && (response.redirected || !isPost)) {
-      history.replaceState(null, "", response.url + location.hash);
+      setUrl(response.url + location.hash, false);
       shownUrl &&= location.pathname + location.search;
       if (isPost) document.querySelector(`[data-live-for="${into}"]`)?.setAttribute("aria-pressed", "true");
     }
-  } else if (response?.redirected) location.assign(response.url);
+  } else if (response?.redirected) visit(response.url);
+  else if (!into && page?.getElementById("main")) showPage(page);
   else showFailure(form, page?.querySelector("main [role=alert]") ?? page?.querySelector("main p"));
 });
+
+/** Shows the response to a form in place of this page. */
+function showPage({ body, title }) {
+  Object.assign(document, { body, title });
+  document.getElementById("main").focus({ preventScroll: true });
+  for (const type of ["updated", "replaced"]) document.dispatchEvent(new Event(type));
+}
 
 /** Shows the error in the form, so that typed text and a secret on the page are not lost. */
 function showFailure(form, reason) {
@@ -139,8 +148,11 @@ function showFailure(form, reason) {
   form.append(note);
 }
 
-// `data-auto`: this button is pressed whenever a field of its form changes.
-on("change", "form:has([data-auto])", (form) => form.requestSubmit(form.querySelector("[data-auto]")));
+// `data-auto`: this button is pressed whenever a field of its form changes. `data-auto="type"`: only for that field.
+on("change", "form:has([data-auto])", (form, { target }) => {
+  const button = form.querySelector("[data-auto]");
+  if (["", "true", target.name].includes(button.dataset.auto)) form.requestSubmit(button);
+});
 
 /** Handles a link's plain click with its page. If `show` returns false, the browser opens the link. */
 function onLink(selector, show) {
@@ -150,14 +162,14 @@ function onLink(selector, show) {
     const action = latestAction = ++actions, { href } = link, { page } = await load(href).catch(() => ({}));
     if (action !== latestAction) return;
     actions++;
-    if (!page || !show(page, link, href)) location.assign(href);
+    if (!page || !show(page, link, href)) visit(href);
   });
 }
 
 // `data-into` on a link: its page updates that element, and its URL becomes the page's.
 onLink("a[data-into]", (page, link, href) => {
   if (!update(link.dataset.into, page)) return false;
-  history.pushState(null, "", href);
+  setUrl(href, true);
   shownUrl = location.pathname + location.search;
   // A phone shows the target instead of the list, and only a navigation sets `:target`.
   if (location.hash && matchMedia("(width <= 720px)").matches) location.replace(href);

@@ -83,6 +83,7 @@ function MoreActions({ c, endpoint: { row } }: EndpointProps): Html {
   }
   return (
     <Menu id="endpoint-actions">
+      <a href={`${base}/setup`}>Setup</a>
       <a href={`${base}/rotate-secret`} data-dialog>Rotate secret…</a>
       {pause}
       <a href={`${base}/cancel`} data-dialog>Cancel deliveries…</a>

@@ -7,7 +7,7 @@ import { eventsOf, isIncident, needsPerson, type Surveyed } from "../../../../ac
 import { count, moment, plural } from "../../format.ts";
 import { listedIn, named, textsOf } from "../../listing.ts";
 import { PLAIN } from "../../look.ts";
-import { offers } from "../../offers.ts";
+import { advertises } from "../../offers.ts";
 import { faultsMet, OwnFaultNotes } from "../../own_faults.tsx";
 import { type Place, placeOf } from "../../reach.ts";
 import { outcomeText } from "../../status.tsx";
@@ -226,7 +226,7 @@ function Shortcuts({ c, place }: { c: ConsoleContext; place: Place }): Html {
   const base = `/console/${place.path}`, addresses = c.services.config.egressAddresses ?? [];
   return (
     <div class="shortcuts">
-      {place.tenant && c.visitor.key.level !== "identity" && offers(c, "email_alerts") && (
+      {place.tenant && c.visitor.key.level !== "identity" && advertises(c, "email_alerts") && (
         <Shortcut href={`${base}/email-alerts`} icon="bell" title="E-mail alerts">
           Be told when an endpoint fails
         </Shortcut>

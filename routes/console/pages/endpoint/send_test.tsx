@@ -3,6 +3,7 @@ import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.t
 import { ApiError } from "../../../../lib/errors.ts";
 import { takes } from "../../../../lib/events/match.ts";
 import { hasRequest } from "../../../../lib/failures/attempt_errors.ts";
+import { JsonText, stringify } from "../../../../lib/json/json.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
 import { span, zonedMoment } from "../../format.ts";
 import { type ConsoleContext, type Html, page, type PageView, redirect, type View } from "../../table.ts";
@@ -10,7 +11,6 @@ import {
   described,
   Dialog,
   Field,
-  Form,
   Hidden,
   Icon,
   Moment,
@@ -22,42 +22,52 @@ import { type AttemptProps, NotSent, ResponseBlock } from "../delivery/exchange.
 import { STATUS_OF } from "../events/cells.tsx";
 import { readSent } from "../delivery/sent.ts";
 import { typesFor } from "../types.ts";
+import { mayManage } from "./acts.tsx";
 import { baseOf, type EndpointProps } from "./frame.tsx";
 import { deliveryAt, endpointOfPath } from "./lookup.ts";
 
 const PLAIN_TEST = "webhook.test";
 
-/** With `?event=` it shows the result of that test. */
 export async function testDialog(c: ConsoleContext): Promise<PageView> {
-  const endpoint = await endpointOfPath(c), id = c.query.get("event") ?? "";
-  const delivery = await deliveryAt(c, endpoint.row, id), attempt = delivery?.attempts[0];
-  const isTest = delivery && attempt?.event_type === PLAIN_TEST;
-  return dialogPage(
-    { c, endpoint },
-    isTest && <TestResult c={c} endpoint={endpoint} delivery={delivery} attempt={attempt} />,
-  );
+  const p = { c, endpoint: await endpointOfPath(c) };
+  return await dialogPage(p, await resultOfQuery(p));
 }
 
+/** The result of the test that `?event=` names, or null. */
+export async function resultOfQuery({ c, endpoint }: EndpointProps): Promise<Html> {
+  const delivery = await deliveryAt(c, endpoint.row, c.query.get("event") ?? ""),
+    attempt = delivery?.attempts[0];
+  const isTest = delivery && attempt?.event_type === PLAIN_TEST;
+  return isTest ? <TestResult c={c} endpoint={endpoint} delivery={delivery} attempt={attempt} /> : null;
+}
+
+/** Sends a test of the form's type, and returns its event's id. @param data replaces the type's example */
+export async function runTest(c: ConsoleContext, data?: JsonText): Promise<string> {
+  const type = c.form.get("type") || PLAIN_TEST;
+  const { event_id } = await c.api.call<{ event_id: string }>("POST /v1/webhooks/{webhook_id}/test", {
+    params: c.params,
+    body: new JsonText(stringify({ ...type !== PLAIN_TEST && { type }, ...data && { data } }), undefined),
+    once: c.form.getAll("once").at(-1) ?? null,
+  });
+  return event_id;
+}
+
+/** These leave no attempt to show: bad input, a failing transformation, or a fault on our side. */
+export const isTestRefusal = (error: unknown): error is ApiError =>
+  error instanceof ApiError && ([400, 409].includes(error.status) || Boolean(error.details?.reason));
+
 export async function sendTest(c: ConsoleContext): Promise<View> {
-  const endpoint = await endpointOfPath(c), type = c.form.get("type") || PLAIN_TEST;
+  const endpoint = await endpointOfPath(c);
   try {
-    const { event_id } = await c.api.call<{ event_id: string }>("POST /v1/webhooks/{webhook_id}/test", {
-      params: c.params,
-      body: type === PLAIN_TEST ? {} : { type },
-      once: c.form.getAll("once").at(-1) ?? null,
-    });
-    return redirect(withQuery(c.url, { type, event: event_id }));
+    return redirect(withQuery(c.url, { type: c.form.get("type") || PLAIN_TEST, event: await runTest(c) }));
   } catch (error) {
-    // These leave no attempt to show: an unknown type, a failing transformation, or a fault on our side.
-    if (!(error instanceof ApiError) || ![400, 409].includes(error.status) && !error.details?.reason) {
-      throw error;
-    }
+    if (!isTestRefusal(error)) throw error;
     const note = <Note tone="bad" title={error.message}>{error.fix}</Note>;
-    return { ...dialogPage({ c, endpoint }, note), status: error.status };
+    return { ...await dialogPage({ c, endpoint }, note), status: error.status };
   }
 }
 
-function dialogPage({ c, endpoint }: EndpointProps, result: Html): PageView {
+async function dialogPage({ c, endpoint }: EndpointProps, result: Html): Promise<PageView> {
   const { row, place } = endpoint;
   return page(
     "Send test",
@@ -71,32 +81,25 @@ function dialogPage({ c, endpoint }: EndpointProps, result: Html): PageView {
       dismiss="Done"
       buttons={<SendButton />}
     >
-      <TypeSelect c={c} endpoint={endpoint} />
+      <TypeSelect {...await testTypes({ c, endpoint })} />
+      <small>
+        It carries the type's example.{" "}
+        {mayManage(c.visitor, endpoint) && <a href={`${baseOf(row)}/setup`}>Edit the payload</a>}
+      </small>
       <ResultSlot c={c}>{result}</ResultSlot>
     </Dialog>,
     { place, nav: "endpoints" },
   );
 }
 
-/** For a page that must stay open because it shows a secret. Without a script the result opens in a new tab. */
-export const TestForm = ({ c, endpoint }: EndpointProps): Html => (
-  <Form c={c} action={`${baseOf(endpoint.row)}/test`} into="test-result">
-    <TypeSelect c={c} endpoint={endpoint} />
-    <div>
-      <SendButton target="_blank" />
-    </div>
-    <ResultSlot c={c} />
-  </Form>
-);
-
-const SendButton = ({ target }: { target?: string }): Html => (
-  <button type="submit" class="button primary" formtarget={target} data-busy="Sending…">
+const SendButton = (): Html => (
+  <button type="submit" class="button primary" data-busy="Sending…">
     <Icon name="send" />Send test
   </button>
 );
 
 /** Each result brings a new `once`, so that the same form can send another test. */
-const ResultSlot = ({ c, children }: { c: ConsoleContext; children?: Html }): Html => (
+export const ResultSlot = ({ c, children }: { c: ConsoleContext; children?: Html }): Html => (
   <div class="stack tight" id="test-result" aria-live="polite">
     {children
       ? (
@@ -109,28 +112,34 @@ const ResultSlot = ({ c, children }: { c: ConsoleContext; children?: Html }): Ht
   </div>
 );
 
-async function TypeSelect({ c, endpoint: { row, place, degraded } }: EndpointProps): Promise<Html> {
-  const { own, service, mail, mailInUse } = await typesFor(c, place);
+interface TestTypes {
+  names: string[];
+  chosen: string;
+}
+
+export async function testTypes(
+  { c, endpoint: { row, place, degraded } }: EndpointProps,
+): Promise<TestTypes> {
+  const { own, service, mail } = await typesFor(c, place);
   const asked = c.form.get("type") ?? c.query.get("type") ?? degraded?.types[0]?.type;
   const namesOf = (families: typeof own): string[] =>
     families.flatMap(({ types }) => types.map(({ name }) => name)).filter((name) =>
       name === asked || takes(row.events, name)
     );
-  const names = new Set([
-    ...namesOf(own),
-    ...namesOf(mailInUse ? mail : []),
-    PLAIN_TEST,
-    ...namesOf(service),
-  ]);
+  const names = [...new Set([...namesOf(own), ...namesOf(mail), PLAIN_TEST, ...namesOf(service)])];
+  return { names, chosen: names.find((name) => name === asked) ?? names[0]! };
+}
+
+export function TypeSelect({ names, chosen }: TestTypes): Html {
   const hint = (
     <>
-      Sends the type's example once, marked <code>webhook-test: true</code>.
+      A test is sent once, marked <code>webhook-test: true</code>.
     </>
   );
   return (
     <Field id="test-type" label="Event type" hint={hint}>
       <select id="test-type" name="type" {...described("test-type", undefined)}>
-        {Array.from(names, (name) => <option selected={name === asked}>{name}</option>)}
+        {names.map((name) => <option selected={name === chosen}>{name}</option>)}
       </select>
     </Field>
   );

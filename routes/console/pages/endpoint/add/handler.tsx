@@ -6,18 +6,18 @@ import { ApiError } from "../../../../../lib/errors.ts";
 import { offersKind } from "../../../offers.ts";
 import { placeOf } from "../../../reach.ts";
 import type { EndpointCreated } from "../../../shapes.ts";
-import { type ConsoleContext, page, type PageView } from "../../../table.ts";
+import { type ConsoleContext, page, type PageView, type View } from "../../../table.ts";
 import { Head } from "../../../ui/kit.ts";
 import { typesFor } from "../../types.ts";
 import { withFilterTried } from "../form/filter.tsx";
 import { type EndpointForm, partsFor, readParts, refused, refusedStatus } from "../form/part.ts";
 import { mayCreate } from "../list.tsx";
-import { addedPage } from "./added.tsx";
+import { toSetup } from "../setup/new_secret.ts";
 import { chooseTenantPage } from "./choose_tenant.tsx";
 import { limitNote } from "./limit.tsx";
 import { addPage, offeredKinds, PARTS, TITLE } from "./page.tsx";
 
-export async function addEndpoint(c: ConsoleContext): Promise<PageView> {
+export async function addEndpoint(c: ConsoleContext): Promise<View> {
   const place = await placeOf({ kv: c.services.kv, key: c.visitor.key }, c.params.scope!),
     kinds = offeredKinds(c);
   if (kinds.length === 0) throw notOffered(TITLE);
@@ -53,7 +53,7 @@ export async function addEndpoint(c: ConsoleContext): Promise<PageView> {
   } catch (thrown) {
     return { ...await addPage(refused(f, partsFor(f, PARTS), thrown)), status: refusedStatus(thrown) };
   }
-  return await addedPage(f, made);
+  return await toSetup(c, made, "added");
 }
 
 /** The form also holds the fields of the kinds that are not chosen. They are not read. */

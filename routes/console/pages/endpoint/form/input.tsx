@@ -23,6 +23,8 @@ export interface InputSpec {
 
 interface InputProps extends InputSpec {
   f: EndpointForm;
+  /** Default: its name. */
+  id?: string;
   stored?: string;
   /** What a reader sees where nothing is stored. Without it they do not see the field. */
   unset?: string;
@@ -34,13 +36,15 @@ const MAX_ROWS = 20;
 export const labelsFor = (inputs: readonly InputSpec[]): Labels =>
   Object.fromEntries(inputs.map(({ name, label }) => [name, label]));
 
-export function Input({ f, name, label, hint, choices, rows, stored = "", ...p }: InputProps): Html {
-  const text = f.c.form.get(name) ?? stored, error = f.refusal?.errors.get(name);
+export function Input(
+  { f, name, id = name, label, hint, choices, rows, stored = "", ...p }: InputProps,
+): Html {
+  const text = f.c.form.get(name) ?? stored, error = f.refusal?.errors.get(id);
   if (f.isReadOnly) {
     const words = choices?.[stored] ?? (stored || p.unset);
     return words && <Facts of={{ [label]: rows && stored ? <pre class="break">{words}</pre> : words }} />;
   }
-  const control = { id: name, name, ...described(name, error, Boolean(hint)) };
+  const control = { id, name, ...described(id, error, Boolean(hint)) };
   const typing = {
     ...control,
     placeholder: p.placeholder,
@@ -51,7 +55,7 @@ export function Input({ f, name, label, hint, choices, rows, stored = "", ...p }
   };
   const lines = text.split(/\r\n?|\n/, MAX_ROWS).length;
   return (
-    <Field id={name} label={label} optional={p.optional} hint={hint} error={error}>
+    <Field id={id} label={label} optional={p.optional} hint={hint} error={error}>
       {choices
         ? (
           <select {...control}>

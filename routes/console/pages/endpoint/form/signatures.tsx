@@ -6,7 +6,7 @@ import { Facts } from "../../../ui/kit.ts";
 import { Checkbox, Input, type InputSpec, labelsFor } from "./input.tsx";
 import type { Part } from "./part.ts";
 
-const SECRET: InputSpec = {
+export const OWN_SECRET: InputSpec = {
   name: "secret",
   label: "Signing secret",
   placeholder: "Generated for you",
@@ -16,8 +16,8 @@ const SECRET: InputSpec = {
 
 export const secretPart: Part = {
   setting: "secret",
-  labels: labelsFor([SECRET]),
-  render: (f) => <Input f={f} {...SECRET} />,
+  labels: labelsFor([OWN_SECRET]),
+  render: (f) => <Input f={f} {...OWN_SECRET} />,
   read: ({ c }) => ({ secret: typed(c.form, "secret") || undefined }),
 };
 

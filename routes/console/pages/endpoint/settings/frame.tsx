@@ -3,7 +3,7 @@ import { appliesTo } from "../../../../../actors/accounts/endpoints/settings/app
 import { withoutPolicy } from "../../../../../actors/delivery/model/endpoint_policy.ts";
 import { kindNameOf } from "../../../../../lib/destinations/kinds.ts";
 import type { EndpointRow } from "../../../../../lib/store/rows/endpoints.ts";
-import { offers } from "../../../offers.ts";
+import { advertises, offers } from "../../../offers.ts";
 import type { Endpoint, Place } from "../../../reach.ts";
 import { type ConsoleContext, type Html, page, type PageView } from "../../../table.ts";
 import { Tabs } from "../../../ui/kit.ts";
@@ -50,7 +50,7 @@ export function settingsFrame(c: ConsoleContext, endpoint: Found, current: strin
     tab(name, SECTIONS[name]!.title)
   );
   if (!isIdentity && offers(c, "transformations")) tabs.push(tab("transformation", "Transformation"));
-  if (!isIdentity && offers(c, "email_alerts")) {
+  if (!isIdentity && advertises(c, "email_alerts")) {
     tabs.push(tab("email-alerts", "E-mail alerts", "/email-alerts"));
   }
   return page(

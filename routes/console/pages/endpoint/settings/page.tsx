@@ -14,7 +14,7 @@ import { matchWarnings, Warnings, withFilterTried } from "../form/filter.tsx";
 import { isInUse, labelsOf, partsFor, readParts, refused, refusedStatus } from "../form/part.ts";
 import { baseOf } from "../frame.tsx";
 import { hasSection, type SettingsForm, settingsForm, settingsFrame } from "./frame.tsx";
-import { SecretCard } from "./secret.tsx";
+import { SecretCard } from "../setup/secret.tsx";
 import { SECTIONS } from "./sections.ts";
 import { storageWarnings } from "../../../../api/endpoints/warnings.ts";
 import { readFormerUrl } from "../../../../../actors/incidents/changes/former_url.ts";
@@ -91,7 +91,11 @@ async function sectionPage(f: SettingsForm, name: string): Promise<PageView> {
     <>
       {c.query.get("done") === "saved" && <Note tone="ok" title="Saved." />}
       {f.formerUrl && <Note tone="info" title="The previous URL is filled in. Save to restore it." />}
-      {name === "signing" && <SecretCard f={f} />}
+      {name === "signing" && (
+        <SecretCard f={f}>
+          <a class="link" href={`${baseOf(row)}/setup`}>Setup: secret, code and test</a>
+        </SecretCard>
+      )}
       {usual.length + rare.length > 0 && form}
       {name === "general" && <Details f={f} />}
     </>

@@ -1,11 +1,13 @@
 /** The routes of adding an endpoint, and of its settings. */
 import { INTEGRATIONS } from "../../../../../lib/destinations/chat/services.ts";
+import { MAX_ENVELOPE_BYTES } from "../../../../../lib/limits.ts";
 import { ofFeature } from "../../../offers.ts";
 import { type ConsoleRow, ENDPOINT, get, moved, post } from "../../../table.ts";
 import { addEndpoint } from "../add/handler.tsx";
+import { setupPage, submitSetup } from "../setup/page.tsx";
 import { deleteEndpoint, rotateSecret } from "./dialogs.tsx";
 import { saveSection, showSection } from "./page.tsx";
-import { reveal } from "./secret.tsx";
+import { reveal } from "../setup/secret.tsx";
 import { sectionPath, SECTIONS } from "./sections.ts";
 import { changeTransformation, transformationPage } from "./transformation/page.tsx";
 
@@ -20,6 +22,9 @@ export const endpointFormRows: readonly ConsoleRow[] = [
     get(`${ENDPOINT}/settings/transformation`, "webhooks:read", transformationPage),
   ]),
   post(`${ENDPOINT}/settings/transformation`, "webhooks:manage", changeTransformation),
+  get(`${ENDPOINT}/setup`, "webhooks:read", setupPage),
+  // URL encoding triples a payload's size.
+  { ...post(`${ENDPOINT}/setup`, "webhooks:operate", submitSetup), maxFormBytes: 4 * MAX_ENVELOPE_BYTES },
   post(`${ENDPOINT}/reveal`, "webhooks:manage", reveal),
   ...[get, post].flatMap((row) => [
     row(ADD, "webhooks:manage", addEndpoint),

@@ -1,0 +1,94 @@
+/** An endpoint's signing secret: showing a new one, and revealing the stored one where the tenant's policy allows that. */
+import {
+  hasReadableSecrets,
+  type HeadersRead,
+} from "../../../../../actors/accounts/endpoints/credentials/read_back.ts";
+import { overlapEnd } from "../../../../../actors/accounts/endpoints/credentials/signing_secret.ts";
+import { zonedMoment } from "../../../format.ts";
+import { HelpLink } from "../../../help/links.tsx";
+import { offers } from "../../../offers.ts";
+import type { ConsoleContext, Html, PageView } from "../../../table.ts";
+import { Card, Code, Facts, Form, Note, Secret } from "../../../ui/kit.ts";
+import { baseOf } from "../frame.tsx";
+import { type SettingsForm, settingsForm, settingsFrame } from "../settings/frame.tsx";
+import type { NewSecret } from "./new_secret.ts";
+
+const CARD_ID = "signing-secret";
+
+const isSetup = ({ url }: ConsoleContext): boolean => url.pathname.endsWith("/setup");
+
+function accessText({ c, row, place, isReadOnly }: SettingsForm, fresh: NewSecret | null): string {
+  if (isReadOnly) return "You cannot view or rotate it.";
+  if (hasReadableSecrets(place.tenant)) return "It can be revealed at any time, and each reveal is recorded.";
+  const shown = fresh
+    ? `Copy it now. It is shown only in this browser, until ${zonedMoment(fresh.until, c.now)}.`
+    : "It is shown only during setup, to whoever created it.";
+  return overlapEnd(row, c.now) === null
+    ? `${shown} If you lose it, rotate it: it keeps signing for a time that you choose.`
+    : `${shown} If you lose it before your receiver has it, rotate again and replace only the newest secret.`;
+}
+
+const RevealButton = ({ c, id }: { c: ConsoleContext; id: string }): Html => (
+  <Form
+    c={c}
+    action={`/console/endpoints/${id}/reveal`}
+    into={CARD_ID}
+    values={isSetup(c) ? { setup: "1" } : {}}
+    inline
+  >
+    <button type="submit" class="button">Reveal secret</button>
+  </Form>
+);
+
+export function SecretCard(
+  { f, fresh = null, children }: { f: SettingsForm; fresh?: NewSecret | null; children?: Html },
+): Html {
+  const { c, row, place, isReadOnly } = f, end = overlapEnd(row, c.now);
+  return (
+    <Card id={CARD_ID} title="Signing secret" hint={<HelpLink topic="rotation" visitor={c.visitor} />}>
+      {fresh && <Secret id="secret" text={fresh.secret} />}
+      {row.v1a_public && isSetup(c) && <Facts of={{ "Public key": <code>{row.v1a_public}</code> }} />}
+      {end !== null && (
+        <Note tone="info" title={`The old secret also signs until ${zonedMoment(end, c.now)}.`}>
+          Give your receiver the new secret{row.prev_v1a_enc && " or the new public key"} before then.
+        </Note>
+      )}
+      <div class="row wrap">
+        <p class="muted">{accessText(f, fresh)}</p>
+        {!isReadOnly && (
+          <div class="row push">
+            {!fresh && hasReadableSecrets(place.tenant) && <RevealButton c={c} id={row.id} />}
+            <a class="button" href={`${baseOf(row)}/rotate-secret`} data-dialog>Rotate secret…</a>
+          </div>
+        )}
+      </div>
+      {children}
+    </Card>
+  );
+}
+
+/** Shows the secret and the header values. It is a POST, because each read writes an audit row. */
+export async function reveal(c: ConsoleContext): Promise<PageView> {
+  const { endpoint, row } = await settingsForm(c), call = { params: { webhook_id: row.id } };
+  const { secret } = await c.api.call<{ secret: string }>("GET /v1/webhooks/{webhook_id}/secret", call);
+  const { headers, sensitive } = row.headers_enc !== undefined && offers(c, "headers")
+    ? await c.api.call<HeadersRead>("GET /v1/webhooks/{webhook_id}/headers", call)
+    : { headers: {}, sensitive: [] };
+  const lines = [
+    ...Object.entries(headers).map(([name, value]) => `${name}: ${value}`),
+    ...sensitive.map((name) => `${name}: *** (a credential, never shown)`),
+  ];
+  const body = (
+    <Card
+      id={CARD_ID}
+      title="Signing secret"
+      hint={
+        <a class="link" href={`${baseOf(row)}/${c.form.has("setup") ? "setup" : "settings/signing"}`}>Hide</a>
+      }
+    >
+      <Secret id="stored-secret" text={secret} />
+      {lines.length > 0 && <Code id="header-values" label="Custom headers" text={lines.join("\n")} wrap />}
+    </Card>
+  );
+  return settingsFrame(c, endpoint, "signing", body);
+}
