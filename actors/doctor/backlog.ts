@@ -1,12 +1,12 @@
 /** Checks the backlog: events that wait for an endpoint, and those that a disabled one missed. */
-import { withPolicies } from "../accounts/tenants/scope_policy.ts";
-import { allFail } from "../delivery/endpoints/outage.ts";
+import { readEndpoints } from "../accounts/endpoints/summaries.ts";
+import { ENDPOINT_REASONS, type EndpointReason, endpointStatus } from "../delivery/endpoints/status.ts";
 import { throttledUntil } from "../delivery/endpoints/throttle.ts";
 import type { Backlog } from "../delivery/stats/backlog.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { rateWords } from "../../lib/rate_words.ts";
-import { getAll, type Kv } from "../../lib/store/kv.ts";
-import { endpointKeys, type EndpointRow, isUnverified } from "../../lib/store/rows/endpoints.ts";
+import type { Kv } from "../../lib/store/kv.ts";
+import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { type Finding, ok, warning } from "./finding.ts";
 
 /** A few retries are nothing to look at. Events that have waited for longer than this are. */
@@ -17,13 +17,8 @@ const NAMED = 3;
 const MAX_READ = 100;
 
 export async function checkBacklog(kv: Kv, backlog: Backlog): Promise<Finding[]> {
-  const waiting = await tally(kv, backlog, "waiting"), rows = waiting.worst.map(({ row }) => row);
-  const healths = await getAll(kv, rows.map(({ id }) => endpointKeys.health(id)));
-  const hasIncident = rows.some((row, i) => row.degraded !== undefined || allFail(row, healths[i]!.value));
-  return [
-    waitingOf(backlog, waiting, hasIncident),
-    missedOf(backlog, await tally(kv, backlog, "missed")),
-  ];
+  const waiting = await tally(kv, backlog, "waiting"), missed = await tally(kv, backlog, "missed");
+  return [waitingOf(backlog, waiting), missedOf(backlog, missed)];
 }
 
 /** The events of one kind, over all endpoints. */
@@ -33,10 +28,10 @@ interface Tally {
   /** When the oldest occurred, Unix ms. */
   since: number;
   /** The endpoints with the most, each under its tenant's policy. */
-  worst: { row: EndpointRow; events: number }[];
+  worst: { row: EndpointRow; events: number; reason: EndpointReason }[];
 }
 
-async function tally(kv: Kv, { endpoints }: Backlog, kind: "waiting" | "missed"): Promise<Tally> {
+async function tally(kv: Kv, { endpoints, at }: Backlog, kind: "waiting" | "missed"): Promise<Tally> {
   const behind = [...endpoints].filter(([, backlog]) => backlog[kind] > 0)
     .sort(([idA, a], [idB, b]) => b[kind] - a[kind] || (idA < idB ? -1 : 1));
   let events = 0, since = Infinity;
@@ -47,13 +42,12 @@ async function tally(kv: Kv, { endpoints }: Backlog, kind: "waiting" | "missed")
       (kind === "waiting" ? backlog.oldest_waiting_at : backlog.missed_since) ?? Infinity,
     );
   }
-  const stored = await getAll(kv, behind.slice(0, MAX_READ).map(([id]) => endpointKeys.endpoint(id)));
-  const rows = await withPolicies(kv, stored.flatMap(({ value }) => value ?? []));
-  const worst = rows.map((row) => ({ row, events: endpoints.get(row.id)![kind] }));
+  const worst = (await readEndpoints(kv, behind.slice(0, MAX_READ).map(([id]) => id)))
+    .map((one) => ({ row: one.row, events: endpoints.get(one.row.id)![kind], ...endpointStatus(one, at) }));
   return { events, endpoints: behind.length, since, worst };
 }
 
-function waitingOf({ at, unrouted }: Backlog, waiting: Tally, hasIncident: boolean): Finding {
+function waitingOf({ at, unrouted }: Backlog, waiting: Tally): Finding {
   const { since, worst } = waiting;
   const routing = unrouted.events === 0
     ? ""
@@ -61,6 +55,7 @@ function waitingOf({ at, unrouted }: Backlog, waiting: Tally, hasIncident: boole
   if (waiting.endpoints === 0) return ok("waiting", `no event waits for an endpoint${routing}`);
   const found = `${summed(waiting, "waits for", "wait for")}, the oldest since ${clock(since, at)}${routing}`;
   const asked = worst.some(({ row }) => throttledUntil(row, at) !== null);
+  const hasIncident = worst.some(({ reason, row }) => ENDPOINT_REASONS[reason] === "failing" || row.degraded);
   if (at - since <= LONG_MS && !hasIncident) {
     return ok("waiting", asked ? `${found}. ${named(waiting, at)}` : found);
   }
@@ -101,16 +96,16 @@ function summed({ events: count, endpoints }: Tally, one: string, many: string):
 
 /** `whk_…1 at hooks.example.com: 2,700; whk_…2 at example.org, paused: 90; and 1 more` */
 function named({ worst, endpoints }: Tally, now: number): string {
-  const names = worst.slice(0, NAMED).map(({ row, events }) =>
-    `${row.id} at ${new URL(row.url).host}${whyItWaits(row, now)}: ${number(events)}`
+  const names = worst.slice(0, NAMED).map(({ row, events, reason }) =>
+    `${row.id} at ${new URL(row.url).host}${whyItWaits(row, reason, now)}: ${number(events)}`
   );
   if (endpoints > NAMED) names.push(`and ${number(endpoints - NAMED)} more`);
   return names.join("; ");
 }
 
-function whyItWaits(row: EndpointRow, now: number): string {
+function whyItWaits(row: EndpointRow, reason: EndpointReason, now: number): string {
   const until = throttledUntil(row, now);
-  if (row.paused_at) return isUnverified(row) ? ", unverified" : ", paused";
+  if (ENDPOINT_REASONS[reason] === "paused") return reason === "unverified" ? ", unverified" : ", paused";
   if (until !== null) return `, whose receiver asked to wait until ${clock(until, now)}`;
   return row.enabled && row.max_per_second ? `, limited to ${rateWords(row.max_per_second)}` : "";
 }

@@ -77,16 +77,18 @@ export interface MatchEndpoint {
 }
 
 /** Why an endpoint does not receive an event. A trace shows these words. */
-export type Mismatch =
-  | "deleted"
-  | "disabled"
-  | "test_events_are_never_fanned_out"
-  | "other_scope"
-  | "about_itself"
-  | "tenant_policy"
-  | "event_type"
-  | "identity_filter"
-  | "channels";
+export const MISMATCHES = [
+  "deleted",
+  "disabled",
+  "test_events_are_never_fanned_out",
+  "other_scope",
+  "about_itself",
+  "event_type",
+  "identity_filter",
+  "tenant_policy",
+  "channels",
+] as const;
+export type Mismatch = typeof MISMATCHES[number];
 
 /** The rule that says no, or null when the endpoint receives the event. */
 export function mismatch(event: MatchEvent, endpoint: MatchEndpoint): Mismatch | null {

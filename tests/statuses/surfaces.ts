@@ -45,6 +45,16 @@ export async function agreedOnEndpoint(s: Surfaces): Promise<string> {
   const { site, cli, tenant, id } = s, { status, status_reason } = await site.ok("GET", `/v1/webhooks/${id}`);
   const [listed] = (await site.ok("GET", "/v1/webhooks?include_tenants=true")).data;
   assert.deepEqual([listed.status, listed.status_reason], [status, status_reason]);
+  assert.match((await cli.run(`endpoints list --tenant ${tenant}`)).out, new RegExp(`${id} +${status}\\b`));
+  for (
+    const filter of [
+      status,
+      s.pick(["new", "healthy", "degraded", "failing", "recovering", "paused", "disabled"]),
+    ]
+  ) {
+    const { data } = await site.ok("GET", `/v1/webhooks?include_tenants=true&status=${filter}`);
+    assert.deepEqual([filter, data.length], [filter, filter === status ? 1 : 0]);
+  }
   const row = `row-link[^>]*${id}`,
     [tab, ofTab] = Object.entries(TABS).find(([, one]) => one === status) ?? s.pick(Object.entries(TABS));
   for (const [visitor, scope] of [[s.operator, "platform"], [s.customer, tenant]] as const) {

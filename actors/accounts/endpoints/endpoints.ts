@@ -4,13 +4,8 @@
  */
 import { notFound } from "../../../lib/errors.ts";
 import type { EndpointId, Ids, PartnerId } from "../../../lib/ids.ts";
-import { type Check, getValues, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
-import {
-  endpointKeys,
-  type EndpointRow,
-  type HealthRow,
-  scopeOfEndpoint,
-} from "../../../lib/store/rows/endpoints.ts";
+import { type Check, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { endpointKeys, type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { type Scope, scopeName, tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/commit/committer.ts";
@@ -229,10 +224,6 @@ export function live(row: EndpointRow | null): EndpointRow {
   if (row === null || row.deleted_at !== null) throw notFound("webhook");
   return row;
 }
-
-/** Null: the endpoint was never attempted. */
-export const readHealth = (kv: Kv, ids: EndpointId[]): Promise<(HealthRow | null)[]> =>
-  getValues(kv, ids.map(endpointKeys.health));
 
 /** The partner an endpoint counts under: its own, or its tenant's. */
 export async function partnerOfEndpoint(kv: Kv, row: EndpointRow): Promise<PartnerId | null> {

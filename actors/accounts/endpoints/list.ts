@@ -4,9 +4,8 @@ import type { Kv } from "../../../lib/store/kv.ts";
 import { type Listing, listRows, resolved } from "../../../lib/store/listing.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
-import { listEndpointIds, readTenantsOf } from "../lists.ts";
-import { readHealth } from "./endpoints.ts";
-import type { SelectedEndpoint } from "./status_facts.ts";
+import { listEndpointIds } from "../lists.ts";
+import { type SelectedEndpoint, withTenantAndHealth } from "./status_facts.ts";
 import { readEndpointRows } from "./summaries.ts";
 
 export interface EndpointFilter {
@@ -31,16 +30,10 @@ async function select(
   batch: readonly (EndpointRow | null)[],
   { scope }: EndpointFilter,
 ): Promise<(SelectedEndpoint | null)[]> {
-  const live = batch.flatMap((row) => row?.deleted_at === null ? [row] : []),
-    tenants = await readTenantsOf(kv, live);
-  const inScope = live.filter((row) => {
-    const owner = row.tenant_id === null ? row : tenants.get(row.tenant_id);
-    return owner !== undefined && (scope.level !== "partner" || owner.partner_id === scope.partner);
+  const live = await withTenantAndHealth(kv, batch.flatMap((row) => row?.deleted_at === null ? [row] : []));
+  const inScope = live.filter(({ row, tenant }) => {
+    const owner = row.tenant_id === null ? row : tenant;
+    return owner !== null && (scope.level !== "partner" || owner.partner_id === scope.partner);
   });
-  const healths = await readHealth(kv, inScope.map(({ id }) => id));
-  const selected = new Map<EndpointRow | null, SelectedEndpoint>();
-  for (const [i, row] of inScope.entries()) {
-    selected.set(row, { row, health: healths[i] ?? null, tenant: tenants.get(row.tenant_id) ?? null });
-  }
-  return batch.map((row) => selected.get(row) ?? null);
+  return batch.map((row) => inScope.find((one) => one.row === row) ?? null);
 }

@@ -14,8 +14,7 @@ import type { Scope } from "../../../lib/store/rows/tenants.ts";
 import { newestAttempts } from "../../delivery/attempts/attempt_store.ts";
 import { type EffectiveEndpoint, withPolicy } from "../../delivery/model/endpoint_policy.ts";
 import type { StatusFacts } from "../../delivery/endpoints/status.ts";
-import { readTenantsOf } from "../lists.ts";
-import { type SelectedEndpoint, withStatusFacts } from "./status_facts.ts";
+import { type SelectedEndpoint, withStatusFacts, withTenantAndHealth } from "./status_facts.ts";
 import type { IncidentRow } from "../../../lib/store/rows/incidents.ts";
 import { readIncidents } from "../../delivery/degradation/read.ts";
 
@@ -43,15 +42,8 @@ async function onlySkips(kv: Kv, row: EndpointRow, health: HealthRow | null): Pr
 
 /** Those of `ids` that exist. The caller has checked that they are in reach. */
 export async function readEndpoints(kv: Kv, ids: EndpointId[]): Promise<EndpointSummary[]> {
-  const [rows, healths] = await Promise.all([
-    readEndpointRows(kv, ids),
-    getValues(kv, ids.map(endpointKeys.health)),
-  ]);
-  const tenants = await readTenantsOf(kv, rows.filter((row) => row !== null));
-  const found = rows.flatMap((row, i) =>
-    row ? [{ row, health: healths[i] ?? null, tenant: tenants.get(row.tenant_id) ?? null }] : []
-  );
-  return await summarize(kv, found);
+  const rows = (await readEndpointRows(kv, ids)).filter((row) => row !== null);
+  return await summarize(kv, await withTenantAndHealth(kv, rows));
 }
 
 export const readHealth = async (kv: Kv, id: EndpointId): Promise<HealthRow | null> =>

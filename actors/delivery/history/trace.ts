@@ -7,7 +7,7 @@ import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { DAY_MS } from "../../../lib/limits.ts";
-import { filtered, type Mismatch } from "../../../lib/events/match.ts";
+import { filtered, MISMATCHES } from "../../../lib/events/match.ts";
 import type { PendingDeps } from "../../../lib/store/jobs/pending_jobs.ts";
 import type { Directory } from "../endpoints/directory.ts";
 import { throttledUntil } from "../endpoints/throttle.ts";
@@ -66,7 +66,8 @@ const STATES: Partial<Record<DeliveryReason, TraceState>> = {
 };
 
 /** `changed_since`: it matches now, and did not when the event was fanned out. */
-export type TraceRule = Mismatch | "filter" | "created_after_event" | "changed_since";
+export const TRACE_RULES = [...MISMATCHES, "filter", "created_after_event", "changed_since"] as const;
+export type TraceRule = typeof TRACE_RULES[number];
 
 /** The attempt to come. `error`: as things stand it ends dead with this, without a request. */
 export interface NextAttempt {

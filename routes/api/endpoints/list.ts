@@ -1,6 +1,5 @@
 /** A page of endpoints: those of one scope, or of all tenants that the key can access. */
 import * as z from "zod";
-import { withWholeUrl } from "../../../actors/accounts/endpoints/chat/sealed_url.ts";
 import { listEndpoints } from "../../../actors/accounts/endpoints/list.ts";
 import { type SelectedEndpoint, withStatusFacts } from "../../../actors/accounts/endpoints/status_facts.ts";
 import { endpointName, findEndpoint } from "../../../actors/accounts/endpoints/names.ts";
@@ -105,6 +104,9 @@ async function showBatch(
   counted?: Backlog,
 ): Promise<unknown[]> {
   const { services, key, query } = ctx;
+  if (query.status === undefined) {
+    counted ??= await services.backlog.read(batch.flatMap((one) => one?.row.id ?? []));
+  }
   const found = (await withStatusFacts(services.kv, batch.filter((one) => one !== null), counted))
     .filter((one) => matches(ctx, one, endpointStatus(one, services.now()).status));
   const rows = found.map(({ row }) => row);
@@ -117,13 +119,7 @@ async function showBatch(
     const facts = found.find(({ row }) => row === one?.row);
     if (facts === undefined) return null;
     return {
-      ...showEndpoint(await withWholeUrl(services, facts.row), {
-        ...facts,
-        services,
-        key,
-        backlog,
-        incidents,
-      }),
+      ...await showEndpoint({ ...facts, services, key, backlog, incidents }),
       ...query.include_tenants === "true" && { tenant_external_id: facts.tenant?.external_id ?? null },
     };
   }));

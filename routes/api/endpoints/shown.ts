@@ -1,10 +1,12 @@
 /** An endpoint as the API's responses show it: its settings, from their list, and its state between them. */
 import * as z from "zod";
 import { withWholeUrl } from "../../../actors/accounts/endpoints/chat/sealed_url.ts";
-import { readHealth } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { namesThrough, type SettingName, SETTINGS } from "../../../actors/accounts/endpoints/settings/all.ts";
-import { type SelectedEndpoint, withStatusFacts } from "../../../actors/accounts/endpoints/status_facts.ts";
-import { readTenantsOf } from "../../../actors/accounts/lists.ts";
+import {
+  type SelectedEndpoint,
+  withStatusFacts,
+  withTenantAndHealth,
+} from "../../../actors/accounts/endpoints/status_facts.ts";
 import {
   ENDPOINT_REASONS,
   endpointStatus,
@@ -172,13 +174,11 @@ export const endpointCreated = endpointShown.extend({
   }),
 });
 
-/** @param row with its whole URL */
-export const showEndpoint = (row: EndpointRow, view: View): Record<string, unknown> =>
-  Object.fromEntries(
-    FIELDS.map(([name, [, valueOf]]) => [name, valueOf(row, view)]).filter(([, value]) =>
-      value !== undefined
-    ),
-  );
+export async function showEndpoint(view: View): Promise<Record<string, unknown>> {
+  const row = await withWholeUrl(view.services, view.row);
+  const fields = FIELDS.map(([name, [, valueOf]]) => [name, valueOf(row, view)]);
+  return Object.fromEntries(fields.filter(([, value]) => value !== undefined));
+}
 
 /** @param counted its backlog, if that is known */
 export async function shown(
@@ -187,13 +187,10 @@ export async function shown(
   key: KeyRow,
   counted?: View["backlog"],
 ): Promise<Record<string, unknown>> {
-  const [[health = null], backlog, tenants, incidents] = await Promise.all([
-    readHealth(services.kv, [row.id]),
+  const [[facts], backlog, incidents] = await Promise.all([
+    withTenantAndHealth(services.kv, [row]).then((found) => withStatusFacts(services.kv, found, counted)),
     counted ?? services.backlog.read(row.id),
-    readTenantsOf(services.kv, [row]),
     readIncidents(services.kv, [row]),
   ]);
-  const tenant = tenants.get(row.tenant_id) ?? null;
-  const [facts] = await withStatusFacts(services.kv, [{ row, health, tenant }], counted);
-  return showEndpoint(await withWholeUrl(services, row), { ...facts!, services, key, backlog, incidents });
+  return await showEndpoint({ ...facts!, services, key, backlog, incidents });
 }

@@ -12,32 +12,17 @@ import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { holds, reachesEndpoint } from "../../../actors/accounts/reach.ts";
 import type { GivenIds } from "../../../lib/store/events/event_ids.ts";
 import { DELIVERY_REASONS, DELIVERY_STATUSES } from "../../../actors/delivery/history/status.ts";
-import { type EndpointTrace, TRACE_STATES } from "../../../actors/delivery/history/trace.ts";
+import { type EndpointTrace, TRACE_RULES, TRACE_STATES } from "../../../actors/delivery/history/trace.ts";
 import { deliveryShown, showDelivery } from "../endpoints/delivery_shown.ts";
 import { bothIds, eventNamed } from "./event_named.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
 import { idOf, type Route, route, type Uses } from "../../server/table.ts";
 
-const RULES = [
-  "deleted",
-  "disabled",
-  "test_events_are_never_fanned_out",
-  "other_scope",
-  "about_itself",
-  "event_type",
-  "identity_filter",
-  "tenant_policy",
-  "channels",
-  "filter",
-  "created_after_event",
-  "changed_since",
-] as const satisfies readonly EndpointTrace["rule"][];
-
 const endpointTraced = z.object({
   webhook_id: idOf("endpoint"),
   scope: z.enum(["tenant", "partner", "platform"]),
   matched: z.boolean(),
-  rule: z.enum(RULES).nullable().meta({ description: "The rule that excludes the event." }),
+  rule: z.enum(TRACE_RULES).nullable().meta({ description: "The rule that excludes the event." }),
   clause: z.string().optional().meta({
     description: "Of the rule `filter`: the JSON of the clause that failed.",
   }),
@@ -99,22 +84,7 @@ const traced = z.object({
 });
 
 const showTrace = (
-  {
-    endpoint,
-    rule,
-    clause,
-    status,
-    reason,
-    state,
-    attempts,
-    next,
-    waitsFor,
-    holdsUp,
-    replayableUntil,
-    codeError,
-    throttledUntil,
-    rateLimit,
-  }: EndpointTrace,
+  { endpoint, clause, state, next, codeError, throttledUntil, rateLimit, ...one }: EndpointTrace,
   given: GivenIds,
   owners: ReadonlyMap<EventKey, string>,
   urlOf: CalledUrl,
@@ -122,16 +92,16 @@ const showTrace = (
   webhook_id: endpoint.id,
   scope: scopeOfEndpoint(endpoint).level,
   matched: state !== "not_matched",
-  rule,
+  rule: one.rule,
   ...clause !== undefined && { clause },
-  status,
-  status_reason: reason,
+  status: one.status,
+  status_reason: one.reason,
   state,
-  attempts: attempts.map((row) => showDelivery(endpoint.id, row, given, owners, urlOf)),
+  attempts: one.attempts.map((row) => showDelivery(endpoint.id, row, given, owners, urlOf)),
   next: next === null ? null : { attempt: next.attempt, at: isoOrNull(next.at), error: next.error },
-  waits_for: waitsFor,
-  holds_up: holdsUp,
-  replayable_until: isoOrNull(replayableUntil),
+  waits_for: one.waitsFor,
+  holds_up: one.holdsUp,
+  replayable_until: isoOrNull(one.replayableUntil),
   ...throttledUntil !== undefined && { throttled_until: iso(throttledUntil) },
   ...rateLimit !== undefined && { rate_limit: rateLimit },
   ...codeError !== undefined && { code_error: codeError },

@@ -54,6 +54,15 @@ const WHY: Record<TraceRule, string> = {
   changed_since: "changed since",
 };
 
+const DETAILS: Partial<Record<TraceState, string>> = {
+  held: "its endpoint is paused or suspended",
+  waiting_in_order: "waits for an earlier event",
+  missed: "the endpoint was disabled",
+  dead_lettered: "the service failed to process it",
+  forgotten: "past retention",
+  unknown: "its turn is not known",
+};
+
 export function TracePicture({ type, lanes, now }: { type: string; lanes: readonly Lane[]; now: number }) {
   const shown = lanes.slice(0, MAX_LANES), more = lanes.length - shown.length;
   return (
@@ -165,36 +174,17 @@ function Dot({ ok, said, x, y }: { ok: boolean; said: string; x: number; y: numb
 /** `Retrying: attempt 3 in 4 min` */
 export function stateText({ state, word, rule, attempts, next, rate_limit }: Lane, now: number): string {
   const made = attemptsMade(attempts).length, tried = plural(made, "attempt");
-  switch (state) {
-    case "not_matched":
-      return rule === null ? word : `${word}: ${WHY[rule]}`;
-    case "succeeded":
-      return `${word} with ${tried}`;
-    case "skipped":
-      return `${word} by the code`;
-    case "dead":
-      return made === 0 ? `${word} before any attempt` : `${word} after ${tried}`;
-    case "held":
-      return `${word}: its endpoint is paused or suspended`;
-    case "waiting_in_order":
-      return `${word}: waits for an earlier event`;
-    case "missed":
-      return `${word}: the endpoint was disabled`;
-    case "dead_lettered":
-      return `${word}: the service failed to process it`;
-    case "forgotten":
-      return `${word}: past retention`;
-    case "unknown":
-      return `${word}: its turn is not known`;
-    default: {
-      if (next === null) return word;
-      if (next.error === "endpoint_disabled") return `${word}: waits to be enabled`;
-      if (rate_limit) return `${word}: waits for the rate limit`;
-      const at = next.at === null ? null : Date.parse(next.at);
-      const due = at === null || at <= now ? "at any moment" : relative(at, now);
-      return `${word}: attempt ${next.attempt} ${due}${next.error === null ? "" : ", payload gone"}`;
-    }
-  }
+  if (rule !== null) return `${word}: ${WHY[rule]}`;
+  if (state in DETAILS) return `${word}: ${DETAILS[state]}`;
+  if (state === "succeeded") return `${word} with ${tried}`;
+  if (state === "skipped") return `${word} by the code`;
+  if (state === "dead") return made === 0 ? `${word} before any attempt` : `${word} after ${tried}`;
+  if (next === null) return word;
+  if (next.error === "endpoint_disabled") return `${word}: waits to be enabled`;
+  if (rate_limit) return `${word}: waits for the rate limit`;
+  const at = next.at === null ? null : Date.parse(next.at);
+  const due = at === null || at <= now ? "at any moment" : relative(at, now);
+  return `${word}: attempt ${next.attempt} ${due}${next.error === null ? "" : ", payload gone"}`;
 }
 
 const attemptText = (one: Attempt): string =>
