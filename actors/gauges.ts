@@ -12,7 +12,6 @@ import { storeFault } from "../lib/store/faults/store_fault.ts";
 import type { Backlog } from "./delivery/stats/backlog.ts";
 import { whyStopped } from "./outbox/relay/outboxes.ts";
 import type { System } from "./system.ts";
-import { listIncidents } from "./delivery/degradation/read.ts";
 import { HOUR_MS, MINUTE_MS } from "../lib/limits.ts";
 import { lossesIn } from "./incidents/losses.ts";
 import { skipDamaged } from "../lib/store/damage/damaged_row.ts";
@@ -77,7 +76,6 @@ async function measureStore(d: GaugeDeps): Promise<void> {
   metrics.gauge("webhook_lost_deliveries", (await lossesIn(kv, { level: "platform" }, now())).count);
   metrics.gauge("jobs_oldest_due_age_ms", ageOf(oldest, now()));
   metrics.gauge("retention_lag_ms", retentionLagMs((await kv.get(storeKeys.retention())).value, now()));
-  metrics.gauge("webhook_degraded_endpoints", (await listIncidents(kv)).size);
   const counted = await backlog.sample();
   measureBacklog(metrics, counted, now());
   await measureTroubles(d, counted);
@@ -96,6 +94,10 @@ async function measureTroubles(d: GaugeDeps, counted: Backlog): Promise<void> {
   repairIfCostly(d, troubles);
   if (surveyed.length > FEW_ENDPOINTS) surveyedUntil.set(metrics, now() + MINUTE_MS);
   metrics.gauge("webhook_failing_endpoints", surveyed.filter(({ status }) => status === "failing").length);
+  metrics.gauge(
+    "webhook_degraded_endpoints",
+    surveyed.filter(({ row }) => row.enabled && row.degraded).length,
+  );
   metrics.gauge("webhook_outage_tenants", tenants);
   metrics.gauge("webhook_recent_outage_tenants", recent);
   for (const fault of ["service", "receiver"]) {

@@ -15,6 +15,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   runtimes: "./runtimes/main.ts",
   svix: "./svix.ts",
   tenfold: "./tenfold/main.ts",
+  troubles: "./troubles.ts",
   workers: "./workers/main.ts",
 };
 

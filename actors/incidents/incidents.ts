@@ -192,7 +192,7 @@ async function look(s: IncidentDeps, place: Scoped, backlog: Backlog, own: Tenan
   incidents.sort((a, b) => positions.get(a)! < positions.get(b)! ? 1 : -1);
   return {
     ...troubles,
-    complete: troubles.complete && !losses.more,
+    complete: troubles.complete && !(losses.more && losses.count > 0),
     incidents,
     outages: outagesOf(troubles.surveyed, s.now()),
   };

@@ -1,6 +1,5 @@
 /** Counts the events that ran out of attempts within the last day, and that nobody has resent since. */
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
-import { DAY_MS } from "../../../lib/limits.ts";
 import type { Unit } from "../../../lib/store/commit/committer.ts";
 import { getAll, setRow } from "../../../lib/store/kv.ts";
 import { attemptKeys } from "../../../lib/store/rows/attempts.ts";
@@ -12,7 +11,7 @@ import {
   candidateAttempts,
 } from "../../delivery/history/failures/failed_attempts.ts";
 import { recentHours } from "../../delivery/stats/charts/recent_hours.ts";
-import { ALL_ENDPOINTS, MAX_NAMED, overflowOf, totalOf } from "../../delivery/stats/stats.ts";
+import { ALL_ENDPOINTS, MAX_NAMED, overflowOf } from "../../delivery/stats/stats.ts";
 import type { SurveyDeps } from "../deps.ts";
 import { hasFailed } from "../trouble.ts";
 import { lookUpEach, readById, type TenantEndpoints } from "./candidates.ts";
@@ -26,33 +25,43 @@ export interface GivenUp {
 }
 
 export async function givenUpIn(d: SurveyDeps, scope: Scope, own: TenantEndpoints): Promise<GivenUp> {
-  const events = new Map<EndpointId, number>();
+  const events = new Map<EndpointId, number>(), lastHours = new Map<EndpointId, number>();
   let unnamed = 0;
   async function add(subject: string): Promise<void> {
-    const { dead, given_up = {} } = totalOf(await recentHours(d, subject, d.now()));
-    unnamed += dead;
-    for (const [id, count] of Object.entries(given_up) as [EndpointId, number][]) {
-      events.set(id, (events.get(id) ?? 0) + count);
-      unnamed -= count;
+    for (const { hour, dead, given_up = {} } of await recentHours(d, subject, d.now())) {
+      unnamed += dead;
+      for (const [id, count] of Object.entries(given_up) as [EndpointId, number][]) {
+        events.set(id, (events.get(id) ?? 0) + count);
+        lastHours.set(id, Math.max(hour, lastHours.get(id) ?? 0));
+        unnamed -= count;
+      }
     }
   }
   const subject = scope.level === "partner" ? scope.partner : ALL_ENDPOINTS;
   await Promise.all((own ?? [subject]).map(add));
   const mayOverflow = own === null && events.size >= MAX_NAMED;
   if (mayOverflow && unnamed > 0) await add(overflowOf(subject));
-  return { events, complete: !mayOverflow || unnamed <= 0, repairs: await subtractResent(d, events) };
+  return {
+    events,
+    complete: !mayOverflow || unnamed <= 0,
+    repairs: await subtractResent(d, events, lastHours),
+  };
 }
 
-/** Every resend writes the endpoint's `replays` row, so a result holds while that row and the count stay the same. */
-async function subtractResent(d: SurveyDeps, counts: Map<EndpointId, number>): Promise<Unit[]> {
+/** Every resend writes the endpoint's `replays` row, so a result holds while that row and the events stay the same. */
+async function subtractResent(
+  d: SurveyDeps,
+  counts: Map<EndpointId, number>,
+  lastHours: ReadonlyMap<EndpointId, number>,
+): Promise<Unit[]> {
   const resent = await readById(d.kv, [...counts.keys()], recoveryKeys.replays);
   const stored = await readById(d.kv, [...resent.keys()], troubleKeys.givenUp), repairs: Unit[] = [];
   await lookUpEach([...resent], async ([id, { versionstamp: replays }]) => {
-    const events = counts.get(id)!;
+    const events = counts.get(id)!, hour = lastHours.get(id)!;
     let row = stored.get(id)?.value;
-    if (row?.events !== events || row.replays !== replays) {
-      row = { events, replays, left: await notSince(d, id, events) };
-      repairs.push({ checks: [], writes: [setRow(troubleKeys.givenUp(id), row, { expireIn: DAY_MS })] });
+    if (row?.events !== events || row.hour !== hour || row.replays !== replays) {
+      row = { events, hour, replays, left: await notSince(d, id, events) };
+      repairs.push({ checks: [], writes: [setRow(troubleKeys.givenUp(id), row)] });
     }
     if (row.left === 0) counts.delete(id);
     else counts.set(id, row.left);

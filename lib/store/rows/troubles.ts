@@ -2,7 +2,7 @@
  * The index of troubled endpoints (`actors/incidents/index/`). It holds ids and codes only (P1).
  *
  *   ["trouble", "whk_1"]    { as_of: 1790000000000, failure: { error: "connect", cause: "connection_refused", … } }
- *   ["given_up", "whk_1"]   { events: 6, replays: "00000000000000a10000", left: 0 }
+ *   ["given_up", "whk_1"]   { events: 6, hour: 1789999200000, replays: "00000000000000a10000", left: 0 }
  *
  * The commit that records a failed attempt, or disables an endpoint, also writes the endpoint's entry. A success writes
  * nothing, so an entry can outlive the trouble. Readers take the status from the endpoint's own rows.
@@ -59,8 +59,11 @@ export function troubleEntryOf(health: HealthRow | null, failed: AttemptRow | nu
   };
 }
 
-/** Of `events` that were given up, `left` had not been resent when the endpoint's `replays` row had this versionstamp. */
-export const givenUpRow = z.object({ events: z.int(), replays: z.string(), left: z.int() });
+/**
+ * Of `events` that were given up, the last of them in `hour`, `left` had not been resent when the endpoint's `replays` row
+ * had this versionstamp.
+ */
+export const givenUpRow = z.object({ events: z.int(), hour: ms, replays: z.string(), left: z.int() });
 export type GivenUpRow = z.infer<typeof givenUpRow>;
 
 export const troubleKeys = {
