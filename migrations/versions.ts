@@ -37,6 +37,7 @@ export const VERSIONS: readonly StoreVersion[] = [
   // An origin that may embed the portal may have a wildcard.
   // In a file, a row's expiry time may have an offset that keeps Deno KV from removing the row.
   // An S3 endpoint may have S3's own request headers, and a path in its `endpoint_url`.
+  // A changed endpoint may have the row of a probe.
   { version: 9, release: "0.13.0" },
 ];
 

@@ -36,6 +36,7 @@ Deno.test(
       await line(p),
       /^Failing since \S+ UTC\. The URL was changed at \S+ UTC by a platform key\. It was \S+\/in/,
     );
+    assert.match(await p.first(), /The URL was changed at \S+ by a platform key/);
     const { html } = await look(p);
     assert.doesNotMatch(html, /Operations/);
     await press(p, "settings", fieldsOf((await look(p, /href="([^"]+)">Undo/.exec(html)![1])).html));

@@ -45,6 +45,7 @@ Deno.test(
       0,
       /^status +failing .*^cause +[^\n]*404.*^change +The URL was changed at \S+ by /ms,
     );
+    await cli.expect("status", 1, /^ +The URL was changed at \S+ by /m);
     await cli.expect("resend inv-1 --wait", 1, response);
     await cli.run(`endpoints update ${e.id} --url ${URL}`);
     await cli.expect("resend inv-1 --wait", 0, /1 delivered|already delivered/);

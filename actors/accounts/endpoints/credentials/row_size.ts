@@ -4,11 +4,11 @@ import { MAX_VALUE_BYTES } from "../../../../lib/store/kv.ts";
 import { storedBytes } from "../../../../lib/store/commit/measure.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 
-/** For what the service itself adds later: rotated secrets, holds, notices. */
+/** For what the service itself adds later: rotated secrets, holds, notices, the latest changes. */
 const RESERVE_BYTES = 4_096;
 
 /** @throws ApiError 400 when the row would not fit into the store */
-export function checkRowSize(row: EndpointRow): void {
+export function checkRowSize({ changes: _, ...row }: EndpointRow): void {
   if (storedBytes(row) <= MAX_VALUE_BYTES - RESERVE_BYTES) return;
   if (row.metadata !== undefined) {
     throw invalidRequest(

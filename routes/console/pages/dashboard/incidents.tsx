@@ -87,7 +87,7 @@ function IncidentLine({ explanation: [status, what, detail], since, nextRetry, n
             <small class="clip">
               <Prose text={detail} />
             </small>
-            {p.change && <small class="change-note">{escapeBidi(p.change)}</small>}
+            {p.change && <small class="change-note">{p.change}</small>}
           </div>
         </div>
       </td>
@@ -193,9 +193,7 @@ async function incidentLine(
       now={c.now}
       explanation={[status, readsAnswers(key) && await messageOf(c.services, incident) || what, detail]}
       chip={failure && <HttpStatus attempt={failure} />}
-      change={before &&
-        (incident.endpoints.length > 1 ? `${nameOf(before.row)}: ` : "") +
-          changeText(before.change, (ms) => moment(ms, c.now))}
+      change={before && changeNote(incident, before, c.now)}
       since={incident.since}
       events={isCounted ? affectedEvents(incident) : null}
       isPartial={isCutOff(incident)}
@@ -217,6 +215,9 @@ export function linkOf({ key, cause, endpoints, lost }: Incident, place: Place):
   if (endpoints.length === 1) return `/console/endpoints/${endpoints[0]!.row.id}`;
   return `/console/${place.path}/endpoints?incident=${encodeURIComponent(key)}`;
 }
+
+export const changeNote = ({ endpoints }: Incident, { row, change }: IncidentChange, now: number): string =>
+  escapeBidi((endpoints.length > 1 ? `${nameOf(row)}: ` : "") + changeText(change, (ms) => moment(ms, now)));
 
 export const endpointsText = ({ endpoints }: Incident): string =>
   endpoints.length === 1 ? nameOf(endpoints[0]!.row) : plural(endpoints.length, "endpoint");

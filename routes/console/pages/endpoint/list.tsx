@@ -29,13 +29,14 @@ import {
   withQuery,
 } from "../../ui/kit.ts";
 import { explain, failureOf, typesText } from "../dashboard/causes.ts";
-import { endpointsText, linkOf } from "../dashboard/incidents.tsx";
+import { changeNote, endpointsText, linkOf } from "../dashboard/incidents.tsx";
 import { ResendNote } from "../resend/progress.tsx";
 import { StorageWarning, storedAt } from "../system/storage.tsx";
 import { limitNote } from "./add/limit.tsx";
 import { endpointTable } from "./list_table.tsx";
 import { INDEXED_STATUSES } from "../../../../actors/incidents/index/listing.ts";
 import { maskedUrl } from "../../../../lib/destinations/chat/masking.ts";
+import { changesBefore, type IncidentChange } from "../../../../actors/incidents/changes/of_incidents.ts";
 
 /** The keys are the values of `?state=`. */
 const FILTERS = {
@@ -71,6 +72,7 @@ export async function endpointList(c: ConsoleContext): Promise<PageView> {
   const shown = await readEndpoints(kv, fits.slice(from, from + PAGE).map(({ id }) => id));
   const atLimit = mayCreate(place, c.visitor) && !wide ? await limitNote(c, place) : null;
   const banners = incidentsFor(key, now).filter((one) => needsPerson(one) && !one.lost);
+  const changes = portal ? await changesBefore(c.services.kv, key, banners.slice(0, MAX_BANNERS)) : [];
   const tabs = Object.entries(FILTERS).map(([state, text]) => ({
     text,
     href: withQuery(c.url, { state, done: null, incident: null }),
@@ -102,7 +104,9 @@ export async function endpointList(c: ConsoleContext): Promise<PageView> {
         {portal && [
           <OwnFaultNotes c={c} faults={await faultsMet(c, all.map(({ id }) => id))} />,
           <StorageWarning stored={await storedAt(c.services, place, key)} />,
-          banners.slice(0, MAX_BANNERS).map((one) => <Banner incident={one} place={place} now={c.now} />),
+          banners.slice(0, MAX_BANNERS).map((one, i) => (
+            <Banner before={changes[i]!} incident={one} place={place} now={c.now} />
+          )),
           banners.length > MAX_BANNERS && (
             <p class="muted">The list shows {plural(banners.length - MAX_BANNERS, "more incident")}.</p>
           ),
@@ -187,7 +191,14 @@ export const NoEndpoints = ({ c, place }: { c: ConsoleContext; place: Place }): 
   </Empty>
 );
 
-function Banner({ incident, place, now }: { incident: Incident; place: Place; now: number }): Html {
+function Banner(
+  { incident, place, now, before }: {
+    before: IncidentChange | null;
+    incident: Incident;
+    place: Place;
+    now: number;
+  },
+): Html {
   const [status, what] = explain(incident, now), failure = failureOf(incident), tone = toneOf(status);
   const types = incident.endpoints[0]?.degraded?.types.map(({ type }) => type) ?? [],
     events = eventsOf(incident);
@@ -213,6 +224,7 @@ function Banner({ incident, place, now }: { incident: Incident; place: Place; no
           {events > 0 && (
             <p>{count(events)} undelivered{incident.since && ` since ${moment(incident.since, now)}`}</p>
           )}
+          {before && <div class="change-note">{changeNote(incident, before, now)}</div>}
         </div>
         <a class="button small" href={linkOf(incident, place)}>
           View endpoint{incident.endpoints.length > 1 && "s"}
