@@ -178,8 +178,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
       sandbox.close();
       await inTime(answered, stopTimes.requestsMs, undefined, timers);
       server.end();
-      await usageCounter.flush();
-      await stats.stop();
+      await Promise.all([usageCounter.flush(), stats.stop()]);
       await system.committer.idle();
       await dialer.close();
       thread?.close();

@@ -85,7 +85,8 @@ Deno.test(
     const before = endsIn(file);
     const families = new Set(Array.from(before.keys(), (key) => key.split(" ")[0]));
     families.delete("evidence"); // a slow stop leaves it unwritten
-    assert.deepEqual([...families].sort(), ["exchange", "hour", "portal_link", "req"]);
+    for (const family of ["count_day", "count_top", "count_usage", "incident_begun"]) families.delete(family); // these too
+    assert.deepEqual([...families].sort(), ["count_writer", "exchange", "hour", "portal_link", "req"]);
     for (const [key, at] of before) {
       const later = after.get(key)! - at;
       assert.ok(later > -MINUTE_MS && later < DAY_MS, `${key} ends ${later} ms later than it would have`);

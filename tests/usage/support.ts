@@ -8,7 +8,7 @@ import type { Isolate } from "../support/world.ts";
 
 /** Wires the statistics as the service does. */
 export function counting({ system, name }: Isolate, overrides = {}): UsageCounter {
-  const counter = new UsageCounter({ ...system, ...overrides }),
+  const counter = new UsageCounter({ ...system, timers: system.flow.d.timers, ...overrides }),
     stats = new Stats({ ...system, instance: name });
   system.flow.recorder.d.closed = (claim) => counter.closed(claim);
   system.flow.recorder.d.recorded = (

@@ -8,9 +8,11 @@ import { type EventKey, type Ids, type PartnerId, type TenantId, ulidTime } from
 import { MINUTE_MS, SECOND_MS } from "../../../../lib/limits.ts";
 import type { BackgroundRunner } from "../../../../lib/runtime/background/runner.ts";
 import type { Task } from "../../../../lib/runtime/background/task.ts";
+import type { Pacer } from "../../../../lib/runtime/fair/pacer.ts";
 import { inTime } from "../../../../lib/runtime/waits.ts";
 import { nothingWritten } from "../../../../lib/store/faults/store_fault.ts";
 import { type Check, MAX_BLOCK_BYTES, setRow } from "../../../../lib/store/kv.ts";
+import { pacedScan } from "../../../../lib/store/paced_scan.ts";
 import { countKeys, type JournalEntry, WRITER_KEPT_MS } from "../../../../lib/store/rows/counts.ts";
 import { allowsVersion, COUNTS_VERSION, type StoreFormat } from "../../../../lib/store/versions/formats.ts";
 import type { OpenClaim, Result } from "../../model/delivery.ts";
@@ -20,6 +22,7 @@ import { rollUp, type RollupDeps } from "./rollup.ts";
 export interface CounterDeps extends RollupDeps {
   background: BackgroundRunner;
   ids: Ids;
+  pacer?: Pacer;
   schema?: StoreFormat;
 }
 
@@ -44,7 +47,7 @@ export class UsageCounter {
     this.#noteStart();
     this.#journal = d.background.task("usage_journal", () => this.flush(), { detached: true });
     this.#rollup = d.background.task("usage_rollup", async (run) => {
-      const waitMs = await rollUp(d, run.checkpoint);
+      const waitMs = await rollUp({ ...d, kv: pacedScan(d) }, run.checkpoint);
       if (waitMs !== null) this.#rollup.wakeAfter(waitMs);
     }, { detached: true });
   }

@@ -6,7 +6,6 @@ import { getAll, getValues, type Kv, type KvEntryMaybe } from "../../../../lib/s
 import { type Listing, listScanned } from "../../../../lib/store/listing.ts";
 import { countKeys, type Counts } from "../../../../lib/store/rows/counts.ts";
 import type { ScopeName } from "../../../../lib/store/rows/tenants.ts";
-import { dayOf } from "../charts/slots.ts";
 import { hourOf, STATS_FLUSH_MS } from "../stats.ts";
 import { addCounts, parseDay, sumSlots, type Volume, volumeOf } from "./counts.ts";
 
@@ -94,7 +93,7 @@ async function* usageRows(
   since: number,
   end: Bound<Counts>,
 ): AsyncGenerator<KvEntryMaybe<Counts>> {
-  const options = { reverse: true, batchSize: 200 }, endDay = dayOf(end[1] as number);
+  const options = { reverse: true, batchSize: 200 }, endDay = end[1] as number;
   if (endDay < since) return;
   const days = startsOf(DAY_MS, since, endDay - 1).reverse();
   if (tenant !== null) {

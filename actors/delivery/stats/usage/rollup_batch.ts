@@ -10,7 +10,6 @@ import {
   type CountSlots,
   type DayCounts,
   type JournalEntry,
-  MAX_TOP_TENANTS,
   type TopList,
   USAGE_KEPT_MS,
 } from "../../../../lib/store/rows/counts.ts";
@@ -44,7 +43,8 @@ interface Step {
 
 /** Events wait behind a commit of many rows (F1). A step ends with the delta that exceeds its bytes. */
 const DELTAS_PER_STEP = 40, BYTES_PER_STEP = 80_000;
-const TOP_LIST_BYTES = 45 * MAX_TOP_TENANTS;
+/** A list counts as at least 500 bytes, which also bounds the number of rows in a step. */
+const withList = (bytes: number, { list }: Top): number => bytes + Math.max(500, 45 * list.length);
 
 export class RollupBatch {
   readonly #deltas = new Map<string, Delta>();
@@ -99,7 +99,7 @@ export class RollupBatch {
     };
     let bytes = 0, done = "";
     for (const [i, delta] of deltas.entries()) {
-      if (bytes + ranked.size * TOP_LIST_BYTES > BYTES_PER_STEP) break;
+      if ([...ranked].reduce(withList, bytes) > BYTES_PER_STEP) break;
       done = delta.name;
       const { scope, day, byType } = delta, ofTenant = ofTenants.indexOf(delta);
       if (deletions[ofTenant]) continue;

@@ -57,18 +57,16 @@ export async function resolvedIncidents(c: ConsoleContext): Promise<View> {
                   </td>
                   <td>{status === "failing" ? "Failing" : "Degraded"}</td>
                   <td>
-                    <div class="row">
-                      <HttpStatus attempt={failure} />
-                      <span class="break">
-                        <Prose
-                          text={status === "failing"
-                            ? "All requests"
-                            : types.length > 0
-                            ? `Only ${typesText(types)}`
-                            : "A share of requests"}
-                        />
-                      </span>
-                    </div>
+                    <HttpStatus attempt={failure} />{" "}
+                    <span class="break">
+                      <Prose
+                        text={status === "failing"
+                          ? "All requests"
+                          : types.length > 0
+                          ? `Only ${typesText(types)}`
+                          : "A share of requests"}
+                      />
+                    </span>
                   </td>
                   <td>
                     <Moment at={since} now={c.now} />
