@@ -50,6 +50,8 @@ const TOURS: Step[][] = [[
   ["requireVerification send", "unverified", "waiting endpoint_paused"],
 ], [
   [`rejectShare ${"send ".repeat(40)}review review`, "share_failing"],
+], [
+  ["goDown burst review cancel", "attempts_failing", "cancelled cancelled"],
 ]];
 
 function walk(seed: number, steps: readonly Step[]): Promise<void> {

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { PAGE_ROWS } from "../../routes/console/pages/delivery/query.ts";
 import type { Site } from "../accounts/deletion/support.ts";
 import type { Json } from "../api/support.ts";
+import { incidentsOn } from "../console/incidents.ts";
 import type { Visitor } from "../console/support.ts";
 import type { Terminal } from "../pmail/daily/support.ts";
 
@@ -55,6 +56,13 @@ export async function agreedOnEndpoint(s: Surfaces): Promise<string> {
     const { data } = await site.ok("GET", `/v1/webhooks?include_tenants=true&status=${filter}`);
     assert.deepEqual([filter, data.length], [filter, filter === status ? 1 : 0]);
   }
+  assert.match(
+    (await cli.run(`endpoints show ${id}`)).out,
+    new RegExp(`status:? +${status} .${status_reason}`),
+  );
+  // An incident's badge is its endpoint's status, or that of its undelivered events.
+  const { rows } = await incidentsOn(s.operator, "/console/platform");
+  for (const one of rows) assert.ok([status, "pending", "retrying", "failed"].includes(one.status), one.text);
   const row = `row-link[^>]*${id}`,
     [tab, ofTab] = Object.entries(TABS).find(([, one]) => one === status) ?? s.pick(Object.entries(TABS));
   for (const [visitor, scope] of [[s.operator, "platform"], [s.customer, tenant]] as const) {
