@@ -16,6 +16,9 @@ import type { Migration } from "../runner.ts";
 
 type Row = KvEntry<DeliverJob>;
 
+/** Enough to get past the claims and Fanout jobs that a busy service adds between two steps. */
+const ROWS_PER_STEP = 1_000;
+
 /** The cursor is a key in the shards, and after those `parked`. A step whose commit conflicts is repeated. */
 export const queueJobs: Migration<KvKey | "parked"> = {
   doneFlag: "jobs_queued",
@@ -24,12 +27,15 @@ export const queueJobs: Migration<KvKey | "parked"> = {
     const limit = Math.ceil(d.checksPerCommit / 2);
     if (cursor !== "parked") {
       const start = cursor ?? jobKeys.jobsOfShard(0);
-      const page = await Array.fromAsync(d.kv.list<Job>({ prefix: jobKeys.jobs(), start }, { limit }));
-      const old = page.filter((row): row is Row =>
-        row.value.kind === "deliver" && row.value.by === undefined
-      );
-      if (old.length > 0 && !await move(d, old, toQueues(d, old))) return { next: start, rows: limit };
-      return { next: page.length < limit ? "parked" : after(page.at(-1)!.key), rows: limit };
+      const old: Row[] = [];
+      let next: KvKey | "parked" = "parked", rows = 0;
+      for await (const row of d.kv.list<Job>({ prefix: jobKeys.jobs(), start })) {
+        if (row.value.kind === "deliver" && row.value.by === undefined) old.push(row as Row);
+        if (++rows < ROWS_PER_STEP && old.length < limit) continue;
+        next = after(row.key);
+        break;
+      }
+      return { next: old.length === 0 || await move(d, old, toQueues(d, old)) ? next : start, rows };
     }
     for await (const holder of parkedHolders(d.kv)) {
       if (!isPartner(holder)) break; // Partners sort before endpoints.

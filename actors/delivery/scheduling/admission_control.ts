@@ -34,7 +34,9 @@ export class AdmissionControl {
 
   /** What the pump may do with a due job of a shard. */
   admit(job: Job, stopping: boolean): Admission {
-    return this.#admit(job, stopping, (due) => ({ later: this.lanes.later(due.endpoint, due.items.length) }));
+    return this.#admit(job, stopping, ({ endpoint, items }) => ({
+      later: this.lanes.later(endpoint, items.length),
+    }));
   }
 
   /** The same for a job in its endpoint's queue, where it stays if the lane is full. */

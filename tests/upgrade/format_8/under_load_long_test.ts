@@ -5,7 +5,7 @@
  * release's runtime.
  */
 import assert from "node:assert/strict";
-import { MINUTE_MS } from "../../../lib/limits.ts";
+import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
@@ -36,7 +36,7 @@ assert.ok(
   PENDING >= 2_000,
   "UPGRADE_PENDING must be a number from 2000 on: fewer rows move before a kill can hit.",
 );
-const MOVE_PATIENCE_MS = 2 * MINUTE_MS + PATIENCE_MS + 5 * PENDING;
+const MOVE_PATIENCE_MS = MINUTE_MS + PATIENCE_MS + 5 * PENDING;
 const ENTRY = "tests/upgrade/format_8/support/quick_sweeps.ts";
 const SETTINGS: Env = { PM_METRICS: "open", PM_EVENTS_PER_SECOND: "0", PM_EVENT_BYTES_PER_SECOND: "0" };
 
@@ -93,6 +93,9 @@ async function upgrade(t: Deno.TestContext, database: string | null): Promise<vo
   const bridge = stack.use(await bridgeRelease.start({ ...env, PM_PORT: bridgePort }));
   // The test opens the store only now, so that the service is the first to change PostgreSQL's tables.
   const kv = stack.adopt((await openStore(store)).kv, (kv) => kv.close());
+  const dateRaise = async (inMs: number): Promise<unknown> =>
+    await kv.atomic().set(storeKeys.schema(), { ...await schemaOf(kv), raised_at: Date.now() + inMs })
+      .commit();
 
   await phase("0.12.0 replaces 0.11.0", async () => {
     callers.ports = [bridgePort];
@@ -105,6 +108,7 @@ async function upgrade(t: Deno.TestContext, database: string | null): Promise<vo
   await phase("this release writes format 8 while 0.12.0 still writes 7, also after kill -9", async () => {
     await start();
     assert.equal((await schemaOf(kv)).version, 8);
+    await dateRaise(HOUR_MS); // The minute before 0.12.0 switches lasts for the whole phase.
     callers.ports = [bridgePort, port];
     await callers.accepted(100);
     await kill();
@@ -127,6 +131,7 @@ async function upgrade(t: Deno.TestContext, database: string | null): Promise<vo
       );
       await kill();
     };
+    await dateRaise(-2 * MINUTE_MS);
     await killAtFirst([...jobKeys.jobs(), endpoints.retried]);
     assert.ok(await countOldJobs(kv) > 0, "the kill has interrupted the move");
     await appendAsOldApplication();
