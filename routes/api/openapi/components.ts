@@ -101,10 +101,8 @@ export class Components {
     );
     const properties = mapValues(fields, (schemas, field) => {
       // An event's data is sent as written, so a class must not add its unset fields to it.
-      if (io === "input" && field === "data") {
-        return this.convert([{ description: schemas[0]!.description }], io);
-      }
-      const converted = this.convert(schemas, io);
+      const isData = io === "input" && field === "data";
+      const converted = this.convert(isData ? [{ description: schemas[0]!.description }] : schemas, io);
       if (io === "input") return required.includes(field) ? converted : omittedWhenUnset(converted);
       // Go would read the numbers of any other untyped value as floats.
       return isUntyped(converted)

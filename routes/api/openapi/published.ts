@@ -20,9 +20,9 @@ const requestContent = (content: Content): Content =>
 /** An event's `data` is sent as written, so null does not mean absent in it. */
 const requestSchema = (schema: Schema): Schema =>
   mapChildren(schema, (child, field) => {
-    if (field === "data") return child;
+    const converted = field === "data" ? child : requestSchema(child);
     const isOptional = field !== undefined && !schema.required?.includes(field);
-    return isOptional ? optionalField(requestSchema(child)) : requestSchema(child);
+    return isOptional ? optionalField(converted) : converted;
   });
 
 /**
