@@ -38,8 +38,9 @@
     frame.style.scrollMarginTop = scrollMarginTop;
   }
 
-  /** The parameter is left out for this page. */
+  /** The parameter is left out for this page, unless the link names another first page with `next`. */
   const FIRST_PAGE = "/endpoints";
+  const hasNext = (frame) => /[?&]next=/.test(frame.src);
   /**
    * For each frame with `data-url-param`: its session's URL (`base`), its `page`, and why its next page comes (`cause`):
    * "visitor" for a click in the frame, "url" for a change of this page's URL.
@@ -48,12 +49,14 @@
   const pageInUrl = (frame) => new URLSearchParams(location.search).get(frame.dataset.urlParam) || FIRST_PAGE;
 
   /** The other parameters keep their spelling. */
-  function urlWith(name, page) {
-    const url = new URL(location.href);
+  function urlWith(frame, page) {
+    const url = new URL(location.href), name = frame.dataset.urlParam;
     const pairs = url.search.slice(1).split("&").filter((pair) =>
       pair && !new URLSearchParams(pair).has(name)
     );
-    if (page !== FIRST_PAGE) pairs.push(`${new URLSearchParams({ [name]: page })}`.replaceAll("%2F", "/"));
+    if (page !== FIRST_PAGE || hasNext(frame)) {
+      pairs.push(`${new URLSearchParams({ [name]: page })}`.replaceAll("%2F", "/"));
+    }
     url.search = pairs.join("&");
     return url;
   }
@@ -71,10 +74,13 @@
     // On Back, the browser may restore another page than the URL names, even one of an earlier session.
     if (state?.cause === "url" && isRestored) state.page = base === state.base ? page : null;
     else if (typeof page !== "string" || !mount.startsWith("/")) return;
-    else if (state?.base !== base) states.set(frame, { base, page });
-    else {
+    else if (state?.base !== base) {
+      states.set(frame, { base, page });
+      const isNamed = new URLSearchParams(location.search).has(frame.dataset.urlParam);
+      if (hasNext(frame) && !isNamed) history.replaceState(history.state, "", urlWith(frame, page));
+    } else {
       if (page !== pageInUrl(frame)) {
-        const url = urlWith(frame.dataset.urlParam, page);
+        const url = urlWith(frame, page);
         history[state.cause === "visitor" ? "pushState" : "replaceState"](history.state, "", url);
       }
       Object.assign(state, { page: pageInUrl(frame), cause: null });

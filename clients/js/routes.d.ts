@@ -3801,7 +3801,7 @@ export type WebhookCancelAnswer = {
 export type WebhookTest = {
   /** Sends this type's registered example, or `{}` if it has none. Absent: a `webhook.test`. */
   type?: string;
-  /** Replaces the example. It is sent exactly as written, and is not checked against the type's schema. Needs `webhooks:manage`. */
+  /** Replaces the example. It is sent exactly as written, even null, and is not checked against the type's schema. Needs `webhooks:manage`. */
   data?: unknown;
 };
 

@@ -58,7 +58,7 @@ const testBody = z.strictObject({
   }),
   data: z.unknown().optional().meta({
     description:
-      "Replaces the example. It is sent exactly as written, and is not checked against the type's schema. Needs `webhooks:manage`.",
+      "Replaces the example. It is sent exactly as written, even null, and is not checked against the type's schema. Needs `webhooks:manage`.",
   }),
 });
 

@@ -2826,7 +2826,7 @@ class CancelDeliveriesRequest(TypedDict, total=False):
 class TestEndpointRequest(TypedDict, total=False):
     # Sends this type's registered example, or `{}` if it has none. Absent: a `webhook.test`.
     type: inputs.Text
-    # Replaces the example. It is sent exactly as written, and is not checked against the type's schema. Needs `webhooks:manage`.
+    # Replaces the example. It is sent exactly as written, even null, and is not checked against the type's schema. Needs `webhooks:manage`.
     data: Any
 
 

@@ -29,7 +29,7 @@ export interface Application extends AsyncDisposable {
   /** Loads the application's page, with a portal for each tenant. */
   show(page: Page, tenants: string[], snippet?: string): Promise<Frame[]>;
   /** From now on, each load of the page has a new link, and a frame with `data-url-param="page"`. */
-  keepPageInUrl(tenant: string, createdBy: "HTML" | "a script"): void;
+  keepPageInUrl(tenant: string, createdBy: "HTML" | "a script", linkQuery?: string): void;
 }
 
 export async function startApplication(served: Served): Promise<Application> {
@@ -66,11 +66,11 @@ export async function startApplication(served: Served): Promise<Application> {
       const elements = await page.locator("iframe").elementHandles();
       return await Promise.all(elements.map(async (element) => (await element.contentFrame())!));
     },
-    keepPageInUrl(tenant, createdBy) {
+    keepPageInUrl(tenant, createdBy, linkQuery = "") {
       body = async () => {
         const html = portalSnippet(served.origin).replace(
           '"PORTAL_URL"',
-          `"${await app.link(tenant)}" data-url-param="page"`,
+          `"${await app.link(tenant)}${linkQuery}" data-url-param="page"`,
         );
         return createdBy === "HTML" ? html : html.replace(
           /<iframe[^]*<\/iframe>/,

@@ -83,7 +83,8 @@ for (const createdBy of ["HTML", "a script"] as const) {
     `embedded portal: the host's URL keeps the page of a frame from ${createdBy}`,
     async (browser, served) => {
       await using app = await startApplication(served);
-      app.keepPageInUrl(await app.customer("retail"), createdBy);
+      const tenant = await app.customer("retail");
+      app.keepPageInUrl(tenant, createdBy);
       const start = `${app.origin}/?tab=a%20b`;
       await withPage(browser, {}, async (page) => {
         const { frame, sees, press, add, go, secret } = portalIn(page);
@@ -132,10 +133,19 @@ for (const createdBy of ["HTML", "a script"] as const) {
         await page.evaluate(`history.pushState(null, "", "${start}&page=/help")`);
         await isAt("/help", "article.help");
 
-        await withPage(browser, {}, async (other) => {
+        // The first page loads twice in a new time zone. The URL's page wins over the link's `next`.
+        app.keepPageInUrl(tenant, createdBy, "&next=/event-types");
+        await withPage(browser, { timezoneId: "Asia/Tokyo" }, async (other) => {
           await other.goto(shared);
           await portalIn(other).sees("#receiver");
           assert.equal(await portalIn(other).frame.locator("code#secret").count(), 0);
+          await portalIn(other).press("button", "Send test");
+          await portalIn(other).press("link", "View request");
+          await other.waitForURL(/%3Fevent%3Devt_\w+%23detail$/);
+          await other.reload();
+          await portalIn(other).sees("#detail:target");
+          await other.goto(start);
+          await other.waitForURL(`${start}&page=/event-types`);
         });
       });
     },

@@ -20,7 +20,7 @@ function reportPage() {
   if (!hostKeepsHistory) return;
   const url = new URL(location.href),
     [, mount, path] = /^(.*?\/console\/p\/\w+)(?:\/ten_\w+)?(.*)/.exec(url.pathname) ?? [];
-  if (url.searchParams.has("done")) url.searchParams.delete("done");
+  url.search = new URLSearchParams([...url.searchParams].filter(([name, value]) => value && name !== "done"));
   const page = mount && document.body.matches(".portal") ? path + url.search + url.hash : null;
   if (page === reportedPage) return;
   const isRestored = reportedPage === undefined &&

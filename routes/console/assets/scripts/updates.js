@@ -180,6 +180,7 @@ onLink("a[data-into]", (page, link, href) => {
 });
 let shownUrl = null;
 addEventListener("popstate", () => {
+  if (hostKeepsHistory) return;
   setTimeout(() =>
     shownUrl !== null && shownUrl !== location.pathname + location.search && location.reload()
   );
