@@ -51,7 +51,7 @@ function describe(webhook: Json): string {
 const incidentLines = (
   { since, summary, message, change, help, event_id }: EndpointIncident,
 ): ShownLine[] => [
-  ["since", since],
+  ["fails since", since],
   ["cause", summary],
   ["message", message],
   ["change", change && changeText(change, (ms) => isoOf(ms)!)],

@@ -89,3 +89,16 @@ Deno.test("U1: a response stays plain JSON while an earlier release may read it"
     kept,
   );
 });
+
+Deno.test("responses that linger for a shared commit are written after that time, and at a stop", () =>
+  world(async (w) => {
+    const s = await responsesOf(w), { id } = await s.numbered(500), { system } = w.first;
+    const storedAfter = async (
+      step: () => unknown,
+    ) => (await step(), await w.settle(), (await s.rows(id)).length);
+    const test = () => void system.deliveries.test(id), counts = [];
+    for (const step of [test, test, test, () => w.advance(100), test, () => void system.stop(0)]) {
+      counts.push(await storedAfter(step));
+    }
+    assert.deepEqual(counts, [1, 1, 1, 3, 3, 4]);
+  }, { recordLingerMs: 100 }));

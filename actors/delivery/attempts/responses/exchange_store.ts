@@ -15,7 +15,6 @@
 import { EVENT_TYPE_HEADER } from "../../../../lib/events/bare_body.ts";
 import { type EndpointId, type EventKey, type ExchangeId, ulidTime } from "../../../../lib/ids.ts";
 import { MINUTE_MS, REPLAY_WINDOW_MS } from "../../../../lib/limits.ts";
-import type { BackgroundRunner } from "../../../../lib/runtime/background/runner.ts";
 import { Cache } from "../../../../lib/runtime/cache.ts";
 import { change } from "../../../../lib/store/commit/change.ts";
 import type { StoredEvent } from "../../../../lib/store/events/event_store.ts";
@@ -44,10 +43,8 @@ import { isStoredWith, sharedAnswer } from "./shared_response.ts";
 import { ExchangeWriter, GRACE_MS, type NewExchange, type WriterDeps } from "./writer.ts";
 
 export interface ExchangeDeps extends WriterDeps {
-  background: BackgroundRunner;
   hashKey: Uint8Array;
   responseBudgetBytes: number;
-  clock(): number;
   failed(what: string, error: unknown, about?: LogContext): void;
 }
 
@@ -97,17 +94,16 @@ export function headersOfAttempt(kept: Record<string, string>, attempt: AttemptR
 export function makeExchanges(d: ExchangeDeps): Exchanges {
   const { kv, sealer, now } = d;
   const lookedUp = new Cache<string, void>(now, MINUTE_MS);
-  const storing = d.background.activity("exchange");
   const budget = new ResponseBudget(d.responseBudgetBytes, d.clock), writer = new ExchangeWriter(d, budget);
   /** A page that opens an attempt as soon as it is recorded waits for its response here. */
   const writing = new Map<string, Promise<void>>();
 
   function store(exchange: NewExchange): Promise<void> {
     const name = `${exchange.endpoint} ${exchange.id}`;
-    const written = storing.track(writer.write(exchange)).catch((error) => {
+    const written: Promise<void> = writer.write(exchange).catch((error) => {
       lookedUp.delete(name);
       d.failed("exchange", error, { endpoint_id: exchange.endpoint });
-    }).then(() => void writing.delete(name));
+    }).then(() => void (writing.get(name) === written && writing.delete(name)));
     writing.set(name, written);
     return written;
   }

@@ -1,11 +1,15 @@
 /**
- * Writes exchanges in batches, after the commit of their attempts, so that no delivery depends on them.
+ * Writes exchanges in batches, after the commit of their attempts, so that no delivery depends on them. Like the
+ * recorder, it writes the first one after a pause at once, and lets those that follow share a commit (linger).
  *
  * An erasure looks for exchanges once it has erased the events, and a tenant's deletion once it has removed the tenant.
  * A batch checks both rows, so neither misses an exchange.
  */
 import type { EndpointId, ExchangeId } from "../../../../lib/ids.ts";
 import { DAY_MS } from "../../../../lib/limits.ts";
+import type { Timers } from "../../../../lib/runtime/ports.ts";
+import type { Activity } from "../../../../lib/runtime/background/activity.ts";
+import type { BackgroundRunner } from "../../../../lib/runtime/background/runner.ts";
 import type { Sealer } from "../../../../lib/runtime/seal.ts";
 import { CONFLICT, retryOnConflict } from "../../../../lib/store/commit/change.ts";
 import type { CommitDeps } from "../../../../lib/store/commit/committer.ts";
@@ -23,6 +27,11 @@ import { sealExchange } from "./sealing.ts";
 export interface WriterDeps extends CommitDeps {
   schema?: StoreFormat;
   checksPerCommit: number;
+  recordLingerMs: number;
+  timers: Timers;
+  background: BackgroundRunner;
+  /** Monotonic ms. */
+  clock(): number;
   sealer: Pick<Sealer, "seal" | "open">;
   /** Whether the policy of the event's tenant lets responses be stored. */
   keepsAnswers(event: Pick<StoredEvent, "tenant">): Promise<boolean>;
@@ -47,28 +56,62 @@ export const GRACE_MS = DAY_MS;
 const MAX_BATCH = 14;
 
 export class ExchangeWriter {
-  /** The batches of this tick that still have room, by tenant. */
+  /** The batches that still have room, by tenant. */
   readonly #open = new Map<string | null, { batch: NewExchange[]; written: Promise<void> }>();
   readonly #maxBatch: number;
+  #nextFlush: Promise<void> | null = null;
+  #flushedAt = -Infinity;
+  #endLinger: (() => void) | null = null;
+  #isStopping = false;
+  readonly #activity: Activity;
 
   constructor(readonly d: WriterDeps, readonly budget: ResponseBudget) {
     this.#maxBatch = Math.min(MAX_BATCH, Math.floor((d.checksPerCommit - 1) / 2));
+    this.#activity = d.background.activity("exchange");
+    d.background.onStop(() => {
+      this.#isStopping = true;
+      this.#endLinger?.();
+    });
   }
 
   /** Stores the exchange unless it is there, or its event or its tenant's policy rules it out. */
   write(exchange: NewExchange): Promise<void> {
     const { tenant } = exchange.event;
     let open = this.#open.get(tenant);
-    if (open === undefined || open.batch.length === this.#maxBatch) {
-      const batch: NewExchange[] = [];
-      const written = Promise.resolve().then(() => {
-        this.#open.delete(tenant);
-        return retryOnConflict(() => this.#commit(batch));
-      });
+    // A delivery's latest failure may come twice, and only separate commits check each other.
+    const isRepeat = open?.batch.some(({ id, endpoint }) =>
+      id === exchange.id && endpoint === exchange.endpoint
+    );
+    if (open === undefined || open.batch.length === this.#maxBatch || isRepeat) {
+      const batch: NewExchange[] = [], written = this.#writeLater(batch);
       this.#open.set(tenant, open = { batch, written });
     }
     open.batch.push(exchange);
     return open.written;
+  }
+
+  async #writeLater(batch: readonly NewExchange[]): Promise<void> {
+    const operation = this.#activity.begin(), flush = this.#nextFlush ??= this.#linger();
+    await (this.#endLinger === null ? flush : operation.waitFor(flush));
+    try {
+      await retryOnConflict(() => this.#commit(batch));
+      operation.end();
+    } catch (error) {
+      operation.end("failed");
+      throw error;
+    }
+  }
+
+  async #linger(): Promise<void> {
+    const { clock, timers, recordLingerMs } = this.d, leftMs = this.#flushedAt + recordLingerMs - clock();
+    await new Promise<void>((resolve) => {
+      if (leftMs <= 0 || this.#isStopping) return resolve();
+      const timer = timers.after(leftMs, resolve);
+      this.#endLinger = () => (timers.cancel(timer), resolve());
+    });
+    this.#flushedAt = clock();
+    this.#nextFlush = this.#endLinger = null;
+    this.#open.clear();
   }
 
   async #commit(batch: readonly NewExchange[]): Promise<void | typeof CONFLICT> {
