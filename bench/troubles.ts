@@ -148,6 +148,7 @@ await inFolder(async () => {
     // The sweep runs at each full minute.
     await sleep((1.5 * MINUTE_MS - Date.now() % MINUTE_MS) % MINUTE_MS);
     for (const [name, view] of Object.entries(VIEWS)) await measure(name, () => view(first), MAX_STATEMENTS);
+    await measure("a scrape", async () => void await first.call("GET", "/metrics"));
     await measure("all pages of --failing", () => listAll(first));
   }
   for (const [name, view] of Object.entries(VIEWS)) {

@@ -30,20 +30,23 @@ export const windowEnd = instant.meta({
 export const emissionOf = <const N extends string, D extends z.ZodType>(type: { name: N; data: D }) =>
   z.strictObject({ type: z.literal(type.name), data: type.data, event_id: givenId.optional() });
 
-/** Query parameters every list takes. */
-export const listQuery = {
-  limit: z.string().optional()
+export const pageSize = (usual: number): z.ZodType<number, string | undefined> =>
+  z.string().optional()
     .refine(
       (text) => text === undefined || /^[1-9]\d{0,2}$/.test(text) && Number(text) <= LIST_LIMIT_MAX,
       `must be a whole number from 1 to ${LIST_LIMIT_MAX}`,
     )
-    .transform((text) => text === undefined ? LIST_LIMIT_DEFAULT : Number(text))
+    .transform((text) => text === undefined ? usual : Number(text))
     .meta({
       type: "integer",
       minimum: 1,
       maximum: LIST_LIMIT_MAX,
-      description: `The page size. Default: ${LIST_LIMIT_DEFAULT}.`,
-    }),
+      description: `The page size. Default: ${usual}.`,
+    });
+
+/** Query parameters every list takes. */
+export const listQuery = {
+  limit: pageSize(LIST_LIMIT_DEFAULT),
   cursor: z.string().max(1_024).optional().meta({ description: "The `next_cursor` of the previous page." }),
 };
 

@@ -18,7 +18,7 @@ import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { namedScope } from "../api/api_keys.ts";
 import { nameOf } from "../api/endpoints/name.ts";
 import { explain, failureOf, nextRetryOf } from "../console/pages/dashboard/causes.ts";
-import { instantShown, iso, isoOrNull, listQuery } from "../server/schemas.ts";
+import { instantShown, iso, isoOrNull, listQuery, pageSize } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
 import { idOf, type Route, route, type Uses } from "../server/table.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
@@ -29,19 +29,6 @@ import { changesBefore, type IncidentChange } from "../../actors/incidents/chang
 import { changeShown } from "../../actors/incidents/changes/show.ts";
 
 const MAX_INCIDENTS = 1_000, MAX_WITH_CHANGE = 20;
-
-const pageSize = z.string()
-  .refine(
-    (text) => /^[1-9]\d*$/.test(text) && Number(text) <= MAX_INCIDENTS,
-    `must be a whole number from 1 to ${MAX_INCIDENTS}`,
-  )
-  .optional().transform((text) => Number(text ?? MAX_INCIDENTS))
-  .meta({
-    type: "integer",
-    minimum: 1,
-    maximum: MAX_INCIDENTS,
-    description: `The incidents on a page. Default: ${MAX_INCIDENTS}.`,
-  });
 
 const incidentShown = z.object({
   fault: z.enum(FAULTS).meta({
@@ -174,7 +161,7 @@ export const statusRoute: Route<IncidentDeps & PageDeps & Uses<"isDelivering">> 
   scope: { by: "caller" },
   summary: "Read the current incidents and the backlog of all endpoints that the key can access.",
   tag: "webhooks",
-  query: { tenant_id: tenantRef.optional(), limit: pageSize, cursor: listQuery.cursor },
+  query: { tenant_id: tenantRef.optional(), limit: pageSize(DEFAULT_INCIDENTS), cursor: listQuery.cursor },
   response: statusShown,
   status: 200,
   handler: async (ctx) => {
