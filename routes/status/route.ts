@@ -28,7 +28,7 @@ import { page, type PageDeps } from "../server/cursor.ts";
 import { changesBefore, type IncidentChange } from "../../actors/incidents/changes/of_incidents.ts";
 import { changeShown } from "../../actors/incidents/changes/show.ts";
 
-const MAX_INCIDENTS = 1_000, MAX_WITH_CHANGE = 20;
+const DEFAULT_INCIDENTS = 1_000, MAX_WITH_CHANGE = 20;
 
 const incidentShown = z.object({
   fault: z.enum(FAULTS).meta({
