@@ -134,7 +134,7 @@ export interface Routes {
     status(query?: {
       /** The tenant's id (`ten_…`), or your own id of it. */
       tenant_id?: Id;
-      /** The incidents on a page. Default: 1000. */
+      /** The page size. Default: 1000. */
       limit?: number;
       /** The `next_cursor` of the previous page. */
       cursor?: string;
