@@ -34,7 +34,8 @@ Deno.test(
 
 Deno.test(
   "O3: retries send what the first attempt sent, when code comes, changes and goes",
-  scene(async ({ w, tenant, path, call, set }) => {
+  scene(async ({ w, tenant, base, path, call, set }) => {
+    await call("PATCH", base, { catch_up: false });
     w.net.at(URL, () => 500);
     for (const change of [() => set(RANDOM), () => set(RANDOM), () => call("DELETE", path)]) {
       await w.done(w.append(tenant));

@@ -103,7 +103,7 @@ for (const patch of [{ paused: false }, { url: "https://hooks.example.com/new" }
       await w.done(updateEndpoint(system, id, patch, null));
       await w.done(system.deliveries.wake(id));
       await w.advance(2 * SECOND_MS);
-      assert.equal(await delivered(w, id), 50);
+      assert.equal(await delivered(w, id), "url" in patch ? 51 : 50, "a new URL also gets the retry");
     }));
 }
 
