@@ -88,7 +88,7 @@ Deno.test(
     await call("PATCH", `/v1/webhooks/${id}`, { url: `${URLS.slack}2` });
     assert.match(
       await read(`endpoints/${id}`),
-      /Disabled automatically Its URL has changed since\. Enable it/,
+      /Disabled automatically URL changed, not tried yet\. Enable it/,
     );
   }),
 );

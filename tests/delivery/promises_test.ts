@@ -92,7 +92,7 @@ Deno.test("an edited endpoint counts from the next delivery on, also for retries
       await w.settle();
       const edit = (patch: Parameters<typeof updateEndpoint>[2]) =>
         w.done(updateEndpoint(by.system, endpoint.id, patch, null));
-      await edit({ url: OTHER });
+      await edit({ catch_up: false, url: OTHER });
       w.time.now += 50; // what another isolate may be behind
       await w.append(tenant);
       await w.settle();
