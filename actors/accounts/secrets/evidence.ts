@@ -8,7 +8,7 @@ import { attemptKeys } from "../../../lib/store/rows/attempts.ts";
 import { controlKeys } from "../../../lib/store/rows/control.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { aadOf, unseal } from "../../delivery/attempts/responses/sealing.ts";
-import { earlierPrintOf, type Kept, printOf } from "../../delivery/model/exchange.ts";
+import { earlierPrintOf, type Kept, printOf, UNSHARED } from "../../delivery/model/exchange.ts";
 
 export type Evidence = "right" | "wrong" | "none";
 
@@ -55,7 +55,7 @@ export async function hashKeyEvidence(
   const rows = kv.list({ prefix: endpointKeys.endpoints() }, { limit: SAMPLED_ENDPOINTS });
   const ids = await Array.fromAsync(rows, ({ value }) => value.id);
   const responses = (await getAll(kv, ids.map(endpointKeys.health))).flatMap(({ value }, i) =>
-    (value?.answers ?? []).filter(({ since }) => since < before).map((seen) => ({
+    (value?.answers ?? []).filter(({ since, print }) => since < before && print !== UNSHARED).map((seen) => ({
       ...seen,
       endpoint: ids[i]!,
     }))

@@ -170,3 +170,15 @@ export function countAnswer(
   const { count, since } = goesOn ? known : { count: 0, since: at };
   return [{ exchange: isKept ? known.exchange : id, print, count: count + 1, since }, ...others];
 }
+
+/** No response has this print, so no attempt shares a row that a later failure replaces. */
+export const UNSHARED = "";
+
+/** Puts a failure past the budget first among the endpoint's last answers, so that its incident can quote it. */
+export const withLatestFailure = (
+  { answers = [] }: HealthRow,
+  { event, created_at }: AttemptRow,
+): AnswerSeen[] => [
+  { exchange: latestFailureId(event), print: UNSHARED, count: 1, since: created_at },
+  ...answers.filter(({ print }) => print !== UNSHARED).slice(0, MAX_ANSWERS - 1),
+];

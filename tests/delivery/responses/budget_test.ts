@@ -59,6 +59,10 @@ Deno.test("past the budget each delivery keeps its latest failure, to which the 
       "no. 6",
     ]);
     assert.equal((await s.rows(id)).length, 3);
+    const quoted = async () => (await w.first.system.exchanges.latest(id)).answer.body;
+    assert.equal(await quoted(), "no. 6");
+    await w.store.delete((await s.rows(id))[2].key);
+    assert.equal(await quoted(), "no. 1", "while the newest is not written yet");
     const [, { id: second, response_missing: { stored, message } }, third] = await s.shown(id);
     assert.deepEqual([stored, third.response.stored_with], [{ id: third.id, attempt: 3 }, undefined]);
 

@@ -35,6 +35,7 @@ import {
   exchangeIdOf,
   type Kept,
   printOf,
+  withLatestFailure,
 } from "../../model/exchange.ts";
 import { bucketOf, ResponseBudget } from "./budget.ts";
 import { explainMissing, type MissingResponse } from "./missing.ts";
@@ -162,7 +163,7 @@ export function makeExchanges(d: ExchangeDeps): Exchanges {
       const answers = countAnswer(health, answer, () => kept.answer === null || hasRoom());
       if (answers === null) {
         row.exchange = { ...own, over_budget: true };
-        return health;
+        return { ...health, answers: withLatestFailure(health, row) };
       }
       const [{ exchange, count, since }] = answers;
       row.exchange = { id: exchange, ...own, same: { count, since } };
@@ -231,11 +232,15 @@ export function makeExchanges(d: ExchangeDeps): Exchanges {
     },
     whyMissing: (...about) => explainMissing(reading, ...about),
     async latest(endpoint) {
-      const last = (await kv.get(endpointKeys.health(endpoint))).value?.answers?.[0];
-      if (last === undefined) return null;
-      await writing.get(`${endpoint} ${last.exchange}`);
-      const kept = await read(endpoint, last.exchange);
-      return kept && { ...kept, same: { count: last.count, since: last.since } };
+      const { value: health } = await kv.get(endpointKeys.health(endpoint));
+      // Another instance may still be writing the newest response. The one before it in the streak then stands in.
+      for (const [i, { exchange, count, since }] of health?.answers?.slice(0, 2).entries() ?? []) {
+        if (i > 0 && since < (health!.failing_since ?? Infinity)) break;
+        await writing.get(`${endpoint} ${exchange}`);
+        const kept = await read(endpoint, exchange);
+        if (kept !== null) return { ...kept, same: { count, since } };
+      }
+      return null;
     },
   };
   const reading = { ...d, of: exchanges.of };
