@@ -173,7 +173,7 @@ Deno.test("an attempt without a response says why", () =>
   }));
 
 Deno.test("no diagnosis refers to a response body, which may be missing", () => {
-  const chat = { url: "https://hooks.slack.com/services/T/B/x", integration: "slack" };
+  const chat = { url: "https://chat.example.com/services/T/B/x", integration: "slack" };
   const texts = Array.from({ length: 200 }, (_, i) => 400 + i).flatMap((http_status) => [
     explain({ error: http_status < 500 ? "status_4xx" : "status_5xx", http_status }),
     chatDiagnosis(chat, { http_status })?.help,

@@ -14,7 +14,7 @@
  */
 import { EVENT_TYPE_HEADER } from "../../../../lib/events/bare_body.ts";
 import { type EndpointId, type EventKey, type ExchangeId, ulidTime } from "../../../../lib/ids.ts";
-import { MINUTE_MS, REPLAY_WINDOW_MS } from "../../../../lib/limits.ts";
+import { MINUTE_MS, REPLAY_WINDOW_MS, SECOND_MS } from "../../../../lib/limits.ts";
 import { Cache } from "../../../../lib/runtime/cache.ts";
 import { change } from "../../../../lib/store/commit/change.ts";
 import type { StoredEvent } from "../../../../lib/store/events/event_store.ts";
@@ -109,6 +109,15 @@ export function makeExchanges(d: ExchangeDeps): Exchanges {
     return written;
   }
 
+  /** The wait is short, because pages must also open while the store takes no commits. */
+  async function untilWritten(endpoint: EndpointId, id: ExchangeId): Promise<void> {
+    const written = writing.get(`${endpoint} ${id}`);
+    if (written === undefined) return;
+    const late = Promise.withResolvers<void>(), timer = d.timers.after(2 * SECOND_MS, late.resolve);
+    await Promise.race([written, late.promise]);
+    d.timers.cancel(timer);
+  }
+
   /** The row stays without its response, so that its attempts say that it was erased. */
   async function erasedRow(
     endpoint: EndpointId,
@@ -174,9 +183,8 @@ export function makeExchanges(d: ExchangeDeps): Exchanges {
       const id = exchangeIdOf(row), { target, event } = result.delivery;
       if (id === undefined) return;
       const exchange = { endpoint: target.row.id, id, event: event!, kept: result.exchange! };
-      if (row.exchange!.over_budget) void store({ ...exchange, attempt: row.attempt });
-      else {void lookedUp.get(`${target.row.id} ${id}`, () =>
-          store({ ...exchange, bucket: bucketOf(result) }));}
+      if (row.exchange!.over_budget) return void store({ ...exchange, attempt: row.attempt });
+      void lookedUp.get(`${target.row.id} ${id}`, () => store({ ...exchange, bucket: bucketOf(result) }));
     },
     keep: (endpoint, id, event, kept) => store({ endpoint, id, event, kept }),
     async erase(endpoint, row, url, extra = []) {
@@ -214,7 +222,7 @@ export function makeExchanges(d: ExchangeDeps): Exchanges {
     async of(endpoint, attempt) {
       const id = exchangeIdOf(attempt);
       if (id === undefined) return null;
-      await writing.get(`${endpoint} ${id}`);
+      await untilWritten(endpoint, id);
       const stored = await read(endpoint, id, attempt.attempt);
       if (stored === null) return null;
       const { failed_addresses: _ofAnother, ...kept } = stored;
@@ -236,7 +244,7 @@ export function makeExchanges(d: ExchangeDeps): Exchanges {
       // Another instance may still be writing the newest response. The one before it in the streak then stands in.
       for (const [i, { exchange, count, since }] of health?.answers?.slice(0, 2).entries() ?? []) {
         if (i > 0 && since < (health!.failing_since ?? Infinity)) break;
-        await writing.get(`${endpoint} ${exchange}`);
+        await untilWritten(endpoint, exchange);
         const kept = await read(endpoint, exchange);
         if (kept !== null) return { ...kept, same: { count, since } };
       }
