@@ -10,7 +10,6 @@ import { keyText } from "../lib/store/damage/damaged_row.ts";
 import { reportOnly } from "../lib/store/damage/row_guard.ts";
 import type { Kv } from "../lib/store/kv.ts";
 import { driverIn } from "../lib/store/open_store.ts";
-import type { StoreFormat } from "../lib/store/versions/formats.ts";
 import { openSchema } from "../migrations/versions.ts";
 import { type Line, openStore } from "./command.ts";
 import { confirm } from "./confirm.ts";
@@ -65,7 +64,6 @@ export interface Store {
   kv: Kv;
   committer: Committer;
   ids: Ids;
-  schema: StoreFormat;
 }
 
 /** Opens the configured store for a change, and closes it after `work`. @throws WrongSecretsError */
@@ -77,14 +75,13 @@ export async function withStore<T>(line: Line, work: (store: Store) => Promise<T
   rowGuard.handler = reportOnly((key) => line.notice(`The row ${keyText(key)} is damaged.`));
   try {
     const d = { kv, now: realNow, random: realRandom, storage }, config = await findSecrets(d, parsed);
-    const schema = await openSchema({ kv, now: realNow, jobShards: config.jobShards ?? can.jobShards });
+    await openSchema({ kv, now: realNow, jobShards: config.jobShards ?? can.jobShards });
     await requireStoreSecrets(d, config);
     return await work({
       config,
       kv,
       committer: makeCommitter(kv, { maxInFlight: can.commitsInFlight, maxChecks: checks }),
       ids: realIds(),
-      schema,
     });
   } finally {
     kv.close();

@@ -105,9 +105,9 @@ export const keyCommands: Command[] = [
         return shown(line, await openApi(line).call("POST", "/v1/keys", body));
       }
       const tenant_id = line.id("tenant", "tenant");
-      const { row, secret } = await withStore(line, ({ config, kv, committer, ids, schema }) => {
+      const { row, secret } = await withStore(line, ({ config, kv, committer, ids }) => {
         const mode = keyModeOf(config.env), pepper = config.secrets.keyPepper.bytes;
-        return createKey({ kv, committer, now: realNow, ids, random: realRandom, pepper, mode, schema }, {
+        return createKey({ kv, committer, now: realNow, ids, random: realRandom, pepper, mode }, {
           ...spec,
           tenant_id,
         }, null);
