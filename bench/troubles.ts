@@ -24,7 +24,7 @@ import { table } from "./report.ts";
 import { serve } from "./runtimes/serve.ts";
 import { denoSide } from "./runtimes/sides.ts";
 
-const MAX_STATEMENTS = 100, EVENTS = 6, CALLERS = 32;
+const MAX_STATEMENTS = 100, EVENTS = 6, CALLERS = 16;
 /** Each host is an incident, so the dashboard's page is full. */
 const HOSTS = 40;
 const SEEDING_DEADLINE_MS = 10 * MINUTE_MS, SCRAPE_INTERVAL_MS = 15 * SECOND_MS;

@@ -64,7 +64,7 @@ Deno.test(
       );
       page = await visitor.post("/console/platform/resend", Object.fromEntries(fields));
     }
-    assert.deepEqual([left, asked], [["1,010", "510", "10"], ids]);
+    assert.deepEqual([left, asked.sort()], [["1,010", "510", "10"], ids]);
   },
 );
 

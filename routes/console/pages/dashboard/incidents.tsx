@@ -124,7 +124,12 @@ export async function incidentTable(c: ConsoleContext, place: Place, now: Now): 
       <a class="link" href={`/console/${place.path}/incidents/resolved`}>View resolved</a>
     </>
   );
+  const widespread = now.outages.widespread && (
+    <Note tone="bad" title={widespreadText(now.outages)}>{WIDESPREAD_ADVICE}</Note>
+  );
   if (incidents.length === 0) {
+    // An outage is known before its endpoints have failed often enough for an incident.
+    if (widespread) return <div id="incidents">{widespread}</div>;
     const title = (
       <span class="row">
         <Icon name="circleCheck" class="toned ok" />No delivery incidents
@@ -140,9 +145,7 @@ export async function incidentTable(c: ConsoleContext, place: Place, now: Now): 
   const titles = [...new Set(shown.map(cardOf))];
   return (
     <div class="stack" id="incidents">
-      {now.outages.widespread && (
-        <Note tone="bad" title={widespreadText(now.outages)}>{WIDESPREAD_ADVICE}</Note>
-      )}
+      {widespread}
       {titles.map((title) => {
         const needed = incidents.filter((one) => cardOf(one) === title && needsPerson(one)).length;
         return (

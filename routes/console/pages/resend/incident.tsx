@@ -13,20 +13,28 @@ import { nowOf } from "../../../../actors/incidents/incidents.ts";
 const MAX_SHOWN = 8;
 /** A request resends to so many endpoints. The dialog then opens again, for the rest. */
 const ENDPOINTS_PER_REQUEST = 500;
+/** Resends that run together share their reads and commits. */
+const RESENDS_AT_ONCE = 20;
 
 /** An endpoint that was disabled or deleted meanwhile is left out. @throws ApiError if that leaves none */
 async function resendEach(c: ConsoleContext, ids: string[], dry_run: boolean): Promise<Map<string, Counted>> {
   const results = new Map<string, Counted>(), once = dry_run ? null : c.form.get("once");
   const body = { dry_run, count_limit: Math.ceil(countLimit(c) / Math.min(ids.length, MAX_SHOWN)) };
-  for (const webhook_id of ids) {
+  let refusal: unknown;
+  async function resend(webhook_id: string): Promise<void> {
     try {
       const call = { params: { webhook_id }, body, once: once && `${once}-${webhook_id}` };
       results.set(webhook_id, await c.api.call<Counted>("POST /v1/webhooks/{webhook_id}/resend", call));
     } catch (error) {
       const isSkipped = error instanceof ApiError && (error.status === 404 || error.status === 409);
-      if (!isSkipped || results.size === 0 && webhook_id === ids.at(-1)) throw error;
+      if (!isSkipped) throw error;
+      refusal = error;
     }
   }
+  for (let i = 0; i < ids.length; i += RESENDS_AT_ONCE) {
+    await Promise.all(ids.slice(i, i + RESENDS_AT_ONCE).map(resend));
+  }
+  if (results.size === 0) throw refusal;
   return results;
 }
 
@@ -76,7 +84,7 @@ export async function incidentDialog(c: ConsoleContext): Promise<View> {
   }
   const values: Record<string, string> = incident ? { incident, after } : { webhook_id: ids.join() };
   const counts = await resendEach(c, ids.slice(0, MAX_SHOWN), true), others = ids.length - MAX_SHOWN;
-  const rows = (await endpointRows(reach, [...counts.keys()])).filter((row) => row !== null);
+  const rows = (await endpointRows(reach, [...counts.keys()].sort())).filter((row) => row !== null);
   const tenants = await tenantNames(reach, place.tenant ? [] : rows.map(({ tenant_id }) => tenant_id));
   const total = sumOf(rows.filter(({ enabled }) => enabled).map(({ id }) => counts.get(id)!), others <= 0);
   return page(
