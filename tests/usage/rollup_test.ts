@@ -152,6 +152,9 @@ Deno.test(
       assert.match(text, error);
     }
 
+    await journal(api.services, [[null, null, "order.paid", now - 3 * DAY_MS, 0, 0, 50]], now);
+    api.now += MINUTE_MS;
+    await roll(api);
     const dashboard = async (key, path) => await incidentsOn(await signedIn(api, key), `/console/${path}`);
     const ofPartner = await dashboard(a.key, `${a.id}?range=hour`);
     assert.deepEqual([ofPartner.figures.accepted, ofPartner.figures.delivered], [
@@ -168,6 +171,7 @@ Deno.test(
       /^18 Accepted · since /,
     );
     assert.equal((await dashboard(a.tenantKey, `${a.tenant}?range=day`)).figures.accepted, "1 Accepted");
+    assert.match((await dashboard(platform, "platform?range=week")).figures.delivered, /^75 % of 36 /);
     const limited = await dashboard((await api.key({ permissions: ["webhooks:read"] })).secret, "platform");
     assert.deepEqual([limited.figures.accepted, limited.text.includes("top-tenants")], [undefined, false]);
   }),

@@ -76,7 +76,7 @@ export class UsageCounter {
     if (before?.succeeded) return;
     const isNew = before?.status === "skipped" ||
       item.replay && item.attempt === 1 && target.row.created_at > ulidTime(item.event);
-    const deliveries = Number(isNew) - Number(kind === "skipped");
+    const deliveries = (isNew ? 1 : 0) - Number(kind === "skipped");
     if (deliveries === 0 && kind !== "succeeded") return;
     const entry = this.#entry(target.row.tenant_id, target.partner, item.type, item.event);
     entry[DELIVERIES] += deliveries;

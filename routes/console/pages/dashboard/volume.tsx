@@ -10,6 +10,7 @@ import {
   seesRejections,
 } from "../../../../actors/ingest/rejections/read.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
+import { QUARTER_MS } from "../../../../lib/store/rows/console.ts";
 import { REJECTIONS_KEPT_MS } from "../../../../lib/store/rows/rejections.ts";
 import { scopeName } from "../../../../lib/store/rows/tenants.ts";
 import { Meter } from "../../charts/sparkline.tsx";
@@ -44,10 +45,12 @@ export async function volumeParts(
     await services.usageCounter?.refresh();
     coverage = await readCoverage(kv, now);
   }
+  // Earlier events still arrive, but their deliveries were never counted. They would inflate the share.
+  const first = Math.max(from, Math.floor(Math.min(now, coverage.since ?? 0) / QUARTER_MS) * QUARTER_MS);
   const [volume, rejections, tenants] = await Promise.all([
-    readVolume(kv, scopeName(place.scope), from, now),
+    readVolume(kv, scopeName(place.scope), first, now),
     seesRejections(key) ? readRejections(services, key, place.scope, from) : null,
-    seesEvents && place.tenant === null && topTenants(c, place, from),
+    seesEvents && place.tenant === null && topTenants(c, place, first),
   ]);
   const { since, until } = coverage, isUnknown = since === null && volume.events + volume.deliveries === 0;
   const notes = [
