@@ -16,6 +16,7 @@ Deno.test("usage: each way in counts once across a stop, and a deletion removes 
   h.down.add("acme");
   const sent = await h.send("acme", 6);
   await eventually("the endpoint fails", async () => (await h.rows("incident_begun")).length === 1);
+  h.skippedMs = 1_000;
   h.down.clear();
   await h.call("POST", "/v1/events/batch", {
     events: [twice, twice, { ...event, type: "no type" }, { ...event, tenant: "bare" }],

@@ -3,6 +3,7 @@
  * endpoint was failing. So the failure that begins an incident leaves a row, and the endpoint's catch-up resolves it.
  */
 import type { EndpointId } from "../../../lib/ids.ts";
+import { SECOND_MS } from "../../../lib/limits.ts";
 import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { type Listing, listRows } from "../../../lib/store/listing.ts";
@@ -21,6 +22,9 @@ import type { Directory } from "./directory.ts";
 import { allFail } from "./outage.ts";
 
 type Failure = BegunIncident["failure"];
+
+/** A shorter streak is a burst in which the failures happened to be recorded together. */
+const MIN_FAILING_MS = SECOND_MS;
 
 const failureOf = ({ http_status, error, cause }: Failure): Failure => ({
   http_status,
@@ -55,15 +59,20 @@ export async function resolveFailing(
     d.kv.get(endpointKeys.health(endpoint)),
     d.directory.endpoint(endpoint),
   ]);
-  const ended = begun.filter(({ value }) => value.last_success_at !== health?.last_success_at);
+  const ended = begun.filter(({ value }) =>
+    value.last_success_at !== health?.last_success_at ||
+    value.since === health.last_success_at && health.failing_since === null
+  );
   if (!health?.last_success_at || target === null || ended.length === 0) return;
   const { key, versionstamp, value: { since, failure } } = ended[0]!,
-    ended_at = Math.max(since, health.last_success_at);
+    ended_at = health.last_success_at;
+  // An endpoint that is degraded has not recovered. It is listed when that ends.
+  const isListed = ended_at - since >= MIN_FAILING_MS && !target.row.degraded;
   await d.committer.commit({
     checks: [{ key, versionstamp }],
     writes: [
       ...ended.map(({ key }): Write => ({ op: "delete", key })),
-      ...resolvedWrites(target, { status: "failing", since, ended_at, failure, types: [] }),
+      ...isListed ? resolvedWrites(target, { status: "failing", since, ended_at, failure, types: [] }) : [],
     ],
   });
 }
