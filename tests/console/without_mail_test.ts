@@ -111,6 +111,7 @@ Deno.test(
     const body = { display_name: "Ada", address: "ada@shop.dev" };
     const { body: made } = await api.call("POST", `/v1/tenants/${tenant}/identities`, { key, body });
     assert.deepEqual(await shown(), [true, true]);
+    assert.match((await visitor.get(`/console/${tenant}/settings`)).text, /name="webhook_text_bytes"/);
     const gone = await api.call("DELETE", `/v1/identities/${made.identity.id}`, { key });
     assert.ok(gone.status < 300, gone.text);
     assert.deepEqual(await shown(), [true, true]);

@@ -42,7 +42,7 @@ Deno.test(
       ["Acme", "org/42", { events_days: 7 }, false, 5e9, 0],
     );
     const { fields } = formOf(await visitor.get(`/console/${ids[1]}/settings`));
-    for (const field of Object.keys(policy)) {
+    for (const field of Object.keys(policy).filter((name) => name !== "webhook_text_bytes")) {
       assert.ok(Object.keys(fields).some((name) => name.startsWith(field)), `no field for ${field}`);
     }
     for (const path of [NEW, `/console/${ids[1]}/settings`]) {
