@@ -16,6 +16,7 @@ import { EVENT_TYPE_HEADER } from "../../../../lib/events/bare_body.ts";
 import { type EndpointId, type EventKey, type ExchangeId, ulidTime } from "../../../../lib/ids.ts";
 import { MINUTE_MS, REPLAY_WINDOW_MS, SECOND_MS } from "../../../../lib/limits.ts";
 import { Cache } from "../../../../lib/runtime/cache.ts";
+import { inTime } from "../../../../lib/runtime/waits.ts";
 import { change } from "../../../../lib/store/commit/change.ts";
 import type { StoredEvent } from "../../../../lib/store/events/event_store.ts";
 import { within } from "../../../../lib/store/key.ts";
@@ -112,10 +113,7 @@ export function makeExchanges(d: ExchangeDeps): Exchanges {
   /** The wait is short, because pages must also open while the store takes no commits. */
   async function untilWritten(endpoint: EndpointId, id: ExchangeId): Promise<void> {
     const written = writing.get(`${endpoint} ${id}`);
-    if (written === undefined) return;
-    const late = Promise.withResolvers<void>(), timer = d.timers.after(2 * SECOND_MS, late.resolve);
-    await Promise.race([written, late.promise]);
-    d.timers.cancel(timer);
+    if (written !== undefined) await inTime(written, 2 * SECOND_MS, undefined, d.timers);
   }
 
   /** The row stays without its response, so that its attempts say that it was erased. */
