@@ -59,8 +59,10 @@ Deno.test(
     assert.equal(await seenBy(ada), undefined);
     await ada.post(`${base}/rotate-secret`, { replace: "newest" });
     assert.ok(await seenBy(ada));
-    await ada.post("/console/sign-out");
-    assert.equal(await seenBy(await enter(ada)), undefined);
+    const { mount, csrf } = ada, reloaded = (await enter(ada)).mount;
+    await ada.post(`${mount}/sign-out`, { csrf });
+    ada.mount = reloaded;
+    assert.equal(await seenBy(ada), undefined);
   }),
 );
 
