@@ -55,7 +55,8 @@ Deno.test(
     assert.equal(await chunksAfter(atTheLimits()), 12);
     assert.equal(await chunksAfter(manyFields(500)), 2);
     assert.equal(await chunksAfter({ schema: { type: "object" }, example: { n: 1.5 } }), 0);
-    assert.deepEqual((await api.kv.get(["event_type", "platform", "a.b"])).value, {
+    const { schema_change: _, ...row } = (await api.kv.get(["event_type", "platform", "a.b"])).value;
+    assert.deepEqual(row, {
       name: "a.b",
       description: "",
       schema: { type: "object" },
