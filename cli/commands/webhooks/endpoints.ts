@@ -28,8 +28,6 @@ function describe(webhook: Json): string {
     ["scope", webhook.tenant_id ?? webhook.partner_id ?? webhook.scope],
     ["events of", audienceOf(webhook)],
     ["state", stateOf(webhook)],
-    ["status", webhook.status && `${webhook.status} (${webhook.status_reason})`],
-    ...webhook.incident ? incidentLines(webhook.incident) : [],
     [
       "waits until",
       webhook.throttled_until && `${webhook.throttled_until}, because the receiver asked (Retry-After)`,
@@ -42,6 +40,8 @@ function describe(webhook: Json): string {
     ["last success", webhook.last_success_at],
     ["last failure", webhook.last_failure_at],
     ...backlogLines(webhook.backlog),
+    ["status", webhook.status && `${webhook.status} (${webhook.status_reason})`],
+    ...webhook.incident ? incidentLines(webhook.incident) : [],
   ];
   const lines = all.filter(([, value]) => value !== null && value !== undefined);
   const width = Math.max(...lines.map(([label]) => label.length));
