@@ -14,11 +14,12 @@ import { resultsByType, type TypeResult } from "../delivery/stats/type_results.t
 import type { IncidentDeps } from "./deps.ts";
 import { lastFailure } from "./last_failure.ts";
 import { wordsOf } from "./response_text.ts";
-import { notSince } from "./index/given_up.ts";
+import { givenUpIn } from "./index/given_up.ts";
 import { backlogMs, limitedBy, type Waiting, withCurrentRun } from "./waiting.ts";
 import { type Change, findChanges } from "./changes/find.ts";
 import { readFormerUrl } from "./changes/former_url.ts";
 import { untriedText } from "./changes/show.ts";
+import { scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
 
 export interface EndpointState extends Waiting {
   target: Target;
@@ -29,6 +30,7 @@ export interface EndpointState extends Waiting {
   counted: Backlog;
   /** Missed events, and those that ran out of attempts within the hours and were not resent. */
   failed: number;
+  isFailedExact: boolean;
   /** Null also when nothing is wrong. */
   last: AttemptRow | null;
   /** The message in that attempt's response. May be empty. */
@@ -62,7 +64,7 @@ export async function readEndpointState(
   const givenUp = totalOf(hours).given_up?.[row.id] ?? 0;
   const isWell = status === "healthy" && !health?.consecutive_failures && !backlog.retrying && givenUp === 0;
   const [dead, last] = await Promise.all([
-    givenUp && notSince(d, row.id, givenUp),
+    givenUp > 0 ? givenUpIn(d, scopeOfEndpoint(row), [row.id]) : null,
     isWell ? null : lastFailure(kv, row.id, row.enabled && !allFail(row, health) ? endpoint.degraded : null),
   ]);
   const exchange = last !== null && readsResponses ? await d.exchanges.of(row.id, last) : null;
@@ -84,7 +86,8 @@ export async function readEndpointState(
     bottleneck: limitedBy(d, backlog, row),
     countedAt: counted.at,
     results: resultsByType(row.id, hours, counted),
-    failed: backlog.missed + dead,
+    failed: backlog.missed + (dead?.events.get(row.id) ?? 0),
+    isFailedExact: dead?.complete ?? true,
     message: wordsOf(exchange?.answer?.body ?? ""),
   };
 }

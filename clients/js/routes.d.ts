@@ -3709,7 +3709,7 @@ export type WebhookStatusAnswer = {
     /** Deliveries that a disabled endpoint missed, or that ran out of retries or were lost within the last day. */
     failed: number;
   };
-  /** False: `backlog.failed` is a lower bound, or the key may not see an incident. Rejected events need `events:read`, and dead letters and outboxes need `platform:read`. */
+  /** False: a limit has made `backlog.failed` an estimate, or the key may not see an incident. Rejected events need `events:read`, and dead letters and outboxes need `platform:read`. */
   complete: boolean;
   counted_at: string;
 };

@@ -99,7 +99,8 @@ const statusShown = z.object({
     }),
   }),
   complete: z.boolean().meta({
-    description: "False: `backlog.failed` is a lower bound, or the key may not see an incident. " +
+    description:
+      "False: a limit has made `backlog.failed` an estimate, or the key may not see an incident. " +
       "Rejected events need `events:read`, and dead letters and outboxes need `platform:read`.",
   }),
   counted_at: instantShown,

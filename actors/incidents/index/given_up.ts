@@ -1,11 +1,11 @@
 /** Counts the events that ran out of attempts within the last day, and that nobody has resent since. */
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
 import type { Unit } from "../../../lib/store/commit/committer.ts";
-import { getAll, setRow } from "../../../lib/store/kv.ts";
+import { BULK_READS, getAll, setRow } from "../../../lib/store/kv.ts";
 import { attemptKeys } from "../../../lib/store/rows/attempts.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
-import { troubleKeys } from "../../../lib/store/rows/troubles.ts";
+import { type GivenUpRow, troubleKeys } from "../../../lib/store/rows/troubles.ts";
 import {
   type AttemptSourceDeps,
   candidateAttempts,
@@ -18,13 +18,17 @@ import { lookUpEach, readById, type TenantEndpoints } from "./candidates.ts";
 
 export interface GivenUp {
   events: Map<EndpointId, number>;
-  /** False: some are missing, because releases before 0.13.0 named only 100 endpoints an hour. */
+  /** False: a count is an estimate, or some are missing, because releases before 0.13.0 named only 100 endpoints an hour. */
   complete: boolean;
   /** They store what had to be looked up. */
   repairs: Unit[];
 }
 
-export async function givenUpIn(d: SurveyDeps, scope: Scope, own: TenantEndpoints): Promise<GivenUp> {
+export async function givenUpIn(
+  d: Omit<SurveyDeps, "backlog">,
+  scope: Scope,
+  own: TenantEndpoints,
+): Promise<GivenUp> {
   const events = new Map<EndpointId, number>(), lastHours = new Map<EndpointId, number>();
   let unnamed = 0;
   async function add(subject: string): Promise<void> {
@@ -41,43 +45,42 @@ export async function givenUpIn(d: SurveyDeps, scope: Scope, own: TenantEndpoint
   await Promise.all((own ?? [subject]).map(add));
   const mayOverflow = own === null && events.size >= MAX_NAMED;
   if (mayOverflow && unnamed > 0) await add(overflowOf(subject));
-  return {
-    events,
-    complete: !mayOverflow || unnamed <= 0,
-    repairs: await subtractResent(d, events, lastHours),
-  };
+  const { complete, repairs } = await subtractResent(d, events, lastHours);
+  return { events, complete: complete && (!mayOverflow || unnamed <= 0), repairs };
 }
 
 /** Every resend writes the endpoint's `replays` row, so a result holds while that row and the events stay the same. */
 async function subtractResent(
-  d: SurveyDeps,
+  d: Omit<SurveyDeps, "backlog">,
   counts: Map<EndpointId, number>,
   lastHours: ReadonlyMap<EndpointId, number>,
-): Promise<Unit[]> {
+): Promise<Omit<GivenUp, "events">> {
+  let complete = true;
   const resent = await readById(d.kv, [...counts.keys()], recoveryKeys.replays);
   const stored = await readById(d.kv, [...resent.keys()], troubleKeys.givenUp), repairs: Unit[] = [];
   await lookUpEach([...resent], async ([id, { versionstamp: replays }]) => {
     const events = counts.get(id)!, hour = lastHours.get(id)!;
     let row = stored.get(id)?.value;
     if (row?.events !== events || row.hour !== hour || row.replays !== replays) {
-      row = { events, hour, replays, left: await notSince(d, id, events) };
+      row = { events, hour, replays, ...await notSince(d, id, events) };
       repairs.push({ checks: [], writes: [setRow(troubleKeys.givenUp(id), row)] });
     }
+    if (row.estimated) complete = false;
     if (row.left === 0) counts.delete(id);
     else counts.set(id, row.left);
   });
-  return repairs;
+  return { complete, repairs };
 }
 
 /** Attempts of an endpoint that are looked through for those that were the last of their delivery. */
-const MAX_ATTEMPTS_READ = 100;
+const MAX_ATTEMPTS_READ = 1_000;
 
 /** Of the events that were given up, those that nobody has sent again since. Where none is found, nobody knows better. */
-export async function notSince(
+async function notSince(
   d: AttemptSourceDeps,
   endpoint: EndpointId,
   events: number,
-): Promise<number> {
+): Promise<Pick<GivenUpRow, "left" | "estimated">> {
   const dead = new Set<EventKey>();
   let read = 0, endings = 0;
   for await (
@@ -92,8 +95,10 @@ export async function notSince(
   const states = await getAll(
     d.kv,
     [...dead].map((event) => attemptKeys.deliveryState(endpoint, event)),
+    BULK_READS,
   );
   const again = states.filter(({ value }) => value?.status !== "dead" || value.first > value.attempt).length;
   // An event whose resend also failed was counted each time.
-  return again > 0 && again === dead.size ? 0 : events - again - (endings - dead.size);
+  const left = again > 0 && again === dead.size ? 0 : events - again - (endings - dead.size);
+  return { left, ...read === MAX_ATTEMPTS_READ && { estimated: true } };
 }

@@ -35,7 +35,7 @@ export interface Survey {
   waiting: number;
   /** Of those, the ones that have had an attempt and will get another. */
   retrying: number;
-  /** False: more events were given up than are counted. See `GivenUp`. */
+  /** False: the count of the events that were given up is not exact. See `GivenUp`. */
   complete: boolean;
   /** The count behind the figures. */
   counted: Backlog;

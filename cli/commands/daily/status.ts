@@ -111,7 +111,7 @@ function linesOf(report: StatusReport): string[] {
   if (!report.complete) {
     lines.push(
       "",
-      "This report is incomplete: more deliveries have failed than were counted, or the key lacks events:read or platform:read.",
+      "This report is incomplete: the failed deliveries were too many to count exactly, or the key lacks events:read or platform:read.",
     );
   }
   if (retrying + failed > 0) {

@@ -882,7 +882,7 @@ class StatusReport(TypedDict):
     totals: StatusReportTotals
     outages: StatusReportOutages
     backlog: StatusReportBacklog
-    # False: `backlog.failed` is a lower bound, or the key may not see an incident. Rejected events need `events:read`, and dead letters and outboxes need `platform:read`.
+    # False: a limit has made `backlog.failed` an estimate, or the key may not see an incident. Rejected events need `events:read`, and dead letters and outboxes need `platform:read`.
     complete: bool
     counted_at: str
 

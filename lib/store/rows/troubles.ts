@@ -61,9 +61,15 @@ export function troubleEntryOf(health: HealthRow | null, failed: AttemptRow | nu
 
 /**
  * Of `events` that were given up, the last of them in `hour`, `left` had not been resent when the endpoint's `replays` row
- * had this versionstamp.
+ * had this versionstamp. With `estimated`, only the newest of them were looked up.
  */
-export const givenUpRow = z.object({ events: z.int(), hour: ms, replays: z.string(), left: z.int() });
+export const givenUpRow = z.object({
+  events: z.int(),
+  hour: ms,
+  replays: z.string(),
+  left: z.int(),
+  estimated: z.literal(true).optional(),
+});
 export type GivenUpRow = z.infer<typeof givenUpRow>;
 
 export const troubleKeys = {

@@ -1,12 +1,12 @@
 /** The badge, the cause and the figures of an endpoint's page in each state of an outage. */
 import assert from "node:assert/strict";
-import { notSince } from "../../../actors/incidents/index/given_up.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import { responding } from "../../chat/support.ts";
 import { response } from "../../support/network.ts";
 import { inPortal, type Portal, URL } from "../backlog/support.ts";
 import { signedIn } from "../support.ts";
 import { look, press } from "./support.ts";
+import { Stats } from "../../../actors/delivery/stats/stats.ts";
 
 /** From now on pages get the present count, as they do on a large store until its next one is done. */
 async function freezeCount({ api, w }: Portal): Promise<void> {
@@ -187,15 +187,49 @@ Deno.test(
   }),
 );
 
+/** A world has no hourly counts of its own. */
+async function countGivenUp(p, events) {
+  const { w, id } = p, { system } = w.first, stats = p.stats ??= new Stats({ ...system, instance: "one" });
+  const target = await system.directory.endpoint(id);
+  for (let i = 0; i < events; i++) stats.recorded({ kind: "dead", delivery: { target } }, true);
+  await w.advance(MINUTE_MS);
+}
+
 Deno.test(
   "endpoint incident: an event whose resends fail counts once",
   inPortal(async (p) => {
     await p.call("PATCH", p.base, { retry_schedule: [] });
     await p.send(2, 500);
-    for (const endings of [4, 6]) {
+    for (const endings of [4, 2]) {
+      await countGivenUp(p, endings);
       await p.call("POST", `${p.base}/resend`, {});
       await p.w.advance(2 * MINUTE_MS);
-      assert.equal(await p.w.done(notSince(p.api.services, p.id, endings)), 2);
+      assert.equal((await p.call("GET", "/v1/status")).backlog.failed, 2);
     }
+  }),
+);
+
+Deno.test(
+  "endpoint incident: a partial resend leaves an exact count, or one that is marked as an estimate",
+  inPortal(async (p) => {
+    const report = async () => {
+      await p.w.advance(2 * MINUTE_MS);
+      const { backlog, complete } = await p.call("GET", "/v1/status");
+      return [backlog.failed, complete];
+    };
+    await p.call("PATCH", p.base, { retry_schedule: [] });
+    await p.send(20, 422);
+    await p.w.advance(MINUTE_MS);
+    const since = new Date(p.w.now()).toISOString();
+    await p.send(110, 422);
+    await countGivenUp(p, 130);
+    assert.deepEqual(await report(), [130, true]);
+    p.w.net.at(URL, 200);
+    await p.call("POST", `${p.base}/resend`, { since });
+    assert.deepEqual(await report(), [20, true]);
+    for (let i = 0; i < 10; i++) await p.send(100, 422);
+    await countGivenUp(p, 1_000);
+    assert.equal((await report())[1], false);
+    assert.match((await look(p)).html, /≈ 1,1\d\d/);
   }),
 );

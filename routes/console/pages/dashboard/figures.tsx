@@ -29,7 +29,7 @@ export function Figures(p: { chart: ChartProps; now: Now; events: string | null;
       <Figure
         id="undelivered"
         name="Undelivered"
-        value={isUnknown ? "–" : count(waiting + failed) + (complete ? "" : "+")}
+        value={isUnknown ? "–" : (complete ? "" : "≈ ") + count(waiting + failed)}
       >
         {parts.length === 0
           ? isUnknown ? "Not counted yet" : "Nothing waits"

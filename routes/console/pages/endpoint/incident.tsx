@@ -77,7 +77,7 @@ function backlogFacts({ c: { now }, state }: StateProps): Record<string, Html> {
   const next = Math.max(next_attempt_at ?? 0, throttledUntil(row, now) ?? 0);
   const blocked = row.ordering ? waiting - state.due - state.in_backoff - (state.for_code ?? 0) : 0;
   return {
-    "Undelivered": count(waiting + failed),
+    "Undelivered": (state.isFailedExact ? "" : "≈ ") + count(waiting + failed),
     "Need a resend": waiting > 0 && failed > 0 && count(failed),
     "Behind earlier events": isSent && blocked > 0 && count(blocked),
     // Early retries have moved the due times of an outdated count.
