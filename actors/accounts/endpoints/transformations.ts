@@ -1,11 +1,11 @@
 /** An endpoint's code. Every change is a new version, which says who made it. Going back is a new version, too. */
-import type { EndpointId } from "../../../lib/ids.ts";
+import { type EndpointId, ulidTime } from "../../../lib/ids.ts";
 import type { Sandbox } from "../../../lib/runtime/ports.ts";
 import { CODE_VERSIONS_KEPT } from "../../../lib/runtime/sandbox/limits.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
+import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import {
   codeVersionOf,
   transformationKeys,
@@ -17,6 +17,9 @@ import { isLenientCode } from "../../delivery/transform/lenient_code.ts";
 import { withChangeEvents } from "./change_events.ts";
 import { demandCodeRemovable } from "./chat/integration.ts";
 import { changed, type EndpointDeps, live } from "./endpoints.ts";
+import { eventsWaiting } from "../../delivery/transform/waiting_for_code.ts";
+import { resolvedWrites } from "../../delivery/endpoints/resolved_incidents.ts";
+import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
 
 /**
  * The caller then lets go on what waits for the endpoint. Else the next sweep does.
@@ -59,12 +62,26 @@ export async function setTransformation(
     const writes: Write[] = [
       setRow(transformationKeys.transformation(id, version), made),
       ...await changed(d, old, row, { action, by, changes }),
+      ...await resolvedCodeWrites(d.kv, old, now),
     ];
     const oldest = version - CODE_VERSIONS_KEPT;
     if (oldest > 0) writes.push({ op: "delete", key: transformationKeys.transformation(id, oldest) });
     const unit = { checks: [{ key, versionstamp }], writes };
     return { unit: code === oldCode ? unit : await withChangeEvents(d, old, row, unit), result: made };
   });
+}
+
+/** A new version ends the incident of failing code. If that version fails too, another incident begins. */
+async function resolvedCodeWrites(kv: Kv, row: EndpointRow, ended_at: number): Promise<Write[]> {
+  const [first] = await eventsWaiting(kv, row);
+  if (first === undefined) return [];
+  const [tenant, { value: failed }] = await Promise.all([
+    row.tenant_id && kv.get(tenantKeys.tenant(row.tenant_id)),
+    kv.get(transformationKeys.transformation(row.id, codeVersionOf(row)!)),
+  ]);
+  const since = Math.max(ulidTime(first), failed?.created_at ?? 0),
+    partner = (tenant?.value ?? row).partner_id;
+  return resolvedWrites({ row, partner }, { status: "failing", since, ended_at, failure: null, types: [] });
 }
 
 /** Null: the version is not kept, or it removed the code. */

@@ -91,8 +91,8 @@ export const resolvedDegradedWrites = (
     types: types.map(({ type }) => type),
   });
 
-function resolvedWrites(
-  { row, partner }: Target,
+export function resolvedWrites(
+  { row, partner }: Pick<Target, "row" | "partner">,
   incident: Omit<ResolvedIncident, "endpoint" | "tenant">,
 ): Write[] {
   const resolved = { ...incident, endpoint: row.id, tenant: row.tenant_id };

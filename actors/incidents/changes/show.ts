@@ -48,6 +48,7 @@ function authorOf(key: KeyRow, { actor, audit, type }: Change): string | null {
   const isInReach = key.level === "platform" || [key.level, "tenant"].includes(audit!.scope.level);
   if (type !== undefined && !(isInReach && holds(key, "audit:read"))) return null;
   const shown = showActor(actor, actorViewer(key)), text = actorText(shown);
+  if (shown.type === "key" && text === shown.name) return `the key “${text}”`;
   if (text === shown.name || text === shown.email) return text;
   return `${/^(An?|The|Portal user) /.test(text) ? "" : "the "}${text[0]!.toLowerCase()}${text.slice(1)}`;
 }

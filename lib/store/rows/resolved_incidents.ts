@@ -21,7 +21,9 @@ export interface BegunIncident {
   last_success_at: number | null;
 }
 
-export interface ResolvedIncident extends Omit<BegunIncident, "last_success_at"> {
+export interface ResolvedIncident extends Pick<BegunIncident, "since"> {
+  /** Null: its transformation failed, so there was no attempt. */
+  failure: BegunIncident["failure"] | null;
   endpoint: EndpointId;
   tenant: TenantId | null;
   status: "failing" | "degraded";

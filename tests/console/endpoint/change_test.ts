@@ -28,7 +28,7 @@ Deno.test(
     assert.partialDeepStrictEqual(await incident(p), {
       cause: "failing",
       http_status: 404,
-      change: { kind: "url", by: "Operations" },
+      change: { kind: "url", by: "the key “Operations”" },
     });
     const { secret: reader } = await p.api.key({ permissions: ["webhooks:read"] });
     assert.equal((await incident(p, reader)).change.by, "a platform key");
@@ -128,13 +128,21 @@ Deno.test(
 );
 
 Deno.test(
-  "change: failing code is named",
+  "change: failing code is named and then resolved, and a rejected output is said to stay",
   inPortal(async (p) => {
     await p.send(1, 200);
     await p.set(FAILS_ON_FIRST);
     await p.send(3, 200);
     assert.partialDeepStrictEqual(await incident(p), { cause: "code", change: { kind: "code" } });
     assert.match(await line(p), /The transformation was changed.*View versions/);
+    assert.doesNotMatch(await line(p), /only new events/);
+    await p.set("export default () => ({ body: 1 })");
+    await p.w.advance(3 * SECOND_MS);
+    await p.set("export default () => ({ body: 2 })");
+    const { text } = await p.w.done(p.visitor.get(`/console/${p.tenant.id}/incidents/resolved`));
+    assert.equal(text.match(/The transformation failed/g)?.length, 1);
+    await p.send(6, 422);
+    assert.match(await line(p), /New code corrects only new events/);
   }),
 );
 
@@ -150,7 +158,7 @@ Deno.test(
     }
     assert.partialDeepStrictEqual(await incident(p), {
       cause: "degraded",
-      change: { kind: "schema", by: "Operations" },
+      change: { kind: "schema", by: "the key “Operations”" },
     });
     assert.match(await line(p), /^Degraded since .* The schema of order\.paid was changed at \S+ UTC\.$/);
     await p.call("PATCH", TYPE, { feature_flags: ["beta"] });
@@ -204,8 +212,8 @@ Deno.test(
     p.w.net.at(`${URL}/other`, 404);
     await p.send(6, 200);
     const [{ endpoints, change }] = (await p.call("GET", "/v1/status")).incidents;
-    assert.deepEqual([endpoints.length, change.webhook_id, change.by], [2, p.id, "Operations"]);
+    assert.deepEqual([endpoints.length, change.webhook_id, change.by], [2, p.id, "the key “Operations”"]);
     const dashboard = await p.w.done((await signedIn(p.api, p.key)).get("/console/platform"));
-    assert.match(dashboard.text, /wrong: The URL was changed at \S+ by Operations/);
+    assert.match(dashboard.text, /wrong: The URL was changed at \S+ by the key “Operations”/);
   }),
 );

@@ -1,4 +1,4 @@
-/** The incidents of a place that a successful delivery has ended, in pages. */
+/** The incidents of a place that a successful delivery or new code has ended, in pages. */
 import { listResolved } from "../../../../actors/delivery/endpoints/resolved_incidents.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
 import { RESOLVED_KEPT_DAYS } from "../../../../lib/store/rows/resolved_incidents.ts";
@@ -57,10 +57,12 @@ export async function resolvedIncidents(c: ConsoleContext): Promise<View> {
                   </td>
                   <td>{status === "failing" ? "Failing" : "Degraded"}</td>
                   <td>
-                    <HttpStatus attempt={failure} />{" "}
+                    {failure && <HttpStatus attempt={failure} />}{" "}
                     <span class="break">
                       <Prose
-                        text={status === "failing"
+                        text={failure === null
+                          ? "The transformation failed"
+                          : status === "failing"
                           ? "All requests"
                           : types.length > 0
                           ? `Only ${typesText(types)}`

@@ -38,6 +38,8 @@ export function ChangeLine(p: StateProps): Html {
             {" "}It was <code>{escapeBidi(formerUrl)}</code>
           </>
         )}
+        {change.kind === "code" && !p.endpoint.codeFails &&
+          " New code corrects only new events, because retries and resends repeat the body that was sent first."}
       </p>
       {mayManage(c.visitor, p.endpoint) && settingLink(p, change.kind)}
     </div>

@@ -76,7 +76,7 @@ function ReplaceChoice({ f, end }: { f: SettingsForm; end: number }): Html {
           name="replace"
           value="newest"
           checked={!isOld}
-          hint={`Choose this if your receiver still uses the old secret, which signs until ${until}. The newest stops signing now.`}
+          hint={`Choose this if your receiver still uses the old secret, which signs until ${until}. The newest stops signing now, and a receiver that already uses it rejects every request.`}
         >
           Replace only the newest secret
         </Check>

@@ -89,7 +89,11 @@ async function sectionPage(f: SettingsForm, name: string): Promise<PageView> {
   );
   const body = (
     <>
-      {c.query.get("done") === "saved" && <Note tone="ok" title="Saved." />}
+      {c.query.get("done") === "saved" && (
+        <Note tone="ok" title="Saved.">
+          {f.endpoint.health?.last_failure_at && <a href={baseOf(row)}>See whether events arrive</a>}
+        </Note>
+      )}
       {f.formerUrl && <Note tone="info" title="The previous URL is filled in. Save to restore it." />}
       {name === "signing" && (
         <SecretCard f={f}>

@@ -28,7 +28,10 @@ const EDITOR_HINT =
   "It gets the event and returns body, and optionally headers and contentType, or cancel: true to skip the event. " +
   "Time is UTC. A test shows console.log. It has no network. Secrets belong in the endpoint's custom headers.";
 const DONE = new Map([
-  ["save", "Saved. New events use this code, and so do those that waited for it."],
+  [
+    "save",
+    "Saved. New events use this code, and so do those that waited for it. Events that were already tried keep their body.",
+  ],
   ["remove", "Removed. New events are sent as they are."],
 ]);
 
