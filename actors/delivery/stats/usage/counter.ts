@@ -28,6 +28,8 @@ export interface CounterDeps extends RollupDeps {
 
 /** A long rollup, or a store that takes no write, holds up a reader no longer. */
 const REFRESH_MS = 2 * SECOND_MS;
+/** The rollup of so many entries waits for more, so that it does not compete with the deliveries of their burst. */
+const BURST_ENTRIES = 100, BURST_DELAY_MS = 2 * STATS_FLUSH_MS;
 /** Positions in a journal entry. */
 const EVENTS = 4, DELIVERIES = 5, DELIVERED = 6;
 
@@ -94,9 +96,12 @@ export class UsageCounter {
       if (this.#unwritten.length + this.#entries.size === 0) return;
       await this.#write();
       this.#unwritten.push(...inRows(this.#entries.values()));
+      const isBurst = this.#entries.size >= BURST_ENTRIES;
       this.#entries.clear();
       await this.#write();
-      if (this.#rollup.nextWakeMs() === Infinity) void this.#rollup.wake();
+      if (this.#rollup.nextWakeMs() !== Infinity) return;
+      if (isBurst) this.#rollup.wakeAfter(BURST_DELAY_MS);
+      else void this.#rollup.wake();
     }).catch((error) => {
       this.#isInDoubt ||= !nothingWritten(error);
       this.#journal.wakeAfter(STATS_FLUSH_MS);

@@ -25,8 +25,8 @@ export interface RollupDeps extends CommitDeps {
   timers: Timers;
 }
 
-/** That is a minute for 1,000 tenants. A few tenants need no pause. */
-const PAUSE_PER_ROW_MS = 60, ROWS_WITHOUT_PAUSE = 10;
+/** That is a minute for 400 tenants. A few tenants need no pause. */
+const PAUSE_PER_ROW_MS = 150, ROWS_WITHOUT_PAUSE = 10;
 export const MAX_PAUSE_MS: number = 5 * MINUTE_MS;
 const LEASE_MS = 20 * SECOND_MS;
 /** One commit deletes them. */
