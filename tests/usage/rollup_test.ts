@@ -32,7 +32,7 @@ Deno.test(
     }
     assert.equal((await readVolume(api.kv, "platform", at, api.now)).events, 150 * 151);
     await append();
-    assert.deepEqual([await roll(api), await roll(api)], [null, 151 * 60]);
+    assert.deepEqual([await roll(api), await roll(api)], [null, 151 * 150]);
   }),
 );
 
