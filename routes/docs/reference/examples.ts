@@ -210,7 +210,8 @@ function callOf(operation: Operation, words: Words): { name: string; given: stri
       if (body !== undefined) given.push(body);
   }
   const isList = operation.method === "GET" &&
-    operation.spec.parameters.some(({ name }: Json) => name === "cursor");
+    operation.spec.parameters.some(({ name }: Json) => name === "cursor") &&
+    "data" in operation.spec.responses[200].content["application/json"].schema.properties;
   return { name, given: given.map((value) => literalOf(value, words)).join(", "), isList };
 }
 
