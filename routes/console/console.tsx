@@ -211,14 +211,16 @@ class ConsoleRequest {
     const html = view.kind === "door"
       ? view.html ?? await doorText(view, isInFrame(this.c.req.raw))
       : `<!doctype html>${await framed.toString()}`;
-    return new Response(mountedHtml(this.mount, this.#reopenable(html)), {
+    return new Response(mountedHtml(this.mount, this.#reopenable(html, view.status)), {
       status: view.status ?? 200,
       headers,
     });
   }
 
   /** Tells the script which URL Back and a reload open in place of a POST (`history.js`). */
-  #reopenable(html: string): string {
+  #reopenable(html: string, status = 200): string {
+    // In the console a reload repeats a form that succeeded, and its page then says that nothing was created twice.
+    if (this.visitor?.portal === false && status < 300) return html;
     if (this.c.req.method !== "POST") return html;
     const hasPage = [...OPEN, ...ROWS].some(({ row, pattern }) =>
       row.method === "GET" && pattern.test(this.url.pathname)

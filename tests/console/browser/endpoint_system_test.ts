@@ -102,7 +102,7 @@ inBrowser(
     await withPage(browser, { javaScriptEnabled: false }, async (page) => {
       await signIn(page, served.origin, served.key);
       // The seeded endpoint that is off misses the events, too: both are one incident.
-      await page.locator('#incidents a[href$="state=off"]').click();
+      await page.locator('#incidents a[href$="incident=off"]').click();
       await linkTo(page, endpoint).click();
       await page.locator("#incident[data-cause=disabled] .http").getByText("410").waitFor();
       assert.equal(await undelivered(page), 13);
