@@ -36,6 +36,9 @@ async function crawl(w: World, visitor: Visitor, starts: string[]): Promise<Craw
   const found: Crawl = { offers: new Map(), forms: new Map() };
   const queue = new Map(starts.map((path) => new URL(path, ORIGIN)).map((url) => [kindOf(url), url]));
   for (const url of queue.values()) {
+    // Roles reach pages in different orders, and the navigation follows the dashboard that was opened last.
+    visitor.cookies.delete("pm_scope");
+    visitor.cookies.delete("__Host-pm_scope");
     const path = url.pathname + url.search, got = await w.done(visitor.get(path)), offers = new Set<string>();
     assert.ok(got.status < 400, `${path} responds ${got.status}`);
     const resolve = (link: string): URL => new URL(link.replaceAll("&amp;", "&"), url);

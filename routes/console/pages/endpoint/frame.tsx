@@ -63,7 +63,7 @@ export function EndpointHead(p: EndpointProps & { hasUndelivered?: boolean }): H
               Resend…
             </a>
           )}
-          {operates && <MoreActions {...p} />}
+          {row.deleted_at === null && <MoreActions {...p} />}
         </div>
       </div>
       <SettingNotices c={c} endpoint={endpoint} />
@@ -76,14 +76,15 @@ function MoreActions({ c, endpoint: { row } }: EndpointProps): Html {
   const act = (verb: string): Html => (
     <Act c={c} class="" action={`${base}/${verb.toLowerCase()}`}>{verb}</Act>
   );
+  const setup = <a href={`${base}/setup`}>Setup</a>;
   const pause = row.enabled && !isUnverified(row) && act(row.paused_at ? "Resume" : "Pause");
   if (!mayManage(c.visitor, { row })) {
-    const only = row.enabled ? pause : act("Enable");
-    return only ? <Menu id="endpoint-actions">{only}</Menu> : null;
+    const only = mayOperate(c.visitor, { row }) && (row.enabled ? pause : act("Enable"));
+    return <Menu id="endpoint-actions">{setup}{only}</Menu>;
   }
   return (
     <Menu id="endpoint-actions">
-      <a href={`${base}/setup`}>Setup</a>
+      {setup}
       <a href={`${base}/rotate-secret`} data-dialog>Rotate secret…</a>
       {pause}
       <a href={`${base}/cancel`} data-dialog>Cancel deliveries…</a>

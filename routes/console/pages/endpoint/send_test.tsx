@@ -84,7 +84,9 @@ async function dialogPage({ c, endpoint }: EndpointProps, result: Html): Promise
       <TypeSelect {...await testTypes({ c, endpoint })} />
       <small>
         It carries the type's example.{" "}
-        {mayManage(c.visitor, endpoint) && <a href={`${baseOf(row)}/setup`}>Edit the payload</a>}
+        <a href={`${baseOf(row)}/setup`}>
+          {mayManage(c.visitor, endpoint) ? "Edit the payload" : "Open the setup page"}
+        </a>
       </small>
       <ResultSlot c={c}>{result}</ResultSlot>
     </Dialog>,
