@@ -38,6 +38,8 @@ export const VERSIONS: readonly StoreVersion[] = [
   // In a file, a row's expiry time may have an offset that keeps Deno KV from removing the row.
   // An S3 endpoint may have S3's own request headers, and a path in its `endpoint_url`.
   // A changed endpoint may have the row of a probe.
+  // Stored responses are compressed, and an endpoint may keep its successful ones.
+  // Every instance maintains the index of troubled endpoints, and counts usage.
   { version: 9, release: "0.13.0" },
 ];
 
