@@ -1,4 +1,4 @@
-# The service with its store in PostgreSQL. docs/deploy.md says how to create .env.
+# The service with its store in PostgreSQL. docs/operate/deploy.md says how to create .env.
 name: pylota-webhooks
 
 services:
@@ -13,7 +13,7 @@ services:
       PM_ENV: production
       PM_HOST: 0.0.0.0
       PM_PORT: "8000"
-      PM_STORE: "postgres://pylota:${POSTGRES_PASSWORD:?set it in .env, as docs/deploy.md says}@postgres:5432/pylota"
+      PM_STORE: "postgres://pylota:${POSTGRES_PASSWORD:?set it in .env, as docs/operate/deploy.md says}@postgres:5432/pylota"
       PM_KV_PATH: ""
       PM_ALLOWED_TARGETS: ""
     ports:
@@ -33,7 +33,7 @@ services:
     environment:
       POSTGRES_USER: pylota
       POSTGRES_DB: pylota
-      POSTGRES_PASSWORD: "${POSTGRES_PASSWORD:?set it in .env, as docs/deploy.md says}"
+      POSTGRES_PASSWORD: "${POSTGRES_PASSWORD:?set it in .env, as docs/operate/deploy.md says}"
     volumes:
       # From 18 on the image keeps its data here. Earlier ones use /var/lib/postgresql/data.
       - postgres:/var/lib/postgresql

@@ -11,7 +11,7 @@ groups:
         labels: { fault: service, severity: page }
         annotations:
           summary: "The store takes no events from {{ $value }} of the instances:{{ range query `max by (cause) (store_unavailable{job='pylota-webhooks'}) > 0` | sortByLabel `cause` }} {{ .Labels.cause }}{{ end }}."
-          fix: "GET /ready says what to do. Callers get 503, and accepted events wait. See docs/monitoring.md, Store outages."
+          fix: "GET /ready says what to do. Callers get 503, and accepted events wait. See docs/operate/monitoring.md, Store outages."
 
       # Suppresses the consequences of an outage, until five minutes after it. It follows the alert and not the gauge,
       # so that nothing is suppressed unless somebody was paged. A suppressed rule needs a longer `for` than that alert.
@@ -35,7 +35,7 @@ groups:
         labels: { fault: service, severity: page }
         annotations:
           summary: "Prometheus knows no instance of the job pylota-webhooks, so no other alert can fire."
-          fix: "Start the service. If it runs, check service discovery and the job's name. See docs/monitoring.md."
+          fix: "Start the service. If it runs, check service discovery and the job's name. See docs/operate/monitoring.md."
 
       - alert: WebhooksDown
         expr: >-
@@ -55,7 +55,7 @@ groups:
         labels: { fault: service, severity: page }
         annotations:
           summary: "The oldest due job has waited for over a minute, for five minutes: delivery does not keep up."
-          fix: "With an idle CPU, a delayed endpoint's page says what limits it. With the CPU at 100 %, add an instance. See docs/scale.md."
+          fix: "With an idle CPU, a delayed endpoint's page says what limits it. With the CPU at 100 %, add an instance. See docs/operate/scale.md."
 
       - alert: WebhooksOwnFault
         expr: sum by (reason) (increase(webhook_delivery_faults_total{job="pylota-webhooks",reason!~"proxy_denied|stale_connection"}[2m])) > 0
@@ -159,7 +159,7 @@ groups:
         labels: { fault: service, severity: page }
         annotations:
           summary: "The background task {{ $labels.task }} of {{ $labels.instance }} makes no progress."
-          fix: "Run pylota-webhooks doctor. If the store works, restart that instance. docs/troubleshoot.md, stuck tasks."
+          fix: "Run pylota-webhooks doctor. If the store works, restart that instance. docs/operate/troubleshoot.md, stuck tasks."
 
       - alert: WebhooksDeadLetters
         expr: max(dlq_items{job="pylota-webhooks"}) > 0
@@ -175,7 +175,7 @@ groups:
         labels: { fault: service, severity: ticket }
         annotations:
           summary: "In the last day, deliveries have ended without an attempt, and no person chose that."
-          fix: "pylota-webhooks status gives the reason and the endpoints. docs/damage.md, Lost deliveries."
+          fix: "pylota-webhooks status gives the reason and the endpoints. docs/operate/damage.md, Lost deliveries."
 
       - alert: WebhooksStoreDamaged
         expr: max(store_damaged_rows{job="pylota-webhooks"}) > 0
@@ -183,7 +183,7 @@ groups:
         labels: { fault: service, severity: page }
         annotations:
           summary: "The store has rows that cannot be read."
-          fix: "Check the disk. pylota-webhooks dlq list names each row. docs/damage.md, Damaged rows."
+          fix: "Check the disk. pylota-webhooks dlq list names each row. docs/operate/damage.md, Damaged rows."
 
       - alert: WebhooksClockWrong
         expr: >-
@@ -194,7 +194,7 @@ groups:
         labels: { fault: service, severity: page }
         annotations:
           summary: "A clock has stepped or is off by over a minute, or a start has found it over a week ahead."
-          fix: "Check the date on the service's and the database's machines. docs/clocks.md, When a clock is wrong."
+          fix: "Check the date on the service's and the database's machines. docs/operate/clocks.md, When a clock is wrong."
 
       - alert: WebhooksDiskLow
         expr: min(storage_disk_free_ratio{job="pylota-webhooks"}) < 0.2
@@ -202,7 +202,7 @@ groups:
         labels: { fault: service, severity: page }
         annotations:
           summary: "Under 20 % of the store's disk is free. Under 10 %, new events of the largest tenants are refused."
-          fix: "Enlarge the disk, or shorten retention.events_days of the largest tenants. docs/operate.md, storage."
+          fix: "Enlarge the disk, or shorten retention.events_days of the largest tenants. docs/operate/backups.md, storage."
 
       - alert: WebhooksRetentionBehind
         expr: >-
@@ -212,7 +212,7 @@ groups:
         labels: { fault: service, severity: ticket }
         annotations:
           summary: "Retention is over six hours behind: old events stay stored, and the store grows."
-          fix: "pylota-webhooks doctor names the tenants. If the lag falls, wait. docs/operate.md, When retention falls behind."
+          fix: "pylota-webhooks doctor names the tenants. If the lag falls, wait. docs/operate/backups.md, When retention falls behind."
 
       - alert: WebhooksQuotaNearlyFull
         expr: max(storage_fullest_quota_ratio{job="pylota-webhooks"}) > 0.8
@@ -274,7 +274,7 @@ groups:
         labels: { fault: service, severity: page }
         annotations:
           summary: "A signing secret cannot be decrypted with the master key."
-          fix: "Set PM_MASTER_KEY to the key that encrypted it, and the new one as PM_MASTER_KEY_NEXT. See docs/secrets.md, Rotate the master key."
+          fix: "Set PM_MASTER_KEY to the key that encrypted it, and the new one as PM_MASTER_KEY_NEXT. See docs/operate/secrets.md, Rotate the master key."
 
       - alert: WebhooksDisabled
         expr: >-
@@ -305,7 +305,7 @@ groups:
         labels: { fault: service, severity: ticket }
         annotations:
           summary: "E-mail alerts were given up: the SMTP server rejected them, or did not take them for 3 days."
-          fix: "The log lines alert_email_failed name the endpoint and the reason. See docs/email-alerts.md, Troubleshoot missing e-mails."
+          fix: "The log lines alert_email_failed name the endpoint and the reason. See docs/guides/email-alerts.md, Troubleshoot missing e-mails."
 
       - alert: WebhooksAlertEmailsDeferred
         expr: >-

@@ -342,7 +342,7 @@ tests:
           - exp_labels: { job: pylota-webhooks, fault: service, severity: page }
             exp_annotations:
               summary: "The store takes no events from 2 of the instances: full."
-              fix: "GET /ready says what to do. Callers get 503, and accepted events wait. See docs/monitoring.md, Store outages."
+              fix: "GET /ready says what to do. Callers get 503, and accepted events wait. See docs/operate/monitoring.md, Store outages."
 
   - name: outages that are too short to page suppress nothing
     interval: 1m

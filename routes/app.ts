@@ -7,6 +7,7 @@ import { Hono } from "hono";
 import { ApiError, invalidRequest, notFound } from "../lib/errors.ts";
 import { Entrance } from "../lib/runtime/fair/entrance.ts";
 import { mountConsole } from "./console/console.tsx";
+import { movedPathOf } from "./docs/redirects.ts";
 import { errorAnswer, methodNotAllowed } from "./server/errors.ts";
 import { unknownPackage } from "./packages/packages.ts";
 import { makeRateLimiter, type RateLimiter } from "../actors/ingest/rate_limiter.ts";
@@ -52,6 +53,12 @@ export function createApp(
   });
   const basePath = services.config.publicUrl?.basePath ?? "";
   if (basePath !== "") app.use("*", rebaseResponses(basePath));
+  app.get("/docs/guides/:guide", (c, next) => {
+    const moved = movedPathOf(c.req.param("guide"));
+    if (moved === null) return next();
+    note(c.var, c.req.method, "/docs/guides/{guide}", 301, "ok", services, null);
+    return c.redirect(moved, 301);
+  });
 
   const byPath = new Map<string, Route[]>();
   for (const row of routes.filter((row) => !row.dialect)) {

@@ -121,7 +121,7 @@ Deno.test("layers: imports point one way, from room to room", async () => {
     assert.notEqual(room, -1, `${file} is in no room`);
     for (const target of all) {
       const outside =
-        /^(npm:|node:|https?:|jsr:)|\.json$|^docs\/([\w-]+\.md|images\/.+)$|^(CHANGELOG\.md|LICENSE)$/.test(
+        /^(npm:|node:|https?:|jsr:)|\.json$|^docs\/([\w/-]+\.md|images\/.+)$|^(CHANGELOG\.md|LICENSE)$/.test(
           target,
         ); // imported as text or bytes
       if (!outside && (roomOf(target) > room || roomOf(target) === -1)) {

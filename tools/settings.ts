@@ -1,5 +1,5 @@
 /**
- * `deno task settings` writes `.env.example` and the list in `docs/settings.md` from the settings' descriptions.
+ * `deno task settings` writes `.env.example` and the list in `docs/reference/settings.md` from the settings' descriptions.
  * A test fails while either is out of date.
  */
 import * as z from "zod";
@@ -15,7 +15,7 @@ const COMMENT_COLUMNS = 108;
 
 const EXAMPLE_HEAD =
   `# Every setting of the service. A copy of this file sets nothing: remove the # before a line to set it.
-# Use it with: pylota-webhooks serve --env-file .env, or with a recipe of docs/deploy.md.
+# Use it with: pylota-webhooks serve --env-file .env, or with a recipe of docs/operate/deploy.md.
 # Write NAME=value with no quotes, spaces or comment after it: Docker, Compose, systemd and kubectl all read that alike.
 # An empty value counts as not set. A secret or a URL can also be read from a file: set NAME_FILE to its path.
 `;
@@ -65,21 +65,21 @@ function exampleOf(group: Group): string {
 
 /** Markdown as wrapped comment lines. */
 function commentOf(markdown: string): string {
-  const text = markdown.replace(/\[([^\]]+)\]\(([^)#]+)[^)]*\)/g, "$1 (docs/$2)").replaceAll("`", "");
+  const text = markdown.replace(/\[([^\]]+)\]\(\.\.\/([^)#]+)[^)]*\)/g, "$1 (docs/$2)").replaceAll("`", "");
   const lines = text.match(new RegExp(`\\S.{0,${COMMENT_COLUMNS - 1}}(?= |$)|\\S+`, "g")) ?? [];
   return lines.map((line) => `# ${line}\n`).join("");
 }
 
 /** The files by their paths in the project. The text around the generated list is kept. */
 export async function settingsFiles(): Promise<Record<string, string>> {
-  const guide = await Deno.readTextFile(new URL("docs/settings.md", ROOT));
+  const guide = await Deno.readTextFile(new URL("docs/reference/settings.md", ROOT));
   if (!GENERATED.test(guide)) {
-    throw new Error("Cannot write docs/settings.md: its two marker comments are gone.");
+    throw new Error("Cannot write docs/reference/settings.md: its two marker comments are gone.");
   }
   const list = GROUPS.map(referenceOf).join("\n\n");
   return {
     ".env.example": [EXAMPLE_HEAD, ...GROUPS.map(exampleOf)].join("\n"),
-    "docs/settings.md": await formatted(
+    "docs/reference/settings.md": await formatted(
       "md",
       guide.replace(GENERATED, (_, start) => `${start}\n${list}\n\n`),
     ),

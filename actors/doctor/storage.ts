@@ -42,7 +42,7 @@ export async function checkRetention(kv: Kv, now: number): Promise<Finding> {
     "retention",
     `it is ${Math.floor(lagMs / HOUR_MS)} hours behind${named.length > 0 ? `, for ${named.join(", ")}` : ""}`,
     "After a stop or a shortened retention period it catches up by itself. If retention_lag_ms does not fall, " +
-      "see docs/operate.md, When retention falls behind.",
+      "see docs/operate/backups.md, When retention falls behind.",
   );
 }
 

@@ -1,6 +1,6 @@
 /**
  * Where a PostgreSQL is and how to log in, read from its URL as libpq reads it:
- * `postgres://user:password@host:5432/database?sslmode=verify-full`. `docs/postgres-urls.md` lists the differences.
+ * `postgres://user:password@host:5432/database?sslmode=verify-full`. `docs/reference/postgres-urls.md` lists the differences.
  */
 import type { Buffer } from "node:buffer";
 import ipaddr from "ipaddr.js";

@@ -9,7 +9,7 @@ import { invariant } from "../errors.ts";
 import { Instrument, type Labels, type MetricShape, type Totals } from "./instruments.ts";
 import { LOSS_REASONS } from "../failures/loss_reasons.ts";
 
-/** Bounds in ms. 30 s and 120 s are the service objective (docs/monitoring.md). */
+/** Bounds in ms. 30 s and 120 s are the service objective (docs/operate/monitoring.md). */
 const LATENCY_MS = [
   5,
   10,

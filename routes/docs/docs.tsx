@@ -1,5 +1,5 @@
 /**
- * The public documentation at /docs. In come the route table, the event catalogue, the guides of `docs/*.md`, and the
+ * The public documentation at /docs. In come the route table, the event catalogue, the guides of `docs/`, and the
  * name and types of the application. Out go pages for people, the same as Markdown, and `/llms.txt`, which lists them
  * for machines. Browsers may cache them.
  */
@@ -23,6 +23,13 @@ import { searchAll, searchReceivers } from "./search/search.ts";
 import { builderSite, type Page, type Site } from "./site.ts";
 
 type Needs = Uses<"kv" | "now" | "timers" | "mail" | "scheduleOf">;
+
+const FOLDERS: readonly { folder: string; param: string; holds: string }[] = [
+  { folder: "start", param: "tutorial", holds: "a page for new users" },
+  { folder: "guides", param: "guide", holds: "a guide" },
+  { folder: "operate", param: "runbook", holds: "a guide for operators" },
+  { folder: "reference", param: "topic", holds: "a page of the reference" },
+];
 
 /** @param document the OpenAPI document, which becomes the reference */
 export function docsRoutes(document: Document, basePath: string): Route<Needs>[] {
@@ -92,13 +99,15 @@ export function docsRoutes(document: Document, basePath: string): Route<Needs>[]
       summary: "Get a page of the API reference. Append `.md` for Markdown.",
       handler: ({ params, services }) => answer(`/docs/api/${params.part}`, services),
     }),
-    route({
-      ...shared,
-      path: "/docs/guides/{guide}",
-      params: { guide: name },
-      summary: "Get a guide. Append `.md` for Markdown.",
-      handler: ({ params, services }) => answer(`/docs/guides/${params.guide}`, services),
-    }),
+    ...FOLDERS.map(({ folder, param, holds }): Route<Needs> =>
+      route({
+        ...shared,
+        path: `/docs/${folder}/{${param}}`,
+        params: { [param]: name },
+        summary: `Get ${holds}. Append \`.md\` for Markdown.`,
+        handler: ({ params, services }) => answer(`/docs/${folder}/${params[param]}`, services),
+      })
+    ),
     route({
       ...shared,
       path: "/docs/images/{picture}",

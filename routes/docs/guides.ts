@@ -3,85 +3,85 @@
  */
 import changelog from "../../CHANGELOG.md" with { type: "text" };
 import home from "../../docs/README.md" with { type: "text" };
-import audit from "../../docs/audit.md" with { type: "text" };
-import authentication from "../../docs/authentication.md" with { type: "text" };
-import aws from "../../docs/aws.md" with { type: "text" };
-import adapters from "../../docs/adapters.md" with { type: "text" };
-import chat from "../../docs/chat.md" with { type: "text" };
-import clients from "../../docs/clients.md" with { type: "text" };
-import clocks from "../../docs/clocks.md" with { type: "text" };
-import command from "../../docs/command.md" with { type: "text" };
-import concepts from "../../docs/concepts.md" with { type: "text" };
-import connections from "../../docs/connections.md" with { type: "text" };
-import concurrency from "../../docs/concurrency.md" with { type: "text" };
-import config from "../../docs/config.md" with { type: "text" };
-import consoleGuide from "../../docs/console.md" with { type: "text" };
-import damage from "../../docs/damage.md" with { type: "text" };
-import deleteTenants from "../../docs/delete-tenants.md" with { type: "text" };
-import deliveries from "../../docs/deliveries.md" with { type: "text" };
-import denoDeploy from "../../docs/deno-deploy.md" with { type: "text" };
-import denoKv from "../../docs/deno-kv.md" with { type: "text" };
-import deploy from "../../docs/deploy.md" with { type: "text" };
-import deployDeno from "../../docs/deploy-deno.md" with { type: "text" };
-import durableObjects from "../../docs/durable-objects.md" with { type: "text" };
-import emailAlerts from "../../docs/email-alerts.md" with { type: "text" };
-import endpoints from "../../docs/endpoints.md" with { type: "text" };
-import erase from "../../docs/erase.md" with { type: "text" };
-import eventTypes from "../../docs/event-types.md" with { type: "text" };
-import eventSchemas from "../../docs/event-schemas.md" with { type: "text" };
-import exportGuide from "../../docs/export.md" with { type: "text" };
-import go from "../../docs/go.md" with { type: "text" };
-import generatedClients from "../../docs/generated-clients.md" with { type: "text" };
-import guarantees from "../../docs/guarantees.md" with { type: "text" };
-import health from "../../docs/health.md" with { type: "text" };
-import java from "../../docs/java.md" with { type: "text" };
-import lifecycle from "../../docs/lifecycle.md" with { type: "text" };
-import limits from "../../docs/limits.md" with { type: "text" };
-import logs from "../../docs/logs.md" with { type: "text" };
-import mail from "../../docs/mail.md" with { type: "text" };
-import monitoring from "../../docs/monitoring.md" with { type: "text" };
-import moveIn from "../../docs/move-in.md" with { type: "text" };
-import moveStore from "../../docs/move-store.md" with { type: "text" };
-import operate from "../../docs/operate.md" with { type: "text" };
-import filters from "../../docs/filters.md" with { type: "text" };
-import order from "../../docs/order.md" with { type: "text" };
-import outages from "../../docs/outages.md" with { type: "text" };
-import performanceGuide from "../../docs/performance.md" with { type: "text" };
-import portal from "../../docs/portal.md" with { type: "text" };
-import postgres from "../../docs/postgres.md" with { type: "text" };
-import postgresHosting from "../../docs/postgres-hosting.md" with { type: "text" };
-import postgresRelay from "../../docs/postgres-relay.md" with { type: "text" };
-import postgresStore from "../../docs/postgres-store.md" with { type: "text" };
-import postgresUrls from "../../docs/postgres-urls.md" with { type: "text" };
-import postgresViews from "../../docs/postgres-views.md" with { type: "text" };
-import produce from "../../docs/produce-events.md" with { type: "text" };
-import production from "../../docs/production.md" with { type: "text" };
-import receive from "../../docs/receive-and-verify.md" with { type: "text" };
-import rejectedEvents from "../../docs/rejected-events.md" with { type: "text" };
-import reverseProxy from "../../docs/reverse-proxy.md" with { type: "text" };
-import retries from "../../docs/retries.md" with { type: "text" };
-import scale from "../../docs/scale.md" with { type: "text" };
-import search from "../../docs/search.md" with { type: "text" };
-import secrets from "../../docs/secrets.md" with { type: "text" };
-import secure from "../../docs/secure.md" with { type: "text" };
-import settings from "../../docs/settings.md" with { type: "text" };
-import startDeno from "../../docs/start-deno.md" with { type: "text" };
-import startNode from "../../docs/start-node.md" with { type: "text" };
-import python from "../../docs/python.md" with { type: "text" };
-import startPython from "../../docs/start-python.md" with { type: "text" };
-import svixApi from "../../docs/svix-api.md" with { type: "text" };
-import svixImport from "../../docs/svix-import.md" with { type: "text" };
-import svixDeliveries from "../../docs/svix-deliveries.md" with { type: "text" };
-import svix from "../../docs/svix.md" with { type: "text" };
-import team from "../../docs/team.md" with { type: "text" };
-import tenants from "../../docs/tenants.md" with { type: "text" };
-import testing from "../../docs/testing.md" with { type: "text" };
-import transformations from "../../docs/transformations.md" with { type: "text" };
-import troubleshoot from "../../docs/troubleshoot.md" with { type: "text" };
-import typeFiles from "../../docs/type-files.md" with { type: "text" };
-import upgrade from "../../docs/upgrade.md" with { type: "text" };
-import usage from "../../docs/usage.md" with { type: "text" };
-import workers from "../../docs/workers.md" with { type: "text" };
+import audit from "../../docs/operate/audit.md" with { type: "text" };
+import authentication from "../../docs/guides/authentication.md" with { type: "text" };
+import aws from "../../docs/guides/aws.md" with { type: "text" };
+import adapters from "../../docs/guides/adapters.md" with { type: "text" };
+import chat from "../../docs/guides/chat.md" with { type: "text" };
+import clients from "../../docs/guides/clients.md" with { type: "text" };
+import clocks from "../../docs/operate/clocks.md" with { type: "text" };
+import command from "../../docs/operate/command.md" with { type: "text" };
+import concepts from "../../docs/start/concepts.md" with { type: "text" };
+import connections from "../../docs/reference/connections.md" with { type: "text" };
+import concurrency from "../../docs/reference/concurrency.md" with { type: "text" };
+import config from "../../docs/operate/config.md" with { type: "text" };
+import consoleGuide from "../../docs/operate/console.md" with { type: "text" };
+import damage from "../../docs/operate/damage.md" with { type: "text" };
+import deleteTenants from "../../docs/guides/delete-tenants.md" with { type: "text" };
+import deliveries from "../../docs/guides/deliveries.md" with { type: "text" };
+import denoDeploy from "../../docs/operate/deno-deploy.md" with { type: "text" };
+import denoKv from "../../docs/guides/deno-kv.md" with { type: "text" };
+import deploy from "../../docs/operate/deploy.md" with { type: "text" };
+import deployDeno from "../../docs/operate/deploy-deno.md" with { type: "text" };
+import durableObjects from "../../docs/guides/durable-objects.md" with { type: "text" };
+import emailAlerts from "../../docs/guides/email-alerts.md" with { type: "text" };
+import endpoints from "../../docs/guides/endpoints.md" with { type: "text" };
+import erase from "../../docs/guides/erase.md" with { type: "text" };
+import eventTypes from "../../docs/guides/event-types.md" with { type: "text" };
+import eventSchemas from "../../docs/guides/event-schemas.md" with { type: "text" };
+import exportGuide from "../../docs/operate/export.md" with { type: "text" };
+import go from "../../docs/guides/go.md" with { type: "text" };
+import generatedClients from "../../docs/guides/generated-clients.md" with { type: "text" };
+import guarantees from "../../docs/reference/guarantees.md" with { type: "text" };
+import health from "../../docs/operate/health.md" with { type: "text" };
+import java from "../../docs/guides/java.md" with { type: "text" };
+import lifecycle from "../../docs/operate/lifecycle.md" with { type: "text" };
+import limits from "../../docs/reference/limits.md" with { type: "text" };
+import logs from "../../docs/operate/logs.md" with { type: "text" };
+import mail from "../../docs/reference/mail.md" with { type: "text" };
+import monitoring from "../../docs/operate/monitoring.md" with { type: "text" };
+import moveIn from "../../docs/guides/move-in.md" with { type: "text" };
+import moveStore from "../../docs/operate/move-store.md" with { type: "text" };
+import operate from "../../docs/operate/backups.md" with { type: "text" };
+import filters from "../../docs/guides/filters.md" with { type: "text" };
+import order from "../../docs/guides/order.md" with { type: "text" };
+import outages from "../../docs/operate/outages.md" with { type: "text" };
+import performanceGuide from "../../docs/reference/performance.md" with { type: "text" };
+import portal from "../../docs/guides/portal.md" with { type: "text" };
+import postgres from "../../docs/guides/postgres.md" with { type: "text" };
+import postgresHosting from "../../docs/operate/postgres-hosting.md" with { type: "text" };
+import postgresRelay from "../../docs/operate/postgres-relay.md" with { type: "text" };
+import postgresStore from "../../docs/operate/postgres-store.md" with { type: "text" };
+import postgresUrls from "../../docs/reference/postgres-urls.md" with { type: "text" };
+import postgresViews from "../../docs/reference/postgres-views.md" with { type: "text" };
+import produce from "../../docs/guides/produce-events.md" with { type: "text" };
+import production from "../../docs/start/production.md" with { type: "text" };
+import receive from "../../docs/guides/receive-and-verify.md" with { type: "text" };
+import rejectedEvents from "../../docs/guides/rejected-events.md" with { type: "text" };
+import reverseProxy from "../../docs/operate/reverse-proxy.md" with { type: "text" };
+import retries from "../../docs/guides/retries.md" with { type: "text" };
+import scale from "../../docs/operate/scale.md" with { type: "text" };
+import search from "../../docs/operate/search.md" with { type: "text" };
+import secrets from "../../docs/operate/secrets.md" with { type: "text" };
+import secure from "../../docs/operate/secure.md" with { type: "text" };
+import settings from "../../docs/reference/settings.md" with { type: "text" };
+import startDeno from "../../docs/start/deno.md" with { type: "text" };
+import startNode from "../../docs/start/node.md" with { type: "text" };
+import python from "../../docs/guides/python.md" with { type: "text" };
+import startPython from "../../docs/start/python.md" with { type: "text" };
+import svixApi from "../../docs/reference/svix-api.md" with { type: "text" };
+import svixImport from "../../docs/guides/svix-import.md" with { type: "text" };
+import svixDeliveries from "../../docs/guides/svix-deliveries.md" with { type: "text" };
+import svix from "../../docs/guides/svix.md" with { type: "text" };
+import team from "../../docs/operate/team.md" with { type: "text" };
+import tenants from "../../docs/guides/tenants.md" with { type: "text" };
+import testing from "../../docs/guides/testing.md" with { type: "text" };
+import transformations from "../../docs/guides/transformations.md" with { type: "text" };
+import troubleshoot from "../../docs/operate/troubleshoot.md" with { type: "text" };
+import typeFiles from "../../docs/guides/type-files.md" with { type: "text" };
+import upgrade from "../../docs/operate/upgrade.md" with { type: "text" };
+import usage from "../../docs/guides/usage.md" with { type: "text" };
+import workers from "../../docs/operate/workers.md" with { type: "text" };
 import type { MetricShape } from "../../lib/runtime/instruments.ts";
 import { METRICS } from "../../lib/runtime/metrics.ts";
 import { PICTURES } from "./pictures.ts";
@@ -97,164 +97,164 @@ const GROUPS: readonly GuideGroup[] = [
     section: "Start",
     heading: "Start",
     guides: {
-      README: home,
-      "start-node": startNode,
-      "start-python": startPython,
-      "start-deno": startDeno,
-      concepts,
-      production,
+      "README": home,
+      "start/node": startNode,
+      "start/python": startPython,
+      "start/deno": startDeno,
+      "start/concepts": concepts,
+      "start/production": production,
     },
   },
   {
     section: "Guides",
     heading: "Events",
     guides: {
-      "produce-events": produce,
-      testing,
-      postgres,
-      "durable-objects": durableObjects,
-      "deno-kv": denoKv,
-      order,
-      "rejected-events": rejectedEvents,
+      "guides/produce-events": produce,
+      "guides/testing": testing,
+      "guides/postgres": postgres,
+      "guides/durable-objects": durableObjects,
+      "guides/deno-kv": denoKv,
+      "guides/order": order,
+      "guides/rejected-events": rejectedEvents,
     },
   },
   {
     section: "Guides",
     heading: "Event types",
     guides: {
-      "event-types": eventTypes,
-      "event-schemas": eventSchemas,
-      "type-files": typeFiles,
+      "guides/event-types": eventTypes,
+      "guides/event-schemas": eventSchemas,
+      "guides/type-files": typeFiles,
     },
   },
   {
     section: "Guides",
     heading: "Endpoints",
     guides: {
-      endpoints,
-      deliveries,
-      retries,
-      authentication,
-      filters,
-      transformations,
-      chat,
-      aws,
+      "guides/endpoints": endpoints,
+      "guides/deliveries": deliveries,
+      "guides/retries": retries,
+      "guides/authentication": authentication,
+      "guides/filters": filters,
+      "guides/transformations": transformations,
+      "guides/chat": chat,
+      "guides/aws": aws,
     },
   },
   {
     section: "Guides",
     heading: "Customers",
     guides: {
-      tenants,
-      usage,
-      portal,
-      "email-alerts": emailAlerts,
-      erase,
-      "delete-tenants": deleteTenants,
+      "guides/tenants": tenants,
+      "guides/usage": usage,
+      "guides/portal": portal,
+      "guides/email-alerts": emailAlerts,
+      "guides/erase": erase,
+      "guides/delete-tenants": deleteTenants,
     },
   },
   {
     section: "Guides",
     heading: "Clients",
     guides: {
-      clients,
-      python,
-      go,
-      java,
-      "generated-clients": generatedClients,
-      adapters,
+      "guides/clients": clients,
+      "guides/python": python,
+      "guides/go": go,
+      "guides/java": java,
+      "guides/generated-clients": generatedClients,
+      "guides/adapters": adapters,
     },
   },
   {
     section: "Guides",
     heading: "Migrate",
     guides: {
-      svix,
-      "svix-import": svixImport,
-      "svix-deliveries": svixDeliveries,
-      "move-in": moveIn,
+      "guides/svix": svix,
+      "guides/svix-import": svixImport,
+      "guides/svix-deliveries": svixDeliveries,
+      "guides/move-in": moveIn,
     },
   },
   {
     section: "Operate",
     heading: "Deploy",
     guides: {
-      command,
-      deploy,
-      "reverse-proxy": reverseProxy,
-      config,
-      "deploy-deno": deployDeno,
-      "deno-deploy": denoDeploy,
-      workers,
+      "operate/command": command,
+      "operate/deploy": deploy,
+      "operate/reverse-proxy": reverseProxy,
+      "operate/config": config,
+      "operate/deploy-deno": deployDeno,
+      "operate/deno-deploy": denoDeploy,
+      "operate/workers": workers,
     },
   },
   {
     section: "Operate",
     heading: "Secure",
     guides: {
-      secure,
-      secrets,
-      team,
-      audit,
+      "operate/secure": secure,
+      "operate/secrets": secrets,
+      "operate/team": team,
+      "operate/audit": audit,
     },
   },
   {
     section: "Operate",
     heading: "On call",
     guides: {
-      console: consoleGuide,
-      search,
-      export: exportGuide,
-      health,
-      outages,
-      monitoring: withMetrics(monitoring, METRICS),
-      logs,
-      troubleshoot,
-      damage,
-      clocks,
+      "operate/console": consoleGuide,
+      "operate/search": search,
+      "operate/export": exportGuide,
+      "operate/health": health,
+      "operate/outages": outages,
+      "operate/monitoring": withMetrics(monitoring, METRICS),
+      "operate/logs": logs,
+      "operate/troubleshoot": troubleshoot,
+      "operate/damage": damage,
+      "operate/clocks": clocks,
     },
   },
   {
     section: "Operate",
     heading: "Maintain",
     guides: {
-      operate,
-      upgrade,
-      lifecycle,
-      scale,
-      "move-store": moveStore,
+      "operate/backups": operate,
+      "operate/upgrade": upgrade,
+      "operate/lifecycle": lifecycle,
+      "operate/scale": scale,
+      "operate/move-store": moveStore,
     },
   },
   {
     section: "Operate",
     heading: "PostgreSQL",
     guides: {
-      "postgres-store": postgresStore,
-      "postgres-relay": postgresRelay,
-      "postgres-hosting": postgresHosting,
+      "operate/postgres-store": postgresStore,
+      "operate/postgres-relay": postgresRelay,
+      "operate/postgres-hosting": postgresHosting,
     },
   },
   {
     section: "Reference",
     heading: "Service",
     guides: {
-      settings,
-      guarantees,
-      limits,
-      concurrency,
-      performance: performanceGuide,
-      connections,
-      "postgres-urls": postgresUrls,
-      "postgres-views": postgresViews,
-      "svix-api": svixApi,
-      changelog,
+      "reference/settings": settings,
+      "reference/guarantees": guarantees,
+      "reference/limits": limits,
+      "reference/concurrency": concurrency,
+      "reference/performance": performanceGuide,
+      "reference/connections": connections,
+      "reference/postgres-urls": postgresUrls,
+      "reference/postgres-views": postgresViews,
+      "reference/svix-api": svixApi,
+      "reference/changelog": changelog,
     },
   },
-  { section: "Reference", heading: "Mail", mail: true, guides: { mail } },
+  { section: "Reference", heading: "Mail", mail: true, guides: { "reference/mail": mail } },
 ];
 
 /** In the half for who receives. */
-const RECEIVERS: Readonly<Record<string, string>> = { "receive-and-verify": receive };
+const RECEIVERS: Readonly<Record<string, string>> = { "guides/receive-and-verify": receive };
 
 export const guideNames: readonly string[] = [...GROUPS.map(({ guides }) => guides), RECEIVERS]
   .flatMap((guides) => Object.keys(guides));
@@ -287,10 +287,11 @@ function guidePage(name: string, source: string): Page {
   return { path: pathOf(name), title: /^# (.+)$/m.exec(source)![1]!, markdown };
 }
 
-const pathOf = (name: string): string => name === "README" ? "/docs" : `/docs/guides/${name}`;
+const pathOf = (name: string): string => name === "README" ? "/docs" : `/docs/${name}`;
 
 /** A guide's file in the project. */
-export const fileOf = (name: string): string => name === "changelog" ? "CHANGELOG.md" : `docs/${name}.md`;
+export const fileOf = (name: string): string =>
+  name === "reference/changelog" ? "CHANGELOG.md" : `docs/${name}.md`;
 
 /** Where a link in the guide `from` leads in the service. Null for a file of the project that is not served. */
 export function targetOf(href: string, from: string): string | null {

@@ -32,7 +32,7 @@ export const RECEIVE_PATH = "/docs/receive";
 export const TYPES_PATH = "/docs/event-types";
 
 const START = { path: RECEIVE_PATH, title: "Receive webhooks" },
-  DETAILS = guideNamed("receive-and-verify");
+  DETAILS = guideNamed("guides/receive-and-verify");
 
 /** What the other half links to. */
 export const FOR_CUSTOMERS = {

@@ -11,7 +11,7 @@ import { guideGroups } from "./guides.ts";
 import { referencePages } from "./reference/pages.ts";
 
 export interface Page {
-  /** `/docs/guides/deploy`. With `.md` behind it the page is served as Markdown. */
+  /** `/docs/operate/deploy`. With `.md` behind it the page is served as Markdown. */
   path: string;
   title: string;
   markdown: string;

@@ -4,7 +4,7 @@ import { Buffer } from "node:buffer";
 import fc from "fast-check";
 import { parseYaml } from "../../actors/event_types/openapi/parse_yaml.ts";
 import { writeYaml } from "../../cli/files/write_yaml.ts";
-import guide from "../../docs/config.md" with { type: "text" };
+import guide from "../../docs/operate/config.md" with { type: "text" };
 import { secretOf, withOperator } from "./support.ts";
 
 const blockOf = (language: string): string =>

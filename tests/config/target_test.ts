@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { parse } from "yaml";
-import guide from "../../docs/config.md" with { type: "text" };
+import guide from "../../docs/operate/config.md" with { type: "text" };
 import { URL_OK } from "../api/support.ts";
 import { runLine } from "../pmail/daily/support.ts";
 import { listen } from "../svix/support/api.ts";

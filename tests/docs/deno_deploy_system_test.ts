@@ -1,5 +1,5 @@
 /**
- * Follows docs/deno-deploy.md from nothing to the first delivered event, and off the platform. What only Deno Deploy can do is written down
+ * Follows docs/operate/deno-deploy.md from nothing to the first delivered event, and off the platform. What only Deno Deploy can do is written down
  * and checked; the service that it would start is started on the platform of the tests, with the settings that were
  * handed to it.
  */
@@ -23,13 +23,13 @@ const DENO = `#!/bin/sh
 echo "$*" >> "$ASKED"
 `;
 
-Deno.test("docs/deno-deploy.md: from nothing to the first delivered event, then to Node", async (t) => {
+Deno.test("docs/operate/deno-deploy.md: from nothing to the first delivered event, then to Node", async (t) => {
   await using receiver = startReceiver();
   await using place = await makePlace();
   await using store = startKvConnect();
   const settings: Env = { PM_ALLOWED_TARGETS: receiver.target };
   await using platform = new Platform({ store, env: settings });
-  const blocks = (await blocksOf("docs/deno-deploy.md")).map(({ code }) =>
+  const blocks = (await blocksOf("docs/operate/deno-deploy.md")).map(({ code }) =>
     // Production delivers to public addresses alone.
     code.replaceAll("PM_ENV=production", "PM_ENV=local")
       .replace("https://hooks.example.com/pylota", receiver.url("/in"))

@@ -3,14 +3,15 @@ import assert from "node:assert/strict";
 import { guideGroups, guideNames, guideSections } from "../../routes/docs/guides.ts";
 import { renderMarkdown } from "../../routes/docs/markdown.ts";
 import { PICTURES } from "../../routes/docs/pictures.ts";
+import { manualFiles } from "./support/manual.ts";
 
 const DOCS = new URL("../../docs/", import.meta.url);
-const MAX_GUIDE_BYTES = 14_000, GENERATED = ["settings.md"];
+const MAX_GUIDE_BYTES = 14_000, GENERATED = ["reference/settings.md"];
 
 const filesIn = (folder: string): string[] =>
   Array.from(Deno.readDirSync(new URL(folder, DOCS)), ({ name }) => name).sort();
 const read = (file: string): string => Deno.readTextFileSync(new URL(file, DOCS));
-const guides = filesIn(".").filter((file) => file.endsWith(".md"));
+const guides = manualFiles().map((file) => file.slice("docs/".length));
 
 Deno.test("manual: no guide is over 14,000 bytes, unless it is generated", () => {
   const isLong = (file: string): boolean => Deno.statSync(new URL(file, DOCS)).size > MAX_GUIDE_BYTES;
@@ -33,7 +34,7 @@ Deno.test("manual: every guide is served, and the index lists it in the same par
 
 Deno.test("manual: a guide shows each picture, with a description, and shows no other", () => {
   const files = filesIn("images/").map((file) => `images/${file}`);
-  const shown = guides.flatMap((file) => read(file).match(/(?<=!\[[^\]]+\]\()[^)]+/g) ?? []);
+  const shown = guides.flatMap((file) => read(file).match(/(?<=!\[[^\]]+\]\((?:\.\.\/)?)[^.][^)]+/g) ?? []);
   assert.deepEqual([...new Set(shown)].sort(), files);
   assert.deepEqual([...PICTURES.keys()].sort(), files.map((file) => `/docs/${file}`));
 });
@@ -44,9 +45,4 @@ Deno.test("manual: a picture has its size, and one from another site is only tex
     async () => {},
   );
   assert.match(html, /<img src="[^"]+" alt="A &quot;b&quot;" width="1040" height="482"><\/a> C</);
-});
-
-Deno.test("manual: the guides that earlier releases name in messages, alerts and packages are served", () => {
-  const named = ["deploy", "durable-objects", "email-alerts", "operate", "scale", "svix"];
-  assert.deepEqual(named.filter((name) => !guideNames.includes(name)), []);
 });

@@ -1,4 +1,4 @@
-/** Follows the move in docs/postgres-hosting.md, between two real servers. */
+/** Follows the move in docs/operate/postgres-hosting.md, between two real servers. */
 import assert from "node:assert/strict";
 import { openStore } from "../../runtimes/deno/store/storage.ts";
 import { expecting, makeApi } from "../process/support/api.ts";
@@ -9,7 +9,7 @@ import { psql } from "../support/psql.ts";
 import { eventually } from "../support/within.ts";
 import { blocksOf, program } from "./support/blocks.ts";
 
-const PAGE = "docs/postgres-hosting.md";
+const PAGE = "docs/operate/postgres-hosting.md";
 
 Deno.test(`${PAGE}: a service moves by logical replication`, { ignore: whyNoPostgres !== null }, async () => {
   await using source = await PgServer.start({ settings: { wal_level: "logical" } });
@@ -39,11 +39,11 @@ Deno.test(`${PAGE}: a service moves by logical replication`, { ignore: whyNoPost
   const endpoint = { url: receiver.url("/in"), events: ["*"] };
   const { id } = await expecting(201, call("POST", "/v1/tenants/shop/webhooks", endpoint));
   await deliver(1);
-  const grants = (await blocksOf("docs/postgres-views.md"))[0]!.code;
+  const grants = (await blocksOf("docs/reference/postgres-views.md"))[0]!.code;
   await psql(OLD, grants);
   await psql(NEW, `${grants.split("\n")[0]} create database restored`);
   // A restore on another server needs the same roles as the move.
-  const backup = (await blocksOf("docs/postgres-store.md")).map(({ code }) => code).filter((code) =>
+  const backup = (await blocksOf("docs/operate/postgres-store.md")).map(({ code }) => code).filter((code) =>
     code.includes("webhooks.dump")
   );
   await run([`cd "${place.folder}"`, ...backup].join("\n"), {

@@ -42,7 +42,7 @@ Deno.test(
     assert.match(code, /process\.env\.NORTHWIND_SONS_WEBHOOK_SECRET/);
     assert.match(code, /event\.type === &quot;parcel\.sent&quot;/);
     for (const { title } of FRAMEWORKS) assert.ok(start.includes(`>${title}</label>`), title);
-    assert.doesNotMatch(start, /href="\/docs\/guides\/operate"/, "what customers need, and no more");
+    assert.doesNotMatch(start, /href="\/docs\/operate\//, "what customers need, and no more");
 
     const types = await shown(api, "/docs/event-types");
     assert.match(types, /<h2 id="event-parcel\.sent">/);

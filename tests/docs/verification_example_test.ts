@@ -1,4 +1,4 @@
-/** Runs the handler that `docs/receive-and-verify.md` shows, against good and bad signatures. */
+/** Runs the handler that `docs/guides/receive-and-verify.md` shows, against good and bad signatures. */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { createHmac } from "node:crypto";
@@ -19,7 +19,7 @@ interface Example {
 let loads = 0;
 
 async function loadExample(): Promise<Example> {
-  const blocks = await blocksOf("docs/receive-and-verify.md");
+  const blocks = await blocksOf("docs/guides/receive-and-verify.md");
   const block = blocks.find(({ code }) => code.includes("function receive("));
   assert.ok(block, "the guide has no function receive");
   const source = `${block.code}

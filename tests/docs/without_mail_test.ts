@@ -12,7 +12,7 @@ Deno.test(
     const read = async (path: string) => (await api.call("GET", path)).text;
     const home = await read("/docs");
     const inGroup = [...GROUP.exec(home)![0].matchAll(/href="([^"]+)"/g)].map((match) => match[1]!);
-    assert.ok(inGroup.includes("/docs/guides/mail"));
+    assert.ok(inGroup.includes("/docs/reference/mail"));
     const searches = ["received", "domain", "identities"].map((word) => `/docs/search?q=${word}`);
     for (const path of [...await docsPaths(api), ...searches]) {
       if (!inGroup.includes(path)) assert.deepEqual(mailWordsOutsideGroup(await read(path)), [], path);

@@ -90,7 +90,7 @@ Deno.test(
         });
         const [dev, create, serve, ...more] = await commandsOf("Run");
         assert.deepEqual(more, []);
-        assert.deepEqual(await commandsOf("Commands", "docs/command.md"), [create, serve]);
+        assert.deepEqual(await commandsOf("Commands", "docs/operate/command.md"), [create, serve]);
         await using trying = machine.start("sh", ["-c", `exec ${dev}`], { PM_PORT: "0" });
         await trying.says(/^curl .*\n/m);
         assert.equal((await trying.end("SIGINT")).code, 0, trying.output);
@@ -104,7 +104,12 @@ Deno.test(
       await t.step("it holds the docs and licences, and no tests, sources or dependencies", async () => {
         const files = await readdir(installed, { recursive: true });
         for (
-          const file of ["docs/deploy.md", ".env.example", "LICENSE", "dist/bundle/THIRD_PARTY_NOTICES.txt"]
+          const file of [
+            "docs/operate/deploy.md",
+            ".env.example",
+            "LICENSE",
+            "dist/bundle/THIRD_PARTY_NOTICES.txt",
+          ]
         ) {
           assert.ok(files.includes(file), file);
         }

@@ -5,6 +5,7 @@ import { runInNewContext } from "node:vm";
 import config from "../../deno.json" with { type: "json" };
 import manifest from "../../package.json" with { type: "json" };
 import { PINNED_DENO } from "../../runtimes/launcher/find_deno.ts";
+import { manualFiles } from "../docs/support/manual.ts";
 
 Deno.test("package: its version is the release's, and it is built and launched with the Deno that tests it", () => {
   assert.equal(manifest.version, config.version);
@@ -25,8 +26,7 @@ Deno.test("package: its command refuses Bun in words, although Bun reports a sup
 
 Deno.test("package: each command of the guides that gives npm a URL has the flag that npm 12 needs", () => {
   const root = new URL("../../", import.meta.url);
-  const guides = [...Deno.readDirSync(new URL("docs", root))].map(({ name }) => `docs/${name}`);
-  const commands = [...guides.filter((name) => name.endsWith(".md")), "README.md", "clients/cli/README.md"]
+  const commands = [...manualFiles(), "README.md", "clients/cli/README.md"]
     .flatMap((name) =>
       Deno.readTextFileSync(new URL(name, root)).match(/\bnp[mx] [^`\n]*(git\+|(https?:|URL)\S*\.tgz)/g) ?? []
     );

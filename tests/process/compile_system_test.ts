@@ -46,7 +46,7 @@ Deno.test("compile: the binary starts, answers /ready and the documentation, rea
     assert.ok(!process.ended, process.output);
     return await statusOf(`${origin}/ready`) === 200;
   });
-  for (const path of ["/docs/guides/operate", "/client.tgz"]) {
+  for (const path of ["/docs/operate/backups", "/client.tgz"]) {
     assert.equal(await statusOf(origin + path), 200, path);
   }
   const call = makeApi(place.env.PM_PORT!, key);

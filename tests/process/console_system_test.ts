@@ -63,7 +63,7 @@ Deno.test("console: after a sign-in, every linked page, script and stylesheet of
       /\/endpoints\/whk_ID\/settings$/,
       /^\/console\/.*\.css$/,
       /^\/console\/.*\.js$/,
-      /^\/docs\/guides\/deploy$/,
+      /^\/docs\/operate\/deploy$/,
     ]
   ) {
     assert.ok(paths.some((path) => expected.test(path)), `${expected} is among ${paths}`);

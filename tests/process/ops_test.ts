@@ -195,7 +195,7 @@ Deno.test("ops: the dashboard's panels name metrics and labels that exist, and e
 
 Deno.test("ops: the served monitoring guide explains every metric", async () => {
   const page = guideGroups().flatMap(({ pages }) => pages).find(({ path }) =>
-    path === "/docs/guides/monitoring"
+    path === "/docs/operate/monitoring"
   )!;
   for (const name of Object.keys(METRICS)) assert.match(page.markdown, new RegExp(`\`${name}\\b`));
 });

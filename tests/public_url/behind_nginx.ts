@@ -1,4 +1,4 @@
-/** A service process behind a real nginx with TLS, both configured by the blocks of docs/reverse-proxy.md. */
+/** A service process behind a real nginx with TLS, both configured by the blocks of docs/operate/reverse-proxy.md. */
 import { FOR_LOOPBACK, type SmtpServer, startSmtp } from "../alerts/smtp_server.ts";
 import { blocksOf } from "../docs/support/blocks.ts";
 import { issue } from "../mutual_tls/certificates.ts";
@@ -26,7 +26,7 @@ export async function behindNginx({ strips }: { strips: boolean }): Promise<Prox
   await using used = new AsyncDisposableStack();
   const place = used.use(await makePlace()), { folder } = place, address = `127.0.0.1:${freePort()}`;
   const receiver = used.use(startReceiver()), smtp = used.use(await startSmtp());
-  const [settings, location] = (await blocksOf("docs/reverse-proxy.md"))
+  const [settings, location] = (await blocksOf("docs/operate/reverse-proxy.md"))
     .filter(({ mark }) => mark === "in tests/public_url/nginx_system_test.ts")
     .map(({ code }) =>
       code.replace("example.com:8443", address).replace(

@@ -80,7 +80,7 @@ async function useDocs(page: Page, { base }: Proxied): Promise<void> {
   await page.keyboard.press("Enter");
   await page.waitForURL(`${base}/docs/search?*`);
   await page.getByRole("main").getByRole("link", { name: "Behind a reverse proxy" }).click();
-  await page.waitForURL(`${base}/docs/guides/reverse-proxy#behind-a-reverse-proxy`);
+  await page.waitForURL(`${base}/docs/operate/reverse-proxy#behind-a-reverse-proxy`);
   await page.getByRole("button", { name: "Copy" }).first().waitFor({ state: "attached" });
   await shoot(page, "nginx-docs");
 }

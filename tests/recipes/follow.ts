@@ -1,6 +1,6 @@
 /**
  * Run by `recipes_system_test.ts` in a network namespace, where every name resolves to this machine. It follows one
- * recipe of docs/deploy.md unchanged and in production, from a copy of `.env.example` to a verified delivery.
+ * recipe of docs/operate/deploy.md unchanged and in production, from a copy of `.env.example` to a verified delivery.
  */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
@@ -28,7 +28,7 @@ export interface Job {
 }
 
 const { recipe, image, cwd, postgres }: Job = JSON.parse(Deno.args[0]!);
-const page = await Deno.readTextFile(`${ROOT}docs/deploy.md`);
+const page = await Deno.readTextFile(`${ROOT}docs/operate/deploy.md`);
 const blocksUnder = (heading: string): string[] =>
   Array.from(
     page.split(`\n## ${heading}\n`)[1]!.split("\n## ")[0]!.matchAll(/^```sh .*\n([^]*?)^```/gm),

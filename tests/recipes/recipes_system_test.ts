@@ -1,4 +1,4 @@
-/** The recipes of docs/deploy.md work as written, also with the `.env.example` of 0.4.0. */
+/** The recipes of docs/operate/deploy.md work as written, also with the `.env.example` of 0.4.0. */
 import assert from "node:assert/strict";
 import { chmod, cp, mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { hasNode } from "../../tools/test/nodes.ts";

@@ -1,4 +1,4 @@
-/** Does what the `docker`, `kubectl`, `helm` and `systemctl` commands of docs/deploy.md ask for, with plain processes. */
+/** Does what the `docker`, `kubectl`, `helm` and `systemctl` commands of docs/operate/deploy.md ask for, with plain processes. */
 import assert from "node:assert/strict";
 import { type Env, Process, statusOf } from "../process/support/process.ts";
 import { ROOT } from "../support/runtime.ts";

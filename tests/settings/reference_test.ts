@@ -15,7 +15,7 @@ Deno.test("settings reference: every variable is described once", () => {
   );
 });
 
-Deno.test("settings reference: docs/settings.md and .env.example are up to date", async () => {
+Deno.test("settings reference: docs/reference/settings.md and .env.example are up to date", async () => {
   for (const [path, text] of Object.entries(await settingsFiles())) {
     const committed = await Deno.readTextFile(new URL(`../../${path}`, import.meta.url));
     assert.ok(committed === text, `${path} is out of date: run deno task settings`);

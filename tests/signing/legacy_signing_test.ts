@@ -59,7 +59,7 @@ Deno.test("legacy signature: Stripe, Shopify, and older hashes", () => {
 });
 
 Deno.test("legacy signature: the guide's formats are accepted, and sign as those systems do", async () => {
-  const guide = await Deno.readTextFile(new URL("../../docs/move-in.md", import.meta.url));
+  const guide = await Deno.readTextFile(new URL("../../docs/guides/move-in.md", import.meta.url));
   const rows = [...guide.matchAll(/^\| (\w.*?) +\| `(.+?)` +\| `(.+?)` +\| `(.+?)` +\|$/gm)].slice(1);
   assert.equal(rows.length, 6);
   const body = '{"type":"order.paid"}';

@@ -100,7 +100,7 @@ Deno.test("sso settings: what matches a list of roles", () => {
 });
 
 Deno.test("sso settings: those of the guide suit production", async () => {
-  const [block] = await blocksOf("docs/team.md");
+  const [block] = await blocksOf("docs/operate/team.md");
   const { oidc } = parseConfig({
     PM_ENV: "production",
     ...SECRETS,

@@ -4,11 +4,11 @@ import { blocksOf, ROOT } from "../docs/support/blocks.ts";
 import { svixRoutes } from "../../routes/svix/all.ts";
 import { listen, succeeded, withSvixApi } from "./support/api.ts";
 
-const PAGE = "docs/svix.md";
+const PAGE = "docs/guides/svix.md";
 const shapeOf = (path: string) => path.replace(/\{\w+\}/g, "{}");
 
 Deno.test("docs: the table of routes is the route table", async () => {
-  const section = (await Deno.readTextFile(`${ROOT}docs/svix-api.md`)).split("## Routes")[1]!.split(
+  const section = (await Deno.readTextFile(`${ROOT}docs/reference/svix-api.md`)).split("## Routes")[1]!.split(
     "\n## ",
   )[0]!;
   const documented = section.split("\n").filter((line) => line.startsWith("| `")).flatMap((line) => {

@@ -82,7 +82,7 @@ Deno.test("ready: a type that reads as a link, an emoji or markup stays text", a
 });
 
 Deno.test("docs: the transformation of the guide makes what the guide shows", async () => {
-  const blocks = await blocksOf("docs/transformations.md"), [code, body] = blocks;
+  const blocks = await blocksOf("docs/guides/transformations.md"), [code, body] = blocks;
   const made = await madeBy(code!.code, { type: "order.paid", data: { order_id: "ord_1", amount: 42.5 } });
   assert.deepEqual(JSON.parse(textOf(made)), JSON.parse(body!.code));
   const skipping = blocks.find(({ code }) => code.includes("cancel"))!.code;

@@ -1,5 +1,5 @@
 /**
- * Follows docs/workers.md from nothing to the first delivery. The real Wrangler builds and checks the Worker, and stops
+ * Follows docs/operate/workers.md from nothing to the first delivery. The real Wrangler builds and checks the Worker, and stops
  * before the upload. That very bundle then runs in workerd, with the settings that Wrangler was given.
  */
 import assert from "node:assert/strict";
@@ -25,7 +25,7 @@ esac
 exit 1
 `;
 
-Deno.test("docs/workers.md: Wrangler accepts the Worker, which delivers the first event", {
+Deno.test("docs/operate/workers.md: Wrangler accepts the Worker, which delivers the first event", {
   ignore: !hasNode(),
 }, async () => {
   await using receiver = startReceiver();
@@ -49,7 +49,7 @@ Deno.test("docs/workers.md: Wrangler accepts the Worker, which delivers the firs
     assert.equal(ran!.code, 0, ran!.text);
     return ran!.stdout;
   };
-  const [names, settings, deploy, connection] = (await blocksOf("docs/workers.md")).map(({ code }) =>
+  const [names, settings, deploy, connection] = (await blocksOf("docs/operate/workers.md")).map(({ code }) =>
     code.replace("https://hooks.example.com/pylota", receiver.url("/in"))
       .replace("https://$API_HOST", `http://127.0.0.1:${port}`)
   );

@@ -1,4 +1,4 @@
-/** `deno task start:workers`, as docs/workers.md describes it. */
+/** `deno task start:workers`, as docs/operate/workers.md describes it. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { blocksOf } from "../docs/support/blocks.ts";
@@ -8,7 +8,9 @@ import { startReceiver } from "../process/support/receiver.ts";
 import { eventually } from "../support/within.ts";
 
 Deno.test("start:workers: it delivers with the settings of environment and file, and leaves no process", async () => {
-  assert.ok((await blocksOf("docs/workers.md")).some(({ code }) => code.endsWith(" task start:workers\n")));
+  assert.ok(
+    (await blocksOf("docs/operate/workers.md")).some(({ code }) => code.endsWith(" task start:workers\n")),
+  );
   await using receiver = startReceiver();
   await using place = await makePlace({ PM_FIRST_KEY: FIRST_KEY });
   const { env, folder } = place, call = makeApi(env.PM_PORT!, FIRST_KEY);

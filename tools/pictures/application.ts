@@ -1,4 +1,4 @@
-/** The settings page of an application that embeds the portal, with the snippet of `docs/portal.md`. */
+/** The settings page of an application that embeds the portal, with the snippet of `docs/guides/portal.md`. */
 export const applicationPage = (portalUrl: string): string =>
   `<!doctype html>
 <style>

@@ -32,7 +32,7 @@ const FAULTS: Partial<Record<MailFaultReason, Words>> = {
   ],
   passwords_off: [
     "it has password login turned off",
-    "With Microsoft 365, send through a relay connector, without a login. See docs/email-alerts.md, Microsoft 365.",
+    "With Microsoft 365, send through a relay connector, without a login. See docs/guides/email-alerts.md, Microsoft 365.",
   ],
   relay: [
     "it refuses to relay",

@@ -1,5 +1,5 @@
 /**
- * The description of every setting, in reading order. `deno task settings` writes `docs/settings.md` and
+ * The description of every setting, in reading order. `deno task settings` writes `docs/reference/settings.md` and
  * `.env.example` from it. The service does not load it.
  */
 import type { Variables } from "../config_vars.ts";
@@ -24,7 +24,7 @@ const ALL = [
 ] as const;
 
 type NamesOf<G> = G extends Group ? keyof G["settings"] : never;
-/** docs/command.md lists these former names. */
+/** docs/operate/command.md lists these former names. */
 type Former = "PM_URL" | "PM_API_KEY";
 type Undescribed = Exclude<keyof Variables, Former | NamesOf<typeof ALL[number]>>;
 

@@ -11,11 +11,11 @@ export const DELIVERY = {
   settings: {
     PM_DELIVERIES: {
       about: "`off` sends no webhook or e-mail and reads no outbox, like `serve --no-deliveries`. " +
-        "Use it to [rehearse a restore](operate.md#rehearse-a-restore).",
+        "Use it to [rehearse a restore](../operate/backups.md#rehearse-a-restore).",
       default: "on",
     },
     PM_RETRY_SCHEDULE: {
-      about: "The delays between the attempts of a delivery, for [endpoints](retries.md) " +
+      about: "The delays between the attempts of a delivery, for [endpoints](../guides/retries.md) " +
         "without their own retry schedule.",
       values: `up to ${MAX_RETRIES} delays, separated by commas, in seconds or like \`30s,5m,2h\`: ` +
         "at most 24 hours each and 14 days in total. `none` means a single attempt",
@@ -59,7 +59,8 @@ export const DELIVERY = {
 
 export const NETWORK = {
   heading: "Outbound network",
-  intro: "[Security](secure.md) explains which addresses deliveries may reach, and through which proxy.",
+  intro:
+    "[Security](../operate/secure.md) explains which addresses deliveries may reach, and through which proxy.",
   settings: {
     PM_EGRESS_PROXY: {
       about: "An HTTP proxy for all deliveries and OAuth2 token requests. `HTTPS_PROXY` is ignored.",
@@ -71,7 +72,7 @@ export const NETWORK = {
     },
     PM_ALLOWED_NETWORKS: {
       about: "Private networks that deliveries may reach, for endpoints whose URL was last set with a " +
-        "platform key. Read [Security](secure.md) first.",
+        "platform key. Read [Security](../operate/secure.md) first.",
       values: "private ranges, separated by commas: `10.20.0.0/16,fd00:1::/32`",
     },
     PM_ALLOWED_TARGETS: {
@@ -140,19 +141,22 @@ export const FEATURES = {
   heading: "Optional features",
   settings: {
     PM_UNKNOWN_TYPES: {
-      about: "Whether an event of an unknown [type](event-types.md) is refused, " +
+      about: "Whether an event of an unknown [type](../guides/event-types.md) is refused, " +
         "or registers that type without a schema.",
       default: PIPELINE_DEFAULTS.unknownTypes,
       unset: "`refuse`; `register` with the `dev` command",
     },
-    PM_SVIX_API: { about: "Serves `/api/v1`, the [API that Svix's SDKs call](svix.md).", default: "off" },
+    PM_SVIX_API: {
+      about: "Serves `/api/v1`, the [API that Svix's SDKs call](../guides/svix.md).",
+      default: "off",
+    },
     PM_SVIX_JWT_SECRET: {
       about: "Makes `/api/v1` accept HS256 tokens that your programs sign with this secret. " +
         "Such a token has access to every tenant.",
       values: "your `SVIX_JWT_SECRET`; at least 16 characters in production",
     },
     PM_NOTIFICATIONS: {
-      about: "Whether the [mail product](mail.md) passes new messages to its notifier.",
+      about: "Whether the [mail product](../reference/mail.md) passes new messages to its notifier.",
       default: "on",
     },
   },

@@ -5,7 +5,8 @@ export const EMAIL = {
   heading: "E-mail alerts",
   settings: {
     PM_SMTP_URL: {
-      about: "The SMTP server that sends [e-mail alerts](email-alerts.md) about failing endpoints. " +
+      about:
+        "The SMTP server that sends [e-mail alerts](../guides/email-alerts.md) about failing endpoints. " +
         "In production it needs `PM_PUBLIC_URL` for the links.",
       values: "`smtp://user:password@host:587` for STARTTLS, or `smtps://user:password@host:465`",
       unset: "no e-mail is sent, and no address can be added",

@@ -12,7 +12,8 @@ export const SINGLE_SIGN_ON = {
   heading: "Single sign-on",
   settings: {
     PM_OIDC_ISSUER: {
-      about: "The OpenID Connect provider through which [your team](team.md) signs in to the console. " +
+      about:
+        "The OpenID Connect provider through which [your team](../operate/team.md) signs in to the console. " +
         "It needs at least one of the three lists of roles, and in production `PM_PUBLIC_URL`.",
       values: "the provider's exact issuer URL, with `https://` in production",
       unset: "only API keys sign in",

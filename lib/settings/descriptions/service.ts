@@ -12,7 +12,7 @@ export const SERVER = {
   settings: {
     PM_ENV: {
       about: "The environment. `production` requires the secret keys and refuses development settings. " +
-        "The [deployment recipes](deploy.md) set it.",
+        "The [deployment recipes](../operate/deploy.md) set it.",
       default: "local",
     },
     PM_ENV_NAME: {
@@ -30,7 +30,7 @@ export const SERVER = {
     PM_PORT: { about: "The port to listen on. `0` picks a free one.", default: 8000 },
     PM_PUBLIC_URL: {
       about: "The URL at which clients and browsers reach the service, as [behind a reverse proxy]" +
-        "(reverse-proxy.md#behind-a-reverse-proxy). Links, redirects and cookies follow it, and production needs it " +
+        "(../operate/reverse-proxy.md#behind-a-reverse-proxy). Links, redirects and cookies follow it, and production needs it " +
         "for portal links and e-mails. Its host is refused as a webhook target. When TLS to endpoints fails, " +
         "the service tests a handshake with this host to learn whether the fault is its own.",
       values: "a URL with an optional port and path, such as `https://example.com:8443/hooks`. " +
@@ -79,7 +79,7 @@ export const STORE = {
       deprecated: true,
     },
     PM_OUTBOX: {
-      about: "The application databases whose [outbox](postgres.md) the service relays. " +
+      about: "The application databases whose [outbox](../guides/postgres.md) the service relays. " +
         "For `pylota-webhooks relay` and `pylota-webhooks outbox` it is the default of `--postgres`.",
       values: "`postgres://user:password@host:5432/database` URLs, separated by commas. " +
         "Percent-encode a comma inside a URL",
@@ -90,13 +90,13 @@ export const STORE = {
     },
     PM_WORKERS_LOCATION: {
       about:
-        "On Cloudflare Workers, the [region](workers.md#location-and-jurisdiction) near which a new store is " +
+        "On Cloudflare Workers, the [region](../operate/workers.md#location-and-jurisdiction) near which a new store is " +
         "created. An existing store stays where it is.",
       unset: "near the first request or cron trigger",
     },
     PM_WORKERS_JURISDICTION: {
       about:
-        "On Cloudflare Workers, the [jurisdiction](workers.md#location-and-jurisdiction) that the store and the " +
+        "On Cloudflare Workers, the [jurisdiction](../operate/workers.md#location-and-jurisdiction) that the store and the " +
         "senders never leave. It cannot change after the first start.",
     },
   },
@@ -110,7 +110,7 @@ const KEY = {
 export const SECRETS = {
   heading: "Secret keys",
   intro:
-    "Each key must differ from the others. [Secrets](secrets.md) says what to do if one is lost or leaked.",
+    "Each key must differ from the others. [Secrets](../operate/secrets.md) says what to do if one is lost or leaked.",
   settings: {
     PM_MASTER_KEY: { about: "Encrypts endpoints' signing secrets, headers and credentials at rest.", ...KEY },
     PM_MASTER_KEY_NEXT: { about: "The next master key, during a rotation.", values: KEY.values },
@@ -118,7 +118,7 @@ export const SECRETS = {
     PM_HASH_KEY: { about: "The key for cursors, deterministic ids and request fingerprints.", ...KEY },
     PM_REPLACE_SECRETS: {
       about: "Allows a start with keys that are not the store's, when those are " +
-        "[lost or changed on purpose](secrets.md#wrong-or-lost-secrets). The code works for that one change.",
+        "[lost or changed on purpose](../operate/secrets.md#wrong-or-lost-secrets). The code works for that one change.",
       values: "the code that the refused start printed, such as `lost-3fa91c07`",
     },
     PM_FIRST_KEY: {
@@ -126,7 +126,7 @@ export const SECRETS = {
       values: "the output of `PM_ENV=production pylota-webhooks keys create --level platform --print`",
     },
     PM_TRANSFER_KEY: {
-      about: "The only key that may [export or import the store](move-store.md) over the API. " +
+      about: "The only key that may [export or import the store](../operate/move-store.md) over the API. " +
         "The `pylota-webhooks store` commands send it. Set it only for a move.",
       values: "32 to 256 characters, from `openssl rand -hex 32`",
       unset: "nobody may",
@@ -153,7 +153,7 @@ export const OBSERVABILITY = {
 export const COMMANDS = {
   heading: "CLI and relay",
   intro:
-    "The [commands](command.md) that call a running service read these, including `pylota-webhooks relay`. " +
+    "The [commands](../operate/command.md) that call a running service read these, including `pylota-webhooks relay`. " +
     "The service ignores them, so both can share one environment.",
   settings: {
     PYLOTA_URL: {

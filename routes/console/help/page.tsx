@@ -17,12 +17,12 @@ import { HELP_PATH, type Topic, TOPICS } from "./topics.ts";
 const LINK = /<a href="([^"]*)">([^]*?)<\/a>/g;
 
 const portalGuide = (): string =>
-  guideSections("portal", ["What customers can do"]).replace(/^.*/, "## Using this portal");
+  guideSections("guides/portal", ["What customers can do"]).replace(/^.*/, "## Using this portal");
 
 /** These sections must not name the product, a release or a runtime. */
 const syntaxGuide = (): string =>
-  guideSections("filters", ["Filter syntax"]) +
-  guideSections("transformations", [
+  guideSections("guides/filters", ["Filter syntax"]) +
+  guideSections("guides/transformations", [
     "Transformations",
     "What the code returns",
     "Skip an event",

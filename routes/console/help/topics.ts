@@ -3,7 +3,7 @@
 export interface Topic {
   /** The link's text. */
   text: string;
-  /** The operator's guide, below `/docs/guides/`. */
+  /** The operator's guide, below `/docs/`. */
   guide: string;
   /** The anchor on the portal's help page (`page.tsx`). Absent: the portal has no link. */
   portal?: string;
@@ -12,31 +12,35 @@ export interface Topic {
 export const TOPICS = {
   signatures: {
     text: "Signature verification",
-    guide: "receive-and-verify#signature-verification",
+    guide: "guides/receive-and-verify#signature-verification",
     portal: "signature-verification",
   },
   rotation: {
     text: "Secret rotation",
-    guide: "receive-and-verify#rotate-the-signing-secret",
+    guide: "guides/receive-and-verify#rotate-the-signing-secret",
     portal: "rotate-the-signing-secret",
   },
   challenge: {
     text: "Respond to a challenge",
-    guide: "receive-and-verify#respond-to-a-challenge",
+    guide: "guides/receive-and-verify#respond-to-a-challenge",
     portal: "respond-to-a-challenge",
   },
   failures: {
     text: "Why an attempt failed",
-    guide: "receive-and-verify#why-an-attempt-failed",
+    guide: "guides/receive-and-verify#why-an-attempt-failed",
     portal: "why-an-attempt-failed",
   },
-  retries: { text: "Retries and backoff", guide: "retries#retry-schedule", portal: "retries-and-backoff" },
-  filters: { text: "Filter syntax", guide: "filters#filter-syntax", portal: "filter-syntax" },
-  transformations: { text: "Transformations", guide: "transformations", portal: "transformations" },
-  authentication: { text: "Authentication", guide: "authentication" },
-  eventTypes: { text: "Event types", guide: "event-types" },
-  branding: { text: "Branding and embedding", guide: "portal#branding" },
-  outbox: { text: "Transactional outbox", guide: "postgres" },
+  retries: {
+    text: "Retries and backoff",
+    guide: "guides/retries#retry-schedule",
+    portal: "retries-and-backoff",
+  },
+  filters: { text: "Filter syntax", guide: "guides/filters#filter-syntax", portal: "filter-syntax" },
+  transformations: { text: "Transformations", guide: "guides/transformations", portal: "transformations" },
+  authentication: { text: "Authentication", guide: "guides/authentication" },
+  eventTypes: { text: "Event types", guide: "guides/event-types" },
+  branding: { text: "Branding and embedding", guide: "guides/portal#branding" },
+  outbox: { text: "Transactional outbox", guide: "guides/postgres" },
 } as const satisfies Record<string, Topic>;
 
 export type TopicName = keyof typeof TOPICS;
@@ -45,6 +49,6 @@ export const HELP_PATH = "/console/help";
 
 /** Null: this visitor's documentation does not cover the topic. */
 export function hrefOf({ guide, portal }: Topic, inPortal: boolean): string | null {
-  if (!inPortal) return `/docs/guides/${guide}`;
+  if (!inPortal) return `/docs/${guide}`;
   return portal === undefined ? null : `${HELP_PATH}?section=${portal}`;
 }

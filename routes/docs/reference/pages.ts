@@ -44,7 +44,7 @@ and the built-in events.
 
 - **Names.** In paths and fields, a \`webhook\` (\`whk_…\`) is an endpoint, and a \`delivery\` (\`dlv_…\`) is one attempt.
   When you send an event, \`event_id\` is your own id for it. On an attempt, \`event_id\` is the service's id (\`evt_…\`).
-  [Concepts](/docs/guides/concepts) explains the terms.
+  [Concepts](/docs/start/concepts) explains the terms.
 - **Null.** In a request, \`null\` clears a field whose type includes it. In any other optional field it means absent.
 - **Pagination.** Lists take \`limit\` and \`cursor\`. While there are more items, the response has a \`next_cursor\`:
   pass it as \`cursor\`.
@@ -93,11 +93,11 @@ const contents = (depth: "##" | "###") => ({ path, title, entries }: ReferencePa
 const code = (text: string): string => text.startsWith("`") ? text : `\`${text}\``;
 
 const ABOUT_EXAMPLES =
-  "In the examples `hooks` is the client of the quick start in [Node](/docs/guides/start-node) or\n" +
-  "[Python](/docs/guides/start-python), which also explains `PYLOTA_URL` and `PYLOTA_KEY`.";
+  "In the examples `hooks` is the client of the quick start in [Node](/docs/start/node) or\n" +
+  "[Python](/docs/start/python), which also explains `PYLOTA_URL` and `PYLOTA_KEY`.";
 
 function routesPage({ name, title, guide, operations }: Part): ReferencePage {
-  const about = guide === undefined ? "" : `[The guide](/docs/guides/${guide}) explains this topic. `;
+  const about = guide === undefined ? "" : `[The guide](/docs/${guide}) explains this topic. `;
   return {
     path: `/docs/api/${name}`,
     title,

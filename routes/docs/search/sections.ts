@@ -3,9 +3,9 @@ import { anchorOf } from "../markdown.ts";
 import type { Page } from "../site.ts";
 
 export interface Section {
-  /** `/docs/guides/operate#limits` */
+  /** `/docs/operate/backups#limits` */
   href: string;
-  /** `/docs/guides/operate` */
+  /** `/docs/operate/backups` */
   path: string;
   /** The page's title. */
   page: string;

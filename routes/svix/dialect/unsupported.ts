@@ -34,6 +34,6 @@ export function unsupportedRoute(path: string): ApiError {
     501,
     "not_implemented",
     `Cannot serve this route of Svix's API. ${alternative ?? "The service's own API is at /docs/api."} ` +
-      "/docs/guides/svix-api lists the supported routes.",
+      "/docs/reference/svix-api lists the supported routes.",
   );
 }

@@ -33,7 +33,7 @@ Deno.test(
         "/openapi.json",
         "/docs",
         "/docs/api",
-        "/docs/guides/secure",
+        "/docs/operate/secure",
         "/console/assets/console.css",
       ]
     ) {

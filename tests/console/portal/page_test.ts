@@ -56,6 +56,6 @@ Deno.test(
 );
 
 Deno.test("the portal's guide has the console's snippet", async () => {
-  const guide = await Deno.readTextFile(new URL("../../../docs/portal.md", import.meta.url));
+  const guide = await Deno.readTextFile(new URL("../../../docs/guides/portal.md", import.meta.url));
   assert.ok(guide.includes(portalSnippet("https://hooks.example.com")));
 });

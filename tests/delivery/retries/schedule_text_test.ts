@@ -58,6 +58,6 @@ Deno.test("PM_RETRY_SCHEDULE: it reaches the pipeline, and the documented defaul
   const read = (path: string) => Deno.readTextFile(new URL(`../../../${path}`, import.meta.url));
   const example = /^#PM_RETRY_SCHEDULE=(.*)$/m.exec(await read(".env.example"))![1];
   assert.deepEqual(scheduleOf({ PM_RETRY_SCHEDULE: example }), DEFAULT_SCHEDULE);
-  const guide = (await read("docs/receive-and-verify.md")).replaceAll("\n", " ");
+  const guide = (await read("docs/guides/receive-and-verify.md")).replaceAll("\n", " ");
   assert.ok(guide.includes(describeSchedule(DEFAULT_SCHEDULE)));
 });

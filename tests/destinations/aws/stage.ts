@@ -96,7 +96,7 @@ export async function createQueue({ call }: Server, QueueName: string, more: Jso
 
 /** A user with the guide's policy for this action. moto compares the ARN for some calls only, so any resource is allowed. */
 export async function userOfGuide(moto: Server, action: string): Promise<AccessKey> {
-  const guide = await Deno.readTextFile(`${ROOT}/docs/aws.md`);
+  const guide = await Deno.readTextFile(`${ROOT}/docs/guides/aws.md`);
   assert.ok(guide.includes(`| \`${action}\` |`), `the guide does not list ${action}`);
   const template = /^```json\n([^`]+)^```/m.exec(guide)![1]!;
   const policy = JSON.parse(template.replace("ACTION", action).replace("RESOURCE", "*"));

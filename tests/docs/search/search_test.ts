@@ -14,7 +14,7 @@ const indexOf = (pages: Page[], turn = async (): Promise<void> => {}): Promise<S
   SearchIndex.build([{ section: "Guides", heading: "All", pages }], turn);
 
 const PAGES = [
-  page("/docs/guides/changelog", "Changelog", "## Archives\nOld things."),
+  page("/docs/reference/changelog", "Changelog", "## Archives\nOld things."),
   page("/docs/api/things", "Things", "## Archives\nOld things."),
   page(
     "/docs/guides/a",
@@ -42,7 +42,7 @@ Deno.test("docs search: words match by stem, prefix, synonym and despite a typo,
     ["guide, reference, changelog", "archive", [
       "guides/a#archives",
       "api/things#archives",
-      "guides/changelog#archives",
+      "reference/changelog#archives",
     ]],
   ];
   for (const [reason, query, first] of table) {
@@ -74,7 +74,7 @@ Deno.test(
   "docs search: it finds a setting, a header, an error code, a route and a word in an example",
   withApi(async (api) => {
     const table: [query: string, first: RegExp][] = [
-      ["PM_STORE", /^\/docs\/guides\/settings#pm_store$/],
+      ["PM_STORE", /^\/docs\/reference\/settings#pm_store$/],
       ["Retry-After", /^\/docs\/guides\/retries#.*retry-after/],
       ["key_scope_exceeded", /^\/docs\/api#error-codes$/],
       ["POST /v1/webhooks/{webhook_id}/rotate-secret", /^\/docs\/api\/webhooks#post_.*_rotate_secret$/],

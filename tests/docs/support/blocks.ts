@@ -14,7 +14,7 @@ import { isNotInstalled, runProgram } from "../../support/within.ts";
 export const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 
 export interface Block {
-  /** `docs/operate.md:42`: where its fence opens. */
+  /** `docs/operate/backups.md:42`: where its fence opens. */
   at: string;
   /** `ts`, `sh`, … */
   language: string;
@@ -70,5 +70,6 @@ export async function program(
 
 /** The calls that end every deployment guide. They need `URL`, `KEY` and `RECEIVER`. */
 export async function firstDelivery(): Promise<string> {
-  return (await blocksOf("docs/deploy.md")).find(({ code }) => code.includes("POST /v1/events"))!.code;
+  return (await blocksOf("docs/operate/deploy.md")).find(({ code }) => code.includes("POST /v1/events"))!
+    .code;
 }

@@ -4,7 +4,7 @@ import { BUILD_PATIENCE_MS, eventually } from "../../support/within.ts";
 import { blocksOf, program, ROOT } from "./blocks.ts";
 import type { Running } from "./terminal.ts";
 
-export const QUICK_STARTS = ["docs/start-node.md", "docs/start-python.md", "docs/start-deno.md"];
+export const QUICK_STARTS = ["docs/start/node.md", "docs/start/python.md", "docs/start/deno.md"];
 const SHOWN = '✓ verified  ticket.sold  {"seat":"A7"}';
 
 /** The guide's first command, which starts the service, in its form for a clone. */

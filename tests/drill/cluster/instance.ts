@@ -7,7 +7,7 @@ import type { Link } from "./link.ts";
 /** A starved process on a busy machine takes a minute to start. */
 const START_DEADLINE_MS = 240_000;
 const READY_POLL_MS = 200;
-/** The one exit that docs/guarantees.md allows, on Deno. A supervisor restarts the process. */
+/** The one exit that docs/reference/guarantees.md allows, on Deno. A supervisor restarts the process. */
 const PAUSED_AT_DEADLINE = "the process was paused at a deadline";
 
 export class Instance implements AsyncDisposable {

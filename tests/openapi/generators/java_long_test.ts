@@ -22,7 +22,7 @@ for (const [library, { option, connect }] of Object.entries(LIBRARIES)) {
   Deno.test(
     needsToolchain(`openapi-generator: a life cycle with Java's ${library} library`, "java"),
     async () => {
-      assert.ok((await Deno.readTextFile(`${ROOT}docs/java.md`)).includes(`\`${option}\``));
+      assert.ok((await Deno.readTextFile(`${ROOT}docs/guides/java.md`)).includes(`\`${option}\``));
       await using scene = await startScene();
       await Deno.symlink(OPENAPI_GENERATOR_JAR, `${scene.folder}/openapi-generator-cli.jar`);
       await scene.run((await printed("java", "sh")).replace(NATIVE, option));

@@ -22,7 +22,7 @@ export const fixture = (path: string) => fileURLToPath(new URL(path, import.meta
 
 /** The first block of a guide in this language that these tests run. */
 export async function printed(guide: string, language: string) {
-  const blocks = await blocksOf(`docs/${guide}.md`);
+  const blocks = await blocksOf(`docs/guides/${guide}.md`);
   return blocks.find((block) => block.language === language && block.mark.includes("tests/openapi/"))!.code;
 }
 

@@ -1,6 +1,5 @@
 /** Strict mypy and strict pyright accept the docs' Python examples, and find each slip in `typed_use.py`. */
 import assert from "node:assert/strict";
-import { readdirSync } from "node:fs";
 import { basename } from "node:path";
 import { pythonModule } from "../../../cli/types/python.ts";
 import { hasClientMethod } from "../../../clients/names.ts";
@@ -13,6 +12,7 @@ import { operations } from "../../docs/support/operations.ts";
 import { object, PAYMENT_TYPES, typesOf } from "../../pmail/types/payment_types.ts";
 import { inFolder } from "../../support/folder.ts";
 import { needsToolchain, OLDEST_PYTHON, runCommands, runTool } from "../../support/toolchains.ts";
+import { manualFiles } from "../../docs/support/manual.ts";
 
 /** The programs by their file names. A page's blocks that run one after another are one program. */
 async function programs(): Promise<Record<string, string>> {
@@ -30,8 +30,8 @@ async function programs(): Promise<Record<string, string>> {
     found[`receiver_${id}.py`] = code({ secretName: "SECRET", type: "order.paid", field: "order_id" });
   }
   // The examples of svix.md are for Svix's SDK.
-  const guides = readdirSync(`${ROOT}docs`).filter((name) => name.endsWith(".md") && name !== "svix.md");
-  for (const page of ["clients/python/README.md", ...guides.map((name) => `docs/${name}`)]) {
+  const guides = manualFiles().filter((file) => file !== "docs/guides/svix.md");
+  for (const page of ["clients/python/README.md", ...guides]) {
     for (const { at, language, mark, code } of await blocksOf(page)) {
       const name = `${(mark === "run" ? page : at).replace(/\W/g, "_")}.py`;
       if (language === "python") found[name] = (found[name] ?? "") + code;

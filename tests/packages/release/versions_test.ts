@@ -1,10 +1,11 @@
 /** One version everywhere, and a released client never changes. */
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { RELEASED } from "../../../clients/released/files.ts";
 import { RELEASE } from "../../../lib/release.ts";
 import { archiveModule, buildClients } from "../../../tools/release/archive_clients.ts";
 import { ROOT } from "../../support/runtime.ts";
+import { manualFiles } from "../../docs/support/manual.ts";
 
 const ARCHIVE = `${ROOT}clients/released`;
 const read = (path: string) => readFileSync(ROOT + path, "utf8");
@@ -26,10 +27,7 @@ Deno.test("release: package.json has the version of deno.json", () => {
 });
 
 Deno.test("release: the guides name the clients of this version", () => {
-  const guides = readdirSync(`${ROOT}docs`).filter((name) => name.endsWith(".md")).map((name) =>
-    `docs/${name}`
-  );
-  const named = ["README.md", "clients/python/README.md", ...guides].flatMap((page) =>
+  const named = ["README.md", "clients/python/README.md", ...manualFiles()].flatMap((page) =>
     Array.from(
       read(page).matchAll(/\bpylota-(?:cli-)?(\d+\.\d+\.\d+)/g),
       (match) => ({ page, version: match[1] }),

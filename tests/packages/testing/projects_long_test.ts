@@ -59,7 +59,7 @@ async function runGuide(project: Project): Promise<void> {
   const write = (name: string, text: string) => Deno.writeTextFile(`${project.cwd}/${name}`, text);
   for (const [name, text] of Object.entries(APPLICATION)) await write(name, text);
   await cp(new URL("shop.py", import.meta.url), `${project.cwd}/shop.py`);
-  const tests = (await blocksOf("docs/testing.md")).filter(({ language }) => language !== "text");
+  const tests = (await blocksOf("docs/guides/testing.md")).filter(({ language }) => language !== "text");
   for (const [i, { at, language, code }] of tests.entries()) {
     assert.ok(code.trimEnd().split("\n").length <= MAX_TEST_LINES, at);
     await write(language === "ts" ? `guide_${i}.test.ts` : `test_guide_${i}.py`, code);

@@ -1,4 +1,4 @@
-/** The daily jobs of docs/command.md as processes, with a real service, a pipe and `listen`. */
+/** The daily jobs of docs/operate/command.md as processes, with a real service, a pipe and `listen`. */
 import assert from "node:assert/strict";
 import { Webhook } from "standardwebhooks";
 import { pathWithCommand } from "../../docs/support/installed.ts";
@@ -13,7 +13,9 @@ Deno.test("daily jobs: the guide's commands work, and listen brings a piped even
   const PATH = await pathWithCommand(place.folder);
   const shell = (script: string): Promise<Ran> =>
     runProgram("sh", ["-ec", script], { cwd: ROOT, env: { ...env, PATH } });
-  const [, block] = /guide_system_test\.ts\n([^`]+)/.exec(await Deno.readTextFile(`${ROOT}docs/command.md`))!;
+  const [, block] = /guide_system_test\.ts\n([^`]+)/.exec(
+    await Deno.readTextFile(`${ROOT}docs/operate/command.md`),
+  )!;
   const { stdout, stderr } = await shell(block!);
   assert.match(stdout, /is created[^]*token=[^]*accepted[^]*No incidents[^]*No endpoint is failing/, stderr);
 

@@ -1,4 +1,4 @@
-/** Keeping a trial's data as `docs/production.md` says, with the mistakes that come before it. */
+/** Keeping a trial's data as `docs/start/production.md` says, with the mistakes that come before it. */
 import assert from "node:assert/strict";
 import { commandsOf } from "../../docs/support/readme.ts";
 import { newSecrets } from "../../transfer/rows.ts";
@@ -29,12 +29,13 @@ Deno.test("trial to production: every refusal names the secrets file, and the gu
   }
 
   const envFile = `${place.folder}/.env`;
-  const [exporting, creating, serving] = (await commandsOf("2. Keep the trial's data", "docs/production.md"))
-    .map((line) =>
-      /pylota-webhooks ([^>]*[^> ])/.exec(line)![1]!.split(" ").map((word) =>
-        word === ".env" ? envFile : word
-      )
-    );
+  const [exporting, creating, serving] =
+    (await commandsOf("2. Keep the trial's data", "docs/start/production.md"))
+      .map((line) =>
+        /pylota-webhooks ([^>]*[^> ])/.exec(line)![1]!.split(" ").map((word) =>
+          word === ".env" ? envFile : word
+        )
+      );
   await Deno.writeTextFile(envFile, (await run("pmail", production, exporting!)).stdout);
   const created = await run("pmail", production, [...creating!, "--json"]);
   await using service = spawn("pmail", production, [...serving!, "--no-deliveries"]);

@@ -20,7 +20,7 @@ import { answerAsReceivers, opened, RELEASES } from "../../support/snapshots/ope
 import { World, world } from "../../support/world.ts";
 import { open, setAll, test } from "./support.ts";
 
-const [GRANTS, EXAMPLES] = (await blocksOf("docs/postgres-views.md")).map(({ code }) => code);
+const [GRANTS, EXAMPLES] = (await blocksOf("docs/reference/postgres-views.md")).map(({ code }) => code);
 const START = Date.parse("2026-12-01T00:00Z"),
   TENANT = `ten_${"1".repeat(26)}`,
   ENDPOINT = `whk_${"2".repeat(26)}`;

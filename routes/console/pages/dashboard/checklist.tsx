@@ -139,7 +139,7 @@ export async function checklist(c: ConsoleContext, place: Place): Promise<Html> 
         <Shortcut href="/docs/guides/svix" icon="download" title="Move from Svix">
           Keep your SDK and secrets
         </Shortcut>
-        <Shortcut href="/docs/guides/production" icon="shieldCheck" title="Go to production">
+        <Shortcut href="/docs/start/production" icon="shieldCheck" title="Go to production">
           Secrets, backups, monitoring
         </Shortcut>
       </div>

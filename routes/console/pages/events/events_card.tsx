@@ -76,7 +76,9 @@ function NoEvents({ c, results: { query } }: ListProps): Html {
     const clear = <a class="button" href={c.url.pathname}>Clear filters</a>;
     return <Empty icon="search" title="No event matches" action={clear} />;
   }
-  const guide = !c.visitor.portal && <a class="button" href="/docs/produce-events">How to send an event</a>;
+  const guide = !c.visitor.portal && (
+    <a class="button" href="/docs/guides/produce-events">How to send an event</a>
+  );
   return (
     <Empty icon="zap" title="No events yet" action={guide}>
       They appear here as soon as something happens.

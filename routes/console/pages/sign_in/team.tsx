@@ -100,7 +100,7 @@ function Provider({ c }: { c: ConsoleContext }): Html {
   return (
     <Card
       title="Single sign-on"
-      hint={<a class="link" href="/docs/guides/team" target="_blank" rel="noopener">Guide</a>}
+      hint={<a class="link" href="/docs/operate/team" target="_blank" rel="noopener">Guide</a>}
     >
       {oidc === undefined && (
         <p>

@@ -82,7 +82,7 @@ async function revise(connection: Connection, revision: number): Promise<string 
     return `Only the role ${owner} may change the schema. Run pylota-webhooks doctor once with its URL as PM_STORE.`;
   }
   if (publication !== null) {
-    return `The subscribers of the publication ${publication} would lose the queue. Drop it, or see "Upgrade the tables" in docs/postgres-store.md.`;
+    return `The subscribers of the publication ${publication} would lose the queue. Drop it, or see "Upgrade the tables" in docs/operate/postgres-store.md.`;
   }
   await connection.run(
     `set local role ${owner}; set local lock_timeout = ${REVISION_LOCK_MS}; ${revisionsFrom(revision)}`,

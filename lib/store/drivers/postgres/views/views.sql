@@ -1,4 +1,4 @@
--- Read-only views of events and attempts (`docs/postgres-views.md`).
+-- Read-only views of events and attempts (`docs/reference/postgres-views.md`).
 --
 -- Both read the table hour by hour, by the time in its keys. So a condition on `hour` reads only those hours, with no
 -- index beyond the primary key. Each `offset 0` keeps a caller's conditions out of its subquery: no function of the
