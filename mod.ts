@@ -18,8 +18,8 @@ export {
   OutboxError,
   type OutboxEvent,
   type OutboxOptions,
-} from "./mod/outbox.ts";
-export { sharedFile } from "./mod/shared_file.ts";
+} from "./runtimes/deno/library/outbox.ts";
+export { sharedFile } from "./runtimes/deno/library/shared_file.ts";
 export {
   type Message,
   sign,
@@ -28,5 +28,5 @@ export {
   type VerifyOptions,
   type WebhookHeaders,
   WebhookVerificationError,
-} from "./mod/webhooks.ts";
+} from "./runtimes/deno/library/webhooks.ts";
 export type { VerifyFault } from "./lib/signing/verify.ts";

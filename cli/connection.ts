@@ -3,7 +3,7 @@
  * to the other pair's URL. The former pair wins, because a script may have set the current pair for its application.
  */
 import { baseOf, ignoredLogin } from "../clients/cli/settings.js";
-import { misspells } from "../lib/nearest.ts";
+import { misspells } from "../lib/text/nearest.ts";
 import { artifactIn } from "../lib/settings/clean_text.ts";
 import { fileVariableOf } from "../lib/settings/setting_files.ts";
 import { type Line, Refused } from "./command.ts";

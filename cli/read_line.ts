@@ -1,7 +1,7 @@
 /** Parses the words of a command line by the command's description, and reports what is wrong with them. */
 import { parseArgs } from "node:util";
 import { mayHoldSecret } from "../lib/settings/clean_text.ts";
-import { nearest } from "../lib/nearest.ts";
+import { nearest } from "../lib/text/nearest.ts";
 import { type Command, CommandLineError, type Line, optionsOf } from "./command.ts";
 
 /** Longer than our ids, and not a path. */

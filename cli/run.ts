@@ -10,7 +10,7 @@
  */
 import { visible } from "../clients/cli/text.js";
 import { ApiError, OperatorError } from "../lib/errors.ts";
-import { nearest } from "../lib/nearest.ts";
+import { nearest } from "../lib/text/nearest.ts";
 import { RELEASE } from "../lib/release.ts";
 import { refuseMisspeltNames } from "../lib/settings/config.ts";
 import { inWords } from "../lib/store/faults/store_fault.ts";

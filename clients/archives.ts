@@ -2,7 +2,7 @@
  * Builds the clients' packages from their sources. The same sources and version give the same bytes, in the service
  * and in `deno task release`. A Worker has their results in place of this file (`tools/workers/bundle_worker.ts`).
  */
-import { type Files, tgz, wheel } from "../lib/pack.ts";
+import { type Files, tgz, wheel } from "./pack.ts";
 import { files as cli } from "./cli/files.ts";
 import { files as javascript } from "./js/files.ts";
 import { about } from "./python/about.ts";

@@ -1,5 +1,5 @@
 /** The clients' packages, as the service and `deno task release` name them. */
-import { wheelName } from "../lib/pack.ts";
+import { wheelName } from "./pack.ts";
 import { ARCHIVES } from "./archives.ts";
 import { about } from "./python/about.ts";
 

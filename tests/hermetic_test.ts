@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
 const ROOT = fileURLToPath(new URL("../", import.meta.url));
-const SOURCES = ["tests", "sim", "bench"].flatMap((folder) =>
+const SOURCES = ["tests", "bench"].flatMap((folder) =>
   readdirSync(ROOT + folder, { recursive: true, encoding: "utf8" })
     .filter((name) => /\.(tsx?|[cm]?js|py)$/.test(name) && !/node_modules|artifacts/.test(name))
     .map((name) => ({ path: `${folder}/${name}`, text: readFileSync(`${ROOT}${folder}/${name}`, "utf8") }))

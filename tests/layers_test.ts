@@ -1,14 +1,14 @@
 /** The order of the rooms holds, by the module graph of `deno info`. Its lint rules are tested here, too. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import plugin from "../lint/layers.ts";
+import plugin from "../tools/lint/layers.ts";
 import { DELIVERY_LAYERS } from "./delivery_layers.ts";
 import { runProgram } from "./support/within.ts";
 
 const ROOT = new URL("../", import.meta.url);
 /** The top of `lib/` and its folders of pure code. */
 const PURE_LIB =
-  /^lib\/([^/]+|(events|failures|filter|json|json_schema|retries|search|signing|text|x509)\/[\w/]+)\.ts$/;
+  /^lib\/([^/]+|(events|failures|filter|json|json_schema|retries|search|signing|svix|text|x509)\/[\w/]+)\.ts$/;
 /** From the inside out: a file may import from its own room and from those before it. */
 const ROOMS: [name: string, files: RegExp][] = [
   ["lib", PURE_LIB],
@@ -159,7 +159,7 @@ Deno.test("layers: the library for applications reaches no destination kind", as
   const args = ["info", "--json", fileURLToPath(new URL("mod.ts", ROOT))];
   const { stdout } = await runProgram(Deno.execPath(), args, { cwd: fileURLToPath(ROOT) });
   const reached = (JSON.parse(stdout) as Graph).modules.map(({ specifier }) => inside(specifier));
-  assert.ok(reached.includes("mod/outbox.ts"));
+  assert.ok(reached.includes("runtimes/deno/library/outbox.ts"));
   assert.deepEqual(reached.filter((file) => file.startsWith("lib/destinations/")), []);
 });
 
@@ -205,7 +205,7 @@ Deno.test("lint layers: above the host no API of a runtime is used, not even as 
     "export * from 'cloudflare:sockets'",
   ];
   const above = ["actors/x.ts", "routes/api/x.tsx", "lib/tools/x.ts", "migrations/x.ts", "service/x.ts"];
-  const free = ["runtimes/deno/x.ts", "main.ts", "mod/x.ts", "tests/lib/x_test.ts"];
+  const free = ["runtimes/deno/x.ts", "main.ts", "tests/lib/x_test.ts"];
   for (const source of refused) {
     for (const file of [...above, fileURLToPath(new URL("lib/x.ts", ROOT))]) {
       assert.ok(bindsToRuntime(file, source), `${file}: ${source}`);

@@ -81,7 +81,7 @@ async function feed(send: Send, receiver: Receiver): Promise<string[]> {
   });
   acknowledged.push(event.id);
   for (const mail of MAILS) {
-    const raw = await Deno.readFile(new URL(`../demo/mails/${mail}`, import.meta.url));
+    const raw = await Deno.readFile(new URL(`./demo/mails/${mail}`, import.meta.url));
     const answer: Json = JSON.parse(
       await send("POST", `/v1/identities/${identity.id}/messages`, raw, "message/rfc822"),
     );

@@ -4,7 +4,7 @@ import { ENDPOINT_REASONS, type EndpointReason, endpointStatus } from "../delive
 import { throttledUntil } from "../delivery/endpoints/throttle.ts";
 import type { Backlog } from "../delivery/stats/backlog.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
-import { rateWords } from "../../lib/rate_words.ts";
+import { rateWords } from "../../lib/text/rate_words.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { type Finding, ok, warning } from "./finding.ts";

@@ -6,7 +6,7 @@
  */
 import type * as z from "zod";
 import type { EventSource } from "../../lib/ids.ts";
-import { nearest } from "../../lib/nearest.ts";
+import { nearest } from "../../lib/text/nearest.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../lib/events/type_names.ts";
 
 export interface EventType {

@@ -5,7 +5,7 @@ import { keysOfIds } from "../../lib/store/events/event_ids.ts";
 import type { StoredRow } from "../../lib/store/events/event_row.ts";
 import { getAll, type Kv } from "../../lib/store/kv.ts";
 import { type Scope, tenantKeys } from "../../lib/store/rows/tenants.ts";
-import { ulidOfSvixId } from "../../lib/svix_ids.ts";
+import { ulidOfSvixId } from "../../lib/svix/ids.ts";
 
 /** The platform also finds the tenants of so many partners by the partners' own ids. */
 const MAX_PARTNERS = 100;

@@ -1,6 +1,6 @@
 /** Whether work is linear in its input: the time for one long input against the same characters as many short ones. */
 import { readJson } from "../../lib/json/json.ts";
-import { nearest } from "../../lib/nearest.ts";
+import { nearest } from "../../lib/text/nearest.ts";
 import { JsonText } from "../../routes/console/ui/json_text.tsx";
 import type { Ratio, Wanted } from "./ratio.ts";
 

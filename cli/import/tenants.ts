@@ -1,5 +1,5 @@
 /** The tenants that the service has, by the names that an application may know them by. */
-import { ulidOfSvixId } from "../../lib/svix_ids.ts";
+import { ulidOfSvixId } from "../../lib/svix/ids.ts";
 import { slugOf } from "../../actors/accounts/tenants/tenancy.ts";
 import { type Api, type Json, segment } from "../api.ts";
 import { Refused } from "../command.ts";

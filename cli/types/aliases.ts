@@ -10,7 +10,7 @@ import { wordsOf } from "../../lib/json_schema/types/python_syntax.ts";
 import { type Shape, shapesOf } from "../../lib/json_schema/types/shape.ts";
 import { union } from "../../lib/json_schema/types/shape_algebra.ts";
 import type { TypeScriptTypes } from "../../lib/json_schema/types/typescript.ts";
-import { type Namer, namer } from "../../lib/namer.ts";
+import { type Namer, namer } from "../../lib/text/namer.ts";
 import { withDoubles } from "../files/exact_numbers.ts";
 import type { Definitions } from "./definition.ts";
 import { identifierOf } from "./names.ts";

@@ -5,7 +5,7 @@
 import type { NamedShapes, TypeNames } from "../../lib/json_schema/types/names.ts";
 import { PythonTypes, SENDABLE } from "../../lib/json_schema/types/python.ts";
 import { unionLines, unionOf } from "../../lib/json_schema/types/python_syntax.ts";
-import type { Namer } from "../../lib/namer.ts";
+import type { Namer } from "../../lib/text/namer.ts";
 
 /** The Python types of one way to call `send`. */
 interface Signature {

@@ -4,7 +4,7 @@ import { type PlaceName, placeNames } from "../../lib/json_schema/types/place_na
 import { type Dialect, PythonTypes } from "../../lib/json_schema/types/python.ts";
 import { RESERVED_NAMES, unionOf } from "../../lib/json_schema/types/python_syntax.ts";
 import { shapesOf } from "../../lib/json_schema/types/shape.ts";
-import { type Namer, namer } from "../../lib/namer.ts";
+import { type Namer, namer } from "../../lib/text/namer.ts";
 import { withDoubles } from "../files/exact_numbers.ts";
 import type { Definitions } from "./definition.ts";
 import { identifierOf, inNamingOrder } from "./names.ts";

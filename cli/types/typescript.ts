@@ -2,7 +2,7 @@
 import { TypeNames } from "../../lib/json_schema/types/names.ts";
 import { shapesOf } from "../../lib/json_schema/types/shape.ts";
 import { comment, TypeScriptTypes } from "../../lib/json_schema/types/typescript.ts";
-import { namer } from "../../lib/namer.ts";
+import { namer } from "../../lib/text/namer.ts";
 import { withDoubles } from "../files/exact_numbers.ts";
 import { typescriptAliases } from "./aliases.ts";
 import type { Definitions } from "./definition.ts";

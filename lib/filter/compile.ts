@@ -1,6 +1,6 @@
 /** A filter from its JSON to clauses, or to the error that says what is wrong with it. Pure. */
 import { invalidRequest } from "../errors.ts";
-import { misspells, nearest } from "../nearest.ts";
+import { misspells, nearest } from "../text/nearest.ts";
 import { type Clause, holdsEach, passesAsNumber, passesNot, passesOne, type Source } from "./judge.ts";
 import { isObject, isOrHolds, isPlain, OPERATORS } from "./operators.ts";
 

@@ -1,6 +1,6 @@
 /** Suggests the field that an unknown one stands for: `owner` for `owner_id`, `event_id` for `eventId`. Pure. */
 import * as z from "zod";
-import { nearest } from "../nearest.ts";
+import { nearest } from "../text/nearest.ts";
 
 const stem = (name: string): string =>
   name.slice(0, 100).toLowerCase().replace(/[-_]/g, "").replace(/(?<=.)id$/, "");

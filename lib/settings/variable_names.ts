@@ -4,7 +4,7 @@
  * start.
  */
 import { distance } from "fastest-levenshtein";
-import { misspells, nearest } from "../nearest.ts";
+import { misspells, nearest } from "../text/nearest.ts";
 import { STORE_NAMES } from "./clean_text.ts";
 import { VARIABLE_NAMES } from "./config_vars.ts";
 import { FILE_SETTINGS, fileVariableOf } from "./setting_files.ts";

@@ -20,7 +20,7 @@ import { requestFormatOf } from "../../actors/accounts/endpoints/settings/reques
 import { live, partnerOfEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import { membersOf, readJson } from "../../lib/json/json.ts";
 import { EVENT_DATA } from "../../lib/json/reader/payloads.ts";
-import { nearest } from "../../lib/nearest.ts";
+import { nearest } from "../../lib/text/nearest.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../lib/events/type_names.ts";
 import { demand } from "../server/auth.ts";
 import type { PageDeps } from "../server/cursor.ts";

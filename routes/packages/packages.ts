@@ -10,7 +10,7 @@ import {
 } from "../../clients/packages.ts";
 import { RELEASED } from "../../clients/released/files.ts";
 import { ApiError } from "../../lib/errors.ts";
-import { tgz, untgz } from "../../lib/pack.ts";
+import { tgz, untgz } from "../../clients/pack.ts";
 import { keepArchive, type Kept, PUBLIC } from "../server/kept.ts";
 import type { RouteConfig } from "../server/services.ts";
 import { type Route, route } from "../server/table.ts";

@@ -100,7 +100,10 @@ Deno.test(
 Deno.test(
   "docs: the changelog, which lies outside docs/, and the guides link to each other in the service",
   withApi(async (api) => {
-    assert.match(await read(api, "/docs/operate/upgrade"), /<a href="\/docs\/reference\/changelog">changelog</);
+    assert.match(
+      await read(api, "/docs/operate/upgrade"),
+      /<a href="\/docs\/reference\/changelog">changelog</,
+    );
     assert.match(await read(api, "/docs/reference/changelog"), /<a href="\/docs\/guides\/order">order</);
   }),
 );

@@ -13,7 +13,7 @@ import { failure } from "../../lib/http/dial_result.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { type DialRequest, type DialResult, realRandom } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
-import { SimClock } from "../../sim/clock.ts";
+import { SimClock } from "../sim/clock.ts";
 import { response } from "../support/network.ts";
 import { linesOf } from "./support.ts";
 

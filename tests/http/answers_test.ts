@@ -9,7 +9,7 @@ import { gzipSync } from "node:zlib";
 import { MAX_RESPONSE_BYTES } from "../../lib/http/dial_result.ts";
 import { makeGuardedHttp, type Sent } from "../../lib/http/guard/guarded_http.ts";
 import { DEADLINE_MS } from "../../lib/limits.ts";
-import { sign, verify } from "../../mod/webhooks.ts";
+import { sign, verify } from "../../runtimes/deno/library/webhooks.ts";
 import { ManualTimers, type Receiver, receiver, testDialer } from "./support.ts";
 
 type Answering = Parameters<typeof receiver>[0];

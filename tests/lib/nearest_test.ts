@@ -1,6 +1,6 @@
 /** Names that were typed wrong. */
 import assert from "node:assert/strict";
-import { misspells } from "../../lib/nearest.ts";
+import { misspells } from "../../lib/text/nearest.ts";
 
 Deno.test("misspells: one letter more, less or other, or two swapped, and nothing further off", () => {
   const table: [name: string, slip: boolean, reason: string][] = [

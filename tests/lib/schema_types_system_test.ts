@@ -6,7 +6,7 @@ import { PARSED, PythonTypes } from "../../lib/json_schema/types/python.ts";
 import { unionOf } from "../../lib/json_schema/types/python_syntax.ts";
 import { shapesOf } from "../../lib/json_schema/types/shape.ts";
 import { TypeScriptTypes } from "../../lib/json_schema/types/typescript.ts";
-import { namer } from "../../lib/namer.ts";
+import { namer } from "../../lib/text/namer.ts";
 import { runProgram } from "../support/within.ts";
 import { needsPython, typeCheck } from "../support/python.ts";
 

@@ -18,5 +18,8 @@ Deno.test("library: every symbol of mod.ts is documented and no private type sho
 
 Deno.test("library: the examples in its documentation run", async () => {
   // Without types: a documentation test imports all of the module, used or not, which our options refuse.
-  assert.match(await deno("test", "--doc", "--no-check", "--allow-all", "mod"), /ok \| 2 passed/);
+  assert.match(
+    await deno("test", "--doc", "--no-check", "--allow-all", "runtimes/deno/library"),
+    /ok \| 2 passed/,
+  );
 });

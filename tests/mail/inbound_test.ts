@@ -12,7 +12,7 @@ import { TEXT_BYTES_MAX } from "../../lib/text/text.ts";
 import { type Box, MARTA, type MessageId, NOOR, paths, refuses, withBox } from "./support.ts";
 
 const demo = async (name: string) =>
-  await parseMail(await Deno.readFile(new URL(`../../demo/mails/${name}`, import.meta.url)));
+  await parseMail(await Deno.readFile(new URL(`../../tools/demo/mails/${name}`, import.meta.url)));
 
 /** Sets the tenant's `webhook_text_bytes`, as a change of its policy would. */
 async function capAt(box: Box, webhook_text_bytes: number) {

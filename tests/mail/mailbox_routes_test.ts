@@ -48,7 +48,7 @@ const mail = (change: Json = {}) => ({
   text: "Hello",
   ...change,
 });
-const demo = (name: string) => Deno.readTextFile(new URL(`../../demo/mails/${name}`, import.meta.url));
+const demo = (name: string) => Deno.readTextFile(new URL(`../../tools/demo/mails/${name}`, import.meta.url));
 
 Deno.test(
   "identity routes: create, read, list, update, pause, resume answer the new state and its event",

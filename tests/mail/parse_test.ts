@@ -7,7 +7,7 @@ import { authOf } from "../../actors/mail/message/headers.ts";
 import { capUtf8, TEXT_BYTES_DEFAULT } from "../../lib/text/text.ts";
 import { fc } from "../support/runs.ts";
 
-const demo = (name: string) => Deno.readFile(new URL(`../../demo/mails/${name}`, import.meta.url));
+const demo = (name: string) => Deno.readFile(new URL(`../../tools/demo/mails/${name}`, import.meta.url));
 const mail = (text: string) => parseMail(new TextEncoder().encode(text.replaceAll("\n", "\r\n")));
 
 Deno.test("a plain mail is read with its sender's verdicts, its date and its text", async () => {

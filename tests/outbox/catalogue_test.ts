@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { unknownType } from "../../actors/event_types/catalogue.ts";
 import { catalogue } from "../../actors/owner_kinds.ts";
-import { nearest } from "../../lib/nearest.ts";
+import { nearest } from "../../lib/text/nearest.ts";
 
 Deno.test("catalogue: a schema takes its example as it is and nothing beside it", () => {
   for (const { name, data, example } of catalogue.values()) {

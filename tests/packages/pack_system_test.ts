@@ -1,6 +1,6 @@
 /** Packages that the real tools take: npm and pip install them. */
 import assert from "node:assert/strict";
-import { tgz, wheel, wheelName } from "../../lib/pack.ts";
+import { tgz, wheel, wheelName } from "../../clients/pack.ts";
 import { needsPython, PYTHON } from "../support/python.ts";
 import { BUILD_PATIENCE_MS, runProgram } from "../support/within.ts";
 

@@ -1,6 +1,6 @@
 /** Packages are reproducible. `pack_system_test.ts` installs them. */
 import assert from "node:assert/strict";
-import { tgz, wheel } from "../../lib/pack.ts";
+import { tgz, wheel } from "../../clients/pack.ts";
 
 const ABOUT = { name: "a", version: "1.0.0", summary: "A.", python: ">=3.9", readme: "" };
 

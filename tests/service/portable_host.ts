@@ -4,7 +4,7 @@ import { realClock, realNow, realRandom, realTimers } from "../../lib/runtime/po
 import { IN_PROCESS, type StoreDriver } from "../../lib/store/drivers/driver.ts";
 import { MAX_CHECKS_PER_COMMIT } from "../../lib/store/kv.ts";
 import { GRACEFUL_STOP, type ProcessHost } from "../../service/host.ts";
-import { SimStore } from "../../sim/store.ts";
+import { SimStore } from "../sim/store.ts";
 import { Network } from "../support/network.ts";
 import { calmKv } from "../support/sim_kv.ts";
 

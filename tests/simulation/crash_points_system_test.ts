@@ -3,9 +3,9 @@
  * Then it starts again and drains the store. The same with lost answers, and with several crashes.
  */
 import assert from "node:assert/strict";
-import { scenario } from "../../sim/scenario.ts";
-import { Rng } from "../../sim/rng.ts";
-import { runScript } from "../../sim/seed.ts";
+import { scenario } from "../sim/scenario.ts";
+import { Rng } from "../sim/rng.ts";
+import { runScript } from "../sim/seed.ts";
 import { type Plan, survives, survivesEveryCrash } from "./crashes.ts";
 
 const SCRIPTS = [scenario(36), scenario(30), scenario(92, 1)];

@@ -1,8 +1,8 @@
 /** Runs a scenario with faults of the store at chosen commits. */
 import assert from "node:assert/strict";
-import type { Script } from "../../sim/script.ts";
-import { type Result, runScript } from "../../sim/seed.ts";
-import type { StoreFault } from "../../sim/weather.ts";
+import type { Script } from "../sim/script.ts";
+import { type Result, runScript } from "../sim/seed.ts";
+import type { StoreFault } from "../sim/weather.ts";
 
 export type Plan = Map<number, StoreFault>;
 

@@ -7,15 +7,15 @@ import { pause } from "../../lib/runtime/waits.ts";
 import { controlKeys } from "../../lib/store/rows/control.ts";
 import { nobody } from "../../lib/store/rows/owners.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
-import { MOODS } from "../../sim/acts.ts";
-import { NEVER_FAILS } from "../../sim/code.ts";
-import { FAMILY } from "../../sim/facts.ts";
-import { checkEnd } from "../../sim/final.ts";
-import type { HttpWay } from "../../sim/ingest/clients.ts";
-import { type Destination, INGESTED_TYPE } from "../../sim/ingest/producers.ts";
-import { CONFIG } from "../../sim/scenario.ts";
-import { PROBE_HOST, setUp } from "../../sim/setup.ts";
-import { World } from "../../sim/world.ts";
+import { MOODS } from "../sim/acts.ts";
+import { NEVER_FAILS } from "../sim/code.ts";
+import { FAMILY } from "../sim/facts.ts";
+import { checkEnd } from "../sim/final.ts";
+import type { HttpWay } from "../sim/ingest/clients.ts";
+import { type Destination, INGESTED_TYPE } from "../sim/ingest/producers.ts";
+import { CONFIG } from "../sim/scenario.ts";
+import { PROBE_HOST, setUp } from "../sim/setup.ts";
+import { World } from "../sim/world.ts";
 
 const IDEMPOTENCY = controlKeys.requests()[0];
 

@@ -1,7 +1,7 @@
 /** Rows of a store in memory stay in order, however many there are. */
 import assert from "node:assert/strict";
-import { OrderedRows } from "../../sim/ordered_rows.ts";
-import { Rng } from "../../sim/rng.ts";
+import { OrderedRows } from "../sim/ordered_rows.ts";
+import { Rng } from "../sim/rng.ts";
 
 Deno.test("ordered rows: ranges of thousands of rows are those of a sorted list", () => {
   const rng = new Rng(1), rows = new OrderedRows<string>(), plain = new Set<string>();

@@ -3,7 +3,7 @@
  * them is a false alarm. Ordinary runs keep the check off, so that it hides no fault of the pipeline.
  */
 import assert from "node:assert/strict";
-import { runScript, scriptOf } from "../../sim/seed.ts";
+import { runScript, scriptOf } from "../sim/seed.ts";
 
 const SEEDS = 12;
 

@@ -1,9 +1,9 @@
 /** `deno task promises` runs these with a fix reverted, and so shows that 200 seeds are enough to find its fault. */
 import assert from "node:assert/strict";
-import { fleetOf, hasFleet, runFleet } from "../../sim/fleet/service_rules.ts";
-import type { StepKind } from "../../sim/script.ts";
-import { runScript, scriptOf } from "../../sim/seed.ts";
-import { hasTrial, runTrial } from "../../sim/trials/trials.ts";
+import { fleetOf, hasFleet, runFleet } from "../sim/fleet/service_rules.ts";
+import type { StepKind } from "../sim/script.ts";
+import { runScript, scriptOf } from "../sim/seed.ts";
+import { hasTrial, runTrial } from "../sim/trials/trials.ts";
 
 const SEEDS = 200;
 

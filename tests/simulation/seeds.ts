@@ -1,6 +1,6 @@
 /** Runs a batch of seeds as a test. */
 import assert from "node:assert/strict";
-import { runBatch } from "../../sim/batch.ts";
+import { runBatch } from "../sim/batch.ts";
 
 /** The fast tier runs seeds 1 to this one, and the system tier goes on from there. */
 export const FAST_SEEDS = 25;

@@ -1,5 +1,5 @@
 /** The seeds that follow those of the fast tier. */
-import { RARE, SOMETIMES } from "../../sim/sometimes.ts";
+import { RARE, SOMETIMES } from "../sim/sometimes.ts";
 import { assertSeedsHold, FAST_SEEDS } from "./seeds.ts";
 
 const SEEDS = 500;

@@ -1,6 +1,6 @@
 /** The simulator's own promises, and a quick batch of it. The long runs are `deno task sim --seeds 2000`. */
 import assert from "node:assert/strict";
-import { runScript, scriptOf } from "../../sim/seed.ts";
+import { runScript, scriptOf } from "../sim/seed.ts";
 import { assertSeedsHold, FAST_SEEDS } from "./seeds.ts";
 
 const FAULTS = ["killed", "step_jump", "step_outage", "step_freeze", "throw_after"];

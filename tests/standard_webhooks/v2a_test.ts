@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { WebhookAsymmetric } from "standardwebhooks";
 import { HOUR_MS } from "../../lib/limits.ts";
-import { verify } from "../../mod/webhooks.ts";
+import { verify } from "../../runtimes/deno/library/webhooks.ts";
 import { scene } from "../request_format/support.ts";
 
 Deno.test(

@@ -138,6 +138,6 @@ Deno.test("test runner: coverage reports the fast tier over source alone", () =>
   const { files, test, after } = planned("coverage");
   assert.deepEqual([files, test.includes("--coverage=coverage")], [FAST.toSorted(), true]);
   const excluded = new RegExp(after.at(-1)!.at(-1)!.replace("--exclude=", ""));
-  const paths = ["lib/ids.ts", "tests/support/world.ts", "sim/run.ts", "examples/shop_test.ts"];
+  const paths = ["lib/ids.ts", "tests/support/world.ts", "tests/sim/run.ts", "examples/shop_test.ts"];
   assert.deepEqual(paths.filter((path) => !excluded.test(`file:///tests/hooks/${path}`)), ["lib/ids.ts"]);
 });

@@ -6,7 +6,7 @@ import type { Break } from "./breaks.ts";
 export type Files = ReadonlyMap<string, string>;
 
 /** Not the product: these may quote it. */
-const NOT_SOURCE = /^(tests|tools|sim|bench|examples)\//;
+const NOT_SOURCE = /^(tests|tools|bench|examples)\//;
 const SKIPPED_FOLDER = /^(\..*|node_modules|data|dist|coverage)$/;
 
 export const isTestFile = (path: string): boolean => /_test\.tsx?$/.test(path);

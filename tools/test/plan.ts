@@ -151,7 +151,7 @@ const noCheck = (flags: string[]): string[] =>
 
 /** A pattern for the URLs of tests and their tools. */
 const notSource = (root: string): string =>
-  `/${RegExp.escape(encodeURI(resolve(root).split(sep).at(-1)!))}/(tests|sim|bench)/|_test\\.tsx?$`;
+  `/${RegExp.escape(encodeURI(resolve(root).split(sep).at(-1)!))}/(tests|bench)/|_test\\.tsx?$`;
 
 function whyNone(path: string, others: string[]): string {
   const tasks = [...new Set(others.map((file) => `\`deno task ${TASKS[tierOf(file)]} ${path}\``))];

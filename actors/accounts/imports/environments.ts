@@ -14,7 +14,7 @@ export type Namespace = PartnerId | "platform";
 
 export interface Environment {
   namespace: Namespace;
-  /** Of the organization's token that the import read Svix with (`lib/svix_tokens.ts`). Not verified. */
+  /** Of the organization's token that the import read Svix with (`lib/svix/tokens.ts`). Not verified. */
   tokenDigest: string | undefined;
 }
 

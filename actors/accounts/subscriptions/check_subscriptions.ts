@@ -9,7 +9,7 @@ import type { FieldError } from "../../../lib/errors.ts";
 import type { TenantId } from "../../../lib/ids.ts";
 import { PIECE_MS, QUICK_MS } from "../../../lib/limits.ts";
 import { isOf } from "../../../lib/events/match.ts";
-import { misspells } from "../../../lib/nearest.ts";
+import { misspells } from "../../../lib/text/nearest.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import { rangeOf } from "./sorted_types.ts";
 import { requireStorablePatterns } from "../../../lib/store/events/type_patterns.ts";

@@ -1,6 +1,6 @@
 /** Finds the type or wildcard that an unknown one was probably meant to be. Pure. */
 import { distance } from "fastest-levenshtein";
-import { nearest } from "../../../lib/nearest.ts";
+import { nearest } from "../../../lib/text/nearest.ts";
 import { familiesOf, isFamily } from "../../../lib/events/type_names.ts";
 
 /** For a wildcard a wildcard. For a name the nearest type, or the family that it names: `order.*` for `order`. */

@@ -10,7 +10,7 @@ import { ApiError, notFound } from "../../../lib/errors.ts";
 import { parseExternalId, parseId, type TenantId } from "../../../lib/ids.ts";
 import { makeLru } from "../../../lib/lru.ts";
 import { type Scope, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { ulidOfSvixId } from "../../../lib/svix_ids.ts";
+import { ulidOfSvixId } from "../../../lib/svix/ids.ts";
 import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import type { Owners } from "../../outbox/owner.ts";
 import { importViewOf } from "../imports/import_view.ts";

@@ -7,7 +7,7 @@ import type { Kv } from "../../../lib/store/kv.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { deliveryRulesOf, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { svixIdOf } from "../../../lib/svix_ids.ts";
+import { svixIdOf } from "../../../lib/svix/ids.ts";
 import type { SvixIds, SvixMessageIds } from "../../outbox/platform/platform_types.ts";
 import type { Directory } from "./directory.ts";
 import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";

@@ -5,7 +5,7 @@
  * whose effect cannot be undone: ignoring `skip` would disclose an event, and an output without its `header` is final (O3).
  */
 import * as z from "zod";
-import { misspells } from "../../../lib/nearest.ts";
+import { misspells } from "../../../lib/text/nearest.ts";
 import type { ResultField } from "../../../lib/runtime/ports.ts";
 
 /** As `lib/runtime/sandbox/guest/caller.js` writes it. */

@@ -2,7 +2,7 @@
 import { referenceOf } from "../../../lib/json_schema/keywords/discriminator.ts";
 import { HOLD_NAMED_SCHEMAS, HOLD_SCHEMAS } from "../../../lib/json_schema/references.ts";
 import { isMapping } from "../../../lib/json/exact_numbers.ts";
-import { namer } from "../../../lib/namer.ts";
+import { namer } from "../../../lib/text/namer.ts";
 import type { Place } from "./place.ts";
 import { type Resolver, WebhookFault } from "./resolver.ts";
 

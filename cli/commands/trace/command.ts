@@ -1,6 +1,6 @@
 /** `events trace`: what became of an event at each endpoint, with the receivers' responses. */
 import { onOneLine } from "../../../clients/cli/text.js";
-import { rateWords } from "../../../lib/rate_words.ts";
+import { rateWords } from "../../../lib/text/rate_words.ts";
 import { type Json, openApi, segment } from "../../api.ts";
 import type { Command } from "../../command.ts";
 import { addResponse, attemptLines } from "./attempts.ts";

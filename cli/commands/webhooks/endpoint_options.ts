@@ -3,7 +3,7 @@
  * setting with richer input adds its `OptionGroup` to `GROUPS`.
  */
 import { plainSettings } from "../../../actors/accounts/endpoints/settings/all.ts";
-import { rateWords } from "../../../lib/rate_words.ts";
+import { rateWords } from "../../../lib/text/rate_words.ts";
 import { describeSchedule } from "../../../lib/retries/schedule_text.ts";
 import { describeStatuses } from "../../../lib/retries/success_statuses.ts";
 import type { Json } from "../../api.ts";

@@ -4,7 +4,7 @@ import { SECOND_MS } from "../../../lib/limits.ts";
 import { realNow, realTimers, type Timers } from "../../../lib/runtime/ports.ts";
 import { cleanValue } from "../../../lib/settings/clean_text.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
-import { claimedOrganization, tokenDigestOf } from "../../../lib/svix_tokens.ts";
+import { claimedOrganization, tokenDigestOf } from "../../../lib/svix/tokens.ts";
 import { type Json, whyFetchFailed } from "../../api.ts";
 import { CommandLineError, Refused } from "../../command.ts";
 import { parseExact } from "../../files/exact_numbers.ts";

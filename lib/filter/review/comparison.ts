@@ -1,6 +1,6 @@
 /** Why a comparison in a filter cannot pass for the values that a field is known to hold, and what would. Pure. */
 import { distance } from "fastest-levenshtein";
-import { nearest } from "../../nearest.ts";
+import { nearest } from "../../text/nearest.ts";
 import { decimalOf, isPlain } from "../operators.ts";
 import { type DataShape, kindOf } from "./data_shape.ts";
 

@@ -5,7 +5,7 @@
  *   { "buyer.tier": "gold" }   filter.buyer.tier: is read as one field name…   { "buyer": { "tier": "gold" } }
  */
 import { ApiError, type FieldError } from "../../errors.ts";
-import { misspells } from "../../nearest.ts";
+import { misspells } from "../../text/nearest.ts";
 import { filterText } from "../compile.ts";
 import { isObject, isPlain, OPERATORS } from "../operators.ts";
 import { kindsHeld, mistakeIn } from "./comparison.ts";

@@ -1,6 +1,6 @@
 /** Every keyword by name: those that check, those that only annotate, and what a misspelt one was meant to be. */
 import { distance } from "fastest-levenshtein";
-import { misspells } from "../../nearest.ts";
+import { misspells } from "../../text/nearest.ts";
 import { MAX_URI_CHARS } from "../references.ts";
 import { isText } from "../run.ts";
 import { ARRAYS } from "./arrays.ts";

@@ -1,5 +1,5 @@
 /** The names of the types in one generated module, for TypeScript and Python alike. */
-import type { Namer } from "../../namer.ts";
+import type { Namer } from "../../text/namer.ts";
 import { asModel } from "./models.ts";
 import type { Shape, Shapes } from "./shape.ts";
 

@@ -2,7 +2,7 @@
  * Names a schema's objects after their places, such as `OrderPaidCustomer`. Programs import these names from generated
  * Python modules, so the order and the numbering here must not change.
  */
-import type { Namer } from "../../namer.ts";
+import type { Namer } from "../../text/namer.ts";
 import { canonical } from "../run.ts";
 import { type NamedShapes, partName, pascalCase } from "./names.ts";
 import type { Shape } from "./shape.ts";

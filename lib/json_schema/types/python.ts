@@ -2,7 +2,7 @@
  * Python types (3.9 and later) of what a JSON Schema takes: a `TypedDict` for each object. What a type cannot say is
  * `Any`.
  */
-import type { Namer } from "../../namer.ts";
+import type { Namer } from "../../text/namer.ts";
 import { type NamedShapes, partName, pascalCase, TypeNames, variantNames } from "./names.ts";
 import { typedDict, unionOf } from "./python_syntax.ts";
 import type { Shape } from "./shape.ts";

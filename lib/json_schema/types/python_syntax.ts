@@ -1,5 +1,5 @@
 /** Writes Python's type syntax, as version 3.9 has it. */
-import type { Namer } from "../../namer.ts";
+import type { Namer } from "../../text/namer.ts";
 import type { Field } from "./shape.ts";
 
 const IDENTIFIER = /^[A-Za-z_]\w*$/;

@@ -3,7 +3,7 @@
  * refused if ignoring it could weaken security or lead to another server.
  */
 import { Buffer, isUtf8 } from "node:buffer";
-import { misspells } from "../../nearest.ts";
+import { misspells } from "../../text/nearest.ts";
 import { AddressError } from "./errors.ts";
 
 /** A name and its decoded value. Bytes, because a password need not be UTF-8. */

@@ -70,7 +70,7 @@ export const tenantRow = z.object({
   external_id: id<ExternalId>().optional(),
   /** Its id in the Svix that it was imported from. It names the tenant as `external_id` does. */
   svix_id: id<ExternalId>().optional(),
-  /** Of the organization's token that it was imported with (`lib/svix_tokens.ts`). Never shown. */
+  /** Of the organization's token that it was imported with (`lib/svix/tokens.ts`). Never shown. */
   svix_token_digest: z.string().optional(),
   metadata: metadata.optional(),
   slug: z.string(),

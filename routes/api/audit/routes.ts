@@ -7,7 +7,7 @@ import { actorShown } from "../../../actors/audit/actor.ts";
 import { endpointOfEntry } from "../../../actors/audit/write.ts";
 import { tenantRef } from "../../../lib/json/id_schemas.ts";
 import { type EndpointId, ulidFloor } from "../../../lib/ids.ts";
-import { misspells, nearest } from "../../../lib/nearest.ts";
+import { misspells, nearest } from "../../../lib/text/nearest.ts";
 import type { FieldError } from "../../../lib/errors.ts";
 import { fieldChange } from "../../../lib/store/rows/audit.ts";
 import type { AuditRow, KeyRow } from "../../../lib/store/rows/control.ts";

@@ -17,7 +17,7 @@ import { metadataInput } from "../../../lib/metadata.ts";
 import { scopeOf } from "../../../actors/accounts/reach.ts";
 import type { Usage } from "../../../actors/outbox/storage/storage.ts";
 import { createTenant, type TenancyDeps, updateTenant } from "../../../actors/accounts/tenants/tenancy.ts";
-import { claimedOrganization } from "../../../lib/svix_tokens.ts";
+import { claimedOrganization } from "../../../lib/svix/tokens.ts";
 import { page, type PageDeps } from "../../server/cursor.ts";
 import { showEventOrNull } from "../owners.ts";
 import { checkMaySet, policyPatch, policyShown, showPolicy } from "./policy.ts";

@@ -7,7 +7,7 @@ import { scopeOf } from "../../../actors/accounts/reach.ts";
 import { scanTenants } from "../../../actors/accounts/tenants/scan.ts";
 import { parseId, type TenantId } from "../../../lib/ids.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { svixIdOf, ulidOfSvixId } from "../../../lib/svix_ids.ts";
+import { svixIdOf, ulidOfSvixId } from "../../../lib/svix/ids.ts";
 import { type Page, pageOf, type PageQuery, unknownIterator } from "../dialect/pages.ts";
 import { scopeOfApp } from "../endpoints/find.ts";
 import type { Caller } from "./create.ts";

@@ -4,7 +4,7 @@ import type { TenantPatch } from "../../../actors/accounts/tenants/tenancy.ts";
 import { type ExternalId, parseExternalId } from "../../../lib/ids.ts";
 import { MAX_PER_SECOND } from "../../../lib/store/rows/endpoints.ts";
 import { MAX_TENANT_NAME_CHARS, type TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { ulidOfSvixId } from "../../../lib/svix_ids.ts";
+import { ulidOfSvixId } from "../../../lib/svix/ids.ts";
 import { instantShown, iso } from "../../server/schemas.ts";
 import { appIdOf, freeText, metadata, uid, uidShown } from "../dialect/schemas.ts";
 

@@ -20,7 +20,7 @@ import { type Id, parseExternalId, parseId, PREFIX } from "../../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { makeLru } from "../../../lib/lru.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import { HS256_TOKEN, verifiedOrganization } from "../../../lib/svix_tokens.ts";
+import { HS256_TOKEN, verifiedOrganization } from "../../../lib/svix/tokens.ts";
 import { checkUsable } from "../../server/auth.ts";
 import type { Uses } from "../../server/table.ts";
 import { withImportView } from "./imports.ts";

@@ -3,7 +3,7 @@ import * as z from "zod";
 import { tenantRef } from "../../../lib/json/id_schemas.ts";
 import { type Metadata, metadataInput } from "../../../lib/metadata.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { svixIdOf } from "../../../lib/svix_ids.ts";
+import { svixIdOf } from "../../../lib/svix/ids.ts";
 
 const UID = /^[A-Za-z0-9\-_.]{1,256}$/;
 

@@ -4,7 +4,7 @@ import { endpointExternalId, findEndpoint } from "../../../actors/accounts/endpo
 import { notFound } from "../../../lib/errors.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Scope, TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { svixIdOf, ulidOfSvixId } from "../../../lib/svix_ids.ts";
+import { svixIdOf, ulidOfSvixId } from "../../../lib/svix/ids.ts";
 import type { Uses } from "../../server/table.ts";
 import { appRef } from "../dialect/schemas.ts";
 

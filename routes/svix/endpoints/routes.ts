@@ -3,7 +3,7 @@ import { deleteEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts"
 import { liveEndpointsOf } from "../../../actors/accounts/lists.ts";
 import { parseId } from "../../../lib/ids.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import { svixIdOf, ulidOfSvixId } from "../../../lib/svix_ids.ts";
+import { svixIdOf, ulidOfSvixId } from "../../../lib/svix/ids.ts";
 import type { Route } from "../../server/table.ts";
 import { demandOfCaller } from "../auth/refusals.ts";
 import {

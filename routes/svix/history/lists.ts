@@ -4,7 +4,7 @@ import type { EventFilter } from "../../../actors/delivery/history/list_events.t
 import type { Page as ScannedPage, PageRequest } from "../../../actors/delivery/history/page.ts";
 import { channelName } from "../../../lib/events/channels.ts";
 import { PREFIX } from "../../../lib/ids.ts";
-import { svixIdOf, ulidOfSvixId } from "../../../lib/svix_ids.ts";
+import { svixIdOf, ulidOfSvixId } from "../../../lib/svix/ids.ts";
 import { instant } from "../../server/schemas.ts";
 import { type Page, pageQuery, unknownIterator } from "../dialect/pages.ts";
 import { queryFlag, queryList } from "../dialect/schemas.ts";

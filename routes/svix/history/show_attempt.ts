@@ -18,7 +18,7 @@ import type { Kv } from "../../../lib/store/kv.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import { svixIdOf } from "../../../lib/svix_ids.ts";
+import { svixIdOf } from "../../../lib/svix/ids.ts";
 import { instantShown, iso } from "../../server/schemas.ts";
 import type { Uses } from "../../server/table.ts";
 import { endpointIdOf } from "../endpoints/find.ts";

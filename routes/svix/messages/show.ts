@@ -5,7 +5,7 @@ import { rfc3339 } from "../../../lib/events/envelope.ts";
 import type { EventId } from "../../../lib/ids.ts";
 import { JsonText } from "../../../lib/json/json.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { svixIdOf } from "../../../lib/svix_ids.ts";
+import { svixIdOf } from "../../../lib/svix/ids.ts";
 import { uidShown } from "../dialect/schemas.ts";
 
 export const messageShown = z.object({

@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 import { createHmac } from "node:crypto";
 import { SVIX_POLICY } from "../../../actors/accounts/tenants/policy.ts";
-import { svixIdOf } from "../../../lib/svix_ids.ts";
+import { svixIdOf } from "../../../lib/svix/ids.ts";
 import { eventually } from "../../support/within.ts";
 import { succeeded } from "../../svix/support/api.ts";
 import { type Api, type ApiOptions, type Json, URL_OK } from "../support.ts";

@@ -21,7 +21,7 @@ export interface Asked {
 
 const MAILS = await Promise.all(
   ["plain", "multipart_attachment"].map((name) =>
-    Deno.readTextFile(new URL(`../../../demo/mails/${name}.eml`, import.meta.url))
+    Deno.readTextFile(new URL(`../../../tools/demo/mails/${name}.eml`, import.meta.url))
   ),
 );
 const TYPES = ["*", "order.paid", "message.received", "webhook.disabled", "identity.paused", "no.such"];

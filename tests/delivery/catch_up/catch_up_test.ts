@@ -4,7 +4,7 @@ import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts"
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
-import { upgradingSchema } from "../../../sim/upgrade.ts";
+import { upgradingSchema } from "../../sim/upgrade.ts";
 import { type Answer, response } from "../../support/network.ts";
 import { health, jobs } from "../../support/rows.ts";
 import { type World, world } from "../../support/world.ts";

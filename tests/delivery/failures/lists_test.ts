@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { retain } from "../../../actors/delivery/retention/retain.ts";
 import { DAY_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { svixIdOf } from "../../../lib/svix_ids.ts";
+import { svixIdOf } from "../../../lib/svix/ids.ts";
 import { makeOutbox } from "../../../mod.ts";
 import { siteOf } from "../../accounts/deletion/support.ts";
 import { refused } from "../../api/support.ts";

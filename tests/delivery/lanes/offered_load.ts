@@ -2,9 +2,9 @@
 import { Lanes } from "../../../actors/delivery/scheduling/lanes.ts";
 import { MemoryBudget } from "../../../actors/delivery/scheduling/memory_budget.ts";
 import { DEADLINE_MS } from "../../../lib/limits.ts";
-import { SimClock } from "../../../sim/clock.ts";
-import { Receiver } from "../../../sim/fleet/receiver.ts";
-import { Rng } from "../../../sim/rng.ts";
+import { SimClock } from "../../sim/clock.ts";
+import { Receiver } from "../../sim/fleet/receiver.ts";
+import { Rng } from "../../sim/rng.ts";
 
 const ROW = { id: "whk_1", tenant_id: "ten_a", partner_id: null };
 

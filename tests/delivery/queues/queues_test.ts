@@ -7,7 +7,7 @@ import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { firstDue } from "../../../lib/store/jobs/jobs.ts";
 import { setRow } from "../../../lib/store/kv.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
-import { upgradingSchema, writeJobsInFormat7 } from "../../../sim/upgrade.ts";
+import { upgradingSchema, writeJobsInFormat7 } from "../../sim/upgrade.ts";
 import { meterRows } from "../../support/row_meter.ts";
 import { jobs } from "../../support/rows.ts";
 import { type World, world } from "../../support/world.ts";

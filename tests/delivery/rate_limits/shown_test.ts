@@ -4,7 +4,7 @@ import { withThrottle } from "../../../actors/delivery/endpoints/throttle.ts";
 import { checkBacklog } from "../../../actors/doctor/backlog.ts";
 import type { EventKey, JobId } from "../../../lib/ids.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
-import { parseRate, rateWords } from "../../../lib/rate_words.ts";
+import { parseRate, rateWords } from "../../../lib/text/rate_words.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { START, URL_OK, withApi, world as apiWorld } from "../../api/support.ts";

@@ -8,7 +8,7 @@ import { explain } from "../../../lib/destinations/diagnosis.ts";
 import { DAY_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { PIPELINE_DEFAULTS } from "../../../lib/settings/pipeline.ts";
 import { attemptKeys } from "../../../lib/store/rows/attempts.ts";
-import { svixIdOf } from "../../../lib/svix_ids.ts";
+import { svixIdOf } from "../../../lib/svix/ids.ts";
 import { followed } from "../../console/endpoint/support.ts";
 import { Visitor } from "../../console/support.ts";
 import { refused } from "../../support/network.ts";

@@ -39,7 +39,7 @@ export const messages: Causes = {
     "nothing but sender, recipients and text": (s) => receive(s, MAIL),
     "a raw mail": async (s) => {
       const mail = await Deno.readTextFile(
-        new URL("../../../demo/mails/multipart_attachment.eml", import.meta.url),
+        new URL("../../../tools/demo/mails/multipart_attachment.eml", import.meta.url),
       );
       await s.call("POST", `${s.mailbox}/messages`, mail, { "content-type": "message/rfc822" });
     },

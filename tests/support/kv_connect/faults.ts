@@ -1,5 +1,5 @@
 /** What can go wrong with a store that is reached over a network. */
-import type { Rng } from "../../../sim/rng.ts";
+import type { Rng } from "../../sim/rng.ts";
 
 export interface Fault {
   on: "read" | "write" | "any";

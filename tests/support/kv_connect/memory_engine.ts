@@ -3,7 +3,7 @@
  * calls, so here are none. A row stays when its time is over: a store may take as long as it likes to remove it.
  */
 import type { Buffer } from "node:buffer";
-import { OrderedRows } from "../../../sim/ordered_rows.ts";
+import { OrderedRows } from "../../sim/ordered_rows.ts";
 import type { Engine } from "./engine.ts";
 import { DELETE, type Range, readAnswer, type Row, SET, type Write, writeAnswer } from "./messages.ts";
 

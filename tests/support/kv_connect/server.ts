@@ -6,7 +6,7 @@
  * it with `env`.
  */
 import { Buffer } from "node:buffer";
-import { Rng } from "../../../sim/rng.ts";
+import { Rng } from "../../sim/rng.ts";
 import { pause, within } from "../within.ts";
 import { type Engine, Refused } from "./engine.ts";
 import { type Conditions, FAIR, type Fault, strike } from "./faults.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { AttemptCounter } from "../../../actors/delivery/history/attempt_counter.ts";
 import { DAY_MS, MINUTE_MS } from "../../../lib/limits.ts";
-import { svixIdOf } from "../../../lib/svix_ids.ts";
+import { svixIdOf } from "../../../lib/svix/ids.ts";
 import { iso } from "../../../routes/server/schemas.ts";
 import type { Json } from "../../api/support.ts";
 import { refused } from "../../support/network.ts";

@@ -4,7 +4,7 @@ import type { NewEvent } from "../../../actors/outbox/owner.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import type { DialResult } from "../../../lib/runtime/ports.ts";
-import { svixIdOf } from "../../../lib/svix_ids.ts";
+import { svixIdOf } from "../../../lib/svix/ids.ts";
 import { type Answer, type Api, callsOf, type Json, serve } from "../../api/support.ts";
 import { HASH_KEY } from "../../support/isolate.ts";
 import { type World, world } from "../../support/world.ts";

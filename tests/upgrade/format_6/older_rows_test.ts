@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { TenantId } from "../../../lib/ids.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
-import { svixIdOf } from "../../../lib/svix_ids.ts";
+import { svixIdOf } from "../../../lib/svix/ids.ts";
 import { attemptOut } from "../../../routes/svix/history/show_attempt.ts";
 import { messageShown } from "../../../routes/svix/messages/show.ts";
 import { complete, dump, isRecord, mentioning, type Site, siteOf } from "../../accounts/deletion/support.ts";

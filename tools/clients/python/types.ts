@@ -4,7 +4,7 @@ import type { Model } from "../../../lib/json_schema/types/models.ts";
 import { type Dialect, PARSED, PythonTypes, SENDABLE } from "../../../lib/json_schema/types/python.ts";
 import { RESERVED_NAMES, typingImport, unionOf } from "../../../lib/json_schema/types/python_syntax.ts";
 import { type Shape, shapesOf } from "../../../lib/json_schema/types/shape.ts";
-import { namer } from "../../../lib/namer.ts";
+import { namer } from "../../../lib/text/namer.ts";
 import { type ClientCall, isFlag, type Parameter } from "../calls.ts";
 
 const REQUEST: Dialect = {

@@ -1,6 +1,6 @@
 /** The settings that decide when an endpoint gets its events: its rate, its order, and whether it is enabled or paused. */
 import * as z from "zod";
-import { parseRate } from "../../../../lib/rate_words.ts";
+import { parseRate } from "../../../../lib/text/rate_words.ts";
 import { setRow } from "../../../../lib/store/kv.ts";
 import {
   endpointKeys,

@@ -3,7 +3,7 @@
  * the defaults are en-US and UTC, and what `Intl` would replace by a default throws.
  */
 import { makeLru } from "../../../lru.ts";
-import { misspells } from "../../../nearest.ts";
+import { misspells } from "../../../text/nearest.ts";
 import { Ranks } from "./ranks.ts";
 
 type Options = Record<string, unknown>;

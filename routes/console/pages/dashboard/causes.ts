@@ -8,7 +8,7 @@ import { wordsOf } from "../../../../actors/outbox/relay/outboxes.ts";
 import { diagnose } from "../../../../lib/destinations/diagnosis.ts";
 import type { DisabledReason } from "../../../../lib/failures/disabled_reasons.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
-import { rateWords } from "../../../../lib/rate_words.ts";
+import { rateWords } from "../../../../lib/text/rate_words.ts";
 import { isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
 import { count, plural, share, span, zonedMoment } from "../../format.ts";

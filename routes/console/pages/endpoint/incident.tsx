@@ -3,7 +3,7 @@ import { outageSince } from "../../../../actors/delivery/endpoints/outage.ts";
 import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.ts";
 import type { EndpointState } from "../../../../actors/incidents/endpoint_state.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
-import { rateWords } from "../../../../lib/rate_words.ts";
+import { rateWords } from "../../../../lib/text/rate_words.ts";
 import { isAged, isUncounted } from "../../parts/count_age.ts";
 import { count, escapeBidi, relative, span, zonedMoment } from "../../format.ts";
 import { HttpStatus } from "../../parts/attempt_status.tsx";

@@ -1,7 +1,7 @@
 /** The table of an event's deliveries: for each endpoint the status, its reason, the last response, and "Resend". */
 import { holds } from "../../../../actors/accounts/reach.ts";
 import { maskedUrl } from "../../../../lib/destinations/chat/masking.ts";
-import { rateWords } from "../../../../lib/rate_words.ts";
+import { rateWords } from "../../../../lib/text/rate_words.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { plural } from "../../format.ts";
 import { offers } from "../../offers.ts";

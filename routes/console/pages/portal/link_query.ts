@@ -4,7 +4,7 @@
  *
  *   /console/portal?token=…&darkMode=true&primaryColor=0f766e&next=/endpoints
  */
-import { ulidOfSvixId } from "../../../../lib/svix_ids.ts";
+import { ulidOfSvixId } from "../../../../lib/svix/ids.ts";
 import type { Appearance, SessionRow } from "../../../../lib/store/rows/console.ts";
 
 const NAMES = [

@@ -3,7 +3,7 @@
  * does. A sole hit is opened at once, if the search is complete or the words are its whole name.
  */
 import { withoutInvisible } from "../../../../lib/json/invisible.ts";
-import { svixIdOf, type SvixPrefix } from "../../../../lib/svix_ids.ts";
+import { svixIdOf, type SvixPrefix } from "../../../../lib/svix/ids.ts";
 import { holds } from "../../../../actors/accounts/reach.ts";
 import type { Roster } from "../../../../actors/accounts/roster.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";

@@ -1,7 +1,7 @@
 /** The policy fields of a tenant's settings page: their words, who may change them, and their texts in both directions. */
 import type { PolicyPatch } from "../../../../actors/accounts/tenants/policy.ts";
 import { MAX_ENDPOINTS_PER_TENANT } from "../../../../lib/limits.ts";
-import { parseRate } from "../../../../lib/rate_words.ts";
+import { parseRate } from "../../../../lib/text/rate_words.ts";
 import type { KeyLevel } from "../../../../lib/store/rows/control.ts";
 import type { Policy } from "../../../../lib/store/rows/tenants.ts";
 import { TEXT_BYTES_MAX } from "../../../../lib/text/text.ts";

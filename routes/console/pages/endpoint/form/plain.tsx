@@ -9,7 +9,7 @@ import { timeoutMsOf } from "../../../../../actors/delivery/attempts/attempt_rul
 import { MAX_CHANNEL_CHARS, MAX_CHANNELS } from "../../../../../lib/events/channels.ts";
 import { malformed } from "../../../../../lib/json/json.ts";
 import { SECOND_MS } from "../../../../../lib/limits.ts";
-import { rateWords } from "../../../../../lib/rate_words.ts";
+import { rateWords } from "../../../../../lib/text/rate_words.ts";
 import { DAY_S, spanOf } from "../../../../../lib/retries/schedule.ts";
 import { describeSpan, formatSchedule, summarizeSchedule } from "../../../../../lib/retries/schedule_text.ts";
 import type { Section } from "../../../../../lib/store/rows/endpoint_flags.ts";

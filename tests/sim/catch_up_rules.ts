@@ -1,0 +1,183 @@
+/**
+ * Rules of early retries.
+ *
+ * - C1: an early attempt uses no scheduled one. If it fails, the delivery is due as before.
+ * - C2: each early attempt of a delivery has a cause of its own: a success after failures, or a person who asked.
+ *   The failures of one bad event are a cause only with a test. With catch-up switched off no success is one.
+ * - A change of the endpoint is the cause of one probe. Nothing else is brought forward while the endpoint's catch-up is stopped.
+ *
+ * `drill.ts` checks that a catch-up stops in time, and that it brings everything forward in the end.
+ */
+import type { KvKey } from "../../lib/store/key.ts";
+import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
+import { catchUpKeys, type CatchUpRow, type ProbeRow } from "../../lib/store/rows/catch_up.ts";
+import type { Job } from "../../lib/store/rows/jobs.ts";
+import { type Rollback, saveCopies } from "./checkpoint.ts";
+import { type Changes, type Facts, FAMILY } from "./facts.ts";
+
+const CATCH_UP = catchUpKeys.all()[0];
+/** Statuses with which a receiver may mean the event. Fewer events than `BAD_EVENTS` that get them are no outage. */
+const OF_THE_EVENT = new Set<number | null>([400, 409, 413, 422, 500, 599]), BAD_EVENTS = 2;
+
+interface Endpoint {
+  /** Successes after a failure, and requests of a person. */
+  causes: number;
+  asked: boolean;
+  /** A test has succeeded, or a probe was sent. */
+  tested: boolean;
+  /** Since the last success. */
+  hasFailed: boolean;
+  failedEvents: number;
+  wasDown: boolean;
+  state?: CatchUpRow["state"] | undefined;
+}
+
+/** Of one run of a delivery. */
+interface Run {
+  earlyAttempts: number;
+  /** Early attempts that needed a cause: all but those after a 429. */
+  caused: number;
+  /** When its next scheduled attempt is due. */
+  due: number | null;
+}
+
+export class CatchUpRules {
+  readonly #endpoints = new Map<string, Endpoint>();
+  readonly #runs = new Map<string, Run>();
+  /** When each endpoint's latest failure in the current commit began. A commit's rows do not come in the order of their attempts. */
+  readonly #failedInCommit = new Map<string, number>();
+
+  constructor(readonly facts: Facts) {}
+
+  checkpoint(): Rollback {
+    const rollBackRuns = saveCopies(this.#runs), before = structuredClone(this.#endpoints);
+    return () => {
+      rollBackRuns();
+      for (const [id, endpoint] of this.#endpoints) {
+        endpoint.state = before.get(id)?.state;
+        endpoint.hasFailed ||= before.get(id)?.hasFailed ?? false;
+      }
+    };
+  }
+
+  /** Somebody is about to ask for "retry now". */
+  asked(id: string): void {
+    Object.assign(this.#endpoint(id), { causes: this.#endpoint(id).causes + 1, asked: true });
+  }
+
+  /** How many attempts of the row's run were early, by the model's own count. */
+  earlyAttempts(delivery: string, row: AttemptRow): number {
+    return this.#run(delivery, row).earlyAttempts;
+  }
+
+  landed(changes: Changes): void {
+    const { tally } = this.facts.d;
+    this.#failedInCommit.clear();
+    const waited = new Set(changes.flatMap(({ key, before }) => attemptsIn(key, before, false)));
+    const probed = new Set<string>();
+    for (const { key, before, after } of changes) {
+      if (key[0] !== CATCH_UP || key[2] !== "probe" || !(after as ProbeRow | null)?.sent) continue;
+      if (before === null || (before as ProbeRow).sent) continue;
+      const endpoint = this.#endpoint(key[1] as string);
+      Object.assign(endpoint, { causes: endpoint.causes + 1, tested: true });
+      probed.add(key[1] as string);
+    }
+    for (const attempt of changes.flatMap(({ key, after }) => attemptsIn(key, after, true))) {
+      const id = attempt.split(" ")[0]!, { state = "over" } = this.#endpoint(id);
+      if (waited.has(attempt) && state !== "running" && !probed.delete(id)) {
+        this.facts.violated("C2", `${attempt} was brought forward by a catch-up that is ${state}`);
+      }
+    }
+    for (const { key, after } of changes) {
+      if (key[0] === FAMILY.endpoint && (after as { enabled: boolean } | null)?.enabled === false) {
+        this.#endpoint(key[1] as string).hasFailed = true;
+      }
+      if (key[0] !== CATCH_UP || key[2] !== "run") continue;
+      const endpoint = this.#endpoint(key[1] as string), row = after as CatchUpRow | null;
+      if (row?.state === "stopped") tally.count("catch_up_stopped");
+      if (row?.state === "running" && endpoint.state === "stopped") tally.count("catch_up_resumed");
+      if (row?.state === "running") tally.count(`catch_up_by_${row.cause}`);
+      endpoint.state = row?.state;
+    }
+  }
+
+  /** Checks an attempt that is recorded. */
+  recorded(delivery: string, row: AttemptRow): void {
+    const id = delivery.split(" ")[0]!, endpoint = this.#endpoint(id), run = this.#run(delivery, row);
+    const isTest = row.event_type === "webhook.test", { discord } = this.facts.d;
+    if (row.early) {
+      this.#checkCause(delivery, row, run);
+      this.#checkEarly(delivery, row, run);
+    } else if (row.http_status !== null && row.created_at + discord() < (run.due ?? 0)) {
+      this.facts.violated("C1", `${delivery} used a scheduled attempt before its time`);
+    } else run.due = row.next_attempt_at;
+    if ((row.early_attempts ?? 0) !== run.earlyAttempts) {
+      this.facts.violated(
+        "C1",
+        `${delivery} counts ${row.early_attempts} early attempts of ${run.earlyAttempts}`,
+      );
+    }
+    if (row.status === "succeeded") {
+      if (endpoint.hasFailed || isTest) endpoint.causes++;
+      endpoint.hasFailed &&= isTest || (this.#failedInCommit.get(id) ?? 0) > row.created_at;
+      endpoint.tested ||= isTest;
+    } else if (!isTest && row.status !== "skipped") {
+      endpoint.hasFailed = true;
+      this.#failedInCommit.set(id, Math.max(this.#failedInCommit.get(id) ?? 0, row.created_at));
+      endpoint.wasDown ||= !OF_THE_EVENT.has(row.http_status);
+      if (row.attempt === row.first_attempt) endpoint.failedEvents++;
+    }
+  }
+
+  #checkCause(delivery: string, row: AttemptRow, run: Run): void {
+    const id = delivery.split(" ")[0]!, { causes, asked, tested, wasDown, failedEvents } = this.#endpoint(id);
+    const wasOn = this.facts.endpoints.get(id)!.during(this.facts.staleSince(120_000), this.facts.d.mono())
+      .some(({ catch_up }) => catch_up !== false);
+    if (!asked && !(wasOn && (tested || wasDown || failedEvents >= BAD_EVENTS))) {
+      this.facts.violated("C2", `${delivery} came early without an outage, or with catch-up off`);
+    }
+    const previous = this.facts.attempts.get(`${delivery} ${row.attempt - 1}`);
+    if (!(previous?.early && previous.http_status === 429) && ++run.caused > causes) {
+      this.facts.violated("C2", `${delivery} came early ${run.caused} times for ${causes} causes`);
+    }
+  }
+
+  #checkEarly(delivery: string, row: AttemptRow, run: Run): void {
+    const { d } = this.facts, { next_attempt_at: next, http_status: status } = row;
+    run.earlyAttempts++;
+    d.tally.count(`early_attempt_${row.status}`);
+    if (run.due === null || row.created_at >= run.due) {
+      return this.facts.violated("C1", `attempt ${row.attempt} of ${delivery} is called early and is not`);
+    }
+    if (row.status === "succeeded" || next === run.due) return;
+    // It comes sooner only to obey a 429, and later only for a `Retry-After` or because its time has passed.
+    const isAllowed = next !== null &&
+      (next < run.due ? status === 429 : status === 429 || status === 503 || next <= d.now() + d.discord());
+    if (!isAllowed) {
+      return this.facts.violated("C1", `${delivery} was due at ${run.due}, and now is at ${next}`);
+    }
+    run.due = Math.max(run.due, next);
+  }
+
+  #endpoint(id: string): Endpoint {
+    const found = this.#endpoints.get(id) ??
+      { causes: 0, asked: false, tested: false, hasFailed: false, failedEvents: 0, wasDown: false };
+    this.#endpoints.set(id, found);
+    return found;
+  }
+
+  #run(delivery: string, { first_attempt }: AttemptRow): Run {
+    const name = `${delivery} ${first_attempt}`;
+    const found = this.#runs.get(name) ?? { earlyAttempts: 0, caused: 0, due: null };
+    this.#runs.set(name, found);
+    return found;
+  }
+}
+
+/** The attempts that a job row holds as brought forward, or the others. */
+function attemptsIn(key: KvKey, value: unknown, forward: boolean): string[] {
+  const job = value as Job | null;
+  if (key[0] !== FAMILY.job || job?.kind !== "deliver") return [];
+  return job.items.filter((item) => (item.forward !== undefined) === forward)
+    .map(({ event, first, attempt }) => `${job.endpoint} ${event} ${first} ${attempt}`);
+}
