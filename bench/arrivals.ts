@@ -2,9 +2,9 @@
 import { Connection } from "../lib/postgres/connection.ts";
 import sql from "../lib/postgres/outbox.sql" with { type: "text" };
 import { postgresPorts } from "../runtimes/deno/sockets.ts";
-import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../tests/process/support/api.ts";
-import { makePlace, platformKey, startService } from "../tests/process/support/process.ts";
-import { startReceiver } from "../tests/process/support/receiver.ts";
+import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../tests/e2e/process/support/api.ts";
+import { makePlace, platformKey, startService } from "../tests/e2e/process/support/process.ts";
+import { startReceiver } from "../tests/e2e/process/support/receiver.ts";
 import { within } from "../tests/support/within.ts";
 import type { Found } from "./roles/role.ts";
 import { atRate, spread } from "./payload.ts";

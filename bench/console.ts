@@ -35,7 +35,7 @@ import {
 import { DAY_MS, HOUR_MS } from "../lib/limits.ts";
 import { type Server, startServer } from "../main.ts";
 import { parseConfig } from "../runtimes/deno/config.ts";
-import { Visitor } from "../tests/console/support.ts";
+import { Visitor } from "../tests/routes/console/support.ts";
 import { invoice } from "./payload.ts";
 import { CONSOLE_PAGES, PORTAL_PAGES } from "./roles/console_pages.ts";
 import { buildIndex, givenIdOf, measureSearch, ownerOf, typeOf } from "./search.ts";

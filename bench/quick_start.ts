@@ -5,7 +5,7 @@
 import { MINUTE_MS, SECOND_MS } from "../lib/limits.ts";
 import { QUICK_STARTS, sendOwnEvent, startLineOf } from "../tests/docs/support/quick_start.ts";
 import { startClone } from "../tests/docs/support/terminal.ts";
-import { makePlace } from "../tests/process/support/process.ts";
+import { makePlace } from "../tests/e2e/process/support/process.ts";
 
 for (const guide of QUICK_STARTS) {
   await using place = await makePlace();

@@ -8,8 +8,8 @@
  */
 import { parseArgs } from "node:util";
 import { Pool } from "undici";
-import { expecting, makeApi } from "../tests/process/support/api.ts";
-import { FIRST_KEY, makePlace, startService } from "../tests/process/support/process.ts";
+import { expecting, makeApi } from "../tests/e2e/process/support/api.ts";
+import { FIRST_KEY, makePlace, startService } from "../tests/e2e/process/support/process.ts";
 import { judge, type Measure, of, quotient, type Round } from "./measures.ts";
 import { EVENT_TYPE, inParallel, invoice } from "./payload.ts";
 import { report, say } from "./report.ts";

@@ -1,6 +1,6 @@
 /** `deno task pictures` writes the pictures of console and portal in `docs/images/`. It needs Chromium. */
 import type { Locator, Page } from "playwright-core";
-import { HAS_CHROMIUM, launch, signIn } from "../tests/console/browser/chromium.ts";
+import { HAS_CHROMIUM, launch, signIn } from "../tests/routes/console/browser/chromium.ts";
 import { applicationPage } from "./pictures/application.ts";
 import { CUSTOMER, startScene } from "./pictures/scene.ts";
 

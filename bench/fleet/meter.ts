@@ -1,6 +1,6 @@
 /** Measures what a part of a phase costs, from outside the service: CPU, memory, descriptors, statements, handshakes. */
 import { readdir } from "node:fs/promises";
-import { makeApi } from "../../tests/process/support/api.ts";
+import { makeApi } from "../../tests/e2e/process/support/api.ts";
 import { usageOf } from "../http/store_usage.ts";
 import { cpuTimeOf } from "../http/usage.ts";
 import { peakRssMb } from "../roles/memory.ts";

@@ -3,7 +3,7 @@
  * ends, the kernel ends all others in the namespace.
  */
 import { deserialize, serialize } from "node:v8";
-import { inNetwork, unshareArgs } from "../../tests/platform/own_network.ts";
+import { inNetwork, unshareArgs } from "../../tests/runtimes/deno/platform/own_network.ts";
 import { spawn } from "../children.ts";
 import type { Round } from "../measures.ts";
 import type { Plan } from "./plan.ts";

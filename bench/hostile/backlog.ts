@@ -1,6 +1,6 @@
 /** More due jobs than the service can take at once: the memory it needs, and how long a healthy endpoint waits behind them. */
 import { HOUR_MS } from "../../lib/limits.ts";
-import { openBacklog } from "../../tests/delivery/pump/backlog.ts";
+import { openBacklog } from "../../tests/actors/delivery/scheduling/pump/backlog.ts";
 import { eventually } from "../../tests/support/within.ts";
 import type { Ratio, Wanted } from "./ratio.ts";
 

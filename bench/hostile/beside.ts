@@ -6,8 +6,8 @@
  * events as arguments.
  */
 import { CONNECTION_LIMITS } from "../../lib/listen/limits.ts";
-import { makeApi, makeEndpoint, makeTenantType, TYPE } from "../../tests/process/support/api.ts";
-import { endWithParent } from "../../tests/hostile/end_with_parent.ts";
+import { makeApi, makeEndpoint, makeTenantType, TYPE } from "../../tests/e2e/process/support/api.ts";
+import { endWithParent } from "../../tests/e2e/hostile/end_with_parent.ts";
 import { LateTimer } from "./late_timer.ts";
 
 export interface Beside {

@@ -10,8 +10,8 @@ import {
   endpointWithCode,
   ownPath,
   writeAll,
-} from "../../tests/hostile/attacker.ts";
-import type { World } from "../../tests/hostile/world.ts";
+} from "../../tests/e2e/hostile/attacker.ts";
+import type { World } from "../../tests/e2e/hostile/world.ts";
 
 export interface Case {
   name: string;

@@ -5,10 +5,10 @@
  * Both send 40 events a second unless told. `deno task bench fairness` measures 100 a second, on both runtimes.
  */
 import { parseArgs } from "node:util";
-import { ask } from "../../tests/hostile/attacker.ts";
+import { ask } from "../../tests/e2e/hostile/attacker.ts";
 import { createShops } from "./fairness/shops.ts";
 import { beside } from "./measure.ts";
-import { NO_LIMITS } from "../../tests/hostile/world.ts";
+import { NO_LIMITS } from "../../tests/e2e/hostile/world.ts";
 import { openMeasuredWorld } from "./world.ts";
 
 const ROUNDS = 7, SECONDS = 8;

@@ -1,7 +1,7 @@
 /** Looks for texts that take longer: changes the recipes of a door and keeps what holds the event loop longest. */
-import { type Corpus, writeCorpus } from "../../tests/hostile/corpus.ts";
-import type { Door } from "../../tests/hostile/doors.ts";
-import { MAX_TEXT, type Part, type Recipe, written } from "../../tests/hostile/recipe.ts";
+import { type Corpus, writeCorpus } from "../../tests/e2e/hostile/corpus.ts";
+import type { Door } from "../../tests/e2e/hostile/doors.ts";
+import { MAX_TEXT, type Part, type Recipe, written } from "../../tests/e2e/hostile/recipe.ts";
 import type { MeasuredWorld as World } from "./world.ts";
 
 /** Pieces that parsers take trouble with. */

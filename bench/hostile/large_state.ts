@@ -1,10 +1,10 @@
 /** The stalls of requests that are cheap alone, but not after a tenant has stored the most that it may. */
 import { MAX_CUSTOM_TYPES } from "../../actors/event_types/custom_types.ts";
 import { MAX_SCHEMA_BYTES } from "../../actors/event_types/documented.ts";
-import type { Who } from "../../tests/api/things.ts";
-import { makeApi } from "../../tests/process/support/api.ts";
-import { appendTo, ask, ownPath } from "../../tests/hostile/attacker.ts";
-import type { World } from "../../tests/hostile/world.ts";
+import type { Who } from "../../tests/routes/api/things.ts";
+import { makeApi } from "../../tests/e2e/process/support/api.ts";
+import { appendTo, ask, ownPath } from "../../tests/e2e/hostile/attacker.ts";
+import type { World } from "../../tests/e2e/hostile/world.ts";
 
 export interface LargeState {
   name: string;

@@ -12,11 +12,11 @@ import { backlogs } from "./backlog.ts";
 import { growth } from "./growth.ts";
 import { bodyStalls, doorStalls, largeStateStalls, threadlessStalls } from "./stalls.ts";
 import { CASES } from "./cases.ts";
-import { doors, readCorpus } from "../../tests/hostile/corpus.ts";
+import { doors, readCorpus } from "../../tests/e2e/hostile/corpus.ts";
 import { grow } from "./grow.ts";
 import { broken, measureCase, type Measured, measureText } from "./measure.ts";
-import { NO_LIMITS } from "../../tests/hostile/world.ts";
-import { ON_STILL_HOST } from "../../tests/hostile/still_host.ts";
+import { NO_LIMITS } from "../../tests/e2e/hostile/world.ts";
+import { ON_STILL_HOST } from "../../tests/e2e/hostile/still_host.ts";
 import { STILL_STALLS } from "./still_clock.ts";
 import { openMeasuredWorld } from "./world.ts";
 

@@ -1,9 +1,9 @@
 /** One attack beside a calm time just before it: what another customer, `/health` and the event loop noticed. */
 import { pause } from "../../tests/support/within.ts";
 import type { Case } from "./cases.ts";
-import { becomeNew } from "../../tests/hostile/attacker.ts";
-import { MAX_TEXT, type Recipe, written } from "../../tests/hostile/recipe.ts";
-import type { Door } from "../../tests/hostile/doors.ts";
+import { becomeNew } from "../../tests/e2e/hostile/attacker.ts";
+import { MAX_TEXT, type Recipe, written } from "../../tests/e2e/hostile/recipe.ts";
+import type { Door } from "../../tests/e2e/hostile/doors.ts";
 import type { MeasuredWorld as World } from "./world.ts";
 
 /** So many callers send a text, each again and again. */

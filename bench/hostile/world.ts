@@ -1,6 +1,6 @@
 /** The service under attack, another customer of it, and a process that does nothing: three programs, ended with the world. */
-import { firstLine, openWorld, startScript, type World } from "../../tests/hostile/world.ts";
-import type { Env } from "../../tests/process/support/process.ts";
+import { firstLine, openWorld, startScript, type World } from "../../tests/e2e/hostile/world.ts";
+import type { Env } from "../../tests/e2e/process/support/process.ts";
 import { freePort } from "../../tests/support/free_port.ts";
 import { within } from "../../tests/support/within.ts";
 import type { Beside } from "./beside.ts";

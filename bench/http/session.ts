@@ -4,7 +4,7 @@
  */
 import { mintKey } from "../../lib/api_key_text.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
-import { makeApi } from "../../tests/process/support/api.ts";
+import { makeApi } from "../../tests/e2e/process/support/api.ts";
 import { lineOf, spawn, stop } from "../children.ts";
 import { quiet } from "../quiet.ts";
 import type { Found } from "../roles/role.ts";

@@ -1,6 +1,6 @@
 /** What a user sets up through the API before the first event: a type, tenants, their keys and endpoints. */
 import { Buffer } from "node:buffer";
-import { type Call, expecting, makeTenantKey } from "../../tests/process/support/api.ts";
+import { type Call, expecting, makeTenantKey } from "../../tests/e2e/process/support/api.ts";
 import { inParallel, SECRET } from "../payload.ts";
 import { order, ORDER_TYPE, ORDERS_TYPE } from "../standard/order.ts";
 

@@ -1,6 +1,6 @@
 /** What a request costs the event loop of a real process, with one tenant key and 32 callers. */
-import { expecting, makeApi, makeTenant, makeTenantKey, TYPE } from "../../tests/process/support/api.ts";
-import { FIRST_KEY, makePlace, startService } from "../../tests/process/support/process.ts";
+import { expecting, makeApi, makeTenant, makeTenantKey, TYPE } from "../../tests/e2e/process/support/api.ts";
+import { FIRST_KEY, makePlace, startService } from "../../tests/e2e/process/support/process.ts";
 import type { Found } from "../roles/role.ts";
 
 const CALLERS = 32, WARM_UP = 500, REQUESTS = 1_500;

@@ -2,9 +2,9 @@
 import { Connection } from "../../lib/postgres/connection.ts";
 import sql from "../../lib/postgres/outbox.sql" with { type: "text" };
 import { postgresPorts } from "../../runtimes/deno/sockets.ts";
-import { expecting, makeApi, makeTenant, TYPE } from "../../tests/process/support/api.ts";
-import { FIRST_KEY, makePlace, startService } from "../../tests/process/support/process.ts";
-import { SECRETS } from "../../tests/process/support/remote_place.ts";
+import { expecting, makeApi, makeTenant, TYPE } from "../../tests/e2e/process/support/api.ts";
+import { FIRST_KEY, makePlace, startService } from "../../tests/e2e/process/support/process.ts";
+import { SECRETS } from "../../tests/e2e/process/support/remote_place.ts";
 import { PgServer } from "../../tests/support/postgres.ts";
 import { eventually } from "../../tests/support/within.ts";
 import type { Found } from "../roles/role.ts";

@@ -1,9 +1,9 @@
 /** How long a real process takes from SIGTERM to its end. */
 import assert from "node:assert/strict";
-import { makeApi } from "../../tests/process/support/api.ts";
-import { type Env, FIRST_KEY, makePlace, startService } from "../../tests/process/support/process.ts";
-import { makeTenants, startPublishers } from "../../tests/process/support/publishers.ts";
-import { startReceiver } from "../../tests/process/support/receiver.ts";
+import { makeApi } from "../../tests/e2e/process/support/api.ts";
+import { type Env, FIRST_KEY, makePlace, startService } from "../../tests/e2e/process/support/process.ts";
+import { makeTenants, startPublishers } from "../../tests/e2e/process/support/publishers.ts";
+import { startReceiver } from "../../tests/e2e/process/support/receiver.ts";
 import { eventually } from "../../tests/support/within.ts";
 import type { Found } from "../roles/role.ts";
 

@@ -16,7 +16,11 @@ import { realClock, realNow, realRandom, realTimers } from "../../lib/runtime/po
 import { makeSealer } from "../../lib/runtime/seal.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import { cpuGuard } from "../../runtimes/shared/cpu_guard.ts";
-import { enqueue, QUEUE_FAMILIES, unsentItems } from "../../tests/delivery/queues/support.ts";
+import {
+  enqueue,
+  QUEUE_FAMILIES,
+  unsentItems,
+} from "../../tests/actors/delivery/scheduling/queues/support.ts";
 import { noNames } from "../../tests/support/no_names.ts";
 import { meterRows } from "../../tests/support/row_meter.ts";
 import { watch, type WatchedKv } from "../../tests/support/watched_kv.ts";

@@ -18,7 +18,7 @@ import { buildReleasedWorker, measureStartup } from "./startup.ts";
 import { startWorkerd } from "./workerd.ts";
 
 /** The service under Cloudflare's limits, which counts what is billed. */
-const LIMITED_WORKER = "tests/workers/support/limited_worker.ts";
+const LIMITED_WORKER = "tests/runtimes/workers/support/limited_worker.ts";
 const PHASES = ["startup", "rate", "hanging", "bill", "memory"] as const;
 const text = { type: "string" } as const;
 const { values: flags } = orExit(() =>

@@ -1,6 +1,6 @@
 /** What `bench workers` measures in one workerd. */
 import { SECOND_MS } from "../../lib/limits.ts";
-import { expecting, makeApi } from "../../tests/process/support/api.ts";
+import { expecting, makeApi } from "../../tests/e2e/process/support/api.ts";
 import { drive, type Load, LOADS, type Subject } from "../http/loads.ts";
 import { STANDARD_TENANTS } from "../http/session.ts";
 import { createTenants } from "../http/tenants.ts";

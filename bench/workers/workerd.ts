@@ -1,8 +1,8 @@
 /** The service in workerd as the benchmark starts it: its own bundle, or the one under Cloudflare's limits. */
 import { mintKey } from "../../lib/api_key_text.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
-import { type Call, makeApi } from "../../tests/process/support/api.ts";
-import { statusOf } from "../../tests/process/support/process.ts";
+import { type Call, makeApi } from "../../tests/e2e/process/support/api.ts";
+import { statusOf } from "../../tests/e2e/process/support/process.ts";
 import { freePort } from "../../tests/support/free_port.ts";
 import { eventually } from "../../tests/support/within.ts";
 import { writeWorkerdConfig } from "../../tools/workers/workerd_config.ts";

@@ -1,7 +1,7 @@
 /** The shop beside a real service, which is another process on the same store. */
 import assert from "node:assert/strict";
 import { sharedFile, sign } from "@pylota/webhooks";
-import { makePlace, platformKey, startService } from "../../tests/process/support/process.ts";
+import { makePlace, platformKey, startService } from "../../tests/e2e/process/support/process.ts";
 import { eventually } from "../../tests/support/within.ts";
 import { makeShop, type Order } from "./orders.ts";
 import { setUp } from "./set_up.ts";

@@ -1,6 +1,6 @@
 /**
  * Checks of Ed25519 keys and signatures that libraries make differently or not at all. The clients have the same
- * rules; `tests/packages/v1a/cases.ts` holds all three to them.
+ * rules; `tests/clients/js/v1a/cases.ts` holds all three to them.
  */
 import { Buffer } from "node:buffer";
 

@@ -1,6 +1,6 @@
 /**
  * The store's port: an ordered key-value store with optimistic transactions. Every driver implements it, and
- * `tests/store/kv_conformance_test.ts` holds all of them to the same results.
+ * `tests/lib/store/kv_conformance_test.ts` holds all of them to the same results.
  */
 import { invariant } from "../errors.ts";
 import { MAX_ENDPOINTS_PER_SCOPE_OWNER, MAX_ENDPOINTS_PER_TENANT, MAX_ENVELOPE_BYTES } from "../limits.ts";

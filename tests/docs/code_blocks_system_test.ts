@@ -3,9 +3,9 @@
  * file and a language one after another, against a running service.
  */
 import assert from "node:assert/strict";
-import { expecting, makeApi } from "../process/support/api.ts";
-import { makePlace, platformKey, startService } from "../process/support/process.ts";
-import { startReceiver } from "../process/support/receiver.ts";
+import { expecting, makeApi } from "../e2e/process/support/api.ts";
+import { makePlace, platformKey, startService } from "../e2e/process/support/process.ts";
+import { startReceiver } from "../e2e/process/support/receiver.ts";
 import { linkProjectInto } from "../support/clone.ts";
 import { needsPython, PYTHON } from "../support/python.ts";
 import { type Block, blocksOf, program, ROOT } from "./support/blocks.ts";

@@ -1,9 +1,9 @@
 /** Follows the move in docs/operate/postgres-hosting.md, between two real servers. */
 import assert from "node:assert/strict";
 import { openStore } from "../../runtimes/deno/store/storage.ts";
-import { expecting, makeApi } from "../process/support/api.ts";
-import { makePlace, platformKey, startService } from "../process/support/process.ts";
-import { startReceiver } from "../process/support/receiver.ts";
+import { expecting, makeApi } from "../e2e/process/support/api.ts";
+import { makePlace, platformKey, startService } from "../e2e/process/support/process.ts";
+import { startReceiver } from "../e2e/process/support/receiver.ts";
 import { PgServer, whyNoPostgres } from "../support/postgres.ts";
 import { psql } from "../support/psql.ts";
 import { eventually } from "../support/within.ts";

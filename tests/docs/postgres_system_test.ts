@@ -1,6 +1,6 @@
 /** Follows the guides to the PostgreSQL outbox, its relay and the PostgreSQL store. */
 import assert from "node:assert/strict";
-import { expecting, makeApi } from "../process/support/api.ts";
+import { expecting, makeApi } from "../e2e/process/support/api.ts";
 import {
   type Env,
   makePlace,
@@ -8,8 +8,8 @@ import {
   type Process,
   startService,
   statusOf,
-} from "../process/support/process.ts";
-import { startReceiver } from "../process/support/receiver.ts";
+} from "../e2e/process/support/process.ts";
+import { startReceiver } from "../e2e/process/support/receiver.ts";
 import { whyNoPostgres } from "../support/postgres.ts";
 import { eventually } from "../support/within.ts";
 import { blocksOf, program, ROOT } from "./support/blocks.ts";

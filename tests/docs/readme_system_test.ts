@@ -1,5 +1,5 @@
 /**
- * Runs the README's tasks. `start_system_test.ts` runs the npm scripts, and `tests/install/install_system_test.ts` the commands
+ * Runs the README's tasks. `start_system_test.ts` runs the npm scripts, and `tests/e2e/install/install_system_test.ts` the commands
  * that install and run the package.
  */
 import assert from "node:assert/strict";

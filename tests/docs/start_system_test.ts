@@ -3,7 +3,7 @@
  * same command, so they share one service. `bench/quick_start.ts` measures how long they take.
  */
 import assert from "node:assert/strict";
-import { makePlace } from "../process/support/process.ts";
+import { makePlace } from "../e2e/process/support/process.ts";
 import { needsPython } from "../support/python.ts";
 import { eventually } from "../support/within.ts";
 import { program } from "./support/blocks.ts";

@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
-import { Visitor } from "../console/support.ts";
-import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../process/support/api.ts";
-import { FIRST_KEY } from "../process/support/process.ts";
-import { startReceiver } from "../process/support/receiver.ts";
+import { Visitor } from "../routes/console/support.ts";
+import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../e2e/process/support/api.ts";
+import { FIRST_KEY } from "../e2e/process/support/process.ts";
+import { startReceiver } from "../e2e/process/support/receiver.ts";
 import { eventually, within } from "../support/within.ts";
-import { World } from "../transfer/support.ts";
+import { World } from "../actors/transfer/support.ts";
 
 Deno.test("no deliveries: nothing leaves, the backlog stays as it is, and a normal start sends it", async () => {
   await using receiver = startReceiver();

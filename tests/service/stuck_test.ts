@@ -9,7 +9,7 @@ import { parseSettings } from "../../lib/settings/config.ts";
 import { StoreError } from "../../lib/store/faults/store_fault.ts";
 import { mailKeys } from "../../lib/store/rows/mail.ts";
 import { createService } from "../../service/create_service.ts";
-import { linesOf } from "../doctor/support.ts";
+import { linesOf } from "../actors/doctor/support.ts";
 import { ManualTime } from "../support/manual_time.ts";
 import { watch } from "../support/watched_kv.ts";
 import { eventually, rest, within } from "../support/within.ts";

@@ -1,4 +1,4 @@
-/** Values as Deno KV keeps them. `tests/store/kv_conformance_test.ts` holds it to the real store. */
+/** Values as Deno KV keeps them. `tests/lib/store/kv_conformance_test.ts` holds it to the real store. */
 import { serialize } from "node:v8";
 import { refuseValue } from "../../lib/store/drivers/refusals.ts";
 import { Undecodable } from "../../lib/store/damage/damaged_row.ts";

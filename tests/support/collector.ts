@@ -1,6 +1,6 @@
 /** A collector of OpenTelemetry on 127.0.0.1 that keeps what comes. */
-import type { Json } from "../process/support/api.ts";
-import type { Env } from "../process/support/process.ts";
+import type { Json } from "../e2e/process/support/api.ts";
+import type { Env } from "../e2e/process/support/process.ts";
 import { within } from "./within.ts";
 
 /** Takes OTLP as JSON. @param spansMs how long it takes over spans. */

@@ -18,7 +18,7 @@ export async function golden(name: string, sent: Record<string, string>): Promis
   } catch (error) {
     (error as Error).message +=
       `\n\nWhat is sent differs from tests/golden/${name}.json. If that is wanted, renew the files and read their diff:\n` +
-      "  UPDATE_GOLDEN=1 deno task test tests/events";
+      "  UPDATE_GOLDEN=1 deno task test tests/actors/event_types/built_in";
     throw error;
   }
   for (const [name, value] of cases) {

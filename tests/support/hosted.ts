@@ -4,10 +4,10 @@ import { realClock, realNow } from "../../lib/runtime/ports.ts";
 import { parseSettings } from "../../lib/settings/config.ts";
 import { denoHost } from "../../runtimes/deno/host.ts";
 import { createService } from "../../service/create_service.ts";
-import { linesOf } from "../doctor/support.ts";
-import { expecting, makeApi } from "../process/support/api.ts";
-import { FIRST_KEY, makePlace } from "../process/support/process.ts";
-import { startReceiver } from "../process/support/receiver.ts";
+import { linesOf } from "../actors/doctor/support.ts";
+import { expecting, makeApi } from "../e2e/process/support/api.ts";
+import { FIRST_KEY, makePlace } from "../e2e/process/support/process.ts";
+import { startReceiver } from "../e2e/process/support/receiver.ts";
 import { noNames } from "./no_names.ts";
 import { eventually, within } from "./within.ts";
 

@@ -1,6 +1,6 @@
 /** A real nginx as one process, with all its files in a folder. */
 import { existsSync } from "node:fs";
-import { Process, spawnUnread } from "../process/support/process.ts";
+import { Process, spawnUnread } from "../e2e/process/support/process.ts";
 
 const NGINX = "/usr/sbin/nginx";
 export const HAS_NGINX: boolean = existsSync(NGINX);

@@ -7,49 +7,49 @@
  */
 
 export interface Group {
-  /** What its files have in common: a folder such as `tests/api`, or the path of the only one. */
+  /** What its files have in common: a folder such as `tests/routes/api`, or the path of the only one. */
   name: string;
   files: string[];
 }
 
 /** Files that keep their isolate: they have hooks for the whole file, or depend on a module's caches being empty. */
 const ALONE: readonly RegExp[] = [
-  /^tests\/(contract\/|hostile\/|lib\/pattern_test|packages\/client_arguments|store\/kv_conformance)/,
-  /^tests\/(postgres\/(transports|urls\/\w+)|workers\/(contract|engine|hops|store))_system/,
+  /^tests\/e2e\/(contract|hostile)\/|\/(json_schema\/pattern_test|js\/client_arguments|store\/kv_conformance)/,
+  /\/(postgres\/(transports|urls\/\w+)|workers\/(contract|engine|hops|store))_system/,
   /_long_test/,
 ];
 
 /** The fast tier has six groups of similar length. A file joins the first that matches. */
 const FAST_GROUPS: Record<string, RegExp> = {
-  "tests/delivery": /^tests\/delivery\//,
-  "tests/a-b": /^tests\/[ab]/,
-  "tests/c-d": /^tests\/[cd]/,
-  "tests/e-p": /^tests\/[e-p]/,
-  "tests/q-s": /^tests\/[q-s]/,
-  "tests/t-z": /^tests\/[t-z]/,
+  "tests/actors/delivery": /^tests\/actors\/delivery\//,
+  "tests/actors": /^tests\/actors\//,
+  "tests/lib": /^tests\/lib\//,
+  "tests/routes": /^tests\/routes\//,
+  "tests/sim": /^tests\/sim\//,
+  "tests/others": /^tests\//,
 };
 
-/** The system tier has a group for each folder, and these, which share a browser or divide a long folder. */
+/** The system tier has a group for each folder of the second level, and these, which join or divide folders. */
 const SYSTEM_GROUPS: Record<string, RegExp> = {
-  "tests/console/browser": /^tests\/console\/browser\//,
-  "tests/feature_browsers":
-    /^tests\/(channels|chat|docs|endpoint_labels|filters|mutual_tls|transformations)\/browser_/,
-  "tests/process/failover": /^tests\/process\/failover\//,
-  "tests/simulation/seeds": /^tests\/simulation\/sim_/,
+  "tests/cli": /^tests\/cli\//,
+  "tests/routes/console/browser": /^tests\/routes\/console\/browser\//,
+  "tests/feature_browsers": /\/(channels|chat|docs|endpoint_labels|filter|mutual_tls|transform)\/browser_/,
+  "tests/e2e/process/failover": /^tests\/e2e\/process\/failover\//,
+  "tests/sim/seeds": /^tests\/sim\/checks\/sim_/,
 };
 
 /** Groups that start first, in this order, so that no long one runs alone at the end. A hint: it never decides what runs. */
 const LONGEST_FIRST: readonly RegExp[] = [
   /drill_long/,
-  /^tests\/(delivery|install|packages|pmail|simulation)|failover/,
-  /^tests\/(console|docs|recipes)|browser|hostile_system/,
+  /^tests\/(actors\/delivery|e2e\/(install|upgrade)|cli$|sim)|failover/,
+  /^tests\/(routes\/console|docs|ops)|browser|hostile_system/,
 ];
 
 function sharedNameOf(file: string): string | undefined {
   if (ALONE.some((pattern) => pattern.test(file))) return undefined;
   const groups = /_system_test\.tsx?$/.test(file) ? SYSTEM_GROUPS : FAST_GROUPS;
   return Object.keys(groups).find((name) => groups[name]!.test(file)) ??
-    /^tests\/[^/]+(?=\/)/.exec(file)?.[0];
+    /^tests(\/[^/]+){1,2}(?=\/)/.exec(file)?.[0];
 }
 
 function rankOf({ name }: Group): number {

@@ -50,7 +50,7 @@ export const mostlyWaits = (file: string): boolean => WAITING.test(file);
  * They only compute, on virtual time, so no delay can fail them. CI runs `--part=simulation` at the lowest priority
  * beside all other tests, in the time that those leave unused.
  */
-const isSimulation = (file: string): boolean => file.startsWith("tests/simulation/");
+const isSimulation = (file: string): boolean => file.startsWith("tests/sim/checks/");
 
 const PARTS: Record<string, (file: string) => boolean> = {
   "--part=waiting": mostlyWaits,
@@ -70,7 +70,7 @@ const STORE_DELAYS = "--store-delays";
 const NEEDS_FILES = /^--(changed|coverage|doc|ignore|related|shard|update-snapshots|watch)\b/;
 
 /** This test limits the duplicates after a kill, which grow with the machine's load. So it runs before the others. */
-const NEEDS_IDLE_MACHINE = "tests/process/failover/kill_long_test.ts";
+const NEEDS_IDLE_MACHINE = "tests/e2e/process/failover/kill_long_test.ts";
 const BEFORE_A_RELEASE = [["task", "sim", "--seeds", "2000"], ["task", "mutate"], ["task", "promises"]];
 const COLLECT_COVERAGE = ["--coverage=coverage", "--clean", "--coverage-raw-data-only"];
 

@@ -1,5 +1,5 @@
 /** Builds and starts the receivers' process (`server.ts`), and asks it what it has seen. */
-import { expecting, makeApi } from "../../../tests/process/support/api.ts";
+import { expecting, makeApi } from "../../../tests/e2e/process/support/api.ts";
 import { bundle } from "../../../tools/build/bundle.ts";
 import { lineOf, spawn, stop } from "../../children.ts";
 import { createCertificates } from "../../http/receivers.ts";

@@ -1,6 +1,6 @@
 /** A CPU profile of the service's event loop, taken through V8's inspector, and its summary as text. */
 import { basename } from "node:path";
-import { expecting, makeApi } from "../../../tests/process/support/api.ts";
+import { expecting, makeApi } from "../../../tests/e2e/process/support/api.ts";
 import { table } from "../../report.ts";
 import { inspect } from "../../workers/inspector.ts";
 

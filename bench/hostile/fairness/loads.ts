@@ -1,10 +1,10 @@
 /** What one tenant does while another one's latency is measured. */
 import { SECOND_MS } from "../../../lib/limits.ts";
-import { ask, becomeNew, ownPath, pathOfEndpoint } from "../../../tests/hostile/attacker.ts";
-import { doors, readCorpus } from "../../../tests/hostile/corpus.ts";
-import { MAX_TEXT, written } from "../../../tests/hostile/recipe.ts";
-import { makeApi } from "../../../tests/process/support/api.ts";
-import { FIRST_KEY } from "../../../tests/process/support/process.ts";
+import { ask, becomeNew, ownPath, pathOfEndpoint } from "../../../tests/e2e/hostile/attacker.ts";
+import { doors, readCorpus } from "../../../tests/e2e/hostile/corpus.ts";
+import { MAX_TEXT, written } from "../../../tests/e2e/hostile/recipe.ts";
+import { makeApi } from "../../../tests/e2e/process/support/api.ts";
+import { FIRST_KEY } from "../../../tests/e2e/process/support/process.ts";
 import { eventually } from "../../../tests/support/within.ts";
 import type { Service } from "./service.ts";
 import { acceptDeliveries, createShops } from "./shops.ts";

@@ -1,11 +1,16 @@
 /** The service as a user starts it, on either runtime and without rate limits, and another tenant's process beside it. */
 import type { TenantId } from "../../../lib/ids.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
-import { hostileReceiver } from "../../../tests/hostile/attacker.ts";
-import type { Victim } from "../../../tests/hostile/victim.ts";
-import { firstLine, NO_LIMITS, startScript, type World } from "../../../tests/hostile/world.ts";
-import { expecting, makeApi } from "../../../tests/process/support/api.ts";
-import { FIRST_KEY, type Launch, makePlace, startService } from "../../../tests/process/support/process.ts";
+import { hostileReceiver } from "../../../tests/e2e/hostile/attacker.ts";
+import type { Victim } from "../../../tests/e2e/hostile/victim.ts";
+import { firstLine, NO_LIMITS, startScript, type World } from "../../../tests/e2e/hostile/world.ts";
+import { expecting, makeApi } from "../../../tests/e2e/process/support/api.ts";
+import {
+  FIRST_KEY,
+  type Launch,
+  makePlace,
+  startService,
+} from "../../../tests/e2e/process/support/process.ts";
 import { freePort } from "../../../tests/support/free_port.ts";
 import type { Beside } from "../beside.ts";
 

@@ -1,8 +1,8 @@
 /** A tenant with 1,000 endpoints that have filters. Each of its events passes one of them. */
 import { MAX_ENDPOINTS_PER_SCOPE_OWNER, SECOND_MS } from "../../../lib/limits.ts";
-import { appendTo, becomeNew, ownPath, writeAll } from "../../../tests/hostile/attacker.ts";
-import type { World } from "../../../tests/hostile/world.ts";
-import { expecting, makeApi } from "../../../tests/process/support/api.ts";
+import { appendTo, becomeNew, ownPath, writeAll } from "../../../tests/e2e/hostile/attacker.ts";
+import type { World } from "../../../tests/e2e/hostile/world.ts";
+import { expecting, makeApi } from "../../../tests/e2e/process/support/api.ts";
 import { pause } from "../../../tests/support/within.ts";
 
 const ENDPOINTS = 1_000, TYPE = "hostile.shop";

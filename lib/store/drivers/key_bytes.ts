@@ -4,7 +4,7 @@
  *
  *   ["job", 3]     \x02 job \x00   \x21 \xc0\x08\x00\x00\x00\x00\x00\x00
  *
- * `tests/store/kv_conformance_test.ts` holds it to the real store.
+ * `tests/lib/store/kv_conformance_test.ts` holds it to the real store.
  */
 import { Buffer } from "node:buffer";
 import type { KvKey, KvKeyPart } from "../key.ts";

@@ -1,4 +1,4 @@
-/** What Deno KV refuses, in its words. `tests/store/kv_conformance_test.ts` holds it to the real store. */
+/** What Deno KV refuses, in its words. `tests/lib/store/kv_conformance_test.ts` holds it to the real store. */
 import { DAY_MS } from "../../limits.ts";
 import { MAX_VALUE_BYTES } from "../kv.ts";
 

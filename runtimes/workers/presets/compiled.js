@@ -1,5 +1,5 @@
-// Generated from lib/destinations/ and tests/transformations/presets/earlier/. Do not edit:
-// UPDATE_GOLDEN=1 deno task test tests/transformations/presets
+// Generated from lib/destinations/ and tests/runtimes/workers/presets/earlier/. Do not edit:
+// UPDATE_GOLDEN=1 deno task test tests/runtimes/workers/presets
 // deno-fmt-ignore-file
 // deno-lint-ignore-file
 export const COMPILED = {

@@ -1,6 +1,6 @@
 /** The installed command, for the code blocks of a guide. It runs this checkout, from the project's folder. */
 import { delimiter, join } from "node:path";
-import { commandOf } from "../../process/support/process.ts";
+import { commandOf } from "../../e2e/process/support/process.ts";
 
 /** Puts `pylota-webhooks` and `pmail` into a folder. @returns a PATH that finds them. */
 export async function pathWithCommand(folder: string): Promise<string> {

@@ -1,6 +1,6 @@
 /** Starts the receivers of `clients/receiver_code.ts` in their real frameworks, as far as this machine has them. */
 import type { Framework } from "../../../clients/receiver_code.ts";
-import { Process } from "../../process/support/process.ts";
+import { Process } from "../../e2e/process/support/process.ts";
 import { freePort } from "../../support/free_port.ts";
 import { PYTHON, succeeds } from "../../support/python.ts";
 import { BUILD_PATIENCE_MS, eventually } from "../../support/within.ts";

@@ -1,7 +1,7 @@
 /** Follows a guide as a person does: terminals, and a service that runs in one of them. */
 import assert from "node:assert/strict";
 import { envWithoutSettings } from "../../../tools/test/environment.ts";
-import { type Place, Process } from "../../process/support/process.ts";
+import { type Place, Process } from "../../e2e/process/support/process.ts";
 import { cloneInto } from "../../support/clone.ts";
 import { freePort } from "../../support/free_port.ts";
 import { eventually, type Ran } from "../../support/within.ts";

@@ -1,6 +1,6 @@
 /** One instance of the application, as the platform starts, uses and ends it. */
 import assert from "node:assert/strict";
-import { type Env, type Process, spawnDeno } from "../../process/support/process.ts";
+import { type Env, type Process, spawnDeno } from "../../e2e/process/support/process.ts";
 import { eventually } from "../within.ts";
 import { CronSocket } from "./cron_socket.ts";
 

@@ -5,7 +5,7 @@
  *
  * Read off Deno's source (`ext/http`, `ext/cron`, `ext/kv`) and the platform's documentation.
  */
-import type { Env } from "../../process/support/process.ts";
+import type { Env } from "../../e2e/process/support/process.ts";
 import type { KvConnect } from "../kv_connect/server.ts";
 import { within } from "../within.ts";
 import { Instance, STOP_MS } from "./instance.ts";

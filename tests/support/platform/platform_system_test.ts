@@ -1,6 +1,6 @@
 /** The platform of the tests starts, uses and ends the real service as Deno Deploy would. */
 import assert from "node:assert/strict";
-import { expecting, makeApi } from "../../process/support/api.ts";
+import { expecting, makeApi } from "../../e2e/process/support/api.ts";
 import { startKvConnect } from "../kv_connect/server.ts";
 import { eventually, PATIENCE_MS } from "../within.ts";
 import { Platform } from "./platform.ts";

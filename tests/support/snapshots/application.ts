@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { deleteTenant } from "../../../actors/accounts/deletion/delete_tenant.ts";
 import { formatSecret } from "../../../lib/signing/signing.ts";
-import { type Site, siteOf } from "../../accounts/deletion/support.ts";
+import { type Site, siteOf } from "../../actors/accounts/deletion/support.ts";
 import type { World } from "../world.ts";
 import type { ApplicationFacts } from "./facts.ts";
 

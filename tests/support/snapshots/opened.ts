@@ -2,7 +2,7 @@
 import { RELEASE } from "../../../lib/release.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import { openSchema } from "../../../migrations/versions.ts";
-import { reply } from "../../auth/support.ts";
+import { reply } from "../../lib/http/auth/support.ts";
 import type { World } from "../world.ts";
 import { load } from "./dump.ts";
 import type { Facts } from "./facts.ts";

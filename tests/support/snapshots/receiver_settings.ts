@@ -1,8 +1,8 @@
 /** A snapshot's endpoints in each form of store format 5. Each has a tenant of its own, and most have work waiting. */
 import { SECOND_MS } from "../../../lib/limits.ts";
-import { reply } from "../../auth/support.ts";
-import { issue } from "../../mutual_tls/certificates.ts";
-import { returning } from "../../transformations/code.ts";
+import { reply } from "../../lib/http/auth/support.ts";
+import { issue } from "../../lib/http/mutual_tls/certificates.ts";
+import { returning } from "../../actors/delivery/transform/code.ts";
 import { type Answer, response, type Script } from "../network.ts";
 import { attempts } from "../rows.ts";
 import type { World } from "../world.ts";

@@ -1,0 +1,226 @@
+/** Every setting of the list is in the API, OpenAPI, the command line, the form and the list of changes as declared. */
+import assert from "node:assert/strict";
+import { settingList } from "../../../actors/accounts/endpoints/settings/all.ts";
+import { changedSettings, matchingBefore } from "../../../actors/accounts/endpoints/settings/changes.ts";
+import { Line } from "../../../cli/command.ts";
+import { readLine } from "../../../cli/read_line.ts";
+import { endpointFields, settingLines } from "../../../cli/commands/webhooks/endpoint_options.ts";
+import { endpointCommands } from "../../../cli/commands/webhooks/endpoints.ts";
+import { FLAGS } from "../../../lib/store/rows/endpoint_flags.ts";
+import { endpointKeys, endpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { type Api, type Json, refused, URL_OK, withApi } from "../../routes/api/support.ts";
+import { URLS } from "../../lib/destinations/chat/support.ts";
+import { sectionPath, SECTIONS } from "../../../routes/console/pages/endpoint/settings/sections.ts";
+import { signedIn } from "../../routes/console/support.ts";
+import { issue } from "../../lib/http/mutual_tls/certificates.ts";
+
+const CANARY = "canary-canary-canary-canary-cana";
+const client = issue("client");
+/** What must never be shown. */
+const SECRET_TEXTS = [CANARY, btoa(CANARY), client.key.split("\n")[2]!];
+
+/** A value other than the default, and for a plain setting its text. A boolean needs no entry. */
+const SAMPLES: Record<string, [value: unknown, text?: string]> = {
+  url: ["https://hooks.example.com/other"],
+  destination: [{
+    kind: "sqs",
+    queue_url: "https://hooks.example.com/1/b",
+    access_key_id: "a",
+    secret_access_key: CANARY,
+  }],
+  events: [["message.received"]],
+  integration: ["slack"],
+  transformation: [{ ready: "slack" }],
+  secret: [`whsec_${btoa(CANARY)}`],
+  external_id: ["billing"],
+  metadata: [{ plan: "pro" }],
+  svix_id: ["ep_1"],
+  svix_version: [2, 3],
+  channels: [["eu", "us"], "eu, us"],
+  filter: [{ amount: 1 }],
+  description: ["Orders", "Orders"],
+  max_per_second: [0.5, "0.5"],
+  ordering: ["owner", "owner"],
+  on_dead: ["stop", "stop"],
+  retry_schedule: [[30, 300], "30s, 5m"],
+  timeout_seconds: [5, "5"],
+  success_statuses: [[302, 409], "302, 409"],
+  body: ["data", "data"],
+  enabled: [false],
+  paused: [true],
+  headers: [{ "X-Key": CANARY }],
+  header_changes: [{ "X-Key": CANARY }],
+  signature_versions: [["v1", "v1a"]],
+  legacy_signature: [{ header: "X-Signature", value: "{hex}", secret: CANARY }],
+  auth: [{ type: "bearer", token: CANARY }],
+  tls: [{ client_certificate: client.cert, client_key: client.key }],
+};
+
+function sampleOf(name: string, setting: Json): [value: unknown, text?: string] {
+  if (typeof setting.default === "boolean") return [!setting.default, setting.default ? "off" : "on"];
+  assert.ok(name in SAMPLES, `${name} needs a sample`);
+  return SAMPLES[name]!;
+}
+
+/** Each setting gets a tenant of its own, so that no limit or name is shared. */
+async function scene(api: Api, name: string) {
+  const target = name === "destination"
+    ? { destination: { ...sampleOf(name, {})[0] as Json, queue_url: "https://hooks.example.com/1/a" } }
+    : { url: URL_OK };
+  const key = (await api.key()).secret, tenant = await api.tenant(key, name.replaceAll("_", "-"));
+  const create = (more = {}) =>
+    api.call("POST", `/v1/tenants/${tenant}/webhooks`, {
+      key,
+      body: { ...target, events: ["*"], ...more },
+    });
+  const { id } = (await create()).body, path = `/v1/webhooks/${id}`;
+  return {
+    key,
+    tenant,
+    id,
+    create,
+    patch: (body: unknown) => api.call("PATCH", path, { key, body }),
+    read: async () => (await api.call("GET", path, { key })).body,
+    row: async () => (await api.services.kv.get(endpointKeys.endpoint(id))).value!,
+  };
+}
+
+function assertNoSecret(where: string, value: unknown): void {
+  for (const text of SECRET_TEXTS) {
+    assert.ok(!JSON.stringify(value).includes(text), `${where} shows a secret`);
+  }
+}
+
+Deno.test(
+  "endpoint settings: OpenAPI has each where it is declared",
+  withApi(async (api) => {
+    const { paths } = (await api.call("GET", "/openapi.json")).body, one = paths["/v1/webhooks/{webhook_id}"];
+    const fields = ({ content }: Json) => content["application/json"].schema.properties;
+    const places = {
+      create: fields(paths["/v1/webhooks"].post.requestBody),
+      update: fields(one.patch.requestBody),
+      shown: fields(one.get.responses[200]),
+    };
+    for (const [name, setting] of settingList) {
+      for (const place of ["create", "update", "shown"] as const) {
+        assert.equal(name in places[place], setting[place] !== undefined, `${name} in ${place}`);
+      }
+    }
+  }),
+);
+
+Deno.test(
+  "endpoint settings: each is taken, stored, shown and listed as changed, and no secret is shown",
+  withApi(async (api) => {
+    for (const [name, setting] of settingList) {
+      const s = await scene(api, name), old = await s.row();
+      const value = name === "identity_ids" ? [await api.identity(s.tenant)] : sampleOf(name, setting)[0];
+      assert.equal(
+        SECRET_TEXTS.some((text) => JSON.stringify(value).includes(text)),
+        "secret" in setting,
+        name,
+      );
+      const created = await s.create({ [name]: value });
+      if (setting.create) assert.equal(created.status, 201, created.text);
+      else refused(created, 400, "invalid_request");
+      if (name === "external_id") await api.call("DELETE", `/v1/webhooks/${created.body.id}`, { key: s.key });
+      const patched = await s.patch({ [name]: value });
+      if (setting.update) assert.equal(patched.status, 200, patched.text);
+      else refused(patched, 400, "invalid_request");
+
+      const row = await s.row(), changes = changedSettings(old, row);
+      // A new endpoint's response has its signing secret, once.
+      assertNoSecret(name, [{ ...created.body, secret: null }, patched.body, await s.read(), row, changes]);
+      endpointRow.strict().parse(row);
+      if (setting.shown && !setting.secret) {
+        if (setting.create) assert.deepEqual(created.body[name], value, name);
+        if (setting.update) assert.deepEqual((await s.read())[name], value, name);
+      }
+      if (!setting.update) continue;
+      const listed = name === "header_changes" ? "headers" : name;
+      assert.deepEqual(
+        changes.find((change) => change.name === listed),
+        setting.secret ? { name: listed } : { name, from: setting.show!(old, false), to: value },
+      );
+      const { events, other_rules } = matchingBefore(old, changes);
+      assert.equal(Boolean(events || other_rules), Boolean(setting.matching), name);
+      await s.patch({});
+      assert.deepEqual(changedSettings(row, await s.row()), [], `${name} stays when it is not given`);
+    }
+  }),
+);
+
+Deno.test(
+  "endpoint settings: a plain one has its option, its line, its form field and its row",
+  withApi(async (api) => {
+    const update = endpointCommands.find(({ name }) => name === "endpoints update")!;
+    for (const [name, setting] of settingList) {
+      if (!setting.plain) continue;
+      const { option, line, choices, parse, help } = setting.plain, [value, text] = sampleOf(name, setting);
+      const s = await scene(api, name),
+        page = `/console/endpoints/${s.id}`,
+        visitor = await signedIn(api, s.key);
+      const [section] = Object.entries(SECTIONS).find(([, { parts, rare }]) =>
+        [...parts, ...rare?.parts ?? []].some((part) => part.setting === name)
+      )!;
+      const path = page + sectionPath(section), form = (await visitor.get(path)).text;
+      assert.ok(form.includes(`<label for="${name}">${setting.label}</label>`), `${name} has a field`);
+      if (name !== "description") {
+        assert.ok(form.replaceAll("&#39;", "'").includes(help), `${name} has its help`);
+      }
+      const typed = Object.keys(choices ?? {}).find((choice) => parse?.(choice) === value) ?? text!;
+      assert.equal(
+        (await visitor.post(path, { url: URL_OK, all: "1", [name]: typed })).status,
+        303,
+      );
+      const shown = await s.read();
+      assert.deepEqual(shown[name], value, name);
+      const saved = choices ? `<option value="${typed}" selected>${choices[typed]}<` : `value="${typed}"`;
+      assert.ok((await visitor.get(path)).text.includes(saved), `the form shows ${name}`);
+      if (name in FLAGS) {
+        const reader = await signedIn(api, (await api.key({ permissions: ["webhooks:read"] })).secret);
+        const settings = (await reader.get(path)).text;
+        assert.ok(
+          settings.includes(`<dt>${setting.label}</dt><dd>${choices![typed]}</dd>`),
+          `${name} has a row`,
+        );
+      }
+      if (line) assert.equal(new Map(settingLines(shown)).get(line), text, `${name} has a line`);
+      if (!option) continue;
+      const words = [s.id, `--${option.name ?? name.replaceAll("_", "-")}`, ...option.sets ? [] : [text!]];
+      const { values, args } = readLine(update, words);
+      assert.deepEqual(await endpointFields(new Line(values, args, { env: () => ({}) } as never)), {
+        [name]: value,
+      });
+    }
+  }),
+);
+
+Deno.test(
+  "endpoint settings: another order is no change, and a secret behind the same mask is one",
+  withApi(async (api) => {
+    const s = await scene(api, "changes"), slack = URLS.slack.replace(/\w+$/, "");
+    await s.patch({ channels: ["a", "b"], metadata: { a: "1", b: "2" }, headers: { "X-Key": "one" } });
+    const old = await s.row();
+    await s.patch({ channels: ["b", "a"], metadata: { b: "2", a: "1" }, headers: { "X-Key": "two" } });
+    assert.deepEqual(changedSettings(old, await s.row()), [{ name: "headers" }]);
+    assert.deepEqual(changedSettings({ ...old, url: `${slack}one` }, { ...old, url: `${slack}two` }), [
+      { name: "url", from: `${slack}***`, to: `${slack}***` },
+    ]);
+  }),
+);
+
+Deno.test(
+  "U1: a flag with a store version leaves its default only from that version on",
+  withApi(async (api) => {
+    for (const [name, flag] of Object.entries(FLAGS)) {
+      if (flag.since === undefined) continue;
+      const s = await scene(api, name);
+      Object.assign(api.services, { schema: { version: flag.since - 1 } });
+      refused(await s.patch({ [name]: !flag.default }), 409, "invalid_state");
+      assert.equal((await s.patch({ [name]: flag.default })).status, 200);
+      Object.assign(api.services, { schema: { version: flag.since } });
+      assert.equal((await s.patch({ [name]: !flag.default })).body[name], !flag.default);
+    }
+  }),
+);

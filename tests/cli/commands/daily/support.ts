@@ -1,0 +1,58 @@
+/** Runs command lines in this process, against an API on a local socket. */
+import { runCommand, type Runtime } from "../../../../cli/run.ts";
+import { denoHost } from "../../../../runtimes/deno/host.ts";
+import type { Json } from "../../../routes/api/support.ts";
+import { within } from "../../../support/within.ts";
+
+export interface Output {
+  code: number;
+  out: string;
+  err: string;
+}
+
+/** @param text its words are separated by spaces @param ask stands for a person at a terminal */
+export async function runLine(
+  env: Record<string, string>,
+  text: string,
+  ask?: Runtime["ask"],
+): Promise<Output> {
+  const output = { code: -1, out: "", err: "" }, { log, error } = console;
+  console.log = (line) => output.out += `${line}\n`;
+  console.error = (line) => output.err += `${line}\n`;
+  try {
+    await within(
+      text,
+      runCommand(text.split(" "), {
+        version: "test",
+        host: (variables) => ({ ...denoHost(), env: () => ({ ...variables, ...env }) }),
+        ask,
+        end: (code) => output.code = code,
+      }),
+    );
+    return output;
+  } finally {
+    Object.assign(console, { log, error });
+  }
+}
+
+export interface Terminal extends AsyncDisposable {
+  url: string;
+  run(text: string, key?: string): Promise<Output>;
+  json(text: string, key?: string): Promise<Json>;
+}
+
+export function terminalFor(respond: (request: Request) => Promise<Response>, defaultKey: string): Terminal {
+  const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, (request) => respond(request));
+  const url = `http://127.0.0.1:${server.addr.port}`;
+  const run: Terminal["run"] = (text, key = defaultKey) =>
+    runLine({ PYLOTA_URL: url, PYLOTA_KEY: key }, text);
+  return {
+    url,
+    run,
+    async json(text, key) {
+      const { out, err } = await run(`${text} --json`, key);
+      return JSON.parse(out || err);
+    },
+    [Symbol.asyncDispose]: () => server.shutdown(),
+  };
+}

@@ -1,0 +1,121 @@
+/** Variables in a configuration: their types, where they stay literal, and a diff without them. */
+import assert from "node:assert/strict";
+import { URL_OK } from "../../routes/api/support.ts";
+import { withOperator } from "./support.ts";
+
+const fileOf = (fields: object): object => ({ endpoints: { a: { url: URL_OK, events: ["*"], ...fields } } });
+
+Deno.test(
+  "config: a variable becomes a number or a boolean only where the field needs one",
+  withOperator(async (o) => {
+    o.env = { PYLOTA_N: "5", PYLOTA_B: "False", PYLOTA_KIND: "s3" };
+    const n = "${PYLOTA_N}", b = "${PYLOTA_B}";
+    const file = {
+      ...fileOf({
+        max_per_second: n,
+        retry_schedule: [n],
+        enabled: b,
+        allow_unknown_types: b,
+        channels: [n, b],
+      }),
+      policies: { acme: { retention: { events_days: n }, keep_answers: b } },
+      portal_options: { disabled_kinds: ["${PYLOTA_KIND}"] },
+    };
+    await o.expect(0, "config apply", file);
+    await o.expect(0, "config diff", file);
+    const { endpoints: { a }, policies, portal_options } = (await o.expect(0, "config export")).json;
+    assert.deepEqual([a.max_per_second, a.retry_schedule, a.enabled, a.channels], [5, [5], false, [
+      "5",
+      "False",
+    ]]);
+    assert.deepEqual(policies.acme, { retention: { events_days: 5 }, keep_answers: false });
+    assert.deepEqual(portal_options.disabled_kinds, ["s3"]);
+    o.env = { PYLOTA_N: "1,5", PYLOTA_B: "off" };
+    assert.match(
+      (await o.expect(1, "config diff", file)).text,
+      /a number .* PYLOTA_N[^]*true or false: correct PYLOTA_B/,
+    );
+    o.env = {};
+    assert.match((await o.expect(1, "config diff", file)).text, /max_per_second needs the variable/);
+  }),
+);
+
+Deno.test(
+  "config: a variable that is not replaced gets a warning",
+  withOperator(async (o) => {
+    const text = "${PYLOTA_STAGE}";
+    for (
+      const file of [
+        ...[text, "${STAGE}", "$PYLOTA_STAGE"].map((one) => fileOf({ filter: { stage: { $in: [one] } } })),
+        fileOf({ metadata: { [text]: "x" } }),
+        fileOf({ transformation: { code: `export default () => ({ body: { a: "${text}" } });` } }),
+        { types: { a: { description: text } } },
+        { policies: { [text]: {} } },
+      ]
+    ) {
+      assert.match(
+        (await o.expect(3, "config diff", file)).notices.join(),
+        /STAGE\}?, which is not replaced/,
+      );
+    }
+  }),
+);
+
+Deno.test(
+  "config diff: compares everything beside an unset secret, and never shows or moves the stored one",
+  withOperator(async (o) => {
+    const auth = { type: "basic", username: "${PYLOTA_A}", password: "" },
+      headers = { "X-Key": "${PYLOTA_A}" };
+    o.env = { PYLOTA_A: "hidden-1" };
+    await o.expect(0, "config apply", fileOf({ auth, headers }));
+    o.env = {};
+    const cases: [object, number, RegExp][] = [
+      [{}, 0, /matches/],
+      [{ timeout_seconds: 5 }, 3, /a\n +timeout_seconds: null -> 5\n\n/],
+      [{ headers: { ...headers, "X-New": "${PYLOTA_B}" } }, 3, /a\n +headers.x-new: added\n\n/],
+      [{ auth: { ...auth, password: "new" } }, 3, /auth.password/],
+      [{ tls: { client_key: "${PYLOTA_B}" } }, 3, /tls.client_key: added/],
+      [{ timout: 5, tls: { client_key: "${PYLOTA_B}" } }, 1, /timout is not a known/],
+    ];
+    for (const [fields, code, text] of cases) {
+      const ran = await o.expectNoWrite(code, "config diff", fileOf({ auth, headers, ...fields }));
+      assert.match(ran.text, text);
+      assert.doesNotMatch(JSON.stringify(ran), /hidden/);
+    }
+    const settings = {
+      url: URL_OK,
+      events: ["*"],
+      auth: { ...auth, username: { withheld: true }, password: "new" },
+    };
+    const body = { entries: [{ section: "endpoints", name: "a", settings }] };
+    assert.doesNotMatch(JSON.stringify(await o.call("POST", "/v1/config/diff", body)), /hidden/);
+    assert.equal((await o.call("POST", "/v1/config/apply", body)).results[0].errors[0].path, "auth.username");
+  }),
+);
+
+Deno.test(
+  "config: a variable in another tool's syntax gets a warning, and an ordinary secret none",
+  withOperator(async (o) => {
+    o.env = { PYLOTA_T: "$FROM_VARIABLE" };
+    const isWarned = async (text: string) =>
+      /seems to name a variable/.test(
+        (await o.expect(3, "config diff", fileOf({ headers: { a: `Bearer ${text}` } }))).notices.join(),
+      );
+    for (
+      const text of [
+        "$CRM_TOKEN",
+        "$(PYLOTA_T)",
+        "$(cat t)",
+        "{{ token }}",
+        "{PYLOTA_T}",
+        "%TOKEN%",
+        "PYLOTA_T",
+      ]
+    ) {
+      assert.ok(await isWarned(text), text);
+    }
+    for (const text of ["${PYLOTA_T}", "pa$$WORD", "$2b$10$AB", "/%C3%A4%"]) {
+      assert.ok(!await isWarned(text), text);
+    }
+  }),
+);

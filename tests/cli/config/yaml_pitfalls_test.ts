@@ -1,0 +1,133 @@
+/** YAML that does not mean what was typed is refused, or gets a warning. */
+import assert from "node:assert/strict";
+import { URL_OK } from "../../routes/api/support.ts";
+import { read, refusalOf } from "../types/support.ts";
+import { secretOf, withOperator } from "./support.ts";
+
+const endpoint = (fields: string): string =>
+  `endpoints:\n  a:\n    url: ${URL_OK}\n    events: ["*"]\n    secret: ${secretOf("A")}\n${
+    fields.replace(/^/gm, "    ")
+  }\n`;
+const COLORS = "paint:\n  schema:\n    enum:\n      - red\n      - #fff\n";
+
+Deno.test(
+  "config: a lost value is refused, and the message names the fix",
+  withOperator(async (o) => {
+    const cases: [string, RegExp][] = [
+      [endpoint("filter:\n  channel: #ops"), /line 7: endpoints.a.filter.channel has no value.* # in quotes/],
+      [endpoint("filter:\n  $or:\n    - a:\n        $in:\n          - #x"), /\$or.0.a.\$in.0 has no value/],
+      [endpoint("filter: {state:paid}"), /state:paid has no value: write a colon and a space/],
+      [endpoint("filter: {city: Paris, Texas}"), /Texas has no value.* comma/],
+      [endpoint("filter:\n  tag: &new"), /begins with & in quotes/],
+      [`x-f: &f\n  channel: #ops\n${endpoint("filter: *f")}`, /filter.channel has no value/],
+      [`x-f: &f\n  description: #1\n${endpoint("<<: [*f]")}`, /a.description has no value/],
+      [`types:\n${COLORS.replace(/^/gm, " ")}`, /enum.1 has no value/],
+      ["types:\n a:\n  schema:\n   const: #fff", /const has no value/],
+      [endpoint("auth:\n  type: bearer\n  token: #abc"), /token has no value/],
+      ["types: {a: {schema: {type: [string, null]}}}", /write "null" in quotes/],
+      ["types: {a: {schema: {required: [404]}}}", /name in quotes/],
+      [endpoint("channels: [*]"), /in quotes, such as "\*"/],
+      [endpoint("channels:\n  - *"), /in quotes, such as "\*"/],
+      [endpoint("channels: [*.paid]"), /begins with \* in quotes/],
+      [endpoint("headers: {X-T: ${PYLOTA_T}}"), /\$\{…\} in quotes/],
+      [endpoint('headers: {"X-T": Bearer ${PYLOTA_T}}'), /\$\{…\} in quotes/],
+      [endpoint("headers: {\n  X-T: ${PYLOTA_T}\n  }"), /\$\{…\} in quotes/],
+      ...[
+        "{channel: #ops}",
+        "{a: [#x]}",
+        "{a: @ann}",
+        "{a: !paid}",
+        "\n  a: >100",
+        "\n  a: {{x}}",
+        "\n  a: Re: hi",
+        "\n  a: [eu] shop",
+      ]
+        .map((filter): [string, RegExp] => [endpoint(`filter: ${filter}`), /put .* in quotes/]),
+      ['types: {a: {schema: {pattern: "\\d"}}}', /single quotes/],
+    ];
+    for (const [file, message] of cases) {
+      assert.match((await o.expect(1, "config apply", file)).text, message);
+    }
+  }),
+);
+
+Deno.test(
+  "config: a value that YAML cuts off or converts gets a warning that does not repeat it",
+  withOperator(async (o) => {
+    const cases: [string, RegExp][] = [
+      [endpoint("headers:\n  X-Key: hidden #hidden"), /line 7: endpoints.a.headers.X-Key is cut off/],
+      [endpoint("description: The # of orders"), /is cut off/],
+      ...["+4930123", "1.10", "0x1F", "12e4"].map((
+        text,
+      ): [string, RegExp] => [endpoint(`filter: {a: ${text}}`), /is read as a number/]),
+      [endpoint("filter: {a: Null}"), /is read as null/],
+      [endpoint("filter: {a: ! hidden}"), /tag \(!\) that is ignored/],
+      [endpoint("filter: {a: !!binary aGk=}"), /tag \(!\) that is ignored/],
+      [endpoint("description: &hidden more"), /anchor/],
+      [endpoint("filter:\n  a: >5"), /is empty/],
+      [endpoint("filter:\n  a:\n    - x\n      - y"), /align the items/],
+      [
+        endpoint("transformation:\n  code: >\n    export default () => ({ body: {} }); // note\n    more();"),
+        /hides the next line/,
+      ],
+      ["policies:\n a:\n  retention:\n   events_days:", /events_days has no value/],
+      ['types: {a: {schema: {pattern: "\\bx"}}}', /backspace/],
+      ["types: {a: {schema: {type: string, enum: [a, true]}}}", /index 1 .* never accepted/],
+      [
+        `types: {a: {schema: {properties: {paid: {type: boolean}}}}}\n${endpoint("filter: {paid: yes}")}`,
+        /filter.paid holds a boolean/,
+      ],
+    ];
+    for (const [file, message] of cases) {
+      const notices = (await o.expect(3, "config diff", file)).notices.join();
+      assert.match(notices, message);
+      assert.doesNotMatch(notices, /hidden/);
+    }
+  }),
+);
+
+Deno.test(
+  "config: what is written on purpose gets no warning",
+  withOperator(async (o) => {
+    const file = "x-f: &f\n  a:\n" +
+      endpoint(
+        'description: CRM # ours\nfilter: { <<: *f, a: null, b: ~, c: "#ops", d: !!str 1.10, e: &e C#, f: *e }',
+      );
+    assert.deepEqual((await o.expect(0, "config apply", file)).json.warnings, []);
+    assert.deepEqual((await o.expect(0, "config export")).json.endpoints.a.filter, {
+      a: null,
+      b: null,
+      c: "#ops",
+      d: "1.10",
+      e: "C#",
+      f: "C#",
+    });
+  }),
+);
+
+Deno.test(
+  "types push: a blank value gets a warning, also in a referenced file",
+  withOperator(async (o) => {
+    const { json } = await o.expect(0, "types push", `bare:\n---\n${COLORS}`);
+    assert.deepEqual(json.warnings.map(({ path }: { path: string }) => path), [
+      "line 7: paint.schema.enum.1",
+    ]);
+    assert.match(await refusalOf({ "t.yaml": "a:\n schema:\n  $ref: #/$defs/b" }), /# in quotes/);
+    const { warnings } = await read({
+      "api.yaml":
+        "openapi: 3.1.0\ninfo:\n title:\nwebhooks: {a: {post: {requestBody: {content: {application/json: {schema: {$ref: 'b.yaml#/paint/schema'}}}}}}}",
+      "b.yaml": COLORS,
+    });
+    assert.match(warnings.map(({ path }) => path).join(" "), /^\S+b.yaml, line 5: paint.schema.enum.1$/);
+  }),
+);
+
+Deno.test(
+  "config: numbers get no warning where the same file declares a number",
+  withOperator(async (o) => {
+    const types =
+      "types: {a: {schema: {properties: {n: {type: number}, tax: {type: number, enum: [0.10]}}}}}\n";
+    const { json } = await o.expect(0, "config apply", types + endpoint("filter: {n: {$gte: 5}}"));
+    assert.deepEqual(json.warnings, []);
+  }),
+);

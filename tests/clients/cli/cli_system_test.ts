@@ -1,0 +1,155 @@
+/** The command `pylota` as people run it, against a running service and a receiver on this machine. */
+import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
+import { Webhook } from "standardwebhooks";
+import { listenCommand } from "../../../clients/command.ts";
+import { RELEASE } from "../../../lib/release.ts";
+import { hasNode, requireNode } from "../../../tools/test/nodes.ts";
+import { makeMachine } from "../../e2e/install/machine.ts";
+import { installNpm, NPM_VERSIONS } from "../../e2e/install/npm_versions.ts";
+import { makePlace, platformKey, Process, startService } from "../../e2e/process/support/process.ts";
+import { eventually } from "../../support/within.ts";
+
+const COMMAND = fileURLToPath(new URL("../../../clients/cli/pylota.js", import.meta.url));
+
+/** Starts a program. What is written to `type` are keys. */
+function start(program: string, args: string[], cwd: string, env: Record<string, string> = {}) {
+  const child = new Deno.Command(program, {
+    args,
+    cwd,
+    env: { npm_config_cache: `${cwd}/npm`, npm_config_update_notifier: "false", ...env },
+    stdin: "piped",
+    stdout: "piped",
+    stderr: "piped",
+  }).spawn();
+  const writer = child.stdin.getWriter();
+  return {
+    process: new Process(child),
+    type: (keys: string) => writer.write(new TextEncoder().encode(keys)),
+  };
+}
+
+/** A receiver as somebody writes it, with the verifier of the standard. */
+function startReceiver(secret: () => string) {
+  const ids: string[] = [], paths = new Set<string>();
+  const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {
+    const { headers, url } = request;
+    new Webhook(secret()).verify(await request.text(), Object.fromEntries(headers));
+    ids.push(headers.get("webhook-id")!);
+    paths.add(new URL(url).pathname);
+    return new Response("thank \u001b[2Jyou");
+  });
+  return { ids, paths, port: server.addr.port, stop: () => server.shutdown() };
+}
+
+const secretIn = ({ output }: Process): string => /whsec_[\w+/=]+/.exec(output)?.[0] ?? "";
+
+async function listens(process: Process): Promise<void> {
+  await eventually("it listens", () => {
+    assert.ok(!process.ended, process.output);
+    return secretIn(process) !== "";
+  });
+}
+
+/** A running service with a tenant of its application, and events for it. */
+async function ready(env: Record<string, string>) {
+  const origin = `http://localhost:${env.PM_PORT}`, key = await platformKey(env);
+  const call = async (method: string, path: string, body: unknown) => {
+    const headers = { authorization: `Bearer ${key}`, "content-type": "application/json" };
+    const response = await fetch(`${origin}${path}`, { method, headers, body: JSON.stringify(body) });
+    const text = await response.text();
+    assert.ok(response.ok, text);
+    return JSON.parse(text);
+  };
+  const service = await startService(env);
+  await call("PUT", "/v1/tenants/customer_42", { name: "Customer 42" });
+  await call("PUT", "/v1/tenants/customer_42/event-types/order.paid", { schema: true, example: {} });
+  const send = async (): Promise<string> => {
+    const body = { tenant: "customer_42", type: "order.paid", data: { amount: 42.5 } };
+    return (await call("POST", "/v1/events", body)).event.id;
+  };
+  return { origin, key, service, send };
+}
+
+Deno.test("cli: npx brings it from the service, and keys send an event again", async () => {
+  await using place = await makePlace();
+  const { origin, key, service, send } = await ready(place.env);
+  const receiver = startReceiver(() => secretIn(cli.process));
+  // A terminal, which only `script` gives.
+  const command = listenCommand({ origin, version: RELEASE }, key, `localhost:${receiver.port}/hook`);
+  const cli = start("script", ["-qfec", `${command} --tenant customer_42`, "/dev/null"], place.folder);
+  try {
+    await listens(cli.process);
+    const address = new RegExp(`Listening at ${origin} `);
+    assert.match(
+      cli.process.output,
+      address,
+      "the address that was typed, not what the service calls itself",
+    );
+    const id = await send();
+    await eventually("the event arrives", () => receiver.ids.length === 1);
+    await cli.type("r");
+    await eventually("it arrives again", () => receiver.ids.length === 2);
+    await cli.type("1");
+    await eventually("and again", () => receiver.ids.length === 3);
+    assert.deepEqual(receiver.ids, [id, id, id]);
+    await cli.type("q");
+    assert.equal((await cli.process.done()).code, 0, cli.process.output);
+  } finally {
+    await cli.process.end("SIGKILL");
+    await service.end("SIGTERM");
+    await receiver.stop();
+  }
+});
+
+Deno.test("cli: the printed npx command runs on npm 10, 11 and 12", { ignore: !hasNode() }, async () => {
+  await using place = await makePlace();
+  await using _service = await startService(place.env);
+  const command = listenCommand(
+    { origin: `http://127.0.0.1:${place.env.PM_PORT}`, version: RELEASE },
+    "pml_x",
+  );
+  for (const version of NPM_VERSIONS) {
+    const programs = { node: requireNode().path, ...await installNpm(place.folder, version) };
+    const machine = await makeMachine(`${place.folder}/${version}`, programs);
+    const { stdout } = await machine.expect("sh", ["-c", `${command} --help`], {
+      npm_config_cache: machine.home,
+    });
+    assert.match(stdout, /pylota listen/, version);
+  }
+});
+
+Deno.test("cli: each event comes once, also over a kill of the service", async () => {
+  await using place = await makePlace();
+  const { origin, key, service: first, send } = await ready(place.env);
+  let service = first;
+  const receiver = startReceiver(() => secretIn(cli.process));
+  const args = [COMMAND, "listen", `${receiver.port}/hook`, "--tenant", "customer_42", "--url", origin];
+  const cli = start("node", args, place.folder, { PYLOTA_KEY: key });
+  try {
+    await listens(cli.process);
+    const sent = [await send()];
+    await eventually("the first event", () => receiver.ids.length === 1);
+    await service.end("SIGKILL");
+    service = await startService(place.env);
+    sent.push(await send(), await send());
+    await eventually("the events after the restart", () => cli.process.output.split("✓ 200").length > 3);
+    assert.deepEqual([receiver.ids, [...receiver.paths]], [sent, ["/hook"]]);
+    await receiver.stop();
+    await send();
+    await cli.process.says(/Nobody listens at/);
+    assert.match(cli.process.output, /thank \\u001b\[2Jyou/, "control characters are made visible");
+    // deno-lint-ignore no-control-regex -- that there is none is the point
+    assert.doesNotMatch(cli.process.output, /\u001b/, "no colours where there is no terminal");
+    assert.equal((await cli.process.end("SIGTERM")).code, 0, cli.process.output);
+
+    const wrongKey = key.replace(/.$/, (last) => last === "0" ? "1" : "0");
+    const wrong = start("node", [...args, "--key", wrongKey], place.folder);
+    const refused = await wrong.process.done();
+    assert.equal(refused.code, 1);
+    assert.match(refused.stderr, /^Cannot authenticate the request/);
+  } finally {
+    await cli.process.end("SIGKILL");
+    await service.end("SIGTERM");
+  }
+});

@@ -1,0 +1,171 @@
+/** U1: the queue of an older store moves into its table while that store is in use, or waits and says why. */
+import assert from "node:assert/strict";
+import { checkTables } from "../../../../actors/doctor/store.ts";
+import { unpackCommit } from "../../../../bench/snapshots.ts";
+import { RELEASES } from "../../../../bench/suite/releases.ts";
+import { Connection } from "../../../../lib/postgres/connection.ts";
+import type { Key } from "../../../../lib/store/key.ts";
+import type { Kv } from "../../../../lib/store/kv.ts";
+import { makePlace } from "../../../e2e/process/support/process.ts";
+import { BadLine } from "../../../support/bad_line.ts";
+import { ManualTime } from "../../../support/manual_time.ts";
+import { PgBouncer } from "../../../support/pgbouncer.ts";
+import { PgServer } from "../../../support/postgres.ts";
+import { postgresPorts } from "../../../support/postgres_ports.ts";
+import { psql } from "../../../support/psql.ts";
+import { sharedPostgres } from "../../../support/shared_postgres.ts";
+import { eventually, within } from "../../../support/within.ts";
+import { createFirstSchema, familiesIn, isMoved, open, setAll, shortMinutes, test } from "./support.ts";
+
+const JOBS = 4_000, JOB: Key<number> = ["job", 0];
+const CUT_OFF = "select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'pylota'";
+
+/** Gives jobs new keys all over their range, as claims do, and counts each claim in the job and in the history. */
+function startClaiming(kv: Kv, name: string): { stop(): Promise<number> } {
+  let isStopped = false, claims = 0;
+  const running = (async () => {
+    for (let n = 1; !isStopped || claims === 0; n++) {
+      try {
+        for await (
+          const job of kv.list<number>({ prefix: ["job"], start: ["job", n * 613 % JOBS] }, { limit: 1 })
+        ) {
+          const { ok } = await kv.atomic().check(job).delete(job.key)
+            .set<number>(["job", n * 997 % JOBS, name, n], job.value + 1).set<number>(["attempt", name, n], 1)
+            .commit();
+          if (ok) claims++;
+        }
+      } catch (error) {
+        if ((error as Error).name !== "StoreError") throw error; // each release has its own class
+      }
+    }
+    return claims;
+  })();
+  running.catch(() => {}); // `stop` reports it
+  return { stop: () => (isStopped = true, within("the claims end", running)) };
+}
+
+for (const isPooled of [false, true]) {
+  test(`U1: the queue moves beside release 0.11.0, ${isPooled ? "behind a pooler" : "directly"}`, async () => {
+    const server = await sharedPostgres(), admin = server.url();
+    await using place = await makePlace(), bouncer = isPooled ? await PgBouncer.start(server) : null;
+    await unpackCommit(RELEASES["0.11.0"]!, `${place.folder}/old`);
+    const release = await import(`${place.folder}/old/runtimes/deno/store/storage.ts`),
+      url = bouncer?.url ?? admin;
+    using stack = new DisposableStack();
+    const openOld = async (): Promise<Kv> =>
+      stack.adopt<Kv>((await release.openStore(url)).kv, (kv) => kv.close());
+    const old = await openOld();
+    await setAll(old, Array.from({ length: JOBS }, (_, i) => ({ key: ["job", i], value: 0 })));
+    await setAll(old, [{ key: ["ev"], value: "history" }, { key: ["health"], value: 1 }]);
+    const placeOfHistory = () =>
+      psql(
+        admin,
+        `select pg_relation_filenode(tableoid), ctid from pylota_store.rows where value = 'J"history"'`,
+      );
+    const before = await placeOfHistory(),
+      health = await old.get(["health"]),
+      callers = [startClaiming(old, "old")];
+
+    using next = await open(url), _second = await open(url);
+    callers.push(startClaiming(next.kv, "new"));
+    await eventually("the move begins", async () => (await familiesIn(admin, "queue")).includes("job"));
+    await psql(admin, CUT_OFF);
+    await eventually("the move ends", () => isMoved(admin));
+    const restarted = await openOld();
+    callers.push(startClaiming(restarted, "restarted"));
+
+    const claims = (await Promise.all(callers.map(({ stop }) => stop()))).reduce((a, b) => a + b);
+    for (const kv of [old, next.kv, restarted]) {
+      const jobs = await Array.fromAsync(kv.list<number>({ prefix: ["job"] }), ({ value }) => value);
+      assert.deepEqual([jobs.length, jobs.reduce((a, b) => a + b)], [JOBS, claims]);
+      assert.equal((await Array.fromAsync(kv.list({ prefix: ["attempt"] }))).length, claims);
+      assert.deepEqual(await kv.get(["health"]), health, "a moved row keeps its version");
+    }
+    assert.deepEqual(await familiesIn(admin, "rows"), ["attempt", "ev"]);
+    assert.equal(await placeOfHistory(), before);
+  });
+}
+
+test("no batch moves while a commit is open, also one that began before the upgrade", async () => {
+  const url = (await sharedPostgres()).url(), move = () => psql(url, "select pylota_store.move_queue(1)");
+  await createFirstSchema(url);
+  const writer = await Connection.open(url, postgresPorts);
+  const begin = (family: string) =>
+    writer.run(
+      `begin; select pylota_store.commit(array['\\002${family}\\000'::bytea], '{J1}', '{0}'${
+        ", '{}'".repeat(13)
+      })`,
+    );
+  for (const family of ["job", "line"]) {
+    await begin(family);
+    (await open(url)).kv.close();
+    assert.equal(await move(), "f");
+    await writer.run("commit");
+    assert.equal(await move(), "t");
+  }
+  writer.close();
+  assert.deepEqual(await familiesIn(url, "queue"), ["job", "line"]);
+});
+
+test("the store works while its upgrade waits for a publication, a lock and its owner", async () => {
+  const server = await sharedPostgres(), admin = server.url();
+  await psql(
+    admin,
+    "create role keeper login; create role service login; grant create on database postgres to keeper",
+  );
+  await createFirstSchema(server.url("postgres", "keeper"));
+  await psql(
+    admin,
+    `grant usage on schema pylota_store to service; grant all on all tables in schema pylota_store to service;
+    grant all on pylota_store.versions to service; create publication feed for table pylota_store.rows`,
+  );
+  const adviceToAdmin = async (): Promise<string> => {
+    using store = await open(admin);
+    return JSON.stringify(checkTables(store));
+  };
+  using service = await open(server.url("postgres", "service"), { timers: shortMinutes });
+  await service.kv.atomic().set(JOB, 1).commit();
+  assert.match(service.upgradeObstacle!()!, /Only the role keeper/);
+  assert.match(await adviceToAdmin(), /the publication feed/);
+  await psql(
+    admin,
+    `set role keeper; create table pylota_store.queue () inherits (pylota_store.rows);
+    reset role; alter publication feed add table pylota_store.queue; alter table pylota_store.queue replica identity full`,
+  );
+  assert.ok((await service.kv.atomic().check(await service.kv.get(JOB)).set(JOB, 1).commit()).ok);
+  const dump = await Connection.open(admin, postgresPorts);
+  await dump.run("begin; lock pylota_store.release in access share mode");
+  assert.match(await adviceToAdmin(), /lock timeout/);
+  await dump.run("commit").finally(() => dump.close());
+  await eventually("the owner upgrades it", async () => await adviceToAdmin() === "[]");
+  await eventually("the service moves the queue", () => isMoved(admin));
+  assert.equal((await service.kv.get(JOB)).value, 1);
+  assert.equal(
+    await psql(
+      admin,
+      "select tableowner from pg_tables where tablename = 'queue' union select viewowner from pg_views where viewname = 'events'",
+    ),
+    "keeper",
+  );
+});
+
+test("calls that wait during a failover find their rows, although it lost the move", async () => {
+  await using primary = await PgServer.start(), line = new BadLine(primary.port);
+  const still = { timers: new ManualTime().group().timers };
+  await createFirstSchema(primary.url());
+  {
+    using first = await open(primary.url(), still);
+    await first.kv.atomic().set(JOB, 1).commit();
+  }
+  await using standby = await primary.standby();
+  await standby.stop();
+  await psql(primary.url(), "select pylota_store.move_queue(9);".repeat(3));
+  assert.ok(await isMoved(primary.url()));
+  using store = await open(line.through(primary.url()));
+  await primary.stop("immediate");
+  await standby.go();
+  await standby.promote();
+  const read = store.kv.get(JOB);
+  line.port = standby.port;
+  assert.equal((await within("it is read", read)).value, 1);
+});

@@ -1,0 +1,50 @@
+/** Stores in PostgreSQL with the present schema, or with that of release 0.11.0. */
+import firstSchema from "../../../../lib/store/drivers/postgres/schema/rows.sql" with { type: "text" };
+import { realIds, realNow, realTimers, type Timers } from "../../../../lib/runtime/ports.ts";
+import type { StorePorts } from "../../../../lib/store/drivers/driver.ts";
+import type { Key } from "../../../../lib/store/key.ts";
+import type { Kv } from "../../../../lib/store/kv.ts";
+import type { OpenedStore } from "../../../../lib/store/open_store.ts";
+import { openStore } from "../../../../runtimes/deno/store/storage.ts";
+import { whyNoPgBouncer } from "../../../support/pgbouncer.ts";
+import { whyNoPostgres } from "../../../support/postgres.ts";
+import { postgresPorts } from "../../../support/postgres_ports.ts";
+import { psql } from "../../../support/psql.ts";
+
+export const test = (name: string, fn: () => Promise<void>): void =>
+  Deno.test(`store in PostgreSQL: ${name}`, { ignore: (whyNoPostgres ?? whyNoPgBouncer) !== null }, fn);
+
+/** What the driver does every minute happens every second. */
+export const shortMinutes: Timers = {
+  ...realTimers,
+  after: (ms, run) => realTimers.after(ms === 60_000 ? 1_000 : ms, run),
+};
+
+export async function open(url: string, ports: Partial<StorePorts> = {}): Promise<OpenedStore & Disposable> {
+  const store = await openStore(url, { ...postgresPorts, ids: realIds(), now: realNow, ...ports });
+  return { ...store, [Symbol.dispose]: () => store.kv.close() };
+}
+
+export const createFirstSchema = (url: string): Promise<string> => psql(url, firstSchema);
+
+export async function setAll(
+  kv: Kv,
+  rows: readonly { key: Key<unknown>; value: unknown; expireIn?: number }[],
+  perCommit: number = 500,
+): Promise<void> {
+  for (let i = 0; i < rows.length; i += perCommit) {
+    const commit = kv.atomic();
+    for (const { key, value, ...options } of rows.slice(i, i + perCommit)) commit.set(key, value, options);
+    await commit.commit();
+  }
+}
+
+/** The families that a table itself has rows of, in order. */
+export const familiesIn = async (url: string, table: "rows" | "queue"): Promise<string[]> =>
+  (await psql(
+    url,
+    `select distinct split_part(encode(substr(key, 2), 'escape'), '\\000', 1) from only pylota_store.${table} order by 1`,
+  )).split("\n");
+
+export const isMoved = async (url: string): Promise<boolean> =>
+  await psql(url, "select to_jsonb(r) ->> 'moved_before' from pylota_store.release r") === "\\xff";

@@ -1,0 +1,112 @@
+/** `emit`: what it refuses at once, and that the service accepts what it lets through. */
+import assert from "node:assert/strict";
+import { Outbox } from "../../../../clients/js/durable_object.js";
+import { MAX_BODY_BYTES } from "../../../../lib/limits.ts";
+import type { Json } from "../../../routes/api/support.ts";
+import { range, TENANT, TYPE, withRig } from "./support/rig.ts";
+
+const nested = (levels: number): unknown => range(levels).reduce<unknown>((inner) => [inner], 1);
+/** With its quotes and the type, it is as much as an event may have. */
+const LARGEST_TEXT = "x".repeat(524_086 - TYPE.length - 2);
+
+Deno.test(
+  "O1: a rollback leaves no event, table or alarm, and the next commit is sent",
+  withRig(async (rig) => {
+    assert.throws(() =>
+      rig.storage.transactionSync(() => {
+        rig.emit("a", "undone");
+        throw new Error("undo");
+      }), /undo/);
+    assert.deepEqual([rig.storage.dump(), rig.storage.alarm], [{}, null]);
+    const id = rig.emit("a", "committed");
+    await rig.advance(1);
+    assert.deepEqual([rig.accepted, rig.storage.alarm], [["committed"], null]);
+    assert.equal(rig.requests[0]!.events[0].event_id, id);
+  }),
+);
+
+Deno.test(
+  "outbox: an invalid event throws at once, and writes nothing",
+  withRig(async ({ outbox, storage }) => {
+    const cases: [args: [Json, Json, Json, Json?], reason: RegExp][] = [
+      [[42, TYPE, {}], /"tenant" is not valid/],
+      [["ten_1", TYPE, {}], /"tenant" is not valid/],
+      [["a\n", TYPE, {}], /"tenant" is not valid/],
+      [[TENANT, "order paid", {}], /type is not valid/],
+      [[TENANT, undefined, {}], /type is not valid/],
+      [[TENANT, "..", {}], /type is not valid/],
+      [[TENANT, TYPE, undefined], /data is undefined/],
+      [[TENANT, TYPE, Promise.resolve({})], /data is a promise/],
+      [[TENANT, TYPE, { n: NaN }], /n is NaN/],
+      [[TENANT, TYPE, { n: 1n }], /n is a bigint/],
+      [[TENANT, TYPE, { "\ud83d": 1 }], /surrogate/],
+      [[TENANT, TYPE, nested(62)], /deeper than 61/],
+      [[TENANT, TYPE, `${LARGEST_TEXT.slice(1)}é`], /524077 bytes, and 524076 are allowed/],
+      [[TENANT, TYPE, {}, 1001], /options are not an object/],
+      [[TENANT, TYPE, {}, { owner: "" }], /"owner" is not valid/],
+      [[TENANT, TYPE, {}, { owner: "é".repeat(129) }], /"owner" is not valid/],
+      [[TENANT, TYPE, {}, { owner: "\ud83d" }], /"owner" is not valid/],
+      [[TENANT, TYPE, {}, { event_id: "a\tb" }], /"event_id" is not valid/],
+      [[TENANT, TYPE, {}, { eventId: "a" }], /"eventId" is not an option/],
+      [[TENANT, TYPE, {}, { channels: ["a b"] }], /"channels" is not valid/],
+      [[TENANT, TYPE, {}, { channels: range(11).map(String) }], /"channels" is not valid/],
+    ];
+    for (const [args, message] of cases) {
+      assert.throws(() => outbox.emit(...args), { name: "TypeError", message });
+    }
+    assert.deepEqual([storage.dump(), storage.alarm], [{}, null]);
+    assert.throws(() => new Outbox({ storage } as Json, "pmk_x", { url: "http://a" }), /needs ctx\.storage/);
+    assert.throws(() => new Outbox(storage, undefined, { url: "http://a" }), /without an API key/);
+  }),
+);
+
+Deno.test(
+  "outbox: the service accepts events at each limit of emit, in requests within its own",
+  withRig(async (rig) => {
+    const longest = "é".repeat(128), channels = range(10).map((n) => `${n}`.repeat(128));
+    const all = [nested(61), LARGEST_TEXT, LARGEST_TEXT, "é".repeat(200_000), "é".repeat(200_000), null];
+    for (const data of all) rig.outbox.emit(longest, TYPE, data, { owner: longest, channels });
+    for (const n of range(1_001)) rig.emit("a", n);
+    await rig.advance(10);
+    assert.deepEqual(rig.logged, []);
+    assert.deepEqual(rig.accepted, [...all, ...range(1_001)]);
+    assert.ok(rig.requests.every(({ bytes }) => bytes <= MAX_BODY_BYTES));
+  }),
+);
+
+Deno.test(
+  "outbox: an event_id of the application's own is accepted once",
+  withRig(async (rig) => {
+    for (const n of range(2)) rig.outbox.emit(TENANT, TYPE, n, { owner: "a", event_id: "paid-1" });
+    await rig.advance(1);
+    assert.deepEqual([rig.accepted, rig.outbox.status().pending], [[0], 0]);
+  }),
+);
+
+Deno.test(
+  "outbox: deleteAll refuses to lose an event, and then leaves nothing",
+  withRig(async (rig) => {
+    rig.emit("a", "last");
+    await assert.rejects(rig.outbox.deleteAll(), /still has events \(1\)/);
+    rig.handler = () => rig.outbox.deleteAll();
+    rig.outbox.setAlarm(rig.api.now + 1_000);
+    await rig.advance(1_000);
+    assert.deepEqual([rig.outbox.status().pending, rig.outbox.parked().data], [0, []]);
+    assert.deepEqual([rig.accepted, rig.storage.dump(), rig.storage.alarm], [["last"], {}, null]);
+  }),
+);
+
+Deno.test(
+  "O4: an event in a position that was reused during a request is neither deleted nor a duplicate",
+  withRig(async (rig) => {
+    rig.emit("a", "before");
+    rig.network = async (_, forward) => {
+      rig.network = null;
+      await rig.storage.deleteAll();
+      rig.emit("a", "after");
+      return await forward();
+    };
+    await rig.advance(10);
+    assert.deepEqual(rig.accepted, ["before", "after"]);
+  }),
+);

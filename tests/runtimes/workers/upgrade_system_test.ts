@@ -1,0 +1,65 @@
+/** An object's storage that release 0.11.0 wrote, which is bundled from the repository's history. */
+import assert from "node:assert/strict";
+import { unpackCommit } from "../../../bench/snapshots.ts";
+import { RELEASES } from "../../../bench/suite/releases.ts";
+import { WORKERS_MAIN } from "../../../tools/workers/bundle_worker.ts";
+import {
+  type Answer,
+  listAll,
+  makeApi,
+  makeEndpoint,
+  makeTenant,
+  TYPE,
+} from "../../e2e/process/support/api.ts";
+import { FIRST_KEY, makePlace } from "../../e2e/process/support/process.ts";
+import { startReceiver } from "../../e2e/process/support/receiver.ts";
+import { eventually } from "../../support/within.ts";
+import { refusalOnWorkers, startOnWorkers } from "./support/service.ts";
+
+const EVENTS = 4;
+
+Deno.test("U1: a Workers store of 0.11.0 opens with its events, its keys and its pending deliveries", async () => {
+  let isUp = false;
+  await using receiver = startReceiver(() => isUp ? 204 : 503);
+  await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target, PM_RETRY_SCALE: "0.002" });
+  const { env, folder } = place, call = makeApi(env.PM_PORT!, FIRST_KEY);
+  await unpackCommit(RELEASES["0.11.0"]!, `${folder}/release`);
+  await using release = await startOnWorkers(env, `${folder}/release/${WORKERS_MAIN}`);
+  assert.equal((await call("GET", "/health")).body.version, "0.11.0");
+  const tenant = await makeTenant(call, "acme");
+  receiver.secrets.set("/in", (await makeEndpoint(call, tenant, receiver.url("/in"))).secret);
+  const send = (n: number): Promise<Answer> =>
+    call("POST", "/v1/events", { tenant, type: TYPE, owner: "cart", data: { n: `${n}` } }, {
+      "idempotency-key": `k${n}`,
+    });
+  const firsts = await Array.fromAsync({ length: EVENTS }, (_, n) => send(n));
+  const refusedBodies = await eventually("each delivery has failed", () => {
+    const bodies = new Set(receiver.arrivals.map(({ body }) => body));
+    return bodies.size === EVENTS && bodies;
+  });
+  await release.end("SIGKILL");
+
+  const inEu = { PM_WORKERS_JURISDICTION: "eu" };
+  assert.match(
+    await refusalOnWorkers({ ...env, ...inEu }),
+    /without a jurisdiction.* Unset PM_WORKERS_JURISDICTION/,
+  );
+  await using upgraded = await startOnWorkers({ ...env, PM_WORKERS_LOCATION: "weur" });
+  isUp = true;
+  for (const [n, first] of firsts.entries()) {
+    const { status, text, headers } = await send(n);
+    assert.deepEqual([status, text, headers.get("idempotent-replayed")], [201, first.text, "true"]);
+  }
+  assert.equal((await send(EVENTS)).body.event.sequence, EVENTS + 1);
+  const delivered = (): Set<string> => new Set(receiver.accepted("/in").map(({ body }) => body));
+  await eventually("old and new events arrive", () => delivered().size === EVENTS + 1);
+  assert.ok(refusedBodies.isSubsetOf(delivered()));
+  assert.ok(receiver.arrivals.every(({ error }) => error === null));
+  assert.equal((await listAll(call, `/v1/tenants/${tenant}/events`)).length, EVENTS + 1);
+  await upgraded.end("SIGKILL");
+
+  // After a rollback, the release must not put an empty store in the place of one in a jurisdiction.
+  await using other = await makePlace();
+  await (await startOnWorkers({ ...other.env, ...inEu })).end("SIGKILL");
+  assert.match(await refusalOnWorkers(other.env, `${folder}/release/${WORKERS_MAIN}`), /A later release/);
+});

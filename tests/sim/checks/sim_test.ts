@@ -1,0 +1,19 @@
+/** The simulator's own promises, and a quick batch of it. The long runs are `deno task sim --seeds 2000`. */
+import assert from "node:assert/strict";
+import { runScript, scriptOf } from "../seed.ts";
+import { assertSeedsHold, FAST_SEEDS } from "./seeds.ts";
+
+const FAULTS = ["killed", "step_jump", "step_outage", "step_freeze", "throw_after"];
+const ENDINGS = ["ended_delivered", "ended_dead", "ended_parked"];
+
+Deno.test(`never lose, never leak: ${FAST_SEEDS} seeds of faults, crashes and clock jumps break no rule`, () =>
+  assertSeedsHold({ from: 1, count: FAST_SEEDS }, [...FAULTS, ...ENDINGS, "fleet"]));
+
+Deno.test("a seed gives the same trace again, whatever ran before it", async () => {
+  const first = await runScript(scriptOf(3));
+  await runScript(scriptOf(4));
+  const again = await runScript(scriptOf(3));
+  assert.equal(again.hash, first.hash);
+  assert.deepEqual(again.lines, first.lines);
+  assert.notEqual((await runScript(scriptOf(5))).hash, first.hash);
+});
