@@ -247,7 +247,7 @@ test("D3: of the guard's corpus, the proxy hears only the checked addresses of a
   // The proxy opens no connection, and no name is resolved.
   await using mock = await mockProxy((socket) => socket.end("HTTP/1.1 503 Service Unavailable\r\n\r\n"));
   await using dialer = testDialer({ proxy: mock.proxy, permits: permits(RULES) });
-  const cases = parseCases(readFileSync(`${ROOT}tests/lib/http/ssrf/ssrf_urls.tsv`, "utf8"));
+  const cases = parseCases(readFileSync(`${ROOT}tests/corpus/ssrf_urls.tsv`, "utf8"));
   for (const { url, addresses, expected, line } of cases) {
     const answer = {
       a: addresses.filter((one) => !one.includes(":")),

@@ -52,7 +52,7 @@ async function requestToken(token_url: string, addresses: readonly string[], tls
 }
 
 test("D3: every row of the guard's corpus is judged the same as a token URL", async () => {
-  const cases = parseCases(readFileSync(`${ROOT}tests/lib/http/ssrf/ssrf_urls.tsv`, "utf8"));
+  const cases = parseCases(readFileSync(`${ROOT}tests/corpus/ssrf_urls.tsv`, "utf8"));
   assert.ok(cases.length > 400);
   for (const { url, addresses, expected, line, reason } of cases) {
     const { outcome, request } = await requestToken(url, addresses);

@@ -1,11 +1,11 @@
-/** The guard judges every row of `tests/lib/http/ssrf/ssrf_urls.tsv` as the row says. */
+/** The guard judges every row of `tests/corpus/ssrf_urls.tsv` as the row says. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { judgeCase, parseCases } from "../../../../tools/ssrf.ts";
 import { ROOT } from "../../../support/runtime.ts";
 
-const text = readFileSync(`${ROOT}tests/lib/http/ssrf/ssrf_urls.tsv`, "utf8");
+const text = readFileSync(`${ROOT}tests/corpus/ssrf_urls.tsv`, "utf8");
 const cases = parseCases(text);
 
 test("ssrf_url_rules, ssrf_ranges: every row of the corpus is judged as its reason says", async () => {

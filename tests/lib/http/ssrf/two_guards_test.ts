@@ -11,7 +11,7 @@ import { fc, mutated, runs } from "../../../support/runs.ts";
 import { addressIsPublic, notationsOf, urlIsFine, v6Bytes } from "./second_guard.ts";
 
 const RULES = { apiHost: null, consoleHost: null, platformDomain: null, allowedTargets: new Set<string>() };
-const CASES = parseCases(readFileSync(`${ROOT}tests/lib/http/ssrf/ssrf_urls.tsv`, "utf8"));
+const CASES = parseCases(readFileSync(`${ROOT}tests/corpus/ssrf_urls.tsv`, "utf8"));
 
 const PIECES = [
   ..."./:@?#%[]\\-_~0x&=,;*'\"<>^`{}|! \t\n\r\0",

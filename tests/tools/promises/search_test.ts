@@ -1,6 +1,6 @@
 /** How `deno task promises` finds a break's text and test. No real source is read here, so files may move. */
 import assert from "node:assert/strict";
-import { locate } from "../tools/promises/search.ts";
+import { locate } from "../../../tools/promises/search.ts";
 
 const BREAK = {
   invariant: "X1",

@@ -1,6 +1,6 @@
 /** Each invariant of ARCHITECTURE.md, and each name that others look for, stands in the name of a test. */
 import assert from "node:assert/strict";
-import { BREAKS } from "../tools/promises/breaks.ts";
+import { BREAKS } from "../../../tools/promises/breaks.ts";
 
 const NAMES = [
   "outbox_at_least_once",
@@ -25,7 +25,7 @@ const NAMES = [
   "no_content_in_logs",
 ];
 
-const TESTS = new URL("./", import.meta.url);
+const TESTS = new URL("../../", import.meta.url);
 
 /** The names given to `Deno.test` or to `test` of `node:test` in a source, with those in an object's `name`. */
 const namesIn = (source: string): string[] =>
@@ -51,7 +51,7 @@ Deno.test("names: each name that others look for stands in the name of a test", 
 });
 
 Deno.test("names: each invariant of ARCHITECTURE.md has a test named after it, and a break", async () => {
-  const page = await Deno.readTextFile(new URL("../ARCHITECTURE.md", TESTS));
+  const page = await Deno.readTextFile(new URL("../../../ARCHITECTURE.md", TESTS));
   const invariants = [...page.matchAll(/^- \*\*([A-Z]\d+)\*\*/gm)].map(([, name]) => name!);
   assert.deepEqual(withoutTest(invariants), []);
   assert.deepEqual(new Set(BREAKS.map(({ invariant }) => invariant)), new Set(invariants));
