@@ -1,17 +1,36 @@
-/**
- * `deno task release` builds the files of the version in `deno.json` into `dist/release/`, and adds the clients'
- * packages to `clients/released/`. It publishes nothing.
- */
+/** `deno task release`: cuts a release, or builds the files of the current version. It pushes and publishes nothing. */
 import { fileURLToPath } from "node:url";
+import { parseArgs } from "node:util";
 import { RELEASE } from "../lib/release.ts";
 import { buildRelease } from "./release/build_release.ts";
+import { cutRelease } from "./release/cut_release.ts";
+
+const ROOT: string = fileURLToPath(new URL("../", import.meta.url));
+const USAGE = `Usage:
+  deno task release VERSION           builds, tests, commits and tags a release, and opens the next version
+  deno task release VERSION --quick   does the same, but leaves most tests to the tag's workflow
+  deno task release                   builds the current version into dist/release/, and archives its clients`;
+
+/** @returns what to print */
+async function release(args: string[]): Promise<string> {
+  const { values: { quick = false, help }, positionals: [version, ...others] } = parseArgs({
+    args,
+    options: { quick: { type: "boolean" }, help: { type: "boolean" } },
+    allowPositionals: true,
+  });
+  if (help) return USAGE;
+  if (args.length === 0) return `${await buildRelease(ROOT, RELEASE)}\nThese files are in dist/release/.`;
+  if (version === undefined || others.length > 0) {
+    throw new Error(`Cannot release: name one version.\n${USAGE}`);
+  }
+  const date = new Date().toISOString().slice(0, 10);
+  const next = cutRelease(ROOT, { version, date, quick, output: "inherit" });
+  return `Release ${version} is tagged, and its files are in dist/release/. The branch is now at version ${next}.\n` +
+    `To publish the release, run: git push --atomic origin HEAD v${version}`;
+}
 
 try {
-  if (Deno.args.length > 0) {
-    throw new Error("Cannot release: the task takes no arguments. The version is the one in deno.json.");
-  }
-  const sums = await buildRelease(fileURLToPath(new URL("../", import.meta.url)), RELEASE);
-  console.log(`${sums}\nThese are in dist/release/. Commit clients/released/ if it has changed.`);
+  console.log(await release(Deno.args));
 } catch (error) {
   console.error((error as Error).message);
   Deno.exitCode = 1;
