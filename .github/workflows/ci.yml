@@ -3,7 +3,10 @@ name: CI
 on:
   push:
     branches: [main]
+    tags: ["v*"]
   pull_request:
+  schedule:
+    - cron: "17 2 * * 1"
   workflow_dispatch:
     inputs:
       long:
@@ -20,21 +23,71 @@ concurrency:
 
 jobs:
   test:
+    name: ${{ matrix.tier }}
+    strategy:
+      fail-fast: false
+      matrix:
+        # Only the tiers whose tests mount a small disk or create a network namespace are privileged.
+        include:
+          - { tier: check, options: --init }
+          - { tier: fast, options: --init }
+          - { tier: system, options: --init --privileged }
+          - { tier: node, options: --init --privileged }
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ inputs.long && 360 || 40 }}
+    timeout-minutes: 60
     container:
-      # .ci/packages names Debian's packages. Some system tests mount a small disk or create a network namespace.
-      image: node:20-bookworm
-      options: --init --privileged
+      image: node:20-bookworm # .ci/packages names Debian's packages
+      options: ${{ matrix.options }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # the upgrade tests check out earlier releases
           persist-credentials: false
-      - run: git config --global --add safe.directory '*'
-      - uses: mamba-org/setup-micromamba@v2 # .ci/install takes Node 24 and 26, helm and docker-compose from conda-forge
+      - uses: ./.github/actions/setup
         with:
-          init-shell: none
-      - run: bash .ci/run
-      - if: inputs.long
-        run: bash .ci/install && npx -y deno@2.9.6 task test:long
+          tier: ${{ matrix.tier }}
+      - run: bash .ci/run ${{ matrix.tier }}
+
+  long:
+    if: github.event_name == 'schedule' || github.ref_type == 'tag' || inputs.long
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    container:
+      image: node:20-bookworm
+      options: --init --privileged
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+        with:
+          tier: long
+      - run: bash .ci/install
+      - run: node tools/task.mjs test:long
+
+  # This job restores no cache, so that the published files come from the tag and the lock file alone.
+  release:
+    if: github.event_name == 'push' && github.ref_type == 'tag'
+    needs: [test, long]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - run: node tools/task.mjs release
+      - name: Check that the tag holds this release
+        run: |
+          if [ ! -f "dist/release/pylota-webhooks-${GITHUB_REF_NAME#v}.tgz" ] || [ -n "$(git status --porcelain)" ]; then
+            echo "Cannot publish $GITHUB_REF_NAME: its version or its archived clients differ. Tag with: deno task release VERSION"
+            exit 1
+          fi
+      - name: Attach the files to the tag
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          gh release create "$GITHUB_REF_NAME" dist/release/* --verify-tag --title "${GITHUB_REF_NAME#v}" \
+            --notes "See the [changelog]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/CHANGELOG.md)."
