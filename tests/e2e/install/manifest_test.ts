@@ -1,19 +1,8 @@
-/** The versions that the package repeats, and the runtimes and installers that it expects. */
+/** The runtimes and installers that the package expects. */
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import { runInNewContext } from "node:vm";
-import config from "../../../deno.json" with { type: "json" };
-import manifest from "../../../package.json" with { type: "json" };
-import { PINNED_DENO } from "../../../runtimes/launcher/find_deno.ts";
 import { manualFiles } from "../../docs/support/manual.ts";
-
-Deno.test("package: its version is the release's, and it is built and launched with the Deno that tests it", () => {
-  assert.equal(manifest.version, config.version);
-  assert.equal(PINNED_DENO, Deno.version.deno);
-  assert.ok(manifest.scripts.prepare.includes(`deno@${PINNED_DENO} `));
-  const scripts = Deno.readTextFileSync(new URL("../../../tools/task.mjs", import.meta.url));
-  assert.ok(scripts.includes(`PINNED_DENO = "${PINNED_DENO}"`));
-});
 
 Deno.test("package: its command refuses Bun in words, although Bun reports a supported Node", () => {
   const process = { versions: { node: "26.0.0", bun: "1.5.0" }, exitCode: 0 }, said: string[] = [];

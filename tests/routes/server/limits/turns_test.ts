@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import type { TimerId, Timers } from "../../../../lib/runtime/ports.ts";
 import { Entrance } from "../../../../lib/runtime/fair/entrance.ts";
 import { FairSemaphore } from "../../../../actors/ingest/fair_semaphore.ts";
+import { turn } from "../../../support/within.ts";
 
 /** Each round of the event loop is one call of `round`. */
 function rounds() {
@@ -12,7 +13,7 @@ function rounds() {
     const due = planned;
     planned = [];
     due.forEach((run) => run());
-    for (let i = 0; i < 20; i++) await undefined;
+    await turn();
     return due.length > 0;
   };
   return { timers, round };
@@ -23,7 +24,7 @@ Deno.test("F1: few requests begin in a round, and who sends hundreds lets anothe
   const send = (sender: string) => void entrance.pass(sender).then(() => begun.push(sender));
   for (let i = 0; i < 320; i++) send("flood");
   send("other");
-  for (let i = 0; i < 5; i++) await undefined;
+  await turn();
   const atOnce = begun.length;
   assert.ok(atOnce >= 8 && atOnce <= 32, `${atOnce} begin at once`);
   await round();
@@ -34,8 +35,7 @@ Deno.test("F1: few requests begin in a round, and who sends hundreds lets anothe
   assert.equal(begun.length, 321);
   assert.ok(more <= 321 / atOnce + 1, "no round is wasted");
   send("late");
-  await undefined;
-  await undefined;
+  await turn();
   assert.equal(begun.at(-1), "late", "alone, nobody waits");
 });
 
