@@ -127,7 +127,7 @@ export function invalidState(message: string, fix: string): ApiError {
  */
 export abstract class OperatorError extends Error {}
 
-/** A broken invariant stops what is under way and names itself (ARCHITECTURE.md, "Invariants"). */
+/** A broken invariant stops what is under way and names itself (docs/decisions/invariants.md). */
 export class InvariantError extends Error {}
 
 export function invariant(holds: unknown, name: string): asserts holds {

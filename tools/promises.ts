@@ -1,5 +1,5 @@
 /**
- * Shows that each invariant of ARCHITECTURE.md has a test that fails when the invariant is broken.
+ * Shows that each invariant of docs/decisions/invariants.md has a test that fails when the invariant is broken.
  *
  *   deno task promises [--only WORDS] [--jobs N]
  *

@@ -1,6 +1,6 @@
 /**
  * The reference model. It sees every commit, request and answer, and checks the invariants at once
- * (ARCHITECTURE.md, "Invariants"). Of the pipeline it shares only the keys and the rows' formats.
+ * (docs/decisions/invariants.md). Of the pipeline it shares only the keys and the rows' formats.
  */
 import type { AttemptError } from "../../lib/failures/attempt_errors.ts";
 import { type Rollback, saveEntries, together } from "./checkpoint.ts";

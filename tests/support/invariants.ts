@@ -1,4 +1,4 @@
-/** What must hold at the end of every world, whatever happened in it (ARCHITECTURE.md, "Invariants"). */
+/** What must hold at the end of every world, whatever happened in it (docs/decisions/invariants.md). */
 import assert from "node:assert/strict";
 import { withWholeUrl } from "../../actors/accounts/endpoints/chat/sealed_url.ts";
 import { EVENT_TYPE_HEADER } from "../../lib/events/bare_body.ts";

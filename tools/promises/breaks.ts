@@ -1,4 +1,4 @@
-/** One or two faults for each invariant of ARCHITECTURE.md. No entry names a file, so files may move. */
+/** One or two faults for each invariant of docs/decisions/invariants.md. No entry names a file, so files may move. */
 
 export interface Break {
   invariant: string;
