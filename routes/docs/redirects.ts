@@ -9,6 +9,7 @@ const MOVED: ReadonlyMap<string, string> = new Map([
   ["concepts", "start/concepts"],
   ["concurrency", "reference/concurrency"],
   ["config", "operate/config"],
+  ["conformance", "reference/guarantees"],
   ["connections", "reference/connections"],
   ["console", "operate/console"],
   ["damage", "operate/damage"],
