@@ -6,6 +6,7 @@ import { DEADLINE_MS, GRACEFUL_STOP_MS, SECOND_MS } from "../lib/limits.ts";
 import { invariant } from "../lib/errors.ts";
 import type { Serve } from "../lib/listen/listen.ts";
 import type { Sockets } from "../lib/postgres/sockets.ts";
+import type { Assets } from "../lib/runtime/assets.ts";
 import type { AsyncContext } from "../lib/runtime/async_context.ts";
 import type { CpuGuard } from "../lib/runtime/cpu_guard.ts";
 import type { LogOutputDeps } from "../lib/runtime/log_output.ts";
@@ -44,6 +45,7 @@ export interface Host
   /** Sends e-mail alerts. Absent: the service starts only without `PM_SMTP_URL`. */
   mailer?(smtp: Smtp, timers: Ports["timers"]): Mailer;
   cpu: CpuGuard;
+  assets: Assets;
   /** Absent: the console shows times in UTC. */
   asyncContext?: AsyncContext;
   /** Added to each exported data point, on a runtime whose exporter fixes its resource before our code runs. */

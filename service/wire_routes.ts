@@ -99,6 +99,7 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
     log,
     metrics,
     timers,
+    assets: foundation.host.assets,
     asyncContext: foundation.host.asyncContext,
     oidc: config.oidc
       ? new OidcClient(config.oidc, { fetch: foundation.host.fetch, timers, now })

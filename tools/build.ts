@@ -5,6 +5,7 @@
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import { writeAssets } from "./build/assets.ts";
 import { type Bundle, bundle, ROOT } from "./build/bundle.ts";
 import { isTemporaryClone, unlinkTemporaryClone } from "./build/global_git_install.ts";
 import { noticesOf } from "./build/notices.ts";
@@ -18,9 +19,10 @@ const PROGRAMS = ["node", "deno", "launcher"];
 async function build(): Promise<void> {
   await rm(FOLDER, { recursive: true, force: true });
   const bundleProgram = (name: string): Promise<Bundle> =>
-    bundle(`runtimes/${name}/main.ts`, join(FOLDER, name));
+    bundle(`runtimes/${name}/main.ts`, join(FOLDER, name), true);
   const [first, ...others] = PROGRAMS; // one alone, for Deno may still have to download its bundler
   const bundles = [await bundleProgram(first!), ...await Promise.all(others.map(bundleProgram))];
+  await writeAssets(FOLDER);
   const notices = await noticesOf(bundles.flatMap(({ packages }) => packages));
   await Deno.writeTextFile(NOTICES, notices);
 }

@@ -62,6 +62,7 @@ const FIELDS = {
   signal: CODE,
   release: CODE,
   route: ROUTE,
+  part: ROUTE,
   at: PLACE,
   host: HOST,
   egress_proxy: /^[\w.:-]{1,253}$/,

@@ -10,6 +10,7 @@ import type { Context as HonoContext, Hono } from "hono";
 import { ApiError, notFound } from "../../lib/errors.ts";
 import type { Id } from "../../lib/ids.ts";
 import type { Client } from "../../lib/listen/client.ts";
+import { LoadError } from "../../lib/runtime/loading.ts";
 import { inTime } from "../../lib/runtime/waits.ts";
 import { storeFault } from "../../lib/store/faults/store_fault.ts";
 import { HOUR_MS } from "../../lib/limits.ts";
@@ -269,6 +270,7 @@ class ConsoleRequest {
       const { requestId: request_id, route } = this;
       this.services.log.error("http_failed", { request_id, route, ...faultOf(thrown) });
     }
+    if (thrown instanceof LoadError) this.services.log.error("load_failed", thrown.fields);
     const status = error?.status ?? 500;
     // The frame of a page reads from the store.
     const framed = this.visitor !== null && this.code !== "unavailable" && this.code !== "rate_limited";

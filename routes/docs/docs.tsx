@@ -6,7 +6,7 @@
 import * as z from "zod";
 import { notFound } from "../../lib/errors.ts";
 import { Cache } from "../../lib/runtime/cache.ts";
-import type { Timers } from "../../lib/runtime/ports.ts";
+import { loadOnce } from "../../lib/runtime/loading.ts";
 import { pause } from "../../lib/runtime/waits.ts";
 import { ENDPOINT_CACHE_MS } from "../../lib/store/rows/endpoints.ts";
 import type { Document } from "../api/openapi/document.ts";
@@ -14,15 +14,16 @@ import { keep, keepArchive, type Kept, PUBLIC } from "../server/kept.ts";
 import { rebaseHtml, rebaseMarkdown } from "../server/paths/base_path.ts";
 import { type Reply, type Route, route, type Uses } from "../server/table.ts";
 import { raw } from "hono/html";
+import { readGuides } from "./guides.ts";
 import { DOCS_HEADERS, page } from "./layout.tsx";
 import { headingsOf, renderMarkdown } from "./markdown.ts";
-import { PICTURES } from "./pictures.ts";
-import { FOR_CUSTOMERS, readReceiverSite, RECEIVER_PATHS } from "./receivers.ts";
+import { pictureAsset, PICTURES } from "./pictures.ts";
+import { forCustomers, readReceiverSite, RECEIVER_PATHS } from "./receivers.ts";
 import { Results } from "./search/results.tsx";
 import { searchAll, searchReceivers } from "./search/search.ts";
 import { builderSite, type Page, type Site } from "./site.ts";
 
-type Needs = Uses<"kv" | "now" | "timers" | "mail" | "scheduleOf">;
+type Needs = Uses<"assets" | "kv" | "now" | "timers" | "mail" | "scheduleOf">;
 
 const FOLDERS: readonly { folder: string; param: string; holds: string }[] = [
   { folder: "start", param: "tutorial", holds: "a page for new users" },
@@ -35,14 +36,22 @@ const FOLDERS: readonly { folder: string; param: string; holds: string }[] = [
 export function docsRoutes(document: Document, basePath: string): Route<Needs>[] {
   const keepMarkdown = (text: string): Promise<Kept> =>
     keep(MARKDOWN, rebaseMarkdown(text, basePath), PUBLIC);
-  const site = builderSite(document, FOR_CUSTOMERS);
+  const guidesOf = loadOnce(readGuides);
+  const builderSites = loadOnce(async ({ assets, timers }: Needs) => {
+    const guides = await guidesOf(assets);
+    const plain = await builderSite(guides, await document(timers), forCustomers(guides), timers);
+    return { plain, withMail: { ...plain, hasMail: true, kept: new Map() } };
+  });
   /** Pages are there also while the store does not answer. */
-  const builders = async ({ mail, timers }: Needs): Promise<Site> =>
-    site(timers, await mail.inUse().catch(() => false));
+  const builders = async (services: Needs): Promise<Site> =>
+    (await builderSites(services))[await services.mail.inUse().catch(() => false) ? "withMail" : "plain"];
   let receivers: Cache<"site", Site> | null = null;
-  const receiversNow = ({ kv, now, timers, scheduleOf }: Needs): Promise<Site> => {
+  const receiversNow = ({ assets, kv, now, timers, scheduleOf }: Needs): Promise<Site> => {
     receivers ??= new Cache(now, ENDPOINT_CACHE_MS);
-    return receivers.get("site", () => readReceiverSite({ kv, timers }, scheduleOf()));
+    return receivers.get(
+      "site",
+      async () => readReceiverSite({ kv, timers }, await guidesOf(assets), scheduleOf()),
+    );
   };
 
   /** A page, or with `.md` behind its path its Markdown. */
@@ -54,7 +63,7 @@ export function docsRoutes(document: Document, basePath: string): Route<Needs>[]
     return once(
       site,
       path,
-      () => path === name ? pageOf(found, site, basePath, services.timers) : keepMarkdown(found.markdown),
+      () => path === name ? pageOf(found, site, basePath, services) : keepMarkdown(found.markdown),
     );
   }
 
@@ -114,10 +123,10 @@ export function docsRoutes(document: Document, basePath: string): Route<Needs>[]
       params: { picture: z.string().regex(/^[a-z-]{1,64}\.webp$/) },
       summary: "Get a picture of a guide.",
       produces: [WEBP],
-      handler: async ({ params }) => {
-        const picture = PICTURES.get(`/docs/images/${params.picture}`);
-        if (picture === undefined) throw notFound("route");
-        return { kept: keepArchive(WEBP, picture, PUBLIC) };
+      handler: async ({ params, services }) => {
+        const path = `/docs/images/${params.picture}`;
+        if (!PICTURES.has(path)) throw notFound("route");
+        return { kept: keepArchive(WEBP, await services.assets.read(pictureAsset(path)), PUBLIC) };
       },
     }),
     route({
@@ -130,9 +139,11 @@ export function docsRoutes(document: Document, basePath: string): Route<Needs>[]
       handler: async ({ query: { q, half }, services }) => {
         const { timers, scheduleOf } = services, receivers = await receiversNow(services);
         const site = half === "receive" ? receivers : await builders(services);
-        const hits = half === "receive"
-          ? await searchReceivers(site, q, timers)
-          : await searchAll({ builders: site, receivers, schedule: scheduleOf() }, q, timers);
+        const hits = half === "receive" ? await searchReceivers(site, q, timers) : await searchAll(
+          { guides: await guidesOf(services.assets), builders: site, receivers, schedule: scheduleOf() },
+          q,
+          timers,
+        );
         const body = <Results query={q} hits={hits} />;
         const html = await page({ title: "Search", path: null, site, query: q, body });
         return { bytes: new TextEncoder().encode(html), contentType: HTML, headers: DOCS_HEADERS };
@@ -156,12 +167,12 @@ const HTML = "text/html; charset=utf-8", MARKDOWN = "text/markdown; charset=utf-
 /** Makes an answer when it is first asked for, and keeps it as long as its site. */
 async function once({ kept }: Site, path: string, make: () => Promise<Kept>): Promise<Reply> {
   let made = kept.get(path);
-  if (made === undefined) kept.set(path, made = make());
-  return { kept: await made };
+  if (made === undefined) kept.set(path, made = loadOnce(make));
+  return { kept: await made() };
 }
 
-async function pageOf(found: Page, site: Site, basePath: string, timers: Timers): Promise<Kept> {
-  const body = raw(await renderMarkdown(found.markdown, () => pause(0, timers)));
+async function pageOf(found: Page, site: Site, basePath: string, { assets, timers }: Needs): Promise<Kept> {
+  const body = raw(await renderMarkdown(found.markdown, () => pause(0, timers), assets));
   const headings = headingsOf(found.markdown);
   return keep(HTML, rebaseHtml(await page({ ...found, site, headings, body }), basePath), DOCS_HEADERS);
 }

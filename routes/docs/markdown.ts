@@ -3,9 +3,10 @@
  * Code blocks with different labels that follow each other say the same thing: they become tabs.
  */
 import { Marked, Renderer, type Token, type Tokens } from "marked";
+import type { Assets } from "../../lib/runtime/assets.ts";
 import { operationId } from "../api/openapi/document.ts";
 import type { Method } from "../server/table.ts";
-import { PICTURES, sizeOf } from "./pictures.ts";
+import { pictureAsset, PICTURES, sizeOf } from "./pictures.ts";
 
 /** A heading that names a route, with or without a title: `Send event: POST /v1/events`. */
 const ROUTE = /^(?:([\w ]+): )?([A-Z]+) (\/\S*)$/;
@@ -30,9 +31,17 @@ interface CodeBlock extends Tokens.Code {
 }
 
 /** @param turn lets the event loop run: it is called between sections, and between code blocks (L1) */
-export async function renderMarkdown(markdown: string, turn: () => Promise<void>): Promise<string> {
+export async function renderMarkdown(
+  markdown: string,
+  turn: () => Promise<void>,
+  assets: Assets,
+): Promise<string> {
   const { highlight } = await import("./highlight/highlight.js");
-  const marked = makeMarked();
+  const pictures = new Map<string, Uint8Array>();
+  for (const path of PICTURES) {
+    if (markdown.includes(`](${path})`)) pictures.set(path, await assets.read(pictureAsset(path)));
+  }
+  const marked = makeMarked(pictures);
   let html = "";
   for (const section of markdown.split(/^(?=## )/m)) {
     const tokens = marked.lexer(section), blocks: CodeBlock[] = [];
@@ -47,7 +56,7 @@ export async function renderMarkdown(markdown: string, turn: () => Promise<void>
   return html;
 }
 
-function makeMarked(): Marked {
+function makeMarked(pictures: ReadonlyMap<string, Uint8Array>): Marked {
   let tabs = 0;
   return new Marked({
     gfm: true,
@@ -65,7 +74,7 @@ function makeMarked(): Marked {
         return "same" in block ? tabsOf(block.same as Tokens.Code[], `tabs-${++tabs}`) : codeOf(block);
       },
       image({ href, text }) {
-        const picture = PICTURES.get(href);
+        const picture = pictures.get(href);
         if (picture === undefined) return escaped(text);
         // The size keeps the page from shifting, and the link opens the picture at full size on a phone.
         const { width, height } = sizeOf(picture);

@@ -1,22 +1,17 @@
 /** The pictures of the guides. `deno task pictures` writes them. */
-import consoleDashboard from "../../docs/images/console-dashboard.webp" with { type: "bytes" };
-import consoleEndpoint from "../../docs/images/console-endpoint.webp" with { type: "bytes" };
-import consoleEvent from "../../docs/images/console-event.webp" with { type: "bytes" };
-import consoleResend from "../../docs/images/console-resend.webp" with { type: "bytes" };
-import portalEmbedded from "../../docs/images/portal-embedded.webp" with { type: "bytes" };
-import portalEndpoints from "../../docs/images/portal-endpoints.webp" with { type: "bytes" };
-import portalNewEndpoint from "../../docs/images/portal-new-endpoint.webp" with { type: "bytes" };
 
-/** By the path in the service, which is also the path in the project. */
-export const PICTURES: ReadonlyMap<string, Uint8Array<ArrayBuffer>> = new Map([
-  ["/docs/images/console-dashboard.webp", consoleDashboard],
-  ["/docs/images/console-endpoint.webp", consoleEndpoint],
-  ["/docs/images/console-event.webp", consoleEvent],
-  ["/docs/images/console-resend.webp", consoleResend],
-  ["/docs/images/portal-embedded.webp", portalEmbedded],
-  ["/docs/images/portal-endpoints.webp", portalEndpoints],
-  ["/docs/images/portal-new-endpoint.webp", portalNewEndpoint],
+/** Each picture's path in the service, which is also its path in the project. */
+export const PICTURES: ReadonlySet<string> = new Set([
+  "/docs/images/console-dashboard.webp",
+  "/docs/images/console-endpoint.webp",
+  "/docs/images/console-event.webp",
+  "/docs/images/console-resend.webp",
+  "/docs/images/portal-embedded.webp",
+  "/docs/images/portal-endpoints.webp",
+  "/docs/images/portal-new-endpoint.webp",
 ]);
+
+export const pictureAsset = (path: string): string => path.slice(1);
 
 /** Reads the size in pixels from the VP8X chunk, with which Chromium begins a WebP file. */
 export function sizeOf(webp: Uint8Array): { width: number; height: number } {

@@ -11,10 +11,10 @@ import { indentJson } from "../../lib/json/layout.ts";
 import { DEFAULT_SCHEDULE, type RetrySchedule } from "../../lib/retries/schedule.ts";
 import { describeSchedule, summarizeSchedule } from "../../lib/retries/schedule_text.ts";
 import { type StoredType, storedType } from "../../lib/store/events/type_row.ts";
-import { guideNamed } from "./guides.ts";
+import { guidePage, type Guides, RECEIVERS_GUIDE } from "./guides.ts";
 import { literal } from "./markdown.ts";
 import { fieldTable } from "./reference/tables.ts";
-import { makeSite, type Page, type Site } from "./site.ts";
+import { makeSite, type Others, type Page, type Site } from "./site.ts";
 
 /** Descriptions, schemas and examples that the page of types may hold (L1). Further types are only named. */
 const MAX_TYPES_CHARS = 300_000;
@@ -32,24 +32,25 @@ export const RECEIVE_PATH = "/docs/receive";
 export const TYPES_PATH = "/docs/event-types";
 
 const START = { path: RECEIVE_PATH, title: "Receive webhooks" },
-  DETAILS = guideNamed("guides/receive-and-verify");
+  DETAILS_PATH = `/docs/${RECEIVERS_GUIDE}`;
 
 /** What the other half links to. */
-export const FOR_CUSTOMERS = {
+export const forCustomers = (guides: Guides): Others => ({
   after: "Customers",
   heading: "For receivers",
-  pages: [START, DETAILS],
-};
+  pages: [START, guidePage(guides, RECEIVERS_GUIDE)],
+});
 
 /** The pages of this half. */
 export const RECEIVER_PATHS: ReadonlySet<string> = new Set([
   START.path,
-  DETAILS.path,
+  DETAILS_PATH,
   TYPES_PATH,
 ]);
 
 export async function readReceiverSite(
   d: ListDeps,
+  guides: Guides,
   schedule: RetrySchedule,
 ): Promise<Site> {
   const branding = await brandingOf(d.kv, null);
@@ -74,7 +75,7 @@ export async function readReceiverSite(
       types.unshift({ name: row.name, description, details });
     }
   }
-  return receiverSite(branding?.row.name ?? null, types, schedule);
+  return receiverSite(guides, branding?.row.name ?? null, types, schedule);
 }
 
 /**
@@ -82,11 +83,12 @@ export async function readReceiverSite(
  * @param schedule the service's
  */
 export function receiverSite(
+  guides: Guides,
   name: string | null,
   types: readonly ShownType[],
   schedule = DEFAULT_SCHEDULE,
 ): Site {
-  const pages = [startPage(name, types, schedule), detailsPage(schedule)];
+  const details = detailsPage(guides, schedule), pages = [startPage(details, name, types, schedule), details];
   if (types.length > 0) pages.push(typesPage(types));
   return makeSite({
     name: `${name ?? "Pylota"} webhooks`,
@@ -96,15 +98,17 @@ export function receiverSite(
 }
 
 /** The guide, with the schedule in force instead of the default. */
-export const detailsPage = (schedule: RetrySchedule): Page => ({
-  ...DETAILS,
-  markdown: DETAILS.markdown.replace(
+export function detailsPage(guides: Guides, schedule: RetrySchedule): Page {
+  const page = guidePage(guides, RECEIVERS_GUIDE);
+  const markdown = page.markdown.replace(
     /(?<=The default retry policy is\s)[^.]+/,
     describeSchedule(schedule),
-  ),
-});
+  );
+  return { ...page, markdown };
+}
 
 function startPage(
+  details: Page,
   name: string | null,
   types: readonly ShownType[],
   schedule: RetrySchedule,
@@ -148,10 +152,10 @@ the command shown there: it forwards events to your machine.
 - **If your endpoint receives only the data**, the body has no \`type\` or \`data\` field, and the header
   \`webhook-event-type\` names the type. Its settings show code for that.
 - **If your endpoint is "Unverified"**, the code above must also
-  [respond to a challenge](${DETAILS.path}#respond-to-a-challenge).
+  [respond to a challenge](${details.path}#respond-to-a-challenge).
 - **Your endpoint can have its own** timeout and retry schedule, in the same settings.
 
-[${DETAILS.title}](${DETAILS.path}) has the details.${
+[${details.title}](${details.path}) has the details.${
     types.length === 0 ? "" : ` [Event types](${TYPES_PATH}) lists the events that you can receive.`
   }
 `;

@@ -5,9 +5,9 @@
  */
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
-import type { Document } from "../api/openapi/document.ts";
+import type { OpenApi } from "../api/openapi/document.ts";
 import type { Kept } from "../server/kept.ts";
-import { guideGroups } from "./guides.ts";
+import { guideGroups, type Guides } from "./guides.ts";
 import { referencePages } from "./reference/pages.ts";
 
 export interface Page {
@@ -44,7 +44,7 @@ export interface Site {
   hasMail: boolean;
   pages: ReadonlyMap<string, Page>;
   /** The site's answers, each made when it is first asked for. */
-  kept: Map<string, Promise<Kept>>;
+  kept: Map<string, () => Promise<Kept>>;
 }
 
 export const makeSite = (site: Pick<Site, "name" | "home" | "groups" | "others">): Site => ({
@@ -54,22 +54,15 @@ export const makeSite = (site: Pick<Site, "name" | "home" | "groups" | "others">
   kept: new Map(),
 });
 
-/** The half for who builds, made when it is first asked for. */
-export function builderSite(
-  document: Document,
+/** The half for who builds. */
+export async function builderSite(
+  guides: Guides,
+  document: OpenApi,
   others: Others,
-): (timers: Timers, hasMail: boolean) => Promise<Site> {
-  let made: Promise<Site[]> | null = null;
-  const both = async (timers: Timers): Promise<Site[]> => {
-    const site = await make(document, others, timers);
-    return [site, { ...site, hasMail: true, kept: new Map() }];
-  };
-  return async (timers, hasMail) => (await (made ??= both(timers)))[Number(hasMail)]!;
-}
-
-async function make(document: Document, others: Others, timers: Timers): Promise<Site> {
-  const groups = guideGroups();
-  const { api, mail } = await referencePages(await document(timers), () => pause(0, timers));
+  timers: Timers,
+): Promise<Site> {
+  const groups = guideGroups(guides);
+  const { api, mail } = await referencePages(document, () => pause(0, timers));
   const start = groups.findIndex(({ section }) => section === "Reference");
   groups.splice(start, 0, { section: "Reference", heading: "Webhook API", pages: api });
   groups.find((group) => group.mail)!.pages.push(...mail);

@@ -9,6 +9,7 @@ import type { Doctor } from "../../actors/doctor/doctor.ts";
 import type { System } from "../../actors/system.ts";
 import type { KeyMode, ParsedKey } from "../../lib/api_key_text.ts";
 import type { OidcClient } from "../../lib/oidc/client.ts";
+import type { Assets } from "../../lib/runtime/assets.ts";
 import type { AsyncContext } from "../../lib/runtime/async_context.ts";
 import type { BudgetOf } from "../../lib/runtime/budget.ts";
 import type { Log } from "../../lib/runtime/log.ts";
@@ -74,6 +75,7 @@ export interface ServiceParts {
   config: RouteConfig;
   log: Log;
   metrics: Metrics;
+  assets: Assets;
   /** The timers of requests. */
   timers: Timers;
   /** Carries the viewer's time zone through a request of the console. */

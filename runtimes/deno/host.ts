@@ -4,6 +4,7 @@ import { SECOND_MS } from "../../lib/limits.ts";
 import { realClock, realNow, realRandom, realTimers } from "../../lib/runtime/ports.ts";
 import { exporting } from "../../lib/runtime/spans.ts";
 import { GRACEFUL_STOP, type ProcessHost } from "../../service/host.ts";
+import { fileAssets } from "../shared/assets/files.ts";
 import { cpuGuard } from "../shared/cpu_guard.ts";
 import { asyncContext } from "../shared/async_context.ts";
 import { descriptorLimit } from "../shared/descriptors.ts";
@@ -53,6 +54,7 @@ export function denoHost({ onDeploy = false }: { onDeploy?: boolean } = {}): Pro
     mailer: smtpMailer,
     cpu: cpuGuard,
     asyncContext,
+    assets: fileAssets,
     threads,
     // The exporter of logs takes what goes through `console`, each call as one entry.
     stdout: exporting() ? null : Deno.stdout,

@@ -2,6 +2,7 @@
 import process from "node:process";
 import { realClock, realNow, realRandom, realTimers } from "../../lib/runtime/ports.ts";
 import { GRACEFUL_STOP, type ProcessHost } from "../../service/host.ts";
+import { fileAssets } from "../shared/assets/files.ts";
 import { asyncContext } from "../shared/async_context.ts";
 import { descriptorLimit } from "../shared/descriptors.ts";
 import { makeDialer } from "../shared/dialer/dialer.ts";
@@ -38,6 +39,7 @@ export function nodeHost(): ProcessHost {
     mailer: smtpMailer,
     cpu: cpuGuard,
     asyncContext,
+    assets: fileAssets,
     threads,
     stdout: withLogExport(stdout),
     lifetime: { backgroundTimers: true },

@@ -18,12 +18,13 @@ export interface HostParts {
   senders: ObjectNamespace;
   invocation: Invocation;
   serve: Serve;
+  assets: Host["assets"];
 }
 
 /** Only settings that `settings.ts` refuses would ask for these. */
 const absent = (): Promise<never> => Promise.reject(new Error("A Worker has no such capability."));
 
-export const workersHost = ({ table, senders, invocation, serve }: HostParts): Host => ({
+export const workersHost = ({ table, senders, invocation, serve, assets }: HostParts): Host => ({
   storage: { drivers: [objectDriver(table)], files: null },
   now: realNow,
   clock: realClock,
@@ -31,6 +32,7 @@ export const workersHost = ({ table, senders, invocation, serve }: HostParts): H
   random: realRandom,
   resolver: { resolve: absent },
   serve,
+  assets,
   pinnedDialer: null,
   platformDialer: ({ timers, clock }) =>
     pooledDialer({ fetch: platformFetch, senders, invocation, timers, clock }),

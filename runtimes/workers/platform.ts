@@ -43,6 +43,8 @@ export interface ObjectBinding extends ObjectNamespace {
 export interface Env {
   readonly ENGINE: ObjectBinding;
   readonly SENDER: ObjectBinding;
+  /** Absent with the `wrangler.json` of 0.12.0 or earlier. */
+  readonly ASSETS?: { fetch(url: string): Promise<Response> };
   readonly [name: string]: unknown;
 }
 

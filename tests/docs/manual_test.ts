@@ -1,8 +1,9 @@
 /** The manual as files: each guide is short, served and in the index, and each picture is served and shown. */
 import assert from "node:assert/strict";
-import { guideGroups, guideNames, guideSections } from "../../routes/docs/guides.ts";
+import { guideGroups, guideNames, guideSections, readGuides } from "../../routes/docs/guides.ts";
 import { renderMarkdown } from "../../routes/docs/markdown.ts";
 import { PICTURES } from "../../routes/docs/pictures.ts";
+import { fileAssets } from "../../runtimes/shared/assets/files.ts";
 import { manualFiles } from "./support/manual.ts";
 
 const DOCS = new URL("../../docs/", import.meta.url);
@@ -18,13 +19,14 @@ Deno.test("manual: no guide is over 14,000 bytes, unless it is generated", () =>
   assert.deepEqual(guides.filter((file) => isLong(file) && !GENERATED.includes(file)), []);
 });
 
-Deno.test("manual: every guide is served, and the index lists it in the same part as the navigation", () => {
+Deno.test("manual: every guide is served, and the index lists it in the same part as the navigation", async () => {
+  const sources = await readGuides(fileAssets);
   assert.deepEqual(guides.filter((file) => !guideNames.includes(file.replace(".md", ""))), []);
-  const sections = Map.groupBy(guideGroups(), ({ section }) => section);
+  const sections = Map.groupBy(guideGroups(sources), ({ section }) => section);
   assert.deepEqual([...sections.keys()], ["Start", "Guides", "Operate", "Reference"]);
   assert.deepEqual(read("README.md").match(/(?<=^## ).+/gm), [...sections.keys()]);
   const unlisted = [...sections].flatMap(([section, groups]) => {
-    const index = guideSections("README", [section]);
+    const index = guideSections(sources, "README", [section]);
     return groups.flatMap(({ pages }) => pages).map(({ path }) => path).filter((path) =>
       !index.includes(`](${path})`)
     );
@@ -43,6 +45,7 @@ Deno.test("manual: a picture has its size, and one from another site is only tex
   const html = await renderMarkdown(
     '![A "b"](/docs/images/console-event.webp) ![C](https://example.com/c.png)',
     async () => {},
+    fileAssets,
   );
   assert.match(html, /<img src="[^"]+" alt="A &quot;b&quot;" width="1040" height="482"><\/a> C</);
 });

@@ -5,8 +5,9 @@ import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { type MetricName, METRICS } from "../../lib/runtime/metrics.ts";
 import type { MetricShape } from "../../lib/runtime/instruments.ts";
-import { guideGroups } from "../../routes/docs/guides.ts";
+import { guideGroups, readGuides } from "../../routes/docs/guides.ts";
 import { WIDESPREAD } from "../../actors/incidents/faults.ts";
+import { fileAssets } from "../../runtimes/shared/assets/files.ts";
 
 const ROOT = new URL("../../", import.meta.url);
 /** Files that only a running process names: each is the start of a thread. */
@@ -194,7 +195,7 @@ Deno.test("ops: the dashboard's panels name metrics and labels that exist, and e
 });
 
 Deno.test("ops: the served monitoring guide explains every metric", async () => {
-  const page = guideGroups().flatMap(({ pages }) => pages).find(({ path }) =>
+  const page = guideGroups(await readGuides(fileAssets)).flatMap(({ pages }) => pages).find(({ path }) =>
     path === "/docs/operate/monitoring"
   )!;
   for (const name of Object.keys(METRICS)) assert.match(page.markdown, new RegExp(`\`${name}\\b`));

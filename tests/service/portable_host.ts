@@ -3,6 +3,7 @@ import type { ListenOptions } from "../../lib/listen/listen.ts";
 import { realClock, realNow, realRandom, realTimers } from "../../lib/runtime/ports.ts";
 import { IN_PROCESS, type StoreDriver } from "../../lib/store/drivers/driver.ts";
 import { MAX_CHECKS_PER_COMMIT } from "../../lib/store/kv.ts";
+import { fileAssets } from "../../runtimes/shared/assets/files.ts";
 import { GRACEFUL_STOP, type ProcessHost } from "../../service/host.ts";
 import { SimStore } from "../sim/store.ts";
 import { Network } from "../support/network.ts";
@@ -34,6 +35,7 @@ export function portableHost(env: Record<string, string>) {
   const host: ProcessHost = {
     storage: { drivers: [driverOf(new SimStore())], files: null },
     defaults: () => ({ store: "simulated", host: "127.0.0.1", apiHost: null }),
+    assets: fileAssets,
     now: realNow,
     clock: realClock,
     timers: realTimers,

@@ -6,6 +6,7 @@
  */
 import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { CHECKOUT_ASSETS, writeAssets } from "./assets.ts";
 
 export const ROOT: string = fileURLToPath(new URL("../../", import.meta.url));
 
@@ -24,18 +25,24 @@ interface Graph {
   npmPackages: Record<string, { localPath: string; dependencies: string[] }>;
 }
 
-/** @param entry a TypeScript file, absolute or relative to the project's root. */
-export async function bundle(entry: string, folder: string): Promise<Bundle> {
+/**
+ * @param entry a TypeScript file, absolute or relative to the project's root
+ * @param sharesAssets the caller writes the assets beside `folder`, for several bundles
+ */
+export async function bundle(entry: string, folder: string, sharesAssets = false): Promise<Bundle> {
   const files = new Set([resolve(ROOT, entry)]), packages = new Set<string>();
+  let readsAssets = false;
   for (const file of files) { // grows by the threads that are found
     const graph: Graph = JSON.parse(await deno("info", "--json", file));
     for (const thread of await threadsIn(graph)) files.add(thread);
     for (const path of packagesIn(graph)) packages.add(path);
+    readsAssets ||= graph.modules.some(({ specifier }) => specifier.endsWith(CHECKOUT_ASSETS));
   }
   const names = Array.from(files, (file) => basename(file));
   const twice = names.find((name, i) => names.indexOf(name) !== i);
   if (twice !== undefined) throw new Error(`Cannot bundle ${entry}: two of its threads are named ${twice}.`);
-  const bundleFile = (file: string) => deno("bundle", "--code-splitting", "--outdir", folder, file);
+  const bundleFile = (file: string) =>
+    deno("bundle", "--code-splitting", `--external=./${CHECKOUT_ASSETS}`, "--outdir", folder, file);
   const [main, ...threads] = files;
   await bundleFile(main!); // alone: Deno downloads its bundler at the first use, and two downloads collide
   await Promise.all(threads.map(bundleFile));
@@ -44,6 +51,7 @@ export async function bundle(entry: string, folder: string): Promise<Bundle> {
     await Deno.writeTextFile(path, text.replace(THREAD_FILE, 'new URL("./$2.js", import.meta.url)'));
   }
   await Deno.writeTextFile(join(folder, "package.json"), '{ "type": "module" }\n');
+  if (readsAssets && !sharesAssets) await writeAssets(folder);
   return { main: join(folder, basename(entry).replace(/\.tsx?$/, ".js")), packages: [...packages] };
 }
 

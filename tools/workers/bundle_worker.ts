@@ -2,10 +2,10 @@
  * Bundles a Worker into one minified ES module. What the platform provides stays an import. Code behind `import()` is
  * part of the module, and is evaluated at its first use.
  */
-import { join, resolve } from "node:path";
-import { gzipSync } from "node:zlib";
+import { dirname, join, resolve } from "node:path";
 import config from "../../deno.json" with { type: "json" };
 import { RELEASE } from "../../lib/release.ts";
+import { writeAssets } from "../build/assets.ts";
 import { deno, ROOT } from "../build/bundle.ts";
 
 export const WORKERS_MAIN = "runtimes/workers/main.ts";
@@ -27,6 +27,7 @@ export async function bundleWorker(entry: string, file: string): Promise<void> {
       ...minify,
     ];
     await deno("bundle", ...options, "--output", file, resolve(ROOT, entry));
+    await writeAssets(dirname(file));
   } finally {
     await Deno.remove(scratch, { recursive: true });
   }
@@ -45,28 +46,9 @@ async function prebuiltClients(): Promise<string> {
   return `import { Buffer } from "node:buffer"; export const ARCHIVES = { ${built.join()} };`;
 }
 
-/** A module's source for another folder, with the texts that it imports as one compressed literal. */
-async function withCompressedTexts(module: string): Promise<string> {
-  const texts: Record<string, string> = {};
-  const rest = (await Deno.readTextFile(new URL(module)))
-    .replace(/^import (\w+) from "(.+)" with \{ type: "text" \};$/gm, (_, name, path) => {
-      texts[name] = Deno.readTextFileSync(new URL(path, module));
-      return "";
-    })
-    .replace(/(?<= from ")\.[^"]+/g, (path) => new URL(path, module).href);
-  const compressed = gzipSync(JSON.stringify(texts)).toString("base64");
-  return `import { Buffer } from "node:buffer"; import { gunzipSync } from "node:zlib";
-    const { ${
-    Object.keys(texts)
-  } } = JSON.parse(gunzipSync(Buffer.from("${compressed}", "base64")).toString());
-    ${rest}`;
-}
-
 /** Replaces the largest modules with forms that leave every start much less to parse. @returns the map's path */
 async function writeImportMap(folder: string): Promise<string> {
-  const guides = import.meta.resolve("../../routes/docs/guides.ts");
   await Deno.writeTextFile(join(folder, "archives.js"), await prebuiltClients());
-  await Deno.writeTextFile(join(folder, "guides.ts"), await withCompressedTexts(guides));
   // Unlike deno.json, an import map needs an entry for the paths inside a package.
   const subpaths = Object.entries(config.imports).map((
     [name, target],
@@ -75,7 +57,6 @@ async function writeImportMap(folder: string): Promise<string> {
     ...config.imports,
     ...Object.fromEntries(subpaths),
     [import.meta.resolve("../../clients/archives.ts")]: "./archives.js",
-    [guides]: "./guides.ts",
   };
   const path = join(folder, "imports.json");
   await Deno.writeTextFile(path, JSON.stringify({ imports }));

@@ -1,16 +1,17 @@
 /** Writes the configuration with which a local `workerd` runs one Worker, as its `wrangler.json` describes it. */
 import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 
 /** The fields of a `wrangler.json` that a local run needs. */
 export interface WranglerConfig {
   compatibility_date: string;
   compatibility_flags?: string[];
+  assets?: { binding: string } | undefined;
   durable_objects: { bindings: { name: string; class_name: string }[] };
 }
 
 export interface LocalWorker {
-  /** The Worker, bundled into one ES module. */
+  /** The Worker, bundled into one ES module. Its static assets are in the folder `assets` beside it. */
   script: string;
   wrangler: WranglerConfig;
   /** `host:port` to listen on. */
@@ -41,6 +42,12 @@ export function writeWorkerdConfig(folder: string, worker: LocalWorker): string[
     ),
     ...worker.variables.map((name) => `(name = ${text(name)}, fromEnvironment = ${text(name)})`),
   ];
+  const disks = [`(name = "data", disk = (path = ${text(dataFolder)}, writable = true))`];
+  if (wrangler.assets !== undefined) {
+    // A disk service responds to a GET with the file or a 404, as Cloudflare's binding does.
+    disks.push(`(name = "assets", disk = (path = ${text(resolve(dirname(worker.script), "assets"))}))`);
+    bindings.push(`(name = ${text(wrangler.assets.binding)}, service = "assets")`);
+  }
   mkdirSync(dataFolder, { recursive: true, mode: 0o700 });
   copyFileSync(worker.script, join(folder, "worker.js"));
   const config = join(folder, "workerd.capnp");
@@ -56,7 +63,7 @@ const config :Workerd.Config = (
       list((worker.authorities ?? []).map(text))
     }),
     )),
-    (name = "data", disk = (path = ${text(dataFolder)}, writable = true)),
+    ${disks.join(", ")},
     (name = "main", worker = (
       modules = [(name = "worker.js", esModule = embed "worker.js")],
       compatibilityDate = ${text(wrangler.compatibility_date)},

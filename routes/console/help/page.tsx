@@ -4,10 +4,12 @@
  */
 import { raw } from "hono/html";
 import { holds } from "../../../actors/accounts/reach.ts";
+import { loadOnce } from "../../../lib/runtime/loading.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
-import { guideSections } from "../../docs/guides.ts";
+import { type Guides, guideSections, readGuides } from "../../docs/guides.ts";
 import { renderMarkdown } from "../../docs/markdown.ts";
 import { detailsPage, RECEIVE_PATH } from "../../docs/receivers.ts";
+import type { Services } from "../../server/services.ts";
 import { homeOf } from "../reach.ts";
 import { type ConsoleContext, page, type PageView } from "../table.ts";
 import { Dialog, Head } from "../ui/kit.ts";
@@ -16,13 +18,13 @@ import { HELP_PATH, type Topic, TOPICS } from "./topics.ts";
 
 const LINK = /<a href="([^"]*)">([^]*?)<\/a>/g;
 
-const portalGuide = (): string =>
-  guideSections("guides/portal", ["What customers can do"]).replace(/^.*/, "## Using this portal");
+const portalGuide = (guides: Guides): string =>
+  guideSections(guides, "guides/portal", ["What customers can do"]).replace(/^.*/, "## Using this portal");
 
 /** These sections must not name the product, a release or a runtime. */
-const syntaxGuide = (): string =>
-  guideSections("guides/filters", ["Filter syntax"]) +
-  guideSections("guides/transformations", [
+const syntaxGuide = (guides: Guides): string =>
+  guideSections(guides, "guides/filters", ["Filter syntax"]) +
+  guideSections(guides, "guides/transformations", [
     "Transformations",
     "What the code returns",
     "Skip an event",
@@ -30,22 +32,19 @@ const syntaxGuide = (): string =>
     "Time and locales",
   ]).replace(/^#/gm, "##");
 
+async function renderGuide({ assets, scheduleOf, timers }: Services): Promise<string> {
+  const guides = await readGuides(assets), { markdown } = detailsPage(guides, scheduleOf());
+  const whole = `${portalGuide(guides)}#${markdown}\n${syntaxGuide(guides)}`;
+  return await renderMarkdown(whole, () => pause(0, timers), assets);
+}
+
 /** The guide depends only on the service's retry schedule. */
-let rendered: { markdown: string; html: Promise<string> } | null = null;
+let rendered: { schedule: string; html: typeof renderGuide } | null = null;
 
 export async function helpPage(c: ConsoleContext): Promise<PageView> {
-  const { services, visitor: { key } } = c;
-  const { markdown } = detailsPage(services.scheduleOf());
-  if (rendered?.markdown !== markdown) {
-    rendered = {
-      markdown,
-      html: renderMarkdown(
-        `${portalGuide()}#${markdown}\n${syntaxGuide()}`,
-        () => pause(0, services.timers),
-      ),
-    };
-  }
-  const guide = withoutWithheld(c, await rendered.html);
+  const { services, visitor: { key } } = c, schedule = JSON.stringify(services.scheduleOf());
+  if (rendered?.schedule !== schedule) rendered = { schedule, html: loadOnce(renderGuide) };
+  const guide = withoutWithheld(c, await rendered.html(services));
   const topic = Object.values<Topic>(TOPICS).find(({ portal }) => portal === c.query.get("section"));
   const section = topic && sectionOf(guide, topic.portal!);
   if (section) return sectionDialog(c, topic, section.body);

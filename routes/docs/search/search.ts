@@ -2,6 +2,7 @@
 import type { RetrySchedule } from "../../../lib/retries/schedule.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
+import type { Guides } from "../guides.ts";
 import { receiverSite, TYPES_PATH } from "../receivers.ts";
 import type { Group, Site } from "../site.ts";
 import type { Hit, SearchIndex } from "./search_index.ts";
@@ -32,11 +33,16 @@ export const searchReceivers = async (site: Site, query: string, timers: Timers)
  * application's event types change, so they come from the receivers' index.
  */
 export async function searchAll(
-  { builders, receivers, schedule }: { builders: Site; receivers: Site; schedule: RetrySchedule },
+  { guides, builders, receivers, schedule }: {
+    guides: Guides;
+    builders: Site;
+    receivers: Site;
+    schedule: RetrySchedule;
+  },
   query: string,
   timers: Timers,
 ): Promise<Hit[]> {
-  const index = await indexOf(builders, timers, () => receiverSite(null, [], schedule).groups);
+  const index = await indexOf(builders, timers, () => receiverSite(guides, null, [], schedule).groups);
   const types = receivers.pages.has(TYPES_PATH) ? await searchReceivers(receivers, query, timers) : [];
   return [...index.search(query), ...types.filter(({ path }) => path === TYPES_PATH)]
     .sort((a, b) => b.score - a.score);

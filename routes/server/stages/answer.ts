@@ -2,6 +2,7 @@
 import type { Context as HonoContext } from "hono";
 import { ApiError } from "../../../lib/errors.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
+import { LoadError } from "../../../lib/runtime/loading.ts";
 import type { LogFields } from "../../../lib/runtime/log.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { callerOf, demand } from "../auth.ts";
@@ -117,6 +118,7 @@ export function refuse(
   if (!(thrown instanceof ApiError)) {
     services.log.error("http_failed", { request_id: routed.requestId, route: path, ...faultOf(thrown) });
   }
+  if (thrown instanceof LoadError) services.log.error("load_failed", thrown.fields);
   note(routed, routed.request.method, path, error.status, error.code, services, key, rejected);
   return new Response(error.body, {
     status: error.status,

@@ -2,6 +2,7 @@
  * A whole API over an in-memory KV. The committer, owners, guard, sealer and pipeline are the real ones, but
  * the pump does not run. Faked are the clock, randomness (seeded), DNS answers and the dialled socket.
  */
+import { fileAssets } from "../../../runtimes/shared/assets/files.ts";
 import { within } from "../../support/within.ts";
 import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import { Away } from "../../../lib/store/faults/away.ts";
@@ -171,6 +172,7 @@ export function serve(
 ): Pick<Api, "services" | "rows" | "fetch" | "idle"> {
   const timers = options.timers ?? realTimers;
   const services = servicesOf(system, {
+    assets: fileAssets,
     config: {
       ...secrets,
       keyMode: "test",

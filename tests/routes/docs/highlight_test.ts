@@ -2,15 +2,16 @@
 import assert from "node:assert/strict";
 import { DomUtils, parseDocument } from "htmlparser2";
 import { FRAMEWORKS } from "../../../clients/receiver_code.ts";
-import { guideGroups } from "../../../routes/docs/guides.ts";
+import { guideGroups, readGuides } from "../../../routes/docs/guides.ts";
 import { renderMarkdown } from "../../../routes/docs/markdown.ts";
 import { receiverSite } from "../../../routes/docs/receivers.ts";
+import { fileAssets } from "../../../runtimes/shared/assets/files.ts";
 
 /** highlight.js has no grammar for these. */
 const PLAIN = ["text", "caddy"];
 
 async function rendered(block: string): Promise<{ text: string; hasColours: boolean }> {
-  const html = await renderMarkdown(block, async () => {});
+  const html = await renderMarkdown(block, async () => {}, fileAssets);
   return {
     text: DomUtils.textContent(parseDocument(html)).trimEnd(),
     hasColours: html.includes('class="hljs-'),
@@ -18,7 +19,10 @@ async function rendered(block: string): Promise<{ text: string; hasColours: bool
 }
 
 Deno.test("docs: every language of the guides is highlighted, and no block's text changes", async () => {
-  const pages = [...guideGroups(), ...receiverSite(null, []).groups].flatMap(({ pages }) => pages);
+  const guides = await readGuides(fileAssets);
+  const pages = [...guideGroups(guides), ...receiverSite(guides, null, []).groups].flatMap(({ pages }) =>
+    pages
+  );
   const languages = new Set<string>(FRAMEWORKS.map(({ language }) => language)), coloured = new Set<string>();
   for (const { path, markdown } of pages) {
     for (const [block, language, code] of markdown.matchAll(/^```(\w+).*\n([^]*?)\n```$/gm)) {

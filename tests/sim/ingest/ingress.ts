@@ -20,6 +20,7 @@ import { sendingRoutes } from "../../../routes/api/events/send_events.ts";
 import { type App, createApp, limiterOf } from "../../../routes/app.ts";
 import { type RouteConfig, type Services, servicesOf } from "../../../routes/server/services.ts";
 import { messageRoutes } from "../../../routes/svix/messages/create.ts";
+import { fileAssets } from "../../../runtimes/shared/assets/files.ts";
 import type { Isolate } from "../isolate.ts";
 import { Rng } from "../rng.ts";
 
@@ -74,6 +75,7 @@ export class Ingress {
     const log = makeLog("off", system.now, () => {});
     this.away = new Away({ silence, timers, clock, log });
     const services = this.#services = servicesOf(system, {
+      assets: fileAssets,
       config: CONFIG,
       log,
       metrics: makeMetrics(),
