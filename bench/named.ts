@@ -5,6 +5,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   cost: "./cost.ts",
   fairness: "./hostile/fairness/main.ts",
   fleet: "./fleet/main.ts",
+  footprint: "./footprint/main.ts",
   hostile: "./hostile/main.ts",
   neighbour: "./standard/neighbour.ts",
   partitions: "./partitions.ts",

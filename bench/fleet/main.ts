@@ -20,11 +20,11 @@ async function benchFleet(plan: Plan): Promise<number> {
     await buildReceivers(dir);
     for (const build of plan.builds) await buildPackage(build, dir);
     signal.throwIfAborted();
-    return await runInNamespace(plan, dir);
+    return await runInNamespace(plan, dir, import.meta.resolve("./rounds.ts"));
   });
   let code = 0;
   for (const setup of plan.setups) {
-    const { markdown, missed } = reportFleet(setup, rounds);
+    const { markdown, missed } = reportFleet(setup, rounds, plan.baseline);
     const runtime = setup.runtime === "node" ? `Node ${plan.node.version}` : `Deno ${Deno.version.deno}`;
     const store = setup.store === "postgres" ? `PostgreSQL ${await postgresVersion()}` : "a file";
     console.log(`\n${conditions(rounds.length, [`${runtime} and ${store}`], ["fleet", ...Deno.args])}`);
@@ -36,7 +36,7 @@ async function benchFleet(plan: Plan): Promise<number> {
 }
 
 try {
-  Deno.exit(await benchFleet(parsePlan(Deno.args)));
+  Deno.exit(await benchFleet(await parsePlan(Deno.args)));
 } catch (error) {
   console.error((error as Error).message);
   Deno.exit(2);

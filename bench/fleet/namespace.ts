@@ -6,9 +6,7 @@ import { deserialize, serialize } from "node:v8";
 import { inNetwork, unshareArgs } from "../../tests/runtimes/deno/platform/own_network.ts";
 import { spawn } from "../children.ts";
 import type { Round } from "../measures.ts";
-import type { Plan } from "./plan.ts";
 import { NETWORK } from "./receivers/hosts.ts";
-import { runRounds } from "./rounds.ts";
 
 const SET_UP = [
   `ip route add local ${NETWORK} dev lo`,
@@ -33,7 +31,8 @@ export async function requireNamespace(): Promise<void> {
   }
 }
 
-export async function runInNamespace(plan: Plan, dir: string): Promise<Round[]> {
+/** @param module the URL of a module that exports `runRounds(plan, dir)`. The plan reaches it as JSON. */
+export async function runInNamespace(plan: object, dir: string, module: string): Promise<Round[]> {
   const program = [
     Deno.execPath(),
     "run",
@@ -42,19 +41,21 @@ export async function runInNamespace(plan: Plan, dir: string): Promise<Round[]> 
     import.meta.url,
     JSON.stringify(plan),
     dir,
+    module,
   ];
   const args = unshareArgs([...AS_ORDINARY_USER, ...program], SET_UP);
   const child = spawn({ command: "unshare", args, env: { TMPDIR: dir } });
   await child.stdout.pipeTo(Deno.stdout.writable, { preventClose: true });
   if (!(await child.status).success) {
-    throw new Error("Cannot measure the fleet: a phase failed, as shown above.");
+    throw new Error("Cannot measure: a phase failed, as shown above.");
   }
   return deserialize(await Deno.readFile(`${dir}/${RESULT_FILE}`));
 }
 
 if (import.meta.main) {
-  const [plan, dir] = Deno.args;
+  const [plan, dir, module] = Deno.args;
   for (const name of Object.keys(Deno.env.toObject())) if (FOREIGN_VARIABLE.test(name)) Deno.env.delete(name);
+  const { runRounds } = await import(module!);
   await Deno.writeFile(`${dir}/${RESULT_FILE}`, serialize(await runRounds(JSON.parse(plan!), dir!)));
   Deno.exit();
 }

@@ -11,7 +11,7 @@ import { errors, hanging, workers } from "./phases/one_tenant.ts";
 import type { Phase, Sizes } from "./phases/phase.ts";
 import { announce, peak, quiet, steady } from "./phases/whole_fleet.ts";
 import { MAX_TENANTS } from "./receivers/hosts.ts";
-import { BASELINE, type Build, WORKING_TREE } from "./service/packages.ts";
+import { baselineOf, type Build, WORKING_TREE } from "./service/packages.ts";
 
 export const PHASES = { errors, hanging, workers, steady, peak, quiet, announce } satisfies Record<
   string,
@@ -24,6 +24,7 @@ const QUICK = { rounds: 1, tenants: 100, timePercent: 10, quietMs: 0 };
 
 const TEXT = { type: "string" } as const, SWITCH = { type: "boolean" } as const;
 const OPTIONS = {
+  baseline: TEXT,
   "no-baseline": SWITCH,
   node: TEXT,
   only: TEXT,
@@ -45,6 +46,7 @@ export interface Setup {
 export interface Plan extends Sizes {
   phases: PhaseName[];
   setups: Setup[];
+  baseline: Build;
   builds: Build[];
   rounds: number;
   seed: number;
@@ -59,7 +61,7 @@ export interface Plan extends Sizes {
 /** Such as `node-postgres-now`. */
 export const sideOf = ({ runtime, store }: Setup, build: Build): string => `${runtime}-${store}-${build}`;
 
-export function parsePlan(args: string[]): Plan {
+export async function parsePlan(args: string[]): Promise<Plan> {
   const flags = parseArgs({ args, options: OPTIONS }).values;
   const { rounds, tenants: usualTenants, timePercent, quietMs } = flags.quick ? QUICK : FULL;
   const tenants = countOf("tenants", flags.tenants, usualTenants);
@@ -67,9 +69,14 @@ export function parsePlan(args: string[]): Plan {
   const phases = Object.keys(PHASES) as PhaseName[];
   const runtimes = choiceOf("runtimes", flags.runtimes ?? "node", RUNTIMES)!;
   if (flags.profile === "") throw new Error('Cannot use --profile "": give a folder.');
+  if (flags["no-baseline"] && flags.baseline !== undefined) {
+    throw new Error("Cannot use --baseline with --no-baseline: give one of them.");
+  }
+  const baseline = await baselineOf(flags.baseline);
   return {
+    baseline,
     phases: choiceOf("only", flags.only, phases) ?? phases,
-    builds: flags["no-baseline"] ? [WORKING_TREE] : [BASELINE, WORKING_TREE],
+    builds: flags["no-baseline"] ? [WORKING_TREE] : [baseline, WORKING_TREE],
     rounds: countOf("rounds", flags.rounds, rounds),
     seed: countOf("seed", flags.seed, 1),
     timeScale: countOf("time-percent", flags["time-percent"], timePercent) / 100,

@@ -87,7 +87,7 @@ export interface FleetReport {
 }
 
 /** Figures are medians over the rounds. A ratio is the median of the ratios within each round. */
-export function reportFleet(setup: Setup, rounds: readonly Round[]): FleetReport {
+export function reportFleet(setup: Setup, rounds: readonly Round[], baseline: Build = BASELINE): FleetReport {
   const judged: string[][] = [], others: string[][] = [], missed: string[] = [];
   const isReference = setup.runtime === "node" && setup.store === "postgres";
   const medianOf = (value: Measure["value"]): string =>
@@ -95,7 +95,7 @@ export function reportFleet(setup: Setup, rounds: readonly Round[]): FleetReport
   for (const [phase, figures] of Object.entries(FIGURES)) {
     const read = (build: Build, field: string) => of(slot(phase, sideOf(setup, build)), field);
     for (const [field, name, target] of figures) {
-      const value = read(WORKING_TREE, field), before = read(BASELINE, field);
+      const value = read(WORKING_TREE, field), before = read(baseline, field);
       const ratio = ratioOf(
         value,
         target?.times === "calm" ? read(WORKING_TREE, "calmP99Ms") : before,
@@ -104,13 +104,14 @@ export function reportFleet(setup: Setup, rounds: readonly Round[]): FleetReport
       const [line] = judge([{ name, unit: "", value, target, ratio: target?.times && ratio }], rounds);
       if (line === undefined) continue;
       const row = [phase, name, medianOf(before), medianOf(value), medianOf(ratio)];
-      if (target !== undefined && (isReference || JUDGED_EVERYWHERE.includes(phase))) {
+      const applies = target?.times !== BASELINE || baseline === BASELINE;
+      if (target !== undefined && applies && (isReference || JUDGED_EVERYWHERE.includes(phase))) {
         judged.push([...row, describe(target), line.met === null ? "no baseline" : line.met ? "yes" : "NO"]);
         if (line.met === false) missed.push(`${phase}: ${name}`);
       } else others.push(row);
     }
   }
-  const head = ["Phase", "Measure", BASELINE, "Now", "Ratio"], tables = [markdownTable(head, others)];
+  const head = ["Phase", "Measure", baseline, "Now", "Ratio"], tables = [markdownTable(head, others)];
   if (judged.length > 0) tables.push(markdownTable([...head, "Target", "Met"], judged));
   return { markdown: tables.join("\n\n"), missed };
 }

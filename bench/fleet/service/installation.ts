@@ -34,6 +34,8 @@ export interface InstallationOptions {
 export interface Service {
   pid: number;
   port: number;
+  /** From the command to the first 200 of `GET /ready`. */
+  readyMs: number;
   /** A platform key. */
   key: string;
   /** As `PM_STORE` names it. */
@@ -53,9 +55,11 @@ export class Installation {
     const { postgres, dir, inspect } = this.options;
     const template = this.#templates.get(tenants) ?? await this.#seed(tenants);
     const run = async (store: string): Promise<T> => {
-      const { child, port, assertRunning } = await this.#start(store, inspect);
+      const { child, port, readyMs, assertRunning } = await this.#start(store, inspect);
       try {
-        return await work({ pid: child.pid, port, key: this.#key, store, postgres }).finally(assertRunning);
+        return await work({ pid: child.pid, port, readyMs, key: this.#key, store, postgres }).finally(
+          assertRunning,
+        );
       } finally {
         await stop(child, "SIGKILL"); // A graceful stop would wait for the hanging hosts.
       }

@@ -4,23 +4,30 @@ import { cp } from "node:fs/promises";
 import { ROOT } from "../../../tools/build/bundle.ts";
 import { cacheFolder } from "../../../tools/test/cache.ts";
 import { deno } from "../../children.ts";
-import { unpackCommit } from "../../snapshots.ts";
+import { findCommit, unpackCommit } from "../../snapshots.ts";
 import { RELEASES } from "../../suite/releases.ts";
 
 /** The release that targets are a ratio to. */
 export const BASELINE = "0.12.0", WORKING_TREE = "now";
-export type Build = typeof BASELINE | typeof WORKING_TREE;
+/** `WORKING_TREE`, a release's version, or a commit's id. */
+export type Build = string;
+
+const commitOf = (build: Build): string => RELEASES[build] ?? build;
+
+/** The value of `--baseline`. A branch is resolved to its commit, because the cache is kept by name. */
+export const baselineOf = async (name: string = BASELINE): Promise<Build> =>
+  Object.hasOwn(RELEASES, name) ? name : (await findCommit(name)).slice(0, 12);
 
 /** @param dir the run's folder */
 export const packageFolder = (build: Build, dir: string): string =>
-  build === WORKING_TREE ? `${dir}/package` : `${cacheFolder()}/bench/${RELEASES[build]}`;
+  build === WORKING_TREE ? `${dir}/package` : `${cacheFolder()}/bench/${commitOf(build)}`;
 
 export async function buildPackage(build: Build, dir: string): Promise<void> {
   const folder = packageFolder(build, dir);
   if (build === WORKING_TREE) return await buildInto(folder, ROOT);
   if (existsSync(folder)) return;
   const root = `${dir}/baseline/`, partial = `${folder}.${Deno.pid}`;
-  await unpackCommit(RELEASES[build]!, root);
+  await unpackCommit(commitOf(build), root);
   await buildInto(partial, root);
   await Deno.rename(partial, folder).catch(async (error) => {
     await Deno.remove(partial, { recursive: true });
