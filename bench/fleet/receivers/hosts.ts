@@ -72,6 +72,12 @@ export function zipf(size: number, random: () => number): () => number {
   const cumulative = Array.from({ length: size }, (_, tenant) => total += 1 / (tenant + 1));
   return () => {
     const drawn = random() * total;
-    return cumulative.findIndex((weight) => weight >= drawn);
+    let low = 0;
+    for (let high = size - 1; low < high;) {
+      const middle = low + high >> 1;
+      if (cumulative[middle]! < drawn) low = middle + 1;
+      else high = middle;
+    }
+    return low;
   };
 }

@@ -44,26 +44,20 @@ export interface Service {
 }
 
 export class Installation {
-  readonly #key = mintKey("live", realRandom).text;
   /** The seeded stores, by their number of tenants. */
   readonly #templates = new Map<number, string>();
 
-  constructor(readonly options: InstallationOptions) {}
+  /** @param key the platform key of its stores */
+  constructor(
+    readonly options: InstallationOptions,
+    readonly key: string = mintKey("live", realRandom).text,
+  ) {}
 
   /** Gives `work` a new process, on a store in which each tenant has an endpoint and no event. */
   async withService<T>(tenants: number, work: (service: Service) => Promise<T>): Promise<T> {
-    const { postgres, dir, inspect } = this.options;
-    const template = this.#templates.get(tenants) ?? await this.#seed(tenants);
-    const run = async (store: string): Promise<T> => {
-      const { child, port, readyMs, assertRunning } = await this.#start(store, inspect);
-      try {
-        return await work({ pid: child.pid, port, readyMs, key: this.#key, store, postgres }).finally(
-          assertRunning,
-        );
-      } finally {
-        await stop(child, "SIGKILL"); // A graceful stop would wait for the hanging hosts.
-      }
-    };
+    const { postgres, dir } = this.options;
+    const template = this.#templates.get(tenants) ?? await this.#createTemplate(tenants);
+    const run = (store: string): Promise<T> => this.serve(store, work);
     if (postgres !== undefined) return await inDatabase(postgres, run, template);
     const file = `${dir}/phase.db`;
     await Deno.copyFile(template, file);
@@ -71,18 +65,34 @@ export class Installation {
     return await run(file).finally(() => removeStore(file));
   }
 
-  async #seed(tenants: number): Promise<string> {
+  /** Gives `work` a new process on a seeded store. */
+  async serve<T>(store: string, work: (service: Service) => Promise<T>): Promise<T> {
+    const { key, options: { postgres, inspect } } = this;
+    const { child, port, readyMs, assertRunning } = await this.#start(store, inspect);
+    try {
+      return await work({ pid: child.pid, port, readyMs, key, store, postgres }).finally(assertRunning);
+    } finally {
+      await stop(child, "SIGKILL"); // A graceful stop would wait for the hanging hosts.
+    }
+  }
+
+  async #createTemplate(tenants: number): Promise<string> {
     const { postgres, dir, build, runtime } = this.options;
     const store = postgres ? await createDatabase(postgres) : `${dir}/${build}-${runtime}-${tenants}.db`;
-    const { child, port } = await this.#start(store, false), call = makeApi(port, this.#key);
+    await this.seed(store, tenants);
+    this.#templates.set(tenants, store);
+    return store;
+  }
+
+  /** Creates the event types, and the tenants with an endpoint each. */
+  async seed(store: string, tenants: number): Promise<void> {
+    const { child, port } = await this.#start(store, false), call = makeApi(port, this.key);
     await createEventType(call);
     await inParallel(tenants, SEEDING_CALLERS, async (tenant) => {
       const { id } = await expecting(201, call("PUT", `/v1/tenants/${externalIdOf(tenant)}`, {}));
       await createEndpoint(call, id, `https://${hostNameOf(tenant)}/hook`);
     });
     await stop(child);
-    this.#templates.set(tenants, store);
-    return store;
   }
 
   #start(store: string, inspect: boolean): Promise<Serving> {
@@ -96,7 +106,7 @@ export class Installation {
       ...NO_LIMITS,
       PM_ENV: "production",
       PM_ALLOWED_TARGETS: "",
-      PM_FIRST_KEY: this.#key,
+      PM_FIRST_KEY: this.key,
       DENO_CERT: `${dir}/ca.pem`,
       DENO_NO_PACKAGE_JSON: "1",
       NODE_EXTRA_CA_CERTS: `${dir}/ca.pem`,

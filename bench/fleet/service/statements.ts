@@ -11,11 +11,11 @@ export interface Statement {
   ms: number;
 }
 
-export async function startPostgres(): Promise<PgServer> {
+export async function startPostgres(settings: Record<string, string> = {}): Promise<PgServer> {
   const server = await PgServer.start({
-    settings: { ...DURABLE, shared_preload_libraries: "pg_stat_statements" },
+    settings: { ...DURABLE, shared_preload_libraries: "pg_stat_statements", ...settings },
   });
-  await allRows(server.url(), "create extension pg_stat_statements");
+  await allRows(server.url(), "create extension if not exists pg_stat_statements");
   return server;
 }
 
