@@ -1,4 +1,4 @@
-/** The names of the command and its variables, and the former names that scripts still use (docs/operate/command.md). */
+/** The names of the command and its variables, and the former names that scripts still use (docs/reference/command-line.md). */
 
 export const PROGRAM = "pylota-webhooks";
 export const FORMER_PROGRAM = "pmail";

@@ -1,6 +1,6 @@
 /**
  * The fallback `Dialer` (`PM_HTTP_TRANSPORT=fetch`) for platforms that refuse raw sockets. The same results, with three
- * weaknesses that `docs/operate/secure.md` admits: the platform resolves the name again, so the socket is not pinned to the judged
+ * weaknesses that `docs/reference/security.md` admits: the platform resolves the name again, so the socket is not pinned to the judged
  * address (D3 holds only as far as DNS does not change in between), the platform decides whether a POST is repeated, and
  * the head of an answer is read by the platform, which sets no limit to interim answers (L1 holds for bodies alone) and
  * rejects most untidy responses.

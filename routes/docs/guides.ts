@@ -139,7 +139,7 @@ const GROUPS: readonly GuideGroup[] = [
     guides: [
       "operate/backups",
       "operate/upgrade",
-      "operate/lifecycle",
+
       "operate/scale",
       "operate/move-store",
     ],
@@ -167,6 +167,17 @@ const GROUPS: readonly GuideGroup[] = [
       "reference/postgres-views",
       "reference/svix-api",
       "reference/changelog",
+    ],
+  },
+  {
+    section: "Reference",
+    heading: "Operations",
+    guides: [
+      "reference/command-line",
+      "reference/security",
+      "reference/operations",
+      "reference/telemetry",
+      "reference/platforms",
     ],
   },
   {

@@ -19,7 +19,7 @@ const MOVED: ReadonlyMap<string, string> = new Map([
   ["export", "operate/export"],
   ["guarantees", "reference/guarantees"],
   ["health", "operate/health"],
-  ["lifecycle", "operate/lifecycle"],
+  ["lifecycle", "reference/operations"],
   ["limits", "reference/limits"],
   ["logs", "operate/logs"],
   ["mail", "reference/mail"],

@@ -24,7 +24,7 @@ const ALL = [
 ] as const;
 
 type NamesOf<G> = G extends Group ? keyof G["settings"] : never;
-/** docs/operate/command.md lists these former names. */
+/** docs/reference/command-line.md lists these former names. */
 type Former = "PM_URL" | "PM_API_KEY";
 type Undescribed = Exclude<keyof Variables, Former | NamesOf<typeof ALL[number]>>;
 

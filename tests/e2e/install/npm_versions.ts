@@ -16,6 +16,6 @@ export async function installNpm(folder: string, version = NPM_VERSIONS.at(-1)!)
 
 /** The arguments of the install from git that the guide prints. */
 export function gitInstall(clone: string): string[] {
-  const guide = Deno.readTextFileSync(new URL("../../../docs/operate/command.md", import.meta.url));
+  const guide = Deno.readTextFileSync(new URL("../../../docs/reference/command-line.md", import.meta.url));
   return [.../`npm (install [^`]*) git\+https:/.exec(guide)![1]!.split(" "), `git+file://${clone}`];
 }

@@ -176,7 +176,7 @@ Deno.test(
 
 Deno.test("permissions: the guide's table lists each one with its weakest role", async () => {
   const guide = await Deno.readTextFile(
-    new URL("../../../../docs/operate/team.md", import.meta.url),
+    new URL("../../../../docs/reference/security.md", import.meta.url),
   );
   assert.deepEqual(
     Array.from(

@@ -79,7 +79,7 @@ function* textFiles(folder: string): Generator<string> {
   }
 }
 
-Deno.test("names: no text has a former name, except the list in docs/operate/command.md", () => {
+Deno.test("names: no text has a former name, except the list in docs/reference/command-line.md", () => {
   const folders = "actors bin cli clients demo docs examples lib ops routes runtimes service".split(" ");
   const paths = [
     "README.md",
@@ -91,7 +91,7 @@ Deno.test("names: no text has a former name, except the list in docs/operate/com
   const found = paths.filter((path) => {
     const text = readFileSync(ROOT + path, "utf8");
     return !IMPLEMENTING.test(path) &&
-      FORMER_NAME.test(path === "docs/operate/command.md" ? text.split("## Former names")[0]! : text);
+      FORMER_NAME.test(path === "docs/reference/command-line.md" ? text.split("## Former names")[0]! : text);
   });
   assert.deepEqual(found, []);
 });
