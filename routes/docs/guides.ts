@@ -42,7 +42,6 @@ const GROUPS: readonly GuideGroup[] = [
     heading: "Event types",
     guides: [
       "guides/event-types",
-      "guides/event-schemas",
       "guides/type-files",
     ],
   },
@@ -90,7 +89,6 @@ const GROUPS: readonly GuideGroup[] = [
     guides: [
       "guides/svix",
       "guides/svix-import",
-      "guides/svix-deliveries",
       "guides/move-in",
     ],
   },
@@ -166,7 +164,19 @@ const GROUPS: readonly GuideGroup[] = [
       "reference/postgres-urls",
       "reference/postgres-views",
       "reference/svix-api",
+      "reference/svix-differences",
       "reference/changelog",
+    ],
+  },
+  {
+    section: "Reference",
+    heading: "Applications",
+    guides: [
+      "reference/statuses",
+      "reference/event-types",
+      "reference/files",
+      "reference/clients",
+      "reference/outbox",
     ],
   },
   {

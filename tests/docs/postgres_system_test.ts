@@ -17,7 +17,12 @@ import { pathWithCommand } from "./support/installed.ts";
 import { end, shell } from "./support/terminal.ts";
 import { sharedPostgres } from "../support/shared_postgres.ts";
 
-const PAGES = ["docs/guides/postgres.md", "docs/operate/postgres-relay.md", "docs/operate/postgres-store.md"];
+const PAGES = [
+  "docs/guides/postgres.md",
+  "docs/reference/outbox.md",
+  "docs/operate/postgres-relay.md",
+  "docs/operate/postgres-store.md",
+];
 const PAID = '{"amount": 42.50}';
 const FOLDER = await Deno.makeTempDir({ prefix: "pm-test-" }), PATH = await pathWithCommand(FOLDER);
 Deno.test.afterAll(() => Deno.remove(FOLDER, { recursive: true }));

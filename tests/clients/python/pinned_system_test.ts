@@ -27,7 +27,10 @@ for (const rules of ["library_value_rules", "tool_rules", "view_rules", "async_r
 }
 
 Deno.test(needsToolchain("python: the guides' receivers load", "python"), async () => {
-  const blocks = [...await blocksOf("docs/guides/python.md"), ...await blocksOf("clients/python/README.md")];
+  const blocks = [
+    ...await blocksOf("docs/guides/adapters.md"),
+    ...await blocksOf("clients/python/README.md"),
+  ];
   const receivers = blocks.filter(({ mark }) => mark.endsWith("/pinned_system_test.ts"));
   assert.ok(receivers.length > 0);
   await run(PINNED_PYTHON, "-c", receivers.map(({ code }) => code).join("\n"));

@@ -31,7 +31,7 @@ Deno.test(
   async () => {
     await using place = await makePlace();
     const files = {
-      "pay.go": await codeWith("docs/guides/go.md", "pylota.emit"),
+      "pay.go": await codeWith("examples/postgres/README.md", "pgx.Tx"),
       "main.go": await fixture("pay.go"),
     };
     await assertPays(await buildGo(place.folder, files), [
@@ -48,7 +48,7 @@ for (const boot of SPRING_BOOTS) {
     async () => {
       await using place = await makePlace();
       const classes = {
-        Payments: await codeWith("docs/guides/java.md", "pylota.emit"),
+        Payments: await codeWith("examples/postgres/README.md", "class Payments"),
         Main: await fixture("Main.java"),
       };
       await assertPays(await buildSpring(place.folder, boot, classes), [

@@ -1,4 +1,4 @@
-/** The receivers of the Go and Java guides take a running service's deliveries, and nothing else. */
+/** The receivers of examples/receivers take a running service's deliveries, and nothing else. */
 import assert from "node:assert/strict";
 import { expecting, makeApi } from "../../e2e/process/support/api.ts";
 import { FIRST_KEY, makePlace, Process, startService } from "../../e2e/process/support/process.ts";
@@ -54,7 +54,7 @@ async function assertReceives(
 }
 
 Deno.test(needsToolchain("the Go guide's receiver verifies, and keeps a 64-bit id", "go"), async () => {
-  const code = await codeWith("docs/guides/go.md", "webhook.Verify");
+  const code = await codeWith("examples/receivers/README.md", "webhook.Verify");
   await assertReceives((folder, port) =>
     buildGo(folder, { "main.go": code.replace(":3000", `127.0.0.1:${port}`) })
   );
@@ -67,7 +67,7 @@ for (const boot of SPRING_BOOTS) {
       "java",
     ),
     async () => {
-      const Hooks = await codeWith("docs/guides/java.md", "webhook.verify");
+      const Hooks = await codeWith("examples/receivers/README.md", "webhook.verify");
       await assertReceives(async (folder, port) => [
         ...await buildSpring(folder, boot, { Hooks, Main: SPRING_MAIN }),
         "--server.address=127.0.0.1",

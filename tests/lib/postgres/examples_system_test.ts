@@ -102,7 +102,7 @@ Deno.test({
     for (
       const [statement, data] of [
         ["begin;", '{"order_id": 1001, "amount": 42.50}'],
-        ["returning", '{"order_id" : 1001, "amount" : 42.50}'],
+        ["returning pylota.emit", '{"order_id" : 1001, "amount" : 42.50}'],
       ] as const
     ) {
       await step(`sql with ${statement}`, { packages: "", look: "true" }, async (db) => {
