@@ -80,7 +80,7 @@ function* textFiles(folder: string): Generator<string> {
 }
 
 Deno.test("names: no text has a former name, except the list in docs/reference/command-line.md", () => {
-  const folders = "actors bin cli clients demo docs examples lib ops routes runtimes service".split(" ");
+  const folders = "actors bin cli clients docs examples lib ops routes runtimes service".split(" ");
   const paths = [
     "README.md",
     "SECURITY.md",
