@@ -2,6 +2,7 @@
  * The schema and the example that readers of a type are shown. Those that it lacks come from the latest version of its
  * `schemas`, which no event is checked against. Texts are cut, never parsed, so numbers keep their digits. Pure.
  */
+import { compareNumerically } from "../../lib/text/numeric_order.ts";
 import { invariant } from "../../lib/errors.ts";
 import { elementsOf, JsonText, membersOf } from "../../lib/json/json.ts";
 import type { StoredType } from "../../lib/store/events/type_row.ts";
@@ -18,11 +19,9 @@ export interface DocumentedType {
   exampleText: string;
 }
 
-const byNumber = new Intl.Collator("en", { numeric: true });
-
 /** The last of the versions, with numbers compared by value: "10" is after "9". */
 export const latestVersion = (versions: readonly string[]): string | undefined =>
-  versions.toSorted(byNumber.compare).at(-1);
+  versions.toSorted(compareNumerically).at(-1);
 
 /** @param text compact JSON */
 const memberTexts = (text: string): Map<string, JsonText> =>
@@ -31,7 +30,7 @@ const memberTexts = (text: string): Map<string, JsonText> =>
 /** The text of each version's schema, the latest first. */
 export function versionsOf({ schemasText }: Pick<StoredType, "schemasText">): [string, string][] {
   return Array.from(memberTexts(schemasText), ([version, { text }]): [string, string] => [version, text])
-    .sort(([a], [b]) => byNumber.compare(b, a));
+    .sort(([a], [b]) => compareNumerically(b, a));
 }
 
 export function documented(

@@ -1,14 +1,12 @@
 /** A `max_per_second` as people read and type it. */
-const number = new Intl.NumberFormat("en", { maximumFractionDigits: 3 });
-const rounded = new Intl.NumberFormat("en", { maximumFractionDigits: 1 });
 
 /** `20 a second`, `30 a minute`, `about 5 a minute` (0.083), `3.6 an hour` */
 export function rateWords(perSecond: number): string {
-  if (perSecond >= 1) return `${number.format(perSecond)} a second`;
+  if (perSecond >= 1) return `${perSecond.toLocaleString("en")} a second`;
   const [count, unit] = perSecond * 60 >= 0.95
     ? [perSecond * 60, "a minute"]
     : [perSecond * 3_600, "an hour"];
-  const text = rounded.format(count);
+  const text = count.toLocaleString("en", { maximumFractionDigits: 1 });
   return `${Math.abs(Number(text) - count) < 1e-9 ? "" : "about "}${text} ${unit}`;
 }
 

@@ -34,8 +34,7 @@ export const dayAndMonth = (ms: number): string =>
   `${wall(ms).getUTCDate()} ${MONTHS[wall(ms).getUTCMonth()]}`;
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
-const whole = new Intl.NumberFormat("en");
-export const count = (n: number): string => whole.format(n);
+export const count = (n: number): string => n.toLocaleString("en");
 
 /** `1 event`, `2 events` */
 export const plural = (n: number, one: string, many = `${one}s`): string =>

@@ -1,6 +1,7 @@
 /** Finds instances of older releases on the store, by their heartbeats. `schema.ts` asks before it raises the version (U1). */
 import type { Timers } from "../../runtime/ports.ts";
 import { pause } from "../../runtime/waits.ts";
+import { compareNumerically } from "../../text/numeric_order.ts";
 import type { Kv, KvEntry } from "../kv.ts";
 import { deadAfterOf, type Heartbeat, jobKeys } from "../rows/jobs.ts";
 
@@ -11,8 +12,7 @@ const POLL_MS = 500;
 const releaseOf = ({ release = UNNAMED_RELEASE }: Heartbeat): string => release;
 
 /** Whether a release such as `0.9.1` came before another one such as `0.10.0`. */
-export const isBefore = (release: string, other: string): boolean =>
-  release.localeCompare(other, "en", { numeric: true }) < 0;
+export const isBefore = (release: string, other: string): boolean => compareNumerically(release, other) < 0;
 
 /**
  * The heartbeats of releases before `release`, expired ones included. An application with `mod.ts` is no instance: it
