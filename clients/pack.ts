@@ -4,13 +4,15 @@
  */
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
-import { gunzipSync, gzipSync, zipSync } from "fflate";
+import { gunzipSync, Gzip, gzipSync, zipSync } from "fflate";
 
 /** Paths such as `index.js`, with their text. */
 export type Files = Readonly<Record<string, string>>;
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
+const GZIP_OPTIONS = { mtime: 0, level: 9 } as const;
+const STEP_BYTES = 65_536;
 const TAR_BLOCK = 512;
 /** Unix seconds. npm gives every file of a package this time, for some tools take none from before 1980. */
 const TAR_TIME_S = 499_162_500;
@@ -18,7 +20,20 @@ const TAR_TIME_S = 499_162_500;
 const ZIP_TIME = new Date(1980, 0, 1);
 
 /** An npm package: a compressed tar of `package/{path}`. */
-export function tgz(files: Files): Bytes {
+export const tgz = (files: Files): Bytes => gzipSync(tarOf(files), GZIP_OPTIONS) as Bytes;
+
+/** The same for a large package. @param turn lets the event loop run (L1) */
+export async function tgzInSteps(files: Files, turn: () => Promise<void>): Promise<Bytes> {
+  const tar = tarOf(files), parts: Uint8Array[] = [];
+  const gzip = new Gzip(GZIP_OPTIONS, (part) => parts.push(part));
+  for (let at = 0; at < tar.length; at += STEP_BYTES) {
+    await turn();
+    gzip.push(tar.subarray(at, at + STEP_BYTES), at + STEP_BYTES >= tar.length);
+  }
+  return Buffer.concat(parts);
+}
+
+function tarOf(files: Files): Uint8Array {
   const parts: Uint8Array[] = [];
   for (const [path, text] of sorted(files)) {
     const body = Buffer.from(text);
@@ -29,7 +44,7 @@ export function tgz(files: Files): Bytes {
     );
   }
   parts.push(new Uint8Array(2 * TAR_BLOCK)); // the end of the archive
-  return gzipSync(Buffer.concat(parts), { mtime: 0, level: 9 }) as Bytes;
+  return Buffer.concat(parts);
 }
 
 /** The files of a package that `tgz` created. It reads no other tar. */
@@ -70,10 +85,6 @@ export interface WheelAbout {
   /** Markdown. */
   readme: string;
 }
-
-/** The file name of a wheel of plain Python. pip refuses any other. */
-export const wheelName = ({ name, version }: Pick<WheelAbout, "name" | "version">): string =>
-  `${name}-${version}-py3-none-any.whl`;
 
 /** A Python wheel (PEP 427): a zip of the files, of what they are, and of their hashes. */
 export function wheel(about: WheelAbout, files: Files): Bytes {

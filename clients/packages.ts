@@ -1,6 +1,4 @@
 /** The clients' packages, as the service and `deno task release` name them. */
-import { wheelName } from "./pack.ts";
-import { ARCHIVES } from "./archives.ts";
 import { about } from "./python/about.ts";
 
 export interface ClientPackage {
@@ -9,28 +7,39 @@ export interface ClientPackage {
   mediaType: string;
   /** The name of the release file, and the path at which a service serves it. */
   fileName(version: string): string;
-  build(version: string): Uint8Array<ArrayBuffer>;
+  /** Where its sources are in `clients/`. */
+  folder: "js" | "python" | "cli";
 }
+
+/** The file name of a wheel of plain Python. pip refuses any other. */
+export const wheelName = ({ name, version }: { name: string; version: string }): string =>
+  `${name}-${version}-py3-none-any.whl`;
 
 export const JAVASCRIPT_PACKAGE: ClientPackage = {
   summary: "The client library for JavaScript and TypeScript, to install with npm.",
   mediaType: "application/gzip",
   fileName: (version) => `pylota-${version}.tgz`,
-  build: ARCHIVES.javascript,
+  folder: "js",
 };
 
 export const PYTHON_PACKAGE: ClientPackage = {
   summary: "The client library for Python, to install with pip.",
   mediaType: "application/zip",
   fileName: (version) => wheelName({ name: about.name, version }),
-  build: ARCHIVES.python,
+  folder: "python",
 };
 
 export const CLI_PACKAGE: ClientPackage = {
   summary: "The command `pylota`, to run with npx: it brings events to a developer's own machine.",
   mediaType: "application/gzip",
   fileName: (version) => `pylota-cli-${version}.tgz`,
-  build: ARCHIVES.cli,
+  folder: "cli",
 };
 
 export const CLIENT_PACKAGES: readonly ClientPackage[] = [JAVASCRIPT_PACKAGE, PYTHON_PACKAGE, CLI_PACKAGE];
+
+/** The asset that lists the released versions, newest first. */
+export const RELEASES_ASSET = "clients/releases.json";
+
+export const packageAsset = (client: ClientPackage, version: string): string =>
+  `clients/${client.fileName(version)}`;

@@ -1,15 +1,16 @@
 /**
  * Everything the API answers over HTTP, as one list of rows. In comes the configuration. Out goes one row for
  * each method and path. The server (`app.ts`), the OpenAPI document and the isolation tests are made from
- * this list. The console has rows of its own (`console/rows.ts`).
+ * this list. The console has rows of its own (`console/rows.ts`), and so have the clients of earlier releases.
  */
+import { loadCode, LoadError, loadOnce } from "../lib/runtime/loading.ts";
 import { alertRecipientRoutes } from "./api/alert_recipients.ts";
 import { auditRoutes } from "./api/audit/routes.ts";
 import { brandingRoutes } from "./api/branding.ts";
 import { configRoutes } from "./api/config/routes.ts";
 import { deliveryRoutes } from "./api/deliveries.ts";
 import { signInRoutes } from "./api/sign_ins.ts";
-import { docsRoutes } from "./docs/docs.tsx";
+import { docsRoutes } from "./docs/routes.ts";
 import { doctorRoutes } from "./api/doctor.ts";
 import { erasureRoutes } from "./api/events/erasure.ts";
 import { eventTypeRoutes } from "./api/event_types/routes.ts";
@@ -17,7 +18,7 @@ import { eventRoutes } from "./api/events/routes.ts";
 import { exportRoutes } from "./api/export/routes.ts";
 import { keyRoutes } from "./api/api_keys.ts";
 import { listenRoutes } from "./api/listen.ts";
-import { documentOf } from "./api/openapi/document.ts";
+import type { Document } from "./api/openapi/document.ts";
 import { openApiRoutes } from "./api/openapi/routes.ts";
 import { mailRoutes } from "./mail/all.ts";
 import { orderRoutes } from "./api/order.ts";
@@ -25,7 +26,7 @@ import { outboxRoutes } from "./api/outboxes/routes.ts";
 import { rejectedEventRoutes } from "./api/events/rejected.ts";
 import { relayRoutes } from "./api/outboxes/relay.ts";
 import { ownerRoutes } from "./api/owners.ts";
-import { packageRoutes } from "./packages/packages.ts";
+import { earlierPackageRoutes, packageRoutes } from "./packages/packages.ts";
 import { partnerRoutes } from "./api/partners.ts";
 import { platformRoutes } from "./api/platform.ts";
 import { platformEventRoutes } from "./api/platform_events.ts";
@@ -39,7 +40,6 @@ import { tenantRoutes } from "./api/tenants/routes.ts";
 import { tenantDeletionRoutes } from "./api/tenants/deletion.ts";
 import { sendingRoutes } from "./api/events/send_events.ts";
 import { statusRoute } from "./status/route.ts";
-import { svixRoutes } from "./svix/all.ts";
 import { traceRoutes } from "./api/events/trace.ts";
 import { transformationRoutes } from "./api/transformations.ts";
 import { webhookRoutes } from "./api/endpoints/routes.ts";
@@ -81,19 +81,30 @@ const rows: readonly Route[] = [
   ...configRoutes,
 ];
 
-/** The configuration decides whether `/metrics` needs a key, and whether `/api/v1` exists. */
-export function allRoutes(config: RouteConfig): Route[] {
-  const document = documentOf(
-    () => all.filter((row) => !row.dialect),
-    config.version,
-    config.publicUrl?.href,
-  );
+/** The rows of `/api/v1`, if it is on. They accept events, so they are loaded at the start, and no event waits for code. */
+export const dialectRoutes = async ({ svixApi }: Pick<RouteConfig, "svixApi">): Promise<readonly Route[]> =>
+  svixApi ? (await import("./svix/all.ts")).svixRoutes : [];
+
+/** The configuration decides whether `/metrics` needs a key. @param dialects the result of `dialectRoutes` */
+export function allRoutes(config: RouteConfig, dialects: readonly Route[] = []): Route[] {
+  const document: Document = loadOnce(async ({ assets, log, timers }) => {
+    const { makeDocument } = await loadCode("code/openapi", import("./api/openapi/document.ts"));
+    // Without its assets the service still has an API to describe.
+    const earlier = await earlierPackageRoutes(config, assets).catch((error) => {
+      if (!(error instanceof LoadError)) throw error;
+      log.error("load_failed", error.fields);
+      return [];
+    });
+    const described = all.filter((row) => !row.dialect);
+    described.splice(described.findLastIndex(({ tag }) => tag === "packages") + 1, 0, ...earlier);
+    return await makeDocument(described, config.version, config.publicUrl?.href ?? "/", timers);
+  });
   const all: Route[] = [
     ...rows,
     ...exportRoutes(rows),
-    ...config.svixApi ? svixRoutes : [],
+    ...dialects,
     ...docsRoutes(document, config.publicUrl?.basePath ?? ""),
-    ...packageRoutes(config),
+    ...packageRoutes(config.version),
     ...doctorRoutes(config),
     ...platformRoutes(config),
     ...openApiRoutes(document),

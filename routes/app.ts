@@ -3,13 +3,14 @@
  * order), every error through one mapper, and every answer has a `Request-Id`. Only the path decides the
  * route: an absolute-form request target or a foreign `Host` changes nothing.
  */
-import { Hono } from "hono";
+import { type Context, Hono } from "hono";
 import { ApiError, invalidRequest, notFound } from "../lib/errors.ts";
 import { Entrance } from "../lib/runtime/fair/entrance.ts";
-import { mountConsole } from "./console/console.tsx";
+import { loadOnce } from "../lib/runtime/loading.ts";
+import { loadConsole } from "./console/load.ts";
 import { movedPathOf } from "./docs/redirects.ts";
 import { errorAnswer, methodNotAllowed } from "./server/errors.ts";
-import { unknownPackage } from "./packages/packages.ts";
+import { earlierPackageRoutes, isPackagePath, unknownPackage } from "./packages/packages.ts";
 import { makeRateLimiter, type RateLimiter } from "../actors/ingest/rate_limiter.ts";
 import type { Services } from "./server/services.ts";
 import type { Route } from "./server/table.ts";
@@ -71,21 +72,28 @@ export function createApp(
     for (const row of rows) {
       app.on(row.method, pattern(path), (c) => answerInRouter(c, row, services, limiter));
     }
-    const allow = allowed(rows);
-    app.options(pattern(path), (c) => {
-      note(c.var, c.req.method, path, 204, "ok", services, null);
-      return c.body(null, 204, { allow });
-    });
-    app.all(pattern(path), (c) => refuse(routedOf(c), methodNotAllowed(allow), path, services));
+    app.all(pattern(path), (c) => answerOtherMethod(c, rows, services));
   }
   for (const [dialect, rows] of Map.groupBy(routes, (row) => row.dialect)) {
     if (dialect !== undefined) mountDialect(app, dialect, rows, services, limiter);
   }
-  mountConsole(app, routes, services, limiter);
+  const consoleHandler = loadOnce(async () =>
+    (await loadConsole(services.timers)).consoleHandler(routes, services, limiter)
+  );
+  app.all("/console/*", async (c) => (await consoleHandler())(c)); // it also matches /console
   // Whoever opens the bare address in a browser finds the way from there.
   app.get("/", (c) => {
     note(c.var, c.req.method, "/", 302, "ok", services, null);
     return c.redirect("/docs");
+  });
+  const earlierPackages = loadOnce(() => earlierPackageRoutes(services.config, services.assets));
+  app.all("/:file", async (c, next) => {
+    const { path, method } = c.req;
+    const row = isPackagePath(path) && (await earlierPackages()).find((row) => row.path === path);
+    if (!row) return await next();
+    return ["GET", "HEAD"].includes(method)
+      ? await answerInRouter(c, row, services, limiter)
+      : answerOtherMethod(c, [row], services);
   });
   app.notFound((c) => {
     const error = unknownPackage(c.req.path, services.config.version, basePath) ?? notFound("route");
@@ -93,6 +101,14 @@ export function createApp(
   });
   app.onError((thrown, c) => refuse(routedOf(c), thrown, "none", services));
   return Object.assign(app, { answerPlain: eventShortcut(routes, services, limiter, entrance) });
+}
+
+/** The response to a method that none of a path's rows has. */
+function answerOtherMethod(c: Context<Env>, rows: readonly Route[], services: Services): Response {
+  const allow = allowed(rows), { path } = rows[0]!;
+  if (c.req.method !== "OPTIONS") return refuse(routedOf(c), methodNotAllowed(allow), path, services);
+  note(c.var, c.req.method, path, 204, "ok", services, null);
+  return c.body(null, 204, { allow });
 }
 
 function allowed(rows: readonly Route[]): string {

@@ -25,7 +25,7 @@ import { openStoreIn } from "../lib/store/open_store.ts";
 import { reportOnly } from "../lib/store/damage/row_guard.ts";
 import { Schema, StoreInTransferError } from "../lib/store/versions/schema.ts";
 import { openSchema } from "../migrations/versions.ts";
-import { allRoutes } from "../routes/all.ts";
+import { allRoutes, dialectRoutes } from "../routes/all.ts";
 import { createApp, limiterOf, refuseEarly } from "../routes/app.ts";
 import { dialectAt } from "../routes/server/dialects/dialect.ts";
 import { faultOf } from "../routes/server/errors.ts";
@@ -70,6 +70,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
   const descriptors = descriptorBudgetOf(host, parsed); // before the store and the threads open files
   const makeDialer = dialerFactory(host, parsed);
   requireMailer(host, parsed);
+  const dialects = await dialectRoutes(parsed);
   const newFile = isNewFile(parsed.store, storage) ? resolve(parsed.store) : undefined;
   const { output, ...found } = await openFoundation(host, parsed, options);
   if (found.schema instanceof StoreInTransferError) {
@@ -102,7 +103,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
     keyMatched: wirePepperProof(foundation, secretsRecord, system.background),
     state,
   });
-  const routes = allRoutes(services.config);
+  const routes = allRoutes(services.config, dialects);
   const limiter = limiterOf(services), app = createApp(routes, services, limiter);
   const relays = !deliveries ? [] : wireRelays(foundation, services, limiter);
   const answer = async (request: Request, client?: Client): Promise<Response> =>

@@ -23,7 +23,7 @@ import type { Settings } from "../lib/settings/config.ts";
 import { consoleUrlOf } from "../lib/settings/public_url.ts";
 import { faultOf } from "../routes/server/errors.ts";
 import { type Services, servicesOf } from "../routes/server/services.ts";
-import { SVIX } from "../routes/svix/dialect/route.ts";
+import { SVIX_PREFIX } from "../routes/svix/dialect/prefix.ts";
 import { descriptorBudgetOf, type Host } from "./host.ts";
 import { type DoctorParts, wireDoctor } from "./wire_doctor.ts";
 import { type HealthParts, wireStoreHealth } from "./wire_health.ts";
@@ -50,7 +50,7 @@ export function listenSettings(
 ): Omit<ListenOptions, keyof Handlers> {
   const { host, port, trustedProxies: proxies, idleTimeoutMs: idleMs } = settings;
   // The JavaScript and Go SDKs open a connection for each concurrent call.
-  const burstPrefix = settings.svixApi ? `${SVIX.prefix}/` : undefined;
+  const burstPrefix = settings.svixApi ? `${SVIX_PREFIX}/` : undefined;
   const { timers, clock } = runtime, maxConnections = descriptorBudgetOf(runtime, settings)?.inbound;
   return {
     host,

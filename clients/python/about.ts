@@ -1,12 +1,10 @@
 /** The Python package's metadata, for the wheel that the service builds and for `pyproject.toml`. */
-import readme from "./README.md" with { type: "text" };
 
 export const about = {
   name: "pylota",
   summary: "Sends events to a Pylota webhook service, and verifies the webhooks that it sends.",
   python: ">=3.9",
   extras: { ed25519: "cryptography>=3.4" },
-  readme,
 };
 
 /** The text of `pylota/_generated/version.py`. */

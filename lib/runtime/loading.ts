@@ -22,6 +22,12 @@ export function reasonOf(error: unknown): string {
   return typeof code === "string" ? code : name;
 }
 
+/** Turns the failure of an `import()` into a `LoadError`. @param part names the code in the response and the log */
+export const loadCode = <T>(part: string, module: Promise<T>): Promise<T> =>
+  module.catch((error) => {
+    throw new LoadError(part, reasonOf(error));
+  });
+
 /** Memoizes the first call that succeeds, whatever the arguments of later calls. Concurrent calls share one load. */
 export function loadOnce<Args extends unknown[], T>(
   load: (...args: Args) => Promise<T>,

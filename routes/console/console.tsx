@@ -6,7 +6,7 @@
  * it leads to the sign-in) → row (404, 405) → rate (429) → form (403 unless it is this session's) →
  * permission (403). Then the handler runs. What the visitor does not reach answers like what does not exist.
  */
-import type { Context as HonoContext, Hono } from "hono";
+import type { Context as HonoContext } from "hono";
 import { ApiError, notFound } from "../../lib/errors.ts";
 import type { Id } from "../../lib/ids.ts";
 import type { Client } from "../../lib/listen/client.ts";
@@ -62,23 +62,19 @@ const withPattern = <R extends { path: string }>(row: R) => ({ row, pattern: pat
 const OPEN = openRows.map(withPattern);
 const ROWS = consoleRows.map(withPattern);
 
-/** Puts the console under `/console` of an app whose context has `requestId` and `started`. */
-export function mountConsole(
-  // deno-lint-ignore no-explicit-any
-  app: Hono<any>,
+/** Handles the requests under `/console`, in an app whose context has `requestId` and `started`. */
+export function consoleHandler(
   routes: readonly Route[],
   services: Services,
   limiter: RateLimiter,
-): void {
+): (c: AnyContext) => Promise<Response> {
   const rows = rowMap(routes);
-  const handle = async (c: AnyContext): Promise<Response> => {
+  return async (c) => {
     const request = new ConsoleRequest(c, rows, services, limiter);
     const response = await inViewerZone(services.asyncContext, c.req.raw.headers, () => request.answer());
     note(c, request, response.status, services);
     return response;
   };
-  app.all("/console", handle);
-  app.all("/console/*", handle);
 }
 
 const TITLES: Record<number, string> = { 403: "Not allowed", 404: "Not found", 429: "Too many requests" };

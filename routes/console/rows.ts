@@ -1,6 +1,6 @@
 /** Every row of the console. */
+import { loadCode } from "../../lib/runtime/loading.ts";
 import { assetRows } from "./assets/assets.ts";
-import { helpPage } from "./help/page.tsx";
 import { consentRows } from "./pages/alerts/consent.tsx";
 import { alertLinkRow } from "./pages/alerts/open.tsx";
 import { alertRecipientRows } from "./pages/alerts/recipients.tsx";
@@ -32,7 +32,8 @@ export const openRows: readonly OpenRow[] = [
 
 const pageRows: readonly ConsoleRow[] = [
   ...signOutRows,
-  get("/help", "session", helpPage),
+  // The page brings the Markdown renderer with it.
+  get("/help", "session", async (c) => (await loadCode("code/docs", import("./help/page.tsx"))).helpPage(c)),
   ...alertRecipientRows,
   ...dashboardRows,
   ...portalSetupRows,

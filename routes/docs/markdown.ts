@@ -4,6 +4,7 @@
  */
 import { Marked, Renderer, type Token, type Tokens } from "marked";
 import type { Assets } from "../../lib/runtime/assets.ts";
+import { loadCode } from "../../lib/runtime/loading.ts";
 import { operationId } from "../api/openapi/document.ts";
 import type { Method } from "../server/table.ts";
 import { pictureAsset, PICTURES, sizeOf } from "./pictures.ts";
@@ -36,7 +37,7 @@ export async function renderMarkdown(
   turn: () => Promise<void>,
   assets: Assets,
 ): Promise<string> {
-  const { highlight } = await import("./highlight/highlight.js");
+  const { highlight } = await loadCode("code/docs", import("./highlight/highlight.js"));
   const pictures = new Map<string, Uint8Array>();
   for (const path of PICTURES) {
     if (markdown.includes(`](${path})`)) pictures.set(path, await assets.read(pictureAsset(path)));

@@ -7,34 +7,47 @@ import {
   CLIENT_PACKAGES,
   type ClientPackage,
   JAVASCRIPT_PACKAGE,
+  packageAsset,
+  RELEASES_ASSET,
 } from "../../clients/packages.ts";
-import { RELEASED } from "../../clients/released/files.ts";
 import { ApiError } from "../../lib/errors.ts";
-import { tgz, untgz } from "../../clients/pack.ts";
-import { keepArchive, type Kept, PUBLIC } from "../server/kept.ts";
+import { type Assets, readJsonAsset } from "../../lib/runtime/assets.ts";
+import { loadCode, loadOnce } from "../../lib/runtime/loading.ts";
+import { keepArchive, PUBLIC } from "../server/kept.ts";
 import type { RouteConfig } from "../server/services.ts";
-import { type Route, route } from "../server/table.ts";
+import { type Route, route, type Uses } from "../server/table.ts";
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
 /** The release that served `/client.tgz` and `/cli.tgz`. Lock files made against it hold their hashes. */
 const UNVERSIONED_RELEASE = "0.4.0";
 
-export function packageRoutes(config: Pick<RouteConfig, "version" | "consoleUrl">): Route[] {
-  const versions = new Set([config.version, ...Object.keys(RELEASED)]);
-  const versioned = [...versions].flatMap((version) =>
-    CLIENT_PACKAGES.map((client) =>
-      archive(
-        `/${client.fileName(version)}`,
-        version === config.version ? client.summary : earlier(version, client, config.version),
-        client.mediaType,
-        () => bytesOf(client, version),
-      )
+/** The rows of one version's packages. */
+export const packageRoutes = (version: string, current: string = version): Route[] =>
+  CLIENT_PACKAGES.map((client) =>
+    archive(
+      `/${client.fileName(version)}`,
+      version === current ? client.summary : earlier(version, client, current),
+      client.mediaType,
+      (assets) => assets.read(packageAsset(client, version)),
     )
   );
-  const unversioned = (path: string, client: ClientPackage, make: (bytes: Bytes) => Bytes): Route => {
+
+/** The rows of earlier releases. An asset lists them, so they are not in the route table, and a release adds no code. */
+export async function earlierPackageRoutes(
+  config: Pick<RouteConfig, "version" | "consoleUrl">,
+  assets: Assets,
+): Promise<Route[]> {
+  const versioned = (await readJsonAsset<string[]>(assets, RELEASES_ASSET))
+    .flatMap((version) => version === config.version ? [] : packageRoutes(version, config.version));
+  const unversioned = (
+    path: string,
+    client: ClientPackage,
+    make: (bytes: Bytes) => Bytes | Promise<Bytes>,
+  ): Route => {
     const summary = earlier(UNVERSIONED_RELEASE, client, config.version);
-    const load = () => make(bytesOf(client, UNVERSIONED_RELEASE));
+    const load = async (): Promise<Bytes> =>
+      make(await assets.read(packageAsset(client, UNVERSIONED_RELEASE)));
     // npm prints the notice, unless it caches the response.
     const headers = { "npm-notice": `${path}: ${summary}`, "cache-control": "no-store" };
     return archive(path, summary, client.mediaType, load, headers);
@@ -49,13 +62,10 @@ export function packageRoutes(config: Pick<RouteConfig, "version" | "consoleUrl"
 const earlier = (version: string, client: ClientPackage, current: string): string =>
   `Version ${version}, kept for lock files. The current one is /${client.fileName(current)}.`;
 
-/** A version that is not released yet is built from the sources. */
-const bytesOf = (client: ClientPackage, version: string): Bytes =>
-  RELEASED[version]?.[client.fileName(version)] ?? client.build(version);
-
 /** `/cli.tgz` has the service's origin written into it, so its hash differs by service. */
-function withOrigin(cli: Bytes, origin: string | null): Bytes {
+async function withOrigin(cli: Bytes, origin: string | null): Promise<Bytes> {
   if (origin === null) return cli;
+  const { tgz, untgz } = await loadCode("code/packages", import("../../clients/pack.ts"));
   const files = untgz(cli);
   return tgz({ ...files, "settings.js": files["settings.js"]!.replace("https://service.invalid", origin) });
 }
@@ -65,10 +75,12 @@ function archive(
   path: string,
   summary: string,
   type: string,
-  make: () => Bytes,
+  make: (assets: Assets) => Promise<Bytes>,
   headers: Record<string, string> = {},
-): Route {
-  let kept: Kept | null = null;
+): Route<Uses<"assets">> {
+  const kept = loadOnce(async (assets: Assets) =>
+    keepArchive(type, await make(assets), { ...PUBLIC, ...headers })
+  );
   return route({
     method: "GET",
     path,
@@ -79,9 +91,11 @@ function archive(
     produces: [type],
     status: 200,
     cached: true,
-    handler: () => ({ kept: kept ??= keepArchive(type, make(), { ...PUBLIC, ...headers }) }),
+    handler: async ({ services }) => ({ kept: await kept(services.assets) }),
   });
 }
+
+export const isPackagePath = (path: string): boolean => /^\/(client|cli|pylota-[^/]+)\.(tgz|whl)$/.test(path);
 
 /** The error for a package of an unknown version, with the path of the current one. Null for any other path. */
 export function unknownPackage(path: string, version: string, basePath: string): ApiError | null {

@@ -1,6 +1,7 @@
 /** Packages that the real tools take: npm and pip install them. */
 import assert from "node:assert/strict";
-import { tgz, wheel, wheelName } from "../../clients/pack.ts";
+import { tgz, wheel } from "../../clients/pack.ts";
+import { wheelName } from "../../clients/packages.ts";
 import { needsPython, PYTHON } from "../support/python.ts";
 import { BUILD_PATIENCE_MS, runProgram } from "../support/within.ts";
 

@@ -42,7 +42,7 @@ export async function bundle(entry: string, folder: string, sharesAssets = false
   const twice = names.find((name, i) => names.indexOf(name) !== i);
   if (twice !== undefined) throw new Error(`Cannot bundle ${entry}: two of its threads are named ${twice}.`);
   const bundleFile = (file: string) =>
-    deno("bundle", "--code-splitting", `--external=./${CHECKOUT_ASSETS}`, "--outdir", folder, file);
+    deno("bundle", "--code-splitting", `--external=*/${basename(CHECKOUT_ASSETS)}`, "--outdir", folder, file);
   const [main, ...threads] = files;
   await bundleFile(main!); // alone: Deno downloads its bundler at the first use, and two downloads collide
   await Promise.all(threads.map(bundleFile));

@@ -3,7 +3,7 @@ import { type ClientName, clientName, hasClientMethod } from "../../clients/name
 import { pascalCase } from "../../lib/json_schema/types/names.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { allRoutes } from "../../routes/all.ts";
-import { documentOf } from "../../routes/api/openapi/document.ts";
+import { makeDocument } from "../../routes/api/openapi/document.ts";
 import { operationNames } from "../../routes/api/openapi/names.ts";
 import type { RouteConfig } from "../../routes/server/services.ts";
 
@@ -38,7 +38,7 @@ type Json = any;
 /** @throws Error if two routes have the same name */
 export async function clientCalls(): Promise<ClientCall[]> {
   const routes = allRoutes({ version: "", metricsOpen: false } as RouteConfig);
-  const { paths } = await documentOf(() => routes, "")(realTimers);
+  const { paths } = await makeDocument(routes, "", "/", realTimers);
   const calls = Object.entries(paths as Json)
     .flatMap(([path, methods]) =>
       Object.entries(methods as Json).filter(([, spec]) => hasClientMethod({ path, spec: spec as Json })).map(

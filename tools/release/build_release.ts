@@ -26,7 +26,7 @@ export async function buildRelease(root: string, version: string): Promise<strin
   }
   const archive = join(root, "clients", "released"), folder = join(root, "dist", "release");
   const files = await buildClients(archive, version);
-  await archiveClients(archive, version, files); // first, because the service's bundle includes the archive
+  await archiveClients(archive, version, files); // first, because the service's package includes the archive
 
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });

@@ -1,5 +1,5 @@
 /** Writes the configuration with which a local `workerd` runs one Worker, as its `wrangler.json` describes it. */
-import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 
 /** The fields of a `wrangler.json` that a local run needs. */
@@ -11,7 +11,7 @@ export interface WranglerConfig {
 }
 
 export interface LocalWorker {
-  /** The Worker, bundled into one ES module. Its static assets are in the folder `assets` beside it. */
+  /** The Worker, bundled into one ES module. Its static assets, if any, are in the folder `assets` beside it. */
   script: string;
   wrangler: WranglerConfig;
   /** `host:port` to listen on. */
@@ -43,9 +43,10 @@ export function writeWorkerdConfig(folder: string, worker: LocalWorker): string[
     ...worker.variables.map((name) => `(name = ${text(name)}, fromEnvironment = ${text(name)})`),
   ];
   const disks = [`(name = "data", disk = (path = ${text(dataFolder)}, writable = true))`];
-  if (wrangler.assets !== undefined) {
+  const assets = resolve(dirname(worker.script), "assets");
+  if (wrangler.assets !== undefined && existsSync(assets)) {
     // A disk service responds to a GET with the file or a 404, as Cloudflare's binding does.
-    disks.push(`(name = "assets", disk = (path = ${text(resolve(dirname(worker.script), "assets"))}))`);
+    disks.push(`(name = "assets", disk = (path = ${text(assets)}))`);
     bindings.push(`(name = ${text(wrangler.assets.binding)}, service = "assets")`);
   }
   mkdirSync(dataFolder, { recursive: true, mode: 0o700 });

@@ -8,7 +8,7 @@ import { catalogue } from "../../../actors/owner_kinds.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
 import type { Success } from "../../server/successes.ts";
-import type { Route } from "../../server/table.ts";
+import type { Route, Uses } from "../../server/table.ts";
 import { webhook } from "./built_in_events.ts";
 import { type Json, type Schema, schemaOf } from "./json_schema.ts";
 import { operationNames, withNames } from "./names.ts";
@@ -39,21 +39,13 @@ export interface OpenApi extends Json {
   components: Json & { schemas: Record<string, Schema> };
 }
 
-/** The document, made when it is first asked for. */
-export type Document = (timers: Timers) => Promise<OpenApi>;
+export type DocumentNeeds = Uses<"assets" | "log" | "timers">;
 
-/** @param all returns every row of the API. @param version the release. */
-export function documentOf(
-  all: () => readonly Route[],
-  version: string,
-  serverUrl = "/",
-): Document {
-  let made: Promise<OpenApi> | null = null;
-  return (timers) => made ??= make(all(), version, serverUrl, timers);
-}
+/** The document, made when it is first asked for. */
+export type Document = (services: DocumentNeeds) => Promise<OpenApi>;
 
 /** The whole document as a JSON value. Between two rows the event loop goes round, for all of them take long. */
-async function make(
+export async function makeDocument(
   routes: readonly Route[],
   version: string,
   serverUrl: string,

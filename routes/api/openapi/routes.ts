@@ -1,22 +1,21 @@
 /** Serves the two OpenAPI documents. Each is built on its first request. */
+import { loadCode, loadOnce } from "../../../lib/runtime/loading.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
 import { keep, type Kept, PUBLIC } from "../../server/kept.ts";
 import { JSON_TYPE } from "../../server/stages/render.ts";
-import { type Route, route, type Uses } from "../../server/table.ts";
-import type { Document, OpenApi } from "./document.ts";
-import { documentForGenerators } from "./for_generators.ts";
+import { type Route, route } from "../../server/table.ts";
+import type { Document, DocumentNeeds, OpenApi } from "./document.ts";
 import type { Json } from "./json_schema.ts";
-import { publishedDocument } from "./published.ts";
 
 type Derive = (full: OpenApi, turn: () => Promise<void>) => Json | Promise<Json>;
 
 export function openApiRoutes(document: Document): Route[] {
-  function documentRoute(path: string, summary: string, derive: Derive): Route<Uses<"timers">> {
-    let kept: Promise<Kept> | null = null;
-    async function build({ timers }: Uses<"timers">): Promise<Kept> {
-      const derived = await derive(await document(timers), () => pause(0, timers));
+  function documentRoute(path: string, summary: string, load: () => Promise<Derive>): Route<DocumentNeeds> {
+    const kept = loadOnce(async (services: DocumentNeeds): Promise<Kept> => {
+      const derive = await loadCode("code/openapi", load());
+      const derived = await derive(await document(services), () => pause(0, services.timers));
       return await keep(JSON_TYPE, JSON.stringify(derived), PUBLIC);
-    }
+    });
     return route({
       method: "GET",
       path,
@@ -27,15 +26,19 @@ export function openApiRoutes(document: Document): Route[] {
       produces: ["application/json"],
       status: 200,
       cached: true,
-      handler: async ({ services }) => ({ kept: await (kept ??= build(services)) }),
+      handler: async ({ services }) => ({ kept: await kept(services) }),
     });
   }
   return [
-    documentRoute("/openapi.json", "The whole API as OpenAPI 3.1.", publishedDocument),
+    documentRoute(
+      "/openapi.json",
+      "The whole API as OpenAPI 3.1.",
+      async () => (await import("./published.ts")).publishedDocument,
+    ),
     documentRoute(
       "/openapi-webhooks.json",
       "The webhook API as OpenAPI 3.0, for client generators.",
-      documentForGenerators,
+      async () => (await import("./for_generators.ts")).documentForGenerators,
     ),
   ];
 }

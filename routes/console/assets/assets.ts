@@ -1,9 +1,7 @@
-/** The console's own files. They are imported, so no file is read at run time. */
-import inter from "@fontsource-variable/inter/files/inter-latin-wght-normal.woff2" with { type: "bytes" };
-import mono from "@fontsource-variable/jetbrains-mono/files/jetbrains-mono-latin-wght-normal.woff2" with {
-  type: "bytes",
-};
+/** The console's own files. Styles and scripts are imported, so that they always match the pages. Fonts are assets. */
 import embedScript from "../../../clients/embed.js" with { type: "text" };
+import type { Assets } from "../../../lib/runtime/assets.ts";
+import { loadOnce } from "../../../lib/runtime/loading.ts";
 import icon from "./icon.svg" with { type: "text" };
 import controlsScript from "./scripts/controls.js" with { type: "text" };
 import historyScript from "./scripts/history.js" with { type: "text" };
@@ -45,11 +43,13 @@ const file = (type: string, text: string, headers: Record<string, string> = HEAD
   return () => kept ??= keep(type, text, headers);
 };
 
-const font = (bytes: Uint8Array<ArrayBuffer>): () => Promise<Kept> => {
-  let kept: Kept | null = null;
-  return async () =>
-    kept ??= keepArchive("font/woff2", bytes, { ...HEADERS, "cache-control": "public, max-age=604800" });
-};
+const font = (name: string): (assets: Assets) => Promise<Kept> =>
+  loadOnce(async (assets: Assets) =>
+    keepArchive("font/woff2", await assets.read(name), {
+      ...HEADERS,
+      "cache-control": "public, max-age=604800",
+    })
+  );
 
 /** A later file overrides an earlier one, so the styles of single features come last. */
 const STYLES: readonly string[] = [
@@ -83,21 +83,21 @@ const SCRIPTS: readonly string[] = [
   resendScript,
 ];
 
-const FILES: ReadonlyMap<string, () => Promise<Kept>> = new Map([
+const FILES: ReadonlyMap<string, (assets: Assets) => Promise<Kept>> = new Map([
   ["console.css", file("text/css; charset=utf-8", STYLES.join("\n"))],
   ["console.js", file("text/javascript; charset=utf-8", SCRIPTS.join("\n"))],
   ["embed.js", file("text/javascript; charset=utf-8", embedScript, FOR_OTHER_SITES)],
   ["icon.svg", file("image/svg+xml", icon)],
-  ["inter.woff2", font(inter)],
-  ["mono.woff2", font(mono)],
+  ["inter.woff2", font("fonts/inter.woff2")],
+  ["mono.woff2", font("fonts/mono.woff2")],
 ]);
 
 export const assetRows: OpenRow[] = [{
   method: "GET",
   path: "/console/assets/{file}",
-  handler: async ({ url }) => {
+  handler: async ({ url, services }) => {
     const name = url.pathname.split("/").at(-1)!, found = FILES.get(name), theme = themeCss(name);
-    if (found !== undefined) return { kind: "file", kept: await found() };
+    if (found !== undefined) return { kind: "file", kept: await found(services.assets) };
     if (theme === null) throw notFound("route");
     return { kind: "file", kept: await keep("text/css; charset=utf-8", theme, HEADERS) };
   },

@@ -1,5 +1,6 @@
 /** Searches a half of /docs. Each index is built at its first search, and kept as long as its pages. */
 import type { RetrySchedule } from "../../../lib/retries/schedule.ts";
+import { loadCode, loadOnce } from "../../../lib/runtime/loading.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
 import type { Guides } from "../guides.ts";
@@ -7,7 +8,7 @@ import { receiverSite, TYPES_PATH } from "../receivers.ts";
 import type { Group, Site } from "../site.ts";
 import type { Hit, SearchIndex } from "./search_index.ts";
 
-const indexes = new WeakMap<Site["groups"], Promise<SearchIndex>>();
+const indexes = new WeakMap<Site["groups"], () => Promise<SearchIndex>>();
 
 /** @param more further pages to index with the site's */
 function indexOf(
@@ -17,12 +18,13 @@ function indexOf(
 ): Promise<SearchIndex> {
   let index = indexes.get(groups);
   if (index === undefined) {
-    index = import("./search_index.ts").then(({ SearchIndex }) =>
-      SearchIndex.build([...groups, ...more()], () => pause(0, timers))
-    );
+    index = loadOnce(async () => {
+      const { SearchIndex } = await loadCode("code/docs", import("./search_index.ts"));
+      return await SearchIndex.build([...groups, ...more()], () => pause(0, timers));
+    });
     indexes.set(groups, index);
   }
-  return index;
+  return index();
 }
 
 export const searchReceivers = async (site: Site, query: string, timers: Timers): Promise<Hit[]> =>

@@ -6,6 +6,7 @@ import { svixCallerOf } from "../auth/caller.ts";
 import { corsHeaders } from "../auth/cors.ts";
 import { demandOfCaller } from "../auth/refusals.ts";
 import { svixErrorAnswer } from "./errors.ts";
+import { SVIX_PREFIX } from "./prefix.ts";
 import { bodyFor, sdkOf } from "./sdks.ts";
 import { unsupportedRoute } from "./unsupported.ts";
 
@@ -23,8 +24,8 @@ function queryOf({ searchParams }: URL, row: Route): Record<string, string> {
   return values;
 }
 
-export const SVIX: Dialect = {
-  prefix: "/api/v1",
+const SVIX: Dialect = {
+  prefix: SVIX_PREFIX,
   // Svix's server ignores the header, and its npm SDK 1.61 sends text/plain.
   alwaysJson: true,
   callerOf: svixCallerOf,

@@ -3,7 +3,14 @@
  * writes them to a folder (`tools/build/assets.ts`). No bundle holds this module.
  */
 import { readFile } from "node:fs/promises";
+import inter from "@fontsource-variable/inter/files/inter-latin-wght-normal.woff2" with { type: "bytes" };
+import mono from "@fontsource-variable/jetbrains-mono/files/jetbrains-mono-latin-wght-normal.woff2" with {
+  type: "bytes",
+};
+import { archivedPackage, archivedVersions, buildPackage } from "../../../clients/archives.ts";
+import { CLIENT_PACKAGES, packageAsset, RELEASES_ASSET } from "../../../clients/packages.ts";
 import { invariant } from "../../../lib/errors.ts";
+import { RELEASE } from "../../../lib/release.ts";
 import { fileOf, guideNames, GUIDES_ASSET } from "../../../routes/docs/guides.ts";
 import { pictureAsset, PICTURES } from "../../../routes/docs/pictures.ts";
 
@@ -12,7 +19,7 @@ type Source = [name: string, read: () => Promise<Bytes>];
 
 const ROOT = new URL("../../../", import.meta.url);
 
-const file = (path: string): Source => [path, () => readFile(new URL(path, ROOT))];
+const file = (path: string): Source => [path, () => readFile(new URL(path, ROOT)) as Promise<Bytes>];
 const json = (value: unknown): Bytes => new TextEncoder().encode(JSON.stringify(value));
 
 async function guides(): Promise<Bytes> {
@@ -22,7 +29,18 @@ async function guides(): Promise<Bytes> {
 }
 
 export async function checkoutAssets(): Promise<Map<string, () => Promise<Bytes>>> {
+  const releases = await archivedVersions();
+  const packages = [...new Set([RELEASE, ...releases])].flatMap((version) => {
+    const read = releases.includes(version) ? archivedPackage : buildPackage;
+    return CLIENT_PACKAGES.map((
+      client,
+    ): Source => [packageAsset(client, version), () => read(client, version)]);
+  });
   return new Map([
+    [RELEASES_ASSET, async () => json(releases)],
+    ...packages,
+    ["fonts/inter.woff2", async () => inter],
+    ["fonts/mono.woff2", async () => mono],
     [GUIDES_ASSET, guides],
     ...Array.from(PICTURES, (path) => file(pictureAsset(path))),
   ]);

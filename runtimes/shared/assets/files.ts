@@ -15,7 +15,7 @@ function bundleFolder(): URL {
 export const fileAssets: Assets = {
   async read(name) {
     try {
-      if (IS_BUNDLED) return await readFile(assetUrl(name, bundleFolder()));
+      if (IS_BUNDLED) return await readFile(assetUrl(name, bundleFolder())) as Uint8Array<ArrayBuffer>;
       const { readFromCheckout } = await import("./checkout.ts");
       return await readFromCheckout(name);
     } catch (error) {

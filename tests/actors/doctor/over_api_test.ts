@@ -56,7 +56,7 @@ Deno.test(
       ["pmk_test_x", /^failed API key: .*no valid API key.* \| Set PM_API_KEY to a platform key/],
       [(await api.key({ permissions: ["events:read"] })).secret, /^failed API key: .*lacks platform:ops/],
       [(await api.key({ level: "tenant", tenant_id })).secret, /^failed API key: /],
-      [PM_API_KEY, /^ok service: release 0\.0\.0 responds[^]*^warning concurrency: .* Set PM_PUBLIC_URL/m],
+      [PM_API_KEY, /^ok service: release [\d.]+ responds[^]*^warning concurrency: .* Set PM_PUBLIC_URL/m],
     ];
     for (const [key, expected] of keys) assert.match(await against(api.fetch, { PM_API_KEY: key }), expected);
     assert.match(await against(api.fetch, { PM_API_KEY }, "/v1"), /^failed service: PM_URL has a path/);
@@ -64,7 +64,7 @@ Deno.test(
       api.fetch(new Request(request.url.replace("doctor", "none"), { method: request.method }));
     assert.match(
       await against(older, { PM_API_KEY }),
-      /^failed service: release 0\.0\.0 cannot .* Upgrade it/,
+      /^failed service: release [\d.]+ cannot .* Upgrade it/,
     );
   }),
 );

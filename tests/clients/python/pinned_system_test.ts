@@ -1,6 +1,7 @@
 /** The Python client on the oldest Python that it supports, with current libraries, and as a Python project. */
 import assert from "node:assert/strict";
 import { unzipSync } from "fflate";
+import { buildPackage } from "../../../clients/archives.ts";
 import { PYTHON_PACKAGE } from "../../../clients/packages.ts";
 import { RELEASE } from "../../../lib/release.ts";
 import { blocksOf, ROOT } from "../../docs/support/blocks.ts";
@@ -42,7 +43,7 @@ Deno.test(
     await inFolder(async (folder) => {
       await run(PINNED_PYTHON, "-m", "pip", "wheel", "--no-build-isolation", "--wheel-dir", folder, PROJECT);
       const built = await Deno.readFile(`${folder}/${PYTHON_PACKAGE.fileName(RELEASE)}`);
-      assert.deepEqual(contentOf(built), contentOf(PYTHON_PACKAGE.build(RELEASE)));
+      assert.deepEqual(contentOf(built), contentOf(await buildPackage(PYTHON_PACKAGE, RELEASE)));
     });
   },
 );

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { basename } from "node:path";
 import { pythonModule } from "../../../cli/types/python.ts";
+import { buildPackage } from "../../../clients/archives.ts";
 import { hasClientMethod } from "../../../clients/names.ts";
 import { PYTHON_PACKAGE } from "../../../clients/packages.ts";
 import { FRAMEWORKS } from "../../../clients/receiver_code.ts";
@@ -49,7 +50,7 @@ Deno.test(
       await Deno.mkdir(cwd);
       for (const [name, code] of Object.entries(files)) await Deno.writeTextFile(`${cwd}/${name}`, code);
       await Deno.writeTextFile(`${cwd}/pyrightconfig.json`, '{"typeCheckingMode":"strict"}');
-      await Deno.writeFile(wheel, PYTHON_PACKAGE.build(RELEASE));
+      await Deno.writeFile(wheel, await buildPackage(PYTHON_PACKAGE, RELEASE));
       await runCommands(`python -m pip install --target ../site ${wheel}`, options);
       await runCommands(`${OLDEST_PYTHON} -c 'import events, one_event'`, options);
       const slips = files["typed_use.py"]!.split("\n").flatMap((line, i) =>

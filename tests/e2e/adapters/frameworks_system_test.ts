@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { cp } from "node:fs/promises";
 import { Webhook } from "standardwebhooks";
+import { buildPackage } from "../../../clients/archives.ts";
 import { JAVASCRIPT_PACKAGE } from "../../../clients/packages.ts";
 import { FRAMEWORKS } from "../../../clients/receiver_code.ts";
 import { MAX_ENVELOPE_BYTES } from "../../../lib/limits.ts";
@@ -121,7 +122,7 @@ const snippet = (framework: string): string =>
 Deno.test("adapters: the JavaScript frameworks", (t) =>
   inFolder(async (cwd) => {
     await cp(APPS, cwd, { recursive: true });
-    await Deno.writeFile(`${cwd}/pylota.tgz`, JAVASCRIPT_PACKAGE.build(RELEASE));
+    await Deno.writeFile(`${cwd}/pylota.tgz`, await buildPackage(JAVASCRIPT_PACKAGE, RELEASE));
     await runCommands("npm install --prefer-offline --ignore-scripts --no-audit --no-fund ./pylota.tgz", {
       cwd,
     });

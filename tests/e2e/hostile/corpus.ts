@@ -1,6 +1,7 @@
 /** The corpus: for each door the texts that took longest, as recipes. `deno task bench hostile --grow` writes it. */
 import { allRoutes } from "../../../routes/all.ts";
 import type { RouteConfig } from "../../../routes/server/services.ts";
+import { svixRoutes } from "../../../routes/svix/all.ts";
 import { type Door, doorsOf } from "./doors.ts";
 import type { Recipe } from "./recipe.ts";
 
@@ -23,7 +24,7 @@ export function writeCorpus(corpus: Corpus): void {
 }
 
 /** No other setting changes what the rows look like. */
-export const doors = (): Door[] => doorsOf(allRoutes({ svixApi: true } as RouteConfig));
+export const doors = (): Door[] => doorsOf(allRoutes({ svixApi: true } as RouteConfig, svixRoutes));
 
 /** Doors without a text, and texts without a door. */
 export function corpusProblems(): string[] {

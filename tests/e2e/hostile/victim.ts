@@ -12,7 +12,7 @@ import { denoProcess } from "../../../runtimes/deno/process.ts";
 import { type Api, callsOf } from "../../routes/api/support.ts";
 import { type Things, things } from "../../routes/api/things.ts";
 import { Visitor } from "../../routes/console/support.ts";
-import { allRoutes } from "../../../routes/all.ts";
+import { allRoutes, dialectRoutes } from "../../../routes/all.ts";
 import { endWithParent } from "./end_with_parent.ts";
 import { STILL_SETTINGS, stillHost } from "./still_host.ts";
 import { noNames } from "../../support/no_names.ts";
@@ -51,7 +51,7 @@ export async function runVictim(report: () => unknown = () => null): Promise<voi
     services,
     fetch,
     kv: { set, get: kv.get },
-    rows: allRoutes(services.config),
+    rows: allRoutes(services.config, await dialectRoutes(services.config)),
     now: Date.now() + HOUR_MS,
     ...calls,
   };

@@ -6,6 +6,7 @@ import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../process/s
 import { portOf } from "../process/support/process.ts";
 import { startReceiver } from "../process/support/receiver.ts";
 import { eventually } from "../../support/within.ts";
+import { assertServesAssets } from "../process/support/served_assets.ts";
 import type { Machine } from "./machine.ts";
 
 /** A key, the service, an event, its verified delivery, the console and the docs. @returns what `serve` wrote to stderr */
@@ -43,6 +44,7 @@ export async function firstUse(machine: Machine, command: string, browser: Brows
   await page.getByRole("heading", { level: 1, name: /^Deploy/ }).waitFor();
   await context.close();
   assert.deepEqual(faults, []);
+  await assertServesAssets(origin);
 
   const { code, stderr } = await service.end("SIGTERM");
   assert.equal(code, 0, service.output);

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { DomUtils, parseDocument } from "htmlparser2";
 import { Visitor } from "../../routes/console/support.ts";
-import { assertServesPicture } from "../../docs/support/served_picture.ts";
 import { eventually, within } from "../../support/within.ts";
 import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "./support/api.ts";
 import { FIRST_KEY, makePlace, startService } from "./support/process.ts";
 import { startReceiver } from "./support/receiver.ts";
+import { assertServesAssets } from "./support/served_assets.ts";
 
 function linksIn(html: string, base: URL): URL[] {
   return DomUtils.findAll(() => true, parseDocument(html).children)
@@ -55,7 +55,7 @@ Deno.test("console: after a sign-in, every linked page, script and stylesheet of
   // Both libraries are loaded on demand, from files of their own.
   assert.match(pages.get("/docs/search")!, /<mark>verify<\/mark>/i);
   assert.match(pages.get("/docs/receive")!, /<span class="hljs-keyword">/);
-  await assertServesPicture(`http://127.0.0.1:${place.env.PM_PORT}`);
+  await assertServesAssets(`http://127.0.0.1:${place.env.PM_PORT}`);
 
   const paths = [...pages.keys()];
   for (

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { cp } from "node:fs/promises";
 import { delimiter, dirname } from "node:path";
+import { buildPackage } from "../../../clients/archives.ts";
 import { JAVASCRIPT_PACKAGE, PYTHON_PACKAGE } from "../../../clients/packages.ts";
 import { RELEASE } from "../../../lib/release.ts";
 import { requireNode } from "../../../tools/test/nodes.ts";
@@ -38,8 +39,8 @@ Deno.test(needsToolchain("testing: new projects use the kit", "python"), async (
     await Deno.mkdir(app.cwd);
     await cloneInto(`${folder}/clone`);
     await runCommands("npm pack --pack-destination '../my app'", { cwd: `${folder}/clone`, env });
-    for (const { fileName, build } of [JAVASCRIPT_PACKAGE, PYTHON_PACKAGE]) {
-      await Deno.writeFile(`${app.cwd}/${fileName(RELEASE)}`, build(RELEASE));
+    for (const client of [JAVASCRIPT_PACKAGE, PYTHON_PACKAGE]) {
+      await Deno.writeFile(`${app.cwd}/${client.fileName(RELEASE)}`, await buildPackage(client, RELEASE));
     }
     for (const source of [app.cwd, `${ROOT}examples/shop`]) await cp(source, shop.cwd, { recursive: true });
 

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { createKey } from "../../../actors/accounts/keys/api_keys.ts";
 import { parseSettings } from "../../../lib/settings/config.ts";
 import { permission } from "../../../lib/store/rows/control.ts";
-import { allRoutes } from "../../../routes/all.ts";
+import { allRoutes, dialectRoutes } from "../../../routes/all.ts";
 import { createService } from "../../../service/create_service.ts";
 import { currentHost } from "../../support/host.ts";
 import { noNames } from "../../support/no_names.ts";
@@ -128,7 +128,11 @@ test("an unusual request with events is left to the router, with its whole body"
 
 test("the shortcut and the router choose the same row for every path of a POST", async () => {
   await using s = await open();
-  for (const { path } of allRoutes(s.config).filter(({ method }) => method === "POST")) {
+  for (
+    const { path } of allRoutes(s.config, await dialectRoutes(s.config)).filter(({ method }) =>
+      method === "POST"
+    )
+  ) {
     const request = [path.replace(/\{\w+\}/g, "x"), s.usual, "[]"];
     assert.deepEqual((await s.bySocket(...request)).seen, await s.byRouter(...request), path);
   }

@@ -1,6 +1,7 @@
 /** Health, readiness, metrics, dead letters, and the OpenAPI document. */
 import assert from "node:assert/strict";
 import { catalogue } from "../../../actors/owner_kinds.ts";
+import { RELEASE } from "../../../lib/release.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { type DeadLetter, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import type { JobId } from "../../../lib/ids.ts";
@@ -12,7 +13,7 @@ Deno.test(
   "health and readiness are public; a failed check is 503 unavailable with the check",
   withApi(async (api) => {
     const health = await api.call("GET", "/health");
-    assert.deepEqual(health.body, { status: "ok", version: "0.0.0", transport: "socket", notes: [] });
+    assert.deepEqual(health.body, { status: "ok", version: RELEASE, transport: "socket", notes: [] });
     const ready = await api.call("GET", "/ready");
     refused(ready, 503, "unavailable");
     assert.equal(ready.body.error.message, "Cannot accept requests now: It stops.");

@@ -2,6 +2,8 @@
  * A whole API over an in-memory KV. The committer, owners, guard, sealer and pipeline are the real ones, but
  * the pump does not run. Faked are the clock, randomness (seeded), DNS answers and the dialled socket.
  */
+import { RELEASE } from "../../../lib/release.ts";
+import { svixRoutes } from "../../../routes/svix/all.ts";
 import { fileAssets } from "../../../runtimes/shared/assets/files.ts";
 import { within } from "../../support/within.ts";
 import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
@@ -182,7 +184,7 @@ export function serve(
       svixJwtSecret: options.svixJwtSecret ? new TextEncoder().encode(options.svixJwtSecret) : undefined,
       bodyDeadlineMs: 30_000,
       rates: options.rates ?? ratesOf({}),
-      version: "0.0.0",
+      version: RELEASE,
       transport: "socket",
       consoleUrl: "http://api.pylota.dev",
     },
@@ -196,7 +198,10 @@ export function serve(
     doctor: doctorOf(system, secrets.hashKey),
     ready: options.ready ?? (() => Promise.resolve([{ name: "store", ok: true }])),
   });
-  const rows = [...allRoutes(services.config), ...options.extra ?? []];
+  const rows = [
+    ...allRoutes(services.config, services.config.svixApi ? svixRoutes : []),
+    ...options.extra ?? [],
+  ];
   const app = createApp(rows, services);
   const fetch = async (request: Request, address = "192.0.2.1") => await app.fetch(request, { address });
   return { services, rows, fetch, idle: () => within("the system is idle", system.idle()) };

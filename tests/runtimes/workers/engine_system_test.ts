@@ -1,12 +1,8 @@
 /** The service in workerd: what it serves, what it refuses, and whom it blames. */
 import assert from "node:assert/strict";
-import { Buffer } from "node:buffer";
-import { CLIENT_PACKAGES } from "../../../clients/packages.ts";
-import { RELEASED } from "../../../clients/released/files.ts";
-import { RELEASE } from "../../../lib/release.ts";
 import { MAX_STORAGE_BYTES } from "../../../runtimes/workers/platform.ts";
+import { assertServesAssets } from "../../e2e/process/support/served_assets.ts";
 import { Visitor } from "../../routes/console/support.ts";
-import { assertServesPicture } from "../../docs/support/served_picture.ts";
 import { issue } from "../../lib/http/mutual_tls/certificates.ts";
 import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../../e2e/process/support/api.ts";
 import { FIRST_KEY, makePlace } from "../../e2e/process/support/process.ts";
@@ -59,19 +55,9 @@ Deno.test("workers: console, portal, docs, exports and Svix's API are served, co
   assert.match(text, /\d GMT\+5:45/);
   assert.match((await customer.get("/docs/search?q=verifying")).text, /<mark>verify<\/mark>/i);
   assert.match((await customer.get("/docs/receive")).text, /<span class="hljs-keyword">/);
-  await assertServesPicture(`http://127.0.0.1:${env.PM_PORT}`);
+  await assertServesAssets(`http://127.0.0.1:${env.PM_PORT}`);
   assert.match((await call("GET", "/openapi.json")).body.openapi, /^3\./);
   assert.ok((await call("GET", "/openapi-webhooks.json")).body.components.schemas.Endpoint);
-  for (const { fileName, build } of CLIENT_PACKAGES) {
-    const served = await within(
-      "a package",
-      fetch(`${customer.origin}/${fileName(RELEASE)}`).then((response) => response.bytes()),
-    );
-    assert.ok(
-      Buffer.from(served).equals(RELEASED[RELEASE]?.[fileName(RELEASE)] ?? build(RELEASE)),
-      fileName(RELEASE),
-    );
-  }
 
   const link = await expecting(201, call("POST", `/v1/tenants/${tenant}/portal-links`, { mode: "read" }));
   assert.equal(new URL(link.url).origin, customer.origin);
@@ -81,15 +67,6 @@ Deno.test("workers: console, portal, docs, exports and Svix's API are served, co
   assert.ok((await call("GET", `/v1/export/events?tenant_id=${tenant}`)).text.includes(event.id));
   const app = await expecting(201, call("POST", "/api/v1/app", { name: "Svix" }));
   await expecting(202, call("POST", `/api/v1/app/${app.id}/msg`, { eventType: "a.b", payload: { n: 1 } }));
-});
-
-Deno.test("workers: the clients of every release are served with their own bytes", async () => {
-  for (const [name, bytes] of Object.values(RELEASED).flatMap(Object.entries)) {
-    const served = fetch(`http://127.0.0.1:${service.env.PM_PORT}/${name}`).then((response) =>
-      response.bytes()
-    );
-    assert.ok(Buffer.from(bytes).equals(await within(`${name} is served`, served)), name);
-  }
 });
 
 Deno.test("workers: a healthy endpoint gets its event while twelve others hang, and no request is queued", async () => {

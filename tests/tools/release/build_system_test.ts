@@ -1,13 +1,14 @@
 /** `deno task release`, with the real clients and npm. A one-file package stands in for the service's. */
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { RELEASE } from "../../../lib/release.ts";
 import { buildRelease } from "../../../tools/release/build_release.ts";
 import { withApi } from "../../routes/api/support.ts";
 import { runProgram } from "../../support/within.ts";
 
 /** The version of the service in `withApi`. */
-const VERSION = "0.0.0";
-const CLIENTS = ["pylota-0.0.0-py3-none-any.whl", "pylota-0.0.0.tgz", "pylota-cli-0.0.0.tgz"];
+const VERSION = RELEASE;
+const CLIENTS = [`pylota-${VERSION}-py3-none-any.whl`, `pylota-${VERSION}.tgz`, `pylota-cli-${VERSION}.tgz`];
 
 Deno.test(
   "release: its files are those that a service serves, and a version keeps its bytes",
@@ -26,7 +27,11 @@ Deno.test(
 
       manifest({});
       const sums = await buildRelease(root, VERSION);
-      assert.deepEqual(readdirSync(folder).sort(), ["SHA256SUMS", ...CLIENTS, "pylota-webhooks-0.0.0.tgz"]);
+      assert.deepEqual(readdirSync(folder).sort(), [
+        "SHA256SUMS",
+        ...CLIENTS,
+        `pylota-webhooks-${VERSION}.tgz`,
+      ]);
       const checked = await runProgram("sha256sum", ["--check", "--strict", "SHA256SUMS"], { cwd: folder });
       assert.equal(checked.stdout.match(/: OK$/gm)?.length, 4, checked.stdout + checked.stderr);
       for (const name of CLIENTS) {
@@ -42,7 +47,7 @@ Deno.test(
 
       const archived = `${root}/clients/released/${VERSION}/${CLIENTS[1]}`;
       writeFileSync(archived, "released earlier");
-      await assert.rejects(buildRelease(root, VERSION), /sources changed after 0\.0\.0 was released/);
+      await assert.rejects(buildRelease(root, VERSION), /sources changed after [\d.]+ was released/);
       assert.equal(readFileSync(archived, "utf8"), "released earlier");
     } finally {
       await Deno.remove(root, { recursive: true });

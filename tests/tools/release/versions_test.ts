@@ -1,9 +1,9 @@
 /** One version everywhere, and a released client never changes. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { RELEASED } from "../../../clients/released/files.ts";
+import { archivedVersions } from "../../../clients/archives.ts";
 import { RELEASE } from "../../../lib/release.ts";
-import { archiveModule, buildClients } from "../../../tools/release/archive_clients.ts";
+import { buildClients } from "../../../tools/release/archive_clients.ts";
 import { ROOT } from "../../support/runtime.ts";
 import { manualFiles } from "../../docs/support/manual.ts";
 
@@ -14,12 +14,14 @@ Deno.test("release: the clients' sources give the archived bytes, if this versio
   await assert.doesNotReject(buildClients(ARCHIVE, RELEASE));
 });
 
-Deno.test("release: the clients of every release in the changelog since 0.4.0 are archived and imported", async () => {
+Deno.test("release: the clients of every release in the changelog since 0.4.0 are archived", async () => {
   const released = Array.from(read("CHANGELOG.md").matchAll(/^## (\d+\.\d+\.\d+)/gm), (match) => match[1]!);
   for (const version of released.slice(0, released.indexOf("0.4.0") + 1)) {
-    assert.ok(version in RELEASED, `${version} is not in clients/released/: run \`deno task release\``);
+    assert.ok(
+      (await archivedVersions()).includes(version),
+      `${version} is not in clients/released/: run \`deno task release\``,
+    );
   }
-  assert.equal(read("clients/released/files.ts"), await archiveModule(ARCHIVE));
 });
 
 Deno.test("release: package.json has the version of deno.json", () => {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { isOurs } from "../../../../lib/http/ssrf/url.ts";
 import { apiUrlOf, consoleUrlOf } from "../../../../lib/settings/public_url.ts";
-import { allRoutes } from "../../../../routes/all.ts";
+import { allRoutes, dialectRoutes } from "../../../../routes/all.ts";
 import { parseConfig } from "../../../support/settings.ts";
 import type { Env } from "../../../e2e/process/support/process.ts";
 import { SECRETS } from "../../../e2e/process/support/remote_place.ts";
@@ -65,7 +65,8 @@ Deno.test("public URL: a value that cannot work stops the start, and is not repe
 
 Deno.test("public URL: no route's first segment can be the base path", async () => {
   await using site = await startSite();
-  const segments = allRoutes(site.service.services.config).map(({ path }) => path.split("/")[1]);
+  const segments = allRoutes(site.service.services.config, await dialectRoutes(site.service.services.config))
+    .map(({ path }) => path.split("/")[1]);
   for (const segment of new Set([...segments, "console"])) {
     assert.throws(
       () => parse(`https://example.com/${segment}`),
