@@ -2,17 +2,14 @@
  * What a command is, how it reads its options, and how it answers. Help and completion are made from the same
  * description.
  */
-import { type ParsedConfig, readSettings } from "../lib/settings/config.ts";
-import { realIds, realNow } from "../lib/runtime/ports.ts";
+import { realNow } from "../lib/runtime/ports.ts";
 import { parseTime, throughDay, TIME_RULE } from "../lib/time_input.ts";
 import { type IdKind, parseId } from "../lib/ids.ts";
-import type { FieldError } from "../lib/errors.ts";
-import { ignoredParameterNotices } from "../lib/postgres/url/notices.ts";
+import { type FieldError, invariant } from "../lib/errors.ts";
 import { onOneLine, visible } from "../clients/cli/text.js";
-import { type OpenedStore, openStoreIn } from "../lib/store/open_store.ts";
 import type { ProcessHost } from "../service/host.ts";
 import type { Assignments } from "./env_file.ts";
-import { lazyEnvironment, type VariableSources, variableSources } from "./env_sources.ts";
+import { type Environment, lazyEnvironment, type VariableSources, variableSources } from "./env_sources.ts";
 
 /** The command line is wrong: exit code 2. */
 export class CommandLineError extends Error {}
@@ -57,6 +54,9 @@ export interface Command {
   run(line: Line): Promise<number | void> | number | void;
 }
 
+/** What help and completion show of a command. */
+export type Description = Omit<Command, "run">;
+
 const COMMON: Record<string, Option> = {
   json: { about: "print JSON on standard output" },
   "env-file": { value: "FILE", about: "read variables from a file; the environment's win", many: true },
@@ -64,7 +64,10 @@ const COMMON: Record<string, Option> = {
   help: { about: "show this" },
 };
 
-export const optionsOf = (command: Command): Record<string, Option> => ({ ...command.options, ...COMMON });
+export const optionsOf = (command: Description): Record<string, Option> => ({
+  ...command.options,
+  ...COMMON,
+});
 
 export interface LineContext {
   /** The lines of `--env-file`. */
@@ -85,9 +88,15 @@ export class Line {
   constructor(
     readonly values: Readonly<Record<string, string | boolean | (string | boolean)[] | undefined>>,
     readonly args: readonly string[],
-    readonly host: ProcessHost,
+    readonly environment: Environment | ProcessHost,
     readonly context: LineContext = {},
   ) {}
+
+  /** The commands of `CLIENT_MODULES` (`commands/load.ts`) have none. */
+  get host(): ProcessHost {
+    invariant("process" in this.environment, "a command that uses the host is not in CLIENT_MODULES");
+    return this.environment;
+  }
 
   /**
    * The variables of the environment and of `--env-file`. A `NAME_FILE` is read when `NAME` is first asked for, which
@@ -96,16 +105,11 @@ export class Line {
    */
   get env(): Readonly<Record<string, string>> {
     const warn = (text: string): void => this.remark(`warning: ${text}`);
-    return this.#env ??= lazyEnvironment(this.host, this.context.assignments ?? {}, warn);
+    return this.#env ??= lazyEnvironment(this.environment, this.context.assignments ?? {}, warn);
   }
 
   get sources(): VariableSources {
-    return variableSources(this.host, this.context.assignments ?? {});
-  }
-
-  /** @throws ConfigError */
-  settings(): ParsedConfig {
-    return readSettings(this.host.env(), this.host);
+    return variableSources(this.environment, this.context.assignments ?? {});
   }
 
   get json(): boolean {
@@ -176,11 +180,6 @@ export class Line {
     throw new CommandLineError(`--${name} ${problem}`);
   }
 
-  /** Says which parameters of a PostgreSQL URL have no effect. With `--json` standard error is for the error alone. */
-  noteIgnoredParameters(...urls: string[]): void {
-    if (!this.json) { for (const notice of ignoredParameterNotices(urls)) console.error(visible(notice)); }
-  }
-
   /** Prints the value as JSON on one line with `--json`, else the text. */
   answer(value: unknown, text: string): void {
     this.flushRemarks();
@@ -223,10 +222,6 @@ export function idOf<K extends IdKind>(kind: K, name: string, value: string) {
   if (id === null) throw new CommandLineError(`${name} must be the id of a ${kind}`);
   return id;
 }
-
-/** @param path as in `PM_STORE` @throws OpenStoreError */
-export const openStore = (host: ProcessHost, path: string): Promise<OpenedStore> =>
-  openStoreIn(host.storage, path, { ...host, ids: realIds(host.now) });
 
 /** Columns side by side, as wide as their widest cell. */
 export function table(rows: readonly (readonly unknown[])[], head: readonly string[]): string {

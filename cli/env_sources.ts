@@ -1,10 +1,15 @@
 /** The variables of a command by their source, and the checks that wait until the command uses a variable. */
 import { cleanEnvironment, cleanValue } from "../lib/settings/clean_text.ts";
-import { ConfigError } from "../lib/settings/config.ts";
+import { ConfigError } from "../lib/settings/config_error.ts";
 import { FILE_SETTINGS, fileVariableOf, readSettingFiles } from "../lib/settings/setting_files.ts";
 import type { ProcessHost } from "../service/host.ts";
 import { type Assignments, EnvFileError, type Variables } from "./env_file.ts";
 import { TARGET_VARIABLE } from "./names.ts";
+
+/** The part of a host that reads variables and the files that they name. */
+export interface Environment extends Pick<ProcessHost, "env"> {
+  storage: Pick<ProcessHost["storage"], "files">;
+}
 
 export interface VariableSource {
   variables: Variables;
@@ -18,7 +23,7 @@ export interface VariableSources {
   shell: VariableSource;
 }
 
-export function variableSources(host: ProcessHost, assignments: Assignments): VariableSources {
+export function variableSources(host: Environment, assignments: Assignments): VariableSources {
   const sourceOf = (entries: [string, string][]): VariableSource => {
     const variables = cleanEnvironment(Object.fromEntries(entries));
     const read = (name: string): string | undefined => {
@@ -41,7 +46,7 @@ export function variableSources(host: ProcessHost, assignments: Assignments): Va
 
 /** The environment, with a getter that is not enumerable for each variable that is read or judged on use. */
 export function lazyEnvironment(
-  host: ProcessHost,
+  host: Environment,
   assignments: Assignments,
   warn: (text: string) => void,
 ): Variables {

@@ -1,8 +1,8 @@
 /** Help for people, made from the commands' descriptions. */
-import { type Command, type Option, optionsOf } from "./command.ts";
+import { type Description, type Option, optionsOf } from "./command.ts";
 import { PROGRAM } from "./names.ts";
 
-const KINDS: Record<Command["kind"], string> = {
+const KINDS: Record<Description["kind"], string> = {
   service:
     "Run the service (the PM_* variables of .env.example; its data is in ./data unless PM_STORE says otherwise):",
   offline:
@@ -27,7 +27,7 @@ const DAILY_JOBS = [
 const EXIT_CODES = "Exit codes: 0 done, 1 refused or failed, 2 the command line is wrong.";
 
 /** Every command, one line each. */
-export function overview(commands: readonly Command[]): string {
+export function overview(commands: readonly Description[]): string {
   const width = Math.max(...commands.map((command) => usageOf(command).length));
   const lines = [`${PROGRAM}: run and operate Pylota webhooks`, ""];
   const daily = DAILY_JOBS.flatMap((name) => commands.filter((command) => command.name === name));
@@ -49,7 +49,7 @@ export function overview(commands: readonly Command[]): string {
 }
 
 /** One command: its options and examples. */
-export function help(command: Command): string {
+export function help(command: Description): string {
   const options = Object.entries(optionsOf(command)).map((
     [name, option],
   ) => [flag(name, option), about(option)]);
@@ -65,7 +65,7 @@ export function help(command: Command): string {
   ].join("\n");
 }
 
-const usageOf = (command: Command): string => [command.name, ...command.args ?? []].join(" ");
+const usageOf = (command: Description): string => [command.name, ...command.args ?? []].join(" ");
 const flag = (name: string, option: Option): string => `--${name}${option.value ? ` ${option.value}` : ""}`;
 const about = (option: Option): string =>
   option.about + (option.choices ? `: ${option.choices.join(", ")}` : "") +

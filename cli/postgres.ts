@@ -6,6 +6,7 @@ import { cleanValue } from "../lib/settings/clean_text.ts";
 import { CommandLineError, type Line, Refused } from "./command.ts";
 import { confirm } from "./confirm.ts";
 import { settingConflict } from "./store_target.ts";
+import { noteIgnoredParameters } from "./open_store.ts";
 
 export const POSTGRES = {
   postgres: { value: "URL", about: "postgres://user:password@host:5432/database (default: PM_OUTBOX)" },
@@ -24,7 +25,7 @@ export function postgresUrl(line: Line): string {
   } catch (error) {
     throw new CommandLineError(`${name} ${(error as Error).message}`); // it holds no password
   }
-  line.noteIgnoredParameters(url);
+  noteIgnoredParameters(line, url);
   return url;
 }
 

@@ -12,21 +12,23 @@ import { visible } from "../clients/cli/text.js";
 import { ApiError, OperatorError } from "../lib/errors.ts";
 import { nearest } from "../lib/text/nearest.ts";
 import { RELEASE } from "../lib/release.ts";
-import { refuseMisspeltNames } from "../lib/settings/config.ts";
-import { inWords } from "../lib/store/faults/store_fault.ts";
+import { refuseMisspeltNames } from "../lib/settings/variable_names.ts";
 import type { ProcessHost } from "../service/host.ts";
 import { type Command, CommandLineError, Line, type LineContext, Refused } from "./command.ts";
 import { quotable, readLine } from "./read_line.ts";
-import { COMMANDS, findCommand } from "./commands/all.ts";
+import { loadCommand } from "./commands/load.ts";
 import { readEnvFiles, takeEnvFiles, type Variables } from "./env_file.ts";
 import { help, overview } from "./help.ts";
 import { PROGRAM, withCurrentGroup } from "./names.ts";
+import type { Environment } from "./env_sources.ts";
 
 /** What the command needs of the runtime that started it. */
 export interface Runtime extends LineContext {
   /** `Node 24.16.0` */
   version: string;
   /** @param variables of `--env-file`. Each counts unless the environment sets it. */
+  environment(variables: Variables): Environment;
+  /** Takes the place of `environment` for a command that needs more. */
   host(variables: Variables, command: Command): ProcessHost | Promise<ProcessHost>;
   end(code: number): void;
 }
@@ -35,11 +37,17 @@ export interface Runtime extends LineContext {
 export async function runCommand(typed: readonly string[], runtime: Runtime): Promise<void> {
   const { paths, rest } = takeEnvFiles(typed);
   const args = rest[0] === "help" ? [...rest.slice(1), "--help"] : rest;
-  const command = findCommand(args);
+  if (["--version", "-v", "-V", "version"].includes(args[0] ?? "")) {
+    console.log(
+      args.includes("--json") ? JSON.stringify({ version: RELEASE, runtime: runtime.version }) : RELEASE,
+    );
+    return runtime.end(0);
+  }
+  const { command, needsHost } = await loadCommand(args) ?? {};
   let line: Line | undefined;
   try {
     if (command === undefined) {
-      console.log(withoutCommand(withCurrentGroup(args), runtime));
+      console.log(await withoutCommand(withCurrentGroup(args)));
       return runtime.end(0);
     }
     const { values, args: positionals, warnings } = readLine(
@@ -52,7 +60,8 @@ export async function runCommand(typed: readonly string[], runtime: Runtime): Pr
     }
     const { variables, assignments } = readEnvFiles(paths, (text) => warnings.push(text));
     const context = { ask: runtime.ask, assignments: runtime.assignments ?? assignments };
-    line = new Line(values, positionals, await runtime.host(variables, command), context);
+    const host = needsHost ? await runtime.host(variables, command) : runtime.environment(variables);
+    line = new Line(values, positionals, host, context);
     for (const warning of warnings) line.remark(`warning: ${warning}`);
     // The service and the doctor report these with all other faults.
     if (!["service", "local"].includes(command.kind) && command.name !== "doctor") {
@@ -62,26 +71,25 @@ export async function runCommand(typed: readonly string[], runtime: Runtime): Pr
     line.flushRemarks();
     if (command.kind !== "service") runtime.end(code ?? 0);
   } catch (error) {
-    runtime.end(refuse(inWords(error), command, args.includes("--json"), line?.heldRemarks));
+    const explained = needsHost ? (await import("../lib/store/faults/store_fault.ts")).inWords(error) : error;
+    runtime.end(refuse(explained, command, args.includes("--json"), line?.heldRemarks));
   }
 }
 
-/** The version or the overview. @throws CommandLineError when the line asks for neither. */
-function withoutCommand(args: readonly string[], { version }: Runtime): string {
+/** The overview. @throws CommandLineError when the line does not ask for it. */
+async function withoutCommand(args: readonly string[]): Promise<string> {
   const [first = "--help"] = args;
-  if (["--version", "-v", "-V", "version"].includes(first)) {
-    return args.includes("--json") ? JSON.stringify({ version: RELEASE, runtime: version }) : RELEASE;
-  }
+  const { DESCRIPTIONS } = await import("./commands/descriptions.ts");
   if (args.length === 0 || args.includes("--help") || first === "-h") {
-    const meant = COMMANDS.filter(({ name }) => first.startsWith("-") || name.startsWith(first));
+    const meant = DESCRIPTIONS.filter(({ name }) => first.startsWith("-") || name.startsWith(first));
     if (meant.length === 0) complain(`warning: there is no command "${quotable([first])}".`);
-    return overview(meant.length > 0 ? meant : COMMANDS);
+    return overview(meant.length > 0 ? meant : DESCRIPTIONS);
   }
   if (first === "--env-file") throw new CommandLineError("--env-file needs the name of a file");
   if (first.startsWith("-")) {
     throw new CommandLineError(`the command comes first, then ${first.split("=")[0]}`);
   }
-  const actions = COMMANDS.flatMap(({ name }) =>
+  const actions = DESCRIPTIONS.flatMap(({ name }) =>
     name.startsWith(`${first} `) ? name.slice(first.length + 1) : []
   );
   if (actions.length > 0 && args[1]?.startsWith("-") !== false) {
@@ -89,7 +97,7 @@ function withoutCommand(args: readonly string[], { version }: Runtime): string {
   }
   const words = quotable(args.filter((word) => !word.startsWith("-")).slice(0, 2));
   const meant = words.replace(/^webhook\b/, "endpoints");
-  const near = first === "start" ? "serve" : nearest(meant, COMMANDS.map(({ name }) => name));
+  const near = first === "start" ? "serve" : nearest(meant, DESCRIPTIONS.map(({ name }) => name));
   throw new CommandLineError(
     `there is no command "${words}"${near === null ? "" : `; the nearest is "${near}"`}`,
   );

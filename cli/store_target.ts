@@ -11,7 +11,8 @@ import { reportOnly } from "../lib/store/damage/row_guard.ts";
 import type { Kv } from "../lib/store/kv.ts";
 import { driverIn } from "../lib/store/open_store.ts";
 import { openSchema } from "../migrations/versions.ts";
-import { type Line, openStore } from "./command.ts";
+import type { Line } from "./command.ts";
+import { noteIgnoredParameters, openStore, settingsOf } from "./open_store.ts";
 import { confirm } from "./confirm.ts";
 import { describeService, identifyService } from "./service_target.ts";
 
@@ -68,9 +69,9 @@ export interface Store {
 
 /** Opens the configured store for a change, and closes it after `work`. @throws WrongSecretsError */
 export async function withStore<T>(line: Line, work: (store: Store) => Promise<T>): Promise<T> {
-  const parsed = line.settings(), { storage } = line.host;
+  const parsed = settingsOf(line), { storage } = line.host;
   await announceStore(line, parsed.store);
-  line.noteIgnoredParameters(parsed.store);
+  noteIgnoredParameters(line, parsed.store);
   const { kv, can, checks, rowGuard } = await openStore(line.host, parsed.store);
   rowGuard.handler = reportOnly((key) => line.notice(`The row ${keyText(key)} is damaged.`));
   try {

@@ -42,3 +42,9 @@ invariant(VISIBILITY_MS > MAX_DEADLINE_MS + COMMIT_SLACK_MS, "J3");
 invariant(GRACEFUL_STOP_MS < STOP_KILL_MS, "J2");
 invariant(DEADLINE_MS + STOP_EXTENSION_MS >= MAX_DEADLINE_MS, "J2 (a stop waits for the longest attempt)");
 invariant(1_000 * MAX_SENT_EVENTS < MAX_BODY_BYTES, "a body holds as many events as a request may bring");
+
+/** How long a rotated API key or signing secret may stay valid. */
+export const MAX_OVERLAP_HOURS = 168;
+
+/** The rows in one page of a list. */
+export const LIST_LIMIT_MAX = 100;

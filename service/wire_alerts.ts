@@ -1,6 +1,7 @@
 /** What the system needs to send e-mail alerts: the host's mailer, the settings, and their log lines and metric. */
 import type { SystemDeps } from "../actors/system.ts";
-import { ConfigError, type Settings } from "../lib/settings/config.ts";
+import type { Settings } from "../lib/settings/config.ts";
+import { ConfigError } from "../lib/settings/config_error.ts";
 import { consoleUrlOf } from "../lib/settings/public_url.ts";
 import { isEndpointSubject } from "../lib/store/rows/alerts.ts";
 import type { Host } from "./host.ts";

@@ -7,12 +7,12 @@ import { tenantOf } from "../accounts/tenants/tenancy.ts";
 import { candidatesAcrossTenants, type WideScope } from "../delivery/history/failures/across_tenants.ts";
 import { candidateEvents, type UndeliveredDeps } from "../delivery/history/failures/undelivered_events.ts";
 import type { ProgressReader } from "../delivery/history/progress.ts";
-import { DELIVERY_STATUSES, type DeliveryStatus, overallStatus } from "../delivery/history/status.ts";
+import { type DeliveryStatus, overallStatus } from "../delivery/history/status.ts";
+import type { STATUS_FILTERS } from "../../lib/events/statuses.ts";
 import { type Candidate, eventsOfScope } from "./candidates.ts";
 import { deliveriesOf, type EndpointDelivery, isVisible, type StatusDeps } from "./delivery_status.ts";
 import type { Strategy } from "./search_run.ts";
 
-export const STATUS_FILTERS = ["undelivered", "failed_or_missed", ...DELIVERY_STATUSES] as const;
 export type StatusFilter = typeof STATUS_FILTERS[number];
 
 function statusesOf(filter: StatusFilter): DeliveryStatus[] {

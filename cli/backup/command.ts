@@ -10,7 +10,8 @@ import { schemaOfRows, schemaRow, storeKeys } from "../../lib/store/rows/store.t
 import { VERSIONS } from "../../migrations/versions.ts";
 import type { ProcessHost } from "../../service/host.ts";
 import { copyStore, mustBeFile } from "./copy_store.ts";
-import { type Command, openStore, Refused } from "../command.ts";
+import { type Command, Refused } from "../command.ts";
+import { openStore, settingsOf } from "../open_store.ts";
 import { storeArgument, storeOption } from "../store_argument.ts";
 import { announceStore, warnOfStore } from "../store_target.ts";
 
@@ -25,7 +26,7 @@ export const backupCommands: Command[] = [
     options: {},
     examples: ["pylota-webhooks backup /backups/pm-2026-10-09.db"],
     async run(line) {
-      const { store } = line.settings();
+      const { store } = settingsOf(line);
       warnOfStore(line);
       const file = storeArgument(line, "FILE", line.args[0]!);
       mustBeFile(line.host.storage, store);

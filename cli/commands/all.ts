@@ -1,7 +1,6 @@
-/** Every command, in the order of the help. */
+/** Every command, in the order of the help. `load.ts` loads most commands without this list. */
 import type { Command } from "../command.ts";
 import { importCommand } from "../import/command.ts";
-import { withCurrentGroup } from "../names.ts";
 import { portalCommand } from "./daily/portal.ts";
 import { resendCommand } from "./resend/command.ts";
 import { sendCommand } from "./daily/send.ts";
@@ -12,7 +11,7 @@ import { completionCommand } from "./completion.ts";
 import { configCommands } from "../config/command.ts";
 import { doctorCommand } from "../doctor/command.ts";
 import { eventCommands } from "./events.ts";
-import { keyCommands } from "./keys.ts";
+import { keyCommands } from "./keys/manage.ts";
 import { listenCommand } from "./listen/command.ts";
 import { listCommands } from "./lists/commands.ts";
 import { outboxCommands } from "./outbox.ts";
@@ -24,7 +23,7 @@ import { tenantCommands } from "./tenants.ts";
 import { typeCommands } from "../types/command.ts";
 import { verifyCommand } from "./verify.ts";
 import { webhookCommands } from "./webhooks/all.ts";
-import { formerListCommand } from "./webhooks/list.ts";
+import { createKeyCommand } from "./keys/create.ts";
 
 export const COMMANDS: readonly Command[] = [
   sendCommand,
@@ -32,6 +31,7 @@ export const COMMANDS: readonly Command[] = [
   resendCommand,
   portalCommand,
   ...serviceCommands,
+  createKeyCommand,
   ...keyCommands,
   ...tenantCommands,
   ...webhookCommands,
@@ -49,12 +49,5 @@ export const COMMANDS: readonly Command[] = [
   doctorCommand,
   listenCommand,
   verifyCommand,
-  completionCommand(() => COMMANDS),
+  completionCommand,
 ];
-
-/** The command that a line begins with, by its current or former name. */
-export function findCommand(args: readonly string[]): Command | undefined {
-  if (`${args[0]} ${args[1]}` === formerListCommand.name) return formerListCommand;
-  const words = withCurrentGroup(args);
-  return COMMANDS.find(({ name }) => name.split(" ").every((word, i) => words[i] === word));
-}

@@ -1,32 +1,29 @@
 /** `pylota-webhooks completion`: tells a shell what may follow each word. Made from the commands' descriptions. */
-import { type Command, CommandLineError, optionsOf } from "../command.ts";
+import { type Command, CommandLineError, type Description, optionsOf } from "../command.ts";
 import { FORMER_GROUPS, FORMER_PROGRAM, PROGRAM } from "../names.ts";
 
 const SHELLS = ["bash", "zsh", "fish"] as const;
 
-/** @param commands all commands, this one included. */
-export function completionCommand(commands: () => readonly Command[]): Command {
-  return {
-    name: "completion",
-    kind: "local",
-    summary: "print a completion script: bash, zsh or fish",
-    args: ["SHELL"],
-    options: {},
-    examples: [
-      'eval "$(pylota-webhooks completion bash)"',
-      "pylota-webhooks completion fish > ~/.config/fish/conf.d/pylota.fish",
-    ],
-    run(line) {
-      const shell = SHELLS.find((name) => name === line.args[0]);
-      if (shell === undefined) throw new CommandLineError(`SHELL must be one of ${SHELLS.join(", ")}`);
-      const script = SCRIPTS[shell](commands());
-      line.answer({ shell, script }, script);
-    },
-  };
-}
+export const completionCommand: Command = {
+  name: "completion",
+  kind: "local",
+  summary: "print a completion script: bash, zsh or fish",
+  args: ["SHELL"],
+  options: {},
+  examples: [
+    'eval "$(pylota-webhooks completion bash)"',
+    "pylota-webhooks completion fish > ~/.config/fish/conf.d/pylota.fish",
+  ],
+  async run(line) {
+    const shell = SHELLS.find((name) => name === line.args[0]);
+    if (shell === undefined) throw new CommandLineError(`SHELL must be one of ${SHELLS.join(", ")}`);
+    const { DESCRIPTIONS } = await import("./descriptions.ts"), script = SCRIPTS[shell](DESCRIPTIONS);
+    line.answer({ shell, script }, script);
+  },
+};
 
 /** What may follow each beginning of a command: its second word, then its options. */
-function offers(commands: readonly Command[]): Map<string, string[]> {
+function offers(commands: readonly Description[]): Map<string, string[]> {
   const found = new Map<string, string[]>([["", []]]);
   for (const command of commands) {
     const [group, action] = command.name.split(" ");
@@ -40,7 +37,7 @@ function offers(commands: readonly Command[]): Map<string, string[]> {
 }
 
 /** Options that have a fixed set of values, as command, option and values. */
-function choices(commands: readonly Command[]): [string, string, readonly string[]][] {
+function choices(commands: readonly Description[]): [string, string, readonly string[]][] {
   return commands.flatMap((command) =>
     Object.entries(command.options).flatMap(([name, option]) =>
       option.choices
@@ -51,7 +48,7 @@ function choices(commands: readonly Command[]): [string, string, readonly string
 }
 
 /** A function for bash. zsh runs it through its own emulation of bash's completion. */
-function bash(commands: readonly Command[]): string {
+function bash(commands: readonly Description[]): string {
   const cases = [...offers(commands)].map(([begin, words]) =>
     `    "${begin}") words="${words.join(" ")}" ;;`
   );
@@ -88,7 +85,7 @@ ${values.join("\n")}
 complete -F _pylota_webhooks ${PROGRAM} ${FORMER_PROGRAM}`;
 }
 
-const SCRIPTS: Record<typeof SHELLS[number], (commands: readonly Command[]) => string> = {
+const SCRIPTS: Record<typeof SHELLS[number], (commands: readonly Description[]) => string> = {
   bash,
   zsh: (commands) =>
     `autoload -U +X compinit && compinit -u\nautoload -U +X bashcompinit && bashcompinit\n${bash(commands)}`,

@@ -9,7 +9,8 @@ import { isNewFile } from "../../lib/settings/store_setting.ts";
 import { realNow, realRandom } from "../../lib/runtime/ports.ts";
 import { kidOf, makeSealer } from "../../lib/runtime/seal.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
-import { type Command, type Line, openStore, Refused } from "../command.ts";
+import { type Command, type Line, Refused } from "../command.ts";
+import { openStore } from "../open_store.ts";
 import { storeOption } from "../store_argument.ts";
 import { warnOfStore, withStore } from "../store_target.ts";
 

@@ -3,7 +3,6 @@ import { refuseStart } from "../../lib/runtime/process_end.ts";
 import { inWords } from "../../lib/store/faults/store_fault.ts";
 import type { ProcessHost } from "../../service/host.ts";
 import type { Command, Line, Option } from "../command.ts";
-import { readTypes } from "../types/read_types.ts";
 import { warnOfStore } from "../store_target.ts";
 
 const PORT: Option = {
@@ -49,6 +48,7 @@ export const serviceCommands: Command[] = [
       "PM_ENV=test pylota-webhooks dev --json --port 0 --types event-types.json",
     ],
     async run(line) {
+      const { readTypes } = await import("../types/read_types.ts");
       const host = hostFor(line),
         path = line.text("types"),
         file = path === undefined

@@ -18,6 +18,7 @@ import { serviceUrlIn } from "../transfer/service_client.ts";
 import { Salvage } from "../transfer/salvage.ts";
 import { announceStore } from "../store_target.ts";
 import { warnIneffective } from "../option_warnings.ts";
+import { noteIgnoredParameters } from "../open_store.ts";
 
 const SAID_EVERY_MS = 5 * SECOND_MS;
 
@@ -48,7 +49,7 @@ const copyCommand: Command = {
     if (line.has("replace") && !overApi) {
       throw new CommandLineError("--replace needs a running service as --from or --to");
     }
-    line.noteIgnoredParameters(...[from, to].filter((side) => typeof side === "string"));
+    noteIgnoredParameters(line, ...[from, to].filter((side) => typeof side === "string"));
     if (typeof from === "string") await mustExist(line.host.storage, from);
     if (overApi && String(from) === String(to)) {
       throw new CommandLineError("--from and --to must not be the same service");

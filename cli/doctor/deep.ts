@@ -17,7 +17,8 @@ import { JOB_SHARDS_BEFORE } from "../../lib/store/versions/schema.ts";
 import { inWords } from "../../lib/store/faults/store_fault.ts";
 import { openSchema } from "../../migrations/versions.ts";
 import { openApi } from "../api.ts";
-import { CommandLineError, type Line, openStore, Refused } from "../command.ts";
+import { CommandLineError, type Line, Refused } from "../command.ts";
+import { openStore, settingsOf } from "../open_store.ts";
 import { reportOnly } from "../../lib/store/damage/row_guard.ts";
 import { keyText } from "../../lib/store/damage/damaged_row.ts";
 import { checkIntegrity, INTEGRITY } from "./integrity.ts";
@@ -118,7 +119,7 @@ async function onStore(
   damaged: Set<string>,
   work: (readPage: ReadPage) => Promise<void>,
 ): Promise<void> {
-  const { host } = line, { clock, timers } = host, settings = line.settings();
+  const { host } = line, { clock, timers } = host, settings = settingsOf(line);
   const { kv, can, checks, rowGuard, guardedClock: { now, horizon } } = await openStore(host, settings.store);
   try {
     rowGuard.handler = reportOnly((key) => damaged.add(keyText(key)));

@@ -12,6 +12,7 @@ import { unpack } from "../../lib/store/events/event_store.ts";
 import { eventRowOf } from "../../lib/store/events/event_row.ts";
 import { Quarantine } from "../../lib/store/damage/quarantine.ts";
 import { VERSIONS } from "../../migrations/versions.ts";
+import { settingsOf } from "../open_store.ts";
 
 export const INTEGRITY = "integrity";
 const ROWS_PER_READ = 200, ROWS_PER_NOTICE = 500_000;
@@ -21,7 +22,7 @@ const ROWS_PER_READ = 200, ROWS_PER_NOTICE = 500_000;
  * @param readsRows false for a check of a time range, which must not take as long as a read of the whole store
  */
 export function checkIntegrity(line: Line, damaged: Set<string>, readsRows: boolean): Promise<Finding[]> {
-  return opened(line.host, line.settings().store, async ({ kv, can, store, rowGuard, guardedClock }) => {
+  return opened(line.host, settingsOf(line).store, async ({ kv, can, store, rowGuard, guardedClock }) => {
     const damage = can.file ? damageOfFile(store, "integrity_check") : null;
     if (damage !== null) {
       return [failed(INTEGRITY, `the store's file is damaged (${damage})`, SALVAGE_ADVICE)];
@@ -34,7 +35,7 @@ export function checkIntegrity(line: Line, damaged: Set<string>, readsRows: bool
       // The rows of a later release may have other shapes, and a store with deliveries turned off gets no repair.
       const version = (await kv.get(storeKeys.schema()).catch(skipDamaged))?.value?.version ?? Infinity;
       const isReadOnly = line.has("dry-run") || version > VERSIONS.length ||
-        !line.settings().pipeline.deliveries;
+        !settingsOf(line).pipeline.deliveries;
       rowGuard.handler = isReadOnly ? listing : {
         ...listing,
         row: (row, remedy) => listing.row(row, remedy).then(() => quarantine.row(row, remedy)),

@@ -1,7 +1,8 @@
 /** The doctor over the API: the service runs the checks. Whatever keeps it from that is a finding, too. */
 import * as z from "zod";
 import { failed, type Finding, findingSchema, ok } from "../../actors/doctor/finding.ts";
-import { ConfigError, refuseMisspeltNames } from "../../lib/settings/config.ts";
+import { refuseMisspeltNames } from "../../lib/settings/variable_names.ts";
+import { ConfigError } from "../../lib/settings/config_error.ts";
 import { type Api, openApi } from "../api.ts";
 import { type Line, Refused } from "../command.ts";
 import { serviceVariables } from "../connection.ts";

@@ -12,7 +12,8 @@ import { isUnused } from "../../lib/store/transfer/is_empty.ts";
 import { VERSIONS } from "../../migrations/versions.ts";
 import { exists } from "../../runtimes/shared/files.ts";
 import type { ProcessHost } from "../../service/host.ts";
-import { CommandLineError, openStore, Refused } from "../command.ts";
+import { CommandLineError, Refused } from "../command.ts";
+import { openStore } from "../open_store.ts";
 import { liveHeartbeats } from "../../lib/store/versions/live_instances.ts";
 
 const LOOK_MS = SECOND_MS / 4;

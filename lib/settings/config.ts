@@ -2,14 +2,14 @@
  * The configuration: read once from `PM_*` and checked as a whole. If anything is missing or malformed, the
  * start stops. It lists every fault, with the variable's name and what it must look like.
  */
-import { OperatorError } from "../errors.ts";
 import { SECOND_MS } from "../limits.ts";
 import type { Proxies } from "../listen/client.ts";
 import type { Network } from "../private_networks.ts";
 import { driverIn } from "../store/open_store.ts";
 import type { Storage } from "../store/storage.ts";
 import { artifactIn, cleanEnvironment } from "./clean_text.ts";
-import { PROXY_NAMES, type Secret, VARIABLES, type Variables } from "./config_vars.ts";
+import { type Secret, VARIABLES, type Variables } from "./config_vars.ts";
+import { PROXY_NAMES } from "./known_variables.ts";
 import { faultsBetween } from "./config_rules.ts";
 import { SUCCESSES_LOGGED } from "./descriptions/service.ts";
 import type { Egress } from "./egress.ts";
@@ -22,9 +22,10 @@ import { type Rates, ratesOf } from "./rates.ts";
 import { readSettingFiles, SERVICE_FILE_SETTINGS } from "./setting_files.ts";
 import { type Smtp, smtpFaults, smtpOf } from "./smtp.ts";
 import { checkStore, isNewFile } from "./store_setting.ts";
-import { checkNames, joinedLineFaults } from "./variable_names.ts";
+import { checkNames, joinedLineFaults, withValues } from "./variable_names.ts";
 import type { Kv } from "../store/kv.ts";
 import type { Random } from "../runtime/ports.ts";
+import { ConfigError } from "./config_error.ts";
 
 export { Secret } from "./config_vars.ts";
 
@@ -114,14 +115,6 @@ export interface Hosting {
   toleratesName?(name: string): boolean;
 }
 
-/** The start is refused. `faults` are all the reasons, one line each, beginning with the variable's name. */
-export class ConfigError extends OperatorError {
-  override name = "ConfigError";
-  constructor(readonly faults: readonly string[]) {
-    super(`Cannot start: the configuration is not valid.\n${faults.map((fault) => `  ${fault}`).join("\n")}`);
-  }
-}
-
 /** Settings from the environment's text. An empty value counts as not set. @throws ConfigError */
 export function parseSettings(given: Readonly<Record<string, string>>, hosting: Hosting): ParsedConfig {
   const clean = cleanEnvironment(given);
@@ -163,15 +156,6 @@ export function parseSettings(given: Readonly<Record<string, string>>, hosting: 
     warnings: [...names.warnings, ...ofStore.warnings],
   });
   return withLogins(settings, clean, hosting.storage);
-}
-
-const withValues = (env: Readonly<Record<string, string>>): Record<string, string> =>
-  Object.fromEntries(Object.entries(env).filter(([, text]) => text !== ""));
-
-/** For a command that reads single variables of a clean environment. @throws ConfigError */
-export function refuseMisspeltNames(env: Readonly<Record<string, string>>): void {
-  const faults = [...joinedLineFaults(env), ...checkNames(withValues(env), () => true).faults];
-  if (faults.length > 0) throw new ConfigError(faults);
 }
 
 /** `parseSettings` for a process, which prints the warnings on standard error. @throws ConfigError */

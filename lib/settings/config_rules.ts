@@ -5,7 +5,7 @@
 import { keyModeOf, parseKey } from "../api_key_text.ts";
 import { findDriver, type Storage } from "../store/storage.ts";
 import { artifactIn } from "./clean_text.ts";
-import { NO_TLS_CHECK_NAME, PROXY_NAMES } from "./config_vars.ts";
+import { NO_TLS_CHECK_NAME, PROXY_NAMES } from "./known_variables.ts";
 import { secretsPath } from "./local_secrets.ts";
 import { storeSetting } from "./store_setting.ts";
 

@@ -16,6 +16,7 @@ import { publicUrl } from "./public_url.ts";
 import { MAX_RATE } from "./rates.ts";
 import { smtpFrom, smtpUrl } from "./smtp.ts";
 import { WORKERS_PLACEMENT } from "./workers_placement.ts";
+import type { VARIABLE_NAMES } from "./known_variables.ts";
 
 /** Key material that no log, error or dump shows. Only `bytes` gives it out. */
 export class Secret {
@@ -157,7 +158,7 @@ const scale = z.string().transform(Number)
  * Each variable with the schema of its text. All may be absent. `config.ts` has the defaults, which depend on
  * PM_ENV.
  */
-export const VARIABLES = z.strictObject({
+const SCHEMAS = {
   PM_ENV: oneOf("local", "test", "production").optional(),
   PM_ENV_NAME: z.string().max(40, "must have at most 40 characters").optional(),
   PM_HOST: z.string().regex(
@@ -226,19 +227,12 @@ export const VARIABLES = z.strictObject({
   PYLOTA_KEY: z.string().optional(),
   PM_URL: z.string().optional(),
   PM_API_KEY: z.string().optional(),
-});
+};
+
+/** A name that only one of `SCHEMAS` and `VARIABLE_NAMES` has does not compile. */
+type Listed = typeof VARIABLE_NAMES[number];
+type ListedSchemas = Record<Listed, z.ZodType> & Record<Exclude<keyof typeof SCHEMAS, Listed>, never>;
+
+export const VARIABLES = z.strictObject(SCHEMAS satisfies ListedSchemas);
 
 export type Variables = z.infer<typeof VARIABLES>;
-export const VARIABLE_NAMES = Object.keys(VARIABLES.shape) as (keyof Variables)[];
-
-/** Proxy variables that `fetch` would follow. The delivery would not go where the guard looked (D3). */
-export const PROXY_NAMES = [
-  "HTTP_PROXY",
-  "HTTPS_PROXY",
-  "ALL_PROXY",
-  "http_proxy",
-  "https_proxy",
-  "all_proxy",
-];
-
-export const NO_TLS_CHECK_NAME = "NODE_TLS_REJECT_UNAUTHORIZED";

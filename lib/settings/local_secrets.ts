@@ -12,6 +12,7 @@ import { Secret, SECRET_BYTES } from "./config_vars.ts";
 import type { Kv } from "../store/kv.ts";
 import { type LocalSecretsRow, localSecretsRow, storeKeys } from "../store/rows/store.ts";
 import type { Random } from "../runtime/ports.ts";
+import { parseSecretsFile } from "./secrets_file.ts";
 
 export interface LocalSecrets {
   masterKey: Secret;
@@ -105,14 +106,6 @@ async function read(files: Files, path: string): Promise<LocalSecretsRow | null>
   const parsed = parseSecretsFile(text);
   if (!parsed) throw new Error("it is not a secrets file of this service");
   return parsed;
-}
-
-export function parseSecretsFile(text: string): LocalSecretsRow | null {
-  try {
-    return localSecretsRow.safeParse(JSON.parse(text)).data ?? null;
-  } catch {
-    return null;
-  }
 }
 
 /** @returns what the file holds: of several processes, the secrets of the first. */

@@ -10,7 +10,7 @@ import { decodeText } from "../json/encoding.ts";
 import type { Files } from "../store/storage.ts";
 import { artifactIn, cleanValue, mayHoldSecret } from "./clean_text.ts";
 import type { Variables } from "./config_vars.ts";
-import { parseSecretsFile } from "./local_secrets.ts";
+import { parseSecretsFile } from "./secrets_file.ts";
 
 type Env = Readonly<Record<string, string>>;
 

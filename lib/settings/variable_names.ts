@@ -6,8 +6,9 @@
 import { distance } from "fastest-levenshtein";
 import { misspells, nearest } from "../text/nearest.ts";
 import { STORE_NAMES } from "./clean_text.ts";
-import { VARIABLE_NAMES } from "./config_vars.ts";
+import { VARIABLE_NAMES } from "./known_variables.ts";
 import { FILE_SETTINGS, fileVariableOf } from "./setting_files.ts";
+import { ConfigError } from "./config_error.ts";
 
 type Env = Readonly<Record<string, string>>;
 
@@ -95,3 +96,12 @@ export const joinedLineFaults = (env: Env): string[] =>
       : `${name} has the setting ${next} in its value, because a line break was ` +
         "not recognized. Write each setting on its own line, and save the file with LF line ends.";
   });
+
+export const withValues = (env: Readonly<Record<string, string>>): Record<string, string> =>
+  Object.fromEntries(Object.entries(env).filter(([, text]) => text !== ""));
+
+/** For a command that reads single variables of a clean environment. @throws ConfigError */
+export function refuseMisspeltNames(env: Readonly<Record<string, string>>): void {
+  const faults = [...joinedLineFaults(env), ...checkNames(withValues(env), () => true).faults];
+  if (faults.length > 0) throw new ConfigError(faults);
+}

@@ -1,7 +1,8 @@
 /** API keys: the rows of `/v1/keys`. A key's secret is shown once, when the key is made. */
 import * as z from "zod";
 import { partnerInReach, tenantInReach } from "../../actors/accounts/in_reach.ts";
-import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../actors/accounts/keys/key_rules.ts";
+import { DEFAULT_OVERLAP_HOURS } from "../../actors/accounts/keys/key_rules.ts";
+import { MAX_OVERLAP_HOURS } from "../../lib/limits.ts";
 import { permissionsOfRole, ROLE_NAMES, roleOf } from "../../actors/accounts/keys/roles.ts";
 import { listAllKeys, listKeys } from "../../actors/accounts/lists.ts";
 import { actorShown, showActor } from "../../actors/audit/actor.ts";

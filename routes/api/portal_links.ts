@@ -8,18 +8,19 @@ import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import {
   createPortalLink,
-  PORTAL_MODES,
   PORTAL_SESSION_MS,
   type PortalDeps,
   strongestMode,
 } from "../../actors/accounts/portal/portal.ts";
+import {
+  DEFAULT_LINK_MINUTES,
+  MAX_LINK_MINUTES,
+  PORTAL_MODES,
+} from "../../actors/accounts/portal/link_limits.ts";
 import { instantShown, iso } from "../server/schemas.ts";
 import type { RouteConfig } from "../server/services.ts";
 import { idOf, type Route, route, type Uses } from "../server/table.ts";
 
-export const DEFAULT_LINK_MINUTES = 60;
-/** A week. Who reads the mail later than that asks for a new link. */
-export const MAX_LINK_MINUTES = 7 * 24 * 60;
 invariant(
   PERSON_KEPT_MS >= SESSION_MS + MAX_LINK_MINUTES * MINUTE_MS + 2 * PORTAL_SESSION_MS,
   "a person's row outlasts their last link, its session and that session's listen token",

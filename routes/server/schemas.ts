@@ -2,9 +2,9 @@
 import * as z from "zod";
 import { givenId } from "../../lib/json/id_schemas.ts";
 import { parseTime, TIME_RULE } from "../../lib/time_input.ts";
+import { LIST_LIMIT_MAX } from "../../lib/limits.ts";
 
 export const LIST_LIMIT_DEFAULT = 25;
-export const LIST_LIMIT_MAX = 100;
 
 export { text } from "../../lib/text/text_schemas.ts";
 export { instantShown, iso, isoOrNull } from "../../lib/instants.ts";

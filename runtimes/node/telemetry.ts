@@ -8,6 +8,7 @@ import { exporting } from "../../lib/runtime/spans.ts";
 import { inTime } from "../../lib/runtime/waits.ts";
 import type { Sdk } from "./otlp_sdk.ts";
 import { otlpSettings } from "../shared/otlp_settings.ts";
+import { setTelemetryFlush } from "./end_process.ts";
 
 type Output = LogOutputDeps["to"];
 
@@ -21,6 +22,7 @@ let sdk: Sdk | null = null;
 
 /** Call it once, before `nodeHost`. A setting that cannot be used is reported on standard error, and the program continues. */
 export async function startTelemetry(): Promise<void> {
+  setTelemetryFlush(flushTelemetry);
   const registry = (globalThis as Record<symbol, ApiRegistry | undefined>)[API_REGISTRY];
   if (registry?.trace !== undefined || registry?.metrics !== undefined) return usePreloadedSdk(registry);
   const settings = otlpSettings(process.env);

@@ -1,5 +1,6 @@
 /** The `PM_*` settings on Workers: its defaults, and what it refuses by name. */
-import { ConfigError, type Hosting, type ParsedConfig, parseSettings } from "../../lib/settings/config.ts";
+import { type Hosting, type ParsedConfig, parseSettings } from "../../lib/settings/config.ts";
+import { ConfigError } from "../../lib/settings/config_error.ts";
 import { MAX_MEMORY_BYTES } from "./platform.ts";
 import { OBJECT_STORE } from "./store/driver.ts";
 import { textsOf } from "./variables.ts";

@@ -4,9 +4,12 @@
  *
  * A thread is found by the way its file is named in the source: `new URL("./x_worker.ts", import.meta.url)`.
  */
+import { readdir } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { CHECKOUT_ASSETS, writeAssets } from "./assets.ts";
+import { compact } from "./compact.ts";
+import { precompute, PRECOMPUTED } from "./precompute.ts";
 
 export const ROOT: string = fileURLToPath(new URL("../../", import.meta.url));
 
@@ -46,11 +49,14 @@ export async function bundle(entry: string, folder: string, sharesAssets = false
   const [main, ...threads] = files;
   await bundleFile(main!); // alone: Deno downloads its bundler at the first use, and two downloads collide
   await Promise.all(threads.map(bundleFile));
-  for await (const { name } of Deno.readDir(folder)) {
+  const written = await readdir(folder), getsBuiltins = main!.startsWith(join(ROOT, "runtimes", "node"));
+  for (const name of written.filter((name) => name.endsWith(".js"))) {
     const path = join(folder, name), text = await Deno.readTextFile(path);
-    await Deno.writeTextFile(path, text.replace(THREAD_FILE, 'new URL("./$2.js", import.meta.url)'));
+    const linked = text.replace(THREAD_FILE, 'new URL("./$2.js", import.meta.url)');
+    await Deno.writeTextFile(path, compact(linked, { getsBuiltins }));
   }
   await Deno.writeTextFile(join(folder, "package.json"), '{ "type": "module" }\n');
+  for (const name of written) if (PRECOMPUTED.test(name)) await precompute(join(folder, name));
   if (readsAssets && !sharesAssets) await writeAssets(folder);
   return { main: join(folder, basename(entry).replace(/\.tsx?$/, ".js")), packages: [...packages] };
 }

@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { OperatorError } from "../../lib/errors.ts";
 import { literalOf } from "../../lib/http/ssrf/url.ts";
 import { cleanEnvironment } from "../../lib/settings/clean_text.ts";
-import { ConfigError } from "../../lib/settings/config.ts";
+import { ConfigError } from "../../lib/settings/config_error.ts";
 import { VARIABLES } from "../../lib/settings/config_vars.ts";
 import { readSettingFiles, SERVICE_FILE_SETTINGS } from "../../lib/settings/setting_files.ts";
 import { files } from "../../runtimes/shared/files.ts";

@@ -11,7 +11,6 @@ import type { KeySpec } from "./api_keys.ts";
 import { holds, reachesTenant } from "../reach.ts";
 import { tenantOf } from "../tenants/tenancy.ts";
 
-export const MAX_OVERLAP_HOURS = 168;
 export const DEFAULT_OVERLAP_HOURS = 24;
 
 /**

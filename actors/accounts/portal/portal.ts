@@ -29,9 +29,8 @@ import { keyOfLookup, lookupOfKey, type PeopleDeps } from "../sessions/people.ts
 import { isGranted } from "./grants.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { portalActor, type PortalUser } from "./user.ts";
+import { PORTAL_MODES } from "./link_limits.ts";
 
-/** Weakest first. */
-export const PORTAL_MODES = ["read", "operate", "manage"] as const;
 export type PortalMode = typeof PORTAL_MODES[number];
 
 /** How long a browser that came through a link stays signed in. */

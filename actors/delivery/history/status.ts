@@ -4,17 +4,8 @@ import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { hasNoAttempt } from "../attempts/delivery_state.ts";
 import { throttledUntil } from "../endpoints/throttle.ts";
 import type { Target } from "../model/target.ts";
+import { DELIVERY_STATUSES } from "../../../lib/events/statuses.ts";
 
-/** What needs attention comes first. An event has the first status that one of its deliveries has. */
-export const DELIVERY_STATUSES = [
-  "failed",
-  "missed",
-  "retrying",
-  "waiting",
-  "succeeded",
-  "cancelled",
-  "skipped",
-] as const;
 export type DeliveryStatus = typeof DELIVERY_STATUSES[number];
 
 /** How a delivery's last attempt has ended it, with the status that this gives. */

@@ -1,8 +1,9 @@
 /** Which events a resend takes, and what a search for them returns. Pure. */
 import { takes } from "../../../lib/events/match.ts";
 import { type EventKey, ulidTime } from "../../../lib/ids.ts";
-import { type Loss, storedSelector } from "../../../lib/store/rows/recoveries.ts";
+import type { Loss } from "../../../lib/store/rows/recoveries.ts";
 import type { Ending } from "../history/status.ts";
+import { STORED_SELECTORS } from "../../../lib/events/statuses.ts";
 
 /** The selectors of undelivered events, each with what a recovery calls them. */
 export const LOSSES = {
@@ -14,7 +15,7 @@ export const LOSSES = {
 } as const satisfies Record<string, readonly Loss[]>;
 
 /** The selectors that need a search of the stored events. */
-export const REPLAYED = storedSelector.options;
+export const REPLAYED = STORED_SELECTORS;
 
 export type StatusSelector = keyof typeof LOSSES | typeof REPLAYED[number];
 

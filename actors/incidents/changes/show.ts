@@ -6,7 +6,8 @@ import type { EndpointRow, HealthRow } from "../../../lib/store/rows/endpoints.t
 import { type ChangeKind, changeKind } from "../../../lib/store/rows/request_changes.ts";
 import { actorViewer } from "../../accounts/audit/show.ts";
 import { holds } from "../../accounts/reach.ts";
-import { actorText, showActor } from "../../audit/actor.ts";
+import { showActor } from "../../audit/actor.ts";
+import { actorText } from "../../audit/actor_text.ts";
 import { isShownTo } from "../../event_types/labels.ts";
 import type { Change } from "./find.ts";
 import { untriedKind } from "./suspects.ts";
@@ -59,10 +60,6 @@ export function showChange(key: KeyRow, change: Change | null | undefined): Chan
   const { kind, at } = change;
   return { kind, summary: summaryOf(change), at: new Date(at).toISOString(), by: authorOf(key, change) };
 }
-
-/** `The URL was changed at 21:46 by Ana.` */
-export const changeText = ({ summary, at, by }: ChangeShown, formatTime: (ms: number) => string): string =>
-  `${summary} at ${formatTime(Date.parse(at))}${by === null ? "" : ` by ${by}`}.`;
 
 /** `URL changed, not tried yet`. It replaces the cause of the last failure, which had the former settings. */
 export function untriedText(

@@ -1,6 +1,9 @@
 /** `portal`: prints a link to a tenant's portal. Standard output has the URL alone. */
-import { PORTAL_MODES } from "../../../actors/accounts/portal/portal.ts";
-import { DEFAULT_LINK_MINUTES, MAX_LINK_MINUTES } from "../../../routes/api/portal_links.ts";
+import {
+  DEFAULT_LINK_MINUTES,
+  MAX_LINK_MINUTES,
+  PORTAL_MODES,
+} from "../../../actors/accounts/portal/link_limits.ts";
 import { nullIfRefused, openApi, segment } from "../../api.ts";
 import type { Command } from "../../command.ts";
 import { findTenant } from "../tenants.ts";

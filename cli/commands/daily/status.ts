@@ -4,7 +4,7 @@ import type { ReportedIncident, StatusReport } from "../../../routes/status/rout
 import { openApi, searchOf } from "../../api.ts";
 import { type Command, CommandLineError } from "../../command.ts";
 import { WIDESPREAD_ADVICE, widespreadText } from "../../../actors/incidents/faults.ts";
-import { changeText } from "../../../actors/incidents/changes/show.ts";
+import { changeText } from "../../../actors/incidents/changes/change_text.ts";
 
 const MAX_PRINTED_INCIDENTS = 20, MAX_PRINTED_ENDPOINTS = 3;
 

@@ -1,6 +1,5 @@
 /** `pylota-webhooks endpoints deliveries`, `endpoints failures` and `audit list`: lists that can be exported. */
-import { actorText } from "../../../actors/audit/actor.ts";
-import { attemptStatus } from "../../../lib/store/rows/attempts.ts";
+import { actorText } from "../../../actors/audit/actor_text.ts";
 import type { FieldChange } from "../../../lib/store/rows/audit.ts";
 import { cleanLine } from "../../../lib/text/text.ts";
 import { type Json, openApi } from "../../api.ts";
@@ -15,6 +14,7 @@ import {
   rangeOf,
   writeExport,
 } from "./export.ts";
+import { ATTEMPT_STATUSES } from "../../../lib/events/statuses.ts";
 
 const ATTEMPT_OPTIONS = {
   type: { value: "TYPE", about: "of events of this type" },
@@ -55,7 +55,7 @@ export const listCommands: Command[] = [
     args: ["ENDPOINT"],
     options: {
       ...IN_TENANT,
-      status: { value: "STATUS", about: "only those with this status", choices: attemptStatus.options },
+      status: { value: "STATUS", about: "only those with this status", choices: ATTEMPT_STATUSES },
       ...ATTEMPT_OPTIONS,
     },
     examples: [

@@ -1,9 +1,9 @@
 /** `pylota-webhooks events list` and `pylota-webhooks events search`. */
 import { isatty } from "node:tty";
-import { STATUS_FILTERS } from "../../../actors/search/status_filter.ts";
+import { STATUS_FILTERS } from "../../../lib/events/statuses.ts";
 import { adviceFor } from "../../../lib/search/search_advice.ts";
 import type { FoundEvent, SearchPage } from "../../../routes/api/search/schemas.ts";
-import { LIST_LIMIT_MAX } from "../../../routes/server/schemas.ts";
+import { LIST_LIMIT_MAX } from "../../../lib/limits.ts";
 import { type Json, openApi, searchOf, segment } from "../../api.ts";
 import { type Command, CommandLineError, type Line, type Option, table } from "../../command.ts";
 import {

@@ -1,12 +1,12 @@
 /** `pylota-webhooks endpoints test`, `retry`, `replay` and `skip`: deliveries to one endpoint. */
 import { realNow } from "../../../lib/runtime/ports.ts";
-import { attemptStatus } from "../../../lib/store/rows/attempts.ts";
 import { isoOf, type Json, nullIfRefused, openApi } from "../../api.ts";
 import { type Command, CommandLineError, type Line } from "../../command.ts";
 import { endpointPath, IN_TENANT } from "./common.ts";
 import { resendSince, warnIneffective } from "../../option_warnings.ts";
 import { bodyWithData, readData } from "../../files/event_data.ts";
 import { resultLine } from "../trace/attempts.ts";
+import { ATTEMPT_STATUSES } from "../../../lib/events/statuses.ts";
 
 /** A successful test says nothing about other types. */
 async function noteFailingTypes(line: Line, path: string, tested: string | undefined): Promise<void> {
@@ -108,7 +108,7 @@ export const deliveryCommands: Command[] = [
       event: { value: "ID", about: "the event of this id, on the wire or its producer's", many: true },
       since: { value: "TIME", about: "from this time on, or this age (2h)" },
       until: { value: "TIME", about: "before this time (default now)" },
-      status: { value: "STATUS", about: "only those in this state", choices: attemptStatus.options },
+      status: { value: "STATUS", about: "only those in this state", choices: ATTEMPT_STATUSES },
     },
     examples: [
       "pylota-webhooks endpoints replay whk_01K… --event evt_01K…",

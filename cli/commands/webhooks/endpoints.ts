@@ -1,5 +1,5 @@
 /** `pylota-webhooks endpoints create`, `list`, `show`, `update`, `delete`, `rotate` and `secret`: endpoints and their settings. */
-import { MAX_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.ts";
+import { MAX_OVERLAP_HOURS } from "../../../lib/limits.ts";
 import { onOneLine } from "../../../clients/cli/text.js";
 import { isoOf, type Json, nullIfRefused, openApi } from "../../api.ts";
 import { type Command, CommandLineError, type Line } from "../../command.ts";
@@ -15,7 +15,7 @@ import { readSecret, secretOptions } from "./secret_option.ts";
 import { isUnverified, signatureVersions } from "./options/receiver_options.ts";
 import { audienceOf, stateOf } from "./state.ts";
 import { warnIneffective } from "../../option_warnings.ts";
-import { changeText } from "../../../actors/incidents/changes/show.ts";
+import { changeText } from "../../../actors/incidents/changes/change_text.ts";
 import type { EndpointIncident } from "../../../routes/api/endpoints/incident.ts";
 
 const SECRET = secretOptions("secret", "one that the receiver has already, whsec_… (default: a new one)");

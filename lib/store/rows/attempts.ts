@@ -12,9 +12,10 @@ import type {
 } from "../../ids.ts";
 import type { Key, Prefix } from "../key.ts";
 import { id, ms } from "./columns.ts";
+import { ATTEMPT_STATUSES } from "../../events/statuses.ts";
 
 /** `skipped`: the endpoint's code returned `cancel: true`. Written from store version 5 on. */
-export const attemptStatus = z.enum(["succeeded", "failed", "dead", "skipped"]);
+export const attemptStatus = z.enum(ATTEMPT_STATUSES);
 export type AttemptStatus = z.infer<typeof attemptStatus>;
 export const attemptError = z.enum(Object.keys(ATTEMPT_ERRORS) as AttemptError[]);
 

@@ -4,12 +4,13 @@ import type { EndpointId, EventKey, Id } from "../../ids.ts";
 import { STOP_REASONS, type StopReason } from "../../failures/stop_reasons.ts";
 import type { Key, Prefix } from "../key.ts";
 import { id, ms } from "./columns.ts";
+import { STORED_SELECTORS } from "../../events/statuses.ts";
 
 /** Why an event has not reached an endpoint: that was disabled, its last attempt failed, or it fails and is tried again. */
 export const loss = z.enum(["missed", "dead", "failing"]);
 export type Loss = z.infer<typeof loss>;
 /** Selects stored events, which need not be lost, by their delivery's status. */
-export const storedSelector = z.enum(["all", "delivered", "skipped", "cancelled"]);
+export const storedSelector = z.enum(STORED_SELECTORS);
 export const recoveryState = z.enum(["running", "paused", "done", "cancelled", "stopped"]);
 export type RecoveryState = z.infer<typeof recoveryState>;
 

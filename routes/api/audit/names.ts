@@ -4,7 +4,8 @@
  */
 import { readAudited } from "../../../actors/accounts/audit/read.ts";
 import { holds, reachesEndpoint, reachesKey, reachesTenant } from "../../../actors/accounts/reach.ts";
-import { type ActorShown, actorText } from "../../../actors/audit/actor.ts";
+import type { ActorShown } from "../../../actors/audit/actor.ts";
+import { actorText } from "../../../actors/audit/actor_text.ts";
 import { maskText, maskUrl } from "../../../actors/audit/mask.ts";
 import { isAboutType } from "../../../actors/audit/write.ts";
 import { serviceOf } from "../../../lib/destinations/chat/services.ts";

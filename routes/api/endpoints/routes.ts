@@ -6,7 +6,8 @@ import { notFound } from "../../../lib/errors.ts";
 import { tenantRef } from "../../../lib/json/id_schemas.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
-import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.ts";
+import { DEFAULT_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.ts";
+import { MAX_OVERLAP_HOURS } from "../../../lib/limits.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import { scopeOf } from "../../../actors/accounts/reach.ts";
 import {

@@ -11,7 +11,7 @@ export type Cell = string | number | boolean | null | undefined;
 export const BYTE_ORDER_MARK = "\ufeff";
 
 /** `= + - @`, their full-width and small forms, and the minus sign. */
-const OPERATOR = String.raw`[=+\-@＝＋－＠﹦﹢﹣﹫−]`;
+const OPERATOR = "[=+\\-@＝＋－＠﹦﹢﹣﹫−]";
 /** Some spreadsheets trim a cell before they look at it. */
 const FORMULA = new RegExp(String.raw`^(?:[\t\r\n\0]|[\s\p{Cc}\p{Cf}]*${OPERATOR})`, "u");
 /** Where the list separator is not a comma, the quotes are not recognised, and a new cell or row begins here. */

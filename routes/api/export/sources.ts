@@ -1,7 +1,7 @@
 /** What the exports read, and their CSV columns. Rows come from the lists' own handlers, so reach and filters are theirs. */
 import { scanEndpointsWithFailures } from "../../../actors/accounts/lists.ts";
 import { reachesEvent } from "../../../actors/accounts/reach.ts";
-import { actorText } from "../../../actors/audit/actor.ts";
+import { actorText } from "../../../actors/audit/actor_text.ts";
 import { fallbackUrls } from "../../../actors/delivery/attempts/called_urls.ts";
 import { maskQuery } from "../../../lib/http/auth/token_url.ts";
 import { ulidOfEventId } from "../../../lib/ids.ts";
@@ -16,7 +16,7 @@ import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
 import { FAILURE_STATUSES } from "../../../lib/store/rows/failures.ts";
 import type { AttemptStatus } from "../../../lib/store/rows/attempts.ts";
-import { LIST_LIMIT_MAX } from "../../server/schemas.ts";
+import { LIST_LIMIT_MAX } from "../../../lib/limits.ts";
 import type { Uses } from "../../server/table.ts";
 import { type AuditEntry, auditNames } from "../audit/names.ts";
 import { type DeliveryListContext, listDeliveries } from "../endpoints/list_deliveries.ts";

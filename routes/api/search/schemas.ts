@@ -1,9 +1,8 @@
 /** The parameters and the response of an event search. */
 import * as z from "zod";
 import { MAX_OWNER_KEY_BYTES } from "../../../actors/outbox/custom_owner.ts";
-import { DELIVERY_STATUSES } from "../../../actors/delivery/history/status.ts";
+import { DELIVERY_STATUSES, STATUS_FILTERS } from "../../../lib/events/statuses.ts";
 import { MATCHED_FIELDS } from "../../../actors/search/search_run.ts";
-import { STATUS_FILTERS } from "../../../actors/search/status_filter.ts";
 import { channelName } from "../../../lib/events/channels.ts";
 import { attemptError } from "../../../lib/store/rows/attempts.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../../lib/events/type_names.ts";

@@ -2,8 +2,8 @@
 import * as z from "zod";
 import { readSecret } from "../../../actors/accounts/endpoints/credentials/read_back.ts";
 import { type EndpointDeps, rotateSecret } from "../../../actors/accounts/endpoints/endpoints.ts";
-import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.ts";
-import { HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { DEFAULT_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.ts";
+import { HOUR_MS, MAX_OVERLAP_HOURS, SECOND_MS } from "../../../lib/limits.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Route } from "../../server/table.ts";
 import { svixRoute } from "../dialect/route.ts";

@@ -7,8 +7,8 @@ import { connect, KV_CONNECT } from "../../../lib/store/drivers/kv_connect.ts";
 import { openReopening } from "../../../lib/store/drivers/reopening_client.ts";
 import { StoreError } from "../../../lib/store/faults/store_fault.ts";
 import { markUndecodable } from "./undecodable.ts";
+import { KV_TOKEN_NAME } from "../environment.ts";
 
-const TOKEN_NAME = "DENO_KV_ACCESS_TOKEN";
 const FORM = "a URL such as https://kv.example.com/connect";
 /** `Deno.openKv` has no deadline of its own. */
 const OPEN_TIMEOUT_MS = 10 * SECOND_MS;
@@ -21,7 +21,7 @@ export const remote: StoreDriver = {
   name: "remote",
   form: FORM,
   can: KV_CONNECT,
-  needs: [TOKEN_NAME],
+  needs: [KV_TOKEN_NAME],
   backup: "Back it up on its server.",
   takes: (path) => /^https?:\/\//.test(path),
   fault: (path) => URL.canParse(path) ? null : `must be ${FORM}`,
@@ -29,7 +29,7 @@ export const remote: StoreDriver = {
   async open(path, ports) {
     if (ports.credential === undefined) return await connect(await openKv(path, ports.timers), ports);
     const { client, refused } = await openReopening((token) => {
-      Deno.env.set(TOKEN_NAME, token); // `Deno.openKv` reads it there
+      Deno.env.set(KV_TOKEN_NAME, token); // `Deno.openKv` reads it there
       return openKv(path, ports.timers);
     }, ports.credential);
     return await connect(client, ports, refused);

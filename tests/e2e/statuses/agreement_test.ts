@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { REVIEW_EVERY_MS } from "../../../actors/delivery/degradation/monitor.ts";
 import { ENDPOINT_REASONS } from "../../../actors/delivery/endpoints/status.ts";
-import { DELIVERY_REASONS, DELIVERY_STATUSES } from "../../../actors/delivery/history/status.ts";
+import { DELIVERY_REASONS } from "../../../actors/delivery/history/status.ts";
+import { DELIVERY_STATUSES } from "../../../lib/events/statuses.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { HANDOVER_AFTER_MS } from "../../../lib/store/rows/jobs.ts";
 import { siteOf } from "../../actors/accounts/deletion/support.ts";

@@ -3,11 +3,12 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import project from "../../../deno.json" with { type: "json" };
 import { mintKey } from "../../../lib/api_key_text.ts";
-import { ConfigError, notesOf } from "../../../lib/settings/config.ts";
+import { notesOf } from "../../../lib/settings/config.ts";
+import { ConfigError } from "../../../lib/settings/config_error.ts";
 import { consoleUrlOf } from "../../../lib/settings/public_url.ts";
-import { VARIABLE_NAMES } from "../../../lib/settings/config_vars.ts";
+import { VARIABLE_NAMES } from "../../../lib/settings/known_variables.ts";
 import { realRandom } from "../../../lib/runtime/ports.ts";
-import { ENV_NAMES } from "../../../runtimes/deno/config.ts";
+import { ENV_NAMES } from "../../../runtimes/deno/environment.ts";
 import { storage } from "../../../runtimes/deno/store/storage.ts";
 import { parseConfig } from "../../support/settings.ts";
 

@@ -1,7 +1,7 @@
 /** The settings reference and `.env.example` say what the settings' table says, and that is true. */
 import assert from "node:assert/strict";
 import { IDLE_TIMEOUT_MS } from "../../../lib/listen/limits.ts";
-import { VARIABLE_NAMES } from "../../../lib/settings/config_vars.ts";
+import { VARIABLE_NAMES } from "../../../lib/settings/known_variables.ts";
 import { GROUPS } from "../../../lib/settings/descriptions/all.ts";
 import { parseConfig } from "../../support/settings.ts";
 import { settingsFiles, settingsOf } from "../../../tools/settings.ts";

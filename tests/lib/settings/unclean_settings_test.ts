@@ -1,7 +1,8 @@
 /** Settings as files and shells leave them: each means what the clean one means, or is refused with its cause. */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { ConfigError, type Hosting, parseSettings } from "../../../lib/settings/config.ts";
+import { type Hosting, parseSettings } from "../../../lib/settings/config.ts";
+import { ConfigError } from "../../../lib/settings/config_error.ts";
 import { locateStore } from "../../../lib/settings/store_location.ts";
 import { hosting } from "../../../runtimes/deno/config.ts";
 

@@ -35,7 +35,7 @@ import { messageOf } from "../../../../actors/incidents/describe.ts";
 import type { KeyRow } from "../../../../lib/store/rows/control.ts";
 import { WIDESPREAD_ADVICE, widespreadText } from "../../../../actors/incidents/faults.ts";
 import { changesBefore, type IncidentChange } from "../../../../actors/incidents/changes/of_incidents.ts";
-import { changeText } from "../../../../actors/incidents/changes/show.ts";
+import { changeText } from "../../../../actors/incidents/changes/change_text.ts";
 
 const PAGE = 20;
 

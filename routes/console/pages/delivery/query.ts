@@ -1,7 +1,8 @@
 /** Reads the deliveries that the page's query selects. */
 import { holds } from "../../../../actors/accounts/reach.ts";
 import { attemptOf } from "../../../../actors/delivery/attempts/attempt_store.ts";
-import { DELIVERY_STATUSES, type DeliveryStatus } from "../../../../actors/delivery/history/status.ts";
+import type { DeliveryStatus } from "../../../../actors/delivery/history/status.ts";
+import { DELIVERY_STATUSES } from "../../../../lib/events/statuses.ts";
 import type { Target } from "../../../../actors/delivery/model/target.ts";
 import type { EndpointBacklog } from "../../../../actors/delivery/stats/backlog.ts";
 import { findDeliveries, type ListedDelivery } from "../../../../actors/search/endpoint_deliveries.ts";

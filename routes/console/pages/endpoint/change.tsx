@@ -1,5 +1,6 @@
 /** The line of an incident that names the change before it, with a link to that setting. */
-import { changeText, showChange } from "../../../../actors/incidents/changes/show.ts";
+import { showChange } from "../../../../actors/incidents/changes/show.ts";
+import { changeText } from "../../../../actors/incidents/changes/change_text.ts";
 import type { ChangeKind } from "../../../../lib/store/rows/request_changes.ts";
 import { escapeBidi, zonedMoment } from "../../format.ts";
 import { offers } from "../../offers.ts";

@@ -1,5 +1,6 @@
 /** The confirmations that rotate and revoke an API key. */
-import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../../actors/accounts/keys/key_rules.ts";
+import { DEFAULT_OVERLAP_HOURS } from "../../../../actors/accounts/keys/key_rules.ts";
+import { MAX_OVERLAP_HOURS } from "../../../../lib/limits.ts";
 import { holds } from "../../../../actors/accounts/reach.ts";
 import { isPerson } from "../../../../actors/accounts/sessions/people.ts";
 import { plural } from "../../format.ts";

@@ -1,7 +1,7 @@
 /** The API keys of a tenant or partner. The platform's list has those of all scopes. */
 import { readPartners } from "../../../../actors/accounts/lists.ts";
 import { holds } from "../../../../actors/accounts/reach.ts";
-import { actorText } from "../../../../actors/audit/actor.ts";
+import { actorText } from "../../../../actors/audit/actor_text.ts";
 import type { PartnerId, TenantId } from "../../../../lib/ids.ts";
 import { nameFor, placeOf, type Reach, tenantNames } from "../../reach.ts";
 import type { List } from "../../shapes.ts";

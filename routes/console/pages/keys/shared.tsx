@@ -1,6 +1,7 @@
 /** What the pages of API keys share: a key as the API returns it, its scope and state, and the page of a new secret. */
 import { type Role, ROLE_LABELS } from "../../../../actors/accounts/keys/roles.ts";
-import { type ActorShown, actorText } from "../../../../actors/audit/actor.ts";
+import type { ActorShown } from "../../../../actors/audit/actor.ts";
+import { actorText } from "../../../../actors/audit/actor_text.ts";
 import type { KeyLevel, Permission } from "../../../../lib/store/rows/control.ts";
 import type { Place } from "../../reach.ts";
 import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { Line } from "../../../../cli/command.ts";
 import { readLine } from "../../../../cli/read_line.ts";
-import { findCommand } from "../../../../cli/commands/all.ts";
+import { loadCommand } from "../../../../cli/commands/load.ts";
 import { readSecret } from "../../../../cli/commands/webhooks/secret_option.ts";
 import { connectionOf } from "../../../../cli/connection.ts";
-import { ENV_NAMES } from "../../../../runtimes/deno/config.ts";
+import { ENV_NAMES } from "../../../../runtimes/deno/environment.ts";
 import { ROOT } from "../../../support/runtime.ts";
 import { runLine } from "./support.ts";
 
@@ -18,7 +18,9 @@ Deno.test("names: every command, option, choice and variable of 0.11.0 is accept
   const lines = readFileSync(new URL("interface_0.11.0.txt", import.meta.url), "utf8").trim().split("\n");
   assert.deepEqual(lines.pop()!.split(" ").filter((name) => !ENV_NAMES.includes(name)), []);
   for (const line of lines) {
-    const [usage, ...options] = line.split(" --"), words = usage!.split(" "), command = findCommand(words);
+    const [usage, ...options] = line.split(" --"),
+      words = usage!.split(" "),
+      command = (await loadCommand(words))?.command;
     assert.ok(command, usage);
     const args = words.slice(command.name.split(" ").length);
     for (const option of ["json", ...options]) {
@@ -27,7 +29,10 @@ Deno.test("names: every command, option, choice and variable of 0.11.0 is accept
       assert.deepEqual(values[name!], option.endsWith("...") ? [value] : value, `${usage} --${option}`);
     }
   }
-  assert.equal(readLine(findCommand(["alerts", "list"])!, ["--webhook", "a"]).values.endpoint, "a");
+  assert.equal(
+    readLine((await loadCommand(["alerts", "list"]))!.command, ["--webhook", "a"]).values.endpoint,
+    "a",
+  );
   for (const name of ["PMAIL_X", "PYLOTA_X"]) {
     assert.equal(await readSecret(lineWith({ [name]: "s" }, { "token-env": name }), "token"), "s");
   }

@@ -24,6 +24,7 @@ export async function runLine(
       text,
       runCommand(text.split(" "), {
         version: "test",
+        environment: (variables) => ({ storage: denoHost().storage, env: () => ({ ...variables, ...env }) }),
         host: (variables) => ({ ...denoHost(), env: () => ({ ...variables, ...env }) }),
         ask,
         end: (code) => output.code = code,

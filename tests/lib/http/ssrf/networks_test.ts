@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { makeGuardedHttp, permits } from "../../../../lib/http/guard/guarded_http.ts";
 import type { Dialer } from "../../../../lib/runtime/ports.ts";
 import { realNow, realTimers } from "../../../../lib/runtime/ports.ts";
-import type { ConfigError } from "../../../../lib/settings/config.ts";
+import type { ConfigError } from "../../../../lib/settings/config_error.ts";
 import { parseSettings } from "../../../../lib/settings/config.ts";
 import { currentHost } from "../../../support/host.ts";
 import { fc, runs } from "../../../support/runs.ts";

@@ -4,7 +4,7 @@ import fs from "node:fs/promises";
 import { syncBuiltinESMExports } from "node:module";
 import { test } from "node:test";
 import { copyStore } from "../../../../cli/backup/copy_store.ts";
-import { openStore } from "../../../../cli/command.ts";
+import { openStore } from "../../../../cli/open_store.ts";
 import { nodeHost } from "../../../../runtimes/node/host.ts";
 import { files } from "../../../../runtimes/shared/files.ts";
 import { inFolder } from "../../../support/folder.ts";

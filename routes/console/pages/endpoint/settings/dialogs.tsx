@@ -1,7 +1,8 @@
 /** The dialogs that rotate an endpoint's signing secret and delete the endpoint. */
 import { overlapEnd } from "../../../../../actors/accounts/endpoints/credentials/signing_secret.ts";
 import { live } from "../../../../../actors/accounts/endpoints/endpoints.ts";
-import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../../../actors/accounts/keys/key_rules.ts";
+import { DEFAULT_OVERLAP_HOURS } from "../../../../../actors/accounts/keys/key_rules.ts";
+import { MAX_OVERLAP_HOURS } from "../../../../../lib/limits.ts";
 import { scopeDenied } from "../../../../server/scope.ts";
 import { plural, zonedMoment } from "../../../format.ts";
 import { typed } from "../../../forms/fields.tsx";

@@ -1,0 +1,21 @@
+/** The service's settings and its store, for the commands that need a whole host. */
+import { realIds } from "../lib/runtime/ports.ts";
+import { type OpenedStore, openStoreIn } from "../lib/store/open_store.ts";
+import type { ProcessHost } from "../service/host.ts";
+import { type ParsedConfig, readSettings } from "../lib/settings/config.ts";
+import { ignoredParameterNotices } from "../lib/postgres/url/notices.ts";
+import { visible } from "../clients/cli/text.js";
+import type { Line } from "./command.ts";
+
+/** @param path as in `PM_STORE` @throws OpenStoreError */
+export const openStore = (host: ProcessHost, path: string): Promise<OpenedStore> =>
+  openStoreIn(host.storage, path, { ...host, ids: realIds(host.now) });
+
+/** @throws ConfigError */
+export const settingsOf = ({ host }: Line): ParsedConfig => readSettings(host.env(), host);
+
+/** Says which parameters of a PostgreSQL URL have no effect. With `--json` standard error is for the error alone. */
+export function noteIgnoredParameters(line: Line, ...urls: string[]): void {
+  if (line.json) return;
+  for (const notice of ignoredParameterNotices(urls)) console.error(visible(notice));
+}
