@@ -7,6 +7,7 @@ import { type Connection, connectionOf, serviceVariables } from "./connection.ts
 import { RateLimitWaiter } from "./rate_limit_waiter.ts";
 import { abortableBody } from "../lib/http/response/abortable_body.ts";
 import { announceService, warnOfConnection } from "./service_target.ts";
+import type { TextFetch, TextResponse } from "./text_fetch.ts";
 
 // deno-lint-ignore no-explicit-any
 export type Json = any;
@@ -55,16 +56,19 @@ export function openApi(
 
   async function send(method: string, path: string, body?: unknown, limitMs = Infinity): Promise<string> {
     const timeoutMs = Math.min(limitMs, MAX_ANSWER_MS);
-    return await request({ method, path, body, timeoutMs }, (response) => response.text());
+    return await request(
+      { method, path, body, timeoutMs, fetch: line.context.fetch ?? fetch as TextFetch },
+      (response) => response.text(),
+    );
   }
 
   /** @param read takes a successful response */
-  async function request<T>(
-    sent: { method: string; path: string; body?: unknown; timeoutMs: number },
-    read: (response: Response) => Promise<T> | T,
+  async function request<R extends TextResponse, T>(
+    sent: { method: string; path: string; body?: unknown; timeoutMs: number; fetch: TextFetch<R> },
+    read: (response: R) => Promise<T> | T,
     waitedMs = 0,
   ): Promise<T> {
-    const { method, path, body } = sent;
+    const { method, path, body, fetch } = sent;
     if (method !== "GET" && !READING_POSTS.includes(path) && !line.has("dry-run")) {
       await announceService(line);
     }
@@ -73,14 +77,13 @@ export function openApi(
     const key = credential?.current ?? connection.key;
     const headers: Record<string, string> = { authorization: `Bearer ${key}` };
     if (body !== undefined) headers["content-type"] = "application/json";
-    let response: Response, text: string;
+    let response: R, text: string;
     try {
       response = await fetch(prefix + path, {
         method,
         headers,
         body: body === undefined ? null : typeof body === "string" ? body : JSON.stringify(body),
         signal: AbortSignal.timeout(sent.timeoutMs),
-        // The key must reach nobody but the service.
         redirect: "error",
       });
       if (response.ok) return await read(response);
@@ -121,6 +124,7 @@ export function openApi(
         method: "GET",
         path: `${path}?${searchOf(query)}`,
         timeoutMs: MAX_EXPORT_MS + MAX_ANSWER_MS,
+        fetch,
       };
       const body = await request(sent, (response) => abortableBody(response)!);
       try {

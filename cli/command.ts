@@ -10,6 +10,7 @@ import { onOneLine, visible } from "../clients/cli/text.js";
 import type { ProcessHost } from "../service/host.ts";
 import type { Assignments } from "./env_file.ts";
 import { type Environment, lazyEnvironment, type VariableSources, variableSources } from "./env_sources.ts";
+import type { TextFetch } from "./text_fetch.ts";
 
 /** The command line is wrong: exit code 2. */
 export class CommandLineError extends Error {}
@@ -74,6 +75,8 @@ export interface LineContext {
   assignments?: Assignments | undefined;
   /** Asks the person at the terminal a yes-or-no question. Undefined in a script. */
   ask?: ((question: string) => Promise<boolean>) | undefined;
+  /** Calls the API in place of the global `fetch`. */
+  fetch?: TextFetch | undefined;
 }
 
 /** A command line that was read: options by name, arguments in order. */

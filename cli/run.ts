@@ -59,7 +59,11 @@ export async function runCommand(typed: readonly string[], runtime: Runtime): Pr
       return runtime.end(0);
     }
     const { variables, assignments } = readEnvFiles(paths, (text) => warnings.push(text));
-    const context = { ask: runtime.ask, assignments: runtime.assignments ?? assignments };
+    const context = {
+      ask: runtime.ask,
+      fetch: needsHost ? undefined : runtime.fetch,
+      assignments: runtime.assignments ?? assignments,
+    };
     const host = needsHost ? await runtime.host(variables, command) : runtime.environment(variables);
     line = new Line(values, positionals, host, context);
     for (const warning of warnings) line.remark(`warning: ${warning}`);

@@ -8,6 +8,7 @@ import { SECOND_MS } from "../lib/limits.ts";
 import { CommandLineError, type Line } from "./command.ts";
 import { confirm } from "./confirm.ts";
 import { type Connection, connectionOf, serviceVariables } from "./connection.ts";
+import type { TextFetch } from "./text_fetch.ts";
 
 const HEALTH_MS = 10 * SECOND_MS;
 
@@ -21,10 +22,10 @@ export interface ServiceTarget {
 const announcements = new WeakMap<Line, Promise<ServiceTarget>>();
 
 /** Asks the public `/health`, so it needs no permission. It never fails: the command's own request reports a fault. */
-export async function identifyService(prefix: string): Promise<ServiceTarget> {
+export async function identifyService(prefix: string, get: TextFetch = fetch): Promise<ServiceTarget> {
   const { origin, pathname } = new URL(prefix), url = origin + pathname.replace(/\/$/, "");
-  const health = await fetch(`${url}/health`, { signal: AbortSignal.timeout(HEALTH_MS), redirect: "error" })
-    .then((response) => response.json()).catch(() => null);
+  const health = await get(`${url}/health`, { signal: AbortSignal.timeout(HEALTH_MS), redirect: "error" })
+    .then((response) => response.text()).then(JSON.parse).catch(() => null);
   return { url, environment: typeof health?.environment === "string" ? health.environment : null };
 }
 
@@ -41,7 +42,8 @@ export function announceService(line: Line): Promise<ServiceTarget> {
 }
 
 async function announce(line: Line): Promise<ServiceTarget> {
-  const connection = connectionOf(line.env), target = await identifyService(connection.prefix);
+  const connection = connectionOf(line.env),
+    target = await identifyService(connection.prefix, line.context.fetch);
   line.remark(describeService(target, connection.key));
   const conflict = serviceConflict(line, connection);
   if (conflict !== null) await confirm(line, conflict);

@@ -71,6 +71,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
   const makeDialer = dialerFactory(host, parsed);
   requireMailer(host, parsed);
   const dialects = await dialectRoutes(parsed);
+  const oidc = parsed.oidc && await import("../lib/oidc/client.ts");
   const newFile = isNewFile(parsed.store, storage) ? resolve(parsed.store) : undefined;
   const { output, ...found } = await openFoundation(host, parsed, options);
   if (found.schema instanceof StoreInTransferError) {
@@ -100,6 +101,9 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
     thread,
     notes: [...deliveries ? [] : [DELIVERIES_OFF_NOTE], ...notesOf(parsed, storage)],
     proxyHealth,
+    oidc: oidc
+      ? new oidc.OidcClient(config.oidc!, { fetch: host.fetch, timers, now: foundation.now })
+      : undefined,
     keyMatched: wirePepperProof(foundation, secretsRecord, system.background),
     state,
   });

@@ -11,7 +11,7 @@ import { keyModeOf, parseKey } from "../lib/api_key_text.ts";
 import type { ProxyHealth } from "../lib/http/proxy/health.ts";
 import { BODY_DEADLINE_MS } from "../lib/listen/limits.ts";
 import type { ListenOptions } from "../lib/listen/listen.ts";
-import { OidcClient } from "../lib/oidc/client.ts";
+import type { OidcClient } from "../lib/oidc/client.ts";
 import { logFieldsOf } from "../lib/postgres/url/notices.ts";
 import { RELEASE } from "../lib/release.ts";
 import { makeBudgets } from "../lib/runtime/budget.ts";
@@ -30,6 +30,7 @@ import { type HealthParts, wireStoreHealth } from "./wire_health.ts";
 import type { Foundation } from "./wire_system.ts";
 
 export interface RouteParts extends Pick<DoctorParts, "dialer">, HealthParts {
+  oidc: OidcClient | undefined;
   thread: SideThread | null;
   usageCounter: NonNullable<Services["usageCounter"]>;
   /** Which settings are not as in production. */
@@ -101,9 +102,7 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
     timers,
     assets: foundation.host.assets,
     asyncContext: foundation.host.asyncContext,
-    oidc: config.oidc
-      ? new OidcClient(config.oidc, { fetch: foundation.host.fetch, timers, now })
-      : undefined,
+    oidc: parts.oidc,
     budgetOf: makeBudgets({ timers, clock, cpu, pacer: system.pacer }),
     paceChange: (tenant) => system.pacer.change(tenant),
     sideWork: makeSideWork(thread),

@@ -49,5 +49,5 @@ export const COMMANDS: readonly Command[] = [
   doctorCommand,
   listenCommand,
   verifyCommand,
-  completionCommand,
+  completionCommand(() => COMMANDS),
 ];

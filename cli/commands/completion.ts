@@ -4,23 +4,26 @@ import { FORMER_GROUPS, FORMER_PROGRAM, PROGRAM } from "../names.ts";
 
 const SHELLS = ["bash", "zsh", "fish"] as const;
 
-export const completionCommand: Command = {
-  name: "completion",
-  kind: "local",
-  summary: "print a completion script: bash, zsh or fish",
-  args: ["SHELL"],
-  options: {},
-  examples: [
-    'eval "$(pylota-webhooks completion bash)"',
-    "pylota-webhooks completion fish > ~/.config/fish/conf.d/pylota.fish",
-  ],
-  async run(line) {
-    const shell = SHELLS.find((name) => name === line.args[0]);
-    if (shell === undefined) throw new CommandLineError(`SHELL must be one of ${SHELLS.join(", ")}`);
-    const { DESCRIPTIONS } = await import("./descriptions.ts"), script = SCRIPTS[shell](DESCRIPTIONS);
-    line.answer({ shell, script }, script);
-  },
-};
+/** @param commands all commands, this one included. */
+export function completionCommand(commands: () => readonly Description[]): Command {
+  return {
+    name: "completion",
+    kind: "local",
+    summary: "print a completion script: bash, zsh or fish",
+    args: ["SHELL"],
+    options: {},
+    examples: [
+      'eval "$(pylota-webhooks completion bash)"',
+      "pylota-webhooks completion fish > ~/.config/fish/conf.d/pylota.fish",
+    ],
+    run(line) {
+      const shell = SHELLS.find((name) => name === line.args[0]);
+      if (shell === undefined) throw new CommandLineError(`SHELL must be one of ${SHELLS.join(", ")}`);
+      const script = SCRIPTS[shell](commands());
+      line.answer({ shell, script }, script);
+    },
+  };
+}
 
 /** What may follow each beginning of a command: its second word, then its options. */
 function offers(commands: readonly Description[]): Map<string, string[]> {

@@ -28,7 +28,10 @@ const CLIENT_MODULES: readonly [RegExp, Load][] = [
   [/^types /, async () => (await import("../types/command.ts")).typeCommands],
   [/^config /, async () => (await import("../config/command.ts")).configCommands],
   [/^verify /, async () => (await import("./verify.ts")).verifyCommand],
-  [/^completion /, async () => (await import("./completion.ts")).completionCommand],
+  [/^completion /, async () => {
+    const { DESCRIPTIONS } = await import("./descriptions.ts");
+    return (await import("./completion.ts")).completionCommand(() => DESCRIPTIONS);
+  }],
 ];
 
 export interface LoadedCommand {

@@ -2,7 +2,7 @@
  * The JSON body of `POST /v1/identities/{i}/messages`: a mail that was parsed elsewhere, or one to be sent.
  */
 import * as z from "zod";
-import { MAX_REFERENCES, type ParsedMessage } from "../../actors/mail/message/parse.ts";
+import type { ParsedMessage } from "../../actors/mail/message/parse.ts";
 import {
   direction,
   emailAddress,
@@ -12,6 +12,7 @@ import {
   MAX_LABELS,
   MAX_NAME_CHARS,
   MAX_RECIPIENTS,
+  MAX_REFERENCES,
   MAX_SUBJECT_CHARS,
   messageKind,
   quarantineReason,

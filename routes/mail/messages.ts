@@ -1,6 +1,5 @@
 /** Routes of an identity's messages: take mail in, raw or parsed, and record what becomes of it. */
 import * as z from "zod";
-import { readMail, readText } from "../../actors/mail/message/jobs.ts";
 import { recipientState } from "../../actors/mail/mailbox/payloads/rows.ts";
 import {
   attachment,
@@ -24,6 +23,7 @@ import { messageInput, parsedOf } from "./message_input.ts";
 import { answer, answerAll, withEvent, withEvents } from "../api/owner_answer.ts";
 import { listOf, listQuery, text } from "../server/schemas.ts";
 import { idOf, type Route, route, type Uses } from "../server/table.ts";
+import { loadCode } from "../../lib/runtime/loading.ts";
 
 const scope = { by: "owner", param: "identity_id", thing: "identity" } as const;
 const ofIdentity = { scope, params: { identity_id: idOf("identity") }, tag: "messages" } as const;
@@ -57,6 +57,7 @@ export const messageRoutes: Route<PageDeps & Uses<"kv" | "owners" | "sideWork">>
     status: 201,
     handler: async ({ owner, tenant, body, rawBody, budget, services }) => {
       const { owners, config, sideWork } = services;
+      const { readMail, readText } = await loadCode("code/mail", import("../../actors/mail/message/jobs.ts"));
       const whose = { stranger: tenant.id, budget };
       if (body === undefined) {
         const mail = await sideWork.run(readMail, rawBody ?? new Uint8Array(0), whose);

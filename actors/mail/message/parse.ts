@@ -18,6 +18,7 @@ import {
   MAX_FILENAME_CHARS,
   MAX_NAME_CHARS,
   MAX_RECIPIENTS,
+  MAX_REFERENCES,
   MAX_RFC_ID_CHARS,
   MAX_SUBJECT_CHARS,
   type MessageKind,
@@ -31,7 +32,6 @@ export const MAX_HEADER_BYTES = 256 * 1024;
 export const MAX_MIME_PARTS = 500;
 /** A mail of 1 MiB in ordinary lines has 20,000. Each costs more than its bytes. */
 export const MAX_LINES = 100_000;
-export const MAX_REFERENCES = 20;
 
 /** A message as it comes in, from a raw mail or from JSON. Times in Unix ms. */
 export interface ParsedMessage {

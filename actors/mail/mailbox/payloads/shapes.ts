@@ -160,3 +160,5 @@ export function mailboxType<const N extends string, S extends z.ZodType>(
 ): EventType & { name: N; data: S; example: z.input<S> } {
   return { name, owner: "mailbox", data, description, example };
 }
+
+export const MAX_REFERENCES = 20;
