@@ -122,8 +122,10 @@ for (let i = 0; i < files.length; i += 2) {
   const current = exportsOf(files[i + 1]);
   for (const [name, before] of exportsOf(files[i])) {
     const after = current.get(name), type = checker.getDeclaredTypeOfSymbol(before);
-    const kind = before.flags & S.Value ? "value" : isObject(type) ? "object" : "alias";
     const typeArguments = before.declarations[0].typeParameters?.filter((one) => !one.default).length ?? 0;
+    // The derived program passes `never` for each type argument, and a mapped type of `never` is no object.
+    const isExtensible = isObject(type) && !(typeArguments > 0 && type.objectFlags & ts.ObjectFlags.Mapped);
+    const kind = before.flags & S.Value ? "value" : isExtensible ? "object" : "alias";
     exports.push({ pair: i / 2, name, kind, typeArguments });
     if (after === undefined || kind === "value") breaks.push(...compareSymbols(before, after, "read", name));
     else {
