@@ -5,7 +5,7 @@ import { PG_FAULTS, pgFaultOf } from "../lib/postgres/faults.ts";
 import { cleanValue } from "../lib/settings/clean_text.ts";
 import { CommandLineError, type Line, Refused } from "./command.ts";
 import { confirm } from "./confirm.ts";
-import { settingConflict } from "./store_target.ts";
+import { settingConflict } from "./store_conflict.ts";
 import { noteIgnoredParameters } from "./open_store.ts";
 
 export const POSTGRES = {

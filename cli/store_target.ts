@@ -1,9 +1,8 @@
-/** Names the store that a command is about to change, notices when the env file names another one, and opens it. */
+/** Names the store that a command is about to change, and opens it. */
 import { resolve } from "node:path";
 import { findSecrets, requireStoreSecrets } from "../actors/accounts/secrets/store_secrets.ts";
 import type { Ids } from "../lib/ids.ts";
 import { realIds, realNow, realRandom } from "../lib/runtime/ports.ts";
-import { STORE_NAMES } from "../lib/settings/clean_text.ts";
 import type { Config } from "../lib/settings/config.ts";
 import { type Committer, makeCommitter } from "../lib/store/commit/committer.ts";
 import { keyText } from "../lib/store/damage/damaged_row.ts";
@@ -15,34 +14,7 @@ import type { Line } from "./command.ts";
 import { noteIgnoredParameters, openStore, settingsOf } from "./open_store.ts";
 import { confirm } from "./confirm.ts";
 import { describeService, identifyService } from "./service_target.ts";
-
-/**
- * Null unless the env file and the shell give one of these settings different values. The values may hold passwords.
- * @param names the setting, and then its former names
- */
-export function settingConflict(line: Line, names: readonly string[], noun: string): string | null {
-  const { file, shell } = line.sources, inFile = names.find((name) => file.read(name) !== undefined);
-  const inShell = inFile && names.find((name) => shell.read(name) !== undefined);
-  // `data/pm.db` and `./data/pm.db` are one store.
-  if (!inFile || !inShell || resolve(file.read(inFile)!.trim()) === resolve(shell.read(inShell)!.trim())) {
-    return null;
-  }
-  if (names.indexOf(inFile) < names.indexOf(inShell)) {
-    return `The shell's ${inShell} names another ${noun} than ${file.placeOf(inFile)}. Unset ${inShell}.`;
-  }
-  return `${file.placeOf(inFile)} names another ${noun}, but the shell's ${inShell} wins. ` +
-    `To use the file, unset ${inShell}.`;
-}
-
-/** @param option takes the place of `PM_STORE` if it is given */
-const storeConflict = (line: Line, option?: string): string | null =>
-  option !== undefined && option in line.values ? null : settingConflict(line, STORE_NAMES, "store");
-
-/** For a command that only reads the store, and for the service, which must start unattended. */
-export function warnOfStore(line: Line, option?: string): void {
-  const conflict = storeConflict(line, option);
-  if (conflict !== null) line.remark(`warning: ${conflict}`);
-}
+import { storeConflict } from "./store_conflict.ts";
 
 /**
  * Names a store, or the service of an `api+` URL, and confirms a conflict with the env file.

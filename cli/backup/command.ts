@@ -13,7 +13,8 @@ import { copyStore, mustBeFile } from "./copy_store.ts";
 import { type Command, Refused } from "../command.ts";
 import { openStore, settingsOf } from "../open_store.ts";
 import { storeArgument, storeOption } from "../store_argument.ts";
-import { announceStore, warnOfStore } from "../store_target.ts";
+import { announceStore } from "../store_target.ts";
+import { warnOfStore } from "../store_conflict.ts";
 
 const SECRET_NAMES = ["PM_MASTER_KEY", "PM_MASTER_KEY_NEXT", "PM_KEY_PEPPER", "PM_HASH_KEY"];
 

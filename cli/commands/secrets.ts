@@ -12,7 +12,8 @@ import { driverIn } from "../../lib/store/open_store.ts";
 import { type Command, type Line, Refused } from "../command.ts";
 import { openStore } from "../open_store.ts";
 import { storeOption } from "../store_argument.ts";
-import { warnOfStore, withStore } from "../store_target.ts";
+import { withStore } from "../store_target.ts";
+import { warnOfStore } from "../store_conflict.ts";
 
 export const secretCommands: Command[] = [{
   name: "secrets rotate-master",

@@ -1,9 +1,8 @@
 /** `serve` and `dev` run the service. Its code is loaded only then, so that the other commands start quickly. */
 import { refuseStart } from "../../lib/runtime/process_end.ts";
-import { inWords } from "../../lib/store/faults/store_fault.ts";
 import type { ProcessHost } from "../../service/host.ts";
 import type { Command, Line, Option } from "../command.ts";
-import { warnOfStore } from "../store_target.ts";
+import { warnOfStore } from "../store_conflict.ts";
 
 const PORT: Option = {
   value: "PORT",
@@ -54,6 +53,7 @@ export const serviceCommands: Command[] = [
         file = path === undefined
           ? null
           : await readTypes(path, line, ["types", "branding", "portal_options", "policies"]);
+      const { inWords } = await import("../../lib/store/faults/store_fault.ts");
       const { runDev } = await import("../dev/run_dev.ts");
       await runDev(host, {
         json: line.json,

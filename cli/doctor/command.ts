@@ -5,7 +5,8 @@ import { type Command, CommandLineError } from "../command.ts";
 import { deepRequestOf, examineDeep } from "./deep.ts";
 import { examineOffline } from "./offline.ts";
 import { examineOverApi } from "./over_api.ts";
-import { announceStore, warnOfStore } from "../store_target.ts";
+import { announceStore } from "../store_target.ts";
+import { warnOfStore } from "../store_conflict.ts";
 import { announceService } from "../service_target.ts";
 
 const MARKS = { ok: "✓", warning: "!", failed: "✗" } as const;

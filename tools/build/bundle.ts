@@ -4,12 +4,13 @@
  *
  * A thread is found by the way its file is named in the source: `new URL("./x_worker.ts", import.meta.url)`.
  */
-import { readdir } from "node:fs/promises";
+import { readdir, rm } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { CHECKOUT_ASSETS, writeAssets } from "./assets.ts";
 import { compact } from "./compact.ts";
 import { precompute, PRECOMPUTED } from "./precompute.ts";
+import { type Module, serviceChunkOptions } from "./service_chunk.ts";
 
 export const ROOT: string = fileURLToPath(new URL("../../", import.meta.url));
 
@@ -24,7 +25,7 @@ export interface Bundle {
 
 /** What `deno info --json` says of a program. */
 interface Graph {
-  modules: { specifier: string; npmPackage?: string }[];
+  modules: Module[];
   npmPackages: Record<string, { localPath: string; dependencies: string[] }>;
 }
 
@@ -34,9 +35,10 @@ interface Graph {
  */
 export async function bundle(entry: string, folder: string, sharesAssets = false): Promise<Bundle> {
   const files = new Set([resolve(ROOT, entry)]), packages = new Set<string>();
-  let readsAssets = false;
+  let readsAssets = false, program: Graph | undefined;
   for (const file of files) { // grows by the threads that are found
     const graph: Graph = JSON.parse(await deno("info", "--json", file));
+    program ??= graph;
     for (const thread of await threadsIn(graph)) files.add(thread);
     for (const path of packagesIn(graph)) packages.add(path);
     readsAssets ||= graph.modules.some(({ specifier }) => specifier.endsWith(CHECKOUT_ASSETS));
@@ -44,11 +46,22 @@ export async function bundle(entry: string, folder: string, sharesAssets = false
   const names = Array.from(files, (file) => basename(file));
   const twice = names.find((name, i) => names.indexOf(name) !== i);
   if (twice !== undefined) throw new Error(`Cannot bundle ${entry}: two of its threads are named ${twice}.`);
-  const bundleFile = (file: string) =>
-    deno("bundle", "--code-splitting", `--external=*/${basename(CHECKOUT_ASSETS)}`, "--outdir", folder, file);
+  const bundleFile = (file: string, ...options: string[]) =>
+    deno(
+      "bundle",
+      "--code-splitting",
+      `--external=*/${basename(CHECKOUT_ASSETS)}`,
+      ...options,
+      "--outdir",
+      folder,
+      file,
+    );
   const [main, ...threads] = files;
-  await bundleFile(main!); // alone: Deno downloads its bundler at the first use, and two downloads collide
-  await Promise.all(threads.map(bundleFile));
+  const scratch = resolve(folder, "entries");
+  // Alone, because Deno downloads its bundler at the first use, and two downloads collide.
+  await bundleFile(main!, ...await serviceChunkOptions(program!.modules, scratch));
+  await rm(scratch, { recursive: true, force: true });
+  await Promise.all(threads.map((thread) => bundleFile(thread)));
   const written = await readdir(folder), getsBuiltins = main!.startsWith(join(ROOT, "runtimes", "node"));
   for (const name of written.filter((name) => name.endsWith(".js"))) {
     const path = join(folder, name), text = await Deno.readTextFile(path);

@@ -8,7 +8,7 @@ import { type Command, CommandLineError, type Line, type Option, Refused } from 
 import { connectionOf } from "../../connection.ts";
 import { FROM_ENDPOINT_OPTIONS, listenToEndpoint } from "./from_endpoint.ts";
 import { warnOfConnection } from "../../service_target.ts";
-import { settingConflict } from "../../store_target.ts";
+import { settingConflict } from "../../store_conflict.ts";
 
 const FROM_SERVICE_OPTIONS: Record<string, Option> = {
   tenant: { value: "ID", about: "whose events, by your id or ten_… (default: the tenant of your key)" },
