@@ -48,7 +48,10 @@ function parseJsonFile(text: string): unknown {
   return parseExact(text);
 }
 
-/** Faulty JSON is often valid YAML with another meaning, so YAML is never a second attempt. */
+/**
+ * The extension decides. Without a known one, as for standard input, a text that begins like JSON is JSON.
+ * Faulty JSON is often valid YAML with another meaning, so YAML is never a second attempt.
+ */
 function isYaml(path: string, text: string): boolean {
   if (/\.ya?ml$/i.test(path)) return true;
   return !/\.json[c5]?$/i.test(path) && !/^\s*([[{]|\/[/*])/.test(text);

@@ -1,4 +1,7 @@
-/** The tenants that the service has, by the names that an application may know them by. */
+/**
+ * The tenants that the service has, by the names that an application may know them by. A partner key sees no other
+ * tenants, so its dry run cannot foresee `imported_with_another_key`.
+ */
 import { ulidOfSvixId } from "../../lib/svix/ids.ts";
 import { slugOf } from "../../actors/accounts/tenants/tenancy.ts";
 import { type Api, type Json, segment } from "../api.ts";

@@ -72,7 +72,8 @@ export class Outbox<Events = Record<string, unknown>> {
   /**
    * Writes an event in the current transaction. It is sent if and only if that commits.
    * @returns its id in the outbox, a UUID. That is also its `event_id`, unless you give one.
-   * @throws TypeError for an invalid event. Inside `transactionSync` that rolls the transaction back.
+   * @throws TypeError for an invalid event, such as one over 512 KiB or 61 levels. Only the service checks the schema.
+   * Inside `transactionSync` the error rolls the transaction back. Elsewhere it undoes nothing, so call `emit` first.
    */
   emit<Type extends keyof Events & string>(
     tenant: string | null | undefined,
@@ -84,6 +85,7 @@ export class Outbox<Events = Record<string, unknown>> {
   /**
    * Sends the events that are due, runs `handler` if the application's alarm is due, and sets the next alarm. A handler
    * that throws is logged, and runs again later. It rejects only if the object's storage cannot keep the alarm.
+   * Setting or deleting the application's alarm ends the handler's retries.
    */
   alarm(handler?: AlarmHandler): Promise<void>;
 
@@ -119,7 +121,7 @@ export class Outbox<Events = Record<string, unknown>> {
   discard(id: string): boolean;
 
   /**
-   * `ctx.storage.deleteAll()`, with the alarm.
+   * `ctx.storage.deleteAll()`, with the alarm. The outbox stays usable.
    * @throws Error while events are pending, which would be lost. Nothing is deleted then.
    */
   deleteAll(): Promise<void>;

@@ -16,7 +16,7 @@ export interface Routes {
     get(tenant: Id): Promise<Tenant>;
     /** Create or update a tenant by your own id. */
     put(tenant: Id, body?: TenantPut): Promise<TenantPutAnswer>;
-    /** Change a tenant's name, metadata or policy. A changed policy sends tenant.policy_updated. */
+    /** Change a tenant's name, metadata or policy. A changed policy sends tenant.policy_updated, and already applies to that event. */
     update(tenant: Id, body?: TenantUpdate): Promise<TenantPutAnswer>;
     /** Delete a tenant with its events, endpoints and keys. It is gone at once and cannot be restored. Its data is removed in the background. */
     delete(tenant: Id): Promise<TenantDeleteAnswer>;
@@ -170,7 +170,7 @@ export interface Routes {
     list(webhookId: Id): Promise<Header>;
   };
   readonly deliveries: {
-    /** List an endpoint's attempts, newest first, also after it was deleted. */
+    /** List an endpoint's attempts, newest first, also after it was deleted. A first attempt within 3 seconds of its event is sorted by the event's time. */
     list(webhookId: Id, query?: {
       /** The page size. Default: 25. */
       limit?: number;
@@ -208,11 +208,11 @@ export interface Routes {
   readonly transformations: {
     /** Read an endpoint's transformation: its versions, who made each, and what waits for it. */
     get(webhookId: Id): Promise<Transformation>;
-    /** Set an endpoint's transformation, as a new version. Events that waited for it are retried. */
+    /** Set an endpoint's transformation, as a new version. Events that waited for it are retried, even if the code is the same. */
     put(webhookId: Id, body: TransformationPut): Promise<TransformationPutAnswer>;
     /** Remove an endpoint's transformation. Events that waited for it are sent as they are. */
     delete(webhookId: Id): Promise<void>;
-    /** Run code on an endpoint's last events, and send nothing. The key needs events:read, too. */
+    /** Run code on up to five events, and send nothing: the two oldest on which the saved code has failed, then the newest. The key needs events:read, too. */
     tryOut(
       webhookId: Id,
       body: TransformationPut,
@@ -363,7 +363,7 @@ export interface Routes {
     ): Promise<OwnerSendBatchAnswer>;
   };
   readonly eventTypes: {
-    /** Register or replace an event type for every tenant (platform key) or a partner's (partner key). */
+    /** Register or replace an event type for every tenant (platform key) or a partner's (partner key). Its example must satisfy its schema. Send a large schema without indentation, to keep the request within 1 MiB. */
     put(name: Id, body?: EventTypePut): Promise<EventTypePutAnswer>;
     /** Change, archive or restore an event type of the calling key's scope. Absent fields stay. */
     update(name: Id, body?: EventTypePut): Promise<EventTypePutAnswer>;
@@ -445,7 +445,7 @@ export interface Routes {
   readonly alertRecipients: {
     /** List the addresses that get e-mail alerts about this endpoint. */
     list(webhookId: Id): Promise<AlertRecipient>;
-    /** Add addresses for e-mail alerts about this endpoint. Each must confirm by e-mail first. */
+    /** Add addresses for e-mail alerts about this endpoint. Each must confirm by e-mail first. Deleting an endpoint or a tenant deletes its recipients. */
     create(webhookId: Id, body: AlertRecipientCreate, options?: CallOptions): Promise<AlertRecipient>;
     /** Send another confirmation e-mail to a recipient of alerts about this endpoint. */
     resend(webhookId: Id, recipientId: Id, options?: CallOptions): Promise<AlertRecipient>;
@@ -453,7 +453,7 @@ export interface Routes {
     delete(webhookId: Id, recipientId: Id): Promise<void>;
     /** List the addresses that get e-mail alerts about all endpoints of this tenant. */
     listForTenant(tenant: Id): Promise<AlertRecipient>;
-    /** Add addresses for e-mail alerts about all endpoints of this tenant. Each must confirm by e-mail first. */
+    /** Add addresses for e-mail alerts about all endpoints of this tenant. Each must confirm by e-mail first. Deleting an endpoint or a tenant deletes its recipients. */
     createForTenant(tenant: Id, body: AlertRecipientCreate, options?: CallOptions): Promise<AlertRecipient>;
     /** Send another confirmation e-mail to a recipient of alerts about all endpoints of this tenant. */
     resendForTenant(tenant: Id, recipientId: Id, options?: CallOptions): Promise<AlertRecipient>;
@@ -469,7 +469,7 @@ export interface Routes {
     delete(): Promise<void>;
   };
   readonly portalOptions: {
-    /** Set what the portal does not offer, for the platform or for the calling key's partner. */
+    /** Set what the portal does not offer, for the platform or for the calling key's partner. Each request replaces both lists. */
     put(body?: PortalOptionPut): Promise<PortalOption>;
     /** Read what the portal does not offer to the calling key's customers. */
     get(): Promise<PortalOption>;
@@ -1431,16 +1431,16 @@ export type TenantCreate = {
     keep_answers?: boolean;
     /** Whether the secrets and header values of its endpoints can be read back. Each read is audited. */
     readable_secrets?: boolean;
-    /** Whether its new endpoints and changed URLs must pass endpoint verification. Needs a platform or partner key. */
+    /** Whether its new endpoints and changed URLs must pass endpoint verification. Existing endpoints keep receiving until their URL changes. The hosts of Slack, Teams and Discord are exempt. An AWS destination must be on a public host of AWS or R2. Needs a platform or partner key. */
     require_verification?: boolean;
-    /** Defaults for the tenant's new endpoints. */
+    /** Defaults for the tenant's new endpoints, except chats and AWS destinations. */
     endpoint_defaults?: {
       body?: "envelope" | "data";
       svix_headers?: boolean;
     };
-    /** Whether its own endpoints get the service's events, such as `endpoint.failing`. Default: true. */
+    /** Whether its own endpoints get the service's events, such as `endpoint.failing`. False withholds `endpoint.*` and `tenant.policy_updated`, even from endpoints that name them and from resends, and hides them in the portal. Your application's events are never withheld. Default: true. */
     endpoint_events?: boolean;
-    /** The `max_per_second` of each of its endpoints that has none. */
+    /** The `max_per_second` of each of its endpoints that has none. An endpoint's own limit may be higher. */
     endpoint_max_per_second?: number | null;
     /** `svix`: its endpoints' default timeout is 30 s, 410 is an ordinary failure, `Retry-After` delays only that event, and retries end when an endpoint no longer subscribes. Default: `standard`. */
     delivery_rules?: "standard" | "svix";
@@ -2479,16 +2479,16 @@ export type TenantPut = {
     keep_answers?: boolean;
     /** Whether the secrets and header values of its endpoints can be read back. Each read is audited. */
     readable_secrets?: boolean;
-    /** Whether its new endpoints and changed URLs must pass endpoint verification. Needs a platform or partner key. */
+    /** Whether its new endpoints and changed URLs must pass endpoint verification. Existing endpoints keep receiving until their URL changes. The hosts of Slack, Teams and Discord are exempt. An AWS destination must be on a public host of AWS or R2. Needs a platform or partner key. */
     require_verification?: boolean;
-    /** Defaults for the tenant's new endpoints. */
+    /** Defaults for the tenant's new endpoints, except chats and AWS destinations. */
     endpoint_defaults?: {
       body?: "envelope" | "data";
       svix_headers?: boolean;
     };
-    /** Whether its own endpoints get the service's events, such as `endpoint.failing`. Default: true. */
+    /** Whether its own endpoints get the service's events, such as `endpoint.failing`. False withholds `endpoint.*` and `tenant.policy_updated`, even from endpoints that name them and from resends, and hides them in the portal. Your application's events are never withheld. Default: true. */
     endpoint_events?: boolean;
-    /** The `max_per_second` of each of its endpoints that has none. */
+    /** The `max_per_second` of each of its endpoints that has none. An endpoint's own limit may be higher. */
     endpoint_max_per_second?: number | null;
     /** `svix`: its endpoints' default timeout is 30 s, 410 is an ordinary failure, `Retry-After` delays only that event, and retries end when an endpoint no longer subscribes. Default: `standard`. */
     delivery_rules?: "standard" | "svix";
@@ -2581,16 +2581,16 @@ export type TenantUpdate = {
     keep_answers?: boolean;
     /** Whether the secrets and header values of its endpoints can be read back. Each read is audited. */
     readable_secrets?: boolean;
-    /** Whether its new endpoints and changed URLs must pass endpoint verification. Needs a platform or partner key. */
+    /** Whether its new endpoints and changed URLs must pass endpoint verification. Existing endpoints keep receiving until their URL changes. The hosts of Slack, Teams and Discord are exempt. An AWS destination must be on a public host of AWS or R2. Needs a platform or partner key. */
     require_verification?: boolean;
-    /** Defaults for the tenant's new endpoints. */
+    /** Defaults for the tenant's new endpoints, except chats and AWS destinations. */
     endpoint_defaults?: {
       body?: "envelope" | "data";
       svix_headers?: boolean;
     };
-    /** Whether its own endpoints get the service's events, such as `endpoint.failing`. Default: true. */
+    /** Whether its own endpoints get the service's events, such as `endpoint.failing`. False withholds `endpoint.*` and `tenant.policy_updated`, even from endpoints that name them and from resends, and hides them in the portal. Your application's events are never withheld. Default: true. */
     endpoint_events?: boolean;
-    /** The `max_per_second` of each of its endpoints that has none. */
+    /** The `max_per_second` of each of its endpoints that has none. An endpoint's own limit may be higher. */
     endpoint_max_per_second?: number | null;
     /** `svix`: its endpoints' default timeout is 30 s, 410 is an ordinary failure, `Retry-After` delays only that event, and retries end when an endpoint no longer subscribes. Default: `standard`. */
     delivery_rules?: "standard" | "svix";
@@ -4519,7 +4519,7 @@ export type Usage = {
   partner_id: string | null;
   /** Accepted events, without duplicates, tests and the service's own events. */
   events: number;
-  /** One for each event and each of the tenant's endpoints that it matched. Retries add none. */
+  /** One for each event and each of the tenant's endpoints that it matched, even if the delivery waits, was missed or was cancelled. Retries add none. */
   deliveries: number;
   /** The deliveries that have arrived so far, also on a later day. */
   delivered: number;

@@ -102,7 +102,8 @@ export const alertRecipientRoutes: Route<Needs>[] = OWNERS.flatMap(({ base, scop
       method: "POST",
       permission: "webhooks:manage",
       feature: "email_alerts",
-      summary: `Add addresses for e-mail alerts about ${about}. Each must confirm by e-mail first.`,
+      summary:
+        `Add addresses for e-mail alerts about ${about}. Each must confirm by e-mail first. Deleting an endpoint or a tenant deletes its recipients.`,
       body: newRecipients,
       response: recipientList,
       status: 200,

@@ -144,7 +144,8 @@ export const deliveryRoutes: Route<Needs>[] = [
     path: "/v1/webhooks/{webhook_id}/deliveries",
     permission: "webhooks:read",
     scope: { by: "endpoint", param: "webhook_id", identityKeys: true },
-    summary: "List an endpoint's attempts, newest first, also after it was deleted.",
+    summary:
+      "List an endpoint's attempts, newest first, also after it was deleted. A first attempt within 3 seconds of its event is sorted by the event's time.",
     params,
     query: { ...listQuery, ...deliveryFilters },
     response: windowedListOf(deliveryShown),

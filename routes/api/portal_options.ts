@@ -39,7 +39,8 @@ export const portalOptionRoutes: Route<PortalOptionsDeps & Uses<"kv">>[] = [
     ...common,
     method: "PUT",
     permission: "webhooks:manage",
-    summary: "Set what the portal does not offer, for the platform or for the calling key's partner.",
+    summary:
+      "Set what the portal does not offer, for the platform or for the calling key's partner. Each request replaces both lists.",
     body: optionsGiven,
     response: optionsShown,
     status: 200,

@@ -168,7 +168,8 @@ export const transformationRoutes: Route<EndpointDeps & Uses<"backlog" | "delive
     permission: "webhooks:manage",
     feature: "transformations",
     scope,
-    summary: "Set an endpoint's transformation, as a new version. Events that waited for it are retried.",
+    summary:
+      "Set an endpoint's transformation, as a new version. Events that waited for it are retried, even if the code is the same.",
     params,
     body: codeGiven,
     response: versionShown.extend({
@@ -215,7 +216,8 @@ export const transformationRoutes: Route<EndpointDeps & Uses<"backlog" | "delive
     permission: "webhooks:manage",
     feature: "transformations",
     scope,
-    summary: "Run code on an endpoint's last events, and send nothing. The key needs events:read, too.",
+    summary:
+      "Run code on up to five events, and send nothing: the two oldest on which the saved code has failed, then the newest. The key needs events:read, too.",
     params,
     body: codeGiven,
     response: z.object({ results: z.array(triedShown) }),

@@ -1,6 +1,7 @@
 /**
  * Keeps each endpoint's OAuth2 token state in a sealed row, because providers count and bill the tokens that they
- * issue. The row is only a cache: without it an attempt fetches a token.
+ * issue. The row is only a cache: without it an attempt fetches a token. A rotation of the master key
+ * encrypts `auth` again, and so discards the token.
  */
 import type { TokenState, TokenStore } from "../../../lib/http/auth/token_state.ts";
 import type { EndpointId } from "../../../lib/ids.ts";

@@ -18,7 +18,10 @@ import { SlotQueue } from "./slots/slot_queue.ts";
 export interface DispatcherDeps extends LaneDeps {
   /** The most attempts in flight over all tenants. */
   maxAttempts: number;
-  /** Instances that live on the store: each keeps to its part of an endpoint's `max_per_second`. */
+  /**
+   * Instances that live on the store: each keeps to its part of an endpoint's `max_per_second`. The parts adjust
+   * within 10 seconds when an instance starts or stops.
+   */
   instances(): number;
   timers: Timers;
   memory: MemoryBudget;

@@ -7,6 +7,7 @@
  * When one fails, `failed` is called and the mail is not counted.
  * What was noted is in rows (`desk.ts`). If the isolate dies, only events that wait in memory are lost.
  * A tenant where nobody follows new mail costs one read a minute. A tenant without a mailbox costs nothing.
+ * A changed preference reaches other instances within a minute. A mail that is reprocessed or has left the inbox is not counted.
  */
 import { type ApiError, invalidRequest } from "../../../lib/errors.ts";
 import type { Id, TenantId } from "../../../lib/ids.ts";

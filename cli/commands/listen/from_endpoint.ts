@@ -35,7 +35,7 @@ export const FROM_ENDPOINT_OPTIONS: Record<string, Option> = {
   },
   "endpoint-id": {
     ...ENDPOINT_ID,
-    about: "with --secret: whk_…, with which a public key checks v2a instead of v1a",
+    about: "with --secret: whk_…, with which a public key checks v2a instead of v1a, and passes challenges",
   },
   port: {
     value: "PORT",

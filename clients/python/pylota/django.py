@@ -26,7 +26,8 @@ def webhook(secret: str, *, endpoint_id: Optional[str] = None) -> Decorator:
     """Decorates a function or a `View` class, async or not. It accepts only POST, and needs no CSRF token or login.
 
     The function, or the class's `post`, gets the verified event in place of the request. The response is 204, unless
-    it returns something else.
+    it returns something else. On `post` alone the decorator cannot lift the CSRF and login checks, so the class then
+    needs `csrf_exempt` and `login_not_required`.
     """
     settings = secret, endpoint_id
 

@@ -1175,7 +1175,7 @@ class DailyUsage(TypedDict):
     partner_id: Union[str, None]
     # Accepted events, without duplicates, tests and the service's own events.
     events: int
-    # One for each event and each of the tenant's endpoints that it matched. Retries add none.
+    # One for each event and each of the tenant's endpoints that it matched, even if the delivery waits, was missed or was cancelled. Retries add none.
     deliveries: int
     # The deliveries that have arrived so far, also on a later day.
     delivered: int
@@ -2301,13 +2301,13 @@ class PolicyInput(TypedDict, total=False):
     keep_answers: bool
     # Whether the secrets and header values of its endpoints can be read back. Each read is audited.
     readable_secrets: bool
-    # Whether its new endpoints and changed URLs must pass endpoint verification. Needs a platform or partner key.
+    # Whether its new endpoints and changed URLs must pass endpoint verification. Existing endpoints keep receiving until their URL changes. The hosts of Slack, Teams and Discord are exempt. An AWS destination must be on a public host of AWS or R2. Needs a platform or partner key.
     require_verification: bool
-    # Defaults for the tenant's new endpoints.
+    # Defaults for the tenant's new endpoints, except chats and AWS destinations.
     endpoint_defaults: Union[PolicyInputEndpointDefaults, inputs.Model]
-    # Whether its own endpoints get the service's events, such as `endpoint.failing`. Default: true.
+    # Whether its own endpoints get the service's events, such as `endpoint.failing`. False withholds `endpoint.*` and `tenant.policy_updated`, even from endpoints that name them and from resends, and hides them in the portal. Your application's events are never withheld. Default: true.
     endpoint_events: bool
-    # The `max_per_second` of each of its endpoints that has none.
+    # The `max_per_second` of each of its endpoints that has none. An endpoint's own limit may be higher.
     endpoint_max_per_second: Union[inputs.Number, None]
     # `svix`: its endpoints' default timeout is 30 s, 410 is an ordinary failure, `Retry-After` delays only that event, and retries end when an endpoint no longer subscribes. Default: `standard`.
     delivery_rules: Union[Literal["standard", "svix"], inputs.Enum]

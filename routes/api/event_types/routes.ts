@@ -111,7 +111,7 @@ export const eventTypeRoutes: Route<Needs>[] = [
     permission: "events:write",
     scope: { by: "caller" },
     summary:
-      "Register or replace an event type for every tenant (platform key) or a partner's (partner key).",
+      "Register or replace an event type for every tenant (platform key) or a partner's (partner key). Its example must satisfy its schema. Send a large schema without indentation, to keep the request within 1 MiB.",
     tag: "event-types",
     params: { name },
     body: typeDefinition,

@@ -49,17 +49,18 @@ export const policyPatch = z.strictObject({
   }),
   require_verification: z.boolean().optional().meta({
     description:
-      "Whether its new endpoints and changed URLs must pass endpoint verification. Needs a platform or partner key.",
+      "Whether its new endpoints and changed URLs must pass endpoint verification. Existing endpoints keep receiving until their URL changes. The hosts of Slack, Teams and Discord are exempt. An AWS destination must be on a public host of AWS or R2. Needs a platform or partner key.",
   }),
   endpoint_defaults: endpointDefaults.partial().optional().meta({
-    description: "Defaults for the tenant's new endpoints.",
+    description: "Defaults for the tenant's new endpoints, except chats and AWS destinations.",
   }),
   endpoint_events: z.boolean().optional().meta({
     description:
-      "Whether its own endpoints get the service's events, such as `endpoint.failing`. Default: true.",
+      "Whether its own endpoints get the service's events, such as `endpoint.failing`. False withholds `endpoint.*` and `tenant.policy_updated`, even from endpoints that name them and from resends, and hides them in the portal. Your application's events are never withheld. Default: true.",
   }),
   endpoint_max_per_second: perSecond.nullish().meta({
-    description: "The `max_per_second` of each of its endpoints that has none.",
+    description:
+      "The `max_per_second` of each of its endpoints that has none. An endpoint's own limit may be higher.",
   }),
   delivery_rules: deliveryRules.optional().meta({
     description:

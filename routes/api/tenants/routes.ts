@@ -224,7 +224,8 @@ export const tenantRoutes: Route<Needs>[] = [
     path: "/v1/tenants/{tenant_id}",
     permission: "tenants:manage",
     scope: { by: "tenant", param: "tenant_id" },
-    summary: "Change a tenant's name, metadata or policy. A changed policy sends tenant.policy_updated.",
+    summary:
+      "Change a tenant's name, metadata or policy. A changed policy sends tenant.policy_updated, and already applies to that event.",
     params: { tenant_id: tenantRef },
     body: z.strictObject({
       name: text(MAX_TENANT_NAME_CHARS).optional(),

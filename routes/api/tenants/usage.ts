@@ -37,7 +37,8 @@ const usageShown = z.object({
     description: "Accepted events, without duplicates, tests and the service's own events.",
   }),
   deliveries: z.int().meta({
-    description: "One for each event and each of the tenant's endpoints that it matched. Retries add none.",
+    description:
+      "One for each event and each of the tenant's endpoints that it matched, even if the delivery waits, was missed or was cancelled. Retries add none.",
   }),
   delivered: z.int().meta({ description: "The deliveries that have arrived so far, also on a later day." }),
   complete: z.boolean().meta({

@@ -46,6 +46,7 @@ and the built-in events.
   When you send an event, \`event_id\` is your own id for it. On an attempt, \`event_id\` is the service's id (\`evt_…\`).
   [Concepts](/docs/start/concepts) explains the terms.
 - **Null.** In a request, \`null\` clears a field whose type includes it. In any other optional field it means absent.
+  An empty list never means absent.
 - **Pagination.** Lists take \`limit\` and \`cursor\`. While there are more items, the response has a \`next_cursor\`:
   pass it as \`cursor\`.
 - **Idempotency.** Every \`POST\` takes an \`Idempotency-Key\`, which makes it safe to retry. The same key and body

@@ -51,7 +51,8 @@ class AsyncTenants(_Group):
         tenant: inputs.Id,
         body: Union[types.TenantUpdate, inputs.Model, types.AnyFields, None] = None,
     ) -> types.PutTenantResult:
-        """Change a tenant's name, metadata or policy. A changed policy sends tenant.policy_updated."""
+        """Change a tenant's name, metadata or policy. A changed policy sends tenant.policy_updated, and
+        already applies to that event."""
         return await self._call("PATCH", ("v1", "tenants", tenant), body=body)
 
     async def delete(self, tenant: inputs.Id) -> types.TenantDeletion:
@@ -443,7 +444,8 @@ class AsyncDeliveries(_Group):
         after: Optional[inputs.Time] = None,
         before: Optional[inputs.Time] = None,
     ) -> AsyncPages[types.ListAttemptsItem, types.AttemptList]:
-        """List an endpoint's attempts, newest first, also after it was deleted."""
+        """List an endpoint's attempts, newest first, also after it was deleted. A first attempt within 3
+        seconds of its event is sorted by the event's time."""
         return AsyncPages(
             self._call,
             ("v1", "webhooks", webhook_id, "deliveries"),
@@ -531,7 +533,8 @@ class AsyncTransformations(_Group):
         webhook_id: inputs.Id,
         body: Union[types.TransformationInput, inputs.Model, types.AnyFields],
     ) -> types.PutTransformationResult:
-        """Set an endpoint's transformation, as a new version. Events that waited for it are retried."""
+        """Set an endpoint's transformation, as a new version. Events that waited for it are retried, even
+        if the code is the same."""
         return await self._call("PUT", ("v1", "webhooks", webhook_id, "transformation"), body=body)
 
     async def delete(self, webhook_id: inputs.Id) -> None:
@@ -545,7 +548,8 @@ class AsyncTransformations(_Group):
         *,
         idempotency_key: Optional[inputs.Id] = None,
     ) -> types.TryTransformationResult:
-        """Run code on an endpoint's last events, and send nothing. The key needs events:read, too."""
+        """Run code on up to five events, and send nothing: the two oldest on which the saved code has
+        failed, then the newest. The key needs events:read, too."""
         return await self._call(
             "POST",
             ("v1", "webhooks", webhook_id, "transformation", "try"),
@@ -809,7 +813,9 @@ class AsyncEventTypes(_Group):
         name: inputs.Id,
         body: Union[types.EventTypePut, inputs.Model, types.AnyFields, None] = None,
     ) -> types.PutEventTypeResult:
-        """Register or replace an event type for every tenant (platform key) or a partner's (partner key)."""
+        """Register or replace an event type for every tenant (platform key) or a partner's (partner key).
+        Its example must satisfy its schema. Send a large schema without indentation, to keep the
+        request within 1 MiB."""
         return await self._call("PUT", ("v1", "event-types", name), body=body)
 
     async def update(
@@ -988,7 +994,8 @@ class AsyncAlertRecipients(_Group):
         *,
         idempotency_key: Optional[inputs.Id] = None,
     ) -> types.AlertRecipientList:
-        """Add addresses for e-mail alerts about this endpoint. Each must confirm by e-mail first."""
+        """Add addresses for e-mail alerts about this endpoint. Each must confirm by e-mail first. Deleting
+        an endpoint or a tenant deletes its recipients."""
         return await self._call(
             "POST",
             ("v1", "webhooks", webhook_id, "alert-recipients"),
@@ -1026,7 +1033,7 @@ class AsyncAlertRecipients(_Group):
         idempotency_key: Optional[inputs.Id] = None,
     ) -> types.AlertRecipientList:
         """Add addresses for e-mail alerts about all endpoints of this tenant. Each must confirm by e-mail
-        first."""
+        first. Deleting an endpoint or a tenant deletes its recipients."""
         return await self._call(
             "POST",
             ("v1", "tenants", tenant, "alert-recipients"),
@@ -1072,7 +1079,8 @@ class AsyncPortalOptions(_Group):
         self,
         body: Union[types.PortalOptionsPut, inputs.Model, types.AnyFields, None] = None,
     ) -> types.PortalOptions:
-        """Set what the portal does not offer, for the platform or for the calling key's partner."""
+        """Set what the portal does not offer, for the platform or for the calling key's partner. Each
+        request replaces both lists."""
         return await self._call("PUT", ("v1", "portal-options"), body=body)
 
     async def get(self) -> types.PortalOptions:

@@ -51,7 +51,8 @@ class Tenants(_Group):
         tenant: inputs.Id,
         body: Union[types.TenantUpdate, inputs.Model, types.AnyFields, None] = None,
     ) -> types.PutTenantResult:
-        """Change a tenant's name, metadata or policy. A changed policy sends tenant.policy_updated."""
+        """Change a tenant's name, metadata or policy. A changed policy sends tenant.policy_updated, and
+        already applies to that event."""
         return self._call("PATCH", ("v1", "tenants", tenant), body=body)
 
     def delete(self, tenant: inputs.Id) -> types.TenantDeletion:
@@ -439,7 +440,8 @@ class Deliveries(_Group):
         after: Optional[inputs.Time] = None,
         before: Optional[inputs.Time] = None,
     ) -> Pages[types.ListAttemptsItem, types.AttemptList]:
-        """List an endpoint's attempts, newest first, also after it was deleted."""
+        """List an endpoint's attempts, newest first, also after it was deleted. A first attempt within 3
+        seconds of its event is sorted by the event's time."""
         return Pages(
             self._call,
             ("v1", "webhooks", webhook_id, "deliveries"),
@@ -527,7 +529,8 @@ class Transformations(_Group):
         webhook_id: inputs.Id,
         body: Union[types.TransformationInput, inputs.Model, types.AnyFields],
     ) -> types.PutTransformationResult:
-        """Set an endpoint's transformation, as a new version. Events that waited for it are retried."""
+        """Set an endpoint's transformation, as a new version. Events that waited for it are retried, even
+        if the code is the same."""
         return self._call("PUT", ("v1", "webhooks", webhook_id, "transformation"), body=body)
 
     def delete(self, webhook_id: inputs.Id) -> None:
@@ -541,7 +544,8 @@ class Transformations(_Group):
         *,
         idempotency_key: Optional[inputs.Id] = None,
     ) -> types.TryTransformationResult:
-        """Run code on an endpoint's last events, and send nothing. The key needs events:read, too."""
+        """Run code on up to five events, and send nothing: the two oldest on which the saved code has
+        failed, then the newest. The key needs events:read, too."""
         return self._call(
             "POST",
             ("v1", "webhooks", webhook_id, "transformation", "try"),
@@ -805,7 +809,9 @@ class EventTypes(_Group):
         name: inputs.Id,
         body: Union[types.EventTypePut, inputs.Model, types.AnyFields, None] = None,
     ) -> types.PutEventTypeResult:
-        """Register or replace an event type for every tenant (platform key) or a partner's (partner key)."""
+        """Register or replace an event type for every tenant (platform key) or a partner's (partner key).
+        Its example must satisfy its schema. Send a large schema without indentation, to keep the
+        request within 1 MiB."""
         return self._call("PUT", ("v1", "event-types", name), body=body)
 
     def update(
@@ -984,7 +990,8 @@ class AlertRecipients(_Group):
         *,
         idempotency_key: Optional[inputs.Id] = None,
     ) -> types.AlertRecipientList:
-        """Add addresses for e-mail alerts about this endpoint. Each must confirm by e-mail first."""
+        """Add addresses for e-mail alerts about this endpoint. Each must confirm by e-mail first. Deleting
+        an endpoint or a tenant deletes its recipients."""
         return self._call(
             "POST",
             ("v1", "webhooks", webhook_id, "alert-recipients"),
@@ -1022,7 +1029,7 @@ class AlertRecipients(_Group):
         idempotency_key: Optional[inputs.Id] = None,
     ) -> types.AlertRecipientList:
         """Add addresses for e-mail alerts about all endpoints of this tenant. Each must confirm by e-mail
-        first."""
+        first. Deleting an endpoint or a tenant deletes its recipients."""
         return self._call(
             "POST",
             ("v1", "tenants", tenant, "alert-recipients"),
@@ -1068,7 +1075,8 @@ class PortalOptions(_Group):
         self,
         body: Union[types.PortalOptionsPut, inputs.Model, types.AnyFields, None] = None,
     ) -> types.PortalOptions:
-        """Set what the portal does not offer, for the platform or for the calling key's partner."""
+        """Set what the portal does not offer, for the platform or for the calling key's partner. Each
+        request replaces both lists."""
         return self._call("PUT", ("v1", "portal-options"), body=body)
 
     def get(self) -> types.PortalOptions:
