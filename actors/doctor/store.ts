@@ -87,7 +87,7 @@ export async function checkDeadLetters(kv: Kv, damaged: Set<string> = new Set())
     failed(
       "dead letters",
       `${count}${letters.isCut ? " or more, one" : ", the newest"} for ${error}`,
-      "Fix what failed inside the service (the log says: delivery_fault), then: pylota-webhooks dlq list, pylota-webhooks dlq redrive ID.",
+      "Fix what failed inside the service (the log says: pipeline_fault), then: pylota-webhooks dlq list, pylota-webhooks dlq redrive ID.",
     ),
   ];
 }
