@@ -35,7 +35,7 @@ export const doctorCommand: Command = {
     deep: { about: "also check the store for damage, and queue deliveries that have no result and no job" },
     since: { value: "TIME", about: "with --deep: events from this time on, or this age (default 30d)" },
     until: { value: "TIME", about: "with --deep: events before this time (default now)" },
-    "dry-run": { about: "with --deep: only report, and queue nothing" },
+    "dry-run": { about: "with --deep: change nothing; exit 1 if a delivery was dropped" },
   },
   examples: [
     "pylota-webhooks doctor",

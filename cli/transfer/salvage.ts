@@ -1,4 +1,7 @@
-/** `store copy --salvage`: a source that leaves out its damaged rows, and lists them. The source is not changed. */
+/**
+ * `store copy --salvage`: a source that leaves out its damaged rows, and lists them. The source is not changed.
+ * The temporary copy of a damaged file lies beside the new file, or beside the old one if the target is a database.
+ */
 import { rm } from "node:fs/promises";
 import { realIds } from "../../lib/runtime/ports.ts";
 import { keyText, SALVAGE_ADVICE } from "../../lib/store/damage/damaged_row.ts";

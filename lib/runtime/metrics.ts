@@ -68,7 +68,8 @@ export const METRICS = {
   },
   webhook_lost_total: {
     kind: "counter",
-    help: "Deliveries that ended without an attempt, for a reason that no person chose.",
+    help: "Deliveries that ended without an attempt, for a reason that no person chose. " +
+      "An event that is lost before it is routed counts once. If its job is damaged too, only the damaged rows are reported.",
     labels: ["reason"],
     initial: Object.keys(LOSS_REASONS).map((reason) => ({ reason })),
   },
@@ -131,7 +132,10 @@ export const METRICS = {
   rate_limited_total: { kind: "counter", help: "Requests refused by a rate limit.", labels: ["bucket"] },
   store_unavailable: {
     kind: "gauge",
-    help: "1 for the cause that keeps this instance from committing events to its store, else 0.",
+    help: "1 for the cause that keeps this instance from committing events to its store, else 0. " +
+      "The causes are unreachable (also while the store starts or stops), full (no disk space), out_of_connections, " +
+      "read_only (such as a standby), login_refused, locked (by another process or transaction), " +
+      "refused (a missing privilege, a used-up quota or a wrong KV token) and broken (damaged, or without its tables).",
     labels: ["cause"],
   },
   store_connections_missing: {
@@ -141,7 +145,9 @@ export const METRICS = {
   },
   background_task_stuck: {
     kind: "gauge",
-    help: "1 while a background task of this instance has work and makes no progress, else 0.",
+    help: "1 while a background task of this instance has work and makes no progress, else 0. " +
+      "The limit is 45 seconds for outbox_relay, 1 minute for ingestion, 5 minutes for deliveries, and 15 minutes " +
+      "for alert_emails and tasks that read the whole backlog. It is 2 minutes for others, such as pump, sweep and retention.",
     labels: ["task"],
   },
   background_task_progress_age_ms: {

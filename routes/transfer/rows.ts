@@ -1,6 +1,7 @@
 /**
  * The routes of a store transfer, which the `pylota-webhooks store` commands call. They are a table of their own:
  * they are served while the rest of the API is not, and no API key reaches them.
+ * Each call may be repeated. The routes are in neither the OpenAPI document nor the client libraries.
  */
 import * as z from "zod";
 import { exportPage, exportRequest, freeze, thaw, transferId } from "../../actors/transfer/export.ts";

@@ -1,6 +1,8 @@
 /**
  * The time of a store's users. It detects steps of the wall clock by comparing each reading with the monotonic clock,
  * and the first reading with the state that the last heartbeat saved. `clock_state.ts` has the rules (K1).
+ * At a start, a gap of over 3 minutes counts as a step: 5 on PostgreSQL and a KV URL, and 21 on Deno Deploy's KV and
+ * Workers. Where instances sleep, the horizon is up to 40 minutes behind.
  */
 import { HOUR_MS, MINUTE_MS } from "../../limits.ts";
 import type { Heartbeats } from "../drivers/driver.ts";

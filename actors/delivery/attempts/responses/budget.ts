@@ -1,6 +1,7 @@
 /**
  * The response budget: token buckets of stored bytes, in an instance's memory. A bucket belongs to one tenant's events at
  * the endpoints of one scope, so no tenant can empty another's (F1). Successes have a bucket apart from failures.
+ * The default of 500 MB holds all 13 attempts of 10,000 deliveries, each with a different error page of 2 KB.
  */
 import { DAY_MS } from "../../../../lib/limits.ts";
 import { type Lru, makeLru } from "../../../../lib/lru.ts";
