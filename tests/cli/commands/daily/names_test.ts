@@ -74,7 +74,7 @@ const FORMER_NAME =
   /\bpmail\b|\bPMAIL_(?!\|)|\bPM_(URL|API_KEY)\b|(`|pylota-webhooks (-- )?)webhooks [a-z]|--webhook\b/;
 /** The files that keep the former names working. */
 const IMPLEMENTING =
-  /^(cli\/names.ts|lib\/settings\/(config_vars|setting_files|descriptions\/all).ts|ops\/(Containerfile|container\/command.sh))$/;
+  /^(cli\/names.ts|lib\/settings\/(config_vars|known_variables|setting_files|descriptions\/all).ts|ops\/(Containerfile|container\/command.sh))$/;
 
 function* textFiles(folder: string): Generator<string> {
   for (const entry of readdirSync(ROOT + folder, { withFileTypes: true })) {
