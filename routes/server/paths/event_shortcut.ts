@@ -1,6 +1,8 @@
 /**
  * Takes requests that bring events straight to their row, past the router and its middleware. They run through the same
  * stages as any other. What is unusual about a request (an escape in its path, an `Origin`) is left to the router.
+ *
+ * Health probes take this path too, so that an idle service on Node never loads `Request` and `Response` (undici).
  */
 import { HoldingLimiter } from "../../../actors/ingest/holding_limiter.ts";
 import type { RateLimiter } from "../../../actors/ingest/rate_limiter.ts";
@@ -14,6 +16,7 @@ import type { Route } from "../table.ts";
 
 /** A path parameter that neither URL parsing nor decoding would change. The server has refused `.` and `..`. */
 const PARAMETER = "[\\w.~:@-]+";
+const PROBES = ["/health", "/ready"];
 
 interface Shortcut {
   row: Route;
@@ -37,6 +40,7 @@ export function eventShortcut(
     .filter((row) => row.method === "POST" && row.events !== null && row.getsOrCreates === undefined)
     .toSorted((a, b) => a.path.length - b.path.length)
     .map(shortcutOf);
+  const probes = routes.filter((row) => row.method === "GET" && PROBES.includes(row.path)).map(shortcutOf);
 
   async function respond(
     row: Route,
@@ -45,7 +49,7 @@ export function eventShortcut(
     client: Partial<Client>,
   ): Promise<AnyResponse> {
     const requestId = services.ids.next("request"), started = services.now();
-    await entrance.pass(request.headers.get("authorization")!);
+    await entrance.pass(request.headers.get("authorization") ?? row.path);
     const limits = row.dialect ? new HoldingLimiter(limiter, services) : limiter;
     const response = await answer({ request, params, client, requestId, started }, row, services, limits);
     setHeader(response, "request-id", requestId);
@@ -54,8 +58,9 @@ export function eventShortcut(
 
   return (request, client) => {
     const { method, url, headers } = request;
-    if (method !== "POST" || !headers.has("authorization") || headers.has("origin")) return null;
-    for (const shortcut of shortcuts) {
+    const mayBringEvents = method === "POST" && headers.has("authorization");
+    if (!(mayBringEvents || method === "GET") || headers.has("origin")) return null;
+    for (const shortcut of mayBringEvents ? shortcuts : probes) {
       const match = shortcut.url.exec(url);
       if (match !== null) return respond(shortcut.row, match.groups ?? {}, request, client);
     }

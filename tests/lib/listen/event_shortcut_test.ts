@@ -22,6 +22,8 @@ const SETTINGS = {
 };
 const EVENT = { type: "order.paid", data: { name: "Zoë" } };
 
+const methodOf = (body) => body === undefined ? "GET" : "POST";
+
 async function open() {
   const real = currentHost(), lines = [];
   let routed = 0;
@@ -41,11 +43,13 @@ async function open() {
     const before = routed, line = await Line.open(service.port);
     const head = [...headers, ["host", "a"], ["connection", "close"], [
       "content-length",
-      new Blob([body]).size,
+      new Blob([body ?? ""]).size,
     ]];
-    const text = `POST ${path} HTTP/1.1\r\n${head.map((pair) => `${pair.join(": ")}\r\n`).join("")}\r\n`;
+    const text = `${methodOf(body)} ${path} HTTP/1.1\r\n${
+      head.map((pair) => `${pair.join(": ")}\r\n`).join("")
+    }\r\n`;
     try {
-      if (pieces === 1) await line.send(text + body);
+      if (pieces === 1) await line.send(text + (body ?? ""));
       else for (const piece of [text, body.slice(0, 5), body.slice(5)]) await line.send(piece);
       const [top, sent] = (await line.ended()).split("\r\n\r\n"), [first, ...rest] = top.split("\r\n");
       const fields = new Headers(rest.map((field) => field.split(/: (.*)/, 2)));
@@ -60,7 +64,9 @@ async function open() {
   }
 
   async function byRouter(path, headers, body) {
-    const response = await service.fetch(new Request(`http://a${path}`, { method: "POST", headers, body }));
+    const response = await service.fetch(
+      new Request(`http://a${path}`, { method: methodOf(body), headers, body }),
+    );
     return seenIn(response.status, response.headers, await response.text(), lastRoute());
   }
 
@@ -107,6 +113,19 @@ test("a request with events gets the router's response without passing the route
       assert.deepEqual(await s.bySocket(...request, pieces), { routed: false, seen: expected }, why);
     }
   }
+});
+
+test("a health probe gets the router's response without passing the router", async () => {
+  await using s = await open();
+  for (const path of ["/health", "/ready", "/ready?verbose=1"]) {
+    for (const headers of [[], s.usual, [["authorization", "Basic YTpi"]]]) {
+      assert.deepEqual(await s.bySocket(path, headers), {
+        routed: false,
+        seen: await s.byRouter(path, headers),
+      }, path);
+    }
+  }
+  assert.ok((await s.bySocket("/health/", [])).routed);
 });
 
 test("an unusual request with events is left to the router, with its whole body", async () => {
