@@ -34,6 +34,7 @@ import { type Indexed, rowsOfEvents } from "../../delivery/retention/event_rows.
 import type { PurgeDeps } from "./progress.ts";
 import { WiderEndpoints } from "./wider_endpoints.ts";
 import { incidentKeys } from "../../../lib/store/rows/incidents.ts";
+import { retentionKeys } from "../../../lib/store/rows/retention.ts";
 import { troubleKeys } from "../../../lib/store/rows/troubles.ts";
 import { DAY_MS } from "../../../lib/limits.ts";
 import { countKeys, USAGE_KEPT_MS } from "../../../lib/store/rows/counts.ts";
@@ -100,7 +101,12 @@ export async function* ownRows(d: PurgeDeps, deletion: DeletionRow, isFinal: boo
     controlKeys.auditDetailsOf(scope),
     controlKeys.auditOf(scope),
   ]);
-  yield [endpointKeys.endpointCount(scope), orderKeys.orders(tenant), tenantKeys.usage(tenant)];
+  yield [
+    endpointKeys.endpointCount(scope),
+    orderKeys.orders(tenant),
+    tenantKeys.usage(tenant),
+    retentionKeys.watermark("tenants", tenant),
+  ];
 }
 
 async function* eventRows(kv: Kv, tenant: TenantId, wider: WiderEndpoints): Pages {
@@ -124,6 +130,7 @@ async function* endpointRows(kv: Kv, endpoint: EndpointId): Pages {
     endpointKeys.certificates(endpoint),
     endpointKeys.token(endpoint),
     endpointKeys.health(endpoint),
+    retentionKeys.watermark("endpoints", endpoint),
     troubleKeys.entry(endpoint),
     troubleKeys.givenUp(endpoint),
     incidentKeys.incident(endpoint),

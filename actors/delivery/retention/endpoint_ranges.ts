@@ -5,7 +5,7 @@ import { DAY_MS, HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { MAX_SCHEDULE_S } from "../../../lib/retries/schedule.ts";
 import { BUCKET_MS } from "../../../lib/store/events/blocks.ts";
 import { after, type KvKey, type Prefix, within } from "../../../lib/store/key.ts";
-import { getAll, type Kv } from "../../../lib/store/kv.ts";
+import { getAll, type Kv, type KvListSelector } from "../../../lib/store/kv.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
 import { attemptKeys } from "../../../lib/store/rows/attempts.ts";
 import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
@@ -20,6 +20,7 @@ import { exchangeId, latestFailureId } from "../model/exchange.ts";
 import {
   EMPTY_PAGE,
   horizonOf,
+  oldestIn,
   type Page,
   pageOfAll,
   type PageReader,
@@ -52,7 +53,26 @@ invariant(
   1.1 * MAX_SCHEDULE_S * SECOND_MS < OPEN_DELIVERY_MS,
   "D1 (a state outlasts any schedule and its jitter)",
 );
+/** For this long after an order has ended, an instance may still append to its lines. */
+const LINE_GRACE_MS = HOUR_MS;
 const STATES_PER_READ = 250;
+
+/** The time from which the retention period of the endpoint's oldest row counts, Unix ms. It must cover every range. */
+export async function oldestOfEndpoint(d: RangeDeps, endpoint: EndpointRow): Promise<number> {
+  const { kv } = d, { id, deleted_at, order, updated_at } = endpoint;
+  if (order !== undefined) {
+    const mayAppend = updated_at + LINE_GRACE_MS > horizonOf(d);
+    if (mayAppend || (await Array.fromAsync(kv.list(endedLines(endpoint), { limit: 1 }))).length > 0) {
+      return 0;
+    }
+  }
+  const [missed, ...others] = await Promise.all(
+    [recoveryKeys.missedOf, attemptKeys.deliveryStatesOf, attemptKeys.attemptsOf].map((of) =>
+      oldestIn(kv, of(id))
+    ),
+  );
+  return Math.min(missed!, Math.min(deleted_at ?? Infinity, ...others) + STATE_GRACE_MS);
+}
 
 /** A missed event can be delivered for as long as it is stored. */
 function missed(d: RangeDeps, { endpoint, windowMs }: RetainedEndpoint, from: string): Promise<Page> {
@@ -66,11 +86,14 @@ async function olderThan(d: RangeDeps, family: Prefix<unknown>, from: string, to
 
 /** Lines of orders that have ended, once no instance can append to them any more. */
 async function lines(d: RangeDeps, { endpoint }: RetainedEndpoint): Promise<Page> {
-  const dueAt = endpoint.updated_at + HOUR_MS;
+  const dueAt = endpoint.updated_at + LINE_GRACE_MS;
   if (endpoint.order === undefined || dueAt > horizonOf(d)) return EMPTY_PAGE;
-  const prefix = orderKeys.linesOf(endpoint.id),
-    end = within(prefix, orderOf(endpoint) ?? endpoint.order + 1);
-  return await pageOfAll(d.kv, [{ prefix, end }], () => dueAt);
+  return await pageOfAll(d.kv, [endedLines(endpoint)], () => dueAt);
+}
+
+function endedLines(endpoint: EndpointRow): KvListSelector {
+  const prefix = orderKeys.linesOf(endpoint.id);
+  return { prefix, end: within(prefix, orderOf(endpoint) ?? endpoint.order! + 1) };
 }
 
 /** Deliveries that have a state row, with their attempts and their stored requests and responses. */

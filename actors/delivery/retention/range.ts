@@ -1,11 +1,11 @@
 /** A range is one family of rows of one tenant or endpoint. Retention deletes from its oldest end, a page at a time. */
-import { type EventKey, ulidTime } from "../../../lib/ids.ts";
+import { type EventKey, type TenantId, ulidTime } from "../../../lib/ids.ts";
 import { DAY_MS } from "../../../lib/limits.ts";
 import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { type KvKey, type Prefix, within } from "../../../lib/store/key.ts";
 import type { Kv, KvEntry, KvListSelector } from "../../../lib/store/kv.ts";
 import type { RetentionCursor } from "../../../lib/store/rows/retention.ts";
-import { EVENTS_DAYS_DEFAULT, type TenantRow } from "../../../lib/store/rows/tenants.ts";
+import { EVENTS_DAYS_DEFAULT, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import type { GuardedClock } from "../../../lib/store/clock/guarded_clock.ts";
 
 export interface RangeDeps extends CommitDeps {
@@ -29,6 +29,8 @@ export type PageReader<Subject> = (d: RangeDeps, subject: Subject, from: string)
 
 /** Events, attempts or rows in one page. */
 export const PAGE_SIZE: number = 1_000;
+/** A read that finds nothing costs about as much as deleting so many rows. */
+export const ROWS_PER_LOOK: number = 10;
 export const EMPTY_PAGE: Page = { rows: [], read: 0, next: null };
 /** Rows in one read of a family whose values may have 64 KiB. */
 const LARGE_ROWS_PER_READ = 50;
@@ -89,3 +91,12 @@ export async function pageOfAll(
   }
   return { rows, read: rows.length, next: null };
 }
+
+/** The time in the first key of a time-ordered family, Unix ms. Infinity: the family is empty. */
+export async function oldestIn(kv: Kv, prefix: Prefix<unknown>): Promise<number> {
+  const [first] = await Array.fromAsync(kv.list({ prefix }, { limit: 1 }));
+  return first === undefined ? Infinity : ulidTime(first.key[prefix.length] as string);
+}
+
+export const readTenant = async (kv: Kv, id: TenantId | null): Promise<TenantRow | null> =>
+  id === null ? null : (await kv.get(tenantKeys.tenant(id))).value;

@@ -2,34 +2,28 @@
  * Retention deletes events `retention.events_days` after they occurred (R1), and their attempts a day later. Platform
  * events without a tenant stay for 30 days. Owners' counters (O2), audit rows and dead letters stay.
  *
- * Every hour a pass visits each tenant and endpoint, and deletes one page of each of its ranges. A range with more old
+ * Every hour a pass (`pass.ts`) deletes one page of each range of each tenant and endpoint. A range with more old
  * rows joins the backlog, which is served round-robin. The pass and the backlog share the work equally, so neither a
  * large tenant nor many idle ones hold up the others (F1).
  *
  * An event may leave while a delivery of it is open. The next attempt then ends dead with `event_unavailable`.
  */
-import type { TenantId } from "../../../lib/ids.ts";
 import { HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { type Lru, makeLru } from "../../../lib/lru.ts";
 import type { Unit } from "../../../lib/store/commit/committer.ts";
-import { after, type Prefix, within } from "../../../lib/store/key.ts";
-import { type KvEntry, setRow } from "../../../lib/store/kv.ts";
+import { setRow } from "../../../lib/store/kv.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { type OverdueRange, retentionLagMs, type RetentionRow } from "../../../lib/store/rows/retention.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
-import { tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { transformationKeys } from "../../../lib/store/rows/transformations.ts";
+import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import type { Run } from "../../../lib/runtime/background/task.ts";
-import { hasOutputs } from "../transform/output_store.ts";
 import { ENDPOINT_RANGES } from "./endpoint_ranges.ts";
+import { Pass, PassCache, type PassDeps } from "./pass.ts";
 import { Progress, type RangeName, TakenOver } from "./progress.ts";
-import { EMPTY_PAGE, type Page, type PageReader, type RangeDeps, windowOf } from "./range.ts";
+import { EMPTY_PAGE, type Page, type PageReader, readTenant, ROWS_PER_LOOK, windowOf } from "./range.ts";
 import { TENANT_RANGES } from "./tenant_ranges.ts";
 import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
-export interface RetentionDeps extends RangeDeps {
-  /** Recounts what a tenant stores. */
-  storage?: { renew(tenant: TenantRow): Promise<void> };
+export interface RetentionDeps extends PassDeps {
   passEnded?(): void;
 }
 
@@ -46,18 +40,19 @@ export const RUN_MS: number = 2 * SECOND_MS;
 const BEHIND_MS = 2 * HOUR_MS;
 /** The share of time that retention asks of the read budget: usually, and once it is behind. */
 const SHARE = 0.5, SHARE_WHEN_BEHIND = 0.8;
-/** A read that finds nothing costs about as much as deleting so many rows. */
-const ROWS_PER_LOOK = 10;
-const SUBJECTS_PER_READ = 50, MAX_CACHED_WINDOWS = 1_000;
 
 /** One run: continues the pass that is due, and the backlog. Outside a task it runs until both are done. */
-export async function retain(d: RetentionDeps, task?: Pick<Run, "pace" | "checkpoint">): Promise<Retained> {
+export async function retain(
+  d: RetentionDeps,
+  task?: Pick<Run, "pace" | "checkpoint">,
+  cache: PassCache = new PassCache(),
+): Promise<Retained> {
   const { value, versionstamp } = await d.kv.get(storeKeys.retention());
   const stored: RetentionRow = value ?? { phase: "tenants", after: null, due: d.now() };
   if (stored.due > d.now() + BEHIND_MS) stored.due = d.now(); // The clock was ahead when the last pass ended.
   const isBehind = retentionLagMs(stored, d.now()) > BEHIND_MS;
   const progress = new Progress(d.committer, stored, versionstamp, isBehind),
-    run = new RetentionRun(d, progress);
+    run = new RetentionRun(d, progress, cache);
   if (!run.hasWork) return { deleted: 0, state: "done" };
   const share = isBehind ? SHARE_WHEN_BEHIND : SHARE;
   try {
@@ -66,6 +61,7 @@ export async function retain(d: RetentionDeps, task?: Pick<Run, "pace" | "checkp
       workMs += await task?.pace(rows, share) ?? 0;
       if (task?.checkpoint()) return { deleted: progress.deleted, state: "unfinished" };
     }
+    await run.pass.settle();
     await progress.save();
     await task?.pace(0, share);
   } catch (error) {
@@ -89,9 +85,11 @@ class RetentionRun {
   #visits: AsyncGenerator<number, number> | null = null;
   /** How much more work the pass has had than the backlog. */
   #passAhead: number = 0;
-  #hasOutputs: boolean = true;
+  readonly pass: Pass;
 
-  constructor(readonly d: RetentionDeps, readonly progress: Progress) {}
+  constructor(readonly d: RetentionDeps, readonly progress: Progress, cache: PassCache) {
+    this.pass = new Pass(d, progress, cache, (ranges, subject, whose) => this.#visit(ranges, subject, whose));
+  }
 
   get hasWork(): boolean {
     return this.#isPassDue || this.progress.hasBacklog;
@@ -111,33 +109,9 @@ class RetentionRun {
     return work;
   }
 
-  /** Yields after each tenant and each endpoint. */
   async *#pass(): AsyncGenerator<number, number> {
     const { d, progress } = this, { pass } = progress;
-    this.#hasOutputs = await hasOutputs(d.kv, transformationKeys.outputs());
-    if (pass.phase === "tenants") {
-      for await (const { value: tenant } of this.#unvisited(tenantKeys.tenants())) {
-        const work = await this.#visit(TENANT_RANGES, tenant, { tenant: tenant.id, endpoint: null });
-        await d.storage?.renew(tenant);
-        pass.after = tenant.id;
-        yield work;
-      }
-    }
-    if (pass.phase !== "endpoints") {
-      const work = await this.#visit(TENANT_RANGES, null, { tenant: null, endpoint: null });
-      Object.assign(pass, { phase: "endpoints", after: null });
-      yield work;
-    }
-    const windows: Lru<TenantId | null, number> = makeLru(MAX_CACHED_WINDOWS);
-    for await (const { value: endpoint } of this.#unvisited(endpointKeys.endpoints())) {
-      const { id, tenant_id: tenant } = endpoint;
-      const windowMs = windows.get(tenant) ?? await this.#tenant(tenant).then(windowOf, skipDamaged);
-      if (windowMs === undefined) continue;
-      windows.set(tenant, windowMs);
-      const work = await this.#visit(ENDPOINT_RANGES, { endpoint, windowMs }, { tenant, endpoint: id });
-      pass.after = id;
-      yield work;
-    }
+    yield* this.pass.steps();
     if (pass.overflow === undefined) this.hasEndedPass = true;
     else await progress.commit(true); // The next pass follows at once.
     progress.endPass(d.now());
@@ -151,7 +125,7 @@ class RetentionRun {
     whose: Omit<RangeName, "range">,
   ): Promise<number> {
     const names = Object.keys(ranges).map((range) => ({ ...whose, range }))
-      .filter((name) => !this.progress.isQueued(name) && (name.range !== "outputs" || this.#hasOutputs));
+      .filter((name) => !this.progress.isQueued(name));
     const pages = await this.#whileCommitting(
       Promise.all(names.map(({ range }) => ranges[range]!(this.d, subject, "").catch(skipDamaged))),
     );
@@ -176,7 +150,7 @@ class RetentionRun {
   async #nextPage(overdue: OverdueRange): Promise<{ tenant: TenantRow | null; page?: Page | undefined }> {
     const { d } = this, { range, from } = overdue;
     const [tenant, found] = await Promise.all([
-      this.#tenant(overdue.tenant),
+      readTenant(d.kv, overdue.tenant),
       overdue.endpoint === null ? null : d.kv.get(endpointKeys.endpoint(overdue.endpoint)),
     ]);
     if (tenant === null && overdue.tenant !== null || found?.value === null) return { tenant };
@@ -204,15 +178,5 @@ class RetentionRun {
       if (!this.progress.enqueue({ ...name, ...next, since }) && !isKept) this.progress.noteOverflow(since);
     }
     return Math.max(ROWS_PER_LOOK, read, rows.length);
-  }
-
-  async #tenant(id: TenantId | null): Promise<TenantRow | null> {
-    return id === null ? null : (await this.d.kv.get(tenantKeys.tenant(id))).value;
-  }
-
-  #unvisited<T>(prefix: Prefix<T>): AsyncIterable<KvEntry<T>> {
-    const last = this.progress.pass.after;
-    const selector = last === null ? { prefix } : { prefix, start: after(within(prefix, last)) };
-    return this.d.kv.list(selector, { batchSize: SUBJECTS_PER_READ });
   }
 }

@@ -2,6 +2,7 @@
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import type { Task } from "../../../lib/runtime/background/task.ts";
+import { PassCache } from "./pass.ts";
 import { retain, type RetentionDeps } from "./retain.ts";
 
 export interface RetentionTask {
@@ -23,9 +24,10 @@ export function registerRetention(
   d: RetentionDeps & { background: BackgroundRunner },
 ): RetentionTask {
   let mayHaveWork = false;
+  const cache = new PassCache();
   const task: Task = d.background.task("retention", async (run) => {
     if (!mayHaveWork) return;
-    const { state } = await retain(d, run);
+    const { state } = await retain(d, run, cache);
     mayHaveWork = state !== "done";
     // The runner stays busy between the runs, so Workers and Deploy keep the instance running.
     if (state === "unfinished") void task.wake();

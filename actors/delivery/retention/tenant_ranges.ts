@@ -1,10 +1,10 @@
 /** What retention deletes of a tenant, and of the platform (null): events, transformation outputs and expired payloads. */
-import { type EventKey, ulidFloor, ulidTime } from "../../../lib/ids.ts";
+import { type EventKey, type TenantId, ulidFloor, ulidTime } from "../../../lib/ids.ts";
 import { BUCKET_MS } from "../../../lib/store/events/blocks.ts";
 import { erasePayloads, scrubPayloads } from "../../../lib/store/events/payload/erase_payload.ts";
 import { entriesOf } from "../../../lib/store/events/event_index.ts";
 import { type Prefix, within } from "../../../lib/store/key.ts";
-import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
+import { type Kv, LEAST_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
 import { type EventBlock, type EventIndex, eventKeys } from "../../../lib/store/rows/events.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { transformationKeys } from "../../../lib/store/rows/transformations.ts";
@@ -12,6 +12,7 @@ import { type Indexed, rowsOfEvents } from "./event_rows.ts";
 import {
   EMPTY_PAGE,
   horizonOf,
+  oldestIn,
   type Page,
   pageOfAll,
   type PageReader,
@@ -30,6 +31,15 @@ const ASSUMED_EVENT_BYTES = 20_000;
 const PAYLOADS_PER_PAGE = 100;
 /** The commit checks each event, and the tenant's usage. */
 const PAYLOADS_PER_COMMIT = LEAST_CHECKS_PER_COMMIT - 1;
+
+/** The time from which the retention period of the tenant's oldest row counts, Unix ms. It must cover every range. */
+export async function oldestOfTenant(kv: Kv, tenant: TenantId, hasOutputs: boolean): Promise<number> {
+  const families = [
+    eventKeys.eventsOfTenant(tenant),
+    ...hasOutputs ? [transformationKeys.outputsOf(tenant)] : [],
+  ];
+  return Math.min(...await Promise.all(families.map((family) => oldestIn(kv, family))));
+}
 
 /** Events leave by whole index rows, so an event may stay until the last one of its block is old. */
 async function events(d: RangeDeps, tenant: TenantRow | null, from: string): Promise<Page> {

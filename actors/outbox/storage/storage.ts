@@ -166,9 +166,10 @@ export class Storage {
     }));
   }
 
-  /** Brings a tenant's row up to date. Retention does this for every tenant. Never rejects. */
-  async renew(tenant: TenantRow): Promise<void> {
+  /** Brings a tenant's row up to date. Never rejects. @returns false if more is left to add up */
+  async renew(tenant: TenantRow): Promise<boolean> {
     await this.#add(tenant, this.#of(tenant.id));
+    return !this.#behind.has(tenant.id);
   }
 
   /** Brings old rows up to date, and goes on where there was more to add up than one go takes. */

@@ -51,7 +51,7 @@ const JOBS: Record<Job["kind"], Shape> = {
 const job: Shape = (value, key) => JOBS[(value as Job).kind](value, key);
 const eventIndex = block(object({ keys: string, types: arrayOf(string) }), object({ type: string }));
 const attempt = object({ event: string });
-const retention = object({ due: number });
+const retention = object({ due: number }), watermark = object({ oldest: number });
 
 const secrets = object({
   master_keys: arrayOf(string),
@@ -77,7 +77,9 @@ const REMOVED: Record<string, Shape> = {
   recovery_page: arrayOf(string),
   replay_run: object({ created_at: number }),
   retention: (value, key) =>
-    key[1] === "secrets" ? secrets(value, key) : key.length > 1 || retention(value, key),
+    key.length === 2
+      ? key[1] !== "secrets" || secrets(value, key)
+      : (key.length === 1 ? retention : watermark)(value, key),
   repair: object({ cursor: string, due: number }),
   repair_recheck: arrayOf(string),
   usage: object({ upto: string, parts: arrayOf(arrayOf(number)) }),

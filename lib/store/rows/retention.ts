@@ -1,6 +1,7 @@
 /** The progress of retention (`actors/delivery/retention/`), which `storeKeys.retention` holds. */
 import * as z from "zod";
 import type { EndpointId, TenantId } from "../../ids.ts";
+import type { Key, Prefix } from "../key.ts";
 import { id, ms } from "./columns.ts";
 
 const retentionCursor = z.object({
@@ -31,8 +32,26 @@ export const retentionRow = z.object({
   backlog: z.array(overdueRange).optional(),
   /** The earliest `since` of the ranges that this pass found when the backlog was full. */
   overflow: ms.optional(),
+  /** The storage usage of every tenant includes its events up to this time. */
+  counted: ms.optional(),
 });
 export type RetentionRow = z.infer<typeof retentionRow>;
+
+/** Of a tenant or an endpoint (`actors/delivery/retention/watermarks.ts`). */
+export interface Watermark {
+  /** The retention period of none of its rows counts from an earlier time. Unix ms. */
+  oldest: number;
+  /** The versionstamp of its own row. The watermark holds only for that version. */
+  version: string;
+}
+
+export type SubjectKind = "tenants" | "endpoints";
+
+/** Earlier releases copy these rows with the store, and otherwise ignore them (U1). */
+export const retentionKeys = {
+  watermark: (kind: SubjectKind, id: TenantId | EndpointId): Key<Watermark> => ["retention", kind, id],
+  watermarks: (kind: SubjectKind): Prefix<Watermark> => ["retention", kind],
+};
 
 /** For how many ms the oldest known old row has been overdue, or the pass if that is longer. */
 export function retentionLagMs(row: RetentionRow | null, now: number): number {

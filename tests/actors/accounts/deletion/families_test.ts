@@ -10,13 +10,13 @@ const DECIDED = {
     parked payload_erasure place portal_link recovering recovery recovery_page rejections replay_run replays req retire_due seq session superseded tenant
     tenant_external tenant_of tenant_purge tenant_purge_endpoint tenant_purge_scan tenant_slug transformation usage
     count_day count_usage incident_begun incident_resolved
-    failure undelivered oauth_token incident evidence`,
+    failure undelivered oauth_token incident evidence retention`,
   "stays, or expires by itself":
     "alert_limit count_journal count_top ev_erased ev_request loss repair_recheck tenant_deletion",
   "holds only hashes and keys, until its batch is rebuilt": "search search_batch search_state",
   "belongs to no tenant":
     `audit_backfill backlog_sample branding failure_backfill url_backfill trouble_backfill endpoints_revision ev_platform instance lines_revision local_secrets master_rotation
-    count_rollup count_writer last_import ordering outbox outbox_receipts partner portal_options probe repair repair_fence retention schema sign_in tenant_deletions_used witness`,
+    count_rollup count_writer last_import ordering outbox outbox_receipts partner portal_options probe repair repair_fence schema sign_in tenant_deletions_used witness`,
 };
 
 Deno.test("deletion: every family of rows is removed with its tenant, or is known to stay", async () => {

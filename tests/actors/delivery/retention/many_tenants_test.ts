@@ -1,4 +1,4 @@
-/** Retention in a store with more tenants than its cache of retention windows holds. */
+/** Retention in a store with many pages of endpoints. */
 import assert from "node:assert/strict";
 import { retain } from "../../../../actors/delivery/retention/retain.ts";
 import { DAY_MS } from "../../../../lib/limits.ts";
