@@ -99,7 +99,11 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
     dialer,
     away,
     thread,
-    notes: [...deliveries ? [] : [DELIVERIES_OFF_NOTE], ...notesOf(parsed, storage)],
+    notes: [
+      ...deliveries ? [] : [DELIVERIES_OFF_NOTE],
+      ...notesOf(parsed, storage),
+      ...host.assets.notes ?? [],
+    ],
     proxyHealth,
     oidc: oidc
       ? new oidc.OidcClient(config.oidc!, { fetch: host.fetch, timers, now: foundation.now })

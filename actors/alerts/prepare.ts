@@ -24,7 +24,7 @@ import { linesOf } from "./digest/lines.ts";
 import { excerptOf } from "./excerpt.ts";
 import { type AlertDeps, type AlertTarget, confirmedRecipients, entriesOfAddress } from "./lists.ts";
 import type { Lease } from "./queue.ts";
-import { type Brand, type Content, renderEmail } from "./render.tsx";
+import type { Brand, Content } from "./render.tsx";
 import { addressKey, linkPath, mailboxKey, makeToken, type TokenPurpose } from "./tokens.ts";
 
 export interface PrepareDeps extends AlertDeps {
@@ -92,12 +92,13 @@ async function prepareDigest(d: PrepareDeps, queued: QueuedEmail): Promise<Prepa
   });
 }
 
-function compose(
+async function compose(
   d: PrepareDeps,
   { id, to, created_at }: QueuedEmail,
   { scope, recipients, brand }: Omit<Prepared, "email"> & { brand: Brand },
   contentOf: (link: LinkOf) => Content,
-): Prepared {
+): Promise<Prepared> {
+  const { renderEmail } = await import("./render.tsx"); // it brings the JSX runtime with it
   const { address } = recipients[0]!;
   const claims = { scope, to, mailbox: mailboxKey(d.hashKey, address), at: created_at };
   const link = (purpose: TokenPurpose): string =>

@@ -10,6 +10,8 @@ export interface Assets {
    * @throws LoadError if the asset is missing or cannot be read
    */
   read(name: string): Promise<Uint8Array<ArrayBuffer>>;
+  /** Why no asset can be read, where that is known at the start. `/health` and the doctor show it. */
+  notes?: readonly string[];
 }
 
 /** The URL of an asset in a folder. Names come from our own lists, so one that would leave the folder is our fault. */

@@ -6,12 +6,15 @@ import type { Env } from "./platform.ts";
 /** The binding ignores the host. */
 const ORIGIN = "https://assets.invalid/";
 
-export const ADD_BINDING = "Add this to wrangler.json, and deploy again: " +
+const ADD_BINDING = "Add this to wrangler.json, and deploy again: " +
   '"assets": { "directory": "dist/workers/assets", "binding": "ASSETS", "run_worker_first": true }';
+const NO_BINDING =
+  "The Worker has no ASSETS binding, so it serves no docs, portal help, fonts or client packages.";
 const DEPLOY_AGAIN =
   "Retry. If it persists, the operator should deploy again, with dist/workers/assets as the directory of assets.";
 
 export const staticAssets = (binding: Env["ASSETS"]): Assets => ({
+  notes: binding === undefined ? [`${NO_BINDING} ${ADD_BINDING}`] : [],
   async read(name) {
     if (binding === undefined) throw new LoadError(name, "no_assets_binding", ADD_BINDING);
     const fail = (error: unknown): never => {

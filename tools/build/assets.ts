@@ -16,3 +16,6 @@ export async function writeAssets(parent: string): Promise<void> {
     await writeFile(path, await read());
   }
 }
+
+// `deno task compile` includes this folder in its binary.
+if (import.meta.main) await writeAssets("dist");

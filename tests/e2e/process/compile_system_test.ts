@@ -7,6 +7,7 @@ import { expecting, makeApi, makeEndpoint, makeTenant } from "./support/api.ts";
 import { makePlace, Process, statusOf } from "./support/process.ts";
 import { eventually, runProgram } from "../../support/within.ts";
 import { startReceiver } from "./support/receiver.ts";
+import { assertServesAssets } from "./support/served_assets.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const DENO_DIR: string = JSON.parse((await runProgram(Deno.execPath(), ["info", "--json"])).stdout).denoDir;
@@ -23,9 +24,7 @@ Deno.test("compile: the binary starts, answers /ready and the documentation, rea
   await using receiver = startReceiver();
   await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target });
   const binary = `${place.folder}/pylota-webhooks`;
-  const words = [...config.tasks.compile.matchAll(/'([^']*)'|(\S+)/g)].map((word) => word[1] ?? word[2]!);
-  assert.deepEqual(words.slice(0, 2), ["deno", "compile"]);
-  const args = words.slice(1).map((word) => word === "dist/pylota-webhooks" ? binary : word);
+  const args = ["task", "--eval", config.tasks.compile.replace("dist/pylota-webhooks", binary)];
   const { code, stderr: said } = await runProgram(Deno.execPath(), args, { cwd: ROOT });
   assert.equal(code, 0, said);
   const created = await runProgram(binary, ["keys", "create", "--level", "platform", "--json"], {
@@ -46,9 +45,7 @@ Deno.test("compile: the binary starts, answers /ready and the documentation, rea
     assert.ok(!process.ended, process.output);
     return await statusOf(`${origin}/ready`) === 200;
   });
-  for (const path of ["/docs/operate/backups", "/client.tgz"]) {
-    assert.equal(await statusOf(origin + path), 200, path);
-  }
+  await assertServesAssets(origin);
   const call = makeApi(place.env.PM_PORT!, key);
   const tenant = await makeTenant(call, "acme");
   const identity = { address: "a@x.example", display_name: "a" };

@@ -12,6 +12,7 @@ import { blocksOf, firstDelivery, program, ROOT } from "../../docs/support/block
 import { expecting, makeApi } from "../../e2e/process/support/api.ts";
 import { makePlace } from "../../e2e/process/support/process.ts";
 import { startReceiver } from "../../e2e/process/support/receiver.ts";
+import { assertServesAssets } from "../../e2e/process/support/served_assets.ts";
 import { eventually } from "../../support/within.ts";
 import { spawnWorkerd } from "./support/workerd.ts";
 
@@ -54,9 +55,14 @@ Deno.test("docs/operate/workers.md: Wrangler accepts the Worker, which delivers 
       .replace("https://$API_HOST", `http://127.0.0.1:${port}`)
   );
   const said = await follow(names!, settings!, deploy!);
-  assert.match(said, /env\.ENGINE \(Engine\)[^]*env\.SENDER \(Sender\)[^]*--dry-run: exiting now/);
+  assert.match(
+    said,
+    /env\.ENGINE \(Engine\)[^]*env\.SENDER \(Sender\)[^]*env\.ASSETS[^]*--dry-run: exiting now/,
+  );
   assert.doesNotMatch(said, /WARNING/);
 
+  // A dry run writes only the script.
+  await Deno.symlink(ROOT + wrangler.assets.directory, `${folder}/upload/assets`);
   const handed = { ...wrangler.vars, ...parseEnv(await Deno.readTextFile(`${folder}/production.env`)) };
   const start = async (more = {}) => {
     const script = `${folder}/upload/worker.js`;
@@ -74,6 +80,7 @@ Deno.test("docs/operate/workers.md: Wrangler accepts the Worker, which delivers 
     await using _asDeployed = await start();
     assert.deepEqual((await expecting(200, makeApi(port, null)("GET", "/health"))).notes, []);
     await expecting(200, makeApi(port, handed.PM_FIRST_KEY)("GET", "/v1/tenants"));
+    await assertServesAssets(`http://127.0.0.1:${port}`);
   }
   // Production delivers to public addresses alone, and its keys work nowhere else.
   const localKey = handed.PM_FIRST_KEY.replace("_live_", "_test_");

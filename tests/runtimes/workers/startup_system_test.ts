@@ -3,17 +3,11 @@
  * `deno task bench workers --only startup` measures the time.
  */
 import assert from "node:assert/strict";
-import { deno } from "../../../tools/build/bundle.ts";
 import { cachedWorker } from "../../../tools/test/bundle_cache.ts";
 import { WORKERS_MAIN } from "../../../tools/workers/bundle_worker.ts";
+import { staticImports } from "../../support/static_imports.ts";
 
-const MAX_PARSED_BYTES = 6_090_000, MAX_EVALUATED_BYTES = 200_000;
-
-interface Module {
-  specifier: string;
-  size?: number;
-  dependencies?: { code?: { specifier: string }; isDynamic?: boolean }[];
-}
+const MAX_PARSED_BYTES = 3_750_000, MAX_EVALUATED_BYTES = 200_000;
 
 Deno.test("workers: the bundle that a start parses is within its budget, and has no QuickJS", async () => {
   const bundle = await Deno.readTextFile(cachedWorker(WORKERS_MAIN));
@@ -22,18 +16,9 @@ Deno.test("workers: the bundle that a start parses is within its budget, and has
 });
 
 Deno.test("workers: a start evaluates little source, and only small packages", async () => {
-  const graph: { roots: string[]; modules: Module[] } = JSON.parse(
-    await deno("info", "--json", WORKERS_MAIN),
-  );
-  const modules = new Map(graph.modules.map((module) => [module.specifier, module]));
-  const evaluated = new Set(graph.roots);
-  let bytes = 0;
-  for (const specifier of evaluated) { // grows by the static imports
-    const { size = 0, dependencies = [] } = modules.get(specifier) ?? {};
-    bytes += size;
-    for (const { code, isDynamic } of dependencies) if (code && !isDynamic) evaluated.add(code.specifier);
-  }
+  const evaluated = await staticImports(WORKERS_MAIN);
+  const bytes = evaluated.values().reduce((sum, size) => sum + size, 0);
   assert.ok(bytes > 0 && bytes < MAX_EVALUATED_BYTES, `${bytes} bytes`);
-  const packages = [...evaluated].flatMap((specifier) => /^npm:(.+)@/.exec(specifier)?.[1] ?? []);
+  const packages = [...evaluated.keys()].flatMap((specifier) => /^npm:(.+)@/.exec(specifier)?.[1] ?? []);
   assert.deepEqual(packages.sort(), ["lru-cache", "ulid"]);
 });

@@ -58,7 +58,9 @@ export class Instance {
       const { url, method, headers } = request;
       const body = request.body === null ? null : await request.bytes();
       const response = await fetch(url, { method, headers, body, redirect: "manual", client: this.#client });
-      return new Response(await response.bytes(), response);
+      const passedOn = new Response(await response.bytes(), response);
+      for (const name of ["content-encoding", "content-length"]) passedOn.headers.delete(name); // fetch has decoded it
+      return passedOn;
     });
   }
 
