@@ -14,13 +14,13 @@ const FOLDER = join(ROOT, "dist", "bundle");
 /** It is written last. */
 const NOTICES = join(FOLDER, "THIRD_PARTY_NOTICES.txt");
 /** Each has its entry in `runtimes/NAME/main.ts`. `bin/pylota-webhooks.cjs` chooses. */
-const PROGRAMS = ["node", "deno", "launcher"];
+const PROGRAMS = ["launcher", "node", "deno"];
 
 async function build(): Promise<void> {
   await rm(FOLDER, { recursive: true, force: true });
   const bundleProgram = (name: string): Promise<Bundle> =>
     bundle(`runtimes/${name}/main.ts`, join(FOLDER, name), true);
-  const [first, ...others] = PROGRAMS; // one alone, for Deno may still have to download its bundler
+  const [first, ...others] = PROGRAMS; // the smallest alone, for Deno may still have to download its bundler
   const bundles = [await bundleProgram(first!), ...await Promise.all(others.map(bundleProgram))];
   await writeAssets(FOLDER);
   const notices = await noticesOf(bundles.flatMap(({ packages }) => packages));

@@ -49,7 +49,7 @@ function usePreloadedSdk(registry: ApiRegistry): void {
 }
 
 /** Resolves when what is left has been sent, or after `TELEMETRY_FLUSH_MS`. Null: nothing is exported. */
-export const flushTelemetry = (): Promise<unknown> | null =>
+const flushTelemetry = (): Promise<unknown> | null =>
   sdk && inTime(sdk.flush(), TELEMETRY_FLUSH_MS, null, realTimers);
 
 /** `output`, and if logs are exported, a copy of each line to the collector. */
