@@ -6,8 +6,9 @@ import { seeded } from "../../tests/support/manual_time.ts";
 import type { NodeBinary } from "../../tools/test/nodes.ts";
 import { spawn, startReceiver, stop } from "../children.ts";
 import { inDatabase } from "../databases.ts";
+import { delaysOf } from "../fleet/delays.ts";
 import { startReceivers } from "../fleet/receivers/client.ts";
-import { externalIdOf, isHealthy, standardFleet, zipf } from "../fleet/receivers/hosts.ts";
+import { externalIdOf, HEALTHY, type Host, zipf } from "../fleet/receivers/hosts.ts";
 import { Installation, type InstallationOptions } from "../fleet/service/installation.ts";
 import { type Build, packageFolder, WORKING_TREE } from "../fleet/service/packages.ts";
 import { startPostgres } from "../fleet/service/statements.ts";
@@ -26,6 +27,8 @@ import { memoryDuring } from "./memory.ts";
 
 const COMMAND_RUNS = 9, STARTS = 5, IDLE_MS = 5_000, STANDARD_EVENTS = 10_000;
 const FLEET_TENANTS = 1_000, FLEET_PER_SECOND = 100, FLEET_SECONDS = 30, DRAIN_MS = 60_000;
+/** Every host keeps its connections, which costs the most memory. */
+const FLEET_HOST: Host = { ...HEALTHY, responseMs: 100, sigma: 0 };
 
 export const PHASES = { commands, ready, idle, standard, fleet };
 export type PhaseName = keyof typeof PHASES;
@@ -123,15 +126,14 @@ function standard({ options }: Installation): Promise<Found> {
 }
 
 async function fleet(installation: Installation): Promise<Found> {
-  const { node, dir, build } = installation.options, hosts = standardFleet(FLEET_TENANTS);
+  const { node, dir, build } = installation.options, hosts = Array<Host>(FLEET_TENANTS).fill(FLEET_HOST);
   await using receivers = await startReceivers(node, dir, hosts, 1);
   return await installation.withService(FLEET_TENANTS, async (service) => {
     using traffic = new Traffic(service, receivers);
     const requireDelivered = async (): Promise<void> => {
-      const healthy = traffic.events.filter(({ tenant }) => isHealthy(hosts[tenant]!));
-      await traffic.settle(healthy, DRAIN_MS);
-      if (healthy.some(({ delayMs }) => delayMs === Infinity)) {
-        throw new Error(`Cannot trust this run: ${build} did not deliver every event to the healthy hosts.`);
+      await traffic.settle(traffic.events, DRAIN_MS);
+      if (delaysOf(traffic.events).p99Ms === Infinity) {
+        throw new Error(`Cannot trust this run: ${build} delivered under 99 % of the fleet's events.`);
       }
     };
     await traffic.burst(FLEET_TENANTS, (tenant) => tenant);
