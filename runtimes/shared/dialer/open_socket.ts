@@ -4,6 +4,7 @@ import tls from "node:tls";
 import { CONNECT_TIMEOUT_MS } from "../../../lib/http/dial_result.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { realTimers } from "../../../lib/runtime/ports.ts";
+import { unpooled } from "./unpooled.ts";
 
 /** TCP keep-alive probes after this much silence keep a NAT from forgetting the connection. */
 export const TCP_KEEP_ALIVE_MS = 15 * SECOND_MS;
@@ -30,7 +31,10 @@ export function createSocket(target: Target, options: tls.ConnectionOptions): So
   const tcp = { host, port: Number(target.port || (isTls ? 443 : 80)), autoSelectFamily: false };
   if (!isTls) return net.connect({ ...tcp, lookup: options.lookup });
   const servername = net.isIP(host) === 0 ? host : undefined;
-  return tls.connect({ ...options, ...tcp, servername, ALPNProtocols: ["http/1.1"], socket: httpSocket });
+  // The socket keeps its ALPN list as a `Buffer`.
+  return unpooled(() =>
+    tls.connect({ ...options, ...tcp, servername, ALPNProtocols: ["http/1.1"], socket: httpSocket })
+  );
 }
 
 /** Resolves when a socket of `createSocket` can carry a request, within `CONNECT_TIMEOUT_MS`. */

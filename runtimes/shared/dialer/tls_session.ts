@@ -5,11 +5,12 @@
  * Deno keeps the real sessions itself, and resumes one only under the verifier that began it. It creates a new
  * verifier for each connection with `ca` or a key, so those never resume.
  */
-import type { Buffer } from "node:buffer";
+import { Buffer } from "node:buffer";
 import type { TLSSocket } from "node:tls";
 import { classifyCode } from "../../../lib/http/outcome.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import type { Connector } from "./open_socket.ts";
+import { unpooled } from "./unpooled.ts";
 
 /** A resumed handshake checks no certificate and brings a new ticket. So age counts from the last full handshake. */
 export const MAX_SESSION_AGE_MS = 60 * MINUTE_MS;
@@ -29,7 +30,9 @@ export class TlsSession {
     const offeredAt = this.#latest?.verifiedAt ?? now, socket = create(this.#latest?.bytes);
     return socket.on("session", (bytes: Buffer) => {
       const verifiedAt = socket.isSessionReused() ? offeredAt : now;
-      this.#latest = bytes.length > MAX_SESSION_BYTES ? null : { bytes, verifiedAt };
+      this.#latest = bytes.length > MAX_SESSION_BYTES
+        ? null
+        : { bytes: unpooled(() => Buffer.from(bytes)), verifiedAt };
     });
   }
 
