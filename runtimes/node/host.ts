@@ -12,7 +12,8 @@ import { smtpMailer } from "../shared/smtp/mailer.ts";
 import { cpuGuard } from "./cpu_guard.ts";
 import { makeCron } from "../shared/cron.ts";
 import { errorLog } from "../shared/error_log.ts";
-import { limitHeapGrowth } from "./heap.ts";
+import { startTrimming } from "./memory/allocator.ts";
+import { limitHeapGrowth } from "./memory/heap.ts";
 import { nodeProcess } from "./process.ts";
 import { sockets } from "./sockets.ts";
 import { stdout } from "./stdio.ts";
@@ -22,7 +23,8 @@ import { threads } from "./threads/threads.ts";
 
 /** Call it after `startTelemetry`. */
 export function nodeHost(): ProcessHost {
-  limitHeapGrowth();
+  limitHeapGrowth(realTimers);
+  startTrimming(realTimers);
   return {
     storage,
     defaults: () => ({ store: "./data/pm.db", host: "127.0.0.1", apiHost: null }),

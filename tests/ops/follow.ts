@@ -10,6 +10,7 @@ import { verify } from "../../mod.ts";
 import { requireNode } from "../../tools/test/nodes.ts";
 import { nameServer, NOERROR } from "../lib/http/name_server.ts";
 import { ADDRESS } from "../runtimes/deno/platform/own_network.ts";
+import { largerHeapOptions } from "../runtimes/node/support.ts";
 import { statusOf } from "../e2e/process/support/process.ts";
 import { startReceiver } from "../e2e/process/support/receiver.ts";
 import { ROOT } from "../support/runtime.ts";
@@ -83,6 +84,8 @@ await shell(settings!);
 const created = await Deno.readTextFile(`${cwd}/.env`);
 await shell(settings!);
 assert.equal(await Deno.readTextFile(`${cwd}/.env`), created, "a second run keeps the secrets");
+const largerHeap = `NODE_OPTIONS=${largerHeapOptions()}`;
+await Deno.writeTextFile(`${cwd}/.env`, `${largerHeap}\n`, { append: true });
 
 const standIns = new StandIns(image, cwd, { PATH }), printed = await shell(start!, 'wait; echo "${KEY:-}"');
 for (const line of (await Deno.readTextFile(`${cwd}/commands`)).trim().split("\n")) {
@@ -95,6 +98,9 @@ assert.equal(verify(/whsec_[^"]+/.exec(responses)![0], headers, body).id, /evt_\
 
 // A command is outside the unit, which drops the old example's development values.
 if (!/^PM_ALLOWED_TARGETS=./m.test(created)) await shell(...afterwards);
+
+const environment = await Deno.readTextFile(`/proc/${standIns.service!.child.pid}/environ`);
+assert.ok(environment.split("\0").includes(largerHeap), "the advice for a larger heap reaches Node");
 
 const exposed = await statusOf(`http://${ADDRESS}:8000/health`) === 200;
 if (recipe === "Docker container") {

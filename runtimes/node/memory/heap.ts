@@ -1,0 +1,48 @@
+/**
+ * Bounds the garbage in the heap. On a machine with much memory V8 lets the old generation grow to four times what is
+ * live, and the young one to 64 MB or more. `deno task bench footprint` measures the memory and the rate.
+ *
+ * V8 reads both flags at each collection, so they can be set while running. A size that the operator gives stays.
+ */
+import { PerformanceObserver } from "node:perf_hooks";
+import process from "node:process";
+import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
+import { SECOND_MS } from "../../../lib/limits.ts";
+import type { Timers } from "../../../lib/runtime/ports.ts";
+
+/** A trade: more exceeds 300 MB with 1,000 busy tenants, and less costs more full collections. */
+const GROWTH_PERCENT = 60;
+/** The young generation doubles until a semi-space holds this much, so it ends at `SEMI_SPACE_MB`. */
+const ENOUGH_SEMI_SPACE_BYTES = 12_000_000;
+
+const SEMI_SPACE_MB = 16;
+/** All that loading creates survives, which would grow the young generation to its limit in a service that is idle. */
+const LOADING_MS = 5 * SECOND_MS;
+
+/**
+ * `NODE_OPTIONS` refuses `--heap-growing-percent`. So a `--max-semi-space-size` above ours, which it allows, asks for
+ * speed before memory, and leaves the old generation to V8 as well.
+ */
+export function limitHeapGrowth(timers: Timers): void {
+  const given = [process.env.NODE_OPTIONS, ...process.execArgv].join(" ").replaceAll("_", "-");
+  const semiSpaceMb = Number(/.*--max-semi-space-size="?(\d+)/s.exec(given)?.[1]); // The last one counts.
+  if (semiSpaceMb > SEMI_SPACE_MB) return;
+  if (!given.includes("--heap-growing-percent")) {
+    setFlagsFromString(`--heap-growing-percent=${GROWTH_PERCENT}`);
+  }
+  if (given.includes("semi-space")) return;
+  setFlagsFromString("--semi-space-growth-factor=1");
+  timers.after(LOADING_MS, limitYoungGeneration).unref();
+}
+
+/** `--max-semi-space-size` works only at the start. V8 shrinks the space while idle, so it must be able to grow again. */
+function limitYoungGeneration(): void {
+  let isLimited = true;
+  new PerformanceObserver(() => {
+    const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === "new_space");
+    const isEnough = young !== undefined &&
+      young.space_used_size + young.space_available_size >= ENOUGH_SEMI_SPACE_BYTES;
+    if (isEnough !== isLimited) setFlagsFromString(`--semi-space-growth-factor=${isEnough ? 1 : 2}`);
+    isLimited = isEnough;
+  }).observe({ type: "gc" });
+}

@@ -1,0 +1,74 @@
+/** Small programs for `memory_system_test.ts`. The first argument names one, and its result is printed as JSON. */
+import { Buffer } from "node:buffer";
+import { once } from "node:events";
+import process from "node:process";
+import { setImmediate } from "node:timers/promises";
+import { cachedDataVersionTag, getHeapSpaceStatistics } from "node:v8";
+import { realTimers, type Timers } from "../../../lib/runtime/ports.ts";
+import { startTrimming } from "../../../runtimes/node/memory/allocator.ts";
+import { limitHeapGrowth } from "../../../runtimes/node/memory/heap.ts";
+import { pinnedLookup } from "../../../runtimes/shared/dialer/dialer_connect.ts";
+import { startHandshake } from "../../../runtimes/shared/dialer/handshake.ts";
+import { TlsSession } from "../../../runtimes/shared/dialer/tls_session.ts";
+
+const MB = 2 ** 20, pending: (() => void)[] = [];
+const timers: Timers = {
+  ...realTimers,
+  after: (_, run) => (pending.push(run), realTimers.after(0, () => {})),
+};
+const fireTimers = (): void => pending.splice(0).forEach((run) => run());
+
+/** Allocates about 200 MB that survive, which makes V8 grow the young generation as far as it may. */
+async function largestSemiSpaceMb(): Promise<number> {
+  const kept: number[][] = [];
+  let largest = 0;
+  for (let i = 0; i < 2_500; i++) {
+    kept[i % 500] = new Array(10_000).fill(i);
+    await setImmediate();
+    const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === "new_space")!;
+    largest = Math.max(largest, young.space_used_size + young.space_available_size);
+  }
+  return 2 ** Math.round(Math.log2(largest / MB));
+}
+
+/** It needs `--expose-gc`. The second collection waits until the first has freed its buffers. */
+function liveBufferBytes(): number {
+  for (let i = 0; i < 2; i++) Reflect.get(globalThis, "gc")();
+  return process.memoryUsage().arrayBuffers;
+}
+
+const PROGRAMS: Record<string, () => unknown> = {
+  async heap() {
+    const flagsHash = cachedDataVersionTag();
+    limitHeapGrowth(timers);
+    const setsFlags = cachedDataVersionTag() !== flagsHash, loadingMb = await largestSemiSpaceMb();
+    fireTimers();
+    return { setsFlags, loadingMb, busyMb: await largestSemiSpaceMb() };
+  },
+
+  /** The bytes of buffers that stay with each open TLS connection and its session. */
+  async connections() {
+    const target = { hostname: "hooks.example.com", protocol: "https:", port: process.argv[3]! }, count = 10;
+    const options = { lookup: pinnedLookup(target.hostname, "127.0.0.1") }, before = liveBufferBytes();
+    for (let i = 0; i < count; i++) {
+      const socket = startHandshake(target, options, new TlsSession(() => 0)).resume();
+      await once(socket, "session");
+      socket.unref();
+      for (let used = 0; used < Buffer.poolSize; used += 1_024) Buffer.allocUnsafe(1_024); // as requests do
+    }
+    return { bytes: (liveBufferBytes() - before) / count };
+  },
+
+  /** Frees 60 MB between blocks that stay, where `free` alone returns nothing. */
+  trim() {
+    startTrimming(timers);
+    fireTimers();
+    const blocks = Array.from({ length: 1_024 }, () => Buffer.alloc(MB / 16, 1).buffer as ArrayBuffer);
+    blocks.forEach((block, i) => i % 16 === 0 || block.transfer(0));
+    const before = process.memoryUsage.rss();
+    fireTimers();
+    return { returnedMb: (before - process.memoryUsage.rss()) / MB, blocks: blocks.length };
+  },
+};
+
+console.log(JSON.stringify(await PROGRAMS[process.argv[2]!]!()));
