@@ -8,10 +8,11 @@ import { inTransaction, prepareAll, retryWhileLocked } from "./connection.ts";
 const ENOUGH_BYTES = 524_288;
 
 const RANGE = "select v, v_encoding, version, k from kv where k >= ? and k < ? order by k";
+/** With a bare parameter as its limit, SQLite would compile a statement again for each call. */
 const SQL = {
   get: "select v, v_encoding, version from kv where k = ?",
-  ascending: `${RANGE} asc limit ?`,
-  descending: `${RANGE} desc limit ?`,
+  ascending: `${RANGE} asc limit ? + 0`,
+  descending: `${RANGE} desc limit ? + 0`,
 };
 
 /** Deno's types of `node:sqlite` lack this method. */
