@@ -14,6 +14,8 @@ import { allAttempts, deadLetters, endpoints, events, jobs, parked, states } fro
 import type { World } from "./world.ts";
 import { isDamaged } from "../../lib/store/damage/families.ts";
 
+const STRICT_FANOUT = fanoutJob.strict(), STRICT_DELIVER = deliverJob.strict();
+
 export async function checkInvariants(w: World): Promise<void> {
   await d1OneRowAnAttempt(w);
   await j1SomeRowAnswers(w);
@@ -156,6 +158,6 @@ async function s1Scope(w: World): Promise<void> {
 
 /** Job rows hold pointers of the known shape and nothing else. */
 async function p1PointersOnly(w: World): Promise<void> {
-  for (const { job } of await jobs(w)) (job.kind === "fanout" ? fanoutJob : deliverJob).strict().parse(job);
-  for await (const row of w.store.list({ prefix: jobKeys.parkedAll() })) deliverJob.strict().parse(row.value);
+  for (const { job } of await jobs(w)) (job.kind === "fanout" ? STRICT_FANOUT : STRICT_DELIVER).parse(job);
+  for await (const row of w.store.list({ prefix: jobKeys.parkedAll() })) STRICT_DELIVER.parse(row.value);
 }

@@ -98,12 +98,12 @@ export function makeIsolate(w: World, name: string, options: IsolateOptions): Is
       resolver: w.net.resolver,
       dialer: w.net.dialer(name, timers),
       disk,
-      sandbox: sandbox ?? { run: (...order) => during(kv, patientSandbox.run(...order)) },
+      sandbox: sandbox ?? { run: (...order) => kv.during(() => patientSandbox.run(...order)) },
     },
     rules: RULES,
     sealer: {
-      seal: (plain, aad) => during(kv, sealer.seal(plain, aad)),
-      open: (sealed, aad) => during(kv, sealer.open(sealed, aad)),
+      seal: (plain, aad) => kv.during(() => sealer.seal(plain, aad)),
+      open: (sealed, aad) => kv.during(() => sealer.open(sealed, aad)),
     },
     hashKey: HASH_KEY,
     settings: { jobShards: 4, ...settings },
@@ -158,14 +158,4 @@ export function makeIsolate(w: World, name: string, options: IsolateOptions): Is
     },
   };
   return isolate;
-}
-
-async function during<T>(kv: WatchedKv, promise: Promise<T>): Promise<T> {
-  const counter = kv as { busy: number };
-  counter.busy++;
-  try {
-    return await promise;
-  } finally {
-    counter.busy--;
-  }
 }

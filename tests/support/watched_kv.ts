@@ -6,6 +6,8 @@ export interface WatchedKv extends Kv {
   readonly busy: number;
   /** Resolves when `busy` next falls to 0. */
   nextIdle(): Promise<void>;
+  /** Counts other work as an operation while it runs. */
+  during<T>(run: () => Promise<T>): Promise<T>;
   readonly commits: number;
   readonly reads: number;
   /** The most checks that a commit had. */
@@ -98,6 +100,7 @@ export function watch(kv: Kv): WatchedKv {
 
   return Object.assign(state, {
     nextIdle: () => (idle ??= Promise.withResolvers()).promise,
+    during,
     atomic,
     list,
     get: (key: Deno.KvKey) => read(key, () => kv.get(key)),

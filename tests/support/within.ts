@@ -16,6 +16,8 @@ export const PATIENCE_MS = 90_000;
 export const BUILD_PATIENCE_MS = 600_000;
 const POLL_MS = 20;
 const QUIET_TURNS = 5;
+/** Most work ends within so many turns, which cost less than a timer. */
+const EAGER_TURNS = 3;
 
 const late = (what: string, ms: number) => new Error(`not within ${ms / 1_000} s: ${what}`);
 
@@ -55,16 +57,23 @@ export const pause = (ms: number): Promise<unknown> => new Promise((resolve) => 
  * @param pending work on another thread, if there is any. Polling on every turn would take that thread's CPU time.
  */
 export async function rest(busy: () => boolean, pending?: () => Promise<void> | undefined): Promise<void> {
-  let quiet = -1;
-  const look = () => (quiet = busy() ? 0 : quiet + 1) >= QUIET_TURNS;
-  let wake = () => {};
-  const wait = async () => {
-    const work = pending?.();
-    if (work !== undefined) await new Promise<void>((resolve) => work.then(wake = resolve));
+  const until = performance.now() + PATIENCE_MS;
+  for (let quiet = 0, busyTurns = 0; quiet < QUIET_TURNS;) {
     await turn();
-  };
-  const poll = setInterval(() => wake(), POLL_MS); // The work of a crashed isolate never ends.
-  await eventually("the system comes to rest", look, PATIENCE_MS, wait).finally(() => clearInterval(poll));
+    if (!busy()) {
+      quiet++;
+      continue;
+    }
+    quiet = 0;
+    if (performance.now() > until) throw late("the system comes to rest", PATIENCE_MS);
+    const work = ++busyTurns > EAGER_TURNS ? pending?.() : undefined;
+    if (work === undefined) continue;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const poll = setTimeout(resolve, POLL_MS); // The work of a crashed isolate never ends.
+    work.then(resolve);
+    await promise;
+    clearTimeout(poll);
+  }
 }
 
 /** A turn of the event loop. */

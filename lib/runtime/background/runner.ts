@@ -93,7 +93,10 @@ export class BackgroundRunner {
    * @param except names of activities to ignore
    */
   isIdle(except: readonly string[] = []): boolean {
-    return this.#activities.values().every(({ name, state }) => state !== "running" || except.includes(name));
+    for (const { name, state } of this.#activities.values()) {
+      if (state === "running" && !except.includes(name)) return false;
+    }
+    return true;
   }
 
   /** Resolves when the runner is idle. It also waits for work which other work has woken meanwhile. */
