@@ -110,13 +110,15 @@ async function graph(): Promise<Map<string, { code: string[]; all: string[] }>> 
   }
 }
 
+let cachedGraph: ReturnType<typeof graph> | undefined;
+
 const inside = (url: string): string => url.startsWith(ROOT.href) ? url.slice(ROOT.href.length) : url;
 const hostOf = (file: string): string | null => /^runtimes\/(?!shared\/)([^/]+)\//.exec(file)?.[1] ?? null;
 const roomOf = (file: string): number => ROOMS.findIndex(([, files]) => files.test(file));
 
 Deno.test("layers: imports point one way, from room to room", async () => {
   const wrong: string[] = [];
-  for (const [file, { all, code }] of await graph()) {
+  for (const [file, { all, code }] of await (cachedGraph ??= graph())) {
     const room = roomOf(file);
     assert.notEqual(room, -1, `${file} is in no room`);
     for (const target of all) {
@@ -142,7 +144,7 @@ Deno.test("layers: imports point one way, from room to room", async () => {
 });
 
 Deno.test("layers: no file needs itself to load", async () => {
-  const modules = await graph();
+  const modules = await (cachedGraph ??= graph());
   const done = new Set<string>();
   const visit = (file: string, path: string[]): void => {
     const seen = path.indexOf(file);

@@ -35,6 +35,7 @@ async function main([mode = "", ...args]: string[], scratch: string): Promise<nu
   const env = {
     ...envWithoutSettings(),
     DENO_JOBS: Deno.env.get("DENO_JOBS") ?? String(planned.workers),
+    TEST_QUICK: planned.isQuick ? "1" : "0",
     PATH: pathWithTools(),
     DENO_NO_UPDATE_CHECK: "1", // or each Deno that a test starts would look up its download server
   };

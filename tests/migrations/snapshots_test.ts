@@ -17,6 +17,7 @@ import { World } from "../support/world.ts";
 import type { Received } from "../support/network.ts";
 import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { controlKeys, type KeyRow } from "../../lib/store/rows/control.ts";
+import { sampleOf } from "../support/sizes.ts";
 
 /** The `webhook-id` of the event that its producer gave an id. Before 0.4.0 it was that id itself. */
 function webhookIdOfSeen({ seen, bodies }: Facts): string {
@@ -26,7 +27,7 @@ function webhookIdOfSeen({ seen, bodies }: Facts): string {
 
 Deno.test("upgrade: there is a snapshot of a release, with its facts", () => assert.ok(RELEASES.length > 1));
 
-for (const release of RELEASES) {
+for (const release of sampleOf(RELEASES)) {
   Deno.test(`upgrade from ${release}: every row has the shape its family declares`, () =>
     opened(release, async (kv) => {
       const seen = await checkShapes(kv);

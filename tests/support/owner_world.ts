@@ -12,6 +12,7 @@ import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { eventsIn, indexWrites } from "../../lib/store/events/event_index.ts";
 import { loadEvents, type StoredEvent } from "../../lib/store/events/event_store.ts";
 import { makeOwners } from "../../actors/outbox/owner.ts";
+import { openMemoryStore } from "./memory_store.ts";
 
 export const START = Date.UTC(2026, 9, 1);
 
@@ -41,7 +42,7 @@ export interface Envelope {
 
 /** Runs a test in its own world and closes it. */
 export async function world(body: (w: World) => Promise<void>): Promise<void> {
-  const kv = await Deno.openKv(":memory:");
+  const kv = await openMemoryStore();
   try {
     const clock = { now: START };
     const now = () => clock.now;

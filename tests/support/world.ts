@@ -16,6 +16,7 @@ import { ManualTime, seeded } from "./manual_time.ts";
 import { type Isolate, type IsolateOptions, makeIsolate } from "./isolate.ts";
 import { Network } from "./network.ts";
 import { rest } from "./within.ts";
+import { openMemoryStore } from "./memory_store.ts";
 
 export type { Isolate, IsolateOptions };
 
@@ -155,10 +156,10 @@ export class World {
 /** Runs a test in a world of its own with one isolate, checks the invariants, and ends everything. */
 export async function world(
   body: (w: World) => Promise<void>,
-  options: IsolateOptions & { seed?: number; ids?: typeof defaultIds } = {},
+  options: IsolateOptions & { seed?: number; ids?: typeof defaultIds; open?: typeof openMemoryStore } = {},
 ): Promise<void> {
-  const { seed = 1, ids, ...isolate } = options;
-  const kv = await Deno.openKv(":memory:");
+  const { seed = 1, ids, open = openMemoryStore, ...isolate } = options;
+  const kv = await open();
   try {
     const w = new World(kv, seed, ids);
     await w.isolate(isolate);

@@ -19,13 +19,12 @@ const ALONE: readonly RegExp[] = [
   /_long_test/,
 ];
 
-/** The fast tier has six groups of similar length. A file joins the first that matches. */
+/** The fast tier has five groups of similar length. A file joins the first that matches. */
 const FAST_GROUPS: Record<string, RegExp> = {
   "tests/actors/delivery": /^tests\/actors\/delivery\//,
   "tests/actors": /^tests\/actors\//,
   "tests/lib": /^tests\/lib\//,
   "tests/routes": /^tests\/routes\//,
-  "tests/sim": /^tests\/sim\//,
   "tests/others": /^tests\//,
 };
 
@@ -40,8 +39,8 @@ const SYSTEM_GROUPS: Record<string, RegExp> = {
 
 /** Groups that start first, in this order, so that no long one runs alone at the end. A hint: it never decides what runs. */
 const LONGEST_FIRST: readonly RegExp[] = [
-  /drill_long/,
-  /^tests\/(actors\/delivery|e2e\/(install|upgrade)|cli$|sim)|failover/,
+  /drill_long|full_size/,
+  /^tests\/(actors\/delivery|e2e\/(install|upgrade)|cli$|others|sim)|failover/,
   /^tests\/(routes\/console|docs|ops)|browser|hostile_system/,
 ];
 

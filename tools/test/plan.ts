@@ -20,6 +20,8 @@ export type Plan =
     kind: "run";
     commands: string[][];
     workers: number;
+    /** Whether tests use the inline store and their small sizes (`tests/support/sizes.ts`). */
+    isQuick: boolean;
     /** The modules to write before the commands run: their paths, and the test files that each imports. */
     modules: Map<string, string[]>;
   }
@@ -66,12 +68,25 @@ const TAKES_VALUE =
 const ISOLATED = "--isolated";
 /** Our own flag: store calls are delayed at random, from the seed in `TEST_SEED`. */
 const STORE_DELAYS = "--store-delays";
+/** Our own flag: the fast tier runs as the others do, at full size and on Deno KV. */
+const FULL = "--full";
 /** Flags of `deno test` that choose among its files or report on them, so it has to be given the files themselves. */
 const NEEDS_FILES = /^--(changed|coverage|doc|ignore|related|shard|update-snapshots|watch)\b/;
 
 /** This test limits the duplicates after a kill, which grow with the machine's load. So it runs before the others. */
 const NEEDS_IDLE_MACHINE = "tests/e2e/process/failover/kill_long_test.ts";
-const BEFORE_A_RELEASE = [["task", "sim", "--seeds", "2000"], ["task", "mutate"], ["task", "promises"]];
+/** Tests create much garbage and run most code only briefly, so V8 collects less often and optimizes later. */
+const QUICK_V8_FLAGS = [
+  "--min-semi-space-size=32",
+  "--initial-old-space-size=256",
+  "--single-threaded-gc",
+  "--invocation-count-for-maglev=1500",
+  "--invocation-count-for-turbofan=30000",
+];
+const BEFORE_A_RELEASE = [["task", "test", FULL], ["task", "sim", "--seeds", "2000"], ["task", "mutate"], [
+  "task",
+  "promises",
+]];
 const COLLECT_COVERAGE = ["--coverage=coverage", "--clean", "--coverage-raw-data-only"];
 
 export const isMode = (word: string): word is Mode => word !== "node" && Object.hasOwn(TASKS, word);
@@ -101,7 +116,7 @@ export function filesAt(
 export function plan(mode: Mode, args: readonly string[], { root, files, cores, scratch }: Project): Plan {
   const tier = mode === "coverage" ? "fast" : mode;
   const part = args.find((arg) => Object.hasOwn(PARTS, arg));
-  const { paths, flags } = split(args.filter((arg) => ![part, ISOLATED, STORE_DELAYS].includes(arg)));
+  const { paths, flags } = split(args.filter((arg) => ![part, ISOLATED, STORE_DELAYS, FULL].includes(arg)));
   if (args.includes(STORE_DELAYS)) flags.unshift("--preload=./tests/support/store_delays.ts");
   const chosen = new Set<string>(), named = new Set<string>();
   for (const typed of paths.length > 0 ? paths : ["."]) {
@@ -121,7 +136,12 @@ export function plan(mode: Mode, args: readonly string[], { root, files, cores, 
   if (inPart.length === 0) {
     return { kind: "refused", reason: `Cannot run ${part}: it has none of these tests.` };
   }
-  const own = mode === "coverage" ? COLLECT_COVERAGE : [];
+  const isQuick = mode === "fast" && !args.includes(FULL) && !args.includes(STORE_DELAYS) &&
+    inPart.every((file) => tierOf(file) === "fast");
+  const own = mode === "coverage" ? [...COLLECT_COVERAGE] : [];
+  if (isQuick && !flags.some((flag) => flag.startsWith("--v8-flags"))) {
+    own.push(`--v8-flags=${QUICK_V8_FLAGS.join()}`);
+  }
   const isDirect = inPart.length === 1 || [...own, ...flags].some((flag) => NEEDS_FILES.test(flag));
   const groups = isDirect ? [] : groupsOf(inPart, (file) => args.includes(ISOLATED) || named.has(file));
   const modules = new Map(groups.map((group) => [join(scratch, moduleNameOf(group)), group.files]));
@@ -133,7 +153,7 @@ export function plan(mode: Mode, args: readonly string[], { root, files, cores, 
     commands.push([...report, "--html"], report);
   }
   const workers = part === "--part=waiting" ? Math.ceil(cores / 2) : workersOf(tier, cores);
-  return { kind: "run", commands: [...first, ...commands], workers, modules };
+  return { kind: "run", commands: [...first, ...commands], workers, isQuick, modules };
 }
 
 function split(args: readonly string[]): { paths: string[]; flags: string[] } {

@@ -51,7 +51,8 @@ Deno.test("D1: a replay while the first attempt is under way leaves one row for 
           w.first.system.deliveries.replay(endpoint.id, { event_ids: [event!.id] }),
         );
         assert.equal(queued.queued, 1);
-        for (let i = 0; i < 40; i++) await w.advance(5_000);
+        await w.advance(5_000);
+        for (let i = 0; i < 39; i++) await w.jump(5_000);
         const state = (await stateOf(w, endpoint.id, event!.key))!;
         assert.equal(state.status, "succeeded");
         assert.deepEqual(await jobs(w), []);

@@ -6,6 +6,7 @@ import { ENDPOINT_EVENTS } from "../../../lib/events/match.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { attempts, endpointRow, health, jobs } from "../../support/rows.ts";
 import { type World, world } from "../../support/world.ts";
+import { sized } from "../../support/sizes.ts";
 
 const URL = "https://hooks.example.com/in?token=secret";
 const OPS = "https://ops.example.com/in";
@@ -73,7 +74,7 @@ Deno.test("endpoint events: an endpoint that fails and recovers all the time is 
   world(async (w) => {
     const { tenant } = await pair(w);
     w.net.at(URL, (_, nth) => nth % 11 === 10 ? 200 : 500);
-    for (let i = 0; i < 20; i++) await append(w, tenant, 11);
+    for (let i = 0; i < sized(10, 20); i++) await append(w, tenant, 11);
     assert.ok(w.net.to(URL).length > 100);
     assert.deepEqual(types(w), ["endpoint.failing", "endpoint.recovered", "endpoint.degraded"]);
   }, { maxPerEndpoint: 1 }));

@@ -136,6 +136,7 @@ Deno.test("a delivery is replayed up to its 500th attempt, so that its state fit
     await w.store.delete(attemptKeys.attempt(endpoint.id, (await attempts(w, endpoint.id)).at(-1)!.id));
   }));
 
+// On a store with `peek`, a first attempt needs none of these reads. Deno KV has no `peek`.
 Deno.test("D4: a store that fails reads for a while delays deliveries and charges nobody", () =>
   world(async (w) => {
     w.expected.add("open").add("fan_out").add("deliver").add("pump").add("record").add("heartbeat");
@@ -161,4 +162,4 @@ Deno.test("D4: a store that fails reads for a while delays deliveries and charge
       Array(6).fill([1, "succeeded"]),
     );
     assert.deepEqual(await jobs(w), []);
-  }));
+  }, { open: () => Deno.openKv(":memory:") }));

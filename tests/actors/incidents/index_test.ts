@@ -9,11 +9,13 @@ import { openSchema } from "../../../migrations/versions.ts";
 import { makeIsolate } from "../../support/isolate.ts";
 import { World, world } from "../../support/world.ts";
 import { DOWN, failingTenant, operatorOf, readsOf, rowsOf } from "./support.ts";
+import { openMemoryStore } from "../../support/memory_store.ts";
+import { fullSizeTest } from "../../support/sizes.ts";
 
-Deno.test(
+fullSizeTest(
   "index: after a crash, 1,010 failing endpoints are one incident with its cause, are read in bulk, and are all resent",
   async () => {
-    using store = await Deno.openKv(":memory:");
+    using store = await openMemoryStore();
     const w = new World(store, 1);
     await w.isolate();
     const { id } = await failingTenant(w), ids = [id];
@@ -118,31 +120,36 @@ Deno.test("index: the entries of recovered and deleted endpoints are removed, bu
     assert.deepEqual((await rowsOf(w, "trouble")).map(({ key }) => key[1]), [relapsed, failing.id]);
   }));
 
-Deno.test("index: events that over 100 endpoints gave up in one hour are all counted, until they are resent", () =>
-  world(async (w) => {
-    const o = await operatorOf(w),
-      { system } = w.first,
-      stats = new Stats({ ...system, instance: "one" }),
-      fixed = await failingTenant(w, { endpoints: 34, retry_schedule: [] }),
-      { ids } = fixed;
-    while (ids.length < 102) ids.push(...(await failingTenant(w, { endpoints: 34, retry_schedule: [] })).ids);
-    // A world keeps no statistics.
-    for (const id of Array(5).fill(ids).flat()) {
-      stats.recorded({ kind: "dead", delivery: { target: await system.directory.endpoint(id) } }, true);
-    }
-    await stats.stop();
-    async function look() {
-      await w.jump(2 * MINUTE_MS);
-      const { result, families } = await readsOf(w.first, () => o.get("/v1/status"));
-      return [result.backlog.failed, result.complete, families.includes("failure")];
-    }
-    assert.deepEqual(await look(), [510, true, false]);
-    fixed.respond(200);
-    await w.done(o.ok("POST", `/v1/webhooks/${ids[0]}/resend`, {}));
-    await w.advance(10_000);
-    assert.deepEqual(await look(), [505, true, true]);
-    await w.done(system.background.wake(REPAIR_TASK));
-    assert.deepEqual(await look(), [505, true, false], "the result of the look-up is stored");
-    for (const { key } of await rowsOf(w, "hour")) if (key[1] === "all/given_up") await w.store.delete(key);
-    assert.deepEqual(await look(), [495, false, false], "release 0.12.0 named only 100 endpoints");
-  }));
+fullSizeTest(
+  "index: events that over 100 endpoints gave up in one hour are all counted, until they are resent",
+  () =>
+    world(async (w) => {
+      const o = await operatorOf(w),
+        { system } = w.first,
+        stats = new Stats({ ...system, instance: "one" }),
+        fixed = await failingTenant(w, { endpoints: 34, retry_schedule: [] }),
+        { ids } = fixed;
+      while (ids.length < 102) {
+        ids.push(...(await failingTenant(w, { endpoints: 34, retry_schedule: [] })).ids);
+      }
+      // A world keeps no statistics.
+      for (const id of Array(5).fill(ids).flat()) {
+        stats.recorded({ kind: "dead", delivery: { target: await system.directory.endpoint(id) } }, true);
+      }
+      await stats.stop();
+      async function look() {
+        await w.jump(2 * MINUTE_MS);
+        const { result, families } = await readsOf(w.first, () => o.get("/v1/status"));
+        return [result.backlog.failed, result.complete, families.includes("failure")];
+      }
+      assert.deepEqual(await look(), [510, true, false]);
+      fixed.respond(200);
+      await w.done(o.ok("POST", `/v1/webhooks/${ids[0]}/resend`, {}));
+      await w.advance(10_000);
+      assert.deepEqual(await look(), [505, true, true]);
+      await w.done(system.background.wake(REPAIR_TASK));
+      assert.deepEqual(await look(), [505, true, false], "the result of the look-up is stored");
+      for (const { key } of await rowsOf(w, "hour")) if (key[1] === "all/given_up") await w.store.delete(key);
+      assert.deepEqual(await look(), [495, false, false], "release 0.12.0 named only 100 endpoints");
+    }),
+);

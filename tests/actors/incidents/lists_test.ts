@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { world } from "../../support/world.ts";
 import { DOWN, ENDPOINT_ROWS, failingTenant, onAllPages, operatorOf } from "./support.ts";
+import { fullSizeTest } from "../../support/sizes.ts";
 
-Deno.test("troubles: every list is paged, with the newest incident first", () =>
+fullSizeTest("troubles: every list is paged, with the newest incident first", () =>
   world(async (w) => {
     const oldest = await w.tenant(),
       late = await w.endpoint(oldest, DOWN, { retry_schedule: [36_000] }),

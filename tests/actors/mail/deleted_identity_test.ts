@@ -21,12 +21,13 @@ import { response } from "../../support/network.ts";
 import { attempts, deadLetters, jobs, parked } from "../../support/rows.ts";
 import { type Isolate, type IsolateOptions, type World, world } from "../../support/world.ts";
 import { mail } from "./support.ts";
+import { sized } from "../../support/sizes.ts";
 
 const URL = "https://hooks.example.com/in";
 /** How long an instance may not know of what another one did. */
 const LEARNED_MS = 50;
 /** More than an endpoint that is down is tried with in a minute. */
-const BACKLOG = 500;
+const BACKLOG = sized(150, 500);
 
 interface Setting {
   w: World;

@@ -56,7 +56,7 @@ const follow = (
 /** Lets time pass, with a sweep every minute. */
 async function pass(w: World, ms: number, at: Isolate = w.first): Promise<void> {
   for (let left = ms; left > 0; left -= MINUTE_MS) {
-    await w.advance(Math.min(left, MINUTE_MS));
+    await w.jump(Math.min(left, MINUTE_MS));
     await w.done(at.system.sweep());
   }
 }

@@ -9,6 +9,8 @@ import { NOOR } from "../mail/support.ts";
 import { fc, runs } from "../../support/runs.ts";
 import { World } from "../../support/world.ts";
 import { world } from "../../support/world.ts";
+import { sized } from "../../support/sizes.ts";
+import { openMemoryStore } from "../../support/memory_store.ts";
 
 const URL = "https://all.example.com/in";
 
@@ -38,7 +40,7 @@ const step: fc.Arbitrary<Step> = fc.record({
 Deno.test("O4: whatever ids producers give, over tenants, owners and restarts, no two events share one on the wire", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 2, maxLength: 14 }), async (steps) => {
-      const kv = await Deno.openKv(":memory:");
+      const kv = await openMemoryStore();
       try {
         const w = new World(kv, 1);
         let at = await w.isolate();
@@ -68,7 +70,7 @@ Deno.test("O4: whatever ids producers give, over tenants, owners and restarts, n
         kv.close();
       }
     }),
-    runs(40),
+    runs(sized(8, 40)),
   );
 });
 

@@ -11,6 +11,8 @@ import { seeded, START } from "../../support/manual_time.ts";
 import { events } from "../../support/rows.ts";
 import { fc, runs } from "../../support/runs.ts";
 import { type Fate, scheduledKv } from "./scheduled_kv.ts";
+import { sized } from "../../support/sizes.ts";
+import { openMemoryStore } from "../../support/memory_store.ts";
 
 const TENANT = `ten_${ulidFrom(START, new Uint8Array(10))}` as TenantId;
 const ROW: TenantRow = {
@@ -85,7 +87,7 @@ Deno.test("O1, O2: whatever order a store answers in, and whatever commits it lo
       fc.array(command, { minLength: 1, maxLength: 10 }),
       fates,
       async (s, commands, fates) => {
-        const kv = await Deno.openKv(":memory:");
+        const kv = await openMemoryStore();
         try {
           await kv.set(tenantKeys.tenant(TENANT), ROW);
           let commits = 0;
@@ -113,7 +115,7 @@ Deno.test("O1, O2: whatever order a store answers in, and whatever commits it lo
         }
       },
     ),
-    runs(150),
+    runs(sized(30, 150)),
   );
 });
 
@@ -173,7 +175,7 @@ Deno.test("committer: whatever order a store answers in, units end as if they ha
       fc.constantFrom(1, 3),
       fc.boolean(),
       async (s, steps, maxInFlight, carries) => {
-        const kv = await Deno.openKv(":memory:");
+        const kv = await openMemoryStore();
         try {
           const store = scheduledKv(kv, s, "only", () => "made");
           const written: unknown[] = [];
@@ -217,6 +219,6 @@ Deno.test("committer: whatever order a store answers in, units end as if they ha
         }
       },
     ),
-    runs(200),
+    runs(sized(40, 200)),
   );
 });

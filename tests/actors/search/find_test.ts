@@ -5,6 +5,7 @@ import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts
 import type { TenantId } from "../../../lib/ids.ts";
 import { type Api, refused, withApi, world as accounts } from "../../routes/api/support.ts";
 import { allPages, idsOf, plant, search } from "./support.ts";
+import { sized } from "../../support/sizes.ts";
 
 const OPEN_TYPES = { unknownTypes: "register" } as const;
 
@@ -38,7 +39,7 @@ Deno.test(
         decomposed: '"data":{"city":"Malmo\u0308","street":"Große Straße"}',
         quoted: String.raw`"data":{"note":"the \"blue\" one\nC:\\temp, it’s 50% (a+b)*"}`,
         chinese: '"data":["订单已发货 🎉"]',
-        large: `"data":{"text":"${"é".repeat(250_000)} needle"}`,
+        large: `"data":{"text":"${"é".repeat(sized(2_500, 250_000))} needle"}`,
       })
     ) sent[await send(api, key, "Customer 7", fields)] = name;
     const refund = await send(api, key, "other", '"data":null', "shop.refund");

@@ -8,6 +8,7 @@ import { parseSearchText } from "../../../lib/search/search_text.ts";
 import { createApp } from "../../../routes/app.ts";
 import { callsOf, withApi } from "../../routes/api/support.ts";
 import { allPages, idsOf, plant, search } from "./support.ts";
+import { fullSizeTest } from "../../support/sizes.ts";
 
 Deno.test(
   "search: a scan stops when its client has gone, says how far it looked, and its cursor loses nothing",
@@ -44,7 +45,7 @@ Deno.test(
   }),
 );
 
-Deno.test(
+fullSizeTest(
   "search: one request reads a bounded amount of large payloads",
   withApi(async (api) => {
     const key = (await api.key()).secret, tenant = await api.tenant(key, "shop"), data = "x".repeat(500_000);

@@ -14,11 +14,12 @@ import { terminalFor } from "../../cli/commands/daily/support.ts";
 import { type Answer, response } from "../../support/network.ts";
 import { world } from "../../support/world.ts";
 import { agreedOnDeliveries, agreedOnEndpoint, badges, type Surfaces } from "./surfaces.ts";
+import { sized } from "../../support/sizes.ts";
 
 const URL = "https://hooks.example.com/in";
 /** An endpoint's page lists a first attempt once it has left its Fanout job. */
 const STEP_MS = HANDOVER_AFTER_MS + SECOND_MS;
-const MAX_RANDOM_STEPS = 20;
+const MAX_RANDOM_STEPS = sized(4, 20);
 
 /** Actions, and then the reason of the endpoint's status, and the status and reason of its newest delivery. */
 type Step = [actions: string, endpoint?: string, delivery?: string];
@@ -140,7 +141,9 @@ function walk(seed: number, steps: readonly Step[]): Promise<void> {
 }
 
 Deno.test("statuses: all surfaces agree on tours through every status and reason", async (t) => {
-  for (const [i, tour] of TOURS.entries()) await t.step(`tour ${i}`, () => walk(i, tour));
+  for (const [i, tour] of sized(TOURS.slice(0, 1), TOURS).entries()) {
+    await t.step(`tour ${i}`, () => walk(i, tour));
+  }
   const reached = TOURS.flat().flatMap(([, endpoint, delivery = ""]) => [endpoint, ...delivery.split(" ")]);
   const all = [...Object.keys(ENDPOINT_REASONS), ...DELIVERY_STATUSES, ...DELIVERY_REASONS];
   // These last only while the pipeline is stopped, overloaded or broken.

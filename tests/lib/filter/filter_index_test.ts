@@ -9,6 +9,7 @@ import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { cpuGuard } from "../../../runtimes/shared/cpu_guard.ts";
 import { seeded } from "../../support/manual_time.ts";
+import { sized } from "../../support/sizes.ts";
 
 const NAMES = ["a", "b", "__proto__", "length", "0"];
 /** As JSON, so that one number has several spellings. */
@@ -72,8 +73,9 @@ const ruleOf = (filter: string, data: unknown): string | undefined =>
   new Judge().verdict(compileFilter(filter), data)?.rule;
 
 Deno.test("filter index: it leaves out only filters that refuse the data, and names none twice", () => {
+  const seeds = sized(20, 100);
   let leftOut = 0, passed = 0;
-  for (let seed = 1; seed <= 100; seed++) {
+  for (let seed = 1; seed <= seeds; seed++) {
     const generate = generators(seed);
     const filters = [...new Set(Array.from({ length: 40 }, generate.filter))], index = indexOf(filters);
     for (const text of Array.from({ length: 40 }, generate.data)) {
@@ -88,7 +90,7 @@ Deno.test("filter index: it leaves out only filters that refuse the data, and na
       }
     }
   }
-  assert.ok(leftOut > 10_000 && passed > 3_000, `${leftOut} were left out, and ${passed} passed`);
+  assert.ok(leftOut > 100 * seeds && passed > 30 * seeds, `${leftOut} were left out, and ${passed} passed`);
 });
 
 Deno.test("filter index: a filter that runs out of steps is not left out", () => {

@@ -6,6 +6,7 @@ import { jsonProblem } from "../../../lib/json/diagnose.ts";
 import { parseLargeJson, parsePayload, readLargeJson, type Run } from "../../../lib/json/large.ts";
 import { BATCH_DATA, EVENT_DATA, UnparsedJson } from "../../../lib/json/reader/payloads.ts";
 import { fc } from "../../support/runs.ts";
+import { sized } from "../../support/sizes.ts";
 
 const run: Run = async (_worstMs, work) => work();
 
@@ -52,32 +53,38 @@ Deno.test("a duplicate key is found among many keys, escaped keys and keys with 
 });
 
 Deno.test("a value that is built from pieces equals the one parsed whole, with its keys in order", () =>
-  fc.assert(fc.asyncProperty(spread, async (text) => {
-    const expected = JSON.stringify(JSON.parse(text));
-    assert.equal(JSON.stringify((await readLargeJson(text, run)).value), expected);
-    assert.equal(
-      JSON.stringify(await parseLargeJson(`[1.50,${text},1e2]`, "body", run)),
-      `[1.50,${expected},1e2]`,
-    );
-  })));
+  fc.assert(
+    fc.asyncProperty(spread, async (text) => {
+      const expected = JSON.stringify(JSON.parse(text));
+      assert.equal(JSON.stringify((await readLargeJson(text, run)).value), expected);
+      assert.equal(
+        JSON.stringify(await parseLargeJson(`[1.50,${text},1e2]`, "body", run)),
+        `[1.50,${expected},1e2]`,
+      );
+    }),
+    { numRuns: sized(20, 100) },
+  ));
 
 Deno.test("O3: the payloads of a batch keep their text, and parse to their values", () =>
-  fc.assert(fc.asyncProperty(fc.array(spread, { maxLength: 3 }), async (some) => {
-    const texts = [...some, JSON.stringify('"]}'.repeat(200)), "1".repeat(300), "[1]"];
-    const events = texts.map((text, i) => `{"other":${text}, "data" : ${text} ,"n":${i}}`);
-    const batch = await readLargeJson(`{"events":[${events}],"z":1}`, run, undefined, BATCH_DATA);
-    const elements = elementsOf(membersOf(batch)!.get("events")!)!;
-    assert.deepEqual(elements.map(({ text }) => text), events);
-    for (const [i, text] of texts.entries()) {
-      const members = membersOf(elements[i]!)!, data = members.get("data")!;
-      assert.equal(data.text, text);
-      assert.deepEqual(members.get("other")!.value, JSON.parse(text));
-      assert.deepEqual(
-        data instanceof UnparsedJson ? await parsePayload(data, run) : data.value,
-        JSON.parse(text),
-      );
-    }
-  })));
+  fc.assert(
+    fc.asyncProperty(fc.array(spread, { maxLength: 3 }), async (some) => {
+      const texts = [...some, JSON.stringify('"]}'.repeat(200)), "1".repeat(300), "[1]"];
+      const events = texts.map((text, i) => `{"other":${text}, "data" : ${text} ,"n":${i}}`);
+      const batch = await readLargeJson(`{"events":[${events}],"z":1}`, run, undefined, BATCH_DATA);
+      const elements = elementsOf(membersOf(batch)!.get("events")!)!;
+      assert.deepEqual(elements.map(({ text }) => text), events);
+      for (const [i, text] of texts.entries()) {
+        const members = membersOf(elements[i]!)!, data = members.get("data")!;
+        assert.equal(data.text, text);
+        assert.deepEqual(members.get("other")!.value, JSON.parse(text));
+        assert.deepEqual(
+          data instanceof UnparsedJson ? await parsePayload(data, run) : data.value,
+          JSON.parse(text),
+        );
+      }
+    }),
+    { numRuns: sized(20, 100) },
+  ));
 
 Deno.test("L1: a payload is read once, in pieces, and parsed in pieces only on demand", async () => {
   let pieces = 0;

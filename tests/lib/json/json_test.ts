@@ -4,6 +4,7 @@ import { ApiError } from "../../../lib/errors.ts";
 import { readLargeJson } from "../../../lib/json/large.ts";
 import { elementsOf, JsonText, membersOf, parseJson, readJson, stringify } from "../../../lib/json/json.ts";
 import { fc } from "../../support/runs.ts";
+import { sized } from "../../support/sizes.ts";
 
 const refused = (run: () => unknown, message: RegExp) =>
   assert.throws(run, (error) => {
@@ -149,10 +150,13 @@ Deno.test("L1: a large text is read in pieces as readJson reads it whole", async
       return (error as ApiError).message;
     }
   };
-  await fc.assert(fc.asyncProperty(text, async (text) => {
-    const inPieces = await outcome(() => readLargeJson(text, async (_, work) => work()));
-    assert.deepEqual(inPieces, await outcome(() => readJson(text)));
-  }));
+  await fc.assert(
+    fc.asyncProperty(text, async (text) => {
+      const inPieces = await outcome(() => readLargeJson(text, async (_, work) => work()));
+      assert.deepEqual(inPieces, await outcome(() => readJson(text)));
+    }),
+    { numRuns: sized(20, 100) },
+  );
 });
 
 Deno.test("L1: a long text is read in pieces of a millisecond, as many as its length asks for", async () => {

@@ -34,6 +34,7 @@ import { asyncContext } from "../../../runtimes/shared/async_context.ts";
 import { cpuGuard } from "../../../runtimes/shared/cpu_guard.ts";
 import { doctorOf } from "../../actors/doctor/support.ts";
 import { patientSandbox } from "../../support/sandbox.ts";
+import { openMemoryStore } from "../../support/memory_store.ts";
 
 export const ALL = permission.options;
 
@@ -79,6 +80,8 @@ export interface Api {
 
 export interface ApiOptions {
   extra?: readonly Route[];
+  /** The rows of an earlier API with the same options. They keep the pages of the docs that they have rendered. */
+  rows?: readonly Route[] | undefined;
   timers?: Timers;
   /** Without it nothing is refused for the time it takes, so that a busy machine changes no answer. */
   budgetOf?: Services["budgetOf"];
@@ -105,7 +108,7 @@ export interface ApiOptions {
 /** Runs a test body over a fresh API and closes it. */
 export function withApi(body: (api: Api) => Promise<void>, options: ApiOptions = {}): () => Promise<void> {
   return async () => {
-    const kv = await Deno.openKv(":memory:");
+    const kv = await openMemoryStore();
     const api = makeApi(kv, options);
     try {
       await body(api);
@@ -198,7 +201,7 @@ export function serve(
     doctor: doctorOf(system, secrets.hashKey),
     ready: options.ready ?? (() => Promise.resolve([{ name: "store", ok: true }])),
   });
-  const rows = [
+  const rows = options.rows ?? [
     ...allRoutes(services.config, services.config.svixApi ? svixRoutes : []),
     ...options.extra ?? [],
   ];

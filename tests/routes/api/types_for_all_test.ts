@@ -6,9 +6,10 @@ import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import type { TenantId } from "../../../lib/ids.ts";
 import { watch, type WatchedKv } from "../../support/watched_kv.ts";
 import { type Api, type Json, refused, URL_OK, withApi, world } from "./support.ts";
+import { sized } from "../../support/sizes.ts";
 
 const TYPES = Array.from({ length: 30 }, (_, i) => `order.step_${String(i).padStart(2, "0")}`);
-const TENANTS = 1_000;
+const TENANTS = sized(50, 1_000);
 const FAMILY = eventKeys.eventTypes("platform")[0];
 
 /** A type whose data is one number, `n`, not below `least`. */
@@ -25,7 +26,7 @@ async function put(api: Api, key: string, path: string, body: Json): Promise<voi
 const append = (api: Api, key: string, tenant: TenantId, type: string, n: number) =>
   api.call("POST", `/v1/tenants/${tenant}/owners/one/events`, { key, body: { type, data: { n } } });
 
-Deno.test("types for all: registered once, 30 types serve 1,000 new tenants, and their rows are read once", async () => {
+Deno.test("types for all: registered once, 30 types serve many new tenants, and their rows are read once", async () => {
   let kv!: WatchedKv;
   await withApi(async (api) => {
     const { secret: key } = await api.key();

@@ -13,12 +13,20 @@ const read = async (api: Api, path: string): Promise<string> => {
   return text;
 };
 
+/** Rendering every page is costly, so the tests share the routes that keep them. */
+let rows: Api["rows"] | undefined;
+const withDocs = (body: (api: Api) => Promise<void>) => () =>
+  withApi((api) => {
+    rows = api.rows;
+    return body(api);
+  }, { rows })();
+
 const digestOf = async (text: string): Promise<string> =>
   new Uint8Array(await crypto.subtle.digest("SHA-256", new TextEncoder().encode(text))).toBase64();
 
 Deno.test(
   "docs: every page is open, and the policy knows its one style and its one script by their hashes",
-  withApi(async (api) => {
+  withDocs(async (api) => {
     for (const path of [...await docsPaths(api), "/docs/search?q=replay"]) {
       const { status, headers, text } = await api.call("GET", path);
       assert.equal(status, 200, path);
@@ -48,7 +56,7 @@ Deno.test(
 
 Deno.test(
   "docs: every page is there as Markdown, and llms.txt lists them all",
-  withApi(async (api) => {
+  withDocs(async (api) => {
     const list = await read(api, "/llms.txt");
     for (const path of await docsPaths(api)) {
       assert.ok(list.includes(`](${path}.md)`), path);
@@ -62,25 +70,29 @@ Deno.test(
 
 Deno.test(
   "docs: the reference has every route and every event, and links to its parts from before lead there",
-  withApi(async (api) => {
+  withDocs(async (api) => {
     const overview = await read(api, "/docs/api");
     assert.deepEqual([overview.includes("E-mail alerts"), overview.includes("Email alerts")], [true, false]);
     const wanted = [
       ...api.rows.map(({ method, path }) => anchorOf(`${method} ${path}`)),
       ...[...catalogue.keys()].map((name) => `event-${name}`),
     ];
+    const parts = new Map<string, Promise<string>>();
     for (const anchor of wanted) {
       // The script of the page follows this link when `/docs/api#…` is opened.
       const part = new RegExp(`href="(/docs/api/[a-z-]+)#${anchor}"`).exec(overview)?.[1];
       assert.ok(part !== undefined, anchor);
-      assert.ok((await read(api, part)).includes(` id="${anchor}"`), anchor);
+      assert.ok(
+        (await parts.getOrInsertComputed(part, () => read(api, part))).includes(` id="${anchor}"`),
+        anchor,
+      );
     }
   }),
 );
 
 Deno.test(
   "docs: every link leads to a page, a heading or a picture that is there",
-  withApi(async (api) => {
+  withDocs(async (api) => {
     const paths = await docsPaths(api), texts = new Map<string, string>();
     for (const path of paths) texts.set(path, await read(api, path));
     for (const [path, text] of texts) {
@@ -99,7 +111,7 @@ Deno.test(
 
 Deno.test(
   "docs: the changelog, which lies outside docs/, and the guides link to each other in the service",
-  withApi(async (api) => {
+  withDocs(async (api) => {
     assert.match(
       await read(api, "/docs/operate/upgrade"),
       /<a href="\/docs\/reference\/changelog">changelog</,

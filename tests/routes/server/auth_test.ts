@@ -5,6 +5,7 @@ import { controlKeys, type Permission } from "../../../lib/store/rows/control.ts
 import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { KEY_CACHE_MS } from "../../../actors/accounts/key_cache.ts";
 import { refused, sameBytes, withApi } from "../api/support.ts";
+import { fullSizeTest } from "../../support/sizes.ts";
 
 const PATH = "/v1/webhooks";
 
@@ -113,7 +114,7 @@ Deno.test(
   }),
 );
 
-Deno.test(
+fullSizeTest(
   "rates: 1,800 a minute a tenant over all its keys",
   withApi(async (api) => {
     const platform = (await api.key()).secret;

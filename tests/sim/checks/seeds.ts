@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { runBatch } from "../batch.ts";
 
 /** The fast tier runs seeds 1 to this one, and the system tier goes on from there. */
-export const FAST_SEEDS = 25;
+export const FAST_SEEDS = 7;
 
 /** Asserts that no seed breaks a rule, and that everything in `required` happened at least once. */
 export async function assertSeedsHold(

@@ -2,10 +2,10 @@
 import { RARE, SOMETIMES } from "../sometimes.ts";
 import { assertSeedsHold, FAST_SEEDS } from "./seeds.ts";
 
-const SEEDS = 500;
+const SEEDS = 525 - FAST_SEEDS;
 
 Deno.test(`never lose, never leak: ${SEEDS} more seeds break no rule, and reach all but the rarest faults and branches`, () =>
   assertSeedsHold(
     { from: FAST_SEEDS + 1, count: SEEDS },
-    SOMETIMES.filter((what) => !RARE.includes(what)),
+    [...SOMETIMES.filter((what) => !RARE.includes(what)), "fleet"],
   ));

@@ -7,12 +7,12 @@ const FAULTS = ["killed", "step_jump", "step_outage", "step_freeze", "throw_afte
 const ENDINGS = ["ended_delivered", "ended_dead", "ended_parked"];
 
 Deno.test(`never lose, never leak: ${FAST_SEEDS} seeds of faults, crashes and clock jumps break no rule`, () =>
-  assertSeedsHold({ from: 1, count: FAST_SEEDS }, [...FAULTS, ...ENDINGS, "fleet"]));
+  assertSeedsHold({ from: 1, count: FAST_SEEDS }, [...FAULTS, ...ENDINGS]));
 
 Deno.test("a seed gives the same trace again, whatever ran before it", async () => {
-  const first = await runScript(scriptOf(3));
-  await runScript(scriptOf(4));
-  const again = await runScript(scriptOf(3));
+  const first = await runScript(scriptOf(1));
+  await runScript(scriptOf(6));
+  const again = await runScript(scriptOf(1));
   assert.equal(again.hash, first.hash);
   assert.deepEqual(again.lines, first.lines);
   assert.notEqual((await runScript(scriptOf(5))).hash, first.hash);

@@ -7,13 +7,15 @@ import type { World } from "../world.ts";
 import { load } from "./dump.ts";
 import type { Facts } from "./facts.ts";
 import { makeSnapshot } from "./make.ts";
+import { openMemoryStore } from "../memory_store.ts";
 
 const HERE = new URL("./", import.meta.url);
 const STORED = [...Deno.readDirSync(HERE)].flatMap(({ name }) => /^(.+)\.jsonl$/.exec(name)?.[1] ?? []);
-export const RELEASES: string[] = [...new Set([...STORED, RELEASE])].sort();
+const byVersion = (a: string, b: string): number => a.localeCompare(b, "en", { numeric: true });
+export const RELEASES: string[] = [...new Set([...STORED, RELEASE])].sort(byVersion);
 
 export const releasesFrom = (first: string): string[] =>
-  RELEASES.filter((release) => release.localeCompare(first, "en", { numeric: true }) >= 0);
+  RELEASES.filter((release) => byVersion(release, first) >= 0);
 
 let unreleased: ReturnType<typeof makeSnapshot> | undefined;
 
@@ -29,7 +31,7 @@ export async function opened(
   body: (kv: Deno.Kv, facts: Facts) => Promise<void>,
 ): Promise<void> {
   const { rows, facts } = await read(release);
-  using kv = await Deno.openKv(":memory:");
+  using kv = await openMemoryStore();
   await load(kv, rows);
   // A minute later its heartbeat has expired, so the start does not watch it.
   await openSchema({ kv, now: () => facts.now + MINUTE_MS, jobShards: 8 });

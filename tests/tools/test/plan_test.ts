@@ -29,6 +29,7 @@ function planned(mode: Mode, ...args: string[]) {
     after,
     files: isolatesOf(result).flat(),
     workers: result.workers,
+    isQuick: result.isQuick,
   };
 }
 
@@ -100,6 +101,13 @@ Deno.test("test runner: flags go on to deno test, and their values are not taken
   assert.ok(!planned("fast", "--check").test.includes("--no-check"));
 });
 
+Deno.test("test runner: only the fast tier's own files run small and on the inline store", () => {
+  assert.ok(planned("fast").isQuick && planned("fast", FAST[0]!).isQuick);
+  for (const mode of ["system", "long", "coverage"] as const) assert.ok(!planned(mode).isQuick, mode);
+  for (const arg of ["--full", "--store-delays", SYSTEM[0]!]) assert.ok(!planned("fast", arg).isQuick, arg);
+  assert.ok(!planned("fast", "--full").test.includes("--full"));
+});
+
 Deno.test("test runner: tiers that wait for stores or processes have more workers than cores", () => {
   assert.deepEqual((["fast", "system", "long"] as const).map((tier) => planned(tier).workers), [3, 4, 2]);
 });
@@ -125,8 +133,9 @@ Deno.test("test runner: a file for Node is in no tier of Deno, even when it is n
   }
 });
 
-Deno.test("test runner: the whole long tier also runs 2,000 seeds, mutation and the invariants' breaks", () => {
+Deno.test("test runner: the whole long tier also runs the fast tier in full, 2,000 seeds, mutation and the invariants' breaks", () => {
   assert.deepEqual(planned("long").after.map((args) => args.join(" ")), [
+    "task test --full",
     "task sim --seeds 2000",
     "task mutate",
     "task promises",

@@ -21,6 +21,7 @@ import {
   twoSites,
 } from "./support.ts";
 import { incidentKeys } from "../../../../lib/store/rows/incidents.ts";
+import { sized } from "../../../support/sizes.ts";
 
 async function partnerKey(site: Site): Promise<string> {
   await site.ok("PUT", "/v1/event-types/order.paid", { schema: true, example: 1 });
@@ -157,7 +158,7 @@ Deno.test("deletion: after a crash behind any of its commits, another instance c
     const first = await siteOf(w);
     await first.ok("PUT", "/v1/event-types/order.paid", { schema: true, example: 1 });
     let crashes = 0;
-    for (let site = first;; crashes++) {
+    for (let site = first;; crashes += sized(4, 1)) {
       const marks = await small(w, site), { isolate } = site;
       let commits = 0;
       isolate.kv.afterCommit = (_, keys) => {

@@ -10,6 +10,7 @@ import { goodRequest, things } from "../../../routes/api/things.ts";
 import { signedInPerson } from "../../../lib/oidc/person.ts";
 import { svixRequest } from "../../../routes/svix/support/requests.ts";
 import { ENTRANCES, isAllowed, keyOf, nameOf, WEAKEST_ROLE, withoutEffect } from "./support.ts";
+import { sized } from "../../../support/sizes.ts";
 
 const PAGES = consoleRows.filter(({ movedTo }) => movedTo === undefined);
 /** A change that support may make. `limits_test.ts` tries the other fields. */
@@ -77,7 +78,7 @@ Deno.test(
   }, SVIX_ON),
 );
 
-for (const role of ROLE_NAMES) {
+for (const [nth, role] of ROLE_NAMES.entries()) {
   Deno.test(
     `role matrix: ${role} on /v1`,
     withWatchedApi(async (api) => {
@@ -130,7 +131,8 @@ for (const role of ROLE_NAMES) {
     );
   }
 
-  for (const [entrance, enter] of Object.entries(ENTRANCES)) {
+  const entrances = Object.entries(ENTRANCES);
+  for (const [entrance, enter] of sized([entrances[nth % entrances.length]!], entrances)) {
     Deno.test(
       `role matrix: ${role} on every page and form, by ${entrance}`,
       withWatchedApi(async (api) => {

@@ -6,11 +6,12 @@ import { Secret, type Secrets } from "../../../../lib/settings/config.ts";
 import type { SecretsRecord } from "../../../../lib/store/rows/store.ts";
 import { HASH_KEY } from "../../../support/isolate.ts";
 import { opened, RELEASES, releasesFrom } from "../../../support/snapshots/opened.ts";
+import { sampleOf } from "../../../support/sizes.ts";
 
 const MASTER_KEY = new Uint8Array(32).fill(1);
 const OTHER = new Secret(new Uint8Array(32).fill(200));
 
-for (const release of RELEASES) {
+for (const release of sampleOf(RELEASES)) {
   Deno.test(`secrets: the store of ${release} takes its own, and refuses others where its rows can tell`, () =>
     opened(release, async (kv, facts) => {
       const own: Secrets = {

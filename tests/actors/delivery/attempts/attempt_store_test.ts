@@ -22,6 +22,7 @@ import {
 import type { AttemptId, EventId, EventKey, TenantId } from "../../../../lib/ids.ts";
 import { ENDPOINT, firstOf, START, ulidAt } from "./attempts.ts";
 import { fc } from "../../../support/runs.ts";
+import { openMemoryStore } from "../../../support/memory_store.ts";
 
 async function write(kv: Deno.Kv, writes: Write[]): Promise<void> {
   const commit = kv.atomic();
@@ -63,7 +64,7 @@ const bound = fc.option(
 Deno.test("D1: attempts are listed once, in order, as they were recorded, in any range and both directions", async () => {
   await fc.assert(
     fc.asyncProperty(drawn, bound, bound, fc.boolean(), async (attempts, from, to, reverse) => {
-      using kv = await Deno.openKv(":memory:");
+      using kv = await openMemoryStore();
       for (let n = 0; n <= 5; n++) {
         const mine = attempts.filter(({ commit }) => commit === n);
         const of = (retry: boolean) => mine.filter((one) => one.retry === retry).map(({ row }) => row);
@@ -99,7 +100,7 @@ Deno.test("D1: attempts are listed once, in order, as they were recorded, in any
 });
 
 Deno.test("D1: first attempts and the marks of their buckets are found among many other attempts", async () => {
-  using kv = await Deno.openKv(":memory:");
+  using kv = await openMemoryStore();
   const events = [0, 1, 2, 4_000, 4_001, 90_000].map((ms, n) => ulidAt(ms, n) as EventKey);
   await write(kv, firstWrites(ENDPOINT, events.map((event) => firstOf(event))));
   for (let i = 0; i < 400; i++) {
@@ -124,7 +125,7 @@ Deno.test("D1: first attempts and the marks of their buckets are found among man
 Deno.test("D1: late first attempts are listed as they were recorded, and are the state of their deliveries", async () => {
   await fc.assert(
     fc.asyncProperty(drawn, async (attempts) => {
-      using kv = await Deno.openKv(":memory:");
+      using kv = await openMemoryStore();
       const late = attempts.map(({ commit, row }, n) => {
         const ms = 10_000 + row.duration_ms % 100, id = `dlv_${ulidAt(ms, n)}` as AttemptId;
         const first: AttemptRow = { ...row, id, created_at: START + ms, attempt: 1, status: "succeeded" };
@@ -146,7 +147,7 @@ Deno.test("D1: late first attempts are listed as they were recorded, and are the
 });
 
 Deno.test("blocks: each fits a value, however different its attempts are", async () => {
-  using kv = await Deno.openKv(":memory:");
+  using kv = await openMemoryStore();
   const rows = Array.from({ length: 250 }, (_, n) =>
     firstOf(ulidAt(n % 32, n) as EventKey, {
       event_type: `${"é".repeat(120)}.${n}`,

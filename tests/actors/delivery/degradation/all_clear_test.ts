@@ -1,6 +1,7 @@
 /** No all-clear is sent while a type still fails, whichever way it failed before, and however slowly it fails. */
 import assert from "node:assert/strict";
 import { BAD, GOOD, shop, times } from "./support.ts";
+import { sized } from "../../../support/sizes.ts";
 
 const SCHEDULE = [30, 600, 3_600];
 
@@ -15,8 +16,9 @@ async function traffic(e, seconds, types = []) {
   return [...seen];
 }
 
-for (const before of [503, 500, "hang"]) {
-  for (const after of [422, 503, "hang"]) {
+const AFTER = [422, 503, "hang"];
+for (const [i, before] of ["hang", 503, 500].entries()) {
+  for (const after of sized([AFTER[i]], AFTER)) {
     Deno.test(
       `after an outage with ${before}, a type that gets ${after} prevents the all-clear`,
       shop(async (e, { w }) => {
@@ -33,7 +35,7 @@ for (const before of [503, 500, "hang"]) {
   }
 }
 
-for (const types of [[], [GOOD, BAD]]) {
+for (const types of sized([[]], [[], [GOOD, BAD]])) {
   Deno.test(
     `a burst of timeouts of one type gets no all-clear, with ${types.length} types sent later`,
     shop(async (e, { w }) => {

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { MINUTE_MS, SECOND_MS } from "../../../../lib/limits.ts";
 import { BAD, GOOD, type Shop, shop, times } from "./support.ts";
+import { sized } from "../../../support/sizes.ts";
 
 const SCHEDULE = [30, 120, 600, 3_600];
 const SEVERAL_BAD = [BAD, "invoice.sent", "invoice.voided"];
@@ -45,8 +46,8 @@ const RECEIVERS: [status: number, bad: string[], ordered: boolean][] = [[503, [B
   SEVERAL_BAD,
   true,
 ]];
-for (const [name, traffic] of Object.entries(TRAFFIC)) {
-  for (const [status, bad, ordered] of RECEIVERS) {
+for (const [nth, [name, traffic]] of Object.entries(TRAFFIC).entries()) {
+  for (const [status, bad, ordered] of sized([RECEIVERS[nth % 2]!], RECEIVERS)) {
     Deno.test(
       `${status} to ${bad.length} of the types is one incident: ${name}${ordered ? ", ordered" : ""}`,
       shop(async (e, { w, site, tenant }) => {

@@ -9,6 +9,7 @@ import { orderKeys } from "../../../../lib/store/rows/order.ts";
 import { jobs } from "../../../support/rows.ts";
 import { type World, world } from "../../../support/world.ts";
 import { ordered, run, URL } from "./support.ts";
+import { fullSizeTest } from "../../../support/sizes.ts";
 
 /** An instance whose events are fanned out only when some pump looks. */
 async function slowInstance(w: World) {
@@ -123,7 +124,7 @@ Deno.test("Q1: events in an application's own commit are in order, too", () =>
     assert.deepEqual(o.arrived(), ["a1", "a2", "a3"]);
   }));
 
-Deno.test("Q1: more gaps than a line keeps lose no event", () =>
+fullSizeTest("Q1: more gaps than a line keeps lose no event", () =>
   world(async (w) => {
     const o = await ordered(w), slow = await slowInstance(w), pairs = MAX_GAPS + 3;
     for (let i = 0; i < pairs; i++) for (const at of [slow, w.first]) await o.append("a", 1, { at });

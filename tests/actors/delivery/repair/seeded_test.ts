@@ -6,6 +6,7 @@ import { seeded } from "../../../support/manual_time.ts";
 import { jobs } from "../../../support/rows.ts";
 import { type World, world } from "../../../support/world.ts";
 import { finished, ORDERED, repairsLogged, URL } from "./support.ts";
+import { sized } from "../../../support/sizes.ts";
 
 const OPTIONS = { repairs: true, hotHandOff: false };
 const OWNERS = ["a", "b", "c"], FILTER = { filter: { wanted: true } };
@@ -59,7 +60,7 @@ async function run(w: World, random: () => number): Promise<void> {
   }
 }
 
-for (let seed = 1; seed <= 4; seed++) {
+for (let seed = 1; seed <= sized(1, 4); seed++) {
   Deno.test(`J1: with jobs deleted at random, each delivery arrives once and in order (seed ${seed})`, () =>
     world((w) => run(w, seeded(seed)), { ...OPTIONS, seed }));
 }

@@ -10,6 +10,7 @@ import { recoveryKeys, type RecoveryRow } from "../../../../lib/store/rows/recov
 import type { TenantRow } from "../../../../lib/store/rows/tenants.ts";
 import { attempts, changeEvent } from "../../../support/rows.ts";
 import { type World, world } from "../../../support/world.ts";
+import { fullSizeTest } from "../../../support/sizes.ts";
 
 const URL = "https://hooks.example.com/in";
 const ALL = { what: ["missed", "dead", "failing"] } as const;
@@ -40,30 +41,33 @@ const figures = ({ state, count, queued, delivered, failed, gone }: RecoveryRow)
 const recoveriesOf = (w: World, at = w.first): Recoveries => at.system.recoveries;
 const sent = (w: World) => w.net.received.map(({ id }) => id);
 
-Deno.test("recovery: whatever was missed is delivered, more than a replay takes, in order and once", () =>
-  world(async (w) => {
-    // At this rate the lane never runs empty, so only the job rows of one step (24 events) can overtake each other.
-    const tenant = await w.tenant(), endpoint = await w.endpoint(tenant, URL, { max_per_second: 100 });
-    const missed = await miss(w, tenant, endpoint.id, 1_499);
-    w.net.at(URL, 500);
-    const failing = await w.done(w.append(tenant, 1));
-    await w.advance(SECOND_MS);
-    w.net.at(URL, 204);
-    w.net.received.length = 0;
-    assert.deepEqual(await w.done(recoveriesOf(w).preview(endpoint.id, ALL)), { count: 1_500 });
-    const row = await w.done(recoveriesOf(w).start(endpoint.id, ALL));
-    await w.advance(MINUTE_MS);
-    assert.deepEqual(figures(await now(w, row)), {
-      ...{ state: "done", count: 1_500, queued: 1_500, delivered: 1_500, failed: 0, gone: 0 },
-    });
-    assert.equal(w.net.received.length, 1_500);
-    assert.equal(new Set(sent(w)).size, 1_500);
-    const place = new Map([...missed, ...failing].map(({ id }, i) => [id as string, i]));
-    const late = sent(w).map((id, i) => Math.abs(place.get(id)! - i));
-    assert.ok(Math.max(...late) < 24, `an event came ${Math.max(...late)} places from its own`);
-    assert.deepEqual(await Array.fromAsync(w.store.list({ prefix: recoveryKeys.allMissed() })), []);
-    assert.deepEqual(await Array.fromAsync(w.store.list({ prefix: recoveryKeys.allRunning() })), []);
-  }));
+fullSizeTest(
+  "recovery: whatever was missed is delivered, more than a replay takes, in order and once",
+  () =>
+    world(async (w) => {
+      // At this rate the lane never runs empty, so only the job rows of one step (24 events) can overtake each other.
+      const tenant = await w.tenant(), endpoint = await w.endpoint(tenant, URL, { max_per_second: 100 });
+      const missed = await miss(w, tenant, endpoint.id, 1_499);
+      w.net.at(URL, 500);
+      const failing = await w.done(w.append(tenant, 1));
+      await w.advance(SECOND_MS);
+      w.net.at(URL, 204);
+      w.net.received.length = 0;
+      assert.deepEqual(await w.done(recoveriesOf(w).preview(endpoint.id, ALL)), { count: 1_500 });
+      const row = await w.done(recoveriesOf(w).start(endpoint.id, ALL));
+      await w.advance(MINUTE_MS);
+      assert.deepEqual(figures(await now(w, row)), {
+        ...{ state: "done", count: 1_500, queued: 1_500, delivered: 1_500, failed: 0, gone: 0 },
+      });
+      assert.equal(w.net.received.length, 1_500);
+      assert.equal(new Set(sent(w)).size, 1_500);
+      const place = new Map([...missed, ...failing].map(({ id }, i) => [id as string, i]));
+      const late = sent(w).map((id, i) => Math.abs(place.get(id)! - i));
+      assert.ok(Math.max(...late) < 24, `an event came ${Math.max(...late)} places from its own`);
+      assert.deepEqual(await Array.fromAsync(w.store.list({ prefix: recoveryKeys.allMissed() })), []);
+      assert.deepEqual(await Array.fromAsync(w.store.list({ prefix: recoveryKeys.allRunning() })), []);
+    }),
+);
 
 Deno.test("recovery: a test that failed is nothing that the endpoint misses", () =>
   world(async (w) => {

@@ -121,7 +121,7 @@ Deno.test(
     const [error] = await outputs(), key = transformationKeys.transformation(id, 1);
     const { value } = await w.store.get(key);
     await w.store.atomic().set(key, { ...value, code: returning("{ ...event, body: 7 }") }).commit();
-    await w.advance(62 * MINUTE_MS); // the cached code expires
+    await w.jump(62 * MINUTE_MS); // the cached code expires
     await w.done(w.first.system.sweep());
     await w.advance(1_000);
     assert.deepEqual(bodies(), []);

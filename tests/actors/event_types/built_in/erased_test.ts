@@ -3,10 +3,11 @@ import assert from "node:assert/strict";
 import { messages } from "./causes/messages.ts";
 import { outcomes } from "./causes/outcomes.ts";
 import { sentBy } from "./scene.ts";
+import { sized } from "../../../support/sizes.ts";
 
 for (const [type, causes] of Object.entries({ ...messages, ...outcomes })) {
   Deno.test(`an event that names a message is erased with it: ${type}`, async () => {
-    for (const cause of Object.values(causes)) {
+    for (const cause of Object.values(causes).slice(0, sized(1, Infinity))) {
       await sentBy(type, cause, async ({ call, tenant, identity }, { id, data }) => {
         const message_id = data.message?.id ?? data.message_id ?? data.source_message_id;
         if (message_id === null) return; // an address that was suppressed without one

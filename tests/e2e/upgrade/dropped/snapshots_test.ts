@@ -5,8 +5,9 @@ import { check } from "../../../actors/delivery/repair/support.ts";
 import { makeIsolate } from "../../../support/isolate.ts";
 import { opened, RELEASES } from "../../../support/snapshots/opened.ts";
 import { World } from "../../../support/world.ts";
+import { sampleOf } from "../../../support/sizes.ts";
 
-for (const release of RELEASES) {
+for (const release of sampleOf(RELEASES)) {
   Deno.test(`upgrade from ${release}: a healthy store has nothing to repair`, () =>
     opened(release, async (kv, facts) => {
       const w = new World(kv, 1);

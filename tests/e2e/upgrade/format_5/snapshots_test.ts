@@ -10,6 +10,7 @@ import { attempts, endpointRow } from "../../../support/rows.ts";
 import { attemptFacts, type ReceiverFacts } from "../../../support/snapshots/facts.ts";
 import { answerAsReceivers, opened, releasesFrom } from "../../../support/snapshots/opened.ts";
 import { World } from "../../../support/world.ts";
+import { sampleOf } from "../../../support/sizes.ts";
 
 /** Every request as the dialer got it. Call it before the world has an isolate. */
 function recordDials(w: World): DialRequest[] {
@@ -74,7 +75,7 @@ async function checkSchedule(w: World, facts: ReceiverFacts, schedule: number[])
   }
 }
 
-for (const release of releasesFrom("0.7.0")) {
+for (const release of sampleOf(releasesFrom("0.7.0"))) {
   Deno.test(`upgrade from ${release}: endpoints keep their history, credentials, limits and code`, (t) =>
     opened(release, async (kv, facts) => {
       const w = new World(kv, 1), dials = recordDials(w), receivers = facts.receivers!;

@@ -18,6 +18,7 @@ import { ALL_URL, EU_URL } from "../../../support/snapshots/application.ts";
 import type { ApplicationFacts } from "../../../support/snapshots/facts.ts";
 import { answerAsReceivers, opened, releasesFrom } from "../../../support/snapshots/opened.ts";
 import { World } from "../../../support/world.ts";
+import { sampleOf } from "../../../support/sizes.ts";
 
 /** A later release may add fields. */
 function assertHas(actual: unknown, expected: unknown, path: string): void {
@@ -48,7 +49,7 @@ function checkOwed(w: World, { owed, secret }: ApplicationFacts): void {
   }
 }
 
-for (const release of releasesFrom("0.8.0")) {
+for (const release of sampleOf(releasesFrom("0.8.0"))) {
   Deno.test(`upgrade from ${release}: an application keeps its settings, messages and tokens`, (t) =>
     opened(release, async (kv, facts) => {
       const w = new World(kv, 1), app = facts.application!, at = `/api/v1/app/${app.uid}`;

@@ -12,10 +12,11 @@ import { checkInvariants } from "../../../support/invariants.ts";
 import { attempts, endpoints, events } from "../../../support/rows.ts";
 import { answerAsReceivers, opened, RELEASES, releasesFrom } from "../../../support/snapshots/opened.ts";
 import { World } from "../../../support/world.ts";
+import { sampleOf } from "../../../support/sizes.ts";
 
 const OLDER = RELEASES.filter((release) => !releasesFrom("0.9.0").includes(release));
 
-for (const release of OLDER) {
+for (const release of sampleOf(OLDER)) {
   Deno.test(`upgrade from ${release}: a search by owner finds its events, before and after they are indexed`, () =>
     opened(release, async (kv, facts) => {
       const w = new World(kv, 1), { tenant, id: owner, sequence } = facts.owner;

@@ -14,6 +14,7 @@ import { attempts } from "../../../support/rows.ts";
 import type { WaitingFacts } from "../../../support/snapshots/facts.ts";
 import { answerAsReceivers, opened, releasesFrom } from "../../../support/snapshots/opened.ts";
 import { World } from "../../../support/world.ts";
+import { sampleOf } from "../../../support/sizes.ts";
 
 const FAMILIES = ["catch_up", "alert_queue", "erasing", "search", "search_batch", "day", "backlog_sample"];
 
@@ -27,7 +28,7 @@ async function checkSentEarly(w: World, { id, url, waiting }: WaitingFacts): Pro
   }
 }
 
-for (const release of releasesFrom("0.9.0")) {
+for (const release of sampleOf(releasesFrom("0.9.0"))) {
   Deno.test(`upgrade from ${release}: a catch-up, an alert and an erasure finish, and index and charts are read`, (t) =>
     opened(release, async (kv, facts) => {
       const w = new World(kv, 1), mail = new Mailbox();

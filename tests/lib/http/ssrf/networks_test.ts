@@ -9,6 +9,7 @@ import { parseSettings } from "../../../../lib/settings/config.ts";
 import { currentHost } from "../../../support/host.ts";
 import { fc, runs } from "../../../support/runs.ts";
 import { addressIsPublic, addressIsPublicOrIn } from "./second_guard.ts";
+import { sized } from "../../../support/sizes.ts";
 
 const parseConfig = (env: Record<string, string>) => parseSettings(env, currentHost());
 
@@ -147,7 +148,7 @@ test("allowed networks: no address is dialled that is neither public nor let in,
       dialled += seen.length;
       inside += seen.filter((text) => !addressIsPublic(text)).length;
     }),
-    runs(5_000),
+    runs(sized(1_000, 5_000)),
   );
-  assert.ok(inside > 50 && dialled > inside, `${dialled} dialled, ${inside} of them inside`);
+  assert.ok(inside > sized(10, 50) && dialled > inside, `${dialled} dialled, ${inside} of them inside`);
 });

@@ -9,6 +9,7 @@ import { parseCases } from "../../../../tools/ssrf.ts";
 import { ROOT } from "../../../support/runtime.ts";
 import { fc, mutated, runs } from "../../../support/runs.ts";
 import { addressIsPublic, notationsOf, urlIsFine, v6Bytes } from "./second_guard.ts";
+import { sized } from "../../../support/sizes.ts";
 
 const RULES = { apiHost: null, consoleHost: null, platformDomain: null, allowedTargets: new Set<string>() };
 const CASES = parseCases(readFileSync(`${ROOT}tests/corpus/ssrf_urls.tsv`, "utf8"));
@@ -73,7 +74,7 @@ test("ssrf_url_rules: two guards agree on mutated URLs of the corpus", () => {
     "https://" + t
   );
   const either = fc.oneof({ weight: 4, arbitrary: behind }, mutated(url, piece));
-  fc.assert(fc.property(either, agree), runs(20_000));
+  fc.assert(fc.property(either, agree), runs(sized(4_000, 20_000)));
 });
 
 test("ssrf_url_rules: two guards agree on URLs put together from pieces", () => {
@@ -82,7 +83,7 @@ test("ssrf_url_rules: two guards agree on URLs put together from pieces", () => 
   const made = fc.tuple(fc.constantFrom("https://", "HTTPS://", "https:/", "http://"), authority, rest);
   fc.assert(
     fc.property(made.map(([scheme, host, rest]) => scheme + host.join("") + rest), agree),
-    runs(5_000),
+    runs(sized(1_000, 5_000)),
   );
 });
 
@@ -98,7 +99,7 @@ test("ssrf_url_rules: no notation of any IPv4 address passes for a host name", (
         agree(text);
       }
     }),
-    runs(2_000),
+    runs(sized(400, 2_000)),
   );
 });
 
@@ -143,7 +144,7 @@ test("ssrf_ranges: two guards agree on addresses, near the edges, anywhere and m
     fc.property(fc.oneof({ weight: 3, arbitrary: address }, odd), (text) => {
       assert.equal(judgeAnswers([text]).ok, addressIsPublic(text), text);
     }),
-    runs(10_000),
+    runs(sized(2_000, 10_000)),
   );
 });
 
@@ -154,7 +155,7 @@ test("ssrf_ranges: a look-up passes exactly when both guards pass each of its an
       assert.equal(judgeAnswers(answers).ok, fine);
       assert.equal(judgeAnswers([...answers].reverse()).ok, fine);
     }),
-    runs(2_000),
+    runs(sized(400, 2_000)),
   );
 });
 

@@ -6,6 +6,7 @@ import { eventKeys } from "../../../../lib/store/rows/events.ts";
 import type { OwnerRef } from "../../../../lib/store/rows/owners.ts";
 import { type Scope, tenantKeys } from "../../../../lib/store/rows/tenants.ts";
 import { fc, runs } from "../../../support/runs.ts";
+import { openMemoryStore } from "../../../support/memory_store.ts";
 
 const PARTNER = "ptn_1" as PartnerId;
 const tenantOf = (n: number) => `ten_${n}` as TenantId;
@@ -23,7 +24,7 @@ Deno.test("a producer's id finds all its events of a scope, whoever else uses it
       fc.uniqueArray(event, { selector: (one) => JSON.stringify(one), maxLength: 30 }),
       fc.uniqueArray(fc.nat(7), { maxLength: 5 }),
       async (events, ofPartner) => {
-        using kv = await Deno.openKv(":memory:");
+        using kv = await openMemoryStore();
         for (const n of ofPartner) await kv.set(tenantKeys.tenantOfPartner(PARTNER, tenantOf(n)), true);
         for (const [n, { id, kind, tenant, owner }] of events.entries()) {
           const at = eventKeys.eventAlias(id as GivenId, { kind, tenant: tenantOf(tenant), id: owner });

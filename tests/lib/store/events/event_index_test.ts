@@ -20,6 +20,7 @@ import { type EventIndex, eventIndex, eventKeys } from "../../../../lib/store/ro
 import { DAY_MS, HOUR_MS } from "../../../../lib/limits.ts";
 import { world } from "../../../support/world.ts";
 import { fc } from "../../../support/runs.ts";
+import { openMemoryStore } from "../../../support/memory_store.ts";
 
 const START = 32 * 5e10;
 const tenants = ["ten_A", "ten_B"] as TenantId[], partners = ["ptn_A", "ptn_B"] as PartnerId[];
@@ -83,7 +84,7 @@ const bound = fc.oneof(
 Deno.test("S1: an index tells of its own events alone, once, in order, in any range and both directions", async () => {
   await fc.assert(
     fc.asyncProperty(drawn, bound, bound, fc.boolean(), async (events, from, to, reverse) => {
-      using kv = await Deno.openKv(":memory:");
+      using kv = await openMemoryStore();
       for (let n = 0; n <= 5; n++) {
         const mine = events.filter(({ commit }) => commit === n);
         if (n > 0) await writeNew(kv, mine);
@@ -159,7 +160,7 @@ Deno.test("index: a block that would be too large is two, each under its own fir
   const writes = indexWrites(events);
   assert.ok(writes.length > 1 && writes.length < 10, `${writes.length} blocks`);
   assert.ok(measure([], writes).maxValue <= MAX_BLOCK_BYTES);
-  using kv = await Deno.openKv(":memory:");
+  using kv = await openMemoryStore();
   await writeNew(kv, events);
   for await (const { key, value } of kv.list<EventIndex>({ prefix: [] })) {
     assert.ok(eventIndex.safeParse(value).success);
@@ -193,7 +194,7 @@ Deno.test("index: what a commit leaves free for its events is never less than th
 });
 
 Deno.test("index: a short page of a long list reads a few rows", async () => {
-  using kv = await Deno.openKv(":memory:");
+  using kv = await openMemoryStore();
   for (let commit = 0; commit < 100; commit++) {
     await writeNew(kv, Array.from({ length: 20 }, (_, n) => eventOf({ key: keyAt(commit * 10 + n / 4, n) })));
   }

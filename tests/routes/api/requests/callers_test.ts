@@ -11,13 +11,14 @@ import { authenticate, callerOf, demand } from "../../../../routes/server/auth.t
 import { makeCommitter } from "../../../../lib/store/commit/committer.ts";
 import { keyRow, TENANTS } from "../../../support/callers.ts";
 import { watch } from "../../../support/watched_kv.ts";
+import { openMemoryStore } from "../../../support/memory_store.ts";
 
 const PEPPER = new Uint8Array(32).fill(3), NOW = 1_800_000_000_000;
 const rowOf = (text: string, change: Partial<KeyRow> = {}): KeyRow =>
   keyRow("platform", { hash: hashKey(text, PEPPER), created_at: NOW, ...change });
 
 async function withCache(body: (c: Awaited<ReturnType<typeof bench>>) => Promise<void>): Promise<void> {
-  const store = await Deno.openKv(":memory:");
+  const store = await openMemoryStore();
   try {
     await body(await bench(store));
   } finally {

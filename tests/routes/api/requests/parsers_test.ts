@@ -14,6 +14,7 @@ import { DAY_MS } from "../../../../lib/limits.ts";
 import { parseRetryAfter } from "../../../../lib/http/retry_after.ts";
 import { type CursorScope, makeCursor, openCursor } from "../../../../routes/server/cursor.ts";
 import { fc, mutated, runs } from "../../../support/runs.ts";
+import { sized } from "../../../support/sizes.ts";
 
 const put = fc.oneof(
   fc.constantFrom("c_", ".", "_", "=", "-", " ", "\n", "\0", "pm1.", "pmk_live_", "A", "é", "０"),
@@ -50,7 +51,7 @@ Deno.test("cursors: any change, any other time, operation or key is 400 or 410, 
       assert.equal(refusedAs(() => openCursor(cursor, now, scope)), 200);
       assert.equal(refusedAs(() => openCursor(other, now, scope)), 400, other);
     }),
-    runs(2_000),
+    runs(sized(400, 2_000)),
   );
   fc.assert(
     fc.property(
@@ -78,7 +79,7 @@ Deno.test("cursors: any change, any other time, operation or key is 400 or 410, 
       fc.string({ unit: "binary" }),
       (text) => refusedAs(() => openCursor(text, now, scope)) === 400,
     ),
-    runs(500),
+    runs(sized(100, 500)),
   );
 });
 
@@ -99,7 +100,7 @@ Deno.test("api_keys: any change of a key is no key, or one that does not match",
         assert.match(other, new RegExp(`^pmk_${parsed.mode}_${parsed.lookup}_[a-z0-9]{52}$`));
       }
     }),
-    runs(1_000),
+    runs(sized(200, 1_000)),
   );
 });
 
@@ -146,7 +147,7 @@ Deno.test("ids: a text is an id of a kind exactly when it is the prefix and 26 c
         [...rest].every((c) => alphabet.has(c)) && rest[0]! < "8";
       assert.equal(parseId(kind, text), good ? text : null);
     }),
-    runs(5_000),
+    runs(sized(1_000, 5_000)),
   );
   fc.assert(
     fc.property(fc.anything(), (value) => typeof value === "string" || parseId("event", value) === null),
@@ -168,7 +169,7 @@ Deno.test("ids: a ULID keeps its time and bytes, in the order of time then bytes
       else if (order === -1) assert.equal(a, b);
       else assert.equal(a < b, r1[order]! < r2[order]!);
     }),
-    runs(500),
+    runs(sized(100, 500)),
   );
 });
 
@@ -221,7 +222,7 @@ Deno.test("Retry-After: seconds and every HTTP date mean what they say; any othe
       const ms = parseRetryAfter(text, now);
       assert.ok(ms === null || Number.isFinite(ms) && ms > 0 && ms <= DAY_MS, `${text}: ${ms}`);
     }),
-    runs(3_000),
+    runs(sized(600, 3_000)),
   );
 });
 

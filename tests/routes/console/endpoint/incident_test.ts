@@ -7,6 +7,7 @@ import { inPortal, type Portal, URL } from "../backlog/support.ts";
 import { signedIn } from "../support.ts";
 import { look, press } from "./support.ts";
 import { Stats } from "../../../../actors/delivery/stats/stats.ts";
+import { fullSizeTest } from "../../../support/sizes.ts";
 
 /** From now on pages get the present count, as they do on a large store until its next one is done. */
 async function freezeCount({ api, w }: Portal): Promise<void> {
@@ -209,7 +210,7 @@ Deno.test(
   }),
 );
 
-Deno.test(
+fullSizeTest(
   "endpoint incident: a partial resend leaves an exact count, or one that is marked as an estimate",
   inPortal(async (p) => {
     const report = async () => {

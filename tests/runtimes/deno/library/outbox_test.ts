@@ -23,6 +23,10 @@ import { within } from "../../../support/within.ts";
 const URL_ONE = "https://one.example.com/in";
 const ID = "evt_01K0000000000000000000000A" as GivenId;
 
+/** The library takes an application's `Deno.Kv`, in every tier. */
+const onDenoKv: typeof world = (body, options) =>
+  world(body, { ...options, open: () => Deno.openKv(":memory:") });
+
 async function typed(w: World): Promise<TenantRow> {
   const tenant = await w.tenant(await w.partner());
   await w.first.system.eventTypes.put(tenant.id, {
@@ -47,7 +51,7 @@ async function rowsOf(kv: Deno.Kv): Promise<Map<string, unknown>> {
 const order = (n: number) => ["order", n];
 
 Deno.test("O1: the event is there exactly when the application's commit is", async () => {
-  await world(async (w) => {
+  await onDenoKv(async (w) => {
     const tenant = await typed(w), outbox = outboxOf(w), before = await rowsOf(w.store);
     const event = { tenant: tenant.id, owner: "order-1", type: "order.paid", data: { n: 1 } };
 
@@ -65,7 +69,7 @@ Deno.test("O1: the event is there exactly when the application's commit is", asy
 });
 
 Deno.test("O1: the rows are those an owner's own turn writes", async () => {
-  await world(async (w) => {
+  await onDenoKv(async (w) => {
     const tenant = await typed(w);
     const grown = async (act: () => Promise<unknown>) => {
       const before = await rowsOf(w.store);
@@ -108,7 +112,7 @@ Deno.test("O1: the rows are those an owner's own turn writes", async () => {
 });
 
 Deno.test("O2: sequences go on from the owner's, two events of one commit in order, and a stale one does not commit", async () => {
-  await world(async (w) => {
+  await onDenoKv(async (w) => {
     const tenant = await typed(w), outbox = outboxOf(w);
     await w.append(tenant, 2, "order-1");
     const event = { tenant: tenant.id, owner: "order-1", type: "order.paid", data: { n: 1 } };
@@ -128,7 +132,7 @@ Deno.test("O2: sequences go on from the owner's, two events of one commit in ord
 });
 
 Deno.test("O2: an id appended before is answered and spends no number, in the same commit and in a later one", async () => {
-  await world(async (w) => {
+  await onDenoKv(async (w) => {
     const tenant = await typed(w), outbox = outboxOf(w);
     const event = { tenant: tenant.id, owner: "o", type: "order.paid", data: { n: 1 }, event_id: ID };
     const operation = w.store.atomic();
@@ -146,7 +150,7 @@ Deno.test("O2: an id appended before is answered and spends no number, in the sa
 });
 
 Deno.test("J1: a running system in another process delivers what the library appended within two seconds", async () => {
-  await world(async (w) => {
+  await onDenoKv(async (w) => {
     const tenant = await typed(w), outbox = outboxOf(w);
     await w.endpoint(tenant, URL_ONE);
     await w.advance(SECOND_MS);
@@ -164,7 +168,7 @@ Deno.test("J1: a running system in another process delivers what the library app
 });
 
 Deno.test("J1: the doorbell rings in the commit, at most once a second", async () => {
-  await world(async (w) => {
+  await onDenoKv(async (w) => {
     const tenant = await typed(w), outbox = outboxOf(w, true), rung = Promise.withResolvers<unknown>();
     let rings = 0;
     const listening = w.store.listenQueue((message) => (rings++, rung.resolve(message)));
@@ -181,7 +185,7 @@ Deno.test("J1: the doorbell rings in the commit, at most once a second", async (
 });
 
 Deno.test("outbox: what cannot be appended says why and puts nothing on the operation", async () => {
-  await world(async (w) => {
+  await onDenoKv(async (w) => {
     const tenant = await typed(w), outbox = makePublic(w.store), before = await rowsOf(w.store);
     const good = { tenant: tenant.id as string, owner: "o", type: "order.paid", data: { n: 1 } as unknown };
     const cases: [Partial<typeof good> & { eventId?: string }, string, string | undefined][] = [
@@ -211,7 +215,7 @@ Deno.test("outbox: what cannot be appended says why and puts nothing on the oper
 });
 
 Deno.test("outbox: numbers and text of the data go out as JSON has them", async () => {
-  await world(async (w) => {
+  await onDenoKv(async (w) => {
     const tenant = await typed(w), outbox = makePublic(w.store), operation = w.store.atomic();
     const data = { n: 1, at: new Date(0), gone: undefined, text: "é\u2028" };
     const { id, type, sequence, duplicate } = await outbox.append(operation, {
@@ -228,7 +232,7 @@ Deno.test("outbox: numbers and text of the data go out as JSON has them", async 
 });
 
 Deno.test("outbox: all events of an owner on one operation take one check of it, for denokv takes ten", async () => {
-  await world(async (w) => {
+  await onDenoKv(async (w) => {
     const { id: tenant } = await typed(w), outbox = outboxOf(w);
     const operation = w.store.atomic(), check = operation.check.bind(operation);
     let checks = 0;
@@ -267,7 +271,7 @@ Deno.test("W1: a commit whose answer was lost on the way is known to be written,
 });
 
 Deno.test("with unknownTypes: register, a new type is written in the commit of its first event", async () => {
-  await world(async (w) => {
+  await onDenoKv(async (w) => {
     const tenant = await typed(w), key = eventKeys.eventType("platform", "orders/create");
     const event = { tenant: tenant.id, owner: "o", type: "orders/create", data: {} };
     const refusal = (error: OutboxError) => error.fix.includes('unknownTypes: "register"');
@@ -289,7 +293,7 @@ Deno.test("with unknownTypes: register, a new type is written in the commit of i
 });
 
 Deno.test("a tenant's policy unknown_types overrides the option", async () => {
-  await world(async (w) => {
+  await onDenoKv(async (w) => {
     const tenant = await typed(w), event = { tenant: tenant.id, owner: "o", type: "order.new", data: {} };
     const setPolicy = (unknown_types: string) =>
       w.store.set(tenantKeys.tenant(tenant.id), { ...tenant, policy: { ...tenant.policy, unknown_types } });

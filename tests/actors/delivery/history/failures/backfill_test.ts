@@ -11,8 +11,10 @@ import { watch } from "../../../../support/watched_kv.ts";
 import { migrateSteps } from "../../../../support/migrations.ts";
 import { World } from "../../../../support/world.ts";
 import { allOf, checkEventFilters, checkIndex, indexKeys, pickyEndpoint, refusedEvents } from "./support.ts";
+import { openMemoryStore } from "../../../../support/memory_store.ts";
+import { sampleOf } from "../../../../support/sizes.ts";
 
-for (const release of RELEASES) {
+for (const release of sampleOf(RELEASES)) {
   Deno.test(`upgrade from ${release}: every migration ends, and its failures are in the index`, () =>
     opened(release, async (kv, facts) => {
       const w = new World(kv, 1);
@@ -36,7 +38,7 @@ for (const release of RELEASES) {
 }
 
 Deno.test("U1: the backfill waits for all instances, resumes after a stop, and yields to a retry", async () => {
-  using store = await Deno.openKv(":memory:");
+  using store = await openMemoryStore();
   await store.set(storeKeys.schema(), { version: 7, job_shards: 1 });
   const w = new World(store, 1),
     schema = await openSchema({ kv: store, now: w.now, jobShards: 1 });
@@ -81,7 +83,7 @@ Deno.test("U1: the backfill waits for all instances, resumes after a stop, and y
 });
 
 Deno.test("backfills that end together are all noted", async () => {
-  using kv = await Deno.openKv(":memory:");
+  using kv = await openMemoryStore();
   await kv.set(storeKeys.schema(), { version: 8, job_shards: 1, raised_at: 0 });
   const schema = await openSchema({ kv, now: () => HOUR_MS, jobShards: 1 });
   await Promise.all([

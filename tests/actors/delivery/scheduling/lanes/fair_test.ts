@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { MINUTE_MS, SECOND_MS } from "../../../../../lib/limits.ts";
 import { jobs } from "../../../../support/rows.ts";
 import { type World, world } from "../../../../support/world.ts";
+import { fullSizeTest } from "../../../../support/sizes.ts";
 
 const CALM = "https://calm.example.com/in";
 const BUSY = "https://busy.example.com/in";
@@ -58,39 +59,45 @@ Deno.test("F1: a tenant whose work fills its room in memory leaves the hot hand-
     for (const url of busy) assert.equal(new Set(w.net.to(url).map((request) => request.id)).size, 110);
   }, { maxInFlight: 10 }));
 
-Deno.test("F1: due rows of a tenant without room keep nobody else's from being found", () =>
-  world(async (w) => {
-    const bad = await w.tenant(), good = await w.tenant();
-    await w.endpoint(bad, BUSY);
-    await w.endpoint(good, CALM);
-    const gate = Promise.withResolvers<number>();
-    w.net.at(BUSY, gate.promise);
-    for (let i = 0; i < 800; i++) await w.append(bad, 1, "bad");
-    await w.append(good, 1, "good");
-    await w.settle();
-    assert.ok((await jobs(w)).length > 600, "they wait in the store");
-    assert.equal(w.net.to(CALM).length, 1, "found behind them");
-    await w.append(good, 1, "good");
-    await w.settle();
-    assert.equal(w.net.to(CALM).length, 2);
-    gate.resolve(200);
-    for (let i = 0; i < 10; i++) await w.advance(SECOND_MS);
-    assert.equal(new Set(w.net.to(BUSY).map((request) => request.id)).size, 800);
-  }, { maxInFlight: 10, hotHandOff: false, jobShards: 1 }));
+fullSizeTest(
+  "F1: due rows of a tenant without room keep nobody else's from being found",
+  () =>
+    world(async (w) => {
+      const bad = await w.tenant(), good = await w.tenant();
+      await w.endpoint(bad, BUSY);
+      await w.endpoint(good, CALM);
+      const gate = Promise.withResolvers<number>();
+      w.net.at(BUSY, gate.promise);
+      for (let i = 0; i < 800; i++) await w.append(bad, 1, "bad");
+      await w.append(good, 1, "good");
+      await w.settle();
+      assert.ok((await jobs(w)).length > 600, "they wait in the store");
+      assert.equal(w.net.to(CALM).length, 1, "found behind them");
+      await w.append(good, 1, "good");
+      await w.settle();
+      assert.equal(w.net.to(CALM).length, 2);
+      gate.resolve(200);
+      for (let i = 0; i < 10; i++) await w.advance(SECOND_MS);
+      assert.equal(new Set(w.net.to(BUSY).map((request) => request.id)).size, 800);
+    }, { maxInFlight: 10, hotHandOff: false, jobShards: 1 }),
+);
 
-Deno.test("F1: a replay of 1,000 events to an endpoint that fails is few requests a second", () =>
-  world(async (w) => {
-    const tenant = await w.tenant();
-    const endpoint = await w.endpoint(tenant, BUSY);
-    for (let i = 0; i < 10; i++) await w.append(tenant, 100);
-    await w.settle();
-    await w.advance(20 * SECOND_MS);
-    assert.equal(w.net.to(BUSY).length, 1_000);
-    w.net.at(BUSY, 404);
-    const window = { since: 0, until: w.now() + 1 };
-    const { queued } = await w.done(w.first.system.deliveries.replay(endpoint.id, window));
-    assert.equal(queued, 1_000);
-    await w.advance(10 * SECOND_MS);
-    const sent = w.net.to(BUSY).length - 1_000;
-    assert.ok(sent >= 10 && sent <= 150, `${sent} requests in ten seconds`);
-  }));
+fullSizeTest(
+  "F1: a replay of 1,000 events to an endpoint that fails is few requests a second",
+  () =>
+    world(async (w) => {
+      const tenant = await w.tenant();
+      const endpoint = await w.endpoint(tenant, BUSY);
+      for (let i = 0; i < 10; i++) await w.append(tenant, 100);
+      await w.settle();
+      await w.advance(20 * SECOND_MS);
+      assert.equal(w.net.to(BUSY).length, 1_000);
+      w.net.at(BUSY, 404);
+      const window = { since: 0, until: w.now() + 1 };
+      const { queued } = await w.done(w.first.system.deliveries.replay(endpoint.id, window));
+      assert.equal(queued, 1_000);
+      await w.advance(10 * SECOND_MS);
+      const sent = w.net.to(BUSY).length - 1_000;
+      assert.ok(sent >= 10 && sent <= 150, `${sent} requests in ten seconds`);
+    }),
+);

@@ -115,15 +115,20 @@ Deno.test("pace: a backlog of a lane that stands still costs the store at most 5
   const b = lanesWorld();
   await learn(b, DEADLINE_MS, true);
   const began = b.now();
-  let due = Array.from({ length: rows }, () => b.lanes.later(DEAD, 1)), moves = 0, most = 0;
+  const due = Float64Array.from({ length: rows }, () => b.lanes.later(DEAD, 1));
+  let moves = 0, most = 0;
   for (let second = 0; second < minutes * 60; second++) {
     await b.pass(SECOND_MS);
-    const late = due.filter((at) => at <= b.now()).length;
-    due = due.map((at) => at <= b.now() ? b.lanes.later(DEAD, 1) : at);
+    const now = b.now();
+    let late = 0;
+    for (let i = 0; i < rows; i++) {
+      if (due[i]! > now) continue;
+      due[i] = b.lanes.later(DEAD, 1);
+      late++;
+    }
     moves += late;
     most = Math.max(most, late);
   }
-  console.log({ rows, minutes, moves, moves_a_second: most });
   assert.ok(most <= 520, `${most} moves in a second`);
   assert.ok(moves < (b.now() - began) / SECOND_MS * 510, "once a minute each would be ten moves a row");
   const last = Math.max(...due) - b.now();

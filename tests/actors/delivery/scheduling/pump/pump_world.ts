@@ -10,6 +10,7 @@ import { type DeliverJob, type FanoutJob, type Job, jobKeys } from "../../../../
 import { ManualTime } from "../../../../support/manual_time.ts";
 import { watch } from "../../../../support/watched_kv.ts";
 import { rest } from "../../../../support/within.ts";
+import { openMemoryStore } from "../../../../support/memory_store.ts";
 
 /** Each is of a tenant of its own, so that none is claimed with another. */
 export const job = (name: string): FanoutJob => ({
@@ -144,7 +145,7 @@ async function bench(store: Deno.Kv, options: Partial<JobsDeps> = {}) {
 
 /** Runs a body over a bench of its own; the pump is stopped at the end and leaves no timer. */
 export const withPump = (body: (b: Bench) => Promise<void>, options = {}) => async () => {
-  const store = await Deno.openKv(":memory:");
+  const store = await openMemoryStore();
   try {
     const b = await bench(store, options);
     await body(b);

@@ -7,6 +7,7 @@ import type { JobId } from "../../../../../lib/ids.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../../../lib/limits.ts";
 import { attempts, jobs, pendingPlatform } from "../../../../support/rows.ts";
 import { world } from "../../../../support/world.ts";
+import { fullSizeTest } from "../../../../support/sizes.ts";
 
 const SLOW = "https://slow.example.com/in";
 const FAST = "https://fast.example.com/in";
@@ -76,23 +77,26 @@ Deno.test("J1: events that go on in memory stay within its bound; the rest waits
     assert.deepEqual(await jobs(w), []);
   }, { maxInFlight: 10 }));
 
-Deno.test("J1: payload bytes in memory are bounded, too, and room that comes back is used", () =>
-  world(async (w) => {
-    const tenant = await w.tenant();
-    await w.endpoint(tenant, FAST);
-    const gate = Promise.withResolvers<number>();
-    w.net.at(FAST, gate.promise);
-    const text = "x".repeat(500_000);
-    for (let i = 0; i < 150; i++) await w.append(tenant, [{ data: { text } }]);
-    await w.settle();
-    const { memory } = w.first.system.flow;
-    assert.ok(memory.bytes < 66 * 1024 * 1024, `${memory.bytes} bytes`);
-    assert.ok((await jobs(w)).some(({ due }) => due <= w.now()));
-    gate.resolve(200);
-    await w.settle();
-    assert.equal(w.net.received.length, 150);
-    assert.deepEqual([await jobs(w), memory.bytes], [[], 0]);
-  }));
+fullSizeTest(
+  "J1: payload bytes in memory are bounded, too, and room that comes back is used",
+  () =>
+    world(async (w) => {
+      const tenant = await w.tenant();
+      await w.endpoint(tenant, FAST);
+      const gate = Promise.withResolvers<number>();
+      w.net.at(FAST, gate.promise);
+      const text = "x".repeat(500_000);
+      for (let i = 0; i < 150; i++) await w.append(tenant, [{ data: { text } }]);
+      await w.settle();
+      const { memory } = w.first.system.flow;
+      assert.ok(memory.bytes < 66 * 1024 * 1024, `${memory.bytes} bytes`);
+      assert.ok((await jobs(w)).some(({ due }) => due <= w.now()));
+      gate.resolve(200);
+      await w.settle();
+      assert.equal(w.net.received.length, 150);
+      assert.deepEqual([await jobs(w), memory.bytes], [[], 0]);
+    }),
+);
 
 Deno.test("doorbells: one a second-bucket near, one a minute-bucket far, none for what is due, pointers only", () =>
   world(async (w) => {

@@ -12,6 +12,7 @@ import { meterRows } from "../../../../support/row_meter.ts";
 import { jobs } from "../../../../support/rows.ts";
 import { type World, world } from "../../../../support/world.ts";
 import { commitAll, enqueue, jobOf, QUEUE_FAMILIES, unsentItems } from "./support.ts";
+import { fullSizeTest } from "../../../../support/sizes.ts";
 
 const URL = "https://receiver.example.com/hook";
 
@@ -40,23 +41,26 @@ for (const hotHandOff of [true, false]) {
     }, { hotHandOff }));
 }
 
-Deno.test("a dead endpoint's overdue backlog is neither read nor written while it waits", () =>
-  world(async (w) => {
-    const { system, id, items } = await setUp(w, 3_000);
-    w.net.at(URL, () => w.later(2 * SECOND_MS, 500));
-    await enqueue(system, id, items, w.now());
-    system.poke();
-    await w.advance(90 * SECOND_MS);
-    await system.backlog.sample();
-    const before = w.net.received.length;
-    const { read, written } = await meterRows(w.first.kv, async () => {
-      await w.advance(30 * SECOND_MS);
-      await w.done(system.sweep());
-      assert.equal((await system.backlog.sample()).endpoints.get(id)!.waiting, 3_000);
-    }, QUEUE_FAMILIES);
-    assert.ok(w.net.received.length > before, "it is still tried");
-    assert.ok(read < 1_000 && written < 300, `${read} rows read, ${written} written`);
-  }, { maxInFlight: 16 }));
+fullSizeTest(
+  "a dead endpoint's overdue backlog is neither read nor written while it waits",
+  () =>
+    world(async (w) => {
+      const { system, id, items } = await setUp(w, 3_000);
+      w.net.at(URL, () => w.later(2 * SECOND_MS, 500));
+      await enqueue(system, id, items, w.now());
+      system.poke();
+      await w.advance(90 * SECOND_MS);
+      await system.backlog.sample();
+      const before = w.net.received.length;
+      const { read, written } = await meterRows(w.first.kv, async () => {
+        await w.advance(30 * SECOND_MS);
+        await w.done(system.sweep());
+        assert.equal((await system.backlog.sample()).endpoints.get(id)!.waiting, 3_000);
+      }, QUEUE_FAMILIES);
+      assert.ok(w.net.received.length > before, "it is still tried");
+      assert.ok(read < 1_000 && written < 300, `${read} rows read, ${written} written`);
+    }, { maxInFlight: 16 }),
+);
 
 Deno.test("sweeps and samples skip a parked backlog, until it is cancelled", () =>
   world(async (w) => {

@@ -1,0 +1,18 @@
+/**
+ * Sizes of the tests that are costly at their full size. The fast tier runs them small. The system tier runs every
+ * test file that imports this module again, at full size (`tests/full_size_system_test.ts`).
+ */
+import process from "node:process";
+
+/** The fast tier sets the variable, unless it is given `--full`. */
+export const IS_QUICK: boolean = process.env.TEST_QUICK === "1";
+
+export const sized = <T>(quick: T, full: T): T => IS_QUICK ? quick : full;
+
+/** The last two of many similar cases, such as releases. At full size, all of them. */
+export const sampleOf = <T>(cases: readonly T[]): T[] => cases.slice(sized(-2, 0));
+
+/** Registers a test that has no small size, because it must exceed one of the product's limits. */
+export function fullSizeTest(name: string, test: () => void | Promise<void>): void {
+  if (!IS_QUICK) Deno.test(name, test);
+}
