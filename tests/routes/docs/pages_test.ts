@@ -4,7 +4,8 @@ import { catalogue } from "../../../actors/owner_kinds.ts";
 import { fileOf, guideNames, targetOf, withMetrics } from "../../../routes/docs/guides.ts";
 import { anchorOf } from "../../../routes/docs/markdown.ts";
 import { fieldsOf, typeOf } from "../../../routes/docs/reference/schema.ts";
-import { type Api, withApi } from "../api/support.ts";
+import type { Api } from "../api/support.ts";
+import { withDocs } from "./with_docs.ts";
 import { docsPaths } from "../../docs/support/paths.ts";
 
 const read = async (api: Api, path: string): Promise<string> => {
@@ -12,14 +13,6 @@ const read = async (api: Api, path: string): Promise<string> => {
   assert.equal(status, 200, path);
   return text;
 };
-
-/** Rendering every page is costly, so the tests share the routes that keep them. */
-let rows: Api["rows"] | undefined;
-const withDocs = (body: (api: Api) => Promise<void>) => () =>
-  withApi((api) => {
-    rows = api.rows;
-    return body(api);
-  }, { rows })();
 
 const digestOf = async (text: string): Promise<string> =>
   new Uint8Array(await crypto.subtle.digest("SHA-256", new TextEncoder().encode(text))).toBase64();

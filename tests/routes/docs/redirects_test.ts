@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { withApi } from "../api/support.ts";
+import { withDocs } from "./with_docs.ts";
 
 /** The pages that any release has served at `/docs/guides/NAME`. Bookmarks, alerts and clients link there. */
 const FORMER_NAMES = `
@@ -16,7 +16,7 @@ const FORMER_NAMES = `
 
 Deno.test(
   "docs: each former URL of a page leads to a page, as HTML and as Markdown",
-  withApi(async (api) => {
+  withDocs(async (api) => {
     const broken = [];
     for (const name of FORMER_NAMES) {
       for (const [suffix, type] of [["", "text/html"], [".md", "text/markdown"]]) {

@@ -1,6 +1,6 @@
 /** The documentation of a platform without mail: a shop reads of mail only if it opens that group. */
 import assert from "node:assert/strict";
-import { withApi } from "../api/support.ts";
+import { withDocs } from "./with_docs.ts";
 import { mailWordsOutsideGroup } from "../../support/mail_words.ts";
 import { docsPaths } from "../../docs/support/paths.ts";
 
@@ -8,7 +8,7 @@ const GROUP = /<details[^>]* data-mail[^]*?<\/details>/;
 
 Deno.test(
   "docs: without mail, no page outside the closed group shows a mail type or route",
-  withApi(async (api) => {
+  withDocs(async (api) => {
     const read = async (path: string) => (await api.call("GET", path)).text;
     const home = await read("/docs");
     const inGroup = [...GROUP.exec(home)![0].matchAll(/href="([^"]+)"/g)].map((match) => match[1]!);
