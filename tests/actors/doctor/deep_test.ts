@@ -23,7 +23,10 @@ Deno.test("doctor --deep: a range that makes no sense is refused", () => {
   };
   for (const [words, message] of Object.entries(refusals)) {
     const { values } = readLine(doctorCommand, words.split(" "));
-    assert.throws(() => deepRequestOf(new Line(values, [], { now: Date.now } as ProcessHost)), message);
+    assert.throws(
+      () => deepRequestOf(new Line(values, [], { now: Date.now, process: {} } as ProcessHost)),
+      message,
+    );
   }
 });
 

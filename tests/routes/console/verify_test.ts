@@ -37,7 +37,7 @@ for (const mode of ["manage", "read"]) {
       const { status, text } = await visitor.post(path, { listen: "1" });
       assert.deepEqual([
         status,
-        /\/pylota-cli-0\.0\.0\.tgz pylota listen localhost:3000\/hook --token pml_/.test(text),
+        /\/pylota-cli-[\d.]+\.tgz pylota listen localhost:3000\/hook --token pml_/.test(text),
       ], mode === "manage" ? [200, true] : [403, false]);
     }),
   );
