@@ -21,13 +21,13 @@ import { response } from "../../support/network.ts";
 import { attempts, deadLetters, jobs, parked } from "../../support/rows.ts";
 import { type Isolate, type IsolateOptions, type World, world } from "../../support/world.ts";
 import { mail } from "./support.ts";
-import { sized } from "../../support/sizes.ts";
+import { fullSizeTest } from "../../support/sizes.ts";
 
 const URL = "https://hooks.example.com/in";
 /** How long an instance may not know of what another one did. */
 const LEARNED_MS = 50;
 /** More than an endpoint that is down is tried with in a minute. */
-const BACKLOG = sized(150, 500);
+const BACKLOG = 500;
 
 interface Setting {
   w: World;
@@ -133,7 +133,7 @@ Deno.test(
   }),
 );
 
-Deno.test(
+fullSizeTest(
   "deleted identity: a large backlog for an endpoint that is down ends at once, not at the endpoint's pace",
   withMailbox(async ({ w, receive, erase, sent, ends }) => {
     w.net.at(URL, 500);
