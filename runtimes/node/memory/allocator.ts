@@ -8,8 +8,13 @@ import process from "node:process";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 
-/** A trim takes a few milliseconds, and the pages that are used again must be faulted in. */
-const TRIM_EVERY_MS = 5 * SECOND_MS;
+export const CHECK_EVERY_MS = 2 * SECOND_MS;
+/**
+ * Pages that are used again after a trim must be faulted in. So trims are paced by the process's CPU time, which keeps
+ * their share of it the same under any load. A quiet process trims after `MAX_PAUSE_MS`.
+ */
+const CPU_BETWEEN_TRIMS_MS = 3 * SECOND_MS;
+export const MAX_PAUSE_MS = 60 * SECOND_MS;
 /** The parameters of mallopt(3). */
 const M_TRIM_THRESHOLD = -1, M_MMAP_THRESHOLD = -3;
 /**
@@ -34,11 +39,18 @@ export function startTrimming(timers: Timers): void {
   if (Object.entries(process.env).some((variable) => OWN_TUNING.test(variable.join("=")))) return;
   const glibc = configureGlibc();
   if (glibc === null) return;
-  const trim = (): void => {
-    glibc.malloc_trim(0n);
-    timers.after(TRIM_EVERY_MS, trim).unref();
+  let cpuAtTrim = process.cpuUsage(), pausedMs = 0;
+  const check = (): void => {
+    const { user, system } = process.cpuUsage(cpuAtTrim);
+    pausedMs += CHECK_EVERY_MS;
+    if ((user + system) / 1_000 >= CPU_BETWEEN_TRIMS_MS || pausedMs >= MAX_PAUSE_MS) {
+      glibc.malloc_trim(0n);
+      cpuAtTrim = process.cpuUsage();
+      pausedMs = 0;
+    }
+    timers.after(CHECK_EVERY_MS, check).unref();
   };
-  timers.after(TRIM_EVERY_MS, trim).unref();
+  timers.after(CHECK_EVERY_MS, check).unref();
 }
 
 /** Calls each function once, so that no change of the experimental module can throw in a timer. */

@@ -5,7 +5,7 @@ import process from "node:process";
 import { setImmediate } from "node:timers/promises";
 import { cachedDataVersionTag, getHeapSpaceStatistics } from "node:v8";
 import { realTimers, type Timers } from "../../../lib/runtime/ports.ts";
-import { startTrimming } from "../../../runtimes/node/memory/allocator.ts";
+import { CHECK_EVERY_MS, MAX_PAUSE_MS, startTrimming } from "../../../runtimes/node/memory/allocator.ts";
 import { limitHeapGrowth } from "../../../runtimes/node/memory/heap.ts";
 import { pinnedLookup } from "../../../runtimes/shared/dialer/dialer_connect.ts";
 import { startHandshake } from "../../../runtimes/shared/dialer/handshake.ts";
@@ -62,11 +62,10 @@ const PROGRAMS: Record<string, () => unknown> = {
   /** Frees 60 MB between blocks that stay, where `free` alone returns nothing. */
   trim() {
     startTrimming(timers);
-    fireTimers();
     const blocks = Array.from({ length: 1_024 }, () => Buffer.alloc(MB / 16, 1).buffer as ArrayBuffer);
     blocks.forEach((block, i) => i % 16 === 0 || block.transfer(0));
     const before = process.memoryUsage.rss();
-    fireTimers();
+    for (let ms = 0; ms < MAX_PAUSE_MS; ms += CHECK_EVERY_MS) fireTimers();
     return { returnedMb: (before - process.memoryUsage.rss()) / MB, blocks: blocks.length };
   },
 };
