@@ -18,6 +18,11 @@ const timers: Timers = {
 };
 const fireTimers = (): void => pending.splice(0).forEach((run) => run());
 
+function semiSpaceMb(): number {
+  const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === "new_space")!;
+  return 2 ** Math.round(Math.log2((young.space_used_size + young.space_available_size) / MB));
+}
+
 /** Allocates about 200 MB that survive, which makes V8 grow the young generation as far as it may. */
 async function largestSemiSpaceMb(): Promise<number> {
   const kept: number[][] = [];
@@ -25,10 +30,9 @@ async function largestSemiSpaceMb(): Promise<number> {
   for (let i = 0; i < 2_500; i++) {
     kept[i % 500] = new Array(10_000).fill(i);
     await setImmediate();
-    const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === "new_space")!;
-    largest = Math.max(largest, young.space_used_size + young.space_available_size);
+    largest = Math.max(largest, semiSpaceMb());
   }
-  return 2 ** Math.round(Math.log2(largest / MB));
+  return largest;
 }
 
 /** It needs `--expose-gc`. The second collection waits until the first has freed its buffers. */
@@ -41,9 +45,10 @@ const PROGRAMS: Record<string, () => unknown> = {
   async heap() {
     const flagsHash = cachedDataVersionTag();
     limitHeapGrowth(timers);
-    const setsFlags = cachedDataVersionTag() !== flagsHash, loadingMb = await largestSemiSpaceMb();
+    const setsFlags = cachedDataVersionTag() !== flagsHash;
+    const startMb = semiSpaceMb(), loadingMb = await largestSemiSpaceMb();
     fireTimers();
-    return { setsFlags, loadingMb, busyMb: await largestSemiSpaceMb() };
+    return { setsFlags, startMb, loadingMb, busyMb: await largestSemiSpaceMb() };
   },
 
   /** The bytes of buffers that stay with each open TLS connection and its session. */

@@ -19,8 +19,8 @@ Deno.test(
   "node: the young generation stays small while loading, and then grows to its limit",
   ON_NODE,
   async () => {
-    const { loadingMb, busyMb } = await resultOf("heap");
-    assert.ok(loadingMb! <= 4, `${loadingMb} MB`);
+    const { startMb, loadingMb, busyMb } = await resultOf("heap");
+    assert.ok(loadingMb! <= startMb!, `from ${startMb} to ${loadingMb} MB`);
     assert.equal(busyMb, 16);
   },
 );
