@@ -14,6 +14,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   process: "./process/main.ts",
   retention: "./standard/retention.ts",
   runtimes: "./runtimes/main.ts",
+  size: "./size/main.ts",
   svix: "./svix.ts",
   tenfold: "./tenfold/main.ts",
   troubles: "./troubles.ts",

@@ -2,6 +2,7 @@
  * Runs the rounds in a network namespace with no way out, where this file is the first process. When that process
  * ends, the kernel ends all others in the namespace.
  */
+import { stdout } from "node:process";
 import { deserialize, serialize } from "node:v8";
 import { inNetwork, unshareArgs } from "../../tests/runtimes/deno/platform/own_network.ts";
 import { spawn } from "../children.ts";
@@ -45,7 +46,7 @@ export async function runInNamespace(plan: object, dir: string, module: string):
   ];
   const args = unshareArgs([...AS_ORDINARY_USER, ...program], SET_UP);
   const child = spawn({ command: "unshare", args, env: { TMPDIR: dir } });
-  await child.stdout.pipeTo(Deno.stdout.writable, { preventClose: true });
+  for await (const chunk of child.stdout) stdout.write(chunk);
   if (!(await child.status).success) {
     throw new Error("Cannot measure: a phase failed, as shown above.");
   }

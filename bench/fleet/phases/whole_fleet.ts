@@ -16,8 +16,7 @@ import { highestRate } from "./rate_search.ts";
 
 /** These tenants come after the fleet. Their events compile the service's code, and leave the fleet's caches cold. */
 const WARM_UP_TENANTS = 100, WARM_UP_EVENTS = 2_000;
-export const STEADY_PER_SECOND = 100;
-const STEADY_SECONDS = 30;
+const STEADY_PER_SECOND = 100, STEADY_SECONDS = 30;
 const RAMP_SECONDS = 3, STEP_SECONDS = 10, P99_LIMIT_MS = 1_000;
 const DRAIN_MS = 60_000;
 /** After the last arrival, this is the time for the responses and for recording them. */
