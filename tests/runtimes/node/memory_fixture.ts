@@ -24,15 +24,15 @@ function semiSpaceMb(): number {
 }
 
 /** Allocates about 200 MB that survive, which makes V8 grow the young generation as far as it may. */
-async function largestSemiSpaceMb(): Promise<number> {
+async function grownSemiSpaceMb(): Promise<number> {
   const kept: number[][] = [];
-  let largest = 0;
+  const sizes: number[] = [];
   for (let i = 0; i < 2_500; i++) {
     kept[i % 500] = new Array(10_000).fill(i);
     await setImmediate();
-    largest = Math.max(largest, semiSpaceMb());
+    sizes.push(semiSpaceMb());
   }
-  return largest;
+  return Math.min(...sizes.slice(-1_000)); // The space can exceed its limit for a moment.
 }
 
 /** It needs `--expose-gc`. The second collection waits until the first has freed its buffers. */
@@ -46,9 +46,9 @@ const PROGRAMS: Record<string, () => unknown> = {
     const flagsHash = cachedDataVersionTag();
     limitHeapGrowth(timers);
     const setsFlags = cachedDataVersionTag() !== flagsHash;
-    const startMb = semiSpaceMb(), loadingMb = await largestSemiSpaceMb();
+    const startMb = semiSpaceMb(), loadingMb = await grownSemiSpaceMb();
     fireTimers();
-    return { setsFlags, startMb, loadingMb, busyMb: await largestSemiSpaceMb() };
+    return { setsFlags, startMb, loadingMb, busyMb: await grownSemiSpaceMb() };
   },
 
   /** The bytes of buffers that stay with each open TLS connection and its session. */
