@@ -155,7 +155,7 @@ Deno.test(
       assert.deepEqual(named.filter((route) => !ours.includes(route)), []);
     }
     assert.match((await api.svix("GET", "/app/a/poller/p")).text, /overlap each poll.*deduplicate/);
-    const pages = failed(await api.svix("DELETE", "/app"), 501, "not_implemented").match(/\/docs[\w/]*/g)!;
+    const pages = failed(await api.svix("DELETE", "/app"), 501, "not_implemented").match(/\/docs[\w/-]*/g)!;
     assert.equal(pages.length, 2);
     for (const page of pages) {
       assert.equal((await api.fetch(new Request(`http://localhost${page}`))).status, 200, page);
