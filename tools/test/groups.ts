@@ -40,8 +40,8 @@ const SYSTEM_GROUPS: Record<string, RegExp> = {
 /** Groups that start first, in this order, so that no long one runs alone at the end. A hint: it never decides what runs. */
 const LONGEST_FIRST: readonly RegExp[] = [
   /drill_long|full_size/,
-  /^tests\/(actors\/delivery|e2e\/(install|upgrade)|cli$|others|sim)|failover/,
-  /^tests\/(routes\/console|docs|ops)|browser|hostile_system/,
+  /^tests\/(actors\/delivery|e2e\/(install|upgrade)|(actors|cli|routes)$|sim)|failover/,
+  /^tests\/(routes\/console|docs|ops|others)|browser|hostile_system/,
 ];
 
 function sharedNameOf(file: string): string | undefined {
