@@ -31,6 +31,7 @@ jobs:
         include:
           - { tier: check, options: --init }
           - { tier: fast, options: --init }
+          - { tier: full, options: --init }
           - { tier: system, options: --init --privileged }
           - { tier: node, options: --init --privileged }
     runs-on: ubuntu-24.04

@@ -1,6 +1,6 @@
 /**
- * Sizes of the tests that are costly at their full size. The fast tier runs them small. The system tier runs every
- * test file that imports this module again, at full size (`tests/full_size_system_test.ts`).
+ * Sizes of the tests that are costly at their full size. The fast tier runs them small. CI runs the whole tier
+ * again with `--full`.
  */
 import process from "node:process";
 

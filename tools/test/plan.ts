@@ -83,10 +83,7 @@ const QUICK_V8_FLAGS = [
   "--invocation-count-for-maglev=1500",
   "--invocation-count-for-turbofan=30000",
 ];
-const BEFORE_A_RELEASE = [["task", "test", FULL], ["task", "sim", "--seeds", "2000"], ["task", "mutate"], [
-  "task",
-  "promises",
-]];
+const BEFORE_A_RELEASE = [["task", "sim", "--seeds", "2000"], ["task", "mutate"], ["task", "promises"]];
 const COLLECT_COVERAGE = ["--coverage=coverage", "--clean", "--coverage-raw-data-only"];
 
 export const isMode = (word: string): word is Mode => word !== "node" && Object.hasOwn(TASKS, word);

@@ -20,7 +20,7 @@ runs:
           ~/.cache/pylota-webhooks/*
           !~/.cache/pylota-webhooks/bundles
           !~/.cache/pylota-webhooks/postgres
-    - if: inputs.tier != 'fast' && inputs.tier != 'check'
+    - if: inputs.tier == 'system' || inputs.tier == 'node' || inputs.tier == 'long'
       uses: mamba-org/setup-micromamba@v2 # .ci/install takes Node 24 and 26 and other tools from conda-forge
       with:
         init-shell: none

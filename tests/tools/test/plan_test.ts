@@ -135,7 +135,6 @@ Deno.test("test runner: a file for Node is in no tier of Deno, even when it is n
 
 Deno.test("test runner: the whole long tier also runs the fast tier in full, 2,000 seeds, mutation and the invariants' breaks", () => {
   assert.deepEqual(planned("long").after.map((args) => args.join(" ")), [
-    "task test --full",
     "task sim --seeds 2000",
     "task mutate",
     "task promises",
