@@ -11,7 +11,7 @@ import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { JOB_SHARDS_BEFORE } from "../../../lib/store/versions/schema.ts";
 import { MAX_OPEN_FORM_BYTES, slow } from "../../../routes/server/body.ts";
 import { createService, type Service } from "../../../service/create_service.ts";
-import { staticAssets } from "../assets.ts";
+import { workerAssets } from "../assets.ts";
 import { workersHost } from "../host.ts";
 import { sendersOf } from "../placement.ts";
 import type { Env } from "../platform.ts";
@@ -38,7 +38,7 @@ export async function startService(env: Env, table: Table, invocation: Invocatio
     table,
     senders: sendersOf(env),
     invocation,
-    assets: staticAssets(env.ASSETS),
+    assets: workerAssets(env.ASSETS),
     async serve(options) {
       server = options;
       return { port: options.port, async close() {}, end() {} };
