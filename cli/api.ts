@@ -19,6 +19,9 @@ const MAX_ANSWER_MS = 50 * SECOND_MS;
 /** These take a POST, and change nothing. `doctor --deep` names its service itself. */
 const READING_POSTS = ["/v1/config/diff", "/v1/platform/doctor"];
 
+/** How OpenSSL and rustls report a peer that responds in plain text. */
+const NOT_TLS = /wrong version number|packet length too long|InvalidContentType/;
+
 export interface Api {
   /** The answer's JSON, null without a body. @param body text is sent as it is @throws Refused */
   call(method: string, path: string, body?: unknown, timeoutMs?: number): Promise<Json>;
@@ -89,6 +92,10 @@ export function openApi(
       if (response.ok) return await read(response);
       text = await response.text();
     } catch (error) {
+      if (NOT_TLS.test(whyFetchFailed(error))) {
+        const fix = `If it serves plain HTTP, begin ${serviceVariables(line.env).url} with http://.`;
+        throw new Refused("unreachable", `Cannot reach ${origin}: it does not speak TLS.`, fix);
+      }
       throw new Refused(
         "unreachable",
         `Cannot reach ${origin}: ${whyFetchFailed(error).replaceAll(prefix, origin)}.`, // the URL may hold a password
@@ -96,7 +103,16 @@ export function openApi(
       );
     }
     if (response.status === 401 && credential?.reload(key)) return await request(sent, read, waitedMs);
-    const refused = refusal(response.status, text, origin, serviceVariables(line.env).url);
+    const names = serviceVariables(line.env);
+    let refused = refusal(response.status, text, origin, names.url);
+    if (refused.code === "unauthenticated") {
+      refused = new Refused(
+        refused.code,
+        refused.message,
+        `Set ${names.key} to a valid key of ${origin}.`,
+        refused.details,
+      );
+    }
     refused.status = response.status;
     if (response.status !== 429 || waiter === null) throw refused;
     return await request(

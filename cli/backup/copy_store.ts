@@ -76,7 +76,11 @@ async function refuseTaken(path: string): Promise<void> {
 
 async function mustExist(path: string): Promise<void> {
   const found = await stat(path).catch(() => null);
-  if (!found?.isFile()) throw new BackupError(`Cannot read ${path}: there is no such file. Check the path.`);
+  if (!found?.isFile()) {
+    throw new BackupError(
+      `Cannot read ${path}: there is no such file. Check the path. A service's store is PM_STORE, or else in the folder where it runs.`,
+    );
+  }
 }
 
 /** Waits until the disk has it. Windows flushes only a file that is open for writing. */

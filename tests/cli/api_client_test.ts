@@ -90,3 +90,15 @@ Deno.test("API client: a list's warning is shown once, however often the list is
   for (let poll = 0; poll < 2; poll++) await client.api.list("/v1/tenants/a/events", {}, 25);
   assert.deepEqual(client.notices, ["warning: type: is a wildcard"]);
 });
+
+Deno.test("API client: a wrong key and a wrong scheme name the variable to correct", async () => {
+  const error = { code: "unauthenticated", message: "No.", fix: "Send a header." };
+  await using server = Deno.serve(
+    { hostname: "127.0.0.1", port: 0, onListen() {} },
+    () => Response.json({ error }, { status: 401 }),
+  );
+  for (const [scheme, fix] of [["http", /Set PYLOTA_KEY/], ["https", /PYLOTA_URL with http:/]]) {
+    const env = { PYLOTA_URL: `${scheme}://127.0.0.1:${server.addr.port}`, PYLOTA_KEY: "pmk_test_x" };
+    await assert.rejects(openApi(lineWith(env, () => {})).call("GET", "/v1/keys"), { fix });
+  }
+});
