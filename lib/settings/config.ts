@@ -130,7 +130,7 @@ export function parseSettings(given: Readonly<Record<string, string>>, hosting: 
   const tolerates = (name: string): boolean => hosting.toleratesName?.(name) ?? false;
   const names = checkNames(set, tolerates, isNewFile(fallback, hosting.storage));
   const { store, ...ofStore } = checkStore(env, fallback, hosting.storage);
-  const parsed = VARIABLES.safeParse(names.own);
+  const parsed = VARIABLES.safeParse(names.own, { jitless: true }); // Compiling costs more than one parse.
   const ofValues = (parsed.error?.issues ?? []).map(({ path, message }) => {
     const name = String(path[0]), artifact = artifactIn(set[name]!);
     return artifact === null ? `${name} ${message}` : `${name} ${message}. It ${artifact}.`;
