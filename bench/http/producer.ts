@@ -5,6 +5,8 @@
 import { Buffer } from "node:buffer";
 
 const MAX_CONNECTIONS = 64;
+/** Below the time after which the service closes an idle connection, which a long run would otherwise meet. */
+const MAX_IDLE_MS = 30_000;
 const READ_BYTES = 64 * 1_024;
 const LAST_CHUNK = "\r\n0\r\n\r\n";
 
@@ -23,6 +25,7 @@ export interface Post {
 interface Connection {
   socket: Deno.TcpConn;
   input: Buffer;
+  idleSince: number;
 }
 
 export class Producer implements Disposable {
@@ -54,6 +57,9 @@ export class Producer implements Disposable {
   }
 
   async #exchange({ path, key, body, idempotencyKey, status, mayOverload }: Post): Promise<string> {
+    while ((this.#idle[0]?.idleSince ?? Infinity) < Date.now() - MAX_IDLE_MS) {
+      this.#idle.shift()!.socket.close();
+    }
     const connection = this.#idle.pop() ?? await this.#connect();
     const request = Buffer.from(
       `POST ${path} HTTP/1.1\r\nhost: 127.0.0.1:${this.port}\r\nauthorization: Bearer ${key}\r\n` +
@@ -67,6 +73,7 @@ export class Producer implements Disposable {
       if (!response.startsWith(`HTTP/1.1 ${status} `) && !(mayOverload && isOverload(response))) {
         throw new Error(`the response is ${response.slice(0, 1_500)}`);
       }
+      connection.idleSince = Date.now();
       this.#idle.push(connection);
       return response;
     } catch (error) {
@@ -82,7 +89,7 @@ export class Producer implements Disposable {
   async #connect(): Promise<Connection> {
     const socket = await Deno.connect({ hostname: "127.0.0.1", port: this.port });
     socket.setNoDelay(true);
-    return { socket, input: Buffer.allocUnsafeSlow(READ_BYTES) };
+    return { socket, input: Buffer.allocUnsafeSlow(READ_BYTES), idleSince: 0 };
   }
 }
 

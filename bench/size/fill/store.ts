@@ -125,7 +125,7 @@ export async function prepareRun(store: string, overdue: number, spanMs: number)
   });
   const events = pastEvents(shops, overdue, now - OVERDUE_MS - spanMs, now - OVERDUE_MS);
   await appendRows(store, events.map((event) => rowsOf(event, now)), now);
-  await allRows(store, "vacuum");
+  await allRows(store, "vacuum (index_cleanup on)");
   await allRows(store, "checkpoint");
   return shops;
 }
