@@ -24,7 +24,7 @@ export async function checkFilledEvent(
 ): Promise<string> {
   const get = (path: string) => expecting(200, call("GET", path)), until = new Date(before).toISOString();
   const { data: [{ id }] } = await get(`/v1/tenants/${sample.tenant}/events?limit=1&until=${until}`);
-  const { data: [attempt] } = await get(`/v1/webhooks/${endpoint}/deliveries?event_id=${id}`);
+  const { data: [attempt] } = await get(`/v1/webhooks/${endpoint}/deliveries?event_id=${id}&before=${until}`);
   assert.equal(attempt.status, "succeeded");
   const request = requestOf(0, (await get(`/v1/events/${id}`)).data);
   const repeated = await expecting(201, call("POST", "/v1/events", request, { "idempotency-key": id }));
