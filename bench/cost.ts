@@ -1,5 +1,5 @@
 /**
- * What deliveries cost, as docs/operate/scale.md tells it: commits, reads, mutations, CPU seconds and stored bytes, per million. Runs the
+ * What deliveries cost, as bench/README.md tells it: commits, reads, mutations, CPU seconds and stored bytes, per million. Runs the
  * system on a file against the bench's receiver and counts at the store's own methods. Not a race: the columns are counts.
  *
  *   deno task bench cost [--events 20000]

@@ -159,6 +159,7 @@ const GROUPS: readonly GuideGroup[] = [
       "reference/guarantees",
       "reference/limits",
       "reference/performance",
+      "reference/sizing",
       "reference/postgres-urls",
       "reference/postgres-views",
       "reference/svix-api",
