@@ -22,7 +22,7 @@ Deno.test("npm scripts: arguments, exit codes and signals pass through", async (
   });
 
   await t.step("npm test runs the named tests, and fails when it cannot", async () => {
-    const args = argsOf("test", "tests/e2e/install/manifest_test.ts", "--filter", "the release's, and");
+    const args = argsOf("test", "tests/e2e/install/manifest_test.ts", "--filter", "refuses Bun");
     assert.match((await machine.expect("npm", args)).stdout, /ok \| 1 passed/);
     assert.notEqual((await machine.run("npm", argsOf("test", "tests/nothing"))).code, 0);
   });
