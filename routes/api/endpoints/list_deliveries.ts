@@ -17,6 +17,7 @@ import { page, type PageContext, type PageDeps } from "../../server/cursor.ts";
 import { windowEnd, windowStart } from "../../server/schemas.ts";
 import type { Uses } from "../../server/table.ts";
 import { givenOfAttempts, ownersOfAttempts, showDelivery } from "./delivery_shown.ts";
+import { attemptsOfEvents } from "../../../actors/delivery/history/event_attempts.ts";
 
 export const deliveryFilters = {
   status: attemptStatus.optional().meta({
@@ -56,7 +57,10 @@ export async function listDeliveries(
   return await page<AttemptRow>(ctx, {
     list: listScanned(async function* (bounds) {
       const wanted = query.status === undefined ? statuses : [query.status];
-      const rows = candidateAttempts(ctx.services, endpoint.id, wanted, { ...bounds, reverse: true });
+      // Attempts outlive their event by a day, and then only a scan finds them.
+      const rows = events?.size
+        ? attemptsOfEvents(kv, endpoint.id, [...events], bounds)
+        : candidateAttempts(ctx.services, endpoint.id, wanted, { ...bounds, reverse: true });
       for await (const value of rows) yield { id: value.id, value };
     }),
     // An attempt's id has the time of its created_at, or up to 3 s before. `fits` checks the exact bounds.

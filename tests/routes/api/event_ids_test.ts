@@ -1,5 +1,6 @@
 /** The two ids of an event in the API: what receivers know it by, and what its producer calls it (O4). */
 import assert from "node:assert/strict";
+import { stateAfter } from "../../../actors/delivery/attempts/attempt_store.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { attemptKeys, type AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import { type Answer, type Api, type Json, refused, URL_OK, withApi, world } from "./support.ts";
@@ -25,6 +26,7 @@ async function recorded(api: Api, endpoint: EndpointId, event: Json): Promise<vo
     created_at: api.now,
   };
   await api.kv.set(attemptKeys.attempt(endpoint, row.id), row);
+  await api.kv.set(attemptKeys.deliveryState(endpoint, row.event), stateAfter(null, row));
 }
 
 async function ready(api: Api) {

@@ -11,6 +11,7 @@ import { HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { changeEvent } from "../../support/rows.ts";
 import { storeAttempt } from "../../support/store_attempt.ts";
 import { type Api, type Json, refused, URL_OK, withApi, world } from "./support.ts";
+import { stateAfter } from "../../../actors/delivery/attempts/attempt_store.ts";
 
 /** Appends events to custom owners a and b in turn, a second apart. */
 async function appended(api: Api, tenant: TenantId, count: number) {
@@ -432,5 +433,20 @@ Deno.test(
     );
     assert.equal(new Set(about.map(({ key_id }: Json) => key_id)).size, 1);
     assert.match(about[0].key_id, /^key_/);
+  }),
+);
+
+Deno.test(
+  "deliveries: the attempts of an old event need no page for the attempts that came later",
+  withApi(async (api) => {
+    const { platform: key, lone } = await world(api), [event] = await appended(api, lone, 1);
+    const id = await endpoint(api, key), own = await attempts(api, id, 3);
+    for (const row of own) await storeAttempt(api.kv, id, { ...row, event: event.key, event_id: event.id });
+    await api.kv.set(attemptKeys.deliveryState(id, event.key), own.reduce(stateAfter, null));
+    await attempts(api, id, 2_100);
+    assert.deepEqual(await all(api, key, `/v1/webhooks/${id}/deliveries?event_id=${event.id}&limit=2`), {
+      ids: own.map((row) => row.id).reverse(),
+      pages: 2,
+    });
   }),
 );
