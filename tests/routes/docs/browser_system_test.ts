@@ -99,7 +99,7 @@ inBrowser(
     await page.keyboard.press("/");
     await page.keyboard.type("dead letters\n");
     await page.getByRole("link", { name: "Dead letter" }).first().click();
-    await page.waitForURL("**/docs/guides/*#dead-letter*");
+    await page.waitForURL("**/docs/operate/*#dead-letter*");
 
     await page.goto(`${origin}/docs/api#post_webhooks_by_webhook_id_test`);
     await page.waitForURL("**/docs/api/webhooks#post_webhooks_by_webhook_id_test");
