@@ -106,7 +106,11 @@ inBrowser(
     await page.goto(`${origin}/docs/api/tenants#post_tenants_by_tenant_id_webhooks`, { waitUntil: "commit" });
     await page.waitForURL("**/docs/api/webhooks#post_tenants_by_tenant_id_webhooks");
 
-    await page.goto(`${origin}/docs/guides/endpoints#retry-schedule`);
+    await page.goto(`${origin}/docs/guides/endpoints#retry-schedule`, { waitUntil: "commit" });
+    await page.waitForURL("**/docs/guides/retries#retry-schedule");
+
+    // The redirect keeps the fragment, and that page has no link with it.
+    await page.goto(`${origin}/docs/guides/operate#retry-schedule`);
     await page.getByRole("link", { name: "Search for it" }).click();
     await page.locator(".hits a").first().click();
     await page.waitForURL("**/docs/guides/retries#retry-schedule");
