@@ -8,6 +8,7 @@ import { toCommonJs } from "./commonjs.ts";
 import { type Files, tgz, tgzInSteps, wheel } from "./pack.ts";
 import type { ClientPackage } from "./packages.ts";
 import { about, versionModule } from "./python/about.ts";
+import { compareNumerically } from "../lib/text/numeric_order.ts";
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
@@ -20,7 +21,7 @@ const textOf = (path: string): Promise<string> => readFile(urlOf(path), "utf8");
 /** The versions in `released/`, newest first. */
 export const archivedVersions = async (): Promise<string[]> =>
   (await readdir(urlOf("released/"))).filter((name) => /^\d/.test(name))
-    .sort((a, b) => b.localeCompare(a, "en", { numeric: true }));
+    .sort((a, b) => compareNumerically(b, a));
 
 export const archivedPackage = (client: ClientPackage, version: string): Promise<Bytes> =>
   readFile(urlOf(`released/${version}/${client.fileName(version)}`)) as Promise<Bytes>;
