@@ -23,8 +23,9 @@ export type { Parameter, Values };
 const ROW_DESCRIPTION = 0x54, NOTIFICATION = 0x41;
 
 /** Keeps a session that waits, whatever the role or the database says. Older servers lack such limits. */
-export const NO_TIME_LIMIT = `select set_config(name, '0', false) from pg_settings
-  where name in ('idle_session_timeout', 'transaction_timeout')`;
+export const NO_TIME_LIMIT = `select set_config(name, '0', false)
+  from (values ('idle_session_timeout'), ('transaction_timeout')) limits (name)
+  where current_setting(name, true) is not null`;
 
 /** A statement that was sent, or the login, until the server's ReadyForQuery. */
 interface Call {

@@ -106,11 +106,16 @@ async function connect(
   await migrateSchema();
   using opened = new DisposableStack(); // closes what is open when the next one fails
   const versions = new Versions();
-  // Readers and writers alternate, so that each pool gets one of only two connections.
-  while (sessions.length < 2 * POOL_SIZE) {
+  const addSession = async (): Promise<void> => {
     const session = await Session.open(open, (connection) => prepare(connection, versions, layout), ports);
     sessions.push(opened.adopt(session, () => session.close()));
+  };
+  await addSession(); // It opens alone, because the database may refuse all the others.
+  for (const added of await Promise.allSettled(Array.from({ length: 2 * POOL_SIZE - 1 }, addSession))) {
+    if (added.status === "rejected") throw added.reason;
   }
+  // Connected sessions come first and the pools alternate, so that each pool gets one of only two connections.
+  sessions.sort((a, b) => Number(a.isAway) - Number(b.isAway));
   const reading = sessions.filter((_, i) => i % 2 === 0), writing = sessions.filter((_, i) => i % 2 === 1);
   const readers = new Pool(reading, writing), writers = new Pool(writing, reading);
   const openForBells = async (options: ConnectionOptions): Promise<Connection> => {

@@ -38,9 +38,13 @@ const SETTINGS = {
 const setAll = (how: "set" | "set local"): string =>
   Object.entries(SETTINGS).map(([name, value]) => `${how} ${name} = '${value}'`).join(";");
 
+/** What is acknowledged is on the disk, also where others on this server do without. */
+const SET_SESSION = `${setAll("set")}; ${NO_TIME_LIMIT};
+  select set_config('synchronous_commit', 'on', false) where current_setting('synchronous_commit') = 'off'`;
+
 /**
  * Begins a transaction behind a pooler. A client that vanishes in the middle of one keeps no row locked. The last
- * statement does what `prepare` does for a session, without reading `pg_settings`, which is slow.
+ * statement does what `SET_SESSION` does for a session.
  */
 export const BEGIN_POOLED = `begin isolation level read committed; ${setAll("set local")};
   set local idle_in_transaction_session_timeout = ${STATEMENT_MS};
@@ -157,12 +161,7 @@ export async function prepare(connection: Connection, versions: Versions, layout
 }
 
 async function prepareDirect(connection: Connection): Promise<Caller> {
-  // What is acknowledged is on the disk, also where others on this server do without.
-  await connection.rows(
-    "select set_config(name, 'on', false) from pg_settings where name = 'synchronous_commit' and setting = 'off'",
-  );
-  await connection.run(setAll("set"));
-  await connection.rows(NO_TIME_LIMIT);
+  await connection.run(SET_SESSION);
   // The others are prepared at their first use. This one shows at the start that the schema is whole.
   await connection.prepare("commit", STATEMENTS.commit!);
   return (name, values) => connection.call(name, values, STATEMENTS[name]);
