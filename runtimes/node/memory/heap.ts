@@ -12,10 +12,10 @@ import type { Timers } from "../../../lib/runtime/ports.ts";
 
 /** A trade: more exceeds 300 MB with 1,000 busy tenants, and less costs more full collections. */
 const GROWTH_PERCENT = 60;
-/** The young generation doubles until a semi-space holds this much, so it ends at `SEMI_SPACE_MB`. */
-const ENOUGH_SEMI_SPACE_BYTES = 12_000_000;
-
-const SEMI_SPACE_MB = 16;
+/** The limits of a semi-space. The larger one takes 20 MB more memory, and saves 3 % of the CPU time at full speed. */
+const USUAL_SEMI_SPACE_MB = 8, BUSY_SEMI_SPACE_MB = 16;
+/** The service is busy once it has filled the usual semi-space so many times within this time. */
+const BUSY_COLLECTIONS = 50, BUSY_WINDOW_MS = 10 * SECOND_MS;
 /** All that loading creates survives, which would grow the young generation to its limit in a service that is idle. */
 const LOADING_MS = 5 * SECOND_MS;
 
@@ -23,26 +23,35 @@ const LOADING_MS = 5 * SECOND_MS;
  * `NODE_OPTIONS` refuses `--heap-growing-percent`. So a `--max-semi-space-size` above ours, which it allows, asks for
  * speed before memory, and leaves the old generation to V8 as well.
  */
-export function limitHeapGrowth(timers: Timers): void {
+export function limitHeapGrowth(timers: Timers, clock: () => number): void {
   const given = [process.env.NODE_OPTIONS, ...process.execArgv].join(" ").replaceAll("_", "-");
   const semiSpaceMb = Number(/.*--max-semi-space-size="?(\d+)/s.exec(given)?.[1]); // The last one counts.
-  if (semiSpaceMb > SEMI_SPACE_MB) return;
+  if (semiSpaceMb > BUSY_SEMI_SPACE_MB) return;
   if (!given.includes("--heap-growing-percent")) {
     setFlagsFromString(`--heap-growing-percent=${GROWTH_PERCENT}`);
   }
   if (given.includes("semi-space")) return;
   setFlagsFromString("--semi-space-growth-factor=1");
-  timers.after(LOADING_MS, limitYoungGeneration).unref();
+  timers.after(LOADING_MS, () => limitYoungGeneration(clock)).unref();
 }
 
 /** `--max-semi-space-size` works only at the start. V8 shrinks the space while idle, so it must be able to grow again. */
-function limitYoungGeneration(): void {
+function limitYoungGeneration(clock: () => number): void {
   let isLimited = true;
+  const collectedAt: number[] = [];
   new PerformanceObserver(() => {
-    const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === "new_space");
-    const isEnough = young !== undefined &&
-      young.space_used_size + young.space_available_size >= ENOUGH_SEMI_SPACE_BYTES;
+    const sizeMb = roundedSemiSpaceMb(), now = clock();
+    if (sizeMb >= USUAL_SEMI_SPACE_MB && collectedAt.push(now) > BUSY_COLLECTIONS) collectedAt.shift();
+    const isBusy = collectedAt.length === BUSY_COLLECTIONS && now - collectedAt[0]! < BUSY_WINDOW_MS;
+    const isEnough = sizeMb >= (isBusy ? BUSY_SEMI_SPACE_MB : USUAL_SEMI_SPACE_MB);
     if (isEnough !== isLimited) setFlagsFromString(`--semi-space-growth-factor=${isEnough ? 1 : 2}`);
     isLimited = isEnough;
   }).observe({ type: "gc" });
+}
+
+/** The nearest power of two, because the space grows by doubling. */
+export function roundedSemiSpaceMb(): number {
+  const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === "new_space");
+  const bytes = young === undefined ? 0 : young.space_used_size + young.space_available_size;
+  return 2 ** Math.round(Math.log2(bytes / 2 ** 20));
 }

@@ -3,10 +3,10 @@ import { Buffer } from "node:buffer";
 import { once } from "node:events";
 import process from "node:process";
 import { setImmediate } from "node:timers/promises";
-import { cachedDataVersionTag, getHeapSpaceStatistics } from "node:v8";
+import { cachedDataVersionTag } from "node:v8";
 import { realTimers, type Timers } from "../../../lib/runtime/ports.ts";
 import { CHECK_EVERY_MS, MAX_PAUSE_MS, startTrimming } from "../../../runtimes/node/memory/allocator.ts";
-import { limitHeapGrowth } from "../../../runtimes/node/memory/heap.ts";
+import { limitHeapGrowth, roundedSemiSpaceMb } from "../../../runtimes/node/memory/heap.ts";
 import { pinnedLookup } from "../../../runtimes/shared/dialer/dialer_connect.ts";
 import { startHandshake } from "../../../runtimes/shared/dialer/handshake.ts";
 import { TlsSession } from "../../../runtimes/shared/dialer/tls_session.ts";
@@ -18,19 +18,14 @@ const timers: Timers = {
 };
 const fireTimers = (): void => pending.splice(0).forEach((run) => run());
 
-function semiSpaceMb(): number {
-  const young = getHeapSpaceStatistics().find(({ space_name }) => space_name === "new_space")!;
-  return 2 ** Math.round(Math.log2((young.space_used_size + young.space_available_size) / MB));
-}
-
-/** Allocates about 200 MB that survive, which makes V8 grow the young generation as far as it may. */
-async function grownSemiSpaceMb(): Promise<number> {
+/** Allocates about 200 MB a round that survive, which makes V8 grow the young generation as far as it may. */
+async function grownSemiSpaceMb(rounds = 1): Promise<number> {
   const kept: number[][] = [];
   const sizes: number[] = [];
-  for (let i = 0; i < 2_500; i++) {
+  for (let i = 0; i < 2_500 * rounds; i++) {
     kept[i % 500] = new Array(10_000).fill(i);
     await setImmediate();
-    sizes.push(semiSpaceMb());
+    sizes.push(roundedSemiSpaceMb());
   }
   return Math.min(...sizes.slice(-1_000)); // The space can exceed its limit for a moment.
 }
@@ -44,11 +39,14 @@ function liveBufferBytes(): number {
 const PROGRAMS: Record<string, () => unknown> = {
   async heap() {
     const flagsHash = cachedDataVersionTag();
-    limitHeapGrowth(timers);
+    let now = 0, msBetweenCollections = 1_000;
+    limitHeapGrowth(timers, () => now += msBetweenCollections);
     const setsFlags = cachedDataVersionTag() !== flagsHash;
-    const startMb = semiSpaceMb(), loadingMb = await grownSemiSpaceMb();
+    const startMb = roundedSemiSpaceMb(), loadingMb = await grownSemiSpaceMb();
     fireTimers();
-    return { setsFlags, startMb, loadingMb, busyMb: await grownSemiSpaceMb() };
+    const usualMb = await grownSemiSpaceMb(3);
+    msBetweenCollections = 100;
+    return { setsFlags, startMb, loadingMb, usualMb, busyMb: await grownSemiSpaceMb(3) };
   },
 
   /** The bytes of buffers that stay with each open TLS connection and its session. */

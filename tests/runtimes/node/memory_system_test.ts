@@ -16,12 +16,12 @@ async function resultOf(program: string, env: Env = {}, ...args: string[]): Prom
 }
 
 Deno.test(
-  "node: the young generation stays small while loading, and then grows to its limit",
+  "node: the young generation stays small while loading, and reaches its full size only when busy",
   ON_NODE,
   async () => {
-    const { startMb, loadingMb, busyMb } = await resultOf("heap");
+    const { startMb, loadingMb, usualMb, busyMb } = await resultOf("heap");
     assert.ok(loadingMb! <= startMb!, `from ${startMb} to ${loadingMb} MB`);
-    assert.equal(busyMb, 16);
+    assert.deepEqual([usualMb, busyMb], [8, 16]);
   },
 );
 
