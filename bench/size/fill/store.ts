@@ -26,6 +26,8 @@ import { startPostgres } from "../../fleet/service/statements.ts";
 import { appendRows, loadRows } from "./copy.ts";
 import { pastEvents, readShops, rowsOf, type Shop } from "./events.ts";
 import { History } from "./history.ts";
+import { failureKeys } from "../../../lib/store/rows/failures.ts";
+import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 
 export const DATABASE = "store";
 /** The history is shorter than the retention period, so that a kept store loses nothing for ten days. */
@@ -109,6 +111,8 @@ export async function prepareRun(store: string, overdue: number, spanMs: number)
         incidentKeys.incidents(),
         incidentKeys.allEvidence(),
       ],
+      // The lists of undelivered events would otherwise read the failures of every earlier run.
+      ...[failureKeys.allUndelivered(), recoveryKeys.allMissed()],
     ];
     for (const prefix of pending) {
       await write(
