@@ -30,6 +30,8 @@ services:
 
   postgres:
     image: docker.io/library/postgres:18
+    # Most of the write-ahead log is images of whole pages, which this halves.
+    command: [postgres, -c, wal_compression=zstd]
     environment:
       POSTGRES_USER: pylota
       POSTGRES_DB: pylota
