@@ -1,14 +1,17 @@
 #!/usr/bin/env node
 // The package's command. From Node 24.15 on it runs in this process; on an older Node the launcher runs it on Deno.
 "use strict";
-const { existsSync } = require("fs");
+const { existsSync, statSync } = require("fs");
 const { join } = require("path");
 const process = require("process");
 const { pathToFileURL } = require("url");
 
 const [major, minor] = process.versions.node.split(".").map(Number);
 const supported = major > 24 || (major === 24 && minor >= 15);
-const entry = join(__dirname, "..", "dist", "bundle", supported ? "node" : "launcher", "main.js");
+const dist = join(__dirname, "..", "dist");
+const entry = join(dist, "bundle", supported ? "node" : "launcher", "main.js");
+/** The service has loaded its code by then. Node itself writes the cache only when the process exits. */
+const FLUSH_CACHE_MS = 3000;
 
 if (process.versions.bun !== undefined) {
   refuse(
@@ -22,7 +25,19 @@ if (process.versions.bun !== undefined) {
       "From a git URL, install it again with scripts allowed, or install the tarball.",
   );
 } else {
+  if (supported && ["serve", "dev"].includes(process.argv[2])) useCompileCache();
   import(pathToFileURL(entry).href);
+}
+
+/**
+ * Keeps V8's compiled code inside the package, so only those who can change the code can change its cache. Another user,
+ * such as root, would leave files that the owner cannot upgrade. `NODE_COMPILE_CACHE` takes precedence by itself.
+ */
+function useCompileCache() {
+  const { enableCompileCache, flushCompileCache } = require("module");
+  const isOwner = process.getuid === undefined || process.getuid() === statSync(entry).uid;
+  if (isOwner) enableCompileCache(join(dist, "cache"));
+  setTimeout(flushCompileCache, FLUSH_CACHE_MS).unref();
 }
 
 /** @param {string} why */

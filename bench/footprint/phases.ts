@@ -90,11 +90,16 @@ function commands(installation: Installation): Promise<Found> {
 }
 
 async function ready(installation: Installation): Promise<Found> {
+  const uncached = new Installation({ ...installation.options, env: { NODE_DISABLE_COMPILE_CACHE: "1" } });
+  return { readyMs: await timeUntilReady(installation), uncachedMs: await timeUntilReady(uncached) };
+}
+
+async function timeUntilReady(installation: Installation): Promise<number> {
   const times: number[] = [];
   while (times.length < STARTS) {
     times.push(await installation.withService(STANDARD_TENANTS, ({ readyMs }) => Promise.resolve(readyMs)));
   }
-  return { readyMs: median(times) };
+  return median(times);
 }
 
 function idle(installation: Installation): Promise<Found> {

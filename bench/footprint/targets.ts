@@ -10,12 +10,14 @@ export function footprintMeasures(baseline: Build): Measure[] {
     unit: string,
     phase: PhaseName,
     field: string,
-    bound: number,
+    bound?: number,
   ): Measure => {
     const value = of(slot(phase, WORKING_TREE), field),
       ratio = quotient(value, of(slot(phase, baseline), field));
     const measure = { name: `${name} / ${baseline}`, unit, value, ratio };
-    return baseline === BASELINE ? { ...measure, target: { kind: "at most", bound } } : measure;
+    return baseline === BASELINE && bound !== undefined
+      ? { ...measure, target: { kind: "at most", bound } }
+      : measure;
   };
   const toNode = (name: string, field: string, bound: number): Measure => {
     const phase = slot("commands", WORKING_TREE);
@@ -29,5 +31,6 @@ export function footprintMeasures(baseline: Build): Measure[] {
     toNode("--version", "versionMs", 2),
     toNode("send", "sendMs", 3),
     toBaseline("time until serve is ready", "ms", "ready", "readyMs", 0.6),
+    toBaseline("the same without the compile cache", "ms", "ready", "uncachedMs"),
   ];
 }

@@ -29,6 +29,8 @@ export interface InstallationOptions {
   postgres: string | undefined;
   /** Opens V8's inspector, for a profile. */
   inspect: boolean;
+  /** More variables for the service. */
+  env?: Record<string, string>;
 }
 
 export interface Service {
@@ -110,6 +112,7 @@ export class Installation {
       DENO_CERT: `${dir}/ca.pem`,
       DENO_NO_PACKAGE_JSON: "1",
       NODE_EXTRA_CA_CERTS: `${dir}/ca.pem`,
+      ...this.options.env,
     });
   }
 }
