@@ -11,13 +11,15 @@ import { isTemporaryClone, unlinkTemporaryClone } from "./build/global_git_insta
 import { noticesOf } from "./build/notices.ts";
 
 const FOLDER = join(ROOT, "dist", "bundle");
+/** The package's command fills it, and Node never removes the entries of files that are gone. */
+const COMPILE_CACHE = join(ROOT, "dist", "cache");
 /** It is written last. */
 const NOTICES = join(FOLDER, "THIRD_PARTY_NOTICES.txt");
 /** Each has its entry in `runtimes/NAME/main.ts`. `bin/pylota-webhooks.cjs` chooses. */
 const PROGRAMS = ["launcher", "node", "deno"];
 
 async function build(): Promise<void> {
-  await rm(FOLDER, { recursive: true, force: true });
+  for (const old of [FOLDER, COMPILE_CACHE]) await rm(old, { recursive: true, force: true });
   const bundleProgram = (name: string): Promise<Bundle> =>
     bundle(`runtimes/${name}/main.ts`, join(FOLDER, name), true);
   const [first, ...others] = PROGRAMS; // the smallest alone, for Deno may still have to download its bundler

@@ -137,7 +137,6 @@ const GROUPS: readonly GuideGroup[] = [
     guides: [
       "operate/backups",
       "operate/upgrade",
-
       "operate/scale",
       "operate/move-store",
     ],

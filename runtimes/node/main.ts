@@ -8,7 +8,8 @@ import { endProcess } from "./end_process.ts";
 import { handleClosedPipes } from "./stdio.ts";
 import { directFetch } from "./direct_fetch.ts";
 
-const READ_AT_START = /^(NODE_(EXTRA_CA_CERTS|USE_SYSTEM_CA|USE_ENV_PROXY)$|SSL_CERT_)/;
+const READ_AT_START =
+  /^(NODE_(EXTRA_CA_CERTS|USE_SYSTEM_CA|USE_ENV_PROXY|(DISABLE_)?COMPILE_CACHE)$|SSL_CERT_)/;
 
 function setVariables(variables: Variables): void {
   checkNodeEnvFiles(process.execArgv);

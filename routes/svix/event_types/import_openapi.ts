@@ -12,6 +12,7 @@ import type { Uses } from "../../server/table.ts";
 import { svixError } from "../dialect/errors.ts";
 import { uid } from "../dialect/schemas.ts";
 import { asVersion1, eventTypeOut } from "./schemas.ts";
+import { loadCode } from "../../../lib/runtime/loading.ts";
 
 export const importIn = z.object({
   spec: z.record(z.string(), z.unknown()).nullish(),
@@ -50,7 +51,10 @@ export async function importOpenApi(
     );
   }
   // Loaded here, so that a service that imports nothing does not load the YAML library.
-  const { readOpenApi } = await import("../../../actors/event_types/openapi/read_openapi.ts");
+  const { readOpenApi } = await loadCode(
+    "code/openapi",
+    import("../../../actors/event_types/openapi/read_openapi.ts"),
+  );
   const text = input.specRaw ?? spec!.text;
   const webhooks = await services.sideWork.run(readOpenApi, { text, path }, { stranger: key.id, budget });
   const existing = new Map<string, TypeSummary>();
