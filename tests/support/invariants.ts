@@ -16,14 +16,27 @@ import { isDamaged } from "../../lib/store/damage/families.ts";
 
 const STRICT_FANOUT = fanoutJob.strict(), STRICT_DELIVER = deliverJob.strict();
 
+/** Reads the rows that several checks need. */
+async function readRows(w: World) {
+  return {
+    attempts: await allAttempts(w),
+    states: await states(w),
+    events: await events(w.store),
+    endpoints: await endpoints(w),
+    jobs: await jobs(w),
+  };
+}
+type Rows = Awaited<ReturnType<typeof readRows>>;
+
 export async function checkInvariants(w: World): Promise<void> {
-  await d1OneRowAnAttempt(w);
-  await j1SomeRowAnswers(w);
-  await o3SameBytesAndSigned(w);
-  await s1Scope(w);
-  await p1PointersOnly(w);
-  await o1IndexedOnce(w);
-  await o4OneIdAnEvent(w);
+  const rows = await readRows(w);
+  d1OneRowAnAttempt(rows);
+  await j1SomeRowAnswers(w, rows);
+  await o3SameBytesAndSigned(w, rows);
+  await s1Scope(w, rows);
+  await p1PointersOnly(w, rows);
+  await o1IndexedOnce(w, rows);
+  o4OneIdAnEvent(rows);
   await k3NoIntactRowIsDamaged(w);
 }
 
@@ -35,13 +48,13 @@ async function k3NoIntactRowIsDamaged(w: World): Promise<void> {
 }
 
 /** No two events have one id on the wire, whatever ids their producers gave. */
-async function o4OneIdAnEvent(w: World): Promise<void> {
-  const ids = (await events(w.store)).map(({ key, row }) => row.id ?? idOfKey(key));
+function o4OneIdAnEvent(stored: Rows): void {
+  const ids = stored.events.map(({ key, row }) => row.id ?? idOfKey(key));
   assert.equal(new Set(ids).size, ids.length, "O4");
 }
 
 /** Each event is named once by the index of its tenant and of its partner, as its row has it. */
-async function o1IndexedOnce(w: World): Promise<void> {
+async function o1IndexedOnce(w: World, stored: Rows): Promise<void> {
   const named = new Set<string>();
   for (const family of [eventKeys.eventsOfTenant, eventKeys.eventsOfPartner]) {
     const prefix = family("" as never).slice(0, 1);
@@ -53,7 +66,7 @@ async function o1IndexedOnce(w: World): Promise<void> {
       }
     }
   }
-  for (const { key, row: { type, identity, owner, channels, tenant, partner } } of await events(w.store)) {
+  for (const { key, row: { type, identity, owner, channels, tenant, partner } } of stored.events) {
     const entry = JSON.stringify({ key, type, identity, owner, channels });
     for (const family of [eventKeys.eventsOfTenant(tenant!), eventKeys.eventsOfPartner(partner!)]) {
       if (family[1] === null) continue;
@@ -63,15 +76,15 @@ async function o1IndexedOnce(w: World): Promise<void> {
 }
 
 /** At most one row for (endpoint, event, attempt), and the state of a delivery tells of exactly those rows. */
-async function d1OneRowAnAttempt(w: World): Promise<void> {
+function d1OneRowAnAttempt(stored: Rows): void {
   const byDelivery = new Map<string, Map<number, string>>();
-  for (const { endpoint, value } of await allAttempts(w)) {
+  for (const { endpoint, value } of stored.attempts) {
     const name = `${endpoint} ${value.event}`;
     const rows = byDelivery.get(name) ?? new Map<number, string>();
     assert.ok(!rows.has(value.attempt), `D1: two rows for attempt ${value.attempt} of ${name}`);
     byDelivery.set(name, rows.set(value.attempt, value.id));
   }
-  const ended = await states(w);
+  const ended = stored.states;
   for (const name of new Set([...byDelivery.keys(), ...ended.keys()])) {
     const rows = byDelivery.get(name) ?? new Map(), state = ended.get(name);
     assert.ok(state !== undefined, `D1: nothing tells of the rows of ${name}`);
@@ -83,9 +96,9 @@ async function d1OneRowAnAttempt(w: World): Promise<void> {
 /**
  * Some job row answers for each failed attempt, each replay not yet tried, and what a Fanout job still holds.
  */
-async function j1SomeRowAnswers(w: World): Promise<void> {
+async function j1SomeRowAnswers(w: World, stored: Rows): Promise<void> {
   const answered = new Set<string>(), fanouts = new Set<string>();
-  const rows = [...(await jobs(w)).map(({ job }) => job), ...await parked(w)];
+  const rows = [...stored.jobs.map(({ job }) => job), ...await parked(w)];
   for (const job of [...rows, ...(await deadLetters(w)).map((letter) => letter.job)]) {
     if (job.kind === "fanout") { for (const event of job.events) fanouts.add(event); }
     else for (const item of job.items) answered.add(`${job.endpoint} ${item.event} ${item.attempt}`);
@@ -96,12 +109,12 @@ async function j1SomeRowAnswers(w: World): Promise<void> {
     if (state === "waits") answered.add(`${key[1] as string} ${item.event} ${item.attempt}`);
   }
   const gone = new Set(
-    (await endpoints(w)).filter((row) => row.value.deleted_at !== null).map((r) => r.key[1]),
+    stored.endpoints.filter((row) => row.value.deleted_at !== null).map((r) => r.key[1]),
   );
   const tests = new Set(
-    (await allAttempts(w)).filter((r) => r.value.event_type === "webhook.test").map((r) => r.value.event),
+    stored.attempts.filter((r) => r.value.event_type === "webhook.test").map((r) => r.value.event),
   );
-  for (const [name, value] of await states(w)) {
+  for (const [name, value] of stored.states) {
     const [endpoint, event] = name.split(" ") as [string, EventKey];
     if (tests.has(event)) continue; // a test is one attempt, whatever comes of it
     const terminal = value.status === "succeeded" || value.status === "dead" || value.status === "skipped";
@@ -112,9 +125,9 @@ async function j1SomeRowAnswers(w: World): Promise<void> {
 }
 
 /** Every request carries the stored bytes, under a signature of its own moment. */
-async function o3SameBytesAndSigned(w: World): Promise<void> {
+async function o3SameBytesAndSigned(w: World, stored: Rows): Promise<void> {
   const rows = await Promise.all(
-    (await endpoints(w)).map(({ value }) => withWholeUrl(w.first.system, value)),
+    stored.endpoints.map(({ value }) => withWholeUrl(w.first.system, value)),
   );
   const urls = new Map(rows.map(({ url, id }) => [url, id]));
   const transformed = new Set(rows.flatMap(({ url, transformation }) => transformation ? url : []));
@@ -144,9 +157,9 @@ async function o3SameBytesAndSigned(w: World): Promise<void> {
 }
 
 /** No endpoint received an event outside its scope. */
-async function s1Scope(w: World): Promise<void> {
-  const rows = new Map((await endpoints(w)).map((row) => [row.value.id as string, row.value]));
-  const wanted = (await allAttempts(w)).map(({ endpoint, value }) => [endpoint, value.event] as const);
+async function s1Scope(w: World, stored: Rows): Promise<void> {
+  const rows = new Map(stored.endpoints.map((row) => [row.value.id as string, row.value]));
+  const wanted = stored.attempts.map(({ endpoint, value }) => [endpoint, value.event] as const);
   const events = await loadEvents(w.store, [...new Set(wanted.map(([, event]) => event))]);
   for (const [endpoint, key] of wanted) {
     const event = events.get(key as EventKey);
@@ -157,7 +170,7 @@ async function s1Scope(w: World): Promise<void> {
 }
 
 /** Job rows hold pointers of the known shape and nothing else. */
-async function p1PointersOnly(w: World): Promise<void> {
-  for (const { job } of await jobs(w)) (job.kind === "fanout" ? STRICT_FANOUT : STRICT_DELIVER).parse(job);
+async function p1PointersOnly(w: World, stored: Rows): Promise<void> {
+  for (const { job } of stored.jobs) (job.kind === "fanout" ? STRICT_FANOUT : STRICT_DELIVER).parse(job);
   for await (const row of w.store.list({ prefix: jobKeys.parkedAll() })) STRICT_DELIVER.parse(row.value);
 }

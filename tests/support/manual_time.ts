@@ -16,32 +16,33 @@ export class ManualTime {
   /** Timers that wait for the next round of the event loop. */
   rounds = 0;
   #next = 1;
-  readonly #due = new Map<number, Due>();
+  /** Earliest first. Timers of one instant are in the order in which they were set. */
+  readonly #due: Due[] = [];
   readonly #frozen = new Set<object>();
 
   /** The timers of one isolate: dropped together when it crashes. */
   group(): { timers: Timers; drop(): void; freeze(): () => void; pending(): number } {
     const group = {};
-    const mine = () => [...this.#due.values()].filter((due) => due.group === group);
+    const mine = () => this.#due.filter((due) => due.group === group);
     const timers: Timers = {
       after: (ms, run) => {
-        const id = this.#next++;
-        this.#due.set(id, { id, at: this.now + Math.max(0, ms), run, group });
+        const id = this.#next++, at = this.now + Math.max(0, ms);
+        this.#due.splice(this.#due.findLastIndex((due) => due.at <= at) + 1, 0, { id, at, run, group });
         // A round of the event loop takes no time.
         if (ms === 0) {
           this.rounds++;
           setImmediate(() => {
             this.rounds--;
-            if (this.#due.delete(id)) run();
+            if (this.#remove(id)) run();
           });
         }
         return id as unknown as TimerId;
       },
-      cancel: (id) => void this.#due.delete(id as unknown as number),
+      cancel: (id) => void this.#remove(id as unknown as number),
     };
     return {
       timers,
-      drop: () => mine().forEach((due) => this.#due.delete(due.id)),
+      drop: () => mine().forEach((due) => this.#remove(due.id)),
       freeze: () => (this.#frozen.add(group), () => void this.#frozen.delete(group)),
       pending: () => mine().length,
     };
@@ -49,12 +50,9 @@ export class ManualTime {
 
   /** Runs the earliest timer due by `end`, at its time; false when there is none. */
   step(end: number): boolean {
-    let first: Due | null = null;
-    for (const due of this.#due.values()) {
-      if (due.at <= end && !this.#frozen.has(due.group) && (first === null || due.at < first.at)) first = due;
-    }
-    if (first === null) return false;
-    this.#due.delete(first.id);
+    const first = this.#due.find((due) => due.at <= end && !this.#frozen.has(due.group));
+    if (first === undefined) return false;
+    this.#remove(first.id);
     this.now = Math.max(this.now, first.at);
     first.run();
     return true;
@@ -63,8 +61,15 @@ export class ManualTime {
   /** Leaps to `end` as a suspended machine does: what is due by then runs once, late. */
   jump(end: number): void {
     this.now = Math.max(this.now, end);
-    const late = [...this.#due.values()].filter((due) => due.at <= end).sort((a, b) => a.at - b.at);
-    for (const due of late) if (this.#due.delete(due.id)) due.run();
+    const late = this.#due.filter((due) => due.at <= end);
+    for (const due of late) if (this.#remove(due.id)) due.run();
+  }
+
+  /** Returns whether the timer was still waiting. */
+  #remove(id: number): boolean {
+    const index = this.#due.findIndex((due) => due.id === id);
+    if (index >= 0) this.#due.splice(index, 1);
+    return index >= 0;
   }
 }
 

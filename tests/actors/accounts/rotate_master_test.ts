@@ -20,6 +20,7 @@ import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoint
 import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { issue } from "../../lib/http/mutual_tls/certificates.ts";
 import { watch } from "../../support/watched_kv.ts";
+import { openMemoryStore } from "../../support/memory_store.ts";
 
 const OLD = new Uint8Array(32).fill(1), NEXT = new Uint8Array(32).fill(2);
 const before = () => makeSealer(OLD, null, realRandom);
@@ -36,7 +37,7 @@ interface Setting {
 }
 
 async function setting(body: (s: Setting) => Promise<void>): Promise<void> {
-  const kv = await Deno.openKv(":memory:"), ids = realIds(), now = () => NOW;
+  const kv = await openMemoryStore(), ids = realIds(), now = () => NOW;
   const committer = makeCommitter(kv, { maxInFlight: 1 });
   const endpoints = (sealer: Sealer): EndpointDeps => ({
     kv,

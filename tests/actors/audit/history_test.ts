@@ -12,6 +12,7 @@ import { Visitor } from "../../routes/console/support.ts";
 import { migrateSteps } from "../../support/migrations.ts";
 import { World, world } from "../../support/world.ts";
 import { storedAudit } from "./support.ts";
+import { openMemoryStore } from "../../support/memory_store.ts";
 
 Deno.test("an endpoint's history says that the service disabled it, and why", () =>
   world(async (w) => {
@@ -48,7 +49,7 @@ Deno.test("a deleted tenant leaves no name, URL or user in the log, but who dele
   }));
 
 Deno.test("U1: old rows are found by paging, and at once when they are indexed", async () => {
-  using store = await Deno.openKv(":memory:");
+  using store = await openMemoryStore();
   await store.set(storeKeys.schema(), { version: 7, job_shards: 1 });
   const w = new World(store, 1), schema = await openSchema({ kv: store, now: w.now, jobShards: 1 });
   const site = await siteOf(w, await w.isolate({ schema })), { system } = site.isolate;

@@ -1,11 +1,12 @@
 /** Every route that changes something writes an audit entry, or is listed here with its reason. Pages and commands call these routes. */
 import assert from "node:assert/strict";
 import { svixRoutes } from "../../../routes/svix/all.ts";
-import { createApplication, SVIX_ON } from "../../routes/server/isolation/svix_applications.ts";
+import { createApplication, type Names, SVIX_ON } from "../../routes/server/isolation/svix_applications.ts";
 import { type Api, withApi } from "../../routes/api/support.ts";
 import { type Good, goodRequest, nameOf } from "../../routes/api/things.ts";
 import { withThings } from "../../routes/api/with_things.ts";
 import { APP, svixRequest } from "../../routes/svix/support/requests.ts";
+import { dump, load } from "../../support/snapshots/dump.ts";
 
 const UNAUDITED: Record<string, RegExp> = {
   "sends events, which are their own record": /\/(events|events\/batch|platform-events|msg)$/,
@@ -51,15 +52,23 @@ Deno.test(
 
 Deno.test("every change through /api/v1 is audited", async () => {
   const faults: (string | null)[] = [];
+  let names!: Names, rows!: string, now!: number;
+  await withApi(async (api) => {
+    const key = (await api.key()).secret;
+    [names] = (await createApplication(api, key, "acme")).forms;
+    await api.call("PUT", "/v1/event-types/shared.type", { key, body: {} });
+    await api.idle();
+    [rows, now] = [await dump(api.kv), api.now];
+  }, SVIX_ON)();
   for (const row of svixRoutes.filter((row) => isAudited(nameOf(row)))) {
     await withApi(async (api) => {
-      const key = (await api.key()).secret, [names] = (await createApplication(api, key, "acme")).forms;
-      await api.call("PUT", "/v1/event-types/shared.type", { key, body: {} });
+      await load(api.kv, rows);
+      api.now = now + 1;
       const msg_id = "attempt_id" in row.params ? names.attempted_msg_id : names.msg_id;
       const request = svixRequest(row, { ...names, msg_id, name: "shared.type" }, api.now);
       if (nameOf(row) === `PATCH ${APP}`) request.body = { name: "Another" };
       faults.push(await faultOf(api, request));
-    }, SVIX_ON)();
+    }, { ...SVIX_ON, seed: 8 })();
   }
   assert.deepEqual(faults.filter(Boolean), []);
 });

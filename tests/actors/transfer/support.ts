@@ -1,5 +1,5 @@
 /** Real services on store files in this process, the command beside them, and a proxy between them for faults. */
-import { Line, Refused } from "../../../cli/command.ts";
+import { type Command, Line, Refused } from "../../../cli/command.ts";
 import { readLine } from "../../../cli/read_line.ts";
 import { storeCommands } from "../../../cli/commands/store.ts";
 import { mintKey } from "../../../lib/api_key_text.ts";
@@ -76,14 +76,19 @@ export class World implements AsyncDisposable {
   }
 
   /** Runs `pylota-webhooks store …`. */
-  async store(action: "copy" | "freeze" | "thaw", args: string[], env: Env = this.env): Promise<Outcome> {
+  store(action: "copy" | "freeze" | "thaw", args: string[], env: Env = this.env): Promise<Outcome> {
     const command = storeCommands.find(({ name }) => name === `store ${action}`)!;
+    return this.run(command, args, env);
+  }
+
+  /** Runs a command in this process. */
+  async run(command: Command, args: string[], env: Env): Promise<Outcome> {
     const read = readLine(command, args), outcome: Outcome = { notices: [] };
     const line = new Line(read.values, read.args, { ...denoHost(), env: () => env });
     line.answer = (value) => void (outcome.result = value);
     line.notice = (text) => void outcome.notices.push(text);
     try {
-      await within(`store ${action} ends`, Promise.resolve(command.run(line)));
+      await within(`${command.name} ends`, Promise.resolve(command.run(line)));
     } catch (error) {
       const fix = error instanceof Refused || error instanceof ApiError ? ` ${error.fix}` : "";
       outcome.error = (error as Error).message + fix;

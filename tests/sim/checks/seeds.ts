@@ -1,6 +1,7 @@
 /** Runs a batch of seeds as a test. */
 import assert from "node:assert/strict";
-import { runBatch } from "../batch.ts";
+import { reportOf } from "../report.ts";
+import { Tally } from "../tally.ts";
 
 /** The fast tier runs seeds 1 to this one, and the system tier goes on from there. */
 export const FAST_SEEDS = 7;
@@ -10,13 +11,14 @@ export async function assertSeedsHold(
   { from, count }: { from: number; count: number },
   required: readonly string[],
 ): Promise<void> {
-  // One thread: other test files use the other cores.
-  const { failed: [first], reports, tally } = await runBatch(from, count, 1);
-  assert.equal(
-    first,
-    undefined,
-    `seed ${first?.seed}: ${first?.violation?.rule} ${first?.violation?.what}; see deno task sim --seed ${first?.seed}`,
-  );
-  assert.equal(reports, count);
+  // The seeds run on the test's thread, because a worker would compile the service again.
+  const tally = new Tally();
+  for (let seed = from; seed < from + count; seed++) {
+    const { violation, deterministic, counts } = await reportOf(seed),
+      hint = `see deno task sim --seed ${seed}`;
+    assert.equal(violation, null, `seed ${seed}: ${violation?.rule} ${violation?.what}; ${hint}`);
+    assert.ok(deterministic, `seed ${seed} has two different traces; ${hint}`);
+    tally.add(counts);
+  }
   assert.deepEqual(tally.missing(required), [], "what never happened was not tested");
 }

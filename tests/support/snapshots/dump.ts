@@ -2,6 +2,9 @@
 
 import { Buffer } from "node:buffer";
 
+/** So many rows of the largest size fit one commit. */
+const ROWS_PER_COMMIT = 10;
+
 interface Line {
   key: unknown[];
   value: unknown;
@@ -47,5 +50,10 @@ export function* rowsOf(text: string): Generator<{ key: Deno.KvKey; value: unkno
 
 /** Puts a dump into an empty store. */
 export async function load(kv: Deno.Kv, text: string): Promise<void> {
-  for (const { key, value } of rowsOf(text)) await kv.set(key, value);
+  const rows = [...rowsOf(text)];
+  while (rows.length > 0) {
+    const operation = kv.atomic();
+    for (const { key, value } of rows.splice(0, ROWS_PER_COMMIT)) operation.set(key, value);
+    await operation.commit();
+  }
 }

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { rotateMaster } from "../../../../actors/accounts/secrets/rotate_master.ts";
+import { secretCommands } from "../../../../cli/commands/secrets.ts";
 import { realRandom } from "../../../../lib/runtime/ports.ts";
 import { makeSealer } from "../../../../lib/runtime/seal.ts";
 import { storeKeys } from "../../../../lib/store/rows/store.ts";
@@ -9,7 +10,7 @@ import { startServer } from "../../../../main.ts";
 import { parseConfig } from "../../../../runtimes/deno/config.ts";
 import { noNames } from "../../../support/no_names.ts";
 import { expecting, makeApi, makeEndpoint } from "../../../e2e/process/support/api.ts";
-import { type Env, FIRST_KEY, run } from "../../../e2e/process/support/process.ts";
+import { type Env, FIRST_KEY } from "../../../e2e/process/support/process.ts";
 import { startReceiver } from "../../../e2e/process/support/receiver.ts";
 import { eventually } from "../../../support/within.ts";
 import { newSecrets } from "../../transfer/rows.ts";
@@ -179,13 +180,14 @@ Deno.test("secrets: the cached check of an on-demand platform admits no others",
 Deno.test("secrets: the export warns of a trial's master key that a rotation has retired", async () => {
   await using world = new World();
   await fill(world, GENERATED);
-  const exported = () => run("pmail", { PM_STORE: world.path("pm") }, ["secrets", "export", "--json"]);
-  const { stdout, stderr } = await exported();
-  assert.doesNotMatch(stderr, /warning/);
+  const command = secretCommands.find(({ name }) => name === "secrets export")!;
+  const exported = () => world.run(command, [], { PM_STORE: world.path("pm") });
+  const { result, notices } = await exported();
+  assert.doesNotMatch(notices.join(), /warning/);
   await rotate(
     await world.start("pm", GENERATED),
-    JSON.parse(stdout).PM_MASTER_KEY,
+    result.PM_MASTER_KEY,
     newSecrets().PM_MASTER_KEY!,
   );
-  assert.match((await exported()).stderr, /cannot decrypt 1 of 1 endpoints/);
+  assert.match((await exported()).notices.join(), /cannot decrypt 1 of 1 endpoints/);
 });

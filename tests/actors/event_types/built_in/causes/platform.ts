@@ -19,7 +19,9 @@ const append = async (s: Scene) => {
 /** Attempts of deliveries fail so long that one of them succeeds, or dies. */
 const goOn = async ({ w }: Scene, hours: number) => {
   for (let i = 0; i < hours; i++) {
-    await w.advance(DEADLINE_MS);
+    // Only a request that hangs needs the clock to pass timer by timer.
+    await w.settle();
+    await (w.net.open > 0 ? w.advance(DEADLINE_MS) : w.jump(DEADLINE_MS));
     await w.jump(HOUR_MS);
   }
 };
