@@ -21,6 +21,7 @@ import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { issue } from "../../lib/http/mutual_tls/certificates.ts";
 import { watch } from "../../support/watched_kv.ts";
 import { openMemoryStore } from "../../support/memory_store.ts";
+import { sized } from "../../support/sizes.ts";
 
 const OLD = new Uint8Array(32).fill(1), NEXT = new Uint8Array(32).fill(2);
 const before = () => makeSealer(OLD, null, realRandom);
@@ -112,11 +113,17 @@ async function opened(kv: Deno.Kv, id: EndpointRow["id"], sealer: Sealer): Promi
 
 Deno.test("rotate_master: every sealed column of every endpoint opens under the next key alone, its content the same", async () => {
   await setting(async ({ kv, make, rotate }) => {
-    const rows = await make(23), plain = await Promise.all(rows.map((row) => opened(kv, row.id, before())));
+    const count = sized(11, 23);
+    const rows = await make(count),
+      plain = await Promise.all(rows.map((row) => opened(kv, row.id, before())));
     assert.deepEqual(Object.keys(plain[0]!).sort(), [...SEALED_COLUMNS].sort(), "all of them are in use");
     const revision = (await kv.get(endpointKeys.endpointsRevision())).versionstamp!;
     const done = await rotate();
-    assert.deepEqual([done.endpoints, done.resealed, done.unopenable], [23, 23 * SEALED_COLUMNS.length, []]);
+    assert.deepEqual([done.endpoints, done.resealed, done.unopenable], [
+      count,
+      count * SEALED_COLUMNS.length,
+      [],
+    ]);
     for (const [i, row] of rows.entries()) assert.deepEqual(await opened(kv, row.id, afterwards()), plain[i]);
     assert.ok((await kv.get(endpointKeys.endpointsRevision())).versionstamp! > revision, "caches hear of it");
     assert.equal((await kv.get(storeKeys.masterRotation())).value, null, "nothing is left to resume");

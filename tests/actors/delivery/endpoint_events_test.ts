@@ -48,7 +48,7 @@ Deno.test("endpoint events: the 10th failure in a row is told once, and then the
       error: "status_5xx",
       http_status: 503,
     }]);
-    await append(w, tenant, 30);
+    await append(w, tenant, sized(12, 30));
     assert.deepEqual(types(w), ["endpoint.failing"]);
     w.net.at(URL, 200);
     await append(w, tenant, 3);
@@ -88,10 +88,10 @@ Deno.test("endpoint events: two instances that count one streak tell of it once,
       await w.advance(20_000);
     };
     w.net.at(URL, 500);
-    for (let i = 0; i < 4; i++) await both(4);
+    for (let i = 0; i < sized(2, 4); i++) await both(4);
     assert.deepEqual(types(w), ["endpoint.failing"]);
     w.net.at(URL, 200);
-    for (let i = 0; i < 4; i++) await both(4);
+    for (let i = 0; i < sized(2, 4); i++) await both(4);
     assert.deepEqual(types(w), ["endpoint.failing", "endpoint.recovered"]);
   }));
 

@@ -6,6 +6,7 @@ import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoint
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { attempts, endpointRow, health, jobs } from "../../support/rows.ts";
 import { type World, world } from "../../support/world.ts";
+import { sized } from "../../support/sizes.ts";
 
 const ENDPOINTS = 30;
 const TYPE = "domain.created";
@@ -78,12 +79,12 @@ Deno.test(
 Deno.test(
   "few_checks: a replay of many events opens each delivery again",
   withFewChecks(async (w, tenant, [endpoint]) => {
-    const appended = await w.append(tenant, events(25));
+    const count = sized(12, 25), appended = await w.append(tenant, events(count));
     await w.advance(MINUTE_MS);
     const event_ids = appended.map(({ id }) => id);
     const { queued } = await w.done(w.first.system.deliveries.replay(endpoint!.id, { event_ids }));
-    assert.equal(queued, 25);
+    assert.equal(queued, count);
     await w.settle();
-    assert.equal(w.net.to(url(0)).length, 50);
+    assert.equal(w.net.to(url(0)).length, 2 * count);
   }),
 );

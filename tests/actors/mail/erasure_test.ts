@@ -24,6 +24,7 @@ import type { ParsedMessage } from "../../../actors/mail/message/parse.ts";
 import type { ErasureRow } from "../../../actors/mail/erasure/rows.ts";
 import { events } from "../../support/rows.ts";
 import { type World, world } from "../../support/owner_world.ts";
+import { sized } from "../../support/sizes.ts";
 
 const mail = (n: number, change: Partial<ParsedMessage> = {}): ParsedMessage => ({
   from: { address: "canary@example.com", name: null },
@@ -240,12 +241,16 @@ const watched = (w: World, each: (request: string) => void) => {
 
 Deno.test("erasure: it goes on until it is complete, and a commit erases many messages", () =>
   world(async (w) => {
-    const { owner, other } = await busyIdentity(w, 300);
+    const messages = sized(110, 300);
+    const { owner, other } = await busyIdentity(w, messages);
     const job = await erase(w, { scope: "identity", identity_id: owner.id as IdentityId, reason: "closed" });
     let commits = 0;
     await runDue(watched(w, () => commits++));
-    await assertGone(w, owner, other, await readRequest(w.kv, job) as ErasureRow, 300);
-    assert.ok(commits < 150, `${commits} commits for 600 events, 7 at once where a store takes few checks`);
+    await assertGone(w, owner, other, await readRequest(w.kv, job) as ErasureRow, messages);
+    assert.ok(
+      commits < messages / 2,
+      `${commits} commits for ${2 * messages} events, 7 at once where a store takes few checks`,
+    );
   }));
 
 Deno.test("erasure: requests take turns of two seconds", () =>

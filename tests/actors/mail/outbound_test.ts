@@ -15,6 +15,7 @@ import { MAX_RECIPIENTS, outboundStatus } from "../../../actors/mail/mailbox/pay
 import { suppressionEventId } from "../../../actors/mail/mailbox/payloads/suppression.ts";
 import { type Box, HASH_KEY, MARTA, type MessageId, paths, refuses, withBox } from "./support.ts";
 import { fc } from "../../support/runs.ts";
+import { sized } from "../../support/sizes.ts";
 
 const SENT: Outcome = {
   outcome: "sent",
@@ -291,7 +292,7 @@ Deno.test(
           if (done !== null) assert.equal(done.event?.type, `message.${outcome.outcome}`);
         }
       }),
-      { numRuns: 25 },
+      { numRuns: sized(10, 25) },
     );
   }),
 );

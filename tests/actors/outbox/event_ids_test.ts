@@ -70,7 +70,7 @@ Deno.test("O4: whatever ids producers give, over tenants, owners and restarts, n
         kv.close();
       }
     }),
-    runs(sized(8, 40)),
+    runs(sized(4, 40)),
   );
 });
 

@@ -3,7 +3,15 @@ import assert from "node:assert/strict";
 import { checksumOf } from "../../../lib/store/transfer/page.ts";
 import { expecting } from "../../e2e/process/support/api.ts";
 import { contentsOf } from "./rows.ts";
-import { interruption, named, type Running, World } from "./support.ts";
+import {
+  FILLED_ROWS,
+  filledKey,
+  interruption,
+  named,
+  ROWS_PER_PAGE,
+  type Running,
+  World,
+} from "./support.ts";
 
 const rowsOf = async (file: string) => (await contentsOf(file)).rows;
 
@@ -29,7 +37,7 @@ Deno.test("transfer: each request may lose its response, with a restart of the s
     throw new Error("the response is lost");
   });
   const { result, error } = await world.copy(file, url);
-  assert.deepEqual([error, result?.rows], [undefined, 2_800]);
+  assert.deepEqual([error, result?.rows], [undefined, FILLED_ROWS]);
   assert.deepEqual(await contentsOf(target.file), {
     rows: await rowsOf(file),
     transfers: ["store.imported"],
@@ -49,7 +57,11 @@ Deno.test("transfer: the same command resumes an import, which accepts nothing u
     return forward(body);
   });
   const { notices, result } = await world.copy(file, counting);
-  assert.deepEqual([notices, pages, result.rows], [[named(counting), "Resuming after 1800 rows."], 2, 2_800]);
+  assert.deepEqual([notices, pages, result.rows], [
+    [named(counting), `Resuming after ${2 * ROWS_PER_PAGE} rows.`],
+    2,
+    FILLED_ROWS,
+  ]);
   assert.deepEqual(await rowsOf(target.file), await rowsOf(file));
 });
 
@@ -59,7 +71,7 @@ Deno.test("transfer: a resumed import starts over when its source has changed me
   await world.copy(file, interrupting(world, target));
   {
     using kv = await Deno.openKv(file);
-    await kv.delete(["app", 0, 0]);
+    await kv.delete(filledKey(0, 0));
   }
   assert.match((await world.copy(file, target.url)).notices.join(), /"app" is not the same.*starts over/);
   assert.deepEqual(await rowsOf(target.file), await rowsOf(file));
@@ -143,7 +155,7 @@ Deno.test("U1: a copy leaves the version of an old store alone, and the target's
   await using world = new World();
   const file = await world.filledFile("source", 3),
     target = await world.start("target");
-  assert.equal((await world.copy(file, target.url)).result?.rows, 2_800);
+  assert.equal((await world.copy(file, target.url)).result?.rows, FILLED_ROWS);
   const schemaOf = async (file: string) => (await rowsOf(file)).find(([key]) => key[0] === "schema")![1];
   await target.restart();
   assert.deepEqual(await schemaOf(file), { version: 3, job_shards: 3 });

@@ -6,6 +6,8 @@ import { mintKey } from "../../../lib/api_key_text.ts";
 import { ApiError } from "../../../lib/errors.ts";
 import { realRandom } from "../../../lib/runtime/ports.ts";
 import { parseSettings } from "../../../lib/settings/config.ts";
+import { keyBytes } from "../../../lib/store/commit/measure.ts";
+import { MAX_PAGE_KEY_BYTES } from "../../../lib/store/transfer/limits.ts";
 import { denoHost } from "../../../runtimes/deno/host.ts";
 import { createService, type Service } from "../../../service/create_service.ts";
 import { type Call, type Json, makeApi } from "../../e2e/process/support/api.ts";
@@ -14,6 +16,15 @@ import { freePort } from "../../support/free_port.ts";
 import { noNames } from "../../support/no_names.ts";
 import { within } from "../../support/within.ts";
 import { newSecrets } from "./rows.ts";
+import { sized } from "../../support/sizes.ts";
+
+/** At the quick size, long keys fill a page with few rows. */
+export const filledKey = (
+  part: number,
+  n: number,
+): Deno.KvKey => ["app", part, n, ...sized(["k".repeat(1_000)], [])];
+export const FILLED_ROWS: number = sized(200, 2_800);
+export const ROWS_PER_PAGE: number = sized(Math.floor(MAX_PAGE_KEY_BYTES / keyBytes(filledKey(0, 0))), 900);
 
 export interface Running {
   service: Service;
@@ -135,7 +146,7 @@ export class World implements AsyncDisposable {
     await kv.set(["schema"], { version, job_shards: 3 });
     for (let part = 0; part < 4; part++) {
       const operation = kv.atomic();
-      for (let n = 0; n < 700; n++) operation.set(["app", part, n], { text: `row ${n}` });
+      for (let n = 0; n < FILLED_ROWS / 4; n++) operation.set(filledKey(part, n), { text: `row ${n}` });
       await operation.commit();
     }
     return this.path(name);

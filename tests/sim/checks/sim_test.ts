@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { runScript, scriptOf } from "../seed.ts";
 import { assertSeedsHold, FAST_SEEDS } from "./seeds.ts";
+import { IS_QUICK } from "../../support/sizes.ts";
 
 const FAULTS = ["killed", "step_jump", "step_outage", "step_freeze", "throw_after"];
 const ENDINGS = ["ended_delivered", "ended_dead", "ended_parked"];
@@ -11,9 +12,9 @@ Deno.test(`never lose, never leak: ${FAST_SEEDS} seeds of faults, crashes and cl
 
 Deno.test("a seed gives the same trace again, whatever ran before it", async () => {
   const first = await runScript(scriptOf(1));
-  await runScript(scriptOf(6));
+  const between = await runScript(scriptOf(6));
   const again = await runScript(scriptOf(1));
   assert.equal(again.hash, first.hash);
   assert.deepEqual(again.lines, first.lines);
-  assert.notEqual((await runScript(scriptOf(5))).hash, first.hash);
+  assert.notEqual((IS_QUICK ? between : await runScript(scriptOf(5))).hash, first.hash);
 });

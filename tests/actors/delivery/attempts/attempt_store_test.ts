@@ -23,6 +23,7 @@ import type { AttemptId, EventId, EventKey, TenantId } from "../../../../lib/ids
 import { ENDPOINT, firstOf, START, ulidAt } from "./attempts.ts";
 import { fc } from "../../../support/runs.ts";
 import { openMemoryStore } from "../../../support/memory_store.ts";
+import { sized } from "../../../support/sizes.ts";
 
 async function write(kv: Deno.Kv, writes: Write[]): Promise<void> {
   const commit = kv.atomic();
@@ -95,7 +96,7 @@ Deno.test("D1: attempts are listed once, in order, as they were recorded, in any
       const firsts = attempts.filter(({ retry }) => !retry).map(({ row }) => [row.event, row.id] as const);
       assert.deepEqual(told.ids, new Map(firsts));
     }),
-    { numRuns: 60 },
+    { numRuns: sized(20, 60) },
   );
 });
 
@@ -142,7 +143,7 @@ Deno.test("D1: late first attempts are listed as they were recorded, and are the
         rows.map(({ id }) => [true, [id]]),
       );
     }),
-    { numRuns: 40 },
+    { numRuns: sized(15, 40) },
   );
 });
 

@@ -27,7 +27,7 @@ for (const [i, before] of ["hang", 503, 500].entries()) {
         await w.advance(before === "hang" ? 240_000 : 70_000);
         e.respond(after);
         await e.send([GOOD]);
-        await w.advance(240_000);
+        await w.advance(sized(120_000, 240_000));
         assert.deepEqual(e.told, ["endpoint.failing", "endpoint.degraded"]);
         assert.equal(await e.status(), "degraded");
       }, SCHEDULE),

@@ -6,6 +6,7 @@ import { LEAST_CHECKS_PER_COMMIT } from "../../../../lib/store/kv.ts";
 import { attempts, endpointRow } from "../../../support/rows.ts";
 import { type World, world } from "../../../support/world.ts";
 import { ordered, run } from "./support.ts";
+import { sized } from "../../../support/sizes.ts";
 
 const TRIED = Array(MAX_ATTEMPTS).fill("a1");
 
@@ -128,9 +129,10 @@ Deno.test("Q1: the retry of an event that a replay has delivered is not sent", (
 
 Deno.test("Q1: new events wait behind all that a recovery sends, also when its instance dies", () =>
   world(async (w) => {
+    const events = sized(30, 150);
     const o = await ordered(w), other = await w.isolate();
     await o.change({ enabled: false });
-    for (const owner of ["a", "b"]) await o.append(owner, 150);
+    for (const owner of ["a", "b"]) await o.append(owner, events);
     await w.advance(MINUTE_MS);
     await o.change({ enabled: true });
     const { id } = await other.system.recoveries.start(o.id, { what: ["missed"] });
@@ -140,12 +142,12 @@ Deno.test("Q1: new events wait behind all that a recovery sends, also when its i
     await w.advance(MINUTE_MS);
     const arrived = o.arrived(), [recovery] = await w.first.system.recoveries.of(o.id);
     assert.deepEqual(arrived.toSorted((a, b) => a[0]!.localeCompare(b[0]!)), [
-      ...run("a", 1, 150),
-      ...run("b", 1, 151),
+      ...run("a", 1, events),
+      ...run("b", 1, events + 1),
     ]);
     assert.deepEqual([recovery!.state, recovery!.delivered, (await endpointRow(w, o.id)).holds], [
       "done",
-      300,
+      2 * events,
       undefined,
     ]);
   }));

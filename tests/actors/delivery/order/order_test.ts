@@ -9,7 +9,7 @@ import { orderKeys } from "../../../../lib/store/rows/order.ts";
 import { jobs } from "../../../support/rows.ts";
 import { type World, world } from "../../../support/world.ts";
 import { ordered, run, URL } from "./support.ts";
-import { fullSizeTest } from "../../../support/sizes.ts";
+import { fullSizeTest, sized } from "../../../support/sizes.ts";
 
 /** An instance whose events are fanned out only when some pump looks. */
 async function slowInstance(w: World) {
@@ -21,9 +21,10 @@ async function slowInstance(w: World) {
 for (const checksPerCommit of [LEAST_CHECKS_PER_COMMIT, 100]) {
   Deno.test(`Q1: the next event leaves with the commit of the one before, one at a time (${checksPerCommit} checks)`, () =>
     world(async (w) => {
+      const events = sized(30, 100);
       const o = await ordered(w);
-      await o.append("a", 100);
-      assert.deepEqual(o.arrived(), run("a", 1, 100));
+      await o.append("a", events);
+      assert.deepEqual(o.arrived(), run("a", 1, events));
       assert.deepEqual([w.net.maxOpen, await o.places(), await jobs(w)], [1, 0, []]);
     }, { checksPerCommit }));
 }

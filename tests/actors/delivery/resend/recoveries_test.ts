@@ -10,7 +10,7 @@ import { recoveryKeys, type RecoveryRow } from "../../../../lib/store/rows/recov
 import type { TenantRow } from "../../../../lib/store/rows/tenants.ts";
 import { attempts, changeEvent } from "../../../support/rows.ts";
 import { type World, world } from "../../../support/world.ts";
-import { fullSizeTest } from "../../../support/sizes.ts";
+import { fullSizeTest, sized } from "../../../support/sizes.ts";
 
 const URL = "https://hooks.example.com/in";
 const ALL = { what: ["missed", "dead", "failing"] } as const;
@@ -80,9 +80,10 @@ Deno.test("recovery: a test that failed is nothing that the endpoint misses", ()
 
 Deno.test("recovery: two at once, on two instances, send nothing twice", () =>
   world(async (w) => {
+    const events = sized(100, 600);
     const second = await w.isolate();
     const tenant = await w.tenant(), endpoint = await w.endpoint(tenant, URL, { max_per_second: 200 });
-    await miss(w, tenant, endpoint.id, 600);
+    await miss(w, tenant, endpoint.id, events);
     const rows = await w.done(Promise.all([
       recoveriesOf(w).start(endpoint.id, ALL),
       recoveriesOf(w, second).start(endpoint.id, ALL),
@@ -92,29 +93,31 @@ Deno.test("recovery: two at once, on two instances, send nothing twice", () =>
     await w.advance(MINUTE_MS);
     const ended = await Promise.all(rows.map((row) => now(w, row)));
     assert.deepEqual(ended.map(({ state }) => state), ["done", "done"]);
-    assert.equal(ended.reduce((sum, row) => sum + row.delivered, 0), 600);
+    assert.equal(ended.reduce((sum, row) => sum + row.delivered, 0), events);
     assert.deepEqual(ended.map(({ count }) => count), ended.map(({ delivered }) => delivered));
-    assert.deepEqual([w.net.received.length, new Set(sent(w)).size], [600, 600]);
+    assert.deepEqual([w.net.received.length, new Set(sent(w)).size], [events, events]);
   }));
 
 Deno.test("recovery: goes on after a crash", () =>
   world(async (w) => {
-    const tenant = await w.tenant(), endpoint = await w.endpoint(tenant, URL, { max_per_second: 100 });
-    await miss(w, tenant, endpoint.id, 400);
+    const events = sized(100, 400);
+    const tenant = await w.tenant(), endpoint = await w.endpoint(tenant, URL, { max_per_second: events / 4 });
+    await miss(w, tenant, endpoint.id, events);
     const row = await w.done(recoveriesOf(w).start(endpoint.id, ALL));
     await w.advance(SECOND_MS);
     w.first.crash();
     const before = (await now(w, row)).queued;
-    assert.ok(before > 0 && before < 400, `${before} were queued`);
+    assert.ok(before > 0 && before < events, `${before} were queued`);
     await w.isolate();
-    await w.advance(5 * MINUTE_MS);
-    assert.deepEqual([(await now(w, row)).state, new Set(sent(w)).size], ["done", 400]);
+    await w.advance(sized(2, 5) * MINUTE_MS);
+    assert.deepEqual([(await now(w, row)).state, new Set(sent(w)).size], ["done", events]);
   }));
 
 Deno.test("recovery: stops by itself when the endpoint fails again, and can be resumed", () =>
   world(async (w) => {
+    const events = sized(80, 400);
     const tenant = await w.tenant(), endpoint = await w.endpoint(tenant, URL);
-    await miss(w, tenant, endpoint.id, 400);
+    await miss(w, tenant, endpoint.id, events);
     w.net.at(URL, 500);
     const row = await w.done(recoveriesOf(w).start(endpoint.id, ALL));
     await w.advance(10 * SECOND_MS);
@@ -124,15 +127,16 @@ Deno.test("recovery: stops by itself when the endpoint fails again, and can be r
     w.net.at(URL, 200);
     w.net.received.length = 0;
     await w.done(recoveriesOf(w).change(endpoint.id, row.id, "resume"));
-    await w.advance(5 * MINUTE_MS);
+    await w.advance(sized(1, 5) * MINUTE_MS);
     assert.equal((await now(w, row)).state, "done");
-    assert.deepEqual([w.net.received.length, new Set(sent(w)).size], [400, 400]);
+    assert.deepEqual([w.net.received.length, new Set(sent(w)).size], [events, events]);
   }));
 
 Deno.test("recovery: stops when the endpoint is disabled, and what that cost is delivered after it was resumed", () =>
   world(async (w) => {
+    const events = sized(60, 100);
     const tenant = await w.tenant(), endpoint = await w.endpoint(tenant, URL, { max_per_second: 10 });
-    await miss(w, tenant, endpoint.id, 100);
+    await miss(w, tenant, endpoint.id, events);
     const row = await w.done(recoveriesOf(w).start(endpoint.id, ALL));
     await w.advance(SECOND_MS);
     await enable(w, endpoint.id, false);
@@ -143,30 +147,32 @@ Deno.test("recovery: stops when the endpoint is disabled, and what that cost is 
     await enable(w, endpoint.id, true);
     await w.done(recoveriesOf(w).change(endpoint.id, row.id, "resume"));
     await w.advance(MINUTE_MS);
-    assert.deepEqual([(await now(w, row)).state, new Set(sent(w)).size], ["done", 100]);
+    assert.deepEqual([(await now(w, row)).state, new Set(sent(w)).size], ["done", events]);
   }));
 
 Deno.test("recovery: pause, resume, cancel", () =>
   world(async (w) => {
-    const tenant = await w.tenant(), endpoint = await w.endpoint(tenant, URL, { max_per_second: 100 });
-    await miss(w, tenant, endpoint.id, 1_000);
+    const events = sized(250, 1_000);
+    const tenant = await w.tenant(),
+      endpoint = await w.endpoint(tenant, URL, { max_per_second: events / 10 });
+    await miss(w, tenant, endpoint.id, events);
     const { id } = await w.done(recoveriesOf(w).start(endpoint.id, ALL));
     const change = (what: "pause" | "resume" | "cancel") =>
       w.done(recoveriesOf(w).change(endpoint.id, id, what));
     await w.advance(SECOND_MS);
     assert.equal((await change("pause")).state, "paused");
-    await w.advance(MINUTE_MS);
+    await w.advance(sized(15, 60) * SECOND_MS);
     const paused = w.net.received.length;
-    assert.ok(paused > 0 && paused < 500, `${paused} were sent`);
+    assert.ok(paused > 0 && paused < 0.5 * events, `${paused} were sent`);
     await w.first.system.sweep();
-    await w.advance(MINUTE_MS);
+    await w.advance(sized(15, 60) * SECOND_MS);
     assert.equal(w.net.received.length, paused);
     assert.deepEqual([(await change("resume")).state, (await change("cancel")).state], [
       "running",
       "cancelled",
     ]);
-    await w.advance(MINUTE_MS);
-    assert.ok(w.net.received.length < 600);
+    await w.advance(sized(15, 60) * SECOND_MS);
+    assert.ok(w.net.received.length < 0.6 * events);
     await assert.rejects(change("resume"), ({ status }: ApiError) => status === 409);
     assert.deepEqual((await recoveriesOf(w).of(endpoint.id)).map(({ state }) => state), ["cancelled"]);
   }));

@@ -3,25 +3,27 @@ import assert from "node:assert/strict";
 import { response } from "../../../support/network.ts";
 import { world } from "../../../support/world.ts";
 import { NONE, PAST_RETRY_MS, sameEvents, stage } from "./support.ts";
+import { sized } from "../../../support/sizes.ts";
 
 for (const body of [undefined, { types: ["order.*"] }]) {
   const how = body ? "with a filter" : "without a body";
 
   Deno.test(`resend ${how}: dead, missed and retrying events arrive once, also after a second request`, () =>
     world(async (w) => {
+      const retries = sized(30, 120);
       const e = await stage(w);
       await e.send(2, 200);
-      const undelivered = [await e.dead(3), await e.missed(4), await e.send(120, 500)];
+      const undelivered = [await e.dead(3), await e.missed(4), await e.send(retries, 500)];
       e.fix();
       const counted = await e.resend({ ...body, dry_run: true });
-      assert.deepEqual([counted.by_status, counted.exact], [{ ...NONE, retrying: 120, failed: 7 }, true]);
+      assert.deepEqual([counted.by_status, counted.exact], [{ ...NONE, retrying: retries, failed: 7 }, true]);
       assert.deepEqual(await e.arrived(), []);
-      assert.equal((await e.resend(body)).count, 127);
+      assert.equal((await e.resend(body)).count, retries + 7);
       await e.resend(body);
       sameEvents(await e.arrived(), ...undelivered);
       assert.deepEqual((await e.progress()).map(({ state, delivered }) => [state, delivered]), [[
         "done",
-        127,
+        retries + 7,
       ]]);
       assert.equal((await e.resend(body)).count, 0);
       sameEvents(await e.arrived(PAST_RETRY_MS), ...undelivered);
@@ -30,11 +32,16 @@ for (const body of [undefined, { types: ["order.*"] }]) {
 
   Deno.test(`resend ${how}: a throttle ends, and pending events and overdue retries arrive once`, () =>
     world(async (w) => {
+      const retries = sized(20, 40);
       const e = await stage(w);
-      const events = [await e.send(40, 500), await e.send(1, response(429, "80000")), await e.send(5, 200)];
+      const events = [
+        await e.send(retries, 500),
+        await e.send(1, response(429, "80000")),
+        await e.send(5, 200),
+      ];
       await w.advance(PAST_RETRY_MS);
       e.fix();
-      assert.deepEqual((await e.resend(body)).by_status, { ...NONE, pending: 5, retrying: 41 });
+      assert.deepEqual((await e.resend(body)).by_status, { ...NONE, pending: 5, retrying: retries + 1 });
       sameEvents(await e.arrived(), ...events);
     }));
 

@@ -6,13 +6,14 @@ import { siteOf } from "../../accounts/deletion/support.ts";
 import type { Answer } from "../../../support/network.ts";
 import type { World } from "../../../support/world.ts";
 import { URL } from "../catch_up/support.ts";
+import { sized } from "../../../support/sizes.ts";
 
 export const NONE = { pending: 0, retrying: 0, failed: 0, delivered: 0, other: 0 };
 
 export const sameEvents = (actual: string[], ...expected: string[][]): void =>
   assert.deepEqual(actual.toSorted(), expected.flat().sort());
 
-const RETRY_S = 180;
+const RETRY_S = sized(100, 180);
 /** After so long, the only scheduled retry of a delivery has been due. */
 export const PAST_RETRY_MS = 1.3 * RETRY_S * SECOND_MS;
 

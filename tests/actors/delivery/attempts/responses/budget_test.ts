@@ -15,18 +15,20 @@ import { refused } from "../../../../support/network.ts";
 import { attempts } from "../../../../support/rows.ts";
 import { world } from "../../../../support/world.ts";
 import { responsesOf, responseWith } from "./support.ts";
+import { sized } from "../../../../support/sizes.ts";
 
 /** The first response overdraws it. */
 const TINY = { responseBudgetBytes: 500 };
 
 Deno.test("every failure of a burst has its own response, also where a commit takes few checks", () =>
   world(async (w) => {
+    const events = sized(15, 40);
     const s = await responsesOf(w), { id } = await s.numbered(422, { events: ["*"] });
-    await w.append(s.tenant, 40);
-    await w.advance(5 * MINUTE_MS);
+    await w.append(s.tenant, events);
+    await w.advance(sized(1, 5) * MINUTE_MS);
     assert.deepEqual(
       new Set(await s.bodies(id)),
-      new Set(Array.from({ length: 120 }, (_, i) => `no. ${i + 1}`)),
+      new Set(Array.from({ length: 3 * events }, (_, i) => `no. ${i + 1}`)),
     );
   }, { checksPerCommit: 9 }));
 

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { id } from "./lanes_world.ts";
 import { offeredLoad } from "./offered_load.ts";
+import { sized } from "../../../../support/sizes.ts";
 
 const errors = (share, failure, quick = false) => ({ errors: { share, failure, quick } });
 const limitOf = ({ lanes }) => lanes.bottleneck(id("whk_1"))?.code;
@@ -79,7 +80,7 @@ Deno.test("overload: two instances find the limit of a receiver that sheds load,
 });
 
 Deno.test("F2: errors that begin together with a higher rate of events are no overload", async () => {
-  for (let seed = 1; seed <= 30; seed++) {
+  for (let seed = 1; seed <= sized(4, 30); seed++) {
     const load = offeredLoad({ medianMs: 1_000, sigma: 0.3 }, { seed });
     await load.offer(10, 30);
     Object.assign(load.receiver.behaviour, errors(0.05, 503));
@@ -131,7 +132,7 @@ for (
 }
 
 Deno.test("overload: four workers get no timeout when one of three instances restarts and finds their queue full", async () => {
-  for (let seed = 1; seed <= 5; seed++) {
+  for (let seed = 1; seed <= sized(1, 5); seed++) {
     const load = offeredLoad({ workers: 4, medianMs: 500, sigma: 0.2 }, { seed, instances: 3 });
     await load.offer(24, 120);
     load.restart();

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { SECOND_MS } from "../../../../../lib/limits.ts";
 import { hangs, id, lanesWorld, working } from "./lanes_world.ts";
+import { sized } from "../../../../support/sizes.ts";
 
 const HOOK = "whk_1";
 const push = { endpoint: HOOK };
@@ -32,13 +33,13 @@ Deno.test("F1: an endpoint that slows down gets fewer, down to what it can work 
   const open = b.open.get(HOOK)!;
   assert.ok(open <= 8, `${open} under way at a receiver that works on one`);
   b.at(HOOK, working(200, 20));
-  await b.press(5 * SECOND_MS, 1_000, push);
+  await b.press(sized(3, 5) * SECOND_MS, 1_000, push);
   assert.ok(b.open.get(HOOK)! > 100, `${b.open.get(HOOK)} once it is quick again`);
 });
 
 Deno.test("F1: a pause of this process is not the endpoint's slowness", async () => {
   const b = lanesWorld();
-  await b.press(2 * SECOND_MS, 1_000, push);
+  await b.press(sized(0.5, 2) * SECOND_MS, 1_000, push);
   const before = b.open.get(HOOK)!;
   for (let i = 0; i < 5; i++) {
     await b.stall(3 * SECOND_MS);
@@ -68,7 +69,7 @@ Deno.test("F1: some failures between successes cost an endpoint little", async (
   const b = lanesWorld();
   let n = 0;
   b.at(HOOK, () => ({ ms: 20, failed: ++n % 10 === 0 }));
-  await b.press(10 * SECOND_MS, 1_000, push);
+  await b.press(sized(2, 10) * SECOND_MS, 1_000, push);
   assert.ok(b.open.get(HOOK)! >= 10, `${b.open.get(HOOK)} under way`);
 });
 

@@ -7,7 +7,7 @@ import type { JobId } from "../../../../../lib/ids.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../../../lib/limits.ts";
 import { attempts, jobs, pendingPlatform } from "../../../../support/rows.ts";
 import { world } from "../../../../support/world.ts";
-import { fullSizeTest } from "../../../../support/sizes.ts";
+import { fullSizeTest, sized } from "../../../../support/sizes.ts";
 
 const SLOW = "https://slow.example.com/in";
 const FAST = "https://fast.example.com/in";
@@ -34,11 +34,12 @@ Deno.test("J1: a slow endpoint's attempts move to Deliver rows after 2 s and hol
 
 Deno.test("fair: an endpoint that answers nothing delays no other, and stays within its share", () =>
   world(async (w) => {
+    const rounds = sized(16, 40);
     const tenant = await w.tenant();
     await w.endpoint(tenant, SLOW);
     await w.endpoint(tenant, FAST);
     w.net.at(SLOW, "hang");
-    for (let i = 0; i < 40; i++) {
+    for (let i = 0; i < rounds; i++) {
       await w.append(tenant, 5);
       await w.advance(250);
       assert.equal(w.net.to(FAST).length, 5 * (i + 1), "delivered at once");
@@ -48,7 +49,7 @@ Deno.test("fair: an endpoint that answers nothing delays no other, and stays wit
     w.net.at(SLOW, 200);
     for (let i = 0; i < 30; i++) await w.advance(5_000);
     assert.deepEqual(await jobs(w), []);
-    assert.equal(new Set(w.net.to(SLOW).map((r) => r.id)).size, 200);
+    assert.equal(new Set(w.net.to(SLOW).map((r) => r.id)).size, 5 * rounds);
   }, { maxPerEndpoint: 8, maxInFlight: 32 }));
 
 Deno.test("J1: events that go on in memory stay within its bound; the rest waits in the store and is taken in turn", () =>

@@ -6,6 +6,7 @@ import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../../../lib/limits
 import { response } from "../../../../support/network.ts";
 import { attempts, endpointRow, health, jobs } from "../../../../support/rows.ts";
 import { type World, world } from "../../../../support/world.ts";
+import { sized } from "../../../../support/sizes.ts";
 
 const URL = "https://hooks.example.com/in";
 
@@ -180,8 +181,11 @@ Deno.test("Retry-After: a receiver that keeps throttling refuses fewer requests 
 
 Deno.test("F1, Retry-After: throttles leave the endpoints of other tenants in every instance's cache", () =>
   world(async (w) => {
+    const endpoints = sized(4, 20);
     const second = await w.isolate(), noisy = await w.tenant(), quiet = await w.tenant();
-    for (let i = 0; i < 20; i++) w.net.at((await w.endpoint(noisy, `${URL}/${i}`)).url, response(429, "1"));
+    for (let i = 0; i < endpoints; i++) {
+      w.net.at((await w.endpoint(noisy, `${URL}/${i}`)).url, response(429, "1"));
+    }
     const { id } = await w.endpoint(quiet, "https://other.example.com/in");
     let loads = 0;
     for (const { kv } of w.isolates) {
@@ -198,7 +202,7 @@ Deno.test("F1, Retry-After: throttles leave the endpoints of other tenants in ev
     const throttles = w.isolates.flatMap(({ lines }) => lines).filter(({ event }) =>
       event === "webhook_throttled"
     );
-    assert.deepEqual([throttles.length, loads, await delivered(w, id)], [20 * 5, 0, 8]);
+    assert.deepEqual([throttles.length, loads, await delivered(w, id)], [endpoints * 5, 0, 8]);
   }));
 
 Deno.test("D2, Retry-After: a change that comes while a throttle is being stored is kept, and is seen", () =>
