@@ -6,6 +6,7 @@ import type { Email } from "../../../lib/runtime/mailer.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { complete, dump, mentioning } from "../accounts/deletion/support.ts";
 import { OPS, type Scene, scene } from "./support.ts";
+import { fullSizeTest } from "../../support/sizes.ts";
 
 const digests = (s: Scene): Email[] => s.mail.accepted.filter(({ subject }) => subject.startsWith("Digest"));
 const sizes = (s: Scene): number[] => digests(s).map(({ subject }) => Number(/\d+/.exec(subject)));
@@ -59,7 +60,7 @@ Deno.test(
   }),
 );
 
-Deno.test(
+fullSizeTest(
   "F1: three instances send 100 alerts of a tenant, and another tenant's alerts go on",
   scene(async (s) => {
     for (let i = 0; i < 2; i++) await s.w.isolate({ email: s.mail.deps });
@@ -75,7 +76,7 @@ Deno.test(
   }),
 );
 
-Deno.test(
+fullSizeTest(
   "F1: tenants share an address's digest, and one cannot crowd another out",
   scene(async (s) => {
     await s.subscribe(OPS, s.ofTenant);
@@ -106,7 +107,7 @@ Deno.test(
   }),
 );
 
-Deno.test(
+fullSizeTest(
   "a recovery does not overtake the failure that waits in a digest",
   scene(async (s) => {
     await s.subscribe(OPS, s.ofTenant);
@@ -121,7 +122,7 @@ Deno.test(
   }),
 );
 
-Deno.test(
+fullSizeTest(
   "deferred alerts use no budget until they are sent",
   scene(async (s) => {
     await s.subscribe(OPS, s.ofTenant);

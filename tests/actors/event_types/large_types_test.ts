@@ -7,6 +7,7 @@ import { realTimers } from "../../../lib/runtime/ports.ts";
 import { atTheLimits, LARGE_TYPES, manyFields } from "../../support/large_types.ts";
 import { watch } from "../../support/watched_kv.ts";
 import { type Api, refused, URL_OK, withApi, world } from "../../routes/api/support.ts";
+import { fullSizeTest } from "../../support/sizes.ts";
 
 const chunkRows = async (api: Api): Promise<number> =>
   (await Array.fromAsync(api.kv.list({ prefix: ["event_type_chunk"] }))).length;
@@ -87,7 +88,7 @@ Deno.test(
   }),
 );
 
-Deno.test(
+fullSizeTest(
   "L1: pages and the compiled schemas are bounded by size, and names are listed without chunks",
   withApi(async (api) => {
     const { platform: key, lone } = await world(api);

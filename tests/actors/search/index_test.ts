@@ -11,6 +11,7 @@ import { searchKeys } from "../../../lib/store/rows/search.ts";
 import { type Api, withApi, world as accounts } from "../../routes/api/support.ts";
 import { world } from "../../support/world.ts";
 import { allPages, apiOf, idsOf, plant, search } from "./support.ts";
+import { fullSizeTest } from "../../support/sizes.ts";
 
 const indexerOf = ({ services }: Api): Indexer =>
   new Indexer({ ...services, timers: realTimers, random: realRandom });
@@ -105,7 +106,7 @@ Deno.test("search index: the sweep builds it, and an event from a clock that is 
     assert.deepEqual(idsOf(await search(api, key, query)), [late!.id]);
   }));
 
-Deno.test(
+fullSizeTest(
   "search index: late events split a batch, a day later overlooked ones are in it, and it leaves with its events",
   withApi(async (api) => {
     const key = (await api.key()).secret, tenant = await api.tenant(key, "shop"), start = api.now - HOUR_MS;

@@ -10,6 +10,7 @@ import { comparePages } from "../../../lib/store/transfer/compare_pages.ts";
 import { readPage } from "../../../lib/store/transfer/read_page.ts";
 import { commitPage } from "../../../lib/store/transfer/write_page.ts";
 import { denoHost } from "../../../runtimes/deno/host.ts";
+import { fullSizeTest } from "../../support/sizes.ts";
 
 const asPort = (kv: Deno.Kv): Kv => kv as unknown as Kv;
 const rowsOf = async (kv: Deno.Kv) =>
@@ -28,26 +29,29 @@ async function copyPages(from: Deno.Kv, to: Deno.Kv, now = Date.now): Promise<st
   return sent;
 }
 
-Deno.test("transfer: the largest rows and keys fit a request and a commit, and every kind of value arrives", async () => {
-  using from = await Deno.openKv(":memory:"), to = await Deno.openKv(":memory:");
-  const large = ["\x01".repeat(65_000), new Uint8Array(65_536), "é\ud800".repeat(16_000)];
-  for (const [kind, value] of large.entries()) {
-    for (let n = 0; n < 14; n++) await from.set(["large", kind, n], value);
-  }
-  for (let n = 0; n < 100; n++) await from.set(["long", "k".repeat(2_000), n], n);
-  await from.set([Uint8Array.of(0, 255), -1n, true], {
-    map: new Map([[1n, new Date(5)]]),
-    none: undefined,
-    $: -0,
-  });
-  await from.set(["a"], null);
-  await from.set(["a", "\0"], Uint8Array.of());
-  const sent = await copyPages(from, to);
-  assert.ok(sent.every((page) => new TextEncoder().encode(page).length < MAX_BODY_BYTES - 1_000));
-  assert.deepEqual(await rowsOf(to), await rowsOf(from));
-  await from.set(["counter"], new Deno.KvU64(1n));
-  await assert.rejects(copyPages(from, to), /Cannot export a row of "counter"/);
-});
+fullSizeTest(
+  "transfer: the largest rows and keys fit a request and a commit, and every kind of value arrives",
+  async () => {
+    using from = await Deno.openKv(":memory:"), to = await Deno.openKv(":memory:");
+    const large = ["\x01".repeat(65_000), new Uint8Array(65_536), "é\ud800".repeat(16_000)];
+    for (const [kind, value] of large.entries()) {
+      for (let n = 0; n < 14; n++) await from.set(["large", kind, n], value);
+    }
+    for (let n = 0; n < 100; n++) await from.set(["long", "k".repeat(2_000), n], n);
+    await from.set([Uint8Array.of(0, 255), -1n, true], {
+      map: new Map([[1n, new Date(5)]]),
+      none: undefined,
+      $: -0,
+    });
+    await from.set(["a"], null);
+    await from.set(["a", "\0"], Uint8Array.of());
+    const sent = await copyPages(from, to);
+    assert.ok(sent.every((page) => new TextEncoder().encode(page).length < MAX_BODY_BYTES - 1_000));
+    assert.deepEqual(await rowsOf(to), await rowsOf(from));
+    await from.set(["counter"], new Deno.KvU64(1n));
+    await assert.rejects(copyPages(from, to), /Cannot export a row of "counter"/);
+  },
+);
 
 Deno.test("transfer: development secrets in the store are in no page and in no check value", async () => {
   using from = await Deno.openKv(":memory:"), to = await Deno.openKv(":memory:");

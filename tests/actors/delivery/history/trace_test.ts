@@ -21,6 +21,7 @@ import {
 } from "../../../routes/api/support.ts";
 import { changeEvent } from "../../../support/rows.ts";
 import { type World, world } from "../../../support/world.ts";
+import { fullSizeTest } from "../../../support/sizes.ts";
 
 const URL = "https://hooks.example.com/in";
 
@@ -156,42 +157,45 @@ Deno.test("trace: a job among the dead letters, an erased payload, a test, and w
     assert.equal((await trace(old)).state, "forgotten");
   }));
 
-Deno.test("trace: a dead letter counts for its own endpoint only, and too many of them leave it unsure", () =>
-  world(async (w) => {
-    const tenant = await w.tenant(),
-      own = await w.endpoint(tenant, URL),
-      other = await w.endpoint(tenant, URL + 2);
-    w.net.at(URL, 500);
-    w.net.at(URL + 2, 500);
-    await w.advance(SECOND_MS);
-    const event = (await loadEvent(w.store, (await w.done(w.append(tenant)))[0]!.key))!;
-    const items = [{ event: event.key, id: event.id, type: event.type, attempt: 2, first: 1 }];
-    const letter = { job: { v: 1, kind: "deliver", endpoint: own.id, items }, error: "deliver_failed" };
-    const ids = Array.from({ length: MAX_DEAD_LETTERS + 1 }, () => w.first.ids.next("deadLetter"));
-    for (let i = 1; i < ids.length; i += 500) {
-      await ids.slice(i, i + 500).reduce(
-        (all, id) => all.set(jobKeys.deadLetter(id), letter),
-        w.store.atomic(),
-      ).commit();
-    }
-    const told = async (key: EventKey): Promise<string[]> =>
-      (await w.first.system.deliveries.trace({ ...event, key }, () => true)).map((one) =>
-        `${one.endpoint.id} ${one.status} ${one.reason}`
-      ).sort();
-    assert.deepEqual(await told(event.key), [
-      `${own.id} retrying dead_lettered`,
-      `${other.id} retrying backoff`,
-    ]);
-    const untried = w.first.ids.ulid() as EventKey;
-    assert.equal((await told(untried))[0], `${own.id} waiting in_flight`);
-    await w.store.set(jobKeys.deadLetter(ids[0]!), letter);
-    assert.equal((await told(untried))[0], `${own.id} waiting unknown`);
-    assert.match(JSON.stringify(await checkDeadLetters(w.store)), /10000 or more/);
-    while (ids.length > 0) {
-      await ids.splice(0, 500).reduce((all, id) => all.delete(jobKeys.deadLetter(id)), w.store.atomic())
-        .commit();
-    }
-  }));
+fullSizeTest(
+  "trace: a dead letter counts for its own endpoint only, and too many of them leave it unsure",
+  () =>
+    world(async (w) => {
+      const tenant = await w.tenant(),
+        own = await w.endpoint(tenant, URL),
+        other = await w.endpoint(tenant, URL + 2);
+      w.net.at(URL, 500);
+      w.net.at(URL + 2, 500);
+      await w.advance(SECOND_MS);
+      const event = (await loadEvent(w.store, (await w.done(w.append(tenant)))[0]!.key))!;
+      const items = [{ event: event.key, id: event.id, type: event.type, attempt: 2, first: 1 }];
+      const letter = { job: { v: 1, kind: "deliver", endpoint: own.id, items }, error: "deliver_failed" };
+      const ids = Array.from({ length: MAX_DEAD_LETTERS + 1 }, () => w.first.ids.next("deadLetter"));
+      for (let i = 1; i < ids.length; i += 500) {
+        await ids.slice(i, i + 500).reduce(
+          (all, id) => all.set(jobKeys.deadLetter(id), letter),
+          w.store.atomic(),
+        ).commit();
+      }
+      const told = async (key: EventKey): Promise<string[]> =>
+        (await w.first.system.deliveries.trace({ ...event, key }, () => true)).map((one) =>
+          `${one.endpoint.id} ${one.status} ${one.reason}`
+        ).sort();
+      assert.deepEqual(await told(event.key), [
+        `${own.id} retrying dead_lettered`,
+        `${other.id} retrying backoff`,
+      ]);
+      const untried = w.first.ids.ulid() as EventKey;
+      assert.equal((await told(untried))[0], `${own.id} waiting in_flight`);
+      await w.store.set(jobKeys.deadLetter(ids[0]!), letter);
+      assert.equal((await told(untried))[0], `${own.id} waiting unknown`);
+      assert.match(JSON.stringify(await checkDeadLetters(w.store)), /10000 or more/);
+      while (ids.length > 0) {
+        await ids.splice(0, 500).reduce((all, id) => all.delete(jobKeys.deadLetter(id)), w.store.atomic())
+          .commit();
+      }
+    }),
+);
 
 async function traceOf(api: Api, key: string, event: string): Promise<Json> {
   const answer = await api.call("GET", `/v1/events/${event}/trace`, { key });

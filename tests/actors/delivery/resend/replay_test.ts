@@ -7,6 +7,7 @@ import { eventKeys } from "../../../../lib/store/rows/events.ts";
 import { DAY_MS, HOUR_MS } from "../../../../lib/limits.ts";
 import { attempts, changeEvent, jobs, stateRows } from "../../../support/rows.ts";
 import { type World, world } from "../../../support/world.ts";
+import { fullSizeTest } from "../../../support/sizes.ts";
 
 const URL = "https://hooks.example.com/in";
 
@@ -131,29 +132,32 @@ Deno.test("replay_by_ids_and_window: R1: events of no tenant can be replayed for
     assert.equal(await queued(), 0);
   }));
 
-Deno.test("replay_by_ids_and_window: erased events are not replayed, over 1,000 are refused, a deleted endpoint is 404", () =>
-  world(async (w) => {
-    const tenant = await w.tenant();
-    const [gone, ...rest] = [...await w.append(tenant, 200), ...await w.append(tenant, 200)];
-    w.time.now += 10;
-    const endpoint = await w.endpoint(tenant, URL);
-    const { replay } = w.first.system.deliveries;
-    await erase(w, gone!.key);
-    assert.equal((await w.done(replay(endpoint.id, { event_ids: [gone!.id, rest[0]!.id] }))).queued, 1);
-    assert.equal((await w.done(replay(endpoint.id, { since: 0, until: w.now() }))).queued, 399);
-    assert.equal(w.net.received.length, 400);
-    for (let i = 0; i < 4; i++) await w.append(tenant, 200);
-    await w.settle();
-    await assert.rejects(
-      replay(endpoint.id, { since: 0, until: w.now() + 1 }),
-      (e: ApiError) => e.status === 400,
-    );
-    await w.done(deleteEndpoint(w.first.system, endpoint.id, null));
-    await assert.rejects(
-      replay(endpoint.id, { event_ids: [rest[0]!.id] }),
-      (e: ApiError) => e.status === 404,
-    );
-  }));
+fullSizeTest(
+  "replay_by_ids_and_window: erased events are not replayed, over 1,000 are refused, a deleted endpoint is 404",
+  () =>
+    world(async (w) => {
+      const tenant = await w.tenant();
+      const [gone, ...rest] = [...await w.append(tenant, 200), ...await w.append(tenant, 200)];
+      w.time.now += 10;
+      const endpoint = await w.endpoint(tenant, URL);
+      const { replay } = w.first.system.deliveries;
+      await erase(w, gone!.key);
+      assert.equal((await w.done(replay(endpoint.id, { event_ids: [gone!.id, rest[0]!.id] }))).queued, 1);
+      assert.equal((await w.done(replay(endpoint.id, { since: 0, until: w.now() }))).queued, 399);
+      assert.equal(w.net.received.length, 400);
+      for (let i = 0; i < 4; i++) await w.append(tenant, 200);
+      await w.settle();
+      await assert.rejects(
+        replay(endpoint.id, { since: 0, until: w.now() + 1 }),
+        (e: ApiError) => e.status === 400,
+      );
+      await w.done(deleteEndpoint(w.first.system, endpoint.id, null));
+      await assert.rejects(
+        replay(endpoint.id, { event_ids: [rest[0]!.id] }),
+        (e: ApiError) => e.status === 404,
+      );
+    }),
+);
 
 Deno.test("replay: an id two owners use replays each owner's event within the scope, and no stranger's", () =>
   world(async (w) => {

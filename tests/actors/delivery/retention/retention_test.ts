@@ -14,6 +14,7 @@ import { issue } from "../../../lib/http/mutual_tls/certificates.ts";
 import { noise } from "../../../support/payloads.ts";
 import { allAttempts, attempts, stateOf } from "../../../support/rows.ts";
 import { type World, world } from "../../../support/world.ts";
+import { fullSizeTest } from "../../../support/sizes.ts";
 
 const URL = "https://hooks.example.com/in";
 const days = (events_days: number) => ({ retention: { events_days } });
@@ -240,27 +241,30 @@ Deno.test("retention: a deleted endpoint's log stays readable until it leaves, a
     }
   }));
 
-Deno.test("retention: goes on where it stopped, in bounded commits, and is done with each row once", () =>
-  world(async (w) => {
-    const tenants = [
-      await w.tenant(null, days(1)),
-      await w.tenant(null, days(1)),
-      await w.tenant(null, days(1)),
-    ];
-    for (const tenant of [...tenants, ...tenants]) await w.append(tenant, 300);
-    await w.jump(2 * DAY_MS);
-    let most = 0;
-    w.first.kv.beforeCommit = (touched) => void (most = Math.max(most, touched.length));
-    const oneStep = { pace: async () => Infinity, checkpoint: () => false };
-    const d = { kv: w.first.kv, committer: w.first.system.committer, now: w.now };
-    const deleted: number[] = [];
-    for (let count = -1; count !== 0;) deleted.push(count = (await w.done(retain(d, oneStep))).deleted);
-    w.first.kv.beforeCommit = null;
-    assert.deepEqual(await families(w), {});
-    // Each tenant has 600 events and two index rows.
-    assert.deepEqual(deleted, [602, 602, 602, 0]);
-    assert.ok(most <= 401, `${most} rows in a commit`);
-  }));
+fullSizeTest(
+  "retention: goes on where it stopped, in bounded commits, and is done with each row once",
+  () =>
+    world(async (w) => {
+      const tenants = [
+        await w.tenant(null, days(1)),
+        await w.tenant(null, days(1)),
+        await w.tenant(null, days(1)),
+      ];
+      for (const tenant of [...tenants, ...tenants]) await w.append(tenant, 300);
+      await w.jump(2 * DAY_MS);
+      let most = 0;
+      w.first.kv.beforeCommit = (touched) => void (most = Math.max(most, touched.length));
+      const oneStep = { pace: async () => Infinity, checkpoint: () => false };
+      const d = { kv: w.first.kv, committer: w.first.system.committer, now: w.now };
+      const deleted: number[] = [];
+      for (let count = -1; count !== 0;) deleted.push(count = (await w.done(retain(d, oneStep))).deleted);
+      w.first.kv.beforeCommit = null;
+      assert.deepEqual(await families(w), {});
+      // Each tenant has 600 events and two index rows.
+      assert.deepEqual(deleted, [602, 602, 602, 0]);
+      assert.ok(most <= 401, `${most} rows in a commit`);
+    }),
+);
 
 Deno.test("retention: two instances never run the same pass: the later one stops", () =>
   world(async (w) => {

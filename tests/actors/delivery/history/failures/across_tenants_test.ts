@@ -10,6 +10,7 @@ import { makeOutbox } from "../../../../../mod.ts";
 import { siteOf } from "../../../accounts/deletion/support.ts";
 import { world } from "../../../../support/world.ts";
 import { allOf, checkEventFilters, pickyEndpoint, refusedEvents, rowsReadBy, URL } from "./support.ts";
+import { fullSizeTest } from "../../../../support/sizes.ts";
 
 Deno.test("failures: the lists of all tenants read no more rows beside 300 other endpoints and their successes", () =>
   world(async (w) => {
@@ -62,37 +63,40 @@ Deno.test("T1: the lists of all tenants page through indexes that the skip scan 
     ]);
   }));
 
-Deno.test("T1: all tenants' waiting events include those in a line, before fan-out, and behind too many jobs", () =>
-  world(async (w) => {
-    const site = await siteOf(w),
-      paused = await pickyEndpoint(w),
-      ordered = await pickyEndpoint(w, `${URL}/ordered`);
-    await site.ok("PUT", "/v1/event-types/order.paid", {});
-    await w.done(site.ok("PATCH", `/v1/webhooks/${paused.id}`, { paused: true }));
-    await w.done(site.ok("PATCH", `/v1/webhooks/${ordered.id}`, { ordering: "owner" }));
-    await w.jump(MINUTE_MS);
-    const [parked] = await w.done(w.append(paused.tenant));
-    await w.advance(SECOND_MS);
-    const [, inLine] = await w.done(w.append(ordered.tenant, refusedEvents(9, 0)));
-    await w.advance(5 * SECOND_MS);
-    const outbox = makeOutbox(w.store), operation = w.store.atomic();
-    const unrouted = await outbox.append(operation, {
-      tenant: ordered.tenant.id,
-      type: "order.paid",
-      owner: "o",
-      data: {},
-    });
-    await outbox.commit(operation);
-    for (let written = 0; written < MAX_JOB_ROWS;) {
-      const commit = w.store.atomic(), job = { v: 1, kind: "deliver", endpoint: paused.id, items: [] };
-      for (let i = 0; i < 500; i++) {
-        commit.set(jobKeys.parked(paused.id, ulidFloor(w.now() + written++) as JobId), job);
+fullSizeTest(
+  "T1: all tenants' waiting events include those in a line, before fan-out, and behind too many jobs",
+  () =>
+    world(async (w) => {
+      const site = await siteOf(w),
+        paused = await pickyEndpoint(w),
+        ordered = await pickyEndpoint(w, `${URL}/ordered`);
+      await site.ok("PUT", "/v1/event-types/order.paid", {});
+      await w.done(site.ok("PATCH", `/v1/webhooks/${paused.id}`, { paused: true }));
+      await w.done(site.ok("PATCH", `/v1/webhooks/${ordered.id}`, { ordering: "owner" }));
+      await w.jump(MINUTE_MS);
+      const [parked] = await w.done(w.append(paused.tenant));
+      await w.advance(SECOND_MS);
+      const [, inLine] = await w.done(w.append(ordered.tenant, refusedEvents(9, 0)));
+      await w.advance(5 * SECOND_MS);
+      const outbox = makeOutbox(w.store), operation = w.store.atomic();
+      const unrouted = await outbox.append(operation, {
+        tenant: ordered.tenant.id,
+        type: "order.paid",
+        owner: "o",
+        data: {},
+      });
+      await outbox.commit(operation);
+      for (let written = 0; written < MAX_JOB_ROWS;) {
+        const commit = w.store.atomic(), job = { v: 1, kind: "deliver", endpoint: paused.id, items: [] };
+        for (let i = 0; i < 500; i++) {
+          commit.set(jobKeys.parked(paused.id, ulidFloor(w.now() + written++) as JobId), job);
+        }
+        await commit.commit();
       }
-      await commit.commit();
-    }
-    const waiting = await allOf(site, "/v1/events?delivery_status=waiting");
-    assert.deepEqual(waiting.map(({ id }) => id), [unrouted.id, inLine!.id, parked!.id]);
-  }));
+      const waiting = await allOf(site, "/v1/events?delivery_status=waiting");
+      assert.deepEqual(waiting.map(({ id }) => id), [unrouted.id, inLine!.id, parked!.id]);
+    }),
+);
 
 Deno.test("failures: a listed event has the status by which it passed the filter", () =>
   world(async (w) => {

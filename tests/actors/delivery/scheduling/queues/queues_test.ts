@@ -12,7 +12,7 @@ import { meterRows } from "../../../../support/row_meter.ts";
 import { jobs } from "../../../../support/rows.ts";
 import { type World, world } from "../../../../support/world.ts";
 import { commitAll, enqueue, jobOf, QUEUE_FAMILIES, unsentItems } from "./support.ts";
-import { fullSizeTest, sized } from "../../../../support/sizes.ts";
+import { fullSizeTest } from "../../../../support/sizes.ts";
 
 const URL = "https://receiver.example.com/hook";
 
@@ -62,10 +62,9 @@ fullSizeTest(
     }, { maxInFlight: 16 }),
 );
 
-Deno.test("sweeps and samples skip a parked backlog, until it is cancelled", () =>
+fullSizeTest("sweeps and samples skip a parked backlog, until it is cancelled", () =>
   world(async (w) => {
-    const parked = sized(300, 1_000);
-    const { system, partner, id, items } = await setUp(w, parked);
+    const { system, partner, id, items } = await setUp(w, 1_000);
     await w.done(updatePartner(system, partner, { status: "suspended" }, null));
     await commitAll(
       system,
@@ -75,7 +74,7 @@ Deno.test("sweeps and samples skip a parked backlog, until it is cancelled", () 
     await sampled();
     const { read } = await meterRows(w.first.kv, async () => {
       await w.done(system.sweep());
-      assert.equal(await sampled(), parked);
+      assert.equal(await sampled(), 1_000);
     }, QUEUE_FAMILIES);
     assert.ok(read < 100, `${read} rows read`);
     await w.done(system.deliveries.cancel(id, {}));
