@@ -67,7 +67,8 @@ Deno.test(
     for (let i = 0; i < ENDPOINTS; i++) w.net.at(url(i), 500);
     await w.append(tenant, events(1));
     await w.settle();
-    for (let i = 0; i < 60; i++) await w.jump(MINUTE_MS / 6);
+    // Fifteen minutes include the fourth attempt, which an endpoint needs if three commits had no check to spare.
+    for (let i = 0; i < 90; i++) await w.jump(MINUTE_MS / 6);
     for (const { id } of endpoints) {
       assert.equal((await endpointRow(w, id)).disabled_reason, "failing");
       assert.ok((await health(w, id))!.consecutive_failures < 104);
