@@ -31,12 +31,17 @@ if (process.versions.bun !== undefined) {
 
 /**
  * Keeps V8's compiled code inside the package, so only those who can change the code can change its cache. Another user,
- * such as root, would leave files that the owner cannot upgrade. `NODE_COMPILE_CACHE` takes precedence by itself.
+ * such as root, would leave files that the owner cannot upgrade.
  */
 function useCompileCache() {
-  const { enableCompileCache, flushCompileCache } = require("module");
+  const { constants, enableCompileCache, flushCompileCache } = require("module");
   const isOwner = process.getuid === undefined || process.getuid() === statSync(entry).uid;
-  if (isOwner) enableCompileCache(join(dist, "cache"));
+  if (process.env.NODE_COMPILE_CACHE) {
+    const { status, message } = enableCompileCache();
+    if (status === constants.compileCacheStatus.FAILED) {
+      console.error(`Ignoring NODE_COMPILE_CACHE: ${message}.`);
+    }
+  } else if (isOwner) enableCompileCache(join(dist, "cache"));
   setTimeout(flushCompileCache, FLUSH_CACHE_MS).unref();
 }
 

@@ -15,13 +15,14 @@ function createPackage(folder: string) {
   cpSync(`${ROOT}bin`, join(folder, "bin"), { recursive: true });
   writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
   writeFileSync(join(bundle, "main.js"), 'console.log("ran");');
-  return async (command: string, env: Record<string, string> = {}) => {
+  return async (command: string, env: Record<string, string> = {}, warning?: string) => {
     const { code, stdout, stderr } = await runProgram(
       requireNode().path,
       [join(folder, "bin/pylota-webhooks.cjs"), command],
       { env: { ...env, NODE_DEBUG_NATIVE: "COMPILE_CACHE" }, clearEnv: true },
     );
     assert.deepEqual([code, stdout], [0, "ran\n"], stderr);
+    assert.equal(/^Ignoring \w+/m.exec(stderr)?.[0], warning);
     return /main\.js was accepted/.test(stderr);
   };
 }
@@ -47,6 +48,11 @@ Deno.test(
     inFolder(async (folder) => {
       const usesCache = createPackage(folder), elsewhere = { NODE_COMPILE_CACHE: join(folder, "elsewhere") };
       await usesCache("serve", { NODE_DISABLE_COMPILE_CACHE: "1" });
+      await usesCache(
+        "serve",
+        { NODE_COMPILE_CACHE: join(folder, "package.json/x") },
+        "Ignoring NODE_COMPILE_CACHE",
+      );
       assert.deepEqual([await usesCache("serve", elsewhere), await usesCache("serve", elsewhere)], [
         false,
         true,
