@@ -1,6 +1,6 @@
 /**
- * One running service for all tests of a file, and a receiver that verifies what it sends. Tests of one file
- * share them, so each makes its own tenant.
+ * One running service for all tests of an isolate, and a receiver that verifies what it sends. The tests share
+ * them, so each creates its own tenant.
  */
 import assert from "node:assert/strict";
 import { type Call, expecting, type Json, makeApi } from "../process/support/api.ts";
@@ -33,15 +33,23 @@ export function startWith(other: typeof start): void {
   start = other;
 }
 
+let shared: Running | undefined;
+const otherTargets: string[] = [];
+
 /**
- * Starts a service before a file's tests and ends it after them.
+ * Starts a service before the isolate's tests and ends it after them.
  * @param alsoAllowed `host:port` of targets beside the receiver
  */
 export function running({ alsoAllowed = [] }: { alsoAllowed?: string[] } = {}): Running {
+  otherTargets.push(...alsoAllowed);
+  return shared ??= registerHooks();
+}
+
+function registerHooks(): Running {
   const used = new AsyncDisposableStack(), at = {} as Running;
   Deno.test.beforeAll(async () => {
     at.receiver = used.use(startReceiver(answerOf));
-    const allowed = [at.receiver.target, ...alsoAllowed].join();
+    const allowed = [at.receiver.target, ...otherTargets].join();
     const { env } = used.use(await makePlace({ ...SETTINGS, PM_ALLOWED_TARGETS: allowed }));
     at.port = env.PM_PORT!;
     at.call = makeApi(at.port, FIRST_KEY);

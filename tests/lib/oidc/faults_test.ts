@@ -5,7 +5,7 @@ import { ManualTime } from "../../support/manual_time.ts";
 import { eventually, within } from "../../support/within.ts";
 import { secretFile } from "../../support/secret_file.ts";
 import { configureSso } from "./person.ts";
-import { newKey, resigned } from "./provider.ts";
+import { otherKey, resigned } from "./provider.ts";
 import { DISCOVERY, refusedWith, ssoTest, START } from "./support.ts";
 
 const TOKENS: [fault: string, change: (token: string) => string | undefined, cause: RegExp][] = [
@@ -14,7 +14,11 @@ const TOKENS: [fault: string, change: (token: string) => string | undefined, cau
   ["has a wrong issuer", (token) => resigned(token, { iss: "https://example.org" }), /"iss"/],
   ["has a wrong audience", (token) => resigned(token, { aud: "other" }), /"aud"/],
   ["has expired", (token) => resigned(token, { exp: Date.now() / 1_000 - 60 }), /"exp"[^]*clocks/],
-  ["is signed with another key", (token) => resigned(token, {}, { key: newKey() }), /signature verification/],
+  [
+    "is signed with another key",
+    (token) => resigned(token, {}, { key: otherKey() }),
+    /signature verification/,
+  ],
   ["is not signed", (token) => resigned(token, {}, { header: { alg: "none" } }), /signature is not valid/],
   [
     "is signed with HS256",

@@ -5,7 +5,7 @@ import { FAILED_AUTH_PER_MINUTE } from "../../../actors/ingest/rate_limiter.ts";
 import { FLOW_MS } from "../../../routes/console/session/flow.ts";
 import { ORIGIN, signedIn, Visitor } from "../../routes/console/support.ts";
 import { configureSso } from "./person.ts";
-import { newKey, resigned } from "./provider.ts";
+import { otherKey, resigned } from "./provider.ts";
 import { DISCOVERY, refusedWith, roleShown, ssoTest, START } from "./support.ts";
 
 ssoTest("the strongest matching role counts, by group or verified address", async ({ idp, signIn, role }) => {
@@ -182,7 +182,7 @@ ssoTest("a client that is registered for basic authentication needs no setting",
 
 ssoTest("a rotated signing key works at once", async ({ idp, signIn }) => {
   assert.equal((await signIn("admin")).status, 303);
-  const key = newKey();
+  const key = otherKey();
   idp.alter["/jwks"] = (body) =>
     body.keys = [{ ...createPublicKey(key).export({ format: "jwk" }), kid: "new" }];
   idp.alter["/token"] = (body) =>

@@ -12,8 +12,11 @@ import { Visitor } from "../../routes/console/support.ts";
 import { within } from "../../support/within.ts";
 import { SSO_ENV } from "./person.ts";
 
-export const newKey = (): KeyObject => generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey;
+const newKey = (): KeyObject => generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey;
 const KEY = newKey();
+let other: KeyObject | undefined;
+/** A key that the provider does not publish. RSA keys are slow to generate, so tests share it. */
+export const otherKey = (): KeyObject => other ??= newKey();
 
 const LOGIN_PAGE = '<link rel=icon href=data:,><form><input name="login"><button>Log in</button></form>';
 

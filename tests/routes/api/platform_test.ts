@@ -8,6 +8,7 @@ import type { JobId } from "../../../lib/ids.ts";
 import { unavailable } from "../../../routes/server/errors.ts";
 import { within } from "../../support/within.ts";
 import { type Json, refused, URL_OK, withApi, world } from "./support.ts";
+import { withDocs } from "../docs/with_docs.ts";
 
 Deno.test(
   "health and readiness are public; a failed check is 503 unavailable with the check",
@@ -127,7 +128,7 @@ Deno.test(
 
 Deno.test(
   "openapi: 3.1, every row with its schemas, every event type as a webhook, no schema left out",
-  withApi(async (api) => {
+  withDocs(async (api) => {
     const { status, body: doc } = await api.call("GET", "/openapi.json");
     assert.equal(status, 200);
     assert.equal(doc.openapi, "3.1.0");

@@ -672,12 +672,13 @@ const GENERAL: General[] = [
   },
 ];
 
-Deno.test("refused inputs: what every row of its kind refuses, and none has an effect", async (step) => {
-  for (const { reason, on, request, headers = {}, status, code, errors } of GENERAL) {
-    await step.step(
-      reason,
-      withWatchedApi(async (api) => {
-        const t = await things(api), key = t.keys.platform!;
+Deno.test("refused inputs: what every row of its kind refuses, and none has an effect", (step) =>
+  withWatchedApi(async (api) => {
+    const t = await things(api), key = t.keys.platform!;
+    for (const { reason, on, request, headers = {}, status, code, errors } of GENERAL) {
+      await step.step(reason, async () => {
+        // This read stores the count of the events that earlier steps had rejected.
+        await api.call("GET", "/v1/rejected-events", { key });
         for (const row of api.rows) {
           if (!on(row) || row.permission === "public") continue;
           api.now += 200;
@@ -686,10 +687,9 @@ Deno.test("refused inputs: what every row of its kind refuses, and none has an e
           refused(answer, status, code);
           if (errors !== undefined) assert.deepEqual(errorsOf(answer), errors(row), nameOf(row));
         }
-      }),
-    );
-  }
-});
+      });
+    }
+  })());
 
 Deno.test(
   "refused inputs: an id of another kind, or none, in every place of a path",

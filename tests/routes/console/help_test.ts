@@ -4,6 +4,7 @@ import { customerOf } from "./portal/support.ts";
 import { hrefOf, TOPICS } from "../../../routes/console/help/topics.ts";
 import { type Api, URL_OK, withApi, world } from "../api/support.ts";
 import { signedIn, Visitor } from "./support.ts";
+import { withDocs } from "../docs/with_docs.ts";
 
 const hrefsIn = (html: string): string[] =>
   Array.from(html.matchAll(/<a [^>]*?href="([^"]+)"/g), ([, href]) => href!);
@@ -41,7 +42,7 @@ const hrefsOfTopics = (inPortal: boolean): string[] =>
 
 Deno.test(
   "console help: the frame and the pages link to every topic, and each page and anchor exists",
-  withApi(async (api) => {
+  withDocs(async (api) => {
     const { platform: key, lone } = await world(api);
     const paths = [
       ...await pagesOf(api, key, lone),

@@ -88,15 +88,17 @@ Deno.test(
   withDocs(async (api) => {
     const paths = await docsPaths(api), texts = new Map<string, string>();
     for (const path of paths) texts.set(path, await read(api, path));
+    const ids = new Map(Array.from(texts, ([path, text]) => [path, new Set(text.match(/(?<= id=")[^"]+/g))]));
+    const files = new Set<string>();
     for (const [path, text] of texts) {
       for (const [, href] of text.matchAll(/<a [^>]*?href="([^"]+)"/g)) {
         if (href!.startsWith("https://")) continue; // another site
         const [page, anchor] = href!.split("#");
-        if (page !== "" && !texts.has(page!)) await read(api, page!);
-        const target = page === "" ? text : texts.get(page!);
-        if (anchor !== undefined) assert.ok(target!.includes(` id="${anchor}"`), `${path}: ${href}`);
+        if (page !== "" && !texts.has(page!)) files.add(page!);
+        if (anchor !== undefined) assert.ok(ids.get(page || path)?.has(anchor), `${path}: ${href}`);
       }
     }
+    for (const file of files) await read(api, file);
     assert.equal((await api.call("GET", "/docs/guides/no-such-guide")).status, 404);
     assert.equal((await api.call("GET", "/docs/images/no-such-picture.webp")).status, 404);
   }),

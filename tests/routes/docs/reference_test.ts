@@ -1,8 +1,8 @@
 /** The API reference: which page has a route, and what it says about the route's fields. */
 import assert from "node:assert/strict";
 import { fieldsOf, type Schema } from "../../../routes/docs/reference/schema.ts";
-import { withApi } from "../api/support.ts";
 import { docsPaths } from "../../docs/support/paths.ts";
+import { withDocs } from "./with_docs.ts";
 
 /** The pages of release 0.11.0. */
 const RELEASED_PAGES =
@@ -11,7 +11,7 @@ const RELEASED_PAGES =
 
 Deno.test(
   "reference: it leads with the operations of /openapi-webhooks.json, and describes their fields",
-  withApi(async (api) => {
+  withDocs(async (api) => {
     const pages = new Map<string, string>();
     for (const path of await docsPaths(api)) {
       const name = path.split("/docs/api/")[1];

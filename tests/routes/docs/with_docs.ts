@@ -3,8 +3,8 @@ import { type Api, withApi } from "../api/support.ts";
 let rows: Api["rows"] | undefined;
 
 /**
- * `withApi` for tests that read many pages. Rendering is costly, so they share the routes, which keep the pages. Such
- * a test must not change what the pages for receivers show.
+ * `withApi` for tests that read the docs, their search or the OpenAPI documents. Those are costly to build, so the
+ * tests share the routes, which keep them. Such a test must not change what the pages for receivers show.
  */
 export const withDocs = (body: (api: Api) => Promise<void>) => (): Promise<void> =>
   withApi((api) => {

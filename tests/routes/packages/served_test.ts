@@ -7,6 +7,7 @@ import { RELEASE } from "../../../lib/release.ts";
 import { ROOT } from "../../support/runtime.ts";
 import { refused, withApi } from "../api/support.ts";
 import { SERVED_BY_0_4_0 } from "../../tools/release/served_by_0_4_0.ts";
+import { withDocs } from "../docs/with_docs.ts";
 
 Deno.test(
   "packages: the JavaScript package is an archive that caches may keep, and is not compressed twice",
@@ -55,7 +56,7 @@ Deno.test(
 
 Deno.test(
   "packages: an earlier release's path has the methods and the OpenAPI entry of any other",
-  withApi(async (api) => {
+  withDocs(async (api) => {
     const path = "/pylota-0.5.0.tgz";
     for (const [method, status] of [["HEAD", 200], ["OPTIONS", 204], ["POST", 405]] as const) {
       assert.equal((await api.call(method, path)).status, status, method);

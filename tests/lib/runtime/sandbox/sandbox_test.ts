@@ -1,13 +1,13 @@
 /** What code may do in the sandbox, and whose turn it is. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { realTimers } from "../../../../lib/runtime/ports.ts";
+import { realTimers, type Sandbox } from "../../../../lib/runtime/ports.ts";
 import { openEngine } from "../../../../lib/runtime/sandbox/engine.ts";
 import { inThread } from "../../../../lib/runtime/sandbox/runners.ts";
 import { CODE_WAIT_MS, FairSandbox, type Runner } from "../../../../lib/runtime/sandbox/sandbox.ts";
 import { currentHost } from "../../../support/host.ts";
 import { ManualTime } from "../../../support/manual_time.ts";
-import { turn } from "../../../support/within.ts";
+import { PATIENCE_MS, turn } from "../../../support/within.ts";
 import { madeBy, orderOf, returning, textOf } from "../../../actors/delivery/transform/code.ts";
 
 test("sandbox: what code makes, and how its errors read", async () => {
@@ -18,7 +18,6 @@ test("sandbox: what code makes, and how its errors read", async () => {
     ["\n\nevent.a.b", /^TypeError: .*'b'.* \(line 3\)$/],
     ["event", /must return \{ body \}/],
     ["Promise.resolve({ body: 1 })", /^1$/],
-    ["(() => { for (;;); })()", /runs for more than/],
     ["{ body: new Uint8Array(40e6).length }", /more than 32 MB/],
     ["{ body: 'x'.repeat(17000) }", /body is over/],
     ["{ body: '€'.repeat(6000) }", /body is over/],
@@ -28,6 +27,12 @@ test("sandbox: what code makes, and how its errors read", async () => {
     ["{ body: 1, headers: { a: 'b\\r\\nhost: c' } }", /without a line break/],
   ];
   for (const [made, is] of cases) assert.match(textOf(await madeBy(returning(made), { n: "é\0" })), is, made);
+
+  // An endless loop uses all of its time, so it gets an engine with a lower limit.
+  const engine = await openEngine({ processorMs: 20, clockMs: PATIENCE_MS }, currentHost().cpu);
+  const strict: Sandbox = { run: async (order) => (await engine(order)).result };
+  assert.match(textOf(await madeBy(returning("(() => { for (;;); })()"), {}, strict)), /runs for more than/);
+  assert.equal(textOf(await madeBy(returning("{ body: 1 }"), {}, strict, { lenient: true })), "1");
 });
 
 test("sandbox: nothing of a run is left for the next", async () => {

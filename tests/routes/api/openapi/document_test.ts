@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { pascalCase } from "../../../../lib/json_schema/types/names.ts";
 import { type Json, withApi, world } from "../support.ts";
+import { withDocs } from "../../docs/with_docs.ts";
 
 const NAMES = new URL("names.txt", import.meta.url);
 
@@ -31,7 +32,7 @@ const optionalFields = ({ properties = {}, required = [] }: Json) =>
   Object.entries<Json>(properties).filter(([name]) => !required.includes(name));
 
 Deno.test("openapi: the documents", (t) =>
-  withApi(async (api) => {
+  withDocs(async (api) => {
     const { body: full, text: fullText } = await api.call("GET", "/openapi.json");
     const { body: document, text } = await api.call("GET", "/openapi-webhooks.json");
     const classes = document.components.schemas, operations = operationsOf(document.paths);

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import * as z from "zod";
 import { route } from "../../../../routes/server/table.ts";
-import { type Json, URL_OK, withApi, world } from "../support.ts";
+import { type Json, URL_OK, world } from "../support.ts";
+import { withDocs } from "../../docs/with_docs.ts";
 
 Deno.test("a handler that returns an undeclared status does not compile", () => {
   const row = {
@@ -24,7 +25,7 @@ Deno.test("a handler that returns an undeclared status does not compile", () => 
 
 Deno.test(
   "openapi: a duplicate, a new type or tenant and a dry run are listed, each with the body that is sent",
-  withApi(async (api) => {
+  withDocs(async (api) => {
     const { platform: key, lone } = await world(api);
     const document = await api.call("GET", "/openapi.json");
     const { paths, servers } = document.body;

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { URL_OK, withApi, world } from "../../api/support.ts";
 import { URLS } from "../../../lib/destinations/chat/support.ts";
 import { signedIn } from "../support.ts";
+import { withDocs } from "../../docs/with_docs.ts";
 
 Deno.test(
   "new endpoint: all customers' events go to a URL only after a confirmation",
@@ -81,7 +82,7 @@ Deno.test(
 
 Deno.test(
   "API reference: a customer's endpoint comes before the one for all customers",
-  withApi(async (api) => {
+  withDocs(async (api) => {
     const { text } = await api.call("GET", "/docs/api/webhooks");
     assert.equal(/<h2 id="(\w+)"/.exec(text)![1], "post_tenants_by_tenant_id_webhooks");
   }),

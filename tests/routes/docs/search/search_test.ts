@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { SearchIndex } from "../../../../routes/docs/search/search_index.ts";
 import type { Page } from "../../../../routes/docs/site.ts";
-import { withApi } from "../../api/support.ts";
 import { resultsOf } from "./results.ts";
+import { withDocs } from "../with_docs.ts";
 
 const page = (path: string, title: string, text: string): Page => ({
   path,
@@ -72,7 +72,7 @@ Deno.test("L1: the search index is built in slices, and takes only the start of 
 
 Deno.test(
   "docs search: it finds a setting, a header, an error code, a route and a word in an example",
-  withApi(async (api) => {
+  withDocs(async (api) => {
     const table: [query: string, first: RegExp][] = [
       ["PM_STORE", /^\/docs\/reference\/settings#pm_store$/],
       ["Retry-After", /^\/docs\/guides\/retries#.*retry-after/],

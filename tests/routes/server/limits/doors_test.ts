@@ -9,6 +9,7 @@ import type { Kept } from "../../../../routes/server/kept.ts";
 import { RATE_LIMITED_PAUSE_MS } from "../../../../routes/server/stages/answer.ts";
 import { Visitor } from "../../console/support.ts";
 import { refused, withApi } from "../../api/support.ts";
+import { withDocs } from "../../docs/with_docs.ts";
 
 const FORM = "application/x-www-form-urlencoded";
 
@@ -27,7 +28,7 @@ function watched(bytes: number) {
 
 Deno.test(
   "doors: what anybody may ask for is made once, compressed once, and answered 304 to who has it",
-  withApi(async (api) => {
+  withDocs(async (api) => {
     for (
       const path of [
         "/openapi.json",
