@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { ALL, type Json, URL_OK } from "../../routes/api/support.ts";
 import { secretOf, withOperator } from "./support.ts";
+import { sized } from "../../support/sizes.ts";
 
 const HOOK = { url: URL_OK, events: ["*"] };
 const GOOD = {
@@ -36,7 +37,7 @@ Deno.test(
       ["policies", { last: { retention: { event_days: 1 } } }, /"events_days"/],
       ["branding", { colour: "#000000" }, /branding.colour .* "color"/],
     ];
-    for (const name of ["new", "stored"]) {
+    for (const name of sized(["stored"], ["new", "stored"])) {
       for (const [fault, message] of ofEndpoint) {
         cases.push(["endpoints", { [name]: { ...HOOK, ...fault } }, message]);
       }

@@ -6,6 +6,7 @@ import { FLAGS } from "../../../lib/store/rows/endpoint_flags.ts";
 import { type Json, URL_OK } from "../../routes/api/support.ts";
 import { issue } from "../../lib/http/mutual_tls/certificates.ts";
 import { type Operator, secretOf, withOperator } from "./support.ts";
+import { sized } from "../../support/sizes.ts";
 
 const client = issue("client");
 const FULL = {
@@ -96,7 +97,9 @@ async function settingsOf(o: Operator): Promise<Json> {
   return Object.fromEntries(data.map((one: Json) => [one.external_id, names.map((name) => one[name])]));
 }
 
-for (const [level, format] of [["platform", "yaml"], ["partner", "json"]]) {
+const EXPORTS = [["platform", "yaml"], ["partner", "json"]];
+
+for (const [level, format] of sized(EXPORTS.slice(0, 1), EXPORTS)) {
   Deno.test(
     `config: a ${level}'s export as ${format} makes an empty service its equal`,
     withOperator(async (source) => {

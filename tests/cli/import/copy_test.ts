@@ -4,6 +4,7 @@ import { type Json, URL_OK, world } from "../../routes/api/support.ts";
 import { listen, succeeded, withSvixApi } from "../../routes/svix/support/api.ts";
 import { secretOf, svixFailure } from "./mock_svix.ts";
 import { assertSettled, pathOf, type Scene, shown, withScene, writesOf } from "./support.ts";
+import { sized } from "../../support/sizes.ts";
 
 const TYPE = {
   description: "Paid",
@@ -171,7 +172,7 @@ Deno.test(
 Deno.test(
   "import: a run that stops after any request is completed by the next",
   async () => {
-    for (let requests = 2, isDone = false; !isDone; requests++) {
+    for (let requests = 2, isDone = false; !isDone; requests += sized(2, 1)) {
       await withScene(async (scene) => {
         const { svix } = scene, app = svix.app("acme");
         svix.type("old", { archived: true });

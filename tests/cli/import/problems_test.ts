@@ -4,6 +4,7 @@ import { MAX_ENDPOINTS_PER_TENANT } from "../../../lib/limits.ts";
 import { type Json, world } from "../../routes/api/support.ts";
 import { type MockEndpoint, secretOf, svixFailure, TOKEN } from "./mock_svix.ts";
 import { assertSettled, shown, withScene, writesOf } from "./support.ts";
+import { fullSizeTest } from "../../support/sizes.ts";
 
 type Outcome = "absent" | "disabled" | "enabled";
 const CASES: [row: object, more: Partial<MockEndpoint>, outcome: Outcome, reason: RegExp][] = [
@@ -95,7 +96,7 @@ Deno.test(
   }),
 );
 
-Deno.test(
+fullSizeTest(
   "import: the limit of endpoints is raised as far as the key and the service allow",
   withScene(async (scene) => {
     const { svix, api } = scene, app = svix.app("acme"), { p } = await world(api);

@@ -19,6 +19,7 @@ import { COSTLY_BODIES, senderOf } from "../../routes/server/limits/costly_bodie
 import { withApi } from "../../routes/api/support.ts";
 import { ATTACKS, hostileMail } from "../../actors/mail/hostile_mails.ts";
 import { COSTLY_CHECKS, COSTLY_DOCUMENTS, named, openApiWith, times } from "./costly_work.ts";
+import { fullSizeTest } from "../../support/sizes.ts";
 
 /** Its gates open at once. */
 const timers = { ...realTimers, after: (_ms: number, run: () => void) => realTimers.after(0, run) };
@@ -36,7 +37,7 @@ function check(schema: object, data: unknown): { errors: string[]; steps: number
   return { errors, steps: meter.countedMs * STEPS_PER_MS };
 }
 
-Deno.test("L1, still clock: a check ends with its steps, also where RE2 would do the work", () => {
+fullSizeTest("L1, still clock: a check ends with its steps, also where RE2 would do the work", () => {
   for (const [name, make] of Object.entries(COSTLY_CHECKS)) {
     assert.deepEqual(check(...make()), { errors: [TOO_COSTLY], steps: MAX_METERED_SCHEMA_STEPS }, name);
   }

@@ -141,7 +141,7 @@ function walk(seed: number, steps: readonly Step[]): Promise<void> {
 }
 
 Deno.test("statuses: all surfaces agree on tours through every status and reason", async (t) => {
-  for (const [i, tour] of sized(TOURS.slice(0, 1), TOURS).entries()) {
+  for (const [i, tour] of sized([TOURS[0]!.slice(0, 5)], TOURS).entries()) {
     await t.step(`tour ${i}`, () => walk(i, tour));
   }
   const reached = TOURS.flat().flatMap(([, endpoint, delivery = ""]) => [endpoint, ...delivery.split(" ")]);

@@ -7,7 +7,7 @@ import type { Json } from "../../routes/api/support.ts";
 import { responding } from "./chat/support.ts";
 import { refused } from "../../support/network.ts";
 import { returning } from "../../actors/delivery/transform/support.ts";
-import { fixtureOf, type Site, withEndpoint } from "./support.ts";
+import { fixtureOf, isSampled, type Site, withEndpoint } from "./support.ts";
 
 const DATA_ALONE = { transformation: { code: returning("{ body: event.data }") } };
 const statuses = (attempts: Json[]) => attempts.map(({ status }) => status);
@@ -16,6 +16,7 @@ for (const kind of Object.keys(DESTINATION_KINDS)) {
   const fixture = await fixtureOf(kind);
   const test = (name: string, settings: Json, body: (site: Site) => Promise<void>) =>
     Deno.test(`${kind}: ${name}`, withEndpoint(fixture, settings, body));
+  const sampledTest: typeof test = isSampled(kind) ? test : () => {};
 
   test("an event arrives once, with its text intact and a signature that verifies", {}, async (site) => {
     const [event] = await site.send([{ data: { note: "Grüße 世界" } }]);
@@ -27,31 +28,35 @@ for (const kind of Object.keys(DESTINATION_KINDS)) {
     assert.equal(attributes["webhook-signature"], new Webhook(site.made.secret).sign(event!.id, at, body));
   });
 
-  test("a filter and a transformation apply", { ...DATA_ALONE, filter: { n: 1 } }, async (site) => {
+  sampledTest("a filter and a transformation apply", { ...DATA_ALONE, filter: { n: 1 } }, async (site) => {
     await site.send(3);
     assert.deepEqual(site.messages().map(({ body }) => body), ['{"n":1}']);
   });
 
-  test("O3: a retry carries the same message, and health follows", { retry_schedule: [5] }, async (site) => {
-    site.respond((_, nth) => nth === 1 ? responding(500, "Internal Server Error") : fixture.accepted);
-    await site.send();
-    assert.equal((await site.call("GET", site.path)).consecutive_failures, 1);
-    await site.w.advance(10_000);
-    const [first, second] = site.messages(), attempts = await site.attempts();
-    assert.equal(second!.body, first!.body);
-    assert.deepEqual(attempts.map(({ error }) => error), ["status_5xx", null]);
-    assert.equal((await site.call("GET", site.path)).consecutive_failures, 0);
-  });
+  sampledTest(
+    "O3: a retry carries the same message, and health follows",
+    { retry_schedule: [5] },
+    async (site) => {
+      site.respond((_, nth) => nth === 1 ? responding(500, "Internal Server Error") : fixture.accepted);
+      await site.send();
+      assert.equal((await site.call("GET", site.path)).consecutive_failures, 1);
+      await site.w.advance(10_000);
+      const [first, second] = site.messages(), attempts = await site.attempts();
+      assert.equal(second!.body, first!.body);
+      assert.deepEqual(attempts.map(({ error }) => error), ["status_5xx", null]);
+      assert.equal((await site.call("GET", site.path)).consecutive_failures, 0);
+    },
+  );
 
   const ordered = { ...DATA_ALONE, ordering: "owner", retry_schedule: [5] };
-  test("Q1: an owner's next event waits for the one that fails", ordered, async (site) => {
+  sampledTest("Q1: an owner's next event waits for the one that fails", ordered, async (site) => {
     site.respond((_, nth) => nth === 1 ? refused : fixture.accepted);
     await site.send(3);
     await site.w.advance(10_000);
     assert.deepEqual(site.messages().map(({ body }) => JSON.parse(body).n), [0, 0, 1, 2]);
   });
 
-  test("a test and a replay arrive", {}, async (site) => {
+  sampledTest("a test and a replay arrive", {}, async (site) => {
     const [event] = await site.send();
     assert.equal((await site.call("POST", `${site.path}/test`)).status, "succeeded");
     await site.call("POST", `${site.path}/replay`, { event_ids: [event!.id] });
@@ -60,7 +65,7 @@ for (const kind of Object.keys(DESTINATION_KINDS)) {
     assert.deepEqual([test!.includes("webhook.test"), replayed], [true, first]);
   });
 
-  test("a Retry-After throttles the endpoint", { retry_schedule: [1] }, async (site) => {
+  sampledTest("a Retry-After throttles the endpoint", { retry_schedule: [1] }, async (site) => {
     site.respond((_, nth) =>
       nth === 1 ? responding(429, "Slow down", { "retry-after": "30" }) : fixture.accepted
     );
@@ -72,7 +77,7 @@ for (const kind of Object.keys(DESTINATION_KINDS)) {
     assert.deepEqual(statuses(await site.attempts()), ["failed", "succeeded", "succeeded"]);
   });
 
-  test("a dead delivery is reported to the other endpoints", { retry_schedule: [] }, async (site) => {
+  sampledTest("a dead delivery is reported to the other endpoints", { retry_schedule: [] }, async (site) => {
     const url = "https://on-call.example.com/";
     await site.w.endpoint(site.tenant, url, { events: ["endpoint.deliveries_dead"] });
     site.respond(() => responding(403, "Forbidden"));

@@ -5,7 +5,7 @@ import { DESTINATION_KINDS } from "../../../lib/destinations/kinds.ts";
 import type { Json } from "../../routes/api/support.ts";
 import { issue } from "../http/mutual_tls/certificates.ts";
 import { returning } from "../../actors/delivery/transform/support.ts";
-import { fixtureOf, withEndpoint } from "./support.ts";
+import { fixtureOf, isSampled, withEndpoint } from "./support.ts";
 
 const client = issue("client");
 const KINDS = ["webhook", "slack", "discord", "teams", "sqs", "sns", "s3", "eventbridge"];
@@ -50,6 +50,7 @@ function markOf({ status, body }: Json, setting: string): string {
 }
 
 for (const [column, kind] of KINDS.entries()) {
+  if (!isSampled(kind)) continue;
   const fixture = await fixtureOf(kind), given = { events: ["*"], ...fixture.given };
   Deno.test(
     `${kind}: no setting and no result of its code is ignored in silence`,

@@ -5,6 +5,7 @@ import type { Json } from "../../routes/api/support.ts";
 import type { Received, Script } from "../../support/network.ts";
 import type { World } from "../../support/world.ts";
 import { scene } from "../../actors/delivery/transform/support.ts";
+import { IS_QUICK } from "../../support/sizes.ts";
 
 /** What the conformance suite needs to know of a kind. */
 export interface Fixture {
@@ -23,6 +24,9 @@ export interface Fixture {
   refusedSettings?: Json[];
   refusals?: [response: DialResponse, cause: string][];
 }
+
+/** Whether a kind runs the tests of what all kinds share. At the quick size, one kind of each family does. */
+export const isSampled = (kind: string): boolean => !IS_QUICK || ["webhook", "slack", "sqs"].includes(kind);
 
 export const fixtureOf = async (kind: string): Promise<Fixture> =>
   (await import(`./kinds/${kind}.ts`)).default;

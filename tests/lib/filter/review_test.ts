@@ -5,6 +5,7 @@ import { Judge } from "../../../lib/filter/judge.ts";
 import { reviewFilter } from "../../../lib/filter/review/review.ts";
 import { References } from "../../../lib/json_schema/references.ts";
 import { fc, runs } from "../../support/runs.ts";
+import { sized } from "../../support/sizes.ts";
 
 const ORDER = {
   order_id: "1001",
@@ -177,7 +178,7 @@ Deno.test("filter review: whatever the filter, a suggestion is a valid filter", 
         if (suggestion !== undefined) assert.notEqual(filterText(suggestion), filterText(filter));
       }
     }),
-    runs(1_000),
+    runs(sized(100, 1_000)),
   );
 });
 

@@ -5,6 +5,7 @@ import { compileFilter, filterText } from "../../../lib/filter/compile.ts";
 import { Judge } from "../../../lib/filter/judge.ts";
 import { OPERATORS } from "../../../lib/filter/operators.ts";
 import { fc } from "../../support/runs.ts";
+import { sized } from "../../support/sizes.ts";
 
 const verdict = (filter: unknown, data: unknown) =>
   new Judge().verdict(compileFilter(filterText(filter)!), data);
@@ -79,7 +80,7 @@ Deno.test("filter: any JSON is refused or judges any data, and $not says the opp
       assert.equal(verdict({ $not: filter }, data) === null, no !== null);
       if (no?.rule === "filter") assert.notEqual(new Judge().verdict(compileFilter(no.clause), data), null);
     }),
-    { numRuns: 3_000 },
+    { numRuns: sized(300, 3_000) },
   );
 });
 

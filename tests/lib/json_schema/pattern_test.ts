@@ -4,6 +4,7 @@ import { compilePattern } from "../../../lib/json_schema/pattern/pattern.ts";
 import { compileLinear } from "../../../lib/json_schema/pattern/linear.ts";
 import { QUICK_STEPS, TooCostly } from "../../../lib/json_schema/run.ts";
 import { fc, runs } from "../../support/runs.ts";
+import { sized } from "../../support/sizes.ts";
 
 const free = () => {};
 
@@ -168,7 +169,7 @@ Deno.test("pattern: both matchers agree with the platform's engine on characters
         assert.deepEqual([test(text, free), linear.test(text)], [expected, expected], JSON.stringify(text));
       }
     }),
-    runs(300),
+    runs(sized(60, 300)),
   );
 });
 
@@ -184,6 +185,6 @@ Deno.test("pattern: agrees with the platform's engine on look-arounds and back-r
         assert.equal(found, new RegExp(source, "u").test(text), JSON.stringify(text));
       }
     }),
-    runs(2_000),
+    runs(sized(200, 2_000)),
   );
 });

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { fc, runs } from "../../support/runs.ts";
 import { compiled, STEPS } from "./support.ts";
+import { sized } from "../../support/sizes.ts";
 
 // "Aa" and "BB" have the same hash.
 const name = fc.constantFrom("Aa", "BB", "é", "", "__proto__");
@@ -50,7 +51,7 @@ Deno.test("a short text is accepted exactly when its value is", () => {
         );
       }
     }),
-    runs(300),
+    runs(sized(60, 300)),
   );
 });
 

@@ -15,6 +15,7 @@ import {
 } from "../../../lib/signing/signing.ts";
 import { fc, mutated, runs } from "../../support/runs.ts";
 import { world } from "../../support/world.ts";
+import { sized } from "../../support/sizes.ts";
 
 const bytesOf = (text: string) => new TextEncoder().encode(text);
 const secret = fc.uint8Array({ minLength: 24, maxLength: 64 });
@@ -60,7 +61,7 @@ Deno.test("rotation_two_signatures: both secrets verify in an overlap, the old o
       // Receivers split at single spaces: nothing else may be there.
       assert.match(both["webhook-signature"], /^v1,[A-Za-z0-9+/]{43}= v1,[A-Za-z0-9+/]{43}=$/);
     }),
-    runs(100),
+    runs(sized(20, 100)),
   );
 });
 
@@ -107,7 +108,7 @@ Deno.test("standard_webhooks: any change of body, id, time or signature is refus
         assert.equal(verifies(secret, body, { ...headers, "webhook-signature": other }), still, other);
       }
     }),
-    runs(300),
+    runs(sized(60, 300)),
   );
 });
 
@@ -123,7 +124,7 @@ Deno.test("signing: a secret string has one spelling; any change of it is anothe
         if (a !== b && parsed !== null) assert.notDeepEqual(parsed, parseSecret(a));
       },
     ),
-    runs(1_000),
+    runs(sized(100, 1_000)),
   );
 });
 

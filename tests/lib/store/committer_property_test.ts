@@ -4,7 +4,9 @@ import { makeCommitter, type Unit } from "../../../lib/store/commit/committer.ts
 import type { KvKey } from "../../../lib/store/key.ts";
 import type { Write } from "../../../lib/store/kv.ts";
 import { keyBytes, keyName, measure } from "../../../lib/store/commit/measure.ts";
+import { openMemoryStore } from "../../support/memory_store.ts";
 import { fc } from "../../support/runs.ts";
+import { sized } from "../../support/sizes.ts";
 
 /** A unit over five keys: what it expects of some (a value seen by then, or nothing) and what it writes. */
 interface Step {
@@ -61,7 +63,7 @@ Deno.test("committer: any units in any grouping leave what running them one by o
       fc.array(fc.array(step, { minLength: 1, maxLength: 12 }), { minLength: 1, maxLength: 4 }),
       fc.constantFrom(1, 3),
       async (rounds, maxInFlight) => {
-        const kv = await Deno.openKv(":memory:");
+        const kv = await openMemoryStore();
         try {
           const committer = makeCommitter(kv, { maxInFlight });
           const model = new Map<number, string>();
@@ -85,7 +87,7 @@ Deno.test("committer: any units in any grouping leave what running them one by o
         }
       },
     ),
-    { numRuns: 150 },
+    { numRuns: sized(30, 150) },
   );
 });
 

@@ -5,6 +5,7 @@ import { SimStore } from "../../sim/store.ts";
 import { calmKv } from "../../support/sim_kv.ts";
 import { overUrl } from "./conformance/over_url.ts";
 import { type Subject, testConformance } from "./kv_conformance.ts";
+import { sized } from "../../support/sizes.ts";
 
 const ALL = { checks: 100, mutations: 1_000 };
 const atOnce: Timers = { after: (_, run) => (queueMicrotask(run), 0 as never), cancel() {} };
@@ -12,16 +13,30 @@ const atOnce: Timers = { after: (_, run) => (queueMicrotask(run), 0 as never), c
 const STORES: Subject[] = [
   {
     name: "the simulated store",
-    runs: 150,
+    runs: sized(30, 150),
     takes: ALL,
     queue: true,
     open: async () => ({ kv: calmKv(new SimStore(), atOnce) }),
   },
-  { name: "memory", runs: 20, takes: ALL, queue: true, embedded: true, open: () => openStore(":memory:") },
-  { name: "a file", runs: 50, takes: ALL, queue: true, embedded: true, open: (file) => openStore(file) },
+  {
+    name: "memory",
+    runs: sized(5, 20),
+    takes: ALL,
+    queue: true,
+    embedded: true,
+    open: () => openStore(":memory:"),
+  },
+  {
+    name: "a file",
+    runs: sized(10, 50),
+    takes: ALL,
+    queue: true,
+    embedded: true,
+    open: (file) => openStore(file),
+  },
   {
     name: "KV Connect",
-    runs: 50,
+    runs: sized(10, 50),
     takes: { checks: 99, mutations: 999 },
     queue: false,
     remote: true,

@@ -3,9 +3,11 @@ import assert from "node:assert/strict";
 import { type EventKey, idOfKey } from "../../../lib/ids.ts";
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { mailRoutes } from "../../../routes/mail/all.ts";
 import { type Api, type Json, withApi } from "./support.ts";
 import { goodRequest, nameOf, type Things } from "./things.ts";
 import { withThings } from "./with_things.ts";
+import { sized } from "../../support/sizes.ts";
 
 /** Requests that cause more than the good one of their row. */
 const MORE: [row: string, body: (ids: Things["ids"]) => Json][] = [
@@ -44,7 +46,10 @@ Deno.test("whatever a request causes, its answer names each event", async () => 
     });
   const rows: string[] = [];
   await withApi((api) => {
-    rows.push(...api.rows.filter(({ method }) => method !== "GET").map(nameOf));
+    // Most routes that cause events are those of mail.
+    rows.push(
+      ...sized<Api["rows"]>(mailRoutes, api.rows).filter(({ method }) => method !== "GET").map(nameOf),
+    );
     return Promise.resolve();
   })();
   for (const name of rows) await ask(name);

@@ -12,8 +12,9 @@ import { endpointRow, health } from "../../support/rows.ts";
 import { seriesOf } from "../../support/scrape.ts";
 import { type World, world } from "../../support/world.ts";
 import { serve } from "./support.ts";
+import { sized } from "../../support/sizes.ts";
 
-const EVENTS = 2_790, AT_ONCE = 310, MISSED = 3;
+const EVENTS = sized(620, 2_790), EVENTS_TEXT = sized("620", "2,790"), AT_ONCE = 310, MISSED = 3;
 const url = (name: string) => `https://${name}.example.com/in`;
 
 /** Whether an alert of `ops/alerts.yml` fires. Its expression is of the form `max(gauge) > number and …`. */
@@ -78,7 +79,7 @@ Deno.test("T1: an endpoint that times out shows in the metrics, in the alert and
     assert.equal(status, "warning");
     assert.equal(
       found,
-      `2,790 events wait for 1 endpoint, the oldest since 00:00 UTC. ${hangs.id} at hangs.example.com: 2,790`,
+      `${EVENTS_TEXT} events wait for 1 endpoint, the oldest since 00:00 UTC. ${hangs.id} at hangs.example.com: ${EVENTS_TEXT}`,
     );
 
     assert.deepEqual(await backlogOf(w, hangs.id), {

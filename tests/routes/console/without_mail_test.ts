@@ -9,6 +9,7 @@ import { type Api, type Json, URL_OK, withApi } from "../api/support.ts";
 import { mailWordsOutsideGroup } from "../../support/mail_words.ts";
 import { followed } from "./endpoint/support.ts";
 import { signedIn, Visitor } from "./support.ts";
+import { sized } from "../../support/sizes.ts";
 
 const RUN = "7ZZZZZZZZZZZZZZZZZZZZZZZZZ";
 /** Names things of mail in the text that people read. */
@@ -60,7 +61,7 @@ async function shop(api: Api) {
     platform,
     customer,
     visitors: [
-      { visitor: platform, scopes: ["platform", partner, tenant] },
+      { visitor: platform, scopes: sized(["platform", tenant], ["platform", partner, tenant]) },
       { visitor: await signedIn(api, partnerKey), scopes: [partner, tenant] },
       { visitor: await signedIn(api, tenantKey), scopes: [tenant] },
       { visitor: customer, scopes: [tenant] },
@@ -73,7 +74,7 @@ Deno.test(
   withApi(async (api) => {
     const { visitors, things } = await shop(api);
     const unseen = new Set(consoleRows.filter(({ method }) => method === "GET").map(({ path }) => path));
-    for (const { visitor, scopes } of visitors) {
+    for (const { visitor, scopes } of sized([visitors[0]!, visitors.at(-1)!], visitors)) {
       for (const { method, path } of consoleRows) {
         if (method !== "GET") continue;
         for (const scope of path.includes("{scope}") ? scopes : [""]) {

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { fc, mutated, runs } from "../../../support/runs.ts";
 import { parse } from "./parse.ts";
 import { STRICT, UNTIDY } from "./samples.ts";
+import { sized } from "../../../support/sizes.ts";
 
 const cuts = fc.array(fc.nat(), { maxLength: 8 });
 
@@ -68,7 +69,7 @@ test("a response is read as it was meant, and keeps its connection only without 
         reusable: meant.flaws.length === 0,
       });
     }),
-    runs(200),
+    runs(sized(40, 200)),
   ));
 
 const samples = fc.tuple(
@@ -108,7 +109,7 @@ test("damaged bytes give the same result however they are split", () =>
       assert.deepEqual(pieces, { ...whole, reusable: whole.reusable && pieces.reusable });
       if (whole.status > 0) assert.match(response, new RegExp(`HTTP/ ?[\\d.]+[ \\t]+${whole.status}`, "i"));
     }),
-    runs(300),
+    runs(sized(60, 300)),
   ));
 
 test("L1: a long head waits for its turn every few KB, and a short one never", async () => {

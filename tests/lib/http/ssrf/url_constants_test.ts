@@ -2,13 +2,14 @@
 import assert from "node:assert/strict";
 import { judgeUrl, literalOf, target, type UrlRules } from "../../../../lib/http/ssrf/url.ts";
 import { urlIsFine } from "./second_guard.ts";
+import { sized } from "../../../support/sizes.ts";
 
 const NONE: UrlRules = { apiHost: null, consoleHost: null, platformDomain: null, allowedTargets: new Set() };
 const fine = (url: string, rules: Partial<UrlRules> = {}) => judgeUrl(url, { ...NONE, ...rules }).ok;
 
 Deno.test("ssrf_url_rules: every port there is, against the second guard", () => {
   const refused: number[] = [];
-  for (let port = 0; port <= 65_535; port++) {
+  for (let port = 0; port <= sized(11_000, 65_535); port++) {
     const url = `https://hooks.example.com:${port}/`, ok = fine(url);
     if (ok !== urlIsFine(url)) assert.fail(`port ${port}`);
     if (!ok && port >= 1024) refused.push(port);

@@ -7,6 +7,7 @@ import type { OwnerRef } from "../../../../lib/store/rows/owners.ts";
 import { type Scope, tenantKeys } from "../../../../lib/store/rows/tenants.ts";
 import { fc, runs } from "../../../support/runs.ts";
 import { openMemoryStore } from "../../../support/memory_store.ts";
+import { sized } from "../../../support/sizes.ts";
 
 const PARTNER = "ptn_1" as PartnerId;
 const tenantOf = (n: number) => `ten_${n}` as TenantId;
@@ -47,6 +48,6 @@ Deno.test("a producer's id finds all its events of a scope, whoever else uses it
         }
       },
     ),
-    runs(100),
+    runs(sized(20, 100)),
   );
 });

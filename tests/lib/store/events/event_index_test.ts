@@ -21,6 +21,7 @@ import { DAY_MS, HOUR_MS } from "../../../../lib/limits.ts";
 import { world } from "../../../support/world.ts";
 import { fc } from "../../../support/runs.ts";
 import { openMemoryStore } from "../../../support/memory_store.ts";
+import { sized } from "../../../support/sizes.ts";
 
 const START = 32 * 5e10;
 const tenants = ["ten_A", "ten_B"] as TenantId[], partners = ["ptn_A", "ptn_B"] as PartnerId[];
@@ -107,7 +108,7 @@ Deno.test("S1: an index tells of its own events alone, once, in order, in any ra
         assert.deepEqual(await read(kv, family, { from, to, reverse }), wanted);
       }
     }),
-    { numRuns: 200 },
+    { numRuns: sized(40, 200) },
   );
 });
 

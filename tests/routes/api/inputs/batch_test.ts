@@ -8,6 +8,7 @@ import { type Budget, UNBOUNDED } from "../../../../lib/runtime/budget.ts";
 import { fc, runs } from "../../../support/runs.ts";
 import { type Json, refused, withApi } from "../support.ts";
 import { paid, shop } from "./support.ts";
+import { sized } from "../../../support/sizes.ts";
 
 const BATCH = "/v1/events/batch";
 const withData = (data: string) => `{"tenant":"customer_42","type":"order.paid","data":${data},"owner":"o"}`;
@@ -147,7 +148,7 @@ Deno.test("batch: a typo in any events never moves, drops or invents another eve
         if (text === good) assert.deepEqual(found[i], JSON.parse(good));
       }
     }),
-    runs(3_000),
+    runs(sized(300, 3_000)),
   );
 });
 

@@ -8,6 +8,7 @@ import { followed } from "../../console/endpoint/support.ts";
 import { signedIn } from "../../console/support.ts";
 import { type Api, withApi } from "../support.ts";
 import { paid, shop } from "./support.ts";
+import { sampleOf } from "../../../support/sizes.ts";
 
 const TODAY = "2026-10-09", YESTERDAY = "2026-10-08";
 
@@ -46,7 +47,12 @@ Deno.test(
       return JSON.stringify(output);
     }
     for (
-      const list of ["events list", "events search order.paid", "audit list", `endpoints deliveries ${id}`]
+      const list of sampleOf([
+        "events list",
+        "events search order.paid",
+        "audit list",
+        `endpoints deliveries ${id}`,
+      ])
     ) {
       for (const command of [list, `${list} --format csv`]) {
         assert.match(await outputOf(`${command} --since ${TODAY} --until ${TODAY}`), /(evt|aud)_0/, command);

@@ -7,6 +7,7 @@ import { createApp } from "../../../../routes/app.ts";
 import { within } from "../../../support/within.ts";
 import { type Api, type Json, refused, withApi } from "../support.ts";
 import { paid, shop } from "./support.ts";
+import { sampleOf } from "../../../support/sizes.ts";
 
 const BATCH = "/v1/events/batch";
 const LONG_TYPE = "t".repeat(256), KEY = { "idempotency-key": "k".repeat(255) };
@@ -31,7 +32,7 @@ const BATCHES = [
   ["long ids without an owner", 200, (n: number) => ({ type: LONG_TYPE, event_id: long(n) })],
 ] as const;
 
-for (const [what, count, event] of BATCHES) {
+for (const [what, count, event] of sampleOf(BATCHES)) {
   Deno.test(
     `idempotency: a batch of ${what} is accepted, and its repeat gets the same response`,
     withApi(async (api) => {

@@ -51,7 +51,7 @@ Deno.test("cursors: any change, any other time, operation or key is 400 or 410, 
       assert.equal(refusedAs(() => openCursor(cursor, now, scope)), 200);
       assert.equal(refusedAs(() => openCursor(other, now, scope)), 400, other);
     }),
-    runs(sized(400, 2_000)),
+    runs(sized(200, 2_000)),
   );
   fc.assert(
     fc.property(
@@ -72,7 +72,7 @@ Deno.test("cursors: any change, any other time, operation or key is 400 or 410, 
         }
       },
     ),
-    runs(300),
+    runs(sized(60, 300)),
   );
   fc.assert(
     fc.property(
@@ -131,7 +131,7 @@ Deno.test("sealed values: any bit flipped, any text changed or parts swapped is 
         await refuses(sealed.slice(0, i), aad);
       },
     ),
-    runs(200),
+    runs(sized(40, 200)),
   );
 });
 
@@ -209,7 +209,7 @@ Deno.test("Retry-After: seconds and every HTTP date mean what they say; any othe
             assert.equal(parseRetryAfter(form, now), wanted(s * 1_000), form);
           }
         }),
-        runs(150),
+        runs(sized(30, 150)),
       ));
   }
   const written = fc.oneof(

@@ -4,6 +4,7 @@ import { recordedEvents } from "../../../../actors/delivery/history/recorded_eve
 import { inPortal, type Portal, URL } from "../backlog/support.ts";
 import { signedIn } from "../support.ts";
 import { look, press, type States } from "./support.ts";
+import { sized } from "../../../support/sizes.ts";
 
 async function allRows(p: Portal, query: string): Promise<States["rows"]> {
   const { rows, older } = await look(p, query);
@@ -55,12 +56,13 @@ Deno.test(
   inPortal(async (p) => {
     await p.call("PATCH", p.base, { retry_schedule: Array(12).fill(5) });
     await p.send(3, 200);
-    await p.send(15, 500);
+    const failing = sized(7, 15);
+    await p.send(failing, 500);
     await p.w.advance(120_000);
-    assert.equal(p.w.net.to(URL).length, 3 + 15 * 13);
+    assert.equal(p.w.net.to(URL).length, 3 + failing * 13);
     const { kv, directory } = p.api.services, { row } = (await directory.endpoint(p.id))!;
     const found = await Array.fromAsync(recordedEvents(kv, row, {}));
-    assert.equal(found.filter(({ isMark }) => !isMark).length, 18);
+    assert.equal(found.filter(({ isMark }) => !isMark).length, 3 + failing);
     assert.equal(found.filter(({ isMark }) => isMark).length, 1);
   }),
 );

@@ -7,6 +7,7 @@ import { readLargeForm } from "../../../../routes/console/forms/large_form.ts";
 import { URL_OK, withApi, world } from "../../api/support.ts";
 import { signedIn } from "../support.ts";
 import { errorAt, fill, formOf, submit } from "./support.ts";
+import { fullSizeTest } from "../../../support/sizes.ts";
 
 const NEW = "/console/platform/event-types/new";
 
@@ -98,7 +99,7 @@ Deno.test(
   }),
 );
 
-Deno.test(
+fullSizeTest(
   "console types: a schema near the size limit fits through the form, indented",
   withApi(async (api) => {
     const key = (await api.key()).secret, visitor = await signedIn(api, key);

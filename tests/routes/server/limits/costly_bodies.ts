@@ -2,14 +2,16 @@
 import { eventKeys } from "../../../../lib/store/rows/events.ts";
 import { seeded } from "../../../support/manual_time.ts";
 import { type Answer, type Api, world } from "../../api/support.ts";
+import { sized } from "../../../support/sizes.ts";
 
-const MEGABYTE = 1_048_576;
+/** Both sizes exceed the largest event, and the full one is the largest request. */
+const BODY_CHARS = sized(540_000, 1_048_576);
 
 const fill = (part: string, chars: number) => part.repeat(Math.floor(chars / part.length));
-const listOf = (part: string) => `[${fill(`${part},`, MEGABYTE - 200)}${part}]`;
+const listOf = (part: string) => `[${fill(`${part},`, BODY_CHARS - 200)}${part}]`;
 const numbered = (member: (name: string) => string) => {
   let text = "";
-  for (let i = 0; text.length < MEGABYTE - 200; i++) text += `${member(i.toString(36))},`;
+  for (let i = 0; text.length < BODY_CHARS - 200; i++) text += `${member(i.toString(36))},`;
   return text.slice(0, -1);
 };
 const event = (data: string, type = "any.thing") => `{"type":"${type}","data":${data}}`;
@@ -37,7 +39,7 @@ export const COSTLY_BODIES: CostlyBody[] = [
   { name: "empty lists in a list", body: event(listOf("[]")) },
   { name: "objects, each with a key of its own", body: event(`[${numbered((name) => `{"${name}":0}`)}]`) },
   { name: "one object of very many keys", body: event(`{${numbered((name) => `"${name}":0`)}}`) },
-  { name: "spaces", body: event(`[${" ".repeat(MEGABYTE - 100)}1]`) },
+  { name: "spaces", body: event(`[${" ".repeat(BODY_CHARS - 100)}1]`) },
   { name: "a list of what is no event", batch: true, body: `{"events":${listOf("{}")}}` },
   { name: "unknown fields", body: `{${numbered((name) => `"${name}":0`)}}` },
   {

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { ratesOf } from "../../../../lib/settings/rates.ts";
 import { type Answer, type Api, refused, withApi } from "../../api/support.ts";
+import { sized } from "../../../support/sizes.ts";
 
 const TYPE = {
   description: "An order was paid.",
@@ -186,7 +187,7 @@ Deno.test(
       assert.equal((await api.call("GET", "/v1/tenants", { key: secret })).status, 200);
     }
     refused(await api.call("GET", "/v1/tenants", { key: secret }), 429, "rate_limited");
-    for (let i = 0; i < 2_000; i++) {
+    for (let i = 0; i < sized(200, 2_000); i++) {
       const { status, headers } = await api.call("GET", i % 2 === 0 ? "/health" : "/ready");
       assert.deepEqual([status, headers.get("ratelimit-limit")], [200, null]);
     }

@@ -5,6 +5,7 @@ import type { Json } from "../../api/support.ts";
 import { type Scene, urlOf } from "../history/scene.ts";
 import { succeeded } from "../support/api.ts";
 import { setPolicy, svixScene, v1 } from "./support.ts";
+import { sized } from "../../../support/sizes.ts";
 
 const EXHAUSTED = "svix.message.attempt.exhausted";
 
@@ -89,11 +90,14 @@ Deno.test(
     await s.w.endpoint(null, urlOf("down"), { events: [EXHAUSTED], retry_schedule: [] });
     await subscribe(s, "ops", EXHAUSTED);
     s.w.net.at(urlOf("down"), 500);
-    for (let i = 0; i < 15; i++) s.w.net.at((await s.endpoint(`a${i}`, { retry_schedule: [] })).url, 500);
-    await s.send(20);
+    const endpoints = sized(3, 15), events = 20, deliveries = endpoints * events;
+    for (let i = 0; i < endpoints; i++) {
+      s.w.net.at((await s.endpoint(`a${i}`, { retry_schedule: [] })).url, 500);
+    }
+    await s.send(events);
     await s.w.advance(120_000);
     const reported = eventsAt(s, "ops").map(({ data }) => `${data.endpointId} ${data.msgId}`);
-    assert.deepEqual([reported.length, new Set(reported).size], [300, 300]);
+    assert.deepEqual([reported.length, new Set(reported).size], [deliveries, deliveries]);
   }),
 );
 

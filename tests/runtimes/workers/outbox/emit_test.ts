@@ -4,6 +4,7 @@ import { Outbox } from "../../../../clients/js/durable_object.js";
 import { MAX_BODY_BYTES } from "../../../../lib/limits.ts";
 import type { Json } from "../../../routes/api/support.ts";
 import { range, TENANT, TYPE, withRig } from "./support/rig.ts";
+import { fullSizeTest } from "../../../support/sizes.ts";
 
 const nested = (levels: number): unknown => range(levels).reduce<unknown>((inner) => [inner], 1);
 /** With its quotes and the type, it is as much as an event may have. */
@@ -60,7 +61,7 @@ Deno.test(
   }),
 );
 
-Deno.test(
+fullSizeTest(
   "outbox: the service accepts events at each limit of emit, in requests within its own",
   withRig(async (rig) => {
     const longest = "é".repeat(128), channels = range(10).map((n) => `${n}`.repeat(128));

@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import type { Json } from "../../../routes/api/support.ts";
 import { range, TENANT, TYPE, UNKNOWN_TYPE, withRig } from "./support/rig.ts";
+import { fullSizeTest } from "../../../support/sizes.ts";
 
-Deno.test(
+fullSizeTest(
   "outbox: over a thousand events behind a parked one starve no other owner, and follow it in order",
   withRig(async (rig) => {
     const id = rig.emit("a", "refused", UNKNOWN_TYPE);
