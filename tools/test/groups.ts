@@ -12,19 +12,20 @@ export interface Group {
   files: string[];
 }
 
-/** Files that keep their isolate: they have hooks for the whole file, or depend on a module's caches being empty. */
+/** Files that keep their isolate: they have hooks for the whole file, collect the heap, or need a module's caches empty. */
 const ALONE: readonly RegExp[] = [
-  /^tests\/e2e\/(contract|hostile)\/|\/(json_schema\/pattern_test|js\/client_arguments|store\/kv_conformance)/,
+  /\/(json_schema\/pattern_test|js\/client_arguments|store\/kv_conformance|abortable_body_test|hostile_system)/,
   /\/(postgres\/(transports|urls\/\w+)|workers\/(contract|engine|hops|store))_system/,
   /_long_test/,
 ];
 
-/** The fast tier has five groups of similar length. A file joins the first that matches. */
+/** The fast tier has five groups of similar length, and the contract's, which shares a service. The first match counts. */
 const FAST_GROUPS: Record<string, RegExp> = {
   "tests/actors/delivery": /^tests\/actors\/delivery\//,
   "tests/actors": /^tests\/actors\//,
   "tests/lib": /^tests\/lib\//,
   "tests/routes": /^tests\/routes\//,
+  "tests/e2e/contract": /^tests\/e2e\/contract\//,
   "tests/others": /^tests\//,
 };
 

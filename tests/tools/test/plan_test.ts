@@ -69,8 +69,8 @@ Deno.test("test runner: fast files share an isolate across folders, system files
       .map((name) => `tests/${name}${ending}_test.ts`);
     return isolatesOf(plan(mode, [], { ...PROJECT, files })).map((group) => group.length);
   };
-  assert.deepEqual(sizes("fast", ""), [3, 1, 1]);
-  assert.deepEqual(sizes("system", "_system"), [2, 1, 1, 1]);
+  assert.deepEqual(sizes("fast", ""), [3, 2]);
+  assert.deepEqual(sizes("system", "_system"), [2, 2, 1]);
   assert.deepEqual(sizes("long", "_long"), [1, 1, 1, 1, 1]);
 });
 
