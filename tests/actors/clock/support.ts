@@ -33,6 +33,7 @@ export async function assertSurvivesAYearAhead(h, setClock) {
   assert.match(await h.doctor(), /warning clock: .*365 days.*deletions are 365 days behind/);
   assert.equal(Math.round(await h.metric("clock_horizon_lag_ms") / DAY_MS), 365);
 
+  await h.idle(); // An attempt in flight at the step would keep its lease, and the test would wait a minute.
   await goesBy(0);
   assert.equal(Math.round(await h.metric("clock_step_ms") / DAY_MS), -365);
   assert.match(await h.doctor(), /warning clock: the clock stepped back by 365 days/);
