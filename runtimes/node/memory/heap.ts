@@ -8,42 +8,39 @@ import { PerformanceObserver } from "node:perf_hooks";
 import process from "node:process";
 import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 import { SECOND_MS } from "../../../lib/limits.ts";
-import type { Timers } from "../../../lib/runtime/ports.ts";
 
 /** A trade: more exceeds 300 MB with 1,000 busy tenants, and less costs more full collections. */
 const GROWTH_PERCENT = 60;
 /** The limits of a semi-space. The larger one takes 20 MB more memory, and saves 3 % of the CPU time at full speed. */
 const USUAL_SEMI_SPACE_MB = 8, BUSY_SEMI_SPACE_MB = 16;
-/** The service is busy once it has filled the usual semi-space so many times within this time. */
-const BUSY_COLLECTIONS = 50, BUSY_WINDOW_MS = 10 * SECOND_MS;
-/** All that loading creates survives, which would grow the young generation to its limit in a service that is idle. */
-const LOADING_MS = 5 * SECOND_MS;
+/** The service is busy while its allocations, which decay exponentially, exceed this. A short burst stays below it. */
+const BUSY_MB = 700, DECAY_MS = 10 * SECOND_MS;
 
 /**
  * `NODE_OPTIONS` refuses `--heap-growing-percent`. So a `--max-semi-space-size` above ours, which it allows, asks for
  * speed before memory, and leaves the old generation to V8 as well.
  */
-export function limitHeapGrowth(timers: Timers, clock: () => number): void {
+export function limitHeapGrowth(clock: () => number): void {
   const given = [process.env.NODE_OPTIONS, ...process.execArgv].join(" ").replaceAll("_", "-");
   const semiSpaceMb = Number(/.*--max-semi-space-size="?(\d+)/s.exec(given)?.[1]); // The last one counts.
   if (semiSpaceMb > BUSY_SEMI_SPACE_MB) return;
   if (!given.includes("--heap-growing-percent")) {
     setFlagsFromString(`--heap-growing-percent=${GROWTH_PERCENT}`);
   }
-  if (given.includes("semi-space")) return;
-  setFlagsFromString("--semi-space-growth-factor=1");
-  timers.after(LOADING_MS, () => limitYoungGeneration(clock)).unref();
+  if (!given.includes("semi-space")) limitYoungGeneration(clock);
 }
 
 /** `--max-semi-space-size` works only at the start. V8 shrinks the space while idle, so it must be able to grow again. */
 function limitYoungGeneration(clock: () => number): void {
-  let isLimited = true;
-  const collectedAt: number[] = [];
-  new PerformanceObserver(() => {
+  // The observer cannot run while code loads, and all that loading creates survives and would grow the space.
+  setFlagsFromString("--semi-space-growth-factor=1");
+  let isLimited = true, allocatedMb = 0, observedAt = clock();
+  new PerformanceObserver((collections) => {
     const sizeMb = roundedSemiSpaceMb(), now = clock();
-    if (sizeMb >= USUAL_SEMI_SPACE_MB && collectedAt.push(now) > BUSY_COLLECTIONS) collectedAt.shift();
-    const isBusy = collectedAt.length === BUSY_COLLECTIONS && now - collectedAt[0]! < BUSY_WINDOW_MS;
-    const isEnough = sizeMb >= (isBusy ? BUSY_SEMI_SPACE_MB : USUAL_SEMI_SPACE_MB);
+    allocatedMb = allocatedMb * Math.exp((observedAt - now) / DECAY_MS) +
+      sizeMb * collections.getEntries().length;
+    observedAt = now;
+    const isEnough = sizeMb >= (allocatedMb > BUSY_MB ? BUSY_SEMI_SPACE_MB : USUAL_SEMI_SPACE_MB);
     if (isEnough !== isLimited) setFlagsFromString(`--semi-space-growth-factor=${isEnough ? 1 : 2}`);
     isLimited = isEnough;
   }).observe({ type: "gc" });

@@ -18,11 +18,11 @@ const timers: Timers = {
 };
 const fireTimers = (): void => pending.splice(0).forEach((run) => run());
 
-/** Allocates about 200 MB a round that survive, which makes V8 grow the young generation as far as it may. */
-async function grownSemiSpaceMb(rounds = 1): Promise<number> {
+/** Allocates about 1.6 GB that survive, which makes V8 grow the young generation as far as it may. */
+async function grownSemiSpaceMb(): Promise<number> {
   const kept: number[][] = [];
   const sizes: number[] = [];
-  for (let i = 0; i < 2_500 * rounds; i++) {
+  for (let i = 0; i < 20_000; i++) {
     kept[i % 500] = new Array(10_000).fill(i);
     await setImmediate();
     sizes.push(roundedSemiSpaceMb());
@@ -40,13 +40,15 @@ const PROGRAMS: Record<string, () => unknown> = {
   async heap() {
     const flagsHash = cachedDataVersionTag();
     let now = 0, msBetweenCollections = 1_000;
-    limitHeapGrowth(timers, () => now += msBetweenCollections);
+    limitHeapGrowth(() => now += msBetweenCollections);
     const setsFlags = cachedDataVersionTag() !== flagsHash;
-    const startMb = roundedSemiSpaceMb(), loadingMb = await grownSemiSpaceMb();
-    fireTimers();
-    const usualMb = await grownSemiSpaceMb(3);
-    msBetweenCollections = 100;
-    return { setsFlags, startMb, loadingMb, usualMb, busyMb: await grownSemiSpaceMb(3) };
+    const startMb = roundedSemiSpaceMb(),
+      loaded = Array.from({ length: 1_000 }, (_, i) => new Array(10_000).fill(i));
+    const loadingMb = roundedSemiSpaceMb();
+    loaded.length = 0;
+    const usualMb = await grownSemiSpaceMb();
+    msBetweenCollections = 20;
+    return { setsFlags, startMb, loadingMb, usualMb, busyMb: await grownSemiSpaceMb() };
   },
 
   /** The bytes of buffers that stay with each open TLS connection and its session. */
