@@ -3,7 +3,7 @@ import { Buffer } from "node:buffer";
 import { once } from "node:events";
 import process from "node:process";
 import { setImmediate } from "node:timers/promises";
-import { cachedDataVersionTag } from "node:v8";
+import { cachedDataVersionTag, setFlagsFromString } from "node:v8";
 import { realTimers, type Timers } from "../../../lib/runtime/ports.ts";
 import { CHECK_EVERY_MS, MAX_PAUSE_MS, startTrimming } from "../../../runtimes/node/memory/allocator.ts";
 import { limitHeapGrowth, roundedSemiSpaceMb } from "../../../runtimes/node/memory/heap.ts";
@@ -18,11 +18,11 @@ const timers: Timers = {
 };
 const fireTimers = (): void => pending.splice(0).forEach((run) => run());
 
-/** Allocates about 1.6 GB that survive, which makes V8 grow the young generation as far as it may. */
+/** Allocates about 800 MB that survive, which makes V8 grow the young generation as far as it may. */
 async function grownSemiSpaceMb(): Promise<number> {
   const kept: number[][] = [];
   const sizes: number[] = [];
-  for (let i = 0; i < 20_000; i++) {
+  for (let i = 0; i < 10_000; i++) {
     kept[i % 500] = new Array(10_000).fill(i);
     await setImmediate();
     sizes.push(roundedSemiSpaceMb());
@@ -38,6 +38,7 @@ function liveBufferBytes(): number {
 
 const PROGRAMS: Record<string, () => unknown> = {
   async heap() {
+    setFlagsFromString("--no-allocation-site-pretenuring"); // V8 would learn to allocate the arrays in the old generation.
     const flagsHash = cachedDataVersionTag();
     let now = 0, msBetweenCollections = 1_000;
     limitHeapGrowth(() => now += msBetweenCollections);
