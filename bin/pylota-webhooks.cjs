@@ -42,6 +42,7 @@ function useCompileCache() {
       console.error(`Ignoring NODE_COMPILE_CACHE: ${message}.`);
     }
   } else if (isOwner) enableCompileCache(join(dist, "cache"));
+  // deno-lint-ignore layers/effects -- this file runs before the ports are loaded
   setTimeout(flushCompileCache, FLUSH_CACHE_MS).unref();
 }
 

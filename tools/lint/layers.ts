@@ -12,7 +12,7 @@ import { runtime } from "./runtime_rule.ts";
 
 /** May touch every effect. */
 const TOOLS =
-  /^(tests|tools|bin|cli|bench|clients|examples|ops)\/|^lib\/runtime\/ports\.ts$|^runtimes\/\w+\/threads\/watchdog_worker\.ts$/;
+  /^(tests|tools|cli|bench|clients|examples|ops)\/|^lib\/runtime\/ports\.ts$|^runtimes\/\w+\/threads\/watchdog_worker\.ts$/;
 /** The hosts listen, dial and resolve. The dialer on `fetch` calls the function that a host gives it. */
 const NETWORK = /^runtimes\/|^lib\/http\/dialer_fetch\.ts$/;
 const KEYS = /^lib\/store\/(key|rows\/\w+)\.ts$|^(tests|tools|cli|bench)\//;
