@@ -11,8 +11,15 @@ export interface Deadlined {
   expire(): void;
 }
 
+/**
+ * Once a set's table is in V8's old generation, so are its successors, and each outdated table keeps its items until a
+ * full collection. A copy starts young again. The set is copied when its deletions exceed its size by this many.
+ */
+const DELETIONS_PER_COPY = 64;
+
 export class Deadlines {
-  readonly #open = new Set<Deadlined>();
+  #open = new Set<Deadlined>();
+  #deletions = 0;
   #timer: TimerId | null = null;
   #armedFor = Infinity;
 
@@ -27,6 +34,9 @@ export class Deadlines {
   /** Removes an item. The timer stays armed: the next request wants it, and firing for nothing is cheap. */
   delete(item: Deadlined): void {
     this.#open.delete(item);
+    if (++this.#deletions < this.#open.size + DELETIONS_PER_COPY) return;
+    this.#open = new Set(this.#open);
+    this.#deletions = 0;
   }
 
   /** Everything that is still open, for a stop. */

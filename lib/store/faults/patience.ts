@@ -46,8 +46,8 @@ export function patient<Store extends Pick<Kv, "atomic">>(kv: Store, timers: Tim
   kv.atomic = () => {
     const operation = begin();
     const commit = operation.commit.bind(operation);
-    operation.commit = () => patiently(commit, timers);
-    return operation;
+    // V8 pretenures a function literal that is assigned to a property, which would keep each commit's rows.
+    return Object.assign(operation, { commit: () => patiently(commit, timers) });
   };
   return kv;
 }

@@ -30,8 +30,9 @@ export function deferExpiry(
     if (!allowsVersion(ports.format, DEFERRED_EXPIRY_VERSION)) return begin();
     const operation = begin(), set = operation.set.bind(operation);
     const offsetMs = EXPIRY_OFFSET_MS + clock.now() - ports.now();
-    operation.set = (key, value, options) =>
+    const setDeferred: typeof set = (key, value, options) =>
       set(key, value, options?.expireIn === undefined ? options : { expireIn: options.expireIn + offsetMs });
+    operation.set = setDeferred; // V8 would pretenure a function literal here, and with it each commit's rows.
     return operation;
   };
   const repeater = new Repeater(ports, MINUTE_MS, MINUTE_MS, async () => {

@@ -197,7 +197,8 @@ export class HttpServer {
       invites = false;
     };
     const turn = () => this.#pieces.pass(client.address);
-    client.isGone = () => req.socket.destroyed;
+    const isGone = (): boolean => req.socket.destroyed;
+    client.isGone = isGone; // V8 would pretenure a function literal here, and with it every request and response.
     const request = await plainRequestOf(req, { secure: client.secure, invite, turn });
     if (this.#accepts?.hold && req.method === "POST") await this.#accepts.hold; // never a health check
     const answering = request && this.#route(request, req, client);
