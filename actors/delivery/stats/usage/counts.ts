@@ -24,6 +24,16 @@ export function addCounts(into: Counts, from: Readonly<Counts>): Counts {
   return into;
 }
 
+/** V8 keeps the elements of an object that has had so high an index in a hash table. */
+const SPARSE_INDEX = 2 ** 30;
+
+/** In a plain `{}`, V8 would allocate an array of up to 12 KB for a single minute. */
+export function emptySlots(): CountSlots {
+  const slots: CountSlots = { [SPARSE_INDEX]: [0, 0, 0] };
+  delete slots[SPARSE_INDEX];
+  return slots;
+}
+
 export function addToSlot(slots: CountSlots, minute: number, counts: Counts): void {
   addCounts(slots[minute] ??= [0, 0, 0], counts);
 }
@@ -41,14 +51,16 @@ export function addToDay(
   byType: ReadonlyMap<string, CountSlots>,
   elapsedMs: number,
 ): void {
-  const minutes: CountSlots = {}, firstKept = (elapsedMs - HOUR_MS) / MINUTE_MS - 1;
+  const minutes = emptySlots(), firstKept = (elapsedMs - HOUR_MS) / MINUTE_MS - 1;
   for (const slots of [day.minutes, ...byType.values()]) {
     for (const at in slots) addToSlot(minutes, +at < firstKept ? +at - +at % 15 : +at, slots[at]!);
   }
   day.minutes = minutes;
   for (const [type, slots] of byType) {
     let entry = day.types.find(([name]) => name === type || name === null);
-    if (entry === undefined) day.types.push(entry = [day.types.length < MAX_TYPES_PER_DAY ? type : null, {}]);
+    if (entry === undefined) {
+      day.types.push(entry = [day.types.length < MAX_TYPES_PER_DAY ? type : null, emptySlots()]);
+    }
     for (const at in slots) addToSlot(entry[1], +at - +at % 60, slots[at]!);
   }
 }

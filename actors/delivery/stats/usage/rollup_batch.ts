@@ -15,7 +15,7 @@ import {
 } from "../../../../lib/store/rows/counts.ts";
 import { deletionKeys, type ScopeName } from "../../../../lib/store/rows/tenants.ts";
 import { dayOf } from "../charts/slots.ts";
-import { addCounts, addToDay, addToSlot, parseDay, parseTop, rank, sumSlots } from "./counts.ts";
+import { addCounts, addToDay, addToSlot, emptySlots, parseDay, parseTop, rank, sumSlots } from "./counts.ts";
 
 /** What a batch adds to one day of one scope. */
 interface Delta {
@@ -68,7 +68,7 @@ export class RollupBatch {
           delta = { name, scope, day, tenant: scope === tenant ? tenant : null, partner, byType: new Map() };
           this.#deltas.set(name, delta);
         }
-        if (!delta.byType.has(type)) delta.byType.set(type, {});
+        if (!delta.byType.has(type)) delta.byType.set(type, emptySlots());
         addToSlot(delta.byType.get(type)!, (minute - day) / MINUTE_MS, counts);
       }
     }
