@@ -2,31 +2,36 @@
  * Bounds the garbage in the heap. On a machine with much memory V8 lets the old generation grow to four times what is
  * live, and the young one to 64 MB or more. `deno task bench footprint` measures the memory and the rate.
  *
- * V8 reads both flags at each collection, so they can be set while running. A size that the operator gives stays.
+ * V8 reads these flags at each collection, so they can be set while running. A size that the operator gives stays.
  */
-import { PerformanceObserver } from "node:perf_hooks";
+import { constants, type PerformanceEntry, PerformanceObserver } from "node:perf_hooks";
 import process from "node:process";
 import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 import { SECOND_MS } from "../../../lib/limits.ts";
+import type { Timers } from "../../../lib/runtime/ports.ts";
 
 /** A trade: more exceeds 300 MB with 1,000 busy tenants, and less costs more full collections. */
 const GROWTH_PERCENT = 60;
 /** The limits of a semi-space. The larger one takes 20 MB more memory, and saves 3 % of the CPU time at full speed. */
 const USUAL_SEMI_SPACE_MB = 8, BUSY_SEMI_SPACE_MB = 16;
 /** The service is busy while its allocations, which decay exponentially, exceed this. A short burst stays below it. */
-const BUSY_MB = 700, DECAY_MS = 10 * SECOND_MS;
+const BUSY_MB = 500, DECAY_MS = 10 * SECOND_MS;
 
 /**
  * `NODE_OPTIONS` refuses `--heap-growing-percent`. So a `--max-semi-space-size` above ours, which it allows, asks for
  * speed before memory, and leaves the old generation to V8 as well.
  */
-export function limitHeapGrowth(clock: () => number): void {
+export function limitHeapGrowth(clock: () => number, timers: Timers): void {
   const given = [process.env.NODE_OPTIONS, ...process.execArgv].join(" ").replaceAll("_", "-");
   const semiSpaceMb = Number(/.*--max-semi-space-size="?(\d+)/s.exec(given)?.[1]); // The last one counts.
   if (semiSpaceMb > BUSY_SEMI_SPACE_MB) return;
   if (!given.includes("--heap-growing-percent")) {
-    setFlagsFromString(`--heap-growing-percent=${GROWTH_PERCENT}`);
+    // The limit waits until the code has loaded, where it would add a full collection that frees little.
+    timers.after(0, () => setFlagsFromString(`--heap-growing-percent=${GROWTH_PERCENT}`));
   }
+  // In a small young generation a burst makes a request's objects look long-lived. V8 would then allocate those of all
+  // later requests in the old generation, where they keep everything that they refer to.
+  if (!given.includes("allocation-site-pretenuring")) setFlagsFromString("--no-allocation-site-pretenuring");
   if (!given.includes("semi-space")) limitYoungGeneration(clock);
 }
 
@@ -38,13 +43,16 @@ function limitYoungGeneration(clock: () => number): void {
   new PerformanceObserver((collections) => {
     const sizeMb = roundedSemiSpaceMb(), now = clock();
     allocatedMb = allocatedMb * Math.exp((observedAt - now) / DECAY_MS) +
-      sizeMb * collections.getEntries().length;
+      sizeMb * collections.getEntries().filter(isScavenge).length;
     observedAt = now;
     const isEnough = sizeMb >= (allocatedMb > BUSY_MB ? BUSY_SEMI_SPACE_MB : USUAL_SEMI_SPACE_MB);
     if (isEnough !== isLimited) setFlagsFromString(`--semi-space-growth-factor=${isEnough ? 1 : 2}`);
     isLimited = isEnough;
   }).observe({ type: "gc" });
 }
+
+const isScavenge = (collection: PerformanceEntry): boolean =>
+  (Reflect.get(collection, "detail") as { kind: number }).kind === constants.NODE_PERFORMANCE_GC_MINOR;
 
 /** The nearest power of two, because the space grows by doubling. */
 export function roundedSemiSpaceMb(): number {

@@ -41,7 +41,8 @@ const PROGRAMS: Record<string, () => unknown> = {
     setFlagsFromString("--no-allocation-site-pretenuring"); // V8 would learn to allocate the arrays in the old generation.
     const flagsHash = cachedDataVersionTag();
     let now = 0, msBetweenCollections = 1_000;
-    limitHeapGrowth(() => now += msBetweenCollections);
+    limitHeapGrowth(() => now += msBetweenCollections, timers);
+    fireTimers();
     const setsFlags = cachedDataVersionTag() !== flagsHash;
     const startMb = roundedSemiSpaceMb(),
       loaded = Array.from({ length: 1_000 }, (_, i) => new Array(10_000).fill(i));
@@ -50,6 +51,17 @@ const PROGRAMS: Record<string, () => unknown> = {
     const usualMb = await grownSemiSpaceMb();
     msBetweenCollections = 20;
     return { setsFlags, startMb, loadingMb, usualMb, busyMb: await grownSemiSpaceMb() };
+  },
+
+  /** The share of short-lived objects that start in the old generation, after earlier ones from their literal survived. */
+  async pretenuring() {
+    limitHeapGrowth(() => 0, timers);
+    setFlagsFromString("--allow-natives-syntax");
+    const isYoung = new Function("value", "return %InYoungGeneration(value)");
+    const create = (count: number) => Array.from({ length: count }, (_, i) => ({ i })), kept = [];
+    await grownSemiSpaceMb(); // V8 decides only once the space has grown.
+    while (kept.push(create(10_000)) < 200) await setImmediate();
+    return { oldShare: create(1_000).filter((value) => !isYoung(value)).length / 1_000 };
   },
 
   /** The bytes of buffers that stay with each open TLS connection and its session. */

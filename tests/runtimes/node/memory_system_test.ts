@@ -57,6 +57,14 @@ Deno.test(
   },
 );
 
+Deno.test(
+  "node: objects start in the young generation, even after a burst of survivors",
+  ON_NODE,
+  async () => {
+    assert.equal((await resultOf("pretenuring")).oldShare, 0);
+  },
+);
+
 Deno.test("node: a TLS connection and its session keep no buffer pool in memory", ON_NODE, async () => {
   await using rx = await receiver(reply(OK), { tls: { key: cert("cert_key"), cert: cert("cert") } });
   const env = { NODE_OPTIONS: "--expose-gc", NODE_EXTRA_CA_CERTS: `${ROOT}tests/lib/http/certs/ca.pem` };
