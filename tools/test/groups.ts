@@ -19,12 +19,16 @@ const ALONE: readonly RegExp[] = [
   /_long_test/,
 ];
 
-/** The fast tier has five groups of similar length, and the contract's, which shares a service. The first match counts. */
+/**
+ * The fast tier has five groups of similar length. The command's tests keep the last worker busy at the end, and the
+ * contract's share a service. The first match counts.
+ */
 const FAST_GROUPS: Record<string, RegExp> = {
   "tests/actors/delivery": /^tests\/actors\/delivery\//,
   "tests/actors": /^tests\/actors\//,
   "tests/lib": /^tests\/lib\//,
   "tests/routes": /^tests\/routes\//,
+  "tests/command": /^tests\/cli\//,
   "tests/e2e/contract": /^tests\/e2e\/contract\//,
   "tests/others": /^tests\//,
 };
