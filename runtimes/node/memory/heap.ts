@@ -10,8 +10,8 @@ import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 
-/** A trade: more exceeds 300 MB with 1,000 busy tenants, and less costs more full collections. */
-const GROWTH_PERCENT = 60;
+/** A trade: at full speed, each ten points take about 5 MB and save 1 % of the CPU time. */
+const GROWTH_PERCENT = 50;
 /** The limits of a semi-space. The larger one takes 20 MB more memory, and saves 3 % of the CPU time at full speed. */
 const USUAL_SEMI_SPACE_MB = 8, BUSY_SEMI_SPACE_MB = 16;
 /** The service is busy while its allocations, which decay exponentially, exceed this. A short burst stays below it. */
