@@ -23,7 +23,7 @@ import { threads } from "./threads/threads.ts";
 
 /** Call it after `startTelemetry`. */
 export function nodeHost(): ProcessHost {
-  limitHeapGrowth(realClock, realTimers);
+  limitHeapGrowth(realClock);
   startTrimming(realTimers);
   return {
     storage,

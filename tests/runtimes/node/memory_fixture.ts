@@ -41,27 +41,43 @@ const PROGRAMS: Record<string, () => unknown> = {
     setFlagsFromString("--no-allocation-site-pretenuring"); // V8 would learn to allocate the arrays in the old generation.
     const flagsHash = cachedDataVersionTag();
     let now = 0, msBetweenCollections = 1_000;
-    limitHeapGrowth(() => now += msBetweenCollections, timers);
-    fireTimers();
-    const setsFlags = cachedDataVersionTag() !== flagsHash;
+    limitHeapGrowth(() => now += msBetweenCollections);
     const startMb = roundedSemiSpaceMb(),
       loaded = Array.from({ length: 1_000 }, (_, i) => new Array(10_000).fill(i));
     const loadingMb = roundedSemiSpaceMb();
     loaded.length = 0;
     const usualMb = await grownSemiSpaceMb();
+    const setsFlags = cachedDataVersionTag() !== flagsHash;
     msBetweenCollections = 20;
     return { setsFlags, startMb, loadingMb, usualMb, busyMb: await grownSemiSpaceMb() };
   },
 
   /** The share of short-lived objects that start in the old generation, after earlier ones from their literal survived. */
   async pretenuring() {
-    limitHeapGrowth(() => 0, timers);
+    limitHeapGrowth(() => 0);
     setFlagsFromString("--allow-natives-syntax");
     const isYoung = new Function("value", "return %InYoungGeneration(value)");
     const create = (count: number) => Array.from({ length: count }, (_, i) => ({ i })), kept = [];
     await grownSemiSpaceMb(); // V8 decides only once the space has grown.
     while (kept.push(create(10_000)) < 200) await setImmediate();
     return { oldShare: create(1_000).filter((value) => !isYoung(value)).length / 1_000 };
+  },
+
+  /** The hash of V8's flags before, during and after a burst of handshakes. It needs `--expose-gc`. */
+  async burst() {
+    limitHeapGrowth(() => 0);
+    const target = { hostname: "hooks.example.com", protocol: "https:", port: process.argv[3]! };
+    const flagsAfter = async (handshakes: number): Promise<number> => {
+      for (let scavenges = 0; scavenges < 10; scavenges++) {
+        for (let i = 0; i < handshakes; i++) {
+          startHandshake(target, { lookup: pinnedLookup(target.hostname, "127.0.0.1") }).destroy();
+        }
+        Reflect.get(globalThis, "gc")({ type: "minor" });
+        for (let turn = 0; turn < 3; turn++) await setImmediate(); // The observer runs in a later turn.
+      }
+      return cachedDataVersionTag();
+    };
+    return { before: await flagsAfter(0), during: await flagsAfter(20), after: await flagsAfter(1) };
   },
 
   /** The bytes of buffers that stay with each open TLS connection and its session. */

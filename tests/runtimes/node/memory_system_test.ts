@@ -65,6 +65,14 @@ Deno.test(
   },
 );
 
+Deno.test("node: a burst of handshakes changes the heap's limit until it ends", ON_NODE, async () => {
+  await using rx = await receiver(reply(OK));
+  const env = { NODE_OPTIONS: "--expose-gc --max-semi-space-size=4" };
+  const { before, during, after } = await resultOf("burst", env, `${rx.port}`);
+  assert.notEqual(during, before);
+  assert.equal(after, before);
+});
+
 Deno.test("node: a TLS connection and its session keep no buffer pool in memory", ON_NODE, async () => {
   await using rx = await receiver(reply(OK), { tls: { key: cert("cert_key"), cert: cert("cert") } });
   const env = { NODE_OPTIONS: "--expose-gc", NODE_EXTRA_CA_CERTS: `${ROOT}tests/lib/http/certs/ca.pem` };
