@@ -15,7 +15,7 @@ const GROWTH_PERCENT = 50;
 /**
  * V8 counts the native memory of TLS connections as growth, so a burst of handshakes would cause full collections that
  * free nothing. The higher limit applies while the process opens more than `BURST_SOCKETS_PER_MB` for each
- * megabyte that it allocates. The fleet's steady load opens half as many.
+ * megabyte that it allocates.
  */
 const BURST_GROWTH_PERCENT = 150, BURST_SOCKETS_PER_MB = 1.2;
 /** The limits of a semi-space. The larger one takes 20 MB more memory, and saves 3 % of the CPU time at full speed. */
