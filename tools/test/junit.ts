@@ -8,6 +8,8 @@ export interface TestCase {
   name: string;
   isStep: boolean;
   result: "passed" | "failed" | "ignored";
+  /** Why it failed, if the report says so. */
+  message?: string;
 }
 
 type Element = ReturnType<typeof DomUtils.getElementsByTagName>[number];
@@ -23,6 +25,11 @@ function resultOf(element: Element): TestCase["result"] {
   return has(element, "skipped", false) ? "ignored" : "passed";
 }
 
+const messageOf = (element: Element): string =>
+  DomUtils.textContent(
+    DomUtils.getElementsByTagName((tag) => /^(failure|error)$/.test(tag), element.children),
+  ).trim();
+
 /** Deno lists steps beside their tests. */
 export function parseDenoReport(report: string): TestCase[] {
   const elements = elementsOf(report, "testcase");
@@ -30,7 +37,13 @@ export function parseDenoReport(report: string): TestCase[] {
   return elements.map((element) => {
     const { name = "", classname = "" } = element.attribs;
     const isStep = name.includes(" > ") && names.has(name.slice(0, name.lastIndexOf(" > ")));
-    return { file: classname.replace(/^\.\//, ""), name, isStep, result: resultOf(element) };
+    return {
+      file: classname.replace(/^\.\//, ""),
+      name,
+      isStep,
+      result: resultOf(element),
+      message: messageOf(element),
+    };
   });
 }
 
@@ -40,19 +53,25 @@ export function parseNodeReport(report: string): TestCase[] {
     DomUtils.getElementsByTagName((tag) => /^test(suite|case)$/.test(tag), parent.children, false).flatMap(
       (element) => {
         const name = prefix + element.attribs.name;
-        const own = { file: "", name, isStep: prefix !== "", result: resultOf(element) };
+        const own = {
+          file: "",
+          name,
+          isStep: prefix !== "",
+          result: resultOf(element),
+          message: messageOf(element),
+        };
         return [own, ...casesIn(element, `${name} > `)];
       },
     );
   return elementsOf(report, "testsuites").flatMap((root) => casesIn(root, ""));
 }
 
-const RESULT_TAGS = { passed: "", failed: "<failure/>", ignored: "<skipped/>" };
-
 export function formatReport(cases: readonly TestCase[]): string {
   const escape = (text: string) => text.replace(/[<>&"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
-  const lines = cases.map(({ file, name, result }) =>
-    `<testcase classname="${escape(file)}" name="${escape(name)}">${RESULT_TAGS[result]}</testcase>\n`
-  );
+  const lines = cases.map(({ file, name, result, message = "" }) => {
+    const content =
+      { passed: "", failed: `<failure>${escape(message)}</failure>`, ignored: "<skipped/>" }[result];
+    return `<testcase classname="${escape(file)}" name="${escape(name)}">${content}</testcase>\n`;
+  });
   return `<testsuites><testsuite name="node">\n${lines.join("")}</testsuite></testsuites>\n`;
 }

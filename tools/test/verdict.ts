@@ -55,6 +55,15 @@ export function judge(runs: readonly Run[], expectedIgnores: readonly string[]):
   return verdict;
 }
 
+const MAX_MESSAGE_LINES = 12;
+
+/** The start of each failure's message, for a reader who has only the end of the log. */
+export function explainFailures(runs: readonly Run[]): string[] {
+  return runs.flatMap(({ report }) => parseDenoReport(report ?? "")).flatMap(({ name, message }) =>
+    message ? [`${name}:`, ...message.split(/\n+/, MAX_MESSAGE_LINES)].join("\n  ") : []
+  );
+}
+
 if (import.meta.main) {
   const [ignores = "", failedSteps = "0", ...pairs] = Deno.args, runs: Run[] = [];
   for (let i = 0; i < pairs.length; i += 2) {
@@ -62,6 +71,7 @@ if (import.meta.main) {
     runs.push({ name, report, exitCode: Number(pairs[i + 1]) });
   }
   const { passed, failures } = judge(runs, parseExpectedIgnores(await Deno.readTextFile(ignores)));
+  for (const explanation of explainFailures(runs)) console.log(explanation);
   for (const failure of failures) console.log(`FAILED: ${failure}`);
   const failed = failures.length + Number(failedSteps);
   console.log(`${passed} passed, ${failed} failed`);

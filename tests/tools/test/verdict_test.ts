@@ -1,6 +1,7 @@
 /** What CI makes of test runs. The reports are those of a real `deno test`. */
 import assert from "node:assert/strict";
-import { judge, parseExpectedIgnores, type Run } from "../../../tools/test/verdict.ts";
+import { formatReport, parseDenoReport } from "../../../tools/test/junit.ts";
+import { explainFailures, judge, parseExpectedIgnores, type Run } from "../../../tools/test/verdict.ts";
 import { runProgram } from "../../support/within.ts";
 
 const PASSES = `Deno.test("a > b", (t) => t.step("its step", () => {}).then(() => {}));`;
@@ -22,6 +23,13 @@ Deno.test("CI verdict: tests are summed over the runs, and a step is no test", a
     passed: 2,
     failures: ["1_test.js: <c>"],
   });
+});
+
+Deno.test("CI verdict: a failure is explained with its message and line, also from a rewritten report", async () => {
+  const run = await runOf(PASSES, `Deno.test("c", () => { throw new Error("1 <is> not 2"); });`);
+  for (const report of [run.report, formatReport(parseDenoReport(run.report!))]) {
+    assert.match(explainFailures([{ ...run, report }]).join(), /^c:\n.*1 <is> not 2[^]*1_test\.js:1/);
+  }
 });
 
 Deno.test("CI verdict: an ignored test or step fails the run unless it is expected", async () => {
