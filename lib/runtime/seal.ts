@@ -41,6 +41,8 @@ export interface Sealer {
   isCurrent(sealed: string): boolean;
 }
 
+export type AesProvider = Pick<SubtleCrypto, "importKey" | "encrypt" | "decrypt">;
+
 /** What binds a value to its place: `pm1|{table}|{column}|{row id}`. */
 export const sealAad = (table: string, column: string, id: string): string =>
   `${VERSION}|${table}|${column}|${id}`;
@@ -59,13 +61,14 @@ export function makeSealer(
   current: Uint8Array<ArrayBuffer>,
   next: Uint8Array<ArrayBuffer> | null,
   random: Pick<Random, "bytes">,
+  aes: AesProvider = crypto.subtle,
 ): Sealer {
   const keys = new Map<string, Promise<CryptoKey>>();
   for (const raw of next ? [current, next] : [current]) {
     if (raw.length !== KEY_BYTES) {
       throw new RangeError(`A master key has ${KEY_BYTES} bytes, not ${raw.length}`);
     }
-    const key = crypto.subtle.importKey("raw", raw, "AES-GCM", false, ["encrypt", "decrypt"]);
+    const key = aes.importKey("raw", raw, "AES-GCM", false, ["encrypt", "decrypt"]);
     keys.set(kidOf(raw), key);
   }
   const kid = kidOf(next ?? current);
@@ -76,7 +79,7 @@ export function makeSealer(
       // A fresh nonce for every seal. Under one key no nonce may come twice.
       const nonce = random.bytes(NONCE_BYTES);
       const key = await keys.get(kid)!;
-      const sealed = await crypto.subtle.encrypt(algorithm(nonce, aad), key, new Uint8Array(plain));
+      const sealed = await aes.encrypt(algorithm(nonce, aad), key, new Uint8Array(plain));
       return `${VERSION}.${kid}.${toBase64Url(nonce)}.${toBase64Url(new Uint8Array(sealed))}`;
     },
     open: async (sealed, aad) => {
@@ -88,7 +91,7 @@ export function makeSealer(
       if (!key) throw new SealError("unknown_key");
       const parameters = algorithm(new Uint8Array(Buffer.from(nonce, "base64url")), aad);
       try {
-        return new Uint8Array(await crypto.subtle.decrypt(parameters, key, ciphertext));
+        return new Uint8Array(await aes.decrypt(parameters, key, ciphertext));
       } catch {
         throw new SealError("not_authentic");
       }

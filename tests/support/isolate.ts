@@ -12,6 +12,7 @@ import type { PipelineSettings } from "../../lib/settings/pipeline.ts";
 import type { UrlRules } from "../../lib/http/ssrf/url.ts";
 import { telling } from "../../lib/http/telling.ts";
 import { cpuGuard } from "../../runtimes/shared/cpu_guard.ts";
+import { inlineAes } from "./inline_aes.ts";
 import { patientSandbox } from "./sandbox.ts";
 import { watch, type WatchedKv } from "./watched_kv.ts";
 import type { World } from "./world.ts";
@@ -75,7 +76,7 @@ export function makeIsolate(w: World, name: string, options: IsolateOptions): Is
     bytes: (length) => Uint8Array.from({ length }, () => Math.floor(w.unit() * 256)),
     unit: w.unit,
   };
-  const sealer = makeSealer(new Uint8Array(32).fill(1), null, random);
+  const sealer = makeSealer(new Uint8Array(32).fill(1), null, random, inlineAes);
   const failures: Isolate["failures"] = [];
   const recorded: Isolate["recorded"] = [];
   const disabled: Isolate["disabled"] = [];

@@ -127,7 +127,8 @@ for (const [share, expected] of [[0.5, ["degraded", "recovered"]], [0.08, []]] a
     `a share of ${share} fails at random: ${expected.join(", ") || "no incident"}`,
     shop(async (e, { w, site, mail, endpoint }) => {
       const unit = seeded(3);
-      w.net.at(HOOK, () => unit() < share ? 500 : 200);
+      // Responses arrive one by one, as from sockets. Of simultaneous ones all successes would be counted first.
+      w.net.at(HOOK, () => w.later(0, unit() < share ? 500 : 200));
       for (let i = 0; i < 3; i++) {
         await e.send(times(25, GOOD, BAD));
         await e.reviewed();
