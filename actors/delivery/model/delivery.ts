@@ -137,8 +137,11 @@ export type Result =
     partial?: true;
     /** What was sent and what came back. Absent: nothing was sent. */
     exchange?: Kept | undefined;
-    /** Of the response, sealed. */
-    requestIds?: string | undefined;
+    /**
+     * The response's request ids, sealed. Only the recorder waits for them. If the attempt did, later successes would
+     * overtake it, and scattered failures would count as one outage.
+     */
+    requestIds?: Promise<string | undefined> | undefined;
   }
   /** No attempt can be made any more: recorded dead, without a request. `isExpired`: it waited past its window (R1). */
   | {

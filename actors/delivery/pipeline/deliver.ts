@@ -166,8 +166,7 @@ export async function attempt(delivery: Delivery, d: DeliverDeps, limits: Reques
         exchange: sent.exchange,
       }, header);
     case "failed": {
-      const { exchange } = sent, sealing = exchange && d.exchanges.sealRequestIds(delivery, exchange);
-      const requestIds = sealing && await sealing;
+      const { exchange } = sent, requestIds = exchange && d.exchanges.sealRequestIds(delivery, exchange);
       return applyDeliveryControl({ ...outcome, delivery, durationMs, at, exchange, requestIds }, header);
     }
     case "ours": // an attempt that was withdrawn is looked at again at once, and ends by what is true then

@@ -115,7 +115,8 @@ export class RecordCommit {
         this.#unmark(result.delivery);
         continue;
       }
-      const cause = this.#result(result);
+      const requestIds = result.kind === "failed" && result.requestIds ? await result.requestIds : undefined;
+      const cause = this.#result(result, requestIds);
       if (cause !== null) this.causes.push(cause);
     }
     this.jobs.handOver(claim, handover);
@@ -174,14 +175,14 @@ export class RecordCommit {
   }
 
   /** @returns what changes the endpoint, or null. */
-  #result(result: Result): Cause | null {
+  #result(result: Result, requestIds?: string): Cause | null {
     const { delivery } = result;
     switch (result.kind) {
       case "succeeded":
       case "failed":
       case "dead":
       case "skipped":
-        return this.#attempted(result);
+        return this.#attempted(result, requestIds);
       case "parked":
         this.jobs.park(this.#goingOn(delivery), result.code);
         return null;
@@ -221,7 +222,7 @@ export class RecordCommit {
   }
 
   /** The attempt's row, the delivery's new state, the next attempt's job, and what it says of the endpoint's health. */
-  #attempted(result: Recorded): Cause | null {
+  #attempted(result: Recorded, requestIds?: string): Cause | null {
     const { delivery } = result, { item, target } = delivery, endpoint = target.row.id;
     if (isSuperseded(delivery)) { // found out after the attempt, when a check failed
       this.#dropped(delivery);
@@ -242,7 +243,7 @@ export class RecordCommit {
     }
     let health = this.#health.get(endpoint) ?? this.healthCache.of(endpoint);
     if (result.kind === "failed" || result.kind === "succeeded") {
-      health = this.d.exchanges.count(result, row, health);
+      health = this.d.exchanges.count(result, row, health, requestIds);
     }
     // Erasure and retention find a stored response through its delivery's state row.
     const isBare = row.status === "succeeded" && row.exchange === undefined;

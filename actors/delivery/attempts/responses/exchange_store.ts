@@ -64,7 +64,7 @@ export interface Exchanges {
   /** For `count`. Undefined: the response has none, or they are not kept. Never rejects (D4). */
   sealRequestIds(delivery: Delivery, kept: Kept): Promise<string | undefined> | undefined;
   /** Points an attempt's row to its exchange, if it has one. @returns the endpoint's health, with a failure's answer counted. */
-  count(result: RequestResult, row: AttemptRow, health: HealthRow): HealthRow;
+  count(result: RequestResult, row: AttemptRow, health: HealthRow, requestIds?: string): HealthRow;
   /** Stores the exchange that `count` pointed to, in the background. */
   recorded(result: RequestResult, row: AttemptRow): void;
   /** Stores a test's exchange, which no budget limits. Never rejects. */
@@ -155,7 +155,7 @@ export function makeExchanges(d: ExchangeDeps): Exchanges {
       return sealIds(delivery, ids)
         .catch((error) => void d.failed("exchange", error, { endpoint_id: delivery.target.row.id }));
     },
-    count(result, row, health) {
+    count(result, row, health, requestIds) {
       const { exchange: kept } = result;
       if (kept === undefined) return health;
       const id = exchangeId(row.event, row.attempt),
@@ -174,7 +174,7 @@ export function makeExchanges(d: ExchangeDeps): Exchanges {
       }
       const [{ exchange, count, since }] = answers;
       row.exchange = { id: exchange, ...own, same: { count, since } };
-      if (result.requestIds !== undefined && exchange !== id) row.exchange.request_ids = result.requestIds;
+      if (requestIds !== undefined && exchange !== id) row.exchange.request_ids = requestIds;
       return { ...health, answers };
     },
     recorded(result, row) {

@@ -10,6 +10,8 @@ import { seeded } from "../../../support/manual_time.ts";
 import { BAD, GOOD, shop, times } from "./support.ts";
 import { measure } from "../../../../actors/gauges.ts";
 import { seriesOf } from "../../../support/scrape.ts";
+import { turn } from "../../../support/within.ts";
+import { responseWith } from "../attempts/responses/support.ts";
 
 Deno.test(
   "the tenth failed event of a type reaches the API, the e-mail, the event, the metric and the doctor",
@@ -152,6 +154,23 @@ for (const [share, expected] of [[0.5, ["degraded", "recovered"]], [0.08, []]] a
     }),
   );
 }
+
+Deno.test(
+  "failures count in the order of their responses, also while their request ids are being sealed",
+  shop(async (e, { w }) => {
+    const { sealer } = w.first.system, { seal } = sealer;
+    sealer.seal = async (...value) => {
+      w.offThread++;
+      for (let i = 0; i < 50; i++) await turn();
+      return await seal(...value).finally(() => w.offThread--);
+    };
+    const failure = responseWith(500, "busy", { "x-request-id": "r-1" });
+    w.net.at(HOOK, (_, nth) => w.later(0, 200).then((success) => nth % 2 === 1 ? failure : success));
+    await e.send(times(24, GOOD));
+    await e.reviewed();
+    assert.equal(await e.status(), "degraded");
+  }),
+);
 
 Deno.test(
   "successes write no evidence, and a failing type is found among more types than are kept",
