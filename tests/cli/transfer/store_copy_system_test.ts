@@ -70,10 +70,13 @@ Deno.test(
     }
     const there = await json(place.env, ["store", "copy", "--to", server.url()]);
     assert.ok(there.rows > EVENTS && there.secrets, JSON.stringify(there));
+    // Expiry times are compared before a service runs, because it deletes rows, such as that of an incident that ends.
+    const untouched = `${place.folder}/untouched/pm.db`;
+    await json(place.env, ["store", "copy", "--from", server.url(), "--to", untouched]);
+    const after = endsIn(untouched);
     await deliver({ ...place.env, PM_STORE: server.url() }, EVENTS / 2);
 
     await json(place.env, ["store", "copy", "--from", server.url(), "--to", back]);
-    const after = endsIn(back);
     await deliver({ ...place.env, PM_STORE: back }, EVENTS);
     assert.deepEqual(new Set(receiver.accepted("/in").map(({ id }) => id)), new Set(ids));
     assert.deepEqual(
