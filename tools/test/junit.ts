@@ -17,18 +17,13 @@ type Element = ReturnType<typeof DomUtils.getElementsByTagName>[number];
 const elementsOf = (report: string, tag: string): Element[] =>
   DomUtils.getElementsByTagName(tag, parseDocument(report, { xmlMode: true }));
 
-const has = (element: Element, tag: string, deep: boolean): boolean =>
-  DomUtils.getElementsByTagName(tag, element.children, deep).length > 0;
-
-function resultOf(element: Element): TestCase["result"] {
-  if (has(element, "failure", true) || has(element, "error", true)) return "failed";
-  return has(element, "skipped", false) ? "ignored" : "passed";
+function outcomeOf({ children }: Element): Pick<TestCase, "result" | "message"> {
+  const failures = DomUtils.getElementsByTagName((tag) => /^(failure|error)$/.test(tag), children);
+  if (failures.length > 0) return { result: "failed", message: DomUtils.textContent(failures).trim() };
+  return {
+    result: DomUtils.getElementsByTagName("skipped", children, false).length > 0 ? "ignored" : "passed",
+  };
 }
-
-const messageOf = (element: Element): string =>
-  DomUtils.textContent(
-    DomUtils.getElementsByTagName((tag) => /^(failure|error)$/.test(tag), element.children),
-  ).trim();
 
 /** Deno lists steps beside their tests. */
 export function parseDenoReport(report: string): TestCase[] {
@@ -37,13 +32,7 @@ export function parseDenoReport(report: string): TestCase[] {
   return elements.map((element) => {
     const { name = "", classname = "" } = element.attribs;
     const isStep = name.includes(" > ") && names.has(name.slice(0, name.lastIndexOf(" > ")));
-    return {
-      file: classname.replace(/^\.\//, ""),
-      name,
-      isStep,
-      result: resultOf(element),
-      message: messageOf(element),
-    };
+    return { file: classname.replace(/^\.\//, ""), name, isStep, ...outcomeOf(element) };
   });
 }
 
@@ -53,13 +42,7 @@ export function parseNodeReport(report: string): TestCase[] {
     DomUtils.getElementsByTagName((tag) => /^test(suite|case)$/.test(tag), parent.children, false).flatMap(
       (element) => {
         const name = prefix + element.attribs.name;
-        const own = {
-          file: "",
-          name,
-          isStep: prefix !== "",
-          result: resultOf(element),
-          message: messageOf(element),
-        };
+        const own = { file: "", name, isStep: prefix !== "", ...outcomeOf(element) };
         return [own, ...casesIn(element, `${name} > `)];
       },
     );
