@@ -97,6 +97,7 @@ const membersOf = (core: Core) => ({
   /** Which forms of rows may be written. Undefined where no other release can run on the store. */
   schema: core.schema,
   committer: core.watched as Committer,
+  versionList: core.versionList,
   jobs: core.jobs,
   now: core.now,
   clockOffsetMs: core.clockOffsetMs,

@@ -40,6 +40,8 @@ const NAMES: Readonly<Record<string, [group: string, method: string]>> = {
   "POST /v1/tenants/{tenant_id}/owners/{key}/events/batch": ["owners", "sendBatch"],
   "GET /v1/events": ["events", "search"],
   "GET /v1/portal-options": ["portalOptions", "get"],
+  "GET /v1/payload-versions": ["payloadVersions", "get"],
+  "GET /v1/events/{event_id}/versions/{payload_version}": ["events", "getVersion"],
   "GET /v1/status": ["webhooks", "status"],
   "GET /v1/usage": ["usage", "list"],
   "GET /v1/listen": ["events", "listen"],

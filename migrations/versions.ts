@@ -39,6 +39,7 @@ export const VERSIONS: readonly StoreVersion[] = [
   // An S3 endpoint may have S3's own request headers, and a path in its `endpoint_url`.
   // A changed endpoint may have the row of a probe.
   // Stored responses are compressed, and an endpoint may keep its successful ones.
+  // A stored payload may have headers and older forms, and an endpoint a payload version.
   // Every instance maintains the index of troubled endpoints, and counts usage.
   { version: 9, release: "0.13.0" },
 ];

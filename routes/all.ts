@@ -45,6 +45,7 @@ import { transformationRoutes } from "./api/transformations.ts";
 import { webhookRoutes } from "./api/endpoints/routes.ts";
 import { incidentRoute } from "./api/endpoints/incident.ts";
 import { usageRoutes } from "./api/tenants/usage.ts";
+import { payloadVersionRoutes } from "./api/payload_versions.ts";
 
 const rows: readonly Route[] = [
   ...tenantRoutes,
@@ -77,6 +78,7 @@ const rows: readonly Route[] = [
   ...portalLinkRoutes,
   ...alertRecipientRoutes,
   ...brandingRoutes,
+  ...payloadVersionRoutes,
   ...portalOptionRoutes,
   ...configRoutes,
 ];

@@ -12,6 +12,8 @@ import type { Schema } from "../../lib/store/versions/schema.ts";
 import { watchWrites } from "../../lib/store/watched_committer.ts";
 import type { GuardedClock } from "../../lib/store/clock/guarded_clock.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
+import { VersionList } from "../../lib/store/events/version_list.ts";
+import { versionKeys } from "../../lib/store/rows/payload_versions.ts";
 
 export interface CoreDeps extends Pick<CommitterOptions, "commitFailed"> {
   kv: Kv;
@@ -52,6 +54,8 @@ export function wireCore(
   const committer = makeCommitter(kv, { maxInFlight, maxChecks, combine, roomOf, commitFailed });
   const clockOffsetMs = (): number => signingTime() - now();
   const layout = (): JobLayout => schema?.isMigrated("jobs_queued") === false ? "moving" : "queues";
+  const watched = watchWrites(committer), versionList = new VersionList({ kv, now });
+  watched.onWrite(versionKeys.payloadVersions(), () => versionList.clear());
   return {
     ...settings,
     kv,
@@ -79,7 +83,8 @@ export function wireCore(
     failed,
     committer,
     /** For changes of tenants, partners and endpoints, which caches must hear of. Events and attempts bypass it. */
-    watched: watchWrites(committer),
+    watched,
+    versionList,
     jobs: makeJobs({ now, ulid: ids.ulid, instance: ids.ulid(), shards, doorbell, layout }),
     background: new BackgroundRunner({ only, timers, clock, isClockStill: cpu.isClockStill, failed }),
     pacer: new Pacer(timers, clock),

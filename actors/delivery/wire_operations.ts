@@ -30,6 +30,9 @@ import type { Pipeline } from "./wire_pipeline.ts";
 import { discard } from "./resend/redrive/damaged_rows.ts";
 import { holdsJob } from "../../lib/store/damage/families.ts";
 import type { Damage } from "../../lib/store/rows/jobs.ts";
+import { PIN_LEAD_MS } from "../../lib/store/rows/payload_versions.ts";
+import type { Pinned } from "../../lib/events/payload_versions.ts";
+import { pause } from "../../lib/runtime/waits.ts";
 
 export type Operations = ReturnType<typeof wireOperations>;
 
@@ -144,5 +147,10 @@ function deliveriesOf(d: Pipeline, catchUps: CatchUps, tender: Tender) {
     },
     /** Resolves when every instance appends by an order that has just begun. */
     orderKnown: () => d.heartbeat.tenantCachesExpired(),
+    /** Resolves when new events get the endpoint's latest payload version. */
+    async pinBegun({ payload_pins }: Pinned): Promise<void> {
+      const leftMs = Math.min(PIN_LEAD_MS, (payload_pins?.at(-1)?.from ?? 0) - d.now());
+      if (leftMs > 0) await pause(leftMs + 2, d.timers); // a timer may fire a millisecond early
+    },
   };
 }

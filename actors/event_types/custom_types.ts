@@ -32,7 +32,7 @@ export interface TypeDefinition extends TypeLabels {
   schema?: unknown;
   /** Absent or null: none. */
   example?: unknown;
-  /** By version, of any draft. They are stored and shown, and nothing is checked against them. Absent or null: none. */
+  /** By version, of any draft. Only an event's older forms are checked against them. Absent or null: none. */
   schemas?: unknown;
 }
 

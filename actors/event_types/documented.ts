@@ -1,12 +1,14 @@
 /**
  * The schema and the example that readers of a type are shown. Those that it lacks come from the latest version of its
- * `schemas`, which no event is checked against. Texts are cut, never parsed, so numbers keep their digits. Pure.
+ * `schemas`. Texts are cut, never parsed, so numbers keep their digits. Pure.
  */
 import { compareNumerically } from "../../lib/text/numeric_order.ts";
 import { invariant } from "../../lib/errors.ts";
 import { elementsOf, JsonText, membersOf } from "../../lib/json/json.ts";
 import type { StoredType } from "../../lib/store/events/type_row.ts";
 import { MAX_COMMIT_BYTES } from "../../lib/store/kv.ts";
+import type { PayloadVersion } from "../../lib/store/rows/payload_versions.ts";
+import { versionOfRank } from "../../lib/events/payload_versions.ts";
 
 /** An event type's schema and example, as compact JSON in UTF-8. GitHub's largest have 103 kB and 27 kB. */
 export const MAX_SCHEMA_BYTES = 512 * 1024, MAX_EXAMPLE_BYTES = 128 * 1024;
@@ -33,10 +35,30 @@ export function versionsOf({ schemasText }: Pick<StoredType, "schemasText">): [s
     .sort(([a], [b]) => compareNumerically(b, a));
 }
 
+/** A reader on one of the installation's payload versions. */
+export interface VersionView {
+  listed: readonly PayloadVersion[];
+  /** Infinity: the last version. */
+  rank: number;
+}
+
+/** As with an event's forms, a `view` gets the schema of its own version, else of the next later one, else the type's. */
 export function documented(
   type: Pick<StoredType, "schemaText" | "exampleText" | "schemasText">,
+  { listed, rank }: VersionView = { listed: [], rank: Infinity },
 ): DocumentedType {
-  const latest = versionsOf(type)[0]?.[1] ?? "{}";
+  const all = versionsOf(type), schemas = new Map(all), own = versionOfRank(listed, rank);
+  const version = listed.find((one) => one.rank >= own!.rank && schemas.has(one.name));
+  if (version !== undefined) {
+    const text = schemas.get(version.name)!, example = exampleIn(text);
+    // The type's own example belongs to its own schema, or else to the last version.
+    const isCurrent = text === type.schemaText || type.schemaText === "{}" && version === listed.at(-1);
+    return {
+      schemaText: text.startsWith("{") ? text : "{}",
+      exampleText: example === "null" && isCurrent ? type.exampleText : example,
+    };
+  }
+  const latest = all.find(([name]) => !listed.some((one) => one.name === name))?.[1] ?? "{}";
   return {
     schemaText: type.schemaText === "{}" && latest.startsWith("{") ? latest : type.schemaText,
     exampleText: type.exampleText === "null" ? exampleIn(latest) : type.exampleText,

@@ -27,6 +27,10 @@ import {
   type TypeAudit,
 } from "./registry.ts";
 import { tooSlow, TypeCache } from "./type_cache.ts";
+import { checkExtras, type SentExtras } from "./check_extras.ts";
+import type { NewExtras } from "../../lib/store/events/payload/extras.ts";
+import { VersionList } from "../../lib/store/events/version_list.ts";
+import type { StoreFormat } from "../../lib/store/versions/formats.ts";
 
 export interface TypeCheck {
   /**
@@ -37,6 +41,13 @@ export interface TypeCheck {
    * @param path prefix of the paths in errors: "" or "events.3.".
    */
   check(whose: ScopeName, type: string, data: unknown, path?: string, budget?: Budget): Promise<void>;
+  /** See `checkExtras`. */
+  checkExtras(
+    whose: ScopeName,
+    event: SentExtras & { type: string },
+    path: string,
+    budget?: Budget,
+  ): Promise<NewExtras>;
 }
 
 /** The check of one request's events. Where unknown types are registered on first use, it lets them pass. */
@@ -77,6 +88,9 @@ export interface EventTypes extends TypeCheck {
 }
 
 export interface EventTypeDeps extends Omit<RegistryDeps, "cache">, ListDeps {
+  /** Default: a cache of its own. */
+  versionList?: VersionList;
+  schema?: StoreFormat;
   /** Default: refuse. */
   unknownTypes?: "refuse" | "register";
   /** How the sender has unknown types registered. Default: by the service's setting. */
@@ -88,7 +102,9 @@ export interface EventTypeDeps extends Omit<RegistryDeps, "cache">, ListDeps {
 export function makeEventTypes(deps: EventTypeDeps): EventTypes {
   const { kv, catalogue, registerOption = "PM_UNKNOWN_TYPES=register" } = deps;
   const cache = new TypeCache(deps);
-  const d: RegistryDeps = { ...deps, cache };
+  const d = { versionList: new VersionList(deps), ...deps, cache };
+  const extrasOf: TypeCheck["checkExtras"] = (whose, event, path, budget = UNBOUNDED) =>
+    checkExtras(d, whose, event, path, budget);
   const registersByDefault = deps.unknownTypes === "register";
 
   async function check(
@@ -128,6 +144,7 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
 
   class SentTypes implements RequestTypes {
     firstUse: FirstUse | null = null;
+    readonly checkExtras = extrasOf;
 
     constructor(readonly sender: Sender) {}
 
@@ -182,6 +199,7 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
     sentBy: (sender) => new SentTypes(sender),
     prefetch: (tenant) => cache.prefetch(tenant),
     check,
+    checkExtras: extrasOf,
     names,
     publicNames,
     registered: (tenant, wanted) => seenAmong({ level: "tenant", tenant }, wanted, false),

@@ -32,10 +32,11 @@ import {
 } from "./custom_types.ts";
 import { builtInUse } from "./built_in_names.ts";
 import { isPublic, labelsOf } from "./labels.ts";
-import { compiledBytes, tooSlow, type TypeCache } from "./type_cache.ts";
+import { compiledBytes, tooSlow, type TypeCache, unusableVersion } from "./type_cache.ts";
 import { parseId } from "../../lib/ids.ts";
 import { rowBytes, typeBytes, type TypeQuota } from "./type_usage.ts";
 import { auditIdOf } from "../audit/write.ts";
+import { readVersions } from "../../lib/store/events/version_list.ts";
 
 export interface RegistryDeps extends CommitDeps, MemoryDeps {
   catalogue: Catalogue;
@@ -67,7 +68,7 @@ interface CheckedType extends TypeTexts {
 }
 
 export async function checkedType(
-  d: Pick<RegistryDeps, "catalogue"> & MemoryDeps,
+  d: Pick<RegistryDeps, "catalogue" | "kv"> & MemoryDeps,
   definition: TypeDefinition,
   budget: Budget,
 ): Promise<CheckedType> {
@@ -81,6 +82,12 @@ export async function checkedType(
     (meter) => checkExample(definition, compiled, meter),
     () => tooSlow("example", name),
   );
+  // The schema of a payload version is enforced, so it must compile.
+  const schemas = new Map(Object.entries(plainOf(definition.schemas) ?? {}));
+  for (const { name: version } of schemas.size === 0 ? [] : await readVersions(d.kv)) {
+    const ofVersion = await compileSchemaInPieces(schemas.get(version) ?? {}, run);
+    if ("errors" in ofVersion) throw unusableVersion(name, version, ofVersion.errors);
+  }
   return { ...texts, compiled };
 }
 

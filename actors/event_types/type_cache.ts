@@ -5,7 +5,7 @@
  * change shows at once in this isolate, and within 30 s in others. No commit checks these reads, so appending an
  * event takes one check an owner.
  */
-import { ApiError, invalidRequest } from "../../lib/errors.ts";
+import { ApiError, type FieldError, invalidRequest } from "../../lib/errors.ts";
 import { readingMs } from "../../lib/json/large.ts";
 import { type CompiledSchema, compileSchemaInPieces } from "../../lib/json_schema/compile.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
@@ -20,12 +20,14 @@ import { CACHE_BYTES, capacityOf, fitted, isMemoryTight, type MemoryDeps } from 
 import { KeyedMutex } from "../../lib/runtime/keyed_mutex.ts";
 import { type ListDeps, sourcesOf, typeRows } from "./seen_types.ts";
 import { isPublic } from "./labels.ts";
+import { versionsOf } from "./documented.ts";
 
 export interface Compiled {
   schema: CompiledSchema;
   /** Of the schema's text. Its compiled form takes memory in proportion. */
   chars: number;
   versionstamp: string;
+  whose: ScopeName;
 }
 
 interface Names {
@@ -96,6 +98,25 @@ export class TypeCache {
     return null;
   }
 
+  /** The type's schema of one payload version. Without one, that version accepts any data. */
+  async findVersion(
+    seer: ScopeName,
+    name: string,
+    version: string,
+    budget: Budget,
+  ): Promise<Compiled | null> {
+    const type = await this.find(seer, name, budget);
+    // A change of the type gives its versions new ids.
+    return type &&
+      await this.#load(
+        type.whose,
+        name,
+        budget,
+        `${idOf(type.whose, name)} ${version} ${type.versionstamp}`,
+        version,
+      );
+  }
+
   /** Begins to read whose types a scope sees, unless that is cached. The cache handles a failure. */
   prefetch(seer: ScopeName): void {
     this.#sources.get(seer, () => this.#findSources(seer));
@@ -122,8 +143,8 @@ export class TypeCache {
   }
 
   /** After a commit of this isolate. */
-  registered(whose: ScopeName, name: string, type: Compiled): void {
-    this.#keep(idOf(whose, name), type);
+  registered(whose: ScopeName, name: string, type: Omit<Compiled, "whose">): void {
+    this.#keep(idOf(whose, name), { ...type, whose });
     this.#absent.delete(idOf(whose, name));
     this.#sources.delete(whose);
   }
@@ -160,8 +181,14 @@ export class TypeCache {
     return done ? all.slice(1) : all;
   }
 
-  async #load(whose: ScopeName, name: string, budget: Budget): Promise<Compiled | null> {
-    const id = idOf(whose, name), hit = this.#loaded.get(id);
+  async #load(
+    whose: ScopeName,
+    name: string,
+    budget: Budget,
+    id: string = idOf(whose, name),
+    version?: string,
+  ): Promise<Compiled | null> {
+    const hit = this.#loaded.get(id);
     if (hit !== undefined && isUnexpired(hit.until, this.d.now(), ENDPOINT_CACHE_MS)) return hit;
     if (hit === undefined && isUnexpired(this.#absent.get(id) ?? 0, this.d.now(), ENDPOINT_CACHE_MS)) {
       return null;
@@ -176,7 +203,7 @@ export class TypeCache {
     while (this.#compiling.has(id)) await this.#compiling.get(id);
     const known = this.#loaded.get(id);
     if (known?.versionstamp === entry.versionstamp) return this.#keep(id, known);
-    const compile = (): Promise<Compiled | null> => this.#compile(whose, entry, budget);
+    const compile = (): Promise<Compiled | null> => this.#compile(whose, entry, budget, version);
     // Each may take megabytes. A scope's large schemas must not hold up another scope's small ones (F1).
     const line = entry.value.chunks === undefined ? whose : "large";
     const compiling = isMemoryTight(this.d) ? this.#oneAtATime.run(line, compile) : compile();
@@ -185,18 +212,27 @@ export class TypeCache {
     return await compiled;
   }
 
-  async #compile(whose: ScopeName, entry: TypeEntry, budget: Budget): Promise<Compiled | null> {
+  async #compile(
+    whose: ScopeName,
+    entry: TypeEntry,
+    budget: Budget,
+    version?: string,
+  ): Promise<Compiled | null> {
     const type = await readType(this.d.kv, whose, entry);
     if (type === null) return null;
-    const { name, schemaText } = type;
     // The event that happens to come first does not pay for this.
     const { run } = untimed(budget);
+    const schemaText = version === undefined
+      ? type.schemaText
+      : await run(readingMs(type.schemasText.length), () => new Map(versionsOf(type)).get(version) ?? "{}");
     const schema = await compileSchemaInPieces(
       await run(readingMs(schemaText.length), () => JSON.parse(schemaText)),
       run,
     );
-    if ("errors" in schema) throw unusable(name);
-    return { schema, chars: schemaText.length, versionstamp: entry.versionstamp };
+    if ("errors" in schema) {
+      throw version === undefined ? unusable(type.name) : unusableVersion(type.name, version, schema.errors);
+    }
+    return { schema, chars: schemaText.length, versionstamp: entry.versionstamp, whose };
   }
 
   /** @param outdated what was here before `type` was read. It yields to an older version too: a failover lost it. */
@@ -220,3 +256,10 @@ export const tooSlow = (path: string, type: string): ApiError =>
 /** For a row from a time when more schemas were allowed. */
 const unusable = (name: string): ApiError =>
   new ApiError("internal_error", `Cannot use the schema of ${name}.`, "Register the type again.");
+
+/** @param errors of the compiler, whose paths begin with `schema` */
+export const unusableVersion = (type: string, version: string, errors: FieldError[]): ApiError =>
+  invalidRequest(
+    errors.map(({ path, message }) => ({ path: path.replace(/^schema/, `schemas.${version}`), message })),
+    `Correct the schema that the type ${type} has for the payload version ${version}.`,
+  );

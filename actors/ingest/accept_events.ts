@@ -13,7 +13,7 @@ import type { Budget } from "../../lib/runtime/budget.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { allowsVersion, EMITTED_ID_VERSION, type StoreFormat } from "../../lib/store/versions/formats.ts";
 import { partnerOf } from "../accounts/principal.ts";
-import { customOwner } from "../outbox/custom_owner.ts";
+import { checkEvent, customOwner } from "../outbox/custom_owner.ts";
 import type { EventTypes, TypeCheck } from "../event_types/event_types.ts";
 import type { Owners } from "../outbox/owner.ts";
 import type { Admission, Share } from "./admission.ts";
@@ -164,7 +164,7 @@ function ofTenant(
   tenant: TenantRow,
   emittedAt: number | undefined,
 ): SentEvent {
-  const { type, data, event_id, channels, owner } = event;
+  const { type, data, event_id, channels, headers, versions, owner } = event;
   const emittedId = emittedAt !== undefined && allowsVersion(d.schema, EMITTED_ID_VERSION)
     ? emittedEventId(d.config.hashKey, emittedAt, tenant, {
       owner,
@@ -173,17 +173,18 @@ function ofTenant(
       data: data as JsonText,
     })
     : undefined;
-  return { type, data, event_id, channels, owner, tenant: tenant.id, emittedId };
+  return { type, data, event_id, channels, headers, versions, owner, tenant: tenant.id, emittedId };
 }
 
 /** Checks owner and type before the tenant exists, so that a refused event creates no tenant. @throws ApiError */
 function checkForNewTenant(
   types: TypeCheck,
   { admission, newBudget }: IngestRequest,
-  { tenant, owner, type, data }: ParsedEvent,
+  event: ParsedEvent,
 ): Promise<unknown> {
+  const { tenant, owner } = event;
   if (owner !== undefined) customOwner(tenant!, owner, "owner");
-  return types.check(partnerOf(admission.principal) ?? "platform", type, data, "", newBudget());
+  return checkEvent(types, partnerOf(admission.principal) ?? "platform", event, "", newBudget());
 }
 
 /** The owner that an event names, valid or not. */

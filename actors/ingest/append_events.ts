@@ -6,7 +6,7 @@ import { ApiError } from "../../lib/errors.ts";
 import type { EventId, GivenId, TenantId } from "../../lib/ids.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import { isNobody, nobody, type OwnerRef } from "../../lib/store/rows/owners.ts";
-import { type CustomEvent, customOwner, newEvent } from "../outbox/custom_owner.ts";
+import { checkEvent, type CustomEvent, customOwner, newEvent } from "../outbox/custom_owner.ts";
 import type { TypeCheck } from "../event_types/event_types.ts";
 import type { Owners, Tx } from "../outbox/owner.ts";
 import { type Group, grouped, nameOf } from "./event_groups.ts";
@@ -93,7 +93,7 @@ export async function appendEvents(
         ? nobody(event.tenant)
         : customOwner(event.tenant, event.owner, "owner");
       if (sent.size === 1) d.owners.expect(owner); // reads its counter meanwhile
-      await d.types.check(event.tenant, event.type, event.data, "", d.newBudget());
+      await checkEvent(d.types, event.tenant, event, "", d.newBudget());
       good.push([index, owner, event]);
     } catch (error) {
       results.set(index, refusal(error));

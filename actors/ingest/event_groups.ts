@@ -3,6 +3,7 @@ import { channelChars } from "../../lib/events/channels.ts";
 import { JsonText } from "../../lib/json/json.ts";
 import { isNobody, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import { type CustomEvent, MAX_BATCH_EVENTS } from "../outbox/custom_owner.ts";
+import { extrasChars } from "../../lib/store/events/payload/extras.ts";
 
 /** Events of an owner that are one command. */
 export interface Group {
@@ -32,7 +33,8 @@ export function grouped(events: Iterable<[number, OwnerRef, CustomEvent]>, maxRe
     const name = nameOf(owner), { type, data, event_id, channels } = event;
     // Type, owner and channels are also in the index rows of the tenant and of its partner.
     const chars = (data instanceof JsonText ? data.text.length : 0) +
-      2 * (type.length + JSON.stringify(owner.id).length) + 3 * channelChars(channels);
+      2 * (type.length + JSON.stringify(owner.id).length) + 3 * channelChars(channels) +
+      (event.extras ? extrasChars(event.extras) : 0);
     const keyBytes = EVENT_KEY_BYTES + (event.emittedId ? EMITTED_KEY_BYTES : 0) +
       (event_id ? MAX_CHAR_BYTES * (event_id.length + owner.id.length) : 0);
     // Without an owner's counter the commit checks each `event_id`, and the request's Idempotency-Key.

@@ -6,9 +6,42 @@ import { type JsonText, membersOf } from "../../lib/json/json.ts";
 import { givenId, idText, tenantRef } from "../../lib/json/id_schemas.ts";
 import { fieldErrors, validateRequest } from "../../lib/json/validate.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../lib/events/type_names.ts";
+import type { SentExtras } from "../event_types/check_extras.ts";
+import { MAX_PAYLOAD_VERSIONS } from "../../lib/events/payload_versions.ts";
+import { MAX_ENDPOINT_HEADERS } from "../../lib/http/endpoint_headers.ts";
 
 /** This limit counts characters. The actor checks the one that counts bytes. */
 export const ownerKey = idText.min(1).max(256);
+
+/** Zod would check every member of an object of any size (L1). */
+const atMost = <Schema extends z.ZodType>(max: number, schema: Schema): z.ZodType<z.output<Schema>> =>
+  z.preprocess((input, { issues }) => {
+    if (typeof input === "object" && input !== null && Object.keys(input).length > max) {
+      issues.push({ code: "custom", message: `must be at most ${max}`, input });
+    }
+    return input;
+  }, schema);
+
+export const extrasShape = {
+  headers: atMost(MAX_ENDPOINT_HEADERS, z.record(z.string(), z.string())).nullish().meta({
+    description: "Headers for each request of this event, or attributes at a queue. They are not signed, " +
+      "and an endpoint's own header of the same name wins.",
+  }),
+  versions: atMost(MAX_PAYLOAD_VERSIONS, z.record(z.string(), z.unknown())).nullish().meta({
+    description: "Older forms of `data`, by payload version. An endpoint gets the form of its own version, " +
+      "else of the next later one here, else `data`.",
+  }),
+};
+
+/** The extras among the members of an event that `extrasShape` accepts, as they were written (O3). Empty ones are absent. */
+export function extrasIn(members: ReadonlyMap<string, JsonText>): SentExtras {
+  const headers = members.get("headers")?.value as Record<string, string> | null | undefined;
+  const written = members.get("versions"), versions = written && membersOf(written);
+  return {
+    headers: headers && Object.keys(headers).length > 0 ? headers : undefined,
+    versions: versions?.size ? versions : undefined,
+  };
+}
 
 export const newEvent = z.strictObject({
   type: z.string().min(1).max(MAX_TYPE_NAME_CHARS),
@@ -19,6 +52,7 @@ export const newEvent = z.strictObject({
       "first event is returned. Receivers do not see it.",
   }),
   channels: eventChannels,
+  ...extrasShape,
 });
 
 export const sentEvent = newEvent.extend({
@@ -33,7 +67,7 @@ export const sentEvent = newEvent.extend({
       "What the event happened to, such as an order. Its events are numbered. Without it there is no order.",
   }),
 });
-export type ParsedEvent = z.output<typeof sentEvent>;
+export type ParsedEvent = Omit<z.output<typeof sentEvent>, keyof SentExtras> & SentExtras;
 
 /** Validates one event. Its `data` stays the text that the producer wrote (O3). */
 export function parseEvent(json: JsonText): ParsedEvent | ApiError {
@@ -46,9 +80,11 @@ export function parseEvent(json: JsonText): ParsedEvent | ApiError {
       })),
     );
   }
-  const data = membersOf(json)!.get("data");
+  const members = membersOf(json)!, data = members.get("data");
   if (data === undefined) return invalidRequest([{ path: "data", message: "is required" }]);
   const event = result.data as ParsedEvent; // zod's copy
   event.data = data;
-  return event;
+  return event.headers === undefined && event.versions === undefined
+    ? event
+    : { ...event, ...extrasIn(members) };
 }

@@ -33,6 +33,8 @@ import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import type { Appended, Tx } from "./owner.ts";
 import { Turn } from "./turn.ts";
 import { isUnexpired } from "../../lib/runtime/cache.ts";
+import type { SentExtras } from "../event_types/check_extras.ts";
+import { EXTRAS_VERSION } from "../../lib/store/versions/formats.ts";
 
 export interface OutboxDeps {
   kv: Kv;
@@ -49,7 +51,7 @@ export interface OutboxDeps {
   unknownTypes?: "refuse" | "register" | undefined;
 }
 
-export interface OutboxEvent {
+export interface OutboxEvent extends SentExtras {
   tenant: TenantId;
   /** The key of a custom owner. */
   owner: string;
@@ -115,7 +117,7 @@ export function makeOutbox(deps: OutboxDeps) {
       { seqs: new Map(), seen: new Map(), types: new Set(), witness: null, tail: Promise.resolve() };
     operations.set(operation, carried);
     const appended = carried.tail.then(async () => {
-      const { tenant, owner, type, event_id, channels } = event;
+      const { tenant, owner, type, event_id, channels, headers, versions } = event;
       const name = `${tenant} ${owner} ${event_id}`;
       const seen = event_id === undefined ? undefined : carried.seen.get(name);
       if (seen !== undefined) return { ...seen, duplicate: true };
@@ -139,6 +141,8 @@ export function makeOutbox(deps: OutboxDeps) {
         data,
         event_id,
         channels,
+        headers,
+        versions,
       });
       if (request?.firstUse?.usedBy([made]).has(type) && !carried.types.has(type)) {
         const { checks, writes } = await request.firstUse.unit(type);
@@ -229,7 +233,11 @@ export function makeOutbox(deps: OutboxDeps) {
  * A service raises an old store when it starts. The library cannot, so an old service may still be running there.
  * @throws ApiError 409 for an event that such a service would misread
  */
-function requireReadable(version: number, { type, channels }: OutboxEvent, catalogue: Catalogue): void {
+function requireReadable(
+  version: number,
+  { type, channels, headers }: OutboxEvent,
+  catalogue: Catalogue,
+): void {
   const refuse = (what: string): never => {
     throw invalidState(
       `Cannot append ${what}: the store has version ${version}, and its service would misread the event.`,
@@ -237,6 +245,7 @@ function requireReadable(version: number, { type, channels }: OutboxEvent, catal
     );
   };
   if (version < CHANNELS_VERSION && channels?.length) refuse("an event with channels");
+  if (version < EXTRAS_VERSION && headers) refuse("an event with headers");
   if (version < OPEN_TYPES_VERSION && (catalogue.has(type) || !isFormat3Name(type))) {
     refuse(`an event of the type "${type}"`);
   }

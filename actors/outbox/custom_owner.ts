@@ -11,12 +11,14 @@ import type { Budget } from "../../lib/runtime/budget.ts";
 import type { OwnerRef } from "../../lib/store/rows/owners.ts";
 import type { TypeCheck } from "../event_types/event_types.ts";
 import type { Appended, NewEvent, Owners } from "./owner.ts";
+import type { SentExtras } from "../event_types/check_extras.ts";
+import type { ScopeName } from "../../lib/store/rows/tenants.ts";
 
 /** Events that one commit of an owner takes. */
 export const MAX_BATCH_EVENTS = 100;
 export const MAX_OWNER_KEY_BYTES = 256;
 
-export interface CustomEvent extends Pick<NewEvent, "channels" | "raw_type"> {
+export interface CustomEvent extends SentExtras, Pick<NewEvent, "channels" | "raw_type" | "extras"> {
   type: string;
   /** A `JsonText` goes out as the producer wrote it. */
   data: JsonText | unknown;
@@ -47,6 +49,21 @@ export function customOwner(tenant: TenantId, key: string, path = "key"): OwnerR
   return { kind: "custom", tenant, id: key };
 }
 
+/** `TypeCheck.check` for a whole event. It also sets `extras`, to the checked `headers` and `versions`. */
+export function checkEvent(
+  types: TypeCheck,
+  whose: ScopeName,
+  event: CustomEvent,
+  path: string,
+  budget?: Budget,
+): Promise<void> {
+  const checked = types.check(whose, event.type, event.data, path, budget);
+  if (event.headers === undefined && event.versions === undefined) return checked;
+  return checked.then(async () => {
+    event.extras = await types.checkExtras(whose, event, path, budget);
+  });
+}
+
 /**
  * Appends one event.
  * @throws ApiError 400 for an unknown type (it names the nearest) or data that its schema refuses.
@@ -56,7 +73,7 @@ export async function appendCustom(
   owner: OwnerRef,
   event: CustomEvent,
 ): Promise<Appended> {
-  await deps.types.check(owner.tenant, event.type, event.data, "", deps.budget);
+  await checkEvent(deps.types, owner.tenant, event, "", deps.budget);
   return await deps.owners.run(owner, (tx) => tx.append(newEvent(event)));
 }
 
@@ -73,7 +90,7 @@ export async function appendCustomBatch(
     throw invalidRequest([{ path: "events", message: `must hold 1 to ${MAX_BATCH_EVENTS} events` }]);
   }
   for (const [i, event] of events.entries()) {
-    await deps.types.check(owner.tenant, event.type, event.data, `events.${i}.`, deps.budget);
+    await checkEvent(deps.types, owner.tenant, event, `events.${i}.`, deps.budget);
   }
   return await deps.owners.run(owner, async (tx) => {
     const appended: Appended[] = [];
@@ -83,6 +100,8 @@ export async function appendCustomBatch(
 }
 
 /** Only the fields that ingestion may set. */
-export function newEvent({ type, data, event_id, channels, raw_type, emittedId }: CustomEvent): NewEvent {
-  return { type, data, event_id, channels, raw_type, id: emittedId };
+export function newEvent(
+  { type, data, event_id, channels, raw_type, extras, emittedId }: CustomEvent,
+): NewEvent {
+  return { type, data, event_id, channels, raw_type, extras, id: emittedId };
 }

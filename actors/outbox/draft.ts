@@ -4,7 +4,7 @@
  */
 import { channelChars, storedChannels } from "../../lib/events/channels.ts";
 import { invariant } from "../../lib/errors.ts";
-import { buildEnvelope } from "../../lib/events/envelope.ts";
+import { buildEnvelope, tooLarge } from "../../lib/events/envelope.ts";
 import { type EventKey, type GivenId, idOfKey, type Ids, messageIdOfKey, ulidTime } from "../../lib/ids.ts";
 import { indexRoom } from "../../lib/store/events/event_index.ts";
 import { eventRowOf } from "../../lib/store/events/event_row.ts";
@@ -18,6 +18,14 @@ import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { keyBytes } from "../../lib/store/commit/measure.ts";
 import type { Appended, NewEvent, Tx } from "./owner.ts";
 import type { Turn } from "./turn.ts";
+import {
+  encodeExtras,
+  type NewExtras,
+  payloadBytes,
+  splitPayload,
+} from "../../lib/store/events/payload/extras.ts";
+import { concatBytes } from "../../lib/bytes.ts";
+import { MAX_ENVELOPE_BYTES } from "../../lib/limits.ts";
 
 export interface Written {
   write: Write & { op: "set" | "delete" };
@@ -130,6 +138,7 @@ export class Draft implements Tx {
       sequence: stored.seq,
       data: event.data,
     });
+    if (event.extras !== undefined) addExtras(stored, event.extras);
     this.seq = stored.seq ?? this.seq;
     const about = { given: event.event_id, message: event.message };
     for (const write of eventWrites(stored, about, this.#layoutFor(alias))) {
@@ -141,7 +150,7 @@ export class Draft implements Tx {
     const index = indexRoom(stored);
     this.indexRows += index.mutations;
     // Counted uncompressed, so that what fits a command does not depend on its content. That also covers chunk rows.
-    this.bytes += (event.event_id === undefined ? 150 : 300) + stored.body.length + index.bytes;
+    this.bytes += (event.event_id === undefined ? 150 : 300) + payloadBytes(stored) + index.bytes;
     this.events.push(stored);
     return this.lastAppended = appended(stored, alias, false);
   }
@@ -187,6 +196,15 @@ export class Draft implements Tx {
     const gone = { type: "", seq: 0, at: ulidTime(key) }; // pruned by retention; the alias still holds the id
     return appended({ id: idOfKey(key), ...(row ?? gone), key }, alias, true);
   }
+}
+
+/** @throws ApiError 400: an event is one commit, so its extras share the envelope's limit */
+function addExtras(stored: StoredEvent, extras: NewExtras): void {
+  const payload = concatBytes([stored.body!, encodeExtras(extras)]);
+  if (payload.length > MAX_ENVELOPE_BYTES) {
+    throw tooLarge(payload.length, extras.forms.length > 0 ? "versions" : "headers");
+  }
+  Object.assign(stored, splitPayload(payload));
 }
 
 function appended(

@@ -28,6 +28,7 @@ import { newLines, ordersOf } from "../../lib/store/orders.ts";
 import { fitted, type MemoryDeps } from "../../lib/memory.ts";
 import type { Storage } from "./storage/storage.ts";
 import { MAX_READS_OF_OTHERS, Turn, TurnFull } from "./turn.ts";
+import type { NewExtras } from "../../lib/store/events/payload/extras.ts";
 
 /**
  * What a command appends. `data` is a JSON value.
@@ -51,6 +52,7 @@ export interface NewEvent {
   channels?: readonly string[] | null | undefined;
   /** See `EventRow`. */
   raw_type?: string | undefined;
+  extras?: NewExtras | undefined;
   /** The message that the event carries. The message's erasure finds the event by it. */
   message?: string;
   /** Appended also when the tenant may store no more: it tells of an end, or of what time did. */

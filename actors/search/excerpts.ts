@@ -22,7 +22,7 @@ export async function readExcerpts(kv: Kv, events: readonly ListedEvent[]): Prom
   for (const { key, row } of events) {
     const lead = row.kind === "custom" ? row.owner : "",
       isLarge = !row.erased && row.bodyBytes > MAX_CHUNK_BYTES;
-    const body = isLarge ? null : await bodyOf(key, row);
+    const body = isLarge ? null : (await bodyOf(key, row))?.body;
     excerpts.set(
       key,
       body

@@ -1,6 +1,6 @@
 /** The ways to find events: all that pass the filters, by an exact id, by a similar owner, and by text. */
 import { type EventKey, idOfKey, type TenantId, ulidOfEventId } from "../../lib/ids.ts";
-import { dataTextOf, matchText } from "../../lib/search/match_text.ts";
+import { dataTextOf, jsonTextOf, matchText } from "../../lib/search/match_text.ts";
 import { fold, looseName } from "../../lib/search/fold.ts";
 import type { SearchText } from "../../lib/search/search_text.ts";
 import type { Range } from "../../lib/store/events/blocks.ts";
@@ -148,11 +148,16 @@ export async function findText(
       if (text.idEnd !== undefined && (row.id ?? key).endsWith(text.idEnd)) {
         return { field: "id", exact: false, snippet: null };
       }
-      const body = await bodyOf(key, row);
+      const { body, extras } = await bodyOf(key, row) ?? {};
+      const others = [
+        ...extras?.forms.map(({ data }) => jsonTextOf(data)) ?? [],
+        ...Object.entries(extras?.headers ?? {}).map((header) => header.join(": ")),
+      ];
       const found = await matchText<Match["field"]>(words.requiredOf(row.tenant), [
         ["owner_id", row.owner],
         ["event_id", given.get(key) ?? ""],
-        ["payload", body === null ? "" : dataTextOf(body)],
+        ["payload", body === undefined ? "" : dataTextOf(body)],
+        ...others.map((text): ["payload", string] => ["payload", text]),
         ["type", row.type],
       ], pause);
       if (found !== null) return { ...found, exact: false };

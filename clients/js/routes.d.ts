@@ -93,6 +93,8 @@ export interface Routes {
       failing?: "true" | "false" | boolean;
       /** Only endpoints with this `status`. With `new`, `healthy` or `paused`, a page may be short or empty and still have a `next_cursor`. With the others, the newest incident comes first. */
       status?: "disabled" | "paused" | "failing" | "degraded" | "new" | "recovering" | "healthy";
+      /** Only endpoints on this version. A page may then be short or empty and still have a `next_cursor`. */
+      payload_version?: string;
     }): Pages<Webhook>;
     /** Create an endpoint that receives the events of all customers: of every tenant with a platform key, of all the partner's tenants with a partner key, future ones included. Tenant and identity keys are refused. For one customer's URL use `POST /v1/tenants/{tenant_id}/webhooks`. */
     createForAll<Url extends string | undefined = never>(
@@ -111,6 +113,8 @@ export interface Routes {
       failing?: "true" | "false" | boolean;
       /** Only endpoints with this `status`. With `new`, `healthy` or `paused`, a page may be short or empty and still have a `next_cursor`. With the others, the newest incident comes first. */
       status?: "disabled" | "paused" | "failing" | "degraded" | "new" | "recovering" | "healthy";
+      /** Only endpoints on this version. A page may then be short or empty and still have a `next_cursor`. */
+      payload_version?: string;
       /** Also list the endpoints of every tenant and partner that the key can access. A page may then be short or empty and still have a `next_cursor`. */
       include_tenants?: "true" | "false" | boolean;
     }): Pages<WebhookListForAllItem>;
@@ -260,6 +264,8 @@ export interface Routes {
     createBatch(body: EventCreateBatch, options?: CallOptions): Promise<EventCreateBatchAnswer>;
     /** Read an event's envelope: the bytes that are sent, unless an endpoint's `body` or code changes them. The header `event-id` has its producer's id, percent-encoded. */
     get(eventId: Id): Promise<Event>;
+    /** Read an event's envelope as an endpoint on this payload version gets it. */
+    getVersion(eventId: Id, payloadVersion: Id): Promise<Event>;
     /** List a tenant's events, newest first. An identity-level key sees its identity's alone. With `q` or `delivery_status` it searches and responds as `GET /v1/events` does. An event can appear after newer ones, so overlap each poll by 5 minutes and deduplicate by `id`. */
     list(tenant: Id, query?: {
       /** The page size. Default: 25. */
@@ -306,6 +312,8 @@ export interface Routes {
       body?: "envelope" | "data";
       /** As an endpoint has it. Default: what a new endpoint of the tenant gets. */
       svix_headers?: "true" | "false" | boolean;
+      /** As an endpoint has it. Default: the last. */
+      payload_version?: string;
     }): Promise<EventListenAnswer>;
     /** Explain an event: which endpoints receive it and why others do not, its attempts, what comes next. */
     trace(eventId: Id): Promise<EventTraceAnswer>;
@@ -467,6 +475,12 @@ export interface Routes {
     get(): Promise<Branding>;
     /** Remove the branding. A partner's customers then see the platform's. */
     delete(): Promise<void>;
+  };
+  readonly payloadVersions: {
+    /** Replace the list of payload versions. A change that would move endpoints to another version gets 409. */
+    put(body: PayloadVersionPut): Promise<PayloadVersion>;
+    /** Read the payload versions, and how many endpoints are on each. */
+    get(): Promise<PayloadVersion>;
   };
   readonly portalOptions: {
     /** Set what the portal does not offer, for the platform or for the calling key's partner. Each request replaces both lists. */
@@ -893,6 +907,8 @@ export type Webhook = {
       }>
       | null;
   } | null;
+  /** One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version. */
+  payload_version?: string;
   /** Certificates of `tls` that have expired, or do within 30 days. Absent when there is none. */
   warnings?: Array<{
     path: string;
@@ -1128,12 +1144,13 @@ export type Delivery = {
       delivery_id: string | null;
     };
   };
-  /** The endpoint's `body` and `svix_headers` when this attempt was made. */
+  /** The endpoint's `body` and `svix_headers` when this attempt was made, and its payload version when the event occurred. */
   sent_as: {
     /** `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another. */
     body: "envelope" | "data";
     /** Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another. */
     svix_headers: boolean;
+    payload_version?: string;
   };
   /** The transformation's output, which was sent in place of the envelope. Null: the envelope was sent, its payload is gone, or the key may not read events, or is of one identity. */
   transformed: {
@@ -1388,6 +1405,13 @@ export type Branding = {
   /** A partner without branding of its own has the platform's. Null: there is none. */
   set_by: "platform" | "partner" | null;
   updated_at: string | null;
+};
+
+export type PayloadVersion = {
+  /** The oldest first. A new endpoint gets the last. */
+  versions: Array<string>;
+  /** By version: how many of the endpoints that the key can access are on it. */
+  endpoints: Record<string, number>;
 };
 
 export type PortalOption = {
@@ -1681,6 +1705,8 @@ export type WebhookCreateAnswer = {
       }>
       | null;
   } | null;
+  /** One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version. */
+  payload_version?: string;
   /** Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, settings without effect or with a surprising one, and a `retry_schedule` that outlasts the tenant's events. All are saved as given. Also certificates of `tls` that expire. Absent when there is none. */
   warnings?: Array<{
     path: string;
@@ -1977,6 +2003,8 @@ export type WebhookCreate = {
     /** PEM: the authorities to trust instead of the public ones, or the receiver's self-signed certificate. */
     ca?: string | null;
   } | null;
+  /** One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version. */
+  payload_version?: string;
 };
 
 export type RecoveryCreateAnswer = {
@@ -2039,6 +2067,10 @@ export type EventCreate = {
   event_id?: string;
   /** Names such as `project_7`. An endpoint with `channels` gets the event only if they have one in common. They are not part of the envelope. */
   channels?: Array<string> | null;
+  /** Headers for each request of this event, or attributes at a queue. They are not signed, and an endpoint's own header of the same name wins. */
+  headers?: Record<string, string> | null;
+  /** Older forms of `data`, by payload version. An endpoint gets the form of its own version, else of the next later one here, else `data`. */
+  versions?: Record<string, unknown> | null;
   /** The tenant: its id (`ten_…`) or your own id of it. An unknown one is created, if the key may create tenants and the id has no white space at an end and no invisible character. A tenant's own key can leave it out. */
   tenant?: string;
   /** What the event happened to, such as an order. Its events are numbered. Without it there is no order. */
@@ -2784,6 +2816,8 @@ export type WebhookListForAllItem = {
       }>
       | null;
   } | null;
+  /** One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version. */
+  payload_version?: string;
   /** Certificates of `tls` that have expired, or do within 30 days. Absent when there is none. */
   warnings?: Array<{
     path: string;
@@ -3068,6 +3102,8 @@ export type WebhookUpdate = {
     /** PEM: the authorities to trust instead of the public ones, or the receiver's self-signed certificate. */
     ca?: string | null;
   } | null;
+  /** One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version. */
+  payload_version?: string;
 };
 
 export type WebhookUpdateAnswer = {
@@ -3206,6 +3242,8 @@ export type WebhookUpdateAnswer = {
       }>
       | null;
   } | null;
+  /** One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version. */
+  payload_version?: string;
   /** Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, settings without effect or with a surprising one, and a `retry_schedule` that outlasts the tenant's events. All are saved as given. Also certificates of `tls` that expire. Absent when there is none. */
   warnings?: Array<{
     path: string;
@@ -3473,6 +3511,8 @@ export type WebhookRotateSecretAnswer = {
       }>
       | null;
   } | null;
+  /** One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version. */
+  payload_version?: string;
   /** What a rotation during an overlap did, and certificates of `tls` that expire. Absent when there is none. */
   warnings?: Array<{
     path: string;
@@ -3803,6 +3843,8 @@ export type WebhookTest = {
   type?: string;
   /** Replaces the example. It is sent exactly as written, even null, and is not checked against the type's schema. Needs `webhooks:manage`. */
   data?: unknown;
+  /** Sends the example of this version, and leaves the endpoint's unchanged. Default: the endpoint's. */
+  payload_version?: string;
 };
 
 export type WebhookTestAnswer = {
@@ -4201,6 +4243,10 @@ export type EventCreateBatch = {
     event_id?: string;
     /** Names such as `project_7`. An endpoint with `channels` gets the event only if they have one in common. They are not part of the envelope. */
     channels?: Array<string> | null;
+    /** Headers for each request of this event, or attributes at a queue. They are not signed, and an endpoint's own header of the same name wins. */
+    headers?: Record<string, string> | null;
+    /** Older forms of `data`, by payload version. An endpoint gets the form of its own version, else of the next later one here, else `data`. */
+    versions?: Record<string, unknown> | null;
     /** The tenant: its id (`ten_…`) or your own id of it. An unknown one is created, if the key may create tenants and the id has no white space at an end and no invisible character. A tenant's own key can leave it out. */
     tenant?: string;
     /** What the event happened to, such as an order. Its events are numbered. Without it there is no order. */
@@ -4326,6 +4372,10 @@ export type EventTraceAnswer = {
     channels: Array<string> | null;
     occurred_at: string;
     erased: boolean;
+    /** Absent: none, or erased. */
+    headers?: Record<string, string>;
+    /** The payload versions of its older forms. Absent: none, or erased. */
+    versions?: Array<string>;
   };
   endpoints: Array<{
     webhook_id: string;
@@ -4477,6 +4527,8 @@ export type EventTraceAnswer = {
     throttled_until?: string;
     /** The endpoint's `max_per_second`, while the delivery waits for that. `next.at` is then an estimate. */
     rate_limit?: number;
+    /** The endpoint's when the event occurred. */
+    payload_version?: string;
     /** Of `waiting_for_code`: how the transformation failed. */
     code_error?: string;
   }>;
@@ -4550,6 +4602,10 @@ export type OwnerSend = {
   event_id?: string;
   /** Names such as `project_7`. An endpoint with `channels` gets the event only if they have one in common. They are not part of the envelope. */
   channels?: Array<string> | null;
+  /** Headers for each request of this event, or attributes at a queue. They are not signed, and an endpoint's own header of the same name wins. */
+  headers?: Record<string, string> | null;
+  /** Older forms of `data`, by payload version. An endpoint gets the form of its own version, else of the next later one here, else `data`. */
+  versions?: Record<string, unknown> | null;
 };
 
 export type OwnerSendAnswer = {
@@ -4578,6 +4634,10 @@ export type OwnerSendBatch = {
     event_id?: string;
     /** Names such as `project_7`. An endpoint with `channels` gets the event only if they have one in common. They are not part of the envelope. */
     channels?: Array<string> | null;
+    /** Headers for each request of this event, or attributes at a queue. They are not signed, and an endpoint's own header of the same name wins. */
+    headers?: Record<string, string> | null;
+    /** Older forms of `data`, by payload version. An endpoint gets the form of its own version, else of the next later one here, else `data`. */
+    versions?: Record<string, unknown> | null;
   }>;
 };
 
@@ -4768,6 +4828,13 @@ export type BrandingPut = {
   support?: string | null;
   /** The origins that may embed the portal in an iframe: `https://app.example.com`, or `https://*.example.com` for all subdomains. */
   embed_origins?: Array<string>;
+};
+
+export type PayloadVersionPut = {
+  /** The oldest first. An empty list turns versions off. */
+  versions: Array<string>;
+  /** Removes versions that are in use. Their endpoints move to the next later version. */
+  force?: boolean;
 };
 
 export type PortalOptionPut = {

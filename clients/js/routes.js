@@ -86,6 +86,8 @@ export const routesOf = ({ call, list }) => ({
     search: (query) => list(["v1", "events"], query),
     createBatch: (body, options) => call("POST", ["v1", "events", "batch"], { body, ...options }),
     get: (eventId) => call("GET", ["v1", "events", eventId]),
+    getVersion: (eventId, payloadVersion) =>
+      call("GET", ["v1", "events", eventId, "versions", payloadVersion]),
     list: (tenant, query) => list(["v1", "tenants", tenant, "events"], query),
     listen: (query) => call("GET", ["v1", "listen"], { query }),
     trace: (eventId) => call("GET", ["v1", "events", eventId, "trace"]),
@@ -157,6 +159,10 @@ export const routesOf = ({ call, list }) => ({
     put: (body) => call("PUT", ["v1", "branding"], { body }),
     get: () => call("GET", ["v1", "branding"]),
     delete: () => call("DELETE", ["v1", "branding"]),
+  },
+  payloadVersions: {
+    put: (body) => call("PUT", ["v1", "payload-versions"], { body }),
+    get: () => call("GET", ["v1", "payload-versions"]),
   },
   portalOptions: {
     put: (body) => call("PUT", ["v1", "portal-options"], { body }),

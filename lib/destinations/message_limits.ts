@@ -8,6 +8,8 @@ import { kindOf } from "./kinds.ts";
 /** The id, the timestamp, the signature, the type, and the mark of a test. */
 const OWN_ATTRIBUTES = 5;
 const SVIX_ATTRIBUTES = 3;
+/** SNS acts on some attributes of such a name. */
+const AWS_NAME = /^aws\./;
 
 /** The settings that add attributes, and how many each adds. */
 const addedBy = ({ header_names, legacy_signature: legacy, svix_headers }: EndpointRow): [string, number][] =>
@@ -26,6 +28,41 @@ function whyNoRoom(row: EndpointRow, more: number): string | null {
   return room === 0
     ? `cannot be set for ${title}, whose messages have no attributes`
     : `would add ${count} attributes in all, and a message of ${title} has room for ${room}`;
+}
+
+/** Carries, as a JSON object, the headers of an event that cannot be attributes of their own. */
+const OVERFLOW_ATTRIBUTE = "webhook-headers";
+
+/**
+ * An event's headers as its endpoint's kind can carry them. Their producer cannot know the endpoints, so a header that
+ * has no room or an unfit name must not fail the delivery. The place of a test's mark is free for those.
+ * @param ofCode the lower-case names that the endpoint's transformation adds
+ */
+export function fitAttributes(
+  row: EndpointRow,
+  headers: EndpointHeaders,
+  ofCode: readonly string[],
+  isTest: boolean,
+): EndpointHeaders {
+  const rules = kindOf(row).configuration?.attributes;
+  if (rules === undefined) return headers;
+  const taken = [...settingNames(row), ...ofCode];
+  const added = ofCode.filter((name) => !OF_TRANSPORT.has(name) && !settingNames(row).includes(name)).length;
+  const room = addedBy(row).reduce(
+    (left, [, one]) => left - one,
+    rules.max - OWN_ATTRIBUTES - added + (isTest ? 0 : 1),
+  );
+  if (room <= 0) return {};
+  const entries = Object.entries(headers),
+    fit = entries.filter(([given]) => {
+      const name = given.toLowerCase();
+      return !rules.isOption?.(name) && !AWS_NAME.test(name) &&
+        !taken.includes(rules.headerName?.(name, taken) ?? name) &&
+        !rules.review?.({ [name]: null }, row.destination).some(({ isError }) => isError);
+    });
+  if (fit.length === entries.length && fit.length <= room) return headers;
+  const own = fit.slice(0, room - 1), rest = entries.filter((entry) => !own.includes(entry));
+  return { ...Object.fromEntries(own), [OVERFLOW_ATTRIBUTE]: JSON.stringify(Object.fromEntries(rest)) };
 }
 
 /** The settings that cannot work beside the endpoint's `destination`. */

@@ -76,10 +76,11 @@ export function buildEnvelope(e: EnvelopeParts): Uint8Array<ArrayBuffer> {
   return bytes;
 }
 
-function tooLarge(length: number): ApiError {
+/** @param path the field that has brought the event over its limit */
+export function tooLarge(length: number, path: string = "data"): ApiError {
   return invalidRequest(
     [{
-      path: "data",
+      path,
       message: `makes an event of ${length} bytes; at most ${MAX_ENVELOPE_BYTES} are allowed`,
     }],
     "Send a smaller event: put the content elsewhere and refer to it.",

@@ -28,9 +28,13 @@ const DATA_FIELD = ',"data":';
 const QUOTE = 0x22, BACKSLASH = 0x5c, SPACE = 0x20;
 const decoder = new TextDecoder();
 
-/** The JSON text of an envelope's `data`, with the characters in place of their escapes. */
+/** A JSON text with the characters in place of their escapes. */
+export const jsonTextOf = (json: Uint8Array): string =>
+  json.includes(BACKSLASH) ? unescaped(json) : decoder.decode(json);
+
+/** The same of an envelope's `data`. */
 export function dataTextOf(envelope: Uint8Array): string {
-  const text = envelope.includes(BACKSLASH) ? unescaped(envelope) : decoder.decode(envelope);
+  const text = jsonTextOf(envelope);
   return text.slice(text.indexOf(DATA_FIELD) + DATA_FIELD.length, -1);
 }
 

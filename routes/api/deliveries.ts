@@ -38,6 +38,9 @@ import { idOf, type Route, route, type Uses } from "../server/table.ts";
 import { showTransformed } from "./transformations.ts";
 import { deliveryShown, exchangeShown, showOne, showWithExchange } from "./endpoints/delivery_shown.ts";
 import { deliveryFilters, listDeliveries } from "./endpoints/list_deliveries.ts";
+import { rankAt, VERSION_HEADER, versionName, versionNamed } from "../../lib/events/payload_versions.ts";
+import { readVersions } from "../../lib/store/events/version_list.ts";
+import { readSentEvent } from "./endpoints/sent_event.ts";
 
 const params = { webhook_id: idOf("endpoint") };
 const queued = z.object({ queued: z.int() });
@@ -60,11 +63,16 @@ const testBody = z.strictObject({
     description:
       "Replaces the example. It is sent exactly as written, even null, and is not checked against the type's schema. Needs `webhooks:manage`.",
   }),
+  payload_version: versionName.optional().meta({
+    description:
+      "Sends the example of this version, and leaves the endpoint's unchanged. Default: the endpoint's.",
+  }),
 });
 
 /**
  * A type's example, as the scope sees the type.
  * @param viewer who asks. A type that they are not shown is unknown.
+ * @param rank of the payload version. Default: the last.
  * @throws ApiError 400
  */
 export async function exampleOf(
@@ -72,10 +80,11 @@ export async function exampleOf(
   scope: Scope,
   type: string,
   viewer?: Viewer,
+  rank: number = Infinity,
 ): Promise<Example> {
   const own = (await typeSeen(kv, scope, type))?.row, builtIn = catalogue.get(type);
   if (own !== undefined && (viewer === undefined || isShownTo(viewer, own))) {
-    const { exampleText } = documented(own);
+    const { exampleText } = documented(own, { listed: await readVersions(kv), rank });
     return { type, data: exampleText === "null" ? {} : readJson(exampleText) };
   }
   if (builtIn !== undefined) return { type, data: builtIn.example };
@@ -136,7 +145,11 @@ export async function audit(
   });
 }
 
-type Needs = AuditDeps & PageDeps & TypeDeps & Uses<"eventTypes" | "deliveries" | "exchanges">;
+type Needs =
+  & AuditDeps
+  & PageDeps
+  & TypeDeps
+  & Uses<"eventTypes" | "deliveries" | "exchanges" | "versionList">;
 
 export const deliveryRoutes: Route<Needs>[] = [
   route({
@@ -174,7 +187,20 @@ export const deliveryRoutes: Route<Needs>[] = [
       const row = await attemptOf(services.kv, webhook_id, delivery_id);
       const transformed = await showTransformed(services.kv, endpoint, row, key);
       const shown = await showWithExchange(services, endpoint, row, key);
-      return { body: { ...shown, sent_as: requestFormatOf(row), transformed } };
+      const sent = await readSentEvent(services, endpoint, row, key, transformed?.headers);
+      if (shown.request && sent) {
+        const spellings = [...shown.request.header_spellings ?? [], ...sent.spellings];
+        shown.request.headers = { ...sent.headers, ...shown.request.headers };
+        if (spellings.length > 0) shown.request.header_spellings = spellings;
+      }
+      const payload_version = sent?.version ?? shown.request?.headers[VERSION_HEADER];
+      return {
+        body: {
+          ...shown,
+          sent_as: { ...requestFormatOf(row), ...payload_version && { payload_version } },
+          transformed,
+        },
+      };
     },
   }),
   route({
@@ -258,17 +284,23 @@ export const deliveryRoutes: Route<Needs>[] = [
     payloads: EVENT_DATA,
     response: tested,
     status: 200,
-    handler: async ({ params: { webhook_id }, body: { type }, json, endpoint, key, services }) => {
+    handler: async (
+      { params: { webhook_id }, body: { type, payload_version }, json, endpoint, key, services },
+    ) => {
       live(endpoint);
       const data = json && membersOf(json)?.get("data");
       // Signing any payload is as powerful as knowing the secret.
       if (data) demand(key, "webhooks:manage");
+      const rank = payload_version
+        ? versionNamed(await readVersions(services.kv), payload_version).rank
+        : rankAt(endpoint);
       const example = type === undefined
         ? HELLO
-        : await exampleOf(services, scopeOfEndpoint(endpoint), type, key);
+        : await exampleOf(services, scopeOfEndpoint(endpoint), type, key, rank);
       const extra = await audit(services, "webhook.tested", endpoint, key);
       const { row, answer } = await services.deliveries.test(webhook_id, extra, {
         ...example,
+        rank,
         ...data && { data },
       });
       const until = throttledUntil(endpoint, services.now());

@@ -12,11 +12,12 @@ import { isOfPortal } from "../../actors/accounts/portal/portal.ts";
 import { requestFormat } from "../../actors/accounts/endpoints/settings/request_format.ts";
 import type { Listener } from "../../actors/delivery/listeners/listeners.ts";
 import { type Route, route, type Uses } from "../server/table.ts";
+import { versionName, versionNamed } from "../../lib/events/payload_versions.ts";
 
 /** The longest place names a hundred events. */
 const MAX_AFTER = 4_096;
 
-export const listenRoutes: Route<TypeDeps & Uses<"guard" | "listeners">>[] = [
+export const listenRoutes: Route<TypeDeps & Uses<"guard" | "listeners" | "versionList">>[] = [
   route({
     method: "GET",
     path: "/v1/listen",
@@ -46,6 +47,9 @@ export const listenRoutes: Route<TypeDeps & Uses<"guard" | "listeners">>[] = [
       svix_headers: z.enum(["true", "false"]).optional().meta({
         description: "As an endpoint has it. Default: what a new endpoint of the tenant gets.",
       }),
+      payload_version: versionName.optional().meta({
+        description: "As an endpoint has it. Default: the last.",
+      }),
     },
     response: z.object({
       requests: z.array(
@@ -72,6 +76,8 @@ export const listenRoutes: Route<TypeDeps & Uses<"guard" | "listeners">>[] = [
         if (errors.length > 0) throw invalidRequest(errors);
       }
       const defaults = tenant.policy.endpoint_defaults;
+      const { payload_version: wanted } = query,
+        listed = await services.versionList.withNames(wanted ? [wanted] : []);
       const listener: Listener = {
         tenant: tenant.id,
         name: isOfPortal(key) ? "portal" : key.id,
@@ -82,6 +88,7 @@ export const listenRoutes: Route<TypeDeps & Uses<"guard" | "listeners">>[] = [
           ...(query.body ?? defaults?.body) === "data" && { body: "data" },
           ...(query.svix_headers ?? String(defaults?.svix_headers)) === "true" && { svix_headers: true },
         },
+        version: wanted ? versionNamed(listed, wanted) : listed.at(-1),
         serviceEvents: tenant.policy.endpoint_events,
       };
       return { body: await services.listeners.hear(listener, query.after ?? null) };

@@ -3,7 +3,7 @@ import * as z from "zod";
 import { createsTenantOfPath, partnerOf, principalOf } from "../../actors/accounts/principal.ts";
 import { createNamedTenant, type TenantDeps } from "../../actors/ingest/resolve_tenants.ts";
 import { senderOf } from "../../actors/ingest/sender.ts";
-import { newEvent, ownerKey } from "../../actors/ingest/event_schema.ts";
+import { extrasIn, newEvent, ownerKey } from "../../actors/ingest/event_schema.ts";
 import { invalidRequest, notFound } from "../../lib/errors.ts";
 import type { TenantId } from "../../lib/ids.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
@@ -16,6 +16,7 @@ import type { Appended } from "../../actors/outbox/owner.ts";
 import {
   appendCustom,
   appendCustomBatch,
+  checkEvent,
   type CustomEvent,
   customOwner,
   MAX_BATCH_EVENTS,
@@ -120,9 +121,9 @@ export const ownerRoutes: Route<Needs>[] = [
  * @param path prefix of the error paths
  */
 function asWritten(event: z.output<typeof newEvent>, json: JsonText, path: string): CustomEvent {
-  const data = membersOf(json)?.get("data");
+  const members = membersOf(json)!, data = members.get("data");
   if (data === undefined) throw invalidRequest([{ path: `${path}data`, message: "is required" }]);
-  return { type: event.type, data, event_id: event.event_id, channels: event.channels };
+  return { type: event.type, data, event_id: event.event_id, channels: event.channels, ...extrasIn(members) };
 }
 
 function allAsWritten(events: z.output<typeof newEvent>[], json: JsonText): CustomEvent[] {
@@ -148,8 +149,8 @@ async function createOnFirstUse(
   customOwner(params.tenant_id, params.key);
   const { types } = depsOf(services, key, budget),
     events = await budget.run(cuttingMs(3 * json!.parsedChars), readEvents);
-  for (const [i, { type, data }] of events.entries()) {
-    await types.check(partnerOf(principal) ?? "platform", type, data, pathOf(i), budget);
+  for (const [i, event] of events.entries()) {
+    await checkEvent(types, partnerOf(principal) ?? "platform", event, pathOf(i), budget);
   }
   return (await createNamedTenant(services, admission!, params.tenant_id)).id;
 }

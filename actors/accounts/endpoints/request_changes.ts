@@ -23,6 +23,7 @@ const KIND_BY_FIELD: Readonly<Record<string, ChangeKind>> = {
   legacy_signature: "signatures",
   "transformation.code": "code",
   body: "format",
+  payload_version: "format",
   svix_headers: "format",
   timeout_seconds: "timeout",
   success_statuses: "success_statuses",

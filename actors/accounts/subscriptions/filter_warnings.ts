@@ -25,6 +25,10 @@ import type { TypeDeps } from "./check_subscriptions.ts";
 import { isShownTo, type Viewer } from "../../event_types/labels.ts";
 import { holds } from "../reach.ts";
 import { filterInputOf } from "../../../lib/events/raw_json.ts";
+import { inVersion, rankAt } from "../../../lib/events/payload_versions.ts";
+import { payloadBytes } from "../../../lib/store/events/payload/extras.ts";
+import { readVersions } from "../../../lib/store/events/version_list.ts";
+import { documented } from "../../event_types/documented.ts";
 
 const MAX_TYPES = 30, MAX_TYPE_CHARS = 512 * 1024;
 const MAX_EVENTS_SEARCHED = 100, MAX_EVENTS = 20;
@@ -72,13 +76,15 @@ async function evidenceOfTypes(
   };
   const known = await d.eventTypes.names(scopeName(scope));
   const own = await budget.run(QUICK_MS, () => typesTaken(events, [...known]));
+  const view = { listed: await readVersions(d.kv), rank: rankAt(endpoint) };
   let chars = 0, read = 0, hasHidden = false;
   for (; read < Math.min(own.length, MAX_TYPES) && chars < MAX_TYPE_CHARS; read++) {
     const type = (await typeSeen(d.kv, scope, own[read]!))?.row;
     if (type === undefined) continue;
-    chars += type.schemaText.length + type.exampleText.length;
+    const { schemaText, exampleText } = view.listed.length === 0 ? type : documented(type, view);
+    chars += schemaText.length + exampleText.length;
     if (!isShownTo(viewer, type)) hasHidden = true;
-    else await add(() => readsSchemas ? JSON.parse(type.schemaText) : {}, () => JSON.parse(type.exampleText));
+    else await add(() => readsSchemas ? JSON.parse(schemaText) : {}, () => JSON.parse(exampleText));
   }
   // Who filters `*` means the application's own events. Built-in fields such as `status` would only mislead.
   const builtIn = events[0] === "*"
@@ -106,13 +112,14 @@ async function recentData({ kv }: TypeDeps, endpoint: Receiver, budget: Budget):
     ];
     const deleted = await ofDeletedOwners(kv, page);
     for (const event of page) {
-      loadedBytes += event.body?.length ?? 0;
+      loadedBytes += payloadBytes(event);
       if (event.body === null || deleted.has(event.key) || filtered(event, endpoint) !== null) continue;
       if (endpoint.events[0] === "*" && event.kind === "platform") continue;
       if (parsedBytes > MAX_PARSED_BYTES) return found;
-      parsedBytes += event.body.length;
-      budget.willRead?.(event.body.length);
-      const envelope = await readLargeJson(new TextDecoder().decode(event.body), budget.run);
+      const body = inVersion(event, rankAt(endpoint)).body!;
+      parsedBytes += body.length;
+      budget.willRead?.(body.length);
+      const envelope = await readLargeJson(new TextDecoder().decode(body), budget.run);
       found.push(await filterInputOf((envelope.value as { data: unknown }).data, event.raw_type, budget.run));
     }
   }

@@ -10,6 +10,7 @@ import type { Kv } from "../../../lib/store/kv.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import { type Page, type PageRequest, rangeOf, readPage, type TimeWindow } from "./page.ts";
+import { payloadBytes } from "../../../lib/store/events/payload/extras.ts";
 
 /** A page of events with their payloads ends once it has this much. */
 export const MAX_PAGE_PAYLOAD_BYTES = 8 * 2 ** 20;
@@ -76,8 +77,8 @@ export async function* envelopesOf(
   let bytes = 0;
   for (const { key, row } of events) {
     if (bytes >= fitted(MAX_PAGE_PAYLOAD_BYTES, d)) return;
-    const body = await bodyOf(key, row);
-    bytes += body?.length ?? 0;
-    yield body;
+    const payload = await bodyOf(key, row);
+    bytes += payloadBytes(payload);
+    yield payload?.body ?? null;
   }
 }

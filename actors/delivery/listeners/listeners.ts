@@ -28,6 +28,10 @@ import { headersOf } from "../pipeline/request.ts";
 import { ofDeletedOwners } from "../matching/erased_events.ts";
 import { advance, parsePlace, type Place, placeNow, placeText } from "./place.ts";
 import { Waits } from "./waits.ts";
+import { inVersion } from "../../../lib/events/payload_versions.ts";
+import { ownHeadersOf } from "../model/event_request.ts";
+import type { PayloadVersion } from "../../../lib/store/rows/payload_versions.ts";
+import { payloadBytes } from "../../../lib/store/events/payload/extras.ts";
 
 export interface Listener {
   tenant: TenantId;
@@ -40,6 +44,8 @@ export interface Listener {
   identity: IdentityId | null;
   /** Absent: the envelope, without `svix-*` headers. */
   format?: Format;
+  /** Absent: the installation has none. */
+  version?: PayloadVersion | undefined;
   /** The tenant's `policy.endpoint_events`. */
   serviceEvents?: boolean | undefined;
 }
@@ -166,21 +172,24 @@ export class Listeners {
         const event = events.get(key);
         if (!event?.body || deleted.has(key)) continue; // erased
         if (listener.serviceEvents === false && isServiceEvent(event)) continue;
-        requests.push(this.#requestOf(event, listener.format ?? {}, sign));
-        bytes += event.body.length;
+        requests.push(this.#requestOf(event, listener, sign));
+        bytes += payloadBytes(event);
       }
     }
     return { requests, place: advance(place, passed, all, now()), all };
   }
 
-  #requestOf(event: StoredEvent, format: Format, sign: Signer): ListenedRequest {
+  #requestOf(event: StoredEvent, { format = {}, version }: Listener, sign: Signer): ListenedRequest {
     const { signingTime, userAgent } = this.d;
-    const body = bodyFor(format, event);
+    const body = bodyFor(format, inVersion(event, version?.rank ?? Infinity));
     const headers = headersOf({ id: event.id, body }, [sign], signingTime(), userAgent);
     addFormatHeaders(headers, format, event);
     return {
       type: typeSent(event),
-      headers,
+      // A test has the version of the endpoint that it was for.
+      headers: event.type === "webhook.test"
+        ? headers
+        : { ...ownHeadersOf({ ...event, version: version?.name }), ...headers },
       body: new TextDecoder("utf-8", { ignoreBOM: true }).decode(body),
     };
   }

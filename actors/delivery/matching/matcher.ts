@@ -1,6 +1,6 @@
 /**
  * Whether endpoints receive an event, by the rules of `lib/events/match.ts` and then by their filters. Fan-out, replay, recovery and trace ask here
- * (S1). An event's data is read once for all endpoints, and only if a filter needs it. The work is done in short pieces (L1), and tenants
+ * (S1). An event's data is read once for all endpoints of a payload version, and only if a filter needs it. The work is done in short pieces (L1), and tenants
  * take turns (F1). A long list of endpoints is indexed by its filters, so that an event is judged by few of them.
  */
 import { invariant } from "../../../lib/errors.ts";
@@ -18,10 +18,12 @@ import { StepMeter } from "../../../lib/step_meter.ts";
 import { HANDOVER_AFTER_MS } from "../../../lib/store/rows/jobs.ts";
 import { shareKeyOfEvent } from "../model/share_key.ts";
 import { filterInputOf } from "../../../lib/events/raw_json.ts";
+import { formOfRank, inVersion, rankAt } from "../../../lib/events/payload_versions.ts";
+import { payloadBytes } from "../../../lib/store/events/payload/extras.ts";
 
 /** What says no. Null: the endpoint receives the event. No filter says no to an event whose payload is gone. */
 export type Verdict = FilterVerdict | { rule: Mismatch };
-export type Receiver = MatchEndpoint & Pick<EndpointRow, "filter">;
+export type Receiver = MatchEndpoint & Pick<EndpointRow, "filter" | "payload_pins">;
 type Targets = readonly { row: Receiver }[];
 
 /** As `ROUND_MS`. It is shorter, for filters may have work all the time, and a delivery takes many rounds. */
@@ -61,7 +63,15 @@ export class Matcher {
   async verdicts(event: StoredEvent, targets: Targets): Promise<Verdict[]> {
     if (!needsData(event, targets)) return targets.map(({ row }) => byRules(event, row));
     const run = this.#runnerFor(event);
-    return await this.#judge(event, await dataOf(event, run), targets, run);
+    if (!event.extras?.forms.length) return await this.#judge(event, await dataOf(event, run), targets, run);
+    const verdicts = targets.map(({ row }) => byRules(event, row));
+    for (const [rank, places] of placesByForm(event, targets)) {
+      const some = places.map((i) => targets[i]!);
+      if (!needsData(event, some)) continue;
+      const judged = await this.#judge(event, await dataOf(inVersion(event, rank), run), some, run);
+      places.forEach((place, i) => verdicts[place] = judged[i] ?? null);
+    }
+    return verdicts;
   }
 
   /**
@@ -78,6 +88,14 @@ export class Matcher {
     const run = this.#runnerFor(event),
       data = await dataOf(event, run),
       index = await this.#indexOf(all, run);
+    if (event.extras?.forms.length) {
+      const found = new Set(index?.candidates(data));
+      for (const { rank } of index === null ? [] : event.extras.forms) {
+        index!.candidates(await dataOf(inVersion(event, rank), run)).forEach((place) => found.add(place));
+      }
+      const targets = index === null ? all : [...found].sort((a, b) => a - b).map((i) => all[i]!);
+      return { targets, verdicts: await this.verdicts(event, targets) };
+    }
     const targets = index?.candidates(data).sort((a, b) => a - b).map((i) => all[i]!) ?? all;
     return { targets, verdicts: await this.#judge(event, data, targets, run) };
   }
@@ -148,7 +166,7 @@ export class Matcher {
   /** Runs the pieces of one event's work. */
   #runnerFor(event: StoredEvent): Run {
     const whose = shareKeyOfEvent(event);
-    let usedMs = headStartMs(event.body?.length ?? 0);
+    let usedMs = headStartMs(payloadBytes(event));
     return async (worstMs, work) => {
       const turn = this.d.pacer?.turn(whose, usedMs), endTurn = turn && await turn;
       const opened = this.#gate.enter(whose);
@@ -168,6 +186,10 @@ export class Matcher {
 
 const needsData = (event: StoredEvent, targets: Targets): boolean =>
   event.body !== null && targets.some(({ row }) => row.filter && filtered(event, row) === null);
+
+/** The positions of endpoints by the rank of the form that they get. That of `data` is Infinity. */
+const placesByForm = (event: StoredEvent, targets: Targets): Map<number, number[]> =>
+  Map.groupBy(targets.keys(), (i) => formOfRank(event, rankAt(targets[i]!.row, event.at))?.rank ?? Infinity);
 
 function dataOf(event: StoredEvent, run: Run): Promise<unknown> {
   const { raw_type } = event, stored = storedDataOf(event, run);

@@ -20,6 +20,9 @@ import { mayBeTransformed, type Transformer } from "../transform/transformer.ts"
 import { request, type RequestDeps } from "./request.ts";
 import { applyDeliveryControl } from "../model/delivery_control.ts";
 import { missingEvents } from "./record_losses.ts";
+import { eventFor } from "../model/event_request.ts";
+import { rankAt } from "../../../lib/events/payload_versions.ts";
+import type { VersionList } from "../../../lib/store/events/version_list.ts";
 
 export interface DeliverDeps extends RequestDeps {
   now(): number;
@@ -27,6 +30,7 @@ export interface DeliverDeps extends RequestDeps {
   /** Counts how often others may have taken this instance for dead (`Heartbeat.life`). */
   life(): number;
   transformer: Transformer;
+  versionList: VersionList;
   exchanges: Pick<Exchanges, "sealRequestIds">;
   /** The tenant's `retention.events_days` in ms, at most the replay window. */
   windowOf(event: StoredEvent): Promise<number>;
@@ -125,8 +129,12 @@ const claimSuffices = ({ claim, target }: Delivery, at: number): boolean =>
 
 /** Makes the attempt: transforms, opens the secret, signs, POSTs. Rejects only for a fault of the store. */
 export async function attempt(delivery: Delivery, d: DeliverDeps, limits: RequestLimits): Promise<Result> {
-  const hasCode = mayBeTransformed(delivery.target.row, delivery.event!);
-  const output = hasCode ? await d.transformer.outputFor(delivery) : null;
+  const { row } = delivery.target;
+  let event = delivery.event!;
+  // A change of the version that commits late, or comes from a clock that is behind, must not reach a retry (O3).
+  if (event.extras?.forms.length) delivery.item.rank ??= rankAt(row, event.at);
+  if (event.extras || row.payload_pins) event = await eventFor(d, row, event, delivery.item.rank);
+  const output = mayBeTransformed(row, event) ? await d.transformer.outputFor(delivery, event) : null;
   if (output !== null && "kind" in output) return output;
   // A slot that the claim is too short to use would be lost.
   const waits = isSlow(delivery.target.row) && claimSuffices(delivery, d.now())
@@ -146,7 +154,7 @@ export async function attempt(delivery: Delivery, d: DeliverDeps, limits: Reques
     if (isOutdated(delivery, now) && await isErased(delivery, now, d.kv)) return false;
     return !isThrottled(now) && !hasUnsubscribed(now, delivery.event!);
   };
-  const sent = await request(delivery.target, delivery.event!, at, d, {
+  const sent = await request(delivery.target, event, at, d, {
     wanted,
     output,
     run: delivery.item.first,

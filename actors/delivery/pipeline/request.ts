@@ -23,6 +23,8 @@ import type { Target } from "../model/target.ts";
 import { JSON_TYPE } from "../transform/body.ts";
 import type { Output } from "../transform/made.ts";
 import { CHALLENGE_HEADER, CHALLENGE_RESPONSE_HEADER } from "../../../lib/signing/challenge.ts";
+import { type EventForEndpoint, eventHeadersFor } from "../model/event_request.ts";
+import { normalHeaders, spellingsOf } from "../../../lib/http/endpoint_headers.ts";
 
 export interface RequestDeps {
   kv: Kv;
@@ -58,7 +60,7 @@ export type Requested = Sent & { exchange?: Kept };
  */
 export async function request(
   target: Target,
-  event: Attempt["event"] & Payload,
+  event: Attempt["event"] & Payload & Pick<EventForEndpoint, "extras" | "version">,
   at: number,
   d: RequestDeps,
   { wanted = () => true, test = false, output = null, challenge, run = 1 }: How = {},
@@ -82,6 +84,9 @@ export async function request(
   if (challenge) headers[CHALLENGE_HEADER] = challenge;
   addFormatHeaders(headers, target.row, event);
   if (output !== null) headers["content-type"] = output.headers["content-type"] ?? JSON_TYPE;
+  const ofEvent = event.extras || event.version ? eventHeadersFor(target.row, event, output?.headers) : null;
+  if (test) Object.assign(headers, ofEvent);
+  const unshared = ofEvent === null ? output?.headers : { ...normalHeaders(ofEvent), ...output?.headers };
   const endpoint = target.row.id, url = secrets.url ?? target.row.url;
   const stillWanted = async () => {
     const now = await d.directory.current(target);
@@ -93,9 +98,9 @@ export async function request(
   const built = kind.buildRequest({
     url,
     trusted,
-    // The code's own are kept with its output, and not with an exchange: attempts of other events share that.
-    headers: output === null ? headers : { ...output.headers, ...headers },
-    spellings: spellingsFor(target.row, output),
+    // Those of the event and of the code are not kept with an exchange: attempts of other events share that.
+    headers: unshared === undefined ? headers : { ...unshared, ...headers },
+    spellings: spellingsFor(target.row, output, ofEvent),
     body,
     endpoint,
     timeoutMs: timeoutMsOf(target.row),
@@ -140,7 +145,8 @@ export async function request(
 }
 
 /** Where several sources set a header, the source of its value also spells its name. */
-const spellingsFor = (row: EndpointRow, output: Output | null): string[] => [
+const spellingsFor = (row: EndpointRow, output: Output | null, ofEvent: object | null): string[] => [
+  ...ofEvent === null ? [] : spellingsOf(Object.keys(ofEvent)),
   ...output?.spellings?.filter((name) => !row.header_names?.includes(name.toLowerCase())) ?? [],
   ...settingSpellings(row),
 ];

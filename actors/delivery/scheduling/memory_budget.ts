@@ -12,6 +12,7 @@ import type { FanoutJob, Job } from "../../../lib/store/rows/jobs.ts";
 import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import type { Delivery } from "../model/delivery.ts";
 import { shareKeyOfEndpoint, shareKeyOfEvent } from "../model/share_key.ts";
+import { payloadBytes } from "../../../lib/store/events/payload/extras.ts";
 
 /** Deliveries that a tenant alone keeps in memory for each one that may be under way. */
 const IN_MEMORY_FACTOR = 4;
@@ -83,22 +84,22 @@ export class MemoryBudget {
 
   /** The part of the budget for payloads that a delivery takes, from 0 to 1. */
   partOf({ event }: Delivery): number {
-    return (event?.body?.length ?? 0) / this.#bytes.total;
+    return payloadBytes(event) / this.#bytes.total;
   }
 
   enter({ target, event }: Delivery): void {
-    this.#change(shareKeyOfEndpoint(target.row), 1, event?.body?.length ?? 0);
+    this.#change(shareKeyOfEndpoint(target.row), 1, payloadBytes(event));
   }
 
   leave({ target, event }: Delivery): void {
-    this.#change(shareKeyOfEndpoint(target.row), -1, -(event?.body?.length ?? 0));
+    this.#change(shareKeyOfEndpoint(target.row), -1, -payloadBytes(event));
   }
 
   /** Promises room to events of a commit. @returns what gives it back. */
   promiseEvents(events: readonly StoredEvent[]): () => void {
-    for (const event of events) this.#change(shareKeyOfEvent(event), 1, event.body!.length);
+    for (const event of events) this.#change(shareKeyOfEvent(event), 1, payloadBytes(event));
     return () => {
-      for (const event of events) this.#change(shareKeyOfEvent(event), -1, -event.body!.length);
+      for (const event of events) this.#change(shareKeyOfEvent(event), -1, -payloadBytes(event));
     };
   }
 

@@ -35,8 +35,11 @@ export interface TransformerDeps extends CommitDeps, MemoryDeps {
 }
 
 export interface Transformer {
-  /** What to send; null: the envelope. Or how the attempt ends without a request. Rejects when the store does. */
-  outputFor(delivery: Delivery): Promise<Output | Result | null>;
+  /**
+   * What to send; null: the envelope. Or how the attempt ends without a request. Rejects when the store does.
+   * @param event in the endpoint's payload version
+   */
+  outputFor(delivery: Delivery, event: StoredEvent): Promise<Output | Result | null>;
   /** The same for a test, with the rows that keep it. @throws ApiError 409 for an error of the code, 503 */
   outputForTest(
     endpoint: EndpointRow,
@@ -72,8 +75,8 @@ export function makeTransformer(d: TransformerDeps): Transformer {
     return { endpoint, ...stored, envelope: event.body, rawType: event.raw_type };
   }
 
-  async function outputFor(delivery: Delivery): Promise<Output | Result | null> {
-    const { target: { row }, item } = delivery, event = delivery.event!;
+  async function outputFor(delivery: Delivery, event: StoredEvent): Promise<Output | Result | null> {
+    const { target: { row }, item } = delivery;
     const ref = { tenant: event.tenant, event: event.key, endpoint: row.id };
     const gone = (): Result => ({ kind: "dead", delivery, error: "event_unavailable", at: d.now() });
     const found = await d.kv.getMany([

@@ -26,11 +26,15 @@ import { indexWrites } from "../../../lib/store/events/event_index.ts";
 import { eventWrites } from "../../../lib/store/events/event_store.ts";
 import { isUnverified } from "../../../lib/store/rows/endpoints.ts";
 import { VERIFY_FIRST } from "../model/target.ts";
+import { eventFor } from "../model/event_request.ts";
+import { rankAt } from "../../../lib/events/payload_versions.ts";
 
-export interface TestDeps
-  extends
-    FailureIndexDeps,
-    Pick<DeliverDeps, "directory" | "secrets" | "http" | "userAgent" | "now" | "signingTime"> {
+export interface TestDeps extends
+  FailureIndexDeps,
+  Pick<
+    DeliverDeps,
+    "directory" | "secrets" | "http" | "userAgent" | "now" | "signingTime" | "versionList"
+  > {
   authenticator: DeliverDeps["authenticator"];
   kv: DeliverDeps["kv"];
   committer: Committer;
@@ -53,6 +57,8 @@ export interface Example {
   data: unknown;
   /** Its id has the shape of Svix's API. */
   asMessage?: boolean;
+  /** Of the payload version that the request names. Default: the endpoint's. */
+  rank?: number;
 }
 export const HELLO: Example = { type: "webhook.test", data: { message: "hello" } };
 
@@ -110,7 +116,8 @@ export async function testDelivery(
     d.observer.tested?.(endpoint, row);
     return { row, answer: null };
   }
-  const sent = await request(target, event, started, d, { test: true, output });
+  const versioned = await eventFor(d, target.row, event, example.rank ?? rankAt(target.row));
+  const sent = await request(target, versioned, started, d, { test: true, output });
   const outcome = sent === "secret_unavailable"
     ? { kind: "failed" as const, error: sent, httpStatus: null }
     : sent.outcome;

@@ -7,6 +7,7 @@ import { type Kv, MAX_GET_MANY_KEYS } from "../../../lib/store/kv.ts";
 import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { ofDeletedOwners } from "../matching/erased_events.ts";
 import type { Matcher, Receiver } from "../matching/matcher.ts";
+import { payloadBytes } from "../../../lib/store/events/payload/extras.ts";
 
 export interface FilterTried {
   /** Fewer than `EVENTS_TRIED` where there are no more, or the time or the bytes were used up. */
@@ -33,13 +34,15 @@ export async function tryFilter(
     if (last.push(key) === EVENTS_TRIED) break;
   }
   const tried: FilterTried = { events: 0, passed: 0, others: 0, tooCostly: 0, clauses: new Map() };
+  // The filter is for future events, so past ones are tried in the endpoint's present version.
+  const current = { ...endpoint, payload_pins: endpoint.payload_pins?.map((pin) => ({ ...pin, from: 0 })) };
   let bytesLeft = d.isClockStill ? MAX_METERED_TRY_BYTES : Infinity;
   for (const until = d.clock() + TRY_MS; last.length > 0 && d.clock() < until && bytesLeft > 0;) {
     const page = [...(await loadEvents(d.kv, last.splice(0, MAX_GET_MANY_KEYS))).values()];
-    for (const { body } of page) bytesLeft -= body?.length ?? 0;
+    for (const event of page) bytesLeft -= payloadBytes(event);
     const deleted = await ofDeletedOwners(d.kv, page);
     for (const event of page.filter(({ key, body }) => body !== null && !deleted.has(key))) {
-      const verdict = await d.matcher.verdict(event, endpoint);
+      const verdict = await d.matcher.verdict(event, current);
       tried.events++;
       if (verdict === null) tried.passed++;
       else if (verdict.rule === "filter_too_costly") tried.tooCostly++;

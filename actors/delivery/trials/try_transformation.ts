@@ -16,6 +16,7 @@ import type { Made } from "../transform/made.ts";
 import { runCodeNow } from "../transform/output.ts";
 import { ownCodeRefused } from "../transform/own_code.ts";
 import { eventsWaiting } from "../transform/waiting_for_code.ts";
+import { inVersion, rankAt } from "../../../lib/events/payload_versions.ts";
 
 export interface Tried {
   /** Null: the endpoint has no event yet, and this is the one of a test. */
@@ -69,7 +70,9 @@ export async function tryOut(
   for (const key of [...wanted].slice(0, MAX_TRIED)) {
     const event = await loadEvent(d.kv, key), waiting = (await eventsWaiting(d.kv, endpoint, key))[0] === key;
     if (event?.body) {
-      tried.push({ id: event.id, type: event.type, waiting, ...await run(event.body, event.raw_type) });
+      // An event that waits keeps its version. The others stand for future events.
+      const { body } = inVersion(event, rankAt(endpoint, waiting ? event.at : Infinity));
+      tried.push({ id: event.id, type: event.type, waiting, ...await run(body!, event.raw_type) });
     }
   }
   if (tried.length > 0) return tried;

@@ -11,6 +11,7 @@ export type Description = Pick<
 
 const MAX_TEXT_CHARS = 256;
 const INDEX = /^\d{1,3}$/, PLAIN_NAME = /^[A-Za-z_][A-Za-z_-]{0,39}\d?$/;
+const EXTRA_NAME = /^((?:headers|versions)\.).*/s;
 /** The only message that quotes a payload ends with a key that occurs twice. Those of schemas quote the schema. */
 const QUOTED_KEY = /(the same key twice: line \d+, column \d+).*/s;
 
@@ -52,7 +53,11 @@ export const logFieldsOf = (
 ): LogFields => ({
   tenant_id,
   event_type: error.declaredNames === undefined ? null : type,
-  field: /^is (not allowed|not a known|given twice)/.test(reason) ? field?.replace(/[^.]*$/, "*") : field,
+  field: error.declaredNames === undefined && EXTRA_NAME.test(field ?? "")
+    ? field!.replace(EXTRA_NAME, "$1*")
+    : /^is (not allowed|not a known|given twice)/.test(reason)
+    ? field?.replace(/[^.]*$/, "*")
+    : field,
 });
 
 const textOf = (value: unknown): string | null =>
@@ -65,6 +70,7 @@ const textOf = (value: unknown): string | null =>
 function maskedPath({ path, message }: FieldError, declared: ReadonlySet<string> | undefined): string {
   const parts = path.slice(0, MAX_TEXT_CHARS).replace(/^events\.\d+\./, "").split(".");
   if (declared === undefined) {
+    if (EXTRA_NAME.test(parts.join("."))) return parts.join(".");
     if (parts.every((part) => PLAIN_NAME.test(part) || INDEX.test(part))) return parts.join(".");
     return path === "" ? "body" : "*";
   }

@@ -373,6 +373,8 @@ class _Endpoint(TypedDict):
 class Endpoint(_Endpoint, total=False):
     # Names that an earlier release stored and that are refused now. Absent when there is none.
     headers_not_sent: List[str]
+    # One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version.
+    payload_version: str
     # Certificates of `tls` that have expired, or do within 30 days. Absent when there is none.
     warnings: List[FieldWarning]
 
@@ -454,11 +456,15 @@ class AttemptTokenRequest(_AttemptTokenRequest, total=False):
     stored_with: SharedBody
 
 
-class AttemptSentAs(TypedDict):
+class _AttemptSentAs(TypedDict):
     # `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another.
     body: Literal["envelope", "data"]
     # Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another.
     svix_headers: bool
+
+
+class AttemptSentAs(_AttemptSentAs, total=False):
+    payload_version: str
 
 
 class _AttemptTransformed(TypedDict):
@@ -512,7 +518,7 @@ class _Attempt(TypedDict):
     request: Union[AttemptRequest, None]
     # The endpoint's response. Null: `response_missing` says why.
     response: Union[AttemptResponse, None]
-    # The endpoint's `body` and `svix_headers` when this attempt was made.
+    # The endpoint's `body` and `svix_headers` when this attempt was made, and its payload version when the event occurred.
     sent_as: AttemptSentAs
     # The transformation's output, which was sent in place of the envelope. Null: the envelope was sent, its payload is gone, or the key may not read events, or is of one identity.
     transformed: Union[AttemptTransformed, None]
@@ -616,6 +622,13 @@ class Branding(TypedDict):
     # A partner without branding of its own has the platform's. Null: there is none.
     set_by: Union[Literal["platform", "partner"], None]
     updated_at: Union[str, None]
+
+
+class PayloadVersionList(TypedDict):
+    # The oldest first. A new endpoint gets the last.
+    versions: List[str]
+    # By version: how many of the endpoints that the key can access are on it.
+    endpoints: Dict[str, int]
 
 
 class PortalOptions(TypedDict):
@@ -761,6 +774,8 @@ class _ListEndpointsForAllItem(TypedDict):
 class ListEndpointsForAllItem(_ListEndpointsForAllItem, total=False):
     # Names that an earlier release stored and that are refused now. Absent when there is none.
     headers_not_sent: List[str]
+    # One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version.
+    payload_version: str
     # Certificates of `tls` that have expired, or do within 30 days. Absent when there is none.
     warnings: List[FieldWarning]
     # Your own id of its tenant. Present in a list with `include_tenants`.
@@ -1210,7 +1225,7 @@ class ListenResult(TypedDict):
     signing_secret: str
 
 
-class TracedEvent(TypedDict):
+class _TracedEvent(TypedDict):
     # The event's id, which receivers get as `webhook-id`.
     id: str
     # The id that its producer gave it, for deduplication. Null: none.
@@ -1223,6 +1238,13 @@ class TracedEvent(TypedDict):
     channels: Union[List[str], None]
     occurred_at: str
     erased: bool
+
+
+class TracedEvent(_TracedEvent, total=False):
+    # Absent: none, or erased.
+    headers: Dict[str, str]
+    # The payload versions of its older forms. Absent: none, or erased.
+    versions: List[str]
 
 
 class EventTraceEndpointNext(TypedDict):
@@ -1269,6 +1291,8 @@ class EventTraceEndpoint(_EventTraceEndpoint, total=False):
     throttled_until: str
     # The endpoint's `max_per_second`, while the delivery waits for that. `next.at` is then an estimate.
     rate_limit: float
+    # The endpoint's when the event occurred.
+    payload_version: str
     # Of `waiting_for_code`: how the transformation failed.
     code_error: str
 
@@ -1569,6 +1593,8 @@ class _CreateEndpointResult(TypedDict):
 class CreateEndpointResult(_CreateEndpointResult, total=False):
     # Names that an earlier release stored and that are refused now. Absent when there is none.
     headers_not_sent: List[str]
+    # One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version.
+    payload_version: str
     # Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, settings without effect or with a surprising one, and a `retry_schedule` that outlasts the tenant's events. All are saved as given. Also certificates of `tls` that expire. Absent when there is none.
     warnings: List[FieldWarning]
     # Present when the secret can be read again.
@@ -2606,6 +2632,8 @@ class EndpointCreate(_EndpointCreate, total=False):
     auth: Union[AuthInputBasic, inputs.Model, AuthInputBearer, AuthInputOauth2, None]
     # Mutual TLS and private authorities. A field that is left out stays, and null removes it, or all of them. When `url` moves to another origin, the key must be given again.
     tls: Union[TlsInput, inputs.Model, None]
+    # One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version.
+    payload_version: inputs.Text
 
 
 class _EndpointUpdateDestinationSqs(TypedDict):
@@ -2784,6 +2812,8 @@ class EndpointUpdate(TypedDict, total=False):
     auth: Union[EndpointUpdateAuthBasic, inputs.Model, EndpointUpdateAuthBearer, EndpointUpdateAuthOauth2, None]
     # Mutual TLS and private authorities. A field that is left out stays, and null removes it, or all of them. When `url` moves to another origin, the key must be given again.
     tls: Union[TlsInput, inputs.Model, None]
+    # One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version.
+    payload_version: inputs.Text
 
 
 class RotateEndpointSecretRequest(TypedDict, total=False):
@@ -2828,6 +2858,8 @@ class TestEndpointRequest(TypedDict, total=False):
     type: inputs.Text
     # Replaces the example. It is sent exactly as written, even null, and is not checked against the type's schema. Needs `webhooks:manage`.
     data: Any
+    # Sends the example of this version, and leaves the endpoint's unchanged. Default: the endpoint's.
+    payload_version: inputs.Text
 
 
 class ResendEventsRequest(TypedDict, total=False):
@@ -2889,6 +2921,10 @@ class EventCreate(_EventCreate, total=False):
     event_id: inputs.Id
     # Names such as `project_7`. An endpoint with `channels` gets the event only if they have one in common. They are not part of the envelope.
     channels: Union[inputs.Items[inputs.Id], None]
+    # Headers for each request of this event, or attributes at a queue. They are not signed, and an endpoint's own header of the same name wins.
+    headers: Union[Mapping[Any, inputs.Text], inputs.Model, None]
+    # Older forms of `data`, by payload version. An endpoint gets the form of its own version, else of the next later one here, else `data`.
+    versions: Union[Mapping[Any, Any], inputs.Model, None]
     # The tenant: its id (`ten_…`) or your own id of it. An unknown one is created, if the key may create tenants and the id has no white space at an end and no invisible character. A tenant's own key can leave it out.
     tenant: inputs.Id
     # What the event happened to, such as an order. Its events are numbered. Without it there is no order.
@@ -2958,6 +2994,10 @@ class OwnerEventCreate(_OwnerEventCreate, total=False):
     event_id: inputs.Id
     # Names such as `project_7`. An endpoint with `channels` gets the event only if they have one in common. They are not part of the envelope.
     channels: Union[inputs.Items[inputs.Id], None]
+    # Headers for each request of this event, or attributes at a queue. They are not signed, and an endpoint's own header of the same name wins.
+    headers: Union[Mapping[Any, inputs.Text], inputs.Model, None]
+    # Older forms of `data`, by payload version. An endpoint gets the form of its own version, else of the next later one here, else `data`.
+    versions: Union[Mapping[Any, Any], inputs.Model, None]
 
 
 class SendOwnerEventsRequest(TypedDict):
@@ -3146,6 +3186,16 @@ class BrandingPut(_BrandingPut, total=False):
     support: Union[inputs.Text, None]
     # The origins that may embed the portal in an iframe: `https://app.example.com`, or `https://*.example.com` for all subdomains.
     embed_origins: inputs.Items[inputs.Text]
+
+
+class _PayloadVersionsPut(TypedDict):
+    # The oldest first. An empty list turns versions off.
+    versions: inputs.Items[inputs.Text]
+
+
+class PayloadVersionsPut(_PayloadVersionsPut, total=False):
+    # Removes versions that are in use. Their endpoints move to the next later version.
+    force: bool
 
 
 class PortalOptionsPut(TypedDict, total=False):

@@ -166,6 +166,7 @@ const KEPT_AND_LEFT_OUT: Record<string, Shape> = {
 const KEPT: Record<string, Shape> = {
   partner: object({ id: string, status: string }),
   seq: number,
+  payload_versions: object({ versions: arrayOf(object({ name: string, rank: number })), last_rank: number }),
   tenant_external: string,
   tenant_slug: string,
   endpoint_named: string,

@@ -30,6 +30,7 @@ import {
   WIDE_BYTES,
 } from "./blocks.ts";
 import type { StoredEvent } from "./event_store.ts";
+import { payloadBytes } from "./payload/extras.ts";
 
 /** What an event takes in the store beside its envelope: keys, fields, its place in the index. Roughly. */
 export const EVENT_OVERHEAD_BYTES = 300;
@@ -84,8 +85,8 @@ function textOf(events: readonly StoredEvent[]): string {
 }
 
 /** What an event takes in the store, roughly: its envelope and channels, and as much for its rows as for any other's. */
-export const bytesOf = ({ body, channels }: Pick<StoredEvent, "body" | "channels">): number =>
-  EVENT_OVERHEAD_BYTES + (body?.length ?? 0) + 2 * channelChars(channels); // in its row and in the index
+export const bytesOf = (event: Pick<StoredEvent, "body" | "extras" | "channels">): number =>
+  EVENT_OVERHEAD_BYTES + payloadBytes(event) + 2 * channelChars(event.channels); // in its row and in the index
 
 /** What `measure` counts for a block without entries, and for its key, at most. */
 const BLOCK_BYTES = 160, KEY_BYTES = 80;

@@ -21,6 +21,7 @@ import { ENDPOINT_EVENTS, type MatchEvent } from "../../events/match.ts";
 import type { PayloadLayout } from "./payload/layout.ts";
 import { type Body, prefetchBodies, readBody } from "./payload/read_bodies.ts";
 import { DamagedRowError } from "../damage/damaged_row.ts";
+import type { Extras } from "./payload/extras.ts";
 
 /** An event as the pipeline carries it. `body` is the envelope bytes, null when the payload was erased. */
 export interface StoredEvent extends MatchEvent {
@@ -35,6 +36,8 @@ export interface StoredEvent extends MatchEvent {
   /** See `EventRow`. */
   raw_type?: string | undefined;
   body: Uint8Array<ArrayBuffer> | null;
+  /** Its headers and the older forms of its data. They are erased with `body`. */
+  extras?: Extras | undefined;
 }
 
 /** What the rows of an event tell beside the event itself. */
@@ -54,7 +57,7 @@ export function eventWrites(
   { given, message }: EventAbout = {},
   layout: PayloadLayout = "plain",
 ): Write[] {
-  const { key, body } = event;
+  const { key } = event, body = event.extras?.payload ?? event.body;
   invariant(body !== null, "O3");
   const row: EventRow & { body: Uint8Array } = {
     type: event.type,
@@ -159,7 +162,8 @@ export async function unpack(
   return eventOf(key, row, withBody ? await readBody(kv, key, row) : null);
 }
 
-function eventOf(key: EventKey, row: StoredRow, body: Body): StoredEvent {
+function eventOf(key: EventKey, row: StoredRow, payload: Body): StoredEvent {
+  const body = payload?.body ?? null;
   const event: StoredEvent = {
     key,
     id: row.id ?? idOfKey(key),
@@ -176,6 +180,7 @@ function eventOf(key: EventKey, row: StoredRow, body: Body): StoredEvent {
   };
   if (row.channels !== undefined) event.channels = row.channels;
   if (row.raw_type !== undefined) event.raw_type = row.raw_type;
+  if (payload?.extras !== undefined) event.extras = payload.extras;
   return event;
 }
 

@@ -42,7 +42,7 @@ export interface StoredType extends TypeSummary {
   readonly schemaText: string;
   /** The same. `null`: there is no example. */
   readonly exampleText: string;
-  /** The same, of an object with a schema for each version, which nothing is checked against. `null`: none. */
+  /** The same, of an object with a schema for each version. `null`: none. */
   readonly schemasText: string;
   /** Parsed on first use. Numbers are doubles. */
   readonly schema: Record<string, unknown>;

@@ -11,6 +11,7 @@ import { flagColumns } from "./endpoint_flags.ts";
 import { type Scope, scopeName } from "./tenants.ts";
 import type { SignatureVersion } from "../../signing/signing.ts";
 import { requestChange, triedChanges } from "./request_changes.ts";
+import { payloadPin } from "./payload_versions.ts";
 
 /** The highest `max_per_second` that an endpoint can be given. */
 export const MAX_PER_SECOND = 65_535;
@@ -176,6 +177,8 @@ export const endpointRow = z.object({
   body: z.literal("data").optional(),
   /** It gets only events with one of these channels. Absent: events with any or none. */
   channels: z.array(z.string()).optional(),
+  /** Its payload versions, in the order in which they were set. Absent: it has the first of the list. */
+  payload_pins: z.array(payloadPin).optional(),
   metadata: metadata.optional(),
   /** The application's own id for it, unique in its scope. */
   external_id: z.string().optional(),

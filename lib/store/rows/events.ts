@@ -32,7 +32,7 @@ import type { ScopeName } from "./tenants.ts";
  * - `id` is what receivers know the event by. It is there only when it is not `evt_` and the key: when it was
  *   computed, when it has the shape of Svix's API (`messageIdOfKey`), or when a producer gave it to release 0.3.0 or an earlier one.
  * - `given`: its producer gave it an id, which an `ev_given` row holds.
- * - `body` is the envelope's bytes (O3), or the number of `ev_chunk` rows that hold them. Null: the payload
+ * - `body` is the envelope's bytes (O3) with any extras (`events/payload/extras.ts`), or the number of `ev_chunk` rows that hold them. Null: the payload
  *   was erased.
  */
 export const eventRow = z.object({
@@ -116,7 +116,7 @@ export const eventTypeRow = z.object({
   feature_flags: z.array(z.string()).optional(),
   /** The last change of its schema, which an incident may name, with its entry in the audit log. */
   schema_change: z.object({ at: ms, audit: id<Id<"audit">>().nullable() }).optional(),
-  /** `schemas`: by version, and not enforced. They are always in chunks. */
+  /** `schemas`: by version. They are always in chunks. */
   chunks: z.object({
     schema: z.int().positive(),
     example: z.int().positive(),

@@ -90,6 +90,8 @@ export const deliverItem = z.object({
   forward: ms.optional(),
   /** Attempts of its run that were early, and do not count for its schedule. */
   early_attempts: z.int().positive().optional(),
+  /** The rank of the payload version of its first attempt, for an event with several forms. */
+  rank: z.number().optional(),
 });
 export type DeliverItem = z.infer<typeof deliverItem>;
 

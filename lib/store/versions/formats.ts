@@ -16,6 +16,8 @@ export const S3_REQUEST_VERSION = 9;
 export const RESPONSES_VERSION = 9;
 /** The store version that allows the row of a probe, which an older release would take for an outage. */
 export const PROBE_VERSION = 9;
+/** The store version that allows payload versions, and an event's own headers. */
+export const EXTRAS_VERSION = 9;
 /** The store version in which every instance maintains the index of troubled endpoints. */
 const TROUBLE_INDEX_VERSION = 9;
 

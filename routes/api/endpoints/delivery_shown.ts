@@ -167,8 +167,9 @@ export const exchangeShown = deliveryShown.extend({
         "Present when the attempt failed for lack of an OAuth2 token: the token URL and its response. " +
         "`request.address` and `timing` are then of that request.",
     }),
-  sent_as: z.object(requestFormat).meta({
-    description: "The endpoint's `body` and `svix_headers` when this attempt was made.",
+  sent_as: z.object({ ...requestFormat, payload_version: z.string().optional() }).meta({
+    description:
+      "The endpoint's `body` and `svix_headers` when this attempt was made, and its payload version when the event occurred.",
   }),
   transformed: transformedShown,
   timing: timing.nullable().meta({

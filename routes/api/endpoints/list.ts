@@ -20,6 +20,8 @@ import type { IncidentDeps } from "../../../actors/incidents/deps.ts";
 import { nowOf } from "../../../actors/incidents/incidents.ts";
 import { hasFailures, INDEXED_STATUSES, listSurveyed } from "../../../actors/incidents/index/listing.ts";
 import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
+import { rankAt, versionName, versionNamed, versionOfRank } from "../../../lib/events/payload_versions.ts";
+import { readVersions } from "../../../lib/store/events/version_list.ts";
 
 export const endpointsQuery = {
   ...listQuery,
@@ -35,6 +37,10 @@ export const endpointsQuery = {
     description:
       "Only endpoints with this `status`. With `new`, `healthy` or `paused`, a page may be short or " +
       "empty and still have a `next_cursor`. With the others, the newest incident comes first.",
+  }),
+  payload_version: versionName.optional().meta({
+    description:
+      "Only endpoints on this version. A page may then be short or empty and still have a `next_cursor`.",
   }),
 };
 
@@ -61,6 +67,7 @@ type ListContext = PageContext & {
 export async function endpointsPage(ctx: ListContext, scope: Scope): ReturnType<typeof page> {
   const { services, query, key } = ctx;
   const includesTenants = query.include_tenants === "true", onlyFailing = query.failing === "true";
+  if (query.payload_version) versionNamed(await readVersions(services.kv), query.payload_version);
   if (query.external_id === undefined) {
     if (onlyFailing || INDEXED_STATUSES.includes(query.status!)) return await troubledPage(ctx, scope);
     return await page(ctx, {
@@ -68,10 +75,12 @@ export async function endpointsPage(ctx: ListContext, scope: Scope): ReturnType<
       show: (batch) => showBatch(ctx, batch.map(({ value }) => value)),
     });
   }
-  if (includesTenants || onlyFailing || query.status !== undefined) {
+  if (includesTenants || onlyFailing || query.status !== undefined || query.payload_version) {
     throw invalidRequest([{
       path: "external_id",
-      message: `cannot be combined with ${query.status ? "status" : "include_tenants or failing"}`,
+      message: `cannot be combined with ${
+        query.status ? "status" : query.payload_version ? "payload_version" : "include_tenants or failing"
+      }`,
     }]);
   }
   const row = await findEndpoint(services.kv, scope, query.external_id);
@@ -104,6 +113,12 @@ async function showBatch(
   counted?: Backlog,
 ): Promise<unknown[]> {
   const { services, key, query } = ctx;
+  const versions = await readVersions(services.kv);
+  if (query.payload_version) {
+    batch = batch.map((one) =>
+      one && versionOfRank(versions, rankAt(one.row))?.name === query.payload_version ? one : null
+    );
+  }
   if (query.status === undefined) {
     counted ??= await services.backlog.read(batch.flatMap((one) => one?.row.id ?? []));
   }
@@ -119,7 +134,7 @@ async function showBatch(
     const facts = found.find(({ row }) => row === one?.row);
     if (facts === undefined) return null;
     return {
-      ...await showEndpoint({ ...facts, services, key, backlog, incidents }),
+      ...await showEndpoint({ ...facts, services, key, backlog, incidents, versions }),
       ...query.include_tenants === "true" && { tenant_external_id: facts.tenant?.external_id ?? null },
     };
   }));

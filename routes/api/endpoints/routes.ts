@@ -148,6 +148,7 @@ const endpointRoutes: Route<Deps & IncidentDeps>[] = [
     status: 200,
     handler: async ({ body, endpoint, key, budget, services }) => {
       const row = await changeEndpoint({ key, budget, services }, endpoint, body);
+      if (body.payload_version) await services.deliveries.pinBegun(row);
       const warned = await changeWarnings({ key, budget, services }, row, body);
       return { body: { ...await shown(services, row, key), ...warned } };
     },

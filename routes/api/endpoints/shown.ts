@@ -29,6 +29,9 @@ import { tlsWarningsOf, warnings } from "./warnings.ts";
 import { readIncidents } from "../../../actors/delivery/degradation/read.ts";
 import { incidentShown, showIncident } from "../../../actors/outbox/platform/incident_shown.ts";
 import type { IncidentRow } from "../../../lib/store/rows/incidents.ts";
+import { rankAt, versionOfRank } from "../../../lib/events/payload_versions.ts";
+import type { PayloadVersion } from "../../../lib/store/rows/payload_versions.ts";
+import { readVersions } from "../../../lib/store/events/version_list.ts";
 
 export type ShowDeps = Uses<"kv" | "now" | "sealer" | "guard" | "lanes" | "backlog" | "scheduleOf">;
 
@@ -38,6 +41,7 @@ interface View extends SelectedEndpoint, StatusFacts {
   key: KeyRow;
   backlog: Pick<Backlog, "endpoints" | "at">;
   incidents: ReadonlyMap<string, IncidentRow>;
+  versions: readonly PayloadVersion[];
 }
 
 /** A field of the response. It is left out while its value is undefined. */
@@ -109,6 +113,10 @@ const FIELDS: [name: string, Field][] = Object.entries({
     (row) => row.v1a_public ?? null,
   ),
   ...through(),
+  payload_version: field(
+    SETTINGS.payload_version.shown!,
+    (row, { versions }) => versionOfRank(versions, rankAt(row))?.name,
+  ),
   warnings: field(
     warnings.meta({
       description:
@@ -187,10 +195,11 @@ export async function shown(
   key: KeyRow,
   counted?: View["backlog"],
 ): Promise<Record<string, unknown>> {
-  const [[facts], backlog, incidents] = await Promise.all([
+  const [[facts], backlog, incidents, versions] = await Promise.all([
     withTenantAndHealth(services.kv, [row]).then((found) => withStatusFacts(services.kv, found, counted)),
     counted ?? services.backlog.read(row.id),
     readIncidents(services.kv, [row]),
+    readVersions(services.kv),
   ]);
-  return await showEndpoint({ ...facts!, services, key, backlog, incidents });
+  return await showEndpoint({ ...facts!, services, key, backlog, incidents, versions });
 }

@@ -16,6 +16,8 @@ import { idOf, type Reply, type Route, route } from "../../server/table.ts";
 import { eventNamed, eventShown, showEventRow } from "./event_named.ts";
 import { foundFields, searchProgress, searchQuery } from "../search/schemas.ts";
 import { type SearchDeps, searchPage } from "../search/search_page.ts";
+import { inVersion, versionName, versionNamed } from "../../../lib/events/payload_versions.ts";
+import { readVersions } from "../../../lib/store/events/version_list.ts";
 
 const envelope = z.object({
   id: idOf("event"),
@@ -49,6 +51,23 @@ export const eventRoutes: Route<SearchDeps>[] = [
       const reply: Reply = { bytes: body };
       if (event_id !== null) reply.headers = { "event-id": encodeURIComponent(event_id) };
       return reply;
+    },
+  }),
+  route({
+    method: "GET",
+    path: "/v1/events/{event_id}/versions/{payload_version}",
+    permission: "events:read",
+    scope: { by: "event", param: "event_id" },
+    summary: "Read an event's envelope as an endpoint on this payload version gets it.",
+    tag: "events",
+    params: { event_id: givenId, payload_version: versionName },
+    response: envelope,
+    status: 200,
+    handler: async ({ params, key, services: { kv } }) => {
+      const { event } = await eventNamed(kv, params.event_id, key);
+      if (event.body === null) throw notFound("event");
+      const known = [...event.extras?.forms ?? [], ...await readVersions(kv)];
+      return { bytes: inVersion(event, versionNamed(known, params.payload_version).rank).body! };
     },
   }),
   route({

@@ -18,6 +18,8 @@ import { deliveryShown, showDelivery } from "../endpoints/delivery_shown.ts";
 import { bothIds, eventNamed } from "./event_named.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
 import { idOf, type Route, route, type Uses } from "../../server/table.ts";
+import { rankAt, versionSent } from "../../../lib/events/payload_versions.ts";
+import { readVersions } from "../../../lib/store/events/version_list.ts";
 
 const endpointTraced = z.object({
   webhook_id: idOf("endpoint"),
@@ -62,6 +64,7 @@ const endpointTraced = z.object({
     description:
       "The endpoint's `max_per_second`, while the delivery waits for that. `next.at` is then an estimate.",
   }),
+  payload_version: z.string().optional().meta({ description: "The endpoint's when the event occurred." }),
   code_error: z.string().optional().meta({
     description: "Of `waiting_for_code`: how the transformation failed.",
   }),
@@ -80,6 +83,10 @@ const traced = z.object({
     channels: z.array(z.string()).nullable(),
     occurred_at: instantShown,
     erased: z.boolean(),
+    headers: z.record(z.string(), z.string()).optional().meta({ description: "Absent: none, or erased." }),
+    versions: z.array(z.string()).optional().meta({
+      description: "The payload versions of its older forms. Absent: none, or erased.",
+    }),
   }),
   endpoints: z.array(endpointTraced),
 });
@@ -129,6 +136,8 @@ export const traceRoutes: Route<Uses<"kv" | "deliveries">>[] = [
       );
       const owners = new Map(event.kind === "platform" ? [] : [[event.key, event.owner]]);
       const given: GivenIds = new Map(event_id === null ? [] : [[event.key, event_id]]);
+      const { headers, forms = [] } = event.extras ?? {};
+      const listed = event.type === "webhook.test" ? [] : await readVersions(services.kv);
       return {
         body: {
           event: {
@@ -142,8 +151,13 @@ export const traceRoutes: Route<Uses<"kv" | "deliveries">>[] = [
             channels: event.channels ?? null,
             occurred_at: iso(event.at),
             erased: event.body === null,
+            ...headers && { headers },
+            ...forms.length > 0 && { versions: forms.map(({ name }) => name) },
           },
-          endpoints: endpoints.map((one, i) => showTrace(one, given, owners, urls[i] ?? (() => null))),
+          endpoints: endpoints.map((one, i) => ({
+            ...showTrace(one, given, owners, urls[i] ?? (() => null)),
+            payload_version: versionSent(listed, event, rankAt(one.endpoint, event.at)),
+          })),
         },
       };
     },

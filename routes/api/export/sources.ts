@@ -57,7 +57,7 @@ export const EVENT_COLUMNS: readonly Column[] = [
 ];
 export const PAYLOAD_COLUMN: Column = ["payload", (row) => (row.payload as JsonText | null)?.text];
 
-/** Adds each event's envelope as `payload`, with its exact text. Null: it is erased. */
+/** Adds each event's envelope as `payload`, with its exact text, and any `headers` and `versions`. Null: it is erased. */
 export async function* withPayloads(
   { services: { kv }, key, budget }: { services: Uses<"kv">; key: KeyRow; budget: Budget },
   pages: AsyncIterable<Row[]>,
@@ -71,10 +71,19 @@ export async function* withPayloads(
     let events = await loadEvents(kv, own === null ? [] : [own], sees);
     // A computed id does not hold the event's key, nor did every id up to release 0.3.0.
     if (events.size === 0) events = await loadEvents(kv, await keysOfIds(kv, [row.id], scope, sees), sees);
-    const body = [...events.values()].find(({ owner }) => owner === (row.owner_id ?? ""))?.body ?? null;
+    const { body = null, extras } =
+      [...events.values()].find(({ owner }) => owner === (row.owner_id ?? "")) ?? {};
     if (body === null) return { ...row, payload: null };
-    const read = (): JsonText => readJson(new TextDecoder().decode(body));
-    return { ...row, payload: await untimed(budget).run(readingMs(body.length), read) };
+    const read = (json: Uint8Array): Promise<JsonText> =>
+      untimed(budget).run(readingMs(json.length), () => readJson(new TextDecoder().decode(json)));
+    const versions: Record<string, JsonText> = {};
+    for (const { name, data } of extras?.forms ?? []) versions[name] = await read(data);
+    return {
+      ...row,
+      payload: await read(body),
+      ...extras?.headers && { headers: extras.headers },
+      ...extras?.forms[0] && { versions },
+    };
   }
   for await (const rows of pages) {
     if (rows.length === 0) yield rows;

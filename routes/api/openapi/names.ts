@@ -56,6 +56,13 @@ const OPERATIONS: Readonly<Record<string, Partial<OperationNames>>> = {
   "events.list": { result: "EventSummaryList" },
   "events.listen": { id: "listen" },
   "events.trace": { id: "getEventTrace", result: "EventTrace" },
+  "events.getVersion": { id: "getEventVersion", result: "Event" },
+  "payloadVersions.get": { id: "getPayloadVersions", result: "PayloadVersionList" },
+  "payloadVersions.put": {
+    id: "putPayloadVersions",
+    request: "PayloadVersionsPut",
+    result: "PayloadVersionList",
+  },
   "owners.send": { id: "sendOwnerEvent", request: "OwnerEventCreate" },
   "owners.sendBatch": { id: "sendOwnerEvents" },
   "owners.erasePayloads": { id: "eraseOwnerPayloads", result: "PayloadErasure" },

@@ -45,7 +45,12 @@ const RULES: readonly PartRule[] = [
     ],
     tags: ["Endpoints"],
   },
-  { name: "event-types", title: "Event types", guide: "guides/event-types", tags: ["EventTypes"] },
+  {
+    name: "event-types",
+    title: "Event types",
+    guide: "guides/event-types",
+    tags: ["EventTypes", "PayloadVersions"],
+  },
   {
     name: "tenants",
     title: "Tenants",

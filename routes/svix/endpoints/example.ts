@@ -1,7 +1,12 @@
 /** The row that sends a type's example to one endpoint, as a test delivery: one attempt, within the request. */
 import * as z from "zod";
 import { typeSeen } from "../../../actors/event_types/seen_types.ts";
-import { documented, exampleIn, versionsOf } from "../../../actors/event_types/documented.ts";
+import {
+  documented,
+  exampleIn,
+  versionsOf,
+  type VersionView,
+} from "../../../actors/event_types/documented.ts";
 import { isShownTo } from "../../../actors/event_types/labels.ts";
 import { invalidRequest, notFound } from "../../../lib/errors.ts";
 import { elementsOf, JsonText, membersOf, readJson } from "../../../lib/json/json.ts";
@@ -15,6 +20,8 @@ import { messageShown, showMessage, showPayload } from "../messages/show.ts";
 import { endpointOf, ONE_ENDPOINT, scopeOfApp } from "./find.ts";
 import { typeName } from "./input.ts";
 import type { WriteContext } from "./write.ts";
+import { rankAt } from "../../../lib/events/payload_versions.ts";
+import { readVersions } from "../../../lib/store/events/version_list.ts";
 
 /** Svix's API has this type without anybody registering it. */
 const PING = { type: "svix.ping", data: '{"success":true}' };
@@ -31,11 +38,12 @@ function exampleOf(schemaText: string, exampleText: string, index: number): Json
 }
 
 /** From the type as it is documented, else from the latest version that has any. Its numbers keep their digits. */
-function exampleAt(type: StoredType, index: number): JsonText {
-  const { schemaText, exampleText } = documented(type);
+function exampleAt(type: StoredType, index: number, view: VersionView): JsonText {
+  const { schemaText, exampleText } = documented(type, view);
   const current = exampleOf(schemaText, exampleText, index);
   if (current !== null) return current;
-  for (const [, schema] of versionsOf(type)) {
+  for (const [name, schema] of versionsOf(type)) {
+    if (view.listed.some((version) => version.name === name)) continue; // another payload version's
     const example = schema.startsWith("{") ? exampleOf(schema, exampleIn(schema), index) : null;
     if (example !== null) return example;
   }
@@ -51,11 +59,13 @@ async function exampleData(
   ctx: Omit<WriteContext, "services"> & { services: Uses<"kv"> },
   type: string,
   index: number,
+  rank: number,
 ): Promise<JsonText> {
   if (type === PING.type) return readJson(PING.data);
   const seen = await typeSeen(ctx.services.kv, scopeOfApp(ctx.tenant), type);
   if (seen === null || !isShownTo(ctx.key, seen.row)) throw notFound("event_type");
-  return await ctx.budget.run(PIECE_MS, () => exampleAt(seen.row, index));
+  const listed = await readVersions(ctx.services.kv);
+  return await ctx.budget.run(PIECE_MS, () => exampleAt(seen.row, index, { listed, rank }));
 }
 
 export const exampleRoutes: Route<AuditDeps & Uses<"deliveries">>[] = [
@@ -70,7 +80,7 @@ export const exampleRoutes: Route<AuditDeps & Uses<"deliveries">>[] = [
     status: 202,
     handler: async (ctx) => {
       const { services, body: { eventType: type, exampleIndex } } = ctx, endpoint = await endpointOf(ctx);
-      const data = await exampleData(ctx, type, exampleIndex ?? 0);
+      const data = await exampleData(ctx, type, exampleIndex ?? 0, rankAt(endpoint));
       const extra = await audit(services, "webhook.tested", endpoint, ctx.key);
       const { row } = await services.deliveries.test(endpoint.id, extra, { type, data, asMessage: true });
       const head = { id: row.event_id, type, at: row.created_at };

@@ -4,7 +4,7 @@ import { auditWrites } from "../../../actors/audit/write.ts";
 import { eventChannels } from "../../../lib/events/channels.ts";
 import { ApiError } from "../../../lib/errors.ts";
 import { aKind, GIVEN_ID_RULE, parseGivenId, parseId } from "../../../lib/ids.ts";
-import { fieldErrors } from "../../../lib/json/validate.ts";
+import { fieldErrors, validate } from "../../../lib/json/validate.ts";
 import { realClock, realIds, realNow } from "../../../lib/runtime/ports.ts";
 import { makeOutbox as makeRows } from "../../../actors/outbox/atomic_outbox.ts";
 import { FIRST_USE_ACTION } from "../../../actors/event_types/first_use.ts";
@@ -13,6 +13,9 @@ import { stringify } from "../../../clients/js/internal/json.js";
 import { GuardedClock } from "../../../lib/store/clock/guarded_clock.ts";
 import { IN_PROCESS } from "../../../lib/store/drivers/driver.ts";
 import { MIN_STEP_MS } from "../../../lib/store/clock/clock_state.ts";
+import { extrasIn, extrasShape } from "../../../actors/ingest/event_schema.ts";
+import type { SentExtras } from "../../../actors/event_types/check_extras.ts";
+import { membersOf, readJson } from "../../../lib/json/json.ts";
 
 /** What {@link Outbox.append} takes. */
 export interface OutboxEvent {
@@ -33,6 +36,10 @@ export interface OutboxEvent {
    * Up to 10 names such as `project_7`. An endpoint with channels gets the event only if they have one in common.
    */
   channels?: readonly string[] | null;
+  /** Up to 20 headers for each request of this event, such as `{ "X-Shop": "7" }`. */
+  headers?: Readonly<Record<string, string>> | null;
+  /** Older forms of `data`, by payload version. */
+  versions?: Readonly<Record<string, unknown>> | null;
   /** @deprecated The name of `eventId` up to release 0.3.0. */
   id?: string;
 }
@@ -75,8 +82,9 @@ export interface Outbox {
    * Puts an event on an operation, beside your own checks and writes. Call it once for each event, then
    * commit the operation with {@link Outbox.commit}.
    *
-   * @throws {OutboxError} `invalid_request` for an unknown type, data its schema refuses or a bad key or
-   * channel; `tenant_not_found`; `invalid_state` for channels while a release before 0.8.0 runs on the store.
+   * @throws {OutboxError} `invalid_request` for an unknown type, data its schema refuses or a bad key,
+   * channel, header or version; `tenant_not_found`; `invalid_state` for channels while a release before 0.8.0 runs on
+   * the store, and for headers before 0.13.0.
    */
   append(operation: Deno.AtomicOperation, event: OutboxEvent): Promise<AppendedEvent>;
   /**
@@ -163,6 +171,7 @@ export function makeOutbox(kv: Deno.Kv, options: OutboxOptions = {}): Outbox {
           data: event.data,
           event_id: eventId === undefined ? undefined : givenOf(eventId),
           channels: event.channels === undefined ? undefined : channelsOf(event),
+          ...(event.headers ?? event.versions ?? null) !== null && extrasOf(event),
         });
         return { id, eventId: event_id, type, sequence, occurredAt: new Date(occurred_at), duplicate };
       } catch (error) {
@@ -184,6 +193,19 @@ const hasChannels = z.object({ channels: eventChannels });
 function channelsOf(event: OutboxEvent): string[] | null | undefined {
   const parsed = hasChannels.safeParse(event);
   if (parsed.success) return parsed.data.channels;
+  const { path, message } = fieldErrors(parsed.error)[0]!;
+  return refuse(path, message);
+}
+
+const hasExtras = z.object(extrasShape);
+
+function extrasOf({ headers, versions }: OutboxEvent): SentExtras {
+  const json = readJson(
+    stringify({ headers: headers instanceof Headers ? Object.fromEntries(headers) : headers, versions })!,
+    "versions",
+  );
+  const parsed = validate(hasExtras, json.value);
+  if (parsed.success) return extrasIn(membersOf(json)!);
   const { path, message } = fieldErrors(parsed.error)[0]!;
   return refuse(path, message);
 }

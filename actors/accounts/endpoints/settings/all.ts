@@ -15,6 +15,7 @@ import { body } from "./request_format.ts";
 import { retrySettings } from "./retries.ts";
 import type { PlainInput, Setting } from "./setting.ts";
 import { integration, transformation, url } from "./url.ts";
+import { payload_version } from "./payload_version.ts";
 
 const { catch_up, svix_headers, ...otherFlags } = flagSettings;
 
@@ -38,6 +39,7 @@ export const SETTINGS = {
   ...otherFlags,
   ...stateSettings,
   ...credentialSettings,
+  payload_version,
 };
 export type SettingName = keyof typeof SETTINGS;
 

@@ -195,6 +195,7 @@ class AsyncWebhooks(_Group):
         external_id: Optional[inputs.Id] = None,
         failing: Union[bool, str, None] = None,
         status: Union[Literal["disabled", "paused", "failing", "degraded", "new", "recovering", "healthy"], inputs.Enum, str, None] = None,
+        payload_version: Optional[inputs.Text] = None,
     ) -> AsyncPages[types.Endpoint, types.EndpointList]:
         """List a tenant's endpoints, newest first."""
         return AsyncPages(
@@ -206,6 +207,7 @@ class AsyncWebhooks(_Group):
                 "external_id": external_id,
                 "failing": failing,
                 "status": status,
+                "payload_version": payload_version,
             },
         )
 
@@ -228,6 +230,7 @@ class AsyncWebhooks(_Group):
         external_id: Optional[inputs.Id] = None,
         failing: Union[bool, str, None] = None,
         status: Union[Literal["disabled", "paused", "failing", "degraded", "new", "recovering", "healthy"], inputs.Enum, str, None] = None,
+        payload_version: Optional[inputs.Text] = None,
         include_tenants: Union[bool, str, None] = None,
     ) -> AsyncPages[types.ListEndpointsForAllItem, types.ListEndpointsForAllResult]:
         """List the endpoints of the calling key's own scope, newest first. With `include_tenants=true` it
@@ -241,6 +244,7 @@ class AsyncWebhooks(_Group):
                 "external_id": external_id,
                 "failing": failing,
                 "status": status,
+                "payload_version": payload_version,
                 "include_tenants": include_tenants,
             },
         )
@@ -622,6 +626,10 @@ class AsyncEvents(_Group):
         them. The header `event-id` has its producer's id, percent-encoded."""
         return await self._call("GET", ("v1", "events", event_id))
 
+    async def get_version(self, event_id: inputs.Id, payload_version: inputs.Id) -> types.Event:
+        """Read an event's envelope as an endpoint on this payload version gets it."""
+        return await self._call("GET", ("v1", "events", event_id, "versions", payload_version))
+
     def list(
         self,
         tenant: inputs.Id,
@@ -670,6 +678,7 @@ class AsyncEvents(_Group):
         channels: Union[inputs.Id, inputs.Items[inputs.Id], None] = None,
         body: Union[Literal["envelope", "data"], inputs.Enum, str, None] = None,
         svix_headers: Union[bool, str, None] = None,
+        payload_version: Optional[inputs.Text] = None,
     ) -> types.ListenResult:
         """Long-poll for up to 25 s for a tenant's new events. Each is returned as the request that an
         endpoint would get, signed with a secret that is fixed for this key."""
@@ -683,6 +692,7 @@ class AsyncEvents(_Group):
                 "channels": channels,
                 "body": body,
                 "svix_headers": svix_headers,
+                "payload_version": payload_version,
             },
         )
 
@@ -1072,6 +1082,20 @@ class AsyncBranding(_Group):
     async def delete(self) -> None:
         """Remove the branding. A partner's customers then see the platform's."""
         await self._call("DELETE", ("v1", "branding"))
+
+
+class AsyncPayloadVersions(_Group):
+    async def put(
+        self,
+        body: Union[types.PayloadVersionsPut, inputs.Model, types.AnyFields],
+    ) -> types.PayloadVersionList:
+        """Replace the list of payload versions. A change that would move endpoints to another version gets
+        409."""
+        return await self._call("PUT", ("v1", "payload-versions"), body=body)
+
+    async def get(self) -> types.PayloadVersionList:
+        """Read the payload versions, and how many endpoints are on each."""
+        return await self._call("GET", ("v1", "payload-versions"))
 
 
 class AsyncPortalOptions(_Group):
@@ -1605,6 +1629,7 @@ class AsyncRoutes:
         self.portal_links = AsyncPortalLinks(call)
         self.alert_recipients = AsyncAlertRecipients(call)
         self.branding = AsyncBranding(call)
+        self.payload_versions = AsyncPayloadVersions(call)
         self.portal_options = AsyncPortalOptions(call)
         self.doctor = AsyncDoctor(call)
         self.dead_letters = AsyncDeadLetters(call)

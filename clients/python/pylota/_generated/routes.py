@@ -195,6 +195,7 @@ class Webhooks(_Group):
         external_id: Optional[inputs.Id] = None,
         failing: Union[bool, str, None] = None,
         status: Union[Literal["disabled", "paused", "failing", "degraded", "new", "recovering", "healthy"], inputs.Enum, str, None] = None,
+        payload_version: Optional[inputs.Text] = None,
     ) -> Pages[types.Endpoint, types.EndpointList]:
         """List a tenant's endpoints, newest first."""
         return Pages(
@@ -206,6 +207,7 @@ class Webhooks(_Group):
                 "external_id": external_id,
                 "failing": failing,
                 "status": status,
+                "payload_version": payload_version,
             },
         )
 
@@ -228,6 +230,7 @@ class Webhooks(_Group):
         external_id: Optional[inputs.Id] = None,
         failing: Union[bool, str, None] = None,
         status: Union[Literal["disabled", "paused", "failing", "degraded", "new", "recovering", "healthy"], inputs.Enum, str, None] = None,
+        payload_version: Optional[inputs.Text] = None,
         include_tenants: Union[bool, str, None] = None,
     ) -> Pages[types.ListEndpointsForAllItem, types.ListEndpointsForAllResult]:
         """List the endpoints of the calling key's own scope, newest first. With `include_tenants=true` it
@@ -241,6 +244,7 @@ class Webhooks(_Group):
                 "external_id": external_id,
                 "failing": failing,
                 "status": status,
+                "payload_version": payload_version,
                 "include_tenants": include_tenants,
             },
         )
@@ -618,6 +622,10 @@ class Events(_Group):
         them. The header `event-id` has its producer's id, percent-encoded."""
         return self._call("GET", ("v1", "events", event_id))
 
+    def get_version(self, event_id: inputs.Id, payload_version: inputs.Id) -> types.Event:
+        """Read an event's envelope as an endpoint on this payload version gets it."""
+        return self._call("GET", ("v1", "events", event_id, "versions", payload_version))
+
     def list(
         self,
         tenant: inputs.Id,
@@ -666,6 +674,7 @@ class Events(_Group):
         channels: Union[inputs.Id, inputs.Items[inputs.Id], None] = None,
         body: Union[Literal["envelope", "data"], inputs.Enum, str, None] = None,
         svix_headers: Union[bool, str, None] = None,
+        payload_version: Optional[inputs.Text] = None,
     ) -> types.ListenResult:
         """Long-poll for up to 25 s for a tenant's new events. Each is returned as the request that an
         endpoint would get, signed with a secret that is fixed for this key."""
@@ -679,6 +688,7 @@ class Events(_Group):
                 "channels": channels,
                 "body": body,
                 "svix_headers": svix_headers,
+                "payload_version": payload_version,
             },
         )
 
@@ -1068,6 +1078,20 @@ class Branding(_Group):
     def delete(self) -> None:
         """Remove the branding. A partner's customers then see the platform's."""
         self._call("DELETE", ("v1", "branding"))
+
+
+class PayloadVersions(_Group):
+    def put(
+        self,
+        body: Union[types.PayloadVersionsPut, inputs.Model, types.AnyFields],
+    ) -> types.PayloadVersionList:
+        """Replace the list of payload versions. A change that would move endpoints to another version gets
+        409."""
+        return self._call("PUT", ("v1", "payload-versions"), body=body)
+
+    def get(self) -> types.PayloadVersionList:
+        """Read the payload versions, and how many endpoints are on each."""
+        return self._call("GET", ("v1", "payload-versions"))
 
 
 class PortalOptions(_Group):
@@ -1587,6 +1611,7 @@ class Routes:
         self.portal_links = PortalLinks(call)
         self.alert_recipients = AlertRecipients(call)
         self.branding = Branding(call)
+        self.payload_versions = PayloadVersions(call)
         self.portal_options = PortalOptions(call)
         self.doctor = Doctor(call)
         self.dead_letters = DeadLetters(call)

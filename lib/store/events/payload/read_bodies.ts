@@ -1,4 +1,4 @@
-/** Reads the envelopes of events whose rows are at hand, with their chunk rows if they have any. */
+/** Reads the payloads of events whose rows are at hand, with their chunk rows if they have any. */
 import type { EventKey } from "../../../ids.ts";
 import type { Key } from "../../key.ts";
 import { getAll, type Kv, type KvEntryMaybe, MAX_CHUNK_BYTES } from "../../kv.ts";
@@ -6,9 +6,10 @@ import { eventKeys } from "../../rows/events.ts";
 import type { StoredRow } from "../event_row.ts";
 import { DamagedRowError } from "../../damage/damaged_row.ts";
 import { MIN_COMPRESSED_BYTES } from "./compression.ts";
+import { type Extras, splitPayload } from "./extras.ts";
 
 /** Null: the payload was erased, possibly after its event's row was read. */
-export type Body = Uint8Array<ArrayBuffer> | null;
+export type Body = { body: Uint8Array<ArrayBuffer>; extras?: Extras } | null;
 export type BodyReader = (key: EventKey, row: StoredRow) => Promise<Body>;
 
 /** A few milliseconds of decompression. */
@@ -18,7 +19,7 @@ const MAX_PARSED_BYTES = 2 * MIN_COMPRESSED_BYTES;
 const decoder = new TextDecoder();
 
 export function readBody(kv: Kv, key: EventKey, row: StoredRow): Body | Promise<Body> {
-  if (row.chunks === 0) return checked(key, () => row.body as Body);
+  if (row.chunks === 0) return checked(key, () => row.body as Uint8Array<ArrayBuffer> | null);
   return getAll(kv, chunkKeys(key, row)).then((chunks) => joined(key, row, chunks));
 }
 
@@ -52,11 +53,13 @@ function joined(key: EventKey, row: StoredRow, chunks: readonly KvEntryMaybe<Uin
 }
 
 /** @throws DamagedRowError for a body that does not decompress, and for a short one that is not JSON */
-function checked(key: EventKey, decode: () => Body): Body {
+function checked(key: EventKey, decode: () => Uint8Array<ArrayBuffer> | null): Body {
   try {
-    const body = decode();
-    if (body !== null && body.length <= MAX_PARSED_BYTES) JSON.parse(decoder.decode(body));
-    return body;
+    const payload = decode(), parts = payload && splitPayload(payload);
+    if (parts === null || payload!.length > MAX_PARSED_BYTES) return parts;
+    JSON.parse(decoder.decode(parts.body));
+    parts.extras?.forms.forEach(({ data }) => JSON.parse(decoder.decode(data)));
+    return parts;
   } catch {
     throw new DamagedRowError(eventKeys.event(key));
   }

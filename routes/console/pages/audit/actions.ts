@@ -15,6 +15,7 @@ const IRREGULAR = new Map([
   ["owner.payloads_erased", "An owner's payloads erased"],
   ["portal_options.set", "Portal options saved"],
   ["portal_options.removed", "Portal options removed"],
+  ["payload_versions.set", "Payload versions saved"],
   ["branding.set", "Portal branding saved"],
   ["branding.removed", "Portal branding removed"],
   ["portal_link.expired", "Portal access revoked"],

@@ -1,0 +1,51 @@
+/** What an event's extras make of its request to one endpoint: the form of its data, and further headers. */
+import { fitAttributes } from "../../../lib/destinations/message_limits.ts";
+import { type EventHeaders, withoutNames } from "../../../lib/events/event_headers.ts";
+import {
+  inVersion,
+  rankAt,
+  UNPINNED,
+  VERSION_HEADER,
+  versionSent,
+} from "../../../lib/events/payload_versions.ts";
+import { settingNames } from "../../../lib/http/endpoint_headers.ts";
+import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
+import type { VersionList } from "../../../lib/store/events/version_list.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+
+export interface EventForEndpoint extends StoredEvent {
+  /** The version that its request names. Undefined: the endpoint had no pin. */
+  version?: string | undefined;
+}
+
+/** The event in the version of this rank. Default: the one that the endpoint had when the event occurred (O3). */
+export async function eventFor(
+  d: { versionList: VersionList },
+  row: EndpointRow,
+  event: StoredEvent,
+  rank: number = rankAt(row, event.at),
+): Promise<EventForEndpoint> {
+  const version = rank === UNPINNED
+    ? undefined
+    : versionSent(await d.versionList.withRank(rank), event, rank);
+  return { ...inVersion(event, rank), version };
+}
+
+/** The event's own headers and its version, under the names that are sent. */
+export const ownHeadersOf = (
+  { extras, version }: Pick<EventForEndpoint, "extras" | "version">,
+): EventHeaders => ({
+  ...version && { [VERSION_HEADER]: version },
+  ...extras?.headers,
+});
+
+/** The same for an endpoint, whose settings and code come first. @param ofCode the headers of its transformation */
+export function eventHeadersFor(
+  row: EndpointRow,
+  event: Pick<EventForEndpoint, "type" | "extras" | "version">,
+  ofCode: Record<string, string> = {},
+): EventHeaders {
+  const names = Object.keys(ofCode),
+    headers = withoutNames(ownHeadersOf(event), [...settingNames(row), ...names]);
+  return fitAttributes(row, headers, names, event.type === "webhook.test");
+}

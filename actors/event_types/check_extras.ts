@@ -1,0 +1,57 @@
+/** Checks an event's headers, and each older form of its data against its type's schema of that version. */
+import { ApiError, invalidRequest } from "../../lib/errors.ts";
+import { checkEventHeaders, type EventHeaders } from "../../lib/events/event_headers.ts";
+import { MAX_VERSION_CHARS, versionNamed } from "../../lib/events/payload_versions.ts";
+import type { JsonText } from "../../lib/json/json.ts";
+import type { Budget } from "../../lib/runtime/budget.ts";
+import type { NewExtras } from "../../lib/store/events/payload/extras.ts";
+import type { VersionList } from "../../lib/store/events/version_list.ts";
+import type { ScopeName } from "../../lib/store/rows/tenants.ts";
+import { EXTRAS_VERSION, requireVersion, type StoreFormat } from "../../lib/store/versions/formats.ts";
+import { shortened } from "./custom_types.ts";
+import { checkData } from "./check_data.ts";
+import { tooSlow, type TypeCache } from "./type_cache.ts";
+
+/** As a producer sent them. */
+export interface SentExtras {
+  headers?: EventHeaders | undefined;
+  versions?: ReadonlyMap<string, JsonText> | undefined;
+}
+
+export interface ExtrasDeps {
+  cache: TypeCache;
+  versionList: VersionList;
+  schema?: StoreFormat;
+}
+
+/**
+ * @param path prefix of the paths in errors
+ * @throws ApiError 400; 409 while an older release may run on the store
+ */
+export async function checkExtras(
+  { cache, versionList, schema }: ExtrasDeps,
+  whose: ScopeName,
+  { type, headers, versions }: SentExtras & { type: string },
+  path: string,
+  budget: Budget,
+): Promise<NewExtras> {
+  const errors = headers ? checkEventHeaders(headers) : [];
+  if (errors.length > 0) throw invalidRequest(errors.map((error) => ({ ...error, path: path + error.path })));
+  const forms: NewExtras["forms"] = [],
+    listed = versions ? await versionList.withNames([...versions.keys()]) : [];
+  for (const [given, data] of versions ?? []) {
+    const name = shortened(given, 2 * MAX_VERSION_CHARS), at = `${path}versions.${name}`;
+    forms.push({ ...versionNamed(listed, name, at), data });
+    const known = await cache.findVersion(whose, type, name, budget);
+    if (known === null) continue;
+    await checkData(known.schema, data, at, budget, () => tooSlow(at, type)).catch((error: unknown) => {
+      // The version's name is no part of the payload, so the list of rejected events may show it (P1).
+      if (error instanceof ApiError) {
+        error.declaredNames &&= new Set([...error.declaredNames, ...name.split(".")]);
+      }
+      throw error;
+    });
+  }
+  requireVersion(schema, EXTRAS_VERSION, "the headers of events");
+  return { headers, forms: forms.sort((a, b) => a.rank - b.rank) };
+}

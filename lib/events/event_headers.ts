@@ -1,0 +1,28 @@
+/** The headers of one event: which a producer may give, and which of them an endpoint gets. Pure. */
+import type { FieldError } from "../errors.ts";
+import { checkHeaders, MAX_HEADER_NAME_CHARS } from "../http/endpoint_headers.ts";
+
+/** Names as the producer spelled them. */
+export type EventHeaders = Record<string, string>;
+
+/** An endpoint may set these, but an event may not: credentials, and instructions to AWS. */
+const RESERVED = /^(authorization$|accept$|x-amz-|webhook-|svix-)/;
+
+/** Many servers read `_` and `.` in a name as `-`. */
+const canonical = (name: string): string => name.toLowerCase().replace(/[_.]/g, "-");
+
+/** The rules and limits of an endpoint's headers apply too. No error repeats a value. */
+export function checkEventHeaders(headers: EventHeaders): FieldError[] {
+  const errors = checkHeaders(headers);
+  if (errors.length > 0) return errors;
+  return Object.keys(headers).filter((name) => RESERVED.test(canonical(name))).map((name) => ({
+    path: `headers.${name.slice(0, MAX_HEADER_NAME_CHARS)}`,
+    message: "is reserved for the delivery itself and for the endpoint's settings",
+  }));
+}
+
+/** The headers that would replace none of these. */
+export function withoutNames(headers: EventHeaders, taken: readonly string[]): EventHeaders {
+  const names = new Set(taken.map(canonical));
+  return Object.fromEntries(Object.entries(headers).filter(([name]) => !names.has(canonical(name))));
+}

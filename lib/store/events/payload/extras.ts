@@ -1,0 +1,76 @@
+/**
+ * An event's headers and the older forms of its data. From store format 9 they follow the envelope in the stored
+ * payload, so whatever compresses, counts, copies or erases a payload covers them. JSON has no NUL, which separates the parts:
+ *
+ *   {"id":"evt_…",…,"data":{"total":{"cents":4250}}} NUL {"total":42.5} NUL {"headers":{"X-Shop":"7"},"versions":[["2026-04",1]]}
+ *
+ * The last part is an object, so it can gain fields, and the payload ends in a brace as a lone envelope does.
+ */
+import { Buffer } from "node:buffer";
+import { invariant } from "../../../errors.ts";
+import type { EventHeaders } from "../../../events/event_headers.ts";
+import type { JsonText } from "../../../json/json.ts";
+import type { PayloadVersion } from "../../rows/payload_versions.ts";
+
+type Bytes = Uint8Array<ArrayBuffer>;
+
+/** An event's data in one version, as its producer wrote it. */
+export interface PayloadForm<Data = Bytes> extends PayloadVersion {
+  data: Data;
+}
+
+/** Checked, and not stored yet. */
+export interface NewExtras {
+  headers: EventHeaders | undefined;
+  /** The oldest first. */
+  forms: PayloadForm<JsonText>[];
+}
+
+export interface Extras {
+  headers: EventHeaders | undefined;
+  forms: PayloadForm[];
+  /** The whole stored payload. The envelope and the forms are views of it. */
+  payload: Bytes;
+}
+
+interface Directory {
+  headers: EventHeaders | undefined;
+  versions: [name: string, rank: number][];
+}
+
+const encoder = new TextEncoder(), decoder = new TextDecoder();
+/** Buffer's search is much faster than that of a plain array of bytes. */
+const separatorIn = (bytes: Bytes, from: number): number =>
+  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).indexOf(0, from);
+
+/** The bytes that follow the envelope. */
+export function encodeExtras({ headers, forms }: NewExtras): Bytes {
+  const directory: Directory = { headers, versions: forms.map(({ name, rank }) => [name, rank]) };
+  return encoder.encode(["", ...forms.map(({ data }) => data.text), JSON.stringify(directory)].join("\0"));
+}
+
+/** `body` is the envelope. @throws for a damaged payload */
+export function splitPayload(payload: Bytes): { body: Bytes; extras?: Extras } {
+  const parts: Bytes[] = [];
+  let from = 0;
+  for (let to; (to = separatorIn(payload, from)) !== -1; from = to + 1) {
+    parts.push(payload.subarray(from, to));
+  }
+  if (parts.length === 0) return { body: payload };
+  const { headers, versions }: Directory = JSON.parse(decoder.decode(payload.subarray(from)));
+  invariant(versions.length === parts.length - 1, "O3 (a payload has each form that it names)");
+  const forms = versions.map(([name, rank], i) => ({ name, rank, data: parts[i + 1]! }));
+  return { body: parts[0]!, extras: { headers, forms, payload } };
+}
+
+/** What an event's payload takes, uncompressed. */
+export const payloadBytes = (
+  event: { body: Uint8Array | null; extras?: Extras | undefined } | null,
+): number => (event?.extras?.payload ?? event?.body)?.length ?? 0;
+
+/** About what `encodeExtras` returns, in characters. */
+export const extrasChars = ({ headers, forms }: NewExtras): number =>
+  forms.reduce(
+    (sum, { name, data }) => sum + name.length + data.text.length + 30,
+    JSON.stringify({ headers }).length + 20,
+  );

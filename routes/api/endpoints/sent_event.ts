@@ -1,0 +1,40 @@
+/** What an attempt sent of its event's extras. An exchange does not keep them, so that they are erased with the payload. */
+import { holds, reachesEvent } from "../../../actors/accounts/reach.ts";
+import { eventFor, eventHeadersFor } from "../../../actors/delivery/model/event_request.ts";
+import { rankAt, versionSent } from "../../../lib/events/payload_versions.ts";
+import { normalHeaders, spellingsOf } from "../../../lib/http/endpoint_headers.ts";
+import { loadEvents } from "../../../lib/store/events/event_store.ts";
+import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import type { Uses } from "../../server/table.ts";
+
+export interface SentEvent {
+  /** Undefined: the installation has no versions. */
+  version: string | undefined;
+  /** Lower-case names, and those that were sent in another spelling. */
+  headers: Record<string, string>;
+  spellings: string[];
+}
+
+/**
+ * @param ofCode the headers of the endpoint's transformation
+ * @returns null for a test, whose exchange has its headers, and for an event that is gone or that the key may not read
+ */
+export async function readSentEvent(
+  d: Uses<"kv" | "versionList">,
+  row: EndpointRow,
+  attempt: Pick<AttemptRow, "event" | "event_type">,
+  key: KeyRow,
+  ofCode?: Record<string, string>,
+): Promise<SentEvent | null> {
+  if (attempt.event_type === "webhook.test" || !holds(key, "events:read")) return null;
+  const [event] = (await loadEvents(d.kv, [attempt.event], (found) => reachesEvent(key, found))).values();
+  if (event === undefined) return null;
+  const rank = rankAt(row, event.at), headers = eventHeadersFor(row, await eventFor(d, row, event), ofCode);
+  return {
+    version: versionSent(await d.versionList.withRank(rank), event, rank),
+    headers: normalHeaders(headers),
+    spellings: spellingsOf(Object.keys(headers)),
+  };
+}

@@ -1,0 +1,69 @@
+/** The installation's payload versions, and how many endpoints are on each. */
+import * as z from "zod";
+import {
+  countByVersion,
+  setVersions,
+  type VersionDeps,
+} from "../../actors/accounts/payload_versions/versions.ts";
+import { scopeOf } from "../../actors/accounts/reach.ts";
+import { MAX_PAYLOAD_VERSIONS, versionName } from "../../lib/events/payload_versions.ts";
+import { readVersions } from "../../lib/store/events/version_list.ts";
+import type { Kv } from "../../lib/store/kv.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
+import type { PayloadVersion } from "../../lib/store/rows/payload_versions.ts";
+import { type Route, route } from "../server/table.ts";
+
+export const versionNames = z.array(versionName).max(MAX_PAYLOAD_VERSIONS, { abort: true }).superRefine(
+  (names, { issues }) => {
+    const i = names.findIndex((name, i) => names.indexOf(name) < i);
+    if (i !== -1) {
+      issues.push({ code: "custom", path: [i], message: `repeats "${names[i]}"`, input: names[i] });
+    }
+  },
+).meta({ description: "The oldest first. An empty list turns versions off." });
+
+const versionsShown = z.object({
+  versions: z.array(z.string()).meta({ description: "The oldest first. A new endpoint gets the last." }),
+  endpoints: z.record(z.string(), z.int()).meta({
+    description: "By version: how many of the endpoints that the key can access are on it.",
+  }),
+});
+
+const shown = async (
+  kv: Kv,
+  listed: PayloadVersion[],
+  key: KeyRow,
+): Promise<z.output<typeof versionsShown>> => ({
+  versions: listed.map(({ name }) => name),
+  endpoints: await countByVersion(kv, listed, scopeOf(key)),
+});
+
+const common = { path: "/v1/payload-versions", response: versionsShown, status: 200 } as const;
+
+export const payloadVersionRoutes: Route<VersionDeps>[] = [
+  route({
+    ...common,
+    method: "PUT",
+    permission: "webhooks:manage",
+    scope: "platform",
+    summary:
+      "Replace the list of payload versions. A change that would move endpoints to another version gets 409.",
+    body: z.strictObject({
+      versions: versionNames,
+      force: z.boolean().optional().meta({
+        description: "Removes versions that are in use. Their endpoints move to the next later version.",
+      }),
+    }),
+    handler: async ({ body, key, services }) => ({
+      body: await shown(services.kv, await setVersions(services, body, key), key),
+    }),
+  }),
+  route({
+    ...common,
+    method: "GET",
+    permission: "webhooks:read",
+    scope: { by: "caller" },
+    summary: "Read the payload versions, and how many endpoints are on each.",
+    handler: async ({ key, services: { kv } }) => ({ body: await shown(kv, await readVersions(kv), key) }),
+  }),
+];
