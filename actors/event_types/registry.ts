@@ -36,7 +36,7 @@ import { compiledBytes, tooSlow, type TypeCache, unusableVersion } from "./type_
 import { parseId } from "../../lib/ids.ts";
 import { rowBytes, typeBytes, type TypeQuota } from "./type_usage.ts";
 import { auditIdOf } from "../audit/write.ts";
-import { readVersions } from "../../lib/store/events/version_list.ts";
+import { type PlannedVersions, readVersions } from "../../lib/store/events/version_list.ts";
 
 export interface RegistryDeps extends CommitDeps, MemoryDeps {
   catalogue: Catalogue;
@@ -68,7 +68,7 @@ interface CheckedType extends TypeTexts {
 }
 
 export async function checkedType(
-  d: Pick<RegistryDeps, "catalogue" | "kv"> & MemoryDeps,
+  d: Pick<RegistryDeps, "catalogue" | "kv"> & MemoryDeps & PlannedVersions,
   definition: TypeDefinition,
   budget: Budget,
 ): Promise<CheckedType> {
@@ -84,7 +84,7 @@ export async function checkedType(
   );
   // The schema of a payload version is enforced, so it must compile.
   const schemas = new Map(Object.entries(plainOf(definition.schemas) ?? {}));
-  for (const { name: version } of schemas.size === 0 ? [] : await readVersions(d.kv)) {
+  for (const { name: version } of schemas.size === 0 ? [] : d.plannedVersions ?? await readVersions(d.kv)) {
     const ofVersion = await compileSchemaInPieces(schemas.get(version) ?? {}, run);
     if ("errors" in ofVersion) throw unusableVersion(name, version, ofVersion.errors);
   }

@@ -50,9 +50,13 @@ export const serviceCommands: Command[] = [
       const { readTypes } = await import("../types/read_types.ts");
       const host = hostFor(line),
         path = line.text("types"),
-        file = path === undefined
-          ? null
-          : await readTypes(path, line, ["types", "branding", "portal_options", "policies"]);
+        file = path === undefined ? null : await readTypes(path, line, [
+          "types",
+          "branding",
+          "portal_options",
+          "policies",
+          "payload_versions",
+        ]);
       const { inWords } = await import("../../lib/store/faults/store_fault.ts");
       const { runDev } = await import("../dev/run_dev.ts");
       await runDev(host, {

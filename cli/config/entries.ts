@@ -11,7 +11,13 @@ export const isSectionKey = (key: string): boolean => !/^(\$schema$|environment$
 
 /** Such a section is one entry without a name. The others have an entry for each key. */
 export const isSingle = (section: SectionName): boolean =>
-  section === "branding" || section === "portal_options";
+  section === "branding" || section === "portal_options" || section === "payload_versions";
+
+/** A plain list of payload versions is short for the body of their request. */
+export const withLongForms = (document: Record<string, unknown>): Record<string, unknown> =>
+  Array.isArray(document.payload_versions)
+    ? { ...document, payload_versions: { versions: document.payload_versions } }
+    : document;
 
 export function entriesOf(section: SectionName, content: Record<string, unknown>): Entry[] {
   const members = Object.entries(content);

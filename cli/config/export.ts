@@ -24,6 +24,10 @@ export async function exportConfig(api: Api, sections: readonly SectionName[]): 
   const service = await readService(api), variables = new Set<string>();
   const document: Fields = {}, warnings: FieldError[] = [];
   for (const section of sections) {
+    if (section === "payload_versions") {
+      if (service[section] || sections.length === 1) document[section] = service[section]?.versions ?? [];
+      continue;
+    }
     const content = section === "types"
       ? await exportTypes(api, service)
       : section === "policies"

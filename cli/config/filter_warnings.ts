@@ -10,10 +10,19 @@ import { pathOf } from "./entries.ts";
 /** @param entries in which the service has found no fault */
 export const filterWarnings = (entries: readonly Entry[]): FieldError[] =>
   entries.flatMap((entry) => {
-    const { filter, events } = entry.settings as { filter?: object | null; events: string[] };
+    const { filter, events, payload_version } = entry.settings as {
+      filter?: object | null;
+      events: string[];
+      payload_version?: string;
+    };
     if (!filter) return [];
     const types = entries.filter(({ section, name }) => section === "types" && takes(events, name))
-      .map(({ settings }) => withDoubles(settings) as { schema?: unknown; example?: unknown });
+      .map(({ settings }) =>
+        withDoubles(settings) as { schema?: unknown; example?: unknown; schemas?: Record<string, unknown> }
+      )
+      .map((type) =>
+        payload_version && type.schemas ? { schema: type.schemas[payload_version], example: null } : type
+      );
     const schemas = types.flatMap(({ schema }) =>
       schema ? { schema, references: new References(schema) } : []
     );

@@ -48,7 +48,12 @@ export async function planConfig(api: Api, file: ConfigFile, prunes: boolean): P
     ? await listTypes(api, "/v1/event-types", true)
     : new Map();
   const own = new Map([...seen].filter(([, { scope }]) => scope === service.scope));
-  const stored = { ...service, types: Object.fromEntries(own), policies: {} };
+  const stored = {
+    ...service,
+    payload_versions: service.payload_versions ?? {},
+    types: Object.fromEntries(own),
+    policies: {},
+  };
   const declared = new Set(file.entries.map((entry) => pathOf(entry)));
   const extra = file.sections.toReversed().flatMap((section) => entriesOf(section, stored[section]))
     .filter((entry) => !declared.has(pathOf(entry))).map((entry) => ({ ...entry, settings: null }));

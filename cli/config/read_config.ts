@@ -7,7 +7,15 @@ import { type Line, Refused } from "../command.ts";
 import { type ParsedFile, pitfallWarning } from "../files/read_documents.ts";
 import { fileName } from "../files/read_file.ts";
 import type { Pitfall } from "../files/yaml_pitfalls.ts";
-import { entriesOf, FIRST_LINE, isSectionKey, isSingle, LAST_LINE, pathOf } from "./entries.ts";
+import {
+  entriesOf,
+  FIRST_LINE,
+  isSectionKey,
+  isSingle,
+  LAST_LINE,
+  pathOf,
+  withLongForms,
+} from "./entries.ts";
 import { literalReferences } from "./literal_references.ts";
 import { Variables } from "./variables.ts";
 
@@ -38,7 +46,7 @@ export async function readConfig(
   line: Line,
   wanted: readonly SectionName[] = SECTION_NAMES,
 ): Promise<ConfigFile> {
-  const { path, text } = parsed, document = documentOf(parsed);
+  const { path, text } = parsed, document = withLongForms(documentOf(parsed));
   const places = (await import("../files/key_places.ts")).keyPlaces(text),
     variables = new Variables(line.env);
   const present = SECTION_NAMES.filter((name) => isMapping(document[name]));
@@ -120,6 +128,8 @@ function* sectionFaults(document: Record<string, unknown>): Generator<FieldError
         path,
         message: `is not a section (${SECTIONS})${nearestField(path, [...SECTION_NAMES, "environment"])}`,
       };
+    } else if (section === "payload_versions" && !isMapping(content)) {
+      yield { path, message: 'must be a list, such as ["2026-04", "2026-10"]' };
     } else if (content === null) {
       yield { path, message: "has no value: write {} for none, or leave the section out" };
     } else if (!isMapping(content)) {

@@ -4,6 +4,7 @@ import { typeNameProblem } from "../../lib/events/type_names.ts";
 import { MAX_BODY_BYTES } from "../../lib/limits.ts";
 import {
   type ConfigShown,
+  entriesGiven,
   type Entry,
   type EntryResult,
   MAX_ENTRIES_PER_REQUEST,
@@ -40,8 +41,12 @@ export async function* sendEntries(
   const types = file.entries.flatMap(({ section, name }) =>
     section === "types" && typeNameProblem(name) === null ? [name] : []
   );
+  const listed = file.entries.find(({ section }) => section === "payload_versions")?.settings as {
+    versions?: unknown;
+  } | undefined;
+  const payload_versions = entriesGiven.shape.payload_versions.safeParse(listed?.versions).data;
   for (const batch of batchesOf(entries)) {
-    const body = { entries: batch, ...batch[0]!.section === "endpoints" && { types } };
+    const body = { entries: batch, payload_versions, ...batch[0]!.section === "endpoints" && { types } };
     const { results } = await api.call("POST", `/v1/config/${mode}`, body).catch((error) => {
       if (!(error instanceof Refused)) throw error;
       const place = batch.length === 1 ? pathOf(batch[0]!) : batch[0]!.section;

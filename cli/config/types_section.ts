@@ -15,6 +15,7 @@ const TYPE_FILE_FIELDS = ["description", "schema", "example"];
 /** A file of types may have a type named `branding`, so a section's name alone does not decide. */
 export function isConfiguration(document: unknown): boolean {
   if (!isMapping(document) || "openapi" in document) return false;
+  if (Array.isArray(document.payload_versions)) return true;
   const sections = SECTION_NAMES.map((name) => document[name]).filter(isMapping);
   const members = sections.flatMap((section) => Object.keys(section));
   if (typeof document.environment === "string" || members.some((key) => !TYPE_FILE_FIELDS.includes(key))) {

@@ -13,7 +13,7 @@ import type { KeyRow } from "../../lib/store/rows/control.ts";
 import type { PayloadVersion } from "../../lib/store/rows/payload_versions.ts";
 import { type Route, route } from "../server/table.ts";
 
-export const versionNames = z.array(versionName).max(MAX_PAYLOAD_VERSIONS, { abort: true }).superRefine(
+const versionNames = z.array(versionName).max(MAX_PAYLOAD_VERSIONS, { abort: true }).superRefine(
   (names, { issues }) => {
     const i = names.findIndex((name, i) => names.indexOf(name) < i);
     if (i !== -1) {
@@ -21,6 +21,13 @@ export const versionNames = z.array(versionName).max(MAX_PAYLOAD_VERSIONS, { abo
     }
   },
 ).meta({ description: "The oldest first. An empty list turns versions off." });
+
+export const versionsGiven = z.strictObject({
+  versions: versionNames,
+  force: z.boolean().optional().meta({
+    description: "Removes versions that are in use. Their endpoints move to the next later version.",
+  }),
+});
 
 const versionsShown = z.object({
   versions: z.array(z.string()).meta({ description: "The oldest first. A new endpoint gets the last." }),
@@ -48,12 +55,7 @@ export const payloadVersionRoutes: Route<VersionDeps>[] = [
     scope: "platform",
     summary:
       "Replace the list of payload versions. A change that would move endpoints to another version gets 409.",
-    body: z.strictObject({
-      versions: versionNames,
-      force: z.boolean().optional().meta({
-        description: "Removes versions that are in use. Their endpoints move to the next later version.",
-      }),
-    }),
+    body: versionsGiven,
     handler: async ({ body, key, services }) => ({
       body: await shown(services.kv, await setVersions(services, body, key), key),
     }),

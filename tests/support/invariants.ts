@@ -131,7 +131,8 @@ async function o3SameBytesAndSigned(w: World, stored: Rows): Promise<void> {
   );
   const urls = new Map(rows.map(({ url, id }) => [url, id]));
   const transformed = new Set(rows.flatMap(({ url, transformation }) => transformation ? url : []));
-  const bodies = new Map<string, string>();
+  const bodies = new Map<string, string>(),
+    hasVersions = (await w.store.get(["payload_versions"])).value !== null;
   const oauth2 = new Map(
     rows.flatMap(({ url, auth }) => auth?.type === "oauth2" ? [[url, auth.token_url]] : []),
   );
@@ -140,7 +141,8 @@ async function o3SameBytesAndSigned(w: World, stored: Rows): Promise<void> {
     // A message for a queue or a bucket is checked by the conformance suite of destinations.
     if (tokenUrls.has(request.url) || "x-amz-date" in request.headers) continue;
     // Tests of transformations say themselves what is sent.
-    const name = EVENT_TYPE_HEADER in request.headers ? `the data of ${request.id}` : request.id;
+    const event = hasVersions ? `${request.id} at ${request.url}` : request.id;
+    const name = EVENT_TYPE_HEADER in request.headers ? `the data of ${event}` : event;
     if (!transformed.has(request.url)) {
       assert.equal(bodies.get(name) ?? request.body, request.body, `O3: ${name} was sent with other bytes`);
       bodies.set(name, request.body);

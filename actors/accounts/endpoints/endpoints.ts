@@ -38,13 +38,14 @@ import { resolveChangedUrl, resolveNewUrl } from "./settings/url.ts";
 import { incidentKeys } from "../../../lib/store/rows/incidents.ts";
 import { troubleKeys, UNEXPLAINED } from "../../../lib/store/rows/troubles.ts";
 import { withRequestChange } from "./request_changes.ts";
+import type { PlannedVersions } from "../../../lib/store/events/version_list.ts";
 
 export type { EndpointPatch };
 export type By = Author | null;
 
 const CREATED = "webhook.created";
 
-export interface EndpointDeps extends TypeDeps, EndpointLimitDeps, ChangeEventDeps {
+export interface EndpointDeps extends TypeDeps, EndpointLimitDeps, ChangeEventDeps, PlannedVersions {
   committer: Committer;
   now(): number;
   ids: Ids;

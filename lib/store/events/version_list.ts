@@ -6,11 +6,16 @@ import { type PayloadVersion, versionKeys, type VersionListRow } from "../rows/p
 
 export const NO_VERSIONS: VersionListRow = { versions: [], last_rank: 0 };
 
-const readRow = async (kv: Kv): Promise<VersionListRow> =>
+export const readVersionRow = async (kv: Kv): Promise<VersionListRow> =>
   (await kv.get(versionKeys.payloadVersions())).value ?? NO_VERSIONS;
 
 /** The oldest first. Empty: the installation has no versions. */
-export const readVersions = async (kv: Kv): Promise<PayloadVersion[]> => (await readRow(kv)).versions;
+export const readVersions = async (kv: Kv): Promise<PayloadVersion[]> => (await readVersionRow(kv)).versions;
+
+export interface PlannedVersions {
+  /** Stands for the stored list in a dry run. */
+  plannedVersions?: readonly PayloadVersion[];
+}
 
 /** A cache of the list. It is read again at once if it lacks what a caller needs, which another instance may have added. */
 export class VersionList {
@@ -33,7 +38,7 @@ export class VersionList {
   }
 
   async #get(suffices: (row: VersionListRow) => boolean): Promise<PayloadVersion[]> {
-    const read = (): Promise<VersionListRow> => this.#cache.get("", () => readRow(this.d.kv));
+    const read = (): Promise<VersionListRow> => this.#cache.get("", () => readVersionRow(this.d.kv));
     const cached = await read();
     if (suffices(cached)) return cached.versions;
     this.clear();

@@ -16,8 +16,17 @@ import { branding, ownBranding, ownPortalOptions, portal_options } from "./porta
 import { configShown, entriesGiven, type EntryResult, resultsShown, type SectionName } from "./protocol.ts";
 import type { ConfigDeps, EntryContext, Section } from "./section.ts";
 import { types } from "./types.ts";
+import { payload_versions, withPlannedVersions } from "./payload_versions.ts";
+import { readVersions } from "../../../lib/store/events/version_list.ts";
 
-const SECTIONS: Record<SectionName, Section> = { types, branding, portal_options, policies, endpoints };
+const SECTIONS: Record<SectionName, Section> = {
+  types,
+  branding,
+  portal_options,
+  policies,
+  payload_versions,
+  endpoints,
+};
 
 type Mode = keyof Section["permissions"];
 
@@ -36,6 +45,9 @@ async function runEntries(
   mode: Mode,
   { services, key, body, json, budget }: EntriesRequest,
 ): Promise<EntryResult[]> {
+  if (mode === "diff" && body.payload_versions) {
+    services = await withPlannedVersions(services, body.payload_versions);
+  }
   const shared = { services, key, partner: ownerOf(key), fileTypes: body.types }, results: EntryResult[] = [];
   const texts = await budget.run(
     3 * cuttingMs(json!.text.length),
@@ -106,10 +118,12 @@ export const configRoutes: Route<ConfigDeps>[] = [
     response: configShown,
     handler: async ({ key, services }) => {
       const partner = ownerOf(key), scope = scopeOf(key);
+      const versions = partner === null ? (await readVersions(services.kv)).map(({ name }) => name) : [];
       const body = {
         scope: scope.level,
         branding: await ownBranding(services.kv, partner) ?? {},
         portal_options: await ownPortalOptions(services.kv, partner) ?? {},
+        ...versions.length > 0 && { payload_versions: { versions } },
         default_policy: defaultPolicy({ services, key }),
         endpoints: await exportEndpoints(services, scope),
       };

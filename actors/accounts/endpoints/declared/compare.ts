@@ -19,7 +19,14 @@ import { endpointChanges, hasChanged } from "../../audit/endpoint_fields.ts";
 import { hasSecret } from "../credentials/signing_secret.ts";
 import { type By, type EndpointDeps, updateEndpoint } from "../endpoints.ts";
 import type { EndpointPatch, NewEndpoint } from "../settings/all.ts";
-import { currentCode, declaredSettings, type Fields, withDefaults, withLineFeeds } from "./declaration.ts";
+import {
+  currentCode,
+  currentVersion,
+  declaredSettings,
+  type Fields,
+  withDefaults,
+  withLineFeeds,
+} from "./declaration.ts";
 
 /** Each of `patch`, `code` and `secret` is undefined if that part is as declared. */
 export interface EndpointDifference {
@@ -42,6 +49,7 @@ export async function compareEndpoint(
   const whole = withDefaults(given, old),
     patch = patchOf(old, given, whole),
     committer = new DryRunCommitter();
+  if (patch.payload_version === await currentVersion(d.kv, old)) delete patch.payload_version;
   const row = await updateEndpoint({ ...d, committer }, old.id, patch, by, budget);
   const fields = await endpointChanges(d.sealer, old, row, false);
   const note = (field: string, old: unknown = "", next: unknown = ""): void =>

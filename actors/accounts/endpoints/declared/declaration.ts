@@ -10,6 +10,8 @@ import { codeVersionOf } from "../../../../lib/store/rows/transformations.ts";
 import { createBody, type NewEndpoint, settingList } from "../settings/all.ts";
 import { resolveNewUrl } from "../settings/url.ts";
 import { codeOfVersion } from "../transformations.ts";
+import { readVersions } from "../../../../lib/store/events/version_list.ts";
+import { rankAt, versionOfRank } from "../../../../lib/events/payload_versions.ts";
 
 export type Fields = Record<string, unknown>;
 
@@ -43,3 +45,7 @@ export async function currentCode(kv: Kv, row: EndpointRow): Promise<string | nu
   const version = codeVersionOf(row);
   return version === null ? null : withLineFeeds(await codeOfVersion(kv, row.id, version));
 }
+
+/** It differs from the row's pin for an endpoint from before the list, and after its version was removed. */
+export const currentVersion = async (kv: Kv, row: EndpointRow): Promise<string | undefined> =>
+  versionOfRank(await readVersions(kv), rankAt(row))?.name;

@@ -16,7 +16,7 @@ import { openMembers } from "../../audit/endpoint_fields.ts";
 import type { EndpointDeps } from "../endpoints.ts";
 import type { NewEndpoint } from "../settings/all.ts";
 import { appliesTo } from "../settings/applicable.ts";
-import { currentCode, declaredSettings, type Fields, withDefaults } from "./declaration.ts";
+import { currentCode, currentVersion, declaredSettings, type Fields, withDefaults } from "./declaration.ts";
 
 type ExportDeps = Pick<EndpointDeps, "kv" | "sealer">;
 
@@ -63,6 +63,7 @@ export async function exportEndpoint(
       : serviceOf(row) !== null || maskUrl(row.url) !== row.url
       ? mask(row.url)
       : row.url,
+    payload_version: await currentVersion(d.kv, row),
     identity_ids: row.identity_ids?.map(mask),
     // That the service has disabled an endpoint is its state, and not its configuration.
     enabled: row.disabled_reason === "manual" ? false : undefined,

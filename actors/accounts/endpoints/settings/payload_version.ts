@@ -30,7 +30,9 @@ export const payload_version = setting({
   given: schema,
   async apply(row, name, { d, old }) {
     if (old && name === undefined) return row;
-    const listed = await readVersions(d.kv), pins = row.payload_pins ?? [], now = d.now();
+    const listed = d.plannedVersions ?? await readVersions(d.kv),
+      pins = row.payload_pins ?? [],
+      now = d.now();
     const version = name === undefined ? listed.at(-1) : versionNamed(listed, name), last = pins.at(-1);
     if (version === undefined || version.rank === last?.rank && version.name === last.name) return row;
     return {
