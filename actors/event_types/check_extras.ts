@@ -1,6 +1,6 @@
 /** Checks an event's headers, and each older form of its data against its type's schema of that version. */
 import { ApiError, invalidRequest } from "../../lib/errors.ts";
-import { checkEventHeaders, type EventHeaders } from "../../lib/events/event_headers.ts";
+import { checkEventHeaders, type EventHeaders } from "../../lib/http/event_headers.ts";
 import { MAX_VERSION_CHARS, versionNamed } from "../../lib/events/payload_versions.ts";
 import type { JsonText } from "../../lib/json/json.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";

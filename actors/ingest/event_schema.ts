@@ -9,6 +9,7 @@ import { MAX_TYPE_NAME_CHARS } from "../../lib/events/type_names.ts";
 import type { SentExtras } from "../event_types/check_extras.ts";
 import { MAX_PAYLOAD_VERSIONS } from "../../lib/events/payload_versions.ts";
 import { MAX_ENDPOINT_HEADERS } from "../../lib/http/endpoint_headers.ts";
+import { isObject } from "../../lib/json_schema/run.ts";
 
 /** This limit counts characters. The actor checks the one that counts bytes. */
 export const ownerKey = idText.min(1).max(256);
@@ -16,7 +17,7 @@ export const ownerKey = idText.min(1).max(256);
 /** Zod would check every member of an object of any size (L1). */
 const atMost = <Schema extends z.ZodType>(max: number, schema: Schema): z.ZodType<z.output<Schema>> =>
   z.preprocess((input, { issues }) => {
-    if (typeof input === "object" && input !== null && Object.keys(input).length > max) {
+    if (isObject(input) && Object.keys(input).length > max) {
       issues.push({ code: "custom", message: `must be at most ${max}`, input });
     }
     return input;

@@ -2,10 +2,6 @@
 import * as z from "zod";
 import { concatBytes } from "../bytes.ts";
 import { type ApiError, invalidRequest } from "../errors.ts";
-import type { StoredEvent } from "../store/events/event_store.ts";
-import type { PayloadForm } from "../store/events/payload/extras.ts";
-import type { EndpointRow } from "../store/rows/endpoints.ts";
-import type { PayloadVersion } from "../store/rows/payload_versions.ts";
 import { bareBody } from "./bare_body.ts";
 
 /** Names the endpoint's version. The signature does not cover it. */
@@ -18,7 +14,27 @@ export const versionName: z.ZodString = z.string('must be a string, such as "202
   .max(MAX_VERSION_CHARS, { error: `must be at most ${MAX_VERSION_CHARS} characters`, abort: true })
   .regex(/^[A-Za-z0-9][\w.-]*$/, "must be letters, digits and . _ -, and start with a letter or a digit");
 
-export type Pinned = Pick<EndpointRow, "payload_pins">;
+/** A later version has a higher rank. */
+export interface PayloadVersion {
+  name: string;
+  rank: number;
+}
+
+/** An event's data in one version, as its producer wrote it. */
+export interface PayloadForm<Data = Uint8Array<ArrayBuffer>> extends PayloadVersion {
+  data: Data;
+}
+
+/** What selection needs of an endpoint. */
+export interface Pinned {
+  payload_pins?: readonly { rank: number; from: number }[] | undefined;
+}
+
+/** What it needs of an event. The oldest form comes first. */
+interface Versioned {
+  body: Uint8Array<ArrayBuffer> | null;
+  extras?: { forms: readonly PayloadForm[] } | undefined;
+}
 
 /** The rank of an endpoint's version for an event that occurred at this time. Default: for future events. */
 export const rankAt = ({ payload_pins }: Pinned, at: number = Infinity): number =>
@@ -29,13 +45,13 @@ export const versionOfRank = (listed: readonly PayloadVersion[], rank: number): 
   listed.find((version) => version.rank >= rank) ?? listed.at(-1);
 
 /** The form of this rank, else the next later one that the event has. Undefined: its `data`. */
-export const formOfRank = ({ extras }: Pick<StoredEvent, "extras">, rank: number): PayloadForm | undefined =>
+export const formOfRank = ({ extras }: Versioned, rank: number): PayloadForm | undefined =>
   extras?.forms.find((form) => form.rank >= rank);
 
 /** The version that a request names. An event may still have the form of a version that was removed since. */
 export function versionSent(
   listed: readonly PayloadVersion[],
-  event: Pick<StoredEvent, "extras">,
+  event: Versioned,
   rank: number,
 ): string | undefined {
   const version = versionOfRank(listed, rank), form = formOfRank(event, rank);
@@ -43,7 +59,7 @@ export function versionSent(
 }
 
 /** The event with the envelope that an endpoint of this rank gets. Only its `data` differs. */
-export function inVersion<Event extends Pick<StoredEvent, "body" | "extras">>(
+export function inVersion<Event extends Versioned>(
   event: Event,
   rank: number,
 ): Event {
@@ -54,11 +70,11 @@ export function inVersion<Event extends Pick<StoredEvent, "body" | "extras">>(
 }
 
 /** @throws ApiError 400 at `path` */
-export function versionNamed<Version extends PayloadVersion>(
-  listed: readonly Version[],
+export function versionNamed(
+  listed: readonly PayloadVersion[],
   name: string,
   path: string = "payload_version",
-): Version {
+): PayloadVersion {
   const version = listed.find((one) => one.name === name);
   if (version === undefined) throw unknownVersion(listed, name, path);
   return version;

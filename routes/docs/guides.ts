@@ -43,6 +43,7 @@ const GROUPS: readonly GuideGroup[] = [
     guides: [
       "guides/event-types",
       "guides/type-files",
+      "guides/payload-versions",
     ],
   },
   {

@@ -1,6 +1,6 @@
 /** What an event's extras make of its request to one endpoint: the form of its data, and further headers. */
 import { fitAttributes } from "../../../lib/destinations/message_limits.ts";
-import { type EventHeaders, withoutNames } from "../../../lib/events/event_headers.ts";
+import { type EventHeaders, withoutNames } from "../../../lib/http/event_headers.ts";
 import {
   inVersion,
   rankAt,

@@ -11,9 +11,10 @@ import * as z from "zod";
 import type { Key } from "../key.ts";
 import { ms } from "./columns.ts";
 import { SECOND_MS } from "../../limits.ts";
+import type { PayloadVersion } from "../../events/payload_versions.ts";
 
 const payloadVersion = z.object({ name: z.string(), rank: z.number().positive() });
-export type PayloadVersion = z.infer<typeof payloadVersion>;
+export type { PayloadVersion };
 
 /** `versions` are in the order of their ranks. `last_rank` is the highest that was ever given. */
 export const versionListRow = z.object({ versions: z.array(payloadVersion), last_rank: z.number() });

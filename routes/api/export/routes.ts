@@ -76,7 +76,8 @@ export function exportRoutes(lists: readonly Route[]): Route<Needs>[] {
         ...events.filters,
         ...exportQuery,
         payload: z.enum(["true", "false"]).optional().meta({
-          description: "`true` adds each event's envelope as `payload`.",
+          description:
+            "`true` adds each event's envelope as `payload`, and except in CSV its `headers` and `versions`.",
         }),
       },
       ...DOWNLOAD,

@@ -46,6 +46,7 @@ const SAMPLES: Record<string, [value: unknown, text?: string]> = {
   timeout_seconds: [5, "5"],
   success_statuses: [[302, 409], "302, 409"],
   body: ["data", "data"],
+  payload_version: ["old"],
   enabled: [false],
   paused: [true],
   headers: [{ "X-Key": CANARY }],
@@ -68,6 +69,9 @@ async function scene(api: Api, name: string) {
     ? { destination: { ...sampleOf(name, {})[0] as Json, queue_url: "https://hooks.example.com/1/a" } }
     : { url: URL_OK };
   const key = (await api.key()).secret, tenant = await api.tenant(key, name.replaceAll("_", "-"));
+  if (name === "payload_version") {
+    await api.call("PUT", "/v1/payload-versions", { key, body: { versions: ["old", "new"] } });
+  }
   const create = (more = {}) =>
     api.call("POST", `/v1/tenants/${tenant}/webhooks`, {
       key,

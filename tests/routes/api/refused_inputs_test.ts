@@ -79,6 +79,7 @@ const TABLE: Record<string, Case[]> = {
   "POST /v1/partners": [
     ["no name", { name: undefined }, { name: "is required" }],
   ],
+  "PUT /v1/payload-versions": [["a name twice", { versions: ["a", "a"] }, { "versions.1": 'repeats "a"' }]],
   "PUT /v1/portal-options": [
     ["an unknown kind", { disabled_kinds: ["fax"] }, {
       "disabled_kinds.0": "must be one of: webhook, slack, teams, discord, sqs, sns, eventbridge, s3",

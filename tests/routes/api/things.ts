@@ -175,6 +175,7 @@ export async function things(api: Api): Promise<Things> {
     page: "api.md",
     picture: "console-event.webp",
     part: "built-in-events",
+    payload_version: (await made("PUT", "/v1/payload-versions", { versions: ["2026-04"] })).versions[0],
   };
   for (const { path, params, scope } of api.rows) {
     if (typeof scope !== "object" || scope.by !== "owner" || Object.hasOwn(ids, scope.param)) continue;
@@ -326,6 +327,7 @@ const PARTICULARS: Record<string, Particular> = {
   "DELETE /v1/tenants/{tenant_id}/alert-recipients/{recipient_id}": {
     with: { recipient_id: "tenant_recipient_id" },
   },
+  "PUT /v1/payload-versions": { body: () => ({ versions: ["2026-04", "2026-10"] }) },
   "PUT /v1/portal-options": { body: () => ({ disabled_kinds: ["s3"] }) },
   "POST /v1/config/diff": { body: () => CONFIG },
   "POST /v1/config/apply": { body: () => CONFIG },

@@ -8,33 +8,27 @@
  */
 import { Buffer } from "node:buffer";
 import { invariant } from "../../../errors.ts";
-import type { EventHeaders } from "../../../events/event_headers.ts";
 import type { JsonText } from "../../../json/json.ts";
-import type { PayloadVersion } from "../../rows/payload_versions.ts";
+import type { PayloadForm } from "../../../events/payload_versions.ts";
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
-/** An event's data in one version, as its producer wrote it. */
-export interface PayloadForm<Data = Bytes> extends PayloadVersion {
-  data: Data;
-}
-
 /** Checked, and not stored yet. */
 export interface NewExtras {
-  headers: EventHeaders | undefined;
+  headers: Record<string, string> | undefined;
   /** The oldest first. */
   forms: PayloadForm<JsonText>[];
 }
 
 export interface Extras {
-  headers: EventHeaders | undefined;
+  headers: Record<string, string> | undefined;
   forms: PayloadForm[];
   /** The whole stored payload. The envelope and the forms are views of it. */
   payload: Bytes;
 }
 
 interface Directory {
-  headers: EventHeaders | undefined;
+  headers: Record<string, string> | undefined;
   versions: [name: string, rank: number][];
 }
 

@@ -16,7 +16,7 @@ const DECIDED = {
   "holds only hashes and keys, until its batch is rebuilt": "search search_batch search_state",
   "belongs to no tenant":
     `audit_backfill backlog_sample branding failure_backfill url_backfill trouble_backfill endpoints_revision ev_platform instance lines_revision local_secrets master_rotation
-    count_rollup count_writer last_import ordering outbox outbox_receipts partner portal_options probe repair repair_fence schema sign_in tenant_deletions_used witness`,
+    count_rollup count_writer last_import ordering outbox outbox_receipts partner payload_versions portal_options probe repair repair_fence schema sign_in tenant_deletions_used witness`,
 };
 
 Deno.test("deletion: every family of rows is removed with its tenant, or is known to stay", async () => {

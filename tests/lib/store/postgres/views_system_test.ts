@@ -133,6 +133,27 @@ test("the views agree with the API on large events, late attempts and each statu
     );
   }));
 
+test("the views have one row for an event with headers and older forms, also once it is erased", () =>
+  world(async (w) => {
+    const site = await siteOf(w), tenant = await w.tenant();
+    await w.endpoint(tenant, "https://old.example.com/");
+    await site.ok("PUT", "/v1/event-types/order.paid", {});
+    await site.ok("PUT", "/v1/payload-versions", { versions: ["old", "new"] });
+    await w.endpoint(tenant, "https://new.example.com/");
+    for (const [i, size] of [1, 1, 2_000, 90_000, 90_000].entries()) {
+      const extras = { headers: { "X-Shop": "7" }, versions: { old: "x".repeat(size) } };
+      const { event } = await site.ok("POST", "/v1/events", {
+        tenant: tenant.id,
+        type: "order.paid",
+        data: {},
+        ...extras,
+      });
+      await w.advance(2_000);
+      if (i % 2) await w.done(site.ok("DELETE", `/v1/events/${event.id}/payload`));
+    }
+    assert.deepEqual(await compareWithApi(w, site), new Set(["succeeded"]));
+  }));
+
 const text = fc.string({
   unit: fc.constantFrom("a", "é", "→", "😀", "\\", "u0000", '"', "\0", "\ud800"),
   maxLength: 90,

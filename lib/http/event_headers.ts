@@ -1,6 +1,6 @@
 /** The headers of one event: which a producer may give, and which of them an endpoint gets. Pure. */
 import type { FieldError } from "../errors.ts";
-import { checkHeaders, MAX_HEADER_NAME_CHARS } from "../http/endpoint_headers.ts";
+import { checkHeaders } from "./endpoint_headers.ts";
 
 /** Names as the producer spelled them. */
 export type EventHeaders = Record<string, string>;
@@ -13,10 +13,11 @@ const canonical = (name: string): string => name.toLowerCase().replace(/[_.]/g, 
 
 /** The rules and limits of an endpoint's headers apply too. No error repeats a value. */
 export function checkEventHeaders(headers: EventHeaders): FieldError[] {
-  const errors = checkHeaders(headers);
+  // Zod does not check the value under this name, which is refused in any case.
+  const errors = checkHeaders(Object.hasOwn(headers, "__proto__") ? { ["__proto__"]: "" } : headers);
   if (errors.length > 0) return errors;
   return Object.keys(headers).filter((name) => RESERVED.test(canonical(name))).map((name) => ({
-    path: `headers.${name.slice(0, MAX_HEADER_NAME_CHARS)}`,
+    path: `headers.${name}`,
     message: "is reserved for the delivery itself and for the endpoint's settings",
   }));
 }

@@ -1,0 +1,48 @@
+/** The list of payload versions in a configuration file. */
+import assert from "node:assert/strict";
+import { URL_OK } from "../../routes/api/support.ts";
+import { withOperator } from "./support.ts";
+
+const crm = { url: URL_OK, events: ["*"] };
+
+Deno.test(
+  "config: one file lists versions and pins an endpoint, which no later file moves by accident",
+  withOperator(async (o) => {
+    const file = { payload_versions: ["a", "b"], endpoints: { crm: { ...crm, payload_version: "a" } } };
+    await o.expectNoWrite(3, "config diff", file);
+    await o.expect(0, "config apply", file);
+    await o.expect(0, "config apply", { payload_versions: ["a", "b", "c"], endpoints: { crm } });
+    assert.deepEqual((await o.call("GET", "/v1/payload-versions")).endpoints, { a: 1, b: 0, c: 0 });
+    for (
+      const [text, says] of [
+        ["payload_versions: [b, c]", /1 endpoint off a/],
+        ["payload_versions: []", /1 endpoint off a/],
+        ["payload_versions: [a, 1.10]", /line 1: .* must be a string/],
+        ["payload_versions: a", /must be a list/],
+        [
+          "payload_versions: [a, d]\ntypes: { t: { schemas: { d: { type: text } } } }",
+          /types.t.schemas.d.type/,
+        ],
+      ]
+    ) assert.match((await o.expectNoWrite(1, "config apply", text)).text, says);
+    await o.expect(0, "config apply", "payload_versions: { versions: [b, 2026-10-01], force: true }");
+    assert.deepEqual((await o.call("GET", "/v1/payload-versions")).endpoints, { b: 1, "2026-10-01": 0 });
+    await o.becomePartner();
+    assert.match(
+      (await o.expectNoWrite(1, "config apply", { payload_versions: ["z"] })).text,
+      /platform key/,
+    );
+  }),
+);
+
+Deno.test(
+  "config: an export names the version of an endpoint from before the list, and matches the service",
+  withOperator(async (o) => {
+    await o.expect(0, "config apply", { endpoints: { crm } });
+    assert.doesNotMatch((await o.expect(0, "config export")).text, /payload_version/);
+    await o.expect(0, "config apply", { payload_versions: ["1", "2"] });
+    const { json, text } = await o.expect(0, "config export");
+    assert.deepEqual([json.payload_versions, json.endpoints.crm.payload_version], [["1", "2"], "1"]);
+    await o.expectNoWrite(0, "config diff", text);
+  }),
+);
