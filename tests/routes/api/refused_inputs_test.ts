@@ -770,6 +770,7 @@ const FREE = [
   "filter",
   "metadata",
   "header_changes",
+  "versions",
 ];
 
 Deno.test(

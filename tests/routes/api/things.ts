@@ -117,6 +117,7 @@ export async function things(api: Api): Promise<Things> {
   });
   const keyOf = async (spec: Json) => (await api.key(spec)).secret;
   const revoked = await api.key({ level: "tenant", tenant_id: tenant });
+  await api.call("PUT", "/v1/payload-versions", { key: w.platform, body: { versions: ["2026-04"] } });
   const gone = await api.call("DELETE", `/v1/keys/${revoked.row.id}`, { key: w.platform });
   assert.equal(gone.status, 204, gone.text);
   const expired = await keyOf({ level: "tenant", tenant_id: tenant, expires_at: api.now + 1 });
@@ -175,7 +176,7 @@ export async function things(api: Api): Promise<Things> {
     page: "api.md",
     picture: "console-event.webp",
     part: "built-in-events",
-    payload_version: (await made("PUT", "/v1/payload-versions", { versions: ["2026-04"] })).versions[0],
+    payload_version: "2026-04",
   };
   for (const { path, params, scope } of api.rows) {
     if (typeof scope !== "object" || scope.by !== "owner" || Object.hasOwn(ids, scope.param)) continue;

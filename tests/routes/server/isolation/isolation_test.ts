@@ -16,6 +16,7 @@ const TEXTS: Record<string, string> = {
   key: "cart-1",
   name: "order.placed",
   event_id: "paid-1",
+  payload_version: "2026-04",
 };
 
 /** A well-formed value that names nothing, for a parameter of any row's path. */
