@@ -50,9 +50,12 @@ test("event headers: attempts that share a stored response each show their own",
   await s.w.advance(2_000);
   for (const { id } of (await s.ok("GET", `${path}/deliveries`)).data) {
     const { request } = await s.ok("GET", `${path}/deliveries/${id}`);
-    shown.unshift([request.headers["x-shop"], request.header_spellings]);
+    shown.unshift([
+      Object.entries(request.headers).filter(([name]) => /shop/i.test(name)).join(),
+      request.header_spellings,
+    ]);
   }
-  assert.deepEqual(shown, [["1", ["X-Shop"]], ["2", ["X-SHOP"]], [undefined, undefined]]);
+  assert.deepEqual(shown, [["x-shop,1", ["X-Shop"]], ["x-shop,2", ["X-SHOP"]], ["", undefined]]);
 });
 
 for (
