@@ -34,6 +34,8 @@ export interface Resolver {
    * has no address, is two empty lists.
    */
   resolve(host: string): Promise<Addresses>;
+  /** The same with the machine's search domains. It is only for names that the operator listed. */
+  search?(host: string): Promise<Addresses>;
   /** Why the machine's configuration names no server, or null. Lookups may work all the same, by a default. */
   configFault?(): string | null;
 }
@@ -71,6 +73,8 @@ export interface DialRequest {
   keepsSuccess?: boolean | undefined;
   /** Asked when the connection is ready, before the first byte of the request. False: nothing is sent, and it fails. */
   mayWrite?: (() => boolean) | undefined;
+  /** The connection bypasses the egress proxy, and is shared only with other direct requests. */
+  direct?: boolean | undefined;
   /** Another address is still being dialled for the same attempt. */
   isHedge?: boolean | undefined;
   /** A test or a token request, which is not repeated at once. It avoids connections that a NAT may have forgotten. */

@@ -46,7 +46,10 @@ export class ProxyHealth {
 
   /** The same dialer, whose failures are ours when the proxy caused them. */
   watch(dialer: Dialer): Dialer {
-    return { ...dialer, dial: (request) => this.#dial(dialer, request) };
+    return {
+      ...dialer,
+      dial: (request) => request.direct ? dialer.dial(request) : this.#dial(dialer, request),
+    };
   }
 
   /** The present faults, for `/health`. */

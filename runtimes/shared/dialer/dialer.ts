@@ -44,7 +44,7 @@ export function makeDialer(options: PoolOptions): Dialer {
       if (closed) return Promise.resolve(failure("connect", "shutdown"));
       if (request.timeoutMs <= 0) return Promise.resolve(failure("timeout", "deadline"));
       const now = options.clock();
-      const pool = pools.get(request.url, request.address, now, request.tls);
+      const pool = pools.get(request.url, request.address, now, request.tls, request.direct);
       if (!pool) return Promise.resolve(failure("ssrf_blocked", "ssrf_blocked"));
       const head = requestHead(
         partsOf(request.url),

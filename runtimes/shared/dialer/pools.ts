@@ -83,8 +83,8 @@ export class Pools {
   }
 
   /** The pool to this address for this URL's origin, or null when the guard does not permit it. `now` on `clock`. */
-  get(url: URL, address: string, now: number, identity?: TlsIdentity): AddressPool | null {
-    const place = `${partsOf(url).origin} ${address}`;
+  get(url: URL, address: string, now: number, identity?: TlsIdentity, direct = false): AddressPool | null {
+    const place = `${partsOf(url).origin}${direct ? " direct " : " "}${address}`;
     const key = identity === undefined ? place : `${place} ${identity.id}`;
     let pool = this.#pools.get(key);
     if (pool) this.#pools.delete(key);
@@ -92,7 +92,8 @@ export class Pools {
       if (!this.#permitted(url, address) || (identity !== undefined && url.protocol !== "https:")) {
         return null;
       }
-      pool = new AddressPool(url, address, this.options, this.#shared, identity);
+      const options = direct ? { ...this.options, proxy: null } : this.options;
+      pool = new AddressPool(url, address, options, this.#shared, identity);
     }
     pool.usedAt = now;
     this.#pools.set(key, pool);

@@ -1,6 +1,6 @@
 /**
  * The name servers of this machine, from `resolv.conf` as glibc reads it: what is not understood is skipped, and
- * without a usable `nameserver` line the server is 127.0.0.1. Search domains play no part, since names are rooted.
+ * without a usable `nameserver` line the server is 127.0.0.1. Search domains apply only to internal targets.
  */
 import { getServers } from "node:dns";
 import { readFileSync } from "node:fs";
@@ -19,6 +19,8 @@ export interface NameServer {
 export interface DnsConfig {
   /** At least one. */
   servers: readonly NameServer[];
+  /** The last `search` or `domain` line, with `options ndots`. Absent: there is none. */
+  search?: { domains: readonly string[]; ndots: number };
   /** `options no-aaaa`. */
   noAaaa: boolean;
   /** `options use-vc`. */
@@ -46,11 +48,13 @@ const byDefault = (fault: ConfigFault): DnsConfig => (
 
 export function parseResolvConf(text: string): DnsConfig {
   const servers: NameServer[] = [], options = new Set<string>();
-  let unusual = false;
+  let unusual = false, domains: string[] = [];
   for (const line of text.split(/[\r\n]/)) {
     const [keyword, ...values] = line.replace(/[#;].*/, "").trim().split(/\s+/), address = values[0] ?? "";
     if (keyword === "options") values.forEach((option) => options.add(option));
-    else if (keyword === "nameserver" && isIP(address.split("%")[0]!) !== 0) {
+    else if (keyword === "search" || keyword === "domain") {
+      domains = values.map((domain) => domain.toLowerCase().replace(/\.$/, "")).filter(Boolean);
+    } else if (keyword === "nameserver" && isIP(address.split("%")[0]!) !== 0) {
       servers.push({ address: LOOPBACK[address] ?? address, port: PORT });
       unusual ||= address in LOOPBACK || /%|:.*\./.test(address);
     } else if (keyword === "nameserver") {
@@ -58,10 +62,12 @@ export function parseResolvConf(text: string): DnsConfig {
       if (isIP(server.address) !== 0 && server.port > 0 && server.port < 2 ** 16) servers.push(server);
     }
   }
+  const ndots = Number([...options].findLast((option) => /^ndots:\d+$/.test(option))?.split(":")[1] ?? 1);
   return {
     ...servers.length === 0
       ? byDefault("resolv_conf_no_nameserver")
       : configOf(servers.slice(0, MAX_SERVERS)),
+    ...domains.length > 0 && { search: { domains, ndots } },
     noAaaa: options.has("no-aaaa"),
     tcpOnly: options.has("use-vc"),
     needsStub: unusual || options.has("use-vc"),

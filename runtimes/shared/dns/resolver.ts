@@ -26,6 +26,7 @@ import { type LocalNames, localNames } from "./hosts_file.ts";
 import { configOf, type DnsConfig, parseServer, systemConfig } from "./resolv_conf.ts";
 import { DNS_PROBE_MS, ResolverProbe } from "./resolver_probe.ts";
 import { askServers, type RecordType, type Reply, SILENT } from "./stub_resolver.ts";
+import { searchList } from "./search_list.ts";
 
 /** One look-up. After one has failed, the resolver itself is asked whether it works (`DNS_PROBE_MS`). */
 export const DNS_TIMEOUT_MS = 5 * SECOND_MS;
@@ -127,7 +128,8 @@ export function resolverOn(query: Query | null, deps: ResolverDeps = NO_SERVERS)
     throw nameFailure(last.a.code);
   }
 
-  async function lookUp(host: string): Promise<TimedAddresses> {
+  /** @param isInternal its answer does not show that public names resolve (D4) */
+  async function lookUp(host: string, isInternal = false): Promise<TimedAddresses> {
     // Rooted, so that no search domain of this machine is tried in its place.
     const name = host.endsWith(".") ? host : host + ".";
     let replies = await both(name, query === null || config().needsStub ? byStub : byRuntime, DNS_TIMEOUT_MS);
@@ -136,12 +138,26 @@ export function resolverOn(query: Query | null, deps: ResolverDeps = NO_SERVERS)
     if (unclear === "unsent" && !hasAddress(replies)) replies = await both(name, byStub, DNS_TIMEOUT_MS);
     const { a, aaaa, complete } = codeOf(replies) === "answer" ? replies : await diagnose(name, replies);
     const first = a.records[0] ?? aaaa.records[0], addresses = addressesOf(a.records, aaaa.records);
-    if (first !== undefined) probe.resolved(name, first);
+    if (first !== undefined && !isInternal) probe.resolved(name, first);
     if (complete) addresses.complete = complete.then(([a, aaaa]) => addressesOf(a.records, aaaa.records));
     return { addresses, ttlMs: first === undefined ? 0 : Math.min(keepMs(a), keepMs(aaaa)) };
   }
 
-  return { resolve: cacheAnswers(lookUp, clock), configFault: () => config().fault };
+  /** The hosts file comes first. A failed lookup ends the search, because a later name may be another host. */
+  async function search(host: string): Promise<TimedAddresses> {
+    const [a, aaaa] = await Promise.all([local(`${host}.`, "A"), local(`${host}.`, "AAAA")]);
+    for (const name of a || aaaa ? [] : searchList(host, config())) {
+      const found = await lookUp(name, true);
+      if (found.addresses.a.length + found.addresses.aaaa.length > 0) return found;
+    }
+    return { addresses: { a: a ?? [], aaaa: aaaa ?? [] }, ttlMs: 0 };
+  }
+
+  return {
+    resolve: cacheAnswers(lookUp, clock),
+    search: cacheAnswers(search, clock),
+    configFault: () => config().fault,
+  };
 }
 
 /** A family that failed or is late prevents keeping the other. "No records" without a TTL lasts as long as the other. */
