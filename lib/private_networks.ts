@@ -1,6 +1,6 @@
 /**
  * Private networks that an operator lets deliveries into (`PM_ALLOWED_NETWORKS`). They count for endpoints whose URL a
- * platform key set. Pure.
+ * platform key set. The same ranges, with loopback, bound `PM_INTERNAL_TARGETS`. Pure.
  */
 import ipaddr from "ipaddr.js";
 
@@ -37,6 +37,22 @@ export const mayBeLetIn = ([address, bits]: Network): boolean =>
 /** Whether an address lies in one of the networks, and is no metadata service. */
 export const isLetIn = (address: ipaddr.IPv4 | ipaddr.IPv6, networks: readonly Network[]): boolean =>
   networks.some((network) => holds(network, address)) && !isMetadata(address);
+
+/** Null: an internal target must not have this address. That includes ambiguous notations and zones. */
+export function internalKindOf(ip: string): "loopback" | "private" | null {
+  if (!ipaddr.IPv4.isValidFourPartDecimal(ip) && (ip.includes("%") || !ipaddr.IPv6.isValid(ip))) return null;
+  const address = ipaddr.parse(ip);
+  if (address instanceof ipaddr.IPv6 && isIsatap(address.parts)) return null;
+  return address.range() === "loopback" ? "loopback" : isLetIn(address, PRIVATE) ? "private" : null;
+}
+
+export const isSameAddress = (a: string, b: string): boolean =>
+  String(ipaddr.parse(a)) === String(ipaddr.parse(b));
+
+/** RFC 5214: interface id 0000:5efe or 0200:5efe and an IPv4 address; the universal and group bits do not matter. */
+export function isIsatap(parts: readonly number[]): boolean {
+  return (parts[4]! & 0xfcff) === 0 && parts[5] === 0x5efe;
+}
 
 function isMetadata(address: ipaddr.IPv4 | ipaddr.IPv6): boolean {
   const end = address.kind() === "ipv6" ? (address as ipaddr.IPv6).parts.slice(6) : [];

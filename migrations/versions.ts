@@ -37,6 +37,7 @@ export const VERSIONS: readonly StoreVersion[] = [
   // An origin that may embed the portal may have a wildcard.
   // In a file, a row's expiry time may have an offset that keeps Deno KV from removing the row.
   // An S3 endpoint may have S3's own request headers, and a path in its `endpoint_url`.
+  // A policy may have `internal_targets`, and a URL may lead to such a target.
   // A changed endpoint may have the row of a probe.
   // Stored responses are compressed, and an endpoint may keep its successful ones.
   // A stored payload may have headers and older forms, and an endpoint a payload version.

@@ -87,6 +87,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
     foundation,
     proxyHealth?.watch(makeDialer()) ?? makeDialer(),
     wireAlerts(foundation, () => state.port),
+    () => state.port,
   );
   onDamage(system.rowSetAside);
   const away = new Away({ ...opened, timers, clock, log });

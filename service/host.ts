@@ -20,6 +20,7 @@ import type { Hosting, Settings } from "../lib/settings/config.ts";
 import { type DescriptorBudget, divideDescriptors } from "../lib/settings/descriptor_budget.ts";
 import type { EgressProxy } from "../lib/settings/egress.ts";
 import type { Smtp } from "../lib/settings/smtp.ts";
+import type { UrlRules } from "../lib/http/ssrf/url.ts";
 
 /** What `createService` needs. Store drivers and files are in `storage`. */
 export interface Host
@@ -38,6 +39,8 @@ export interface Host
    * Absent: the platform manages them.
    */
   descriptorLimit?: ((enough: number) => number) | undefined;
+  /** This machine's IP addresses. Absent or null: unknown, so no internal target may have the service's port. */
+  ownAddresses?(): readonly string[] | null;
   /** For `PM_HTTP_TRANSPORT=fetch`, and for the identity provider. */
   fetch: typeof fetch;
   /** To the databases of `PM_OUTBOX`, and for probes of the egress proxy. */
@@ -76,6 +79,13 @@ export interface DialerOptions extends Pick<Ports, "timers" | "clock"> {
   proxy?: EgressProxy | null;
   socketLimits?: DescriptorBudget | undefined;
 }
+
+/** The SSRF guard's rules on this host. @param port the service's port, which may be chosen when it starts to listen */
+export const guardRulesOf = (
+  host: Pick<Host, "ownAddresses">,
+  settings: UrlRules,
+  port: () => number,
+): UrlRules => ({ ...settings, listener: { port, addresses: () => host.ownAddresses?.() ?? null } });
 
 /** Null where the platform manages the file descriptors. */
 export function descriptorBudgetOf(

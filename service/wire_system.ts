@@ -23,7 +23,7 @@ import { settingsOfStore } from "../lib/settings/pipeline.ts";
 import { WriteProbe } from "../lib/store/faults/write_probe.ts";
 import type { OpenedStore } from "../lib/store/open_store.ts";
 import type { Schema } from "../lib/store/versions/schema.ts";
-import { descriptorBudgetOf, type Host } from "./host.ts";
+import { descriptorBudgetOf, guardRulesOf, type Host } from "./host.ts";
 import { MIN_STEP_MS } from "../lib/store/clock/clock_state.ts";
 import { UsageCounter } from "../actors/delivery/stats/usage/counter.ts";
 
@@ -73,7 +73,12 @@ export function proxyHealthOf(
   return proxy && new ProxyHealth({ probe: () => checkProxy(sockets, proxy, timers), timers, clock });
 }
 
-export function wireSystem(foundation: Foundation, dialer: Dialer, email: SystemDeps["email"]): WiredSystem {
+export function wireSystem(
+  foundation: Foundation,
+  dialer: Dialer,
+  email: SystemDeps["email"],
+  port: () => number,
+): WiredSystem {
   const { host, config, opened, now, schema, telemetry: { log, metrics, spans } } = foundation;
   const { timers, clock, random, cpu, resolver, threads } = host, { kv, can } = opened;
   const ids = realIds(now, MIN_STEP_MS);
@@ -91,7 +96,7 @@ export function wireSystem(foundation: Foundation, dialer: Dialer, email: System
     schema,
     guardedClock: opened.guardedClock,
     ports: { now, signingTime: host.now, clock, timers, random, ids, cpu, resolver, dialer, sandbox, disk },
-    rules: config,
+    rules: guardRulesOf(host, config, port),
     sealer: makeSealer(masterKey.bytes, masterKeyNext?.bytes ?? null, random),
     hashKey: hashKey.bytes,
     settings: {

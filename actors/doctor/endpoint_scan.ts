@@ -12,7 +12,7 @@ import { codeVersionOf, transformationKeys } from "../../lib/store/rows/transfor
 import { checkCertificates } from "./certificates.ts";
 import { checkHeaders, SealCheck } from "./endpoints.ts";
 import { DOCTOR_LIMITS, failed, type Finding, warning } from "./finding.ts";
-import { checkDisabled, judgeTarget, targetsOf } from "./targets.ts";
+import { checkDisabled, judgeTarget, targetsOf, withTargetPolicy } from "./targets.ts";
 
 export interface EndpointScanDeps extends Pick<Ports, "now" | "timers"> {
   kv: Kv;
@@ -49,7 +49,7 @@ export async function scanEndpoints(
       ...checkHeaders([row]),
       ...checkCertificates([row], d.now(), d.guard.whyNoTls),
       ...await checkCode(row, d),
-      ...withTargets ? checkTargets(row, d.rules) : [],
+      ...withTargets ? checkTargets(await withTargetPolicy(d.kv, row, d.rules), d.rules) : [],
     ]);
   }
   return [...seals.summary(), ...sample.findings()];

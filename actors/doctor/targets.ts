@@ -1,19 +1,37 @@
 /** Checks of where an endpoint's deliveries go that need no network: whether it is enabled, and the URL guard's verdict. */
 import { judgeUrl, type UrlRules } from "../../lib/http/ssrf/url.ts";
 import { wayOut } from "../../lib/http/ssrf/way_out.ts";
-import { type EndpointRow, isTrustedTokenUrl, isTrustedUrl } from "../../lib/store/rows/endpoints.ts";
+import {
+  type EndpointRow,
+  isTrustedTokenUrl,
+  isTrustedUrl,
+  scopeOfEndpoint,
+} from "../../lib/store/rows/endpoints.ts";
 import { failed, type Finding, warning } from "./finding.ts";
+import { internalUrlOf } from "../../lib/http/ssrf/internal_targets.ts";
+import type { Kv } from "../../lib/store/kv.ts";
+import { policyOfScope } from "../accounts/tenants/scope_policy.ts";
+import { type EffectiveEndpoint, mayBeInternal, withPolicy } from "../delivery/model/endpoint_policy.ts";
 
 /** A URL that an endpoint's deliveries need. */
 export interface Target {
-  row: EndpointRow;
+  row: EffectiveEndpoint;
   url: string;
   trusted: boolean;
   /** Of a token server only the port is tried. */
   isTokenUrl: boolean;
 }
 
-export function targetsOf(row: EndpointRow): Target[] {
+/** The row with its tenant's policy, where `judgeTarget` needs that. */
+export async function withTargetPolicy(
+  kv: Kv,
+  row: EndpointRow,
+  rules: UrlRules,
+): Promise<EffectiveEndpoint> {
+  return rules.internalTargets ? withPolicy(row, await policyOfScope(kv, scopeOfEndpoint(row))) : row;
+}
+
+export function targetsOf(row: EffectiveEndpoint): Target[] {
   const own = { row, url: row.url, trusted: isTrustedUrl(row), isTokenUrl: false };
   if (row.auth?.type !== "oauth2") return [own];
   const trusted = isTrustedTokenUrl(row);
@@ -23,14 +41,16 @@ export function targetsOf(row: EndpointRow): Target[] {
 export function judgeTarget(
   { row, url, trusted, isTokenUrl }: Target,
   rules: UrlRules,
-): { ok: true; url: URL; allowed: boolean } | { ok: false; finding: Finding } {
+): { ok: true; url: URL; allowed: boolean; internal?: true } | { ok: false; finding: Finding } {
+  const listed = mayBeInternal(row) ? internalUrlOf(url, rules) : null;
+  if (listed !== null) return { ok: true, url: listed, allowed: false, internal: true };
   const mayBePrivate = trusted && (rules.allowedNetworks?.length ?? 0) > 0;
   const verdict = judgeUrl(url, rules, mayBePrivate);
   if (verdict.ok) return verdict;
   const finding = failed(
     "endpoint",
     `${row.id}: its ${isTokenUrl ? "token URL" : "URL"} ${verdict.message}`,
-    `Give it another URL: every attempt is refused. ${wayOut(url, verdict.rule, rules, mayBePrivate)}`
+    `Give it another URL: every attempt is refused. ${wayOut(url, verdict.rule, rules, true)}`
       .trimEnd(),
   );
   return { ok: false, finding };

@@ -1,6 +1,6 @@
 /** Whether this machine's resolver works, judged as deliveries judge it (D4). */
 import { DNS_FAULTS, DnsFailure, type DnsFault } from "../../lib/http/dns_failure.ts";
-import { judgeUrl, literalOf } from "../../lib/http/ssrf/url.ts";
+import { judgeUrl, literalOf, target } from "../../lib/http/ssrf/url.ts";
 import type { Resolver } from "../../lib/runtime/ports.ts";
 import type { Settings } from "../../lib/settings/config.ts";
 import { type EndpointRow, isTrustedUrl } from "../../lib/store/rows/endpoints.ts";
@@ -28,10 +28,10 @@ export async function checkDns(
   return (names.length > 0 ? failed : warning)("DNS", what, `${fix} No attempt is charged meanwhile.`);
 }
 
-/** Null: deliveries to it need no lookup. */
+/** Null: deliveries to it need no lookup, or it is an internal target, which `receivers.ts` looks up. */
 function nameOf(row: EndpointRow, config: Settings): string | null {
   const verdict = judgeUrl(row.url, config, isTrustedUrl(row));
-  if (!row.enabled || !verdict.ok) return null;
+  if (!row.enabled || !verdict.ok || config.internalTargets?.has(target(verdict.url))) return null;
   const { hostname } = verdict.url;
   return hostname === "localhost" || literalOf(hostname) !== null ? null : hostname;
 }

@@ -48,6 +48,7 @@ import { checkClock } from "../../actors/doctor/clock.ts";
 import { reportOnly } from "../../lib/store/damage/row_guard.ts";
 import { DamagedRowError, keyText } from "../../lib/store/damage/damaged_row.ts";
 import { checkLosses } from "../../actors/doctor/damage.ts";
+import { withTargetPolicy } from "../../actors/doctor/targets.ts";
 
 const OVER_API = " To check the running service, run: pylota-webhooks doctor --api";
 
@@ -106,8 +107,14 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
     findings.push(...egress);
     if (!skip.has("endpoints") && !egress.some(({ status }) => status === "failed")) {
       const sockets = proxy === null ? host.sockets : tunnelledSockets(host.sockets, proxy);
+      const endpoints = await Array.fromAsync(rows, (row) => withTargetPolicy(kv, row, parsed));
       findings.push(
-        ...await checkReceivers(rows, parsed, { ...host, sockets, tlsOf: tlsReader(kv, sealer) }),
+        ...await checkReceivers(endpoints, parsed, {
+          ...host,
+          sockets,
+          directSockets: host.sockets,
+          tlsOf: tlsReader(kv, sealer),
+        }),
       );
     }
     return findings;

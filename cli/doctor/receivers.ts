@@ -6,15 +6,21 @@ import { interleave, LOCALHOST, MAX_ADDRESSES_PER_ATTEMPT } from "../../lib/http
 import { isProxyFault, PROXY_FAULTS, ProxyError } from "../../lib/http/proxy/faults.ts";
 import { closeQuietly, HandshakeRetry, type Socket, type TlsOptions } from "../../lib/postgres/sockets.ts";
 import { inTime } from "../../lib/runtime/waits.ts";
-import type { Host } from "../../service/host.ts";
+import { guardRulesOf, type Host } from "../../service/host.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { judgeAnswers } from "../../lib/http/ssrf/address.ts";
 import { literalOf } from "../../lib/http/ssrf/url.ts";
 import type { TlsOf } from "./endpoint_tls.ts";
 import { failed, type Finding, ok } from "../../actors/doctor/finding.ts";
 import { checkDisabled, judgeTarget, type Target, targetsOf } from "../../actors/doctor/targets.ts";
+import { judgeInternalAnswers } from "../../lib/http/ssrf/internal_targets.ts";
+import { resolveInternal } from "../../lib/http/guard/internal_route.ts";
 
-type Network = Pick<Host, "resolver" | "sockets" | "timers"> & { tlsOf?: TlsOf };
+type Network = Pick<Host, "resolver" | "sockets" | "timers" | "ownAddresses"> & {
+  tlsOf?: TlsOf;
+  /** For internal targets, where `sockets` go through the egress proxy. */
+  directSockets?: Host["sockets"];
+};
 
 /** Connections tried at once. */
 const AT_ONCE = 8;
@@ -56,13 +62,15 @@ async function checkTarget(target: Target, config: Settings, network: Network): 
   const verdict = judgeTarget(target, config);
   if (!verdict.ok) return verdict.finding;
   const { row, isTokenUrl } = target, letIn = target.trusted ? config.allowedNetworks : [];
-  const { url, allowed } = verdict,
+  const { url, allowed, internal } = verdict,
     where = `${row.id}${isTokenUrl ? ", its token server" : ""} at ${url.host}`;
   const literal = allowed ? literalOf(url.hostname) : null;
   if (literal !== null) return await open(where, url, literal, network, target);
   const answers = allowed && url.hostname === "localhost"
     ? LOCALHOST
-    : await network.resolver.resolve(url.hostname).catch((error: Error) => error);
+    : await (internal
+      ? resolveInternal(url.hostname, network.resolver)
+      : network.resolver.resolve(url.hostname)).catch((error: Error) => error);
   if (answers instanceof DnsFailure && answers.fault === "name") {
     return failed("endpoint", `${where}: ${answers.message}`, "Check the name servers of its domain.");
   }
@@ -75,12 +83,16 @@ async function checkTarget(target: Target, config: Settings, network: Network): 
       "Correct the URL or its DNS.",
     );
   }
-  const judged = judgeAnswers(all, letIn);
+  const judged = internal
+    ? judgeInternalAnswers(url, all, guardRulesOf(network, config, () => config.port))
+    : judgeAnswers(all, letIn);
   if (!allowed && !judged.ok) {
     return failed(
       "endpoint",
       `${where}: ${judged.message}`,
-      "Its name must resolve only to public addresses, or a platform key's URL into PM_ALLOWED_NETWORKS.",
+      internal
+        ? "Correct its DNS, or its entry in PM_INTERNAL_TARGETS."
+        : "Its name must resolve only to public addresses, or a platform key's URL into PM_ALLOWED_NETWORKS.",
     );
   }
   // As a delivery does, it goes on to the next address.
@@ -90,7 +102,7 @@ async function checkTarget(target: Target, config: Settings, network: Network): 
       first === null ? where : `${where} (${address})`,
       url,
       address,
-      network,
+      internal ? { ...network, sockets: network.directSockets ?? network.sockets } : network,
       target,
     );
     if (finding.status === "ok") return finding;

@@ -18,6 +18,20 @@ export interface CauseText {
 }
 
 export const ATTEMPT_CAUSES = {
+  // The SSRF guard.
+  internal_target_refused: {
+    label: "internal URL not allowed",
+    does: "has an internal URL that it may not use",
+    text:
+      "The URL is not a public https URL, and this endpoint may not use it, so nothing was sent. Change the URL, or ask the service's operator to list its host and port in PM_INTERNAL_TARGETS and to turn on the tenant's policy.internal_targets.",
+  },
+  internal_address_refused: {
+    label: "address not allowed",
+    does: "has an internal host whose address is not allowed",
+    text:
+      "The internal host resolves to an address that is not allowed, so nothing was sent. Check its DNS records: every address must be private or loopback, and must not be a metadata service or this service itself.",
+  },
+
   // The name.
   dns_no_address: {
     label: "no address",

@@ -21,7 +21,7 @@ export const ATTEMPT_ERRORS = {
   status_5xx:
     "The receiver responded with a 5xx status. The error may be in the application, or in a proxy or CDN in front of it. Check their logs.",
   ssrf_blocked:
-    "SSRF protection blocked the request, so nothing was sent. Usually the host resolves to a private or reserved IP address: check its DNS records, or use a public https URL.",
+    "SSRF protection blocked the request, so nothing was sent. Usually the host resolves to a private or reserved IP address: check its DNS records, or use a public https URL. An internal host needs the operator's PM_INTERNAL_TARGETS and the tenant's policy.internal_targets.",
   invalid_url: "The endpoint's URL is not allowed, so nothing was sent. Edit the endpoint and fix its URL.",
   secret_unavailable:
     "The signing secret could not be decrypted, so nothing was sent. The service's operator should check the master key.",

@@ -105,7 +105,7 @@ export const TOKEN_CAUSES = {
     label: "token URL blocked",
     does: "has a token URL that is blocked",
     text:
-      "SSRF protection blocked the token request. Usually the host resolves to a private or reserved IP address: use a public https URL.",
+      "SSRF protection blocked the token request. Usually the host resolves to a private or reserved IP address: use a public https URL. An internal host needs the operator's PM_INTERNAL_TARGETS and the tenant's policy.internal_targets.",
   },
 } as const;
 

@@ -26,8 +26,11 @@ import { checkNames, joinedLineFaults, withValues } from "./variable_names.ts";
 import type { Kv } from "../store/kv.ts";
 import type { Random } from "../runtime/ports.ts";
 import { ConfigError } from "./config_error.ts";
+import { internalTargetFaults, svixNetworkWarnings } from "./internal_targets.ts";
 
 export { Secret } from "./config_vars.ts";
+
+const DEFAULT_PORT = 8_000;
 
 export interface Secrets {
   /** `PM_MASTER_KEY`: seals signing secrets. */
@@ -70,6 +73,8 @@ export interface Settings {
   readonly allowLoopback?: boolean;
   /** Private networks that endpoints whose URL a platform key set may be in. */
   readonly allowedNetworks: readonly Network[];
+  /** `PM_INTERNAL_TARGETS`, as `host:port`. Absent: none. */
+  readonly internalTargets?: ReadonlySet<string>;
   readonly egress: Egress;
   /** Null: no e-mail alerts are sent. */
   readonly smtp: Smtp | null;
@@ -141,6 +146,7 @@ export function parseSettings(given: Readonly<Record<string, string>>, hosting: 
     ...ofStore.faults,
     ...faultsBetween(set, hosting.storage, store),
     ...publicUrlFaults(set),
+    ...internalTargetFaults(set, Number(set.PM_PORT ?? DEFAULT_PORT)),
     ...smtpFaults(set, defaults.apiHost),
     ...oidcFaults(set, defaults.apiHost),
   ];
@@ -153,7 +159,7 @@ export function parseSettings(given: Readonly<Record<string, string>>, hosting: 
   const settings = settingsOf(parsed.data, defaults, {
     store,
     egress,
-    warnings: [...names.warnings, ...ofStore.warnings],
+    warnings: [...names.warnings, ...ofStore.warnings, ...svixNetworkWarnings(set)],
   });
   return withLogins(settings, clean, hosting.storage);
 }
@@ -175,7 +181,7 @@ function settingsOf(
     env,
     ...v.PM_ENV_NAME === undefined ? {} : { envName: v.PM_ENV_NAME },
     host: v.PM_HOST ?? (env === "production" ? "0.0.0.0" : defaults.host),
-    port: v.PM_PORT ?? 8_000,
+    port: v.PM_PORT ?? DEFAULT_PORT,
     ...checked,
     outboxes: v.PM_OUTBOX ?? [],
     publicUrl: v.PM_PUBLIC_URL,
@@ -186,6 +192,7 @@ function settingsOf(
     idleTimeoutMs: v.PM_IDLE_TIMEOUT_SECONDS && v.PM_IDLE_TIMEOUT_SECONDS * SECOND_MS,
     allowedTargets: v.PM_ALLOWED_TARGETS ?? new Set<string>(),
     allowedNetworks: v.PM_ALLOWED_NETWORKS ?? [],
+    ...v.PM_INTERNAL_TARGETS && { internalTargets: v.PM_INTERNAL_TARGETS },
     smtp: smtpOf(
       v.PM_SMTP_URL,
       v.PM_SMTP_FROM,

@@ -102,7 +102,7 @@ function productionFaults(env: Record<string, string>, storage: Storage): string
   const faults: string[] = [];
   if (env.PM_ALLOWED_TARGETS !== undefined) {
     faults.push(
-      "PM_ALLOWED_TARGETS must not be set in production: it opens the guard. Unset it, or use PM_ENV=local.",
+      "PM_ALLOWED_TARGETS must not be set in production: it opens the guard. Unset it, or use PM_ENV=local. PM_INTERNAL_TARGETS lists internal receivers in production.",
     );
   }
   if (env.PM_RETRY_SCALE !== undefined && Number(env.PM_RETRY_SCALE) !== 1) {

@@ -17,6 +17,7 @@ import { MAX_RATE } from "./rates.ts";
 import { smtpFrom, smtpUrl } from "./smtp.ts";
 import { WORKERS_PLACEMENT } from "./workers_placement.ts";
 import type { VARIABLE_NAMES } from "./known_variables.ts";
+import { internalTargets } from "./internal_targets.ts";
 
 /** Key material that no log, error or dump shows. Only `bytes` gives it out. */
 export class Secret {
@@ -185,6 +186,7 @@ const SCHEMAS = {
   PM_TRUSTED_PROXIES: proxies.optional(),
   PM_IDLE_TIMEOUT_SECONDS: whole(1, 86_400).optional(),
   PM_ALLOWED_TARGETS: targets.optional(),
+  PM_INTERNAL_TARGETS: internalTargets.optional(),
   PM_ALLOWED_NETWORKS: networks.optional(),
   PM_EGRESS_PROXY: egressProxy.optional(),
   PM_EGRESS_ADDRESSES: egressAddresses.optional(),

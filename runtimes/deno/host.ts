@@ -22,6 +22,7 @@ import { serveWithDeno } from "./serve.ts";
 import { sockets } from "./sockets.ts";
 import { threads } from "./threads/threads.ts";
 import { verifyReceivers } from "./tls/receivers.ts";
+import { ownAddresses } from "../shared/own_addresses.ts";
 
 /** Replaces `GRACEFUL_STOP_MS` on Deno Deploy, which kills an instance 5 s after it asked it to end. */
 export const DEPLOY_STOP_MS = 4 * SECOND_MS;
@@ -50,6 +51,10 @@ export function denoHost({ onDeploy = false }: { onDeploy?: boolean } = {}): Pro
         hidesCertificateDates: true,
       }),
     descriptorLimit,
+    ownAddresses: () =>
+      Deno.permissions.querySync({ name: "sys", kind: "networkInterfaces" }).state === "granted"
+        ? ownAddresses()
+        : null,
     fetch,
     sockets,
     mailer: smtpMailer,

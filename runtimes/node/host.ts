@@ -20,6 +20,7 @@ import { stdout } from "./stdio.ts";
 import { storage } from "./store/storage.ts";
 import { withLogExport } from "./telemetry.ts";
 import { threads } from "./threads/threads.ts";
+import { ownAddresses } from "../shared/own_addresses.ts";
 
 /** Call it after `startTelemetry`. */
 export function nodeHost(): ProcessHost {
@@ -33,6 +34,7 @@ export function nodeHost(): ProcessHost {
     timers: realTimers,
     random: realRandom,
     resolver: makeResolver({ timers: realTimers }),
+    ownAddresses,
     serve: serveWithNode,
     pinnedDialer: makeDialer,
     descriptorLimit,

@@ -22,6 +22,7 @@ const REFUSED: Record<string, { why: string; unless?: string }> = {
       "the PostgreSQL relay needs a process. Unset it, and run `pylota-webhooks relay` beside your database.",
   },
   PM_ALLOWED_NETWORKS: { why: "the platform refuses private networks. Unset it." },
+  PM_INTERNAL_TARGETS: { why: "the platform cannot reach internal hosts. Unset it." },
   PM_EGRESS_PROXY: { why: "deliveries cannot go through a proxy. Unset it." },
   PM_HTTP_TRANSPORT: { why: "deliveries always leave through fetch. Unset it.", unless: "fetch" },
 };

@@ -52,7 +52,7 @@ export interface EndpointDeps extends TypeDeps, EndpointLimitDeps, ChangeEventDe
   random: Random;
   schema?: StoreFormat;
   sealer: Pick<Sealer, "seal" | "open">;
-  guard: Pick<GuardedHttp, "check" | "whyNoTls">;
+  guard: Pick<GuardedHttp, "check" | "whyNoTls" | "hasInternalTargets">;
   /** Needed for code. */
   sandbox?: Sandbox;
 }

@@ -20,6 +20,7 @@ export interface PolicyPatch {
   keep_answers?: boolean | undefined;
   readable_secrets?: boolean | undefined;
   require_verification?: boolean | undefined;
+  internal_targets?: boolean | undefined;
   endpoint_defaults?: Partial<EndpointDefaults> | undefined;
   endpoint_events?: boolean | undefined;
   delivery_rules?: DeliveryRules | undefined;
@@ -50,6 +51,7 @@ export const WHEN_ABSENT = {
   keep_answers: true,
   readable_secrets: false,
   require_verification: false,
+  internal_targets: false,
   endpoint_defaults: { body: "envelope", svix_headers: false },
   endpoint_events: true,
   endpoint_max_per_second: null,

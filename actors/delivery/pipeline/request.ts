@@ -13,6 +13,7 @@ import { type EndpointRow, isTrustedTokenUrl, isTrustedUrl } from "../../../lib/
 import { applySuccessStatuses, timeoutMsOf } from "../attempts/attempt_rules.ts";
 import { withCredentialCause } from "../endpoints/credential_causes.ts";
 import type { Directory } from "../endpoints/directory.ts";
+import { mayBeInternal } from "../model/endpoint_policy.ts";
 import { type Kept, keptOf, secretsIn } from "../model/exchange.ts";
 import { withMaskedUrl } from "../model/exchange_url.ts";
 import { SEALED_COLUMNS, type Secrets } from "../endpoints/secrets.ts";
@@ -90,7 +91,8 @@ export async function request(
   const endpoint = target.row.id, url = secrets.url ?? target.row.url;
   const stillWanted = async () => {
     const now = await d.directory.current(target);
-    return now !== null && isSameReceiver(now.row, target.row) && await wanted(now);
+    return now !== null && isSameReceiver(now.row, target.row) &&
+      mayBeInternal(now.row) === mayBeInternal(target.row) && await wanted(now);
   };
   const trusted = isTrustedUrl(target.row);
   const keepsSuccess = target.row.keep_successful_responses === true;
@@ -98,6 +100,7 @@ export async function request(
   const built = kind.buildRequest({
     url,
     trusted,
+    mayBeInternal: mayBeInternal(target.row),
     // Those of the event and of the code are not kept with an exchange: attempts of other events share that.
     headers: unshared === undefined ? headers : { ...unshared, ...headers },
     spellings: spellingsFor(target.row, output, ofEvent),

@@ -17,7 +17,7 @@ const TEXT_RULES: ReadonlySet<string> = new Set(["length", "characters", "invali
 
 const PRIVATE_FIX =
   "Give it a public URL in Svix. Or, for a receiver in your private network, list that in the " +
-  "service's PM_ALLOWED_NETWORKS and use a platform key. Then run the import again.";
+  "service's PM_INTERNAL_TARGETS and set the tenant's policy.internal_targets. Then run the import again.";
 const HOST_FIX = "Give it a URL with a full host name in Svix, then run the import again.";
 /** By the rule that the service names in parentheses. */
 const FIXES: Readonly<Record<string, string>> = {

@@ -42,7 +42,14 @@ export class Authenticator {
       return sent.seen === undefined ? sent : await redactSent(sent, secretsOf(auth));
     }
     const tls = tokenIdentity(request, auth.token_url), timeoutMs = request.timeoutMs ?? DEADLINE_MS;
-    const source: TokenSource = { endpoint, auth, trusted, tls, timeoutMs };
+    const source: TokenSource = {
+      endpoint,
+      auth,
+      trusted,
+      mayBeInternal: request.mayBeInternal,
+      tls,
+      timeoutMs,
+    };
     const cache = this.#cacheOf(endpoint, credentials.version), before = cache.issued;
     const sent = await new OAuth2Attempt(request, source, cache, credentials, this.deps).run();
     if (sent.seen === undefined || sent.tokenRequest !== undefined) return sent;

@@ -33,6 +33,8 @@ export interface TokenSource {
   auth: OAuth2Auth;
   /** A platform key set the token URL. */
   trusted: boolean;
+  /** As in a `SendRequest`. */
+  mayBeInternal?: boolean | undefined;
   tls: TlsIdentity | undefined;
   /** For all of its requests together. */
   timeoutMs: number;
@@ -78,6 +80,7 @@ export async function fetchToken(
       timeoutMs,
       tls,
       trusted,
+      mayBeInternal: source.mayBeInternal,
       endpoint,
       inspect: true,
       maxBodyBytes: MAX_TOKEN_RESPONSE_BYTES,

@@ -5,7 +5,7 @@ import { CONNECT_TIMEOUT_MS } from "../dial_result.ts";
 import { failed, type Outcome } from "../outcome.ts";
 import { MAX_LOOKUP_MS } from "../own_faults.ts";
 import type { OwnNetwork } from "../own_network.ts";
-import { judgeAnswers } from "../ssrf/address.ts";
+import { type AddressVerdict, judgeAnswers } from "../ssrf/address.ts";
 import { type AddressOrder, LOCALHOST } from "./address_order.ts";
 import { decisive, hasNoRoute, type RouteOutages } from "./blame.ts";
 import { dialOutcome, type Done } from "./dial_outcome.ts";
@@ -13,6 +13,7 @@ import { dialInTurn, type Dialled, type Unreached } from "./fallback.ts";
 import { type Answer, dnsOutcome, lookUp } from "./look_up.ts";
 import { NO_ROUTE, type Seen, type SendRequest, STOOD_STILL, WITHDRAWN } from "./request.ts";
 import type { Rules } from "./verdicts.ts";
+import { isLiftedForInternal } from "../ssrf/way_out.ts";
 
 export interface AttemptDeps {
   resolver: Resolver;
@@ -23,6 +24,8 @@ export interface AttemptDeps {
   order: AddressOrder;
   routes: RouteOutages;
   network: OwnNetwork;
+  /** For an internal target, it replaces the rule that addresses must be public. */
+  judgeInternal?(url: URL, addresses: readonly string[]): AddressVerdict;
 }
 
 /** A busy process runs its timers late by less. */
@@ -41,7 +44,7 @@ export function attempt(
   d: AttemptDeps,
 ): Promise<Done> | Done {
   const verdict = judge(request.url);
-  if (!verdict.ok) return undialled(failed(verdict.rule === "invalid_url" ? "invalid_url" : "ssrf_blocked"));
+  if (!verdict.ok) return undialled(refusalOf(verdict.rule));
   const { path } = request,
     url = path === undefined ? verdict.url : new URL(`${verdict.url.origin}/${path.slice(1)}`);
   const one = new Attempt(request, url, startedAt, d);
@@ -91,7 +94,13 @@ class Attempt {
     if (answer.kind !== "answers") return undialled(dnsOutcome(answer), lookupMs);
     const all = [...answer.a, ...answer.aaaa];
     if (all.length === 0) return undialled(failed("dns", "dns_no_address"), lookupMs);
-    if (letIn !== null && !judgeAnswers(all, letIn).ok) return undialled(failed("ssrf_blocked"), lookupMs);
+    const internal = this.d.judgeInternal?.(this.url, all);
+    if (internal?.ok === false) {
+      return undialled(failed("ssrf_blocked", "internal_address_refused"), lookupMs);
+    }
+    if (!internal && letIn !== null && !judgeAnswers(all, letIn).ok) {
+      return undialled(failed("ssrf_blocked"), lookupMs);
+    }
     if (lookupMs >= limitMs) return ours(STOOD_STILL); // a lookup ends before that
     // A slow lookup may be our resolver's doing, and must not use up a short timeout.
     this.#deadline = Math.max(this.#deadline, at + Math.min(this.#timeoutMs, CONNECT_TIMEOUT_MS));
@@ -199,6 +208,12 @@ class Attempt {
 function failedAddress(one: Unreached): NonNullable<Seen["failedAddresses"]>[number] {
   const { address, result: { error } } = one, cause = hasNoRoute(one) ? "no_route" : one.result.cause;
   return cause === undefined ? { address, error } : { address, error, cause };
+}
+
+/** A stored URL that only an internal target may have was permitted when it was saved. */
+function refusalOf(rule: string): Outcome {
+  if (rule === "invalid_url") return failed("invalid_url");
+  return failed("ssrf_blocked", isLiftedForInternal(rule) ? "internal_target_refused" : undefined);
 }
 
 const ours = (reason: string): Done => ({ outcome: { kind: "ours", reason } });

@@ -19,8 +19,10 @@ import { OwnNetwork } from "../own_network.ts";
 import { OwnTls } from "../own_tls.ts";
 import { judgeAddress, judgeAnswers } from "../ssrf/address.ts";
 import { embeddedIpv4 } from "../ssrf/nat64.ts";
-import { isAllowed, judgeUrl, type UrlRules } from "../ssrf/url.ts";
+import { isAllowed, judgeUrl, target, type UrlRules } from "../ssrf/url.ts";
 import { wayOut } from "../ssrf/way_out.ts";
+import { internalKindOf } from "../../private_networks.ts";
+import { type InternalRoute, internalRouteOf } from "./internal_route.ts";
 
 /** How long the creation of an endpoint waits for DNS. After that the first attempt finds out. */
 export const DNS_CHECK_MS = 3 * SECOND_MS;
@@ -43,14 +45,16 @@ export interface GuardedHttpDeps {
  * answer in time). The last two are no refusal here, because every attempt judges again.
  */
 export type CheckVerdict =
-  | { ok: true; url: URL; resolved: "public" | "none" | "unknown" | "allowed" }
+  | { ok: true; url: URL; resolved: "public" | "none" | "unknown" | "allowed"; internal?: true }
   | { ok: false; rule: string; message: string; wayOut: string };
 
 export interface GuardedHttp {
   /** One attempt, within the longer of `timeoutMs` and `DEADLINE_MS`, beside what `wanted` takes. Rejects only if `wanted` does. */
   send(request: SendRequest): Promise<Sent>;
-  /** For the 400 at path `url`. Never rejects. `trusted` as in a request. */
-  check(url: string, trusted?: boolean): Promise<CheckVerdict>;
+  /** For the 400 at path `url`. Never rejects. `trusted` and `mayBeInternal` as in a request. */
+  check(url: string, trusted?: boolean, mayBeInternal?: boolean): Promise<CheckVerdict>;
+  /** Whether `PM_INTERNAL_TARGETS` is set. */
+  hasInternalTargets?: boolean;
   /** Whether TLS fails on this side: deliveries over https wait. */
   tlsFailing(): boolean;
   /** Why an endpoint's own TLS settings cannot be used here, for people. Undefined: they can. */
@@ -66,7 +70,9 @@ export interface GuardedHttp {
  * trusted, which the guard has judged by then.
  */
 export const permits = (rules: UrlRules) => (url: URL, address: string): boolean =>
-  isAllowed(url, rules) || judgeAddress(embeddedIpv4(address) ?? address, rules.allowedNetworks).ok;
+  isAllowed(url, rules) || judgeAddress(embeddedIpv4(address) ?? address, rules.allowedNetworks).ok ||
+  rules.internalTargets?.has(target(url)) === true &&
+    internalKindOf(embeddedIpv4(address) ?? address) !== null;
 
 export function makeGuardedHttp(deps: GuardedHttpDeps): GuardedHttp {
   const { resolver, dialer, timers, now } = deps;
@@ -82,11 +88,16 @@ export function makeGuardedHttp(deps: GuardedHttpDeps): GuardedHttp {
   const network = new OwnNetwork({ resolver, routes, timers, clock });
   const ownFaults = new OwnFaults(clock);
   const d: AttemptDeps = { resolver, dialer, timers, now, clock, order, routes, network };
+  const internal = internalRouteOf(deps.rules, d);
+  const internalFor = (url: string, mayBeInternal = false): InternalRoute | null =>
+    mayBeInternal && internal?.isListed(url) ? internal : null;
 
   return {
     async send(request) {
       const startedAt = clock();
-      const done = await attempt(request, request.trusted ? forTrusted : forAll, startedAt, d);
+      const route = internalFor(request.url, request.mayBeInternal);
+      const rules = route?.rules ?? (request.trusted ? forTrusted : forAll);
+      const done = await attempt(request, rules, startedAt, route?.deps ?? d);
       const { outcome } = done;
       if (request.endpoint !== undefined) ownFaults.note(request.endpoint, outcome);
       const durationMs = Math.max(0, Math.round(clock() - startedAt));
@@ -101,8 +112,9 @@ export function makeGuardedHttp(deps: GuardedHttpDeps): GuardedHttp {
       }
       return { ...done, durationMs };
     },
-    async check(text, trusted) {
-      const { judge, letIn } = trusted ? forTrusted : forAll;
+    async check(text, trusted, mayBeInternal) {
+      const route = internalFor(text, mayBeInternal);
+      const { judge, letIn } = route?.rules ?? (trusted ? forTrusted : forAll);
       const verdict = judge(text);
       const refused = (why: { ok: false; rule: string; message: string }) => ({
         ...why,
@@ -112,13 +124,15 @@ export function makeGuardedHttp(deps: GuardedHttpDeps): GuardedHttp {
       const { url, allowed } = verdict;
       if (allowed) return { ok: true, url, resolved: "allowed" };
       if (dialer.resolvesNames) return { ok: true, url, resolved: "unknown" };
-      const answer = await lookUp(url.hostname, DNS_CHECK_MS, d);
-      if (answer.kind !== "answers") return { ok: true, url, resolved: "unknown" };
+      const answer = await lookUp(url.hostname, DNS_CHECK_MS, route?.deps ?? d);
+      const accepted = { ok: true, url, ...route && { internal: true } as const } as const;
+      if (answer.kind !== "answers") return { ...accepted, resolved: "unknown" };
       const all = [...answer.a, ...answer.aaaa];
-      if (all.length === 0) return { ok: true, url, resolved: "none" };
-      const addresses = judgeAnswers(all, letIn);
-      return addresses.ok ? { ok: true, url, resolved: "public" } : refused(addresses);
+      if (all.length === 0) return { ...accepted, resolved: "none" };
+      const addresses = route?.deps.judgeInternal?.(url, all) ?? judgeAnswers(all, letIn);
+      return addresses.ok ? { ...accepted, resolved: "public" } : refused(addresses);
     },
+    hasInternalTargets: internal !== null,
     tlsFailing: () => ownTls.failing,
     whyNoTls: dialer.whyNoIdentity,
     network,

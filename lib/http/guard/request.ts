@@ -23,6 +23,8 @@ export interface SendRequest {
   tls?: TlsIdentity | undefined;
   /** A platform key set the URL: it may lead into `allowedNetworks`. */
   trusted?: boolean;
+  /** The endpoint may use `PM_INTERNAL_TARGETS`, whoever set its URL. */
+  mayBeInternal?: boolean | undefined;
   /** Whose URL it is, for the log. */
   endpoint?: EndpointId;
   /** A success also tells what was `seen` of it. */

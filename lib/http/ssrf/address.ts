@@ -3,13 +3,13 @@
  * Invariant D3 rests on it: what it has not passed is not dialled.
  */
 import ipaddr from "ipaddr.js";
-import { isLetIn, type Network } from "../../private_networks.ts";
+import { isIsatap, isLetIn, type Network } from "../../private_networks.ts";
 import { embeddedIpv4 } from "./nat64.ts";
 import { GLOBAL_IPV6, type Range, REFUSED_IPV4, REFUSED_IPV6 } from "./ranges.ts";
 
 /** `rule` is a stable code: `not_an_address` or `private_address`; `message` says which address and why. */
 export type AddressVerdict = { ok: true } | { ok: false; rule: AddressRule; message: string };
-export type AddressRule = "not_an_address" | "private_address" | "no_address";
+export type AddressRule = "not_an_address" | "private_address" | "no_address" | "internal_address";
 
 type Parsed<A> = readonly [address: A, bits: number, reason: string];
 
@@ -75,11 +75,6 @@ function judgeV6(ip: string, letIn: readonly Network[]): AddressVerdict {
   for (const [range, bits, reason] of V6) if (address.match(range, bits)) return refused(ip, reason);
   if (isIsatap(address.parts)) return refused(ip, "an ISATAP interface id, which embeds an IPv4 address");
   return { ok: true };
-}
-
-/** RFC 5214: interface id 0000:5efe or 0200:5efe and an IPv4 address; the universal and group bits do not matter. */
-function isIsatap(parts: readonly number[]): boolean {
-  return (parts[4]! & 0xfcff) === 0 && parts[5] === 0x5efe;
 }
 
 const refused = (ip: string, reason: string): AddressVerdict => ({

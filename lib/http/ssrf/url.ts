@@ -22,6 +22,10 @@ export interface UrlRules {
   env?: "local" | "test" | "production";
   /** `PM_ALLOWED_NETWORKS`: where a trusted URL may lead besides public addresses. Absent: nowhere else. */
   allowedNetworks?: readonly Network[];
+  /** `PM_INTERNAL_TARGETS`, spelled as `allowedTargets`. `internal_targets.ts` judges them. Absent: none. */
+  internalTargets?: ReadonlySet<string> | undefined;
+  /** The service's own port and this machine's addresses, which are null if unknown. No internal target may be there. */
+  listener?: { port(): number; addresses(): readonly string[] | null };
 }
 
 /** Stable codes, for logs and tests. */
@@ -41,7 +45,7 @@ export type UrlRule =
 
 /** `allowed`: the target is one of `allowedTargets`, so its address is not judged either. */
 export type UrlVerdict =
-  | { ok: true; url: URL; allowed: boolean }
+  | { ok: true; url: URL; allowed: boolean; internal?: true }
   | { ok: false; rule: UrlRule; message: string };
 
 /** Names that never lead to a public receiver, each with everything under it. */

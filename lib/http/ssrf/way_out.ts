@@ -23,6 +23,13 @@ const NOT_PUBLIC: ReadonlySet<string> = new Set<UrlRule | AddressRule>([
 /** What `PM_ALLOWED_NETWORKS` lets in. */
 const PRIVATE: ReadonlySet<string> = new Set<UrlRule | AddressRule>(["refused_name", "private_address"]);
 
+/** It is the same for listed and unlisted targets, because applications pass refusals on to their customers. */
+const INTERNAL = "For an internal receiver, list its host and port in PM_INTERNAL_TARGETS. " +
+  "Only platform endpoints and tenants with policy.internal_targets may use that list.";
+
+/** Whether `PM_INTERNAL_TARGETS` lifts the rule. */
+export const isLiftedForInternal = (rule: string): boolean => OPENED.has(rule) && rule !== "trailing_dot";
+
 /**
  * A sentence that follows the reason of a refusal. "" when the URL itself has to be corrected.
  * @param trusted a platform key asks
@@ -30,6 +37,14 @@ const PRIVATE: ReadonlySet<string> = new Set<UrlRule | AddressRule>(["refused_na
 export function wayOut(text: string, rule: string, rules: UrlRules, trusted = false): string {
   const url = URL.parse(text);
   if (url === null || !OPENED.has(rule) || !/^https?:$/.test(url.protocol)) return "";
+  const isDevelopment = rules.env === "local" || rules.env === "test";
+  const namesInternal = trusted && isLiftedForInternal(rule) && !isOurs(url.hostname, rules) &&
+    (!isDevelopment || rules.internalTargets !== undefined);
+  const advice = usualWayOut(url, rule, rules, trusted);
+  return namesInternal ? `${advice} ${INTERNAL}`.trimStart() : advice;
+}
+
+function usualWayOut(url: URL, rule: string, rules: UrlRules, trusted: boolean): string {
   if (rules.env === "local" || rules.env === "test") {
     return `In development PM_ALLOWED_TARGETS=${target(url)} lets it in.`;
   }

@@ -63,12 +63,16 @@ export const NETWORK = {
     "[Security](../operate/secure.md) explains which addresses deliveries may reach, and through which proxy.",
   settings: {
     PM_EGRESS_PROXY: {
-      about: "An HTTP proxy for all deliveries and OAuth2 token requests. `HTTPS_PROXY` is ignored.",
+      about: "An HTTP proxy for deliveries and OAuth2 token requests. `HTTPS_PROXY` is ignored.",
       values: "a URL such as `http://user:password@proxy.internal:3128`",
     },
     PM_EGRESS_ADDRESSES: {
       about: "The source IP addresses of deliveries, which the portal shows to customers. It needs no proxy.",
       values: "IP addresses and ranges, separated by commas: `203.0.113.7,198.51.100.0/28`",
+    },
+    PM_INTERNAL_TARGETS: {
+      about: "Internal receivers for platform endpoints and tenants with `policy.internal_targets`.",
+      values: "`host:port` pairs, separated by commas: `n8n:5678,[::1]:3000`",
     },
     PM_ALLOWED_NETWORKS: {
       about: "Private networks that deliveries may reach, for endpoints whose URL was last set with a " +

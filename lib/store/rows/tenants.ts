@@ -29,6 +29,8 @@ export const policy = z.object({
   readable_secrets: z.boolean().optional(),
   /** True: its new endpoints and changed URLs need endpoint verification. */
   require_verification: z.boolean().optional(),
+  /** True: its endpoints may use `PM_INTERNAL_TARGETS`. */
+  internal_targets: z.boolean().optional(),
   /** What a new endpoint gets unless it is given something else. */
   endpoint_defaults: z.object({ body: z.enum(["envelope", "data"]), svix_headers: z.boolean() }).optional(),
   /** False: its own endpoints do not get the events about endpoints, such as `endpoint.failing`. */

@@ -14,6 +14,8 @@ export const DEFERRED_EXPIRY_VERSION = 9;
 export const S3_REQUEST_VERSION = 9;
 /** The store version that allows compressed responses, and an endpoint that keeps its successful ones. */
 export const RESPONSES_VERSION = 9;
+/** The store version that allows `policy.internal_targets`, and a URL that leads to an internal target. */
+export const INTERNAL_TARGETS_VERSION = 9;
 /** The store version that allows the row of a probe, which an older release would take for an outage. */
 export const PROBE_VERSION = 9;
 /** The store version that allows payload versions, and an event's own headers. */

@@ -13,6 +13,7 @@ import { isObject } from "../../../lib/json_schema/run.ts";
 import { DryRunCommitter } from "../../../lib/store/commit/dry_run.ts";
 import { checkMaySet, LIMIT_FIELDS, policyPatch, showPolicy } from "../tenants/policy.ts";
 import { checkName, type EntryContext, parseSettings, type Section } from "./section.ts";
+import { checkInternalTargets } from "../../../actors/accounts/tenants/internal_targets.ts";
 
 type Fields = Record<string, unknown>;
 
@@ -21,7 +22,9 @@ export function defaultPolicy(
   { services, key }: Pick<EntryContext, "services" | "key">,
 ): Record<string, unknown> {
   const policy: Record<string, unknown> = showPolicy(newPolicy(services.eventsDays));
-  for (const name of key.level === "platform" ? [] : LIMIT_FIELDS) delete policy[name];
+  for (const name of key.level === "platform" ? [] : [...LIMIT_FIELDS, "internal_targets"]) {
+    delete policy[name];
+  }
   return policy;
 }
 
@@ -48,8 +51,10 @@ export const policies: Section = {
       await createTenant({ ...services, committer: new DryRunCommitter() }, tenant, key);
       return { action: "create", write: () => createTenant(services, tenant, key) };
     }
+    const patched = patchedPolicy(old.policy, policy);
+    checkInternalTargets(services.schema, old.policy, patched, key);
     const before = showPolicy(old.policy),
-      after = showPolicy(patchedPolicy(old.policy, policy));
+      after = showPolicy(patched);
     const warnings: FieldError[] = unstatedFields(defaultPolicy(entry), after, policy).map((path) => ({
       path,
       message: "is set on the service and not in the file, so it stays as it is",

@@ -51,6 +51,10 @@ export const policyPatch = z.strictObject({
     description:
       "Whether its new endpoints and changed URLs must pass endpoint verification. Existing endpoints keep receiving until their URL changes. The hosts of Slack, Teams and Discord are exempt. An AWS destination must be on a public host of AWS or R2. Needs a platform or partner key.",
   }),
+  internal_targets: z.boolean().optional().meta({
+    description:
+      "Whether its endpoints may use the hosts in `PM_INTERNAL_TARGETS`. Only a platform key can change it.",
+  }),
   endpoint_defaults: endpointDefaults.partial().optional().meta({
     description: "Defaults for the tenant's new endpoints, except chats and AWS destinations.",
   }),
@@ -82,6 +86,7 @@ export const policyShown = z.object({
   keep_answers: z.boolean(),
   readable_secrets: z.boolean(),
   require_verification: z.boolean(),
+  internal_targets: z.boolean(),
   endpoint_defaults: z.object(endpointDefaults.shape),
   endpoint_events: z.boolean(),
   endpoint_max_per_second: z.number().nullable(),

@@ -46,8 +46,8 @@ Deno.test(
       ["http://hooks.example.com/", /an https:\/\/ URL/],
       ["https://10.0.0.1/", /full host name/],
       ["https://orders/", /full host name/],
-      ["https://orders.internal/", /PM_ALLOWED_NETWORKS/],
-      ["https://inner.example.com/", /PM_ALLOWED_NETWORKS/],
+      ["https://orders.internal/", /PM_INTERNAL_TARGETS/],
+      ["https://inner.example.com/", /PM_INTERNAL_TARGETS/],
       ["https://hooks.example.com:25/", /^Change it in Svix/],
       [`https://hooks.example.com/${"x".repeat(5_000)}`, /^Change it in Svix/],
     ];

@@ -95,7 +95,8 @@ test("D3: a refused URL asks no DNS and dials nothing", async () => {
   ] as const;
   for (const [url, error] of cases) {
     const { http, dialled, asked } = setup();
-    assert.deepEqual((await send(http, url)).outcome, { kind: "failed", error, httpStatus: null });
+    const cause = error === "ssrf_blocked" && { cause: "internal_target_refused" };
+    assert.deepEqual((await send(http, url)).outcome, { kind: "failed", error, httpStatus: null, ...cause });
     assert.equal(dialled.length + asked.length, 0);
   }
 });
@@ -198,7 +199,12 @@ test("allowed targets: exact host and port, http, no DNS for literals and localh
   assert.deepEqual(rx.requests.map((r) => r.head.split("\r\n")[1]), allowed.map((host) => `host: ${host}`));
   await using unlisted = await receiver(reply(OK));
   const other = await send(http, `http://127.0.0.1:${unlisted.port}/x`);
-  assert.deepEqual(other.outcome, { kind: "failed", error: "ssrf_blocked", httpStatus: null });
+  assert.deepEqual(other.outcome, {
+    kind: "failed",
+    error: "ssrf_blocked",
+    cause: "internal_target_refused",
+    httpStatus: null,
+  });
 });
 
 test("check: the rule and its sentence for a refused URL or address", async () => {

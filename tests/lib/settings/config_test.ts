@@ -252,7 +252,7 @@ Deno.test("config: each task that reads the settings may read exactly the variab
   const ofPackages = ["USER", "USERNAME"];
   const { env, ...rest } = project.permissions.service;
   assert.deepEqual(env.allow.filter((name) => !ofPackages.includes(name)).sort(), [...wanted].sort());
-  assert.deepEqual(rest, { net: true, read: true, write: true, sys: ["statfs"] });
+  assert.deepEqual(rest, { net: true, read: true, write: true, sys: ["statfs", "networkInterfaces"] });
   for (const task of ["start", "dev", "pylota-webhooks", "pmail", "compile"] as const) {
     assert.match(project.tasks[task], / -P=service /, task);
     assert.doesNotMatch(project.tasks[task], /--allow-| -A /, task);

@@ -18,6 +18,8 @@ type Change = Record<string, unknown> | string;
 type Case = [reason: string, change: Change, errors: Record<string, string>];
 
 /** What the guard advises about a host that is not public. */
+const INTERNAL = " For an internal receiver, list its host and port in PM_INTERNAL_TARGETS. " +
+  "Only platform endpoints and tenants with policy.internal_targets may use that list.";
 const WAY_OUT = "Deliveries need a public URL. To receive events on your own machine, run `pylota listen`.";
 const NOBODY = "idn_7ZZZZZZZZZZZZZZZZZZZZZZZZZ";
 
@@ -179,13 +181,13 @@ const TABLE: Record<string, Case[]> = {
     }],
   ],
   "POST /v1/tenants/{tenant_id}/webhooks": [
-    ["http", { url: "http://hooks.example.com/" }, { url: "must use https (scheme)" }],
+    ["http", { url: "http://hooks.example.com/" }, { url: "must use https (scheme)." + INTERNAL }],
     ["an address", { url: "https://203.0.113.9/" }, {
-      url: "must name its host, not give an IP address (ip_literal). " + WAY_OUT,
+      url: "must name its host, not give an IP address (ip_literal). " + WAY_OUT + INTERNAL,
     }],
     ["an inner name", { url: "https://db.internal/" }, {
       url: "must not lead to db.internal, which is not a public host (refused_name). " + WAY_OUT +
-        " PM_ALLOWED_NETWORKS lets private networks in.",
+        " PM_ALLOWED_NETWORKS lets private networks in." + INTERNAL,
     }],
     ["the service itself", { url: "https://api.pylota.dev/" }, {
       url: "must not lead to api.pylota.dev, which is not a public host (refused_name). " + WAY_OUT,
@@ -215,7 +217,7 @@ const TABLE: Record<string, Case[]> = {
     ["the secret", { secret: "whsec_x" }, { secret: "is not a known field" }],
     ["a word for a switch", { enabled: "yes" }, { enabled: "must be true or false" }],
     ["a URL that is refused", { url: "https://localhost/" }, {
-      url: "must have a host name of two labels or more (single_label). " + WAY_OUT,
+      url: "must have a host name of two labels or more (single_label). " + WAY_OUT + INTERNAL,
     }],
   ],
   "POST /v1/webhooks/{webhook_id}/rotate-secret": [

@@ -101,6 +101,8 @@ export interface ApiOptions {
   disk?: Ports["disk"];
   /** `PM_ALLOWED_NETWORKS`. */
   networks?: string;
+  /** `PM_INTERNAL_TARGETS`. */
+  internalTargets?: string;
   /** Wraps the store that the API works on, so that a test can watch it. `api.kv` stays the store itself. */
   wrap?: (kv: Deno.Kv) => Kv;
 }
@@ -155,6 +157,7 @@ function makeApi(store: Deno.Kv, options: ApiOptions): Api {
       platformDomain: "pylota.dev",
       allowedTargets: new Set(),
       allowedNetworks: parseConfig({ PM_ALLOWED_NETWORKS: options.networks ?? "" }).allowedNetworks,
+      internalTargets: options.internalTargets ? new Set(options.internalTargets.split(",")) : undefined,
     },
     sealer: makeSealer(secrets.bytes(32), null, random),
     hashKey,

@@ -13,6 +13,7 @@ Deno.test("workers: each setting that cannot be kept is refused by its name, wit
     PM_KV_PATH: "./data/pm.db",
     PM_OUTBOX: "postgres://app:hunter2@db.example.com/shop",
     PM_ALLOWED_NETWORKS: "10.0.0.0/8",
+    PM_INTERNAL_TARGETS: "n8n:5678",
     PM_EGRESS_PROXY: "http://app:hunter2@proxy.example.com:3128",
     PM_HTTP_TRANSPORT: "undici",
   };

@@ -2,12 +2,11 @@
 import { invalidRequest } from "../../../../lib/errors.ts";
 import { type Auth, isUsernameSecret, MASK } from "../../../../lib/http/auth/credentials.ts";
 import { maskParams } from "../../../../lib/http/auth/extra_params.ts";
-import type { GuardedHttp } from "../../../../lib/http/guard/guarded_http.ts";
 import type { Sealer } from "../../../../lib/runtime/seal.ts";
-import type { KeyRow } from "../../../../lib/store/rows/control.ts";
 import type { AuthShown } from "../../../../lib/store/rows/endpoint_auth.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { secretAad } from "../../../delivery/endpoints/secrets.ts";
+import type { Edit } from "../settings/setting.ts";
 import { checkUrl } from "../settings/url.ts";
 import { completeAuth } from "./auth_change.ts";
 import { type AuthChange, readAuth } from "./auth_input.ts";
@@ -21,14 +20,11 @@ export interface CheckedAuth {
 
 /**
  * Undefined (keep) and null (remove) pass through.
- * @param old the endpoint before this change
  * @throws ApiError 400
  */
 export async function checkAuth(
-  d: { guard: Pick<GuardedHttp, "check">; sealer: Pick<Sealer, "open"> },
+  { d, scope, by, old }: Pick<Edit, "d" | "scope" | "by" | "old">,
   input: { url?: string | undefined; auth?: AuthChange | null | undefined },
-  by: Pick<KeyRow, "level"> | null,
-  old?: EndpointRow,
 ): Promise<CheckedAuth | null | undefined> {
   if (!input.auth) return input.auth;
   const auth = readAuth(await completeAuth(d.sealer, input.auth, input.url, old));
@@ -37,7 +33,7 @@ export async function checkAuth(
   const isSame = old?.auth?.type === "oauth2" && old.auth.token_url === auth.token_url &&
     isSameOrigin(input.url ?? old.url, old.url);
   const trusted = isSame ? old.platform_token_url === auth.token_url : by?.level === "platform";
-  const errors = await checkUrl(d.guard, auth.token_url, trusted, "auth.token_url");
+  const errors = await checkUrl({ d, scope }, auth.token_url, trusted, "auth.token_url");
   if (errors.length > 0) throw invalidRequest(errors);
   return { auth, trusted };
 }

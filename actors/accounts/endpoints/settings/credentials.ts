@@ -99,15 +99,17 @@ export const credentialSettings = {
         "With the same `type`, a field that is left out stays. Null removes the credentials. When `url` or " +
         "`token_url` moves to another origin, the secret must be given again.",
     }),
-    async check(auth, { d, input: { url }, by, old }) {
-      return { request: { url, auth }, seen: old, checked: await checkAuth(d, { url, auth }, by, old) };
+    async check(auth, edit) {
+      const { input: { url }, old } = edit;
+      return { request: { url, auth }, seen: old, checked: await checkAuth(edit, { url, auth }) };
     },
-    async apply(row, value, { d, by, old }) {
+    async apply(row, value, commit) {
+      const { d, old } = commit;
       if (value === undefined) return withAuth(d, row, undefined);
       // A token URL's trust depends on the row, which may have changed since the check.
       const { request, seen, checked } = value;
       const isAsChecked = old?.url === seen?.url && old?.auth_enc === seen?.auth_enc;
-      return withAuth(d, row, isAsChecked ? checked : await checkAuth(d, request, by, old));
+      return withAuth(d, row, isAsChecked ? checked : await checkAuth(commit, request));
     },
     shown: authShown.nullable().meta({ description: "Without its secrets." }),
     show: ({ auth }, seesWholeUrls) =>

@@ -13,7 +13,8 @@ import type { EndpointPatch, NewEndpoint } from "./all.ts";
 import { resolveDestination } from "./destination.ts";
 import { type Edit, setting } from "./setting.ts";
 import type { FieldError } from "../../../../lib/errors.ts";
-import type { GuardedHttp } from "../../../../lib/http/guard/guarded_http.ts";
+import { INTERNAL_TARGETS_VERSION, requireVersion } from "../../../../lib/store/versions/formats.ts";
+import { policyOfScope } from "../../tenants/scope_policy.ts";
 
 /** A new endpoint's input with the URL that is to be stored. It runs before any setting. @throws ApiError 400 */
 export const resolveNewUrl = (given: NewEndpoint, stored?: EndpointRow): NewEndpoint & { url: string } => {
@@ -37,13 +38,19 @@ export const resolveChangedUrl = (patch: EndpointPatch, old: EndpointRow): Endpo
 const isTrusted = (url: string, { by, old }: Edit): boolean =>
   url === old?.url ? isTrustedUrl(old) : by?.level === "platform";
 
+/** @throws ApiError 409 for an internal target, while a release that would refuse its attempts may be running (U1) */
 export async function checkUrl(
-  guard: Pick<GuardedHttp, "check">,
+  { d, scope }: Pick<Edit, "d" | "scope">,
   url: string,
   trusted: boolean,
   path = "url",
 ): Promise<FieldError[]> {
-  const verdict = await guard.check(url, trusted);
+  const mayBeInternal = d.guard.hasInternalTargets &&
+    (scope.level === "platform" || (await policyOfScope(d.kv, scope))?.internal_targets);
+  const verdict = await d.guard.check(url, trusted, mayBeInternal);
+  if (verdict.ok && verdict.internal) {
+    requireVersion(d.schema, INTERNAL_TARGETS_VERSION, "an internal target");
+  }
   if (verdict.ok) return [];
   const reason = `${verdict.message} (${verdict.rule})`;
   return [{ path, message: verdict.wayOut === "" ? reason : `${reason}. ${verdict.wayOut}` }];
@@ -55,7 +62,7 @@ export const url = setting({
   label: "Endpoint URL",
   create: urlText.optional().meta({ description: "Required, unless a `destination` is given." }),
   update: urlText.optional(),
-  problems: (url, edit) => checkUrl(edit.d.guard, url, isTrusted(url, edit), edit.input.urlPath),
+  problems: (url, edit) => checkUrl(edit, url, isTrusted(url, edit), edit.input.urlPath),
   apply(row, url = row.url, commit) {
     if (commit.old) checkOriginChange(commit.old, commit.input);
     const { url_enc: _, url_traits: __, ...unsealed } = row;

@@ -38,6 +38,13 @@ export const ENDPOINT_FIELDS: Record<string, PolicyField> = {
     choices: { false: "Optional", true: "Required for every new URL" },
     levels: ["platform", "partner"],
   },
+  internal_targets: {
+    label: "Internal receivers",
+    hint:
+      "If allowed, anyone who can edit an endpoint can reach the hosts in PM_INTERNAL_TARGETS, in the portal too.",
+    choices: { false: "Not allowed", true: "Allowed" },
+    levels: ["platform"],
+  },
   "endpoint_defaults.body": {
     label: "Request body of new endpoints",
     hint: "Existing endpoints keep theirs.",

@@ -40,7 +40,7 @@ Deno.test("in production a refused URL says what goes without a setting", () => 
 Deno.test("in production a platform key hears of the setting for private networks", () => {
   const rules = { ...RULES, env: "production", apiHost: "api.pylota.internal" } as const;
   const hears = (url: string, rule: string, trusted: boolean) =>
-    wayOut(url, rule, rules, trusted).endsWith("`. PM_ALLOWED_NETWORKS lets private networks in.");
+    wayOut(url, rule, rules, trusted).includes("`. PM_ALLOWED_NETWORKS lets private networks in.");
   assert.ok(hears("https://orders.internal/", "refused_name", true));
   assert.ok(hears("https://orders.example.com/", "private_address", true));
   assert.ok(!hears("https://orders.internal/", "refused_name", false), "nobody else does");
