@@ -99,7 +99,8 @@ follow("an event of a transaction arrives, through the service and through a rel
   await run("create role owner login; create role shop login;", { sql: server.url() });
   await run(await block("create role relay", {}), { sql: server.url() });
   await run("create database shop owner owner;", { sql: server.url() });
-  const orders = "create table orders (id int, state text); grant select, update on orders to shop;";
+  const orders =
+    "create table orders (id int, state text, customer text); grant select, update on orders to shop;";
   await run(orders, { sql: server.url("shop", "owner") });
   await run(await block("outbox install", addresses), {});
   const revoke = "revoke usage on schema pylota from shop; revoke all on function " +
@@ -133,6 +134,18 @@ follow("an event of a transaction arrives, through the service and through a rel
   try {
     await run(emit.replace("order-1001", "order-1002"), { sql: shop });
     await arrived(3);
+
+    const rows = "insert into orders values (6, null, 'customer_42'), (7, null, 'customer_42');";
+    await run(rows + await block("create trigger", {}), { sql: server.url("shop", "owner") });
+    const pay = (id: number): string => `update orders set state = 'paid' where id = ${id};`;
+    await run(`begin; ${pay(6)} rollback; ${pay(7)} ${pay(7)} ${pay(6)}`, { sql: shop });
+    await arrived(5);
+    const { data } = await expecting(
+      200,
+      makeApi(env.PM_PORT!, key)("GET", "/v1/tenants/customer_42/events?type=order.paid"),
+    );
+    assert.equal(data.length, 5, "neither a rollback nor a repeated update emits");
+    assert.deepEqual(receiver.arrivals.slice(3).map(({ body }) => JSON.parse(body).data.id).sort(), [6, 7]);
   } finally {
     await end(relay, "SIGTERM");
   }
