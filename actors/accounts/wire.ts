@@ -28,7 +28,7 @@ export function wireAccounts(d: Pipeline, owners: Owners, flushRejections: () =>
     /** The names of all tenants and endpoints. */
     roster: makeRoster(d),
     /** Tenants by what the application calls them. */
-    tenantNames: makeTenantNames({ ...tenancy, owners, memoryBytes, eventsDays }),
+    tenantNames: makeTenantNames({ ...tenancy, owners, memoryBytes, eventsDays, schema: d.schema }),
     /** Deletes a tenant, and begins to remove its rows. */
     async deleteTenant(tenant: TenantId, by: By) {
       const deletion = await deleteTenant({ ...tenancy, tenantCachesExpired, flushRejections }, tenant, by);

@@ -21,6 +21,7 @@ import { makeSideWork } from "../../../lib/runtime/workers/side_work.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { type KeyRow, permission } from "../../../lib/store/rows/control.ts";
 import { ownerKeys } from "../../../lib/store/rows/owners.ts";
+import type { Schema } from "../../../lib/store/versions/schema.ts";
 import { makeSealer } from "../../../lib/runtime/seal.ts";
 import { type Rates, ratesOf } from "../../../lib/settings/rates.ts";
 import { makeTelemetry } from "../../../lib/runtime/telemetry.ts";
@@ -103,6 +104,8 @@ export interface ApiOptions {
   networks?: string;
   /** `PM_INTERNAL_TARGETS`. */
   internalTargets?: string;
+  /** Opens the store's version for the whole system. Absent: every format is allowed. */
+  schema?: (kv: Kv) => Promise<Schema>;
   /** Wraps the store that the API works on, so that a test can watch it. `api.kv` stays the store itself. */
   wrap?: (kv: Deno.Kv) => Kv;
 }
@@ -111,7 +114,7 @@ export interface ApiOptions {
 export function withApi(body: (api: Api) => Promise<void>, options: ApiOptions = {}): () => Promise<void> {
   return async () => {
     const kv = await openMemoryStore();
-    const api = makeApi(kv, options);
+    const api = makeApi(kv, options, options.schema && await options.schema(kv));
     try {
       await body(api);
       await within("background work stops", (api.services.background as BackgroundRunner).stop());
@@ -122,7 +125,7 @@ export function withApi(body: (api: Api) => Promise<void>, options: ApiOptions =
   };
 }
 
-function makeApi(store: Deno.Kv, options: ApiOptions): Api {
+function makeApi(store: Deno.Kv, options: ApiOptions, schema?: Schema): Api {
   const kv = options.wrap?.(store) ?? store;
   const secrets = seeded(1), random = seeded(options.seed ?? 7);
   const lines: string[] = [], dialled: DialRequest[] = [], dns = new Map<string, Addresses>();
@@ -132,6 +135,7 @@ function makeApi(store: Deno.Kv, options: ApiOptions): Api {
   const hashKey = secrets.bytes(32), keyPepper = secrets.bytes(32);
   const system = makeSystem({
     kv,
+    schema,
     ports: {
       cpu: cpuGuard,
       now,

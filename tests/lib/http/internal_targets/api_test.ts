@@ -1,10 +1,14 @@
 /** Who may use PM_INTERNAL_TARGETS, when saving and in each attempt. The network is simulated. */
 import assert from "node:assert/strict";
+import { Schema } from "../../../../lib/store/versions/schema.ts";
+import { VERSIONS } from "../../../../migrations/versions.ts";
 import {
   type Answer,
   type Api,
+  type ApiOptions,
   type Json,
   refused,
+  START,
   URL_OK,
   withApi,
   world,
@@ -38,7 +42,7 @@ interface Scene extends Awaited<ReturnType<typeof world>> {
   allow(value: boolean, key?: string): Promise<Answer>;
 }
 
-const test = (name: string, body: (scene: Scene) => Promise<void>): void =>
+const test = (name: string, body: (scene: Scene) => Promise<void>, options: ApiOptions = {}): void =>
   Deno.test(
     name,
     withApi(async (api) => {
@@ -53,7 +57,7 @@ const test = (name: string, body: (scene: Scene) => Promise<void>): void =>
         allow: (internal_targets, key = w.platform) =>
           api.call("PATCH", tenant, { key, body: { policy: { internal_targets } } }),
       });
-    }, { internalTargets: "n8n:5678,inner.example.com:443" }),
+    }, { ...options, internalTargets: "n8n:5678,inner.example.com:443" }),
   );
 
 for (const [field, use] of Object.entries(USES)) {
@@ -158,9 +162,13 @@ test("internal targets: only a platform key changes the policy, and others may w
 });
 
 test("U1: internal targets wait until no earlier release runs", async (s) => {
-  s.api.services.schema = { version: 8 };
+  const body = { policy: { internal_targets: true } };
+  assert.equal((await s.api.call("PUT", "/v1/tenants/new", { key: s.platform, body })).status, 409);
   assert.equal((await s.allow(true)).status, 409);
   for (const use of Object.values(USES)) {
     assert.equal((await s.post("/v1/webhooks", { ...use, events: ["*"] })).status, 409);
   }
+}, {
+  schema: (kv) =>
+    Schema.open({ kv, now: () => START, jobShards: 4, release: "0.12.0", versions: VERSIONS.slice(0, 8) }),
 });
