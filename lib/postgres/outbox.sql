@@ -6,7 +6,8 @@
 --     select pylota.emit('customer_42', 'order-1001', 'order.paid', '{"order_id": 1001, "amount": 42.50}');
 --   commit;
 --
--- An event may have channels: `pylota.emit(..., channels => array['project_7'])`.
+-- An event may have channels: `pylota.emit(..., channels => array['project_7'])`. It may also have
+-- `headers => '{"X-Shop": "7"}'`, and older forms of its data: `versions => '{"2026-04": {"total": 42.5}}'`.
 --
 -- The relay sends the rows to Pylota and deletes them. Events of one owner go out in the order of their commits. A copy
 -- stays in `pylota.relayed` for five minutes.
@@ -162,7 +163,8 @@ create table if not exists pylota.outbox (
   -- Its channels follow the name: `order.paid channels:project_7,eu`. A relay that knows no channels sends all of that
   -- as the type, which every service refuses. So the event waits; with a column of their own it would go out without them.
   type text not null,
-  -- Sent as it was written.
+  -- Sent as it was written. With headers or versions it is the array [data, headers, versions], and for the same reason
+  -- the type says so: `order.paid +extras channels:eu`.
   data json not null,
   -- An id of the application's own. Without it `id` is the event's id.
   event_id text,
@@ -346,6 +348,62 @@ begin
 end $$;
 grant execute on function pylota.with_channels(text, text[]) to public;
 
+-- The columns `type` and `data` of an event with these headers and versions. Null and an empty object are none.
+create or replace function pylota.with_extras(inout type text, inout data json, headers json, versions json)
+language plpgsql stable set search_path = pg_catalog, pg_temp as $$
+begin
+  perform pylota.require_emitter(current_user);
+  if concat(headers, versions) collate "C" ~ '^([[:space:]{}]|null)*$' then return; end if;
+  type := type || ' +extras';
+  data := json_build_array(data, headers, versions);
+end $$;
+grant execute on function pylota.with_extras(text, json, json, json) to public;
+
+-- Checks an event's `headers` or `versions`, and returns how many they are. Only the service knows every reserved header
+-- and the list of versions.
+create or replace function pylota.count_extras(field text, given json)
+returns int language plpgsql set search_path = pg_catalog, pg_temp as $$
+declare
+  are_headers constant boolean := field = 'headers';
+  member record;
+  names text[] := '{}';
+  chars int := 0;
+  problem text;
+begin
+  if json_typeof(given) = 'object' then
+    -- `json_each` fails on an escape that the database's encoding lacks. This copy has a line break in its place.
+    for member in
+      select key collate "C" as key, (case when are_headers then lower(key collate "C") else key end) as name,
+          json_typeof(value) as kind, (value #>> '{}') collate "C" as value
+        from json_each(regexp_replace(given::text, E'\\\\u(?!00[2-7])', E'\\\\n', 'g')::json)
+    loop
+      chars := chars + length(member.key) + length(member.value);
+      problem := format('%s in its %s ', to_json(left(member.key, 70)), field) || case
+        when member.name = any (names) then 'is given twice'
+        when cardinality(names) = case when are_headers then 20 else 50 end then 'is one too many'
+        when not are_headers then case
+          when member.key !~ '^[A-Za-z0-9][A-Za-z0-9_.-]{0,31}$' then 'is not a valid name'
+          when member.kind <> 'object' then 'is not a JSON object' end
+        when member.name !~ '^[a-z][a-z0-9_.-]{0,63}$' then 'is not a valid name'
+        when member.name ~ '^((accept|authorization|cookie|host|user-agent)$|(content|proxy|sec|svix|webhook|x-amz|x-forwarded)-)'
+          then 'is reserved'
+        when member.kind <> 'string' then 'is not a string'
+        when member.value !~ '^[!-~]([ -~]*[!-~])?$' then 'is not visible ASCII, or has a space at an end'
+        when length(member.value) > 4096 or chars > 8192 then 'is too long' end;
+      exit when problem is not null;
+      names := names || member.name;
+    end loop;
+  elsif json_typeof(given) <> 'null' then
+    problem := format('its %s are a JSON %s, not an object', field, json_typeof(given));
+  end if;
+  if problem is null then return cardinality(names); end if;
+  raise invalid_parameter_value using
+    message = format('Cannot emit the event: %s.', problem),
+    hint = case when are_headers
+      then 'Give up to 20 headers, such as {"X-Shop": "7"}, with 4,096 characters in a value and 8,192 in all.'
+      else 'Give up to 50 older forms of the data by payload version, such as {"2026-04": {"total": 42.5}}.' end;
+end $$;
+
 -- How many bytes an event takes in a request, at the most. It has the rules of Pylota's API, and raises an error that
 -- says what to do. Bytes are those of UTF-8, whatever the database's encoding.
 create or replace function pylota.size_of(tenant text, owner text, type text, data json, id text)
@@ -358,6 +416,7 @@ declare
   bytes int := octet_length(convert_to(size_of.data::text, 'UTF8'));
   channels_at constant int := strpos(size_of.type collate "C", ' channels:');
   channel_bytes int := 0;
+  parts json[];
 begin
   if channels_at > 0 then
     -- In JSON they also have quotes and brackets.
@@ -366,6 +425,14 @@ begin
     if pylota.with_channels('', string_to_array(substr(size_of.type, channels_at + 10) collate "C", ',')) <> '' then
       type := left(size_of.type, channels_at - 1);
     end if;
+  end if;
+  if right(size_of.type, 8) collate "C" = ' +extras' and json_typeof(size_of.data) = 'array' then
+    type := left(size_of.type, -8);
+    parts := array(select json_array_elements(size_of.data));
+    if cardinality(parts) = 3 then data := parts[1]; end if;
+    perform pylota.count_extras('headers', parts[2]);
+    -- The service stores a list of the versions with them.
+    bytes := bytes + 30 + 10 * pylota.count_extras('versions', parts[3]);
   end if;
   if (size_of.tenant ~ '^ten_[0-7][0-9A-HJKMNP-TV-Z]{25}$' or octet_length(tenant_bytes) between 1 and 256
       and encode(tenant_bytes, 'hex') !~ control and size_of.tenant !~ '^(ten_.*|[.][.]?)$') is not true then
@@ -401,7 +468,8 @@ begin
   -- An event has at most 512 KiB, with what stands around its data.
   if bytes + length(size_of.type) > 524086 then
     raise invalid_parameter_value using
-      message = format('Cannot emit the event: its data has %s bytes, which is too much.', bytes),
+      message = format('Cannot emit the event: its data has %s bytes%s, which is too much.', bytes,
+        case when parts is not null then ' with its headers and versions' end),
       hint = 'Give less than 512 KiB: put the content elsewhere and refer to it.';
   end if;
   -- In JSON a character takes up to six bytes. An event without an id has a UUID.
@@ -494,6 +562,10 @@ grant execute on function pylota.refuse_array_id() to public;
 -- these overloads. A fifth argument without a type is the id, so channels must not seem to work in that position: an
 -- overload with `id text[]` refuses them. The one for `channels =>` without an id takes varchar[], to differ from it.
 --
+-- `headers` and `versions` are passed by name, and have the type of `data`. Each of their overloads requires one of them,
+-- so no other call finds it. Its sixth parameter must be an array, or a call with six untyped arguments would be ambiguous.
+-- So beside them `id` is passed by name too.
+--
 -- Data without a type (a literal, or a parameter that the driver leaves open) must resolve to json, which keeps its text.
 -- PostgreSQL prefers neither json nor jsonb, but it prefers text to a domain over text. So the jsonb overloads declare
 -- `type` as a domain, and lose whenever both fit. An overload for data as text would win instead, and drivers that
@@ -520,6 +592,8 @@ begin
     with keys as (
       select 'pg_catalog.' || name as type, coalesce(as_text ->> name, as_text ->> 'other') as conversion
         from unnest(key_types) name
+    ), data (type, name_type) as (
+      values ('pg_catalog.json', 'pg_catalog.text'), ('pg_catalog.jsonb', 'pylota.type_name')
     )
     select
       format('tenant %s, owner %s, type %s, data %s, %s', tenant.type, owner.type, data.name_type, data.type, rest.parameters)
@@ -536,16 +610,25 @@ begin
         union all select 'id ' || type || ', channels pg_catalog.text[]', format(conversion, '$5'), '$6' from keys
         union all select 'channels pg_catalog.varchar[]', 'null::pg_catalog.text', '$5::pg_catalog.text[]'
         union all select 'id pg_catalog.text[]', null, null
-      ) rest (parameters, id, channels),
-      (values ('pg_catalog.json', 'pg_catalog.text'), ('pg_catalog.jsonb', 'pylota.type_name')) data (type, name_type)
+      ) rest (parameters, id, channels), data
     where data.type <> 'pg_catalog.json' or 'pg_catalog.text' <> any (array[tenant.type, owner.type])
       or rest.parameters <> 'id pg_catalog.text'
+    union all select
+      format('tenant %s, owner %s, type %s, data %s, %s %4$s, channels pg_catalog.text[] default null, '
+        'id pg_catalog.anycompatible default null::pg_catalog.text' || extras.last,
+        tenant.type, owner.type, data.name_type, data.type, extras.first),
+      null,
+      format('select pylota.emit($1, $2, e.type, e.data, $7, $6) from pylota.with_extras('
+        '$3, $4::pg_catalog.json, %s::pg_catalog.json, versions::pg_catalog.json) e', extras.headers)
+    from keys tenant, keys owner, data,
+      (values ('headers', ', versions %4$s default null', 'headers'), ('versions', '', 'null')) extras (first, last, headers)
   loop
     execute format(
       'create or replace function pylota.emit(%s %s) returns pg_catalog.uuid language sql as %L',
       overload.parameters, overload.id_default, overload.body
     );
-    execute format('grant execute on function pylota.emit(%s) to public', overload.parameters);
+    execute format('grant execute on function pylota.emit(%s) to public',
+      regexp_replace(overload.parameters, ' default [^,]+', '', 'g'));
   end loop;
 end $$;
 
@@ -616,11 +699,18 @@ begin
 end $$;
 
 -- An event that waits may be corrected. It has the rules of a new one, and is tried again at once. A corrected
--- type keeps the channels, unless it names others.
+-- type keeps the channels, unless it names others. Corrected data keeps the headers and versions, unless it is an array.
 create or replace function pylota.correct() returns trigger
 language plpgsql security definer set search_path = pg_catalog, pg_temp as $$
+declare
+  parts json[];
 begin
   if tg_table_schema <> 'pylota' then raise insufficient_privilege; end if;
+  if json_typeof(old.data) = 'array' then
+    new.type := regexp_replace(new.type, '^([^ ]*)( [+]extras)?', E'\\1 +extras');
+    parts := array(select json_array_elements(old.data));
+    if json_typeof(new.data) = 'object' then new.data := json_build_array(new.data, parts[2], parts[3]); end if;
+  end if;
   if strpos(new.type, ' channels:') = 0 then
     new.type := new.type || coalesce(substring(old.type from ' channels:.*'), '');
   end if;
@@ -637,7 +727,8 @@ revoke execute on function pylota.settle(), pylota.go_on(), pylota.correct() fro
 -- nothing away. The functions have several owners after an upgrade by another role.
 do $$
 declare
-  helpers constant text := 'pylota.named_emitters, pylota.restrict_emit, pylota.is_checked, pylota.repair_places, pylota.size_of';
+  helpers constant text := 'pylota.named_emitters, pylota.restrict_emit, pylota.is_checked, pylota.repair_places, '
+    'pylota.size_of, pylota.count_extras';
 begin
   execute format('grant execute on function %s to %s', helpers, (
     select string_agg(distinct proowner::regrole::text, ', ') from pg_proc where pronamespace = 'pylota'::regnamespace

@@ -1,5 +1,6 @@
 /** The events of a relay's turn, and what becomes of those that the service refuses. */
 import { SEND_AGAIN } from "../../../lib/errors.ts";
+import { elementsOf, JsonText } from "../../../lib/json/json.ts";
 import { MAX_BODY_BYTES, MAX_ENVELOPE_BYTES, MAX_SENT_EVENTS } from "../../../lib/limits.ts";
 import { splitTypeColumn } from "./type_column.ts";
 
@@ -59,13 +60,17 @@ export type Kept = { event: Waiting; refusal: Refusal | null };
 
 /** As an element of `events`. Its data goes as it was written. */
 export const jsonOf = ({ id, tenant, owner, type, event_id, data }: Waiting): string => {
+  const { hasExtras, ...named } = splitTypeColumn(type);
   const head = JSON.stringify({
     tenant,
     ...owner !== null && { owner },
-    ...splitTypeColumn(type),
+    ...named,
     event_id: event_id ?? id,
   });
-  return `${head.slice(0, -1)},"data":${data}}`;
+  if (!hasExtras || !/^\s*\[/.test(data)) return `${head.slice(0, -1)},"data":${data}}`;
+  const parts = elementsOf(new JsonText(data, []))!.map(({ text }) => text);
+  const [current = "null", headers = "null", versions = "null"] = parts;
+  return `${head.slice(0, -1)},"headers":${headers},"versions":${versions},"data":${current}}`;
 };
 
 /** What stays, in order. Behind an event that was refused the later ones of its owner wait. */

@@ -154,6 +154,10 @@ export function correction(
     ? `tenant = ${sqlText(withoutInvisible(tenant))}`
     : isForUnknownType(message) || /(^|: )type: /.test(message)
     ? "type = '…'"
+    : /(^|: )headers[.:]/.test(message)
+    ? "data = json_build_array(data -> 0, '{…}'::json, data -> 2)"
+    : /(^|: )versions[.:]/.test(message)
+    ? "data = json_build_array(data -> 0, data -> 1, '{…}'::json)"
     : "data = '{…}'";
   return `update pylota.outbox set ${change} where id = ${sqlText(id)};`;
 }

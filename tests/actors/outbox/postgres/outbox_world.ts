@@ -21,6 +21,9 @@ export interface Event {
   owner: string;
   sequence: number | null;
   channels?: string[];
+  headers?: Record<string, string> | undefined;
+  /** The text of each older form. */
+  forms?: string[];
   data: { n?: number };
   /** The envelope. */
   text: string;
@@ -125,6 +128,11 @@ class OutboxWorld implements World, AsyncDisposable {
         owner: event.owner,
         text,
         ...event.channels && { channels: event.channels },
+        ...event.extras &&
+          {
+            headers: event.extras.headers,
+            forms: event.extras.forms.map(({ data }) => new TextDecoder().decode(data)),
+          },
       }];
     });
   }

@@ -35,6 +35,7 @@ async function emitters(w: World, database: string = "postgres"): Promise<string
     const session = await w.open(w.server.url(database, role));
     await session.run(EMIT).then(async () => {
       await session.run("select pylota.emit(1, 2, 'order.paid', '{}'::jsonb, channels => array['eu'])");
+      await session.run(`select pylota.emit(1, 2, 'order.paid', '{}', headers => '{"X-Shop": "7"}')`);
       found.push(role);
     }, (error: PgError) => assert.equal(error.code, DENIED.code));
     session.close();
@@ -68,9 +69,9 @@ for (
       await admin.run(script);
       assert.deepEqual(await emitters(w), ["shop", "worker"]);
       const calls = await admin.rows<{ call: string }>(`select format('select pylota.%s(%s)', proname, (
-        select string_agg(format('%L::%s', case when type::text ~ 'json|]' then '{}' when type::text = 'name' then 'reports'
+        select string_agg(format('%I => %L::%s', name, case when type::text ~ 'json|]' then '{}' when type::text = 'name' then 'reports'
           when type::text = 'uuid' then gen_random_uuid()::text else '1' end, type), ', ')
-        from unnest(proargtypes::regtype[]) type
+        from unnest(proargtypes::regtype[], proargnames) argument (type, name)
       )) as call from pg_proc where pronamespace = 'pylota'::regnamespace`);
       assert.ok(calls.length > 100);
       for (const role of ["reports", "etl"]) {

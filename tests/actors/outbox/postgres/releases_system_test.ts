@@ -7,12 +7,15 @@ import { Outbox } from "../../../../clients/js/durable_object.js";
 import { expecting, makeApi } from "../../../e2e/process/support/api.ts";
 import { FIRST_KEY, makePlace, spawn, startService } from "../../../e2e/process/support/process.ts";
 import { SqliteStorage } from "../../../runtimes/workers/outbox/support/sqlite_storage.ts";
+import { eventually } from "../../../support/within.ts";
 import { drained, emit, numbersOf, outbox, postgres } from "./outbox_world.ts";
 import { releasedSql } from "./released_sql.ts";
 
 const ROLES =
   `drop schema pylota cascade; create role owner login; create role application login; create role relay login;
   grant create on database postgres to owner;`;
+const WITH_HEADERS =
+  `select pylota.emit('customer_42', 'order-1', 'order.paid', '{}', headers => '{"X-Shop": "7"}')`;
 const WITHOUT_OUTBOX = ["0.2.0", "0.3.0"];
 
 for (const [index, [release, commit]] of Object.entries(RELEASES).entries()) {
@@ -30,6 +33,7 @@ for (const [index, [release, commit]] of Object.entries(RELEASES).entries()) {
       await admin.run(`${ROLES} set role owner; ${sql} ${grants} ${byOwner ? "" : "reset role"}`);
       const app = await w.open(w.server.url("postgres", "application"));
       await emit(app, "order-1", { n: 1 });
+      await assert.rejects(app.run(WITH_HEADERS), /does not exist/);
       w.relay({ url });
       await drained(admin);
       await app.run("begin isolation level repeatable read");
@@ -37,9 +41,11 @@ for (const [index, [release, commit]] of Object.entries(RELEASES).entries()) {
       await admin.run(`set lock_timeout = '20s'; ${installSql({})}`);
       await emit(app, "order-1", { n: 3 });
       await app.run(`commit; begin isolation level serializable;
-      select pylota.emit('customer_42', 'order-1', 'order.paid', '{"n": 4}'::jsonb, channels => array['eu']); commit`);
+      select pylota.emit('customer_42', 'order-1', 'order.paid', '{"n": 4}'::jsonb, channels => array['eu']);
+      select pylota.emit('customer_42', 'order-1', 'order.paid', '{"n": 5}', headers => '{"X-Shop": "7"}'); commit`);
       await drained(admin);
-      assert.deepEqual(await numbersOf(w, "order-1"), [1, 2, 3, 4]);
+      assert.deepEqual(await numbersOf(w, "order-1"), [1, 2, 3, 4, 5]);
+      assert.deepEqual((await w.arrived()).at(-1)!.headers, { "X-Shop": "7" });
       assert.deepEqual(w.failures, []);
     }),
   );
@@ -70,6 +76,10 @@ for (const older of ["relay", "service"]) {
         : spawn("pmail", env, ["relay"]);
       await drained(admin);
       assert.equal((await admin.rows("select from pylota.relayed")).length, 1);
+
+      await admin.run(WITH_HEADERS);
+      await eventually("an event waits rather than lose its headers", async () =>
+        (await admin.rows("select from pylota.outbox where refused_at is not null")).length === 1);
 
       using storage = new SqliteStorage();
       const object = new Outbox(storage, FIRST_KEY, { url });
