@@ -1,4 +1,4 @@
-import type { NewEvent } from "./index.js";
+import type { EventExtras, NewEvent } from "./index.js";
 import type { Options, Page } from "./service.js";
 
 /** What the outbox uses of `ctx.storage`. */
@@ -62,7 +62,7 @@ export interface ParkedEvent {
  * object's `alarm()`, and use the alarm methods here instead of those of `ctx.storage`. Every synchronous method is
  * part of the transaction that it is called in.
  */
-export class Outbox<Events = Record<string, unknown>> {
+export class Outbox<Events = Record<string, unknown>, Versions = unknown> {
   /**
    * Create one in the object's constructor, or as a field.
    * @param key `pmk_…`. It is never stored or logged.
@@ -79,7 +79,7 @@ export class Outbox<Events = Record<string, unknown>> {
     tenant: string | null | undefined,
     type: Type,
     data: Events[Type],
-    options?: Pick<NewEvent, "owner" | "event_id" | "channels">,
+    options?: Pick<NewEvent, "owner" | "event_id" | "channels"> & EventExtras<Versions, Type>,
   ): string;
 
   /**
@@ -108,7 +108,10 @@ export class Outbox<Events = Record<string, unknown>> {
    * @returns false if no parked event has this id
    * @throws TypeError for an invalid correction
    */
-  retry(id: string, correction?: Partial<Pick<NewEvent<Events>, "type" | "data" | "channels">>): boolean;
+  retry(
+    id: string,
+    correction?: Partial<Pick<NewEvent<Events>, "type" | "data" | "channels" | "headers" | "versions">>,
+  ): boolean;
 
   /** Sends all pending events now: the parked ones, and those that wait after a failure. */
   retryAll(): void;

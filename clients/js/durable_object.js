@@ -6,7 +6,7 @@
  * An object has one alarm. It is always set to the earlier of two stored times, the relay's and the application's, in
  * the transaction that changes either.
  */
-import { eventOf } from "./internal/arguments.js";
+import { eventOf, fieldsOf } from "./internal/arguments.js";
 import { readDuration } from "./internal/options.js";
 import { ApplicationAlarm } from "./internal/outbox/application_alarm.js";
 import { STORAGE_FAULT_DELAY_MS } from "./internal/outbox/backoff.js";
@@ -19,7 +19,7 @@ import { Service } from "./service.js";
 
 const MAX_PAGE_EVENTS = 1_000;
 const TIMEOUT_MS = 15_000;
-const CORRECTABLE_FIELDS = ["type", "data", "channels"];
+const CORRECTABLE_FIELDS = ["type", "data", "channels", "headers", "versions"];
 
 const logAlarmFault = (error) => console.error("Pylota outbox: cannot set the object's alarm.", error);
 
@@ -127,13 +127,13 @@ export class Outbox {
     const fixed = Object.keys(correction).find((name) => !CORRECTABLE_FIELDS.includes(name));
     if (fixed !== undefined) {
       throw new TypeError(
-        `Cannot change "${fixed}" of an event: only type, data and channels can change. Discard it, and emit another.`,
+        `Cannot change "${fixed}" of an event: only type, data, channels, headers and versions can change. Discard it, and emit another.`,
       );
     }
     warnOfUnknownOptions("retry()", correction, CORRECTABLE_FIELDS);
     const row = this.#queue.findParked(checkedId(id, "retry"));
     if (row === undefined) return false;
-    const event = serializeEvent(id, { ...JSON.parse(row.event), ...correction });
+    const event = serializeEvent(id, fieldsOf({ ...JSON.parse(row.event), ...correction }));
     this.#change((now) => this.#queue.retry(row, event, now));
     return true;
   }

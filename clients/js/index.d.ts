@@ -11,11 +11,19 @@ export * from "./verify.js";
  */
 export function stringify(data: unknown): string;
 
+/** `Versions` names each type's older forms, as `EventVersions` of `pylota-webhooks types generate` does. */
+export interface EventExtras<Versions = unknown, Type extends string = string> {
+  /** Up to 20 headers for each webhook of this event, such as `{ "X-Shop": "7" }`. They are not signed. */
+  headers?: Readonly<Record<string, string>> | null;
+  /** Older forms of `data`, by payload version. Each is serialized as `data` is. */
+  versions?: (Versions & Record<string, Readonly<Record<string, unknown>>>)[Type] | null;
+}
+
 /**
  * An event to send. `Events` names the data of each type, as `pylota-webhooks types generate` writes it:
  * `{ "order.paid": { amount: number } }`.
  */
-export type NewEvent<Events = Record<string, unknown>, OwnId extends Id = string> = {
+export type NewEvent<Events = Record<string, unknown>, OwnId extends Id = string, Versions = unknown> = {
   [Type in keyof Events & string]: {
     /** Your id of a customer, or `ten_…`. Undefined or null: the tenant of the key. */
     tenant?: OwnId | null;
@@ -29,6 +37,8 @@ export type NewEvent<Events = Record<string, unknown>, OwnId extends Id = string
     event_id?: OwnId;
     /** Up to 10 names, such as `project_7`. An endpoint with channels needs one of them to get the event. */
     channels?: readonly OwnId[] | null;
+    headers?: EventExtras["headers"];
+    versions?: EventExtras<Versions, Type>["versions"];
   };
 }[keyof Events & string];
 
@@ -49,7 +59,7 @@ export interface Refused {
   };
 }
 
-export interface Pylota<Events = Record<string, unknown>> extends Routes {
+export interface Pylota<Events = Record<string, unknown>, Versions = unknown> extends Routes {
   readonly events: {
     /** Read an event's envelope. `get<WebhookEvent>(id)` gives it your generated types, as in `verify`. */
     get<Envelope = Event>(eventId: Id): Promise<Envelope>;
@@ -58,9 +68,9 @@ export interface Pylota<Events = Record<string, unknown>> extends Routes {
 
 /**
  * A Pylota service. Each route of its API is a method: `hooks.webhooks.list("customer_42")`. With `Pylota<EventData>`
- * an event with wrong data does not compile.
+ * an event with wrong data does not compile. `Pylota<EventData, EventVersions>` also checks its older forms.
  */
-export class Pylota<Events = Record<string, unknown>> {
+export class Pylota<Events = Record<string, unknown>, Versions = unknown> {
   /** @param key `pmk_…`. A missing key or url fails each call, not the constructor, so a build needs neither. */
   constructor(key: string | undefined, options: Options);
 
@@ -72,7 +82,10 @@ export class Pylota<Events = Record<string, unknown>> {
     tenant: Id | null | undefined,
     type: Type,
     data: Events[Type],
-    options?: Pick<NewEvent<Record<string, unknown>, Id>, "owner" | "event_id" | "channels"> & CallOptions,
+    options?:
+      & Pick<NewEvent<Record<string, unknown>, Id>, "owner" | "event_id" | "channels">
+      & EventExtras<Versions, Type>
+      & CallOptions,
   ): Promise<Accepted>;
 
   /**
@@ -80,7 +93,7 @@ export class Pylota<Events = Record<string, unknown>> {
    * `error`, and refuses no other. What a tenant sends too fast goes again when it is time.
    * @throws PylotaError if the first request fails as a whole
    */
-  sendBatch(events: readonly NewEvent<Events, Id>[]): Promise<(Accepted | Refused)[]>;
+  sendBatch(events: readonly NewEvent<Events, Id, Versions>[]): Promise<(Accepted | Refused)[]>;
 
   /** Makes a link that signs a customer in to his own page, where he adds endpoints and sees what they received. */
   portal(

@@ -2,6 +2,7 @@
 /** Sends events to a Pylota service, and verifies the webhooks that it sends. */
 import { eventOf, fieldsOf, withTextIds } from "./internal/arguments.js";
 import { checkedRoutesOf } from "./internal/checked_routes.js";
+import { refuseLostExtras } from "./internal/extras.js";
 import { jsonOf } from "./internal/json.js";
 import { warnOfSurplusArguments, warnOfUnknownOptions, warnOnce } from "./internal/warnings.js";
 import { Service } from "./service.js";
@@ -102,6 +103,7 @@ function eventText(event) {
   const { tenant, type, data } = event;
   if (data === undefined) throw new TypeError(`Cannot send ${type}: its data is undefined.`);
   const fields = { tenant, type, data, ...fieldsOf(event) };
+  refuseLostExtras(fields);
   return jsonOf(withTextIds({ ...fields, tenant: tenant ?? undefined }));
 }
 

@@ -1,10 +1,10 @@
 /// <reference lib="esnext.disposable" />
-import { type Id, Pylota, type WebhookEvent } from "./index.js";
+import { type EventExtras, type Id, Pylota, type WebhookEvent } from "./index.js";
 
 type AnyEvents = Record<string, unknown>;
 
 /** An event as the service would read it: after JSON, and with ids as text. It has only the fields that were sent. */
-export type RecordedEvent<Events = AnyEvents> = {
+export type RecordedEvent<Events = AnyEvents, Versions = unknown> = {
   [Type in keyof Events & string]: {
     tenant?: string;
     type: Type;
@@ -12,6 +12,8 @@ export type RecordedEvent<Events = AnyEvents> = {
     owner?: string;
     event_id?: string;
     channels?: string[];
+    headers?: Record<string, string>;
+    versions?: NonNullable<EventExtras<Versions, Type>["versions"]>;
   };
 }[keyof Events & string];
 
@@ -19,10 +21,10 @@ export type RecordedEvent<Events = AnyEvents> = {
  * A client that records events and needs no service. It checks no schema. `portal` and every other call that sends no
  * event throw a `PylotaError` with the code `needs_service`.
  */
-export class RecordingPylota<Events = AnyEvents> extends Pylota<Events> {
+export class RecordingPylota<Events = AnyEvents, Versions = unknown> extends Pylota<Events, Versions> {
   constructor();
   /** The accepted events, oldest first. A repeated `event_id` or idempotency key adds none. */
-  readonly sent: RecordedEvent<Events>[];
+  readonly sent: RecordedEvent<Events, Versions>[];
   /** Forgets the events, their ids and their sequence numbers. */
   clear(): void;
 }
@@ -54,12 +56,12 @@ export interface WaitOptions<Event> {
   timeoutMs?: number | undefined;
 }
 
-export interface RunningService<Events = AnyEvents> extends AsyncDisposable {
+export interface RunningService<Events = AnyEvents, Versions = unknown> extends AsyncDisposable {
   readonly url: string;
   /** An admin's API key. */
   readonly key: string;
   /** A real client with this URL and key. */
-  readonly hooks: Pylota<Events>;
+  readonly hooks: Pylota<Events, Versions>;
   /** Every tenant's webhooks, in the order of their arrival. */
   readonly received: ReceivedEvent<Events>[];
   /**
@@ -77,7 +79,9 @@ export interface RunningService<Events = AnyEvents> extends AsyncDisposable {
 }
 
 /** Starts the real service on a free port of 127.0.0.1, with its store in memory and a receiver for all tenants. */
-export function startService<Events = AnyEvents>(options?: ServiceOptions): Promise<RunningService<Events>>;
+export function startService<Events = AnyEvents, Versions = unknown>(
+  options?: ServiceOptions,
+): Promise<RunningService<Events, Versions>>;
 
 /** It can be the second argument of `fetch` and `new Request`. */
 export interface SignedRequest {

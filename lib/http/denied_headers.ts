@@ -117,3 +117,9 @@ export function isDenied(name: string): boolean {
   return RESERVED.test(lower) || NAMES.has(plain) ||
     BEGINNINGS.some((beginning) => plain.startsWith(beginning));
 }
+
+/** `isDenied` as the source of a regular expression, for lower-case names. */
+export const deniedPattern = (): string =>
+  `${RESERVED.source}|^(${
+    ALL.map((name) => `${name}$`.replace("*$", "")).join("|").replaceAll("-", "[-_.]")
+  })`;

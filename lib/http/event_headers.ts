@@ -1,5 +1,6 @@
 /** The headers of one event: which a producer may give, and which of them an endpoint gets. Pure. */
 import type { FieldError } from "../errors.ts";
+import { deniedPattern } from "./denied_headers.ts";
 import { checkHeaders } from "./endpoint_headers.ts";
 
 /** Names as the producer spelled them. */
@@ -27,3 +28,6 @@ export function withoutNames(headers: EventHeaders, taken: readonly string[]): E
   const names = new Set(taken.map(canonical));
   return Object.fromEntries(Object.entries(headers).filter(([name]) => !names.has(canonical(name))));
 }
+
+/** Matches the lower-case names that no event may have. `deno task clients` copies it into the clients. */
+export const reservedPattern = (): string => `${RESERVED.source.replaceAll("-", "[-_.]")}|${deniedPattern()}`;

@@ -7,7 +7,7 @@ export const ID_FIELDS = "tenant tenant_id owner owner_id event_id event_ids ext
   .split(" ");
 /** The query parameters that take several values, separated by commas. */
 export const LIST_PARAMETERS = ["events", "channels"];
-const EVENT_OPTIONS = ["owner", "event_id", "channels"];
+const EVENT_OPTIONS = ["owner", "event_id", "channels", "headers", "versions"];
 
 /** @param {unknown[]} given */
 export function pathOf(given) {
@@ -69,6 +69,7 @@ export function fieldsOf(event) {
   for (const name of EVENT_OPTIONS) {
     if (typeof event?.[name] !== "function") fields[name] ??= event?.[name];
   }
+  if (kindOf(fields.headers) === "Headers") fields.headers = Object.fromEntries(fields.headers);
   return fields;
 }
 

@@ -15,7 +15,7 @@ from ._pydantic import MaskedSecret, ModelFields, SetItems
 from ._values import BINARY
 from ._warnings import warn_caller
 
-DATA_FIELDS = ("data", "example", "schema")
+DATA_FIELDS = ("data", "versions", "example", "schema")
 """They hold the application's own JSON, in which a model is written whole."""
 DISCRIMINATORS = ("type", "kind")
 MAX_REQUEST_DEPTH = 6

@@ -51,6 +51,8 @@ class Pylota(Routes):
         event_id: Optional[Id] = None,
         *,
         channels: Optional[Items[Id]] = None,
+        headers: Optional[Mapping[Any, Text]] = None,
+        versions: Optional[Mapping[Any, Any]] = None,
         idempotency_key: Optional[Id] = None,
     ) -> Accepted:
         """Sends an event to a tenant's endpoints. Returns `{"tenant_id", "event", "duplicate"}`.
@@ -58,16 +60,17 @@ class Pylota(Routes):
         `tenant` is your id of a customer, or `ten_…`. None: the tenant of the key. Events of one `owner`, such as
         an order, are numbered and arrive in order. With `event_id` the same event is accepted once. An
         endpoint with channels gets the event only if one of them is in `channels`, such as `["project_7"]`.
+        `headers` go with each of its webhooks. `versions` has older forms of `data`, by payload version.
 
         Raises PylotaError, or a TypeError or ValueError that names a field which JSON cannot hold.
         """
         event = dict(tenant=tenant, type=type, data=data, owner=owner, event_id=event_id, channels=channels)
-        return self._runner.run(send(self._service, idempotency_key, **event))
+        return self._runner.run(send(self._service, idempotency_key, **event, headers=headers, versions=versions))
 
     def send_batch(self, events: Iterable[Union[NewEvent, Model, AnyFields]]) -> List[BatchResult]:
         """Sends any number of events, a thousand in a request.
 
-        Each is `{"tenant", "type", "data"}` and, if you like, `owner`, `event_id` and `channels`. Each gets an answer,
+        Each is `{"tenant", "type", "data"}` and, if you like, the fields of `EventOptions`. Each gets an answer,
         in order: as `send` does, or `{"error": {"code", "message", "fix", "retryable", "details"}}` if it was refused.
         What a tenant sends too fast goes again when it is time.
 
@@ -127,11 +130,13 @@ class AsyncPylota(AsyncRoutes):
         event_id: Optional[Id] = None,
         *,
         channels: Optional[Items[Id]] = None,
+        headers: Optional[Mapping[Any, Text]] = None,
+        versions: Optional[Mapping[Any, Any]] = None,
         idempotency_key: Optional[Id] = None,
     ) -> Accepted:
         """Sends an event to a tenant's endpoints. See `Pylota.send`."""
         event = dict(tenant=tenant, type=type, data=data, owner=owner, event_id=event_id, channels=channels)
-        return await self._runner.run(send(self._service, idempotency_key, **event))
+        return await self._runner.run(send(self._service, idempotency_key, **event, headers=headers, versions=versions))
 
     async def send_batch(self, events: Iterable[Union[NewEvent, Model, AnyFields]]) -> List[BatchResult]:
         """Sends any number of events, a thousand in a request. See `Pylota.send_batch`."""

@@ -29,6 +29,8 @@ class EventOptions(TypedDict, total=False):
     owner: Optional[Id]
     event_id: Optional[Id]
     channels: Optional[Items[Id]]
+    headers: Optional[Mapping[Any, Text]]
+    versions: Optional[Mapping[Any, Any]]
 
 
 class NewEvent(EventOptions):
@@ -136,12 +138,16 @@ def _event_text(event: object) -> str:
     fields = request_fields(event)
     if not isinstance(fields, dict):
         return to_json(fields)
-    if _is_json_text(fields.get("data")):
-        # A string is valid data, so this cannot be an error.
-        warn_caller(
-            "data is JSON text, so receivers get one quoted string. "
-            "Pass the dict or the model itself, or pylota.RawJSON(text)."
-        )
+    forms = {"data": fields.get("data")}
+    if isinstance(fields.get("versions"), Mapping):
+        forms.update((f"versions.{name}", form) for name, form in fields["versions"].items())
+    for path, form in forms.items():
+        if _is_json_text(form):
+            # A string is valid data, so this cannot be an error.
+            warn_caller(
+                f"{path} is JSON text, so receivers get one quoted string. "
+                "Pass the dict or the model itself, or pylota.RawJSON(text)."
+            )
     # `data` may well be None.
     return to_json({name: value for name, value in fields.items() if value is not None or name == "data"})
 

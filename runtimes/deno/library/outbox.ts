@@ -9,6 +9,7 @@ import { realClock, realIds, realNow } from "../../../lib/runtime/ports.ts";
 import { makeOutbox as makeRows } from "../../../actors/outbox/atomic_outbox.ts";
 import { FIRST_USE_ACTION } from "../../../actors/event_types/first_use.ts";
 import { catalogue } from "../../../actors/owner_kinds.ts";
+import { refuseLostExtras } from "../../../clients/js/internal/extras.js";
 import { stringify } from "../../../clients/js/internal/json.js";
 import { GuardedClock } from "../../../lib/store/clock/guarded_clock.ts";
 import { IN_PROCESS } from "../../../lib/store/drivers/driver.ts";
@@ -200,10 +201,20 @@ function channelsOf(event: OutboxEvent): string[] | null | undefined {
 const hasExtras = z.object(extrasShape);
 
 function extrasOf({ headers, versions }: OutboxEvent): SentExtras {
-  const json = readJson(
-    stringify({ headers: headers instanceof Headers ? Object.fromEntries(headers) : headers, versions })!,
-    "versions",
-  );
+  let text: string;
+  try {
+    refuseLostExtras({ headers, versions });
+    text = stringify({
+      headers: headers instanceof Headers ? Object.fromEntries(headers) : headers,
+      versions,
+    })!;
+  } catch (error) {
+    return refuse(
+      versions ? "versions" : "headers",
+      `must be JSON (${(error as Error).message.split("\n")[0]})`,
+    );
+  }
+  const json = readJson(text, "versions");
   const parsed = validate(hasExtras, json.value);
   if (parsed.success) return extrasIn(membersOf(json)!);
   const { path, message } = fieldErrors(parsed.error)[0]!;

@@ -5,6 +5,7 @@ import json
 import os
 import re
 import unittest
+from dataclasses import make_dataclass
 from decimal import Decimal
 from pathlib import Path
 from typing import Literal, TypedDict
@@ -72,6 +73,19 @@ class Kit(unittest.TestCase):
         with self.assertLogs("pylota") as logged:
             asyncio.run(run())
         self.assertIn("endpoints are not applied", logged.output[0])
+
+    def test_older_forms_are_written_as_data_is(self) -> None:
+        order = make_dataclass("Order", ["total", "note"])(Decimal("42.50"), None)
+        extras = {"headers": {"X-Shop": "7"}, "versions": {"v1": order}}
+        recorder = Recorder(parse_float=str)
+        recorder.hooks.send("a", "t", order, **extras)
+        recorder.hooks.send_batch([{"tenant": "a", "type": "t", "data": order, **extras}])
+        asyncio.run(recorder.client(AsyncPylota).send("a", "t", order, **extras))
+        data = {"total": "42.50", "note": None}
+        expected = {"tenant": "a", "type": "t", "data": data, "headers": {"X-Shop": "7"}, "versions": {"v1": data}}
+        self.assertEqual(recorder.sent, [expected] * 3)
+        with self.assertRaisesRegex(PylotaError, "versions: must fit"):
+            recorder.hooks.send("a", "t", "x" * 300_000, versions={"v1": "x" * 300_000})
 
     def test_a_failed_start_has_its_reason(self) -> None:
         with self.assertRaisesRegex(RuntimeError, "no such file"):

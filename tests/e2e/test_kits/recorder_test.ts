@@ -4,6 +4,9 @@ import { Webhook } from "standardwebhooks";
 import type { Json } from "../../../cli/api.ts";
 import { Pylota, verify } from "../../../clients/js/index.js";
 import { RecordingPylota, sign } from "../../../clients/js/testing.js";
+import { extrasProblem } from "../../../clients/js/internal/extras.js";
+import { RESERVED_HEADERS } from "../../../clients/js/internal/reserved_headers.js";
+import { checkEventHeaders } from "../../../lib/http/event_headers.ts";
 import { type Api, withApi } from "../../routes/api/support.ts";
 import golden from "../../golden/platform/webhook.test.json" with { type: "json" };
 import requests from "./requests.json" with { type: "json" };
@@ -82,3 +85,26 @@ Deno.test(
     assert.equal((await manager.tenants.get("new")).id, tenant_id);
   }),
 );
+
+Deno.test("recorder: holds headers and older forms, which are written as data is", async () => {
+  const hooks = new RecordingPylota(), data = new Set([1]), half = "x".repeat(300_000);
+  await hooks.send("a", "t", data, { headers: new Headers({ shop: "7" }) as never, versions: { v1: data } });
+  await hooks.sendBatch([{ tenant: "a", type: "t", data, headers: { shop: "7" }, versions: { v1: data } }]);
+  await assert.rejects(
+    hooks.send("a", "t", 1, { versions: { v1: undefined } }),
+    /versions.v1: it is of type undefined/,
+  );
+  await assert.rejects(hooks.send("a", "t", half, { versions: { v1: half } }), /versions: must fit/);
+  const expected = { tenant: "a", type: "t", data: [1], headers: { shop: "7" }, versions: { v1: [1] } };
+  assert.deepEqual(hooks.sent, [expected, expected]);
+});
+
+Deno.test("recorder: reserves the header names that the service reserves", () => {
+  const names = RESERVED_HEADERS.source.replaceAll("[-_.]", "-").match(/[\w-]+/g)!;
+  for (
+    const name of names.flatMap((one) => [one, `${one}-a`, `${one}_a`, `a${one}`, one.replaceAll("-", ".")])
+  ) {
+    const headers = { [name]: "1" };
+    assert.equal(extrasProblem({ headers })?.[0], checkEventHeaders(headers)[0]?.path);
+  }
+});

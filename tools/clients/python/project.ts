@@ -4,6 +4,7 @@
  */
 import license from "../../../LICENSE" with { type: "text" };
 import { ID_FIELDS, LIST_PARAMETERS } from "../../../clients/js/internal/arguments.js";
+import { reservedPattern } from "../../../lib/http/event_headers.ts";
 import { about, versionModule } from "../../../clients/python/about.ts";
 import { RELEASE } from "../../../lib/release.ts";
 import type { ClientCall } from "../calls.ts";
@@ -21,7 +22,7 @@ export function pythonFiles(calls: readonly ClientCall[]): Record<string, string
     [`${folder}/_generated/async_routes.py`]: pythonRoutes(calls, byCall, "Async"),
     [`${folder}/_generated/fields.py`]: `ID_FIELDS = ${setOf(ID_FIELDS)}\nLIST_PARAMETERS = ${
       setOf(LIST_PARAMETERS)
-    }\n`,
+    }\nRESERVED_HEADERS = "${reservedPattern()}"\n`,
     [`${folder}/_generated/version.py`]: versionModule(RELEASE),
   };
 }

@@ -2,6 +2,7 @@
  * Validates an event by the API's rules, as far as they need no service, and serializes it as an element of
  * `POST /v1/events/batch`.
  */
+import { extrasBytes, extrasProblem, refuseLostExtras } from "../extras.js";
 import { jsonOf } from "../json.js";
 
 const MAX_ID_BYTES = 256;
@@ -60,11 +61,14 @@ const invalid = (problem, fix) => new TypeError(`Cannot emit the event: ${proble
  * @returns {SerializedEvent}
  * @throws TypeError
  */
-export function serializeEvent(id, { type, data, ...given }) {
+export function serializeEvent(id, { type, data, headers, versions, ...given }) {
   const fields = { event_id: id };
   for (const [name, value] of Object.entries(given)) {
     if (!Object.hasOwn(OPTIONAL_FIELDS, name)) {
-      throw invalid(`"${name}" is not an option`, "The options are owner, event_id and channels.");
+      throw invalid(
+        `"${name}" is not an option`,
+        "The options are owner, event_id, channels, headers and versions.",
+      );
     }
     if (value === undefined || value === null) continue;
     const { isValid, fix } = OPTIONAL_FIELDS[name];
@@ -78,9 +82,35 @@ export function serializeEvent(id, { type, data, ...given }) {
     );
   }
   const dataText = serializeData(data, MAX_CONTENT_BYTES - type.length);
-  const text = `${JSON.stringify({ ...fields, type }).slice(0, -1)},"data":${dataText}}`;
+  const extras = (headers ?? versions ?? null) === null
+    ? ""
+    : serializeExtras({ headers, versions }, bytesOf(type + dataText));
+  const text = `${JSON.stringify({ ...fields, type }).slice(0, -1)}${extras},"data":${dataText}}`;
   const line = fields.owner === undefined ? id : JSON.stringify([fields.tenant, fields.owner]);
   return { line, text, bytes: bytesOf(text) };
+}
+
+/**
+ * @param {{ headers: unknown, versions: unknown }} given
+ * @param {number} otherBytes of the type and the data
+ * @returns {string} their members, after a comma
+ */
+function serializeExtras(given, otherBytes) {
+  refuseLostExtras(given);
+  const members = Object.entries(given).flatMap(([name, value]) =>
+    value === undefined ? [] : `"${name}":${jsonOf(value)}`
+  ).join(",");
+  const extras = JSON.parse(`{${members}}`), problem = extrasProblem(extras);
+  if (problem !== undefined) throw invalid(problem.join(" "), "Correct it, or leave it out.");
+  const bytes = otherBytes + extrasBytes(extras);
+  if (bytes > MAX_CONTENT_BYTES) {
+    throw invalid(
+      `it has ${bytes} bytes with its headers and versions, and ${MAX_CONTENT_BYTES} are allowed`,
+      "Put the content elsewhere and refer to it.",
+    );
+  }
+  checkStructure(extras.versions, 1, '"versions"');
+  return `,${members}`;
 }
 
 function serializeData(data, maxBytes) {
@@ -101,15 +131,15 @@ function serializeData(data, maxBytes) {
   return text;
 }
 
-function checkStructure(value, depth) {
+function checkStructure(value, depth, field = "its data") {
   if (typeof value !== "object" || value === null) return;
   if (depth > MAX_DATA_DEPTH) {
-    throw invalid(`its data is nested deeper than ${MAX_DATA_DEPTH} levels`, "Flatten it.");
+    throw invalid(`${field} is nested deeper than ${MAX_DATA_DEPTH} levels`, "Flatten it.");
   }
   for (const [name, member] of Object.entries(value)) {
     if (LONE_SURROGATE.test(name)) {
-      throw invalid("a key in its data has half of a surrogate pair", "Use toWellFormed() on the key.");
+      throw invalid(`a key in ${field} has half of a surrogate pair`, "Use toWellFormed() on the key.");
     }
-    checkStructure(member, depth + 1);
+    checkStructure(member, depth + 1, field);
   }
 }

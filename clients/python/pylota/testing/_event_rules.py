@@ -5,12 +5,14 @@ from __future__ import annotations
 import re
 from typing import Any, Callable, Dict, Optional, Tuple
 
+from .._generated.fields import RESERVED_HEADERS
 from .._json import to_json
 
 Json = Dict[str, Any]
 
 MAX_ID_BYTES = 256
 MAX_CHANNELS = 10
+MAX_HEADER_CHARS = 8_192
 MAX_CONTENT_BYTES = 524_086
 """Of data and type together: 512 KiB, less the envelope's other fields."""
 TENANT = r"ten_[0-7][0-9A-HJKMNP-TV-Z]{25}|(?!ten_|\.\.?$).+"
@@ -42,6 +44,8 @@ FIELDS: Dict[str, Tuple[Callable[[Any], bool], str]] = {
     "owner": (_is_key, f"must be 1 to {MAX_ID_BYTES} bytes of UTF-8"),
     "event_id": (_is_id, ID_RULE),
     "channels": (_are_channels, f"must be a list of up to {MAX_CHANNELS} names of letters, digits and - _ . : +"),
+    "headers": (lambda given: isinstance(given, dict) and len(given) <= 20, "must be an object of up to 20 headers"),
+    "versions": (lambda given: isinstance(given, dict) and len(given) <= 50, "must be an object of up to 50 forms"),
 }
 
 
@@ -68,6 +72,30 @@ def check_event(event: object) -> Optional[Json]:
         is_valid, rule = FIELDS[name]
         if (value is not None or name == "type") and not is_valid(value):
             return invalid(name, rule)
-    if len((event["type"] + to_json(event["data"])).encode(errors="replace")) <= MAX_CONTENT_BYTES:
-        return None
+    room = MAX_CONTENT_BYTES - len((event["type"] + to_json(event["data"])).encode(errors="replace"))
+    if room >= 0:
+        return _check_extras(event.get("headers") or {}, event.get("versions") or {}, room)
     return invalid("data", f"must be at most {MAX_CONTENT_BYTES} bytes, together with the type")
+
+
+def _check_extras(headers: Json, versions: Json, room: int) -> Optional[Json]:
+    for i, (name, value) in enumerate(headers.items()):
+        path = f"headers.{name}"
+        if not _matches(name, r"[A-Za-z][\w.-]{0,63}"):
+            return invalid(path, "is not a valid name")
+        if re.match(RESERVED_HEADERS, name.lower()):
+            return invalid(path, "is reserved")
+        if name.lower() in map(str.lower, list(headers)[:i]):
+            return invalid(path, "is given twice")
+        if not _matches(value, "[!-~]([ -~]{0,4094}[!-~])?"):
+            return invalid(path, "must be a string of 1 to 4096 visible ASCII characters, without a space at an end")
+    if sum(len(name + value) for name, value in headers.items()) > MAX_HEADER_CHARS:
+        return invalid("headers", f"must be at most {MAX_HEADER_CHARS} characters in all")
+    for name in versions:
+        if not _matches(name, r"[A-Za-z0-9][\w.-]{0,31}"):
+            return invalid(f"versions.{name}", "is not a valid name")
+    # The service stores a list of the versions with them.
+    size = len(to_json([headers, versions]).encode(errors="replace")) + 30 + 10 * len(versions)
+    if (headers or versions) and size > room:
+        return invalid("versions" if versions else "headers", f"must fit into the {room} bytes that the data leaves")
+    return None

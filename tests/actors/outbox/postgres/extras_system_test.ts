@@ -4,7 +4,7 @@ import pg from "pg";
 import { jsonOf } from "../../../../actors/outbox/relay/events.ts";
 import { correction } from "../../../../actors/outbox/relay/outboxes.ts";
 import { readState } from "../../../../actors/outbox/relay/state.ts";
-import { checkEventHeaders } from "../../../../lib/events/event_headers.ts";
+import { checkEventHeaders } from "../../../../lib/http/event_headers.ts";
 import { eventually } from "../../../support/within.ts";
 import { drained, outbox, postgres, queueOver, type World } from "./outbox_world.ts";
 

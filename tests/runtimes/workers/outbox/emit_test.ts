@@ -51,6 +51,10 @@ Deno.test(
       [[TENANT, TYPE, {}, { eventId: "a" }], /"eventId" is not an option/],
       [[TENANT, TYPE, {}, { channels: ["a b"] }], /"channels" is not valid/],
       [[TENANT, TYPE, {}, { channels: range(11).map(String) }], /"channels" is not valid/],
+      [[TENANT, TYPE, {}, { headers: { Host: "a" } }], /headers.Host is reserved/],
+      [[TENANT, TYPE, {}, { versions: { v1: Promise.resolve({}) } }], /versions.v1: it is of type promise/],
+      [[TENANT, TYPE, {}, { versions: { v1: nested(61) } }], /deeper than 61/],
+      [[TENANT, TYPE, LARGEST_TEXT, { versions: { v1: 1 } }], /bytes with its headers and versions/],
     ];
     for (const [args, message] of cases) {
       assert.throws(() => outbox.emit(...args), { name: "TypeError", message });
@@ -109,5 +113,23 @@ Deno.test(
     };
     await rig.advance(10);
     assert.deepEqual(rig.accepted, ["before", "after"]);
+  }),
+);
+
+Deno.test(
+  "outbox: an event with an unknown version is parked, and keeps its headers when that is corrected",
+  withRig(async (rig) => {
+    const { api, key, outbox } = rig, headers = { "X-Shop": "7" };
+    await api.call("PUT", "/v1/payload-versions", { key, body: { versions: ["v1", "v2"] } });
+    const id = outbox.emit(TENANT, TYPE, 1, { headers, versions: { v0: 0 } });
+    await rig.advance(1);
+    assert.match(outbox.parked().data[0]!.error.message, /versions.v0/);
+    outbox.retry(id, { versions: { v1: new Set([0]), v2: nested(60) } });
+    await rig.advance(1);
+    const sent = rig.requests.at(-1)!.events[0];
+    assert.deepEqual([rig.accepted, sent.headers, sent.versions], [[1], headers, {
+      v1: [0],
+      v2: nested(60),
+    }]);
   }),
 );
