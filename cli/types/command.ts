@@ -5,7 +5,7 @@ import { type Command, type Line, Refused } from "../command.ts";
 import { checkTarget, confirmBreaking } from "../config/target.ts";
 import { confirmLoss } from "../service_target.ts";
 import { breakingChanges, describeBreaking } from "./breaking/changes.ts";
-import { ofType, schemaFindings } from "./definition.ts";
+import { type Definitions, ofType, schemaFindings } from "./definition.ts";
 import { BODY_KINDS } from "./openapi/webhooks.ts";
 import { pythonModule } from "./python.ts";
 import { readTypes, type TypesFile } from "./read_types.ts";
@@ -31,6 +31,20 @@ async function typesOfFile(line: Line, path: string): Promise<TypesFile> {
     file.config.refuse([{ path: "types", message: "is missing, and this command reads only that section" }]);
   }
   return file;
+}
+
+async function typesOfService(line: Line): Promise<Definitions> {
+  const api = openApi(line), types = await listTypes(api, collection(line));
+  if (![...types.values()].some(({ details }) => details.schemas)) return withDocumentedSchemas(types, []);
+  const { versions } = await api.call("GET", "/v1/payload-versions").catch((error: unknown) => {
+    // A service before 0.13.0 lacks the route, and a key that reads types may lack `webhooks:read`.
+    if (!(error instanceof Refused) || !/not_found$|_denied$/.test(error.code)) throw error;
+    if (error.code.endsWith("_denied")) {
+      line.notice(`warning: the types ignore any payload versions. ${error.message}`);
+    }
+    return { versions: [] };
+  });
+  return withDocumentedSchemas(types, versions);
 }
 
 /** The options of `types generate` that its other options leave without an effect. */
@@ -190,7 +204,9 @@ export const typeCommands: Command[] = [
     async run(line) {
       const lang = line.need("lang"), from = line.text("from");
       const file = from === undefined ? null : await typesOfFile(line, from);
-      const types = withDocumentedSchemas(file?.types ?? await listTypes(openApi(line), collection(line)));
+      const types = file
+        ? withDocumentedSchemas(file.types, file.versions ?? [])
+        : await typesOfService(line);
       const warnings = [...file?.warnings ?? [], ...unusedOptions(line)];
       line.warn(warnings);
       if (types.size === 0) {

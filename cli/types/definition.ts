@@ -13,6 +13,8 @@ export interface Definition extends WebhookLabels {
   /** Only a configuration file states these two. */
   archived?: boolean;
   schemas?: Record<string, unknown> | null;
+  /** Only for generated code: each payload version's schema, if the type has one for any of them. */
+  forms?: ReadonlyMap<string, unknown>;
 }
 
 /** By name. A name may be `__proto__` or `123`, so this is no plain object. */

@@ -16,3 +16,7 @@ export function inNamingOrder(types: Definitions): [string, Definition][] {
   const all = [...types], others = all.filter(([type]) => !isFormat3Name(type));
   return [...all.filter(([type]) => isFormat3Name(type)), ...others.sort(([a], [b]) => a < b ? -1 : 1)];
 }
+
+/** `OrderPaid` in the payload version `2026-04` is `OrderPaidV2026_04`. */
+export const formName = (name: string, version: string): string =>
+  `${name}V${version.replace(/^v(?=\d)/i, "").replace(/\W/g, "_")}`;

@@ -2,25 +2,37 @@
  * Subclasses of the Python clients that send only the given event types. Python's types cannot look up a field by a
  * literal, as `Pylota<EventData>` does in TypeScript, so `send` gets one overload for each type.
  */
-import type { NamedShapes, TypeNames } from "../../lib/json_schema/types/names.ts";
+import type { TypeNames } from "../../lib/json_schema/types/names.ts";
 import { PythonTypes, SENDABLE } from "../../lib/json_schema/types/python.ts";
 import { unionLines, unionOf } from "../../lib/json_schema/types/python_syntax.ts";
+import { shapesOf } from "../../lib/json_schema/types/shape.ts";
 import type { Namer } from "../../lib/text/namer.ts";
+import { withDoubles } from "../files/exact_numbers.ts";
+import { formName } from "./names.ts";
+import type { NamedType } from "./python_names.ts";
 
 /** The Python types of one way to call `send`. */
 interface Signature {
   type: string;
   data: string;
+  versions?: string;
 }
+
+/** A subclass of `pylota.EventOptions` could not narrow its `versions`. */
+const OTHER_OPTIONS = `    tenant: Optional[inputs.Id]
+    owner: Optional[inputs.Id]
+    event_id: Optional[inputs.Id]
+    channels: Optional[inputs.Items[inputs.Id]]
+    headers: Optional[Mapping[Any, inputs.Text]]`;
 
 /** @param parsed the names that the schemas' parts have for receivers */
 export function typedClients(
-  events: readonly { type: string; schema: NamedShapes }[],
+  events: readonly NamedType[],
   parsed: TypeNames,
   nameFor: Namer,
 ): string {
   const sendable = new PythonTypes(nameFor, SENDABLE, parsed), newEvent = nameFor("NewEvent");
-  const signatures = [
+  const signatures: (Signature & { name: string; options?: string })[] = [
     ...events.map(({ type, schema }) => ({
       name: nameFor(`New${schema.name}Event`),
       type: `Literal["${type}"]`,
@@ -29,10 +41,24 @@ export function typedClients(
     // A type checker does not know an enum member's value.
     { name: nameFor("_NewEnumEvent"), type: "inputs.Enum", data: "Any" },
   ];
-  const batchItems = signatures.map(({ name, type, data }) =>
-    `class ${name}(pylota.EventOptions):\n    type: ${type}\n    data: ${data}\n\n\n`
+  // They are named last, so that they take no other type's name.
+  const versionTypes = events.map(({ schema: { name }, forms }, i) => {
+    if (forms === undefined) return "";
+    const entries = Array.from(forms, ([version, schema = true]) => {
+      const form = sendable.add({ ...shapesOf(withDoubles(schema)), name: formName(name, version) });
+      return `    ${JSON.stringify(version)}: ${unionOf([...form, "inputs.Model"])},\n`;
+    });
+    const versions = nameFor(`${name}PayloadVersions`), options = nameFor(`_${name}Options`);
+    Object.assign(signatures[i]!, { versions, options });
+    return `${versions} = TypedDict("${versions}", {\n${entries.join("")}}, total=False)\n\n
+class ${options}(TypedDict, total=False):\n${OTHER_OPTIONS}\n    versions: Optional[${versions}]\n\n\n`;
+  });
+  const batchItems = signatures.map(({ name, type, data, options = "pylota.EventOptions" }) =>
+    `class ${name}(${options}):\n    type: ${type}\n    data: ${data}\n\n\n`
   );
-  return `${sendable.takeDefinitions()}${batchItems.join("")}# An event for \`send_batch\`.
+  return `${sendable.takeDefinitions()}${
+    [...versionTypes, ...batchItems].join("")
+  }# An event for \`send_batch\`.
 ${newEvent} = ${unionLines(signatures.map(({ name }) => name))}
 
 _id = Optional[inputs.Id]
@@ -47,12 +73,13 @@ function clientOf(name: string, def: string, signatures: readonly Signature[], n
   // The methods accept less than those that they override, which is their purpose. The comment has no error
   // code, because newer versions of mypy also report a long list of overloads, with a code that older ones lack.
   const narrower = "  # type: ignore";
-  const overloads = signatures.map(({ type, data }, i) =>
+  const overloads = signatures.map(({ type, data, versions = "Mapping[Any, Any]" }, i) =>
     `        @overload${i === 0 ? narrower : ""}
         ${def} send(
             self, tenant: _id, type: ${type}, data: ${data},
             owner: _id = None, event_id: _id = None,
             *, channels: Optional[inputs.Items[inputs.Id]] = None, idempotency_key: _id = None,
+            headers: Optional[Mapping[Any, inputs.Text]] = None, versions: Optional[${versions}] = None,
         ) -> pylota.Accepted: ...
 `
   );

@@ -6,13 +6,14 @@ import { RESERVED_NAMES, unionOf } from "../../lib/json_schema/types/python_synt
 import { shapesOf } from "../../lib/json_schema/types/shape.ts";
 import { type Namer, namer } from "../../lib/text/namer.ts";
 import { withDoubles } from "../files/exact_numbers.ts";
-import type { Definitions } from "./definition.ts";
+import type { Definition, Definitions } from "./definition.ts";
 import { identifierOf, inNamingOrder } from "./names.ts";
 
 export interface NamedType {
   type: string;
   description: string;
   schema: NamedShapes;
+  forms: Definition["forms"];
   event: string;
   places: PlaceName[];
   /** The places other than the root and the models. */
@@ -30,11 +31,11 @@ export function nameTypes(
   hasClient: boolean,
 ): { ordered: NamedType[]; parsed: PythonTypes; nameFor: Namer } {
   const nameForPlace = namer(hasClient ? NAMES_WITH_CLIENT : MODULE_NAMES);
-  const placed = inNamingOrder(types).map(([type, { schema, description }]) => {
+  const placed = inNamingOrder(types).map(([type, { schema, description, forms }]) => {
     const shapes = { ...shapesOf(withDoubles(schema)), name: identifierOf(type) };
     const places = placeNames(shapes, nameForPlace);
     const named = places.filter(({ isModel }) => !isModel);
-    return { type, description, shapes, places, named, event: nameForPlace(`${shapes.name}Event`) };
+    return { type, description, forms, shapes, places, named, event: nameForPlace(`${shapes.name}Event`) };
   });
   const taken = placed.flatMap(({ named, event }) => [event, ...named.map(({ name }) => name)]);
   const nameFor = namer([...NAMES_WITH_CLIENT, ...taken]), parsed = new PythonTypes(nameFor, dialect);

@@ -5,6 +5,7 @@
 import { existsSync } from "node:fs";
 import * as z from "zod";
 import type { FieldError } from "../../lib/errors.ts";
+import { versionName } from "../../lib/events/payload_versions.ts";
 import { fieldErrors, validate } from "../../lib/json/validate.ts";
 import { CommandLineError, type Line, Refused } from "../command.ts";
 import { isMapping } from "../../lib/json/exact_numbers.ts";
@@ -41,6 +42,18 @@ export interface TypesFile {
   warnings: FieldError[];
   /** If the file is a configuration. */
   config?: ConfigFile;
+  /** A configuration's payload versions, the oldest first. */
+  versions?: string[];
+}
+
+/** The section is a list, or has one in `versions`. @throws Refused */
+function versionsIn({ documents }: ParsedFile, config: ConfigFile): string[] {
+  const section = (documents[0] as Record<string, unknown>).payload_versions;
+  const listed = z.array(versionName).safeParse((isMapping(section) ? section.versions : section) ?? []);
+  if (listed.error) {
+    config.refuse([{ path: "payload_versions", message: 'must be a list of names, such as ["2026-04"]' }]);
+  }
+  return listed.data!;
 }
 
 /**
@@ -59,7 +72,12 @@ export async function readTypes(
   const parsed = await readDocuments(path), body = line.text("body") as BodyKind | undefined ?? "auto";
   const config = parsed.documents.some(isConfiguration) && await readConfig(parsed, line, sections);
   const file = config
-    ? { types: typesOfConfig(config), warnings: config.warnings, config }
+    ? {
+      types: typesOfConfig(config),
+      warnings: config.warnings,
+      config,
+      versions: versionsIn(parsed, config),
+    }
     : await typesOf(parsed, body);
   if (body !== "auto" && !parsed.documents.some(isOpenApi)) {
     file.warnings.push({

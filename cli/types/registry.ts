@@ -44,13 +44,25 @@ export async function listTypes(api: Api, path: string, withArchived = false): P
   }));
 }
 
-/** The types for generated code, which are not archived. One without a schema has the latest of its unenforced `schemas`. */
+/**
+ * The types for generated code, which are not archived. One without a schema has that of the last payload version, else
+ * the latest of its `schemas` that belongs to no payload version.
+ */
 export const withDocumentedSchemas = (
   types: ReadonlyMap<string, Definition & { details?: Details }>,
+  listed: readonly string[],
 ): Definitions =>
   new Map(
     [...types].filter(([, { archived }]) => !archived).map(([name, type]) => {
-      const schemas = (type.details ?? type).schemas ?? {}, version = latestVersion(Object.keys(schemas));
+      const schemas = (type.details ?? type).schemas ?? {}, names = Object.keys(schemas);
+      const version = names.find((one) => one === listed.at(-1)) ??
+        latestVersion(names.filter((one) => !listed.includes(one)));
+      if (names.some((one) => listed.includes(one))) {
+        type = {
+          ...type,
+          forms: new Map(listed.map((one) => [one, names.includes(one) ? schemas[one] : undefined])),
+        };
+      }
       const lacksSchema = version !== undefined && exactCanonical(type.schema) === "{}";
       return [name, lacksSchema ? { ...type, schema: schemas[version] } : type];
     }),

@@ -2,14 +2,15 @@
 import { TypeNames } from "../../lib/json_schema/types/names.ts";
 import { shapesOf } from "../../lib/json_schema/types/shape.ts";
 import { comment, TypeScriptTypes } from "../../lib/json_schema/types/typescript.ts";
-import { namer } from "../../lib/text/namer.ts";
+import { type Namer, namer } from "../../lib/text/namer.ts";
 import { withDoubles } from "../files/exact_numbers.ts";
 import { typescriptAliases } from "./aliases.ts";
 import type { Definitions } from "./definition.ts";
-import { identifierOf, inNamingOrder } from "./names.ts";
+import { formName, identifierOf, inNamingOrder } from "./names.ts";
 
 export function typescriptModule(types: Definitions): string {
-  const names = new TypeNames(namer(["Array", "Record", "EventData", "EventType", "WebhookEvent"]));
+  const nameFor = namer(["Array", "Record", "EventData", "EventType", "WebhookEvent"]),
+    names = new TypeNames(nameFor);
   const named = inNamingOrder(types).map(([type, { schema, description }]) => (
     { type, description, ...names.reserve(shapesOf(withDoubles(schema)), identifierOf(type)) }
   ));
@@ -39,5 +40,30 @@ export type WebhookEvent<T extends EventType = EventType> = {
     data: EventData[Type];
   };
 }[T];
-`;
+${versionTypes(types, names, declarations, nameFor)}`;
+}
+
+/** They are declared last, so that they take no other type's name. */
+function versionTypes(
+  types: Definitions,
+  names: TypeNames,
+  declarations: TypeScriptTypes,
+  nameFor: Namer,
+): string {
+  let code = "", entries = "";
+  for (const [type, { forms }] of inNamingOrder(types)) {
+    if (forms === undefined) continue;
+    entries += `  ${JSON.stringify(type)}: {\n`;
+    for (const [version, schema] of forms) {
+      const form = schema === undefined
+        ? null
+        : names.reserve(shapesOf(withDoubles(schema)), formName(identifierOf(type), version));
+      if (form !== null) code += declarations.declare(form);
+      entries += `    ${JSON.stringify(version)}?: ${form?.name ?? "unknown"};\n`;
+    }
+    entries += "  };\n";
+  }
+  const name = nameFor("EventVersions");
+  return entries && `\n${code}/** Each type's older forms, for \`Pylota<EventData, ${name}>\`. */
+export type ${name} = {\n${entries}};\n`;
 }
