@@ -24,10 +24,15 @@ export const eventCommands: Command[] = [
     kind: "api",
     summary: "print an event's envelope, as an endpoint gets it by default",
     args: ["EVENT_ID"],
-    options: {},
+    options: {
+      "payload-version": { value: "NAME", about: "as an endpoint on this payload version gets it" },
+    },
     examples: ["pylota-webhooks events show evt_01K… | jq .data"],
     async run(line) {
-      const envelope = await openApi(line).text(`/v1/events/${segment(line.args[0]!)}`);
+      const version = line.text("payload-version"), path = `/v1/events/${segment(line.args[0]!)}`;
+      const envelope = await openApi(line).text(
+        version === undefined ? path : `${path}/versions/${segment(version)}`,
+      );
       console.log(isatty(1) ? visible(envelope) : envelope);
     },
   },

@@ -11,14 +11,35 @@ export async function readData(line: Line, given: string | undefined): Promise<s
     if (given !== undefined) throw new CommandLineError("give DATA or --file, not both");
     return await readJsonFile(file);
   }
-  if (given === undefined) return undefined;
+  return given === undefined ? undefined : await readValue(given, "DATA", "--file ");
+}
+
+/** The text of an event's `versions`, from each `--payload-version NAME=DATA`. @throws CommandLineError, Refused */
+export async function readOlderForms(line: Line): Promise<string | undefined> {
+  const members = new Map<string, string>();
+  for (const given of line.all("payload-version")) {
+    const [, name, data] = /^([\w.-]+)=(.+)$/s.exec(given) ?? [];
+    if (!name) throw new CommandLineError("--payload-version must be NAME=DATA, such as 2026-04=@old.json");
+    if (members.has(name)) throw new CommandLineError(`--payload-version names ${name} twice`);
+    members.set(
+      name,
+      `"${name}":${await readValue(data!, `DATA of ${name}`, `--payload-version ${name}=@`)}`,
+    );
+  }
+  return members.size === 0 ? undefined : `{${[...members.values()].join(",")}}`;
+}
+
+/** @param beforeFile what to write before a file's name */
+async function readValue(given: string, label: string, beforeFile: string): Promise<string> {
   if (given === STDIN || given.startsWith("@")) return await readJsonFile(given.replace(/^@/, ""));
   const text = given.trim(), problem = jsonProblem(text);
   if (problem === null) return text;
   if (existsSync(given)) {
-    throw new CommandLineError(`DATA names a file. To send its content, write --file ${given}`);
+    throw new CommandLineError(`${label} names a file. To send its content, write ${beforeFile}${given}`);
   }
-  throw new CommandLineError(`DATA ${problem.message}. If your shell removes quotes, use --file`);
+  throw new CommandLineError(
+    `${label} ${problem.message}. If your shell removes quotes, use ${beforeFile}FILE`,
+  );
 }
 
 async function readJsonFile(path: string): Promise<string> {
@@ -32,5 +53,7 @@ async function readJsonFile(path: string): Promise<string> {
 }
 
 /** A request's body with the data as it was written. */
-export const bodyWithData = (fields: object, data: string): string =>
-  `${JSON.stringify({ ...fields, data: 0 }).slice(0, -"0}".length)}${data}}`;
+export const bodyWithData = (fields: object, data: string, versions?: string): string =>
+  `${JSON.stringify({ ...fields, data: 0 }).slice(0, -"0}".length)}${data}${
+    versions ? `,"versions":${versions}` : ""
+  }}`;

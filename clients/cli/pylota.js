@@ -21,6 +21,8 @@ Options:
   --body FORM       envelope, or data for the event's data alone
   --svix-headers V  on or off: also svix-id, svix-timestamp and svix-signature
                     The default of both is what a new endpoint of the tenant gets
+  --payload-version NAME
+                    the payload version, if the service has any. Default: the last
   --url URL         the service. Default: where npx got this command (or PYLOTA_URL)
   --json            print JSON lines: first the secret, then each webhook
   --help, --version
@@ -37,6 +39,7 @@ const OPTIONS = {
   channels: { type: "string" },
   body: { type: "string" },
   "svix-headers": { type: "string" },
+  "payload-version": { type: "string" },
   url: { type: "string" },
   json: { type: "boolean" },
   help: { type: "boolean", short: "h" },

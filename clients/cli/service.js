@@ -15,7 +15,7 @@ export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 /**
  * What comes, from now on: first `{ signing_secret, requests: [] }`, then answers with requests.
  * @param said takes a sentence about the connection
- * @param format `body` and `svix_headers`, where they were given
+ * @param format `body`, `svix_headers` and `payload_version`, where they were given
  */
 export async function* answersOf({ url, credential, tenant }, { events, channels }, said, format = {}) {
   let after = null, broken = false, wait = FIRST_PAUSE_MS;

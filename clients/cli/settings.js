@@ -83,10 +83,10 @@ export function ignoredLogin(name, url) {
 }
 
 /**
- * The query parameters for `--body` and `--svix-headers`.
- * @param {{ body?: string | undefined, "svix-headers"?: string | undefined }} options
+ * The query parameters for `--body`, `--svix-headers` and `--payload-version`.
+ * @param {Partial<Record<"body" | "svix-headers" | "payload-version", string | undefined>>} options
  */
-export function formatOf({ body, "svix-headers": svix }) {
+export function formatOf({ body, "svix-headers": svix, "payload-version": version }) {
   if (![undefined, "envelope", "data"].includes(body)) {
     throw new Mistake("--body must be envelope or data.");
   }
@@ -96,6 +96,7 @@ export function formatOf({ body, "svix-headers": svix }) {
   return {
     ...body && { body },
     ...svix && { svix_headers: String(svix === "on") },
+    ...version !== undefined && { payload_version: version },
   };
 }
 

@@ -88,7 +88,11 @@ Deno.test("listen: verifies what comes, hands on what verifies, answers as the a
       });
       return [response.status, await response.text()];
     };
-    const good = { ...sign(SECRET, { id: "evt_1", body: BODY }), authorization: "Bearer canary" };
+    const good = {
+      ...sign(SECRET, { id: "evt_1", body: BODY }),
+      authorization: "Bearer canary",
+      "x-shop": "7",
+    };
     assert.deepEqual(await post(good), [202, ""], "the status of the application, not its words");
     assert.deepEqual(await post(good, "{}"), [400, ""]);
     assert.deepEqual(await post({}), [400, ""]);
@@ -97,6 +101,7 @@ Deno.test("listen: verifies what comes, hands on what verifies, answers as the a
     assert.equal(code, 0);
     assert.equal(handed.length, 1, "only what verifies goes on");
     assert.equal(handed[0]!.body, BODY);
+    assert.equal(handed[0]!.headers.get("x-shop"), "7", "an event's header");
     assert.equal(handed[0]!.headers.get("webhook-id"), "evt_1");
     assert.equal(handed[0]!.headers.get("authorization"), null, "only what a delivery has of its own");
     const shown = stdout.trim().split("\n").map((line) => JSON.parse(line));

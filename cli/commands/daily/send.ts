@@ -4,7 +4,9 @@ import { isForUnknownType } from "../../../actors/event_types/catalogue.ts";
 import type { Traced } from "../../../routes/api/events/trace.ts";
 import { nullIfRefused, openApi } from "../../api.ts";
 import { type Command, CommandLineError, Refused } from "../../command.ts";
-import { bodyWithData, readData } from "../../files/event_data.ts";
+import { bodyWithData, readData, readOlderForms } from "../../files/event_data.ts";
+import { entriesOf } from "../../option_warnings.ts";
+import { headersOf } from "../webhooks/options/header_options.ts";
 
 /** The service would reject it as a type, and report that as an incident. */
 const LOOKS_LIKE_DATA = /^\s*[{[@]|^-$/;
@@ -19,6 +21,8 @@ export const sendCommand: Command = {
     id: { value: "ID", about: "your own id of the event; the same id and owner are not sent twice" },
     owner: { value: "OWNER", about: "what the event happened to, such as an order; its events are numbered" },
     channels: { value: "A,B", about: "the event's channels" },
+    header: { value: "'N: V'", about: "a header for each request of this event", many: true },
+    "payload-version": { value: "NAME=DATA", about: "the data in an older payload version", many: true },
   },
   examples: [
     `pylota-webhooks send customer_42 order.paid '{"order_id":"1001"}'`,
@@ -34,8 +38,10 @@ export const sendCommand: Command = {
       event_id: line.text("id"),
       owner: line.text("owner"),
       channels: line.list("channels"),
+      headers: entriesOf(line, "header", headersOf(line, "header")),
     };
-    const sent = await api.call("POST", "/v1/events", bodyWithData(fields, data)).catch(explainUnknownType);
+    const body = bodyWithData(fields, data, await readOlderForms(line));
+    const sent = await api.call("POST", "/v1/events", body).catch(explainUnknownType);
     const { id } = sent.event;
     if (sent.duplicate) return line.answer(sent, `${id} has this --id already, so nothing was sent`);
     line.answer(sent, `${id} accepted: ${type} for ${tenant}`);

@@ -16,6 +16,7 @@ const FROM_SERVICE_OPTIONS: Record<string, Option> = {
   channels: { value: "A,B", about: "only events in one of these channels" },
   body: { value: "FORM", about: "as an endpoint's setting", choices: ["envelope", "data"] },
   "svix-headers": { value: "SWITCH", about: "as an endpoint's setting", choices: ["on", "off"] },
+  "payload-version": { value: "NAME", about: "as an endpoint's setting (default: the last)" },
   url: { value: "URL", about: "the service (default PYLOTA_URL)" },
   key: { value: "SECRET", about: "an API key with events:read (default PYLOTA_KEY)" },
   token: { value: "SECRET", about: "a token from the portal instead of a key (default PYLOTA_TOKEN)" },
@@ -92,7 +93,11 @@ async function listenToService(line: Line, target: URL, count: number): Promise<
     service,
     events: line.text("events") ?? "*",
     channels: line.text("channels"),
-    format: formatOf({ body: line.text("body"), "svix-headers": line.text("svix-headers") }),
+    format: formatOf({
+      body: line.text("body"),
+      "svix-headers": line.text("svix-headers"),
+      "payload-version": line.text("payload-version"),
+    }),
     count,
     json: line.json,
   });

@@ -1,6 +1,7 @@
 /** `listen --secret`: an endpoint delivers to this machine. Each request is verified, printed and forwarded. */
 import { Buffer } from "node:buffer";
 import { EVENT_TYPE_HEADER } from "../../../lib/events/bare_body.ts";
+import { checkEventHeaders } from "../../../lib/http/event_headers.ts";
 import { realNow } from "../../../lib/runtime/ports.ts";
 import { DEADLINE_MS, MAX_BODY_BYTES } from "../../../lib/limits.ts";
 import { verifySigned } from "../../../lib/signing/verify.ts";
@@ -17,7 +18,7 @@ import {
 } from "../../../lib/signing/challenge.ts";
 import { warnIneffective } from "../../option_warnings.ts";
 
-/** Headers that are passed on to the application: those that belong to a delivery. */
+/** Headers that are passed on to the application: those that belong to a delivery, besides any that an event may have. */
 const FORWARDED = /^(webhook-.*|svix-.*|content-type|user-agent)$/;
 const PORT = 9_000;
 
@@ -144,7 +145,11 @@ function respondToChallenge(
 }
 
 async function handOn(url: string, from: Headers, body: Uint8Array<ArrayBuffer>) {
-  const headers = new Headers([...from].filter(([name]) => FORWARDED.test(name)));
+  const headers = new Headers(
+    [...from].filter(([name, value]) =>
+      FORWARDED.test(name) || checkEventHeaders({ [name]: value }).length === 0
+    ),
+  );
   try {
     const signal = AbortSignal.timeout(DEADLINE_MS);
     const response = await fetch(url, { method: "POST", headers, body, redirect: "manual", signal });

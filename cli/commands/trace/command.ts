@@ -36,12 +36,15 @@ function traceText({ event, endpoints }: Json): string {
   if (event.event_id !== null) lines.push(`its producer calls it ${event.event_id}`);
   if (event.owner_id) lines.push(`its owner: ${event.owner_id}`);
   if (event.channels) lines.push(`its channels: ${event.channels.join(", ")}`);
+  for (const [name, value] of Object.entries(event.headers ?? {})) lines.push(`its header ${name}: ${value}`);
+  if (event.versions) lines.push(`its older forms: ${event.versions.join(", ")}`);
   for (const endpoint of endpoints) {
     const detail = endpoint.rule === "channels" ? "(the event has none of the endpoint's)" : endpoint.clause;
     const why = endpoint.rule === null ? "" : `: ${endpoint.rule} ${detail ?? ""}`.trimEnd();
     // A retry keeps its state while its endpoint is disabled, but is not sent.
     const state = endpoint.status === "failed" && endpoint.state !== "dead" ? "failed" : endpoint.state;
     lines.push(`${endpoint.webhook_id} (${endpoint.scope}) ${state}${why}`);
+    if (endpoint.payload_version) lines.push(`  payload version: ${endpoint.payload_version}`);
     lines.push(...endpoint.attempts.flatMap(attemptLines));
     const explanation = endpoint.attempts.at(-1)?.explanation;
     if (explanation) lines.push(`  ${explanation}`);

@@ -35,6 +35,7 @@ export const deliveryCommands: Command[] = [
       },
       data: { value: "DATA", about: "this data instead: JSON, @FILE, or - for standard input" },
       file: { value: "FILE", about: "read DATA from this file" },
+      "payload-version": { value: "NAME", about: "in this payload version (default: the endpoint's)" },
     },
     examples: [
       "pylota-webhooks endpoints test whk_01K…",
@@ -44,7 +45,8 @@ export const deliveryCommands: Command[] = [
       const type = line.text("type"),
         data = await readData(line, line.text("data")),
         path = await endpointPath(line);
-      const body = data === undefined ? { type } : bodyWithData({ type }, data);
+      const fields = { type, payload_version: line.text("payload-version") };
+      const body = data === undefined ? fields : bodyWithData(fields, data);
       const attempt = await openApi(line).call("POST", `${path}/test`, body);
       if (attempt.status === "skipped") {
         line.answer(attempt, `skipped by the code: nothing was sent (${attempt.event_id})`);

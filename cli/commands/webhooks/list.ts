@@ -51,6 +51,7 @@ export const listEndpointsCommand: Command = {
         "only those whose last attempt failed, whatever their status, that are degraded, or that the service disabled",
     },
     status: { value: "STATUS", about: "only those with this status", choices: STATUSES },
+    "payload-version": { value: "NAME", about: "only those on this payload version" },
     limit: { ...LIMIT, about: "at most this many, newest first (default: all)" },
   },
   examples: [
@@ -65,14 +66,18 @@ export const listEndpointsCommand: Command = {
       ...isWide && { include_tenants: "true" },
       ...onlyFailing && { failing: "true" },
       status: line.text("status"),
+      payload_version: line.text("payload-version"),
     };
     const limit = line.text("limit") === undefined ? Infinity : limitOf(line);
     const data = await openApi(line).list(collectionPath(line), query, limit);
     const columns: Column[] = [["STATE", statusOf], ["WAITING", ({ backlog }) => backlog.waiting]];
+    if (data.some((one) => one.payload_version)) columns.push(["VERSION", (one) => one.payload_version]);
     const text = endpointTable(data, hasTenant ? columns : [TENANT_COLUMN, ...columns]);
     line.answer(
       { data },
-      onlyFailing && !query.status && data.length === 0 ? "No endpoint is failing." : text,
+      onlyFailing && !query.status && !query.payload_version && data.length === 0
+        ? "No endpoint is failing."
+        : text,
     );
   },
 };

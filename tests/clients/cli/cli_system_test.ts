@@ -7,7 +7,7 @@ import { RELEASE } from "../../../lib/release.ts";
 import { hasNode, requireNode } from "../../../tools/test/nodes.ts";
 import { makeMachine } from "../../e2e/install/machine.ts";
 import { installNpm, NPM_VERSIONS } from "../../e2e/install/npm_versions.ts";
-import { makePlace, platformKey, Process, startService } from "../../e2e/process/support/process.ts";
+import { makePlace, platformKey, Process, spawn, startService } from "../../e2e/process/support/process.ts";
 import { eventually } from "../../support/within.ts";
 
 const COMMAND = fileURLToPath(new URL("../../../clients/cli/pylota.js", import.meta.url));
@@ -68,7 +68,7 @@ async function ready(env: Record<string, string>) {
     const body = { tenant: "customer_42", type: "order.paid", data: { amount: 42.5 } };
     return (await call("POST", "/v1/events", body)).event.id;
   };
-  return { origin, key, service, send };
+  return { origin, key, service, send, call };
 }
 
 Deno.test("cli: npx brings it from the service, and keys send an event again", async () => {
@@ -152,4 +152,25 @@ Deno.test("cli: each event comes once, also over a kill of the service", async (
     await cli.process.end("SIGKILL");
     await service.end("SIGTERM");
   }
+});
+
+Deno.test("cli: both commands listen in a payload version, and forward an event's headers", async () => {
+  await using place = await makePlace();
+  const { origin, key, service, call } = await ready(place.env), received: unknown[] = [];
+  await using _service = service;
+  await using receiver = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {
+    received.push([request.headers.get("x-shop"), (await request.json()).data]);
+    return new Response();
+  });
+  await call("PUT", "/v1/payload-versions", { versions: ["v1", "v2"] });
+  const args =
+    `listen 127.0.0.1:${receiver.addr.port} --url ${origin} --key ${key} --tenant customer_42 --payload-version v1`
+      .split(" ");
+  await using customers = start(Deno.execPath(), ["run", "-A", COMMAND, ...args], place.folder).process;
+  await using operators = spawn("pmail", {}, args);
+  await Promise.all([customers, operators].map(listens));
+  const extras = { headers: { "X-Shop": "7" }, versions: { v1: "old" } };
+  await call("POST", "/v1/events", { tenant: "customer_42", type: "order.paid", data: "new", ...extras });
+  await eventually("both forward it", () => received.length === 2);
+  assert.deepEqual(received, [["7", "old"], ["7", "old"]]);
 });

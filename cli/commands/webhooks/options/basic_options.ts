@@ -28,6 +28,7 @@ export const basicOptions: OptionGroup = {
     identities: { value: "IDN,IDN", about: "only events of these identities" },
     channels: { value: "A,B", about: "only events with one of these channels" },
     filter: { value: "JSON", about: "only events whose data passes it" },
+    "payload-version": { value: "NAME", about: "the payload version (a new endpoint's default: the last)" },
     ...description.options,
     header: {
       value: "'N: V'",
@@ -49,6 +50,7 @@ export const basicOptions: OptionGroup = {
       identity_ids: line.list("identities"),
       channels: line.list("channels"),
       filter: filterOf(line.text("filter")),
+      payload_version: line.text("payload-version"),
       ...description.fields(line),
       headers: entriesOf(line, "header", headersOf(line, "header")),
     };
@@ -61,6 +63,7 @@ export const basicOptions: OptionGroup = {
     ["identities", webhook.identity_ids?.join(", ")],
     ["channels", webhook.channels?.join(", ")],
     ["filter", webhook.filter && JSON.stringify(webhook.filter)],
+    ["payload version", webhook.payload_version],
     ["headers", Object.keys(webhook.headers ?? {}).join(", ") || null],
     ["ordered", webhook.ordering && `by ${webhook.ordering}; on dead: ${webhook.on_dead ?? "continue"}`],
   ],
