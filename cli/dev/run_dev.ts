@@ -68,6 +68,14 @@ export async function runDev(host: ProcessHost, options: DevOptions): Promise<vo
     hasExampleTenant: config.env === "local",
   });
   const warnings = file === null ? [] : await applyFile(new LocalApi(server, state.key), file);
+  // The receiver's endpoints are older than the file's versions, so they would get the oldest form.
+  const payload_version = file?.versions?.at(-1);
+  await Promise.all(
+    [state.platform_webhook_id, state.webhook_id].map((id) =>
+      id && payload_version &&
+      new LocalApi(server, state.key).expect("PATCH", `/v1/webhooks/${id}`, { payload_version })
+    ),
+  );
   if (env.PM_HOST && config.host !== "127.0.0.1") {
     warnings.push({ path: "PM_HOST", message: "has no effect, because dev listens only on 127.0.0.1" });
   }

@@ -87,6 +87,14 @@ class Kit(unittest.TestCase):
         with self.assertRaisesRegex(PylotaError, "versions: must fit"):
             recorder.hooks.send("a", "t", "x" * 300_000, versions={"v1": "x" * 300_000})
 
+    def test_the_service_delivers_the_last_payload_version(self) -> None:
+        with start_service(types={"payload_versions": ["v1", "v2"]}) as service:
+            service.hooks.send("a", "t", "new", headers={"X-Shop": "7"}, versions={"v1": "old"})
+            event = service.wait_for("t", timeout=PATIENCE_S)
+            self.assertEqual(event["data"], "new")
+            self.assertEqual(service.hooks.events.get_version(event["id"], "v1")["data"], "old")
+            self.assertEqual(service.hooks.events.trace(event["id"])["event"]["headers"], {"X-Shop": "7"})
+
     def test_a_failed_start_has_its_reason(self) -> None:
         with self.assertRaisesRegex(RuntimeError, "no such file"):
             start_service(types=HERE / "missing.json")

@@ -55,6 +55,11 @@ Deno.test(
       assert.doesNotMatch(before, /Versions/);
       await api.call("PUT", "/v1/payload-versions", { key, body: { versions } });
       assert.match((await cli.run(generate)).out, /type Paid = unknown;.*type PaidV1 = string;/s);
+      await Deno.writeTextFile(`${folder}/types.json`, JSON.stringify({ types, payload_versions: versions }));
+      assert.match(
+        (await cli.run(`${generate} --from ${folder}/types.json`)).out,
+        /type Paid = unknown;.*PaidV1/s,
+      );
       const reader = await cli.run(generate, (await api.key({ permissions: ["events:read"] })).secret);
       assert.equal(reader.code, 0);
       assert.match(reader.err, /ignore any payload versions.*webhooks:read/);
