@@ -3,7 +3,7 @@
  * name and types of the application. Out go pages for people, the same as Markdown, and `/llms.txt`, which lists them
  * for machines. Browsers may cache them.
  */
-import { notFound } from "../../lib/errors.ts";
+import { invalidRequest, notFound } from "../../lib/errors.ts";
 import { Cache } from "../../lib/runtime/cache.ts";
 import { loadOnce } from "../../lib/runtime/loading.ts";
 import { pause } from "../../lib/runtime/waits.ts";
@@ -25,7 +25,7 @@ export type Needs = Uses<"assets" | "log" | "kv" | "now" | "timers" | "mail" | "
 
 export interface Docs {
   /** A page, or with `.md` behind its path its Markdown. */
-  answer(path: string, services: Needs): Promise<Reply>;
+  answer(path: string, services: Needs, version?: string): Promise<Reply>;
   search(query: string, half: "build" | "receive", services: Needs): Promise<Reply>;
   /** `/llms.txt` */
   list(services: Needs): Promise<Reply>;
@@ -49,18 +49,25 @@ export function makeDocs(document: Document, basePath: string): Docs {
   /** Pages are there also while the store does not answer. */
   const builders = async (services: Needs): Promise<Site> =>
     (await builderSites(services))[await services.mail.inUse().catch(() => false) ? "withMail" : "plain"];
-  let receivers: Cache<"site", Site> | null = null;
-  const receiversNow = ({ assets, kv, now, timers, scheduleOf }: Needs): Promise<Site> => {
+  let receivers: Cache<string, Site> | null = null;
+  const receiversNow = ({ assets, kv, now, timers, scheduleOf }: Needs, version?: string): Promise<Site> => {
     receivers ??= new Cache(now, ENDPOINT_CACHE_MS);
     return receivers.get(
-      "site",
-      async () => readReceiverSite({ kv, timers }, await guidesOf(assets), scheduleOf()),
+      version ?? "",
+      async () => readReceiverSite({ kv, timers }, await guidesOf(assets), scheduleOf(), version),
     );
   };
 
-  async function answer(path: string, services: Needs): Promise<Reply> {
+  async function answer(path: string, services: Needs, version?: string): Promise<Reply> {
     const name = path.replace(/\.md$/, "");
-    const site = RECEIVER_PATHS.has(name) ? await receiversNow(services) : await builders(services);
+    // The cached list decides, so that anonymous requests for other names cause no reads.
+    if (
+      version &&
+      !(RECEIVER_PATHS.has(name) && (await receiversNow(services)).versions?.names.includes(version))
+    ) {
+      throw invalidRequest([{ path: "payload_version", message: "is not a version of this page" }]);
+    }
+    const site = RECEIVER_PATHS.has(name) ? await receiversNow(services, version) : await builders(services);
     const found = site.pages.get(name);
     if (found === undefined) throw notFound("route");
     return once(

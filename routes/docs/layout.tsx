@@ -82,7 +82,14 @@ export async function page(
           ))}
         </nav>
         <main id="main">
-          {path !== null && <a class="source" href={`${path}.md`}>Markdown</a>}
+          {path !== null && (
+            <a
+              class="source"
+              href={`${path}.md${site.versions ? `?payload_version=${site.versions.shown}` : ""}`}
+            >
+              Markdown
+            </a>
+          )}
           {body}
         </main>
         {headings.length > 1 && (

@@ -15,6 +15,7 @@ import { guidePage, type Guides, RECEIVERS_GUIDE } from "./guides.ts";
 import { literal } from "./markdown.ts";
 import { fieldTable } from "./reference/tables.ts";
 import { makeSite, type Others, type Page, type Site } from "./site.ts";
+import { readVersions } from "../../lib/store/events/version_list.ts";
 
 /** Descriptions, schemas and examples that the page of types may hold (L1). Further types are only named. */
 const MAX_TYPES_CHARS = 300_000;
@@ -48,11 +49,15 @@ export const RECEIVER_PATHS: ReadonlySet<string> = new Set([
   TYPES_PATH,
 ]);
 
+/** @param asked a payload version. Default: the last. */
 export async function readReceiverSite(
   d: ListDeps,
   guides: Guides,
   schedule: RetrySchedule,
+  asked?: string,
 ): Promise<Site> {
+  const listed = await readVersions(d.kv),
+    version = listed.find(({ name }) => name === asked) ?? listed.at(-1);
   const branding = await brandingOf(d.kv, null);
   const types: ShownType[] = [];
   let characters = 0;
@@ -61,7 +66,7 @@ export async function readReceiverSite(
       if (!isPublic(row)) continue;
       const hasRoom = characters < MAX_TYPES_CHARS, description = hasRoom ? row.description : "";
       const stored = hasRoom && chunks <= MAX_CHUNKS ? await read() : null,
-        texts = stored && documented(stored);
+        texts = stored && documented(stored, { listed, rank: version?.rank ?? Infinity });
       const type = texts && storedType(row, texts.schemaText, texts.exampleText);
       const indented = type && indentJson(type.exampleText, MAX_EXAMPLE_CHARS);
       characters += description.length;
@@ -75,7 +80,13 @@ export async function readReceiverSite(
       types.unshift({ name: row.name, description, details });
     }
   }
-  return receiverSite(guides, branding?.row.name ?? null, types, schedule);
+  return receiverSite(
+    guides,
+    branding?.row.name ?? null,
+    types,
+    schedule,
+    version && { names: listed.map(({ name }) => name), shown: version.name },
+  );
 }
 
 /**
@@ -87,11 +98,13 @@ export function receiverSite(
   name: string | null,
   types: readonly ShownType[],
   schedule = DEFAULT_SCHEDULE,
+  versions?: Site["versions"],
 ): Site {
   const details = detailsPage(guides, schedule), pages = [startPage(details, name, types, schedule), details];
-  if (types.length > 0) pages.push(typesPage(types));
+  if (types.length > 0) pages.push(typesPage(types, versions));
   return makeSite({
     name: `${name ?? "Pylota"} webhooks`,
+    versions,
     home: name === null ? "/docs" : RECEIVE_PATH,
     groups: [{ section: "Receive", heading: "Receive", pages }],
   });
@@ -162,7 +175,7 @@ the command shown there: it forwards events to your machine.
   return { ...START, markdown };
 }
 
-function typesPage(types: readonly ShownType[]): Page {
+function typesPage(types: readonly ShownType[], versions: Site["versions"]): Page {
   const texts = types.map(({ name, description, details }) => {
     const parts = [`## \`${name}\``, literal(description)];
     if (details === null) {
@@ -181,6 +194,13 @@ function typesPage(types: readonly ShownType[]): Page {
     }
     return `${parts.join("\n\n")}\n`;
   });
-  const markdown = `# Event types\n\nEach example is the event's \`data\`.\n\n${texts.join("\n")}`;
+  const links = versions?.names.map((name) => `[${literal(name)}](${TYPES_PATH}?payload_version=${name})`)
+    .join(", ");
+  const choice = versions
+    ? ` This page shows payload version **${
+      literal(versions.shown)
+    }**. Your endpoint's settings name its version.\n\nVersions: ${links}`
+    : "";
+  const markdown = `# Event types\n\nEach example is the event's \`data\`.${choice}\n\n${texts.join("\n")}`;
   return { path: TYPES_PATH, title: "Event types", markdown };
 }

@@ -7,6 +7,7 @@ import { keepArchive, PUBLIC } from "../server/kept.ts";
 import { type Reply, type Route, route } from "../server/table.ts";
 import type { Needs } from "./docs.tsx";
 import { pictureAsset, PICTURES } from "./pictures.ts";
+import { versionName } from "../../lib/events/payload_versions.ts";
 
 const WEBP = "image/webp";
 
@@ -53,10 +54,14 @@ export function docsRoutes(document: Document, basePath: string): Route<Needs>[]
       ...shared,
       path: "/docs/{page}",
       params: { page: name },
+      query: {
+        payload_version: versionName.optional().meta({ description: "Of `event-types`. Default: the last." }),
+      },
       summary:
         "Get a page: `api` is the overview of the API reference, `receive` the quick start for receivers. " +
         "Append `.md` for Markdown.",
-      handler: ({ params, services }) => answer(`/docs/${params.page}`, services),
+      handler: async ({ params, query, services }) =>
+        (await docs()).answer(`/docs/${params.page}`, services, query.payload_version),
     }),
     route({
       ...shared,

@@ -40,6 +40,8 @@ export interface Site {
   home: string;
   groups: readonly Group[];
   others?: Others;
+  /** The payload versions, and the one that the examples are in. */
+  versions?: { names: readonly string[]; shown: string } | undefined;
   /** The platform has mail, so what is about it stands open. */
   hasMail: boolean;
   pages: ReadonlyMap<string, Page>;
@@ -47,7 +49,7 @@ export interface Site {
   kept: Map<string, () => Promise<Kept>>;
 }
 
-export const makeSite = (site: Pick<Site, "name" | "home" | "groups" | "others">): Site => ({
+export const makeSite = (site: Pick<Site, "name" | "home" | "groups" | "others" | "versions">): Site => ({
   hasMail: false,
   ...site,
   pages: new Map(site.groups.flatMap(({ pages }) => pages).map((page) => [page.path, page])),

@@ -18,6 +18,8 @@ import { type ConsoleContext, type Html, page, type View } from "../table.ts";
 import { CodeText } from "../ui/code_text.tsx";
 import { Card, Code, Form, Head, Menu, Tabs, withQuery } from "../ui/kit.ts";
 import { HelpLink } from "./links.tsx";
+import { rankAt } from "../../../lib/events/payload_versions.ts";
+import { chosenVersion } from "../pages/versions/choice.tsx";
 
 const MAX_OFFERED_TYPES = 100;
 
@@ -29,10 +31,11 @@ export async function verifyPage(c: ConsoleContext): Promise<View> {
     (row.integration ?? row.destination) === undefined
   );
   const row = rows.find(({ id }) => id === c.query.get("endpoint")) ?? rows[0] ?? null;
-  const { types, ...fill } = await fillFor(c, place, row);
+  const { types, version, ...fill } = await fillFor(c, place, row);
   const canForward = tenant !== null && holds(key, "webhooks:manage") && holds(key, "events:read");
   const command = tenant && c.form.has("listen") &&
-    await commandFor(c, tenant.id) + listenOptions(row, place);
+    await commandFor(c, tenant.id) + listenOptions(row, place) +
+      (version ? ` --payload-version ${version}` : "");
   return page(
     "Verify signatures",
     <>
@@ -132,18 +135,20 @@ export async function fillFor(
   c: ConsoleContext,
   place: Place,
   row: EndpointRow | null,
-): Promise<ReceiverFill & { types: string[] }> {
+): Promise<ReceiverFill & { types: string[]; version: string | undefined }> {
   const { own, service, mail } = await typesFor(c, place), { key } = c.visitor;
   const maySeeTypes = holds(key, "events:read") || holds(key, "webhooks:operate");
   const types = [...maySeeTypes ? own : [], ...mail, ...service]
     .flatMap((family) => family.types.map(({ name }) => name))
     .filter((name) => row === null || takes(row.events, name));
   const type = types.find((name) => name === c.query.get("type")) ?? types[0] ?? "webhook.test";
-  const { data } = await exampleOf(c.services, place.scope, type, key);
+  const { rank, name: version } = await chosenVersion(c, row ? rankAt(row) : Infinity);
+  const { data } = await exampleOf(c.services, place.scope, type, key, rank);
   const { name } = place.tenant === null ? PLAIN : await lookOf(c.services.kv, place.tenant.id);
   const { body } = row ?? place.tenant?.policy.endpoint_defaults ?? {};
   return {
     types,
+    version,
     secretName: secretNameOf(name === PLAIN.name ? "" : name),
     type,
     field: fieldOf(plainOf(data)),

@@ -218,7 +218,9 @@ async function inForm(path: string, text: string, world: World): Promise<void> {
   ];
   // Copies in other fields would put the form over its size limit.
   const body = `csrf=${csrf}&${
-    (path.endsWith("/setup") ? ["payload"] : names).map((name) => `${name}=${value}`).join("&")
+    (path.endsWith("/setup") ? ["payload"] : path.endsWith("/version") ? ["payload_version"] : names).map((
+      name,
+    ) => `${name}=${value}`).join("&")
   }`;
   await ask(world, "POST", target, body, {
     "content-type": "application/x-www-form-urlencoded",

@@ -45,7 +45,7 @@ interface Owner {
   about: string;
   /** For an endpoint: its tenant, whose recipients also get its alerts. */
   tenant: string | null;
-  frame(body: Html): PageView;
+  frame(body: Html): PageView | Promise<PageView>;
 }
 
 type Action = "add" | "resend" | "remove";

@@ -15,6 +15,7 @@ import type { ConsoleContext, Html } from "../../table.ts";
 import { Code, Head, Icon, Shortcut, Tabs, withQuery } from "../../ui/kit.ts";
 import { typesFor } from "../types.ts";
 import { type FirstEvent, SEND_CODE } from "./send_code.ts";
+import { typeSeen } from "../../../../actors/event_types/seen_types.ts";
 
 interface Step {
   title: string;
@@ -80,11 +81,17 @@ export async function checklist(c: ConsoleContext, place: Place): Promise<Html> 
     },
   ];
   const open = steps.filter(({ done }) => done === undefined), finished = steps.length - open.length;
+  // The application sends the type's own form, which may be ahead of the last payload version.
+  const example = type && (await typeSeen(c.services.kv, place.scope, type))?.row.exampleText;
   const event: FirstEvent = {
     url: config.publicUrl?.href ?? config.consoleUrl ?? c.url.origin,
     tenant: tenant?.external ?? tenant?.id ?? "customer_42",
     type: type ?? "order.paid",
-    data: type === undefined ? "{}" : stringify((await exampleOf(c.services, place.scope, type)).data),
+    data: type === undefined
+      ? "{}"
+      : example && example !== "null"
+      ? example
+      : stringify((await exampleOf(c.services, place.scope, type)).data),
   };
   const language = SEND_CODE.has(c.query.get("language") ?? "") ? c.query.get("language")! : "curl";
   const sending = (

@@ -149,6 +149,7 @@ function RequestBlock({ endpoint: { row }, delivery, attempt, sent }: SentProps)
           Sent to <code>{url}</code>. The URL has changed since.
         </small>
       )}
+      {sent.payloadVersion && <small>Payload version {sent.payloadVersion}</small>}
       {version !== undefined && <small>Created by version {version} of the transformation.</small>}
       {body !== null && rules?.max !== 0 && (attributes
         ? <HeaderList noun="attribute" headers={Object.fromEntries(attributes)} />

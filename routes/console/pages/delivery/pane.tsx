@@ -16,6 +16,7 @@ import { STATUS_OF, TypeName } from "../events/cells.tsx";
 import { AttemptDetails, type AttemptProps, unsentAdvice } from "./exchange.tsx";
 import { paneHref } from "./links.ts";
 import { envelopeOf } from "./sent.ts";
+import { rankAt } from "../../../../lib/events/payload_versions.ts";
 
 export interface DeliveryProps extends EndpointProps {
   delivery: DeliveryHistory;
@@ -117,8 +118,8 @@ function NextAttempt({ c, endpoint: { row }, delivery }: DeliveryProps): Html {
   );
 }
 
-async function Payload({ c, delivery }: DeliveryProps): Promise<Html> {
-  const envelope = await envelopeOf(c, delivery.id);
+async function Payload({ c, endpoint, delivery }: DeliveryProps): Promise<Html> {
+  const envelope = await envelopeOf(c, delivery.id, (at) => rankAt(endpoint.row, at));
   return (
     <>{envelope !== null && <Code id="payload" label="Event" json text={escapeBidi(pretty(envelope))} />}</>
   );

@@ -1,5 +1,5 @@
 /** What an attempt sent and got back, as far as the visitor may see it. */
-import { readsAnswers } from "../../../../actors/accounts/reach.ts";
+import { holds, readsAnswers } from "../../../../actors/accounts/reach.ts";
 import { readCalledUrls } from "../../../../actors/delivery/attempts/called_urls.ts";
 import { headersOfAttempt } from "../../../../actors/delivery/attempts/responses/exchange_store.ts";
 import type { Exchange } from "../../../../actors/delivery/model/exchange.ts";
@@ -11,6 +11,9 @@ import { showTransformed } from "../../../api/transformations.ts";
 import type { ConsoleContext } from "../../table.ts";
 import type { AttemptProps } from "./exchange.tsx";
 import type { MissingResponse } from "../../../../actors/delivery/attempts/responses/missing.ts";
+import { inVersion, rankAt, VERSION_HEADER } from "../../../../lib/events/payload_versions.ts";
+import { eventNamed } from "../../../api/events/event_named.ts";
+import { readSentEvent } from "../../../api/endpoints/sent_event.ts";
 
 export interface SentRequest {
   /** Null: the endpoint has changed since, and the attempt did not keep its URL. */
@@ -22,6 +25,7 @@ export interface SentRequest {
   body: string | null;
   /** Of the transformation that created the body. */
   version?: number;
+  payloadVersion: string | undefined;
   exchange: Exchange | null;
   /** Null: `exchange` has a response. */
   missing: MissingResponse | null;
@@ -40,7 +44,11 @@ export async function readSent(p: AttemptProps): Promise<SentRequest> {
   const [content, kept] = await Promise.all([contentOf(p), c.services.exchanges.of(row.id, attempt)]);
   // A response may repeat the event, so it is hidden whenever the event is.
   const exchange = content.body !== null && readsAnswers(c.visitor.key) ? kept : null;
+  const event = content.body === null
+    ? null
+    : await readSentEvent(c.services, row, attempt, c.visitor.key, content.headers);
   const headers: Record<string, string> = {
+    ...event?.headers,
     ...content.headers,
     ...exchange?.request.headers ?? headersOfAttempt(STANDARD_HEADERS, attempt),
     ...content.headers?.["content-type"] && { "content-type": content.headers["content-type"] },
@@ -49,6 +57,7 @@ export async function readSent(p: AttemptProps): Promise<SentRequest> {
   if (c.visitor.portal) delete headers["user-agent"];
   const url = exchange?.url ?? (await readCalledUrls(c.services.kv, row, [attempt]))(attempt);
   const spellings = [
+    ...event?.spellings ?? [],
     ...content.header_spellings ?? [],
     ...exchange ? spellingsOfAttempt(row, attempt, exchange) : [],
   ];
@@ -56,7 +65,15 @@ export async function readSent(p: AttemptProps): Promise<SentRequest> {
   const missing = exchange?.answer
     ? null
     : await c.services.exchanges.whyMissing(row.id, attempt, isHidden ? "hidden" : exchange);
-  return { ...content, url, headers, spellings, exchange, missing };
+  return {
+    ...content,
+    url,
+    headers,
+    spellings,
+    exchange,
+    missing,
+    payloadVersion: event?.version ?? headers[VERSION_HEADER],
+  };
 }
 
 /** The envelope, the data alone, or the transformation's output. */
@@ -68,7 +85,7 @@ async function contentOf(
   if (row.transformation !== undefined && !readsAnswers(c.visitor.key)) return { body: null };
   const output = await showTransformed(c.services.kv, row, attempt, c.visitor.key);
   if (output !== null) return { ...output, headers: { "content-type": JSON_TYPE, ...output.headers } };
-  const envelope = await envelopeOf(c, delivery.id), rawType = delivery.row.raw_type;
+  const envelope = await envelopeOf(c, delivery.id, (at) => rankAt(row, at)), rawType = delivery.row.raw_type;
   if (envelope === null || attempt.body === undefined) return { body: envelope };
   const body = bareBody(new TextEncoder().encode(envelope), rawType);
   return {
@@ -77,10 +94,20 @@ async function contentOf(
   };
 }
 
-/** Null when it is erased, or out of the visitor's reach. */
-export async function envelopeOf(c: ConsoleContext, event_id: string): Promise<string | null> {
+/**
+ * Null when it is erased, or out of the visitor's reach.
+ * @param rankOf the rank of the payload version, from the event's time
+ */
+export async function envelopeOf(
+  c: ConsoleContext,
+  id: string,
+  rankOf: (at: number) => number = () => Infinity,
+): Promise<string | null> {
+  if (!holds(c.visitor.key, "events:read")) return null;
   try {
-    return await c.api.text("GET /v1/events/{event_id}", { params: { event_id } });
+    const { event } = await eventNamed(c.services.kv, id, c.visitor.key),
+      { body } = inVersion(event, rankOf(event.at));
+    return body && new TextDecoder().decode(body);
   } catch (error) {
     if (error instanceof ApiError && error.status < 429) return null;
     throw error;

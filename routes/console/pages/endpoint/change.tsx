@@ -10,6 +10,7 @@ import { baseOf } from "./frame.tsx";
 import type { StateProps } from "./incident.tsx";
 import { formOf, hasSection } from "./settings/frame.tsx";
 import { sectionPath } from "./settings/sections.ts";
+import { PIN_LEAD_MS } from "../../../../lib/store/rows/payload_versions.ts";
 
 const SECTION_BY_KIND: Readonly<Record<Exclude<ChangeKind, "schema" | "code">, string>> = {
   destination: "general",
@@ -55,6 +56,10 @@ function settingLink({ c, endpoint, state }: StateProps, kind: ChangeKind): Html
   if (state.formerUrl) return link("Undo…", `/settings?undo=${state.change!.own!.number}`);
   if (kind === "code") {
     return offers(c, "transformations") ? link("View versions", "/settings/transformation") : null;
+  }
+  const pinnedAt = (endpoint.row.payload_pins?.at(-1)?.from ?? 0) - PIN_LEAD_MS;
+  if (kind === "format" && Math.abs(pinnedAt - state.change!.at) < PIN_LEAD_MS) {
+    return link("View payload version", "/settings/version");
   }
   if (kind === "schema" || !hasSection(formOf(c, endpoint), SECTION_BY_KIND[kind])) return null;
   return link("View setting", sectionPath(SECTION_BY_KIND[kind]));

@@ -11,6 +11,8 @@ import { mayManage, mayOperate } from "./acts.tsx";
 import { SettingNotices } from "./settings/notices.tsx";
 import { AudienceMark } from "../../parts/audience.tsx";
 import { listInScope } from "../../session/chosen_scope.ts";
+import { rankAt, versionOfRank } from "../../../../lib/events/payload_versions.ts";
+import { readVersions } from "../../../../lib/store/events/version_list.ts";
 
 export const baseOf = ({ id }: Pick<EndpointRow, "id">): string => `/console/endpoints/${id}`;
 
@@ -43,6 +45,7 @@ export function EndpointHead(p: EndpointProps & { hasUndelivered?: boolean }): H
             <span class="clip" id="endpoint-url">{row.url}</span>
             <Copy of="endpoint-url" label="Copy URL" />
           </div>
+          <VersionLine {...p} />
         </div>
         <div class="row wrap actions">
           {operates && !isUnverified(row) && (
@@ -68,6 +71,19 @@ export function EndpointHead(p: EndpointProps & { hasUndelivered?: boolean }): H
       </div>
       <SettingNotices c={c} endpoint={endpoint} />
     </>
+  );
+}
+
+async function VersionLine({ c, endpoint: { row } }: EndpointProps): Promise<Html> {
+  const listed = await readVersions(c.services.kv),
+    own = versionOfRank(listed, rankAt(row)),
+    last = listed.at(-1);
+  if (own === undefined || row.deleted_at !== null) return "";
+  return (
+    <div class="row wrap muted" id="payload-version">
+      Payload version {own.name}{" "}
+      {own !== last && <a class="link" href={`${baseOf(row)}/settings/version`}>{last!.name} is available</a>}
+    </div>
   );
 }
 

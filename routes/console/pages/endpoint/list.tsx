@@ -37,6 +37,7 @@ import { endpointTable } from "./list_table.tsx";
 import { INDEXED_STATUSES } from "../../../../actors/incidents/index/listing.ts";
 import { maskedUrl } from "../../../../lib/destinations/chat/masking.ts";
 import { changesBefore, type IncidentChange } from "../../../../actors/incidents/changes/of_incidents.ts";
+import { readVersions } from "../../../../lib/store/events/version_list.ts";
 
 /** The keys are the values of `?state=`. */
 const FILTERS = {
@@ -78,6 +79,10 @@ export async function endpointList(c: ConsoleContext): Promise<PageView> {
     href: withQuery(c.url, { state, done: null, incident: null }),
     current: state === filter && incident === null,
   }));
+  const add = all.length > 0 && atLimit === null && <AddEndpoint c={c} place={place} />;
+  const versions = !portal && (await readVersions(kv)).length > 0 && (
+    <a class="button" href={`/console/${place.path}/payload-versions`}>Payload versions</a>
+  );
   return page(
     "Endpoints",
     <>
@@ -88,7 +93,7 @@ export async function endpointList(c: ConsoleContext): Promise<PageView> {
             look && look.name !== PLAIN.name ? `${look.name} sends your events` : "your events are sent"
           }.`}
       >
-        {all.length > 0 && atLimit === null && <AddEndpoint c={c} place={place} />}
+        {versions ? [versions, add] : add}
       </Head>
       {c.query.get("done") === "deleted" && <Note tone="ok" title="The endpoint is deleted." />}
       <ResendNote c={c} />

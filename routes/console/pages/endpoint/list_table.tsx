@@ -17,6 +17,8 @@ import { EndpointBadge } from "../../status.tsx";
 import type { ConsoleContext, Html } from "../../table.ts";
 import { Table, Th, toneOf } from "../../ui/kit.ts";
 import { firstOf } from "../dashboard/causes.ts";
+import { rankAt, versionOfRank } from "../../../../lib/events/payload_versions.ts";
+import { readVersions } from "../../../../lib/store/events/version_list.ts";
 
 export async function endpointTable(
   c: ConsoleContext,
@@ -24,7 +26,8 @@ export async function endpointTable(
   endpoints: readonly Endpoint[],
   { counted, found }: Now,
 ): Promise<Html> {
-  const [lists, tenants] = await Promise.all([
+  const [listed, lists, tenants] = await Promise.all([
+    readVersions(c.services.kv),
     Promise.all(endpoints.map(({ row }) => recentHours(c.services, row.id, c.now))),
     tenantNames(
       { kv: c.services.kv, key: c.visitor.key },
@@ -48,6 +51,7 @@ export async function endpointTable(
           found.find((one) => one.row.id === row.id) ??
             { ...counted.endpoints.get(row.id) ?? NOTHING, given_up: 0 },
         );
+        const version = versionOfRank(listed, rankAt(row));
         const owner = row.tenant_id && tenants.get(row.tenant_id);
         const url = row.url.replace(/^https?:\/\//, ""),
           tone = toneOf(endpointStatus(endpoint, c.now).status);
@@ -80,6 +84,12 @@ export async function endpointTable(
                   : <code class="tag clip">{row.events[0]}</code>}
                 {row.events.length > 1 && <span class="muted">+{row.events.length - 1}</span>}
               </div>
+              {version && (
+                <small class="clip">
+                  Version {version.name}
+                  {version !== listed.at(-1) && " · upgrade available"}
+                </small>
+              )}
               {row.channels && <small class="clip">Channels: {firstOf(row.channels)}</small>}
             </td>
             <td class="optional">

@@ -10,6 +10,7 @@ import { setState, verifyEndpoint } from "./acts.tsx";
 import { skipEvent } from "./order.tsx";
 import { endpointPage } from "./page.tsx";
 import { sendTest, testDialog } from "./send_test.tsx";
+import { usagePage } from "../versions/usage.tsx";
 
 export const endpointRows: readonly ConsoleRow[] = [
   get(ENDPOINT, "webhooks:read", endpointPage),
@@ -27,4 +28,5 @@ export const endpointRows: readonly ConsoleRow[] = [
   get(`${ENDPOINT}/attempts`, "webhooks:read", endpointFailures),
   get(`${ENDPOINT}/deliveries`, "webhooks:read", toDeliveries),
   get(`${ENDPOINT}/deliveries/{delivery_id}`, "webhooks:read", toDeliveries),
+  get("/{scope}/payload-versions", "webhooks:read", usagePage),
 ];

@@ -25,6 +25,8 @@ import { typesFor } from "../types.ts";
 import { mayManage } from "./acts.tsx";
 import { baseOf, type EndpointProps } from "./frame.tsx";
 import { deliveryAt, endpointOfPath } from "./lookup.ts";
+import { rankAt } from "../../../../lib/events/payload_versions.ts";
+import { askedVersion, type ChosenVersion, chosenVersion, withVersion } from "../versions/choice.tsx";
 
 const PLAIN_TEST = "webhook.test";
 
@@ -43,10 +45,17 @@ export async function resultOfQuery({ c, endpoint }: EndpointProps): Promise<Htm
 
 /** Sends a test of the form's type, and returns its event's id. @param data replaces the type's example */
 export async function runTest(c: ConsoleContext, data?: JsonText): Promise<string> {
-  const type = c.form.get("type") || PLAIN_TEST;
+  const type = c.form.get("type") || PLAIN_TEST, payload_version = askedVersion(c);
   const { event_id } = await c.api.call<{ event_id: string }>("POST /v1/webhooks/{webhook_id}/test", {
     params: c.params,
-    body: new JsonText(stringify({ ...type !== PLAIN_TEST && { type }, ...data && { data } }), undefined),
+    body: new JsonText(
+      stringify({
+        ...type !== PLAIN_TEST && { type },
+        ...data && { data },
+        ...payload_version && { payload_version },
+      }),
+      undefined,
+    ),
     once: c.form.getAll("once").at(-1) ?? null,
   });
   return event_id;
@@ -75,7 +84,7 @@ async function dialogPage({ c, endpoint }: EndpointProps, result: Html): Promise
       c={c}
       title="Send test"
       lead={`To ${nameOf(row)}`}
-      action={`${baseOf(row)}/test`}
+      action={withVersion(`${baseOf(row)}/test`, askedVersion(c))}
       into="test-result"
       back={baseOf(row)}
       dismiss="Done"
@@ -84,7 +93,7 @@ async function dialogPage({ c, endpoint }: EndpointProps, result: Html): Promise
       <TypeSelect {...await testTypes({ c, endpoint })} />
       <small>
         It carries the type's example.{" "}
-        <a href={`${baseOf(row)}/setup`}>
+        <a href={withVersion(`${baseOf(row)}/setup`, askedVersion(c))}>
           {mayManage(c.visitor, endpoint) ? "Edit the payload" : "Open the setup page"}
         </a>
       </small>
@@ -117,6 +126,7 @@ export const ResultSlot = ({ c, children }: { c: ConsoleContext; children?: Html
 interface TestTypes {
   names: string[];
   chosen: string;
+  version: ChosenVersion;
 }
 
 export async function testTypes(
@@ -129,13 +139,19 @@ export async function testTypes(
       name === asked || takes(row.events, name)
     );
   const names = [...new Set([...namesOf(own), ...namesOf(mail), PLAIN_TEST, ...namesOf(service)])];
-  return { names, chosen: names.find((name) => name === asked) ?? names[0]! };
+  return {
+    names,
+    chosen: names.find((name) => name === asked) ?? names[0]!,
+    version: await chosenVersion(c, rankAt(row)),
+  };
 }
 
-export function TypeSelect({ names, chosen }: TestTypes): Html {
+export function TypeSelect({ names, chosen, version }: TestTypes): Html {
   const hint = (
     <>
       A test is sent once, marked <code>webhook-test: true</code>.
+      {version.name &&
+        ` It is in payload version ${version.name}, and does not change the endpoint's version.`}
     </>
   );
   return (

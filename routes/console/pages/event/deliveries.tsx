@@ -57,6 +57,7 @@ function DeliveryRow({ c, event, one }: { c: ConsoleContext; event: string; one:
         <b>{row ? <a href={base}>{name}</a> : name}</b>
         <AudienceMark row={row} />
         {row && !maskedUrl(row).includes(`//${name}`) && <small>{maskedUrl(row)}</small>}
+        {one.payload_version && <small>Version {one.payload_version}</small>}
       </th>
       <td>{status ? <StatusBadge status={status} quiet /> : <Pill tone="idle">Expired</Pill>}</td>
       <td data-label="">

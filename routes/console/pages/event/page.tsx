@@ -23,6 +23,7 @@ import {
   Time,
   toneOf,
 } from "../../ui/kit.ts";
+import { firstOf } from "../dashboard/causes.ts";
 import { eraseMenu } from "../erasure/links.tsx";
 import { TypeName } from "../events/cells.tsx";
 import { typePath } from "../types.ts";
@@ -32,6 +33,7 @@ import { overallStatus } from "../../../../actors/delivery/history/status.ts";
 import { STATUS_OF } from "../events/cells.tsx";
 import { TracePicture } from "./trace_picture.tsx";
 import { listInScope } from "../../session/chosen_scope.ts";
+import { chosenForm, type ShownForm } from "./forms.tsx";
 
 const LIVE_MS = 2_000;
 /** The start of an envelope, which has its type. */
@@ -57,6 +59,12 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
     return { ...one, tone: toneOf(status ?? "skipped"), word: status ? statusWord(status) : "Expired" };
   });
   const head = envelope === null ? null : new TextEncoder().encode(envelope.slice(0, HEAD_CHARS));
+  const form = event.versions
+    ? await chosenForm(c, matched)
+    : envelope === null
+    ? null
+    : { envelope, matched };
+  const headers = Object.entries(event.headers ?? {}).map(([name, value]) => `${name}: ${value}`).join("\n");
   return page(
     event.type,
     <>
@@ -84,7 +92,7 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
           </Card>
         )}
       </div>
-      {envelope === null
+      {form === null
         ? (
           <Card flush>
             <Empty title="The payload was erased">
@@ -92,7 +100,8 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
             </Empty>
           </Card>
         )
-        : <Payload envelope={envelope} at={Date.parse(event.occurred_at)} matched={matched} />}
+        : <Payload {...form} at={Date.parse(event.occurred_at)} />}
+      {headers && <Code id="event-headers" label="Event headers" text={escapeBidi(headers)} wrap />}
       <div id="trace" data-with="deliveries">
         {lanes.length > 0 && (
           <Card title="Trace">
@@ -125,7 +134,7 @@ function EventFacts({ c, event, place }: { c: ConsoleContext; event: Traced["eve
 
 /** @param p.at when the event occurred, Unix ms */
 function Payload(
-  { envelope, at, matched }: { envelope: string; at: number; matched: NamedDelivery[] },
+  { envelope, at, matched, tabs }: ShownForm & { at: number },
 ): Html {
   const namesOf = (fits: (row: EndpointRow) => boolean): string =>
     [...new Set(matched.filter(({ row }) => row && fits(row)).map(({ name }) => name))].join(", ");
@@ -135,13 +144,24 @@ function Payload(
   const bare = namesOf(({ body }) => body === "data");
   const size = <small>{plural(new TextEncoder().encode(envelope).length, "byte")}</small>;
   return (
-    <div class="stack tight">
+    <div class="stack tight" id={tabs && "forms"}>
+      {tabs}
       <Code id="pretty" label="Payload" text={escapeBidi(pretty(envelope))} note={size} json>
-        <Fold summary={transformed || bare ? "Exact bytes, as stored" : "Exact bytes, as signed and sent"}>
+        <Fold
+          summary={transformed || bare || tabs && matched.length === 0
+            ? "Exact bytes, as stored"
+            : "Exact bytes, as signed and sent"}
+        >
           <pre class="break"><code id="exact">{envelope}</code></pre>
           <Copy of="exact">Copy exact bytes</Copy>
         </Fold>
       </Code>
+      {tabs && (
+        <small>
+          This form is for{" "}
+          {matched.length === 0 ? "none of the endpoints" : firstOf(matched.map(({ name }) => name))}.
+        </small>
+      )}
       {transformed && <small>A transformation decides what is sent to {transformed}.</small>}
       {bare && (
         <small>

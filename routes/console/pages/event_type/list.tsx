@@ -4,6 +4,7 @@ import type { Place } from "../../reach.ts";
 import type { ConsoleContext, Html } from "../../table.ts";
 import { Empty, Icon, MAX_SEARCH_CHARS, SearchBox } from "../../ui/kit.ts";
 import { type Family, typePath, type TypesOfPlace } from "../types.ts";
+import { askedVersion, withVersion } from "../versions/choice.tsx";
 
 /** A longer list shows only the current type's family open. */
 const MAX_UNFOLDED = 40;
@@ -31,7 +32,7 @@ export function TypeList(
         </summary>
         {types.map(({ name, description, deprecated }) => (
           <a
-            href={typePath(place, name)}
+            href={withVersion(typePath(place, name), askedVersion(c))}
             title={name}
             data-item={description}
             aria-current={name === current ? "page" : undefined}
@@ -54,6 +55,7 @@ export function TypeList(
     <nav class="nav" id="types" aria-label="Event types">
       <form method="get">
         <SearchBox label={`Search ${plural(total, "type")}`} value={words} filter="types" />
+        {askedVersion(c) && <input type="hidden" name="payload_version" value={askedVersion(c)} />}
       </form>
       {groups.length > 0 ? groups : <Empty title="No type matches" />}
     </nav>

@@ -19,6 +19,14 @@ import { TypeActions, TypeNotes } from "./actions.tsx";
 import { namesOf, TypeList } from "./list.tsx";
 import { fieldsCard, JsonCode, MAX_SHOWN_CHARS } from "./schema.tsx";
 import { Subscribers } from "./subscribers.tsx";
+import { rankAt } from "../../../../lib/events/payload_versions.ts";
+import {
+  askedVersion,
+  type ChosenVersion,
+  chosenVersion,
+  VersionMenu,
+  withVersion,
+} from "../versions/choice.tsx";
 
 interface ShownType extends DocumentedType {
   name: string;
@@ -28,13 +36,18 @@ interface ShownType extends DocumentedType {
 }
 
 /** @throws ApiError 404 for a type that the visitor is not shown */
-async function readShownType(c: ConsoleContext, place: Place, name: string): Promise<ShownType> {
+async function readShownType(
+  c: ConsoleContext,
+  place: Place,
+  name: string,
+  chosen: ChosenVersion,
+): Promise<ShownType> {
   const seen = await typeSeen(c.services.kv, place.scope, name);
   if (seen !== null) {
     if (!isShownTo(c.visitor.key, seen.row) || seen.row.archived && c.visitor.portal) {
       throw notFound("event_type");
     }
-    return { name, seen, description: seen.row.description, ...documented(seen.row) };
+    return { name, seen, description: seen.row.description, ...documented(seen.row, chosen) };
   }
   const known = c.services.catalogue.get(name);
   const isWithheld = place.tenant?.policy.endpoint_events === false && SERVICE_TYPES.has(name) ||
@@ -53,7 +66,13 @@ async function readShownType(c: ConsoleContext, place: Place, name: string): Pro
 /** Without a name in the path it shows the first type, and on a phone only the list. */
 export async function typesPage(c: ConsoleContext): Promise<View> {
   const reach = { kv: c.services.kv, key: c.visitor.key }, place = await placeOf(reach, c.params.scope!);
-  const named = c.params.name && await readShownType(c, place, decodeURIComponent(c.params.name));
+  const endpoints = holds(reach.key, "webhooks:read") ? await endpointsOf(reach, place) : null;
+  // A customer reads the oldest version that one of their endpoints receives.
+  const ranks = (endpoints ?? []).flatMap(({ row }) =>
+    place.tenant && row.deleted_at === null ? rankAt(row) : []
+  );
+  const chosen = await chosenVersion(c, Math.min(...ranks));
+  const named = c.params.name && await readShownType(c, place, decodeURIComponent(c.params.name), chosen);
   if (named && c.query.has("download")) {
     const file = `${named.name.replace(/[^\w.-]/g, "_")}.schema.json`;
     const headers = {
@@ -62,11 +81,9 @@ export async function typesPage(c: ConsoleContext): Promise<View> {
     };
     return { kind: "download", response: new Response(named.schemaText, { headers }) };
   }
-  const [types, endpoints] = await Promise.all([
-    typesFor(c, place),
-    holds(reach.key, "webhooks:read") ? endpointsOf(reach, place) : null,
-  ]);
-  const [first] = namesOf(types.own), type = named || (first ? await readShownType(c, place, first) : null);
+  const types = await typesFor(c, place);
+  const [first] = namesOf(types.own),
+    type = named || (first ? await readShownType(c, place, first, chosen) : null);
   const mayCreate = mayCreateType(c, place);
   return page(
     named ? named.name : "Event types",
@@ -84,7 +101,7 @@ export async function typesPage(c: ConsoleContext): Promise<View> {
           <HelpLink topic="eventTypes" visitor={c.visitor} />
         </div>
         <div class={named ? "stack" : "stack desktop-only"}>
-          {type ? await details(c, place, type, endpoints) : (
+          {type ? await details(c, place, type, endpoints, chosen) : (
             <Card flush>
               <h1 class="sr">Event types</h1>
               <Empty title="Only built-in types so far" icon="braces">
@@ -105,12 +122,16 @@ async function details(
   place: Place,
   type: ShownType,
   all: Endpoint[] | null,
+  chosen: ChosenVersion,
 ): Promise<Html> {
   const { name, seen, schemaText, exampleText } = type, { tenant } = place;
   const endpoints = (all ?? []).filter(({ row }) =>
     row.deleted_at === null && subscribesTo(row.events, name) && name !== "webhook.test"
   );
-  const versions = seen === null ? [] : versionsOf(seen.row);
+  const versions = seen === null
+    ? []
+    : versionsOf(seen.row).filter(([version]) => !chosen.listed.some((one) => one.name === version));
+  const ownSchema = (seen?.row ?? type).schemaText;
   const where = tenant?.policy.endpoint_defaults?.body === "data" ? "the body" : (
     <>
       in <code>data</code>
@@ -124,7 +145,7 @@ async function details(
   );
   return (
     <>
-      <a class="back phone-only" href={typesPath(place)}>
+      <a class="back phone-only" href={withVersion(typesPath(place), askedVersion(c))}>
         <Icon name="chevronLeft" />Event types
       </a>
       <Head
@@ -132,8 +153,9 @@ async function details(
         badge={seen?.row.deprecated && <Pill tone="warn">Deprecated</Pill>}
         lead={type.description && <Prose text={type.description} />}
       >
+        {seen && chosen.name && <VersionMenu c={c} chosen={chosen} label="Version" />}
         {schemaText !== "{}" && (
-          <a class="button" href={`${typePath(place, name)}?download=schema`}>
+          <a class="button" href={withVersion(`${typePath(place, name)}?download=schema`, chosen.name)}>
             <Icon name="download" />JSON Schema
           </a>
         )}
@@ -147,7 +169,13 @@ async function details(
             }
           >
             {endpoints.map(({ row }) => (
-              <a href={`/console/endpoints/${row.id}/test?type=${encodeURIComponent(name)}`} data-dialog>
+              <a
+                href={withVersion(
+                  `/console/endpoints/${row.id}/test?type=${encodeURIComponent(name)}`,
+                  askedVersion(c),
+                )}
+                data-dialog
+              >
                 {shortened(nameOf(row), 40)}
               </a>
             ))}
@@ -159,9 +187,14 @@ async function details(
       <div class="columns top">
         <div class="stack">
           {await fieldsCard(c, schemaText)}
-          {(seen?.row ?? type).schemaText !== "{}" && (
+          {(chosen.name ? schemaText : ownSchema) !== "{}" && (
             <Fold summary="Show as JSON">
               <JsonCode id="schema" json={schemaText} label="JSON Schema" />
+            </Fold>
+          )}
+          {!c.visitor.portal && ownSchema !== "{}" && ownSchema !== schemaText && (
+            <Fold summary="Schema of the data that the application sends">
+              <JsonCode id="own-schema" json={ownSchema} label="JSON Schema" />
             </Fold>
           )}
           {versions.map(([version, json], i) => (

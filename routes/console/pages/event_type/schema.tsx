@@ -1,6 +1,6 @@
 /** A type's schema as a table of fields, and as JSON. */
 import { indentJson } from "../../../../lib/json/layout.ts";
-import { type FieldRow, fieldTable } from "../../../../lib/json_schema/field_table.ts";
+import { type FieldRow, type FieldTable, fieldTable } from "../../../../lib/json_schema/field_table.ts";
 import { References } from "../../../../lib/json_schema/references.ts";
 import { PIECE_MS } from "../../../../lib/limits.ts";
 import { count } from "../../format.ts";
@@ -12,6 +12,16 @@ import { budgetOf } from "./json_field.tsx";
 export const MAX_SHOWN_CHARS = 320_000;
 const SCHEMAS_PER_PIECE = 2_000;
 
+export async function readFields(c: ConsoleContext, schemaText: string): Promise<FieldTable> {
+  const { run } = budgetOf(c);
+  const schema: unknown = await run(PIECE_MS, () => JSON.parse(schemaText));
+  const references = new References(schema);
+  const indexPiece = (): boolean =>
+    Array.from({ length: SCHEMAS_PER_PIECE }).every(() => references.indexNext());
+  while (await run(PIECE_MS, indexPiece));
+  return await run(PIECE_MS, () => fieldTable(schema, references));
+}
+
 export async function fieldsCard(c: ConsoleContext, schemaText: string): Promise<Html> {
   if (schemaText === "{}") {
     return (
@@ -21,12 +31,7 @@ export async function fieldsCard(c: ConsoleContext, schemaText: string): Promise
     );
   }
   const { run } = budgetOf(c);
-  const schema: unknown = await run(PIECE_MS, () => JSON.parse(schemaText));
-  const references = new References(schema);
-  const indexPiece = (): boolean =>
-    Array.from({ length: SCHEMAS_PER_PIECE }).every(() => references.indexNext());
-  while (await run(PIECE_MS, indexPiece));
-  const { rows, complete } = await run(PIECE_MS, () => fieldTable(schema, references));
+  const { rows, complete } = await readFields(c, schemaText);
   const head = [<Th>Field</Th>, <Th>Description</Th>];
   const table = await run(
     PIECE_MS,
@@ -38,9 +43,8 @@ export async function fieldsCard(c: ConsoleContext, schemaText: string): Promise
   return <Card flush footer={footer}>{table}</Card>;
 }
 
-function fieldRow(
-  { name, isField, parents, type, isOptional, description, values, moreValues, rules }: FieldRow,
-): Html {
+function fieldRow(row: FieldRow): Html {
+  const { name, isField, parents, type, isOptional } = row;
   const label = (
     <>
       {parents.length > 0 && <span class="sr">In {parents.at(-1)}:</span>}
@@ -58,19 +62,25 @@ function fieldRow(
     <tr data-field={name}>
       <td>{parents.reduce((inner) => <div class="indent">{inner}</div>, label)}</td>
       <td>
-        <Prose text={description} />
-        {values.length > 0 && (
-          <p>
-            {values.length === 1 ? "Always" : "One of"}
-            {values.map((value) => <code class="tag">{value}</code>)}
-            {moreValues > 0 && ` and ${count(moreValues)} more`}
-          </p>
-        )}
-        <small>{rules.join(" · ")}</small>
+        <FieldDetails {...row} />
       </td>
     </tr>
   );
 }
+
+export const FieldDetails = ({ description, values, moreValues, rules }: FieldRow): Html => (
+  <>
+    <Prose text={description} />
+    {values.length > 0 && (
+      <p>
+        {values.length === 1 ? "Always" : "One of"}
+        {values.map((value) => <code class="tag">{value}</code>)}
+        {moreValues > 0 && ` and ${count(moreValues)} more`}
+      </p>
+    )}
+    <small>{rules.join(" · ")}</small>
+  </>
+);
 
 export function JsonCode(
   p: { id: string; json: string; label: string; note?: Html; maxChars?: number },

@@ -21,6 +21,7 @@ import { Note } from "../../../ui/kit.ts";
 import { Input } from "./input.tsx";
 import type { EndpointForm, Part } from "./part.ts";
 import { chosenTypes, identitiesPart, wordsIn } from "./types.tsx";
+import { readVersions } from "../../../../../lib/store/events/version_list.ts";
 
 const CLAUSES_SHOWN = 5;
 /** With white space. A longer text is not read (L1). */
@@ -81,6 +82,9 @@ export async function withFilterTried<F extends EndpointForm>(f: F): Promise<F> 
     identity_ids: identitiesPart.read(f).identity_ids as IdentityId[] ?? null,
     channels: storedChannels(wordsIn(form.get("channels")).slice(0, MAX_CHANNELS)),
     filter: filterOf(form),
+    payload_pins: f.row
+      ? f.row.payload_pins
+      : (await readVersions(services.kv)).slice(-1).map((last) => ({ ...last, from: 0 })),
     ...tenant?.policy.endpoint_events === false && { service_events: false },
     enabled: true,
     deleted_at: null,

@@ -12,6 +12,7 @@ import { type EndpointForm, partsFor } from "../form/part.ts";
 import { baseOf, EndpointHead } from "../frame.tsx";
 import { endpointOfPath } from "../lookup.ts";
 import { sectionPath, SECTIONS } from "./sections.ts";
+import { readVersions } from "../../../../../lib/store/events/version_list.ts";
 
 type Found = Endpoint & { place: Place };
 export type SettingsForm = EndpointForm & { row: EndpointRow; endpoint: Found };
@@ -38,8 +39,13 @@ export const hasSection = (f: SettingsForm, name: string): boolean =>
   name === "signing" && appliesTo("secret", f.kind, f.row.url) ||
   partsFor(f, [...SECTIONS[name]!.parts, ...SECTIONS[name]!.rare?.parts ?? []]).length > 0;
 
-/** @param current a name of `SECTIONS`, `transformation` or `email-alerts` */
-export function settingsFrame(c: ConsoleContext, endpoint: Found, current: string, body: Html): PageView {
+/** @param current a name of `SECTIONS`, `version`, `transformation` or `email-alerts` */
+export async function settingsFrame(
+  c: ConsoleContext,
+  endpoint: Found,
+  current: string,
+  body: Html,
+): Promise<PageView> {
   const f = formOf(c, endpoint), isIdentity = c.visitor.key.level === "identity";
   const tab = (name: string, text: string, path = sectionPath(name)) => ({
     href: baseOf(f.row) + path,
@@ -49,6 +55,7 @@ export function settingsFrame(c: ConsoleContext, endpoint: Found, current: strin
   const tabs = Object.keys(SECTIONS).filter((name) => hasSection(f, name)).map((name) =>
     tab(name, SECTIONS[name]!.title)
   );
+  if ((await readVersions(c.services.kv)).length > 0) tabs.push(tab("version", "Payload version"));
   if (!isIdentity && offers(c, "transformations")) tabs.push(tab("transformation", "Transformation"));
   if (!isIdentity && advertises(c, "email_alerts")) {
     tabs.push(tab("email-alerts", "E-mail alerts", "/email-alerts"));

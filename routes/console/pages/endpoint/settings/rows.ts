@@ -10,6 +10,7 @@ import { saveSection, showSection } from "./page.tsx";
 import { reveal } from "../setup/secret.tsx";
 import { sectionPath, SECTIONS } from "./sections.ts";
 import { changeTransformation, transformationPage } from "./transformation/page.tsx";
+import { saveVersion, versionPage } from "../../versions/upgrade.tsx";
 
 const ADD = "/{scope}/endpoints/new";
 
@@ -22,6 +23,8 @@ export const endpointFormRows: readonly ConsoleRow[] = [
     get(`${ENDPOINT}/settings/transformation`, "webhooks:read", transformationPage),
   ]),
   post(`${ENDPOINT}/settings/transformation`, "webhooks:manage", changeTransformation),
+  get(`${ENDPOINT}/settings/version`, "webhooks:read", versionPage),
+  post(`${ENDPOINT}/settings/version`, "webhooks:manage", saveVersion),
   get(`${ENDPOINT}/setup`, "webhooks:read", setupPage),
   // URL encoding triples a payload's size.
   { ...post(`${ENDPOINT}/setup`, "webhooks:operate", submitSetup), maxFormBytes: 4 * MAX_ENVELOPE_BYTES },

@@ -51,7 +51,7 @@ export async function TestCard({ f }: { f: SettingsForm }): Promise<Html> {
         <div id={`payload-of-${types.chosen}`}>
           {f.isReadOnly
             ? <small>The test carries the type's example. Your access does not allow another payload.</small>
-            : await payloadField(f, types.chosen, result ? c.query.get("event") : null)}
+            : await payloadField(f, types.chosen, types.version.rank, result ? c.query.get("event") : null)}
         </div>
         <div class="row">
           <button type="submit" class="button primary" data-busy="Sending…" data-follow>Send test</button>
@@ -69,6 +69,7 @@ export async function TestCard({ f }: { f: SettingsForm }): Promise<Html> {
 async function payloadField(
   { c, place, refusal }: SettingsForm,
   type: string,
+  rank: number,
   event: string | null,
 ): Promise<Html> {
   const envelope = event && await envelopeOf(c, event);
@@ -77,7 +78,7 @@ async function payloadField(
       [FIELD]: new TextDecoder().decode(bareBody(new TextEncoder().encode(envelope), undefined)),
     })
     : c.form;
-  const { data } = await exampleOf(c.services, place.scope, type, c.visitor.key);
+  const { data } = await exampleOf(c.services, place.scope, type, c.visitor.key, rank);
   const hint =
     "The event's data, as JSON. It is sent as typed. Choosing another type replaces it with that type's example.";
   return await jsonField(c, { form, refusal, id: FIELD, label: LABELS[FIELD], hint }, stringify(data));

@@ -49,7 +49,10 @@ export async function changeTransformation(c: ConsoleContext): Promise<View> {
     demandOffered(c.visitor.options, "transformations");
     if (act === "save") await c.api.call(`PUT ${ROW}`, { params, body: { code } });
     else if (act === "remove") await c.api.call(`DELETE ${ROW}`, { params });
-    else return await transformationPage(c, { code, results: await tried(c, code) });
+    else {return await transformationPage(c, {
+        code,
+        results: await tried(c, (await settingsForm(c)).row, code),
+      });}
     return redirect(`${c.url.pathname}?done=${act}`);
   } catch (refusal) {
     // What was typed is not lost, also when the sandbox is busy or the portal no longer offers transformations.

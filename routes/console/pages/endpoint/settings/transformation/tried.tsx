@@ -5,6 +5,8 @@ import type { TriedShown } from "../../../../../api/transformations.ts";
 import type { ConsoleContext, Html } from "../../../../table.ts";
 import { Card, Code, Fold, Note, Pill } from "../../../../ui/kit.ts";
 import { envelopeOf } from "../../../delivery/sent.ts";
+import { rankAt } from "../../../../../../lib/events/payload_versions.ts";
+import type { EndpointRow } from "../../../../../../lib/store/rows/endpoints.ts";
 
 /** Ten texts are on the page, and each is untrusted input (L1). */
 const MAX_SHOWN_CHARS = 6_000;
@@ -12,13 +14,17 @@ const cut = (text: string): string =>
   text.length > MAX_SHOWN_CHARS ? `${text.slice(0, MAX_SHOWN_CHARS)} …` : text;
 
 /** @throws ApiError as the API responds */
-export async function tried(c: ConsoleContext, code: string): Promise<Html> {
+export async function tried(c: ConsoleContext, row: EndpointRow, code: string): Promise<Html> {
   const call = { params: { webhook_id: c.params.webhook_id! }, body: { code } };
   const { results } = await c.api.call<{ results: TriedShown[] }>(
     "POST /v1/webhooks/{webhook_id}/transformation/try",
     call,
   );
-  const events = await Promise.all(results.map(({ event_id }) => event_id && envelopeOf(c, event_id)));
+  const events = await Promise.all(
+    results.map(({ event_id, waiting }) =>
+      event_id && envelopeOf(c, event_id, (at) => rankAt(row, waiting ? at : Infinity))
+    ),
+  );
   const open = Math.max(0, results.findIndex(({ error }) => error !== null));
   return (
     <Card id="tried" title="Test results" hint="Nothing was sent or saved">
