@@ -9,7 +9,10 @@ export type OrderCreated = {
 /** An order was paid. */
 export type OrderPaid = {
   order_id: number;
-  cents: number;
+  total: {
+    cents: number;
+    currency: string;
+  };
 };
 
 /** What each event type carries. */
@@ -33,3 +36,16 @@ export type WebhookEvent<T extends EventType = EventType> = {
     data: EventData[Type];
   };
 }[T];
+
+export type OrderPaidV2026_04 = {
+  order_id: number;
+  cents: number;
+};
+
+/** Each type's older forms, for `Pylota<EventData, EventVersions>`. */
+export type EventVersions = {
+  "order.paid": {
+    "2026-04"?: OrderPaidV2026_04;
+    "2026-10"?: unknown;
+  };
+};

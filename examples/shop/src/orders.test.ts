@@ -26,7 +26,7 @@ test("paying an order sends order.paid", async () => {
   const id = await placeOrder(db, "acme", "Hand grinder");
   await payOrder(db, "acme", id);
   const event = await service.waitFor("order.paid", { tenant: "acme" });
-  expect(event.data).toEqual({ order_id: id, cents: 8900 });
+  expect(event.data).toEqual({ order_id: id, total: { cents: 8900, currency: "EUR" } });
 });
 
 test("a transaction that fails sends nothing", async () => {
@@ -36,12 +36,12 @@ test("a transaction that fails sends nothing", async () => {
       tenant: "globex",
       owner: `order-${id}`,
       type: "order.paid",
-      data: { order_id: id, cents: 0 },
+      data: { order_id: id, total: { cents: 0, currency: "EUR" } },
     });
     throw new Error("The card was declined.");
   });
   await expect(failed).rejects.toThrow("declined");
   await payOrder(db, "globex", id);
   // The events of one order arrive in order, so the failed one would have come first.
-  expect((await service.waitFor("order.paid", { tenant: "globex" })).data.cents).toBe(490);
+  expect((await service.waitFor("order.paid", { tenant: "globex" })).data.total.cents).toBe(490);
 });

@@ -53,12 +53,13 @@ export function payOrder(
     const sql = "update orders set paid = true where id = $1 and customer = $2 and not paid returning *";
     const { rows: [order] } = await tx.query<Order>(sql, [id, customer]);
     if (order === undefined) return;
-    const data = { order_id: id, cents: order.cents };
     await emit(tx, {
       tenant: customer,
       owner: `order-${id}`,
       type: "order.paid",
-      data,
+      data: { order_id: id, total: { cents: order.cents, currency: "EUR" } },
+      // Customers who have not upgraded still get the form from before `total`.
+      versions: { "2026-04": { order_id: id, cents: order.cents } },
     });
   });
 }

@@ -101,7 +101,7 @@ async function runShop({ cwd, env: common }: Project): Promise<void> {
   const shows = showing(page, "shop");
   await page.goto(`http://127.0.0.1:${env.PORT}`);
   for (const name of ["Place order", "Pay", "Place order"]) await page.getByRole("button", { name }).click();
-  await service.says(/✓ verified {2}order\.paid {2}\{"order_id":1001,"cents":2450\}/);
+  await service.says(/✓ verified {2}order\.paid {2}\{"order_id":1001,"total":\{"cents":2450,/);
   await shows("Paid", "orders");
   await page.getByRole("link", { name: "Webhooks" }).click();
   await portal.getByRole("link", { name: "Events", exact: true }).click();
