@@ -109,6 +109,6 @@ async function runShop({ cwd, env: common }: Project): Promise<void> {
   await shows("Webhooks", "webhooks");
 
   await page.goto(/console: (\S+)/.exec(service.output)![1]!);
-  await page.goto(`${page.url()}/audit`);
+  await page.goto(`${page.url()}/audit?portal_links=include`);
   await page.getByText(/Ada Byron|ada@example\.com/).first().waitFor({ state: "attached" });
 }
