@@ -11,18 +11,25 @@ import { byteSize } from "../../lib/text/text.ts";
 import { reachesEvent, scopeOf } from "../accounts/reach.ts";
 import type { ListedEvent } from "../delivery/history/list_events.ts";
 import { eventsWithId } from "./exact_ids.ts";
+import { inVersion, type Pinned, rankAt } from "../../lib/events/payload_versions.ts";
 
 /**
  * A large payload would have to be decompressed whole, so its size stands for it.
  * @param events the caller has checked that its key may read their payloads
+ * @param endpoint whose forms are shown. Default: each event's `data`.
  */
-export async function readExcerpts(kv: Kv, events: readonly ListedEvent[]): Promise<Map<EventKey, Excerpt>> {
+export async function readExcerpts(
+  kv: Kv,
+  events: readonly ListedEvent[],
+  endpoint?: Pinned,
+): Promise<Map<EventKey, Excerpt>> {
   const bodyOf = await prefetchBodies(kv, new Map(events.map(({ key, row }) => [key, row])));
   const excerpts = new Map<EventKey, Excerpt>();
   for (const { key, row } of events) {
     const lead = row.kind === "custom" ? row.owner : "",
       isLarge = !row.erased && row.bodyBytes > MAX_CHUNK_BYTES;
-    const body = isLarge ? null : (await bodyOf(key, row))?.body;
+    const payload = isLarge ? null : await bodyOf(key, row);
+    const body = payload && inVersion(payload, endpoint ? rankAt(endpoint, row.at) : Infinity).body;
     excerpts.set(
       key,
       body

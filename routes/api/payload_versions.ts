@@ -1,17 +1,13 @@
 /** The installation's payload versions, and how many endpoints are on each. */
 import * as z from "zod";
-import {
-  countByVersion,
-  setVersions,
-  type VersionDeps,
-} from "../../actors/accounts/payload_versions/versions.ts";
+import { setVersions, type VersionDeps } from "../../actors/accounts/payload_versions/versions.ts";
 import { scopeOf } from "../../actors/accounts/reach.ts";
 import { MAX_PAYLOAD_VERSIONS, versionName } from "../../lib/events/payload_versions.ts";
 import { readVersions } from "../../lib/store/events/version_list.ts";
-import type { Kv } from "../../lib/store/kv.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import type { PayloadVersion } from "../../lib/store/rows/payload_versions.ts";
 import { type Route, route } from "../server/table.ts";
+import { endpointsByVersion } from "../../actors/accounts/payload_versions/usage.ts";
 
 const versionNames = z.array(versionName).max(MAX_PAYLOAD_VERSIONS, { abort: true }).superRefine(
   (names, { issues }) => {
@@ -37,12 +33,14 @@ const versionsShown = z.object({
 });
 
 const shown = async (
-  kv: Kv,
+  d: VersionDeps,
   listed: PayloadVersion[],
   key: KeyRow,
 ): Promise<z.output<typeof versionsShown>> => ({
   versions: listed.map(({ name }) => name),
-  endpoints: await countByVersion(kv, listed, scopeOf(key)),
+  endpoints: Object.fromEntries(
+    Array.from(await endpointsByVersion(d, listed, scopeOf(key)), ([name, ids]) => [name, ids.length]),
+  ),
 });
 
 const common = { path: "/v1/payload-versions", response: versionsShown, status: 200 } as const;
@@ -57,7 +55,7 @@ export const payloadVersionRoutes: Route<VersionDeps>[] = [
       "Replace the list of payload versions. A change that would move endpoints to another version gets 409.",
     body: versionsGiven,
     handler: async ({ body, key, services }) => ({
-      body: await shown(services.kv, await setVersions(services, body, key), key),
+      body: await shown(services, await setVersions(services, body, key), key),
     }),
   }),
   route({
@@ -66,6 +64,8 @@ export const payloadVersionRoutes: Route<VersionDeps>[] = [
     permission: "webhooks:read",
     scope: { by: "caller" },
     summary: "Read the payload versions, and how many endpoints are on each.",
-    handler: async ({ key, services: { kv } }) => ({ body: await shown(kv, await readVersions(kv), key) }),
+    handler: async ({ key, services }) => ({
+      body: await shown(services, await readVersions(services.kv), key),
+    }),
   }),
 ];

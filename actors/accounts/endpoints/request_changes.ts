@@ -23,7 +23,7 @@ const KIND_BY_FIELD: Readonly<Record<string, ChangeKind>> = {
   legacy_signature: "signatures",
   "transformation.code": "code",
   body: "format",
-  payload_version: "format",
+  payload_version: "payload_version",
   svix_headers: "format",
   timeout_seconds: "timeout",
   success_statuses: "success_statuses",
@@ -62,5 +62,10 @@ export async function withRequestChange(
   const since = old.degraded?.since ?? health?.failing_since ?? 0;
   const dropped = earlier.findLastIndex(({ at }) => at <= since) === 0 ? 1 : 0;
   const changes = [...earlier.length < MAX_CHANGES ? earlier : earlier.toSpliced(dropped, 1), change];
-  return { row: { ...row, changes }, writes: probeWrites(d.schema, { ...row, changes }, health) };
+  // A waiting retry keeps its payload version (O3), so it cannot probe another one.
+  const reachesRetries = kinds.some((kind) => kind !== "payload_version");
+  return {
+    row: { ...row, changes },
+    writes: reachesRetries ? probeWrites(d.schema, { ...row, changes }, health) : [],
+  };
 }

@@ -1,25 +1,24 @@
-/** Replaces the list of payload versions, and counts the endpoints on each. */
+/** Replaces the list of payload versions, unless that would move endpoints by accident. */
 import { ApiError } from "../../../lib/errors.ts";
-import { rankAt, versionOfRank } from "../../../lib/events/payload_versions.ts";
+import { versionOfRank } from "../../../lib/events/payload_versions.ts";
 import type { Ids } from "../../../lib/ids.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { NO_VERSIONS } from "../../../lib/store/events/version_list.ts";
-import { type Kv, setRow } from "../../../lib/store/kv.ts";
+import { setRow } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import {
   type PayloadVersion,
   versionKeys,
   type VersionListRow,
 } from "../../../lib/store/rows/payload_versions.ts";
-import type { Scope } from "../../../lib/store/rows/tenants.ts";
 import { EXTRAS_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { changesOf } from "../../audit/changes.ts";
 import { auditWrites } from "../../audit/write.ts";
-import { listEndpoints } from "../endpoints/list.ts";
 import { withNames } from "./ranks.ts";
+import { readRanks, type UsageDeps } from "./usage.ts";
 
-export interface VersionDeps extends CommitDeps {
+export interface VersionDeps extends CommitDeps, UsageDeps {
   ids: Ids;
   schema?: StoreFormat;
 }
@@ -31,36 +30,11 @@ export interface NewVersions {
   force?: boolean | undefined;
 }
 
-const ENDPOINTS_PER_READ = 200;
 const namesOf = (listed: readonly PayloadVersion[]): string[] => listed.map(({ name }) => name);
-
-async function countByRank(kv: Kv, scope: Scope): Promise<Map<number, number>> {
-  const counts = new Map<number, number>(), read = listEndpoints(kv, { scope, includesTenants: true })({});
-  for (;;) {
-    const { rows, more } = await read(ENDPOINTS_PER_READ);
-    for (const rank of rows.flatMap(({ value }) => value ? rankAt(value.row) : [])) {
-      counts.set(rank, (counts.get(rank) ?? 0) + 1);
-    }
-    if (!more) return counts;
-  }
-}
-
-/** The live endpoints in and below a scope, by the name of their version. It reads all of them. */
-export async function countByVersion(
-  kv: Kv,
-  listed: readonly PayloadVersion[],
-  scope: Scope,
-): Promise<Record<string, number>> {
-  const counts = Object.fromEntries(listed.map(({ name }) => [name, 0]));
-  for (const [rank, count] of listed.length === 0 ? [] : await countByRank(kv, scope)) {
-    counts[versionOfRank(listed, rank)!.name]! += count;
-  }
-  return counts;
-}
 
 /** The row that would replace `old`. @throws ApiError 400; 409 if endpoints would change their version */
 export async function checkedVersions(
-  d: Pick<VersionDeps, "kv" | "schema">,
+  d: VersionDeps,
   old: VersionListRow,
   { versions, force }: NewVersions,
 ): Promise<VersionListRow> {
@@ -69,10 +43,10 @@ export async function checkedVersions(
   if (old.versions.every(({ name }, i) => name === versions[i])) return next;
   const moved = new Map<string, number>();
   let lacksSuccessor = false;
-  for (const [rank, count] of await countByRank(d.kv, { level: "platform" })) {
+  for (const [, rank] of await readRanks(d, { level: "platform" })) {
     const from = versionOfRank(old.versions, rank)!.name, to = versionOfRank(next.versions, rank);
     if (from === to?.name) continue;
-    moved.set(from, (moved.get(from) ?? 0) + count);
+    moved.set(from, (moved.get(from) ?? 0) + 1);
     lacksSuccessor ||= to !== undefined && to.rank < rank;
   }
   if (moved.size === 0 || force && !lacksSuccessor) return next;

@@ -33,6 +33,7 @@ const WORDS: Readonly<Record<ChangeKind, [sentence: string, short: string]>> = {
   signatures: ["The signatures were changed", "Signatures changed"],
   code: ["The transformation was changed", "Transformation changed"],
   format: ["The request format was changed", "Request format changed"],
+  payload_version: ["The payload version was changed", "Payload version changed"],
   timeout: ["The timeout was changed", "Timeout changed"],
   success_statuses: ["The success statuses were changed", "Success statuses changed"],
   schema: ["The schema was changed", "Schema changed"],

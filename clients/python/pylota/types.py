@@ -800,7 +800,7 @@ class CustomHeaders(TypedDict):
 
 
 class StatusReportIncidentChange(TypedDict):
-    kind: Literal["destination", "url", "auth", "tls", "headers", "secret", "overlap", "signatures", "code", "format", "timeout", "success_statuses", "schema"]
+    kind: Literal["destination", "url", "auth", "tls", "headers", "secret", "overlap", "signatures", "code", "payload_version", "format", "timeout", "success_statuses", "schema"]
     # Such as `The URL was changed`.
     summary: str
     at: str
@@ -904,7 +904,7 @@ class StatusReport(TypedDict):
 
 
 class EndpointIncidentChange(TypedDict):
-    kind: Literal["destination", "url", "auth", "tls", "headers", "secret", "overlap", "signatures", "code", "format", "timeout", "success_statuses", "schema"]
+    kind: Literal["destination", "url", "auth", "tls", "headers", "secret", "overlap", "signatures", "code", "payload_version", "format", "timeout", "success_statuses", "schema"]
     # Such as `The URL was changed`.
     summary: str
     at: str

@@ -20,6 +20,7 @@ export const changeKind = z.enum([
   "overlap",
   "signatures",
   "code",
+  "payload_version",
   "format",
   "timeout",
   "success_statuses",

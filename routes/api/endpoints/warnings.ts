@@ -64,7 +64,9 @@ export async function changeWarnings(
 ): Promise<{ warnings?: FilterWarning[] }> {
   const { paused: _, enabled: __, ...settings } = patch, { services } = context;
   if (Object.keys(settings).length === 0) return {};
-  if (patch.filter !== undefined || patch.events || patch.retry_schedule || patch.url) {
+  if (
+    patch.filter !== undefined || patch.events || patch.retry_schedule || patch.url || patch.payload_version
+  ) {
     return await warningsOf(context, row, undefined, patch);
   }
   const found = [

@@ -78,7 +78,7 @@ async function read(c: ConsoleContext, target: Target, backlog: EndpointBacklog)
   ];
   return {
     deliveries,
-    excerpts: readsPayloads ? await readExcerpts(services.kv, deliveries) : new Map(),
+    excerpts: readsPayloads ? await readExcerpts(services.kv, deliveries, target.row) : new Map(),
     cursor: next && makeCursor(JSON.stringify(next), c.now, cursorScope),
     errors: warnedFields(withWarnings({}, warnings)),
   };

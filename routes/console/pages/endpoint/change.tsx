@@ -10,21 +10,21 @@ import { baseOf } from "./frame.tsx";
 import type { StateProps } from "./incident.tsx";
 import { formOf, hasSection } from "./settings/frame.tsx";
 import { sectionPath } from "./settings/sections.ts";
-import { PIN_LEAD_MS } from "../../../../lib/store/rows/payload_versions.ts";
 
-const SECTION_BY_KIND: Readonly<Record<Exclude<ChangeKind, "schema" | "code">, string>> = {
-  destination: "general",
-  url: "general",
-  auth: "authentication",
-  tls: "certificates",
-  headers: "request",
-  format: "request",
-  secret: "signing",
-  overlap: "signing",
-  signatures: "signing",
-  timeout: "delivery",
-  success_statuses: "delivery",
-};
+const SECTION_BY_KIND: Readonly<Record<Exclude<ChangeKind, "schema" | "code" | "payload_version">, string>> =
+  {
+    destination: "general",
+    url: "general",
+    auth: "authentication",
+    tls: "certificates",
+    headers: "request",
+    format: "request",
+    secret: "signing",
+    overlap: "signing",
+    signatures: "signing",
+    timeout: "delivery",
+    success_statuses: "delivery",
+  };
 
 export function ChangeLine(p: StateProps): Html {
   const { c, state: { change, formerUrl, status } } = p, shown = showChange(c.visitor.key, change);
@@ -57,10 +57,7 @@ function settingLink({ c, endpoint, state }: StateProps, kind: ChangeKind): Html
   if (kind === "code") {
     return offers(c, "transformations") ? link("View versions", "/settings/transformation") : null;
   }
-  const pinnedAt = (endpoint.row.payload_pins?.at(-1)?.from ?? 0) - PIN_LEAD_MS;
-  if (kind === "format" && Math.abs(pinnedAt - state.change!.at) < PIN_LEAD_MS) {
-    return link("View payload version", "/settings/version");
-  }
+  if (kind === "payload_version") return link("View payload version", "/settings/version");
   if (kind === "schema" || !hasSection(formOf(c, endpoint), SECTION_BY_KIND[kind])) return null;
   return link("View setting", sectionPath(SECTION_BY_KIND[kind]));
 }

@@ -1,41 +1,28 @@
-/** How many endpoints in and below a place are on each payload version, and which. One pass counts them all and keeps one page. */
-import { listEndpoints } from "../../../../actors/accounts/endpoints/list.ts";
+/** How many endpoints in and below a place are on each payload version, and which. */
 import { nowOf } from "../../../../actors/incidents/incidents.ts";
-import { rankAt, UNPINNED, versionOfRank } from "../../../../lib/events/payload_versions.ts";
-import type { EndpointId } from "../../../../lib/ids.ts";
-import { pause } from "../../../../lib/runtime/waits.ts";
+import { UNPINNED } from "../../../../lib/events/payload_versions.ts";
 import { count, plural } from "../../format.ts";
 import { placeOf, readEndpoints } from "../../reach.ts";
 import { type ConsoleContext, page, redirect, type View } from "../../table.ts";
 import { Card, Empty, Head, pager, Tabs, withQuery } from "../../ui/kit.ts";
 import { endpointTable } from "../endpoint/list_table.tsx";
 import { chosenVersion } from "./choice.tsx";
+import { endpointsByVersion } from "../../../../actors/accounts/payload_versions/usage.ts";
 
-const PAGE = 25, ENDPOINTS_PER_READ = 200;
+const PAGE = 25;
 
 export async function usagePage(c: ConsoleContext): Promise<View> {
-  const { kv, timers } = c.services, place = await placeOf({ kv, key: c.visitor.key }, c.params.scope!);
+  const { kv } = c.services, place = await placeOf({ kv, key: c.visitor.key }, c.params.scope!);
   const { listed, name: chosen } = await chosenVersion(c, UNPINNED),
     back = `/console/${place.path}/endpoints`;
   if (chosen === undefined) return redirect(back);
-  const from = Math.max(0, Math.floor(Number(c.query.get("cursor"))) || 0), ids: EndpointId[] = [];
-  const counts = new Map(listed.map(({ name }) => [name, 0]));
-  const read = listEndpoints(kv, { scope: place.scope, includesTenants: true })({});
-  for (;;) {
-    const { rows, more } = await read(ENDPOINTS_PER_READ);
-    for (const row of rows.flatMap(({ value }) => value?.row ?? [])) {
-      const { name } = versionOfRank(listed, rankAt(row))!, position = counts.get(name)!;
-      if (name === chosen && position >= from && ids.length < PAGE) ids.push(row.id);
-      counts.set(name, position + 1);
-    }
-    if (!more) break;
-    await pause(0, timers);
-  }
-  const total = counts.get(chosen)!;
-  const tabs = Array.from(counts, ([name, n]) => ({
+  const from = Math.max(0, Math.floor(Number(c.query.get("cursor"))) || 0);
+  const byVersion = await endpointsByVersion(c.services, listed, place.scope);
+  const total = byVersion.get(chosen)!.length, ids = byVersion.get(chosen)!.slice(from, from + PAGE);
+  const tabs = Array.from(byVersion, ([name, { length }]) => ({
     text: (
       <>
-        {name} <span>({count(n)})</span>
+        {name} <span>({count(length)})</span>
       </>
     ),
     href: withQuery(c.url, { payload_version: name }),

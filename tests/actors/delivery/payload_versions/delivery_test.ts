@@ -4,6 +4,7 @@ import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
 import { siteOf } from "../../accounts/deletion/support.ts";
 import { returning } from "../transform/code.ts";
 import { A, B, C, test, urlOf } from "./support.ts";
+import { Visitor } from "../../../routes/console/support.ts";
 
 test("payload versions: an endpoint gets its own form, else the next later one, else the data, of one event", async (s) => {
   const old = await s.endpoint("old");
@@ -151,6 +152,8 @@ test("payload versions: a form is checked against its own schema, which also giv
   }
   assert.deepEqual([s.got("e"), s.header("e")], [["old", "new"], [A, C]]);
   assert.equal((await s.ok("PATCH", path, { filter: { total: 1 } })).warnings, undefined);
+  assert.equal((await s.pin(path, C)).body.warnings.length, 1);
+  await s.pin(path, A);
   assert.equal((await s.ok("PATCH", path, { filter: { cents: 1 } })).warnings.length, 1);
 
   assert.match(
@@ -159,4 +162,19 @@ test("payload versions: a form is checked against its own schema, which also giv
   );
   await s.ok("PATCH", type, { schemas: { [B]: {}, unlisted: { type: "text" } } });
   await s.ok("POST", "/v1/events", wrong);
+});
+
+test("payload versions: an upgrade brings no retry forward, and its delivery is listed in its own form", async (s) => {
+  await s.list([A, B]);
+  const path = await s.endpoint("e", { payload_version: A, retry_schedule: [3_600] });
+  s.w.net.at(urlOf("e"), 500);
+  await s.send([], { versions: { [A]: { v: "marigold" } }, data: { v: "lindenhof" } });
+  await s.w.advance(2_000);
+  await s.pin(path, B);
+  await s.w.advance(10_000);
+  assert.deepEqual(s.got("e"), ["marigold"]);
+  const visitor = new Visitor(s.site);
+  await visitor.signIn(s.site.token);
+  const { text } = await s.w.done(visitor.get(path.replace("/v1/webhooks", "/console/endpoints")));
+  assert.deepEqual([text.includes("marigold"), text.includes("lindenhof")], [true, false]);
 });

@@ -113,14 +113,12 @@ Deno.test({
     status = 500;
     await pay();
     assert.deepEqual(await dataOf(3), { order_id: 2, cents: 8900 });
-    // A change of settings brings a retry forward. The pause holds it until the new version is in force.
-    await call("PATCH", `/webhooks/${id}`, { paused: true });
     await click("button", `Upgrade to ${NEW}`);
     await shows(`New events are sent in ${NEW}`, "upgraded");
     assert.equal(got.length, 4, "the retry still waits");
 
     status = 204;
-    await call("PATCH", `/webhooks/${id}`, { paused: false });
+    await call("POST", `/webhooks/${id}/retry-now`, {});
     await pay();
     await dataOf(5);
     const [retry, next] = got[4]!.headers["webhook-id"] === got[3]!.headers["webhook-id"] ? [4, 5] : [5, 4];
