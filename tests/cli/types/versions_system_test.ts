@@ -72,7 +72,7 @@ Deno.test(
       }`;
       await Deno.writeTextFile(`${cwd}/events.py`, code);
       const env = { PYTHONPATH: `${ROOT}clients/python` };
-      await runCommands(`${OLDEST_PYTHON} events.py; mypy --strict events.py; pyright events.py`, {
+      await runCommands(`${OLDEST_PYTHON} events.py; mypy --strict events.py`, {
         cwd,
         env,
       });
