@@ -26,7 +26,7 @@ const USES: Record<string, Json> = {
   "destination.endpoint_url": {
     destination: {
       kind: "sqs",
-      queue_url: "https://sqs.eu-west-1.amazonaws.com/123456789012/orders",
+      queue_url: "https://queue.example.com/123456789012/orders",
       endpoint_url: "http://n8n:5678",
       access_key_id: "example",
       secret_access_key: "example-secret",
