@@ -20,6 +20,7 @@ import { filterWarnings, isOutdated } from "./filter_warnings.ts";
 import type { ConfigFile } from "./read_config.ts";
 import { readService, sendEntries } from "./service.ts";
 import { unsetFault } from "./variables.ts";
+import { changedForms, removedVersions } from "./version_changes.ts";
 
 /** A difference as it is printed. It holds no secret. */
 export interface Change extends Pick<Entry, "section" | "name">, Pick<EntryResult, "fields"> {
@@ -78,8 +79,11 @@ export async function planConfig(api: Api, file: ConfigFile, prunes: boolean): P
     if (action === "none") continue;
     if (result.missing_permission) plan.missingPermissions.set(result.missing_permission, section);
     const details = section === "types"
-      ? typeDetails(entry, seen.get(name))
-      : { fields: maskedFields(file, entry, result), breaking: [] };
+      ? typeDetails(entry, seen.get(name), stored.payload_versions.versions as string[] | undefined)
+      : {
+        fields: maskedFields(file, entry, result),
+        breaking: section === "payload_versions" ? removedVersions(result) : [],
+      };
     plan.changes.push({ section, name, action, ...details });
     plan.writes.push(entry);
   }
@@ -168,6 +172,7 @@ const isRegisteredAs = ({ settings }: Entry, type: RegisteredType | undefined): 
 function typeDetails(
   { settings }: Entry,
   old: RegisteredType | undefined,
+  versions: readonly string[] = [],
 ): Pick<Change, "fields" | "breaking"> {
   if (old === undefined) return { fields: [], breaking: [] };
   if (settings === null) {
@@ -180,7 +185,10 @@ function typeDetails(
         ? { field }
         : { field, old: before[field], new: after[field] ?? TYPE_DEFAULTS[field] }
     ),
-    breaking: breakingChanges(old.schema, after.schema ?? {}),
+    breaking: [
+      ...breakingChanges(old.schema, after.schema ?? {}),
+      ...changedForms(versions, before.schemas, after.schemas),
+    ],
   };
 }
 

@@ -37,12 +37,6 @@ export function risksOf(change: Change): string[] {
     ...change.fields.flatMap(({ field, old, new: next }) => {
       if (field === "secret") return `${path} gets a new signing secret`;
       if (field === "payload_version") return `${path} gets its events in another payload version`;
-      if (change.section === "payload_versions") {
-        const removed = Array.isArray(old) && Array.isArray(next)
-          ? old.filter((name) => !next.includes(name))
-          : [];
-        return removed.map((name) => `events with the payload version ${name} will be refused`);
-      }
       if (field === "enabled" && next === false) return `${path} is disabled`;
       return field === "retention.events_days" && Number(next) < Number(old)
         ? `${path} gets a shorter retention`

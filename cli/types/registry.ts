@@ -58,9 +58,11 @@ export const withDocumentedSchemas = (
       const version = names.find((one) => one === listed.at(-1)) ??
         latestVersion(names.filter((one) => !listed.includes(one)));
       if (names.some((one) => listed.includes(one))) {
+        // The last version's form is `data`, unless it has its own schema. An old form under that name is an easy slip.
+        const older = listed.filter((one) => one !== listed.at(-1) || names.includes(one));
         type = {
           ...type,
-          forms: new Map(listed.map((one) => [one, names.includes(one) ? schemas[one] : undefined])),
+          forms: new Map(older.map((one) => [one, names.includes(one) ? schemas[one] : undefined])),
         };
       }
       const lacksSchema = version !== undefined && exactCanonical(type.schema) === "{}";

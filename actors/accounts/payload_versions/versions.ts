@@ -57,7 +57,7 @@ export async function checkedVersions(
   throw new ApiError(
     "invalid_state",
     `Cannot change the payload versions: that would move ${counts.join(" and ")}.`,
-    "Find the endpoints with GET /v1/webhooks?include_tenants=true&payload_version=NAME, and set their " +
+    "The oldest version comes first. Find the endpoints with GET /v1/webhooks?include_tenants=true&payload_version=NAME, and set their " +
       `payload_version first. ${
         lacksSuccessor
           ? '"force" needs a later version to move them to.'

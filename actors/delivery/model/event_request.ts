@@ -12,6 +12,7 @@ import { settingNames } from "../../../lib/http/endpoint_headers.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { VersionList } from "../../../lib/store/events/version_list.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
 export interface EventForEndpoint extends StoredEvent {
   /** The version that its request names. Undefined: the endpoint had no pin. */
@@ -25,10 +26,11 @@ export async function eventFor(
   event: StoredEvent,
   rank: number = rankAt(row, event.at),
 ): Promise<EventForEndpoint> {
-  const version = rank === UNPINNED
-    ? undefined
-    : versionSent(await d.versionList.withRank(rank), event, rank);
-  return { ...inVersion(event, rank), version };
+  if (rank === UNPINNED) return inVersion(event, rank);
+  // Only the name comes from the list, so a damaged list need not stop deliveries (K3).
+  const listed = await d.versionList.withRank(rank).catch(skipDamaged) ??
+    row.payload_pins?.filter((pin) => pin.rank === rank) ?? [];
+  return { ...inVersion(event, rank), version: versionSent(listed, event, rank) };
 }
 
 /** The event's own headers and its version, under the names that are sent. */

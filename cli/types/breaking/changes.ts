@@ -25,10 +25,10 @@ const MAX_DEPTH = 200;
 export const describeBreaking = ({ field, change, breaks }: BreakingChange): string =>
   `${field} ${change}, which ${EFFECTS[breaks]}`;
 
-export function breakingChanges(old: unknown, next: unknown): BreakingChange[] {
+export function breakingChanges(old: unknown, next: unknown, root: string = "data"): BreakingChange[] {
   if (exactCanonical(old) === exactCanonical(next)) return [];
   const comparison = new Comparison(new SchemaVersion(old), new SchemaVersion(next));
-  comparison.compare(old, next, "data");
+  comparison.compare(old, next, root);
   return [...comparison.found.values()];
 }
 

@@ -46,6 +46,5 @@ export type OrderPaidV2026_04 = {
 export type EventVersions = {
   "order.paid": {
     "2026-04"?: OrderPaidV2026_04;
-    "2026-10"?: unknown;
   };
 };

@@ -38,7 +38,8 @@ export function wayOut(text: string, rule: string, rules: UrlRules, trusted = fa
   const url = URL.parse(text);
   if (url === null || !OPENED.has(rule) || !/^https?:$/.test(url.protocol)) return "";
   const isDevelopment = rules.env === "local" || rules.env === "test";
-  const namesInternal = trusted && isLiftedForInternal(rule) && !isOurs(url.hostname, rules) &&
+  const namesInternal = trusted && isLiftedForInternal(rule) &&
+    (isLoopback(url) || !isOurs(url.hostname, rules)) &&
     (!isDevelopment || rules.internalTargets !== undefined);
   const advice = usualWayOut(url, rule, rules, trusted);
   return namesInternal ? `${advice} ${INTERNAL}`.trimStart() : advice;

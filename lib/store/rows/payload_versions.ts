@@ -17,7 +17,12 @@ const payloadVersion = z.object({ name: z.string(), rank: z.number().positive() 
 export type { PayloadVersion };
 
 /** `versions` are in the order of their ranks. `last_rank` is the highest that was ever given. */
-export const versionListRow = z.object({ versions: z.array(payloadVersion), last_rank: z.number() });
+export const versionListRow = z.object({
+  versions: z.array(payloadVersion),
+  last_rank: z.number(),
+  /** The latest versions that were removed, so that a removal can be undone. */
+  removed: z.array(payloadVersion).optional(),
+});
 export type VersionListRow = z.infer<typeof versionListRow>;
 
 /** The endpoint gets the events that occur at or after `from` in this version. */

@@ -46,3 +46,19 @@ Deno.test(
     await o.expectNoWrite(0, "config diff", text);
   }),
 );
+
+Deno.test(
+  "config: a removed version, and a changed schema of a listed one, are breaking",
+  withOperator(async (o) => {
+    const types = (a: string, unlisted: string) => ({
+      t: { schemas: { a: { type: a }, unlisted: { type: unlisted } } },
+    });
+    await o.expect(0, "config apply", { payload_versions: ["a", "b"], types: types("string", "string") });
+    await o.expect(3, "config diff", { payload_versions: ["a", "b", "c"], types: types("string", "number") });
+    assert.match(
+      (await o.expect(4, "config diff", { types: types("number", "string") })).text,
+      /! versions\.a /,
+    );
+    assert.match((await o.expect(4, "config diff", { payload_versions: ["b"] })).text, /! a is removed/);
+  }),
+);

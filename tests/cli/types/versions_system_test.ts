@@ -18,12 +18,13 @@ const DEFINED = new Map(Object.entries({
   paid: { ...plain, schemas: { "2026-04": order("string"), v1: order("boolean") } },
   "paid.v1": plain,
 }));
-const TYPES = withDocumentedSchemas(DEFINED, ["v1", "2026-04", "2026-10"]);
+const TYPES = withDocumentedSchemas(DEFINED, ["v1", "2026-04", "2026-10", "2027"]);
 
 const CALLS: [type: string, option: string, value: string, isValid: boolean][] = [
   ["paid", "versions", '{"2026-04": {"total": "1", "parent": {"total": "2"}}, "2026-10": 1}', true],
   ["paid", "versions", '{"2026-04": {"total": 1}}', false],
   ["paid", "versions", '{"2026-05": 1}', false],
+  ["paid", "versions", '{"2027": 1}', false],
   ["paid.v1", "versions", '{"2026-04": 1}', true],
   ["paid", "headers", '{"X-Shop": "7"}', true],
   ["paid", "headers", '{"X-Shop": 7}', false],

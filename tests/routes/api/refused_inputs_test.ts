@@ -82,6 +82,9 @@ const TABLE: Record<string, Case[]> = {
     ["no name", { name: undefined }, { name: "is required" }],
   ],
   "PUT /v1/payload-versions": [["a name twice", { versions: ["a", "a"] }, { "versions.1": 'repeats "a"' }]],
+  "GET /docs/{page}": [["an unknown version", "payload_version=v9", {
+    payload_version: "is not a version of this page",
+  }]],
   "PUT /v1/portal-options": [
     ["an unknown kind", { disabled_kinds: ["fax"] }, {
       "disabled_kinds.0": "must be one of: webhook, slack, teams, discord, sqs, sns, eventbridge, s3",

@@ -34,6 +34,20 @@ test("payload versions: a change that would move endpoints is refused, unless it
   assert.deepEqual(entry.changes[0].new, [C, A]);
 });
 
+test("payload versions: listing removed ones again returns their endpoints to them", async (s) => {
+  await s.endpoint("old");
+  await s.list([A, B, C]);
+  for (const payload_version of [A, B, C]) await s.endpoint(payload_version, { payload_version });
+  for (const mistake of [[C], [A, C], ["renamed", B, C], []]) {
+    await s.list(mistake, true);
+    assert.deepEqual((await s.list([A, B, C], true)).endpoints, { [A]: 2, [B]: 1, [C]: 1 }, `${mistake}`);
+  }
+  await s.list([], true);
+  await s.list([A]);
+  await s.send([A]);
+  assert.deepEqual(s.got(C), [A]);
+});
+
 test("payload versions: a key counts and lists the endpoints that it reaches", async (s) => {
   await s.endpoint("old");
   await s.list([A, B]);

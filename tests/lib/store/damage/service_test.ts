@@ -137,3 +137,12 @@ Deno.test("K3: a damaged record of the secrets or of the last import is removed,
     '["retention","secrets"] removed',
   ]);
 });
+
+Deno.test("K3: a damaged list of payload versions stops no delivery", async () => {
+  await using h = await hosted();
+  assert.equal((await h.call("PUT", "/v1/payload-versions", { versions: ["v1"] })).status, 200);
+  await h.endpoint("a");
+  cutInFile(h.env.PM_STORE, ["payload_versions"]);
+  await h.arrive(await h.send("a"));
+  await eventually("the row is reported", async () => await h.metric("store_damaged_rows") === 1);
+});
