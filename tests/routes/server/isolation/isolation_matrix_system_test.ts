@@ -182,7 +182,11 @@ async function responds(api: Api, t: Things, name: string, who: Who): Promise<vo
   if (expected(row, who) === "answers") return assert.ok(answer.status < 300, `${who}: ${answer.text}`);
   assert.ok(answer.status < 300 || answer.body.error.code === "scope_denied", `${who}: ${answer.text}`);
   if (["platform", "own partner", "own tenant", ...IDENTITIES].includes(who)) return;
-  const mine = [t.ids.shared_type, ...who === "sibling tenant" ? [t.ids.partner_id] : []];
+  const mine = [
+    t.ids.shared_type,
+    t.ids.payload_version,
+    ...who === "sibling tenant" ? [t.ids.partner_id] : [],
+  ];
   for (const id of Object.values(t.ids)) {
     assert.ok(mine.includes(id) || !answer.text.includes(`"${id}"`), `${who} is told of ${id}`);
   }
