@@ -139,7 +139,7 @@ export async function fanOut(claim: OpenClaim<FanoutJob>, hot: Hot | null, d: Fa
   function deliveryOf(event: StoredEvent, target: Target, verdict: Verdict): Delivery | null {
     // An endpoint made after the event occurred gets it through replay only.
     const wanted = (verdict === null || verdict.rule === "filter_too_costly") &&
-      target.row.deleted_at === null && mayHaveExisted(target, event, d);
+      target.row.deleted_at === null && (mayHaveExisted(target, event, d) || claim.job.rewound === true);
     const line = inLine(event, orderOf(target.row));
     if (!wanted && line === null) return null;
     const { key, id, type } = event;

@@ -19,6 +19,7 @@ import type { MemoryBudget } from "../scheduling/memory_budget.ts";
 export interface HandOffDeps {
   jobs: Jobs;
   now(): number;
+  guardedClock?: { rewound: boolean } | undefined;
   directory: Directory;
   memory: MemoryBudget;
   /** `Heartbeat.life` */
@@ -73,7 +74,7 @@ export class HandOff {
 
   /** They go on in memory once the commit is made. */
   #goOn(events: readonly StoredEvent[]): JobPart {
-    const written = this.d.jobs.writeClaimed(untouched(events)), life = this.d.life();
+    const written = this.d.jobs.writeClaimed(untouched(events, this.d)), life = this.d.life();
     const release = this.d.memory.promiseEvents(events);
     const { directory } = this.d, { generation } = directory, refresh = directory.refreshWithCommit();
     const settled = (versionstamp: string | null, peeked: Peeked) => {
@@ -92,16 +93,17 @@ export class HandOff {
 
   /** They wait in the store. */
   #leave(whose: string, events: readonly StoredEvent[]): JobPart {
-    const job = whose === MIXED_SHARE ? untouched(events) : { ...untouched(events), whose };
+    const job = whose === MIXED_SHARE ? untouched(events, this.d) : { ...untouched(events, this.d), whose };
     const written = this.d.jobs.write(job, this.d.now());
     const settled = (versionstamp: string | null) => versionstamp === null ? written.undo() : this.d.poke();
     return { writes: written.writes, settled };
   }
 }
 
-const untouched = (events: readonly StoredEvent[]): FanoutJob => ({
+const untouched = (events: readonly StoredEvent[], d: HandOffDeps): FanoutJob => ({
   v: 1,
   kind: "fanout",
   events: events.map((event) => event.key),
   untouched: true,
+  ...d.guardedClock?.rewound && { rewound: true },
 });

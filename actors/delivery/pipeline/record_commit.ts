@@ -73,10 +73,15 @@ const SKEW_MS = 5 * SECOND_MS;
 const mayBeCalledMissed = ({ item, state, target }: Delivery): boolean =>
   state !== null && item.attempt === item.first && target.row.updated_at > ulidTime(item.event) - SKEW_MS;
 
-/** A job that continues a Fanout job keeps what that one tells the statistics. */
+/** A job that continues a Fanout job keeps what that one tells the statistics, and of its events' dates. */
 const continuing = (from: Job, job: Job): Job =>
   from.kind === "fanout"
-    ? { ...job, ...from.repeated && { repeated: true }, ...from.resent && { resent: true } }
+    ? {
+      ...job,
+      ...from.repeated && { repeated: true },
+      ...from.resent && { resent: true },
+      ...from.rewound && { rewound: true },
+    }
     : job;
 
 export class RecordCommit {

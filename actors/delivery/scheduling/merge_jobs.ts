@@ -33,7 +33,7 @@ export function groupMergeable<M extends Pick<Move, "row">>(moves: readonly M[],
     const [name, items, most] = job.kind === "deliver"
       ? [`${job.endpoint} ${job.cancelled}`, job.items.length, MAX_ITEMS_PER_JOB]
       : [
-        `${job.whose} ${job.untouched} ${job.repeated} ${job.resent}`,
+        `${job.whose} ${job.untouched} ${job.repeated} ${job.resent} ${job.rewound}`,
         job.events.length,
         MAX_EVENTS_PER_JOB,
       ];

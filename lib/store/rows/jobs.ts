@@ -37,6 +37,8 @@ export const fanoutJob = z.object({
   untouched: z.literal(true).optional(),
   /** Another job has the same events, and they count as usage there. Earlier releases ignore it. */
   repeated: z.literal(true).optional(),
+  /** Its writer's clock had just gone back, so its events may be dated too early (K1). Earlier releases ignore it. */
+  rewound: z.literal(true).optional(),
   /** Its deliveries are `resent`. */
   resent: z.literal(true).optional(),
   /** The instance that holds the claim, while there is one. */

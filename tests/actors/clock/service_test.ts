@@ -10,6 +10,7 @@ import { hosted } from "../../support/hosted.ts";
 import { ManualTime } from "../../support/manual_time.ts";
 import { eventually } from "../../support/within.ts";
 import { assertSurvivesAYearAhead, YEAR_MS } from "./support.ts";
+import { clockKeys } from "../../../lib/store/rows/clock.ts";
 
 Deno.test("K1: a restart with a clock that is a year ahead loses nothing, and the correction needs none", async () => {
   await using h = await hosted();
@@ -19,6 +20,24 @@ Deno.test("K1: a restart with a clock that is a year ahead loses nothing, and th
     if (ms > 0) await h.start();
   });
   assert.match(h.log.join("\n"), /"clock_stepped","ms":-3153\d{7},"result":"followed"/);
+});
+
+Deno.test("K1: an event that is dated before its endpoint arrives, also through an instance that saw no step", async () => {
+  await using h = await hosted();
+  const endpoint = await h.endpoint("shop"), key = ["endpoint", endpoint];
+  await h.stop();
+  [h.errorMs, h.env.PM_DELIVERIES] = [-YEAR_MS, "off"];
+  await h.start();
+  const ids = await h.send("shop"), created_at = h.service.system.now() + 1;
+  await h.stop();
+  {
+    using kv = await Deno.openKv(h.env.PM_STORE);
+    await kv.set(key, { ...(await kv.get(key)).value, created_at });
+    await kv.delete(clockKeys.clock());
+  }
+  [h.errorMs, h.env.PM_DELIVERIES] = [0, "on"];
+  await h.start();
+  await h.arrive(ids);
 });
 
 Deno.test("K1: after 40 days off, retention deletes once the horizon has caught up", async () => {
