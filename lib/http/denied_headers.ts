@@ -111,9 +111,12 @@ const ALL = [...OURS, ...REQUEST, ...PROXY];
 const NAMES = new Set(ALL.filter((name) => !name.endsWith("*")));
 const BEGINNINGS = ALL.filter((name) => name.endsWith("*")).map((name) => name.slice(0, -1));
 
+/** Many servers read `_` and `.` in a name as `-`. */
+export const canonicalName = (name: string): string => name.toLowerCase().replace(/[_.]/g, "-");
+
 /** Whether a header may never be an endpoint's own. `name` in any case. */
 export function isDenied(name: string): boolean {
-  const lower = name.toLowerCase(), plain = lower.replace(/[_.]/g, "-");
+  const lower = name.toLowerCase(), plain = canonicalName(name);
   return RESERVED.test(lower) || NAMES.has(plain) ||
     BEGINNINGS.some((beginning) => plain.startsWith(beginning));
 }

@@ -34,6 +34,7 @@ Deno.test("types generate: TypeScript checks headers and older forms, whose type
   inFolder(async (cwd) => {
     const module = typescriptModule(TYPES);
     assert.ok(module.startsWith(typescriptModule(DEFINED)));
+    // The directive is the assertion: the check fails if an invalid call compiles.
     const calls = CALLS.flatMap(([type, option, value, isValid]) =>
       [
         ...["hooks.send", "outbox.emit"].map((send) =>

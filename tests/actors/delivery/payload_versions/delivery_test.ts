@@ -130,14 +130,14 @@ test("payload versions: code, its try-out and a listener see their version", asy
 test("payload versions: a form is checked against its own schema, which also gives tests and warnings", async (s) => {
   await s.list([A, B, C]);
   const type = "/v1/event-types/order.paid",
-    only = (name) => ({
+    schemaWith = (name) => ({
       properties: { v: {}, [name]: { type: "number" } },
       additionalProperties: false,
     });
   await s.ok("PUT", type, {
-    schema: only("cents"),
+    schema: schemaWith("cents"),
     example: { v: "new" },
-    schemas: { [B]: { ...only("total"), examples: [{ v: "old" }] } },
+    schemas: { [B]: { ...schemaWith("total"), examples: [{ v: "old" }] } },
   });
   const wrong = s.event({ versions: { [B]: { total: "1" } } });
   assert.match(
