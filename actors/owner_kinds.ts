@@ -18,6 +18,7 @@ export const OWNER_KINDS: Record<OwnerKind, OwnerKindParts> = {
   domain: domainKind,
   job: requestKind,
   custom: customKind,
+  source: customKind,
 };
 
 /** Every built-in event type by name. */

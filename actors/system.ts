@@ -100,6 +100,7 @@ const membersOf = (core: Core) => ({
   versionList: core.versionList,
   jobs: core.jobs,
   now: core.now,
+  signingTime: core.signingTime,
   clockOffsetMs: core.clockOffsetMs,
   horizon: core.horizon,
   guardedClock: core.guardedClock,

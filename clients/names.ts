@@ -40,6 +40,7 @@ const NAMES: Readonly<Record<string, [group: string, method: string]>> = {
   "POST /v1/tenants/{tenant_id}/owners/{key}/events/batch": ["owners", "sendBatch"],
   "GET /v1/events": ["events", "search"],
   "GET /v1/portal-options": ["portalOptions", "get"],
+  "GET /v1/tenants/{tenant_id}/sources": ["sources", "listForTenant"],
   "GET /v1/payload-versions": ["payloadVersions", "get"],
   "GET /v1/events/{event_id}/versions/{payload_version}": ["events", "getVersion"],
   "GET /v1/status": ["webhooks", "status"],

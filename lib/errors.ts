@@ -63,6 +63,7 @@ export type NotFoundThing =
   | "recovery"
   | "resend"
   | "alert_recipient"
+  | "source"
   | "route"; // deno-fmt-ignore
 
 /** A caller's mistake or a refusal. `routes/server/errors.ts` makes it the API's error body. */

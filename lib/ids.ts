@@ -40,6 +40,7 @@ export const PREFIX = {
   alertRecipient: "alr",
   payloadErasure: "per",
   rejection: "rej",
+  source: "src",
   /** Somebody who signs in to the console through the identity provider. */
   person: "psn",
 } as const;
@@ -48,7 +49,8 @@ export type IdKind = keyof typeof PREFIX;
 
 /**
  * Who causes events, and the kind of id each has. `custom` owners have the application's own keys. `platform`
- * events have no owner. An event's row stores the place of its kind in this list: add at the end, and take
+ * events have no owner. A `source` owns the webhooks that it has verified, and does not number them.
+ * An event's row stores the place of its kind in this list: add at the end, and take
  * none away.
  */
 export const EVENT_SOURCES = {
@@ -57,6 +59,7 @@ export const EVENT_SOURCES = {
   job: "job",
   custom: null,
   platform: null,
+  source: null,
 } as const satisfies Record<string, IdKind | null>;
 
 export type EventSource = keyof typeof EVENT_SOURCES;
@@ -83,6 +86,7 @@ export type PartnerId = Id<"partner">;
 export type IdentityId = Id<"identity">;
 export type EventId = Id<"event">;
 export type EndpointId = Id<"endpoint">;
+export type SourceId = Id<"source">;
 export type AttemptId = Id<"delivery">;
 
 /** The bare ULID of an event. Events are stored in the order of these keys, so by time. */

@@ -46,6 +46,7 @@ import { webhookRoutes } from "./api/endpoints/routes.ts";
 import { incidentRoute } from "./api/endpoints/incident.ts";
 import { usageRoutes } from "./api/tenants/usage.ts";
 import { payloadVersionRoutes } from "./api/payload_versions.ts";
+import { sourceRoutes } from "./api/sources/routes.ts";
 
 const rows: readonly Route[] = [
   ...tenantRoutes,
@@ -79,6 +80,7 @@ const rows: readonly Route[] = [
   ...alertRecipientRoutes,
   ...brandingRoutes,
   ...payloadVersionRoutes,
+  ...sourceRoutes,
   ...portalOptionRoutes,
   ...configRoutes,
 ];

@@ -22,6 +22,8 @@ import { mountDialect } from "./server/dialects/mount.ts";
 import { rebaseResponses } from "./server/paths/base_path.ts";
 import { eventShortcut } from "./server/paths/event_shortcut.ts";
 import type { AnswerPlain } from "../lib/listen/listen.ts";
+import { INBOUND_PATH, inboundHandler } from "./api/sources/inbound_handler.ts";
+import { toResponse } from "../lib/listen/plain_messages.ts";
 
 /** Requests that begin in one round of the event loop. Each takes well under a millisecond until it first waits for something. */
 const BEGIN_IN_A_ROUND = 16;
@@ -77,6 +79,10 @@ export function createApp(
   for (const [dialect, rows] of Map.groupBy(routes, (row) => row.dialect)) {
     if (dialect !== undefined) mountDialect(app, dialect, rows, services, limiter);
   }
+  const inbound = inboundHandler(services, limiter);
+  for (const end of ["", "/"]) {
+    app.all(pattern(INBOUND_PATH) + end, async (c) => toResponse(await inbound(routedOf(c))));
+  }
   const consoleHandler = loadOnce(async () =>
     (await loadConsole(services.timers)).consoleHandler(routes, services, limiter)
   );
@@ -100,7 +106,7 @@ export function createApp(
     return refuse(routedOf(c), error, "none", services);
   });
   app.onError((thrown, c) => refuse(routedOf(c), thrown, "none", services));
-  return Object.assign(app, { answerPlain: eventShortcut(routes, services, limiter, entrance) });
+  return Object.assign(app, { answerPlain: eventShortcut(routes, services, limiter, entrance, inbound) });
 }
 
 /** The response to a method that none of a path's rows has. */

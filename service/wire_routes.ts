@@ -20,7 +20,7 @@ import { askedOnce } from "../lib/runtime/waits.ts";
 import type { SideThread } from "../lib/runtime/workers/side_thread.ts";
 import { makeSideWork } from "../lib/runtime/workers/side_work.ts";
 import type { Settings } from "../lib/settings/config.ts";
-import { consoleUrlOf } from "../lib/settings/public_url.ts";
+import { apiUrlOf, consoleUrlOf } from "../lib/settings/public_url.ts";
 import { faultOf } from "../routes/server/errors.ts";
 import { type Services, servicesOf } from "../routes/server/services.ts";
 import { SVIX_PREFIX } from "../routes/svix/dialect/prefix.ts";
@@ -89,6 +89,9 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
       environmentName: config.envName ?? config.env,
       environment: config.envName ?? config.env[0]!.toUpperCase() + config.env.slice(1),
       publicUrl: config.publicUrl,
+      get apiUrl() {
+        return apiUrlOf(config, state.port);
+      },
       get consoleUrl() {
         return consoleUrlOf(config, state.port);
       },

@@ -8,7 +8,7 @@ import { runProgram } from "./support/within.ts";
 const ROOT = new URL("../", import.meta.url);
 /** The top of `lib/` and its folders of pure code. */
 const PURE_LIB =
-  /^lib\/([^/]+|(events|failures|filter|json|json_schema|retries|search|signing|svix|text|x509)\/[\w/]+)\.ts$/;
+  /^lib\/([^/]+|(events|failures|filter|json|json_schema|retries|search|signing|sources|svix|text|x509)\/[\w/]+)\.ts$/;
 /** From the inside out: a file may import from its own room and from those before it. */
 const ROOMS: [name: string, files: RegExp][] = [
   ["lib", PURE_LIB],

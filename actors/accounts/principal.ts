@@ -5,8 +5,8 @@ import type { Scope } from "../../lib/store/rows/tenants.ts";
 import { holds, scopeOf } from "./reach.ts";
 
 export interface Principal {
-  /** Names it in audit rows, rate limits and CPU budgets: the id of an API key, or `outbox` for the relay. */
-  id: Id<"key"> | "outbox";
+  /** Names it in audit rows, rate limits and CPU budgets: the id of an API key or a source, or `outbox` for the relay. */
+  id: Id<"key"> | Id<"source"> | "outbox";
   /** The key that it stands for, from which audit rows take their actor. */
   key?: KeyRow;
   /** The tenants it reaches: all, a partner's, or one. */

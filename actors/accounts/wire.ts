@@ -1,5 +1,5 @@
 /** Builds the accounts' part of the system. Their other commands are functions that take the system itself. */
-import type { TenantId } from "../../lib/ids.ts";
+import type { SourceId, TenantId } from "../../lib/ids.ts";
 import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import type { By } from "../audit/actor.ts";
 import type { Pipeline } from "../delivery/wire_pipeline.ts";
@@ -8,6 +8,7 @@ import { deleteTenant } from "./deletion/delete_tenant.ts";
 import { EnvironmentCache } from "./imports/environments.ts";
 import { makeRoster } from "./roster.ts";
 import { makeTenantNames } from "./tenants/tenant_names.ts";
+import { sourceKeys } from "../../lib/store/rows/sources.ts";
 
 export function wireAccounts(d: Pipeline, owners: Owners, flushRejections: () => Promise<void>) {
   const { kv, now, ids, memoryBytes, eventsDays } = d, tenancy = { kv, committer: d.watched, now, ids };
@@ -16,7 +17,10 @@ export function wireAccounts(d: Pipeline, owners: Owners, flushRejections: () =>
   d.watched.onWrite(tenantKeys.tenants(), (write) => {
     if (write.op !== "set" || (write.value as TenantRow).svix_id !== undefined) environments.forget();
   });
+  d.watched.onWrite(sourceKeys.sources(), ({ key }) => d.sources.forget(key.at(-1) as SourceId));
   return {
+    /** Sources with their secrets. */
+    sources: d.sources,
     /** Where the imports from Svix are. */
     environments,
     /** Resolves when no other instance uses a tenant that it cached before now. */

@@ -9,6 +9,7 @@ import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import { isRecorded, type Result } from "./model/delivery.ts";
 import { isEarly } from "./attempts/early_retries.ts";
 import type { FlowObserver } from "./model/observer.ts";
+import { isExternal } from "../../lib/events/match.ts";
 
 type Succeeded = Extract<Result, { kind: "succeeded" }>;
 type Made = Extract<Result, { kind: "succeeded" | "failed" }>;
@@ -144,7 +145,7 @@ function attemptLines({ log, now, successesLogged }: ObserveDeps): (attempt: Att
 
 /** An application's own `message.received` is no mail. */
 const classOf = ({ item, event }: Succeeded["delivery"]): ReturnType<typeof eventClass> =>
-  event?.kind === "custom" ? "other" : eventClass(item.type);
+  event && isExternal(event) ? "other" : eventClass(item.type);
 
 /** From the event to the first success of its delivery. A replay is no first one. */
 function observeLatency(metrics: Metrics, { delivery, at, durationMs }: Succeeded): void {

@@ -21,6 +21,7 @@ import type { FlowObserver } from "./model/observer.ts";
 import { Heartbeat } from "./scheduling/heartbeat.ts";
 import { makeTransformer } from "./transform/transformer.ts";
 import { IncidentMonitor } from "./degradation/monitor.ts";
+import { SourceCache } from "./endpoints/source_cache.ts";
 
 export interface PipelineDeps extends CoreDeps {
   /** Which URLs may be dialled. */
@@ -104,6 +105,7 @@ function sharedByStages(core: Core, deps: PipelineDeps, observer: FlowObserver) 
     directory,
     windowOf,
     matcher: new Matcher({ timers, clock, cpu, pacer }),
+    sources: new SourceCache(core),
     secrets: makeSecrets(
       core.sealer.open,
       (endpoint_id) => observer.failed("secret", new Error("does not open"), { endpoint_id }),

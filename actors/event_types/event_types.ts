@@ -10,13 +10,13 @@ import { type Budget, UNBOUNDED } from "../../lib/runtime/budget.ts";
 import { readType, type StoredType } from "../../lib/store/events/type_row.ts";
 import { getAll } from "../../lib/store/kv.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
-import { type Scope, type ScopeName, scopeNamed } from "../../lib/store/rows/tenants.ts";
+import { type Scope, type ScopeName, scopeName, scopeNamed } from "../../lib/store/rows/tenants.ts";
 import { isReserved, unknownType } from "./catalogue.ts";
 import type { TypeDefinition } from "./custom_types.ts";
 import { type ListDeps, sourcesOf } from "./seen_types.ts";
 import { builtInUse } from "./built_in_names.ts";
 import { checkData } from "./check_data.ts";
-import { FirstUse, policyOf, type Sender } from "./first_use.ts";
+import { FirstUse, MAX_TYPES_BY_POLICY, policyOf, type Sender } from "./first_use.ts";
 import {
   deleteType,
   patchType,
@@ -62,6 +62,8 @@ export interface EventTypes extends TypeCheck {
   /** Whether an event of an unknown type registers that type: by a tenant's policy, else by `PM_UNKNOWN_TYPES`. */
   registersUnknown(scope: Scope): Promise<boolean>;
   sentBy(sender: Sender): RequestTypes;
+  /** Registers the type of an event that was accepted without a check, if there is room. It never fails. */
+  registerIfNew(sender: Sender, name: string, budget: Budget): Promise<void>;
   /** See `TypeCache.prefetch`. */
   prefetch(tenant: TenantId): void;
   /** See `putType`. */
@@ -197,6 +199,15 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
       return policy === undefined ? registersByDefault : policy === "register";
     },
     sentBy: (sender) => new SentTypes(sender),
+    async registerIfNew(sender, name, budget) {
+      try {
+        const whose = scopeName(sender.scope), own = await cache.namesOf(whose);
+        if (own.has(name) || own.size >= MAX_TYPES_BY_POLICY || await cache.find(whose, name, budget)) return;
+        await new FirstUse(d, sender, true).register(name);
+      } catch (error) {
+        if (!(error instanceof ApiError)) deps.failed?.(error);
+      }
+    },
     prefetch: (tenant) => cache.prefetch(tenant),
     check,
     checkExtras: extrasOf,

@@ -1,5 +1,5 @@
 /** The principal as the sender of events, for the types that it registers by their first use. */
-import type { Ids, PartnerId } from "../../lib/ids.ts";
+import { type Ids, parseId, type PartnerId } from "../../lib/ids.ts";
 import { partnerOf, type Principal } from "../accounts/principal.ts";
 import { auditWrites } from "../audit/write.ts";
 import type { Owners } from "../outbox/owner.ts";
@@ -19,6 +19,7 @@ export const senderOf = (d: SenderDeps, principal: Principal, registersTypes?: b
     const partner: PartnerId | null = tenant === null
       ? partnerOf(principal)
       : (await d.owners.tenantOf(tenant)).partner_id;
-    return auditWrites(d, { action: FIRST_USE_ACTION, by: principal, tenant, partner, subject });
+    const by = parseId("source", principal.id) === null ? principal : "service";
+    return auditWrites(d, { action: FIRST_USE_ACTION, by, tenant, partner, subject });
   },
 });

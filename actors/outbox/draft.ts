@@ -109,6 +109,7 @@ export class Draft implements Tx {
 
   async append(event: NewEvent): Promise<Appended> {
     const alias = event.event_id ?? event.id ?? null;
+    if (alias !== null && event.isUnseen) this.turn.assumeAbsent(eventKeys.eventAlias(alias, this.owner));
     const before = alias === null ? null : await this.appendedAs(alias);
     if (before !== null) return this.lastAppended = before;
     const full = event.always ? null : this.turn.deps.storage?.refusal(this.tenant);

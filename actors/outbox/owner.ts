@@ -18,7 +18,7 @@ import type { EventId, EventKey, GivenId, IdentityId, Ids, TenantId } from "../.
 import type { Key, KvKey } from "../../lib/store/key.ts";
 import { type Check, type KvEntryMaybe, MAX_MUTATIONS_PER_COMMIT } from "../../lib/store/kv.ts";
 import { orderKeys, type OrdersRow } from "../../lib/store/rows/order.ts";
-import { isNobody, ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
+import { isNumbered, ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import { deletionKeys, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { Cache, isUnexpired, MAX_ENTRIES } from "../../lib/runtime/cache.ts";
@@ -44,6 +44,8 @@ export interface NewEvent {
    * receiver sees it: another owner may give the same one (O4).
    */
   event_id?: GivenId | undefined;
+  /** The caller has just found no event under `event_id`. The commit checks that, in place of another read. */
+  isUnseen?: boolean;
   /** An id of ours that is computed from what happened. Receivers see it. Without an `event_id`, it counts as one. */
   id?: EventId | undefined;
   /** Its id has the shape of Svix's API (`messageIdOfKey`). */
@@ -188,7 +190,7 @@ interface Actor {
 const toMeta = ({ value, versionstamp }: KvEntryMaybe<number>): Meta => ({ seq: value ?? 0, versionstamp });
 
 const guardOf = ({ guard, unreplicated }: Known, owner: OwnerRef, meta: Meta): Check | null =>
-  guard ?? (meta.versionstamp === null || isNobody(owner) ? unreplicated : null);
+  guard ?? (meta.versionstamp === null || !isNumbered(owner) ? unreplicated : null);
 
 export function makeOwners(deps: OwnerDeps): Owners {
   const actors = new Map<string, Actor>();
@@ -315,9 +317,10 @@ export function makeOwners(deps: OwnerDeps): Owners {
     actor.meta ??= await loadMeta(actor);
     actor.expected = null;
     invariant(Number.isSafeInteger(actor.meta.seq), "O2");
-    const { owner, meta } = actor, lined = orders === null || actor.lined === ordersName || isNobody(owner);
+    const { owner, meta } = actor,
+      lined = orders === null || actor.lined === ordersName || !isNumbered(owner);
     const lines = lined ? [] : await newLines(deps.kv, orders, owner, meta);
-    const needsSlot = guardOf(known, owner, meta) !== null && !isNobody(owner);
+    const needsSlot = guardOf(known, owner, meta) !== null && isNumbered(owner);
     return new Turn(needsSlot ? guardedDeps : deps, owner, tenant, meta, lines);
   }
 
@@ -331,7 +334,7 @@ export function makeOwners(deps: OwnerDeps): Owners {
     if (reserved) actor.release = reserved.release;
     const meta = reserved ? toMeta(reserved.entry) : await (actor.expected ?? metaOf(owner));
     // Without this, sharing would end whenever conflicts were avoided for long enough.
-    if (committed !== null && meta.versionstamp !== committed.versionstamp && !isNobody(owner)) {
+    if (committed !== null && meta.versionstamp !== committed.versionstamp && isNumbered(owner)) {
       sharedUntil = deps.now() + SHARED_MS;
       // A failover may have lost that commit, and the lines that began with it (Q1).
       if (meta.seq <= committed.seq) actor.lined = "";
@@ -341,10 +344,10 @@ export function makeOwners(deps: OwnerDeps): Owners {
 
   const shouldReserve = ({ owner, release }: Actor): boolean =>
     deps.kv.reserve !== undefined && release === null && isUnexpired(sharedUntil, deps.now(), SHARED_MS) &&
-    !isNobody(owner);
+    isNumbered(owner);
 
   async function metaOf(owner: OwnerRef): Promise<Meta> {
-    if (isNobody(owner)) return { seq: 0, versionstamp: null };
+    if (!isNumbered(owner)) return { seq: 0, versionstamp: null };
     return toMeta(await deps.kv.get(ownerKeys.ownerMeta(owner)));
   }
 

@@ -17,7 +17,7 @@ import {
   setRow,
   type Write,
 } from "../../lib/store/kv.ts";
-import { isNobody, ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
+import { isNumbered, ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import type { Unit } from "../../lib/store/commit/committer.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
@@ -75,7 +75,7 @@ export class Turn {
   ) {
     if (lines.length > 0) ({ bytes: this.#bytes, keyBytes: this.#keyBytes } = measure([], lines));
     this.seq = meta.seq;
-    this.counts = !isNobody(owner);
+    this.counts = isNumbered(owner);
     this.#state = ownerKeys.ownerStates(owner);
   }
 
@@ -171,6 +171,14 @@ export class Turn {
     this.#reads.set(name, value);
     if (!this.#owns(key)) this.check({ key, versionstamp }, name);
     return value;
+  }
+
+  /** Counts as a read that found no row. */
+  assumeAbsent(key: KvKey): void {
+    const name = nameOf(key);
+    if (this.#reads.has(name)) return;
+    this.#reads.set(name, null);
+    this.check({ key, versionstamp: null }, name);
   }
 
   /** If two commands expect different versions of a row, both checks stay. The commit fails, and both run again. */

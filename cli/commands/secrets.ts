@@ -64,7 +64,7 @@ export const secretCommands: Command[] = [{
             lines.join("\n")
           }\n` +
             "Restore the key that encrypted them, or give each of these endpoints a new secret: " +
-            "pylota-webhooks endpoints rotate ID --overlap-hours 0. Then run this again.",
+            "pylota-webhooks endpoints rotate ID --overlap-hours 0. For a source, use sources rotate-url in the same way. Then run this again.",
       );
       return finished ? 0 : 1;
     }),

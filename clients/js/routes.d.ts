@@ -314,6 +314,8 @@ export interface Routes {
       svix_headers?: "true" | "false" | boolean;
       /** As an endpoint has it. Default: the last. */
       payload_version?: string;
+      /** As an endpoint has it, except that `signing_secret` replaces the provider's secret. */
+      source?: string;
     }): Promise<EventListenAnswer>;
     /** Explain an event: which endpoints receive it and why others do not, its attempts, what comes next. */
     trace(eventId: Id): Promise<EventTraceAnswer>;
@@ -481,6 +483,32 @@ export interface Routes {
     put(body: PayloadVersionPut): Promise<PayloadVersion>;
     /** Read the payload versions, and how many endpoints are on each. */
     get(): Promise<PayloadVersion>;
+  };
+  readonly sources: {
+    /** Create a source: a URL that verifies a provider's webhooks and appends them as the tenant's events. */
+    create(tenant: Id, body: SourceCreate, options?: CallOptions): Promise<Source>;
+    /** List a tenant's sources, newest first. */
+    listForTenant(tenant: Id, query?: {
+      /** The page size. Default: 25. */
+      limit?: number;
+      /** The `next_cursor` of the previous page. */
+      cursor?: string;
+    }): Pages<Source>;
+    /** List the sources of all tenants, newest first. */
+    list(query?: {
+      /** The page size. Default: 25. */
+      limit?: number;
+      /** The `next_cursor` of the previous page. */
+      cursor?: string;
+    }): Pages<Source>;
+    /** Read a source, with its URL. */
+    get(sourceId: Id): Promise<Source>;
+    /** Replace a source's secrets, or its `custom` format. Its endpoints follow from their next attempt. */
+    update(sourceId: Id, body?: SourceUpdate): Promise<Source>;
+    /** Delete a source that has no endpoints. Its events stay. */
+    delete(sourceId: Id): Promise<void>;
+    /** Give a source a new URL. */
+    rotateUrl(sourceId: Id, body?: SourceRotateUrl, options?: CallOptions): Promise<Source>;
   };
   readonly portalOptions: {
     /** Set what the portal does not offer, for the platform or for the calling key's partner. Each request replaces both lists. */
@@ -910,6 +938,8 @@ export type Webhook = {
   } | null;
   /** One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version. */
   payload_version?: string;
+  /** The name of its source. Absent: it has none. */
+  source?: string;
   /** Certificates of `tls` that have expired, or do within 30 days. Absent when there is none. */
   warnings?: Array<{
     path: string;
@@ -1415,6 +1445,33 @@ export type PayloadVersion = {
   endpoints: Record<string, number>;
 };
 
+export type Source = {
+  id: string;
+  tenant_id: string;
+  name: string;
+  provider: "stripe" | "github" | "shopify" | "slack" | "standard" | "custom";
+  custom: {
+    header: string;
+    value: string;
+    signs: string;
+    algorithm: "sha256" | "sha1" | "sha512";
+    timestamp_header: string | null;
+    id_header: string | null;
+    id_field: string | null;
+    type_header: string | null;
+    type_field: string | null;
+    forward_headers: Array<string>;
+  } | null;
+  /** The URL to give the provider. Keep it secret. It is a path until `PM_PUBLIC_URL` is set. Null: the key lacks `webhooks:manage`, or the master key does not decrypt it. */
+  url: string | null;
+  /** Null: only the current URL works. */
+  previous_url_expires_at: string | null;
+  /** With 0, every request gets 503. */
+  secret_count: number;
+  created_at: string;
+  updated_at: string;
+};
+
 export type PortalOption = {
   disabled_features: Array<string>;
   disabled_kinds: Array<string>;
@@ -1710,6 +1767,8 @@ export type WebhookCreateAnswer = {
   } | null;
   /** One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version. */
   payload_version?: string;
+  /** The name of its source. Absent: it has none. */
+  source?: string;
   /** Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, settings without effect or with a surprising one, and a `retry_schedule` that outlasts the tenant's events. All are saved as given. Also certificates of `tls` that expire. Absent when there is none. */
   warnings?: Array<{
     path: string;
@@ -2008,6 +2067,8 @@ export type WebhookCreate = {
   } | null;
   /** One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version. */
   payload_version?: string;
+  /** The name or id of a source of the same tenant. The endpoint gets only its events, with the provider's bytes, headers and signature, and `events` defaults to `*`. Needs a platform key. */
+  source?: string | null;
 };
 
 export type RecoveryCreateAnswer = {
@@ -2486,6 +2547,36 @@ export type AlertRecipientCreate = {
   addresses: Array<string>;
 };
 
+export type SourceCreate = {
+  /** Unique in the tenant. Its events have the type `{name}.{the provider's type}`. */
+  name: string;
+  provider: "stripe" | "github" | "shopify" | "slack" | "standard" | "custom";
+  /** The provider's signing secret, or two during a rotation. The first signs what is forwarded. Without one, requests get 503. Never shown. */
+  secrets?: Array<string>;
+  /** Required for the provider `custom`. */
+  custom?: {
+    /** The header that has the signature or the token. */
+    header: string;
+    /** An HMAC such as `sha256={hex}`, or a token such as `Bearer {secret}`. */
+    value: string;
+    /** What the HMAC is of: `{body}` or `{timestamp}.{body}`. */
+    signs?: string;
+    algorithm?: "sha256" | "sha1" | "sha512";
+    /** A header that has the Unix time alone. */
+    timestamp_header?: string | null;
+    /** Has the sender's id of the event. Without an id, each repeat is a new event. */
+    id_header?: string | null;
+    /** The same as a field of the body. With both, their values are joined. */
+    id_field?: string | null;
+    /** Has the event's type. */
+    type_header?: string | null;
+    /** The same as a field of the body. With both, their values are joined. */
+    type_field?: string | null;
+    /** Further headers to store with each event and to forward. */
+    forward_headers?: Array<string>;
+  };
+};
+
 export type TenantPut = {
   name?: string;
   /** Its id in the Svix that it is imported from. It names the tenant like `external_id`, and never changes. */
@@ -2826,6 +2917,8 @@ export type WebhookListForAllItem = {
   } | null;
   /** One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version. */
   payload_version?: string;
+  /** The name of its source. Absent: it has none. */
+  source?: string;
   /** Certificates of `tls` that have expired, or do within 30 days. Absent when there is none. */
   warnings?: Array<{
     path: string;
@@ -3112,6 +3205,8 @@ export type WebhookUpdate = {
   } | null;
   /** One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version. */
   payload_version?: string;
+  /** The name or id of a source of the same tenant. The endpoint gets only its events, with the provider's bytes, headers and signature, and `events` defaults to `*`. Needs a platform key. */
+  source?: string | null;
 };
 
 export type WebhookUpdateAnswer = {
@@ -3252,6 +3347,8 @@ export type WebhookUpdateAnswer = {
   } | null;
   /** One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version. */
   payload_version?: string;
+  /** The name of its source. Absent: it has none. */
+  source?: string;
   /** Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, settings without effect or with a surprising one, and a `retry_schedule` that outlasts the tenant's events. All are saved as given. Also certificates of `tls` that expire. Absent when there is none. */
   warnings?: Array<{
     path: string;
@@ -3521,6 +3618,8 @@ export type WebhookRotateSecretAnswer = {
   } | null;
   /** One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version. */
   payload_version?: string;
+  /** The name of its source. Absent: it has none. */
+  source?: string;
   /** What a rotation during an overlap did, and certificates of `tls` that expire. Absent when there is none. */
   warnings?: Array<{
     path: string;
@@ -4188,7 +4287,7 @@ export type EventSearchItem = {
   type: string;
   tenant_id: string | null;
   identity_id: string | null;
-  owner_kind: "mailbox" | "domain" | "job" | "custom" | "platform";
+  owner_kind: "mailbox" | "domain" | "job" | "custom" | "platform" | "source";
   /** Null: the event has no owner, and so no order. */
   owner_id: string | null;
   sequence: number | null;
@@ -4301,7 +4400,7 @@ export type EventListItem = {
   type: string;
   tenant_id: string | null;
   identity_id: string | null;
-  owner_kind: "mailbox" | "domain" | "job" | "custom" | "platform";
+  owner_kind: "mailbox" | "domain" | "job" | "custom" | "platform" | "source";
   /** Null: the event has no owner, and so no order. */
   owner_id: string | null;
   sequence: number | null;
@@ -4362,6 +4461,8 @@ export type EventListenAnswer = {
     type: string;
     headers: Record<string, string>;
     body: string;
+    /** Replaces `body` if that is not UTF-8. */
+    body_base64?: string;
   }>;
   after: string;
   /** Verifies the requests: `whsec_…`. */
@@ -4402,6 +4503,7 @@ export type EventTraceAnswer = {
       | "identity_filter"
       | "tenant_policy"
       | "channels"
+      | "source"
       | "filter"
       | "created_after_event"
       | "changed_since"
@@ -4550,7 +4652,7 @@ export type RejectedEvent = {
   first_at: string;
   /** Above 1, the entry stands for repeats of one error since `first_at`, and has the ids of the latest. */
   count: number;
-  /** The API key that sent it. Null: the outbox relay inside the service. */
+  /** The API key that sent it, or the source that received it. Null: the outbox relay inside the service. */
   key_id: string | null;
   /** Such as `/v1/events/batch`. Null: the outbox relay inside the service. */
   route: string | null;
@@ -4845,6 +4947,38 @@ export type PayloadVersionPut = {
   versions: Array<string>;
   /** Removes versions that are in use. Their endpoints move to the next later version. */
   force?: boolean;
+};
+
+export type SourceUpdate = {
+  /** The provider's signing secret, or two during a rotation. The first signs what is forwarded. Without one, requests get 503. Never shown. */
+  secrets?: Array<string>;
+  /** Required for the provider `custom`. */
+  custom?: {
+    /** The header that has the signature or the token. */
+    header: string;
+    /** An HMAC such as `sha256={hex}`, or a token such as `Bearer {secret}`. */
+    value: string;
+    /** What the HMAC is of: `{body}` or `{timestamp}.{body}`. */
+    signs?: string;
+    algorithm?: "sha256" | "sha1" | "sha512";
+    /** A header that has the Unix time alone. */
+    timestamp_header?: string | null;
+    /** Has the sender's id of the event. Without an id, each repeat is a new event. */
+    id_header?: string | null;
+    /** The same as a field of the body. With both, their values are joined. */
+    id_field?: string | null;
+    /** Has the event's type. */
+    type_header?: string | null;
+    /** The same as a field of the body. With both, their values are joined. */
+    type_field?: string | null;
+    /** Further headers to store with each event and to forward. */
+    forward_headers?: Array<string>;
+  };
+};
+
+export type SourceRotateUrl = {
+  /** How long the current URL still works. Any earlier one ends at once. */
+  overlap_hours?: number;
 };
 
 export type PortalOptionPut = {

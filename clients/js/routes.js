@@ -164,6 +164,17 @@ export const routesOf = ({ call, list }) => ({
     put: (body) => call("PUT", ["v1", "payload-versions"], { body }),
     get: () => call("GET", ["v1", "payload-versions"]),
   },
+  sources: {
+    create: (tenant, body, options) =>
+      call("POST", ["v1", "tenants", tenant, "sources"], { body, ...options }),
+    listForTenant: (tenant, query) => list(["v1", "tenants", tenant, "sources"], query),
+    list: (query) => list(["v1", "sources"], query),
+    get: (sourceId) => call("GET", ["v1", "sources", sourceId]),
+    update: (sourceId, body) => call("PATCH", ["v1", "sources", sourceId], { body }),
+    delete: (sourceId) => call("DELETE", ["v1", "sources", sourceId]),
+    rotateUrl: (sourceId, body, options) =>
+      call("POST", ["v1", "sources", sourceId, "rotate-url"], { body, ...options }),
+  },
   portalOptions: {
     put: (body) => call("PUT", ["v1", "portal-options"], { body }),
     get: () => call("GET", ["v1", "portal-options"]),

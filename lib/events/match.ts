@@ -3,7 +3,7 @@
  * outside its scope (S1). Where these rules say yes, the endpoint's filter is left to judge the event's data
  * (`actors/delivery/matching/matcher.ts`).
  */
-import type { EndpointId, EventSource, IdentityId, PartnerId, TenantId } from "../ids.ts";
+import type { EndpointId, EventSource, IdentityId, PartnerId, SourceId, TenantId } from "../ids.ts";
 import { isFamily } from "./type_names.ts";
 
 export { isFamily };
@@ -50,6 +50,16 @@ export const SERVICE_TYPES: ReadonlySet<string> = new Set([
 export const isServiceEvent = ({ kind, type }: Pick<MatchEvent, "kind" | "type">): boolean =>
   kind === "platform" && SERVICE_TYPES.has(type);
 
+/** An application can choose an event's type and owner, but not its kind (S2). */
+export const isFromSource = (
+  { kind, owner }: Pick<MatchEvent, "kind" | "owner">,
+  source: SourceId,
+): boolean => kind === "source" && owner === source;
+
+/** Whether an application or a provider sent the event, so that its type and its payload are theirs. */
+export const isExternal = ({ kind }: Pick<MatchEvent, "kind">): boolean =>
+  kind === "custom" || kind === "source";
+
 /** What matching needs of an event. `about` is the endpoint that one of `ENDPOINT_EVENTS` is about. */
 export interface MatchEvent {
   type: string;
@@ -58,6 +68,7 @@ export interface MatchEvent {
   identity: IdentityId | null;
   about: EndpointId | null;
   kind?: EventSource;
+  owner?: string;
   /** Absent: it has none. */
   channels?: readonly string[] | undefined;
 }
@@ -70,6 +81,7 @@ export interface MatchEndpoint {
   events: readonly string[];
   identity_ids: readonly IdentityId[] | null;
   channels?: readonly string[] | undefined;
+  source?: { id: SourceId } | undefined;
   /** False: its tenant's policy has `endpoint_events: false`. */
   service_events?: false;
   enabled: boolean;
@@ -87,6 +99,7 @@ export const MISMATCHES = [
   "identity_filter",
   "tenant_policy",
   "channels",
+  "source",
 ] as const;
 export type Mismatch = typeof MISMATCHES[number];
 
@@ -108,6 +121,7 @@ export function filtered(event: MatchEvent, endpoint: MatchEndpoint): Mismatch |
   if (!inScope(event, endpoint)) return "other_scope";
   if (event.about === endpoint.id) return "about_itself";
   if (endpoint.service_events === false && isServiceEvent(event)) return "tenant_policy";
+  if (endpoint.source !== undefined && !isFromSource(event, endpoint.source.id)) return "source";
   const isSubscribed = endpoint.events[0] === "*"
     ? !isOptIn(event)
     : takes(endpoint.events, event.type) && !imitatesOptIn(event, endpoint);

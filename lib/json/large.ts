@@ -109,5 +109,5 @@ export async function parsePayload({ text, cuts }: UnparsedJson, run: Run): Prom
 }
 
 /** Only a few long tokens can make a piece longer, and a megabyte of those takes milliseconds. */
-const pieceMs = (text: string): number => readingMs(Math.min(text.length, PIECE_CHARS));
+export const pieceMs = (text: string): number => readingMs(Math.min(text.length, PIECE_CHARS));
 invariant(readingMs(PIECE_CHARS) <= QUICK_MS, "L1 (a piece of JSON is never interrupted and begun again)");

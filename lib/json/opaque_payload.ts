@@ -9,7 +9,7 @@ import { JsonText, validatePiece } from "./json.ts";
 import { readLargeJson, type Run } from "./large.ts";
 import type { PayloadPlace } from "./reader/payloads.ts";
 import { afterString } from "./reader/tokens.ts";
-import { MAX_JSON_DEPTH, PIECE_CHARS, Validator } from "./reader/validator.ts";
+import { MAX_JSON_DEPTH, type MemberListener, PIECE_CHARS, Validator } from "./reader/validator.ts";
 
 const MAX_OPAQUE_DEPTH = 1_000;
 
@@ -28,6 +28,14 @@ async function withoutSurrogates(text: string, run: Run): Promise<string> {
   }
   return copy;
 }
+
+/** A validator that checks only the grammar. */
+export const grammarValidator = async (
+  text: string,
+  listener: MemberListener,
+  run: Run,
+): Promise<Validator> =>
+  new Validator(await withoutSurrogates(text, run), MAX_JSON_DEPTH - MAX_OPAQUE_DEPTH, listener, ANY_KEYS);
 
 /** `readLargeJson`, with a second pass over a refused text where the place allows an opaque payload. */
 export const readWithPayloads: typeof readLargeJson = (text, run, newRun = () => run, place) => {
@@ -50,8 +58,7 @@ async function readWithOpaquePayload(sent: string, run: Run, place: PayloadPlace
     if (isPayload && to === 0) [from, to] = [valueAt, valueEnd];
   };
   try {
-    const copy = await withoutSurrogates(text, run), listener = { level: place.level, found };
-    const validator = new Validator(copy, MAX_JSON_DEPTH - MAX_OPAQUE_DEPTH, listener, ANY_KEYS);
+    const validator = await grammarValidator(text, { level: place.level, found }, run);
     while (await run(QUICK_MS, () => validatePiece(validator) !== null));
     if (to === 0) return null;
     const { value } = await readLargeJson(`${text.slice(0, from)}{}${text.slice(to)}`, run);

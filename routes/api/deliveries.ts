@@ -41,6 +41,7 @@ import { deliveryFilters, listDeliveries } from "./endpoints/list_deliveries.ts"
 import { rankAt, VERSION_HEADER, versionName, versionNamed } from "../../lib/events/payload_versions.ts";
 import { readVersions } from "../../lib/store/events/version_list.ts";
 import { readSentEvent } from "./endpoints/sent_event.ts";
+import { addSvixHeaders } from "../../actors/delivery/model/request_format.ts";
 
 const params = { webhook_id: idOf("endpoint") };
 const queued = z.object({ queued: z.int() });
@@ -191,6 +192,9 @@ export const deliveryRoutes: Route<Needs>[] = [
       if (shown.request && sent) {
         const spellings = [...shown.request.header_spellings ?? [], ...sent.spellings];
         shown.request.headers = { ...sent.headers, ...shown.request.headers };
+        if (sent.providerId) {
+          addSvixHeaders(Object.assign(shown.request.headers, { "webhook-id": sent.providerId }));
+        }
         if (spellings.length > 0) shown.request.header_spellings = spellings;
       }
       const payload_version = sent?.version ?? shown.request?.headers[VERSION_HEADER];

@@ -13,6 +13,9 @@ import { requestFormat } from "../../actors/accounts/endpoints/settings/request_
 import type { Listener } from "../../actors/delivery/listeners/listeners.ts";
 import { type Route, route, type Uses } from "../server/table.ts";
 import { versionName, versionNamed } from "../../lib/events/payload_versions.ts";
+import { sourceRef } from "../../actors/accounts/endpoints/settings/source.ts";
+import { sourceNamed } from "../../actors/accounts/sources/read.ts";
+import { foreignTypes } from "../../actors/accounts/sources/endpoint_rules.ts";
 
 /** The longest place names a hundred events. */
 const MAX_AFTER = 4_096;
@@ -50,10 +53,18 @@ export const listenRoutes: Route<TypeDeps & Uses<"guard" | "listeners" | "versio
       payload_version: versionName.optional().meta({
         description: "As an endpoint has it. Default: the last.",
       }),
+      source: sourceRef.optional().meta({
+        description: "As an endpoint has it, except that `signing_secret` replaces the provider's secret.",
+      }),
     },
     response: z.object({
       requests: z.array(
-        z.object({ type: z.string(), headers: z.record(z.string(), z.string()), body: z.string() }),
+        z.object({
+          type: z.string(),
+          headers: z.record(z.string(), z.string()),
+          body: z.string(),
+          body_base64: z.string().optional().meta({ description: "Replaces `body` if that is not UTF-8." }),
+        }),
       ),
       after: z.string(),
       signing_secret: z.string().meta({ description: "Verifies the requests: `whsec_…`." }),
@@ -69,10 +80,19 @@ export const listenRoutes: Route<TypeDeps & Uses<"guard" | "listeners" | "versio
       }
       const tenant = await tenantInReach(services.kv, named as TenantId, key);
       const events = query.events.split(",");
+      const source = query.source
+        ? (await sourceNamed(services.kv, tenant.id, query.source)).value
+        : undefined;
+      if (source && query.body === "envelope") {
+        throw invalidRequest([{ path: "body", message: "cannot be combined with source" }]);
+      }
       // As an endpoint's types are judged when it is made. Later questions are asked by a program.
       if (query.after === undefined) {
         const scope = { level: "tenant", tenant: tenant.id } as const;
-        const errors = await checkSubscriptions(services, scope, events, [], budget);
+        const errors = source ? foreignTypes(source.name, events) : [];
+        if (errors.length === 0) {
+          errors.push(...await checkSubscriptions(services, scope, events, [], budget));
+        }
         if (errors.length > 0) throw invalidRequest(errors);
       }
       const defaults = tenant.policy.endpoint_defaults;
@@ -85,10 +105,11 @@ export const listenRoutes: Route<TypeDeps & Uses<"guard" | "listeners" | "versio
         channels: query.channels?.split(","),
         identity: key.identity_id,
         format: {
-          ...(query.body ?? defaults?.body) === "data" && { body: "data" },
+          ...(source || (query.body ?? defaults?.body) === "data") && { body: "data" },
           ...(query.svix_headers ?? String(defaults?.svix_headers)) === "true" && { svix_headers: true },
         },
         version: wanted ? versionNamed(listed, wanted) : listed.at(-1),
+        source,
         serviceEvents: tenant.policy.endpoint_events,
       };
       return { body: await services.listeners.hear(listener, query.after ?? null) };

@@ -66,17 +66,12 @@ export async function readBody(
     arrived,
   }: Reading,
 ): Promise<Body> {
-  const declared = Number(request.headers.get("content-length") ?? "0");
-  if (declared > most) throw tooLarge(most);
+  if (declaredBytes(request) > most) throw tooLarge(most);
   const type = mediaType(request);
   const accepted = alwaysJson || type === "application/json" || raw.includes(type);
   // A wrong type is refused before the body is read. A missing type is only wrong when there is a body.
   if (!accepted && type !== "") throw unsupported(raw);
-  const { body } = request;
-  const reserve = room && (() => room.reserve(declared > SMALL_BODY_BYTES ? declared : most));
-  const bytes = body instanceof Uint8Array ? body : await readBytes(body, timers, deadlineMs, most, reserve);
-  if (bytes.length > most) throw tooLarge(most);
-  if (reserve !== undefined && bytes === body && bytes.length > SMALL_BODY_BYTES) await reserve();
+  const bytes = await readWhole(request, { timers, deadlineMs, most, room });
   await arrived?.(bytes.length);
   if (bytes.length === 0) return { bytes, json: null, raw: raw.includes(type) };
   if (!accepted) throw unsupported(raw);
@@ -88,6 +83,22 @@ export async function readBody(
     return { bytes, ...await readItems(text, items, inPieces, newRun, payloads), raw: false };
   }
   return { bytes, json: await readWithPayloads(text, inPieces, newRun, payloads), raw: false };
+}
+
+const declaredBytes = ({ headers }: PlainRequest): number => Number(headers.get("content-length") ?? "0");
+
+/** The bytes of a body of any type and encoding. */
+export async function readWhole(
+  request: PlainRequest,
+  { timers, deadlineMs, most, room }: Pick<Reading, "timers" | "deadlineMs" | "room"> & { most: number },
+): Promise<Uint8Array<ArrayBuffer>> {
+  const { body } = request, declared = declaredBytes(request);
+  if (declared > most) throw tooLarge(most);
+  const reserve = room && (() => room.reserve(declared > SMALL_BODY_BYTES ? declared : most));
+  const bytes = body instanceof Uint8Array ? body : await readBytes(body, timers, deadlineMs, most, reserve);
+  if (bytes.length > most) throw tooLarge(most);
+  if (reserve !== undefined && bytes === body && bytes.length > SMALL_BODY_BYTES) await reserve();
+  return bytes;
 }
 
 /** The bare media type in lower case; "" when there is none. Refuses any Content-Encoding. */

@@ -19,7 +19,7 @@ import { type Call, contextOf, receive, type Received, senderOf } from "./stages
 import { render } from "./stages/render.ts";
 import type { AnyResponse, PlainRequest } from "../../lib/listen/plain_messages.ts";
 
-const HASHED_BYTES_PER_MS = 250_000;
+export const HASHED_BYTES_PER_MS = 250_000;
 /** A dialect does not compare bodies, so a repeat gets the first response also when its own body is refused. */
 const BODY_REFUSALS = new Set<ApiErrorCode>([
   "invalid_request",

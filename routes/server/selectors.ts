@@ -68,6 +68,7 @@ const LEFT_OUT_BY: { [rule in Mismatch]?: string } = {
   channels: "channels",
   event_type: "event types",
   identity_filter: "identities",
+  source: "source settings",
 };
 
 /**

@@ -52,6 +52,8 @@ export interface RouteConfig {
   publicUrl?: PublicUrl | undefined;
   /** What precedes `/console` in an absolute link: `https://example.com/hooks`. Null: the settings do not say. */
   consoleUrl: string | null;
+  /** The same for the API and the URLs of sources. */
+  apiUrl?: string | null;
   /** How deliveries leave: `socket` (pinned address) or `fetch` (the fall-back). Shown by `/health`. */
   transport: "socket" | "fetch";
   /** `PM_EGRESS_ADDRESSES`. Shown in the console and the portal. */

@@ -11,7 +11,7 @@ import { settingList } from "../endpoints/settings/all.ts";
 
 /** `auth.username` is not among them: it may be an API key. */
 const PUBLIC_FIELDS =
-  `url events integration external_id metadata.* svix_id svix_version identity_ids channels filter description
+  `url events integration external_id metadata.* svix_id svix_version identity_ids channels filter description source
   max_per_second ordering on_dead retry_schedule timeout_seconds success_statuses body signature_versions payload_version
   transformation.version tls.client_certificate tls.ca auth.type auth.token_url auth.client_id auth.scopes auth.audience
   legacy_signature.header legacy_signature.algorithm legacy_signature.timestamp_header

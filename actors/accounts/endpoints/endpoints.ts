@@ -39,6 +39,7 @@ import { incidentKeys } from "../../../lib/store/rows/incidents.ts";
 import { troubleKeys, UNEXPLAINED } from "../../../lib/store/rows/troubles.ts";
 import { withRequestChange } from "./request_changes.ts";
 import type { PlannedVersions } from "../../../lib/store/events/version_list.ts";
+import { demandOriginalBody, demandPlatformKey } from "../sources/endpoint_rules.ts";
 
 export type { EndpointPatch };
 export type By = Author | null;
@@ -71,7 +72,7 @@ export async function createEndpoint(
   const input = resolveNewUrl(given), edit = { d, scope, by, budget, input };
   const values = await checkSettings(input, edit);
   // The tenant's defaults are for receivers of webhooks.
-  const defaults = input.integration || input.destination
+  const defaults = input.integration || input.destination || input.source
     ? {}
     : { ...(await policyOfScope(d.kv, scope))?.endpoint_defaults, ...given.defaults };
   for (const [name, value] of Object.entries(defaults)) values[name as keyof typeof values] ??= value;
@@ -239,6 +240,8 @@ export async function changed(
   row: EndpointRow,
   entry: Pick<AuditEntry, "action" | "by" | "before" | "changes">,
 ): Promise<Write[]> {
+  if (old.source) demandPlatformKey(entry.by);
+  if (row.source) demandOriginalBody(row);
   const changes = [
     ...await endpointChanges(d.sealer, old, row, entry.action === CREATED),
     ...entry.changes ?? [],

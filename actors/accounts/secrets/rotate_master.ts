@@ -1,5 +1,5 @@
 /**
- * `pylota-webhooks secrets rotate-master`: seals every sealed value of every endpoint again under the next master key.
+ * `pylota-webhooks secrets rotate-master`: seals every sealed value of every endpoint and source again under the next master key.
  * Stored responses follow. After that, the old key opens nothing any more.
  *
  * - A killed run can go on where it was: each commit holds the rows and how far the run has come.
@@ -9,7 +9,7 @@
  *   meanwhile is found, too.
  */
 import { ApiError } from "../../../lib/errors.ts";
-import type { EndpointId, Ids } from "../../../lib/ids.ts";
+import type { EndpointId, Ids, SourceId } from "../../../lib/ids.ts";
 import { after, within } from "../../../lib/store/key.ts";
 import { getAll, LEAST_CHECKS_PER_COMMIT, setRow, type Write } from "../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
@@ -20,6 +20,8 @@ import { change } from "../../../lib/store/commit/change.ts";
 import { auditWrites } from "../../audit/write.ts";
 import { SEALED_COLUMNS, type SealedColumn, secretAad } from "../../delivery/endpoints/secrets.ts";
 import { resealResponses } from "../../delivery/attempts/responses/reseal.ts";
+import { sourceKeys } from "../../../lib/store/rows/sources.ts";
+import { sourceAad } from "../../delivery/endpoints/source_cache.ts";
 
 export interface RotateDeps extends CommitDeps {
   ids: Ids;
@@ -40,8 +42,8 @@ export interface Progress {
 
 /** A value nobody can open any more; it stays as it is. */
 export interface Unopenable {
-  endpoint: EndpointId;
-  column: SealedColumn;
+  endpoint: EndpointId | SourceId;
+  column: SealedColumn | "secrets_enc";
   code: string;
 }
 
@@ -69,6 +71,7 @@ export async function rotateMaster(d: RotateDeps): Promise<Rotated> {
     done.endpoints = 0;
     done.unopenable = [];
     await onePass(d, from, done);
+    await resealSources(d, done);
     // Only a whole pass that found nothing ends the run. One that began in the middle saw only a part.
     if (from === null && done.resealed === before) break;
     if (pass === MAX_PASSES) throw keepsAppearing();
@@ -146,6 +149,25 @@ async function resealRow(d: RotateDeps, row: EndpointRow, unopenable: Unopenable
     }
   }
   return resealed;
+}
+
+async function resealSources(d: RotateDeps, done: Rotated): Promise<void> {
+  for await (const { key, value: row, versionstamp } of d.kv.list({ prefix: sourceKeys.sources() })) {
+    if (d.sealer.isCurrent(row.secrets_enc)) continue;
+    try {
+      const aad = sourceAad(row.id),
+        secrets_enc = await d.sealer.seal(await d.sealer.open(row.secrets_enc, aad), aad);
+      // After a conflict, the next pass finds the row again.
+      await d.committer.commit({
+        checks: [{ key, versionstamp }],
+        writes: [setRow(key, { ...row, secrets_enc })],
+      });
+      done.resealed++;
+    } catch (error) {
+      if (!(error instanceof SealError)) throw error;
+      done.unopenable.push({ endpoint: row.id, column: "secrets_enc", code: error.code });
+    }
+  }
 }
 
 const keepsAppearing = () =>

@@ -19,6 +19,7 @@ import { nearestPattern } from "./nearest_pattern.ts";
 import { familiesOf, isFamily, typePatternProblem } from "../../../lib/events/type_names.ts";
 import { type Catalogue, unknownType } from "../../event_types/catalogue.ts";
 import type { EventTypes } from "../../event_types/event_types.ts";
+import { sourceNames } from "../sources/read.ts";
 
 export interface TypeDeps {
   kv: Kv;
@@ -90,6 +91,9 @@ async function unknownOf(
   if (scope.level === "tenant") {
     const found = await d.eventTypes.registered(scope.tenant, open.filter((name) => !isFamily(name)));
     open = open.filter((name) => !found.has(name));
+    // A source's types are registered by their first events.
+    const sources = open.length > 0 ? await sourceNames(d.kv, scope.tenant) : null;
+    open = open.filter((name) => !sources!.has(/^(.*?)\../.exec(name)?.[1] ?? ""));
     if (!open.some(isFamily)) return new Set(open);
   }
   const own = [...await d.eventTypes.names(scopeName(scope))];

@@ -112,8 +112,10 @@ export class ProgressReader {
       if (open.byEndpoint.get(endpoint.id)!.has(key)) return true;
       if (open.complete && !open.unrouted.has(key)) return false;
     }
-    const { type, tenant, partner, identity, channels, kind } = row;
-    if (filtered({ type, tenant, partner, identity, channels, kind, about: null }, endpoint) !== null) {
+    const { type, tenant, partner, identity, channels, kind, owner } = row;
+    if (
+      filtered({ type, tenant, partner, identity, channels, kind, owner, about: null }, endpoint) !== null
+    ) {
       return false;
     }
     // Only its payload says which endpoint one of the service's own events is about.

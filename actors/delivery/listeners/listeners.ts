@@ -4,6 +4,7 @@
  *
  * Nothing is stored of a listener. It keeps its place itself (`place.ts`), and its secret follows from who it is.
  */
+import { Buffer } from "node:buffer";
 import { createHmac } from "node:crypto";
 import { typeSent } from "../../../lib/events/bare_body.ts";
 import { ApiError } from "../../../lib/errors.ts";
@@ -32,6 +33,10 @@ import { inVersion } from "../../../lib/events/payload_versions.ts";
 import { ownHeadersOf } from "../model/event_request.ts";
 import type { PayloadVersion } from "../../../lib/store/rows/payload_versions.ts";
 import { payloadBytes } from "../../../lib/store/events/payload/extras.ts";
+import { addProviderHeaders, forwardedOf, originalOf } from "../model/forwarded_request.ts";
+import { ProviderKeys } from "../../../lib/sources/provider_keys.ts";
+import { providerOf } from "../../../lib/sources/providers.ts";
+import type { SourceRow } from "../../../lib/store/rows/sources.ts";
 
 export interface Listener {
   tenant: TenantId;
@@ -46,6 +51,8 @@ export interface Listener {
   format?: Format;
   /** Absent: the installation has none. */
   version?: PayloadVersion | undefined;
+  /** It gets only this source's events, signed in the provider's format with the listener's own secret. */
+  source?: SourceRow | undefined;
   /** The tenant's `policy.endpoint_events`. */
   serviceEvents?: boolean | undefined;
 }
@@ -55,6 +62,8 @@ export interface ListenedRequest {
   type: string;
   headers: Record<string, string>;
   body: string;
+  /** Replaces `body` where a provider's bytes are not UTF-8. */
+  body_base64?: string;
 }
 
 export interface Heard {
@@ -172,6 +181,7 @@ export class Listeners {
         const event = events.get(key);
         if (!event?.body || deleted.has(key)) continue; // erased
         if (listener.serviceEvents === false && isServiceEvent(event)) continue;
+        if (listener.source && !originalOf(event, listener.source)) continue;
         requests.push(this.#requestOf(event, listener, sign));
         bytes += payloadBytes(event);
       }
@@ -179,11 +189,16 @@ export class Listeners {
     return { requests, place: advance(place, passed, all, now()), all };
   }
 
-  #requestOf(event: StoredEvent, { format = {}, version }: Listener, sign: Signer): ListenedRequest {
-    const { signingTime, userAgent } = this.d;
-    const body = bodyFor(format, inVersion(event, version?.rank ?? Infinity));
-    const headers = headersOf({ id: event.id, body }, [sign], signingTime(), userAgent);
+  #requestOf(event: StoredEvent, listener: Listener, sign: Signer): ListenedRequest {
+    const { format = {}, version, source } = listener,
+      at = this.d.signingTime(),
+      original = originalOf(event, source);
+    const keys = source && new ProviderKeys(providerOf(source), [formatSecret(this.#secretOf(listener))]);
+    const forwarded = original && forwardedOf(event, original, keys!, at);
+    const body = forwarded?.body ?? bodyFor(format, inVersion(event, version?.rank ?? Infinity));
+    const headers = headersOf({ id: original?.id ?? event.id, body }, [sign], at, this.d.userAgent);
     addFormatHeaders(headers, format, event);
+    if (forwarded) addProviderHeaders(headers, forwarded);
     return {
       type: typeSent(event),
       // A test has the version of the endpoint that it was for.
@@ -191,6 +206,7 @@ export class Listeners {
         ? headers
         : { ...ownHeadersOf({ ...event, version: version?.name }), ...headers },
       body: new TextDecoder("utf-8", { ignoreBOM: true }).decode(body),
+      ...original?.base64 && { body: "", body_base64: Buffer.from(body).toString("base64") },
     };
   }
 
@@ -200,7 +216,8 @@ export class Listeners {
 }
 
 /** As an endpoint of the tenant with these settings would. Tests of any endpoint are for who listens, too. */
-function wants({ tenant, events, channels, identity }: Listener, entry: IndexEntry): boolean {
+function wants({ tenant, events, channels, identity, source }: Listener, entry: IndexEntry): boolean {
+  if (source && entry.owner !== source.id) return false;
   if (entry.type === "webhook.test") return identity === null;
   const event = { ...entry, tenant, partner: null, about: null };
   return filtered(event, {

@@ -22,6 +22,7 @@ import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
 import type { Tx } from "../../outbox/owner.ts";
 import type { Delivery } from "../model/delivery.ts";
 import type { Target } from "../model/target.ts";
+import { isExternal } from "../../../lib/events/match.ts";
 
 /** Part of the command that deletes an owner. */
 export function deleteEvents(tx: Tx, owner = tx.owner): void {
@@ -55,7 +56,7 @@ const newestErased = new WeakMap<Target, string>();
 
 /** False if the row is already known, and rules it out. */
 const mayBeAnnounced = ({ kind, key }: StoredEvent, target: Target): boolean =>
-  kind === "custom" && key <= (newestErased.get(target) ?? key);
+  isExternal({ kind }) && key <= (newestErased.get(target) ?? key);
 
 const mayBeErased = ({ kind }: StoredEvent): boolean => kind === "mailbox";
 

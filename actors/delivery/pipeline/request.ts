@@ -26,12 +26,17 @@ import type { Output } from "../transform/made.ts";
 import { CHALLENGE_HEADER, CHALLENGE_RESPONSE_HEADER } from "../../../lib/signing/challenge.ts";
 import { type EventForEndpoint, eventHeadersFor } from "../model/event_request.ts";
 import { normalHeaders, spellingsOf } from "../../../lib/http/endpoint_headers.ts";
+import { addProviderHeaders, forwardedOf, originalOf } from "../model/forwarded_request.ts";
+import type { SourceCache } from "../endpoints/source_cache.ts";
+import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
+import { signatureHeadersOf } from "../../../lib/sources/providers.ts";
 
 export interface RequestDeps {
   kv: Kv;
   signingTime(): number;
   directory: Directory;
   secrets: Secrets;
+  sources: Pick<SourceCache, "get">;
   /** The guarded client: it judges, resolves, judges again and dials the judged address. */
   http: Pick<GuardedHttp, "send">;
   /** The same, for an endpoint with credentials. */
@@ -61,7 +66,7 @@ export type Requested = Sent & { exchange?: Kept };
  */
 export async function request(
   target: Target,
-  event: Attempt["event"] & Payload & Pick<EventForEndpoint, "extras" | "version">,
+  event: Attempt["event"] & Payload & Partial<Pick<EventForEndpoint, "kind" | "extras" | "version">>,
   at: number,
   d: RequestDeps,
   { wanted = () => true, test = false, output = null, challenge, run = 1 }: How = {},
@@ -70,21 +75,29 @@ export async function request(
   if (secrets === null) return "secret_unavailable";
   const tls = target.row.tls === undefined ? undefined : await identityOf(d.kv, target.row, secrets, at);
   if (tls === null) return { outcome: { kind: "ours", reason: "certificates_unreadable" }, durationMs: 0 };
-  const body = output?.body ?? bodyFor(target.row, event);
+  const original = originalOf(event, target.row.source);
+  const keys = original && (await d.sources.get(target.row.source!.id).catch(skipDamaged))?.keys;
+  if (original && !keys) return "secret_unavailable";
   const signedAt = d.signingTime();
+  const forwarded = keys && forwardedOf(event, original, keys, signedAt);
+  const body = forwarded?.body ?? output?.body ?? bodyFor(target.row, event);
   const kind = kindOf(target.row);
-  const own = secrets.legacy === null
-    ? secrets.headers
-    : { ...secrets.headers, ...secrets.legacy(Math.floor(signedAt / 1_000), body) };
+  const own = secrets.legacy === null && !forwarded ? secrets.headers : {
+    ...secrets.headers,
+    ...secrets.legacy?.(Math.floor(signedAt / 1_000), body),
+    ...forwarded?.signature,
+  };
   const headers: Record<string, string> = {
     ...(output?.headers["accept"] === undefined && { accept: "*/*" }), // some firewalls refuse a request without it
     ...own, // before ours: none of ours can be overwritten
-    ...headersOf({ id: event.id, body }, secrets.signers, signedAt, d.userAgent),
+    ...headersOf({ id: original?.id ?? event.id, body }, secrets.signers, signedAt, d.userAgent),
     ...(test ? { "webhook-test": "true" } : {}),
   };
   if (challenge) headers[CHALLENGE_HEADER] = challenge;
   addFormatHeaders(headers, target.row, event);
   if (output !== null) headers["content-type"] = output.headers["content-type"] ?? JSON_TYPE;
+  if (forwarded) addProviderHeaders(headers, forwarded);
+  const ofProvider = keys ? spellingsOf(signatureHeadersOf(keys.provider)) : [];
   const ofEvent = event.extras || event.version ? eventHeadersFor(target.row, event, output?.headers) : null;
   if (test) Object.assign(headers, ofEvent);
   const unshared = ofEvent === null ? output?.headers : { ...normalHeaders(ofEvent), ...output?.headers };
@@ -103,7 +116,7 @@ export async function request(
     mayBeInternal: mayBeInternal(target.row),
     // Those of the event and of the code are not kept with an exchange: attempts of other events share that.
     headers: unshared === undefined ? headers : { ...unshared, ...headers },
-    spellings: spellingsFor(target.row, output, ofEvent),
+    spellings: spellingsFor(target.row, output, ofEvent).concat(ofProvider),
     body,
     endpoint,
     timeoutMs: timeoutMsOf(target.row),
@@ -139,7 +152,7 @@ export async function request(
     ...auth && { authorization: MASK },
   };
   const exchange = withMaskedUrl(await keptOf(url, shown, own, sent, sent.seen!), target.row.integration);
-  const spellings = settingSpellings(target.row);
+  const spellings = settingSpellings(target.row).concat(ofProvider);
   if (spellings.length > 0) exchange.spellings = spellings;
   if (!test) return { ...sent, exchange };
   // A test also returns the response's body to its caller, who may not read the endpoint's secrets.
@@ -156,7 +169,7 @@ const spellingsFor = (row: EndpointRow, output: Output | null, ofEvent: object |
 
 /** Our headers of the request that carries an event. @param at when it is signed, Unix ms */
 export function headersOf(
-  { id, body }: Pick<StoredEvent, "id" | "body">,
+  { id, body }: { id: string } & Pick<StoredEvent, "body">,
   signers: readonly Signer[],
   at: number,
   userAgent: string,
@@ -174,6 +187,6 @@ export function headersOf(
 /** Whether a request that was made for an endpoint is right for it as it is now. */
 export const isSameReceiver = (now: EndpointRow, then: EndpointRow): boolean =>
   now.deleted_at === null && now.url === then.url && isTrustedUrl(now) === isTrustedUrl(then) &&
-  now.body === then.body && now.svix_headers === then.svix_headers &&
+  now.body === then.body && now.svix_headers === then.svix_headers && now.source?.id === then.source?.id &&
   JSON.stringify(now.destination) === JSON.stringify(then.destination) &&
   now.tls?.revision === then.tls?.revision && SEALED_COLUMNS.every((column) => now[column] === then[column]);

@@ -33,7 +33,7 @@ export interface TestDeps extends
   FailureIndexDeps,
   Pick<
     DeliverDeps,
-    "directory" | "secrets" | "http" | "userAgent" | "now" | "signingTime" | "versionList"
+    "directory" | "secrets" | "sources" | "http" | "userAgent" | "now" | "signingTime" | "versionList"
   > {
   authenticator: DeliverDeps["authenticator"];
   kv: DeliverDeps["kv"];

@@ -1,6 +1,6 @@
 /** Reads the log of rejected events. That takes one read of the store, whatever its size. */
 import { invariant } from "../../../lib/errors.ts";
-import { parseId } from "../../../lib/ids.ts";
+import { parseId, type SourceId } from "../../../lib/ids.ts";
 import { getValues, type Kv, MAX_GET_MANY_KEYS } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { type Rejection, REJECTION_KEYS, REJECTIONS_KEPT_MS } from "../../../lib/store/rows/rejections.ts";
@@ -9,6 +9,8 @@ import { readAudited } from "../../accounts/audit/read.ts";
 import { holds, reachesKey } from "../../accounts/reach.ts";
 import { errorOf } from "./eviction.ts";
 import type { RejectionRecorder } from "./recorder.ts";
+import { DUPLICATE } from "./describe.ts";
+import { sourceKeys } from "../../../lib/store/rows/sources.ts";
 
 invariant(REJECTION_KEYS.length <= MAX_GET_MANY_KEYS, "the rejected events take one read");
 
@@ -53,13 +55,22 @@ export async function readRejections(
   return await rejectionsIn(d, scope, since);
 }
 
-/** The caller checks with `seesRejections` who gets the result. */
-export async function rejectionsIn(d: RejectionReadDeps, scope: Scope, since: number): Promise<Rejections> {
+/**
+ * The caller checks with `seesRejections` who gets the result.
+ * @param source only this source's entries, with its duplicates. Those are no rejections anywhere else
+ */
+export async function rejectionsIn(
+  d: RejectionReadDeps,
+  scope: Scope,
+  since: number,
+  source?: SourceId,
+): Promise<Rejections> {
   await d.rejections.flush();
   const from = Math.max(since, d.now() - REJECTIONS_KEPT_MS);
   const rows = (await getValues(d.kv, REJECTION_KEYS)).filter((row) => row !== null);
   const entries = rows.flatMap((row) => row.entries)
     .filter((entry) => entry.at >= from && isInScope(entry, scope))
+    .filter((entry) => source ? entry.key_id === source : entry.code !== DUPLICATE)
     .sort((a, b) => a.id < b.id ? 1 : -1);
   const isPartial = entries.length > 0 && rows.some(({ dropped_at }) => dropped_at >= from);
   return { entries, count: countOf(entries), isPartial };
@@ -72,6 +83,10 @@ export async function senderNames(
   entries: readonly Rejection[],
 ): Promise<Map<string, string>> {
   const names = new Map<string, string>([["outbox", "Outbox relay"]]);
+  const sources = new Set(entries.flatMap(({ key_id }) => parseId("source", key_id) ?? []));
+  for (const row of await getValues(kv, Array.from(sources, sourceKeys.source))) {
+    if (row !== null) names.set(row.id, `Source ${row.name}`);
+  }
   if (!holds(reader, "keys:manage") && !holds(reader, "audit:read")) return names;
   const ids = [...new Set(entries.flatMap(({ key_id, sender }) => [key_id, sender]))];
   const { keys, tenants } = await readAudited(kv, (kind) => ids.flatMap((id) => parseId(kind, id) ?? []));

@@ -376,6 +376,8 @@ class Endpoint(_Endpoint, total=False):
     headers_not_sent: List[str]
     # One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version.
     payload_version: str
+    # The name of its source. Absent: it has none.
+    source: str
     # Certificates of `tls` that have expired, or do within 30 days. Absent when there is none.
     warnings: List[FieldWarning]
 
@@ -632,6 +634,35 @@ class PayloadVersionList(TypedDict):
     endpoints: Dict[str, int]
 
 
+class SourceCustom(TypedDict):
+    header: str
+    value: str
+    signs: str
+    algorithm: Literal["sha256", "sha1", "sha512"]
+    timestamp_header: Union[str, None]
+    id_header: Union[str, None]
+    id_field: Union[str, None]
+    type_header: Union[str, None]
+    type_field: Union[str, None]
+    forward_headers: List[str]
+
+
+class Source(TypedDict):
+    id: str
+    tenant_id: str
+    name: str
+    provider: Literal["stripe", "github", "shopify", "slack", "standard", "custom"]
+    custom: Union[SourceCustom, None]
+    # The URL to give the provider. Keep it secret. It is a path until `PM_PUBLIC_URL` is set. Null: the key lacks `webhooks:manage`, or the master key does not decrypt it.
+    url: Union[str, None]
+    # Null: only the current URL works.
+    previous_url_expires_at: Union[str, None]
+    # With 0, every request gets 503.
+    secret_count: int
+    created_at: str
+    updated_at: str
+
+
 class PortalOptions(TypedDict):
     disabled_features: List[str]
     disabled_kinds: List[str]
@@ -777,6 +808,8 @@ class ListEndpointsForAllItem(_ListEndpointsForAllItem, total=False):
     headers_not_sent: List[str]
     # One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version.
     payload_version: str
+    # The name of its source. Absent: it has none.
+    source: str
     # Certificates of `tls` that have expired, or do within 30 days. Absent when there is none.
     warnings: List[FieldWarning]
     # Your own id of its tenant. Present in a list with `include_tenants`.
@@ -1070,7 +1103,7 @@ class EventSummary(TypedDict):
     type: str
     tenant_id: Union[str, None]
     identity_id: Union[str, None]
-    owner_kind: Literal["mailbox", "domain", "job", "custom", "platform"]
+    owner_kind: Literal["mailbox", "domain", "job", "custom", "platform", "source"]
     # Null: the event has no owner, and so no order.
     owner_id: Union[str, None]
     sequence: Union[int, None]
@@ -1116,7 +1149,7 @@ class _ListEventsItem(TypedDict):
     type: str
     tenant_id: Union[str, None]
     identity_id: Union[str, None]
-    owner_kind: Literal["mailbox", "domain", "job", "custom", "platform"]
+    owner_kind: Literal["mailbox", "domain", "job", "custom", "platform", "source"]
     # Null: the event has no owner, and so no order.
     owner_id: Union[str, None]
     sequence: Union[int, None]
@@ -1150,7 +1183,7 @@ class RejectedEvent(TypedDict):
     first_at: str
     # Above 1, the entry stands for repeats of one error since `first_at`, and has the ids of the latest.
     count: int
-    # The API key that sent it. Null: the outbox relay inside the service.
+    # The API key that sent it, or the source that received it. Null: the outbox relay inside the service.
     key_id: Union[str, None]
     # Such as `/v1/events/batch`. Null: the outbox relay inside the service.
     route: Union[str, None]
@@ -1213,10 +1246,15 @@ class DailyUsageList(_DailyUsageList, total=False):
     warnings: List[AttemptListWarningsItem]
 
 
-class ListenResultRequest(TypedDict):
+class _ListenResultRequest(TypedDict):
     type: str
     headers: Dict[str, str]
     body: str
+
+
+class ListenResultRequest(_ListenResultRequest, total=False):
+    # Replaces `body` if that is not UTF-8.
+    body_base64: str
 
 
 class ListenResult(TypedDict):
@@ -1269,7 +1307,7 @@ class _EventTraceEndpoint(TypedDict):
     scope: Literal["tenant", "partner", "platform"]
     matched: bool
     # The rule that excludes the event.
-    rule: Union[Literal["deleted", "disabled", "test_events_are_never_fanned_out", "other_scope", "about_itself", "event_type", "identity_filter", "tenant_policy", "channels", "filter", "created_after_event", "changed_since"], None]
+    rule: Union[Literal["deleted", "disabled", "test_events_are_never_fanned_out", "other_scope", "about_itself", "event_type", "identity_filter", "tenant_policy", "channels", "source", "filter", "created_after_event", "changed_since"], None]
     # The delivery's status, as in the list of events. `none`: it has no delivery here.
     status: Literal["failed", "missed", "retrying", "waiting", "succeeded", "cancelled", "skipped", "none"]
     # Why it has this `status`.
@@ -1422,6 +1460,11 @@ class AlertRecipientList(TypedDict):
     data: List[AlertRecipient]
     # False: `PM_SMTP_URL` is not set, so nothing is sent.
     email_enabled: bool
+
+
+class SourceList(TypedDict):
+    data: List[Source]
+    next_cursor: Union[str, None]
 
 
 class DeadLetterRow(TypedDict):
@@ -1596,6 +1639,8 @@ class CreateEndpointResult(_CreateEndpointResult, total=False):
     headers_not_sent: List[str]
     # One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version.
     payload_version: str
+    # The name of its source. Absent: it has none.
+    source: str
     # Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, settings without effect or with a surprising one, and a `retry_schedule` that outlasts the tenant's events. All are saved as given. Also certificates of `tls` that expire. Absent when there is none.
     warnings: List[FieldWarning]
     # Present when the secret can be read again.
@@ -2637,6 +2682,8 @@ class EndpointCreate(_EndpointCreate, total=False):
     tls: Union[TlsInput, inputs.Model, None]
     # One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version.
     payload_version: inputs.Text
+    # The name or id of a source of the same tenant. The endpoint gets only its events, with the provider's bytes, headers and signature, and `events` defaults to `*`. Needs a platform key.
+    source: Union[inputs.Text, None]
 
 
 class _EndpointUpdateDestinationSqs(TypedDict):
@@ -2817,6 +2864,8 @@ class EndpointUpdate(TypedDict, total=False):
     tls: Union[TlsInput, inputs.Model, None]
     # One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version.
     payload_version: inputs.Text
+    # The name or id of a source of the same tenant. The endpoint gets only its events, with the provider's bytes, headers and signature, and `events` defaults to `*`. Needs a platform key.
+    source: Union[inputs.Text, None]
 
 
 class RotateEndpointSecretRequest(TypedDict, total=False):
@@ -3199,6 +3248,56 @@ class _PayloadVersionsPut(TypedDict):
 class PayloadVersionsPut(_PayloadVersionsPut, total=False):
     # Removes versions that are in use. Their endpoints move to the next later version.
     force: bool
+
+
+class _CustomProviderInput(TypedDict):
+    # The header that has the signature or the token.
+    header: inputs.Text
+    # An HMAC such as `sha256={hex}`, or a token such as `Bearer {secret}`.
+    value: inputs.Text
+
+
+class CustomProviderInput(_CustomProviderInput, total=False):
+    # What the HMAC is of: `{body}` or `{timestamp}.{body}`.
+    signs: inputs.Text
+    algorithm: Union[Literal["sha256", "sha1", "sha512"], inputs.Enum]
+    # A header that has the Unix time alone.
+    timestamp_header: Union[inputs.Text, None]
+    # Has the sender's id of the event. Without an id, each repeat is a new event.
+    id_header: Union[inputs.Text, None]
+    # The same as a field of the body. With both, their values are joined.
+    id_field: Union[inputs.Text, None]
+    # Has the event's type.
+    type_header: Union[inputs.Text, None]
+    # The same as a field of the body. With both, their values are joined.
+    type_field: Union[inputs.Text, None]
+    # Further headers to store with each event and to forward.
+    forward_headers: inputs.Items[inputs.Text]
+
+
+class _SourceCreate(TypedDict):
+    # Unique in the tenant. Its events have the type `{name}.{the provider's type}`.
+    name: inputs.Text
+    provider: Union[Literal["stripe", "github", "shopify", "slack", "standard", "custom"], inputs.Enum]
+
+
+class SourceCreate(_SourceCreate, total=False):
+    # The provider's signing secret, or two during a rotation. The first signs what is forwarded. Without one, requests get 503. Never shown.
+    secrets: inputs.Items[inputs.Text]
+    # Required for the provider `custom`.
+    custom: Union[CustomProviderInput, inputs.Model]
+
+
+class SourceUpdate(TypedDict, total=False):
+    # The provider's signing secret, or two during a rotation. The first signs what is forwarded. Without one, requests get 503. Never shown.
+    secrets: inputs.Items[inputs.Text]
+    # Required for the provider `custom`.
+    custom: Union[CustomProviderInput, inputs.Model]
+
+
+class RotateSourceUrlRequest(TypedDict, total=False):
+    # How long the current URL still works. Any earlier one ends at once.
+    overlap_hours: int
 
 
 class PortalOptionsPut(TypedDict, total=False):

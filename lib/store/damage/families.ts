@@ -170,6 +170,8 @@ const KEPT: Record<string, Shape> = {
   tenant_external: string,
   tenant_slug: string,
   endpoint_named: string,
+  source: object({ id: string, tenant_id: string, name: string, provider: string, secrets_enc: string }),
+  source_named: string,
   endpoint_count: number,
   key: object({ id: string, hash: string, permissions: arrayOf(string) }),
   key_id: string,

@@ -1,7 +1,15 @@
 /** Endpoints, their lists by scope, and their health. */
 import * as z from "zod";
 import { DISABLED_REASONS, type DisabledReason } from "../../failures/disabled_reasons.ts";
-import type { EndpointId, EventKey, ExchangeId, IdentityId, PartnerId, TenantId } from "../../ids.ts";
+import type {
+  EndpointId,
+  EventKey,
+  ExchangeId,
+  IdentityId,
+  PartnerId,
+  SourceId,
+  TenantId,
+} from "../../ids.ts";
 import { legacyFormat } from "../../signing/legacy_signing.ts";
 import { SECOND_MS } from "../../limits.ts";
 import type { Key, Prefix } from "../key.ts";
@@ -179,6 +187,8 @@ export const endpointRow = z.object({
   channels: z.array(z.string()).optional(),
   /** Its payload versions, in the order in which they were set. Absent: it has the first of the list. */
   payload_pins: z.array(payloadPin).optional(),
+  /** It gets only this source's events, as the provider sent them. */
+  source: z.object({ id: id<SourceId>(), name: z.string() }).optional(),
   metadata: metadata.optional(),
   /** The application's own id for it, unique in its scope. */
   external_id: z.string().optional(),

@@ -17,6 +17,8 @@ export interface OwnerRef {
  */
 export const nobody = (tenant: TenantId): OwnerRef => ({ kind: "custom", tenant, id: "" });
 export const isNobody = ({ kind, id }: OwnerRef): boolean => kind === "custom" && id === "";
+/** Whether the owner has a counter. Providers promise no order, so a source has none for instances to contend for. */
+export const isNumbered = (owner: OwnerRef): boolean => owner.kind !== "source" && !isNobody(owner);
 
 /** An owner, or the platform as what sends a tenant its events. */
 export interface Producer extends Omit<OwnerRef, "kind"> {

@@ -14,8 +14,8 @@ export const rejection = z.object({
   at: ms,
   first_at: ms,
   count: z.int().positive(),
-  /** An API key, or the relay inside the service. */
-  key_id: id<Id<"key"> | "outbox">(),
+  /** An API key, a source, or the relay inside the service. */
+  key_id: id<Id<"key"> | Id<"source"> | "outbox">(),
   /** The key's scope: `platform`, `ptn_…` or `ten_…`. */
   sender: id<"platform" | PartnerId | TenantId>(),
   /** The pattern of the route. Null for the relay inside the service. */

@@ -20,6 +20,8 @@ export const INTERNAL_TARGETS_VERSION = 9;
 export const PROBE_VERSION = 9;
 /** The store version that allows payload versions, and an event's own headers. */
 export const EXTRAS_VERSION = 9;
+/** The store version that allows sources, their events, and endpoints with `source`. */
+export const SOURCES_VERSION = 9;
 /** The store version in which every instance maintains the index of troubled endpoints. */
 const TROUBLE_INDEX_VERSION = 9;
 

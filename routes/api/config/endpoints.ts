@@ -57,8 +57,8 @@ export const endpoints: Section = {
           message: "must be left out: the entry's name is that id",
         }]);
       }
-      const typed = withTypes(entry, [...entry.fileTypes, ...allow_unknown_types ? given.events : []]);
-      if (!allow_unknown_types) await refuseUnknownTypes(typed, given.events, old?.events ?? []);
+      const typed = withTypes(entry, [...entry.fileTypes, ...allow_unknown_types ? given.events ?? [] : []]);
+      if (!allow_unknown_types) await refuseUnknownTypes(typed, given.events ?? [], old?.events ?? []);
       return await (old ? planUpdate(typed, given, old) : planCreate(typed, given, all));
     }
     const mayWithhold = entry.isDryRun && entry.settings.text.includes('"withheld"');

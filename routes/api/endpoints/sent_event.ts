@@ -8,6 +8,7 @@ import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Uses } from "../../server/table.ts";
+import { originalOf } from "../../../actors/delivery/model/forwarded_request.ts";
 
 export interface SentEvent {
   /** Undefined: the installation has no versions. */
@@ -15,6 +16,8 @@ export interface SentEvent {
   /** Lower-case names, and those that were sent in another spelling. */
   headers: Record<string, string>;
   spellings: string[];
+  /** The id of a Standard Webhooks provider, which replaced ours. */
+  providerId: string | undefined;
 }
 
 /**
@@ -34,6 +37,7 @@ export async function readSentEvent(
   const rank = rankAt(row, event.at), headers = eventHeadersFor(row, await eventFor(d, row, event), ofCode);
   return {
     version: versionSent(await d.versionList.withRank(rank), event, rank),
+    providerId: originalOf(event, row.source)?.id,
     headers: normalHeaders(headers),
     spellings: spellingsOf(Object.keys(headers)),
   };

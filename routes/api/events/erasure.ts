@@ -3,7 +3,7 @@ import * as z from "zod";
 import { auditWrites } from "../../../actors/audit/write.ts";
 import { ownerKey } from "../../../actors/ingest/event_schema.ts";
 import { invalidState, notFound } from "../../../lib/errors.ts";
-import type { OwnerKind, TenantId } from "../../../lib/ids.ts";
+import { type OwnerKind, parseId, type TenantId } from "../../../lib/ids.ts";
 import { givenId, tenantRef } from "../../../lib/json/id_schemas.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
@@ -11,6 +11,7 @@ import type { PayloadErasureRow } from "../../../lib/store/rows/erasures.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
 import { idOf, type Route, route, type Uses } from "../../server/table.ts";
 import { eventNamed } from "./event_named.ts";
+import { isExternal } from "../../../lib/events/match.ts";
 
 export const payloadErasureShown = z.object({
   id: idOf("payloadErasure"),
@@ -36,9 +37,9 @@ const showErasure = (row: PayloadErasureRow): PayloadErasureShown => ({
 const MAIL_FIX =
   "Mail has its own erasure: use POST /v1/erasure-requests for a message, a thread or an identity.";
 
-/** An application's own events and test events. */
+/** An application's own events, those of sources, and test events. */
 export const isErasable = ({ kind, type, tenant }: Pick<StoredEvent, "kind" | "type" | "tenant">): boolean =>
-  tenant !== null && (kind === "custom" || type === "webhook.test");
+  tenant !== null && (isExternal({ kind }) || type === "webhook.test");
 
 /** @throws ApiError 409 */
 function requireErasable(event: StoredEvent): asserts event is StoredEvent & { tenant: TenantId } {
@@ -63,8 +64,14 @@ export async function eraseEvent(
   await services.erasures.eraseEvent(tenant, event.key, audit);
 }
 
-/** Otherwise a mailbox's id would be reported as erased, with no events. @throws ApiError 409 */
-function refuseMailOwner(kinds: readonly OwnerKind[]): void {
+/** Otherwise the id of a mailbox or a source would be reported as erased, with no events. @throws ApiError 409 */
+function refuseOtherOwner(id: string, kinds: readonly OwnerKind[]): void {
+  if (kinds.length === 0 && parseId("source", id) !== null) {
+    throw invalidState(
+      "Cannot erase these payloads: the owner is a source.",
+      "Erase its events one by one, or delete its tenant.",
+    );
+  }
   if (kinds.length === 0 || kinds.includes("custom")) return;
   throw invalidState("Cannot erase these payloads: the owner belongs to the mail product.", MAIL_FIX);
 }
@@ -100,7 +107,7 @@ export const erasureRoutes: Route<Uses<"kv" | "now" | "ids" | "erasures">>[] = [
     status: 200,
     otherSuccesses: { 202: { description: "The erasure continues in the background." } },
     handler: async ({ tenant: { id: tenant, partner_id: partner }, body, key, services }) => {
-      refuseMailOwner(await services.erasures.kindsOfOwner(tenant, body.owner_id));
+      refuseOtherOwner(body.owner_id, await services.erasures.kindsOfOwner(tenant, body.owner_id));
       // An owner's id may be personal data, so the audit trail names the erasure instead.
       const auditOf = (subject: string) =>
         auditWrites(services, { action: "owner.payloads_erased", by: key, tenant, partner, subject });

@@ -28,7 +28,9 @@ const rejectionShown = z.object({
     description:
       "Above 1, the entry stands for repeats of one error since `first_at`, and has the ids of the latest.",
   }),
-  key_id: text("The API key that sent it. Null: the outbox relay inside the service."),
+  key_id: text(
+    "The API key that sent it, or the source that received it. Null: the outbox relay inside the service.",
+  ),
   route: text("Such as `/v1/events/batch`. Null: the outbox relay inside the service."),
   request_id: idOf("request").nullable(),
   tenant_id: idOf("tenant").nullable().meta({

@@ -64,6 +64,7 @@ const RULES: readonly PartRule[] = [
     guide: "guides/portal",
     tags: ["PortalLinks", "Branding", "PortalOptions"],
   },
+  { name: "sources", title: "Sources", guide: "guides/sources", tags: ["Sources"] },
   { name: "attempts", title: "Attempts", guide: "guides/deliveries", tags: ["Attempts"] },
   {
     name: "resend",

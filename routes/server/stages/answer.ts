@@ -110,7 +110,7 @@ export function refuse(
   path: string,
   services: Services,
   headers: Record<string, string> = {},
-  key: KeyRow | null = null,
+  key: { id: string } | null = null,
   row: Route | null = null,
   rejected?: LogFields,
 ): Response {

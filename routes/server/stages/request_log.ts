@@ -2,7 +2,6 @@
 import type { Id } from "../../../lib/ids.ts";
 import type { Client } from "../../../lib/listen/client.ts";
 import type { LogFields } from "../../../lib/runtime/log.ts";
-import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { Services } from "../services.ts";
 
 export type Env = { Bindings: Partial<Client>; Variables: { requestId: Id<"request">; started: number } };
@@ -16,7 +15,7 @@ export function note(
   status: number,
   code: string,
   services: Services,
-  key: KeyRow | null,
+  key: { id: string } | null,
   rejected?: LogFields,
 ): void {
   const ms = Math.max(0, services.now() - started);

@@ -1,6 +1,6 @@
 /** What may be given as the signature of an old system (`lib/signing/legacy_signing.ts` makes it). Pure. */
 import * as z from "zod";
-import { LEGACY_ALGORITHMS } from "../../../../lib/signing/legacy_signing.ts";
+import { LEGACY_ALGORITHMS, type LegacyFormat } from "../../../../lib/signing/legacy_signing.ts";
 import { text } from "../../../../lib/text/text_schemas.ts";
 import { nameFault } from "../../../../lib/http/endpoint_headers.ts";
 
@@ -15,7 +15,7 @@ const headerName = z.string().max(MAX_CHARS).superRefine((name, context) => {
   if (message !== null) context.addIssue({ code: "custom", message });
 });
 
-export const legacyGiven = z.strictObject({
+export const legacyFields = {
   header: headerName.meta({ description: "The header that has the signature." }),
   value: z.string().max(MAX_CHARS).regex(
     VALUE,
@@ -28,7 +28,14 @@ export const legacyGiven = z.strictObject({
     description: "A header that has the timestamp alone, where the old system had one.",
   }),
   secret: text(256).meta({ description: "The old secret as text. Never shown." }),
-}).superRefine(({ header, value, signs, timestamp_header }, context) => {
+};
+
+export const legacyGiven = z.strictObject(legacyFields).superRefine(checkTimestampTold);
+
+export function checkTimestampTold(
+  { header, value, signs, timestamp_header }: LegacyFormat,
+  context: z.RefinementCtx,
+): void {
   const fault = (path: string, message: string) =>
     context.addIssue({ code: "custom", path: [path], message });
   if (timestamp_header?.toLowerCase() === header.toLowerCase()) {
@@ -38,4 +45,4 @@ export const legacyGiven = z.strictObject({
   if (SIGNS.test(signs) && signs.includes("{timestamp}") && !told) {
     fault("signs", "has {timestamp}, which no header carries: put it into value, or name a timestamp_header");
   }
-});
+}

@@ -16,6 +16,7 @@ import { retrySettings } from "./retries.ts";
 import type { PlainInput, Setting } from "./setting.ts";
 import { integration, transformation, url } from "./url.ts";
 import { payload_version } from "./payload_version.ts";
+import { source } from "./source.ts";
 
 const { catch_up, svix_headers, ...otherFlags } = flagSettings;
 
@@ -40,6 +41,7 @@ export const SETTINGS = {
   ...stateSettings,
   ...credentialSettings,
   payload_version,
+  source,
 };
 export type SettingName = keyof typeof SETTINGS;
 
@@ -73,13 +75,19 @@ const shapeOf = <On extends Operation>(on: On, names: SettingName[]): Shape<On> 
 /** The bodies of the API. That of a new endpoint has `enabled` earlier than the list has. */
 export const createBody = z.strictObject(
   shapeOf("create", [...namesThrough("svix_id"), "enabled", ...namesThrough()]),
-).superRefine(({ url, destination }, { issues }) => {
+).superRefine(({ url, destination, events, source }, { issues }) => {
+  if (events === undefined && !source) {
+    const place = issues.findIndex(({ path }) => path?.[0] !== "url" && path?.[0] !== "destination");
+    const issue = { code: "invalid_type" as const, expected: "array", path: ["events"], input: events };
+    issues.splice(place === -1 ? issues.length : place, 0, issue);
+  }
   if (url === undefined && !destination) {
     issues.unshift({ code: "custom", path: ["url"], message: "is required", input: url });
   }
 }, { when: ({ value }) => typeof value === "object" && value !== null && !Array.isArray(value) })
   // `anyOf` would say the same, but code generators turn it into a union of two bodies.
-  .meta({ "x-requires-one-of": ["url", "destination"] });
+  // `events` stays required in generated types, where programs of earlier releases read it.
+  .meta({ required: ["events"], "x-requires-one-of": ["url", "destination"] });
 export const updateBody = z.strictObject(shapeOf("update", namesThrough()));
 
 export type NewEndpoint = z.output<typeof createBody> & {

@@ -64,12 +64,12 @@ const STEPS: Record<Operation, Step[]> = {
     ["catch_up", "metadata", "external_id", claimNames, takeRoom],
     [...RETRIES, "transformation", "body", "svix_headers", "channels", withOrder],
     ["delivery_control", "require_verification", "signature_versions", "headers"],
-    [...CREDENTIALS, checkWholeRow],
+    [...CREDENTIALS, "source", checkWholeRow],
   ]),
   update: stepsOf("update", [
     [...RETRIES, "delivery_control", "require_verification", "channels", "catch_up"],
     ["metadata", "external_id", "headers", "header_changes", "body", "svix_headers", "signature_versions"],
-    [...CREDENTIALS, checkWholeRow, withOrder, claimNames],
+    [...CREDENTIALS, "source", checkWholeRow, withOrder, claimNames],
   ]),
 };
 

@@ -27,11 +27,12 @@ const types = z.array(z.string().min(1).max(MAX_TYPE_NAME_CHARS)).min(1).max(MAX
 
 export const events = setting({
   label: "Event types",
-  create: types,
-  update: types.optional(),
+  given: types.optional(),
   problems: (events, { d, scope, old, budget }) =>
     checkSubscriptions(d, scope, events, old?.events ?? [], budget),
-  ...nullableColumn("events"),
+  // Only an endpoint with a source may be created without them.
+  apply: (row, events, { old }) => ({ ...row, events: events ?? old?.events ?? ["*"] }),
+  show: (row) => row.events,
   shown: z.array(z.string()),
   matching: true,
 });

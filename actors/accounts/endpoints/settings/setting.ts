@@ -20,6 +20,8 @@ export interface Edit {
   input: {
     url?: string;
     urlPath?: string;
+    events?: string[];
+    body?: string;
     paused?: boolean;
     code?: string;
     auth?: unknown;

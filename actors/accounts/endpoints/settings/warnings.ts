@@ -38,6 +38,8 @@ export async function settingWarnings(
       })
     ),
     ...warningsFrom({
+      ordering: row.source && row.ordering && "has no effect, because a source's events have no order",
+      channels: row.source && row.channels && "match nothing, because a source's events have no channels",
       on_dead: row.on_dead === "stop" && !row.ordering && 'has no effect until ordering is "owner"',
     }),
   ];

@@ -679,6 +679,7 @@ class AsyncEvents(_Group):
         body: Union[Literal["envelope", "data"], inputs.Enum, str, None] = None,
         svix_headers: Union[bool, str, None] = None,
         payload_version: Optional[inputs.Text] = None,
+        source: Optional[inputs.Text] = None,
     ) -> types.ListenResult:
         """Long-poll for up to 25 s for a tenant's new events. Each is returned as the request that an
         endpoint would get, signed with a secret that is fixed for this key."""
@@ -693,6 +694,7 @@ class AsyncEvents(_Group):
                 "body": body,
                 "svix_headers": svix_headers,
                 "payload_version": payload_version,
+                "source": source,
             },
         )
 
@@ -1096,6 +1098,79 @@ class AsyncPayloadVersions(_Group):
     async def get(self) -> types.PayloadVersionList:
         """Read the payload versions, and how many endpoints are on each."""
         return await self._call("GET", ("v1", "payload-versions"))
+
+
+class AsyncSources(_Group):
+    async def create(
+        self,
+        tenant: inputs.Id,
+        body: Union[types.SourceCreate, inputs.Model, types.AnyFields],
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.Source:
+        """Create a source: a URL that verifies a provider's webhooks and appends them as the tenant's
+        events."""
+        return await self._call(
+            "POST",
+            ("v1", "tenants", tenant, "sources"),
+            body=body,
+            idempotency_key=idempotency_key,
+        )
+
+    def list_for_tenant(
+        self,
+        tenant: inputs.Id,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[inputs.Text] = None,
+    ) -> AsyncPages[types.Source, types.SourceList]:
+        """List a tenant's sources, newest first."""
+        return AsyncPages(
+            self._call,
+            ("v1", "tenants", tenant, "sources"),
+            query={"limit": limit, "cursor": cursor},
+        )
+
+    def list(
+        self,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[inputs.Text] = None,
+    ) -> AsyncPages[types.Source, types.SourceList]:
+        """List the sources of all tenants, newest first."""
+        return AsyncPages(self._call, ("v1", "sources"), query={"limit": limit, "cursor": cursor})
+
+    async def get(self, source_id: inputs.Id) -> types.Source:
+        """Read a source, with its URL."""
+        return await self._call("GET", ("v1", "sources", source_id))
+
+    async def update(
+        self,
+        source_id: inputs.Id,
+        body: Union[types.SourceUpdate, inputs.Model, types.AnyFields, None] = None,
+    ) -> types.Source:
+        """Replace a source's secrets, or its `custom` format. Its endpoints follow from their next
+        attempt."""
+        return await self._call("PATCH", ("v1", "sources", source_id), body=body)
+
+    async def delete(self, source_id: inputs.Id) -> None:
+        """Delete a source that has no endpoints. Its events stay."""
+        await self._call("DELETE", ("v1", "sources", source_id))
+
+    async def rotate_url(
+        self,
+        source_id: inputs.Id,
+        body: Union[types.RotateSourceUrlRequest, inputs.Model, types.AnyFields, None] = None,
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.Source:
+        """Give a source a new URL."""
+        return await self._call(
+            "POST",
+            ("v1", "sources", source_id, "rotate-url"),
+            body=body,
+            idempotency_key=idempotency_key,
+        )
 
 
 class AsyncPortalOptions(_Group):
@@ -1630,6 +1705,7 @@ class AsyncRoutes:
         self.alert_recipients = AsyncAlertRecipients(call)
         self.branding = AsyncBranding(call)
         self.payload_versions = AsyncPayloadVersions(call)
+        self.sources = AsyncSources(call)
         self.portal_options = AsyncPortalOptions(call)
         self.doctor = AsyncDoctor(call)
         self.dead_letters = AsyncDeadLetters(call)

@@ -675,6 +675,7 @@ class Events(_Group):
         body: Union[Literal["envelope", "data"], inputs.Enum, str, None] = None,
         svix_headers: Union[bool, str, None] = None,
         payload_version: Optional[inputs.Text] = None,
+        source: Optional[inputs.Text] = None,
     ) -> types.ListenResult:
         """Long-poll for up to 25 s for a tenant's new events. Each is returned as the request that an
         endpoint would get, signed with a secret that is fixed for this key."""
@@ -689,6 +690,7 @@ class Events(_Group):
                 "body": body,
                 "svix_headers": svix_headers,
                 "payload_version": payload_version,
+                "source": source,
             },
         )
 
@@ -1092,6 +1094,79 @@ class PayloadVersions(_Group):
     def get(self) -> types.PayloadVersionList:
         """Read the payload versions, and how many endpoints are on each."""
         return self._call("GET", ("v1", "payload-versions"))
+
+
+class Sources(_Group):
+    def create(
+        self,
+        tenant: inputs.Id,
+        body: Union[types.SourceCreate, inputs.Model, types.AnyFields],
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.Source:
+        """Create a source: a URL that verifies a provider's webhooks and appends them as the tenant's
+        events."""
+        return self._call(
+            "POST",
+            ("v1", "tenants", tenant, "sources"),
+            body=body,
+            idempotency_key=idempotency_key,
+        )
+
+    def list_for_tenant(
+        self,
+        tenant: inputs.Id,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[inputs.Text] = None,
+    ) -> Pages[types.Source, types.SourceList]:
+        """List a tenant's sources, newest first."""
+        return Pages(
+            self._call,
+            ("v1", "tenants", tenant, "sources"),
+            query={"limit": limit, "cursor": cursor},
+        )
+
+    def list(
+        self,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[inputs.Text] = None,
+    ) -> Pages[types.Source, types.SourceList]:
+        """List the sources of all tenants, newest first."""
+        return Pages(self._call, ("v1", "sources"), query={"limit": limit, "cursor": cursor})
+
+    def get(self, source_id: inputs.Id) -> types.Source:
+        """Read a source, with its URL."""
+        return self._call("GET", ("v1", "sources", source_id))
+
+    def update(
+        self,
+        source_id: inputs.Id,
+        body: Union[types.SourceUpdate, inputs.Model, types.AnyFields, None] = None,
+    ) -> types.Source:
+        """Replace a source's secrets, or its `custom` format. Its endpoints follow from their next
+        attempt."""
+        return self._call("PATCH", ("v1", "sources", source_id), body=body)
+
+    def delete(self, source_id: inputs.Id) -> None:
+        """Delete a source that has no endpoints. Its events stay."""
+        self._call("DELETE", ("v1", "sources", source_id))
+
+    def rotate_url(
+        self,
+        source_id: inputs.Id,
+        body: Union[types.RotateSourceUrlRequest, inputs.Model, types.AnyFields, None] = None,
+        *,
+        idempotency_key: Optional[inputs.Id] = None,
+    ) -> types.Source:
+        """Give a source a new URL."""
+        return self._call(
+            "POST",
+            ("v1", "sources", source_id, "rotate-url"),
+            body=body,
+            idempotency_key=idempotency_key,
+        )
 
 
 class PortalOptions(_Group):
@@ -1612,6 +1687,7 @@ class Routes:
         self.alert_recipients = AlertRecipients(call)
         self.branding = Branding(call)
         self.payload_versions = PayloadVersions(call)
+        self.sources = Sources(call)
         self.portal_options = PortalOptions(call)
         self.doctor = Doctor(call)
         self.dead_letters = DeadLetters(call)

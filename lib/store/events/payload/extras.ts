@@ -10,6 +10,7 @@ import { Buffer } from "node:buffer";
 import { invariant } from "../../../errors.ts";
 import type { JsonText } from "../../../json/json.ts";
 import type { PayloadForm } from "../../../events/payload_versions.ts";
+import type { Original } from "../../../sources/content.ts";
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
@@ -18,11 +19,14 @@ export interface NewExtras {
   headers: Record<string, string> | undefined;
   /** The oldest first. */
   forms: PayloadForm<JsonText>[];
+  /** Only an event of a source has it. */
+  original?: Original | undefined;
 }
 
 export interface Extras {
   headers: Record<string, string> | undefined;
   forms: PayloadForm[];
+  original?: Original;
   /** The whole stored payload. The envelope and the forms are views of it. */
   payload: Bytes;
 }
@@ -30,6 +34,7 @@ export interface Extras {
 interface Directory {
   headers: Record<string, string> | undefined;
   versions: [name: string, rank: number][];
+  original?: Original | undefined;
 }
 
 const encoder = new TextEncoder(), decoder = new TextDecoder();
@@ -38,8 +43,8 @@ const separatorIn = (bytes: Bytes, from: number): number =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).indexOf(0, from);
 
 /** The bytes that follow the envelope. */
-export function encodeExtras({ headers, forms }: NewExtras): Bytes {
-  const directory: Directory = { headers, versions: forms.map(({ name, rank }) => [name, rank]) };
+export function encodeExtras({ headers, forms, original }: NewExtras): Bytes {
+  const directory: Directory = { headers, versions: forms.map(({ name, rank }) => [name, rank]), original };
   return encoder.encode(["", ...forms.map(({ data }) => data.text), JSON.stringify(directory)].join("\0"));
 }
 
@@ -51,10 +56,10 @@ export function splitPayload(payload: Bytes): { body: Bytes; extras?: Extras } {
     parts.push(payload.subarray(from, to));
   }
   if (parts.length === 0) return { body: payload };
-  const { headers, versions }: Directory = JSON.parse(decoder.decode(payload.subarray(from)));
+  const { headers, versions, original }: Directory = JSON.parse(decoder.decode(payload.subarray(from)));
   invariant(versions.length === parts.length - 1, "O3 (a payload has each form that it names)");
   const forms = versions.map(([name, rank], i) => ({ name, rank, data: parts[i + 1]! }));
-  return { body: parts[0]!, extras: { headers, forms, payload } };
+  return { body: parts[0]!, extras: { headers, forms, payload, ...original && { original } } };
 }
 
 /** What an event's payload takes, uncompressed. */

@@ -30,6 +30,7 @@ const RULES: Record<TraceRule, string> = {
   about_itself: "An endpoint receives no events about itself.",
   event_type: "The endpoint is not subscribed to this event type.",
   tenant_policy: "The account's policy keeps the service's own events from its endpoints.",
+  source: "The endpoint gets only events that its source has verified.",
   identity_filter: "The endpoint is not subscribed to this identity.",
   channels: "The event has none of this endpoint's channels.",
   filter: "The endpoint's filter excludes this event.",

@@ -47,6 +47,7 @@ const WHY: Record<TraceRule, string> = {
   about_itself: "it is about itself",
   event_type: "other event types",
   tenant_policy: "account's policy",
+  source: "not its source",
   identity_filter: "other identities",
   channels: "no channel in common",
   filter: "its filter",

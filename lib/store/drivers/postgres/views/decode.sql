@@ -201,7 +201,7 @@ begin
   seq := nullif(fields[7], '0');
   at_ms := fields[8];
   channels := string_to_array(fields[9], ',');
-  kind := ('{mailbox, domain, job, custom, platform}'::text[])[(flags & 7) + 1];
+  kind := ('{mailbox, domain, job, custom, platform, source}'::text[])[(flags & 7) + 1];
   erased := get_byte(head, 3) = 0;
 end $$;
 

@@ -1,0 +1,51 @@
+/** What holds for an endpoint with `source`, whichever command changes it. Pure. */
+import { ApiError, type FieldError, invalidRequest } from "../../../lib/errors.ts";
+import { settingNames } from "../../../lib/http/endpoint_headers.ts";
+import { providerOf, signatureHeadersOf } from "../../../lib/sources/providers.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import type { SourceRow } from "../../../lib/store/rows/sources.ts";
+import { codeVersionOf } from "../../../lib/store/rows/transformations.ts";
+import type { AuditEntry } from "../../audit/write.ts";
+
+/** Whoever chooses such an endpoint's URL obtains the provider's signatures, or its token (S2). @throws ApiError 403 */
+export function demandPlatformKey(by: AuditEntry["by"]): void {
+  if (by === null || by === "service" || (by.key ?? by).level === "platform") return;
+  throw new ApiError(
+    "scope_denied",
+    "Cannot do this with this key: only a platform key may change an endpoint with a source.",
+    "Use a platform key.",
+  );
+}
+
+/** A header of the provider that one of the endpoint's settings would send too. */
+export function clashingHeader(source: SourceRow, endpoint: EndpointRow): string | undefined {
+  const provider = providerOf(source), taken = settingNames(endpoint);
+  return [...signatureHeadersOf(provider), ...provider.headers].find((name) =>
+    taken.includes(name.toLowerCase())
+  );
+}
+
+/** The patterns that no event of the source can match. */
+export const foreignTypes = (source: string, events: readonly string[]): FieldError[] =>
+  events.flatMap((type, i) =>
+    type === "*" || type.startsWith(`${source}.`)
+      ? []
+      : { path: `events.${i}`, message: `must begin with the source's name, as in "${source}.${type}"` }
+  );
+
+/** @throws ApiError 400 for a setting that would change the provider's body */
+export function demandOriginalBody(row: EndpointRow): void {
+  const { integration, destination } = row;
+  const settings = {
+    integration,
+    destination,
+    transformation: codeVersionOf(row),
+    body: row.body !== "data",
+  };
+  const path = Object.entries(settings).find(([, isSet]) => isSet)?.[0];
+  if (path === undefined) return;
+  throw invalidRequest(
+    [{ path, message: "cannot be combined with source, which forwards the provider's own request" }],
+    `Create an endpoint without source for the event types "${row.source!.name}.*".`,
+  );
+}

@@ -1,0 +1,98 @@
+/** What may be given for a source. No error repeats a secret. Pure. */
+import * as z from "zod";
+import type { FieldError } from "../../../lib/errors.ts";
+import { MAX_ENDPOINT_HEADERS } from "../../../lib/http/endpoint_headers.ts";
+import { checkEventHeaders } from "../../../lib/http/event_headers.ts";
+import { TOKEN } from "../../../lib/sources/provider_keys.ts";
+import { PROVIDER_NAMES, providerOf, signatureHeadersOf } from "../../../lib/sources/providers.ts";
+import type { SourceRow } from "../../../lib/store/rows/sources.ts";
+import { checkTimestampTold, legacyFields } from "../endpoints/credentials/legacy_signature.ts";
+
+const { header, value, signs, algorithm, timestamp_header } = legacyFields;
+const TOKEN_VALUE = /^[ -z|~]*\{secret\}$/;
+const fieldPath = z.string().max(200).regex(
+  /^[\w@-]+(\.[\w@-]+){0,4}$/,
+  "must be a path such as id or event.type",
+);
+const optional = (schema: z.ZodType<string>, description: string): z.ZodType<string | null> =>
+  schema.nullable().default(null).meta({ description });
+
+const customGiven = z.strictObject({
+  header: header.meta({ description: "The header that has the signature or the token." }),
+  value: z.string().max(200).refine(
+    (text) =>
+      text === text.trim() &&
+      (TOKEN_VALUE.test(text) || value.safeParse(text).success && text.split("{timestamp}").length <= 2),
+    "must be a template such as sha256={hex}, {base64} or t={timestamp},v1={hex}, or end with {secret} for a token",
+  ).meta({ description: "An HMAC such as `sha256={hex}`, or a token such as `Bearer {secret}`." }),
+  signs,
+  algorithm,
+  timestamp_header: timestamp_header.meta({ description: "A header that has the Unix time alone." }),
+  id_header: optional(header, "Has the sender's id of the event. Without an id, each repeat is a new event."),
+  id_field: optional(fieldPath, "The same as a field of the body. With both, their values are joined."),
+  type_header: optional(header, "Has the event's type."),
+  type_field: optional(fieldPath, "The same as a field of the body. With both, their values are joined."),
+  forward_headers: z.array(header).max(MAX_ENDPOINT_HEADERS - 2).default([]).meta({
+    description: "Further headers to store with each event and to forward.",
+  }),
+}).superRefine(checkTimestampTold).meta({ description: "Required for the provider `custom`." });
+
+const secret = z.string().min(1).max(1_024)
+  .refine((text) => text === text.trim(), "has a space or a line break at its start or end. Remove it")
+  .refine((text) => !/\p{C}/u.test(text.trim()), "has a control character or an invisible one");
+
+export const sourcePatch = z.strictObject({
+  secrets: z.array(secret).max(2).optional().meta({
+    description:
+      "The provider's signing secret, or two during a rotation. The first signs what is forwarded. " +
+      "Without one, requests get 503. Never shown.",
+  }),
+  custom: customGiven.optional(),
+});
+export type SourcePatch = z.output<typeof sourcePatch>;
+
+export const newSource = z.strictObject({
+  name: z.string().regex(/^[a-z0-9][a-z0-9_-]{0,39}$/, "must be 1 to 40 lower-case letters, digits, _ and -")
+    .meta({ description: "Unique in the tenant. Its events have the type `{name}.{the provider's type}`." }),
+  provider: z.enum(PROVIDER_NAMES),
+  ...sourcePatch.shape,
+});
+export type NewSource = z.output<typeof newSource>;
+
+/** The rules that concern several fields. */
+export function sourceProblems(
+  source: Pick<SourceRow, "provider" | "custom">,
+  secrets: readonly string[],
+): FieldError[] {
+  const { custom } = source;
+  if ((source.provider === "custom") !== (custom !== undefined)) {
+    return [{ path: "custom", message: `is ${custom ? "only" : "required"} for the provider "custom"` }];
+  }
+  const provider = providerOf(source), isToken = custom?.value.includes(TOKEN), errors: FieldError[] = [];
+  for (const [i, text] of secrets.entries()) {
+    const path = `secrets.${i}`;
+    if (provider.secretPattern?.test(text) === false) {
+      errors.push({ path, message: `must be ${provider.secretHelp}` });
+    } else if (isToken && /[^ -~]/.test(text)) {
+      errors.push({ path, message: "must be ASCII, because a header carries it" });
+    } else if (secrets.indexOf(text) < i) errors.push({ path, message: "is listed twice" });
+  }
+  if (custom === undefined) return errors;
+  if (isToken && (custom.signs !== "{body}" || custom.algorithm !== "sha256" || custom.timestamp_header)) {
+    errors.push({
+      path: "custom.value",
+      message: "is a token, so signs, algorithm and timestamp_header do not apply",
+    });
+  }
+  const signing = signatureHeadersOf(provider).map((name) => name.toLowerCase());
+  for (const field of ["id_header", "type_header", "forward_headers"] as const) {
+    for (const name of [custom[field] ?? []].flat()) {
+      if (!signing.includes(name.toLowerCase()) && checkEventHeaders({ [name]: "x" }).length === 0) continue;
+      errors.push({
+        path: `custom.${field}`,
+        message: `cannot have ${name}, which is reserved or holds a credential`,
+      });
+    }
+  }
+  return errors;
+}

@@ -1,0 +1,37 @@
+/** Sources: URLs that receive a provider's webhooks as a tenant's events. */
+import * as z from "zod";
+import type { SourceId, TenantId } from "../../ids.ts";
+import { customProvider, PROVIDER_NAMES } from "../../sources/providers.ts";
+import type { Key, Prefix } from "../key.ts";
+import { id, ms } from "./columns.ts";
+
+export const sourceRow = z.object({
+  id: id<SourceId>(),
+  tenant_id: id<TenantId>(),
+  /** Unique in its tenant, and the prefix of its events' types. It never changes, nor does the provider. */
+  name: z.string(),
+  provider: z.enum(PROVIDER_NAMES),
+  custom: customProvider.optional(),
+  /** JSON of its `SourceSecrets`, sealed. */
+  secrets_enc: z.string(),
+  secret_count: z.int().nonnegative(),
+  /** Until then the URL from before the last rotation works too. */
+  previous_url_expires_at: ms.nullable(),
+  created_at: ms,
+  updated_at: ms,
+});
+export type SourceRow = z.infer<typeof sourceRow>;
+
+export interface SourceSecrets {
+  /** The last segment of its URL, and that of the previous URL. */
+  token: string;
+  previous_token?: string | undefined;
+  secrets: string[];
+}
+
+export const sourceKeys = {
+  source: (source: SourceId): Key<SourceRow> => ["source", source],
+  sources: (): Prefix<SourceRow> => ["source"],
+  sourceNamed: (tenant: TenantId, name: string): Key<SourceId> => ["source_named", tenant, name],
+  sourceNames: (tenant: TenantId): Prefix<SourceId> => ["source_named", tenant],
+};

@@ -1,0 +1,71 @@
+/**
+ * Serves `/in/{token}`. It is not a row of the route table, because it has no API key, no schema and no client method.
+ * This file holds a request's resources, and reports its result. The log names the pattern, never the token.
+ */
+import { SOURCE_PATH } from "../../../actors/accounts/sources/token.ts";
+import { principalOfSource } from "../../../actors/ingest/accept_webhook.ts";
+import { Admission } from "../../../actors/ingest/admission.ts";
+import type { RateLimiter } from "../../../actors/ingest/rate_limiter.ts";
+import {
+  describeDuplicate,
+  describeRejection,
+  type Description,
+} from "../../../actors/ingest/rejections/describe.ts";
+import { networkOf } from "../../../lib/listen/client.ts";
+import type { AnyResponse } from "../../../lib/listen/plain_messages.ts";
+import { BodyMemory } from "../../../lib/runtime/fair/body_memory.ts";
+import { pause } from "../../../lib/runtime/waits.ts";
+import { asApiError, methodNotAllowed, unavailable } from "../../server/errors.ts";
+import type { Services } from "../../server/services.ts";
+import { RATE_LIMITED_PAUSE_MS, refuse, type Routed } from "../../server/stages/answer.ts";
+import { note } from "../../server/stages/request_log.ts";
+import { type Inbound, receive } from "./receive.ts";
+
+export const INBOUND_PATH = `${SOURCE_PATH}{token}`;
+
+export function inboundHandler(
+  services: Services,
+  limiter: RateLimiter,
+): (routed: Routed) => Promise<AnyResponse> {
+  // Unverified bodies are bounded on every machine, and take none of the API's memory.
+  const memory = new BodyMemory(services);
+  return async (routed) => {
+    const { request, params, requestId: request_id } = routed, known: Inbound["known"] = {};
+    if (request.method !== "POST") return refuse(routed, methodNotAllowed("POST"), INBOUND_PATH, services);
+    const caller = `in ${networkOf(routed.client?.address ?? "")}`, room = memory.roomOf(caller);
+    let admission: Admission | undefined, hasEnded = false;
+    const admit: Inbound["admit"] = (principal, bytes) => {
+      if (hasEnded) throw unavailable(); // nobody would release its permits (V1)
+      return admission = new Admission(limiter, principal, { events: 1, bytes: () => bytes });
+    };
+    const record = (description: Description): void => {
+      const { source } = known;
+      if (source === undefined) return;
+      const arrival = {
+        principal: principalOfSource(source),
+        route: INBOUND_PATH,
+        request_id,
+        isRelayed: false,
+      };
+      services.rejections.record(arrival, description);
+    };
+    try {
+      const inbound = { request, token: params.token!, caller, room, admit, known };
+      const response = await services.away.unless("write", () => receive(inbound, services)).finally(() => {
+        hasEnded = true;
+        admission?.end();
+        room.release();
+      });
+      if (known.appended?.duplicate) record(describeDuplicate(known));
+      note(routed, "POST", INBOUND_PATH, 200, "ok", services, known.source ?? null);
+      return response;
+    } catch (thrown) {
+      const error = asApiError(thrown);
+      record(describeRejection(known, error));
+      // A flood of refusals is slowed down, but never blocked: the provider may be behind the same proxy.
+      if (limiter.spent("failed_auth", caller)) await pause(RATE_LIMITED_PAUSE_MS, services.timers);
+      else limiter.take("failed_auth", caller);
+      return refuse(routed, thrown, INBOUND_PATH, services, {}, known.source);
+    }
+  };
+}

@@ -1,0 +1,165 @@
+/** The routes that manage sources. All need a platform key. */
+import * as z from "zod";
+import { tenantInReach } from "../../../actors/accounts/in_reach.ts";
+import { DEFAULT_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.ts";
+import { principalOf } from "../../../actors/accounts/principal.ts";
+import { holds } from "../../../actors/accounts/reach.ts";
+import { newSource, sourcePatch } from "../../../actors/accounts/sources/input.ts";
+import { listSources, readSource, sourcesOfTenant } from "../../../actors/accounts/sources/read.ts";
+import {
+  checkNewSource,
+  createSource,
+  deleteSource,
+  rotateSourceUrl,
+  type SourceDeps,
+  updateSource,
+} from "../../../actors/accounts/sources/sources.ts";
+import { SOURCE_PATH } from "../../../actors/accounts/sources/token.ts";
+import { openSecrets } from "../../../actors/delivery/endpoints/source_cache.ts";
+import { parseId, type TenantId } from "../../../lib/ids.ts";
+import { tenantRef } from "../../../lib/json/id_schemas.ts";
+import { MAX_OVERLAP_HOURS } from "../../../lib/limits.ts";
+import { customProvider, PROVIDER_NAMES } from "../../../lib/sources/providers.ts";
+import { type Listed, listScanned } from "../../../lib/store/listing.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import type { SourceRow } from "../../../lib/store/rows/sources.ts";
+import { page, type PageDeps } from "../../server/cursor.ts";
+import { instantShown, iso, listOf, listQuery } from "../../server/schemas.ts";
+import { idOf, type Route, route, type Uses } from "../../server/table.ts";
+
+const sourceShown = z.object({
+  id: idOf("source"),
+  tenant_id: idOf("tenant"),
+  name: z.string(),
+  provider: z.enum(PROVIDER_NAMES),
+  custom: customProvider.nullable(),
+  url: z.string().nullable().meta({
+    description: "The URL to give the provider. Keep it secret. It is a path until `PM_PUBLIC_URL` is set. " +
+      "Null: the key lacks `webhooks:manage`, or the master key does not decrypt it.",
+  }),
+  previous_url_expires_at: instantShown.nullable().meta({ description: "Null: only the current URL works." }),
+  secret_count: z.int().meta({ description: "With 0, every request gets 503." }),
+  created_at: instantShown,
+  updated_at: instantShown,
+});
+export type SourceShown = z.infer<typeof sourceShown>;
+
+interface Viewer {
+  key: KeyRow;
+  services: Uses<"sealer" | "config" | "now">;
+}
+
+export async function showSource({ key, services }: Viewer, row: SourceRow): Promise<SourceShown> {
+  const { secrets_enc: _, previous_url_expires_at: end, ...shown } = row;
+  const secrets = holds(key, "webhooks:manage") ? await openSecrets(services.sealer, row) : null;
+  return {
+    ...shown,
+    custom: row.custom ?? null,
+    url: secrets && `${services.config.apiUrl ?? ""}${SOURCE_PATH}${secrets.token}`,
+    previous_url_expires_at: end !== null && end > services.now() ? iso(end) : null,
+    created_at: iso(row.created_at),
+    updated_at: iso(row.updated_at),
+  };
+}
+
+const showEach = (c: Viewer) => (rows: Listed<SourceRow | null>[]): Promise<(SourceShown | null)[]> =>
+  Promise.all(rows.map(({ value }) => value && showSource(c, value)));
+
+const common = { scope: "platform", tag: "sources", status: 200 } as const;
+const reads = { ...common, method: "GET", permission: "webhooks:read" } as const;
+const writes = { ...common, permission: "webhooks:manage" } as const;
+const ofTenant = { path: "/v1/tenants/{tenant_id}/sources", params: { tenant_id: tenantRef } };
+const one = { path: "/v1/sources/{source_id}", params: { source_id: idOf("source") } };
+const list = { query: listQuery, response: listOf(sourceShown) };
+
+export const sourceRoutes: Route<SourceDeps & PageDeps & Viewer["services"] & Uses<"tenantNames">>[] = [
+  route({
+    ...writes,
+    ...ofTenant,
+    method: "POST",
+    summary:
+      "Create a source: a URL that verifies a provider's webhooks and appends them as the tenant's events.",
+    body: newSource,
+    response: sourceShown,
+    status: 201,
+    oneTime: ["url"],
+    async handler(c) {
+      const { services, key, body, params: { tenant_id: name } } = c;
+      checkNewSource(services, body);
+      const id = parseId("tenant", name) ?? await services.tenantNames.idOrMade(principalOf(key), name);
+      const tenant = await tenantInReach(services.kv, id, key);
+      return { body: await showSource(c, await createSource(services, tenant, body, key)) };
+    },
+  }),
+  route({
+    ...reads,
+    ...list,
+    path: "/v1/sources",
+    summary: "List the sources of all tenants, newest first.",
+    handler: async (c) => ({ body: await page(c, { list: listSources(c.services.kv), show: showEach(c) }) }),
+  }),
+  route({
+    ...reads,
+    ...list,
+    ...ofTenant,
+    summary: "List a tenant's sources, newest first.",
+    async handler(c) {
+      const { kv } = c.services, tenant = await tenantInReach(kv, c.params.tenant_id as TenantId, c.key);
+      const rows = await sourcesOfTenant(kv, tenant.id);
+      const listing = listScanned<SourceRow>(async function* ({ to }) {
+        yield* rows.filter(({ id }) => to === undefined || id < to).map((value) => ({ id: value.id, value }));
+      });
+      return { body: await page(c, { list: listing, show: showEach(c) }) };
+    },
+  }),
+  route({
+    ...reads,
+    ...one,
+    summary: "Read a source, with its URL.",
+    response: sourceShown,
+    handler: async (c) => ({
+      body: await showSource(c, (await readSource(c.services.kv, c.params.source_id)).value),
+    }),
+  }),
+  route({
+    ...writes,
+    ...one,
+    method: "PATCH",
+    summary:
+      "Replace a source's secrets, or its `custom` format. Its endpoints follow from their next attempt.",
+    body: sourcePatch,
+    response: sourceShown,
+    handler: async (c) => ({
+      body: await showSource(c, await updateSource(c.services, c.params.source_id, c.body, c.key)),
+    }),
+  }),
+  route({
+    ...writes,
+    ...one,
+    method: "POST",
+    path: `${one.path}/rotate-url`,
+    summary: "Give a source a new URL.",
+    body: z.strictObject({
+      overlap_hours: z.int().min(0).max(MAX_OVERLAP_HOURS).default(DEFAULT_OVERLAP_HOURS).meta({
+        description: "How long the current URL still works. Any earlier one ends at once.",
+      }),
+    }),
+    response: sourceShown,
+    oneTime: ["url"],
+    async handler(c) {
+      const row = await rotateSourceUrl(c.services, c.params.source_id, c.body.overlap_hours, c.key);
+      return { body: await showSource(c, row) };
+    },
+  }),
+  route({
+    ...writes,
+    ...one,
+    method: "DELETE",
+    summary: "Delete a source that has no endpoints. Its events stay.",
+    status: 204,
+    async handler({ services, params, key }) {
+      await deleteSource(services, params.source_id, key);
+      return {};
+    },
+  }),
+];
