@@ -33,6 +33,7 @@ const GROUPS: readonly GuideGroup[] = [
       "guides/postgres",
       "guides/durable-objects",
       "guides/deno-kv",
+      "guides/sources",
       "guides/order",
       "guides/rejected-events",
     ],
@@ -176,6 +177,7 @@ const GROUPS: readonly GuideGroup[] = [
       "reference/files",
       "reference/clients",
       "reference/outbox",
+      "reference/sources",
     ],
   },
   {

@@ -144,6 +144,13 @@ export const BREAKS: readonly Break[] = [
     test: "scope, type, identity and state of an endpoint decide",
   },
   {
+    invariant: "S2",
+    fault: "an application's event passes for a source's if it names that owner",
+    was: 'kind === "source" && owner === source',
+    is: "owner === source",
+    test: "only what the source verified",
+  },
+  {
     invariant: "P1",
     fault: "a job row carries the envelope",
     was: "item: { event: key, id, type,",

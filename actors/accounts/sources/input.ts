@@ -10,6 +10,8 @@ import { checkTimestampTold, legacyFields } from "../endpoints/credentials/legac
 
 const { header, value, signs, algorithm, timestamp_header } = legacyFields;
 const TOKEN_VALUE = /^[ -z|~]*\{secret\}$/;
+/** Two placeholders with nothing between them that ends a digest. */
+const UNSEPARATED = /\}[A-Za-z0-9+/=]*\{/;
 const fieldPath = z.string().max(200).regex(
   /^[\w@-]+(\.[\w@-]+){0,4}$/,
   "must be a path such as id or event.type",
@@ -21,7 +23,7 @@ const customGiven = z.strictObject({
   header: header.meta({ description: "The header that has the signature or the token." }),
   value: z.string().max(200).refine(
     (text) =>
-      text === text.trim() &&
+      text === text.trim() && !UNSEPARATED.test(text) &&
       (TOKEN_VALUE.test(text) || value.safeParse(text).success && text.split("{timestamp}").length <= 2),
     "must be a template such as sha256={hex}, {base64} or t={timestamp},v1={hex}, or end with {secret} for a token",
   ).meta({ description: "An HMAC such as `sha256={hex}`, or a token such as `Bearer {secret}`." }),

@@ -47,6 +47,7 @@ const SAMPLES: Record<string, [value: unknown, text?: string]> = {
   success_statuses: [[302, 409], "302, 409"],
   body: ["data", "data"],
   payload_version: ["old"],
+  source: ["stripe"],
   enabled: [false],
   paused: [true],
   headers: [{ "X-Key": CANARY }],
@@ -71,6 +72,12 @@ async function scene(api: Api, name: string) {
   const key = (await api.key()).secret, tenant = await api.tenant(key, name.replaceAll("_", "-"));
   if (name === "payload_version") {
     await api.call("PUT", "/v1/payload-versions", { key, body: { versions: ["old", "new"] } });
+  }
+  if (name === "source") {
+    await api.call("POST", `/v1/tenants/${tenant}/sources`, {
+      key,
+      body: { name: "stripe", provider: "stripe" },
+    });
   }
   const create = (more = {}) =>
     api.call("POST", `/v1/tenants/${tenant}/webhooks`, {

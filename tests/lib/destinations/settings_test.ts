@@ -33,7 +33,7 @@ const MATRIX: [marks: string, setting: SettingName, value: unknown][] = [
 /** These choose the kind, or take effect before a kind builds its request. */
 const OF_ANY_KIND =
   "url destination integration events transformation external_id metadata svix_id svix_version " +
-  "identity_ids channels filter description catch_up enabled paused header_changes payload_version";
+  "identity_ids channels filter description catch_up enabled paused header_changes payload_version source";
 
 Deno.test("the matrix has every kind and every setting", () => {
   assert.deepEqual(KINDS.toSorted(), Object.keys(DESTINATION_KINDS).sort());

@@ -81,6 +81,16 @@ const TABLE: Record<string, Case[]> = {
   "POST /v1/partners": [
     ["no name", { name: undefined }, { name: "is required" }],
   ],
+  "POST /v1/tenants/{tenant_id}/sources": [
+    ["no format", { provider: "custom" }, { custom: 'is required for the provider "custom"' }],
+    ["a dot in the name", { name: "a.b" }, { name: "must be 1 to 40 lower-case letters, digits, _ and -" }],
+  ],
+  "PATCH /v1/sources/{source_id}": [["a secret twice", { secrets: ["a", "a"] }, {
+    "secrets.1": "is listed twice",
+  }]],
+  "POST /v1/sources/{source_id}/rotate-url": [["a long overlap", { overlap_hours: 169 }, {
+    overlap_hours: "must be at most 168",
+  }]],
   "PUT /v1/payload-versions": [["a name twice", { versions: ["a", "a"] }, { "versions.1": 'repeats "a"' }]],
   "GET /docs/{page}": [["an unknown version", "payload_version=v9", {
     payload_version: "is not a version of this page",

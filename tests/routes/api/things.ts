@@ -147,6 +147,10 @@ export async function things(api: Api): Promise<Things> {
     delivery_id: delivery.id,
     recovery_id: recovery.id,
     resend_id,
+    source_id: (await api.call("POST", `/v1/tenants/${tenant}/sources`, {
+      key: w.platform,
+      body: { name: "github", provider: "github" },
+    })).body.id,
     recipient_id: await recipient(`/v1/webhooks/${endpoint.id}`, "ops@example.com"),
     tenant_recipient_id: await recipient(`/v1/tenants/${tenant}`, "it@example.com"),
     event_id: received.events[0].id,
@@ -328,6 +332,8 @@ const PARTICULARS: Record<string, Particular> = {
   "DELETE /v1/tenants/{tenant_id}/alert-recipients/{recipient_id}": {
     with: { recipient_id: "tenant_recipient_id" },
   },
+  "POST /v1/tenants/{tenant_id}/sources": { body: () => ({ name: "stripe", provider: "stripe" }) },
+  "PATCH /v1/sources/{source_id}": { body: () => ({ secrets: ["s"] }) },
   "PUT /v1/payload-versions": { body: () => ({ versions: ["2026-04", "2026-10"] }) },
   "PUT /v1/portal-options": { body: () => ({ disabled_kinds: ["s3"] }) },
   "POST /v1/config/diff": { body: () => CONFIG },

@@ -14,6 +14,7 @@ import { MAX_TYPE_NAME_CHARS } from "../../../../lib/events/type_names.ts";
 import { checkSubscriptions } from "../../subscriptions/check_subscriptions.ts";
 import { tenantOf } from "../../tenants/tenancy.ts";
 import { nullableColumn, setting, withColumn } from "./setting.ts";
+import { foreignTypes } from "../../sources/endpoint_rules.ts";
 
 const isSameSet = (a: string[] | null, b: string[] | null): boolean =>
   a?.toSorted().join() === b?.toSorted().join();
@@ -28,8 +29,10 @@ const types = z.array(z.string().min(1).max(MAX_TYPE_NAME_CHARS)).min(1).max(MAX
 export const events = setting({
   label: "Event types",
   given: types.optional(),
-  problems: (events, { d, scope, old, budget }) =>
-    checkSubscriptions(d, scope, events, old?.events ?? [], budget),
+  problems(events, { d, scope, old, budget, input }) {
+    const foreign = old?.source && input.source === undefined ? foreignTypes(old.source.name, events) : [];
+    return foreign.length > 0 ? foreign : checkSubscriptions(d, scope, events, old?.events ?? [], budget);
+  },
   // Only an endpoint with a source may be created without them.
   apply: (row, events, { old }) => ({ ...row, events: events ?? old?.events ?? ["*"] }),
   show: (row) => row.events,

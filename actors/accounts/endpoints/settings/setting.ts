@@ -21,6 +21,7 @@ export interface Edit {
     url?: string;
     urlPath?: string;
     events?: string[];
+    source?: string | null;
     body?: string;
     paused?: boolean;
     code?: string;
