@@ -46,6 +46,8 @@ export interface Facts {
   application?: ApplicationFacts;
   /** From 0.9.0: the forms of store format 7. Their endpoints are in none of the lists above. */
   outages?: OutageFacts;
+  /** From 0.13.0: a platform key, a source's URL, and an event in a form of store format 9 for each endpoint. */
+  extras?: { key: string; url: string; delivered: Record<string, string> };
 }
 
 /** An endpoint that is back after an outage. `waiting`: its events whose scheduled retry is hours away. */
