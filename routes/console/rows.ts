@@ -17,6 +17,7 @@ import { resendRows } from "./pages/resend/rows.ts";
 import { signInRows, signOutRows } from "./pages/sign_in/page.tsx";
 import { ssoRows } from "./pages/sign_in/sso.tsx";
 import { teamRows } from "./pages/sign_in/team.tsx";
+import { sourceRows } from "./pages/source/rows.ts";
 import { systemRows } from "./pages/system/rows.ts";
 import { tenantRows } from "./pages/tenant/rows.ts";
 import { type ConsoleRow, get, type OpenRow } from "./table.ts";
@@ -46,6 +47,7 @@ const pageRows: readonly ConsoleRow[] = [
   ...resendRows,
   ...endpointFormRows,
   ...endpointRows,
+  ...sourceRows,
 ];
 
 export const consoleRows: readonly ConsoleRow[] = [...pageRows, openPageRow(pageRows)];

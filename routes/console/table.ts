@@ -145,6 +145,7 @@ const PARAMS: Record<string, string> = {
   recovery_id: `rec_${ULID}`,
   recipient_id: `alr_${ULID}`,
   dead_letter_id: `dlq_${ULID}`,
+  source_id: `src_${ULID}`,
   key_id: `key_${ULID}`,
   operator_id: `(?:psn|key)_${ULID}`,
   run: ULID,

@@ -4,11 +4,13 @@ import type { Permission } from "../../../lib/store/rows/control.ts";
 import type { Place } from "../reach.ts";
 import type { Visitor } from "../table.ts";
 import type { IconName } from "../ui/icon.tsx";
+import { seesSources } from "../parts/source.tsx";
 
 export type NavName =
   | "dashboard"
   | "events"
   | "endpoints"
+  | "sources"
   | "tenants"
   | "event-types"
   | "portal"
@@ -40,6 +42,7 @@ export function navigation(place: Place, visitor: Visitor): [heading: string, Na
       ["dashboard", "Dashboard", "layoutDashboard", to("", "webhooks:read")],
       ["events", "Events", "zap", to("/events", "events:read")],
       ["endpoints", "Endpoints", "globe", to("/endpoints", "webhooks:read")],
+      ["sources", "Sources", "download", seesSources(visitor) && to("/sources", "webhooks:read")],
     ],
     Manage: [
       [

@@ -40,6 +40,7 @@ export const TOPICS = {
   authentication: { text: "Authentication", guide: "guides/authentication" },
   eventTypes: { text: "Event types", guide: "guides/event-types" },
   branding: { text: "Branding and embedding", guide: "guides/portal#branding" },
+  sources: { text: "Sources", guide: "guides/sources" },
   outbox: { text: "Transactional outbox", guide: "guides/postgres" },
 } as const satisfies Record<string, Topic>;
 

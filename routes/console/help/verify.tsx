@@ -26,9 +26,9 @@ const MAX_OFFERED_TYPES = 100;
 export async function verifyPage(c: ConsoleContext): Promise<View> {
   const { key } = c.visitor, reach = { kv: c.services.kv, key };
   const place = await placeOf(reach, c.params.scope!), { tenant } = place;
-  // A chat or a queue verifies nothing.
+  // A chat or a queue verifies nothing, and a source's handler verifies the provider's signature.
   const rows = (await endpointsOf(reach, place)).map(({ row }) => row).filter((row) =>
-    (row.integration ?? row.destination) === undefined
+    (row.integration ?? row.destination ?? row.source) === undefined
   );
   const row = rows.find(({ id }) => id === c.query.get("endpoint")) ?? rows[0] ?? null;
   const { types, version, ...fill } = await fillFor(c, place, row);

@@ -14,6 +14,7 @@ const VALUES: Record<string, string> = {
   delivery_id: `dlv_${ULID}`,
   dead_letter_id: `dlq_${ULID}`,
   event_id: `evt_${ULID}`,
+  source_id: `src_${ULID}`,
   operator_id: `psn_${ULID}`,
   key_id: `key_${ULID}`,
   scope: `ten_${ULID}`,

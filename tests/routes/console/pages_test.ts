@@ -21,10 +21,15 @@ const ERASURE = "per_7ZZZZZZZZZZZZZZZZZZZZZZZZZ" as PayloadErasureId;
 const DELETED = "ten_7ZZZZZZZZZZZZZZZZZZZZZZZZZ" as TenantId;
 
 /** The address of every page, for a visitor who sees everything. */
-function addresses({ acme, endpoints, attempts, events }: Seeded, key_id: string): string[] {
+function addresses(
+  { acme, endpoints, attempts, events }: Seeded,
+  key_id: string,
+  source_id: string,
+): string[] {
   const values: Record<string, string> = {
     scope: acme.id,
     key_id,
+    source_id,
     operator_id: key_id,
     payload_erasure_id: ERASURE,
     deleted_tenant_id: DELETED,
@@ -60,8 +65,12 @@ Deno.test(
       created_at: api.now,
     });
     const key = await api.key(), visitor = await signedIn(api, key.secret);
+    const source = await api.call("POST", `/v1/tenants/${seeded.acme.id}/sources`, {
+      key: key.secret,
+      body: { name: "github", provider: "github" },
+    });
     const pages = [
-      ...addresses(seeded, key.row.id),
+      ...addresses(seeded, key.row.id, source.body.id),
       "/console/sign-in",
       "/console/portal?token=x",
       "/console/nothing",

@@ -91,6 +91,7 @@ async function fill(w: World, site: Site): Promise<Ids> {
     delivery_id: await Promise.all(endpoints.slice(0, 2).map(deliveryOf)),
     event_id: [sent.event.id],
     operator_id: [(await signedInPerson(site, "viewer", { name: "zq-person-name" })).id],
+    source_id: [(await create("POST", `${base}/sources`, { name: "zq-source", provider: "github" })).id],
     key_id: [admin.row.id],
     name: ["order.paid", "beta"],
   };

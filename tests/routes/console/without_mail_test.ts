@@ -49,6 +49,7 @@ async function shop(api: Api) {
     name: "order.paid",
     run: RUN,
     payload_erasure_id: (await made("POST", `${at}/payload-erasures`, { owner_id: "order-0" })).id,
+    source_id: (await made("POST", `${at}/sources`, { name: "github", provider: "github" })).id,
     key_id: (await api.key()).row.id,
     deleted_tenant_id: await api.tenant(key, "gone"),
   };

@@ -19,6 +19,7 @@ const IRREGULAR = new Map([
   ["branding.set", "Portal branding saved"],
   ["branding.removed", "Portal branding removed"],
   ["portal_link.expired", "Portal access revoked"],
+  ["source.url_rotated", "Source URL rotated"],
   ["webhook.disabled", "Endpoint disabled automatically"],
   ["person.signed_in", "Signed in"],
   ["key.signed_in", "Signed in with a key"],
@@ -43,6 +44,7 @@ export function actionText(action: string): string {
 /** What the filter suggests. It takes any other action too. */
 export const SUGGESTED_ACTIONS: readonly string[] = [
   ...["created", "updated", "deleted"].flatMap((verb) => [`webhook.${verb}`, `tenant.${verb}`]),
+  ...["source.created", "source.updated", "source.deleted"],
   ...[
     "key.created",
     "key.revoked",

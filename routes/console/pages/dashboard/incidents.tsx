@@ -36,6 +36,7 @@ import type { KeyRow } from "../../../../lib/store/rows/control.ts";
 import { WIDESPREAD_ADVICE, widespreadText } from "../../../../actors/incidents/faults.ts";
 import { changesBefore, type IncidentChange } from "../../../../actors/incidents/changes/of_incidents.ts";
 import { changeText } from "../../../../actors/incidents/changes/change_text.ts";
+import { mayChange } from "../endpoint/acts.tsx";
 
 const PAGE = 20;
 
@@ -233,7 +234,8 @@ function whose(
   const rows = incident.endpoints.map(({ row }) => row), tenant = incident.endpoints[0]?.tenant;
   if (incident.outbox !== undefined) return { who: "Outbox", part: incident.outbox.row.name };
   if (incident.lost !== undefined) return { who: "Lost deliveries", part: "Last 24 hours" };
-  if (incident.cause === "rejected") return { who: "Your application", part: "Last hour" };
+  const sender = incident.rejected?.latest.key_id.startsWith("src_") ? "A source" : "Your application";
+  if (incident.cause === "rejected") return { who: sender, part: "Last hour" };
   if (tenant === undefined) return { who: "System", part: "This service" };
   if (place.tenant !== null) {
     return {
@@ -278,7 +280,7 @@ function actionOf(c: ConsoleContext, incident: Incident, place: Place): Html {
       : `/console/${place.path}/resend?incident=${encodeURIComponent(incident.key)}`;
     return <a class="button small" href={href} data-dialog>Resend…{which}</a>;
   }
-  if (ids.length > 1) return null;
+  if (ids.length > 1 || !mayChange(c.visitor, endpoints[0]!)) return null;
   if (cause === "off") return button(`${base}/enable`, "Enable");
   if (cause !== "paused") return null;
   return isUnverified(endpoints[0]!.row)

@@ -19,6 +19,7 @@ import { asCurl } from "./curl.ts";
 import { evidenceOf } from "./evidence.ts";
 import type { DeliveryProps } from "./pane.tsx";
 import { readSent, type SentRequest } from "./sent.ts";
+import { signatureHelp } from "../../parts/source.tsx";
 
 export interface AttemptProps extends DeliveryProps {
   attempt: AttemptRow;
@@ -103,6 +104,7 @@ function Explanation({ c, endpoint: { row, health }, attempt, sent: { exchange }
   const found = chatDiagnosis(row, attempt) ?? diagnose(attempt),
     isTest = attempt.event_type === "webhook.test";
   if (found === null) return afterSuccess(row) ? <small>{afterSuccess(row)}</small> : null;
+  const help = (row.source && signatureHelp(attempt)) ?? found.help;
   const known = {
     at: attempt.created_at,
     same: exchange?.same ?? null,
@@ -111,7 +113,7 @@ function Explanation({ c, endpoint: { row, health }, attempt, sent: { exchange }
   return (
     <Fold summary="Likely cause" open={isTest || !exchange?.answer?.body}>
       <small>
-        <b>{found.what}</b> {found.help} {!isTest && evidenceOf({ ...attempt, ...known }, c.now)}
+        <b>{found.what}</b> {help} {!isTest && evidenceOf({ ...attempt, ...known }, c.now)}
       </small>
     </Fold>
   );
@@ -122,7 +124,7 @@ function RequestBlock({ endpoint: { row }, delivery, attempt, sent }: SentProps)
   const spelled = spelledHeaders(sent), rules = kind.configuration?.attributes;
   const curl = body === null || url === null || row.destination
     ? null
-    : asCurl({ url, headers: spelled, body });
+    : asCurl({ url, headers: spelled, body, isBase64: sent.isBase64 });
   const target = row.destination ? kindTitle(row) : `POST ${url?.replace(/^\w+:\/\/[^/]*/, "") ?? ""}`;
   const key = kind.objectKey?.(
     row.destination,
@@ -149,6 +151,7 @@ function RequestBlock({ endpoint: { row }, delivery, attempt, sent }: SentProps)
           Sent to <code>{url}</code>. The URL has changed since.
         </small>
       )}
+      {sent.isBase64 && <small>The body is binary, and is shown as base64.</small>}
       {sent.payloadVersion && <small>Payload version {sent.payloadVersion}</small>}
       {version !== undefined && <small>Created by version {version} of the transformation.</small>}
       {body !== null && rules?.max !== 0 && (attributes

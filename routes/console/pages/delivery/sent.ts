@@ -1,9 +1,10 @@
 /** What an attempt sent and got back, as far as the visitor may see it. */
+import { Buffer } from "node:buffer";
 import { holds, readsAnswers } from "../../../../actors/accounts/reach.ts";
 import { readCalledUrls } from "../../../../actors/delivery/attempts/called_urls.ts";
 import { headersOfAttempt } from "../../../../actors/delivery/attempts/responses/exchange_store.ts";
 import type { Exchange } from "../../../../actors/delivery/model/exchange.ts";
-import { spellingsOfAttempt } from "../../../../actors/delivery/model/request_format.ts";
+import { addSvixHeaders, spellingsOfAttempt } from "../../../../actors/delivery/model/request_format.ts";
 import { JSON_TYPE } from "../../../../actors/delivery/transform/body.ts";
 import { ApiError } from "../../../../lib/errors.ts";
 import { bareBody } from "../../../../lib/events/bare_body.ts";
@@ -14,6 +15,8 @@ import type { MissingResponse } from "../../../../actors/delivery/attempts/respo
 import { inVersion, rankAt, VERSION_HEADER } from "../../../../lib/events/payload_versions.ts";
 import { eventNamed } from "../../../api/events/event_named.ts";
 import { readSentEvent } from "../../../api/endpoints/sent_event.ts";
+import { originalOf } from "../../../../actors/delivery/model/forwarded_request.ts";
+import { originalBody } from "../../../../lib/sources/content.ts";
 
 export interface SentRequest {
   /** Null: the endpoint has changed since, and the attempt did not keep its URL. */
@@ -23,6 +26,7 @@ export interface SentRequest {
   spellings: string[];
   /** Null: it is erased, or out of the visitor's reach. */
   body: string | null;
+  isBase64?: boolean;
   /** Of the transformation that created the body. */
   version?: number;
   payloadVersion: string | undefined;
@@ -53,6 +57,7 @@ export async function readSent(p: AttemptProps): Promise<SentRequest> {
     ...exchange?.request.headers ?? headersOfAttempt(STANDARD_HEADERS, attempt),
     ...content.headers?.["content-type"] && { "content-type": content.headers["content-type"] },
   };
+  if (event?.providerId) addSvixHeaders(Object.assign(headers, { "webhook-id": event.providerId }));
   // A customer knows the application, and not the service that sends for it.
   if (c.visitor.portal) delete headers["user-agent"];
   const url = exchange?.url ?? (await readCalledUrls(c.services.kv, row, [attempt]))(attempt);
@@ -79,19 +84,20 @@ export async function readSent(p: AttemptProps): Promise<SentRequest> {
 /** The envelope, the data alone, or the transformation's output. */
 async function contentOf(
   { c, endpoint: { row }, delivery, attempt }: AttemptProps,
-): Promise<
-  Pick<SentRequest, "body" | "version"> & { headers?: Record<string, string>; header_spellings?: string[] }
-> {
+): Promise<Pick<SentRequest, "body"> & Partial<SentRequest> & { header_spellings?: string[] }> {
   if (row.transformation !== undefined && !readsAnswers(c.visitor.key)) return { body: null };
   const output = await showTransformed(c.services.kv, row, attempt, c.visitor.key);
   if (output !== null) return { ...output, headers: { "content-type": JSON_TYPE, ...output.headers } };
   const envelope = await envelopeOf(c, delivery.id, (at) => rankAt(row, at)), rawType = delivery.row.raw_type;
   if (envelope === null || attempt.body === undefined) return { body: envelope };
-  const body = bareBody(new TextEncoder().encode(envelope), rawType);
-  return {
-    body: new TextDecoder("utf-8", { ignoreBOM: true }).decode(body),
-    headers: { "content-type": rawType ?? JSON_TYPE },
-  };
+  const found = row.source && await eventNamed(c.services.kv, delivery.id, c.visitor.key);
+  const original = found && originalOf(found.event, row.source), bytes = new TextEncoder().encode(envelope);
+  const body = original ? originalBody(bytes, rawType, original) : bareBody(bytes, rawType);
+  const type = original?.content_type ?? (original?.base64 ? "application/octet-stream" : rawType);
+  const isBase64 = original?.base64 ?? body.includes(0); // neither a page nor a shell's argument holds NUL
+  const headers: Record<string, string> = { "content-type": type ?? JSON_TYPE };
+  if (original?.content_encoding) headers["content-encoding"] = original.content_encoding;
+  return { body: Buffer.from(body).toString(isBase64 ? "base64" : "utf8"), isBase64, headers };
 }
 
 /**

@@ -7,9 +7,13 @@ import { type ConsoleContext, redirect, type View, type Visitor } from "../../ta
 export const mayOperate = ({ key }: Visitor, { row }: Pick<Endpoint, "row">): boolean =>
   holds(key, "webhooks:operate") && key.level !== "identity" && row.deleted_at === null;
 
+/** Only a platform key may change an endpoint with a source, even to pause or enable it. */
+export const mayChange = (visitor: Visitor, { row }: Pick<Endpoint, "row">): boolean =>
+  mayOperate(visitor, { row }) && (!row.source || visitor.key.level === "platform");
+
 /** Whether the endpoint's other forms are offered too. */
 export const mayManage = (visitor: Visitor, endpoint: Pick<Endpoint, "row">): boolean =>
-  mayOperate(visitor, endpoint) && holds(visitor.key, "webhooks:manage");
+  mayChange(visitor, endpoint) && holds(visitor.key, "webhooks:manage");
 
 export async function setState(
   c: ConsoleContext,

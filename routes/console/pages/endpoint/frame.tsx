@@ -7,12 +7,13 @@ import type { Endpoint, Place } from "../../reach.ts";
 import { EndpointBadge } from "../../status.tsx";
 import type { ConsoleContext, Html } from "../../table.ts";
 import { Copy, Form, Icon, Menu } from "../../ui/kit.ts";
-import { mayManage, mayOperate } from "./acts.tsx";
+import { mayChange, mayManage, mayOperate } from "./acts.tsx";
 import { SettingNotices } from "./settings/notices.tsx";
 import { AudienceMark } from "../../parts/audience.tsx";
 import { listInScope } from "../../session/chosen_scope.ts";
 import { rankAt, versionOfRank } from "../../../../lib/events/payload_versions.ts";
 import { readVersions } from "../../../../lib/store/events/version_list.ts";
+import { sourceLink } from "../../parts/source.tsx";
 
 export const baseOf = ({ id }: Pick<EndpointRow, "id">): string => `/console/endpoints/${id}`;
 
@@ -45,7 +46,9 @@ export function EndpointHead(p: EndpointProps & { hasUndelivered?: boolean }): H
             <span class="clip" id="endpoint-url">{row.url}</span>
             <Copy of="endpoint-url" label="Copy URL" />
           </div>
-          <VersionLine {...p} />
+          {row.source
+            ? <p class="muted">Source: {sourceLink(c.visitor, row.source)}</p>
+            : <VersionLine {...p} />}
         </div>
         <div class="row wrap actions">
           {operates && !isUnverified(row) && (
@@ -95,7 +98,7 @@ function MoreActions({ c, endpoint: { row } }: EndpointProps): Html {
   const setup = <a href={`${base}/setup`}>Setup</a>;
   const pause = row.enabled && !isUnverified(row) && act(row.paused_at ? "Resume" : "Pause");
   if (!mayManage(c.visitor, { row })) {
-    const only = mayOperate(c.visitor, { row }) && (row.enabled ? pause : act("Enable"));
+    const only = mayChange(c.visitor, { row }) && (row.enabled ? pause : act("Enable"));
     return <Menu id="endpoint-actions">{setup}{only}</Menu>;
   }
   return (

@@ -10,7 +10,7 @@ import { HttpStatus } from "../../parts/attempt_status.tsx";
 import type { Html } from "../../table.ts";
 import { Facts, Icon, TONE_ICONS } from "../../ui/kit.ts";
 import { paneHref } from "../delivery/links.ts";
-import { mayOperate } from "./acts.tsx";
+import { mayChange } from "./acts.tsx";
 import { incidentCause, LATE_MS } from "./cause.tsx";
 import { Act, baseOf, type EndpointProps } from "./frame.tsx";
 import { ChangeLine } from "./change.tsx";
@@ -45,7 +45,7 @@ export function IncidentBanner(p: StateProps): Html {
           <h2>{cause.title}</h2> <p>{cause.hint}</p>
         </div>
         {last && <a class="button small" href={paneHref(c, last.event_id, last.attempt)}>View response</a>}
-        {cause.action && mayOperate(c.visitor, endpoint) && (
+        {cause.action && mayChange(c.visitor, endpoint) && (
           <Act c={c} class="button small primary" action={`${base}/${cause.action.toLowerCase()}`}>
             {cause.action}
           </Act>

@@ -27,6 +27,7 @@ import { baseOf, type EndpointProps } from "./frame.tsx";
 import { deliveryAt, endpointOfPath } from "./lookup.ts";
 import { rankAt } from "../../../../lib/events/payload_versions.ts";
 import { askedVersion, type ChosenVersion, chosenVersion, withVersion } from "../versions/choice.tsx";
+import { UNSIGNED_TEST } from "../../parts/source.tsx";
 
 const PLAIN_TEST = "webhook.test";
 
@@ -90,6 +91,7 @@ async function dialogPage({ c, endpoint }: EndpointProps, result: Html): Promise
       dismiss="Done"
       buttons={<SendButton />}
     >
+      {row.source && <Note tone="info" title={UNSIGNED_TEST} />}
       <TypeSelect {...await testTypes({ c, endpoint })} />
       <small>
         It carries the type's example.{" "}

@@ -34,6 +34,7 @@ import { STATUS_OF } from "../events/cells.tsx";
 import { TracePicture } from "./trace_picture.tsx";
 import { listInScope } from "../../session/chosen_scope.ts";
 import { chosenForm, type ShownForm } from "./forms.tsx";
+import { sourceLink } from "../../parts/source.tsx";
 
 const LIVE_MS = 2_000;
 /** The start of an envelope, which has its type. */
@@ -124,6 +125,8 @@ function EventFacts({ c, event, place }: { c: ConsoleContext; event: Traced["eve
     Tenant: !c.visitor.portal && (tenant_id === null ? "None" : <a href={base}>{place.name}</a>),
     Type: <a href={typePath(place, event.type)}>{event.type}</a>,
     Owner: owner_id && !(c.visitor.portal && isInternalId(owner_id)) && listed("owner_id", owner_id),
+    Source: event.sequence === null && owner_id?.startsWith("src_") &&
+      sourceLink(c.visitor, { id: owner_id, name: event.type.split(".")[0]! }),
     Sequence: event.sequence,
     "Sender's ID": event_id,
     Identity: identity_id && listed("identity_id", identity_id),
@@ -141,14 +144,15 @@ function Payload(
   const transformed = namesOf(({ transformation: code }) =>
     code !== undefined && (code.removed_at ?? Infinity) > at
   );
-  const bare = namesOf(({ body }) => body === "data");
+  const bare = namesOf(({ body, source }) => body === "data" && !source);
+  const forwarded = namesOf(({ source }) => source !== undefined);
   const size = <small>{plural(new TextEncoder().encode(envelope).length, "byte")}</small>;
   return (
     <div class="stack tight" id={tabs && "forms"}>
       {tabs}
       <Code id="pretty" label="Payload" text={escapeBidi(pretty(envelope))} note={size} json>
         <Fold
-          summary={transformed || bare || tabs && matched.length === 0
+          summary={transformed || bare || forwarded || tabs && matched.length === 0
             ? "Exact bytes, as stored"
             : "Exact bytes, as signed and sent"}
         >
@@ -163,6 +167,7 @@ function Payload(
         </small>
       )}
       {transformed && <small>A transformation decides what is sent to {transformed}.</small>}
+      {forwarded && <small>The provider's original body is sent to {forwarded}.</small>}
       {bare && (
         <small>
           Only its <code>data</code> is sent to {bare}.

@@ -32,6 +32,7 @@ import {
   withQuery,
 } from "../../ui/kit.ts";
 import { EventsHead } from "../events/head.tsx";
+import { sourceLink } from "../../parts/source.tsx";
 
 const PAGE_ROWS = 12;
 const KEPT = `the last ${REJECTIONS_KEPT_MS / DAY_MS} days`;
@@ -109,7 +110,7 @@ export async function rejectedPage(c: ConsoleContext): Promise<PageView> {
               title={search ? "No matches" : "No rejected events"}
             >
               {search && searchGap(all.entries, all.isPartial) ||
-                `Events that the API did not accept in ${KEPT} appear here, without their payloads.`}
+                `Events that the API or a source did not accept in ${KEPT} appear here, without their payloads.`}
             </Empty>
           </Card>
         )
@@ -179,7 +180,9 @@ function Detail({ c, entry, all }: { c: ConsoleContext; entry: Named; all: Rejec
       <Facts
         of={{
           Tenant: entry.tenantName && escapeBidi(entry.tenantName) + (entry.tenant_id ? "" : " (unknown)"),
-          "API key": entry.keyName,
+          ...entry.key_id.startsWith("src_")
+            ? { Sender: sourceLink(c.visitor, { id: entry.key_id, name: entry.keyName }) }
+            : { "API key": entry.keyName },
           "Same error": repeats.count > 1 &&
             `${count(repeats.count)} times since ${moment(repeats.since, c.now)}`,
           Time: <Moment at={entry.at} now={c.now} seconds />,

@@ -23,7 +23,7 @@ const OPERATING: Record<string, unknown> = {
 const NOT_FOR_TOKENS =
   /\/app$|^(PUT|PATCH|DELETE) \S+\/app\/\{\w+\}$|^POST \S+\/msg$|\/content$|-access\/|expire-all|background-task|^(?!GET).*event-type/;
 const NOT_FOR_LINKS =
-  /\/(dead-letters|outboxes|system|tenant|keys|team|audit|eras|access|branding|portal)|\{scope\}\/(settings|delete|events\/rejected)|event-types\/(new|edit|delete)|^POST .*event-types/;
+  /\/(dead-letters|outboxes|system|sources|tenant|keys|team|audit|eras|access|branding|portal)|\{scope\}\/(settings|delete|events\/rejected)|event-types\/(new|edit|delete)|^POST .*event-types/;
 
 interface Case {
   name: string;

@@ -22,7 +22,7 @@ export interface InputSpec {
 }
 
 interface InputProps extends InputSpec {
-  f: EndpointForm;
+  f: Pick<EndpointForm, "c" | "refusal" | "isReadOnly">;
   /** Default: its name. */
   id?: string;
   stored?: string;

@@ -60,7 +60,7 @@ export const isOffered = ({ c }: EndpointForm, part: Part): boolean =>
 /** A setting that the kind does not need stays while it has a value, so that it can be removed. */
 export const partsFor = (f: EndpointForm, parts: readonly Part[] = []): Part[] =>
   parts.filter((part) =>
-    isOffered(f, part) &&
+    isOffered(f, part) && !(f.row?.source && part.setting === "body") &&
     (appliesTo(part.setting, f.kind, f.row?.url) || part.setting !== "url" && isSet(f, part))
   );
 

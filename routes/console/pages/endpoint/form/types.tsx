@@ -57,12 +57,13 @@ export const typesPart: Part = {
 };
 
 function Picker({ f }: { f: EndpointForm }): Html {
-  const { own, service, mail, registersUnknown } = f.types!;
+  const { own, service, mail, registersUnknown } = f.types!, source = f.row?.source;
   const chosen = new Set(chosenTypes(f)), shown = new Set([ALL]), error = f.refusal?.errors.get("events");
   const seesDescriptions = holds(f.c.visitor.key, "events:read");
   const group = (title: string, families: readonly Family[], isOpen: boolean): Html => {
     // The application may share a family with built-in types. Its box is shown once.
-    const choices = families.flatMap(choicesOf).filter(({ name }) => !shown.has(name) && shown.add(name));
+    const choices = families.flatMap(choicesOf).filter(({ name }) => !shown.has(name) && shown.add(name))
+      .filter(({ name }) => !source || name.startsWith(`${source.name}.`));
     const count = choices.filter(({ name }) => chosen.has(name)).length;
     return choices.length > 0 && (
       <details data-group open={isOpen || count > 0}>
@@ -110,7 +111,7 @@ function Picker({ f }: { f: EndpointForm }): Html {
         </div>
         {groups}
         <p class="empty">No event type matches.</p>
-        {(f.place.tenant === null || registersUnknown || others.length > 0) && <Unlisted names={others} />}
+        {(!f.place.tenant || source || registersUnknown || others.length > 0) && <Unlisted names={others} />}
       </div>
     </fieldset>
   );

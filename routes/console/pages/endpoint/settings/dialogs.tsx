@@ -20,7 +20,7 @@ import { listInScope } from "../../../session/chosen_scope.ts";
 const expiryText = (hours: number): string =>
   hours === 0 ? "Now" : `In ${hours < 48 ? plural(hours, "hour") : plural(hours / 24, "day")}`;
 
-const OVERLAP: InputSpec = {
+export const OVERLAP: InputSpec = {
   name: "overlap_hours",
   label: "The current secret expires",
   hint:

@@ -55,8 +55,10 @@ export async function settingsFrame(
   const tabs = Object.keys(SECTIONS).filter((name) => hasSection(f, name)).map((name) =>
     tab(name, SECTIONS[name]!.title)
   );
-  if ((await readVersions(c.services.kv)).length > 0) tabs.push(tab("version", "Payload version"));
-  if (!isIdentity && offers(c, "transformations")) tabs.push(tab("transformation", "Transformation"));
+  const versions = f.row.source ? [] : await readVersions(c.services.kv),
+    hasCode = !isIdentity && !f.row.source;
+  if (versions.length > 0) tabs.push(tab("version", "Payload version"));
+  if (hasCode && offers(c, "transformations")) tabs.push(tab("transformation", "Transformation"));
   if (!isIdentity && advertises(c, "email_alerts")) {
     tabs.push(tab("email-alerts", "E-mail alerts", "/email-alerts"));
   }

@@ -44,7 +44,7 @@ export async function setupPage(c: ConsoleContext, refusal: Refusal | null = nul
         </SecretCard>
       )}
       <div id={STEPS_ID}>
-        {f.kind === "webhook" && <CodeCard f={f} />}
+        {f.kind === "webhook" && !f.row.source && <CodeCard f={f} />}
         {mayOperate(c.visitor, f) &&
           (isUnverified(f.endpoint.row) ? <VerifyCard f={f} /> : <TestCard f={f} />)}
       </div>

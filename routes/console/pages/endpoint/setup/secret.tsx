@@ -12,6 +12,7 @@ import { Card, Code, Facts, Form, Note, Secret } from "../../../ui/kit.ts";
 import { baseOf } from "../frame.tsx";
 import { type SettingsForm, settingsForm, settingsFrame } from "../settings/frame.tsx";
 import type { NewSecret } from "./new_secret.ts";
+import { SOURCE_SIGNATURE } from "../../../parts/source.tsx";
 
 const CARD_ID = "signing-secret";
 
@@ -46,6 +47,7 @@ export function SecretCard(
   const { c, row, place, isReadOnly } = f, end = overlapEnd(row, c.now);
   return (
     <Card id={CARD_ID} title="Signing secret" hint={<HelpLink topic="rotation" visitor={c.visitor} />}>
+      {row.source && <Note tone="info" title={SOURCE_SIGNATURE}>It does not need this secret.</Note>}
       {fresh && <Secret id="secret" text={fresh.secret} />}
       {row.v1a_public && isSetup(c) && <Facts of={{ "Public key": <code>{row.v1a_public}</code> }} />}
       {end !== null && (

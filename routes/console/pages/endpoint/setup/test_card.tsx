@@ -13,6 +13,7 @@ import { envelopeOf } from "../../delivery/sent.ts";
 import { budgetOf, isJsonEdited, jsonField } from "../../event_type/json_field.tsx";
 import { resultOfQuery, ResultSlot, testTypes, TypeSelect } from "../send_test.tsx";
 import type { SettingsForm } from "../settings/frame.tsx";
+import { UNSIGNED_TEST } from "../../../parts/source.tsx";
 
 /** The part of the page that a test, or the choice of a type or framework, updates. */
 export const STEPS_ID = "setup-steps";
@@ -46,6 +47,7 @@ export async function TestCard({ f }: { f: SettingsForm }): Promise<Html> {
   return (
     <Card title="Test the endpoint">
       <Form c={c} action={withQuery(c.url, { type: types.chosen, event: null })} into={STEPS_ID}>
+        {f.row.source && <p>{UNSIGNED_TEST}</p>}
         <TypeSelect {...types} />
         {/* With another id, an update replaces the typed text. */}
         <div id={`payload-of-${types.chosen}`}>

@@ -68,7 +68,7 @@ export async function transformationPage(c: ConsoleContext, draft: Draft = {}): 
   const f = await settingsForm(c);
   if (draft.error) f.refusal = refusalAt("code", draft.error);
   const shown = await c.api.call<TransformationShown>(`GET ${ROW}`, { params: { webhook_id: f.row.id } });
-  const manage = !f.isReadOnly, inUse = shown.versions[0]?.code ?? null;
+  const manage = !f.isReadOnly && !f.row.source, inUse = shown.versions[0]?.code ?? null;
   const { whyNoOwnCode } = c.services.sandbox;
   const code = draft.code ?? chosen(c, shown) ?? inUse ?? (whyNoOwnCode === undefined ? FIRST_CODE : ""),
     done = DONE.get(c.query.get("done") ?? "");

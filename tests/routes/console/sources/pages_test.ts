@@ -1,0 +1,152 @@
+/** The pages and forms of sources, and of their endpoints. */
+import assert from "node:assert/strict";
+import { createHmac } from "node:crypto";
+import { type Api, URL_OK, withApi, world } from "../../api/support.ts";
+import { errorAt, fill, submit } from "../management/support.ts";
+import { signedIn, Visitor } from "../support.ts";
+
+const LIST = "/console/platform/sources";
+
+async function scene(api: Api) {
+  const { platform: key, p } = await world(api), visitor = await signedIn(api, key);
+  const read = async (path: string) => (await api.call("GET", path, { key })).body;
+  return {
+    p,
+    visitor,
+    read,
+    text: async (path: string) => (await visitor.get(path)).text,
+    add: (fields: Record<string, string> = {}) =>
+      fill(visitor, `${LIST}/new`, { tenant_id: p.tenant, name: "hub", provider: "github", ...fields }),
+    sources: async () => (await read("/v1/sources")).data,
+    endpoint: async () => (await read(`/v1/tenants/${p.tenant}/webhooks`)).data[0],
+  };
+}
+
+const urlOn = (text: string): string => /id="source-url">([^<]+)/.exec(text)![1]!;
+
+async function send(api: Api, url: string, secret: string, id = "1"): Promise<number> {
+  const signature = `sha256=${createHmac("sha256", secret).update("{}").digest("hex")}`;
+  const headers = { "x-hub-signature-256": signature, "x-github-event": "push", "x-github-delivery": id };
+  api.now += 1_000;
+  return (await api.fetch(new Request(url, { method: "POST", headers, body: "{}" }))).status;
+}
+
+Deno.test(
+  "console sources: the page leads through setup, rotation and deletion",
+  withApi(async (api) => {
+    const { visitor, add, text, endpoint } = await scene(api), path = (await add()).location!;
+    const url = urlOn(await text(path));
+    assert.match(await text(path), /Next, set the secret[^]*GitHub does not retry/);
+    assert.equal(errorAt(await fill(visitor, `${path}/secrets`), "secrets_0"), "is required");
+    await fill(visitor, `${path}/secrets`, { secrets_0: "one", secrets_1: "two" });
+    assert.match(await text(path), /Next, add your handler/);
+    await fill(visitor, `${path}/add-endpoint`, { url: URL_OK });
+    assert.doesNotMatch(await text(path), /Next, /);
+    await fill(visitor, `${path}/rotate-url`, { overlap_hours: "0" });
+    assert.deepEqual([await send(api, url, "one"), await send(api, urlOn(await text(path)), "two")], [
+      404,
+      200,
+    ]);
+    assert.match((await fill(visitor, `${path}/delete`)).text, /Cannot delete the source/);
+    await fill(visitor, `/console/endpoints/${(await endpoint()).id}/delete`);
+    assert.match(await text((await fill(visitor, `${path}/delete`)).location!), /No sources yet/);
+    assert.match(
+      (await text("/console/platform/audit")).split("<tbody")[1]!,
+      /Source deleted[^]*Source URL rotated[^]*Source updated[^]*Source created/,
+    );
+  }),
+);
+
+Deno.test(
+  "console sources: a refused form marks its field, leaves no source, and can be corrected",
+  withApi(async (api) => {
+    const { visitor, add, sources } = await scene(api);
+    const cases: [string, Record<string, string>][] = [
+      ["url", { url: "ftp://example.com" }],
+      ["tenant_id", { tenant_id: "" }],
+      ["tenant_id", { tenant_id: "mistyped" }],
+      ["name", { name: "Two words" }],
+      ["secrets_0", { secrets_0: "padded " }],
+      ["provider", { header: "X-Sign" }],
+      ["header", { provider: "custom" }],
+    ];
+    for (const [field, fields] of cases) {
+      assert.notEqual(errorAt(await add(fields), field), "", field);
+      assert.deepEqual(await sources(), [], field);
+    }
+    const custom = { provider: "custom", header: "X-Sign", value: "{hex}", forward_headers: "X-A, X-B" };
+    await submit(visitor, await add({ ...custom, url: "nothing" }), { url: URL_OK });
+    assert.match((await add({ url: "nothing" })).text, /already has one named/);
+    assert.deepEqual((await sources())[0].custom.forward_headers, ["X-A", "X-B"]);
+  }),
+);
+
+Deno.test(
+  "console sources: events, duplicates and rejections are merged, and other pages name the source",
+  withApi(async (api) => {
+    const { add, text } = await scene(api), path = (await add({ secrets_0: "one" })).location!;
+    const other = (await add({ name: "other" })).location!, url = urlOn(await text(path));
+    await send(api, url, "wrong", "<i>");
+    await send(api, url, "one");
+    await send(api, url, "one");
+    await api.idle();
+    const page = await text(path), event = /\/console\/events\/evt_\w+/.exec(page)![0];
+    assert.match(page, /Duplicate[^]*hub\.push[^]*401 · Cannot verify[^]*&lt;i&gt;/);
+    assert.match(await text(other), /No requests/);
+    for (const from of [event, "/console/platform/events/rejected"]) {
+      assert.ok((await text(from)).includes(path), from);
+    }
+    api.now += 60_000;
+    assert.match(await text("/console/platform"), /A source/);
+  }),
+);
+
+Deno.test(
+  "console sources: an endpoint's settings keep its source, and offer nothing that is refused",
+  withApi(async (api) => {
+    const { visitor, add, text, endpoint } = await scene(api);
+    await add({ url: URL_OK });
+    const base = `/console/endpoints/${(await endpoint()).id}`;
+    for (
+      const section of [
+        "",
+        "/events",
+        "/delivery",
+        "/request",
+        "/authentication",
+        "/certificates",
+        "/signing",
+      ]
+    ) {
+      const page = await visitor.get(`${base}/settings${section}`);
+      assert.doesNotMatch(page.text, /name="body"|settings\/transformation|value="webhook\.\*"/);
+      assert.equal((await submit(visitor, page)).status, 303, section);
+      assert.equal((await endpoint()).source, "hub");
+    }
+    for (const page of ["test", "setup"]) {
+      assert.match(await text(`${base}/${page}`), /no provider signature/);
+    }
+    assert.doesNotMatch(await text(`${base}/setup`), /Receiver code/);
+  }),
+);
+
+Deno.test(
+  "console sources: only the platform sees them, and a reader does not see the URL",
+  withApi(async (api) => {
+    const { p, add, endpoint } = await scene(api), path = (await add({ url: URL_OK })).location!;
+    const portal = new Visitor(api), link = { key: p.key, body: { mode: "manage" } };
+    await portal.enter((await api.call("POST", `/v1/tenants/${p.tenant}/portal-links`, link)).body.url);
+    for (const visitor of [portal, await signedIn(api, p.key), await signedIn(api, p.tenantKey)]) {
+      for (const page of [path, `${path}/secrets`, `/console/${p.tenant}/sources/new`]) {
+        assert.equal((await visitor.get(page)).status, 404, page);
+      }
+      const { text } = await visitor.get(`/console/endpoints/${(await endpoint()).id}`);
+      assert.match(text, /Source: hub/);
+      assert.doesNotMatch(text, /\/sources|\/pause|\/delete/);
+    }
+    const reader = await signedIn(api, (await api.key({ permissions: ["webhooks:read"] })).secret);
+    const { status, text } = await reader.get(path);
+    assert.equal(status, 200);
+    assert.doesNotMatch(text, /\/in\/|Rotate URL|Last requests/);
+  }),
+);
