@@ -27,8 +27,18 @@ export async function listen({ target, service, events, channels, format, count 
   const next = (event) => turn = turn.then(() => send(event));
   const again = (digit) => {
     const event = shown.get(digit);
-    if (event !== undefined) next({ ...event, request: signedNow(event.request, secret) });
+    if (event === undefined) return;
+    if (format?.source) turn = turn.then(() => resendFromSource(event));
+    else next({ ...event, request: signedNow(event.request, secret) });
   };
+  /** Only the service can sign in the provider's format, so the event is fetched again. */
+  async function resendFromSource(event) {
+    const { body, fault } = await event.reread().catch(({ message }) => ({ fault: message }));
+    const id = event.request.headers["webhook-id"];
+    const request = body?.requests.find(({ headers }) => headers["webhook-id"] === id);
+    if (request) await send({ ...event, request });
+    else screen.say(`The event was not resent. ${fault ?? "It was erased, or is over a day old."}`);
+  }
 
   const quit = new Promise((resolve) =>
     onKeys({
@@ -41,11 +51,16 @@ export async function listen({ target, service, events, channels, format, count 
     for await (const answer of answersOf(service, { events, channels }, (text) => screen.say(text), format)) {
       if (answer.signing_secret !== secret) {
         secret = answer.signing_secret;
-        screen.hello({ target, service, events, channels, secret });
+        screen.hello({ target, service, events, channels, secret, source: format?.source });
       }
       for (const request of answer.requests) {
         last = number++ % KEPT + 1;
-        shown.set(last, { digit: last, type: request.type ?? typeOf(request.body), request });
+        shown.set(last, {
+          digit: last,
+          type: request.type ?? typeOf(request.body),
+          request,
+          reread: answer.reread,
+        });
         await next(shown.get(last));
         if (number === count) return;
       }
@@ -87,9 +102,11 @@ const jsonLine = (value) => `${visible(JSON.stringify(value))}\n`;
 const JSON_LINES = {
   hello: ({ target, service, secret }) =>
     process.stdout.write(jsonLine({ url: service.url, target, secret })),
-  event(_digit, type, { headers, body }, { status = null, fault = null }) {
+  event(_digit, type, { headers, body, body_base64 }, { status = null, fault = null }) {
     const id = headers["webhook-id"];
-    process.stdout.write(jsonLine({ at: new Date(), id, type, answered: status, error: fault, body }));
+    process.stdout.write(
+      jsonLine({ at: new Date(), id, type, answered: status, error: fault, body, body_base64 }),
+    );
   },
   say: (notice) => process.stderr.write(jsonLine({ notice })),
 };
@@ -103,23 +120,29 @@ class Screen {
     this.#coloured = out.isTTY === true && !process.env.NO_COLOR;
   }
 
-  hello({ target, service, events, channels, secret }) {
+  hello({ target, service, events, channels, secret, source }) {
     const keys = this.#out.isTTY
       ? "\nKeys: r sends the last event again, 1 to 9 the one with that number, q quits.\n"
       : "";
     const within = channels === undefined ? "" : ` in the channels ${onOneLine(channels)}`;
+    const use = source
+      ? `Give it to your handler as the provider's secret. Only events of the source ${
+        onOneLine(source)
+      } come.`
+      : "Use it in place of an endpoint's own secret or public key.";
     this.#write(`
 Listening at ${service.url} for ${
       events === "*" ? "all events" : onOneLine(events)
     }${within}, to ${target.href}
 
   Your receiver verifies them with this secret. It stays the same here.
-  Use it in place of an endpoint's own secret or public key.
+  ${use}
   ${this.#in("bold", secret)}
 ${keys}`);
   }
 
-  event(digit, type, { headers, body }, { status, fault, text = "", ms }) {
+  event(digit, type, { headers, body, body_base64 }, { status, fault, text = "", ms }) {
+    if (body_base64) body = `base64: ${body_base64}`;
     const ok = status >= 200 && status < 300;
     const answer = status === undefined ? `no response: ${onOneLine(fault)}` : `${status}`;
     const head = `[${digit}] ${time()}  ${this.#in("bold", onOneLine(type))}  ${

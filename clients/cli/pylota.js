@@ -18,6 +18,7 @@ Options:
   --tenant ID       whose events, by our id or yours. A key of one tenant need not say it
   --events TYPES    such as order.*,invoice.paid. Default: all
   --channels NAMES  only events with one of these, such as project_7,eu
+  --source NAME     only this source's events, with the provider's bytes and headers
   --body FORM       envelope, or data for the event's data alone
   --svix-headers V  on or off: also svix-id, svix-timestamp and svix-signature
                     The default of both is what a new endpoint of the tenant gets
@@ -37,6 +38,7 @@ const OPTIONS = {
   tenant: { type: "string" },
   events: { type: "string" },
   channels: { type: "string" },
+  source: { type: "string" },
   body: { type: "string" },
   "svix-headers": { type: "string" },
   "payload-version": { type: "string" },

@@ -22,8 +22,9 @@ export function signedNow({ headers, body }, secret) {
 }
 
 /** `{ status, text, ms }`, or `{ fault, ms }` when there was no answer. `down`: nobody listens there. */
-export function handOn(target, { headers, body }) {
-  const bytes = Buffer.from(body), began = performance.now();
+export function handOn(target, { headers, body, body_base64 }) {
+  const bytes = body_base64 ? Buffer.from(body_base64, "base64") : Buffer.from(body),
+    began = performance.now();
   const took = () => Math.round(performance.now() - began);
   return new Promise((resolve) => {
     const { request } = target.protocol === "https:" ? https : http;

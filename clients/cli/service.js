@@ -13,9 +13,9 @@ export class Refused extends Error {}
 export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
 /**
- * What comes, from now on: first `{ signing_secret, requests: [] }`, then answers with requests.
+ * What comes, from now on: first `{ signing_secret, requests: [] }`, then answers with requests. `reread` asks for one again.
  * @param said takes a sentence about the connection
- * @param format `body`, `svix_headers` and `payload_version`, where they were given
+ * @param format `source`, `body`, `svix_headers` and `payload_version`, where they were given
  */
 export async function* answersOf({ url, credential, tenant }, { events, channels }, said, format = {}) {
   let after = null, broken = false, wait = FIRST_PAUSE_MS;
@@ -24,14 +24,16 @@ export async function* answersOf({ url, credential, tenant }, { events, channels
     if (channels !== undefined) query.set("channels", channels);
     if (tenant !== undefined) query.set("tenant_id", tenant);
     if (after !== null) query.set("after", after);
-    const began = Date.now(), answer = await ask(`${url}/v1/listen?${query}`, credential);
+    const read = () => ask(`${url}/v1/listen?${query}`, credential),
+      began = Date.now(),
+      answer = await read();
     if (answer.body !== undefined) {
       if (broken) said("Reconnected to the service. Nothing was missed.");
       broken = false;
       wait = FIRST_PAUSE_MS;
       const isFirst = after === null;
       after = answer.body.after;
-      if (isFirst || answer.body.requests.length > 0) yield answer.body;
+      if (isFirst || answer.body.requests.length > 0) yield { ...answer.body, reread: read };
       await pause(Math.max(0, began + PACE_MS - Date.now()));
       continue;
     }

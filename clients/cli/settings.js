@@ -83,10 +83,10 @@ export function ignoredLogin(name, url) {
 }
 
 /**
- * The query parameters for `--body`, `--svix-headers` and `--payload-version`.
- * @param {Partial<Record<"body" | "svix-headers" | "payload-version", string | undefined>>} options
+ * The query parameters for `--source`, `--body`, `--svix-headers` and `--payload-version`.
+ * @param {Partial<Record<"source" | "body" | "svix-headers" | "payload-version", string | undefined>>} options
  */
-export function formatOf({ body, "svix-headers": svix, "payload-version": version }) {
+export function formatOf({ source, body, "svix-headers": svix, "payload-version": version }) {
   if (![undefined, "envelope", "data"].includes(body)) {
     throw new Mistake("--body must be envelope or data.");
   }
@@ -94,6 +94,7 @@ export function formatOf({ body, "svix-headers": svix, "payload-version": versio
     throw new Mistake("--svix-headers must be on or off.");
   }
   return {
+    ...source !== undefined && { source },
     ...body && { body },
     ...svix && { svix_headers: String(svix === "on") },
     ...version !== undefined && { payload_version: version },

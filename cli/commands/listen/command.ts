@@ -14,6 +14,7 @@ const FROM_SERVICE_OPTIONS: Record<string, Option> = {
   tenant: { value: "ID", about: "whose events, by your id or ten_… (default: the tenant of your key)" },
   events: { value: "A,B", about: "event types, such as order.*,invoice.paid (default: all)" },
   channels: { value: "A,B", about: "only events in one of these channels" },
+  source: { value: "NAME", about: "only this source's events, with the provider's bytes and headers" },
   body: { value: "FORM", about: "as an endpoint's setting", choices: ["envelope", "data"] },
   "svix-headers": { value: "SWITCH", about: "as an endpoint's setting", choices: ["on", "off"] },
   "payload-version": { value: "NAME", about: "as an endpoint's setting (default: the last)" },
@@ -94,6 +95,7 @@ async function listenToService(line: Line, target: URL, count: number): Promise<
     events: line.text("events") ?? "*",
     channels: line.text("channels"),
     format: formatOf({
+      source: line.text("source"),
       body: line.text("body"),
       "svix-headers": line.text("svix-headers"),
       "payload-version": line.text("payload-version"),

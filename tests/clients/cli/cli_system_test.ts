@@ -1,4 +1,6 @@
 /** The command `pylota` as people run it, against a running service and a receiver on this machine. */
+import { Buffer } from "node:buffer";
+import { createHmac } from "node:crypto";
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { Webhook } from "standardwebhooks";
@@ -7,7 +9,15 @@ import { RELEASE } from "../../../lib/release.ts";
 import { hasNode, requireNode } from "../../../tools/test/nodes.ts";
 import { makeMachine } from "../../e2e/install/machine.ts";
 import { installNpm, NPM_VERSIONS } from "../../e2e/install/npm_versions.ts";
-import { makePlace, platformKey, Process, spawn, startService } from "../../e2e/process/support/process.ts";
+import {
+  commandOf,
+  makePlace,
+  platformKey,
+  Process,
+  spawn,
+  startService,
+} from "../../e2e/process/support/process.ts";
+import { ROOT } from "../../support/runtime.ts";
 import { eventually } from "../../support/within.ts";
 
 const COMMAND = fileURLToPath(new URL("../../../clients/cli/pylota.js", import.meta.url));
@@ -173,4 +183,62 @@ Deno.test("cli: both commands listen in a payload version, and forward an event'
   await call("POST", "/v1/events", { tenant: "customer_42", type: "order.paid", data: "new", ...extras });
   await eventually("both forward it", () => received.length === 2);
   assert.deepEqual(received, [["7", "old"], ["7", "old"]]);
+});
+
+Deno.test("cli: --source forwards the provider's bytes and headers, and a resend is signed anew", async () => {
+  await using place = await makePlace();
+  const { origin, key, service, call } = await ready(place.env);
+  await using _service = service;
+  const custom = {
+    header: "X-Sig",
+    value: "{hex}",
+    signs: "{timestamp}.{body}",
+    timestamp_header: "X-Time",
+    type_header: "X-Type",
+  };
+  const { url } = await call("POST", "/v1/tenants/ours/sources", {
+    name: "shop",
+    provider: "custom",
+    custom,
+    secrets: ["theirs"],
+  });
+  const bodies = [Buffer.from('\ufeff{ "a": 1.50 }\r\n'), Buffer.from([0xff, 0, 0xe9])];
+  const sign = (secret: string, time: string, body: Buffer): string =>
+    createHmac("sha256", secret).update(`${time}.`).update(body).digest("hex");
+  for (const program of [["node", COMMAND], commandOf("pmail")]) {
+    const got: { headers: Record<string, string>; body: Buffer }[] = [];
+    await using handler = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {
+      got.push({ headers: Object.fromEntries(request.headers), body: Buffer.from(await request.bytes()) });
+      return new Response();
+    });
+    const command = `'${
+      program.join("' '")
+    }' listen 127.0.0.1:${handler.addr.port} --tenant ours --source shop`;
+    const cli = start("script", ["-qfec", command, "/dev/null"], ROOT, {
+      PYLOTA_URL: origin,
+      PYLOTA_KEY: key,
+    });
+    await using process = cli.process;
+    await listens(process);
+    assert.match(process.output, /as the provider's secret/);
+    for (const body of bodies) {
+      const time = String(Date.now()),
+        headers = { "x-time": time, "x-type": "paid", "x-sig": sign("theirs", time, body) };
+      const response = await fetch(origin + new URL(url, origin).pathname, { method: "POST", headers, body });
+      assert.equal(response.status, 200, await response.text());
+    }
+    await eventually("both arrive", () => got.length === 2 && Date.now() > Number(got[1]!.headers["x-time"]));
+    await cli.type("1r");
+    await eventually("both arrive again", () => got.length === 4);
+    assert.deepEqual(got.map(({ body }) => body), [...bodies, ...bodies]);
+    for (const { headers, body } of got) {
+      assert.deepEqual([headers["x-type"], headers["x-sig"]], [
+        "paid",
+        sign(secretIn(process), headers["x-time"]!, body),
+      ]);
+    }
+    assert.notEqual(got[3]!.headers["x-time"], got[1]!.headers["x-time"]);
+    await cli.type("q");
+    await process.done();
+  }
 });
