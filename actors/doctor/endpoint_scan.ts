@@ -52,6 +52,7 @@ export async function scanEndpoints(
       ...withTargets ? checkTargets(await withTargetPolicy(d.kv, row, d.rules), d.rules) : [],
     ]);
   }
+  for await (const finding of seals.checkSources(d.kv)) sample.add([finding]);
   return [...seals.summary(), ...sample.findings()];
 }
 

@@ -4,6 +4,8 @@ import { headersNotSent } from "../../lib/http/endpoint_headers.ts";
 import { type Sealer, SealError } from "../../lib/runtime/seal.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import { sourceKeys } from "../../lib/store/rows/sources.ts";
+import { openSecrets } from "../delivery/endpoints/source_cache.ts";
 import { failed, type Finding, ok, warning } from "./finding.ts";
 
 const ROTATE = "Run it to its end: pylota-webhooks secrets rotate-master.";
@@ -53,7 +55,20 @@ export class SealCheck {
     return findings;
   }
 
-  /** About all endpoints that were checked. */
+  /** One finding for each source that cannot be decrypted. */
+  async *checkSources(kv: Kv): AsyncGenerator<Finding> {
+    for await (const { value: row } of kv.list({ prefix: sourceKeys.sources() })) {
+      this.#values++;
+      if (!this.sealer.isCurrent(row.secrets_enc)) this.#underOldKey++;
+      if (await openSecrets(this.sealer, row) !== null) continue;
+      this.#faults++;
+      const mend = "Set PM_MASTER_KEY to the key that encrypted them, or replace both: " +
+        "pylota-webhooks sources rotate-url ID --overlap-hours 0, then sources update ID --secret-file FILE.";
+      yield failed("sealed values", `the URL and secrets of ${row.id} cannot be decrypted`, mend);
+    }
+  }
+
+  /** About all endpoints and sources that were checked. */
   summary(): Finding[] {
     const findings: Finding[] = [], values = this.#values;
     if (this.#faults === 0) {

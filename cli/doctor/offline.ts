@@ -92,6 +92,7 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
     const sealer = makeSealer(masterKey.bytes, masterKeyNext?.bytes ?? null, realRandom);
     const seals = new SealCheck(sealer, masterKeyNext !== null);
     for (const row of rows) findings.push(...await seals.check(row));
+    for await (const finding of seals.checkSources(kv)) findings.push(finding);
     findings.push(...seals.summary(), ...checkHeaders(rows));
     const whyNoTls = parsed.httpTransport === "fetch" ? USES_FETCH : undefined;
     findings.push(...checkCertificates(rows, host.now(), whyNoTls));
