@@ -57,6 +57,11 @@ export const endpoints: Section = {
           message: "must be left out: the entry's name is that id",
         }]);
       }
+      if (given.source) {
+        const message =
+          "cannot be declared in a file: use pylota-webhooks sources create, or endpoints create --tenant";
+        throw invalidRequest([{ path: "source", message }]);
+      }
       const typed = withTypes(entry, [...entry.fileTypes, ...allow_unknown_types ? given.events ?? [] : []]);
       if (!allow_unknown_types) await refuseUnknownTypes(typed, given.events ?? [], old?.events ?? []);
       return await (old ? planUpdate(typed, given, old) : planCreate(typed, given, all));
