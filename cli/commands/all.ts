@@ -18,6 +18,7 @@ import { outboxCommands } from "./outbox.ts";
 import { relayCommand } from "./relay.ts";
 import { secretCommands } from "./secrets.ts";
 import { serviceCommands } from "./serve.ts";
+import { sourceCommands } from "./sources/manage.ts";
 import { storeCommands } from "./store.ts";
 import { tenantCommands } from "./tenants.ts";
 import { typeCommands } from "../types/command.ts";
@@ -36,6 +37,7 @@ export const COMMANDS: readonly Command[] = [
   ...tenantCommands,
   ...webhookCommands,
   ...listCommands,
+  ...sourceCommands,
   ...alertCommands,
   ...eventCommands,
   ...typeCommands,

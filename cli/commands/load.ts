@@ -22,6 +22,7 @@ const CLIENT_MODULES: readonly [RegExp, Load][] = [
     async () => (await import("./lists/commands.ts")).listCommands,
   ],
   [/^endpoints /, async () => (await import("./webhooks/endpoints.ts")).endpointCommands],
+  [/^sources /, async () => (await import("./sources/manage.ts")).sourceCommands],
   [/^dlq /, async () => (await import("./webhooks/dead_letters.ts")).deadLetterCommands],
   [/^alerts /, async () => (await import("./webhooks/alerts.ts")).alertCommands],
   [/^events /, async () => (await import("./events.ts")).eventCommands],

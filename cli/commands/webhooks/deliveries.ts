@@ -9,8 +9,7 @@ import { resultLine } from "../trace/attempts.ts";
 import { ATTEMPT_STATUSES } from "../../../lib/events/statuses.ts";
 
 /** A successful test says nothing about other types. */
-async function noteFailingTypes(line: Line, path: string, tested: string | undefined): Promise<void> {
-  const webhook = await openApi(line).call("GET", path).catch(nullIfRefused);
+function noteFailingTypes(line: Line, webhook: Json, tested: string | undefined): void {
   const types = webhook?.failing_types?.flatMap(({ type }: Json) => type === tested ? [] : type) ?? [];
   if (types.length > 0) {
     line.notice(
@@ -66,7 +65,12 @@ export const deliveryCommands: Command[] = [
       );
       if (!line.json) {
         line.notice(resultLine(attempt.http_status, attempt.url));
-        if (attempt.status === "succeeded") await noteFailingTypes(line, path, type);
+        const webhook = await openApi(line).call("GET", path).catch(nullIfRefused);
+        if (webhook?.source) {
+          line.notice(
+            "A test has no provider signature, so the handler should refuse it. Resend a real event.",
+          );
+        } else if (attempt.status === "succeeded") noteFailingTypes(line, webhook, type);
       }
       return attempt.status === "succeeded" ? 0 : 1;
     },

@@ -1,6 +1,5 @@
 /** `pylota-webhooks endpoints create`, `list`, `show`, `update`, `delete`, `rotate` and `secret`: endpoints and their settings. */
 import { MAX_OVERLAP_HOURS } from "../../../lib/limits.ts";
-import { onOneLine } from "../../../clients/cli/text.js";
 import { isoOf, type Json, nullIfRefused, openApi } from "../../api.ts";
 import { type Command, CommandLineError, type Line } from "../../command.ts";
 import { confirmLoss } from "../../service_target.ts";
@@ -10,7 +9,7 @@ import { CHAT_OPTIONS, chatFields, shownUrl } from "./options/chat_options.ts";
 import { collectionPath, endpointPath, IN_TENANT, TENANT } from "./common.ts";
 import { ENDPOINT_OPTIONS, endpointFields, settingLines, UNSET } from "./endpoint_options.ts";
 import { HEADER_CHANGE_OPTIONS, headerChangesOf } from "./options/header_options.ts";
-import { type ShownLine, switchOf } from "./option_group.ts";
+import { labelledLines, type ShownLine, switchOf } from "./option_group.ts";
 import { readSecret, secretOptions } from "./secret_option.ts";
 import { isUnverified, signatureVersions } from "./options/receiver_options.ts";
 import { audienceOf, stateOf } from "./state.ts";
@@ -43,9 +42,7 @@ function describe(webhook: Json): string {
     ["status", webhook.status && `${webhook.status} (${webhook.status_reason})`],
     ...webhook.incident ? incidentLines(webhook.incident) : [],
   ];
-  const lines = all.filter(([, value]) => value !== null && value !== undefined);
-  const width = Math.max(...lines.map(([label]) => label.length));
-  return lines.map(([label, value]) => `${label.padEnd(width)}  ${onOneLine(String(value))}`).join("\n");
+  return labelledLines(all);
 }
 
 const incidentLines = (

@@ -1,4 +1,8 @@
 /** How one feature of an endpoint appears in `pylota-webhooks endpoints create`, `update` and `show`. */
+import { onOneLine } from "../../../clients/cli/text.js";
+import { jsonProblem } from "../../../lib/json/diagnose.ts";
+import { withoutBom } from "../../../lib/json/encoding.ts";
+import { withDigits } from "../../../lib/json/json.ts";
 import type { Json } from "../../api.ts";
 import { CommandLineError, type Line, type Option } from "../../command.ts";
 
@@ -13,6 +17,19 @@ export interface OptionGroup {
   fields(line: Line): Record<string, unknown> | Promise<Record<string, unknown>>;
   /** @param webhook as the API returns it. An older service omits newer fields. */
   show(webhook: Json): ShownLine[];
+}
+
+export function labelledLines(all: readonly ShownLine[]): string {
+  const lines = all.filter(([, value]) => value !== null && value !== undefined);
+  const width = Math.max(...lines.map(([label]) => label.length));
+  return lines.map(([label, value]) => `${label.padEnd(width)}  ${onOneLine(String(value))}`).join("\n");
+}
+
+export function jsonOption(line: Line, name: string, example: string): unknown {
+  if (line.text(name) === undefined) return undefined;
+  const text = withoutBom(line.need(name)), problem = jsonProblem(text);
+  if (problem === null) return withDigits(text);
+  throw new CommandLineError(`--${name} must be JSON, in single quotes: '${example}'. It ${problem.message}`);
 }
 
 /** True for `--on`, false for `--off`, undefined for neither. */

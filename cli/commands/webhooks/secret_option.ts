@@ -10,10 +10,18 @@ import { fileName, readText, STDIN } from "../../files/read_file.ts";
 import { SECRET_VARIABLE } from "../../names.ts";
 
 /** The three options of the secret `name`. */
-export const secretOptions = (name: string, about: string): Record<string, Option> => ({
-  [name]: { value: "SECRET", about },
-  [`${name}-file`]: { value: "FILE", about: "the same from a file; - is standard input" },
-  [`${name}-env`]: { value: "NAME", about: "the same from a variable whose name begins with PYLOTA_" },
+export const secretOptions = (
+  name: string,
+  about: string,
+  more?: Partial<Option>,
+): Record<string, Option> => ({
+  [name]: { value: "SECRET", about, ...more },
+  [`${name}-file`]: { value: "FILE", about: "the same from a file; - is standard input", ...more },
+  [`${name}-env`]: {
+    value: "NAME",
+    about: "the same from a variable whose name begins with PYLOTA_",
+    ...more,
+  },
 });
 
 /**
@@ -21,12 +29,19 @@ export const secretOptions = (name: string, about: string): Record<string, Optio
  * @throws CommandLineError, Refused
  */
 export async function readSecret(line: Line, name: string): Promise<string | undefined> {
-  const value = line.text(name), file = line.text(`${name}-file`), variable = line.text(`${name}-env`);
-  if ([value, file, variable].filter((given) => given !== undefined).length > 1) {
-    throw new CommandLineError(`give only one of --${name}, --${name}-file and --${name}-env`);
-  }
-  if (file !== undefined) return await fromFile(name, file);
-  return variable === undefined ? value : fromVariable(line, name, variable);
+  return (await readSecrets(line, name))?.[0];
+}
+
+/** The same for options that may be repeated, in the order of the command line. */
+export async function readSecrets(line: Line, name: string): Promise<string[] | undefined> {
+  const [option, other] = [name, `${name}-file`, `${name}-env`].filter((one) =>
+    line.values[one] !== undefined
+  );
+  if (other) throw new CommandLineError(`give only one of --${name}, --${name}-file and --${name}-env`);
+  if (option === undefined) return undefined;
+  const given = [line.text(option) ?? line.all(option)].flat();
+  if (option === `${name}-file`) return await Array.fromAsync(given, (file) => fromFile(name, file));
+  return option === name ? given : given.map((variable) => fromVariable(line, name, variable));
 }
 
 /** A secret may have been given in place of its file's name, so the name is not repeated. @throws Refused */

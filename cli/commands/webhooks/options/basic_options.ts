@@ -1,23 +1,11 @@
 /** An endpoint's URL, subscriptions, description and headers on the command line. */
 import { plainSettings } from "../../../../actors/accounts/endpoints/settings/all.ts";
-import { jsonProblem } from "../../../../lib/json/diagnose.ts";
-import { withoutBom } from "../../../../lib/json/encoding.ts";
-import { withDigits } from "../../../../lib/json/json.ts";
-import { CommandLineError, type Line } from "../../../command.ts";
+import type { Line } from "../../../command.ts";
 import { shownUrl } from "./chat_options.ts";
 import { headersOf } from "./header_options.ts";
-import type { OptionGroup } from "../option_group.ts";
+import { jsonOption, type OptionGroup } from "../option_group.ts";
 import { plainOptions } from "./plain_options.ts";
 import { entriesOf } from "../../../option_warnings.ts";
-
-function filterOf(given: string | undefined): unknown {
-  if (given === undefined) return undefined;
-  const text = withoutBom(given), problem = jsonProblem(text);
-  if (problem === null) return withDigits(text);
-  throw new CommandLineError(
-    `--filter must be JSON, in single quotes: '{"amount":{"$gte":100}}'. It ${problem.message}`,
-  );
-}
 
 const description = plainOptions({ description: plainSettings().description });
 
@@ -37,6 +25,7 @@ export const basicOptions: OptionGroup = {
     },
   },
   unset: {
+    source: "source",
     identities: "identity_ids",
     channels: "channels",
     filter: "filter",
@@ -49,7 +38,7 @@ export const basicOptions: OptionGroup = {
       events: line.list("events"),
       identity_ids: line.list("identities"),
       channels: line.list("channels"),
-      filter: filterOf(line.text("filter")),
+      filter: jsonOption(line, "filter", '{"amount":{"$gte":100}}'),
       payload_version: line.text("payload-version"),
       ...description.fields(line),
       headers: entriesOf(line, "header", headersOf(line, "header")),
@@ -59,6 +48,7 @@ export const basicOptions: OptionGroup = {
     ["url", shownUrl(webhook)],
     ["integration", webhook.integration],
     ...description.show(webhook),
+    ["source", webhook.source],
     ["events", webhook.events.join(", ")],
     ["identities", webhook.identity_ids?.join(", ")],
     ["channels", webhook.channels?.join(", ")],

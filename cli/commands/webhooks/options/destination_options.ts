@@ -49,10 +49,11 @@ const storedKind = async (line: Line): Promise<string | undefined> =>
     : (await openApi(line).call("GET", await endpointPath(line))).destination?.kind;
 
 async function destinationOf(line: Line): Promise<Json | undefined> {
-  const first = Object.keys(OPTIONS).find((name) => line.text(name) !== undefined);
+  const [first, second] = Object.keys(OPTIONS).filter((name) => line.text(name) !== undefined);
   if (first === undefined) return undefined;
   const kind = line.text("destination") ?? await storedKind(line);
   if (kind === undefined) {
+    if (first === "source" && second === undefined) return undefined;
     throw new CommandLineError(`--${first} needs --destination with the destination's kind`);
   }
   const { fields, credentials } = CONFIGURATIONS.get(kind)!, destination: Json = { kind };
@@ -70,9 +71,15 @@ async function destinationOf(line: Line): Promise<Json | undefined> {
   return destination;
 }
 
+const SOURCE = `only this source's events, as the provider's own requests; for ${OPTIONS.source!.about}`;
+
+/** `--source` is a field of EventBridge. Without a destination, it is the endpoint's `source`. */
 export const destinationOptions: OptionGroup = {
-  options: OPTIONS,
-  fields: async (line) => ({ destination: await destinationOf(line) }),
+  options: { ...OPTIONS, source: { value: "VALUE", about: SOURCE } },
+  async fields(line) {
+    const destination = await destinationOf(line);
+    return destination ? { destination } : { source: line.text("source") };
+  },
   show: ({ destination }) =>
     Object.entries<Json>(destination ?? {}).map(([name, value]): ShownLine => [
       name === "kind" ? "destination" : name.replaceAll("_", " "),

@@ -1,0 +1,45 @@
+/** The input and output that the `sources` commands share. */
+import { PROVIDERS } from "../../../lib/sources/providers.ts";
+import type { SourceShown } from "../../../routes/api/sources/routes.ts";
+import { segment } from "../../api.ts";
+import type { Line, Option } from "../../command.ts";
+import { jsonOption, labelledLines } from "../webhooks/option_group.ts";
+import { readSecrets, secretOptions } from "../webhooks/secret_option.ts";
+
+const CUSTOM = '{"header":"X-Signature","value":"sha256={hex}"}';
+
+export const SOURCE_OPTIONS: Record<string, Option> = {
+  ...secretOptions("secret", "the provider's secret; of two, the handler needs the first", { many: true }),
+  custom: { value: "JSON", about: `the signature's format for the provider custom, such as '${CUSTOM}'` },
+};
+
+export const sourceFields = async (line: Line): Promise<Record<"custom" | "secrets", unknown>> => ({
+  custom: jsonOption(line, "custom", CUSTOM),
+  secrets: await readSecrets(line, "secret"),
+});
+
+export const sourcesPath = (tenant: string | undefined): string =>
+  tenant === undefined ? "/v1/sources" : `/v1/tenants/${segment(tenant)}/sources`;
+
+/** @param next what the user does next, a sentence each */
+export function printSource(line: Line, source: SourceShown, ...next: string[]): void {
+  const { id, url, previous_url_expires_at: end } = source;
+  if (url?.startsWith("/")) {
+    next.unshift("Put the service's public URL before this path, or set PM_PUBLIC_URL.");
+  }
+  if (source.secret_count === 0) {
+    next.push(`Requests get 503 until you run: pylota-webhooks sources update ${id} --secret-file FILE`);
+    next.push(`The secret is ${PROVIDERS[source.provider].secretHelp}.`);
+  }
+  const lines = labelledLines([
+    ["id", id],
+    ["name", source.name],
+    ["tenant", source.tenant_id],
+    ["provider", source.provider],
+    ["custom", source.custom && JSON.stringify(source.custom)],
+    ["secrets", source.secret_count],
+    ["url", url ?? "hidden: your key lacks webhooks:manage, or the master key does not decrypt it"],
+    ["old url", end && `works until ${end}`],
+  ]);
+  line.answer(source, [lines, "", ...next].join("\n").trimEnd());
+}

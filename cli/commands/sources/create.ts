@@ -1,0 +1,51 @@
+/** `pylota-webhooks sources create`: a source and the endpoint of its handler, or neither. */
+import { PROVIDER_NAMES } from "../../../lib/sources/providers.ts";
+import { type Json, openApi, segment } from "../../api.ts";
+import { type Command, CommandLineError, type Line, Refused } from "../../command.ts";
+import { printSource, SOURCE_OPTIONS, sourceFields, sourcesPath } from "./common.ts";
+
+/** Deletes the new source if its endpoint is refused. @throws Refused */
+async function createHandler(line: Line, source: string, url: string): Promise<Json> {
+  const api = openApi(line), tenant = `/v1/tenants/${segment(line.need("tenant"))}`;
+  return await api.call("POST", `${tenant}/webhooks`, { source, url, events: line.list("events") }).catch(
+    async (error) => {
+      if (!(error instanceof Refused)) throw error;
+      const fix = error.message.includes("policy.internal_targets")
+        ? `To set that policy, send {"policy":{"internal_targets":true}} to PATCH ${tenant}.`
+        : error.fix;
+      const outcome = await api.call("DELETE", `/v1/sources/${source}`).then(
+        () => "No source was created.",
+        () => `The source ${source} may remain. Check with: pylota-webhooks sources list`,
+      );
+      throw new Refused(error.code, error.message, `${fix} ${outcome}`);
+    },
+  );
+}
+
+export const createSourceCommand: Command = {
+  name: "sources create",
+  kind: "api",
+  summary: "create a URL that receives a provider's webhooks, and forward them to your handler",
+  args: ["NAME"],
+  options: {
+    tenant: { value: "ID", about: "a tenant of your own, which is created if it is missing" },
+    provider: { value: "NAME", about: "the sender (default: the source's name)", choices: PROVIDER_NAMES },
+    url: { value: "URL", about: "your handler, which gets an endpoint" },
+    events: { value: "A,B", about: "the types that it gets, such as stripe.invoice.* (default: all)" },
+    ...SOURCE_OPTIONS,
+  },
+  examples: ["pylota-webhooks sources create stripe --tenant ours --url https://app.example.com/stripe"],
+  async run(line) {
+    const name = line.args[0]!, path = sourcesPath(line.need("tenant")), url = line.text("url");
+    const implied = "custom" in line.values ? "custom" : PROVIDER_NAMES.find((one) => one === name);
+    const provider = line.text("provider") ?? implied ?? line.need("provider");
+    if (url === undefined && "events" in line.values) throw new CommandLineError("--events needs --url");
+    const source = await openApi(line).call("POST", path, { name, provider, ...await sourceFields(line) });
+    const webhook = url === undefined ? null : await createHandler(line, source.id, url);
+    line.warn(webhook?.warnings);
+    const add = `pylota-webhooks endpoints create --tenant ${source.tenant_id} --source ${name} --url URL`;
+    const handler = webhook ? `${webhook.id} forwards the events to ${webhook.url}` : `Add a handler: ${add}`;
+    const paste = "Paste the source's URL into the provider's webhook settings, and keep it secret.";
+    printSource(line, { ...source, webhook }, handler, paste);
+  },
+};

@@ -1,0 +1,143 @@
+/** Sources in the commands. */
+import assert from "node:assert/strict";
+import { createHmac } from "node:crypto";
+import { sourceKeys } from "../../../lib/store/rows/sources.ts";
+import { FIRST_KEY } from "../../e2e/process/support/process.ts";
+import { hosted } from "../../support/hosted.ts";
+import { eventually } from "../../support/within.ts";
+import { runLine } from "./daily/support.ts";
+
+async function start(settings: Record<string, string> = {}) {
+  const h = await hosted(settings), origin = `http://127.0.0.1:${h.env.PM_PORT}`;
+  const shell: Record<string, string> = { PYLOTA_URL: origin, PYLOTA_KEY: FIRST_KEY };
+  async function run(text: string, expected = 0): Promise<string> {
+    const { code, out, err } = await runLine(shell, text);
+    assert.equal(code, expected, `${text}: ${out}${err}`);
+    return text.endsWith("--json") ? out : out + err;
+  }
+  /** The status that GitHub would get. */
+  async function push(url: string, secret: string): Promise<number> {
+    const headers = {
+      "content-type": "application/json",
+      "x-github-event": "push",
+      "x-hub-signature-256": `sha256=${createHmac("sha256", secret).update("{}").digest("hex")}`,
+    };
+    h.skippedMs += 1_000; // past the cache of sources
+    const response = await fetch(origin + new URL(url, origin).pathname, {
+      method: "POST",
+      headers,
+      body: "{}",
+      signal: AbortSignal.timeout(30_000),
+    });
+    await response.body?.cancel();
+    return response.status;
+  }
+  return Object.assign(h, {
+    shell,
+    run,
+    push,
+    json: async (text: string) => JSON.parse(await run(`${text} --json`)),
+  });
+}
+
+const CREATE = "sources create github --tenant ours";
+
+Deno.test("sources: one command forwards a provider's webhooks, and the others manage the source", async () => {
+  await using s = await start();
+  const { id, url, webhook } = await s.json(`${CREATE} --url ${s.receiver.url("/in")} --events github.push`);
+  assert.deepEqual(webhook.events, ["github.push"]);
+  assert.match(await s.run("sources show github"), /\/in\/.*503 until you run: .*Secret in the webhook's/s);
+  await Deno.writeTextFile(`${s.folder}/a`, "\ufeffone\r\n");
+  await Deno.writeTextFile(`${s.folder}/b`, "two\n");
+  await s.run(`sources update github --secret-file ${s.folder}/a --secret-file ${s.folder}/b`);
+  assert.deepEqual([await s.push(url, "one"), await s.push(url, "two"), await s.push(url, "x")], [
+    200,
+    200,
+    401,
+  ]);
+  await eventually("both arrive", () => s.receiver.accepted().length === 2);
+
+  s.shell.PYLOTA_NEW = "three";
+  await s.run(`sources update ${id} --secret-env PYLOTA_NEW`);
+  const rotated = await s.json("sources rotate-url github --overlap-hours 0");
+  assert.deepEqual([await s.push(url, "three"), await s.push(rotated.url, "three")], [404, 200]);
+  assert.match(await s.run("sources rotate-url github"), /^old url +works until/m);
+  assert.match(await s.run("sources list"), /^src_\w+ +github +github +ten_\w+ +1$/m);
+
+  assert.match(await s.run(`endpoints test ${webhook.id}`), /no provider signature/);
+  assert.doesNotMatch(await s.run(`endpoints update ${webhook.id} --unset source`), /^source/m);
+  assert.match(await s.run(`endpoints update ${webhook.id} --source github`), /^source +github$/m);
+  assert.match(await s.run("sources delete github --yes", 1), /endpoints first/);
+  await s.run(`endpoints delete ${webhook.id} --yes`);
+  assert.deepEqual(await s.json("sources delete github --yes"), { id, deleted: true });
+});
+
+Deno.test("sources: --source stays EventBridge's field for an endpoint with that destination", async () => {
+  await using s = await start();
+  await s.run(CREATE);
+  const create = "endpoints create --tenant ours --source github", url = s.receiver.url("/");
+  assert.equal((await s.json(`${create} --url ${url}`)).source, "github");
+  const keys = "--access-key-id AKIAEXAMPLE --secret-access-key example-secret";
+  const bus = await s.json(`${create} --destination eventbridge --endpoint-url ${url} ${keys}`);
+  assert.deepEqual([bus.source, bus.destination.source], [undefined, "github"]);
+  assert.equal((await s.json(`endpoints update ${bus.id} --source shop`)).destination.source, "shop");
+});
+
+Deno.test("sources: bad input gets a clear error, and leaves no source", async () => {
+  await using s = await start({ PM_INTERNAL_TARGETS: "app:3000" });
+  const { id } = await s.json(CREATE), create = "sources create stripe --tenant ours";
+  await s.run(`sources create github --tenant other --custom {"header":"X-Sig","value":"{hex}"}`);
+  const cases: [text: string, said: RegExp, code: number][] = [
+    [`${create} --url http://app:3000/in`, /PM_INTERNAL_TARGETS.*PATCH \/v1\/tenants\/ours. No source/, 1],
+    [`${create} --url ${s.receiver.url("/in")} --events invoice.paid`, /"stripe.invoice.paid".*No source/, 1],
+    [`${create} --events stripe.*`, /--events needs --url/, 2],
+    [`${create} --secret hunter2`, /whsec_/, 1],
+    [`${create} --custom {`, /--custom must be JSON/, 2],
+    [`${CREATE} --url http://app:3000/in`, /already has one/, 1],
+    ["sources create shop --tenant ours", /--provider is needed/, 2],
+    ["sources delete github --yes", /2 are named "github".*--tenant/, 1],
+    [`sources delete ${id} --tenant other --yes`, /Cannot find the source/, 1],
+    [`sources delete ${id}`, /--yes is needed/, 2],
+    [`sources update ${id}`, /give a secret/, 2],
+    [`sources update ${id} --secret a --secret b --secret hunter2`, /secrets.*2/, 1],
+    [`sources update ${id} --secret hunter2 --secret-file b`, /only one of/, 2],
+  ];
+  for (const [text, said, code] of cases) {
+    const output = await s.run(text, code);
+    assert.match(output, said);
+    assert.doesNotMatch(output, /hunter2/);
+  }
+  assert.equal((await s.json("sources list")).data.length, 2);
+  assert.equal((await s.json("sources show github --tenant ours")).id, id);
+});
+
+Deno.test("sources: a configuration file neither changes nor declares their endpoints and types", async () => {
+  await using s = await start();
+  const target = s.receiver.url("/in"), file = `${s.folder}/config.json`;
+  const { url, webhook } = await s.json(`${CREATE} --url ${target} --secret one`);
+  assert.equal(await s.push(url, "one"), 200);
+  const { secret } = await s.json(`endpoints create --url ${target} --events github.push`);
+  await s.run(`config export --output ${file}`);
+  for (const [name] of (await Deno.readTextFile(file)).matchAll(/PYLOTA_\w+/g)) s.shell[name] = secret;
+  assert.deepEqual((await s.json(`config apply ${file} --prune --yes`)).changes, []);
+  assert.equal((await s.json(`endpoints show ${webhook.id}`)).source, "github");
+  await s.get("/v1/tenants/ours/event-types/github.push");
+  for (const source of ["github", "missing"]) {
+    await Deno.writeTextFile(file, JSON.stringify({ endpoints: { a: { url: target, source } } }));
+    assert.match(await s.run(`config apply ${file}`, 1), /endpoints.a.source cannot be declared in a file/);
+  }
+});
+
+Deno.test("sources: doctor names one that cannot be decrypted, and its advice fixes it", async () => {
+  await using s = await start();
+  const { id } = await s.json(CREATE), other = await s.json("sources create slack --tenant ours");
+  const { kv } = s.service.system, key = sourceKeys.source(id);
+  const { secrets_enc } = (await kv.get(sourceKeys.source(other.id))).value;
+  await kv.atomic().set(key, { ...(await kv.get(key)).value, secrets_enc }).commit();
+  const offline = await runLine(s.env, "doctor --skip dns,endpoints,smtp");
+  for (const report of [await s.doctor(), offline.out]) {
+    assert.match(report, RegExp(`${id} cannot be decrypted`));
+  }
+  await s.run(`sources rotate-url ${id} --overlap-hours 0`);
+  assert.match(await s.doctor(), /^ok sealed values: 2 encrypted/m);
+});
