@@ -48,6 +48,7 @@ Deno.test(
       ...await pagesOf(api, key, lone),
       `/console/${lone}/portal`,
       "/console/platform/portal",
+      "/console/platform/sources",
       "/console/system",
     ];
     assert.deepEqual(
