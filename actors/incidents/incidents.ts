@@ -24,6 +24,7 @@ import { repairIfCostly } from "./index/repair.ts";
 import { positionAt } from "./index/listing.ts";
 import { type Fault, faultOf, type Outages, outagesOf } from "./faults.ts";
 import { untriedOf } from "./changes/of_incidents.ts";
+import { parseId } from "../../lib/ids.ts";
 
 export interface Incident {
   /** Names the incident within its scope, while it lasts. */
@@ -168,7 +169,8 @@ async function look(s: IncidentDeps, place: Scoped, backlog: Backlog, own: Tenan
     add({ cause: "unrouted", waiting: events, since: oldest_at });
   }
   const { count, entries, isPartial } = await rejectionsIn(s, place.scope, s.now() - HOUR_MS);
-  if (count > 1) {
+  // An application sees its own error, but nobody at a provider does.
+  if (count > 1 || parseId("source", entries[0]?.key_id) !== null) {
     add({
       cause: "rejected",
       fault: "sender",

@@ -24,7 +24,7 @@ export const ATTEMPT_ERRORS = {
     "SSRF protection blocked the request, so nothing was sent. Usually the host resolves to a private or reserved IP address: check its DNS records, or use a public https URL. An internal host needs the operator's PM_INTERNAL_TARGETS and the tenant's policy.internal_targets.",
   invalid_url: "The endpoint's URL is not allowed, so nothing was sent. Edit the endpoint and fix its URL.",
   secret_unavailable:
-    "The signing secret could not be decrypted, so nothing was sent. The service's operator should check the master key.",
+    "The signing secret could not be decrypted, so nothing was sent. The service's operator should check the master key, and that the endpoint's source, if any, has a secret.",
   event_unavailable: "The event's payload has expired or was erased. It can no longer be sent.",
   endpoint_disabled:
     "The endpoint was disabled when this delivery was due. It can be resent while the endpoint is enabled.",

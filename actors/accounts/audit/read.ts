@@ -19,6 +19,7 @@ import { actorOf } from "../../audit/actor.ts";
 import { isAboutType } from "../../audit/write.ts";
 import { isCustomer, isShownTo, type Viewer } from "../../event_types/labels.ts";
 import { tenantOf } from "../tenants/tenancy.ts";
+import { sourceKeys, type SourceRow } from "../../../lib/store/rows/sources.ts";
 
 export interface AuditReadDeps {
   kv: Kv;
@@ -77,14 +78,23 @@ export async function aboutHiddenTypes(kv: Kv, key: Viewer, entries: AuditRow[])
 export async function readAudited(
   kv: Kv,
   idsOf: <K extends IdKind>(kind: K) => Id<K>[],
-): Promise<{ keys: KeyRow[]; tenants: TenantRow[]; partners: PartnerRow[]; endpoints: EndpointRow[] }> {
+): Promise<
+  {
+    keys: KeyRow[];
+    tenants: TenantRow[];
+    partners: PartnerRow[];
+    endpoints: EndpointRow[];
+    sources: SourceRow[];
+  }
+> {
   const read = async <T>(wanted: Key<T>[]): Promise<T[]> =>
     (await getValues(kv, wanted)).filter((row) => row !== null);
-  const [lookups, tenants, partners, endpoints] = await Promise.all([
+  const [lookups, tenants, partners, endpoints, sources] = await Promise.all([
     read(idsOf("key").map(controlKeys.apiKeyById)),
     read(idsOf("tenant").map(tenantKeys.tenant)),
     read(idsOf("partner").map(tenantKeys.partner)),
     read(idsOf("endpoint").map(endpointKeys.endpoint)),
+    read(idsOf("source").map(sourceKeys.source)),
   ]);
-  return { keys: await read(lookups.map(controlKeys.apiKey)), tenants, partners, endpoints };
+  return { keys: await read(lookups.map(controlKeys.apiKey)), tenants, partners, endpoints, sources };
 }

@@ -7,19 +7,20 @@ import { printSource, SOURCE_OPTIONS, sourceFields, sourcesPath } from "./common
 /** Deletes the new source if its endpoint is refused. @throws Refused */
 async function createHandler(line: Line, source: string, url: string): Promise<Json> {
   const api = openApi(line), tenant = `/v1/tenants/${segment(line.need("tenant"))}`;
-  return await api.call("POST", `${tenant}/webhooks`, { source, url, events: line.list("events") }).catch(
-    async (error) => {
-      if (!(error instanceof Refused)) throw error;
-      const fix = error.message.includes("policy.internal_targets")
-        ? `To set that policy, send {"policy":{"internal_targets":true}} to PATCH ${tenant}.`
-        : error.fix;
-      const outcome = await api.call("DELETE", `/v1/sources/${source}`).then(
-        () => "No source was created.",
-        () => `The source ${source} may remain. Check with: pylota-webhooks sources list`,
-      );
-      throw new Refused(error.code, error.message, `${fix} ${outcome}`);
-    },
-  );
+  try {
+    if ("internal" in line.values) await api.call("PATCH", tenant, { policy: { internal_targets: true } });
+    return await api.call("POST", `${tenant}/webhooks`, { source, url, events: line.list("events") });
+  } catch (error) {
+    if (!(error instanceof Refused)) throw error;
+    const fix = error.message.includes("policy.internal_targets") && !("internal" in line.values)
+      ? "To set that policy, add --internal."
+      : error.fix;
+    const outcome = await api.call("DELETE", `/v1/sources/${source}`).then(
+      () => "No source was created.",
+      () => `The source ${source} may remain. Check with: pylota-webhooks sources list`,
+    );
+    throw new Refused(error.code, error.message, `${fix} ${outcome}`);
+  }
 }
 
 export const createSourceCommand: Command = {
@@ -32,6 +33,7 @@ export const createSourceCommand: Command = {
     provider: { value: "NAME", about: "the sender (default: the source's name)", choices: PROVIDER_NAMES },
     url: { value: "URL", about: "your handler, which gets an endpoint" },
     events: { value: "A,B", about: "the types that it gets, such as stripe.invoice.* (default: all)" },
+    internal: { about: "let all endpoints of the tenant use PM_INTERNAL_TARGETS, for a private handler" },
     ...SOURCE_OPTIONS,
   },
   examples: ["pylota-webhooks sources create stripe --tenant ours --url https://app.example.com/stripe"],
@@ -39,7 +41,8 @@ export const createSourceCommand: Command = {
     const name = line.args[0]!, path = sourcesPath(line.need("tenant")), url = line.text("url");
     const implied = "custom" in line.values ? "custom" : PROVIDER_NAMES.find((one) => one === name);
     const provider = line.text("provider") ?? implied ?? line.need("provider");
-    if (url === undefined && "events" in line.values) throw new CommandLineError("--events needs --url");
+    const ofHandler = ["events", "internal"].find((option) => option in line.values);
+    if (url === undefined && ofHandler) throw new CommandLineError(`--${ofHandler} needs --url`);
     const source = await openApi(line).call("POST", path, { name, provider, ...await sourceFields(line) });
     const webhook = url === undefined ? null : await createHandler(line, source.id, url);
     line.warn(webhook?.warnings);

@@ -64,7 +64,7 @@ async function namesById({ kv, key }: Reach, entries: readonly AuditEntry[]): Pr
     ),
   ];
   const idsOf = <K extends IdKind>(kind: K) => ids.flatMap((id) => parseId(kind, id) ?? []);
-  const { keys, tenants, partners, endpoints } = await readAudited(kv, idsOf);
+  const { keys, tenants, partners, endpoints, sources } = await readAudited(kv, idsOf);
   const tenantOf = (id: TenantId | null): TenantRow | null => tenants.find((row) => row.id === id) ?? null;
   const names = new Map<string, Named>(), mayRead = holds(key, "webhooks:read");
   for (const id of idsOf("tenant")) names.set(id, { text: "Deleted tenant", note: id });
@@ -93,6 +93,9 @@ async function namesById({ kv, key }: Reach, entries: readonly AuditEntry[]): Pr
     if (row.tenant_id !== null && tenant === null || !reachesEndpoint(key, row, tenant)) continue;
     const note = row.deleted_at === null ? undefined : "Deleted";
     names.set(row.id, { text: nameWithoutSecrets(row), href: `/console/endpoints/${row.id}`, note });
+  }
+  for (const { id, name, tenant_id } of mayRead && key.level === "platform" ? sources : []) {
+    if (tenantOf(tenant_id) !== null) names.set(id, { text: name, href: `/console/sources/${id}` });
   }
   for (const row of keys) {
     const tenant = tenantOf(row.tenant_id);

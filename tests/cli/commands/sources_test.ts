@@ -83,12 +83,21 @@ Deno.test("sources: --source stays EventBridge's field for an endpoint with that
   assert.equal((await s.json(`endpoints update ${bus.id} --source shop`)).destination.source, "shop");
 });
 
+Deno.test("sources: --internal admits a listed private handler in the same command", async () => {
+  await using s = await start({ PM_INTERNAL_TARGETS: "127.0.0.9:3000" });
+  const url = "http://127.0.0.9:3000/in";
+  assert.equal(
+    (await s.json(`sources create stripe --tenant ours --url ${url} --internal`)).webhook.url,
+    url,
+  );
+});
+
 Deno.test("sources: bad input gets a clear error, and leaves no source", async () => {
   await using s = await start({ PM_INTERNAL_TARGETS: "app:3000" });
   const { id } = await s.json(CREATE), create = "sources create stripe --tenant ours";
   await s.run(`sources create github --tenant other --custom {"header":"X-Sig","value":"{hex}"}`);
   const cases: [text: string, said: RegExp, code: number][] = [
-    [`${create} --url http://app:3000/in`, /PM_INTERNAL_TARGETS.*PATCH \/v1\/tenants\/ours. No source/, 1],
+    [`${create} --url http://app:3000/in`, /PM_INTERNAL_TARGETS.*add --internal. No source/, 1],
     [`${create} --url ${s.receiver.url("/in")} --events invoice.paid`, /"stripe.invoice.paid".*No source/, 1],
     [`${create} --events stripe.*`, /--events needs --url/, 2],
     [`${create} --secret hunter2`, /whsec_/, 1],

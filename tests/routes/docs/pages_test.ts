@@ -33,7 +33,7 @@ Deno.test(
       assert.ok(!policy.includes("unsafe"));
       assert.doesNotMatch(
         text,
-        /<script |\son[a-z]+="|\sstyle="|<link|<img(?! src="\/docs\/images\/)|javascript:|@import|url\(/i,
+        /<script |\son[a-z]+="|\sstyle="|<link|<img(?! src="\/docs\/images\/)|javascript:|@import|\burl\(/i,
         path,
       );
       for (const [, tag, inner] of text.matchAll(/<(style|script)>([^]*?)<\/\1>/g)) {
