@@ -46,7 +46,7 @@ import { webhookRoutes } from "./api/endpoints/routes.ts";
 import { incidentRoute } from "./api/endpoints/incident.ts";
 import { usageRoutes } from "./api/tenants/usage.ts";
 import { payloadVersionRoutes } from "./api/payload_versions.ts";
-import { sourceRoutes } from "./api/sources/routes.ts";
+import { sourceRoutes } from "./api/sources.ts";
 
 const rows: readonly Route[] = [
   ...tenantRoutes,

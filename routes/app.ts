@@ -22,7 +22,7 @@ import { mountDialect } from "./server/dialects/mount.ts";
 import { rebaseResponses } from "./server/paths/base_path.ts";
 import { eventShortcut } from "./server/paths/event_shortcut.ts";
 import type { AnswerPlain } from "../lib/listen/listen.ts";
-import { INBOUND_PATH, inboundHandler } from "./api/sources/inbound_handler.ts";
+import { INBOUND_PATH, inboundHandler } from "./server/inbound/handler.ts";
 import { toResponse } from "../lib/listen/plain_messages.ts";
 
 /** Requests that begin in one round of the event loop. Each takes well under a millisecond until it first waits for something. */

@@ -1,6 +1,6 @@
 /** The input and output that the `sources` commands share. */
 import { PROVIDERS } from "../../../lib/sources/providers.ts";
-import type { SourceShown } from "../../../routes/api/sources/routes.ts";
+import type { SourceShown } from "../../../routes/api/sources.ts";
 import { segment } from "../../api.ts";
 import type { Line, Option } from "../../command.ts";
 import { jsonOption, labelledLines } from "../webhooks/option_group.ts";

@@ -7,6 +7,7 @@ import type { EndpointId, IdentityId, PartnerId, TenantId } from "../../../lib/i
 import {
   filtered,
   inScope,
+  isExternal,
   type MatchEndpoint,
   type MatchEvent,
   mismatch,
@@ -170,4 +171,13 @@ Deno.test("filters: * takes every type, but is not listed as a subscriber of an 
   assert.equal(takes(["*"], OPT_IN), true);
   assert.deepEqual([["*"], ["svix.*"]].map((events) => subscribesTo(events, OPT_IN)), [false, true]);
   assert.deepEqual([["*"], ["svix.*"]].map((events) => subscribesTo(events, "a.b")), [true, false]);
+});
+
+Deno.test("S2: an endpoint with a source matches by an event's kind and owner", () => {
+  const [event] = events(), [plain] = endpoints(), endpoint = { ...plain, source: { id: "src_1" } };
+  const senders = [["source", "src_1"], ["source", "src_2"], ["custom", "src_1"], ["platform", ""]];
+  assert.deepEqual(
+    senders.map(([kind, owner]) => [filtered({ ...event, kind, owner }, endpoint), isExternal({ kind })]),
+    [[null, true], ["source", true], ["source", true], ["source", false]],
+  );
 });

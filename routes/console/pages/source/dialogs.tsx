@@ -2,7 +2,7 @@
 import { DEFAULT_OVERLAP_HOURS } from "../../../../actors/accounts/keys/key_rules.ts";
 import { malformed } from "../../../../lib/json/json.ts";
 import { PROVIDERS } from "../../../../lib/sources/providers.ts";
-import type { SourceShown } from "../../../api/sources/routes.ts";
+import type { SourceShown } from "../../../api/sources.ts";
 import { choicesOf, typed } from "../../forms/fields.tsx";
 import { type Refusal, RefusalNote, refusalOf } from "../../forms/refusal.tsx";
 import { sourcePath } from "../../parts/source.tsx";

@@ -1,7 +1,7 @@
 /** The sources of one tenant, or of all. */
 import { holds } from "../../../../actors/accounts/reach.ts";
 import { PROVIDERS } from "../../../../lib/sources/providers.ts";
-import type { SourceShown } from "../../../api/sources/routes.ts";
+import type { SourceShown } from "../../../api/sources.ts";
 import { HelpLink } from "../../help/links.tsx";
 import { sourceLink } from "../../parts/source.tsx";
 import { placeOf, tenantNames } from "../../reach.ts";

@@ -1,7 +1,7 @@
 /** One source: its next step, URL, secrets, endpoints and last requests. */
 import { holds } from "../../../../actors/accounts/reach.ts";
 import { type Provider, PROVIDERS } from "../../../../lib/sources/providers.ts";
-import type { SourceShown } from "../../../api/sources/routes.ts";
+import type { SourceShown } from "../../../api/sources.ts";
 import { zonedMoment } from "../../format.ts";
 import { HelpLink } from "../../help/links.tsx";
 import { endpointsOf, placeOf } from "../../reach.ts";

@@ -2,7 +2,7 @@
 import { DUPLICATE } from "../../../../actors/ingest/rejections/describe.ts";
 import { rejectionsIn, summaryOf } from "../../../../actors/ingest/rejections/read.ts";
 import type { SearchPage } from "../../../api/search/schemas.ts";
-import type { SourceShown } from "../../../api/sources/routes.ts";
+import type { SourceShown } from "../../../api/sources.ts";
 import { count, escapeBidi } from "../../format.ts";
 import type { ConsoleContext, Html } from "../../table.ts";
 import { Card, Empty, Moment, Pill, StatusBadge, Table, Th } from "../../ui/kit.ts";

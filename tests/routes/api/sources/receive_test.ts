@@ -147,7 +147,7 @@ Deno.test(
     for (const [status, cause, send] of cases) {
       assert.equal((await send()).status, status);
       assert.match((await s.rejected())[0].reason, cause);
-      assert.equal((await s.ok("GET", "/v1/status")).incidents[0].cause, "rejected");
+      assert.equal((await s.ok("GET", "/v1/status")).incidents[0].status, "rejected");
     }
     for (const wrong of ["/in/x", url.slice(0, -1), url.split("_")[0]]) {
       assert.equal((await s.send("e", { url: wrong })).status, 404);

@@ -29,10 +29,10 @@ import { type HeaderOf, isSameSecret, type ProviderKeys } from "../../../lib/sou
 import { providerOf } from "../../../lib/sources/providers.ts";
 import type { SourceRow } from "../../../lib/store/rows/sources.ts";
 import type { Principal } from "../../../actors/accounts/principal.ts";
-import { readWhole } from "../../server/body.ts";
-import { HASHED_BYTES_PER_MS } from "../../server/pipeline.ts";
-import type { Services } from "../../server/services.ts";
-import { JSON_HEADERS } from "../../server/stages/render.ts";
+import { readWhole } from "../body.ts";
+import { HASHED_BYTES_PER_MS } from "../pipeline.ts";
+import type { Services } from "../services.ts";
+import { JSON_HEADERS } from "../stages/render.ts";
 
 export interface Inbound {
   request: PlainRequest;

@@ -15,10 +15,10 @@ import { networkOf } from "../../../lib/listen/client.ts";
 import type { AnyResponse } from "../../../lib/listen/plain_messages.ts";
 import { BodyMemory } from "../../../lib/runtime/fair/body_memory.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
-import { asApiError, methodNotAllowed, unavailable } from "../../server/errors.ts";
-import type { Services } from "../../server/services.ts";
-import { RATE_LIMITED_PAUSE_MS, refuse, type Routed } from "../../server/stages/answer.ts";
-import { note } from "../../server/stages/request_log.ts";
+import { asApiError, methodNotAllowed, unavailable } from "../errors.ts";
+import type { Services } from "../services.ts";
+import { RATE_LIMITED_PAUSE_MS, refuse, type Routed } from "../stages/answer.ts";
+import { note } from "../stages/request_log.ts";
 import { type Inbound, receive } from "./receive.ts";
 
 export const INBOUND_PATH = `${SOURCE_PATH}{token}`;

@@ -1,11 +1,11 @@
 /** The routes that manage sources. All need a platform key. */
 import * as z from "zod";
-import { tenantInReach } from "../../../actors/accounts/in_reach.ts";
-import { DEFAULT_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.ts";
-import { principalOf } from "../../../actors/accounts/principal.ts";
-import { holds } from "../../../actors/accounts/reach.ts";
-import { newSource, sourcePatch } from "../../../actors/accounts/sources/input.ts";
-import { listSources, readSource, sourcesOfTenant } from "../../../actors/accounts/sources/read.ts";
+import { tenantInReach } from "../../actors/accounts/in_reach.ts";
+import { DEFAULT_OVERLAP_HOURS } from "../../actors/accounts/keys/key_rules.ts";
+import { principalOf } from "../../actors/accounts/principal.ts";
+import { holds } from "../../actors/accounts/reach.ts";
+import { newSource, sourcePatch } from "../../actors/accounts/sources/input.ts";
+import { listSources, readSource, sourcesOfTenant } from "../../actors/accounts/sources/read.ts";
 import {
   checkNewSource,
   createSource,
@@ -13,19 +13,19 @@ import {
   rotateSourceUrl,
   type SourceDeps,
   updateSource,
-} from "../../../actors/accounts/sources/sources.ts";
-import { SOURCE_PATH } from "../../../actors/accounts/sources/token.ts";
-import { openSecrets } from "../../../actors/delivery/endpoints/source_cache.ts";
-import { parseId, type TenantId } from "../../../lib/ids.ts";
-import { tenantRef } from "../../../lib/json/id_schemas.ts";
-import { MAX_OVERLAP_HOURS } from "../../../lib/limits.ts";
-import { customProvider, PROVIDER_NAMES } from "../../../lib/sources/providers.ts";
-import { type Listed, listScanned } from "../../../lib/store/listing.ts";
-import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import type { SourceRow } from "../../../lib/store/rows/sources.ts";
-import { page, type PageDeps } from "../../server/cursor.ts";
-import { instantShown, iso, listOf, listQuery } from "../../server/schemas.ts";
-import { idOf, type Route, route, type Uses } from "../../server/table.ts";
+} from "../../actors/accounts/sources/sources.ts";
+import { SOURCE_PATH } from "../../actors/accounts/sources/token.ts";
+import { openSecrets } from "../../actors/delivery/endpoints/source_cache.ts";
+import { parseId, type TenantId } from "../../lib/ids.ts";
+import { tenantRef } from "../../lib/json/id_schemas.ts";
+import { MAX_OVERLAP_HOURS } from "../../lib/limits.ts";
+import { customProvider, PROVIDER_NAMES } from "../../lib/sources/providers.ts";
+import { type Listed, listScanned } from "../../lib/store/listing.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
+import type { SourceRow } from "../../lib/store/rows/sources.ts";
+import { page, type PageDeps } from "../server/cursor.ts";
+import { instantShown, iso, listOf, listQuery } from "../server/schemas.ts";
+import { idOf, type Route, route, type Uses } from "../server/table.ts";
 
 const sourceShown = z.object({
   id: idOf("source"),
