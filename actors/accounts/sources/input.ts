@@ -57,7 +57,6 @@ export const newSource = z.strictObject({
   name: z.string().regex(/^[a-z0-9][a-z0-9_-]{0,39}$/, "must be 1 to 40 lower-case letters, digits, _ and -")
     .meta({
       description: "Unique in the tenant. Its events have the type `{name}.{the provider's type}`.",
-      examples: ["stripe"],
     }),
   provider: z.enum(PROVIDER_NAMES),
   ...sourcePatch.shape,

@@ -66,6 +66,8 @@ const BODIES: Readonly<Record<string, unknown>> = {
       { tenant: "customer_43", type: "order.paid", data: { order_id: "ord_1002", amount: 7 } },
     ],
   },
+  post_tenants_by_tenant_id_sources: { name: "stripe", provider: "stripe" },
+  patch_sources_by_source_id: { secrets: ["whsec_from_stripe"] },
   post_keys: { name: "Shop", level: "platform", permissions: ["events:send", "tenants:create"] },
   post_tenants_by_tenant_id_domains: { name: "acme.example" },
   post_erasure_requests: {
