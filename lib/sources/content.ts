@@ -20,6 +20,7 @@ export const MAX_SOURCE_BODY_BYTES = MAX_ENVELOPE_BYTES - 12 * 1_024;
 const FORM_TYPE = /^application\/x-www-form-urlencoded *(;|$)/i;
 /** A form with more is kept as text (L1). */
 const MAX_FORM_FIELDS = 1_000;
+const PLUS = 0x2b, SPACE = 0x20;
 
 /** What an event needs, beside its data, to be forwarded as it was received. */
 export interface Original extends Signed {
@@ -69,7 +70,11 @@ export async function contentOf(
 /** The texts that may be a form's data, the preferred one first. A repeated field is a list. */
 function readingsOfForm(text: string): string[] {
   if (text.split("&", MAX_FORM_FIELDS + 1).length > MAX_FORM_FIELDS) return [];
-  const form = new URLSearchParams(text);
+  if (/\p{Cc}/u.test(text.trimEnd())) return []; // no form has these, and JSON takes six bytes for each
+  // Node's parser is slow on many plus signs (L1).
+  const bytes = Buffer.from(text);
+  for (let i = 0; i < bytes.length; i++) if (bytes[i] === PLUS) bytes[i] = SPACE;
+  const form = new URLSearchParams(bytes.toString());
   const fields = Array.from(
     Map.groupBy(form, ([name]) => name),
     ([name, pairs]) => [name, pairs.length === 1 ? pairs[0]![1] : pairs.map(([, value]) => value)],
