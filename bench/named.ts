@@ -15,6 +15,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   retention: "./standard/retention.ts",
   runtimes: "./runtimes/main.ts",
   size: "./size/main.ts",
+  sources: "./sources/main.ts",
   svix: "./svix.ts",
   tenfold: "./tenfold/main.ts",
   troubles: "./troubles.ts",

@@ -12,8 +12,8 @@ const LAST_CHUNK = "\r\n0\r\n\r\n";
 
 export interface Post {
   path: string;
-  /** The API key. */
-  key: string;
+  /** The API key, or a header that stands in its place. */
+  key: string | [name: string, value: string];
   body: string;
   idempotencyKey?: string | undefined;
   /** Any other status fails the run. */
@@ -61,8 +61,9 @@ export class Producer implements Disposable {
       this.#idle.shift()!.socket.close();
     }
     const connection = this.#idle.pop() ?? await this.#connect();
+    const credential = typeof key === "string" ? `authorization: Bearer ${key}` : key.join(": ");
     const request = Buffer.from(
-      `POST ${path} HTTP/1.1\r\nhost: 127.0.0.1:${this.port}\r\nauthorization: Bearer ${key}\r\n` +
+      `POST ${path} HTTP/1.1\r\nhost: 127.0.0.1:${this.port}\r\n${credential}\r\n` +
         (idempotencyKey === undefined ? "" : `idempotency-key: ${idempotencyKey}\r\n`) +
         "user-agent: bench/1\r\naccept: application/json\r\ncontent-type: application/json\r\n" +
         `content-length: ${Buffer.byteLength(body)}\r\n\r\n${body}`,
