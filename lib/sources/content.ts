@@ -24,6 +24,7 @@ const PLUS = 0x2b, SPACE = 0x20;
 
 /** What an event needs, beside its data, to be forwarded as it was received. */
 export interface Original extends Signed {
+  user_agent?: string | undefined;
   content_type?: string | undefined;
   content_encoding?: string | undefined;
   form?: string;

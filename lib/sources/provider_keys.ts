@@ -104,6 +104,12 @@ export class ProviderKeys {
       return read.digests.some((digest) => isSameDigest(expected, digest));
     });
     if (key === undefined) {
+      const { length } = hmacs[0]!("", body.subarray(0, 0));
+      if (read.digests.every((digest) => digest.length !== length)) {
+        return {
+          cause: `the signature in ${name} has another length than one of ${format.algorithm ?? "sha256"}`,
+        };
+      }
       return {
         cause:
           `the signature does not match, so the secret is probably wrong, or a proxy changed the body. ` +
@@ -149,6 +155,6 @@ function whyUnsigned(provider: Provider, header: HeaderOf): string {
   );
   return `it has no ${provider.signatures[0]!.header} header. ` +
     (other
-      ? `It has the signature of ${other.title}, so the sender has the URL of another source`
+      ? `It has the signature of ${other.title}, so this source has the wrong provider, or the sender has another source's URL`
       : "The sender has no secret set, or a proxy removed the header");
 }

@@ -63,7 +63,7 @@ export const PROVIDERS = {
     headers: [],
     secretHelp:
       "the signing secret (whsec_…) that Stripe shows for this URL, which differs between test and live mode",
-    secretPattern: /^whsec_./,
+    secretPattern: /^whsec_[^\s,;"']+$/,
   },
   github: {
     title: "GitHub",

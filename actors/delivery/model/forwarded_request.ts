@@ -34,6 +34,7 @@ export function addProviderHeaders(
   if (theirs && theirs !== ours) {
     headers["webhook-signature"] = headers["svix-signature"] = `${theirs} ${ours}`;
   }
+  if (original.user_agent) headers["user-agent"] = original.user_agent;
   if (original.content_type) headers["content-type"] = original.content_type;
   else if (original.base64) headers["content-type"] = "application/octet-stream";
   if (original.content_encoding) headers["content-encoding"] = original.content_encoding;

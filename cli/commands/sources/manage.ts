@@ -63,7 +63,12 @@ export const sourceCommands: Command[] = [createSourceCommand, {
     const source = await openApi(line).call("POST", `${await sourcePath(line)}/rotate-url`, {
       overlap_hours,
     });
-    printSource(line, source, "Replace the URL in the provider's webhook settings.");
+    printSource(
+      line,
+      source,
+      "Replace the URL in the provider's webhook settings.",
+      "A URL from before the previous rotation no longer works.",
+    );
   },
 }, {
   ...ONE_SOURCE,

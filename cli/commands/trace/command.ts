@@ -35,6 +35,9 @@ function traceText({ event, endpoints }: Json): string {
   const lines = [`${event.id} ${event.type}, ${event.occurred_at}${event.erased ? ", payload erased" : ""}`];
   if (event.event_id !== null) lines.push(`its producer calls it ${event.event_id}`);
   if (event.owner_id) lines.push(`its owner: ${event.owner_id}`);
+  if (event.sequence === null && event.owner_id?.startsWith("src_")) {
+    lines.push("the handler of this source needs the source's first secret, and not its endpoint's");
+  }
   if (event.channels) lines.push(`its channels: ${event.channels.join(", ")}`);
   for (const [name, value] of Object.entries(event.headers ?? {})) lines.push(`its header ${name}: ${value}`);
   if (event.versions) lines.push(`its older forms: ${event.versions.join(", ")}`);

@@ -47,7 +47,7 @@ export function inboundHandler(
         request_id,
         isRelayed: false,
       };
-      services.rejections.record(arrival, description);
+      services.rejections.record(arrival, { ...description, owner: source.name });
     };
     try {
       const inbound = { request, token: params.token!, caller, room, admit, known };

@@ -6,7 +6,7 @@ import { sourceIdOf } from "../../../actors/accounts/sources/token.ts";
 import { acceptWebhook, principalOfSource } from "../../../actors/ingest/accept_webhook.ts";
 import type { Admission } from "../../../actors/ingest/admission.ts";
 import type { Appended } from "../../../actors/outbox/owner.ts";
-import { ApiError, notFound } from "../../../lib/errors.ts";
+import { ApiError } from "../../../lib/errors.ts";
 import type { PlainRequest, TextResponse } from "../../../lib/listen/plain_messages.ts";
 import { untimed } from "../../../lib/runtime/budget.ts";
 import type { BodyRoom } from "../../../lib/runtime/fair/body_memory.ts";
@@ -65,7 +65,7 @@ export async function receive(inbound: Inbound, services: Services): Promise<Tex
   const verdict = await untimed(services.budgetOf(caller, true))
     .run(body.length / HASHED_BYTES_PER_MS, () => keys.verify(header, body, services.signingTime()));
   if ("cause" in verdict) {
-    const fix = "Check the source's provider and secrets.";
+    const fix = "Correct that cause, and send the request again.";
     throw new ApiError("unauthenticated", `Cannot verify the request: ${verdict.cause}.`, fix);
   }
   const challenge = provider.isStandard && header(CHALLENGE_HEADER);
@@ -94,7 +94,13 @@ export async function receive(inbound: Inbound, services: Services): Promise<Tex
   const extras = {
     headers: forwardedHeaders(provider, header),
     forms: [],
-    original: { content_type, content_encoding, ...original, ...verdict.signed },
+    original: {
+      user_agent: forwardable(header("user-agent")),
+      content_type,
+      content_encoding,
+      ...original,
+      ...verdict.signed,
+    },
   };
   const admission = inbound.admit(principalOfSource(source), body.length);
   const event = { type, event_id, data, raw_type, extras };
@@ -103,6 +109,15 @@ export async function receive(inbound: Inbound, services: Services): Promise<Tex
   return { status: 200, headers: { ...JSON_HEADERS }, text };
 }
 
+const unknownUrl = (
+  cause: string = "no source has this URL. It may be incomplete, rotated or deleted",
+): ApiError =>
+  new ApiError(
+    "source_not_found",
+    `Cannot accept the request: ${cause}.`,
+    "Give the sender the source's current URL.",
+  );
+
 const notReady = (cause: string, fix: string): ApiError =>
   new ApiError("unavailable", `Cannot verify the request: ${cause}.`, fix, undefined, {
     "retry-after": "60",
@@ -110,10 +125,10 @@ const notReady = (cause: string, fix: string): ApiError =>
 
 async function findKeys({ token, known }: Inbound, header: HeaderOf, d: Services): Promise<ProviderKeys> {
   const id = sourceIdOf(token), found = id && await d.sources.get(id);
-  if (!found) throw notFound("source");
+  if (!found) throw unknownUrl();
   const { row, secrets, keys } = found, { id: places, signatures } = keys?.provider ?? providerOf(row);
   const isCurrent = secrets === null || isSameSecret(token, secrets.token);
-  if (!isCurrent && !isSameSecret(token, secrets.previous_token ?? "")) throw notFound("source");
+  if (!isCurrent && !isSameSecret(token, secrets.previous_token ?? "")) throw unknownUrl();
   await d.owners.tenantOf(row.tenant_id);
   known.source = row;
   known.event_id = valueAt(
@@ -121,8 +136,7 @@ async function findKeys({ token, known }: Inbound, header: HeaderOf, d: Services
     header,
   );
   if (!isCurrent && (row.previous_url_expires_at ?? 0) <= d.now()) {
-    const message = "Cannot accept the request: the sender still uses the URL from before the last rotation.";
-    throw new ApiError("source_not_found", message, "Give the sender the source's current URL.");
+    throw unknownUrl("the sender still uses the URL from before the last rotation");
   }
   if (secrets === null) {
     throw notReady("the master key does not decrypt the source's secrets", "Restore the master key.");

@@ -11,6 +11,7 @@ import {
   type MatchEndpoint,
   type MatchEvent,
   mismatch,
+  MISMATCHES,
   subscribesTo,
   takes,
 } from "../../../lib/events/match.ts";
@@ -180,4 +181,13 @@ Deno.test("S2: an endpoint with a source matches by an event's kind and owner", 
     senders.map(([kind, owner]) => [filtered({ ...event, kind, owner }, endpoint), isExternal({ kind })]),
     [[null, true], ["source", true], ["source", true], ["source", false]],
   );
+});
+
+Deno.test("match: the list of rules, which the API publishes, has each rule that can say no", () => {
+  const found = new Set([null]), [plain] = endpoints();
+  const rare = [{ channels: ["eu"] }, { source: { id: "src_1" } }, { service_events: false }];
+  for (const endpoint of [...endpoints(), ...rare.map((setting) => ({ ...plain, ...setting }))]) {
+    for (const event of events()) found.add(mismatch({ ...event, kind: "platform" }, endpoint));
+  }
+  assert.deepEqual(found, new Set([null, ...MISMATCHES]));
 });

@@ -234,7 +234,8 @@ function whose(
   const rows = incident.endpoints.map(({ row }) => row), tenant = incident.endpoints[0]?.tenant;
   if (incident.outbox !== undefined) return { who: "Outbox", part: incident.outbox.row.name };
   if (incident.lost !== undefined) return { who: "Lost deliveries", part: "Last 24 hours" };
-  const sender = incident.rejected?.latest.key_id.startsWith("src_") ? "A source" : "Your application";
+  const latest = incident.rejected?.latest;
+  const sender = latest?.key_id.startsWith("src_") ? `Source ${latest.owner}` : "Your application";
   if (incident.cause === "rejected") return { who: sender, part: "Last hour" };
   if (tenant === undefined) return { who: "System", part: "This service" };
   if (place.tenant !== null) {

@@ -39,8 +39,10 @@ export async function lastRequests(c: ConsoleContext, { id, tenant_id }: SourceS
   ));
   const head = ["Event or cause", "Status", "Provider's ID", "Time"].map((text) => <Th>{text}</Th>);
   const all = <a class="link" href={`/console/${tenant_id}/events?owner_id=${id}`}>View all events</a>;
+  const footer = (isPartial || Math.max(data.length, entries.length) >= MAX_ROWS) &&
+    `This list has only the last ${MAX_ROWS} events, and up to ${MAX_ROWS} other requests.`;
   return (
-    <Card title="Last requests" flush hint={all} footer={isPartial && "Some rejections may be missing."}>
+    <Card title="Last requests" flush hint={all} footer={footer}>
       {rows.length > 0 ? <Table label="Requests" head={head}>{rows}</Table> : <Empty title="No requests" />}
     </Card>
   );

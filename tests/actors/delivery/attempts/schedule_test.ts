@@ -1,7 +1,7 @@
 /** The retry schedule: 13 attempts over about 72 hours, each delay varied by 10 %. */
 import assert from "node:assert/strict";
 import { HOUR_MS, SECOND_MS } from "../../../../lib/limits.ts";
-import { nextDelayMs } from "../../../../actors/delivery/attempts/retry_schedule.ts";
+import { isFarAhead, nextDelayMs } from "../../../../actors/delivery/attempts/retry_schedule.ts";
 import { MAX_DELAY_S } from "../../../../lib/retries/schedule.ts";
 import { fc } from "../../../support/runs.ts";
 
@@ -57,4 +57,9 @@ Deno.test("j4_retry_schedule: Retry-After is rounded up, capped at a day, and no
     [1, 2_000, 0.01, 2_000],
   ];
   for (const [k, asked, scale, expected] of cases) assert.equal(nextDelayMs(k, 0.5, asked, scale), expected);
+});
+
+Deno.test("K1: a due time is far ahead beyond twice the longest delay", () => {
+  const limit = HOUR_MS + 2 * MAX_DELAY_S * SECOND_MS;
+  assert.deepEqual([limit, limit + 1].map((due) => isFarAhead(due, HOUR_MS)), [false, true]);
 });

@@ -73,6 +73,7 @@ Deno.test(
       const [pattern, body] of [
         [/built-in/, { name: "webhook" }],
         [/whsec_/, { secrets: ["sk_live_1"] }],
+        [/whsec_/, { secrets: ["whsec_a,whsec_b"] }],
         [/line break/, { secrets: ["whsec_1\n"] }],
         [/credential/, custom({ forward_headers: ["x-token"] })],
         [/do not apply/, custom({ algorithm: "sha1" })],

@@ -31,7 +31,7 @@ Deno.test(
         { url, sign } = await sourceOf(s, vector, `s${i}`),
         type = `s${i}.${vector.type}`;
       await s.ok("POST", `${OURS}/webhooks`, { source: `s${i}`, url: OTHER + i, events: [type] });
-      const headers = { ...vector.headers, "content-type": "text/x; a=b" };
+      const headers = { ...vector.headers, "content-type": "text/x; a=b", "user-agent": "Hookshot/1" };
       assert.equal(
         (await s.post(`${url}/?a=b`, body, { ...headers, ...sign(body), "x-other": "1" })).status,
         200,
@@ -131,6 +131,7 @@ Deno.test(
       [401, /secret is probably wrong.*live mode\.$/, () => s.send("e", { secret: "whsec_x" })],
       [401, /no secret set/, () => s.post(url, "{}")],
       [401, /signature of GitHub/, () => s.post(url, "{}", github.sign("{}"))],
+      [401, /another length/, () => s.post(url, "{}", { "stripe-signature": `t=1,v1=${"a".repeat(40)}` })],
       [401, /replay/, () => s.post(url, "{}", { "stripe-signature": stripeHeader(SECRET, "{}", 1e12) })],
       [
         413,

@@ -96,9 +96,8 @@ Deno.test(
     for (const from of [event, "/console/platform/events/rejected"]) {
       assert.ok((await text(from)).includes(path), from);
     }
-    await send(api, url, "wrong"); // an incident needs two
     api.now += 60_000;
-    assert.match(await text("/console/platform"), /A source/);
+    assert.match(await text("/console/platform"), /Source hub/);
   }),
 );
 
