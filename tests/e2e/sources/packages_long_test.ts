@@ -11,7 +11,7 @@ import { expecting, type Json, listAll, makeApi } from "../process/support/api.t
 import { Process, spawnUnread } from "../process/support/process.ts";
 import { createSource } from "./support.ts";
 
-/** See docs/decisions/provider-packages.md. */
+/** See docs/decisions/sources.md. */
 const PACKAGES = "stripe@23.4.0 @octokit/webhooks@14.4.0 @octokit/webhooks-methods@6.0.0 " +
   "@octokit/webhooks-examples@7.6.1 @shopify/shopify-api@15.0.0 @slack/bolt@5.2.0 " +
   "standardwebhooks@1.4.2 svix@2.8.0 express@5.3.0";

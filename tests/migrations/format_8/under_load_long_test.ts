@@ -154,7 +154,8 @@ async function upgrade(t: Deno.TestContext, database: string | null): Promise<vo
     "the backlog drains in format 8, with kill -9, and every key returns its first response",
     async () => {
       await appendAsOldApplication();
-      await customers.recover(makeApi(port, FIRST_KEY));
+      // Reactivating a partner responds only when its parked deliveries have moved.
+      await customers.recover(makeApi(port, FIRST_KEY, MOVE_PATIENCE_MS));
       await callers.accepted(50);
       await kill();
       await start();

@@ -20,7 +20,7 @@ export type Call = (
 ) => Promise<Answer>;
 
 /** @param body text and bytes go as they are, anything else as JSON. */
-export function makeApi(port: string | number, key: string | null): Call {
+export function makeApi(port: string | number, key: string | null, patienceMs?: number): Call {
   return async (method, path, body, headers = {}) => {
     const raw = typeof body === "string" || body instanceof Uint8Array;
     const request = fetch(`http://127.0.0.1:${port}${path}`, {
@@ -32,7 +32,7 @@ export function makeApi(port: string | number, key: string | null): Call {
       },
       body: body === undefined ? null : raw ? body as BodyInit : JSON.stringify(body),
     });
-    const response = await within(`${method} ${path} is answered`, request);
+    const response = await within(`${method} ${path} is answered`, request, patienceMs);
     const text = await within(`the body of ${method} ${path}`, response.text());
     const json = response.headers.get("content-type")?.includes("json") === true;
     return { status: response.status, headers: response.headers, text, body: json ? JSON.parse(text) : null };

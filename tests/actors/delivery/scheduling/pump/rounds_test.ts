@@ -29,6 +29,14 @@ Deno.test(
 );
 
 Deno.test(
+  "K1: the pump looks again at once when the clock has stepped",
+  withPump(async (b) => {
+    await readsOf(b, () => b.pump.start());
+    assert.deepEqual(await readsOf(b, () => b.pump.resetTimer()), ["wake-ups", "shard"]);
+  }),
+);
+
+Deno.test(
   "pump: a new event costs no read of the queues",
   withPump(async (b) => {
     for (const look of [() => b.pump.start(), () => b.pump.poke()]) {
@@ -96,6 +104,7 @@ Deno.test(
     ask("replaced");
     ask("waits");
     await readsOf(b, () => b.pump.start());
+    await readsOf(b, () => b.pump.poke());
     assert.deepEqual([ran, b.pump.sawJobAt], [[], -Infinity]);
     await b.put("later", b.time.now + HOUR_MS);
     await readsOf(b, () => b.pump.poke());
