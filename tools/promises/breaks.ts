@@ -31,7 +31,7 @@ export const BREAKS: readonly Break[] = [
   {
     invariant: "O3",
     fault: "the envelope is serialized again for each attempt",
-    was: "const body = output?.body ?? bodyFor(target.row, event);",
+    was: "const body = forwarded?.body ?? output?.body ?? bodyFor(target.row, event);",
     is:
       "const body = new TextEncoder().encode(JSON.stringify(JSON.parse(new TextDecoder().decode(event.body))));",
     test: "every attempt and every replay sends the same bytes",

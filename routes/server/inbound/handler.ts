@@ -17,11 +17,14 @@ import { BodyMemory } from "../../../lib/runtime/fair/body_memory.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
 import { asApiError, methodNotAllowed, unavailable } from "../errors.ts";
 import type { Services } from "../services.ts";
-import { RATE_LIMITED_PAUSE_MS, refuse, type Routed } from "../stages/answer.ts";
+import { refuse, type Routed } from "../stages/answer.ts";
 import { note } from "../stages/request_log.ts";
 import { type Inbound, receive } from "./receive.ts";
+import { SECOND_MS } from "../../../lib/limits.ts";
 
 export const INBOUND_PATH = `${SOURCE_PATH}{token}`;
+/** The mean delay of a refusal in a flood. Jitter keeps the flood's connections from returning all at once. */
+const FLOOD_PAUSE_MS = SECOND_MS;
 
 export function inboundHandler(
   services: Services,
@@ -63,8 +66,9 @@ export function inboundHandler(
       const error = asApiError(thrown);
       record(describeRejection(known, error));
       // A flood of refusals is slowed down, but never blocked: the provider may be behind the same proxy.
-      if (limiter.spent("failed_auth", caller)) await pause(RATE_LIMITED_PAUSE_MS, services.timers);
-      else limiter.take("failed_auth", caller);
+      if (limiter.spent("failed_auth", caller)) {
+        await pause(FLOOD_PAUSE_MS * (0.5 + services.random.unit()), services.timers);
+      } else limiter.take("failed_auth", caller);
       return refuse(routed, thrown, INBOUND_PATH, services, {}, known.source);
     }
   };
