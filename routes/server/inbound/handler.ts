@@ -13,7 +13,7 @@ import {
 } from "../../../actors/ingest/rejections/describe.ts";
 import { networkOf } from "../../../lib/listen/client.ts";
 import type { AnyResponse } from "../../../lib/listen/plain_messages.ts";
-import { BodyMemory } from "../../../lib/runtime/fair/body_memory.ts";
+import { BodyMemory, type BodyRoom } from "../../../lib/runtime/fair/body_memory.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
 import { asApiError, methodNotAllowed, unavailable } from "../errors.ts";
 import type { Services } from "../services.ts";
@@ -21,6 +21,9 @@ import { refuse, type Routed } from "../stages/answer.ts";
 import { note } from "../stages/request_log.ts";
 import { type Inbound, receive } from "./receive.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
+import { makeLru } from "../../../lib/lru.ts";
+import type { SourceId } from "../../../lib/ids.ts";
+import { MAX_ENTRIES } from "../../../lib/runtime/cache.ts";
 
 export const INBOUND_PATH = `${SOURCE_PATH}{token}`;
 /** The mean delay of a refusal in a flood. Jitter keeps the flood's connections from returning all at once. */
@@ -30,15 +33,21 @@ export function inboundHandler(
   services: Services,
   limiter: RateLimiter,
 ): (routed: Routed) => Promise<AnyResponse> {
-  // Unverified bodies are bounded on every machine, and take none of the API's memory.
-  const memory = new BodyMemory(services);
+  // Unverified bodies are bounded on every machine. A leaked URL takes no memory of the API or of another source.
+  const memories = makeLru<SourceId, BodyMemory>(MAX_ENTRIES);
   return async (routed) => {
     const { request, params, requestId: request_id } = routed, known: Inbound["known"] = {};
     if (request.method !== "POST") return refuse(routed, methodNotAllowed("POST"), INBOUND_PATH, services);
-    const caller = `in ${networkOf(routed.client?.address ?? "")}`, room = memory.roomOf(caller);
-    let admission: Admission | undefined, hasEnded = false;
+    const caller = `in ${networkOf(routed.client?.address ?? "")}`;
+    let admission: Admission | undefined, room: BodyRoom | undefined, hasEnded = false;
+    const roomAt: Inbound["roomAt"] = (source) => {
+      if (hasEnded) throw unavailable(); // nobody would release it (V1)
+      const memory = memories.get(source) ?? new BodyMemory(services);
+      memories.set(source, memory);
+      return room = memory.roomOf(caller);
+    };
     const admit: Inbound["admit"] = (principal, bytes) => {
-      if (hasEnded) throw unavailable(); // nobody would release its permits (V1)
+      if (hasEnded) throw unavailable();
       return admission = new Admission(limiter, principal, { events: 1, bytes: () => bytes });
     };
     const record = (description: Description): void => {
@@ -53,11 +62,11 @@ export function inboundHandler(
       services.rejections.record(arrival, { ...description, owner: source.name });
     };
     try {
-      const inbound = { request, token: params.token!, caller, room, admit, known };
+      const inbound = { request, token: params.token!, caller, roomAt, admit, known };
       const response = await services.away.unless("write", () => receive(inbound, services)).finally(() => {
         hasEnded = true;
         admission?.end();
-        room.release();
+        room?.release();
       });
       if (known.appended?.duplicate) record(describeDuplicate(known));
       note(routed, "POST", INBOUND_PATH, 200, "ok", services, known.source ?? null);

@@ -39,7 +39,7 @@ export interface Inbound {
   token: string;
   /** The client's network. */
   caller: string;
-  room: BodyRoom;
+  roomAt(source: SourceRow["id"]): BodyRoom;
   admit(principal: Principal, bytes: number): Admission;
   /** What is known so far, for the log of rejections. Only a verified request gets a `type`. */
   known: { source?: SourceRow; event_id?: string | undefined; type?: string; appended?: Appended };
@@ -53,12 +53,12 @@ const plainText = (text: string, headers?: Record<string, string>): TextResponse
 
 /** @throws ApiError 401, 404, 413, 429, 503 */
 export async function receive(inbound: Inbound, services: Services): Promise<TextResponse> {
-  const { request, caller, room, known } = inbound, { timers, config } = services;
+  const { request, caller, known } = inbound, { timers, config } = services;
   const header: HeaderOf = (name) => request.headers.get(name.toLowerCase());
   const keys = await findKeys(inbound, header, services), { provider } = keys, source = known.source!;
   const body = await readWhole(request, {
     timers,
-    room,
+    room: inbound.roomAt(source.id),
     deadlineMs: config.bodyDeadlineMs,
     most: MAX_SOURCE_BODY_BYTES,
   });

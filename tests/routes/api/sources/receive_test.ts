@@ -9,6 +9,7 @@ import { providerOf } from "../../../../lib/sources/providers.ts";
 import { siteOf } from "../../../actors/accounts/deletion/support.ts";
 import { VECTORS } from "../../../lib/sources/vectors.ts";
 import { HANDLER, OURS, SECRET, stripeHeader, withScene } from "./support.ts";
+import { eventually, within } from "../../../support/within.ts";
 
 const OTHER = "https://hooks.example.com/other";
 
@@ -245,5 +246,35 @@ Deno.test(
       heard.requests.map((one) => [one.body, one.headers["stripe-signature"]]),
       [[body, stripeHeader(heard.signing_secret, body, s.w.now())]],
     );
+  }),
+);
+
+Deno.test(
+  "F1: stalled uploads are bounded, and hold up neither another address nor another source",
+  withScene(async (s) => {
+    const github = await sourceOf(s, vectorOf("github")),
+      large = "x".repeat(100_000),
+      end = Promise.withResolvers();
+    let beingRead = 0;
+    async function* stalled() {
+      yield new Uint8Array(large.length);
+      beingRead++;
+      await end.promise;
+    }
+    const post = (url, body, headers) =>
+      s.site.fetch(
+        new Request(`http://api.pylota.dev${url}`, { method: "POST", body, headers }),
+        "192.0.2.9",
+      );
+    const uploads = Array.from({ length: 30 }, () => post(s.source.url, ReadableStream.from(stalled())));
+    await eventually("8 MB are being read", () => beingRead >= 16);
+    const others = [s.send("evt_1", { large }), post(github.url, large, github.sign(large))];
+    assert.deepEqual((await within("the others pass", Promise.all(others))).map(({ status }) => status), [
+      200,
+      200,
+    ]);
+    assert.equal(beingRead, 16);
+    end.resolve();
+    for (const { status } of await within("the uploads end", Promise.all(uploads))) assert.equal(status, 401);
   }),
 );
