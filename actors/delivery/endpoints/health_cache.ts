@@ -46,8 +46,11 @@ export class HealthCache {
     for (const [endpoint, row] of states) {
       const entry = this.#entries.get(endpoint);
       if (entry === undefined || !worthWriting(entry.row, row)) continue;
+      // Without a check, a failure that began before the cached success would write back an outdated row.
+      const hasOnlyFailed = row.last_failure_at !== entry.row.last_failure_at &&
+        row.last_success_at === entry.row.last_success_at;
       if (
-        row.consecutive_failures > 0 ||
+        row.consecutive_failures > 0 || hasOnlyFailed ||
         (row.last_failure_at ?? 0) > Math.max(entry.row.last_failure_at ?? 0, row.last_success_at ?? 0)
       ) {
         checks.push({ key: endpointKeys.health(endpoint), versionstamp: entry.versionstamp });
