@@ -240,6 +240,17 @@ test("the views have the application's id of a tenant, also after an upgrade, wi
   assert.deepEqual([await count("events"), await count("attempts")], ["60", "60"]);
 });
 
+test("an upgrade replaces the decoder of 0.12.0, which knows no source", async () => {
+  const server = await sharedPostgres(), owner = server.url();
+  await analystOf(history(1), server);
+  const definition = () => psql(owner, "select pg_get_functiondef('pylota_store.decode_event'::regproc)");
+  const current = await definition();
+  await psql(owner, `${current.replace(", source}", "}")}; update pylota_store.release set revision = 2`);
+  assert.notEqual(await definition(), current);
+  using _ = await open(owner);
+  assert.equal(await definition(), current);
+});
+
 test("the role of the views reads no table, writes nothing, and sees no deleted tenant's events", async () => {
   const url = await analystOf([...history(1), { key: deletionKeys.deletion(TENANT as never), value: {} }]);
   assert.equal(

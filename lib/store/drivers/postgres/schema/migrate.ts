@@ -15,7 +15,13 @@ import rows from "./rows.sql" with { type: "text" };
 /** A release refuses a store with a higher version. */
 const VERSION = 1;
 /** Changes that older releases can work with (U1). This release also runs without them, so none holds up a start. */
-const REVISIONS: readonly string[] = [queue + commit, decode, /* earlier views */ "", views];
+const REVISIONS: readonly string[] = [
+  queue + commit,
+  /* earlier functions and views */ "",
+  "",
+  "",
+  decode + views,
+];
 /** Autovacuum gives way to a lock request after a second. */
 const REVISION_LOCK_MS = 3 * SECOND_MS;
 

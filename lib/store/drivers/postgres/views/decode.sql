@@ -1,16 +1,16 @@
 -- Functions that decode stored keys and values for `views.sql`. None of them reads a table.
 
 -- One string of a key (`key_bytes.ts`).
-create function pylota_store.key_part(part text) returns bytea language sql stable parallel safe as $$
+create or replace function pylota_store.key_part(part text) returns bytea language sql stable parallel safe as $$
   select '\x02'::bytea || convert_to(part, 'UTF8') || '\x00'::bytea
 $$;
 
-create function pylota_store.instant(unix_ms bigint) returns timestamptz language sql immutable parallel safe as $$
+create or replace function pylota_store.instant(unix_ms bigint) returns timestamptz language sql immutable parallel safe as $$
   select to_timestamp(unix_ms / 1000.0::float8)
 $$;
 
 -- The number that up to 12 characters of a ULID stand for. The first ten are its time in Unix ms.
-create function pylota_store.from_base32(letters text) returns bigint
+create or replace function pylota_store.from_base32(letters text) returns bigint
 language plpgsql immutable strict parallel safe as $$
 declare
   number bigint := 0;
@@ -21,7 +21,7 @@ begin
   return number;
 end $$;
 
-create function pylota_store.to_base32(number bigint, width int) returns text
+create or replace function pylota_store.to_base32(number bigint, width int) returns text
 language plpgsql immutable strict parallel safe as $$
 declare
   letters text := '';
@@ -33,7 +33,7 @@ begin
 end $$;
 
 -- As `firstAttemptId` in `lib/ids.ts`.
-create function pylota_store.first_attempt_id(endpoint text, event text) returns text
+create or replace function pylota_store.first_attempt_id(endpoint text, event text) returns text
 language plpgsql immutable strict parallel safe as $$
 declare
   mask text := encode(sha256(endpoint::bytea), 'hex');
@@ -48,7 +48,7 @@ begin
 end $$;
 
 -- The number at an offset, in groups of seven bits with the lowest first, and the offset after it.
-create function pylota_store.varint(bytes bytea, pos int) returns bigint[]
+create or replace function pylota_store.varint(bytes bytea, pos int) returns bigint[]
 language plpgsql immutable strict parallel safe as $$
 declare
   number bigint := 0;
@@ -60,7 +60,7 @@ begin
 end $$;
 
 -- Parses what `JSON.stringify` wrote. PostgreSQL's text holds no NUL and no lone surrogate, so those become U+FFFD.
-create function pylota_store.parse_json(source text) returns jsonb
+create or replace function pylota_store.parse_json(source text) returns jsonb
 language plpgsql immutable strict parallel safe as $$
 begin
   if strpos(source, '\u') = 0 then return source::jsonb; end if;
@@ -68,7 +68,7 @@ begin
 end $$;
 
 -- A JavaScript string in Latin-1 (`width` 1) or UTF-16LE (2).
-create function pylota_store.decode_text(bytes bytea, width int) returns text
+create or replace function pylota_store.decode_text(bytes bytea, width int) returns text
 language plpgsql immutable strict parallel safe as $$
 declare
   escapes text;
@@ -85,7 +85,7 @@ end $$;
 
 -- A stored value that is not bytes (`values.ts`). Events of release 0.1.0 and rows with an undefined field are in V8's
 -- format. There a byte array or a repeated object becomes `{}`, and numbers are exact up to 2^53 and six decimals.
-create function pylota_store.decode_value(bytes bytea) returns jsonb
+create or replace function pylota_store.decode_value(bytes bytea) returns jsonb
 language plpgsql immutable strict parallel safe as $$
 declare
   pos int := 3;
@@ -146,7 +146,7 @@ begin
 end $$;
 
 -- The header of an event's row (`events/event_row.ts`). `id` and `at_ms` are null where they follow from the key.
-create function pylota_store.decode_event(
+create or replace function pylota_store.decode_event(
   bytes bytea, out id text, out tenant text, out identity text, out partner text, out type text, out kind text,
   out owner text, out seq bigint, out at_ms bigint, out channels text[], out erased boolean
 ) language plpgsql immutable strict parallel safe as $$
@@ -206,7 +206,7 @@ begin
 end $$;
 
 -- The attempts in a row of the family `attempt`, in the shape of `attemptRow` (`rows/attempts.ts`).
-create function pylota_store.decode_attempts(endpoint text, place text, bytes bytea) returns setof jsonb
+create or replace function pylota_store.decode_attempts(endpoint text, place text, bytes bytea) returns setof jsonb
 language plpgsql immutable strict parallel safe rows 1 as $$
 declare
   stored jsonb := pylota_store.decode_value(bytes);
@@ -241,6 +241,6 @@ begin
 end $$;
 
 -- A column of a block has one value for each entry, or one for all (`events/blocks.ts`).
-create function pylota_store.in_column(entries jsonb, i int) returns text language sql immutable parallel safe as $$
+create or replace function pylota_store.in_column(entries jsonb, i int) returns text language sql immutable parallel safe as $$
   select entries ->> i % jsonb_array_length(entries)
 $$;
