@@ -22,6 +22,8 @@ const SLOW_START_FACTOR = 3, QUEUEING_FACTOR = 1.25;
 const USEFUL_PER_MS = 15, USEFUL_AT_LEAST = 64;
 /** Each overload by errors costs attempts, so each further one divides the first step by four, down to this. */
 const MIN_STEP = 1 / 64;
+/** A round's mean load includes its ramp, so a receiver with two workers may seem to have 1.97. */
+const LOAD_SLACK = 0.2;
 /** Where latency rises with the load, the limit keeps it within this part of the timeout. */
 const TIMEOUT_PART = 0.45;
 /** After a longer outage, the limit from before it is no longer trusted. */
@@ -209,7 +211,7 @@ export class ConcurrencyLimit {
         this.#abandonRounds();
         return this.#overloaded(
           "errors",
-          Math.max(known.limit, Math.floor(round.load * (1 - round.failures.mean))),
+          Math.max(known.limit, Math.floor(round.load * (1 - round.failures.mean) + LOAD_SLACK)),
         );
       }
       case "probe":
