@@ -69,7 +69,9 @@ export async function runDamagedRows(rng: Rng): Promise<TrialResult> {
   );
   const losses = [...store.list<Loss[]>(lossKeys.losses())].flatMap(({ value }) => value);
   // An event that is lost before its fan-out leaves a gap in its owner's order, which is skipped after an hour.
-  if (losses.some(({ endpoint }) => endpoint === null)) await clock.run(60 * MINUTE_MS);
+  // No loss is counted for it if its Fanout job is damaged too.
+  const mayBeUncounted = ["ev", "job"].every((family) => damaged.some((key) => key[0] === family));
+  if (mayBeUncounted || losses.some(({ endpoint }) => endpoint === null)) await clock.run(60 * MINUTE_MS);
   for (const customer of site.customers) {
     for (const id of missingAt(customer)) {
       const event = customer.sent.get(id)!, needs: unknown[] = [event, customer.tenant, customer.endpoint];
