@@ -51,7 +51,7 @@ export function alertContent(facts: AlertFacts, brand: Brand, endpointUrl: strin
     [badge.text, notice.kind === "failing" ? null : utc(notice.at)],
     ["Response", attempt && (attempt.http_status === null ? "None" : `HTTP ${attempt.http_status}`)],
   ];
-  const diagnosis = attempt && explain(attempt);
+  const diagnosis = attempt && explain(attempt, endpoint);
   return {
     subject: `Webhook endpoint ${state}: ${host}`,
     badge,

@@ -78,6 +78,11 @@ const STATUSES: Record<number, [phrase: string, help: string]> = {
   ],
 };
 
+export const SOURCE_SIGNATURE = "The handler must verify the raw body with the source's first secret.";
+export const UNSIGNED_TEST = "A test has no provider signature, so a handler that checks it rejects it.";
+/** Their general advice names the endpoint's secret, which the handler of a source does not use. */
+const SIGNATURE_STATUSES: readonly number[] = [400, 401];
+
 export interface Diagnosis {
   /** One sentence of what was observed: `The receiver responded with 429 Too Many Requests.` */
   what: string;
@@ -90,7 +95,18 @@ interface Attempted {
   cause?: string | null | undefined;
   http_status: number | null;
   duration_ms?: number;
+  event_type?: string;
 }
+
+/** What the advice depends on, of the attempt's endpoint. */
+interface Receiver {
+  source?: object | undefined;
+}
+
+const sourceHelp = ({ event_type }: Attempted): string =>
+  event_type === "webhook.test"
+    ? UNSIGNED_TEST
+    : `It may have rejected the payload or the signature. ${SOURCE_SIGNATURE}`;
 
 /** Names the attempt's own duration, because the endpoint's timeout may have changed since. */
 function timeoutText(durationMs: number): string {
@@ -101,25 +117,29 @@ function timeoutText(durationMs: number): string {
 }
 
 /** A status without an entry of its own gets the text of its class, with its number. */
-function statusText(status: number, error: AttemptError): string {
+function statusText(status: number, error: AttemptError, help?: string): string {
   const known = STATUSES[status];
   return known === undefined
     ? ATTEMPT_ERRORS[error].replace(/an? [345]xx status/, `status ${status}`)
-    : `The receiver responded with ${status} ${known[0]}. ${known[1]}`;
+    : `The receiver responded with ${status} ${known[0]}. ${help ?? known[1]}`;
 }
 
 /** The most precise text there is: of the cause, the status or the error code. Null for an attempt that succeeded. */
-export function explain({ error, cause, http_status, duration_ms = 0 }: Attempted): string | null {
+export function explain(attempt: Attempted, { source }: Receiver = {}): string | null {
+  const { error, cause, http_status, duration_ms = 0 } = attempt;
   if (error === null) return null;
   const text = causeText(cause)?.text;
   if (text !== undefined) return text;
-  if (http_status !== null) return statusText(http_status, error);
+  if (http_status !== null) {
+    const help = source && SIGNATURE_STATUSES.includes(http_status) ? sourceHelp(attempt) : undefined;
+    return statusText(http_status, error, help);
+  }
   return error === "timeout" ? timeoutText(duration_ms) : ATTEMPT_ERRORS[error];
 }
 
 /** Null for an attempt that succeeded. */
-export function diagnose(attempt: Attempted): Diagnosis | null {
-  const text = explain(attempt);
+export function diagnose(attempt: Attempted, endpoint?: Receiver): Diagnosis | null {
+  const text = explain(attempt, endpoint);
   if (text === null) return null;
   const end = text.indexOf(". ") + 1;
   return { what: text.slice(0, end), help: text.slice(end + 1) };

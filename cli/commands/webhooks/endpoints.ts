@@ -59,6 +59,14 @@ const incidentLines = (
 const secretNote = (webhook: Json): string =>
   webhook.secret_readable ? "pylota-webhooks endpoints secret shows it again" : "shown this once";
 
+/** An endpoint's secret looks like Stripe's, so a user might give it to the handler. */
+function noteSourceSecret(line: Line, { source }: Json): void {
+  if (!source) return;
+  line.notice(
+    `The handler needs the secret of the source ${source}, and not this one. To change that secret, run: pylota-webhooks sources update`,
+  );
+}
+
 const publicKeyLine = ({ public_key }: Json): string => public_key ? `\npublic key ${public_key}` : "";
 
 const headerLines = ({ headers, sensitive }: Json): string =>
@@ -115,6 +123,7 @@ export const endpointCommands: Command[] = [
           `Its events wait. Set up the receiver, then run: pylota-webhooks endpoints verify ${webhook.id}`,
         );
       }
+      noteSourceSecret(line, webhook);
       const key = publicKeyLine(webhook);
       line.answer(
         webhook,
@@ -223,6 +232,7 @@ export const endpointCommands: Command[] = [
         secret: await readSecret(line, "secret"),
       });
       line.warn(webhook.warnings);
+      noteSourceSecret(line, webhook);
       const until = webhook.previous_secret_expires_at;
       const old = until === null ? "the old one is gone" : `the old one signs beside it until ${until}`;
       line.answer(

@@ -4,7 +4,7 @@ import { type CalledUrl, readCalledUrls } from "../../../actors/delivery/attempt
 import { spellingsOfAttempt } from "../../../actors/delivery/model/request_format.ts";
 import { CAUSES } from "../../../lib/destinations/causes.ts";
 import { explain } from "../../../lib/destinations/diagnosis.ts";
-import type { EndpointId, EventKey } from "../../../lib/ids.ts";
+import type { EventKey } from "../../../lib/ids.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import {
   attemptError,
@@ -66,14 +66,14 @@ export const deliveryShown = z.object({
 type DeliveryShown = z.infer<typeof deliveryShown>;
 
 export const showDelivery = (
-  endpoint: EndpointId,
+  endpoint: Pick<EndpointRow, "id" | "source">,
   row: AttemptRow,
   given: GivenIds,
   owners: ReadonlyMap<EventKey, string>,
   urlOf: CalledUrl,
 ): DeliveryShown => ({
   id: row.id,
-  webhook_id: endpoint,
+  webhook_id: endpoint.id,
   tenant_id: row.tenant_id,
   event_id: row.event_id,
   event: { id: row.event_id, event_id: given.get(row.event) ?? null },
@@ -87,7 +87,7 @@ export const showDelivery = (
   http_status: row.http_status,
   error: row.error,
   cause: row.cause ?? null,
-  explanation: explain(row),
+  explanation: explain(row, endpoint),
   duration_ms: row.duration_ms,
   next_attempt_at: isoOrNull(row.next_attempt_at),
   created_at: iso(row.created_at),
@@ -231,5 +231,5 @@ export async function showOne(
     ownersOfAttempts(kv, [row], key),
     readCalledUrls(kv, endpoint, [row]),
   ]);
-  return showDelivery(endpoint.id, row, given, owners, urlOf);
+  return showDelivery(endpoint, row, given, owners, urlOf);
 }

@@ -80,7 +80,7 @@ async function readIncident(d: StateDeps, key: KeyRow, row: EndpointRow): Promis
   if (state.untried !== null) return { ...incident, summary: state.untried, untried: true };
   // A request to disable may have come with a success.
   const last = row.disabled_reason === "requested" ? null : state.last;
-  const diagnosis = last && (chatDiagnosis(row, last) ?? diagnose(last));
+  const diagnosis = last && (chatDiagnosis(row, last) ?? diagnose(last, row));
   return {
     ...incident,
     ...diagnosis && { summary: diagnosis.what, help: diagnosis.help },

@@ -74,7 +74,7 @@ export async function listDeliveries(
         readCalledUrls(kv, endpoint, shown),
       ]);
       return rows.map(({ value }) =>
-        fits(value) ? showDelivery(endpoint.id, value, given, owners, urlOf) : null
+        fits(value) ? showDelivery(endpoint, value, given, owners, urlOf) : null
       );
     },
   });

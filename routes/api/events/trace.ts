@@ -105,7 +105,7 @@ const showTrace = (
   status: one.status,
   status_reason: one.reason,
   state,
-  attempts: one.attempts.map((row) => showDelivery(endpoint.id, row, given, owners, urlOf)),
+  attempts: one.attempts.map((row) => showDelivery(endpoint, row, given, owners, urlOf)),
   next: next === null ? null : { attempt: next.attempt, at: isoOrNull(next.at), error: next.error },
   waits_for: one.waitsFor,
   holds_up: one.holdsUp,

@@ -19,7 +19,6 @@ import { asCurl } from "./curl.ts";
 import { evidenceOf } from "./evidence.ts";
 import type { DeliveryProps } from "./pane.tsx";
 import { readSent, type SentRequest } from "./sent.ts";
-import { signatureHelp } from "../../parts/source.tsx";
 
 export interface AttemptProps extends DeliveryProps {
   attempt: AttemptRow;
@@ -101,10 +100,9 @@ export function ResponseBlock(p: SentProps & { id: string }): Html {
 
 /** It is open where the receiver has not explained the failure itself. */
 function Explanation({ c, endpoint: { row, health }, attempt, sent: { exchange } }: SentProps): Html {
-  const found = chatDiagnosis(row, attempt) ?? diagnose(attempt),
+  const found = chatDiagnosis(row, attempt) ?? diagnose(attempt, row),
     isTest = attempt.event_type === "webhook.test";
   if (found === null) return afterSuccess(row) ? <small>{afterSuccess(row)}</small> : null;
-  const help = (row.source && signatureHelp(attempt)) ?? found.help;
   const known = {
     at: attempt.created_at,
     same: exchange?.same ?? null,
@@ -113,7 +111,7 @@ function Explanation({ c, endpoint: { row, health }, attempt, sent: { exchange }
   return (
     <Fold summary="Likely cause" open={isTest || !exchange?.answer?.body}>
       <small>
-        <b>{found.what}</b> {help} {!isTest && evidenceOf({ ...attempt, ...known }, c.now)}
+        <b>{found.what}</b> {found.help} {!isTest && evidenceOf({ ...attempt, ...known }, c.now)}
       </small>
     </Fold>
   );

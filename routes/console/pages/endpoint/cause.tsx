@@ -16,7 +16,6 @@ import { mayOperate } from "./acts.tsx";
 import { baseOf } from "./frame.tsx";
 import type { StateProps } from "./incident.tsx";
 import { type EndpointReason, endpointStatus } from "../../../../actors/delivery/endpoints/status.ts";
-import { signatureHelp } from "../../parts/source.tsx";
 
 export interface IncidentCause {
   name: string;
@@ -235,6 +234,4 @@ const withOutcome = (failure: Parameters<typeof outcomeText>[0] | null): string 
 
 /** The receiver's own message says more than a guess. */
 const helpFor = ({ row, last, message }: EndpointState): string | undefined =>
-  last === null || message !== ""
-    ? undefined
-    : (row.source && signatureHelp(last)) ?? (chatDiagnosis(row, last) ?? diagnose(last))?.help;
+  last === null || message !== "" ? undefined : (chatDiagnosis(row, last) ?? diagnose(last, row))?.help;
