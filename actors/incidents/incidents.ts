@@ -8,7 +8,7 @@ import type { Rejection } from "../../lib/store/rows/rejections.ts";
 import { scopeName } from "../../lib/store/rows/tenants.ts";
 import type { Backlog } from "../delivery/stats/backlog.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
-import { rejectionsIn, seesRejections } from "../ingest/rejections/read.ts";
+import { rejectionsIn, repeatsOf, seesRejections } from "../ingest/rejections/read.ts";
 import type { IncidentDeps, Scoped } from "./deps.ts";
 import { type OutboxCause, outboxesInTrouble, type OutboxTrouble } from "./outbox_trouble.ts";
 import { type Cause, eventsOf, isIncident, needsPerson, oldest, stuckJobs, type Trouble } from "./trouble.ts";
@@ -49,7 +49,8 @@ export interface Incident {
   /** `named` has the endpoints with losses, the latest first. */
   lost?: Losses & { named: EndpointRow[] };
   outbox?: OutboxTrouble;
-  rejected?: { events: number; more: boolean; latest: Rejection };
+  /** `alike` of the `events` have the error of `latest`. */
+  rejected?: { events: number; more: boolean; latest: Rejection; alike: number };
 }
 
 export const affectedEvents = (incident: Incident): number =>
@@ -171,11 +172,12 @@ async function look(s: IncidentDeps, place: Scoped, backlog: Backlog, own: Tenan
   const { count, entries, isPartial } = await rejectionsIn(s, place.scope, s.now() - HOUR_MS);
   // An application sees its own error, but nobody at a provider does.
   if (count > 1 || parseId("source", entries[0]?.key_id) !== null) {
+    const latest = entries[0]!;
     add({
       cause: "rejected",
       fault: "sender",
       since: entries.at(-1)!.first_at,
-      rejected: { events: count, more: isPartial, latest: entries[0]! },
+      rejected: { events: count, more: isPartial, latest, alike: repeatsOf(latest, entries).count },
     });
   }
   for (const outbox of ours === null ? [] : await outboxesInTrouble(s)) {

@@ -5,6 +5,7 @@ import { openApi, searchOf } from "../../api.ts";
 import { type Command, CommandLineError } from "../../command.ts";
 import { WIDESPREAD_ADVICE, widespreadText } from "../../../actors/incidents/faults.ts";
 import { changeText } from "../../../actors/incidents/changes/change_text.ts";
+import { REJECTED_HINT } from "../rejections.ts";
 
 const MAX_PRINTED_INCIDENTS = 20, MAX_PRINTED_ENDPOINTS = 3;
 
@@ -142,6 +143,7 @@ function incidentLines(incident: ReportedIncident): string[] {
     const whose = endpoints.length > 1 ? `${incident.change.webhook_id}: ` : "";
     named.push(`  ${whose}${changeText(incident.change, (ms) => new Date(ms).toISOString())}`);
   }
+  if (status === "rejected" && !outbox) named.push(`  ${REJECTED_HINT}`);
   // With several endpoints, the detail only repeats their names.
   const more = detail === "" || endpoints.length > 1 ? "" : ` (${detail})`;
   return ["", `${status}: ${summary}${more}`, `  ${facts.filter(Boolean).join(", ")}`, ...named];

@@ -1,8 +1,9 @@
 /** `events trace`: what became of an event at each endpoint, with the receivers' responses. */
 import { onOneLine } from "../../../clients/cli/text.js";
 import { rateWords } from "../../../lib/text/rate_words.ts";
-import { type Json, openApi, segment } from "../../api.ts";
-import type { Command } from "../../command.ts";
+import { type Api, type Json, openApi, segment } from "../../api.ts";
+import { type Command, Refused } from "../../command.ts";
+import { findRejections, rejectionLine } from "../rejections.ts";
 import { addResponse, attemptLines } from "./attempts.ts";
 
 export const traceCommand: Command = {
@@ -17,7 +18,7 @@ export const traceCommand: Command = {
   },
   examples: ["pylota-webhooks events trace evt_01K…"],
   async run(line) {
-    const api = openApi(line), trace = await api.call("GET", `/v1/events/${segment(line.args[0]!)}/trace`);
+    const api = openApi(line), trace = await readTrace(api, line.args[0]!);
     for (const { attempts } of trace.endpoints as { attempts: Json[] }[]) {
       const failure = attempts.findLast(({ error, http_status }) => error !== null && http_status !== null);
       const wanted = new Set(line.has("all-responses") ? attempts : [attempts.at(-1), failure]);
@@ -31,13 +32,23 @@ export const traceCommand: Command = {
   },
 };
 
+/** @throws Refused, with the cause if the event is missing because it was rejected */
+async function readTrace(api: Api, id: string): Promise<Json> {
+  try {
+    return await api.call("GET", `/v1/events/${segment(id)}/trace`);
+  } catch (error) {
+    if (!(error instanceof Refused) || error.code !== "event_not_found") throw error;
+    const rejection = (await findRejections(api, id)).find(({ event_id }) => event_id === id);
+    if (rejection === undefined) throw error;
+    const message = `Cannot find this event: it was rejected at ${rejectionLine(rejection)}`;
+    throw new Refused(error.code, message, "Correct that cause, and have the event sent again.");
+  }
+}
+
 function traceText({ event, endpoints }: Json): string {
   const lines = [`${event.id} ${event.type}, ${event.occurred_at}${event.erased ? ", payload erased" : ""}`];
   if (event.event_id !== null) lines.push(`its producer calls it ${event.event_id}`);
   if (event.owner_id) lines.push(`its owner: ${event.owner_id}`);
-  if (event.sequence === null && event.owner_id?.startsWith("src_")) {
-    lines.push("the handler of this source needs the source's first secret, and not its endpoint's");
-  }
   if (event.channels) lines.push(`its channels: ${event.channels.join(", ")}`);
   for (const [name, value] of Object.entries(event.headers ?? {})) lines.push(`its header ${name}: ${value}`);
   if (event.versions) lines.push(`its older forms: ${event.versions.join(", ")}`);

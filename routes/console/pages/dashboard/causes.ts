@@ -66,8 +66,12 @@ export function explain(
     ];
   }
   if (rejected !== undefined) {
-    const { latest } = rejected;
-    return ["rejected", summaryOf(latest), typesText(latest.type ? [latest.type] : [])];
+    const { latest, events, alike } = rejected;
+    const details = [
+      latest.type && typesText([latest.type]),
+      alike < events && `${count(events - alike)} of ${count(events)} had other errors`,
+    ];
+    return ["rejected", summaryOf(latest), details.filter(Boolean).join(" · ")];
   }
   if (outbox?.cause === "outbox_stopped") {
     const { what, fix } = wordsOf(outbox.stopped!);
