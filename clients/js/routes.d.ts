@@ -1448,6 +1448,8 @@ export type PayloadVersion = {
 export type Source = {
   id: string;
   tenant_id: string;
+  /** Your own id of the tenant. */
+  tenant_external_id: string | null;
   name: string;
   provider: "stripe" | "github" | "shopify" | "slack" | "standard" | "custom";
   custom: {

@@ -15,6 +15,7 @@ import {
   updateSource,
 } from "../../actors/accounts/sources/sources.ts";
 import { SOURCE_PATH } from "../../actors/accounts/sources/token.ts";
+import { tenantOf } from "../../actors/accounts/tenants/tenancy.ts";
 import { openSecrets } from "../../actors/delivery/endpoints/source_cache.ts";
 import { parseId, type TenantId } from "../../lib/ids.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
@@ -30,6 +31,7 @@ import { idOf, type Route, route, type Uses } from "../server/table.ts";
 const sourceShown = z.object({
   id: idOf("source"),
   tenant_id: idOf("tenant"),
+  tenant_external_id: z.string().nullable().meta({ description: "Your own id of the tenant." }),
   name: z.string(),
   provider: z.enum(PROVIDER_NAMES),
   custom: customProvider.nullable(),
@@ -46,7 +48,7 @@ export type SourceShown = z.infer<typeof sourceShown>;
 
 interface Viewer {
   key: KeyRow;
-  services: Uses<"sealer" | "config" | "now">;
+  services: Uses<"kv" | "sealer" | "config" | "now">;
 }
 
 export async function showSource({ key, services }: Viewer, row: SourceRow): Promise<SourceShown> {
@@ -54,6 +56,7 @@ export async function showSource({ key, services }: Viewer, row: SourceRow): Pro
   const secrets = holds(key, "webhooks:manage") ? await openSecrets(services.sealer, row) : null;
   return {
     ...shown,
+    tenant_external_id: (await tenantOf(services.kv, row.tenant_id))?.external_id ?? null,
     custom: row.custom ?? null,
     url: secrets && `${services.config.apiUrl ?? ""}${SOURCE_PATH}${secrets.token}`,
     previous_url_expires_at: end !== null && end > services.now() ? iso(end) : null,

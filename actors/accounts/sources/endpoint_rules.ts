@@ -1,7 +1,7 @@
 /** What holds for an endpoint with `source`, whichever command changes it. Pure. */
 import { ApiError, type FieldError, invalidRequest } from "../../../lib/errors.ts";
 import { settingNames } from "../../../lib/http/endpoint_headers.ts";
-import { providerOf, signatureHeadersOf } from "../../../lib/sources/providers.ts";
+import { PROVIDER_NAMES, providerOf, signatureHeadersOf } from "../../../lib/sources/providers.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { SourceRow } from "../../../lib/store/rows/sources.ts";
 import { codeVersionOf } from "../../../lib/store/rows/transformations.ts";
@@ -25,12 +25,16 @@ export function clashingHeader(source: SourceRow, endpoint: EndpointRow): string
   );
 }
 
+/** A type begins with its source's name in place of the provider's. */
+const PROVIDER_PREFIX = new RegExp(`^(${PROVIDER_NAMES.join("|")})\\.`);
+
 /** The patterns that no event of the source can match. */
 export const foreignTypes = (source: string, events: readonly string[]): FieldError[] =>
   events.flatMap((type, i) =>
-    type === "*" || type.startsWith(`${source}.`)
-      ? []
-      : { path: `events.${i}`, message: `must begin with the source's name, as in "${source}.${type}"` }
+    type === "*" || type.startsWith(`${source}.`) ? [] : {
+      path: `events.${i}`,
+      message: `must begin with the source's name, as in "${source}.${type.replace(PROVIDER_PREFIX, "")}"`,
+    }
   );
 
 /** @throws ApiError 400 for a setting that would change the provider's body */

@@ -21,6 +21,8 @@ export const sourceFields = async (line: Line): Promise<Record<"custom" | "secre
 export const sourcesPath = (tenant: string | undefined): string =>
   tenant === undefined ? "/v1/sources" : `/v1/tenants/${segment(tenant)}/sources`;
 
+export const tenantName = (source: SourceShown): string => source.tenant_external_id ?? source.tenant_id;
+
 /** @param next what the user does next, a sentence each */
 export function printSource(line: Line, source: SourceShown, ...next: string[]): void {
   const { id, url, previous_url_expires_at: end } = source;
@@ -34,7 +36,7 @@ export function printSource(line: Line, source: SourceShown, ...next: string[]):
   const lines = labelledLines([
     ["id", id],
     ["name", source.name],
-    ["tenant", source.tenant_id],
+    ["tenant", tenantName(source)],
     ["provider", source.provider],
     ["custom", source.custom && JSON.stringify(source.custom)],
     ["secrets", source.secret_count],

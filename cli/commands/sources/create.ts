@@ -2,24 +2,42 @@
 import { PROVIDER_NAMES } from "../../../lib/sources/providers.ts";
 import { type Json, openApi, segment } from "../../api.ts";
 import { type Command, CommandLineError, type Line, Refused } from "../../command.ts";
+import { announceService } from "../../service_target.ts";
+import { findTenant } from "../tenants.ts";
 import { printSource, SOURCE_OPTIONS, sourceFields, sourcesPath } from "./common.ts";
 
-/** Deletes the new source if its endpoint is refused. @throws Refused */
-async function createHandler(line: Line, source: string, url: string): Promise<Json> {
-  const api = openApi(line), tenant = `/v1/tenants/${segment(line.need("tenant"))}`;
+/**
+ * Creates the source's endpoint. If that is refused, it deletes the source and restores the tenant's policy.
+ * @param opensPolicy turns on `policy.internal_targets`, which is off
+ * @throws Refused
+ */
+async function createHandler(line: Line, source: string, url: string, opensPolicy: boolean): Promise<Json> {
+  const api = openApi(line), name = line.need("tenant"), tenant = `/v1/tenants/${segment(name)}`;
+  const setPolicy = (internal_targets: boolean): Promise<Json> =>
+    api.call("PATCH", tenant, { policy: { internal_targets } });
+  const opened =
+    `Each endpoint of the tenant ${name} may now call PM_INTERNAL_TARGETS (policy.internal_targets).`;
+  let isOpen = false;
   try {
-    if ("internal" in line.values) await api.call("PATCH", tenant, { policy: { internal_targets: true } });
-    return await api.call("POST", `${tenant}/webhooks`, { source, url, events: line.list("events") });
+    if (opensPolicy) isOpen = Boolean(await setPolicy(true));
+    const webhook = await api.call("POST", `${tenant}/webhooks`, {
+      source,
+      url,
+      events: line.list("events"),
+    });
+    if (isOpen) line.notice(opened);
+    return webhook;
   } catch (error) {
     if (!(error instanceof Refused)) throw error;
-    const fix = error.message.includes("policy.internal_targets") && !("internal" in line.values)
+    const fix = error.message.includes("policy.internal_targets") && !line.has("internal")
       ? "To set that policy, add --internal."
       : error.fix;
+    const policy = isOpen && await setPolicy(false).then(() => false, () => opened);
     const outcome = await api.call("DELETE", `/v1/sources/${source}`).then(
       () => "No source was created.",
       () => `The source ${source} may remain. Check with: pylota-webhooks sources list`,
     );
-    throw new Refused(error.code, error.message, `${fix} ${outcome}`);
+    throw new Refused(error.code, error.message, [fix, outcome, policy].filter(Boolean).join(" "));
   }
 }
 
@@ -32,7 +50,7 @@ export const createSourceCommand: Command = {
     tenant: { value: "ID", about: "a tenant of your own, which is created if it is missing" },
     provider: { value: "NAME", about: "the sender (default: the source's name)", choices: PROVIDER_NAMES },
     url: { value: "URL", about: "your handler, which gets an endpoint" },
-    events: { value: "A,B", about: "the types that it gets, such as stripe.invoice.* (default: all)" },
+    events: { value: "A,B", about: "the types that it gets, such as NAME.invoice.* (default: all)" },
     internal: { about: "let all endpoints of the tenant use PM_INTERNAL_TARGETS, for a private handler" },
     ...SOURCE_OPTIONS,
   },
@@ -43,8 +61,16 @@ export const createSourceCommand: Command = {
     const provider = line.text("provider") ?? implied ?? line.need("provider");
     const ofHandler = ["events", "internal"].find((option) => option in line.values);
     if (url === undefined && ofHandler) throw new CommandLineError(`--${ofHandler} needs --url`);
-    const source = await openApi(line).call("POST", path, { name, provider, ...await sourceFields(line) });
-    const webhook = url === undefined ? null : await createHandler(line, source.id, url);
+    const api = openApi(line), body = { name, provider, ...await sourceFields(line) };
+    await announceService(line);
+    // Only --internal needs a key that may read the tenant: a policy that was already on must never be turned off.
+    const tenant = await findTenant(api, line.need("tenant")).catch((error) => {
+      if (line.has("internal") || !(error instanceof Refused)) throw error;
+    });
+    const source = await api.call("POST", path, body);
+    if (tenant === null) line.remark(`The tenant ${line.need("tenant")} did not exist, and is now created.`);
+    const opensPolicy = line.has("internal") && !tenant?.policy.internal_targets;
+    const webhook = url === undefined ? null : await createHandler(line, source.id, url, opensPolicy);
     line.warn(webhook?.warnings);
     const add = `pylota-webhooks endpoints create --tenant ${source.tenant_id} --source ${name} --url URL`;
     const handler = webhook ? `${webhook.id} forwards the events to ${webhook.url}` : `Add a handler: ${add}`;

@@ -4,8 +4,9 @@ import { MAX_OVERLAP_HOURS } from "../../../lib/limits.ts";
 import { openApi } from "../../api.ts";
 import { type Command, CommandLineError, type Line, type Option, Refused, table } from "../../command.ts";
 import { confirmLoss } from "../../service_target.ts";
+import { findRejections, rejectionLine } from "../rejections.ts";
 import { LIMIT, limitOf } from "../webhooks/common.ts";
-import { printSource, SOURCE_OPTIONS, sourceFields, sourcesPath } from "./common.ts";
+import { printSource, SOURCE_OPTIONS, sourceFields, sourcesPath, tenantName } from "./common.ts";
 import { createSourceCommand } from "./create.ts";
 
 const tenant: Option = { value: "ID", about: "look only in this tenant, by your id or ten_…" };
@@ -32,15 +33,20 @@ export const sourceCommands: Command[] = [createSourceCommand, {
   examples: ["pylota-webhooks sources list"],
   async run(line) {
     const data = await openApi(line).list(sourcesPath(line.text("tenant")), {}, limitOf(line));
-    const rows = data.map((one) => [one.id, one.name, one.provider, one.tenant_id, one.secret_count]);
+    const rows = data.map((one) => [one.id, one.name, one.provider, tenantName(one), one.secret_count]);
     line.answer({ data }, table(rows, ["ID", "NAME", "PROVIDER", "TENANT", "SECRETS"]));
   },
 }, {
   ...ONE_SOURCE,
   name: "sources show",
-  summary: "show a source and its URL; SOURCE is its name or id",
+  summary: "show a source, its URL and its last refusals; SOURCE is its name or id",
   examples: ["pylota-webhooks sources show stripe"],
-  run: async (line) => printSource(line, await openApi(line).call("GET", await sourcePath(line))),
+  async run(line) {
+    const api = openApi(line), source = await api.call("GET", await sourcePath(line));
+    const rejected = await findRejections(api, source.id);
+    const lines = rejected.length > 0 ? ["Its last refusals:", ...rejected.map(rejectionLine)] : [];
+    printSource(line, { ...source, rejected }, ...lines);
+  },
 }, {
   ...ONE_SOURCE,
   name: "sources update",

@@ -650,6 +650,8 @@ class SourceCustom(TypedDict):
 class Source(TypedDict):
     id: str
     tenant_id: str
+    # Your own id of the tenant.
+    tenant_external_id: Union[str, None]
     name: str
     provider: Literal["stripe", "github", "shopify", "slack", "standard", "custom"]
     custom: Union[SourceCustom, None]

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
 import { sourceKeys } from "../../../lib/store/rows/sources.ts";
 import { FIRST_KEY } from "../../e2e/process/support/process.ts";
+import { startReceiver } from "../../e2e/process/support/receiver.ts";
 import { hosted } from "../../support/hosted.ts";
 import { eventually } from "../../support/within.ts";
 import { runLine } from "./daily/support.ts";
@@ -16,8 +17,9 @@ async function start(settings: Record<string, string> = {}) {
     return text.endsWith("--json") ? out : out + err;
   }
   /** The status that GitHub would get. */
-  async function push(url: string, secret: string): Promise<number> {
+  async function push(url: string, secret: string, more = {}): Promise<number> {
     const headers = {
+      ...more,
       "content-type": "application/json",
       "x-github-event": "push",
       "x-hub-signature-256": `sha256=${createHmac("sha256", secret).update("{}").digest("hex")}`,
@@ -62,7 +64,7 @@ Deno.test("sources: one command forwards a provider's webhooks, and the others m
   const rotated = await s.json("sources rotate-url github --overlap-hours 0");
   assert.deepEqual([await s.push(url, "three"), await s.push(rotated.url, "three")], [404, 200]);
   assert.match(await s.run("sources rotate-url github"), /^old url +works until/m);
-  assert.match(await s.run("sources list"), /^src_\w+ +github +github +ten_\w+ +1$/m);
+  assert.match(await s.run("sources list"), /^src_\w+ +github +github +ours +1$/m);
 
   assert.match(await s.run(`endpoints test ${webhook.id}`), /no provider signature/);
   assert.doesNotMatch(await s.run(`endpoints update ${webhook.id} --unset source`), /^source/m);
@@ -86,10 +88,50 @@ Deno.test("sources: --source stays EventBridge's field for an endpoint with that
 Deno.test("sources: --internal admits a listed private handler in the same command", async () => {
   await using s = await start({ PM_INTERNAL_TARGETS: "127.0.0.9:3000" });
   const url = "http://127.0.0.9:3000/in";
-  assert.equal(
-    (await s.json(`sources create stripe --tenant ours --url ${url} --internal`)).webhook.url,
-    url,
-  );
+  const create = (name: string, url: string, code: number) =>
+    s.run(`sources create ${name} --tenant ours --url ${url} --internal`, code);
+  const isOpen = async () => (await s.get("/v1/tenants/ours")).policy.internal_targets;
+  const unlisted = "http://127.0.0.9:3001/in";
+  assert.match(await create("stripe", unlisted, 1), /tenant ours did not exist.*No source was created/s);
+  assert.equal(await isOpen(), false, "a refusal restores the policy");
+  const said = await create("stripe", url, 0);
+  assert.ok(said.includes(`forwards the events to ${url}`), said);
+  assert.match(said, /tenant ours may now call PM_INTERNAL_TARGETS/);
+  assert.doesNotMatch(said, /did not exist/);
+  await create("slack", unlisted, 1);
+  assert.equal(await isOpen(), true, "a refusal leaves on what was on");
+});
+
+Deno.test("sources: the commands explain each refusal", async () => {
+  await using s = await start();
+  const { url } = await s.json(`${CREATE} --secret one`),
+    other = await s.json("sources create slack --tenant ours");
+  for (const id of ["d1", "d2"]) assert.equal(await s.push(url, "x", { "x-github-delivery": id }), 401);
+  assert.equal(await s.push(other.url, "x"), 503);
+  const shown = await s.run("sources show github");
+  assert.match(shown, /last refusals:\n.* 401 .*\(id d2\): .*the secret is probably wrong/);
+  assert.doesNotMatch(shown, /no secret yet/);
+  assert.match(await s.run("events trace d1", 1), /it was rejected at .* 401 .*the secret is probably wrong/);
+  assert.doesNotMatch(await s.run("events trace d", 1), /rejected/);
+  assert.match(await s.run("status", 1), /no secret yet.*2 of 3 had other errors.*\/v1\/rejected-events/s);
+});
+
+Deno.test("sources: no advice sends a handler to its endpoint's secret", async () => {
+  await using handler = startReceiver(() => 400);
+  await using s = await start({ PM_ALLOWED_TARGETS: handler.target });
+  const { url } = await s.json(`${CREATE} --secret one`), needs = /needs the secret of the source github/;
+  const said = await s.run(`endpoints create --tenant ours --source github --url ${handler.url("/in")}`);
+  const id = /whk_\w+/.exec(said)![0];
+  assert.match(said, needs);
+  assert.match(await s.run(`endpoints rotate ${id} --yes`), needs);
+  await s.push(url, "one", { "x-github-delivery": "d1" });
+  await eventually("it fails", async () => (await s.json(`endpoints show ${id}`)).incident?.help);
+  for (const text of ["events trace d1", `endpoints show ${id}`]) {
+    const advice = await s.run(text);
+    assert.match(advice, /with the source's first secret/, text);
+    assert.doesNotMatch(advice, /endpoint's secret/, text);
+  }
+  assert.doesNotMatch(await s.run(`endpoints test ${id}`, 1), /first secret|endpoint's secret/);
 });
 
 Deno.test("sources: bad input gets a clear error, and leaves no source", async () => {
@@ -99,6 +141,13 @@ Deno.test("sources: bad input gets a clear error, and leaves no source", async (
   const cases: [text: string, said: RegExp, code: number][] = [
     [`${create} --url http://app:3000/in`, /PM_INTERNAL_TARGETS.*add --internal. No source/, 1],
     [`${create} --url ${s.receiver.url("/in")} --events invoice.paid`, /"stripe.invoice.paid".*No source/, 1],
+    [
+      `sources create live --provider stripe --tenant ours --url ${
+        s.receiver.url("/in")
+      } --events stripe.invoice.*`,
+      /as in "live.invoice.\*"/,
+      1,
+    ],
     [`${create} --events stripe.*`, /--events needs --url/, 2],
     [`${create} --secret hunter2`, /whsec_/, 1],
     [`${create} --custom {`, /--custom must be JSON/, 2],

@@ -51,6 +51,7 @@ function addEndpoint({ api, form }: ConsoleContext, { id, tenant_id }: SourceSho
 async function create(c: ConsoleContext): Promise<string> {
   const { form, api } = c, params = { tenant_id: typed(form, "tenant_id") }, provider = form.get("provider");
   if (params.tenant_id === "") throw malformed("is required", "tenant_id");
+  if (!provider) throw malformed("is required", "provider");
   await api.call(`GET ${OF_TENANT}/sources`, { params }); // the POST would create a mistyped tenant
   const given = CUSTOM.filter(({ name }) => typed(form, name))
     .map(({ name }) => [name, name === "forward_headers" ? wordsIn(form.get(name)) : typed(form, name)]);
@@ -76,7 +77,7 @@ export async function addSource(c: ConsoleContext): Promise<View> {
     inputs: [
       { name: "tenant_id", label: choices ? "Tenant" : "Tenant ID", choices, stored: tenant?.id ?? "" },
       { name: "name", label: "Name", hint: "It begins each event type, as stripe in stripe.invoice.paid." },
-      { name: "provider", label: "Provider", choices: TITLES },
+      { name: "provider", label: "Provider", choices: { "": "Choose a provider", ...TITLES } },
       { ...SECRET, optional: true, hint: "Set it later if the provider asks for the URL first." },
       { ...HANDLER, optional: true, hint: "It becomes an endpoint that gets the source's events." },
     ],

@@ -26,7 +26,7 @@ export async function sourceListPage(c: ConsoleContext): Promise<View> {
       <th scope="row">{sourceLink(c.visitor, source)}</th>
       <td>{PROVIDERS[source.provider].title}</td>
       <td class="break">{tenants.get(source.tenant_id)}</td>
-      <td>{source.secret_count > 0 ? "Set" : <Pill tone="warn">Missing</Pill>}</td>
+      <td>{source.secret_count > 0 ? "Set" : <Pill tone="warn">No secret</Pill>}</td>
     </tr>
   ));
   const add = <a class="button primary" href={`${c.url.pathname}/new`}>Add source</a>;

@@ -60,7 +60,7 @@ Deno.test(
 Deno.test(
   "console sources: a refused form marks its field, leaves no source, and can be corrected",
   withApi(async (api) => {
-    const { visitor, add, sources } = await scene(api);
+    const { p, visitor, add, sources } = await scene(api);
     const cases: [string, Record<string, string>][] = [
       ["url", { url: "ftp://example.com" }],
       ["tenant_id", { tenant_id: "" }],
@@ -74,6 +74,8 @@ Deno.test(
       assert.notEqual(errorAt(await add(fields), field), "", field);
       assert.deepEqual(await sources(), [], field);
     }
+    const unchosen = await fill(visitor, `${LIST}/new`, { tenant_id: p.tenant, name: "github" });
+    assert.equal(errorAt(unchosen, "provider"), "is required");
     const custom = { provider: "custom", header: "X-Sign", value: "{hex}", forward_headers: "X-A, X-B" };
     await submit(visitor, await add({ ...custom, url: "nothing" }), { url: URL_OK });
     assert.match((await add({ url: "nothing" })).text, /already has one named/);
