@@ -57,7 +57,6 @@ export class Customers implements AsyncDisposable {
         const events = Array.from({ length: BATCH }, () => callers.ledger.create(this.tenants[name]));
         if (name === "retried") events.forEach(({ data }) => this.untried.add(data.n));
         await callers.send(events, sent === 0);
-        callers.ledger.countUndelivered();
       }
     }
   }

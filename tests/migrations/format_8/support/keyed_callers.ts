@@ -92,6 +92,8 @@ export class KeyedCallers implements AsyncDisposable {
 
   /** Retries as a client does: without a response, and while the store or the key is busy. */
   #post({ path, key, body }: KeyedRequest): Promise<Answer> {
+    // The receiver shares this thread. Checking a whole backlog at once would make it time out, which stops a catch-up.
+    this.ledger.countUndelivered();
     return eventually(
       `${key} gets a final response`,
       async () => {
