@@ -4,6 +4,7 @@ import { makeCacheIn, unpackCommit } from "../../../../bench/snapshots.ts";
 import { RELEASES } from "../../../../bench/suite/releases.ts";
 import { installSql } from "../../../../cli/commands/outbox.ts";
 import { Outbox } from "../../../../clients/js/durable_object.js";
+import { isBefore } from "../../../../lib/store/versions/older_instances.ts";
 import { expecting, makeApi } from "../../../e2e/process/support/api.ts";
 import { FIRST_KEY, makePlace, spawn, startService } from "../../../e2e/process/support/process.ts";
 import { SqliteStorage } from "../../../runtimes/workers/outbox/support/sqlite_storage.ts";
@@ -16,6 +17,7 @@ const ROLES =
   grant create on database postgres to owner;`;
 const WITH_HEADERS =
   `select pylota.emit('customer_42', 'order-1', 'order.paid', '{}', headers => '{"X-Shop": "7"}')`;
+const FIRST_WITH_HEADERS = "0.13.0";
 const WITHOUT_OUTBOX = ["0.2.0", "0.3.0"];
 
 for (const [index, [release, commit]] of Object.entries(RELEASES).entries()) {
@@ -33,7 +35,9 @@ for (const [index, [release, commit]] of Object.entries(RELEASES).entries()) {
       await admin.run(`${ROLES} set role owner; ${sql} ${grants} ${byOwner ? "" : "reset role"}`);
       const app = await w.open(w.server.url("postgres", "application"));
       await emit(app, "order-1", { n: 1 });
-      await assert.rejects(app.run(WITH_HEADERS), /does not exist/);
+      if (isBefore(release, FIRST_WITH_HEADERS)) {
+        await assert.rejects(app.run(WITH_HEADERS), /does not exist/);
+      }
       w.relay({ url });
       await drained(admin);
       await app.run("begin isolation level repeatable read");
