@@ -6,6 +6,7 @@ import { endpointPath, IN_TENANT } from "./common.ts";
 import { resendSince, warnIneffective } from "../../option_warnings.ts";
 import { bodyWithData, readData } from "../../files/event_data.ts";
 import { resultLine } from "../trace/attempts.ts";
+import { UNSIGNED_TEST } from "../../../lib/destinations/diagnosis.ts";
 import { ATTEMPT_STATUSES } from "../../../lib/events/statuses.ts";
 
 /** A successful test says nothing about other types. */
@@ -67,9 +68,8 @@ export const deliveryCommands: Command[] = [
         line.notice(resultLine(attempt.http_status, attempt.url));
         const webhook = await openApi(line).call("GET", path).catch(nullIfRefused);
         if (webhook?.source) {
-          line.notice(
-            "A test has no provider signature, so the handler should refuse it. Resend a real event.",
-          );
+          if (!attempt.explanation?.includes(UNSIGNED_TEST)) line.notice(UNSIGNED_TEST);
+          line.notice("To try the handler, resend a real event.");
         } else if (attempt.status === "succeeded") noteFailingTypes(line, webhook, type);
       }
       return attempt.status === "succeeded" ? 0 : 1;

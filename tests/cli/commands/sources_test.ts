@@ -131,7 +131,9 @@ Deno.test("sources: no advice sends a handler to its endpoint's secret", async (
     assert.match(advice, /with the source's first secret/, text);
     assert.doesNotMatch(advice, /endpoint's secret/, text);
   }
-  assert.doesNotMatch(await s.run(`endpoints test ${id}`, 1), /first secret|endpoint's secret/);
+  const tested = await s.run(`endpoints test ${id}`, 1);
+  assert.doesNotMatch(tested, /first secret|endpoint's secret/);
+  assert.equal(tested.match(/no provider signature/g)?.length, 1);
 });
 
 Deno.test("sources: bad input gets a clear error, and leaves no source", async () => {
