@@ -13,6 +13,8 @@ import { asksToDisable } from "../model/delivery_control.ts";
 export const RECORD_LINGER_MS = 100;
 /** So many results are worth a commit. The limit also bounds the payloads that they keep in memory. */
 export const MAX_LINGERING = 64;
+/** The limit once a failure is among them, because its retry is scheduled only when it is recorded. */
+export const MAX_LINGERING_WITH_FAILURE = 4;
 
 export interface LingerDeps {
   timers: Timers;
@@ -33,6 +35,7 @@ const isAwaited = (result: Result): boolean =>
 export class RecordLinger {
   #until = -Infinity;
   #results = 0;
+  #limit = MAX_LINGERING;
   #timer: TimerId | null = null;
 
   /** @param expired called when results have waited long enough */
@@ -41,7 +44,8 @@ export class RecordLinger {
   /** Whether the result waits for a later commit. */
   holds(result: Result): boolean {
     const leftMs = this.#until - this.d.clock();
-    if (leftMs <= 0 || isAwaited(result) || asksToDisable(result) || ++this.#results >= MAX_LINGERING) {
+    if (result.kind === "failed") this.#limit = MAX_LINGERING_WITH_FAILURE;
+    if (leftMs <= 0 || isAwaited(result) || asksToDisable(result) || ++this.#results >= this.#limit) {
       return false;
     }
     this.#timer ??= this.d.timers.after(leftMs, this.expired);
@@ -53,6 +57,7 @@ export class RecordLinger {
     if (this.#timer !== null) this.d.timers.cancel(this.#timer);
     this.#timer = null;
     this.#results = 0;
+    this.#limit = MAX_LINGERING;
     this.#until = this.d.clock() + this.d.recordLingerMs;
   }
 }

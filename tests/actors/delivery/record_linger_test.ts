@@ -1,6 +1,10 @@
 /** Which results wait to share a commit, and what ends the wait. */
 import assert from "node:assert/strict";
-import { MAX_LINGERING, RECORD_LINGER_MS } from "../../../actors/delivery/pipeline/record_linger.ts";
+import {
+  MAX_LINGERING,
+  MAX_LINGERING_WITH_FAILURE,
+  RECORD_LINGER_MS,
+} from "../../../actors/delivery/pipeline/record_linger.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { allAttempts, jobs } from "../../support/rows.ts";
 import { type World, world } from "../../support/world.ts";
@@ -32,12 +36,30 @@ Deno.test(
 Deno.test(
   "linger: a failure waits too, but one that disables its endpoint is recorded at once, with the results before it",
   lingering(async (w, tenant) => {
+    await w.advance(RECORD_LINGER_MS);
     w.net.at(URL, 500);
     await w.done(w.append(tenant));
-    assert.equal(await recorded(w), 1);
+    assert.equal(await recorded(w), 4);
     w.net.at(URL, 410);
     await w.done(w.append(tenant));
     assert.equal(await recorded(w), 6);
+  }),
+);
+
+Deno.test(
+  "linger: fewer results share the commit of a failure, and the next commit waits for more again",
+  lingering(async (w, tenant) => {
+    await w.advance(RECORD_LINGER_MS);
+    w.net.at(URL, 500);
+    await w.done(w.append(tenant));
+    w.net.at(URL, 204);
+    for (let i = 1; i < MAX_LINGERING_WITH_FAILURE; i++) {
+      assert.equal(await recorded(w), 4);
+      await w.done(w.append(tenant));
+    }
+    assert.equal(await recorded(w), 4 + MAX_LINGERING_WITH_FAILURE);
+    for (let i = 0; i < MAX_LINGERING_WITH_FAILURE; i++) await w.done(w.append(tenant));
+    assert.equal(await recorded(w), 4 + MAX_LINGERING_WITH_FAILURE);
   }),
 );
 
