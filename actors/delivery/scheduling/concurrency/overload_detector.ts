@@ -47,7 +47,9 @@ export class OverloadDetector {
   #isBaselineProbed = false;
   /** All rounds since the last probe. Beside other senders, one round is too short to show that failures rise with our load. */
   #recent = new Sample();
-  /** Other instances may fill the room that a probe leaves in a known queue. So it takes a second probe to rule the queue out. */
+  /** A probe has shown that the receiver sheds load. */
+  #sheds = false;
+  /** Other instances may fill the room that a probe leaves. So it takes a second probe to rule out a known overload. */
   #isInDoubt = false;
   #suspect: Round | null = null;
   #probe: { before: Round; symptom: Symptom } | null = null;
@@ -151,7 +153,8 @@ export class OverloadDetector {
     const hasImproved = symptom === "latency"
       ? probe.latency.mean < IMPROVED_LATENCY * before.latency.mean
       : hasTrend || before.failures.excessOver(probe.failures) > sigmas;
-    this.#isInDoubt = !this.#isInDoubt && !hasImproved && isShared && symptom === "latency" && this.hasQueue;
+    const isKnown = symptom === "latency" ? this.hasQueue : this.#sheds;
+    this.#isInDoubt = !this.#isInDoubt && !hasImproved && isShared && isKnown;
     if (this.#isInDoubt) return { kind: "overloaded", load: probe.load, symptom };
     if (!hasImproved) {
       probe.failures.merge(before.failures);
@@ -159,6 +162,7 @@ export class OverloadDetector {
     }
     this.#isBaselineProbed = false;
     if (symptom === "errors") {
+      this.#sheds = true;
       if (probe.failures.mean < this.#failures.mean || this.#failures.size === 0) {
         this.#failures = probe.failures;
       }
@@ -179,7 +183,7 @@ export class OverloadDetector {
     this.#latency = new Sample().merge(latency);
     this.#failures = failures;
     this.#isBaselineProbed = true;
-    this.hasQueue = false;
+    this.hasQueue = this.#sheds = false;
     return { kind: "not_overloaded" };
   }
 }

@@ -1,0 +1,35 @@
+/** How many probes it takes to decide that a receiver's errors do not come from our load. */
+import assert from "node:assert/strict";
+import { OverloadDetector } from "../../../../../actors/delivery/scheduling/concurrency/overload_detector.ts";
+import { Round, ROUND_SIZE } from "../../../../../actors/delivery/scheduling/concurrency/rounds.ts";
+import { DEADLINE_MS } from "../../../../../lib/limits.ts";
+
+function roundOf(load, failedShare) {
+  const round = Object.assign(new Round(0), { load, saturated: true });
+  for (let i = 0; i < ROUND_SIZE; i++) round.failures.add(load, i < failedShare * ROUND_SIZE ? 1 : 0);
+  return round;
+}
+
+/** @returns a function that makes the receiver worse until it is probed, and gives the verdict on that probe */
+function prober(isShared) {
+  const detector = new OverloadDetector();
+  const judge = (load, failedShare) => detector.judge(roundOf(load, failedShare), DEADLINE_MS, isShared).kind;
+  assert.equal(judge(4, 0), "normal");
+  return (failedBefore, failedInProbe) => {
+    assert.deepEqual([judge(8, failedBefore), judge(8, failedBefore)], ["suspicious", "probe"]);
+    return judge(4, failedInProbe);
+  };
+}
+
+Deno.test("overload: beside other instances, only a second probe rules out that a receiver still sheds load", () => {
+  const probe = prober(true);
+  assert.equal(probe(0.5, 0), "overloaded");
+  assert.deepEqual([probe(0.5, 0.5), probe(0.5, 0.5)], ["overloaded", "not_overloaded"]);
+  assert.equal(probe(1, 1), "not_overloaded", "the shedding is forgotten");
+});
+
+Deno.test("F2: one probe is enough for a single instance, and for a receiver that has never shed load", () => {
+  const alone = prober(false);
+  assert.deepEqual([alone(0.5, 0), alone(0.5, 0.5)], ["overloaded", "not_overloaded"]);
+  assert.equal(prober(true)(0.5, 0.5), "not_overloaded");
+});
