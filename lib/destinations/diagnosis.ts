@@ -9,6 +9,7 @@
 import { causeText } from "./causes.ts";
 import { ATTEMPT_ERRORS, type AttemptError } from "../failures/attempt_errors.ts";
 import { SECOND_MS } from "../limits.ts";
+import { SOURCE_SIGNATURE, UNSIGNED_TEST } from "../sources/handler_advice.ts";
 
 /** Statuses that say more than their class: the reason phrase, then likely causes and what to check. */
 const STATUSES: Record<number, [phrase: string, help: string]> = {
@@ -78,8 +79,6 @@ const STATUSES: Record<number, [phrase: string, help: string]> = {
   ],
 };
 
-export const SOURCE_SIGNATURE = "The handler must verify the raw body with the source's first secret.";
-export const UNSIGNED_TEST = "A test has no provider signature, so a handler that checks it rejects it.";
 /** Their general advice names the endpoint's secret, which the handler of a source does not use. */
 const SIGNATURE_STATUSES: readonly number[] = [400, 401];
 

@@ -6,7 +6,7 @@ import { endpointPath, IN_TENANT } from "./common.ts";
 import { resendSince, warnIneffective } from "../../option_warnings.ts";
 import { bodyWithData, readData } from "../../files/event_data.ts";
 import { resultLine } from "../trace/attempts.ts";
-import { UNSIGNED_TEST } from "../../../lib/destinations/diagnosis.ts";
+import { UNSIGNED_TEST } from "../../../lib/sources/handler_advice.ts";
 import { ATTEMPT_STATUSES } from "../../../lib/events/statuses.ts";
 
 /** A successful test says nothing about other types. */

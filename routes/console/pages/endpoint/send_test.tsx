@@ -27,7 +27,7 @@ import { baseOf, type EndpointProps } from "./frame.tsx";
 import { deliveryAt, endpointOfPath } from "./lookup.ts";
 import { rankAt } from "../../../../lib/events/payload_versions.ts";
 import { askedVersion, type ChosenVersion, chosenVersion, withVersion } from "../versions/choice.tsx";
-import { UNSIGNED_TEST } from "../../../../lib/destinations/diagnosis.ts";
+import { UNSIGNED_TEST } from "../../../../lib/sources/handler_advice.ts";
 
 const PLAIN_TEST = "webhook.test";
 

@@ -12,7 +12,7 @@ import { Card, Code, Facts, Form, Note, Secret } from "../../../ui/kit.ts";
 import { baseOf } from "../frame.tsx";
 import { type SettingsForm, settingsForm, settingsFrame } from "../settings/frame.tsx";
 import type { NewSecret } from "./new_secret.ts";
-import { SOURCE_SIGNATURE } from "../../../../../lib/destinations/diagnosis.ts";
+import { SOURCE_SIGNATURE } from "../../../../../lib/sources/handler_advice.ts";
 
 const CARD_ID = "signing-secret";
 

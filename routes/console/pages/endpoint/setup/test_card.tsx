@@ -13,7 +13,7 @@ import { envelopeOf } from "../../delivery/sent.ts";
 import { budgetOf, isJsonEdited, jsonField } from "../../event_type/json_field.tsx";
 import { resultOfQuery, ResultSlot, testTypes, TypeSelect } from "../send_test.tsx";
 import type { SettingsForm } from "../settings/frame.tsx";
-import { UNSIGNED_TEST } from "../../../../../lib/destinations/diagnosis.ts";
+import { UNSIGNED_TEST } from "../../../../../lib/sources/handler_advice.ts";
 
 /** The part of the page that a test, or the choice of a type or framework, updates. */
 export const STEPS_ID = "setup-steps";
