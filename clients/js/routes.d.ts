@@ -503,7 +503,7 @@ export interface Routes {
     }): Pages<Source>;
     /** Read a source, with its URL. */
     get(sourceId: Id): Promise<Source>;
-    /** Replace a source's secrets, or its `custom` format. Its endpoints follow from their next attempt. */
+    /** Replace a source's secrets, or change fields of `custom`. Its endpoints follow from their next attempt. */
     update(sourceId: Id, body?: SourceUpdate): Promise<Source>;
     /** Delete a source that has no endpoints. Its events stay. */
     delete(sourceId: Id): Promise<void>;
@@ -4954,12 +4954,12 @@ export type PayloadVersionPut = {
 export type SourceUpdate = {
   /** The provider's signing secret, or two during a rotation. The first signs what is forwarded. Without one, requests get 503. Never shown. */
   secrets?: Array<string>;
-  /** Required for the provider `custom`. */
+  /** An omitted field keeps its value. Null removes an optional header or field. */
   custom?: {
     /** The header that has the signature or the token. */
-    header: string;
+    header?: string;
     /** An HMAC such as `sha256={hex}`, or a token such as `Bearer {secret}`. */
-    value: string;
+    value?: string;
     /** What the HMAC is of: `{body}` or `{timestamp}.{body}`. */
     signs?: string;
     algorithm?: "sha256" | "sha1" | "sha512";

@@ -129,7 +129,7 @@ export const sourceRoutes: Route<SourceDeps & PageDeps & Viewer["services"] & Us
     ...one,
     method: "PATCH",
     summary:
-      "Replace a source's secrets, or its `custom` format. Its endpoints follow from their next attempt.",
+      "Replace a source's secrets, or change fields of `custom`. Its endpoints follow from their next attempt.",
     body: sourcePatch,
     response: sourceShown,
     handler: async (c) => ({

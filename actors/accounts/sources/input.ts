@@ -1,10 +1,15 @@
 /** What may be given for a source. No error repeats a secret. Pure. */
 import * as z from "zod";
-import type { FieldError } from "../../../lib/errors.ts";
+import { type FieldError, invalidRequest } from "../../../lib/errors.ts";
 import { MAX_ENDPOINT_HEADERS } from "../../../lib/http/endpoint_headers.ts";
 import { checkEventHeaders } from "../../../lib/http/event_headers.ts";
 import { TOKEN } from "../../../lib/sources/provider_keys.ts";
-import { PROVIDER_NAMES, providerOf, signatureHeadersOf } from "../../../lib/sources/providers.ts";
+import {
+  type CustomProvider,
+  PROVIDER_NAMES,
+  providerOf,
+  signatureHeadersOf,
+} from "../../../lib/sources/providers.ts";
 import type { SourceRow } from "../../../lib/store/rows/sources.ts";
 import { checkTimestampTold, legacyFields } from "../endpoints/credentials/legacy_signature.ts";
 
@@ -39,6 +44,26 @@ const customGiven = z.strictObject({
   }),
 }).superRefine(checkTimestampTold).meta({ description: "Required for the provider `custom`." });
 
+/** The same fields without their defaults, which would overwrite the stored values. */
+const customPatch: z.ZodType<Partial<CustomProvider>> = z.strictObject(Object.fromEntries(
+  Object.entries(customGiven.shape).map(([name, field]) => [
+    name,
+    z.optional(field instanceof z.ZodDefault ? field.unwrap() : field).meta(field.meta() ?? {}),
+  ]),
+)).meta({ description: "An omitted field keeps its value. Null removes an optional header or field." });
+
+const ONLY_CUSTOM: FieldError = { path: "custom", message: 'is only for the provider "custom"' };
+
+/** @param old undefined for a provider other than `custom` @throws ApiError 400 */
+export function mergeCustom(old: CustomProvider | undefined, patch: Partial<CustomProvider>): CustomProvider {
+  if (old === undefined) throw invalidRequest([ONLY_CUSTOM]);
+  const { data, error } = customGiven.safeParse({ ...old, ...patch });
+  if (error === undefined) return data;
+  throw invalidRequest(
+    error.issues.map(({ path, message }) => ({ path: `custom.${path.join(".")}`, message })),
+  );
+}
+
 const secret = z.string().min(1).max(1_024)
   .refine((text) => text === text.trim(), "has a space or a line break at its start or end. Remove it")
   .refine((text) => !/\p{C}/u.test(text.trim()), "has a control character or an invisible one");
@@ -49,7 +74,7 @@ export const sourcePatch = z.strictObject({
       "The provider's signing secret, or two during a rotation. The first signs what is forwarded. " +
       "Without one, requests get 503. Never shown.",
   }),
-  custom: customGiven.optional(),
+  custom: customPatch.optional(),
 });
 export type SourcePatch = z.output<typeof sourcePatch>;
 
@@ -59,7 +84,8 @@ export const newSource = z.strictObject({
       description: "Unique in the tenant. Its events have the type `{name}.{the provider's type}`.",
     }),
   provider: z.enum(PROVIDER_NAMES),
-  ...sourcePatch.shape,
+  secrets: sourcePatch.shape.secrets,
+  custom: customGiven.optional(),
 });
 export type NewSource = z.output<typeof newSource>;
 
@@ -70,7 +96,7 @@ export function sourceProblems(
 ): FieldError[] {
   const { custom } = source;
   if ((source.provider === "custom") !== (custom !== undefined)) {
-    return [{ path: "custom", message: `is ${custom ? "only" : "required"} for the provider "custom"` }];
+    return [custom ? ONLY_CUSTOM : { path: "custom", message: 'is required for the provider "custom"' }];
   }
   const provider = providerOf(source), isToken = custom?.value.includes(TOKEN), errors: FieldError[] = [];
   for (const [i, text] of secrets.entries()) {
@@ -85,7 +111,8 @@ export function sourceProblems(
   if (isToken && (custom.signs !== "{body}" || custom.algorithm !== "sha256" || custom.timestamp_header)) {
     errors.push({
       path: "custom.value",
-      message: "is a token, so signs, algorithm and timestamp_header do not apply",
+      message:
+        'is a token, so signs, algorithm and timestamp_header do not apply. They must be "{body}", "sha256" and null',
     });
   }
   const signing = signatureHeadersOf(provider).map((name) => name.toLowerCase());

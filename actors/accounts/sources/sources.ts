@@ -16,7 +16,7 @@ import { auditWrites } from "../../audit/write.ts";
 import { openSecrets, sourceAad } from "../../delivery/endpoints/source_cache.ts";
 import type { Catalogue } from "../../event_types/catalogue.ts";
 import { clashingHeader } from "./endpoint_rules.ts";
-import { type NewSource, type SourcePatch, sourceProblems } from "./input.ts";
+import { mergeCustom, type NewSource, type SourcePatch, sourceProblems } from "./input.ts";
 import { endpointsOfSource, readSource, sourceNames } from "./read.ts";
 import { newToken } from "./token.ts";
 
@@ -124,11 +124,11 @@ function editSource(
   id: SourceId,
   action: string,
   by: By,
-  edit: (old: SourceSecrets | null) => SourceSecrets & Partial<Unsealed>,
+  edit: (old: SourceSecrets | null, row: SourceRow) => SourceSecrets & Partial<Unsealed>,
 ): Promise<SourceRow> {
   return change(d.committer, id, async () => {
     const { key, value: old, versionstamp, tenant } = await readSource(d.kv, id);
-    const before = await openSecrets(d.sealer, old), edited = edit(before);
+    const before = await openSecrets(d.sealer, old), edited = edit(before, old);
     const row = await sealed(d, { ...old, ...edited, updated_at: d.now() });
     for (const endpoint of edited.custom ? await endpointsOfSource(d.kv, row) : []) {
       const name = clashingHeader(row, endpoint);
@@ -152,9 +152,10 @@ const undecryptable = (): ApiError =>
 
 /** @throws ApiError 400, 404, 409 */
 export const updateSource = (d: SourceDeps, id: SourceId, patch: SourcePatch, by: By): Promise<SourceRow> =>
-  editSource(d, id, "source.updated", by, (old) => {
+  editSource(d, id, "source.updated", by, (old, row) => {
     if (old === null) throw undecryptable();
-    return { ...old, secrets: patch.secrets ?? old.secrets, ...patch.custom && { custom: patch.custom } };
+    const custom = patch.custom && mergeCustom(row.custom, patch.custom);
+    return { ...old, secrets: patch.secrets ?? old.secrets, ...custom && { custom } };
   });
 
 /** The current URL works for `overlapHours` more, and any earlier one ends. @throws ApiError 404, 409 */

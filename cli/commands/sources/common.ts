@@ -10,7 +10,7 @@ const CUSTOM = '{"header":"X-Signature","value":"sha256={hex}"}';
 
 export const SOURCE_OPTIONS: Record<string, Option> = {
   ...secretOptions("secret", "the provider's secret; of two, the handler needs the first", { many: true }),
-  custom: { value: "JSON", about: `the signature's format for the provider custom, such as '${CUSTOM}'` },
+  custom: { value: "JSON", about: `the provider custom's signature, id and type, such as '${CUSTOM}'` },
 };
 
 export const sourceFields = async (line: Line): Promise<Record<"custom" | "secrets", unknown>> => ({

@@ -50,7 +50,7 @@ export const sourceCommands: Command[] = [createSourceCommand, {
 }, {
   ...ONE_SOURCE,
   name: "sources update",
-  summary: "replace a source's secrets, or its custom format",
+  summary: "replace a source's secrets, or change fields of its custom format",
   options: { tenant, ...SOURCE_OPTIONS },
   examples: ["pylota-webhooks sources update stripe --secret-file current.txt --secret-file next.txt"],
   async run(line) {
@@ -73,7 +73,9 @@ export const sourceCommands: Command[] = [createSourceCommand, {
       line,
       source,
       "Replace the URL in the provider's webhook settings.",
-      "A URL from before the previous rotation no longer works.",
+      overlap_hours === 0
+        ? "The old URL no longer works."
+        : "Only the new URL and the one that it replaces work.",
     );
   },
 }, {

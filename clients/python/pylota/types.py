@@ -3290,11 +3290,33 @@ class SourceCreate(_SourceCreate, total=False):
     custom: Union[CustomProviderInput, inputs.Model]
 
 
+class CustomProviderUpdate(TypedDict, total=False):
+    # The header that has the signature or the token.
+    header: inputs.Text
+    # An HMAC such as `sha256={hex}`, or a token such as `Bearer {secret}`.
+    value: inputs.Text
+    # What the HMAC is of: `{body}` or `{timestamp}.{body}`.
+    signs: inputs.Text
+    algorithm: Union[Literal["sha256", "sha1", "sha512"], inputs.Enum]
+    # A header that has the Unix time alone.
+    timestamp_header: Union[inputs.Text, None]
+    # Has the sender's id of the event. Without an id, each repeat is a new event.
+    id_header: Union[inputs.Text, None]
+    # The same as a field of the body. With both, their values are joined.
+    id_field: Union[inputs.Text, None]
+    # Has the event's type.
+    type_header: Union[inputs.Text, None]
+    # The same as a field of the body. With both, their values are joined.
+    type_field: Union[inputs.Text, None]
+    # Further headers to store with each event and to forward.
+    forward_headers: inputs.Items[inputs.Text]
+
+
 class SourceUpdate(TypedDict, total=False):
     # The provider's signing secret, or two during a rotation. The first signs what is forwarded. Without one, requests get 503. Never shown.
     secrets: inputs.Items[inputs.Text]
-    # Required for the provider `custom`.
-    custom: Union[CustomProviderInput, inputs.Model]
+    # An omitted field keeps its value. Null removes an optional header or field.
+    custom: Union[CustomProviderUpdate, inputs.Model]
 
 
 class RotateSourceUrlRequest(TypedDict, total=False):

@@ -64,6 +64,7 @@ Deno.test("sources: one command forwards a provider's webhooks, and the others m
   const rotated = await s.json("sources rotate-url github --overlap-hours 0");
   assert.deepEqual([await s.push(url, "three"), await s.push(rotated.url, "three")], [404, 200]);
   assert.match(await s.run("sources rotate-url github"), /^old url +works until/m);
+  assert.match(await s.run("sources rotate-url github --overlap-hours 0"), /The old URL no longer works/);
   assert.match(await s.run("sources list"), /^src_\w+ +github +github +ours +1$/m);
 
   assert.match(await s.run(`endpoints test ${webhook.id}`), /no provider signature/);

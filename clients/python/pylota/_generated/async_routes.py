@@ -1149,7 +1149,7 @@ class AsyncSources(_Group):
         source_id: inputs.Id,
         body: Union[types.SourceUpdate, inputs.Model, types.AnyFields, None] = None,
     ) -> types.Source:
-        """Replace a source's secrets, or its `custom` format. Its endpoints follow from their next
+        """Replace a source's secrets, or change fields of `custom`. Its endpoints follow from their next
         attempt."""
         return await self._call("PATCH", ("v1", "sources", source_id), body=body)
 

@@ -158,3 +158,39 @@ Deno.test(
     assert.equal((await s.send("evt_1", { url })).status, 200);
   }),
 );
+
+Deno.test(
+  "sources: an update keeps the fields of custom that it omits, and checks the result as a whole",
+  withScene(async (s) => {
+    const { id, url, custom } = await s.ok("POST", `${OURS}/sources`, {
+      name: "shop",
+      provider: "custom",
+      secrets: ["token"],
+      custom: {
+        header: "X-Old",
+        value: "{hex}",
+        signs: "{timestamp}.{body}",
+        algorithm: "sha1",
+        timestamp_header: "X-Time",
+        id_field: "id",
+        type_field: "kind",
+        forward_headers: ["X-Shop"],
+      },
+    });
+    const path = `/v1/sources/${id}`,
+      update = async (custom) => (await s.ok("PATCH", path, { custom })).custom;
+    await s.refused(400, /custom.signs.*no header carries/, "PATCH", path, {
+      custom: { timestamp_header: null },
+    });
+    await s.refused(400, /do not apply/, "PATCH", path, { custom: { value: "{secret}" } });
+    await s.refused(400, /idfield/, "PATCH", path, { custom: { idfield: "id" } });
+    await s.refused(400, /only for the provider/, "PATCH", s.path, { custom: { id_field: "id" } });
+    assert.deepEqual(await update({ header: "X-New" }), { ...custom, header: "X-New" });
+
+    await update({ value: "{secret}", signs: "{body}", algorithm: "sha256", timestamp_header: null });
+    const send = async () =>
+      JSON.parse((await s.post(url, '{"id":1,"kind":"paid"}', { "x-new": "token" })).text);
+    assert.deepEqual([(await send()).duplicate, (await send()).duplicate], [false, true]);
+    assert.deepEqual((await s.events()).map(({ type }) => type), ["shop.paid"]);
+  }),
+);
