@@ -1,0 +1,3 @@
+import client_0_12_0
+
+__all__ = ["client_0_12_0"]

@@ -1,0 +1,1 @@
+import "./client_0_12_0.ts";

@@ -1,0 +1,1 @@
+import "./library_0_12_0.ts";
