@@ -3,6 +3,7 @@ import * as z from "zod";
 import { type FieldError, invalidRequest } from "../../../lib/errors.ts";
 import { MAX_ENDPOINT_HEADERS } from "../../../lib/http/endpoint_headers.ts";
 import { checkEventHeaders } from "../../../lib/http/event_headers.ts";
+import { fieldErrors } from "../../../lib/json/validate.ts";
 import { TOKEN } from "../../../lib/sources/provider_keys.ts";
 import {
   type CustomProvider,
@@ -59,9 +60,7 @@ export function mergeCustom(old: CustomProvider | undefined, patch: Partial<Cust
   if (old === undefined) throw invalidRequest([ONLY_CUSTOM]);
   const { data, error } = customGiven.safeParse({ ...old, ...patch });
   if (error === undefined) return data;
-  throw invalidRequest(
-    error.issues.map(({ path, message }) => ({ path: `custom.${path.join(".")}`, message })),
-  );
+  throw invalidRequest(fieldErrors(error, "custom"));
 }
 
 const secret = z.string().min(1).max(1_024)
