@@ -1,0 +1,3 @@
+import client_0_13_0
+
+__all__ = ["client_0_13_0"]

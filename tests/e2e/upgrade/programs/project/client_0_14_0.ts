@@ -1,0 +1,1 @@
+import "./client_0_13_0.ts";

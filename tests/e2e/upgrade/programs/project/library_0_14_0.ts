@@ -1,0 +1,1 @@
+import "./library_0_13_0.ts";
