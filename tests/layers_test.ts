@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import plugin from "../tools/lint/layers.ts";
-import { DELIVERY_LAYERS } from "./delivery_layers.ts";
+import { ACCOUNTS_LAYERS, DELIVERY_LAYERS } from "./folder_layers.ts";
 import { runProgram } from "./support/within.ts";
 
 const ROOT = new URL("../", import.meta.url);
@@ -26,7 +26,7 @@ const ROOMS: [name: string, files: RegExp][] = [
   ["actors/outbox", /^actors\/outbox\//],
   ...DELIVERY_LAYERS,
   ["actors/clock", /^actors\/clock\//],
-  ["actors/accounts", /^actors\/accounts\//],
+  ...ACCOUNTS_LAYERS,
   ["actors/transfer", /^actors\/transfer\//],
   ["actors/alerts", /^actors\/alerts\//],
   ["actors/search", /^actors\/search\//],
@@ -333,7 +333,7 @@ Deno.test("lint layers: routes reach the store through actors, as the console do
     "import { permission, type KeyRow } from '../../lib/store/rows/control.ts'",
     "import type { Kv } from '../../lib/store/kv.ts'",
     "import { listScanned } from '../../lib/store/listing.ts'",
-    "import { listKeys } from '../../actors/accounts/lists.ts'",
+    "import { listKeys } from '../../actors/accounts/tenants/lists.ts'",
     "tenantOf(services.kv, id)",
   ];
   for (const source of fine) assert.deepEqual(findings("routes/api/x.ts", source), [], source);

@@ -5,7 +5,7 @@ import type { By } from "../audit/actor.ts";
 import type { Pipeline } from "../delivery/wire_pipeline.ts";
 import type { Owners } from "../outbox/owner.ts";
 import { deleteTenant } from "./deletion/delete_tenant.ts";
-import { EnvironmentCache } from "./imports/environments.ts";
+import { EnvironmentCache } from "./tenants/imports/environments.ts";
 import { makeRoster } from "./roster.ts";
 import { makeTenantNames } from "./tenants/tenant_names.ts";
 import { sourceKeys } from "../../lib/store/rows/sources.ts";

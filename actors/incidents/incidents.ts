@@ -12,7 +12,7 @@ import { rejectionsIn, repeatsOf, seesRejections } from "../ingest/rejections/re
 import type { IncidentDeps, Scoped } from "./deps.ts";
 import { type OutboxCause, outboxesInTrouble, type OutboxTrouble } from "./outbox_trouble.ts";
 import { type Cause, eventsOf, isIncident, needsPerson, oldest, stuckJobs, type Trouble } from "./trouble.ts";
-import { holds } from "../accounts/reach.ts";
+import { holds } from "../accounts/model/reach.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { isUnexpired } from "../../lib/runtime/cache.ts";
 import { type Losses, lossesIn } from "./losses.ts";

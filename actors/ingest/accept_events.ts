@@ -12,7 +12,7 @@ import { cuttingMs } from "../../lib/json/large.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { allowsVersion, EMITTED_ID_VERSION, type StoreFormat } from "../../lib/store/versions/formats.ts";
-import { partnerOf } from "../accounts/principal.ts";
+import { partnerOf } from "../accounts/model/principal.ts";
 import { checkEvent, customOwner } from "../outbox/custom_owner.ts";
 import type { EventTypes, TypeCheck } from "../event_types/event_types.ts";
 import type { Owners } from "../outbox/owner.ts";

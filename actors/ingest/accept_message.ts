@@ -6,7 +6,7 @@ import type { Budget } from "../../lib/runtime/budget.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import { nobody } from "../../lib/store/rows/owners.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
-import type { Principal } from "../accounts/principal.ts";
+import type { Principal } from "../accounts/model/principal.ts";
 import { type CustomEvent, newEvent } from "../outbox/custom_owner.ts";
 import type { EventTypes } from "../event_types/event_types.ts";
 import type { Appended, Owners } from "../outbox/owner.ts";

@@ -9,7 +9,7 @@ import type { Kv } from "../../lib/store/kv.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import type { OwnerRef } from "../../lib/store/rows/owners.ts";
 import type { SourceRow } from "../../lib/store/rows/sources.ts";
-import type { Principal } from "../accounts/principal.ts";
+import type { Principal } from "../accounts/model/principal.ts";
 import type { EventTypes } from "../event_types/event_types.ts";
 import type { Appended, NewEvent, Owners } from "../outbox/owner.ts";
 import type { Admission } from "./admission.ts";

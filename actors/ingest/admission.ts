@@ -16,7 +16,7 @@ import type { TenantId } from "../../lib/ids.ts";
 import { readingMs } from "../../lib/json/large.ts";
 import { QUICK_MS } from "../../lib/limits.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
-import type { Principal } from "../accounts/principal.ts";
+import type { Principal } from "../accounts/model/principal.ts";
 import type { RateLimiter } from "./rate_limiter.ts";
 
 const LEFT = "ratelimit-remaining";

@@ -10,7 +10,7 @@ import { MAX_SENT_EVENTS } from "../../lib/limits.ts";
 import { type Budget, untimed } from "../../lib/runtime/budget.ts";
 import type { Log } from "../../lib/runtime/log.ts";
 import type { Away } from "../../lib/store/faults/away.ts";
-import type { Principal } from "../accounts/principal.ts";
+import type { Principal } from "../accounts/model/principal.ts";
 import { refusalToKeep, type RelayDeps } from "../outbox/relay/relay.ts";
 import { Admission } from "./admission.ts";
 import { refusal } from "./append_events.ts";

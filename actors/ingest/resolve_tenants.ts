@@ -5,7 +5,7 @@ import type { Kv } from "../../lib/store/kv.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { refuseLookalike } from "../../lib/json/lookalike_ids.ts";
 import { readDeletion } from "../accounts/deletion/delete_tenant.ts";
-import type { Principal } from "../accounts/principal.ts";
+import type { Principal } from "../accounts/model/principal.ts";
 import type { TenantNames } from "../accounts/tenants/tenant_names.ts";
 import { tenantOf } from "../accounts/tenants/tenancy.ts";
 import type { Owners } from "../outbox/owner.ts";

@@ -1,6 +1,6 @@
 /** The principal as the sender of events, for the types that it registers by their first use. */
 import { type Ids, parseId, type PartnerId } from "../../lib/ids.ts";
-import { partnerOf, type Principal } from "../accounts/principal.ts";
+import { partnerOf, type Principal } from "../accounts/model/principal.ts";
 import { auditWrites } from "../audit/write.ts";
 import type { Owners } from "../outbox/owner.ts";
 import { FIRST_USE_ACTION, type Sender } from "../event_types/first_use.ts";

@@ -14,7 +14,7 @@ import type { Range } from "../../lib/store/events/blocks.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { type Scope, scopeName } from "../../lib/store/rows/tenants.ts";
 import { isFamily } from "../../lib/events/type_names.ts";
-import { reachesEvent, scopeOf } from "../accounts/reach.ts";
+import { reachesEvent, scopeOf } from "../accounts/model/reach.ts";
 import type { ListedEvent } from "../delivery/history/list_events.ts";
 import type { TimeWindow } from "../delivery/history/page.ts";
 import type { FailureIndexDeps } from "../delivery/attempts/failure_index.ts";

@@ -8,7 +8,7 @@ import { prefetchBodies } from "../../lib/store/events/payload/read_bodies.ts";
 import { type Kv, MAX_CHUNK_BYTES } from "../../lib/store/kv.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { byteSize } from "../../lib/text/text.ts";
-import { reachesEvent, scopeOf } from "../accounts/reach.ts";
+import { reachesEvent, scopeOf } from "../accounts/model/reach.ts";
 import type { ListedEvent } from "../delivery/history/list_events.ts";
 import { eventsWithId } from "./exact_ids.ts";
 import { inVersion, type Pinned, rankAt } from "../../lib/events/payload_versions.ts";

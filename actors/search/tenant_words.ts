@@ -6,8 +6,8 @@ import { skipDamaged } from "../../lib/store/damage/damaged_row.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
-import { readTenants } from "../accounts/lists.ts";
-import { holds } from "../accounts/reach.ts";
+import { readTenants } from "../accounts/tenants/lists.ts";
+import { holds } from "../accounts/model/reach.ts";
 
 /** Serves one request, which reads each tenant once. */
 export class TenantWords {

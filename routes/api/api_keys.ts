@@ -1,17 +1,17 @@
 /** API keys: the rows of `/v1/keys`. A key's secret is shown once, when the key is made. */
 import * as z from "zod";
-import { partnerInReach, tenantInReach } from "../../actors/accounts/in_reach.ts";
+import { partnerInReach, tenantInReach } from "../../actors/accounts/tenants/in_reach.ts";
 import { DEFAULT_OVERLAP_HOURS } from "../../actors/accounts/keys/key_rules.ts";
 import { MAX_OVERLAP_HOURS } from "../../lib/limits.ts";
 import { permissionsOfRole, ROLE_NAMES, roleOf } from "../../actors/accounts/keys/roles.ts";
-import { listAllKeys, listKeys } from "../../actors/accounts/lists.ts";
+import { listAllKeys, listKeys } from "../../actors/accounts/tenants/lists.ts";
 import { actorShown, showActor } from "../../actors/audit/actor.ts";
 import { invalidRequest } from "../../lib/errors.ts";
 import type { Id } from "../../lib/ids.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { keyLevel, type KeyRow, permission } from "../../lib/store/rows/control.ts";
 import type { Scope } from "../../lib/store/rows/tenants.ts";
-import { reachesKey, scopeOf } from "../../actors/accounts/reach.ts";
+import { reachesKey, scopeOf } from "../../actors/accounts/model/reach.ts";
 import {
   createKey,
   type KeyDeps,

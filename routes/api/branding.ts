@@ -7,7 +7,7 @@ import {
   brandingOf,
   setBranding,
 } from "../../actors/accounts/portal/branding.ts";
-import { scopeOf } from "../../actors/accounts/reach.ts";
+import { scopeOf } from "../../actors/accounts/model/reach.ts";
 import { tenantOf } from "../../actors/accounts/tenants/tenancy.ts";
 import { HEX } from "../../lib/colour.ts";
 import type { PartnerId } from "../../lib/ids.ts";

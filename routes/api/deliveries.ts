@@ -1,5 +1,5 @@
 /** The log of an endpoint's attempts, and what makes new ones: test, replay, redeliver. */
-import { type AuditedSelection, selectionChanges } from "../../actors/accounts/audit/fields.ts";
+import { type AuditedSelection, selectionChanges } from "../../actors/accounts/model/audit_fields.ts";
 import type { TypeDeps } from "../../actors/accounts/subscriptions/check_subscriptions.ts";
 import { auditWrites } from "../../actors/audit/write.ts";
 import { throttledUntil } from "../../actors/delivery/endpoints/throttle.ts";

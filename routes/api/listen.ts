@@ -1,6 +1,6 @@
 /** A tenant's events for who cannot be reached from here. `pylota listen` asks for them on a developer's machine. */
 import * as z from "zod";
-import { tenantInReach } from "../../actors/accounts/in_reach.ts";
+import { tenantInReach } from "../../actors/accounts/tenants/in_reach.ts";
 import type { TypeDeps } from "../../actors/accounts/subscriptions/check_subscriptions.ts";
 import { channelsText } from "../../lib/events/channels.ts";
 import { invalidRequest } from "../../lib/errors.ts";
@@ -8,7 +8,7 @@ import type { TenantId } from "../../lib/ids.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { MAX_URL_BYTES } from "../../lib/limits.ts";
 import { checkSubscriptions } from "../../actors/accounts/subscriptions/check_subscriptions.ts";
-import { isOfPortal } from "../../actors/accounts/portal/portal.ts";
+import { isOfPortal } from "../../actors/accounts/model/reach.ts";
 import { requestFormat } from "../../actors/accounts/endpoints/settings/request_format.ts";
 import type { Listener } from "../../actors/delivery/listeners/listeners.ts";
 import { type Route, route, type Uses } from "../server/table.ts";

@@ -5,7 +5,7 @@ import { MAX_HEADS } from "../../actors/delivery/stats/backlog.ts";
 import { ulidTime } from "../../lib/ids.ts";
 import { givenId } from "../../lib/json/id_schemas.ts";
 import { readRows } from "../../lib/store/events/event_store.ts";
-import { holds } from "../../actors/accounts/reach.ts";
+import { holds } from "../../actors/accounts/model/reach.ts";
 import { instantShown, iso } from "../server/schemas.ts";
 import { idOf, type Route, route, type Uses } from "../server/table.ts";
 import { audit, type AuditDeps } from "./deliveries.ts";

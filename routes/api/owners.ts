@@ -1,6 +1,6 @@
 /** Custom owners: an application appends its own events under its own keys. */
 import * as z from "zod";
-import { createsTenantOfPath, partnerOf, principalOf } from "../../actors/accounts/principal.ts";
+import { createsTenantOfPath, partnerOf, principalOf } from "../../actors/accounts/model/principal.ts";
 import { createNamedTenant, type TenantDeps } from "../../actors/ingest/resolve_tenants.ts";
 import { senderOf } from "../../actors/ingest/sender.ts";
 import { extrasIn, newEvent, ownerKey } from "../../actors/ingest/event_schema.ts";

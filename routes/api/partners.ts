@@ -3,7 +3,7 @@
  * reactivating it lets them go on.
  */
 import * as z from "zod";
-import { listPartners } from "../../actors/accounts/lists.ts";
+import { listPartners } from "../../actors/accounts/tenants/lists.ts";
 import type { PartnerRow } from "../../lib/store/rows/tenants.ts";
 import { createPartner, type TenancyDeps, updatePartner } from "../../actors/accounts/tenants/tenancy.ts";
 import { each, page, type PageDeps } from "../server/cursor.ts";

@@ -1,7 +1,7 @@
 /** The installation's payload versions, and how many endpoints are on each. */
 import * as z from "zod";
 import { setVersions, type VersionDeps } from "../../actors/accounts/payload_versions/versions.ts";
-import { scopeOf } from "../../actors/accounts/reach.ts";
+import { scopeOf } from "../../actors/accounts/model/reach.ts";
 import { MAX_PAYLOAD_VERSIONS, versionName } from "../../lib/events/payload_versions.ts";
 import { readVersions } from "../../lib/store/events/version_list.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";

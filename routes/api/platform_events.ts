@@ -1,6 +1,6 @@
 /** Platform events that an application tells of: what happens to a tenant's members and to its plan. */
 import * as z from "zod";
-import { createsTenantOfPath } from "../../actors/accounts/principal.ts";
+import { createsTenantOfPath } from "../../actors/accounts/model/principal.ts";
 import { createNamedTenant, type TenantDeps } from "../../actors/ingest/resolve_tenants.ts";
 import { invariant, notFound } from "../../lib/errors.ts";
 import { membersOf } from "../../lib/json/json.ts";

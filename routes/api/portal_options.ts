@@ -1,11 +1,11 @@
 /** Portal options: the features and destination kinds that an application's customers do not get. */
 import * as z from "zod";
-import { FEATURE_NAMES } from "../../actors/accounts/portal/features.ts";
+import { FEATURE_NAMES } from "../../actors/accounts/endpoints/portal_rules/features.ts";
 import {
   type PortalOptionsDeps,
   portalOptionsOf,
   setPortalOptions,
-} from "../../actors/accounts/portal/options.ts";
+} from "../../actors/accounts/endpoints/portal_rules/options.ts";
 import { DESTINATION_KINDS } from "../../lib/destinations/kinds.ts";
 import { type Route, route, type Uses } from "../server/table.ts";
 import { partnerOf, setterOf } from "./branding.ts";

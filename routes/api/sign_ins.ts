@@ -1,7 +1,7 @@
 /** Sign-ins: the people and platform keys that are signed in to the console. */
 import * as z from "zod";
 import { ROLE_NAMES, roleOf } from "../../actors/accounts/keys/roles.ts";
-import { isPerson } from "../../actors/accounts/sessions/people.ts";
+import { isPerson } from "../../actors/accounts/keys/people.ts";
 import { endSignIns, listSignIns, type SignIn } from "../../actors/accounts/sessions/sign_ins.ts";
 import type { PortalDeps } from "../../actors/accounts/portal/portal.ts";
 import type { OperatorId } from "../../lib/store/rows/console.ts";

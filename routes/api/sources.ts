@@ -1,9 +1,9 @@
 /** The routes that manage sources. All need a platform key. */
 import * as z from "zod";
-import { tenantInReach } from "../../actors/accounts/in_reach.ts";
+import { tenantInReach } from "../../actors/accounts/tenants/in_reach.ts";
 import { DEFAULT_OVERLAP_HOURS } from "../../actors/accounts/keys/key_rules.ts";
-import { principalOf } from "../../actors/accounts/principal.ts";
-import { holds } from "../../actors/accounts/reach.ts";
+import { principalOf } from "../../actors/accounts/model/principal.ts";
+import { holds } from "../../actors/accounts/model/reach.ts";
 import { newSource, sourcePatch } from "../../actors/accounts/sources/input.ts";
 import { listSources, readSource, sourcesOfTenant } from "../../actors/accounts/sources/read.ts";
 import {

@@ -1,8 +1,7 @@
 /** An endpoint's own code: set it, try it out, read its versions, take it away. */
 import * as z from "zod";
 import type { EndpointDeps } from "../../actors/accounts/endpoints/endpoints.ts";
-import { isOfPortal } from "../../actors/accounts/portal/portal.ts";
-import { readsAnswers, wider } from "../../actors/accounts/reach.ts";
+import { isOfPortal, readsAnswers, wider } from "../../actors/accounts/model/reach.ts";
 import {
   codeOfVersion,
   setTransformation,

@@ -5,7 +5,7 @@ import { findGroupedNumber, parseGroupedNumber } from "../../lib/search/digit_gr
 import { fold } from "../../lib/search/fold.ts";
 import type { Services } from "../server/services.ts";
 import { endpointsOf, nameFor, type Place, type Reach } from "./reach.ts";
-import { holds } from "../../actors/accounts/reach.ts";
+import { holds } from "../../actors/accounts/model/reach.ts";
 
 /**
  * All that is in a place and below it. The caller has checked that the key reaches the place.

@@ -1,6 +1,9 @@
 /** What the operator lets customers use. Pages hide the rest, and the API refuses it. Operators are offered everything. */
 import type { SettingName } from "../../actors/accounts/endpoints/settings/all.ts";
-import { featureOfSetting, type PortalFeature } from "../../actors/accounts/portal/features.ts";
+import {
+  featureOfSetting,
+  type PortalFeature,
+} from "../../actors/accounts/endpoints/portal_rules/features.ts";
 import type { KindName } from "../../lib/destinations/kinds.ts";
 import type { ConsoleContext, ConsoleRow, Visitor } from "./table.ts";
 

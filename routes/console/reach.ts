@@ -10,9 +10,9 @@ import {
   readHealth,
   summarize,
 } from "../../actors/accounts/endpoints/summaries.ts";
-import { partnerInReach, tenantInReach } from "../../actors/accounts/in_reach.ts";
-import { readTenants } from "../../actors/accounts/lists.ts";
-import { holds, scopeOf } from "../../actors/accounts/reach.ts";
+import { partnerInReach, tenantInReach } from "../../actors/accounts/tenants/in_reach.ts";
+import { readTenants } from "../../actors/accounts/tenants/lists.ts";
+import { holds, scopeOf } from "../../actors/accounts/model/reach.ts";
 import { notFound } from "../../lib/errors.ts";
 import type { EndpointId, PartnerId, TenantId } from "../../lib/ids.ts";
 import type { Kv } from "../../lib/store/kv.ts";

@@ -5,14 +5,14 @@
  * computed and compared in constant time. Failures are limited per client address.
  */
 import { hash } from "node:crypto";
-import { basePermission } from "../../actors/accounts/keys/permissions.ts";
+import { basePermission } from "../../actors/accounts/model/permissions.ts";
 import { ApiError } from "../../lib/errors.ts";
 import { keyMatches, parseKey } from "../../lib/api_key_text.ts";
 import { networkOf } from "../../lib/listen/client.ts";
 import type { KeyRow, Permission } from "../../lib/store/rows/control.ts";
-import { isListenToken, keyOfListenToken } from "../../actors/accounts/portal/listen_tokens.ts";
+import { isListenToken, keyOfListenToken } from "../../actors/accounts/sessions/listen_tokens.ts";
 import type { TokenDeps } from "../../actors/accounts/sessions/sessions.ts";
-import { holds } from "../../actors/accounts/reach.ts";
+import { holds } from "../../actors/accounts/model/reach.ts";
 import type { HeaderReader } from "../../lib/listen/plain_messages.ts";
 import type { Uses } from "./table.ts";
 

@@ -2,7 +2,7 @@
  * Requests that meet a deleted tenant. A request reads the tenant of its key, unless it brings events. Those go by
  * caches, and their commit checks the tenant; so only after a refusal is it asked what the caches have missed.
  */
-import { principalOf } from "../../actors/accounts/principal.ts";
+import { principalOf } from "../../actors/accounts/model/principal.ts";
 import { tenantOf } from "../../actors/accounts/tenants/tenancy.ts";
 import { mayBeOfDeletedTenant } from "../../actors/ingest/resolve_tenants.ts";
 import { ApiError } from "../../lib/errors.ts";

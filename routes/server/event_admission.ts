@@ -1,6 +1,6 @@
 /** Puts HTTP requests that bring events under admission control (`actors/ingest/admission.ts`). */
-import { principalOf } from "../../actors/accounts/principal.ts";
-import { holds } from "../../actors/accounts/reach.ts";
+import { principalOf } from "../../actors/accounts/model/principal.ts";
+import { holds } from "../../actors/accounts/model/reach.ts";
 import { Admission } from "../../actors/ingest/admission.ts";
 import type { RateLimiter } from "../../actors/ingest/rate_limiter.ts";
 import { MAX_BODY_BYTES } from "../../lib/limits.ts";

@@ -2,7 +2,7 @@
  * Answers a request whose key and permission are checked: parameters, scope, body, idempotency, handler,
  * answer. The whole order is in `table.ts`.
  */
-import { demandFeature } from "../../actors/accounts/portal/enforce.ts";
+import { demandFeature } from "../../actors/accounts/endpoints/portal_rules/enforce.ts";
 import type { Admission } from "../../actors/ingest/admission.ts";
 import { ApiError, type ApiErrorCode } from "../../lib/errors.ts";
 import { untimed } from "../../lib/runtime/budget.ts";

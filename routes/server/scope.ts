@@ -7,7 +7,7 @@ import {
   ownerInReach,
   partnerInReach,
   tenantInReach,
-} from "../../actors/accounts/in_reach.ts";
+} from "../../actors/accounts/tenants/in_reach.ts";
 import { ApiError } from "../../lib/errors.ts";
 import type { EndpointId, PartnerId, TenantId } from "../../lib/ids.ts";
 import type { Kv } from "../../lib/store/kv.ts";

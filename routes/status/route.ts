@@ -1,6 +1,6 @@
 /** `GET /v1/status`: the dashboard's incidents and backlog, in the dashboard's words. */
 import * as z from "zod";
-import { readTenantsOf } from "../../actors/accounts/lists.ts";
+import { readTenantsOf } from "../../actors/accounts/tenants/lists.ts";
 import type { IncidentDeps } from "../../actors/incidents/deps.ts";
 import {
   affectedEvents,

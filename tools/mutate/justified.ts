@@ -97,7 +97,7 @@ export const JUSTIFIED: readonly Justified[] = [
     reason: "a typed array ignores a write past its end",
   },
   {
-    file: "actors/accounts/reach.ts",
+    file: "actors/accounts/model/reach.ts",
     was: "const WIDTH: Record<KeyLevel, number> = { platform: 3, partner: 2, tenant: 1, identity: 0 };",
     is: "const WIDTH: Record<KeyLevel, number> = { platform: 4, partner: 2, tenant: 1, identity: 0 };",
     reason: "only the order of the widths is looked at",

@@ -44,7 +44,7 @@ export const TARGETS: readonly Target[] = [
     ],
   },
   { file: "lib/events/match.ts", tests: ["tests/lib/events/match_test.ts"] },
-  { file: "actors/accounts/reach.ts", tests: ["tests/actors/accounts/reach_test.ts"] },
+  { file: "actors/accounts/model/reach.ts", tests: ["tests/actors/accounts/reach_test.ts"] },
   {
     file: "lib/store/jobs/jobs.ts",
     tests: ["tests/lib/store/jobs_test.ts"],
@@ -66,5 +66,5 @@ export const TARGETS: readonly Target[] = [
     file: "actors/accounts/key_cache.ts",
     tests: ["tests/routes/api/requests/callers_test.ts", "tests/actors/accounts/last_known_keys_test.ts"],
   },
-  { file: "actors/accounts/in_reach.ts", tests: ["tests/routes/api/requests/scope_test.ts"] },
+  { file: "actors/accounts/tenants/in_reach.ts", tests: ["tests/routes/api/requests/scope_test.ts"] },
 ];

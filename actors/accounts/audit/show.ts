@@ -6,9 +6,8 @@ import type { AuditRow, KeyRow } from "../../../lib/store/rows/control.ts";
 import { type ActorShown, showActor } from "../../audit/actor.ts";
 import { withoutValues } from "../../audit/changes.ts";
 import { isCustomer } from "../../event_types/labels.ts";
-import { isOfPortal } from "../portal/portal.ts";
+import { holds, isOfPortal } from "../model/reach.ts";
 import { userOfSessionId } from "../portal/user.ts";
-import { holds } from "../reach.ts";
 import { aboutHiddenTypes, readDetails } from "./read.ts";
 
 export interface AuditView extends Omit<AuditRow, "actor" | "before"> {

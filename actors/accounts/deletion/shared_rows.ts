@@ -17,7 +17,7 @@ import { type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { mailKeys } from "../../../lib/store/rows/mail.ts";
 import { ownerKeys } from "../../../lib/store/rows/owners.ts";
 import { deletionKeys } from "../../../lib/store/rows/tenants.ts";
-import { personOfLookup } from "../sessions/people.ts";
+import { personOfLookup } from "../keys/people.ts";
 import { type PurgeDeps, remove } from "./progress.ts";
 import { removeRejections } from "./rejections.ts";
 import { endWaiting, endWakeups } from "./waiting_rows.ts";

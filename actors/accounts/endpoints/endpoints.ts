@@ -16,7 +16,7 @@ import type { Sealer } from "../../../lib/runtime/seal.ts";
 import { type AuditEntry, auditIdOf, auditWrites } from "../../audit/write.ts";
 import { pastUrlWrites } from "../../delivery/attempts/called_urls.ts";
 import { change } from "../../../lib/store/commit/change.ts";
-import { endpointChanges, hasChanged } from "../audit/endpoint_fields.ts";
+import { endpointChanges, hasChanged } from "./audit_fields.ts";
 import { type ChangeEventDeps, withChangeEvents } from "./change_events.ts";
 import type { Author } from "./chat/first_code.ts";
 import { tokenDeletions } from "../../delivery/endpoints/stored_tokens.ts";
@@ -29,7 +29,7 @@ import { alertDeletions, withAlertNotice } from "../../delivery/endpoints/alert_
 import { hasSecret, newSecret, overlapEnd, resealed } from "./credentials/signing_secret.ts";
 import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
 import type { TypeDeps } from "../subscriptions/check_subscriptions.ts";
-import { demandOfferedChanges, demandOfferedEndpoint } from "../portal/enforce.ts";
+import { demandOfferedChanges, demandOfferedEndpoint } from "./portal_rules/enforce.ts";
 import { policyOfScope } from "../tenants/scope_policy.ts";
 import type { EndpointPatch, NewEndpoint } from "./settings/all.ts";
 import { applySettings, checkSettings } from "./settings/apply.ts";

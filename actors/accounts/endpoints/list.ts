@@ -4,7 +4,7 @@ import type { Kv } from "../../../lib/store/kv.ts";
 import { type Listing, listRows, resolved } from "../../../lib/store/listing.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
-import { listEndpointIds } from "../lists.ts";
+import { listEndpointIds } from "../tenants/lists.ts";
 import { type SelectedEndpoint, withTenantAndHealth } from "./status_facts.ts";
 import { readEndpointRows } from "./summaries.ts";
 

@@ -7,7 +7,7 @@ import { type ChangeKind, changeKind, type RequestChange } from "../../../lib/st
 import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { urlHashOf } from "../../delivery/attempts/called_urls.ts";
 import { probeWrites } from "../../delivery/catch_up/probe.ts";
-import { spellingsIn } from "../audit/endpoint_fields.ts";
+import { spellingsIn } from "./audit_fields.ts";
 
 const MAX_CHANGES = 5;
 

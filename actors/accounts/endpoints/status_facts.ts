@@ -6,7 +6,7 @@ import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { mayCatchUp, type StatusFacts } from "../../delivery/endpoints/status.ts";
 import type { Backlog } from "../../delivery/stats/backlog.ts";
 import { eventsWaiting } from "../../delivery/transform/waiting_for_code.ts";
-import { readPartners, readTenantsOf } from "../lists.ts";
+import { readPartners, readTenantsOf } from "../tenants/lists.ts";
 
 export interface SelectedEndpoint {
   row: EndpointRow;

@@ -8,7 +8,7 @@ import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { ownerKeys } from "../../../lib/store/rows/owners.ts";
 import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import type { KeySpec } from "./api_keys.ts";
-import { holds, reachesTenant } from "../reach.ts";
+import { holds, reachesTenant } from "../model/reach.ts";
 import { tenantOf } from "../tenants/tenancy.ts";
 
 export const DEFAULT_OVERLAP_HOURS = 24;

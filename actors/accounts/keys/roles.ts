@@ -1,7 +1,7 @@
 /** The three roles. A role is a list of permissions: a person has one, and a key can be created from one. Pure. */
 import { invalidRequest } from "../../../lib/errors.ts";
 import type { KeyLevel, KeyRow, Permission } from "../../../lib/store/rows/control.ts";
-import { atLevel, BASE_PERMISSIONS, grants } from "./permissions.ts";
+import { atLevel, BASE_PERMISSIONS, grants } from "../model/permissions.ts";
 
 /** Weakest first. */
 export const ROLE_NAMES = ["viewer", "support", "admin"] as const;

@@ -2,15 +2,14 @@
  * Branding: how the portal looks to an application's customers. The platform has one, and each partner may have its
  * own. A partner without one has the platform's.
  */
-import type { PartnerId } from "../../../lib/ids.ts";
+import type { Ids, PartnerId } from "../../../lib/ids.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { type BrandingRow, consoleKeys } from "../../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import type { Committer } from "../../../lib/store/commit/committer.ts";
-import type { Ids } from "../../../lib/ids.ts";
+import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { auditWrites } from "../../audit/write.ts";
-import { brandingChanges } from "../audit/fields.ts";
+import { brandingChanges } from "../model/audit_fields.ts";
 import { hasWildcard } from "./embed_origins.ts";
 import {
   requireVersion,
@@ -33,12 +32,9 @@ export async function brandingOf(kv: Kv, partner: PartnerId | null): Promise<Bra
   return platform.value === null ? null : { row: platform.value, whose: "platform" };
 }
 
-export interface BrandingDeps {
-  kv: Kv;
-  committer: Committer;
+export interface BrandingDeps extends CommitDeps {
   ids: Ids;
   schema?: StoreFormat;
-  now(): number;
 }
 
 /** @param given null takes it away */

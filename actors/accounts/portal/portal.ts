@@ -7,7 +7,6 @@
 import { Buffer } from "node:buffer";
 import { createHmac } from "node:crypto";
 import { ApiError } from "../../../lib/errors.ts";
-import { parseId } from "../../../lib/ids.ts";
 import { PORTAL_REMEMBERED_MS } from "../../../lib/store/ends.ts";
 import { setRow, type Write } from "../../../lib/store/kv.ts";
 import {
@@ -23,9 +22,9 @@ import type { By } from "../../audit/actor.ts";
 import { changesOf } from "../../audit/changes.ts";
 import { auditWrites } from "../../audit/write.ts";
 import type { KeyDeps } from "../keys/api_keys.ts";
-import { holds } from "../reach.ts";
+import { holds } from "../model/reach.ts";
 import type { Random } from "../../../lib/runtime/ports.ts";
-import { keyOfLookup, lookupOfKey, type PeopleDeps } from "../sessions/people.ts";
+import { keyOfLookup, lookupOfKey, type PeopleDeps } from "../keys/people.ts";
 import { isGranted } from "./grants.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { portalActor, type PortalUser } from "./user.ts";
@@ -222,9 +221,6 @@ export function portalKey(session: SessionRow & { portal: NonNullable<SessionRow
     created_at: session.created_at,
   };
 }
-
-/** Whether a key stands for somebody who came by a portal link. */
-export const isOfPortal = (key: Pick<KeyRow, "id">): boolean => parseId("portalLink", key.id) !== null;
 
 function auditOf(
   d: PortalDeps,

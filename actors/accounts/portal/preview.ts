@@ -6,9 +6,9 @@ import type { SessionRow } from "../../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { notFound } from "../../../lib/errors.ts";
 import { tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { tenantInReach } from "../in_reach.ts";
-import { readTenants } from "../lists.ts";
-import { holds } from "../reach.ts";
+import { tenantInReach } from "../tenants/in_reach.ts";
+import { readTenants } from "../tenants/lists.ts";
+import { holds } from "../model/reach.ts";
 import { grantedBy } from "./portal.ts";
 
 /** What a link to manage would open. @throws ApiError 404 unless the operator could create that link */

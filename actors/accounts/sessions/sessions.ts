@@ -7,8 +7,8 @@ import { consoleKeys, type SessionRow } from "../../../lib/store/rows/console.ts
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { isGranted } from "../portal/grants.ts";
 import { grantedBy, isGood, type PortalDeps, portalKey, strongestMode, tokenHash } from "../portal/portal.ts";
-import { holds } from "../reach.ts";
-import { isPerson, keyOfLookup, type PeopleDeps } from "./people.ts";
+import { holds } from "../model/reach.ts";
+import { isPerson, keyOfLookup, type PeopleDeps } from "../keys/people.ts";
 
 /** A working day. */
 export const SESSION_MS = 12 * HOUR_MS;

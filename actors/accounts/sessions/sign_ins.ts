@@ -16,10 +16,10 @@ import {
 } from "../../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { auditWrites } from "../../audit/write.ts";
-import { signInChanges } from "../audit/fields.ts";
+import { signInChanges } from "../model/audit_fields.ts";
 import { refuseStronger } from "../keys/key_rules.ts";
 import { isGood, newToken, type PortalDeps, tokenHash } from "../portal/portal.ts";
-import { keyOfLookup, matchesOf, personId, personKey } from "./people.ts";
+import { keyOfLookup, matchesOf, personId, personKey } from "../keys/people.ts";
 import { closeSession, readSession, SESSION_MS } from "./sessions.ts";
 
 /** A further sign-in ends the oldest session. So the row fits one value, and one commit can end all. */

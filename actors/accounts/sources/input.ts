@@ -12,7 +12,7 @@ import {
   signatureHeadersOf,
 } from "../../../lib/sources/providers.ts";
 import type { SourceRow } from "../../../lib/store/rows/sources.ts";
-import { checkTimestampTold, legacyFields } from "../endpoints/credentials/legacy_signature.ts";
+import { checkTimestampTold, legacyFields } from "../model/legacy_signature.ts";
 
 const { header, value, signs, algorithm, timestamp_header } = legacyFields;
 const TOKEN_VALUE = /^[ -z|~]*\{secret\}$/;

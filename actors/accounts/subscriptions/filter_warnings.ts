@@ -23,7 +23,7 @@ import type { Receiver } from "../../delivery/matching/matcher.ts";
 import { typeSeen } from "../../event_types/seen_types.ts";
 import type { TypeDeps } from "./check_subscriptions.ts";
 import { isShownTo, type Viewer } from "../../event_types/labels.ts";
-import { holds } from "../reach.ts";
+import { holds } from "../model/reach.ts";
 import { filterInputOf } from "../../../lib/events/raw_json.ts";
 import { inVersion, rankAt } from "../../../lib/events/payload_versions.ts";
 import { payloadBytes } from "../../../lib/store/events/payload/extras.ts";

@@ -5,9 +5,9 @@ import { getValues, type Kv } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { readTenants } from "../lists.ts";
-import { principalOf } from "../principal.ts";
-import { reachesTenant, scopeOf } from "../reach.ts";
+import { readTenants } from "./lists.ts";
+import { principalOf } from "../model/principal.ts";
+import { reachesTenant, scopeOf } from "../model/reach.ts";
 import { scanTenants } from "./scan.ts";
 import type { TenantNames } from "./tenant_names.ts";
 

@@ -1,7 +1,7 @@
 /**
  * Accounts: partners, tenants, and what belongs to them: endpoints, API keys, portal links. In come changes
  * that the API, the console or `pylota-webhooks` asks for. Out go commits that hold the changed rows and their audit
- * rows. `reach.ts` says which key reaches what.
+ * rows. `../model/reach.ts` says which key reaches what.
  *
  * This file has the partners and tenants. A tenant made with a partner's key has its `partner_id` for
  * ever, because a replay selects by it. Suspending a partner holds the deliveries to its own endpoints and
@@ -27,8 +27,8 @@ import {
   platformEventWrites,
 } from "../../outbox/platform/platform_event.ts";
 import { builtInUseWrites, takenNames } from "../../event_types/built_in_names.ts";
-import { partnerChanges, tenantChanges } from "../audit/fields.ts";
-import { refuseTwin } from "../imports/twins.ts";
+import { partnerChanges, tenantChanges } from "../model/audit_fields.ts";
+import { refuseTwin } from "./imports/twins.ts";
 import { claimNames, namesakesOf, releaseExternalId, taken } from "./claim_names.ts";
 import { changedFields, DEFAULT_POLICY, newPolicy, patchedPolicy, type PolicyPatch } from "./policy.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";

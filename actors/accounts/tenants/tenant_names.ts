@@ -13,8 +13,8 @@ import { type Scope, tenantKeys, type TenantRow } from "../../../lib/store/rows/
 import { ulidOfSvixId } from "../../../lib/svix/ids.ts";
 import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import type { Owners } from "../../outbox/owner.ts";
-import { importViewOf } from "../imports/import_view.ts";
-import { partnerOf, type Principal } from "../principal.ts";
+import { importViewOf } from "./imports/import_view.ts";
+import { partnerOf, type Principal } from "../model/principal.ts";
 import { createTenant, type NewTenant, slugOf, type TenancyDeps, tenantOf } from "./tenancy.ts";
 
 type TenantSettings = Pick<

@@ -5,7 +5,7 @@ import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { EndpointRow, HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { type ChangeKind, changeKind } from "../../../lib/store/rows/request_changes.ts";
 import { actorViewer } from "../../accounts/audit/show.ts";
-import { holds } from "../../accounts/reach.ts";
+import { holds } from "../../accounts/model/reach.ts";
 import { showActor } from "../../audit/actor.ts";
 import { actorText } from "../../audit/actor_text.ts";
 import { isShownTo } from "../../event_types/labels.ts";

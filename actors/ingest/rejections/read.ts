@@ -6,7 +6,7 @@ import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { type Rejection, REJECTION_KEYS, REJECTIONS_KEPT_MS } from "../../../lib/store/rows/rejections.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
 import { readAudited } from "../../accounts/audit/read.ts";
-import { holds, reachesKey } from "../../accounts/reach.ts";
+import { holds, reachesKey } from "../../accounts/model/reach.ts";
 import { errorOf } from "./eviction.ts";
 import type { RejectionRecorder } from "./recorder.ts";
 import { DUPLICATE } from "./describe.ts";

@@ -20,7 +20,7 @@ import {
   REJECTIONS_KEPT_MS,
 } from "../../../lib/store/rows/rejections.ts";
 import { scopeName, scopeNamed } from "../../../lib/store/rows/tenants.ts";
-import { partnerOf, type Principal } from "../../accounts/principal.ts";
+import { partnerOf, type Principal } from "../../accounts/model/principal.ts";
 import { refusal } from "../append_events.ts";
 import { findTenant, type TenantDeps } from "../resolve_tenants.ts";
 import { RejectionBuffer } from "./buffer.ts";

@@ -20,7 +20,7 @@ import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { preferenceChanges } from "../../accounts/audit/fields.ts";
+import { preferenceChanges } from "../../accounts/model/audit_fields.ts";
 import { auditWrites } from "../../audit/write.ts";
 import { type DeskDeps, updateNotifications } from "./desk.ts";
 import { isMailNews, newsOf } from "./news.ts";

@@ -1,7 +1,7 @@
 /** `pylota-webhooks keys create`: makes the first key of a store without a running service; more keys over the API. */
 import { resolve } from "node:path";
 import { createKey } from "../../../actors/accounts/keys/api_keys.ts";
-import { atLevel } from "../../../actors/accounts/keys/permissions.ts";
+import { atLevel } from "../../../actors/accounts/model/permissions.ts";
 import { type Role, ROLE_NAMES, roleOf, ROLES } from "../../../actors/accounts/keys/roles.ts";
 import { showActor } from "../../../actors/audit/actor.ts";
 import { keyModeOf, mintKey } from "../../../lib/api_key_text.ts";

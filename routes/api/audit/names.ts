@@ -3,7 +3,7 @@
  * endpoints keep theirs; a deleted tenant's are erased with it. Nothing outside the visitor's reach is named.
  */
 import { readAudited } from "../../../actors/accounts/audit/read.ts";
-import { holds, reachesEndpoint, reachesKey, reachesTenant } from "../../../actors/accounts/reach.ts";
+import { holds, reachesEndpoint, reachesKey, reachesTenant } from "../../../actors/accounts/model/reach.ts";
 import type { ActorShown } from "../../../actors/audit/actor.ts";
 import { actorText } from "../../../actors/audit/actor_text.ts";
 import { maskText, maskUrl } from "../../../actors/audit/mask.ts";

@@ -17,8 +17,8 @@ import type { NewEndpoint } from "../../../actors/accounts/endpoints/settings/al
 import { firstCodeOf } from "../../../actors/accounts/endpoints/settings/url.ts";
 import { setTransformation } from "../../../actors/accounts/endpoints/transformations.ts";
 import { DEFAULT_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.ts";
-import { liveEndpointsOf } from "../../../actors/accounts/lists.ts";
-import { scopeOf } from "../../../actors/accounts/reach.ts";
+import { liveEndpointsOf } from "../../../actors/accounts/tenants/lists.ts";
+import { scopeOf } from "../../../actors/accounts/model/reach.ts";
 import { type FieldError, invalidRequest } from "../../../lib/errors.ts";
 import { DryRunCommitter } from "../../../lib/store/commit/dry_run.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";

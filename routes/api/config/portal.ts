@@ -1,8 +1,11 @@
 /** The sections `branding` and `portal_options`. What a partner inherits from the platform is not its configuration. */
 import type * as z from "zod";
-import { brandingChanges, portalOptionChanges } from "../../../actors/accounts/audit/fields.ts";
+import { brandingChanges, portalOptionChanges } from "../../../actors/accounts/model/audit_fields.ts";
 import { brandingOf, setBranding } from "../../../actors/accounts/portal/branding.ts";
-import { portalOptionsOf, setPortalOptions } from "../../../actors/accounts/portal/options.ts";
+import {
+  portalOptionsOf,
+  setPortalOptions,
+} from "../../../actors/accounts/endpoints/portal_rules/options.ts";
 import type { PartnerId } from "../../../lib/ids.ts";
 import { DryRunCommitter } from "../../../lib/store/commit/dry_run.ts";
 import type { Kv } from "../../../lib/store/kv.ts";

@@ -1,6 +1,6 @@
 /** The service's side of `config export`, `config diff` and `config apply`. A diff is a dry run of an apply. */
 import type * as z from "zod";
-import { holds, scopeOf } from "../../../actors/accounts/reach.ts";
+import { holds, scopeOf } from "../../../actors/accounts/model/reach.ts";
 import { ApiError, type FieldError } from "../../../lib/errors.ts";
 import type { PartnerId } from "../../../lib/ids.ts";
 import { elementsOf, type JsonText, membersOf } from "../../../lib/json/json.ts";

@@ -2,7 +2,7 @@
  * The event types of a declared endpoint. The API lets such an endpoint name types that tenants register later. In a
  * file an unknown name is more likely a typo, so it needs `allow_unknown_types`, which an export adds where it applies.
  */
-import { scopeOf } from "../../../actors/accounts/reach.ts";
+import { scopeOf } from "../../../actors/accounts/model/reach.ts";
 import { type TypeDeps, unmatched } from "../../../actors/accounts/subscriptions/check_subscriptions.ts";
 import { nearestPattern } from "../../../actors/accounts/subscriptions/nearest_pattern.ts";
 import { unknownType } from "../../../actors/event_types/catalogue.ts";

@@ -1,5 +1,5 @@
 /** Chat services in the endpoint routes: who sees a URL, and warnings about one. */
-import { holds } from "../../../actors/accounts/reach.ts";
+import { holds } from "../../../actors/accounts/model/reach.ts";
 import { READY, READY_NAMES } from "../../../actors/delivery/transform/ready.ts";
 import type { FieldError } from "../../../lib/errors.ts";
 import { CHAT_SERVICES, serviceOf } from "../../../lib/destinations/chat/services.ts";

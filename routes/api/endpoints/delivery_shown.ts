@@ -15,7 +15,7 @@ import {
 } from "../../../lib/store/rows/attempts.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { scheduledAttemptOf } from "../../../actors/delivery/attempts/early_retries.ts";
-import { reachesEvent, readsAnswers } from "../../../actors/accounts/reach.ts";
+import { reachesEvent, readsAnswers } from "../../../actors/accounts/model/reach.ts";
 import { requestFormat } from "../../../actors/accounts/endpoints/settings/request_format.ts";
 import { type GivenIds, givenIds } from "../../../lib/store/events/event_ids.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";

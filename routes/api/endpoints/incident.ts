@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { live } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { readEndpoints } from "../../../actors/accounts/endpoints/summaries.ts";
-import { readsAnswers } from "../../../actors/accounts/reach.ts";
+import { readsAnswers } from "../../../actors/accounts/model/reach.ts";
 import { type EndpointReason, endpointStatus } from "../../../actors/delivery/endpoints/status.ts";
 import { firstCodeError } from "../../../actors/delivery/transform/waiting_for_code.ts";
 import { changeShown, showChange } from "../../../actors/incidents/changes/show.ts";

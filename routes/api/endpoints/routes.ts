@@ -1,7 +1,7 @@
 /** Endpoints: the rows of `/v1/webhooks` and `/v1/tenants/{tenant_id}/webhooks`. */
 import * as z from "zod";
 import { checkSettings } from "../../../actors/accounts/endpoints/settings/apply.ts";
-import { createsTenantOfPath, principalOf } from "../../../actors/accounts/principal.ts";
+import { createsTenantOfPath, principalOf } from "../../../actors/accounts/model/principal.ts";
 import { notFound } from "../../../lib/errors.ts";
 import { tenantRef } from "../../../lib/json/id_schemas.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
@@ -9,7 +9,7 @@ import type { Scope } from "../../../lib/store/rows/tenants.ts";
 import { DEFAULT_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.ts";
 import { MAX_OVERLAP_HOURS } from "../../../lib/limits.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
-import { scopeOf } from "../../../actors/accounts/reach.ts";
+import { scopeOf } from "../../../actors/accounts/model/reach.ts";
 import {
   createEndpoint,
   deleteEndpoint,

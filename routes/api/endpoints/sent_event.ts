@@ -1,5 +1,5 @@
 /** What an attempt sent of its event's extras. An exchange does not keep them, so that they are erased with the payload. */
-import { holds, reachesEvent } from "../../../actors/accounts/reach.ts";
+import { holds, reachesEvent } from "../../../actors/accounts/model/reach.ts";
 import { eventFor, eventHeadersFor } from "../../../actors/delivery/model/event_request.ts";
 import { rankAt, versionSent } from "../../../lib/events/payload_versions.ts";
 import { normalHeaders, spellingsOf } from "../../../lib/http/endpoint_headers.ts";

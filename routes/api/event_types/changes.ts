@@ -1,5 +1,5 @@
 /** Registers, changes and deletes an event type for a key, each with its audit entry. */
-import { typeChanges } from "../../../actors/accounts/audit/fields.ts";
+import { typeChanges } from "../../../actors/accounts/model/audit_fields.ts";
 import { auditWrites } from "../../../actors/audit/write.ts";
 import type { TypeDefinition } from "../../../actors/event_types/custom_types.ts";
 import type { PutOptions, Registered, TypeAudit } from "../../../actors/event_types/registry.ts";

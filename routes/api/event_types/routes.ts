@@ -4,7 +4,7 @@
  */
 import { Buffer } from "node:buffer";
 import type * as z from "zod";
-import { scopeOf } from "../../../actors/accounts/reach.ts";
+import { scopeOf } from "../../../actors/accounts/model/reach.ts";
 import { type SeenType, sourcesOf, typeSeen, typesOf } from "../../../actors/event_types/seen_types.ts";
 import { MAX_TYPE_PAGE_BYTES } from "../../../actors/event_types/documented.ts";
 import { isShownTo } from "../../../actors/event_types/labels.ts";

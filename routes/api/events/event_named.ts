@@ -7,7 +7,7 @@ import type { StoredRow } from "../../../lib/store/events/event_row.ts";
 import { loadEvent, readRows, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import { reachesEvent, scopeOf } from "../../../actors/accounts/reach.ts";
+import { reachesEvent, scopeOf } from "../../../actors/accounts/model/reach.ts";
 import * as z from "zod";
 import { instantShown, iso } from "../../server/schemas.ts";
 import { idOf } from "../../server/table.ts";

@@ -4,7 +4,7 @@ import { invalidRequest, notFound } from "../../../lib/errors.ts";
 import { type EventKey, type TenantId, ulidFloor } from "../../../lib/ids.ts";
 import { givenId, tenantRef } from "../../../lib/json/id_schemas.ts";
 import { isOptIn, takes, takesChannels } from "../../../lib/events/match.ts";
-import { reachesEvent } from "../../../actors/accounts/reach.ts";
+import { reachesEvent } from "../../../actors/accounts/model/reach.ts";
 import { givenIdsOf, newestNamed } from "../../../lib/store/events/event_ids.ts";
 import { type IndexEntry, newestOf } from "../../../lib/store/events/event_index.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";

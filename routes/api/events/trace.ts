@@ -9,7 +9,7 @@ import type { EventKey } from "../../../lib/ids.ts";
 import { givenId } from "../../../lib/json/id_schemas.ts";
 import { attemptError } from "../../../lib/store/rows/attempts.ts";
 import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
-import { holds, reachesEndpoint } from "../../../actors/accounts/reach.ts";
+import { holds, reachesEndpoint } from "../../../actors/accounts/model/reach.ts";
 import type { GivenIds } from "../../../lib/store/events/event_ids.ts";
 import { DELIVERY_REASONS } from "../../../actors/delivery/history/status.ts";
 import { DELIVERY_STATUSES } from "../../../lib/events/statuses.ts";

@@ -1,6 +1,6 @@
 /** What the exports read, and their CSV columns. Rows come from the lists' own handlers, so reach and filters are theirs. */
-import { scanEndpointsWithFailures } from "../../../actors/accounts/lists.ts";
-import { reachesEvent } from "../../../actors/accounts/reach.ts";
+import { scanEndpointsWithFailures } from "../../../actors/accounts/tenants/lists.ts";
+import { reachesEvent } from "../../../actors/accounts/model/reach.ts";
 import { actorText } from "../../../actors/audit/actor_text.ts";
 import { fallbackUrls } from "../../../actors/delivery/attempts/called_urls.ts";
 import { maskQuery } from "../../../lib/http/auth/token_url.ts";

@@ -1,7 +1,7 @@
 /** `GET /v1/events`: the events that a key reaches, by filters and by a search text. */
-import { partnerInReach, tenantInReach } from "../../../actors/accounts/in_reach.ts";
-import { principalOf } from "../../../actors/accounts/principal.ts";
-import { scopeOf } from "../../../actors/accounts/reach.ts";
+import { partnerInReach, tenantInReach } from "../../../actors/accounts/tenants/in_reach.ts";
+import { principalOf } from "../../../actors/accounts/model/principal.ts";
+import { scopeOf } from "../../../actors/accounts/model/reach.ts";
 import { tenantRef } from "../../../lib/json/id_schemas.ts";
 import { tenantNotFound } from "../../../lib/json/lookalike_ids.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";

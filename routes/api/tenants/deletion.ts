@@ -1,7 +1,7 @@
 /** Deleting a tenant, and seeing how far the removal of its data is. */
 import * as z from "zod";
 import { readDeletion } from "../../../actors/accounts/deletion/delete_tenant.ts";
-import { scopeOf } from "../../../actors/accounts/reach.ts";
+import { scopeOf } from "../../../actors/accounts/model/reach.ts";
 import { notFound } from "../../../lib/errors.ts";
 import { tenantRef } from "../../../lib/json/id_schemas.ts";
 import type { DeletionRow } from "../../../lib/store/rows/tenants.ts";

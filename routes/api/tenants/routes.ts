@@ -1,8 +1,8 @@
 /** Tenants: the rows of `/v1/tenants`. */
 import * as z from "zod";
-import { partnerInReach } from "../../../actors/accounts/in_reach.ts";
-import { listTenants } from "../../../actors/accounts/lists.ts";
-import { principalOf } from "../../../actors/accounts/principal.ts";
+import { partnerInReach } from "../../../actors/accounts/tenants/in_reach.ts";
+import { listTenants } from "../../../actors/accounts/tenants/lists.ts";
+import { principalOf } from "../../../actors/accounts/model/principal.ts";
 import { idText, ruleError, tenantRef } from "../../../lib/json/id_schemas.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { MAX_TENANT_NAME_CHARS, type TenantRow } from "../../../lib/store/rows/tenants.ts";
@@ -14,7 +14,7 @@ import {
   type TenantId,
 } from "../../../lib/ids.ts";
 import { metadataInput } from "../../../lib/metadata.ts";
-import { scopeOf } from "../../../actors/accounts/reach.ts";
+import { scopeOf } from "../../../actors/accounts/model/reach.ts";
 import type { Usage } from "../../../actors/outbox/storage/storage.ts";
 import { createTenant, type TenancyDeps, updateTenant } from "../../../actors/accounts/tenants/tenancy.ts";
 import { claimedOrganization } from "../../../lib/svix/tokens.ts";

@@ -1,6 +1,6 @@
 /** `GET /v1/usage`: events and deliveries by tenant and UTC day. */
 import * as z from "zod";
-import { readTenants } from "../../../actors/accounts/lists.ts";
+import { readTenants } from "../../../actors/accounts/tenants/lists.ts";
 import { dayOf } from "../../../actors/delivery/stats/charts/slots.ts";
 import { type Coverage, listUsage, readCoverage } from "../../../actors/delivery/stats/usage/read.ts";
 import { type FieldError, invalidRequest } from "../../../lib/errors.ts";

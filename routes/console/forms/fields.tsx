@@ -1,5 +1,5 @@
 /** Fields that keep what was typed: a line of text, and the choice of a tenant or partner. */
-import { holds } from "../../../actors/accounts/reach.ts";
+import { holds } from "../../../actors/accounts/model/reach.ts";
 import type { List, TenantShown } from "../shapes.ts";
 import type { ConsoleContext, Html } from "../table.ts";
 import { described, Field } from "../ui/kit.ts";

@@ -1,6 +1,6 @@
 /** The console's frame: the sidebar with the account, and the top bar with the environment, the scope and the search. */
 import { ROLE_LABELS, roleOf } from "../../../actors/accounts/keys/roles.ts";
-import { isPerson } from "../../../actors/accounts/sessions/people.ts";
+import { isPerson } from "../../../actors/accounts/keys/people.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { CSRF_FIELD } from "../csrf.ts";
 import type { Html } from "../table.ts";
@@ -9,7 +9,7 @@ import { Brand, Document } from "./document.tsx";
 import { type FrameProps, Main } from "./main.tsx";
 import { navigation, reachesTenants } from "./nav.ts";
 import { homeOf } from "../reach.ts";
-import { holds } from "../../../actors/accounts/reach.ts";
+import { holds } from "../../../actors/accounts/model/reach.ts";
 
 export const ConsoleFrame = (p: FrameProps): Html => (
   <Document title={p.title} look={null}>

@@ -1,5 +1,5 @@
 /** The entries of the navigation. A page says with `nav` which of them is current. */
-import { holds } from "../../../actors/accounts/reach.ts";
+import { holds } from "../../../actors/accounts/model/reach.ts";
 import type { Permission } from "../../../lib/store/rows/control.ts";
 import type { Place } from "../reach.ts";
 import type { Visitor } from "../table.ts";

@@ -3,7 +3,7 @@
  * and the syntax of filters and transformations from the operator's guides.
  */
 import { raw } from "hono/html";
-import { holds } from "../../../actors/accounts/reach.ts";
+import { holds } from "../../../actors/accounts/model/reach.ts";
 import { loadOnce } from "../../../lib/runtime/loading.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
 import { type Guides, guideSections, readGuides } from "../../docs/guides.ts";

@@ -1,7 +1,7 @@
 /** "Verify signatures": a receiver's code for a real event type, and the command that forwards events to localhost. */
 import { requestFormatOf } from "../../../actors/accounts/endpoints/settings/request_format.ts";
-import { createListenToken } from "../../../actors/accounts/portal/listen_tokens.ts";
-import { holds } from "../../../actors/accounts/reach.ts";
+import { createListenToken } from "../../../actors/accounts/sessions/listen_tokens.ts";
+import { holds } from "../../../actors/accounts/model/reach.ts";
 import { listenCommand } from "../../../clients/command.ts";
 import { fieldOf, FRAMEWORKS, type ReceiverFill, secretNameOf } from "../../../clients/receiver_code.ts";
 import { takes } from "../../../lib/events/match.ts";

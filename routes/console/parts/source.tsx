@@ -1,5 +1,5 @@
 /** What other pages show of a source. */
-import { holds } from "../../../actors/accounts/reach.ts";
+import { holds } from "../../../actors/accounts/model/reach.ts";
 import type { Html, Visitor } from "../table.ts";
 
 export const seesSources = ({ key, portal }: Visitor): boolean =>

@@ -1,6 +1,6 @@
 /** Finds a browser's sessions, and who it is in each. Every request reads its session, so an ended one counts at once. */
 import { Buffer } from "node:buffer";
-import { portalOptionsOfTenant } from "../../../actors/accounts/portal/options.ts";
+import { portalOptionsOfTenant } from "../../../actors/accounts/endpoints/portal_rules/options.ts";
 import { newSecretsOf } from "../../../actors/accounts/sessions/new_secrets.ts";
 import { keyOfSession, readSession } from "../../../actors/accounts/sessions/sessions.ts";
 import { PORTAL_REMEMBERED_MS } from "../../../lib/store/ends.ts";

@@ -3,7 +3,7 @@
  * one event writes its key in the event's commit (`KeyedEvent`). Any other takes a lease first (`begin`).
  * The rows are those of `actors/idempotency/`.
  */
-import { tenantInReach } from "../../../actors/accounts/in_reach.ts";
+import { tenantInReach } from "../../../actors/accounts/tenants/in_reach.ts";
 import { ApiError } from "../../../lib/errors.ts";
 import { type GivenId, idOfKey } from "../../../lib/ids.ts";
 import { decodePointer, encodePointer } from "../../../lib/store/events/event_pointer.ts";

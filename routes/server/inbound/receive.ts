@@ -28,7 +28,7 @@ import {
 import { type HeaderOf, isSameSecret, type ProviderKeys } from "../../../lib/sources/provider_keys.ts";
 import { providerOf } from "../../../lib/sources/providers.ts";
 import type { SourceRow } from "../../../lib/store/rows/sources.ts";
-import type { Principal } from "../../../actors/accounts/principal.ts";
+import type { Principal } from "../../../actors/accounts/model/principal.ts";
 import { readWhole } from "../body.ts";
 import { HASHED_BYTES_PER_MS } from "../pipeline.ts";
 import type { Services } from "../services.ts";

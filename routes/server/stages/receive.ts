@@ -1,5 +1,5 @@
 /** Checks and reads a request whose key and permission are checked: parameters, scope and body. */
-import { principalOf } from "../../../actors/accounts/principal.ts";
+import { principalOf } from "../../../actors/accounts/model/principal.ts";
 import type { Admission } from "../../../actors/ingest/admission.ts";
 import { type Id, parseId, type TenantId } from "../../../lib/ids.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";

@@ -1,5 +1,5 @@
 /** Passes the rejected events of an authenticated request to the recorder, whichever stage rejected them. */
-import { principalOf } from "../../../actors/accounts/principal.ts";
+import { principalOf } from "../../../actors/accounts/model/principal.ts";
 import {
   describeRejection,
   firstFieldError,

@@ -1,7 +1,7 @@
 /** Creates the tenant of a Svix application. Messages and portal calls may do so, too. */
-import { importViewOf } from "../../../actors/accounts/imports/import_view.ts";
-import { tenantInReach } from "../../../actors/accounts/in_reach.ts";
-import { principalOf } from "../../../actors/accounts/principal.ts";
+import { importViewOf } from "../../../actors/accounts/tenants/imports/import_view.ts";
+import { tenantInReach } from "../../../actors/accounts/tenants/in_reach.ts";
+import { principalOf } from "../../../actors/accounts/model/principal.ts";
 import { createTenant, type TenancyDeps } from "../../../actors/accounts/tenants/tenancy.ts";
 import { SVIX_POLICY } from "../../../actors/accounts/tenants/policy.ts";
 import type { Admission } from "../../../actors/ingest/admission.ts";

@@ -1,9 +1,9 @@
 /** The list of applications: the tenants that a key reaches. */
-import { namespaceOf } from "../../../actors/accounts/imports/environments.ts";
-import { importViewOf } from "../../../actors/accounts/imports/import_view.ts";
-import { liveEndpointsOf } from "../../../actors/accounts/lists.ts";
-import { principalOf } from "../../../actors/accounts/principal.ts";
-import { scopeOf } from "../../../actors/accounts/reach.ts";
+import { namespaceOf } from "../../../actors/accounts/tenants/imports/environments.ts";
+import { importViewOf } from "../../../actors/accounts/tenants/imports/import_view.ts";
+import { liveEndpointsOf } from "../../../actors/accounts/tenants/lists.ts";
+import { principalOf } from "../../../actors/accounts/model/principal.ts";
+import { scopeOf } from "../../../actors/accounts/model/reach.ts";
 import { scanTenants } from "../../../actors/accounts/tenants/scan.ts";
 import { parseId, type TenantId } from "../../../lib/ids.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";

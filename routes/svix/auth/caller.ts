@@ -1,5 +1,5 @@
 /** Authenticates a caller of `/api/v1`: by an API key, an application token or an HS256 token. */
-import { isAppToken, keyOfAppToken } from "../../../actors/accounts/portal/app_tokens.ts";
+import { isAppToken, keyOfAppToken } from "../../../actors/accounts/sessions/app_tokens.ts";
 import type { RateLimiter } from "../../../actors/ingest/rate_limiter.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { authenticate, bearerOf, slowGuesses, unknownCaller } from "../../server/auth.ts";

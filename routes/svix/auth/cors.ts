@@ -2,7 +2,7 @@
  * CORS for application tokens, which browsers hold. A response to an API key has no CORS header, so a page cannot use
  * one. A preflight carries no token, and is always allowed. No cookie is involved, so any origin may call.
  */
-import { isAppToken } from "../../../actors/accounts/portal/app_tokens.ts";
+import { isAppToken } from "../../../actors/accounts/sessions/app_tokens.ts";
 import { bearerOf } from "../../server/auth.ts";
 import { claimsApplication } from "./jwt.ts";
 

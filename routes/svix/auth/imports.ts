@@ -1,10 +1,10 @@
 /** Gives a platform-level caller its view of the applications that were imported with partners' keys. */
-import type { Environments } from "../../../actors/accounts/imports/environments.ts";
+import type { Environments } from "../../../actors/accounts/tenants/imports/environments.ts";
 import {
   ImportView,
   type KeyWithView,
   type Organization,
-} from "../../../actors/accounts/imports/import_view.ts";
+} from "../../../actors/accounts/tenants/imports/import_view.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { Uses } from "../../server/table.ts";
 

@@ -10,11 +10,11 @@
 import { createHmac } from "node:crypto";
 import { decode, verify } from "hono/jwt";
 import * as z from "zod";
-import type { Organization } from "../../../actors/accounts/imports/import_view.ts";
+import type { Organization } from "../../../actors/accounts/tenants/imports/import_view.ts";
 import { ensureKey, type KeyDeps } from "../../../actors/accounts/keys/api_keys.ts";
 import { GRANTED, portalKey } from "../../../actors/accounts/portal/portal.ts";
 import { portalActor } from "../../../actors/accounts/portal/user.ts";
-import { principalOf } from "../../../actors/accounts/principal.ts";
+import { principalOf } from "../../../actors/accounts/model/principal.ts";
 import { mintKey, type ParsedKey } from "../../../lib/api_key_text.ts";
 import { type Id, parseExternalId, parseId, PREFIX } from "../../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";

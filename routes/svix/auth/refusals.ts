@@ -1,6 +1,5 @@
 /** What a caller of `/api/v1` is told about a token that does not work. */
-import { isOfPortal } from "../../../actors/accounts/portal/portal.ts";
-import { holds } from "../../../actors/accounts/reach.ts";
+import { holds, isOfPortal } from "../../../actors/accounts/model/reach.ts";
 import { ApiError } from "../../../lib/errors.ts";
 import type { Dialect } from "../../server/dialects/dialect.ts";
 import { demand } from "../../server/auth.ts";

@@ -5,13 +5,9 @@ import {
   isAppToken,
   keyOfAppToken,
   revokeAppToken,
-} from "../../../actors/accounts/portal/app_tokens.ts";
-import {
-  findPortalLink,
-  isOfPortal,
-  type PortalDeps,
-  type PortalMode,
-} from "../../../actors/accounts/portal/portal.ts";
+} from "../../../actors/accounts/sessions/app_tokens.ts";
+import { findPortalLink, type PortalDeps, type PortalMode } from "../../../actors/accounts/portal/portal.ts";
+import { isOfPortal } from "../../../actors/accounts/model/reach.ts";
 import { endGrants } from "../../../actors/accounts/portal/grants.ts";
 import { invalidRequest } from "../../../lib/errors.ts";
 import { DAY_MS, HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";

@@ -5,7 +5,7 @@ import {
   type HeadersRead,
   readHeaders,
 } from "../../../actors/accounts/endpoints/credentials/read_back.ts";
-import { holds } from "../../../actors/accounts/reach.ts";
+import { holds } from "../../../actors/accounts/model/reach.ts";
 import { maskedHeaders, spelledName } from "../../../lib/http/endpoint_headers.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { changeEndpoint } from "../../api/endpoints/change.ts";

@@ -1,6 +1,6 @@
 /** The rows of `/api/v1/app/{tenant_id}/endpoint`. */
 import { deleteEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
-import { liveEndpointsOf } from "../../../actors/accounts/lists.ts";
+import { liveEndpointsOf } from "../../../actors/accounts/tenants/lists.ts";
 import { parseId } from "../../../lib/ids.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { svixIdOf, ulidOfSvixId } from "../../../lib/svix/ids.ts";

@@ -1,6 +1,6 @@
 /** Whose event types a caller reads and changes: those of its key's scope, and those of its organization's import. */
-import { importViewOf } from "../../../actors/accounts/imports/import_view.ts";
-import { scopeOf } from "../../../actors/accounts/reach.ts";
+import { importViewOf } from "../../../actors/accounts/tenants/imports/import_view.ts";
+import { scopeOf } from "../../../actors/accounts/model/reach.ts";
 import { sourcesOf, typeAmong } from "../../../actors/event_types/seen_types.ts";
 import { invalidRequest } from "../../../lib/errors.ts";
 import type { PartnerId } from "../../../lib/ids.ts";

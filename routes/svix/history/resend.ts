@@ -1,6 +1,6 @@
 /** Sending again: one message to one endpoint, or all that an endpoint has not received. */
 import * as z from "zod";
-import { reachesTenant } from "../../../actors/accounts/reach.ts";
+import { reachesTenant } from "../../../actors/accounts/model/reach.ts";
 import { tenantOf } from "../../../actors/accounts/tenants/tenancy.ts";
 import { MAX_ATTEMPTS_OF_DELIVERY } from "../../../actors/delivery/resend/replay/replay.ts";
 import { invalidRequest, invalidState, notFound } from "../../../lib/errors.ts";

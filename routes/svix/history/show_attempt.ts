@@ -1,7 +1,7 @@
 /** Attempts as Svix's API shows them. */
 import * as z from "zod";
 import { withWholeUrl } from "../../../actors/accounts/endpoints/chat/sealed_url.ts";
-import { readsAnswers } from "../../../actors/accounts/reach.ts";
+import { readsAnswers } from "../../../actors/accounts/model/reach.ts";
 import {
   fallbackUrls,
   readCalledUrls,

@@ -1,6 +1,6 @@
 /** `POST /api/v1/app/{app}/msg`: a translation between Svix's message and `actors/ingest/accept_message.ts`. */
-import { importViewOf } from "../../../actors/accounts/imports/import_view.ts";
-import { type Principal, principalOf } from "../../../actors/accounts/principal.ts";
+import { importViewOf } from "../../../actors/accounts/tenants/imports/import_view.ts";
+import { type Principal, principalOf } from "../../../actors/accounts/model/principal.ts";
 import { acceptMessage, type MessageDeps } from "../../../actors/ingest/accept_message.ts";
 import { storedChannels } from "../../../lib/events/channels.ts";
 import type { EventKey } from "../../../lib/ids.ts";

@@ -1,7 +1,7 @@
 /** `PM_FIRST_KEY`: a key that the store takes when it is first presented, and that is then one like any other. */
 import assert from "node:assert/strict";
 import { firstKey } from "../../../actors/accounts/keys/api_keys.ts";
-import { BASE_PERMISSIONS } from "../../../actors/accounts/keys/permissions.ts";
+import { BASE_PERMISSIONS } from "../../../actors/accounts/model/permissions.ts";
 import { mintKey } from "../../../lib/api_key_text.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import { realRandom } from "../../../lib/runtime/ports.ts";

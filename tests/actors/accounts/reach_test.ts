@@ -1,6 +1,6 @@
 /** What a key reaches: the rule of each level, over every combination. */
 import assert from "node:assert/strict";
-import { BASE_PERMISSIONS } from "../../../actors/accounts/keys/permissions.ts";
+import { BASE_PERMISSIONS } from "../../../actors/accounts/model/permissions.ts";
 import type { IdentityId, TenantId } from "../../../lib/ids.ts";
 import { type KeyLevel, type KeyRow, permission } from "../../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
@@ -13,7 +13,7 @@ import {
   readsAnswers,
   scopeOf,
   wider,
-} from "../../../actors/accounts/reach.ts";
+} from "../../../actors/accounts/model/reach.ts";
 import { covers, keyRow, PARTNERS, TENANTS, WIDE_KEYS } from "../../support/callers.ts";
 
 const ALL = permission.options;

@@ -1,6 +1,6 @@
 /** V1: a request that has ended holds no permits, wherever its work was at that moment. */
 import assert from "node:assert/strict";
-import type { Principal } from "../../../actors/accounts/principal.ts";
+import type { Principal } from "../../../actors/accounts/model/principal.ts";
 import { Admission } from "../../../actors/ingest/admission.ts";
 import { MAX_BODY_BYTES } from "../../../lib/limits.ts";
 import { realTimers } from "../../../lib/runtime/ports.ts";

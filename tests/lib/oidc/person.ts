@@ -1,7 +1,7 @@
 /** Signs a person in without a provider, for tests of what follows the sign-in. */
 import assert from "node:assert/strict";
 import type { Role } from "../../../actors/accounts/keys/roles.ts";
-import { personId } from "../../../actors/accounts/sessions/people.ts";
+import { personId } from "../../../actors/accounts/keys/people.ts";
 import { signInPerson } from "../../../actors/accounts/sessions/sign_ins.ts";
 import { OidcClient } from "../../../lib/oidc/client.ts";
 import { identityOf } from "../../../lib/oidc/identity.ts";

@@ -1,7 +1,7 @@
 /** The `PM_OIDC_*` settings, and how claims match them. */
 import assert from "node:assert/strict";
 import { inspect } from "node:util";
-import { matchesOf } from "../../../actors/accounts/sessions/people.ts";
+import { matchesOf } from "../../../actors/accounts/keys/people.ts";
 import { identityOf } from "../../../lib/oidc/identity.ts";
 import { parseConfig } from "../../support/settings.ts";
 import { blocksOf } from "../../docs/support/blocks.ts";

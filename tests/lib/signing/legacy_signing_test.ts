@@ -1,7 +1,7 @@
 /** Signatures of other systems: each as its own documentation says it must come out. */
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
-import { legacyGiven } from "../../../actors/accounts/endpoints/credentials/legacy_signature.ts";
+import { legacyGiven } from "../../../actors/accounts/model/legacy_signature.ts";
 import { legacySigner } from "../../../lib/signing/legacy_signing.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text);

@@ -1,7 +1,7 @@
 /** Events for a machine that cannot be reached: `GET /v1/listen`. */
 import assert from "node:assert/strict";
 import { Webhook } from "standardwebhooks";
-import { createListenToken } from "../../../actors/accounts/portal/listen_tokens.ts";
+import { createListenToken } from "../../../actors/accounts/sessions/listen_tokens.ts";
 import {
   advance,
   CURSOR_TTL_MS,

@@ -7,7 +7,7 @@ import type { KeySpec } from "../../../actors/accounts/keys/api_keys.ts";
 import { HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { Permission } from "../../../lib/store/rows/control.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
-import { holds } from "../../../actors/accounts/reach.ts";
+import { holds } from "../../../actors/accounts/model/reach.ts";
 import { consoleRows } from "../../../routes/console/rows.ts";
 import { ALL, type Api, callsOf, type Json, serve } from "../api/support.ts";
 import { signedInPerson } from "../../lib/oidc/person.ts";

@@ -1,6 +1,6 @@
 /** Keys, permissions, rates. */
 import assert from "node:assert/strict";
-import { basePermission } from "../../../actors/accounts/keys/permissions.ts";
+import { basePermission } from "../../../actors/accounts/model/permissions.ts";
 import { controlKeys, type Permission } from "../../../lib/store/rows/control.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { KEY_CACHE_MS } from "../../../actors/accounts/key_cache.ts";

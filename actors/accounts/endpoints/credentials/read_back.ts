@@ -10,18 +10,14 @@ import type { EndpointId, Ids } from "../../../../lib/ids.ts";
 import type { Sealer } from "../../../../lib/runtime/seal.ts";
 import { formatSecret } from "../../../../lib/signing/signing.ts";
 import { change } from "../../../../lib/store/commit/change.ts";
-import type { Committer } from "../../../../lib/store/commit/committer.ts";
-import type { Kv } from "../../../../lib/store/kv.ts";
+import type { CommitDeps } from "../../../../lib/store/commit/committer.ts";
 import { endpointKeys, type EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { tenantKeys, type TenantRow } from "../../../../lib/store/rows/tenants.ts";
 import type { By } from "../../../audit/actor.ts";
 import { auditWrites } from "../../../audit/write.ts";
 import { secretAad } from "../../../delivery/endpoints/secrets.ts";
 
-export interface ReadBackDeps {
-  kv: Kv;
-  committer: Committer;
-  now(): number;
+export interface ReadBackDeps extends CommitDeps {
   ids: Ids;
   sealer: Pick<Sealer, "open">;
 }

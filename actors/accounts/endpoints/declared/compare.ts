@@ -15,7 +15,7 @@ import { endpointKeys, type EndpointRow } from "../../../../lib/store/rows/endpo
 import { withoutValues } from "../../../audit/changes.ts";
 import { checkCode } from "../../../delivery/transform/check_code.ts";
 import { isLenientCode } from "../../../delivery/transform/lenient_code.ts";
-import { endpointChanges, hasChanged } from "../../audit/endpoint_fields.ts";
+import { endpointChanges, hasChanged } from "../audit_fields.ts";
 import { hasSecret } from "../credentials/signing_secret.ts";
 import { type By, type EndpointDeps, updateEndpoint } from "../endpoints.ts";
 import type { EndpointPatch, NewEndpoint } from "../settings/all.ts";

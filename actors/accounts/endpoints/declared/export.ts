@@ -12,7 +12,7 @@ import { endpointKeys, type EndpointRow } from "../../../../lib/store/rows/endpo
 import { maskUrl } from "../../../audit/mask.ts";
 import type { SealedColumn } from "../../../delivery/endpoints/secrets.ts";
 import { READY, READY_NAMES } from "../../../delivery/transform/ready.ts";
-import { openMembers } from "../../audit/endpoint_fields.ts";
+import { openMembers } from "../audit_fields.ts";
 import type { EndpointDeps } from "../endpoints.ts";
 import type { NewEndpoint } from "../settings/all.ts";
 import { appliesTo } from "../settings/applicable.ts";

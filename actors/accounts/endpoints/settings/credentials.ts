@@ -11,7 +11,7 @@ import type { CertificateFacts } from "../../../../lib/x509/certificates.ts";
 import { checkAuth, withAuth } from "../credentials/auth.ts";
 import { authChange, authGiven } from "../credentials/auth_input.ts";
 import { changedHeaders, unmaskedHeaders, valueRuleOf } from "../credentials/header_changes.ts";
-import { legacyGiven } from "../credentials/legacy_signature.ts";
+import { legacyGiven } from "../../model/legacy_signature.ts";
 import { checkTls, withTls } from "../credentials/tls.ts";
 import { tlsGiven } from "../credentials/tls_input.ts";
 import { withHeaders, withLegacy, withVersions } from "../seals.ts";

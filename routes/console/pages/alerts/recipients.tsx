@@ -1,5 +1,5 @@
 /** Who gets e-mail alerts: a settings page of each endpoint, and a page of each tenant. */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { MAX_ALERT_RECIPIENTS } from "../../../../actors/alerts/recipients.ts";
 import { ApiError, notFound } from "../../../../lib/errors.ts";
 import type { RecipientList } from "../../../api/alert_recipients.ts";

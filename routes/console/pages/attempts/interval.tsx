@@ -1,5 +1,5 @@
 /** The attempts behind one bar of a chart. */
-import { scanEndpointIds } from "../../../../actors/accounts/lists.ts";
+import { scanEndpointIds } from "../../../../actors/accounts/tenants/lists.ts";
 import { GROUP_SIZE, listIntervalAttempts } from "../../../../actors/delivery/history/interval_attempts.ts";
 import type { Source } from "../../../../actors/delivery/stats/charts/day_summaries.ts";
 import { readSeries } from "../../../../actors/delivery/stats/charts/series.ts";

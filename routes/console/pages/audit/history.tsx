@@ -1,5 +1,5 @@
 /** An endpoint's history, in the console and the portal: its entries of the audit log. */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
 import { type ConsoleContext, page, type PageView } from "../../table.ts";
 import { Card, Empty, pager } from "../../ui/kit.ts";

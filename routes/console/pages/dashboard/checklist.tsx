@@ -1,7 +1,7 @@
 /** The dashboard of a service that has attempted no delivery yet: the steps to the first one, each judged by what is stored. */
 import { readEndpoints } from "../../../../actors/accounts/endpoints/summaries.ts";
 import { brandingOf } from "../../../../actors/accounts/portal/branding.ts";
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { firstCountedHour } from "../../../../actors/delivery/stats/charts/series.ts";
 import { takes } from "../../../../lib/events/match.ts";
 import { stringify } from "../../../../lib/json/json.ts";

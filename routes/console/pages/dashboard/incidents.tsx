@@ -1,5 +1,5 @@
 /** The table of incidents: who, status, cause, since, undelivered, next retry, and the action that fixes it. */
-import { holds, readsAnswers } from "../../../../actors/accounts/reach.ts";
+import { holds, readsAnswers } from "../../../../actors/accounts/model/reach.ts";
 import {
   affectedEvents,
   type Incident,

@@ -1,5 +1,5 @@
 /** The dashboard of a place: its figures, its incidents and its charts. In the portal, the list of endpoints replaces it. */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { incidentsFor, type Now, nowOf } from "../../../../actors/incidents/incidents.ts";
 import { needsPerson } from "../../../../actors/incidents/trouble.ts";
 import { AttemptsCard, LatencyLegend, RangeMenu, readPlaceChart } from "../../charts/card.tsx";

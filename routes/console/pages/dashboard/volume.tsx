@@ -1,5 +1,5 @@
 /** The dashboard's counts of events and deliveries: two figures, the top tenants and the top event types. */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { hourOf } from "../../../../actors/delivery/stats/stats.ts";
 import { MAX_TYPES_PER_DAY, type Volume } from "../../../../actors/delivery/stats/usage/counts.ts";
 import { readCoverage, readVolume } from "../../../../actors/delivery/stats/usage/read.ts";

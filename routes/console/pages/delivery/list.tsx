@@ -1,5 +1,5 @@
 /** An endpoint's deliveries: the filters, one row for each event, and beside them the one that is open. */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import type { DeliveryHistory } from "../../../../actors/delivery/history/read_delivery.ts";
 import type { ListedDelivery } from "../../../../actors/search/endpoint_deliveries.ts";
 import { hasRequest } from "../../../../lib/failures/attempt_errors.ts";

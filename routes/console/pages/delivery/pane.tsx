@@ -1,5 +1,5 @@
 /** One delivery: its status, its attempts, and the request and response of the chosen attempt. */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { scheduledAttemptOf } from "../../../../actors/delivery/attempts/early_retries.ts";
 import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.ts";
 import type { DeliveryHistory } from "../../../../actors/delivery/history/read_delivery.ts";

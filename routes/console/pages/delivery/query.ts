@@ -1,5 +1,5 @@
 /** Reads the deliveries that the page's query selects. */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { attemptOf } from "../../../../actors/delivery/attempts/attempt_store.ts";
 import type { DeliveryStatus } from "../../../../actors/delivery/history/status.ts";
 import { DELIVERY_STATUSES } from "../../../../lib/events/statuses.ts";

@@ -1,6 +1,6 @@
 /** What an attempt sent and got back, as far as the visitor may see it. */
 import { Buffer } from "node:buffer";
-import { holds, readsAnswers } from "../../../../actors/accounts/reach.ts";
+import { holds, readsAnswers } from "../../../../actors/accounts/model/reach.ts";
 import { readCalledUrls } from "../../../../actors/delivery/attempts/called_urls.ts";
 import { headersOfAttempt } from "../../../../actors/delivery/attempts/responses/exchange_store.ts";
 import type { Exchange } from "../../../../actors/delivery/model/exchange.ts";

@@ -1,5 +1,5 @@
 /** What the buttons on an endpoint's page do: each runs the API's own row and leads to the next page. */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import type { Endpoint } from "../../reach.ts";
 import { type ConsoleContext, redirect, type View, type Visitor } from "../../table.ts";
 

@@ -1,6 +1,6 @@
 /** The endpoints of a place and below it. It is the portal's first page, so there it also shows the incidents. */
 import { readEndpoints } from "../../../../actors/accounts/endpoints/summaries.ts";
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import type { ListedEndpoint } from "../../../../actors/accounts/roster.ts";
 import { type Incident, incidentsFor, type Now, nowOf } from "../../../../actors/incidents/incidents.ts";
 import { eventsOf, isIncident, needsPerson, type Surveyed } from "../../../../actors/incidents/trouble.ts";

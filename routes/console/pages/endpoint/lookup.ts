@@ -1,5 +1,5 @@
 /** Finds the endpoint and the delivery that a URL names. */
-import { reachesEvent } from "../../../../actors/accounts/reach.ts";
+import { reachesEvent } from "../../../../actors/accounts/model/reach.ts";
 import type { DeliveryHistory } from "../../../../actors/delivery/history/read_delivery.ts";
 import { ulidOfEventId } from "../../../../lib/ids.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";

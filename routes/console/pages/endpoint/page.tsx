@@ -2,7 +2,7 @@
 import { heldBy } from "../../../../actors/delivery/model/target.ts";
 import { ResendProgress } from "../resend/progress.tsx";
 import { readHealth } from "../../../../actors/accounts/endpoints/summaries.ts";
-import { readsAnswers } from "../../../../actors/accounts/reach.ts";
+import { readsAnswers } from "../../../../actors/accounts/model/reach.ts";
 import type { DeliveryHistory } from "../../../../actors/delivery/history/read_delivery.ts";
 import { readEndpointState } from "../../../../actors/incidents/endpoint_state.ts";
 import { idOfKey } from "../../../../lib/ids.ts";

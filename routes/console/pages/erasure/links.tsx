@@ -1,5 +1,5 @@
 /** The ways to an erasure from an event's page and from lists of events, for keys that may erase. */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { isErasable } from "../../../api/events/erasure.ts";
 import { eventNamed } from "../../../api/events/event_named.ts";
 import type { ConsoleContext, Html, Visitor } from "../../table.ts";

@@ -7,7 +7,7 @@ import { count, plural } from "../../format.ts";
 import { homeOf, placeOf } from "../../reach.ts";
 import { type ConsoleContext, type Html, page, redirect, type View } from "../../table.ts";
 import { Card, described, Dialog, Facts, Field, Head, Note, Refused, Time } from "../../ui/kit.ts";
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 
 const Consequences = (): Html => (
   <Note tone="warn" title="This cannot be undone.">

@@ -1,5 +1,5 @@
 /** The table of an event's deliveries: for each endpoint the status, its reason, the last response, and "Resend". */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { maskedUrl } from "../../../../lib/destinations/chat/masking.ts";
 import { rateWords } from "../../../../lib/text/rate_words.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";

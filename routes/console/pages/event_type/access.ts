@@ -1,5 +1,5 @@
 /** Which event types a visitor may change, and through which route of the API. */
-import { holds, scopeOf } from "../../../../actors/accounts/reach.ts";
+import { holds, scopeOf } from "../../../../actors/accounts/model/reach.ts";
 import { type ScopeName, scopeName, scopeNamed } from "../../../../lib/store/rows/tenants.ts";
 import type { Place } from "../../reach.ts";
 import type { ConsoleContext } from "../../table.ts";

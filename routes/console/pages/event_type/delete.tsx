@@ -1,5 +1,5 @@
 /** The confirmation before an event type is deleted. It lists the subscribers in and below the type's scope. */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { typeSeen } from "../../../../actors/event_types/seen_types.ts";
 import { findSubscribers } from "../../../../actors/event_types/subscribers.ts";
 import { notFound } from "../../../../lib/errors.ts";

@@ -1,6 +1,6 @@
 /** The event types of a place: their list, and one type with its fields, example and subscribers. */
 import * as z from "zod";
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { shortened } from "../../../../actors/event_types/custom_types.ts";
 import { documented, type DocumentedType, versionsOf } from "../../../../actors/event_types/documented.ts";
 import { isShownTo } from "../../../../actors/event_types/labels.ts";

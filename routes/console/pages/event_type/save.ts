@@ -1,5 +1,5 @@
 /** Turns the form of an event type into a request to the API. An edit sends only the fields that were edited. */
-import { principalOf } from "../../../../actors/accounts/principal.ts";
+import { principalOf } from "../../../../actors/accounts/model/principal.ts";
 import { typeSeen } from "../../../../actors/event_types/seen_types.ts";
 import { MAX_EXAMPLE_BYTES, MAX_SCHEMA_BYTES } from "../../../../actors/event_types/documented.ts";
 import { ApiError, type FieldError, invalidRequest, notFound } from "../../../../lib/errors.ts";

@@ -1,5 +1,5 @@
 /** The table of events: each with its worst status, what tells it from the others, and how many endpoints have it. */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import type { FoundEvent } from "../../../api/search/schemas.ts";
 import { escapeBidi, zoneLabel } from "../../format.ts";
 import { HttpStatus } from "../../parts/attempt_status.tsx";

@@ -1,5 +1,5 @@
 /** A list of events and its actions, as the Events page and the search page show them. */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { plural } from "../../format.ts";
 import { offers } from "../../offers.ts";
 import type { ConsoleContext, Html } from "../../table.ts";

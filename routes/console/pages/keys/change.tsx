@@ -1,8 +1,8 @@
 /** The confirmations that rotate and revoke an API key. */
 import { DEFAULT_OVERLAP_HOURS } from "../../../../actors/accounts/keys/key_rules.ts";
 import { MAX_OVERLAP_HOURS } from "../../../../lib/limits.ts";
-import { holds } from "../../../../actors/accounts/reach.ts";
-import { isPerson } from "../../../../actors/accounts/sessions/people.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
+import { isPerson } from "../../../../actors/accounts/keys/people.ts";
 import { plural } from "../../format.ts";
 import { type Refusal, RefusalNote, refusalOf } from "../../forms/refusal.tsx";
 import { homeOf, type Place, placeOf } from "../../reach.ts";

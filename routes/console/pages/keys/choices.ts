@@ -1,12 +1,12 @@
 /** The permissions, presets and expiries that the form of a new API key offers. */
-import { atLevel, withoutIncluded } from "../../../../actors/accounts/keys/permissions.ts";
+import { atLevel, withoutIncluded } from "../../../../actors/accounts/model/permissions.ts";
 import {
   permissionsOfRole,
   type Role,
   ROLE_LABELS,
   ROLE_NAMES,
 } from "../../../../actors/accounts/keys/roles.ts";
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { DAY_MS } from "../../../../lib/limits.ts";
 import {
   type KeyLevel,

@@ -1,6 +1,6 @@
 /** The API keys of a tenant or partner. The platform's list has those of all scopes. */
-import { readPartners } from "../../../../actors/accounts/lists.ts";
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { readPartners } from "../../../../actors/accounts/tenants/lists.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { actorText } from "../../../../actors/audit/actor_text.ts";
 import type { PartnerId, TenantId } from "../../../../lib/ids.ts";
 import { nameFor, placeOf, type Reach, tenantNames } from "../../reach.ts";

@@ -1,7 +1,7 @@
 /** The form that creates a tenant's portal link. */
 import type { PortalMode } from "../../../../actors/accounts/portal/portal.ts";
 import { PORTAL_MODES } from "../../../../actors/accounts/portal/link_limits.ts";
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import type { ConsoleContext, Html } from "../../table.ts";
 import { Card, Check, Field, Form, Note, Secret, Time } from "../../ui/kit.ts";
 

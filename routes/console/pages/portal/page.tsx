@@ -1,6 +1,6 @@
 /** The console's Portal page: the snippet to paste and a preview, with branding and options, or with a tenant's links. */
 import { previewTenant } from "../../../../actors/accounts/portal/preview.ts";
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { PORTAL_LINK_SNIPPET, portalSnippet } from "../../../../clients/portal_snippet.ts";
 import { notFound } from "../../../../lib/errors.ts";
 import { scopeDenied } from "../../../server/scope.ts";

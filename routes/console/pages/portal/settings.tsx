@@ -1,7 +1,7 @@
 /** The forms in which the platform or a partner sets its portal's branding and options. */
 import { brandingOf } from "../../../../actors/accounts/portal/branding.ts";
-import { PORTAL_FEATURES } from "../../../../actors/accounts/portal/features.ts";
-import { portalOptionsOf } from "../../../../actors/accounts/portal/options.ts";
+import { PORTAL_FEATURES } from "../../../../actors/accounts/endpoints/portal_rules/features.ts";
+import { portalOptionsOf } from "../../../../actors/accounts/endpoints/portal_rules/options.ts";
 import { DESTINATION_KINDS } from "../../../../lib/destinations/kinds.ts";
 import { TextField, typed } from "../../forms/fields.tsx";
 import { type Refusal, RefusalNote } from "../../forms/refusal.tsx";

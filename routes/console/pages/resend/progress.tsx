@@ -1,5 +1,5 @@
 /** How far an endpoint's resends are, with the buttons that pause, resume and stop them. */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { STOP_REASONS } from "../../../../lib/failures/stop_reasons.ts";
 import { count, plural } from "../../format.ts";
 import { offers } from "../../offers.ts";

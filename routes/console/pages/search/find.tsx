@@ -4,7 +4,7 @@
  */
 import { withoutInvisible } from "../../../../lib/json/invisible.ts";
 import { svixIdOf, type SvixPrefix } from "../../../../lib/svix/ids.ts";
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import type { Roster } from "../../../../actors/accounts/roster.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
 import { count } from "../../format.ts";

@@ -1,7 +1,7 @@
 /** The Team tab of Settings: who is signed in, and the confirmation that signs somebody out. */
 import { type Role, ROLE_LABELS } from "../../../../actors/accounts/keys/roles.ts";
-import { holds } from "../../../../actors/accounts/reach.ts";
-import { isPerson } from "../../../../actors/accounts/sessions/people.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
+import { isPerson } from "../../../../actors/accounts/keys/people.ts";
 import { readSignIn } from "../../../../actors/accounts/sessions/sign_ins.ts";
 import type { OperatorId } from "../../../../lib/store/rows/console.ts";
 import type { SignInShown } from "../../../api/sign_ins.ts";

@@ -1,5 +1,5 @@
 /** The sources of one tenant, or of all. */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { PROVIDERS } from "../../../../lib/sources/providers.ts";
 import type { SourceShown } from "../../../api/sources.ts";
 import { HelpLink } from "../../help/links.tsx";

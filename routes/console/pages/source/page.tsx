@@ -1,5 +1,5 @@
 /** One source: its next step, URL, secrets, endpoints and last requests. */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { type Provider, PROVIDERS } from "../../../../lib/sources/providers.ts";
 import type { SourceShown } from "../../../api/sources.ts";
 import { zonedMoment } from "../../format.ts";

@@ -1,5 +1,5 @@
 /** The dead letters of damaged rows: each row's key, what became of it, and a button that clears the report. */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import type { DeadLetterShown } from "../../shapes.ts";
 import type { ConsoleContext, Html } from "../../table.ts";
 import { Card, CopyId, Table, Th, Time } from "../../ui/kit.ts";

@@ -1,5 +1,5 @@
 /** Dead letters: jobs that kept failing on our side, each with a button that puts it back in line. */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { ApiError } from "../../../../lib/errors.ts";
 import type { EndpointId } from "../../../../lib/ids.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";

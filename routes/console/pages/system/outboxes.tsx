@@ -1,5 +1,5 @@
 /** The outboxes in applications' databases: what waits, what was rejected, and what to do about it. */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { correction, whyStopped } from "../../../../actors/outbox/relay/outboxes.ts";
 import { HelpLink } from "../../help/links.tsx";
 import type { OutboxRow } from "../../../../lib/store/rows/outboxes.ts";

@@ -12,7 +12,7 @@ import { plural } from "../../format.ts";
 import type { Place } from "../../reach.ts";
 import type { Html } from "../../table.ts";
 import { Card, Facts, Note } from "../../ui/kit.ts";
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import type { KeyRow } from "../../../../lib/store/rows/control.ts";
 
 export interface Stored {

@@ -1,5 +1,5 @@
 /** The heading and the tabs of a tenant's own pages. */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import type { Permission } from "../../../../lib/store/rows/control.ts";
 import { reachesTenants } from "../../frame/nav.ts";
 import type { Place } from "../../reach.ts";

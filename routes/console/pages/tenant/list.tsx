@@ -1,6 +1,6 @@
 /** The tenants and partners that a key reaches. The page is also the scope switcher. */
-import { readPartners } from "../../../../actors/accounts/lists.ts";
-import { holds, scopeOf } from "../../../../actors/accounts/reach.ts";
+import { readPartners } from "../../../../actors/accounts/tenants/lists.ts";
+import { holds, scopeOf } from "../../../../actors/accounts/model/reach.ts";
 import { browseTenants, countEndpoints } from "../../../../actors/accounts/tenants/browse.ts";
 import { healthOfTenants, type TenantsHealth } from "../../../../actors/incidents/tenant_health.ts";
 import { notFound } from "../../../../lib/errors.ts";

@@ -1,5 +1,5 @@
 /** A tenant's settings: its name, ids, metadata and policy. */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { endpointLimitOf } from "../../../../actors/accounts/endpoints/limit.ts";
 import { countEndpoints } from "../../../../actors/accounts/tenants/browse.ts";
 import { ApiError, notFound } from "../../../../lib/errors.ts";

@@ -1,5 +1,5 @@
 /** An endpoint's payload version: what changes in another one, a test in that version, and the upgrade or the way back. */
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { ApiError } from "../../../../lib/errors.ts";
 import { rankAt, versionOfRank } from "../../../../lib/events/payload_versions.ts";
 import { PIECE_MS } from "../../../../lib/limits.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { updateBody } from "../../../../actors/accounts/endpoints/settings/all.ts";
 import { ROLE_NAMES, ROLES } from "../../../../actors/accounts/keys/roles.ts";
-import { holds } from "../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { createApplication, SVIX_ON } from "../../../routes/server/isolation/svix_applications.ts";
 import { withWatchedApi } from "../../../routes/server/isolation/watched_api.ts";
 import { ALL, type Json, refused, URL_OK, withApi } from "../../../routes/api/support.ts";

@@ -1,12 +1,12 @@
 /** Who calls: the cache of key rows, the limit of failed authentications, expiry and permissions. */
 import assert from "node:assert/strict";
 import { makeKeyCache } from "../../../../actors/accounts/key_cache.ts";
-import { basePermission, grants } from "../../../../actors/accounts/keys/permissions.ts";
+import { basePermission, grants } from "../../../../actors/accounts/model/permissions.ts";
 import { hashKey, mintKey } from "../../../../lib/api_key_text.ts";
 import { realIds, realRandom } from "../../../../lib/runtime/ports.ts";
 import { ApiError } from "../../../../lib/errors.ts";
 import { controlKeys, type KeyRow, permission } from "../../../../lib/store/rows/control.ts";
-import { createListenToken } from "../../../../actors/accounts/portal/listen_tokens.ts";
+import { createListenToken } from "../../../../actors/accounts/sessions/listen_tokens.ts";
 import { authenticate, callerOf, demand } from "../../../../routes/server/auth.ts";
 import { makeCommitter } from "../../../../lib/store/commit/committer.ts";
 import { keyRow, TENANTS } from "../../../support/callers.ts";

@@ -1,6 +1,6 @@
 /** Adding an endpoint of each kind, and the sections of its settings. */
 import assert from "node:assert/strict";
-import { FEATURE_NAMES } from "../../../../actors/accounts/portal/features.ts";
+import { FEATURE_NAMES } from "../../../../actors/accounts/endpoints/portal_rules/features.ts";
 import { DESTINATION_KINDS } from "../../../../lib/destinations/kinds.ts";
 import { type Api, type Json, URL_OK, withApi } from "../../api/support.ts";
 import { fixtureOf } from "../../../lib/destinations/support.ts";

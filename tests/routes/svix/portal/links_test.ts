@@ -1,6 +1,6 @@
 /** The URL of the portal call, as a browser opens it: in frames, again, and after its end. */
 import assert from "node:assert/strict";
-import { createListenToken, keyOfListenToken } from "../../../../actors/accounts/portal/listen_tokens.ts";
+import { createListenToken, keyOfListenToken } from "../../../../actors/accounts/sessions/listen_tokens.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../../lib/limits.ts";
 import { readSession } from "../../../../actors/accounts/sessions/sessions.ts";
 import { visitorOf } from "../../../../routes/console/session/visitor.ts";

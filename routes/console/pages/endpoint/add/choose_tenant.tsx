@@ -1,6 +1,6 @@
 /** The first step of a new endpoint above a tenant: whose events it receives. */
 import { parseId } from "../../../../../lib/ids.ts";
-import { readTenants } from "../../../../../actors/accounts/lists.ts";
+import { readTenants } from "../../../../../actors/accounts/tenants/lists.ts";
 import type { ListedTenant } from "../../../../../actors/accounts/roster.ts";
 import { plural } from "../../../format.ts";
 import { listedIn, named } from "../../../listing.ts";
@@ -18,7 +18,7 @@ import {
 } from "../../../ui/kit.ts";
 import { ALL_CUSTOMERS, everyCustomerOf } from "./all_customers.tsx";
 import { TITLE } from "./page.tsx";
-import { holds } from "../../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../../actors/accounts/model/reach.ts";
 
 const MAX_SHOWN = 20;
 

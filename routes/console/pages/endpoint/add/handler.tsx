@@ -1,5 +1,5 @@
 /** "Add endpoint": chooses the page to show, and creates the endpoint. */
-import { notOffered } from "../../../../../actors/accounts/portal/options.ts";
+import { notOffered } from "../../../../../actors/accounts/endpoints/portal_rules/options.ts";
 import { INTEGRATIONS } from "../../../../../lib/destinations/chat/services.ts";
 import { DESTINATION_KINDS } from "../../../../../lib/destinations/kinds.ts";
 import { ApiError } from "../../../../../lib/errors.ts";

@@ -1,6 +1,6 @@
 /** The form that adds an endpoint. It holds the fields of every offered kind, and shows those of the chosen one. */
 import { appliesTo } from "../../../../../actors/accounts/endpoints/settings/applicable.ts";
-import { holds } from "../../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../../actors/accounts/model/reach.ts";
 import { CHAT_SERVICES, INTEGRATIONS } from "../../../../../lib/destinations/chat/services.ts";
 import { DESTINATION_KINDS, type KindName } from "../../../../../lib/destinations/kinds.ts";
 import { pretty, stringify } from "../../../../../lib/json/json.ts";

@@ -1,6 +1,6 @@
 /** The payload filter, its test on the latest events, and the warnings about a filter or types that may not match. */
-import { notOffered } from "../../../../../actors/accounts/portal/options.ts";
-import { holds } from "../../../../../actors/accounts/reach.ts";
+import { notOffered } from "../../../../../actors/accounts/endpoints/portal_rules/options.ts";
+import { holds } from "../../../../../actors/accounts/model/reach.ts";
 import { filterWarnings } from "../../../../../actors/accounts/subscriptions/filter_warnings.ts";
 import { typeWarnings } from "../../../../../actors/accounts/subscriptions/type_warnings.ts";
 import type { Receiver } from "../../../../../actors/delivery/matching/matcher.ts";

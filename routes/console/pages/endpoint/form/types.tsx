@@ -1,5 +1,5 @@
 /** The picker of event types: searchable, by family, each type with its description. */
-import { holds } from "../../../../../actors/accounts/reach.ts";
+import { holds } from "../../../../../actors/accounts/model/reach.ts";
 import { unknownType } from "../../../../../actors/event_types/catalogue.ts";
 import { familiesOf, MAX_TYPE_NAME_CHARS } from "../../../../../lib/events/type_names.ts";
 import { malformed } from "../../../../../lib/json/json.ts";

@@ -1,5 +1,5 @@
 /** Shows and saves one section of an endpoint's settings. A visitor who may only read sees its values. */
-import { notOffered } from "../../../../../actors/accounts/portal/options.ts";
+import { notOffered } from "../../../../../actors/accounts/endpoints/portal_rules/options.ts";
 import { live } from "../../../../../actors/accounts/endpoints/endpoints.ts";
 import { settingWarnings } from "../../../../../actors/accounts/endpoints/settings/warnings.ts";
 import { scopeDenied } from "../../../../server/scope.ts";

@@ -1,6 +1,6 @@
 /** An endpoint's own code: write it, try it on real events, save it. A link with `ready` or `version` fills the editor, and saves nothing. */
-import { demandOffered } from "../../../../../../actors/accounts/portal/enforce.ts";
-import { holds } from "../../../../../../actors/accounts/reach.ts";
+import { demandOffered } from "../../../../../../actors/accounts/endpoints/portal_rules/enforce.ts";
+import { holds } from "../../../../../../actors/accounts/model/reach.ts";
 import { MAX_CODE_CHARS } from "../../../../../../lib/runtime/sandbox/limits.ts";
 import { HelpLink } from "../../../../help/links.tsx";
 import { codeWarnings } from "../../../../../../actors/delivery/transform/check_code.ts";

@@ -1,8 +1,8 @@
 /** What may be given as the signature of an old system (`lib/signing/legacy_signing.ts` makes it). Pure. */
 import * as z from "zod";
-import { LEGACY_ALGORITHMS, type LegacyFormat } from "../../../../lib/signing/legacy_signing.ts";
-import { text } from "../../../../lib/text/text_schemas.ts";
-import { nameFault } from "../../../../lib/http/endpoint_headers.ts";
+import { LEGACY_ALGORITHMS, type LegacyFormat } from "../../../lib/signing/legacy_signing.ts";
+import { text } from "../../../lib/text/text_schemas.ts";
+import { nameFault } from "../../../lib/http/endpoint_headers.ts";
 
 /** Visible ASCII and spaces, without braces, or the timestamp's place. */
 const AROUND = "(?:[ -z|~]|\\{timestamp\\})*";

@@ -7,7 +7,7 @@ import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { codeVersionOf } from "../../../lib/store/rows/transformations.ts";
 import { changesOf, PartlySecret } from "../../audit/changes.ts";
 import { type SealedColumn, secretAad } from "../../delivery/endpoints/secrets.ts";
-import { settingList } from "../endpoints/settings/all.ts";
+import { settingList } from "./settings/all.ts";
 
 /** `auth.username` is not among them: it may be an API key. */
 const PUBLIC_FIELDS =

@@ -6,12 +6,13 @@
  * - `tenant`: its tenant
  * - `identity`: its own identity
  */
-import { isOptIn } from "../../lib/events/match.ts";
-import type { KeyLevel, KeyRow } from "../../lib/store/rows/control.ts";
-import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
-import type { EventRow } from "../../lib/store/rows/events.ts";
-import type { Scope, TenantRow } from "../../lib/store/rows/tenants.ts";
-import { grants } from "./keys/permissions.ts";
+import { parseId } from "../../../lib/ids.ts";
+import { isOptIn } from "../../../lib/events/match.ts";
+import type { KeyLevel, KeyRow } from "../../../lib/store/rows/control.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import type { EventRow } from "../../../lib/store/rows/events.ts";
+import type { Scope, TenantRow } from "../../../lib/store/rows/tenants.ts";
+import { grants } from "./permissions.ts";
 
 /** Widest first. */
 const WIDTH: Record<KeyLevel, number> = { platform: 3, partner: 2, tenant: 1, identity: 0 };
@@ -68,3 +69,6 @@ export function scopeOf(key: KeyRow): Scope {
   if (key.level === "partner") return { level: "partner", partner: key.partner_id! };
   return { level: "tenant", tenant: key.tenant_id! };
 }
+
+/** Whether a key stands for somebody who came by a portal link. */
+export const isOfPortal = (key: Pick<KeyRow, "id">): boolean => parseId("portalLink", key.id) !== null;

@@ -1,20 +1,20 @@
 /** Reads a thing for a key. A missing thing and one out of the key's reach throw the same 404. */
-import { notFound } from "../../lib/errors.ts";
+import { notFound } from "../../../lib/errors.ts";
 import {
   type EndpointId,
   EVENT_SOURCES,
   type OwnedThing,
   type PartnerId,
   type TenantId,
-} from "../../lib/ids.ts";
-import { tenantNotFound } from "../../lib/json/lookalike_ids.ts";
-import type { Kv } from "../../lib/store/kv.ts";
-import type { KeyRow } from "../../lib/store/rows/control.ts";
-import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
-import { ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
-import { type PartnerRow, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
-import { reachesEndpoint, reachesTenant } from "./reach.ts";
-import { tenantOf } from "./tenants/tenancy.ts";
+} from "../../../lib/ids.ts";
+import { tenantNotFound } from "../../../lib/json/lookalike_ids.ts";
+import type { Kv } from "../../../lib/store/kv.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { ownerKeys, type OwnerRef } from "../../../lib/store/rows/owners.ts";
+import { type PartnerRow, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
+import { reachesEndpoint, reachesTenant } from "../model/reach.ts";
+import { tenantOf } from "./tenancy.ts";
 
 export async function tenantInReach(kv: Kv, id: TenantId, key: KeyRow): Promise<TenantRow> {
   const { value } = await kv.get(tenantKeys.tenant(id));

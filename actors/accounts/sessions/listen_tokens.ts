@@ -9,10 +9,10 @@ import type { TenantId } from "../../../lib/ids.ts";
 import { setRow } from "../../../lib/store/kv.ts";
 import { consoleKeys, type SessionRow } from "../../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import { newToken, PORTAL_SESSION_MS, type PortalDeps, tokenHash } from "./portal.ts";
-import { keyOfSession, type TokenDeps } from "../sessions/sessions.ts";
-import { holds } from "../reach.ts";
-import { portalActor } from "./user.ts";
+import { newToken, PORTAL_SESSION_MS, type PortalDeps, tokenHash } from "../portal/portal.ts";
+import { keyOfSession, type TokenDeps } from "./sessions.ts";
+import { holds } from "../model/reach.ts";
+import { portalActor } from "../portal/user.ts";
 
 const PREFIX = "pml_";
 const TOKEN = /^pml_[\w-]{43}$/;

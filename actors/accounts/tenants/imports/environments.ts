@@ -2,12 +2,12 @@
  * Imported environments. An import from Svix puts its applications into the namespace of its key: a partner's, or the
  * platform's. No row records that. It is read from the tenants, so it also holds for the imports of earlier releases.
  */
-import type { ExternalId, PartnerId } from "../../../lib/ids.ts";
-import { Cache } from "../../../lib/runtime/cache.ts";
-import { getValues, type Kv } from "../../../lib/store/kv.ts";
-import { scopeNamed, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { TENANT_CACHE_MS } from "../../outbox/owner.ts";
-import { scanTenants } from "../tenants/scan.ts";
+import type { ExternalId, PartnerId } from "../../../../lib/ids.ts";
+import { Cache } from "../../../../lib/runtime/cache.ts";
+import { getValues, type Kv } from "../../../../lib/store/kv.ts";
+import { scopeNamed, tenantKeys, type TenantRow } from "../../../../lib/store/rows/tenants.ts";
+import { TENANT_CACHE_MS } from "../../../outbox/owner.ts";
+import { scanTenants } from "../scan.ts";
 
 /** Among whose tenants a name is unique. */
 export type Namespace = PartnerId | "platform";

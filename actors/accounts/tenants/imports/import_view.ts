@@ -5,12 +5,12 @@
  * messages to itself. So only an organization's token follows uids, and only into the environments that are its own.
  * Where a name could mean two applications, the request fails.
  */
-import { type ApiError, invalidRequest } from "../../../lib/errors.ts";
-import type { ExternalId, PartnerId, TenantId } from "../../../lib/ids.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
-import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
-import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
+import { type ApiError, invalidRequest } from "../../../../lib/errors.ts";
+import type { ExternalId, PartnerId, TenantId } from "../../../../lib/ids.ts";
+import type { Kv } from "../../../../lib/store/kv.ts";
+import type { KeyRow } from "../../../../lib/store/rows/control.ts";
+import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
+import type { TenantRow } from "../../../../lib/store/rows/tenants.ts";
 import {
   type Environments,
   isApplication,

@@ -1,19 +1,19 @@
 /** The lists of partners, tenants, API keys and endpoints, newest first. Null stands for an entry whose row is gone. */
-import type { EndpointId, PartnerId, TenantId } from "../../lib/ids.ts";
-import { getValues, type Kv } from "../../lib/store/kv.ts";
-import { type Listed, type Listing, listRows, resolved } from "../../lib/store/listing.ts";
-import { controlKeys, type KeyRow } from "../../lib/store/rows/control.ts";
-import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import type { EndpointId, PartnerId, TenantId } from "../../../lib/ids.ts";
+import { getValues, type Kv } from "../../../lib/store/kv.ts";
+import { type Listed, type Listing, listRows, resolved } from "../../../lib/store/listing.ts";
+import { controlKeys, type KeyRow } from "../../../lib/store/rows/control.ts";
+import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import {
   type PartnerRow,
   type Scope,
   scopeName,
   tenantKeys,
   type TenantRow,
-} from "../../lib/store/rows/tenants.ts";
-import { isIndexComplete } from "../delivery/attempts/failure_index.ts";
-import { endpointsWithFailures } from "../delivery/history/failures/failed_attempts.ts";
-import { type TenancyDeps, tenantOf } from "./tenants/tenancy.ts";
+} from "../../../lib/store/rows/tenants.ts";
+import { isIndexComplete } from "../../delivery/attempts/failure_index.ts";
+import { endpointsWithFailures } from "../../delivery/history/failures/failed_attempts.ts";
+import { type TenancyDeps, tenantOf } from "./tenancy.ts";
 
 type ListDeps = Pick<TenancyDeps, "kv">;
 

@@ -9,7 +9,7 @@ import type { OidcSettings } from "../../../lib/settings/oidc.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { consoleKeys, type SignInRow } from "../../../lib/store/rows/console.ts";
 import { controlKeys, type KeyRow } from "../../../lib/store/rows/control.ts";
-import { ROLE_NAMES, ROLES } from "../keys/roles.ts";
+import { ROLE_NAMES, ROLES } from "./roles.ts";
 
 export interface PeopleDeps {
   kv: Kv;

@@ -5,10 +5,10 @@
  * A partner learns nothing of another partner's uids, and is not hindered by them. Only Svix's random ids are compared
  * across partners.
  */
-import { ApiError } from "../../../lib/errors.ts";
-import type { ExternalId } from "../../../lib/ids.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
-import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
+import { ApiError } from "../../../../lib/errors.ts";
+import type { ExternalId } from "../../../../lib/ids.ts";
+import type { Kv } from "../../../../lib/store/kv.ts";
+import type { TenantRow } from "../../../../lib/store/rows/tenants.ts";
 import {
   environmentOf,
   isApplication,

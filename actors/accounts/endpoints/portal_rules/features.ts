@@ -1,5 +1,5 @@
 /** The features that an operator can withhold from the portal, and the endpoint settings that belong to each. */
-import type { SettingName } from "../endpoints/settings/all.ts";
+import type { SettingName } from "../settings/all.ts";
 
 interface Feature {
   label: string;

@@ -1,7 +1,7 @@
 /** The principal: who sends events or names a tenant, however they were authenticated. Pure. */
-import type { Id, PartnerId } from "../../lib/ids.ts";
-import type { KeyRow } from "../../lib/store/rows/control.ts";
-import type { Scope } from "../../lib/store/rows/tenants.ts";
+import type { Id, PartnerId } from "../../../lib/ids.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import type { Scope } from "../../../lib/store/rows/tenants.ts";
 import { holds, scopeOf } from "./reach.ts";
 
 export interface Principal {

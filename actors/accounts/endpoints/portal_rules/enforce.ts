@@ -2,18 +2,18 @@
  * Enforces the portal options on every credential that acts as a portal key: sessions, application tokens and listen
  * tokens. Only changes are refused, so an endpoint keeps what it has.
  */
-import { kindOf } from "../../../lib/destinations/kinds.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
-import type { PortalOptionsRow } from "../../../lib/store/rows/console.ts";
-import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import { isSameOrigin } from "../endpoints/credentials/url_credentials.ts";
-import type { NewEndpoint, SettingName } from "../endpoints/settings/all.ts";
-import { changedSettings } from "../endpoints/settings/changes.ts";
-import type { Edit } from "../endpoints/settings/setting.ts";
+import { kindOf } from "../../../../lib/destinations/kinds.ts";
+import type { Kv } from "../../../../lib/store/kv.ts";
+import type { PortalOptionsRow } from "../../../../lib/store/rows/console.ts";
+import type { KeyRow } from "../../../../lib/store/rows/control.ts";
+import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
+import { isSameOrigin } from "../credentials/url_credentials.ts";
+import type { NewEndpoint, SettingName } from "../settings/all.ts";
+import { changedSettings } from "../settings/changes.ts";
+import type { Edit } from "../settings/setting.ts";
 import { featureOfSetting, PORTAL_FEATURES, type PortalFeature } from "./features.ts";
 import { notOffered, portalOptionsOfTenant } from "./options.ts";
-import { isOfPortal } from "./portal.ts";
+import { isOfPortal } from "../../model/reach.ts";
 
 /** @throws ApiError 403 */
 export function demandOffered(

@@ -5,7 +5,7 @@
 import { setRow, type Write } from "../../../lib/store/kv.ts";
 import { consoleKeys, type PortalLinkRow, type SessionRow } from "../../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import type { TokenDeps } from "../sessions/sessions.ts";
+import type { TokenDeps } from "./sessions.ts";
 import {
   createPortalLink,
   newToken,
@@ -13,9 +13,9 @@ import {
   type PortalLinkInput,
   portalOfLink,
   tokenHash,
-} from "./portal.ts";
+} from "../portal/portal.ts";
 import { keyOfToken } from "./listen_tokens.ts";
-import { userOfSessionId } from "./user.ts";
+import { userOfSessionId } from "../portal/user.ts";
 
 const PREFIX = "pma_";
 const TOKEN = /^pma_[\w-]{43}$/;
