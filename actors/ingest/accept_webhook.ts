@@ -3,8 +3,11 @@
  * refuses it: no schema applies, and its type is registered only if there is room.
  */
 import { ApiError } from "../../lib/errors.ts";
+import type { EventKey, GivenId } from "../../lib/ids.ts";
 import { MAX_ENVELOPE_BYTES } from "../../lib/limits.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
+import type { DeliveryIds } from "../../lib/sources/identify.ts";
+import { loadEvent } from "../../lib/store/events/event_store.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import type { OwnerRef } from "../../lib/store/rows/owners.ts";
@@ -27,34 +30,65 @@ export const principalOfSource = ({ id, tenant_id: tenant }: SourceRow): Princip
   mayCreateTenants: false,
 });
 
+export type Webhook = Omit<NewEvent, "event_id"> & { ids: DeliveryIds | undefined };
+
 /** @throws ApiError 413; 429 for the tenant's rate or storage; 404 for a deleted tenant */
 export async function acceptWebhook(
   d: WebhookDeps,
   source: SourceRow,
-  event: NewEvent,
+  { ids, ...event }: Webhook,
   admission: Admission,
   budget: Budget,
 ): Promise<Appended> {
-  const owner: OwnerRef = { kind: "source", tenant: source.tenant_id, id: source.id }, { event_id } = event;
+  const owner: OwnerRef = { kind: "source", tenant: source.tenant_id, id: source.id };
+  const { usual, former, alternative } = ids ?? {};
   // An owner's commands run one at a time, so this read would cost each of them a round trip there.
-  const isRepeat = event_id !== undefined &&
-    (await d.kv.get(eventKeys.eventAlias(event_id, owner))).value !== null;
-  // Anybody who has seen a request can repeat it, so a repeat is not charged to the tenant.
-  if (!isRepeat) {
-    await admission.begin(d.owners.tenantOf);
-    await admission.arrived(admission.atMost.bytes());
+  const find = async (id: GivenId | undefined): Promise<EventKey | undefined> =>
+    id && (await d.kv.get(eventKeys.eventAlias(id, owner))).value?.key;
+  const isOther = (key: EventKey): Promise<boolean> => isOtherDelivery(d.kv, key, event, alternative?.header);
+
+  async function append(event_id: GivenId | undefined, seen: EventKey | undefined): Promise<Appended> {
+    let isUnseen = seen === undefined;
+    // Anybody who has seen a request can repeat it, so a repeat is not charged to the tenant.
+    if (isUnseen) {
+      await admission.begin(d.owners.tenantOf);
+      await admission.arrived(admission.atMost.bytes());
+    }
+    return await d.owners.run(owner, (tx) => {
+      tx.onConflict(() => isUnseen = false);
+      return tx.append({ ...event, event_id, isUnseen });
+    }).catch((error) => {
+      throw error instanceof ApiError && error.code === "invalid_request" ? tooLargeToStore() : error;
+    });
   }
-  let isUnseen = !isRepeat;
-  const appended = await d.owners.run(owner, (tx) => {
-    tx.onConflict(() => isUnseen = false);
-    return tx.append({ ...event, isUnseen });
-  }).catch((error) => {
-    throw error instanceof ApiError && error.code === "invalid_request" ? tooLargeToStore() : error;
-  });
+
+  const [seen, seenFormerly] = await Promise.all([find(usual), find(former)]);
+  if (seen === undefined && seenFormerly && !await isOther(seenFormerly)) return append(former, seenFormerly);
+  let appended = await append(usual, seen);
+  // Deliveries that share an id arrive at the same time, so only the commit tells which of them got the id.
+  if (appended.duplicate && alternative && await isOther(appended.key)) {
+    appended = await append(alternative.id, await find(alternative.id));
+  }
   if (!appended.duplicate) {
     await d.eventTypes.registerIfNew(senderOf(d, admission.principal), event.type, budget);
   }
   return appended;
+}
+
+/**
+ * Whether the stored event came with another value in the header. An erased event has no headers, and counts as the
+ * same delivery, so that a repeat does not bring its data back.
+ */
+async function isOtherDelivery(
+  kv: Kv,
+  key: EventKey,
+  { extras }: Pick<NewEvent, "extras">,
+  header: string = "",
+): Promise<boolean> {
+  const valueIn = (headers: Record<string, string> = {}): string | undefined =>
+    Object.entries(headers).find(([name]) => name.toLowerCase() === header.toLowerCase())?.[1];
+  const stored = (await loadEvent(kv, key))?.extras;
+  return stored !== undefined && valueIn(stored.headers) !== valueIn(extras?.headers);
 }
 
 const tooLargeToStore = (): ApiError =>

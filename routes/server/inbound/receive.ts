@@ -18,7 +18,7 @@ import {
 } from "../../../lib/signing/challenge.ts";
 import { contentOf, MAX_SOURCE_BODY_BYTES } from "../../../lib/sources/content.ts";
 import {
-  eventIdOf,
+  deliveryIdsOf,
   eventTypeOf,
   fieldPathsOf,
   forwardable,
@@ -87,8 +87,8 @@ export async function receive(inbound: Inbound, services: Services): Promise<Tex
   const named = valueAt(provider.type, header, fields), { handshake } = provider;
   if (handshake && named === handshake.type) return plainText(fields.get(handshake.echo) ?? "");
 
-  const id = verdict.signed.id ?? valueAt(provider.id, header, fields);
-  const event_id = known.event_id = id === undefined ? id : eventIdOf(id);
+  const ids = deliveryIdsOf(provider, verdict.signed.id, header, fields);
+  known.event_id = ids?.usual;
   const type = known.type = eventTypeOf(source.name, named),
     content_encoding = forwardable(header("content-encoding"));
   const extras = {
@@ -103,8 +103,9 @@ export async function receive(inbound: Inbound, services: Services): Promise<Tex
     },
   };
   const admission = inbound.admit(principalOfSource(source), body.length);
-  const event = { type, event_id, data, raw_type, extras };
+  const event = { type, ids, data, raw_type, extras };
   const appended = known.appended = await acceptWebhook(services, source, event, admission, budget);
+  known.event_id = appended.event_id ?? undefined;
   const text = JSON.stringify({ id: appended.id, duplicate: appended.duplicate });
   return { status: 200, headers: { ...JSON_HEADERS }, text };
 }

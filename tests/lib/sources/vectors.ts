@@ -39,7 +39,7 @@ export const VECTORS = [
       "x-shopify-event-id": "e-1",
       "x-shopify-webhook-id": "w-1",
     },
-    id: "e-1.orders/paid",
+    id: "w-1",
     type: "orders/paid",
   },
   {

@@ -11,7 +11,7 @@ export function stripeHeader(secret, body, atMs) {
   return `t=${t},v1=${createHmac("sha256", secret).update(`${t}.${body}`).digest("hex")}`;
 }
 
-async function sceneOf(w) {
+export async function sceneOf(w) {
   const site = await firstSite(w), { ok } = site;
   const source = await ok("POST", `${OURS}/sources`, {
     name: "stripe",

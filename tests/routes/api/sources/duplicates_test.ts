@@ -1,0 +1,149 @@
+/** A source drops the repeats of a delivery, and nothing else. */
+import assert from "node:assert/strict";
+import { ProviderKeys } from "../../../../lib/sources/provider_keys.ts";
+import {
+  type Provider,
+  type ProviderName,
+  providerOf,
+  PROVIDERS,
+} from "../../../../lib/sources/providers.ts";
+import { fc, runs } from "../../../support/runs.ts";
+import { OURS, type sceneOf, withScene } from "./support.ts";
+
+type Scene = Awaited<ReturnType<typeof sceneOf>>;
+type Headers = Record<string, string>;
+/** Resolves to whether the request was a duplicate. */
+type Send = (body: string | Uint8Array<ArrayBuffer>, headers?: Headers) => Promise<boolean>;
+
+const KEY = "whsec_AAECAwQFBgcICQoLDA0ODxAREhMUFRYX";
+const FORM = { "content-type": "application/x-www-form-urlencoded" };
+
+async function senderTo(s: Scene, name: string, provider: ProviderName, places?: Headers): Promise<Send> {
+  const custom = places && { header: "X-Signature", value: "{hex}", ...places };
+  const source = await s.ok("POST", `${OURS}/sources`, { name, provider, custom, secrets: [KEY] });
+  const keys = new ProviderKeys(providerOf({ provider, custom: source.custom ?? undefined }), [KEY]);
+  return async (body, headers = {}) => {
+    const bytes = typeof body === "string" ? new TextEncoder().encode(body) : body;
+    const signature = keys.sign({ id: headers["webhook-id"] ?? "" }, bytes, s.w.now());
+    const { status, text } = await s.post(source.url, body, { ...headers, ...signature });
+    assert.equal(status, 200, text);
+    return JSON.parse(text).duplicate;
+  };
+}
+
+const eventIds = async (s: Scene): Promise<string[]> =>
+  (await s.events()).map(({ event_id }: Headers) => event_id).sort();
+const shopify = (webhook: string): Headers => ({
+  "x-shopify-topic": "products/update",
+  "x-shopify-event-id": "e1",
+  "x-shopify-webhook-id": webhook,
+});
+
+/** One part of an id as it is written, and what it identifies. Null: the part is absent. */
+type Part = [written: string | undefined, meaning: string | null];
+const absent = (...texts: (string | undefined)[]): Part[] => texts.map((text) => [text, null]);
+const LONG = "x".repeat(300);
+const HEADERS: Part[] = [
+  ...["a", "a.b", "A", `${LONG}1`, `${LONG}2`].map((text): Part => [text, text]),
+  ...absent(undefined, "", " ", ", "),
+];
+const FIELDS: Part[] = [
+  ...["c", "b.c", " c", "\ud800", "\ud801", "c\0", `${LONG}1`, `${LONG}2`].map((
+    text,
+  ): Part => [JSON.stringify(text), text]),
+  ...["0", "9007199254740992", "9007199254740993", "1e400", "2e400"].map((text): Part => [text, text]),
+  ['"\\u0063"', "c"],
+  ...absent(undefined, '""', '" \\t"', "null", "true", "{}", '{"id":"c"}', '["c"]'),
+];
+/** Bodies around a member `NAME: VALUE`, and whether that member can be read. */
+const BODIES: [wrap: (member: string) => string, isRead: boolean][] = [
+  [(member) => `{${member}}`, true],
+  [(member) => `\ufeff{"n":1,"n":2,${member}}\n`, true],
+  [(member) => `payload=${encodeURIComponent(`{${member}}`)}`, true],
+  [(member) => `[{${member}}]`, false],
+  [(member) => `{"other":{${member}}}`, false],
+  [(member) => `{${member}`, false],
+];
+
+/** Where each source has its id. */
+const SOURCES: { provider: ProviderName; header?: string; field?: string; custom?: Headers }[] = [
+  { provider: "stripe", field: "id" },
+  { provider: "github", header: "x-github-delivery" },
+  { provider: "shopify", header: "x-shopify-webhook-id" },
+  { provider: "shopify", header: "shopify-webhook-id" },
+  { provider: "slack", field: "event_id" },
+  { provider: "slack", field: "trigger_id" },
+  { provider: "custom", custom: {} },
+  { provider: "custom", header: "x-id", custom: { id_header: "X-Id" } },
+  { provider: "custom", field: "id", custom: { id_field: "id" } },
+  { provider: "custom", header: "x-id", field: "id", custom: { id_header: "X-Id", id_field: "id" } },
+];
+
+Deno.test(
+  "sources: a request is a duplicate exactly if an earlier one had all the same parts of an id",
+  withScene(async (s: Scene) => {
+    const request = fc.tuple(
+      fc.constantFrom(...HEADERS),
+      fc.constantFrom(...FIELDS),
+      fc.constantFrom(...BODIES),
+    );
+    for (const [i, { provider, header, field, custom }] of SOURCES.entries()) {
+      const send = await senderTo(s, `s${i}`, provider, custom), seen = new Set<string>();
+      for (
+        const [inHeader, inField, [wrap, isRead]] of fc.sample(request, runs(header && field ? 100 : 20))
+      ) {
+        const body = wrap(inField[0] === undefined ? '"m":1' : `"${field}":${inField[0]}`);
+        const headers: Headers = { ...FORM, "x-shopify-event-id": "e1", "x-shopify-topic": "a/b" };
+        if (header && inHeader[0] !== undefined) headers[header] = inHeader[0];
+        const parts = [...header ? [inHeader[1]] : [], ...field ? [isRead ? inField[1] : null] : []];
+        const id = JSON.stringify(parts), hasId = parts.length > 0 && !parts.includes(null);
+        assert.equal(await send(body, headers), hasId && seen.has(id), `${provider} ${inHeader[0]} ${body}`);
+        seen.add(id);
+      }
+    }
+  }),
+);
+
+Deno.test(
+  "sources: an id that is not UTF-8 is no id",
+  withScene(async (s: Scene) => {
+    const send = await senderTo(s, "form", "custom", { id_field: "id" });
+    for (const body of ["id=M%FCller", "id=M%F6ller", Uint8Array.of(0xfc), Uint8Array.of(0xf6)]) {
+      assert.equal(await send(body, FORM), false);
+    }
+  }),
+);
+
+Deno.test(
+  "sources: deliveries that share an id all arrive once, also at the same time, and the first keeps the id",
+  withScene(async (s: Scene) => {
+    const github = await senderTo(s, "github", "github");
+    const joined = await senderTo(s, "joined", "custom", { id_header: "X-Id", id_field: "id" });
+    const deliveries = [
+      ...["1", "2", "3"].map((hook) => () =>
+        github("{}", { "x-github-delivery": "d1", "x-github-hook-id": hook })
+      ),
+      ...[["a", "b.c"], ["a.b", "c"]].map(([head, id]) => () =>
+        joined(JSON.stringify({ id }), { "x-id": head! })
+      ),
+    ];
+    const twice = await Promise.all(deliveries.map((send) => Promise.all([send(), send()])));
+    for (const duplicates of twice) assert.deepEqual(duplicates.sort(), [false, true]);
+    for (const send of deliveries) assert.equal(await send(), true);
+    const ids = (await eventIds(s)).map((id) => id.replace(/^sha256:\w+$/, "hash"));
+    assert.deepEqual(ids, ["a.b.c", "d1", "hash", "hash", "hash"]);
+  }),
+);
+
+Deno.test(
+  "sources: an event under Shopify's former id has its repeats dropped, and no other delivery",
+  withScene(async (s: Scene) => {
+    const row: Provider = PROVIDERS.shopify, { id } = row, send = await senderTo(s, "shop", "shopify");
+    row.id = [["X-Shopify-Event-Id", "X-Shopify-Topic"]];
+    await send("{}", shopify("w1")).finally(() => row.id = id);
+    const duplicates: boolean[] = [];
+    for (const webhook of ["w1", "w2", "w2", "w1"]) duplicates.push(await send("{}", shopify(webhook)));
+    assert.deepEqual(duplicates, [true, false, true, true]);
+    assert.deepEqual(await eventIds(s), ["e1.products/update", "w2"]);
+  }),
+);
