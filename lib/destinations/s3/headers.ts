@@ -4,6 +4,7 @@
  *   x-amz-storage-class    an option of the request, which is sent and signed under its own name
  *   x-amz-meta-team        metadata, sent as it is
  *   team                   metadata, sent as x-amz-meta-team
+ *   x-amz-team             metadata, sent as x-amz-meta-x-amz-team, with a warning
  */
 import type { AttributeRules, HeaderFinding, KnownHeaders } from "../attributes.ts";
 
@@ -82,6 +83,41 @@ function isOwnMetadata(name: string, names: readonly string[]): boolean {
   return key !== name && !/^(webhook-|svix-|$)/.test(key) && (isOption(key) || !names.includes(key));
 }
 
+/** Matches the names that hold one of these words, which are patterns. */
+const anyWord = (words: string): RegExp => new RegExp(`(?<![a-z])(${words.replaceAll(" ", "|")})s?(?![a-z])`);
+
+/** The other `x-amz-` names that must not become metadata. The first match gives the reason. */
+const REFUSED: readonly { names: RegExp; reason: string; isHarmless: boolean }[] = [
+  {
+    names: /crypt(?!o)|server.?side|(?<![a-z])(sse|kms)/,
+    reason: "the object would not be encrypted as the name says",
+    isHarmless: false,
+  },
+  {
+    names: anyWord(
+      "secret password credential signature authorization mfa " +
+        "(security|session|s3session|access|auth).?token (access|api|customer|private|secret).?key",
+    ),
+    reason: "every reader of the object would see the credential",
+    isHarmless: true,
+  },
+  {
+    names: anyWord(
+      "acl ^x-amz-grant object.?lock[a-z]* legal.?hold retain.?until[a-z]* bucket.?owner bypass.?governance",
+    ),
+    reason: "the object would not be protected as the name says",
+    isHarmless: true,
+  },
+  {
+    names: new RegExp(
+      "^x-amz-((sdk-)?checksum-|copy-source|(date|content-sha256|decoded-content-length|trailer|region-set|" +
+        "write-offset-bytes|rename-source|(metadata|tagging)-directive)$)",
+    ),
+    reason: "it would not have the effect that it has in S3",
+    isHarmless: true,
+  },
+];
+
 function reviewHeader(name: string, headers: KnownHeaders): HeaderFinding[] {
   const found = (message: string, isError = true): HeaderFinding[] => [{ name, message, isError }];
   if (name.startsWith(CUSTOMER_KEY)) {
@@ -89,17 +125,22 @@ function reviewHeader(name: string, headers: KnownHeaders): HeaderFinding[] {
       `asks for encryption with your own key (SSE-C), which is not supported. Use ${ENCRYPTION}: aws:kms`,
     );
   }
+  const prefixed = `is stored as the metadata ${METADATA}${name}`;
   if (name.startsWith(METADATA)) {
     return isOwnMetadata(name, Object.keys(headers))
       ? []
-      : found("needs a metadata name that neither the webhook nor another header uses");
-  }
-  if (name.startsWith("x-amz-") && !OPTIONS.has(name)) {
-    return found(
-      `is not an S3 header that an endpoint can set. Check its spelling, or use ${METADATA}NAME for metadata`,
-    ).map((finding) => ({ ...finding, isHarmless: !/crypt|server-side|-sse|kms/.test(name) }));
+      : found(`${prefixed}, because it needs a name that neither the webhook nor another header uses`, false);
   }
   const meant = OPTIONS.has(name) ? undefined : SDK_NAMES.get(lettersOf(name));
+  if (name.startsWith("x-amz-") && !OPTIONS.has(name)) {
+    const refused = REFUSED.find(({ names }) => names.test(name));
+    const advice = meant
+      ? `Did you mean ${meant}?`
+      : `Check its spelling, or use ${METADATA}NAME for metadata`;
+    if (refused === undefined) return found(`${prefixed}, and S3 does not act on it. ${advice}`, false);
+    const message = `is not an S3 header that an endpoint can set. As metadata, ${refused.reason}. ${advice}`;
+    return [{ name, message, isError: true, isHarmless: refused.isHarmless }];
+  }
   if (meant) return found(`is stored as metadata, and S3 does not act on it. Did you mean ${meant}?`, false);
   const { values, isOpen, needsKms, needs } = OPTIONS.get(name) ?? {}, value = headers[name];
   if (values && value && !values.includes(value)) {

@@ -86,8 +86,6 @@ test("s3: a header that cannot work is refused, and a doubtful one gets a warnin
     [{ [SSE]: "AES256", [KEY_ID]: "a" }, /needs the header/],
     [{ [`${SSE}-customer-key`]: "a" }, /SSE-C/],
     [{ "X-Amz-Date": "a" }, /^headers.X-Amz-Date is not an S3 header/],
-    [{ "x-amz-meta-webhook-id": "a" }, /needs a metadata name/],
-    [{ "x-amz-meta-a": "1", a: "2" }, /needs a metadata name/],
     [{ "Content-Disposition": "inline" }, /is reserved/],
     [large, /^headers add 3004 bytes/],
   ];
@@ -104,6 +102,38 @@ test("s3: a header that cannot work is refused, and a doubtful one gets a warnin
     [{ headers: large, ...bucketAt(R2) }, /^headers add 3004 bytes/m],
   ];
   for (const [patch, warning] of warnings) assert.match(await warned(site, patch), warning);
+});
+
+test("s3: an x-amz- name that S3 does not know is metadata, with a warning", s3, {}, async (site) => {
+  const names =
+    "team crypto-desk assessment secretary oracle date-of-order checksums storageclass meta-a meta-webhook-id"
+      .split(" ").map((name) => `x-amz-${name}`);
+  const headers = Object.fromEntries([...names, "a"].map((name) => [name, `of ${name}`]));
+  const warnings = await warned(site, { headers });
+  await site.send();
+  for (const name of names) {
+    assert.ok(warnings.includes(`headers.${name} is stored as the metadata x-amz-meta-${name},`), name);
+    assert.equal(site.requests()[0]!.headers[`x-amz-meta-${name}`], `of ${name}`);
+  }
+  assert.match(warnings, /storageclass.*Did you mean x-amz-storage-class\?/);
+  assert.match(await pageOf(site, "/settings/request"), /is stored as the metadata x-amz-meta-x-amz-team/);
+});
+
+test("s3: an x-amz- name that would mislead or expose as metadata is refused", s3, {}, async (site) => {
+  const reasons = {
+    "not be encrypted":
+      "encryption server-side-encrytion ssekms-key-id kms-key copy-source-server-side-encryption-customer-key",
+    "see the credential": "security-token s3session-token secret-access-key api_key credential signature mfa",
+    "not be protected": "acls grant-write objectlockmode object-lock-legalhold source-expected-bucket-owner",
+    "effect that it has in S3":
+      "content-sha256 checksum-crc32 sdk-checksum-algorithm copy-source write-offset-bytes",
+  };
+  for (const [reason, names] of Object.entries(reasons)) {
+    for (const name of names.split(" ")) {
+      const error = await site.refusal("PATCH", site.path, { headers: { [`x-amz-${name}`]: "a" } });
+      assert.ok(error.includes(reason), error);
+    }
+  }
 });
 
 test("s3: a request is signed for the region in endpoint_url", s3, {}, async ({ call, path, w }) => {
