@@ -1,46 +1,63 @@
 # Alerting rules for Prometheus. After a change, run: promtool test rules alerts_test.yml
-# Every selector names the job. If yours has another name, replace it throughout both files.
+# The job may have any name, and may hold other applications. Each job is judged alone, so a busy one hides no other.
 # `fault` says who has to act. Some customers are always down, so their receivers page only when many fail at once.
 groups:
   - name: pylota-webhooks
     rules:
+      # The instances of the service, which are:
+      # - those of the job pylota-webhooks. Any series counts that no rule has written, because OTLP has no `up`.
+      # - those with a series that only this service exports. The second is there while the store is away at startup.
+      # - targets that are down and were instances before. The rule reads its own result, so it never forgets them.
+      - record: instance:pylota_webhooks:present
+        expr: >-
+          group by (job, instance) ({job="pylota-webhooks",__name__!~"ALERTS.*|.*:.*"})
+          or group by (job, instance) (webhook_ssrf_blocked_total or store_unavailable{cause="out_of_connections"})
+          or group by (job, instance) (up == 0 and on (job, instance)
+          (last_over_time(instance:pylota_webhooks:present[1d]) or last_over_time(webhook_ssrf_blocked_total[1d])))
+
+      # The counters of an instance that has gone still count, for the longest window of any alert.
+      - record: instance:pylota_webhooks:recent
+        expr: last_over_time(instance:pylota_webhooks:present[1h])
+
       # The cause is not a label, so an outage stays one alert when its cause changes or differs between instances.
       - alert: WebhooksStoreUnavailable
-        expr: sum by (job) (store_unavailable{job="pylota-webhooks"}) > 0
+        expr: sum by (job) (store_unavailable and on (job, instance) instance:pylota_webhooks:recent) > 0
         for: 1m
         labels: { fault: service, severity: page }
         annotations:
-          summary: "The store takes no events from {{ $value }} of the instances:{{ range query `max by (cause) (store_unavailable{job='pylota-webhooks'}) > 0` | sortByLabel `cause` }} {{ .Labels.cause }}{{ end }}."
+          summary: "The store takes no events from {{ $value }} of the instances:{{ range printf `max by (cause) (store_unavailable{job=%q} and on (job, instance) instance:pylota_webhooks:recent) > 0` $labels.job | query | sortByLabel `cause` }} {{ .Labels.cause }}{{ end }}."
           fix: "GET /ready says what to do. Callers get 503, and accepted events wait. See docs/operate/monitoring.md, Store outages."
 
       # Suppresses the consequences of an outage, until five minutes after it. It follows the alert and not the gauge,
       # so that nothing is suppressed unless somebody was paged. A suppressed rule needs a longer `for` than that alert.
       - record: job:store_outage:recent
-        expr: max by (job) (max_over_time(ALERTS{job="pylota-webhooks",alertname="WebhooksStoreUnavailable",alertstate="firing"}[5m]))
+        expr: max by (job) (max_over_time(ALERTS{alertname="WebhooksStoreUnavailable",alertstate="firing"}[5m]))
 
       - alert: WebhooksStoreConnectionsShort
         expr: >-
-          max(store_connections_missing{job="pylota-webhooks"}) > 0
-          unless on () job:store_outage:recent{job="pylota-webhooks"}
+          max(store_connections_missing and on (job, instance) instance:pylota_webhooks:recent
+          unless on (job) job:store_outage:recent) > 0
         for: 5m
         labels: { fault: service, severity: ticket }
         annotations:
           summary: "The store's database allows too few connections. The service works, but more slowly."
           fix: "Allow five connections for each instance: raise max_connections or the role's limit."
 
-      # Any series counts that no rule has written, because an export by OTLP has no `up`.
+      # A job that has lost all its instances fires for a day. Without any job, the alert goes on under the usual name.
       - alert: WebhooksAbsent
-        expr: absent({job="pylota-webhooks",__name__!~"ALERTS.*|.*:.*"})
+        expr: >-
+          group by (job) (last_over_time(instance:pylota_webhooks:present[1d])) unless on (job) instance:pylota_webhooks:present
+          or absent(instance:pylota_webhooks:present{job="pylota-webhooks"}) unless on () last_over_time(instance:pylota_webhooks:present[1d])
         for: 5m
         labels: { fault: service, severity: page }
         annotations:
-          summary: "Prometheus knows no instance of the job pylota-webhooks, so no other alert can fire."
-          fix: "Start the service. If it runs, check service discovery and the job's name. See docs/operate/monitoring.md."
+          summary: "Prometheus knows no instance of the job {{ $labels.job }}, so no other alert can fire."
+          fix: "Start the service. If it runs, check service discovery and the scrape's API key. See docs/operate/monitoring.md."
 
       - alert: WebhooksDown
         expr: >-
-          up{job="pylota-webhooks"} == 0
-          unless on () job:store_outage:recent{job="pylota-webhooks"}
+          up == 0 and on (job, instance) instance:pylota_webhooks:present
+          unless on (job) job:store_outage:recent
         for: 2m
         labels: { fault: service, severity: page }
         annotations:
@@ -49,8 +66,8 @@ groups:
 
       - alert: WebhooksBacklog
         expr: >-
-          max(jobs_oldest_due_age_ms{job="pylota-webhooks"}) > 60000
-          unless on () job:store_outage:recent{job="pylota-webhooks"}
+          max(jobs_oldest_due_age_ms and on (job, instance) instance:pylota_webhooks:recent
+          unless on (job) job:store_outage:recent) > 60000
         for: 5m
         labels: { fault: service, severity: page }
         annotations:
@@ -58,7 +75,9 @@ groups:
           fix: "With an idle CPU, a delayed endpoint's page says what limits it. With the CPU at 100 %, add an instance. See docs/operate/scale.md."
 
       - alert: WebhooksOwnFault
-        expr: sum by (reason) (increase(webhook_delivery_faults_total{job="pylota-webhooks",reason!~"proxy_denied|stale_connection"}[2m])) > 0
+        expr: >-
+          sum by (reason) (increase(webhook_delivery_faults_total{reason!~"proxy_denied|stale_connection"}[2m])
+          and on (job, instance) instance:pylota_webhooks:recent) > 0
         for: 5m
         labels: { fault: service, severity: page }
         annotations:
@@ -67,7 +86,9 @@ groups:
 
       # No page: one endpoint on an unusual port is enough to cause it.
       - alert: WebhooksProxyDenies
-        expr: sum(increase(webhook_delivery_faults_total{job="pylota-webhooks",reason="proxy_denied"}[2m])) > 0
+        expr: >-
+          sum(increase(webhook_delivery_faults_total{reason="proxy_denied"}[2m])
+          and on (job, instance) instance:pylota_webhooks:recent) > 0
         for: 5m
         labels: { fault: service, severity: ticket }
         annotations:
@@ -76,8 +97,8 @@ groups:
 
       - alert: WebhooksHeldUp
         expr: >-
-          max(webhook_incident_endpoints{job="pylota-webhooks",fault="service"}) > 0
-          unless on () job:store_outage:recent{job="pylota-webhooks"}
+          max(webhook_incident_endpoints{fault="service"} and on (job, instance) instance:pylota_webhooks:recent
+          unless on (job) job:store_outage:recent) > 0
         for: 15m
         labels: { fault: service, severity: ticket }
         annotations:
@@ -86,9 +107,9 @@ groups:
 
       - alert: WebhooksManyReceiversDown
         expr: >-
-          max(webhook_recent_outage_tenants{job="pylota-webhooks"}) >= 10
-          and max(webhook_recent_outage_tenants{job="pylota-webhooks"}) >= 0.02 * max(webhook_outage_tenants{job="pylota-webhooks"})
-          unless on () job:store_outage:recent{job="pylota-webhooks"}
+          max(max by (job) (webhook_recent_outage_tenants and on (job, instance) instance:pylota_webhooks:recent) >= 10
+          >= 0.02 * max by (job) (webhook_outage_tenants and on (job, instance) instance:pylota_webhooks:recent)
+          unless on (job) job:store_outage:recent)
         for: 2m
         labels: { fault: receiver, severity: page }
         annotations:
@@ -97,9 +118,9 @@ groups:
 
       - alert: WebhooksWaiting
         expr: >-
-          max(webhook_waiting_oldest_age_ms{job="pylota-webhooks"}) > 600000
-          and max(webhook_waiting_events{job="pylota-webhooks"}) > 100
-          unless on () job:store_outage:recent{job="pylota-webhooks"}
+          max(max by (job) (webhook_waiting_oldest_age_ms and on (job, instance) instance:pylota_webhooks:recent) > 600000
+          and max by (job) (webhook_waiting_events and on (job, instance) instance:pylota_webhooks:recent) > 100
+          unless on (job) job:store_outage:recent)
         for: 5m
         labels: { fault: receiver, severity: info }
         annotations:
@@ -107,7 +128,7 @@ groups:
           fix: "pylota-webhooks doctor names the endpoints. They are failing, slow, throttled by Retry-After, rate-limited or paused."
 
       - alert: WebhooksDegraded
-        expr: max(webhook_degraded_endpoints{job="pylota-webhooks"}) > 0
+        expr: max(webhook_degraded_endpoints and on (job, instance) instance:pylota_webhooks:recent) > 0
         for: 5m
         labels: { fault: receiver, severity: info }
         annotations:
@@ -115,7 +136,7 @@ groups:
           fix: "pylota-webhooks doctor names the endpoints, their failing types and the responses."
 
       - alert: WebhooksMissed
-        expr: max(webhook_missed_events{job="pylota-webhooks"}) > 0
+        expr: max(webhook_missed_events and on (job, instance) instance:pylota_webhooks:recent) > 0
         for: 5m
         labels: { fault: receiver, severity: info }
         annotations:
@@ -124,9 +145,10 @@ groups:
 
       - alert: WebhooksOutboxSlow
         expr: >-
-          (histogram_quantile(0.99, sum by (le) (rate(outbox_undispatched_age_ms_bucket{job="pylota-webhooks"}[5m]))) > 10000
-          or max(outbox_undispatched_oldest_age_ms{job="pylota-webhooks"}) > 60000)
-          unless on () job:store_outage:recent{job="pylota-webhooks"}
+          max((histogram_quantile(0.99, sum by (job, le) (rate(outbox_undispatched_age_ms_bucket[5m])
+          and on (job, instance) instance:pylota_webhooks:recent)) > 10000
+          or max by (job) (outbox_undispatched_oldest_age_ms and on (job, instance) instance:pylota_webhooks:recent) > 60000)
+          unless on (job) job:store_outage:recent)
         for: 10m
         labels: { fault: service, severity: ticket }
         annotations:
@@ -135,8 +157,8 @@ groups:
 
       - alert: WebhooksAppOutboxStopped
         expr: >-
-          max(app_outboxes_stopped{job="pylota-webhooks"}) > 0
-          unless on () job:store_outage:recent{job="pylota-webhooks"}
+          max(app_outboxes_stopped and on (job, instance) instance:pylota_webhooks:recent
+          unless on (job) job:store_outage:recent) > 0
         for: 2m
         labels: { fault: service, severity: page }
         annotations:
@@ -144,7 +166,7 @@ groups:
           fix: "The console's first page and pylota-webhooks doctor name the database, the cause and the fix."
 
       - alert: WebhooksAppOutboxRefused
-        expr: max(app_outbox_refused_events{job="pylota-webhooks"}) > 0
+        expr: max(app_outbox_refused_events and on (job, instance) instance:pylota_webhooks:recent) > 0
         for: 5m
         labels: { fault: sender, severity: ticket }
         annotations:
@@ -153,8 +175,8 @@ groups:
 
       - alert: WebhooksTaskStuck
         expr: >-
-          max by (instance, task) (background_task_stuck{job="pylota-webhooks"}) > 0
-          unless on () job:store_outage:recent{job="pylota-webhooks"}
+          max by (instance, task) (background_task_stuck and on (job, instance) instance:pylota_webhooks:recent
+          unless on (job) job:store_outage:recent) > 0
         for: 2m
         labels: { fault: service, severity: page }
         annotations:
@@ -162,7 +184,7 @@ groups:
           fix: "Run pylota-webhooks doctor. If the store works, restart that instance. docs/operate/troubleshoot.md, stuck tasks."
 
       - alert: WebhooksDeadLetters
-        expr: max(dlq_items{job="pylota-webhooks"}) > 0
+        expr: max(dlq_items and on (job, instance) instance:pylota_webhooks:recent) > 0
         for: 1m
         labels: { fault: service, severity: page }
         annotations:
@@ -170,7 +192,7 @@ groups:
           fix: "Read the error in GET /v1/platform/dlq, fix the cause, and redrive."
 
       - alert: WebhooksLost
-        expr: max(webhook_lost_deliveries{job="pylota-webhooks"}) > 0
+        expr: max(webhook_lost_deliveries and on (job, instance) instance:pylota_webhooks:recent) > 0
         for: 1m
         labels: { fault: service, severity: ticket }
         annotations:
@@ -178,7 +200,7 @@ groups:
           fix: "pylota-webhooks status gives the reason and the endpoints. docs/operate/damage.md, Lost deliveries."
 
       - alert: WebhooksStoreDamaged
-        expr: max(store_damaged_rows{job="pylota-webhooks"}) > 0
+        expr: max(store_damaged_rows and on (job, instance) instance:pylota_webhooks:recent) > 0
         for: 1m
         labels: { fault: service, severity: page }
         annotations:
@@ -187,9 +209,9 @@ groups:
 
       - alert: WebhooksClockWrong
         expr: >-
-          max(abs(clock_step_ms{job="pylota-webhooks"})) > 60 * 1000
-          or max(abs(clock_offset_ms{job="pylota-webhooks"})) > 60 * 1000
-          or max(clock_horizon_lag_ms{job="pylota-webhooks"}) > 7 * 24 * 3600 * 1000
+          max(abs(clock_step_ms) and on (job, instance) instance:pylota_webhooks:recent) > 60 * 1000
+          or max(abs(clock_offset_ms) and on (job, instance) instance:pylota_webhooks:recent) > 60 * 1000
+          or max(clock_horizon_lag_ms and on (job, instance) instance:pylota_webhooks:recent) > 7 * 24 * 3600 * 1000
         for: 1m
         labels: { fault: service, severity: page }
         annotations:
@@ -197,7 +219,7 @@ groups:
           fix: "Check the date on the service's and the database's machines. docs/operate/clocks.md, When a clock is wrong."
 
       - alert: WebhooksDiskLow
-        expr: min(storage_disk_free_ratio{job="pylota-webhooks"}) < 0.2
+        expr: min(storage_disk_free_ratio and on (job, instance) instance:pylota_webhooks:recent) < 0.2
         for: 5m
         labels: { fault: service, severity: page }
         annotations:
@@ -206,8 +228,8 @@ groups:
 
       - alert: WebhooksRetentionBehind
         expr: >-
-          max(retention_lag_ms{job="pylota-webhooks"}) > 6 * 3600 * 1000
-          unless on () job:store_outage:recent{job="pylota-webhooks"}
+          max(retention_lag_ms and on (job, instance) instance:pylota_webhooks:recent
+          unless on (job) job:store_outage:recent) > 6 * 3600 * 1000
         for: 1h
         labels: { fault: service, severity: ticket }
         annotations:
@@ -215,7 +237,7 @@ groups:
           fix: "pylota-webhooks doctor names the tenants. If the lag falls, wait. docs/operate/backups.md, When retention falls behind."
 
       - alert: WebhooksQuotaNearlyFull
-        expr: max(storage_fullest_quota_ratio{job="pylota-webhooks"}) > 0.8
+        expr: max(storage_fullest_quota_ratio and on (job, instance) instance:pylota_webhooks:recent) > 0.8
         for: 10m
         labels: { fault: sender, severity: ticket }
         annotations:
@@ -226,16 +248,20 @@ groups:
       # alerts therefore also need a sign of delay in the service itself.
       - record: job:only_receivers_late:recent
         expr: >-
-          max by (job) (max_over_time(webhook_incident_endpoints{job="pylota-webhooks",fault="receiver"}[15m])) > 0
-          unless on () max_over_time(webhook_incident_endpoints{job="pylota-webhooks",fault="service"}[10m]) > 0
-          unless on () max_over_time(jobs_oldest_due_age_ms{job="pylota-webhooks"}[10m]) > 10000
-          unless on () max_over_time(outbox_undispatched_oldest_age_ms{job="pylota-webhooks"}[10m]) > 10000
+          max by (job) (max_over_time(webhook_incident_endpoints{fault="receiver"}[15m])
+          and on (job, instance) instance:pylota_webhooks:recent) > 0
+          unless on (job) ((max_over_time(webhook_incident_endpoints{fault="service"}[10m]) > 0
+          or max_over_time(jobs_oldest_due_age_ms[10m]) > 10000
+          or max_over_time(outbox_undispatched_oldest_age_ms[10m]) > 10000)
+          and on (job, instance) instance:pylota_webhooks:recent)
 
       - alert: WebhooksLatencyP95
         expr: >-
-          histogram_quantile(0.95, sum by (le, event_class) (rate(webhook_delivery_latency_ms_bucket{job="pylota-webhooks",first_attempt="succeeded"}[10m]))) > 30000
-          unless on () job:store_outage:recent{job="pylota-webhooks"}
-          unless on () job:only_receivers_late:recent{job="pylota-webhooks"}
+          max by (event_class) (histogram_quantile(0.95,
+          sum by (job, le, event_class) (rate(webhook_delivery_latency_ms_bucket{first_attempt="succeeded"}[10m])
+          and on (job, instance) instance:pylota_webhooks:recent)) > 30000
+          unless on (job) job:store_outage:recent
+          unless on (job) job:only_receivers_late:recent)
         for: 10m
         labels: { fault: service, severity: page }
         annotations:
@@ -244,9 +270,11 @@ groups:
 
       - alert: WebhooksLatencyP99
         expr: >-
-          histogram_quantile(0.99, sum by (le, event_class) (rate(webhook_delivery_latency_ms_bucket{job="pylota-webhooks",first_attempt="succeeded"}[10m]))) > 120000
-          unless on () job:store_outage:recent{job="pylota-webhooks"}
-          unless on () job:only_receivers_late:recent{job="pylota-webhooks"}
+          max by (event_class) (histogram_quantile(0.99,
+          sum by (job, le, event_class) (rate(webhook_delivery_latency_ms_bucket{first_attempt="succeeded"}[10m])
+          and on (job, instance) instance:pylota_webhooks:recent)) > 120000
+          unless on (job) job:store_outage:recent
+          unless on (job) job:only_receivers_late:recent)
         for: 10m
         labels: { fault: service, severity: page }
         annotations:
@@ -255,9 +283,9 @@ groups:
 
       - alert: WebhooksFailing
         expr: >-
-          sum(rate(webhook_attempts_total{job="pylota-webhooks",result!="succeeded"}[15m]))
-          / sum(rate(webhook_attempts_total{job="pylota-webhooks"}[15m])) > 0.5
-          and sum(rate(webhook_attempts_total{job="pylota-webhooks"}[15m])) > 0.1
+          max(sum by (job) (rate(webhook_attempts_total{result!="succeeded"}[15m]) and on (job, instance) instance:pylota_webhooks:recent)
+          / sum by (job) (rate(webhook_attempts_total[15m]) and on (job, instance) instance:pylota_webhooks:recent) > 0.5
+          and sum by (job) (rate(webhook_attempts_total[15m]) and on (job, instance) instance:pylota_webhooks:recent) > 0.1)
         for: 15m
         labels: { fault: receiver, severity: info }
         annotations:
@@ -268,9 +296,10 @@ groups:
       # also takes the counters of processes that started within its window.
       - alert: WebhooksSecretsDoNotOpen
         expr: >-
-          sum(increase(webhook_attempts_total{job="pylota-webhooks",result="secret_unavailable"}[10m]) > 0
-          or webhook_attempts_total{job="pylota-webhooks",result="secret_unavailable"} > 0
-          and on (job, instance) time() - process_start_time_seconds{job="pylota-webhooks"} < 600)
+          sum((increase(webhook_attempts_total{result="secret_unavailable"}[10m]) > 0
+          or webhook_attempts_total{result="secret_unavailable"} > 0
+          and on (job, instance) time() - process_start_time_seconds < 600)
+          and on (job, instance) instance:pylota_webhooks:recent)
         labels: { fault: service, severity: page }
         annotations:
           summary: "A signing secret cannot be decrypted with the master key."
@@ -278,9 +307,10 @@ groups:
 
       - alert: WebhooksDisabled
         expr: >-
-          sum by (reason) (increase(webhook_disabled_total{job="pylota-webhooks"}[1h]) > 0
-          or webhook_disabled_total{job="pylota-webhooks"} > 0
-          and on (job, instance) time() - process_start_time_seconds{job="pylota-webhooks"} < 3600)
+          sum by (reason) ((increase(webhook_disabled_total[1h]) > 0
+          or webhook_disabled_total > 0
+          and on (job, instance) time() - process_start_time_seconds < 3600)
+          and on (job, instance) instance:pylota_webhooks:recent)
         labels: { fault: receiver, severity: info }
         annotations:
           summary: "Endpoints were disabled ({{ $labels.reason }})."
@@ -288,9 +318,10 @@ groups:
 
       - alert: WebhooksDying
         expr: >-
-          sum(increase(webhook_dead_total{job="pylota-webhooks"}[1h]) > 0
-          or webhook_dead_total{job="pylota-webhooks"} > 0
-          and on (job, instance) time() - process_start_time_seconds{job="pylota-webhooks"} < 3600)
+          sum((increase(webhook_dead_total[1h]) > 0
+          or webhook_dead_total > 0
+          and on (job, instance) time() - process_start_time_seconds < 3600)
+          and on (job, instance) instance:pylota_webhooks:recent)
         labels: { fault: receiver, severity: info }
         annotations:
           summary: "Deliveries are dead: every attempt of their retry schedule failed."
@@ -299,9 +330,10 @@ groups:
       # Not confirmations: any customer's typo makes one fail.
       - alert: WebhooksAlertEmailsFailed
         expr: >-
-          sum(increase(alert_emails_total{job="pylota-webhooks",kind="alert",result="failed"}[1h]) > 0
-          or alert_emails_total{job="pylota-webhooks",kind="alert",result="failed"} > 0
-          and on (job, instance) time() - process_start_time_seconds{job="pylota-webhooks"} < 3600)
+          sum((increase(alert_emails_total{kind="alert",result="failed"}[1h]) > 0
+          or alert_emails_total{kind="alert",result="failed"} > 0
+          and on (job, instance) time() - process_start_time_seconds < 3600)
+          and on (job, instance) instance:pylota_webhooks:recent)
         labels: { fault: service, severity: ticket }
         annotations:
           summary: "E-mail alerts were given up: the SMTP server rejected them, or did not take them for 3 days."
@@ -309,8 +341,8 @@ groups:
 
       - alert: WebhooksAlertEmailsDeferred
         expr: >-
-          sum(increase(alert_emails_total{job="pylota-webhooks",result="deferred"}[10m])) > 0
-          unless sum(increase(alert_emails_total{job="pylota-webhooks",result="sent"}[10m])) > 0
+          sum(sum by (job) (increase(alert_emails_total{result="deferred"}[10m]) and on (job, instance) instance:pylota_webhooks:recent) > 0
+          unless sum by (job) (increase(alert_emails_total{result="sent"}[10m]) and on (job, instance) instance:pylota_webhooks:recent) > 0)
         for: 30m
         labels: { fault: service, severity: ticket }
         annotations:
@@ -318,7 +350,7 @@ groups:
           fix: "pylota-webhooks doctor checks the server and the login. The log lines alert_email_deferred name the reason."
 
       - alert: WebhooksGuard
-        expr: sum(increase(webhook_ssrf_blocked_total{job="pylota-webhooks"}[15m])) > 10
+        expr: max(sum by (job) (increase(webhook_ssrf_blocked_total[15m]) and on (job, instance) instance:pylota_webhooks:recent)) > 10
         labels: { fault: receiver, severity: ticket }
         annotations:
           summary: "The SSRF guard blocks many attempts: endpoints resolve to addresses that are not public."
@@ -326,9 +358,9 @@ groups:
 
       - alert: WebhooksApiErrors
         expr: >-
-          sum(rate(http_requests_total{job="pylota-webhooks",status="5xx"}[5m]))
-          / sum(rate(http_requests_total{job="pylota-webhooks"}[5m])) > 0.01
-          unless on () job:store_outage:recent{job="pylota-webhooks"}
+          max(sum by (job) (rate(http_requests_total{status="5xx"}[5m]) and on (job, instance) instance:pylota_webhooks:recent)
+          / sum by (job) (rate(http_requests_total[5m]) and on (job, instance) instance:pylota_webhooks:recent) > 0.01
+          unless on (job) job:store_outage:recent)
         for: 5m
         labels: { fault: service, severity: page }
         annotations:

@@ -608,3 +608,43 @@ tests:
         eval_time: 20m
         exp_samples:
           - { labels: '{alertname="WebhooksLatencyP95"}', value: 1 }
+
+  - name: without any instance the usual job is absent, whatever other applications export
+    interval: 1m
+    input_series:
+      - series: 'up{job="billing",instance="a"}'
+        values: "0x10"
+      - series: 'dlq_items{job="billing",instance="a"}'
+        values: "4x10"
+    promql_expr_test:
+      - expr: &named 'count by (alertname, job) (ALERTS{alertstate="firing"})'
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="WebhooksAbsent",job="pylota-webhooks"}', value: 1 }
+
+  - name: one job's outage and another's traffic hide nothing in a third, whose instance has gone
+    interval: 1m
+    input_series:
+      - series: 'store_unavailable{job="starting",instance="a",cause="out_of_connections"}'
+        values: "0x20"
+      - series: 'store_unavailable{job="starting",instance="a",cause="unreachable"}'
+        values: "1x20"
+      - series: 'webhook_ssrf_blocked_total{job="busy",instance="a"}'
+        values: "0x20"
+      - series: 'http_requests_total{job="busy",instance="a",status="2xx"}'
+        values: "0+90000x20"
+      - series: 'webhook_ssrf_blocked_total{job="hooks",instance="a"}'
+        values: "0x20"
+      - series: 'http_requests_total{job="hooks",instance="a",status="5xx"}'
+        values: "0+60x20"
+      - series: 'webhook_ssrf_blocked_total{job="hooks",instance="b"}'
+        values: "0x2 stale"
+      - series: 'webhook_dead_total{job="hooks",instance="b",event_class="other"}'
+        values: "0 0 1 stale"
+    promql_expr_test:
+      - expr: *named
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="WebhooksStoreUnavailable",job="starting"}', value: 1 }
+          - { labels: '{alertname="WebhooksApiErrors"}', value: 1 }
+          - { labels: '{alertname="WebhooksDying"}', value: 1 }

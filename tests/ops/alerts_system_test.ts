@@ -1,19 +1,11 @@
 /** The alerting rules, evaluated by Prometheus' own `promtool`. */
 import assert from "node:assert/strict";
-import { parse, stringify } from "yaml";
+import { parse } from "yaml";
 import { response } from "../support/network.ts";
 import { endpointRow } from "../support/rows.ts";
 import { ROOT } from "../support/runtime.ts";
-import { runProgram } from "../support/within.ts";
 import { world } from "../support/world.ts";
-import { isInstalled } from "./variables.ts";
-
-const needsPromtool = { ignore: !await isInstalled("promtool") };
-
-async function testRules(file: string): Promise<void> {
-  const { code, stdout, stderr } = await runProgram("promtool", ["test", "rules", file], { cwd: ROOT });
-  assert.equal(code, 0, stdout + stderr);
-}
+import { needsPromtool, type Series, testCases, testRules, USUAL_JOB, usualCases } from "./promtool.ts";
 
 Deno.test("alerts: promtool passes their unit tests, in which every rule fires", needsPromtool, async () => {
   await testRules("ops/alerts_test.yml");
@@ -25,13 +17,63 @@ Deno.test("alerts: promtool passes their unit tests, in which every rule fires",
   }
 });
 
+Deno.test(
+  "alerts: no case fires for another application, even in the service's job",
+  needsPromtool,
+  async () => {
+    const healthy: Series = {
+      series: 'webhook_ssrf_blocked_total{job="pods",instance="ours"}',
+      values: "0x70",
+    };
+    const others: Series[] = (await usualCases()).flatMap(({ input_series }, i) =>
+      input_series.filter(({ series }) =>
+        series.includes(USUAL_JOB) && !series.startsWith("webhook_ssrf_blocked_total")
+      )
+        .map(({ series, values }) => ({
+          series: series.replace(`${USUAL_JOB},instance="`, `job="pods",instance="${i}`),
+          values,
+        }))
+    );
+    await testCases([{
+      interval: "1m",
+      input_series: [healthy, ...others],
+      promql_expr_test: [{ expr: "count_over_time(ALERTS[2h])", eval_time: "70m", exp_samples: [] }],
+    }]);
+  },
+);
+
+Deno.test(
+  "alerts: an instance of any job stays down for days, and a job that has gone fires for one",
+  needsPromtool,
+  async () => {
+    const firing = (eval_time: string, ...labels: string[]): object => ({
+      expr: 'count by (alertname, job) (ALERTS{alertstate="firing"})',
+      eval_time,
+      exp_samples: labels.map((labels) => ({ labels, value: 1 })),
+    });
+    const down = '{alertname="WebhooksDown",job="hooks"}';
+    await testCases([{
+      interval: "4h",
+      input_series: [
+        { series: 'up{job="hooks",instance="a"}', values: "1 0x18" },
+        { series: 'webhook_ssrf_blocked_total{job="hooks",instance="a"}', values: "0" },
+        { series: 'webhook_ssrf_blocked_total{job="staging",instance="b"}', values: "0" },
+      ],
+      promql_expr_test: [
+        firing("20h", down, '{alertname="WebhooksAbsent",job="staging"}'),
+        firing("72h", down),
+      ],
+    }], "4h");
+  },
+);
+
 /** Scrapes that are a minute apart, as promtool's `input_series`. */
 function inputSeries(scrapes: string[]) {
   const samples = scrapes.map((text) =>
     new Map(Array.from(text.matchAll(/^(webhook_\S+) (\S+)$/gm), ([, series, value]) => [series, value]))
   );
   return Array.from(samples.at(-1)!.keys(), (series) => ({
-    series: series!.replace(/(?:\{(.*)\})?$/, '{job="pylota-webhooks",$1}'),
+    series: series!.replace(/(?:\{(.*)\})?$/, '{job="any",$1}'),
     values: samples.map((scrape) => scrape.get(series) ?? "_").join(" "),
   }));
 }
@@ -58,25 +100,13 @@ Deno.test(
         eval_time,
         exp_samples: names.map((name) => ({ labels: `{alertname="${name}"}`, value: 1 })),
       });
-      const file = await Deno.makeTempFile({ suffix: ".yml" });
-      try {
-        await Deno.writeTextFile(
-          file,
-          stringify({
-            rule_files: [`${ROOT}/ops/alerts.yml`],
-            tests: [{
-              interval: "1m",
-              input_series: inputSeries([before, before, after, after]),
-              promql_expr_test: [
-                firing("1m"),
-                firing("3m", "WebhooksDying", "WebhooksDisabled", "WebhooksSecretsDoNotOpen"),
-              ],
-            }],
-          }),
-        );
-        await testRules(file);
-      } finally {
-        await Deno.remove(file);
-      }
+      await testCases([{
+        interval: "1m",
+        input_series: inputSeries([before, before, after, after]),
+        promql_expr_test: [
+          firing("1m"),
+          firing("3m", "WebhooksDying", "WebhooksDisabled", "WebhooksSecretsDoNotOpen"),
+        ],
+      }]);
     }),
 );

@@ -79,7 +79,7 @@ function faultsOf(expression: string): string[] {
       if (!known && !FOREIGN_LABELS.has(label)) faults.push(`grouped by ${label}, which no metric here has`);
     }
   }
-  if (named.size === 0 && !/\bup\b|__name__|^absent\(/.test(bare)) {
+  if (named.size === 0 && !/\bup\b|__name__|\babsent\(/.test(bare)) {
     faults.push("names no metric of the service");
   }
   return faults.map((fault) => `${fault}: ${expression}`);
@@ -141,7 +141,7 @@ function selectorsWithout(job: string, expression: string): string[] {
   );
 }
 
-Deno.test("ops: every selector of every rule and panel names the job", async () => {
+Deno.test("ops: every selector of every panel names the job", async () => {
   assert.deepEqual(
     selectorsWithout(
       'job="a"',
@@ -149,12 +149,23 @@ Deno.test("ops: every selector of every rule and panel names the job", async () 
     ),
     ["y", 'z{cron_job="a"}', "up"],
   );
-  for (const { rules } of parse(await read("ops/alerts.yml")).groups) {
-    for (const { expr } of rules) assert.deepEqual(selectorsWithout('job="pylota-webhooks"', expr), [], expr);
-  }
-  for (const { targets } of JSON.parse(await read("ops/grafana.json")).panels) {
+  const { panels, templating } = JSON.parse(await read("ops/grafana.json"));
+  // A wildcard for All would also select the other applications of a shared job.
+  for (const { name, allValue } of templating.list) assert.equal(allValue, undefined, name);
+  for (const { targets } of panels) {
     for (const { expr } of targets) assert.deepEqual(selectorsWithout('job="$job"', expr), [], expr);
   }
+});
+
+Deno.test("ops: only the rules that find the instances name a job", async () => {
+  const [{ rules }] = parse(await read("ops/alerts.yml")).groups;
+  const naming: Record<string, string>[] = rules.filter(({ expr }: { expr: string }) =>
+    /\bjob[=!]/.test(expr)
+  );
+  assert.deepEqual(naming.map(({ alert, record }) => alert ?? record), [
+    "instance:pylota_webhooks:present",
+    "WebhooksAbsent",
+  ]);
 });
 
 Deno.test("ops: beside the service's faults, only widespread outages page, at the thresholds of `status`", async () => {

@@ -17,14 +17,13 @@ import { sized } from "../../support/sizes.ts";
 const EVENTS = sized(620, 2_790), EVENTS_TEXT = sized("620", "2,790"), AT_ONCE = 310, MISSED = 3;
 const url = (name: string) => `https://${name}.example.com/in`;
 
-/** Whether an alert of `ops/alerts.yml` fires. Its expression is of the form `max(gauge) > number and …`. */
+/** Whether an alert of `ops/alerts.yml` fires. Its expression is made of terms such as `(gauge and on …) > number`. */
 async function fires(alert: string, valueOf: (gauge: string) => number): Promise<boolean> {
   const rules = await Deno.readTextFile(new URL("../../../ops/alerts.yml", import.meta.url));
   const expression = new RegExp(`- alert: ${alert}\\n +expr: (?:>-)?([^]+?)(?:unless|for:)`).exec(rules)![1]!;
-  return expression.split(" and ").every((part) => {
-    const [, gauge, bound] = /^max\((\w+)\{.*\}\) > (\d+)$/.exec(part.trim())!;
-    return valueOf(gauge!) > Number(bound);
-  });
+  const terms = [...expression.matchAll(/\((\w+) and on .*\) > (\d+)/g)];
+  assert.ok(terms.length > 0, expression);
+  return terms.every(([, gauge, bound]) => valueOf(gauge!) > Number(bound));
 }
 
 const servicesOf = ({ first: { system, metrics } }: World) =>

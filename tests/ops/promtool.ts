@@ -1,0 +1,42 @@
+/** Runs cases against `ops/alerts.yml` with Prometheus' own `promtool`. */
+import assert from "node:assert/strict";
+import { parse, stringify } from "yaml";
+import { ROOT } from "../support/runtime.ts";
+import { runProgram } from "../support/within.ts";
+import { isInstalled } from "./variables.ts";
+
+export const needsPromtool: { ignore: boolean } = { ignore: !await isInstalled("promtool") };
+export const USUAL_JOB = 'job="pylota-webhooks"';
+
+export interface Series {
+  series: string;
+  values: string;
+}
+
+export interface Case {
+  input_series: Series[];
+}
+
+export async function testRules(file: string): Promise<void> {
+  const { code, stdout, stderr } = await runProgram("promtool", ["test", "rules", file], { cwd: ROOT });
+  assert.equal(code, 0, stdout + stderr);
+}
+
+export async function testCases(tests: object[], evaluation_interval: string = "1m"): Promise<void> {
+  const file = await Deno.makeTempFile({ suffix: ".yml" });
+  try {
+    await Deno.writeTextFile(
+      file,
+      stringify({ rule_files: [`${ROOT}/ops/alerts.yml`], evaluation_interval, tests }),
+    );
+    await testRules(file);
+  } finally {
+    await Deno.remove(file);
+  }
+}
+
+/** The cases of `ops/alerts_test.yml` in which the job has its usual name. */
+export async function usualCases(): Promise<Case[]> {
+  const cases: Case[] = parse(await Deno.readTextFile(`${ROOT}/ops/alerts_test.yml`)).tests;
+  return cases.filter(({ input_series }) => input_series.some(({ series }) => series.includes(USUAL_JOB)));
+}
