@@ -1,6 +1,6 @@
 /** Portal options: the features and destination kinds that an application's customers do not get. */
 import * as z from "zod";
-import { FEATURE_NAMES } from "../../actors/accounts/endpoints/portal_rules/features.ts";
+import { FEATURE_NAMES } from "../../lib/portal_features.ts";
 import {
   type PortalOptionsDeps,
   portalOptionsOf,

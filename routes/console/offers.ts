@@ -1,17 +1,10 @@
 /** What the operator lets customers use. Pages hide the rest, and the API refuses it. Operators are offered everything. */
-import type { SettingName } from "../../actors/accounts/endpoints/settings/all.ts";
-import {
-  featureOfSetting,
-  type PortalFeature,
-} from "../../actors/accounts/endpoints/portal_rules/features.ts";
+import type { PortalFeature } from "../../lib/portal_features.ts";
 import type { KindName } from "../../lib/destinations/kinds.ts";
 import type { ConsoleContext, ConsoleRow, Visitor } from "./table.ts";
 
-export const offers = ({ visitor }: { visitor: Visitor }, feature: PortalFeature | undefined): boolean =>
-  feature === undefined || !visitor.options?.disabled_features.includes(feature);
-
-export const offersSetting = (c: { visitor: Visitor }, name: SettingName): boolean =>
-  offers(c, featureOfSetting(name));
+export const offers = ({ visitor }: { visitor: Visitor }, feature?: PortalFeature | null): boolean =>
+  !feature || !visitor.options?.disabled_features.includes(feature);
 
 export const offersKind = ({ visitor }: { visitor: Visitor }, kind: KindName): boolean =>
   !visitor.options?.disabled_kinds.includes(kind);

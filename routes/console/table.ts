@@ -3,7 +3,7 @@
  * isolation test both use them. A page finds what it names through `reach.ts`. A form changes things through
  * the API's own rows (`api.ts`). So permissions and reach are those of the API.
  */
-import type { PortalFeature } from "../../actors/accounts/endpoints/portal_rules/features.ts";
+import type { PortalFeature } from "../../lib/portal_features.ts";
 import type { Id } from "../../lib/ids.ts";
 import type { PortalOptionsRow, SessionRow } from "../../lib/store/rows/console.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../lib/events/type_names.ts";

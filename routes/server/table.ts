@@ -18,7 +18,7 @@
  * Then the handler runs.
  */
 import type * as z from "zod";
-import type { PortalFeature } from "../../actors/accounts/endpoints/portal_rules/features.ts";
+import type { PortalFeature } from "../../lib/portal_features.ts";
 import type { ApiError } from "../../lib/errors.ts";
 import type { Id, OwnedThing } from "../../lib/ids.ts";
 import type { JsonText } from "../../lib/json/json.ts";

@@ -9,14 +9,9 @@ import { changesOf, PartlySecret } from "../../audit/changes.ts";
 import { type SealedColumn, secretAad } from "../../delivery/endpoints/secrets.ts";
 import { settingList } from "./settings/all.ts";
 
-/** `auth.username` is not among them: it may be an API key. */
-const PUBLIC_FIELDS =
-  `url events integration external_id metadata.* svix_id svix_version identity_ids channels filter description source
-  max_per_second ordering on_dead retry_schedule timeout_seconds success_statuses body signature_versions payload_version
-  transformation.version tls.client_certificate tls.ca auth.type auth.token_url auth.client_id auth.scopes auth.audience
-  legacy_signature.header legacy_signature.algorithm legacy_signature.timestamp_header
-  destination.kind destination.region destination.endpoint_url destination.queue_url destination.topic_arn
-  destination.event_bus_name destination.source destination.bucket destination.prefix`.split(/\s+/);
+const PUBLIC_FIELDS = settingList.flatMap(([name, { traits: { audit } }]) =>
+  audit === "masked" ? [] : audit === "value" ? [name] : audit.map((member) => `${name}.${member}`)
+);
 
 type Opener = Pick<Sealer, "open">;
 

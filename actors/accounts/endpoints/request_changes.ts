@@ -8,31 +8,14 @@ import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { urlHashOf } from "../../delivery/attempts/called_urls.ts";
 import { probeWrites } from "../../delivery/catch_up/probe.ts";
 import { spellingsIn } from "./audit_fields.ts";
+import { traitsOfField } from "./settings/all.ts";
 
 const MAX_CHANGES = 5;
 
-/** By an audited field, or by the setting that it is a member of. */
-const KIND_BY_FIELD: Readonly<Record<string, ChangeKind>> = {
-  url: "url",
-  destination: "destination",
-  auth: "auth",
-  tls: "tls",
-  headers: "headers",
-  secret: "secret",
-  signature_versions: "signatures",
-  legacy_signature: "signatures",
-  "transformation.code": "code",
-  body: "format",
-  payload_version: "payload_version",
-  svix_headers: "format",
-  timeout_seconds: "timeout",
-  success_statuses: "success_statuses",
-};
-
 function kindsOf(old: EndpointRow, row: EndpointRow, fields: readonly FieldChange[]): ChangeKind[] {
-  const kinds = new Set(
-    fields.map(({ field }) => KIND_BY_FIELD[field] ?? KIND_BY_FIELD[field.split(".")[0]!]),
-  );
+  // Saving the same code again changes only its version.
+  const changed = fields.filter(({ field }) => field !== "transformation.version");
+  const kinds = new Set(changed.map(({ field }) => traitsOfField(field)?.change));
   const hadOverlap = (old.prev_secret_expires_at ?? 0) > row.updated_at;
   if (hadOverlap && row.prev_secret_enc === null) kinds.add("overlap");
   if (!kinds.has("signatures") && spellingsIn(old) !== spellingsIn(row)) kinds.add("headers");

@@ -4,14 +4,34 @@
  * reads `row.delivery_control` for a flag that is off by default, and `row.catch_up === false` for one that is on.
  */
 import * as z from "zod";
+import type { PortalFeature } from "../../portal_features.ts";
 import { RESPONSES_VERSION } from "../versions/formats.ts";
+import type { ChangeKind } from "./request_changes.ts";
 
 /** The part of the form, of the endpoint's page and of the command's help in which a setting stands. */
 export type Section = "general" | "channels" | "format" | "receiver" | "retries";
 
+/** What every setting must decide, whether it is a flag or not. */
+export interface Traits {
+  /** What the audit log records: the value, only that it has changed, or the values of these members (`*`: all). */
+  audit: "value" | "masked" | readonly string[];
+  /** The kind of change that an incident names. `matching`: it changes which events are sent instead. Null: neither. */
+  change: ChangeKind | "matching" | null;
+  /** The feature that a portal needs to change the setting. Null: every portal may. */
+  feature: PortalFeature | null;
+  /** The destination kinds on which it has an effect (`actors/accounts/endpoints/settings/applicable.ts`). */
+  kinds: "all" | "url" | "destination" | "receiver" | "headers" | "body" | "tls";
+  /** The store version that a value other than the default needs, because an older release would ignore it (U1). */
+  since: number | null;
+  /** The setting is the application's own note, which the portal's history leaves out. */
+  isInternal?: true;
+}
+
 export interface Flag {
   default: boolean;
   label: string;
+  /** The audit log records every boolean. */
+  traits: Omit<Traits, "audit">;
   /** The hint in the form. It is also the text of the API and of the option, unless these have their own. */
   help: string;
   api?: string;
@@ -21,10 +41,6 @@ export interface Flag {
   section?: Exclude<Section, "channels">;
   /** The form's two choices, as text → words. The empty text is the default. Default: `{ off: "Off", on: "On" }`. */
   choices?: { [Text in "on" | "off" | "true" | "false" | ""]?: string };
-  /** The store version that the other value than the default needs, because an older release would ignore it (U1). */
-  since?: number;
-  /** It decides which events the endpoint receives. */
-  matching?: boolean;
 }
 
 type Column<Default> = z.ZodOptional<z.ZodLiteral<Default extends true ? false : true>>;
@@ -39,6 +55,7 @@ export const FLAGS = {
   catch_up: flag({
     default: true,
     label: "After an outage",
+    traits: { change: null, feature: "delivery_settings", kinds: "all", since: null },
     help: "An extra attempt when the endpoint succeeds again. It uses none of the scheduled ones.",
     api: "Whether waiting retries are sent early when the endpoint succeeds again after an outage. " +
       "They use up no scheduled attempt. Default: true.",
@@ -53,6 +70,7 @@ export const FLAGS = {
   svix_headers: flag({
     default: false,
     label: "Header names",
+    traits: { change: "format", feature: "request_format", kinds: "headers", since: null },
     help: "Receivers written for Svix read svix-id, svix-timestamp and svix-signature.",
     api:
       "Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. " +
@@ -66,6 +84,7 @@ export const FLAGS = {
   delivery_control: flag({
     default: false,
     label: "Delivery control",
+    traits: { change: null, feature: "delivery_settings", kinds: "receiver", since: null },
     help:
       "With the response header webhook-delivery, the receiver can end an event's retries or disable the endpoint.",
     api:
@@ -77,6 +96,7 @@ export const FLAGS = {
   keep_successful_responses: flag({
     default: false,
     label: "Stored responses",
+    traits: { change: null, feature: "delivery_settings", kinds: "all", since: RESPONSES_VERSION },
     help: "A response is stored encrypted, with its headers and the first 2 KB of its body.",
     api:
       "Whether the responses to successful attempts are stored too, like those to failed attempts. Default: false.",
@@ -86,7 +106,6 @@ export const FLAGS = {
     },
     section: "retries",
     choices: { off: "Failures only", on: "Failures and successes" },
-    since: RESPONSES_VERSION,
   }),
 };
 export type FlagName = keyof typeof FLAGS;

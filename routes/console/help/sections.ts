@@ -1,8 +1,5 @@
 /** Cuts the portal's rendered guide: to one section, or to the features that the portal offers. */
-import {
-  FEATURE_NAMES,
-  type PortalFeature,
-} from "../../../actors/accounts/endpoints/portal_rules/features.ts";
+import { FEATURE_NAMES, type PortalFeature } from "../../../lib/portal_features.ts";
 import { advertises } from "../offers.ts";
 import type { ConsoleContext } from "../table.ts";
 

@@ -1,68 +1,21 @@
 /** Every setting of the list is in the API, OpenAPI, the command line, the form and the list of changes as declared. */
 import assert from "node:assert/strict";
+import { createEndpoint, updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { settingList } from "../../../actors/accounts/endpoints/settings/all.ts";
 import { changedSettings, matchingBefore } from "../../../actors/accounts/endpoints/settings/changes.ts";
+import { isSameReceiver } from "../../../actors/delivery/pipeline/request.ts";
 import { Line } from "../../../cli/command.ts";
 import { readLine } from "../../../cli/read_line.ts";
 import { endpointFields, settingLines } from "../../../cli/commands/webhooks/endpoint_options.ts";
 import { endpointCommands } from "../../../cli/commands/webhooks/endpoints.ts";
+import { FEATURE_NAMES } from "../../../lib/portal_features.ts";
 import { FLAGS } from "../../../lib/store/rows/endpoint_flags.ts";
 import { endpointKeys, endpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { type Api, type Json, refused, URL_OK, withApi } from "../../routes/api/support.ts";
 import { URLS } from "../../lib/destinations/chat/support.ts";
 import { sectionPath, SECTIONS } from "../../../routes/console/pages/endpoint/settings/sections.ts";
 import { signedIn } from "../../routes/console/support.ts";
-import { issue } from "../../lib/http/mutual_tls/certificates.ts";
-
-const CANARY = "canary-canary-canary-canary-cana";
-const client = issue("client");
-/** What must never be shown. */
-const SECRET_TEXTS = [CANARY, btoa(CANARY), client.key.split("\n")[2]!];
-
-/** A value other than the default, and for a plain setting its text. A boolean needs no entry. */
-const SAMPLES: Record<string, [value: unknown, text?: string]> = {
-  url: ["https://hooks.example.com/other"],
-  destination: [{
-    kind: "sqs",
-    queue_url: "https://hooks.example.com/1/b",
-    access_key_id: "a",
-    secret_access_key: CANARY,
-  }],
-  events: [["message.received"]],
-  integration: ["slack"],
-  transformation: [{ ready: "slack" }],
-  secret: [`whsec_${btoa(CANARY)}`],
-  external_id: ["billing"],
-  metadata: [{ plan: "pro" }],
-  svix_id: ["ep_1"],
-  svix_version: [2, 3],
-  channels: [["eu", "us"], "eu, us"],
-  filter: [{ amount: 1 }],
-  description: ["Orders", "Orders"],
-  max_per_second: [0.5, "0.5"],
-  ordering: ["owner", "owner"],
-  on_dead: ["stop", "stop"],
-  retry_schedule: [[30, 300], "30s, 5m"],
-  timeout_seconds: [5, "5"],
-  success_statuses: [[302, 409], "302, 409"],
-  body: ["data", "data"],
-  payload_version: ["old"],
-  source: ["stripe"],
-  enabled: [false],
-  paused: [true],
-  headers: [{ "X-Key": CANARY }],
-  header_changes: [{ "X-Key": CANARY }],
-  signature_versions: [["v1", "v1a"]],
-  legacy_signature: [{ header: "X-Signature", value: "{hex}", secret: CANARY }],
-  auth: [{ type: "bearer", token: CANARY }],
-  tls: [{ client_certificate: client.cert, client_key: client.key }],
-};
-
-function sampleOf(name: string, setting: Json): [value: unknown, text?: string] {
-  if (typeof setting.default === "boolean") return [!setting.default, setting.default ? "off" : "on"];
-  assert.ok(name in SAMPLES, `${name} needs a sample`);
-  return SAMPLES[name]!;
-}
+import { sampleOf, SECRET_TEXTS } from "./setting_samples.ts";
 
 /** Each setting gets a tenant of its own, so that no limit or name is shared. */
 async function scene(api: Api, name: string) {
@@ -154,7 +107,7 @@ Deno.test(
         setting.secret ? { name: listed } : { name, from: setting.show!(old, false), to: value },
       );
       const { events, other_rules } = matchingBefore(old, changes);
-      assert.equal(Boolean(events || other_rules), Boolean(setting.matching), name);
+      assert.equal(Boolean(events || other_rules), setting.traits.change === "matching", name);
       await s.patch({});
       assert.deepEqual(changedSettings(row, await s.row()), [], `${name} stays when it is not given`);
     }
@@ -221,17 +174,48 @@ Deno.test(
   }),
 );
 
+const IN_REQUEST = ["url", "destination", "auth", "tls", "headers", "signatures", "format"];
+
 Deno.test(
-  "U1: a flag with a store version leaves its default only from that version on",
+  "U1, D2: the portal, the store version, the audit log and the record of changes obey each setting's traits",
   withApi(async (api) => {
-    for (const [name, flag] of Object.entries(FLAGS)) {
-      if (flag.since === undefined) continue;
-      const s = await scene(api, name);
-      Object.assign(api.services, { schema: { version: flag.since - 1 } });
-      refused(await s.patch({ [name]: !flag.default }), 409, "invalid_state");
-      assert.equal((await s.patch({ [name]: flag.default })).status, 200);
-      Object.assign(api.services, { schema: { version: flag.since } });
-      assert.equal((await s.patch({ [name]: !flag.default })).body[name], !flag.default);
+    const d = api.services, portal = { id: d.ids.next("portalLink"), level: "platform" } as Json;
+    for (const [name, setting] of settingList) {
+      const { audit, change, feature, since } = setting.traits,
+        s = await scene(api, name),
+        old = await s.row();
+      const value = name === "identity_ids" ? [await api.identity(s.tenant)] : sampleOf(name, setting)[0];
+      const write = async (version: number, disabled_features: string[], given = value): Promise<string> => {
+        await api.call("PUT", "/v1/portal-options", { key: s.key, body: { disabled_features } });
+        const deps = { ...d, schema: { version } }, input = { [name]: given };
+        const written = setting.update
+          ? updateEndpoint(deps, s.id, input, portal)
+          : createEndpoint(deps, { level: "tenant", tenant: s.tenant }, { url: URL_OK, ...input }, portal);
+        return await written.then(() => "ok", (error) => error.code);
+      };
+      if (feature) assert.equal(await write(Infinity, [feature]), "scope_denied", name);
+      if (since) assert.equal(await write(since - 1, []), "invalid_state", name);
+      if (since && "default" in setting) {
+        assert.equal(await write(since - 1, [], setting.default), "ok", name);
+      }
+      const changesBody = name === "source", others = FEATURE_NAMES.filter((other) => other !== feature);
+      assert.equal(await write(since ?? 8, changesBody ? [] : others), "ok", name);
+
+      const [{ changes }] = (await api.call("GET", "/v1/audit-events?limit=1", { key: s.key })).body.data;
+      const own = changes.filter(({ field }: Json) => field.split(".")[0] === name);
+      assert.ok(own.length > 0 || !setting.show, `${name} is in the audit log`);
+      for (const { field, new: logged } of own) {
+        const isListed = Array.isArray(audit) && (audit.includes("*") || audit.includes(field.split(".")[1]));
+        assert.equal(logged !== "***", audit === "value" || isListed, field);
+      }
+      if (!setting.update || changesBody) continue;
+      const row = await s.row(), kind = change === "matching" ? null : change;
+      assert.equal(row.changes?.[0]?.kinds[0] ?? null, kind, name);
+      assert.equal(
+        isSameReceiver(row, old),
+        !IN_REQUEST.includes(kind!),
+        `${name} withdraws a waiting request`,
+      );
     }
   }),
 );

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createBody } from "../../../actors/accounts/endpoints/settings/all.ts";
 import { DESTINATION_KINDS } from "../../../lib/destinations/kinds.ts";
-import { FLAGS } from "../../../lib/store/rows/endpoint_flags.ts";
+import { PLAIN_SAMPLES } from "../../actors/accounts/setting_samples.ts";
 import { type Json, URL_OK } from "../../routes/api/support.ts";
 import { issue } from "../../lib/http/mutual_tls/certificates.ts";
 import { type Operator, secretOf, withOperator } from "./support.ts";
@@ -10,24 +10,16 @@ import { sized } from "../../support/sizes.ts";
 
 const client = issue("client");
 const FULL = {
+  ...PLAIN_SAMPLES,
   url: `${URL_OK}?token=hidden-1`,
   events: ["order.paid", "order.old", "of.a_tenant"],
   transformation: { code: "export default (event) => ({\r\n  body: { text: `${event.type}` },\r\n});" },
   metadata: { note: "${HOME}", zip: "01234" },
   svix_id: "ep_1",
   svix_version: 2,
-  channels: ["eu"],
   filter: { note: "${x}" },
   description: "no",
-  max_per_second: 0.5,
-  ordering: "owner",
-  on_dead: "stop",
   retry_schedule: [],
-  timeout_seconds: 5,
-  success_statuses: [302],
-  body: "data",
-  require_verification: true,
-  ...Object.fromEntries(Object.entries(FLAGS).map(([name, flag]) => [name, !flag.default])),
   enabled: false,
   headers: { "X-Api-Key": "hidden-2" },
   signature_versions: ["v1", "v1a"],

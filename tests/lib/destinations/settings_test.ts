@@ -30,16 +30,13 @@ const MATRIX: [marks: string, setting: SettingName, value: unknown][] = [
   ["........", "retry_schedule", [5]],
   ["........", "max_per_second", 0.05],
 ];
-/** These choose the kind, or take effect before a kind builds its request. */
-const OF_ANY_KIND =
-  "url destination integration events transformation external_id metadata svix_id svix_version " +
-  "identity_ids channels filter description catch_up enabled paused header_changes payload_version source";
 
-Deno.test("the matrix has every kind and every setting", () => {
+Deno.test("the matrix has every kind, and every setting that is declared for some kinds only", () => {
   assert.deepEqual(KINDS.toSorted(), Object.keys(DESTINATION_KINDS).sort());
   assert.deepEqual(
-    [...MATRIX.map(([, name]) => name), ...OF_ANY_KIND.split(" ")].sort(),
-    Object.keys(SETTINGS).sort(),
+    ["url", "destination", ...MATRIX.flatMap(([marks, name]) => new Set(marks).size > 1 ? [name] : [])]
+      .sort(),
+    Object.entries(SETTINGS).flatMap(([name, { traits }]) => traits.kinds === "all" ? [] : [name]).sort(),
   );
 });
 

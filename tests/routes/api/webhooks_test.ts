@@ -1,6 +1,7 @@
 /** Endpoints over HTTP. */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
+import { settingList } from "../../../actors/accounts/endpoints/settings/all.ts";
 import { secretAad } from "../../../actors/delivery/endpoints/secrets.ts";
 import { type EndpointId, type EventId, type EventKey, type JobId, ulidFloor } from "../../../lib/ids.ts";
 import { endpointKeys, type EndpointRow, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
@@ -12,6 +13,9 @@ import { iso } from "../../../routes/server/schemas.ts";
 import { type Api, type Json, refused, URL_OK, withApi, world } from "./support.ts";
 
 const good = { url: URL_OK, events: ["*"] };
+/** A setting of a new endpoint has its default, or else is null. */
+const UNSET = settingList.filter(([, { shown }]) => shown && !shown.safeParse(undefined).success)
+  .map(([name, setting]) => [name, setting.default ?? null]);
 
 async function rowOf(api: Api, id: EndpointId): Promise<EndpointRow> {
   return (await api.kv.get<EndpointRow>(endpointKeys.endpoint(id))).value!;
@@ -44,9 +48,8 @@ Deno.test(
     const { secret, ...shown } = made.body;
     assert.match(secret, /^whsec_[A-Za-z0-9+/]{43}=$/);
     assert.deepEqual(shown, {
+      ...Object.fromEntries(UNSET),
       id: shown.id,
-      external_id: null,
-      svix_id: null,
       svix_version: 1,
       metadata: {},
       scope: "tenant",
@@ -54,18 +57,7 @@ Deno.test(
       partner_id: null,
       url: URL_OK,
       events: ["message.received", "domain.verified"],
-      integration: null,
-      destination: null,
-      identity_ids: null,
-      channels: null,
-      filter: null,
       description: "main",
-      max_per_second: null,
-      ordering: null,
-      on_dead: null,
-      retry_schedule: null,
-      timeout_seconds: null,
-      success_statuses: null,
       catch_up: true,
       effective_retry_schedule: [
         30,
@@ -105,9 +97,6 @@ Deno.test(
       delivery_control: false,
       keep_successful_responses: false,
       signature_versions: ["v1"],
-      legacy_signature: null,
-      tls: null,
-      auth: null,
       backlog: {
         waiting: 0,
         in_backoff: 0,

@@ -8,17 +8,17 @@ import type { PortalOptionsRow } from "../../../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { isSameOrigin } from "../credentials/url_credentials.ts";
-import type { NewEndpoint, SettingName } from "../settings/all.ts";
+import { type NewEndpoint, type SettingName, SETTINGS } from "../settings/all.ts";
 import { changedSettings } from "../settings/changes.ts";
 import type { Edit } from "../settings/setting.ts";
-import { featureOfSetting, PORTAL_FEATURES, type PortalFeature } from "./features.ts";
+import { PORTAL_FEATURES, type PortalFeature } from "../../../../lib/portal_features.ts";
 import { notOffered, portalOptionsOfTenant } from "./options.ts";
 import { isOfPortal } from "../../model/reach.ts";
 
 /** @throws ApiError 403 */
 export function demandOffered(
   options: PortalOptionsRow | undefined,
-  feature: PortalFeature | undefined,
+  feature: PortalFeature | null | undefined,
 ): void {
   if (feature && options?.disabled_features.includes(feature)) {
     throw notOffered(PORTAL_FEATURES[feature].label);
@@ -54,13 +54,13 @@ export async function demandOfferedEndpoint(
   if (options.disabled_kinds.includes(row.destination?.kind ?? row.integration ?? "webhook")) {
     throw notOffered(kindOf(row).title);
   }
-  if (given.transformation || given.code) demandOffered(options, "transformations");
+  if (given.transformation || given.code) demandOffered(options, SETTINGS.transformation.traits.feature);
   const changed = new Set(changedSettings(bare, row).map(({ name }) => name));
   // Credentials in the URL have become `auth`.
   for (const [name, value] of Object.entries({ ...given, auth: row.auth }) as [SettingName, unknown][]) {
     if (value === undefined || value === null) continue;
     const isChosen = defaults[name] === undefined ? changed.has(name) : value !== defaults[name];
-    if (isChosen) demandOffered(options, featureOfSetting(name));
+    if (isChosen) demandOffered(options, SETTINGS[name].traits.feature);
   }
 }
 
@@ -71,6 +71,6 @@ export async function demandOfferedChanges(edit: Edit, old: EndpointRow, row: En
   const hasMoved = !isSameOrigin(old.url, row.url);
   for (const { name } of changedSettings(old, row)) {
     if (hasMoved && (name === "auth" || name === "tls") && row[name] === undefined) continue;
-    demandOffered(options, featureOfSetting(name));
+    demandOffered(options, SETTINGS[name].traits.feature);
   }
 }

@@ -1,12 +1,14 @@
 /** Runs the list of settings for a create or an update: their checks before the commit, then their changes to the row. */
 import { invalidRequest } from "../../../../lib/errors.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
+import { requireVersion } from "../../../../lib/store/versions/formats.ts";
 import { checkOAuth2Client } from "../credentials/auth.ts";
 import { checkRowSize } from "../credentials/row_size.ts";
 import { takeRoom } from "../limit.ts";
 import { claimNames } from "../names.ts";
 import { withOrder } from "../order.ts";
 import { namesThrough, type Operation, settingList, type SettingName, SETTINGS } from "./all.ts";
+import { isSet } from "./changes.ts";
 import { checkFitsDestination } from "./destination.ts";
 import type { Commit, Edit, Setting } from "./setting.ts";
 
@@ -76,9 +78,13 @@ const STEPS: Record<Operation, Step[]> = {
 /** The row with the checked values. `commit` gets the checks and writes that go with it. @throws ApiError */
 export async function applySettings(row: EndpointRow, values: Values, commit: Commit): Promise<EndpointRow> {
   for (const step of STEPS[commit.old ? "update" : "create"]) {
-    row = typeof step === "function"
-      ? await step(row, commit)
-      : await declared(step).apply?.(row, values[step], commit) ?? row;
+    if (typeof step === "function") row = await step(row, commit);
+    else {
+      const { apply, show, traits: { since } } = declared(step);
+      row = await apply?.(row, values[step], commit) ?? row;
+      const needsVersion = since !== null && values[step] !== undefined && (!show || isSet(step, row));
+      if (needsVersion) requireVersion(commit.d.schema, since, step);
+    }
   }
   return row;
 }

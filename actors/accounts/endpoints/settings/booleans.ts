@@ -1,6 +1,5 @@
 /** Turns the declaration of a flag (`lib/store/rows/endpoint_flags.ts`) into a whole setting. */
 import * as z from "zod";
-import { requireVersion } from "../../../../lib/store/versions/formats.ts";
 import { type Flag, type FlagName, FLAGS } from "../../../../lib/store/rows/endpoint_flags.ts";
 import { type Setting, withColumn } from "./setting.ts";
 
@@ -19,11 +18,11 @@ export function booleanSetting(name: string, flag: Flag): BooleanSetting {
   const option = { value, about, choices: ["on", "off"] };
   return {
     label,
+    traits: { audit: "value", ...flag.traits },
     create: shown.optional(),
     update: shown.optional(),
     shown,
     default: flag.default,
-    matching: flag.matching,
     plain: { section, help, choices, parse: (text) => STATES.get(text), option, line },
   };
 }
@@ -31,10 +30,9 @@ export function booleanSetting(name: string, flag: Flag): BooleanSetting {
 function flagSetting(name: FlagName, flag: Flag): BooleanSetting {
   return {
     ...booleanSetting(name, flag),
-    apply(row, value: boolean | undefined, { d }) {
+    apply(row, value: boolean | undefined) {
       // An unchanged flag that is on by default keeps its place among the stored properties.
       if (value === undefined && flag.default) return row;
-      if (value === !flag.default && flag.since !== undefined) requireVersion(d.schema, flag.since, name);
       const isOn = value ?? row[name] ?? flag.default;
       return withColumn(row, name, isOn === flag.default ? undefined : isOn);
     },

@@ -8,6 +8,10 @@ export type SettingChange = { name: SettingName; from?: unknown; to?: unknown };
 
 const isSameJson = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
 
+/** Whether the endpoint shows another value than the setting's default. */
+export const isSet = (name: SettingName, row: EndpointRow): boolean =>
+  !isSameJson(SETTINGS[name].show?.(row, true), SETTINGS[name].show?.({} as EndpointRow, true));
+
 /** Both rows have their whole URL. A secret that is given again counts as changed, because it is sealed anew. */
 export const changedSettings = (old: EndpointRow, row: EndpointRow): SettingChange[] =>
   settingList.flatMap(([name, { show, secret, isSame = isSameJson }]): SettingChange[] => {
@@ -19,7 +23,7 @@ export const changedSettings = (old: EndpointRow, row: EndpointRow): SettingChan
 
 /** What a repair needs to tell which earlier events the endpoint matched. */
 export function matchingBefore(old: EndpointRow, changes: readonly SettingChange[]): MatchingBefore {
-  const rules = changes.map(({ name }) => name).filter((name) => SETTINGS[name].matching);
+  const rules = changes.map(({ name }) => name).filter((name) => SETTINGS[name].traits.change === "matching");
   return {
     enabled: old.enabled,
     updated_at: old.updated_at,

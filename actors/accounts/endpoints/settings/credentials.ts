@@ -25,7 +25,12 @@ export const ownSecret = z.string().max(MAX_SECRET_CHARS, { abort: true }).refin
     "A secret that the receiver has already: `whsec_` and 24 to 75 bytes in base64. Without it one is generated.",
 });
 
-export const secret = setting({ label: "Own secret", create: ownSecret, secret: "secret_enc" });
+export const secret = setting({
+  label: "Own secret",
+  traits: { audit: "masked", change: "secret", feature: null, kinds: "headers", since: null },
+  create: ownSecret,
+  secret: "secret_enc",
+});
 
 const versions = z.array(z.enum(SIGNATURE_VERSIONS));
 
@@ -40,9 +45,15 @@ const showCertificate = (
   { subject, issuer, fingerprint, expires_at }: CertificateFacts,
 ): z.infer<typeof certificateShown> => ({ subject, issuer, fingerprint, expires_at: iso(expires_at) });
 
+const SIGNING = { change: "signatures", feature: "request_format", kinds: "headers", since: null } as const;
+/** What the audit log shows. `username` is not among them: it may be an API key. */
+const AUTH_FIELDS = ["type", "token_url", "client_id", "scopes", "audience"];
+const TLS_FIELDS = ["client_certificate", "ca"];
+
 export const credentialSettings = {
   headers: setting({
     label: "Own headers",
+    traits: { audit: "masked", change: "headers", feature: "headers", kinds: "headers", since: null },
     given: z.record(z.string(), z.string()).nullish().meta({
       description:
         "Custom headers for every request, by name. They replace all stored ones. Their values are encrypted. " +
@@ -59,6 +70,7 @@ export const credentialSettings = {
   }),
   header_changes: setting({
     label: "Own headers",
+    traits: { audit: "masked", change: "headers", feature: "headers", kinds: "all", since: null },
     update: z.record(z.string(), z.string().nullable()).optional().meta({
       description: "Sets these headers, or removes those that are null. The others stay.",
     }),
@@ -68,6 +80,7 @@ export const credentialSettings = {
   }),
   signature_versions: setting({
     label: "Signatures",
+    traits: { ...SIGNING, audit: "value" },
     given: versions.min(1).max(SIGNATURE_VERSIONS.length)
       .refine((versions) => versions.includes("v1"), "must hold v1")
       .refine((versions) => new Set(versions).size === versions.length, "must not hold a version twice")
@@ -80,6 +93,7 @@ export const credentialSettings = {
   }),
   legacy_signature: setting({
     label: "Old signature",
+    traits: { ...SIGNING, audit: ["header", "algorithm", "timestamp_header"] },
     given: legacyGiven.nullish().meta({
       description:
         "A second signature, in your previous system's format, until all receivers verify `webhook-signature`.",
@@ -91,6 +105,7 @@ export const credentialSettings = {
   }),
   auth: setting({
     label: "Authentication",
+    traits: { audit: AUTH_FIELDS, change: "auth", feature: "authentication", kinds: "receiver", since: null },
     create: authGiven.nullish().meta({
       description: "Credentials for the `Authorization` header. `user:password@` in `url` becomes `basic`.",
     }),
@@ -118,6 +133,7 @@ export const credentialSettings = {
   }),
   tls: setting({
     label: "TLS",
+    traits: { audit: TLS_FIELDS, change: "tls", feature: "authentication", kinds: "tls", since: null },
     given: tlsGiven.nullish().meta({
       description:
         "Mutual TLS and private authorities. A field that is left out stays, and null removes it, or all of them. " +

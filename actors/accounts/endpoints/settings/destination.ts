@@ -97,8 +97,11 @@ const missingCredentials = (given: Destination, message: string): FieldError[] =
     .filter(([name, field]) => given[name] === undefined && !field.safeParse(undefined).success)
     .map(([name]) => ({ path: `destination.${name}`, message }));
 
+const AUDITED = ["kind", ...[...CONFIGURATIONS.values()].flatMap((one) => Object.keys(one.fields.shape))];
+
 export const destination = setting({
   label: "Destination",
+  traits: { audit: AUDITED, change: "destination", feature: null, kinds: "destination", since: null },
   create: destinationGiven.nullish().meta({
     description:
       "In place of `url`: a queue, a topic, an event bus or a bucket. Its credentials are never shown.",

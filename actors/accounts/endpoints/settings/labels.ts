@@ -8,9 +8,12 @@ import { nullableColumn, setting, withColumn } from "./setting.ts";
 
 export const svixVersion: z.ZodInt = z.int().min(1).max(65_535);
 
+const NOTE = { audit: "value", change: null, feature: null, kinds: "all", since: null } as const;
+
 export const labelSettings = {
   external_id: setting({
     label: "External id",
+    traits: { ...NOTE, isInternal: true },
     given: endpointExternalId.nullish().meta({
       description: "Your own id of the endpoint, unique among the endpoints of its scope. Null removes it.",
     }),
@@ -20,6 +23,7 @@ export const labelSettings = {
   }),
   metadata: setting({
     label: "Metadata",
+    traits: { ...NOTE, audit: ["*"], isInternal: true },
     given: metadataInput.nullish().meta({
       description:
         "Your own notes, never sent to the receiver. It replaces all of them; null and `{}` remove them.",
@@ -31,6 +35,7 @@ export const labelSettings = {
   }),
   svix_id: setting({
     label: "Id in Svix",
+    traits: { ...NOTE, isInternal: true },
     create: endpointName.nullish().meta({
       description:
         "Its id in the Svix that it is imported from. It names the endpoint as `external_id` does, and never changes.",
@@ -41,6 +46,7 @@ export const labelSettings = {
   }),
   svix_version: setting({
     label: "Version in Svix",
+    traits: { ...NOTE, isInternal: true },
     given: svixVersion.optional().meta({
       description: "The `version` that Svix's API shows. It has no effect.",
     }),
@@ -53,6 +59,7 @@ export const labelSettings = {
 
 export const description = setting({
   label: "Description",
+  traits: NOTE,
   given: multilineText(MAX_ENDPOINT_DESCRIPTION_CHARS).nullish(),
   ...nullableColumn("description"),
   shown: z.string().nullable(),

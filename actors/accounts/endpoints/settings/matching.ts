@@ -28,6 +28,7 @@ const types = z.array(z.string().min(1).max(MAX_TYPE_NAME_CHARS)).min(1).max(MAX
 
 export const events = setting({
   label: "Event types",
+  traits: { audit: "value", change: "matching", feature: null, kinds: "all", since: null },
   given: types.optional(),
   problems(events, { d, scope, old, budget, input }) {
     const foreign = old?.source && input.source === undefined ? foreignTypes(old.source.name, events) : [];
@@ -37,12 +38,14 @@ export const events = setting({
   apply: (row, events, { old }) => ({ ...row, events: events ?? old?.events ?? ["*"] }),
   show: (row) => row.events,
   shown: z.array(z.string()),
-  matching: true,
 });
+
+const RULE = { audit: "value", change: "matching", feature: "filters", kinds: "all", since: null } as const;
 
 export const ruleSettings = {
   identity_ids: setting({
     label: "Identities",
+    traits: { ...RULE, isInternal: true },
     given: z.array(idOf("identity")).min(1).max(100).nullish().meta({
       description: "Limits the endpoint to the events of these mailboxes.",
     }),
@@ -50,16 +53,15 @@ export const ruleSettings = {
     ...nullableColumn("identity_ids"),
     shown: z.array(idOf("identity")).nullable(),
     isSame: isSameSet,
-    matching: true,
   }),
   channels: setting({
     label: "Channels",
+    traits: RULE,
     given: endpointChannels,
     apply: (row, names) => names === undefined ? row : withColumn(row, "channels", storedChannels(names)),
     shown: z.array(z.string()).nullable(),
     show: (row) => row.channels ?? null,
     isSame: isSameSet,
-    matching: true,
     plain: {
       section: "channels",
       help: `Up to ${MAX_CHANNELS} names, separated by commas. Only events with one of them are sent.`,
@@ -70,6 +72,7 @@ export const ruleSettings = {
   }),
   filter: setting({
     label: "Filter",
+    traits: RULE,
     // Judged by `lib/filter/compile.ts`. A record of zod's would drop a field named `__proto__`.
     given: z.unknown().meta({ type: "object", additionalProperties: {} }).nullish().meta({
       description:
@@ -79,7 +82,6 @@ export const ruleSettings = {
     apply: (row, filter) => filter === undefined ? row : { ...row, filter },
     shown: z.record(z.string(), z.unknown()).nullable(),
     show: (row) => JSON.parse(row.filter ?? "null"),
-    matching: true,
   }),
 };
 

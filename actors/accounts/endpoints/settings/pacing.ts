@@ -19,6 +19,7 @@ export const perSecond = z.number("must be a number such as 1000 or 0.5")
 export const pacingSettings = {
   max_per_second: setting({
     label: "Rate limit",
+    traits: { audit: "value", change: null, feature: "delivery_settings", kinds: "all", since: null },
     given: perSecond.nullable().meta({
       description: "Requests a second, over all instances. It may be a fraction: 0.5 is 30 a minute.",
     }).optional(),
@@ -36,6 +37,7 @@ export const pacingSettings = {
   }),
   ordering: setting({
     label: "Ordering",
+    traits: { audit: "value", change: null, feature: "delivery_settings", kinds: "all", since: null },
     given: z.enum(["owner"]).nullable().meta({
       description:
         "`owner`: an owner's next event is sent when the previous one has ended. Other owners are not blocked.",
@@ -51,6 +53,7 @@ export const pacingSettings = {
   }),
   on_dead: setting({
     label: "After a failed event",
+    traits: { audit: "value", change: null, feature: "delivery_settings", kinds: "all", since: null },
     given: z.enum(["continue", "stop"]).nullable().meta({
       description:
         "With `ordering`. `stop`: a dead or missed event stops its owner until it is sent again or skipped. Otherwise the next one is sent.",
@@ -74,6 +77,7 @@ export const stateSettings = {
   /** Enabling resets the streak and the reason. Disabling is `manual`. */
   enabled: setting({
     label: "Enabled",
+    traits: { audit: "value", change: null, feature: null, kinds: "all", since: null },
     create: z.boolean().optional().meta({ description: "False creates it disabled. Default: true." }),
     update: z.boolean().optional(),
     async apply(row, enabled, { d, old, checks, writes }) {
@@ -91,6 +95,7 @@ export const stateSettings = {
   /** A receiver's `Retry-After` ends when the endpoint is resumed, enabled, disabled or given another URL. */
   paused: setting({
     label: "Paused",
+    traits: { audit: "value", change: null, feature: null, kinds: "all", since: null },
     update: z.boolean().optional().meta({
       description: "A paused endpoint gets nothing, loses nothing and uses up no attempts. " +
         "`false` also ends the wait that its receiver asked for (`throttled_until`).",

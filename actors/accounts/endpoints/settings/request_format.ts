@@ -12,6 +12,7 @@ const bodyForm = z.enum(["envelope", "data"], 'must be "envelope" or "data"').me
 
 export const body = setting({
   label: "Request body",
+  traits: { audit: "value", change: "format", feature: "request_format", kinds: "body", since: null },
   given: bodyForm.optional(),
   apply: (row, form = row.body) => withColumn(row, "body", form === "data" ? form : undefined),
   shown: bodyForm,

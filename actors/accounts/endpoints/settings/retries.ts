@@ -19,8 +19,7 @@ import {
   STATUS_RULE,
   whyReserved,
 } from "../../../../lib/retries/success_statuses.ts";
-import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
-import { type Setting, setting } from "./setting.ts";
+import { nullableColumn, setting } from "./setting.ts";
 
 const MAX_TIMEOUT_S = MAX_DEADLINE_MS / SECOND_MS;
 const TIMEOUT_RULE = `must be a whole number of seconds from 1 to ${MAX_TIMEOUT_S}`;
@@ -33,23 +32,19 @@ const status = z.int(STATUS_RULE).min(200, STATUS_RULE).max(499, STATUS_RULE).su
   },
 );
 
-/** `apply` and `show` of a column that stays absent until it is first set. */
-const column = (name: keyof EndpointRow): Pick<Setting, "apply" | "show"> => ({
-  apply: (row, value) =>
-    value === undefined || value === null && row[name] === undefined ? row : { ...row, [name]: value },
-  show: (row) => row[name] ?? null,
-});
+const RETRY = { audit: "value", feature: "delivery_settings", kinds: "all", since: null } as const;
 
 export const retrySettings = {
   retry_schedule: setting({
     label: "Retry schedule",
+    traits: { ...RETRY, change: null },
     given: z.array(delay, "must be an array of seconds, such as [30, 300, 7200]").max(MAX_RETRIES, COUNT_RULE)
       .refine((schedule) => spanOf(schedule) <= MAX_SCHEDULE_S, SPAN_RULE).nullable().meta({
         description:
           "Seconds from each failed attempt to the next, at most 14 days in all. `[]`: one attempt. " +
           "Null: the service's schedule. A change applies from each delivery's next failure on.",
       }).optional(),
-    ...column("retry_schedule"),
+    ...nullableColumn("retry_schedule"),
     shown: z.array(z.int()).nullable().meta({
       description: "The endpoint's own retry schedule. Null: the service's.",
     }),
@@ -66,11 +61,12 @@ export const retrySettings = {
   }),
   timeout_seconds: setting({
     label: "Timeout in seconds",
+    traits: { ...RETRY, change: "timeout" },
     given: z.int(TIMEOUT_RULE).min(1, TIMEOUT_RULE).max(MAX_TIMEOUT_S, TIMEOUT_RULE).nullable().meta({
       description:
         "How long the receiver has to respond. Null: 15, or 30 if the tenant's `delivery_rules` are `svix`.",
     }).optional(),
-    ...column("timeout_seconds"),
+    ...nullableColumn("timeout_seconds"),
     shown: z.int().nullable().meta({ description: "The endpoint's own timeout. Null: the default." }),
     plain: {
       section: "retries",
@@ -87,6 +83,7 @@ export const retrySettings = {
   }),
   success_statuses: setting({
     label: "Success statuses",
+    traits: { ...RETRY, change: "success_statuses", kinds: "receiver" },
     given: z.array(status, "must be an array of HTTP statuses, such as [302]").max(MAX_SUCCESS_STATUSES)
       .nullable()
       .meta({
@@ -94,7 +91,7 @@ export const retrySettings = {
           "Statuses that count as delivered in addition to 2xx: any 3xx or 4xx except 401, 407, 408, " +
           "410 and 429. A redirect is never followed.",
       }).optional(),
-    ...column("success_statuses"),
+    ...nullableColumn("success_statuses"),
     shown: z.array(z.int()).nullable().meta({ description: "Statuses that count as delivered, like 2xx." }),
     plain: {
       section: "retries",

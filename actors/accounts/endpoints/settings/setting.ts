@@ -3,7 +3,7 @@ import type * as z from "zod";
 import type { FieldError } from "../../../../lib/errors.ts";
 import type { Budget } from "../../../../lib/runtime/budget.ts";
 import type { Check, Write } from "../../../../lib/store/kv.ts";
-import type { Section } from "../../../../lib/store/rows/endpoint_flags.ts";
+import type { Section, Traits } from "../../../../lib/store/rows/endpoint_flags.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import type { Scope } from "../../../../lib/store/rows/tenants.ts";
 import type { By, EndpointDeps } from "../endpoints.ts";
@@ -73,6 +73,7 @@ export interface PlainInput {
 
 export interface Setting<Create = z.ZodType, Update = z.ZodType, Value = unknown, Checked = unknown> {
   label: string;
+  traits: Traits;
   /** What may be given for a new endpoint, and in an update. Absent: the setting cannot be given there. */
   create?: Create;
   update?: Update;
@@ -99,8 +100,6 @@ export interface Setting<Create = z.ZodType, Update = z.ZodType, Value = unknown
   default?: string | boolean;
   /** The setting holds a secret, which is sealed in this column. */
   secret?: keyof EndpointRow;
-  /** It decides which events the endpoint receives. */
-  matching?: boolean;
   /** Absent: the setting has options and form fields of its own. */
   plain?: PlainInput;
 }
@@ -127,8 +126,9 @@ export function withColumn<Name extends keyof EndpointRow>(
   return (value === undefined ? rest : { ...rest, [name]: value }) as EndpointRow;
 }
 
-/** `apply` and `show` of a setting that is stored as it is given, and as null where it is not set. */
+/** `apply` and `show` of a setting that is stored as it is given, and shown as null while it is not set. */
 export const nullableColumn = (name: keyof EndpointRow): Pick<Setting, "apply" | "show"> => ({
-  apply: (row, value) => ({ ...row, [name]: value === undefined ? row[name] ?? null : value }),
+  apply: (row, value) =>
+    value === undefined || value === null && row[name] === undefined ? row : { ...row, [name]: value },
   show: (row) => row[name] ?? null,
 });

@@ -60,6 +60,7 @@ const urlText = z.string().min(1).max(MAX_URL_BYTES, `must be at most ${MAX_URL_
 
 export const url = setting({
   label: "Endpoint URL",
+  traits: { audit: "value", change: "url", feature: null, kinds: "url", since: null },
   create: urlText.optional().meta({ description: "Required, unless a `destination` is given." }),
   update: urlText.optional(),
   problems: (url, edit) => checkUrl(edit, url, isTrusted(url, edit), edit.input.urlPath),
@@ -77,6 +78,7 @@ export const url = setting({
 
 export const integration = setting({
   label: "Posts to",
+  traits: { audit: "value", change: null, feature: null, kinds: "all", since: null },
   create: z.enum(INTEGRATIONS).nullish().meta({
     description:
       "Events become messages in this chat service. Its code and its rate limit are saved with the " +
@@ -99,6 +101,7 @@ export const firstCodeOf = (given: z.output<typeof firstCode> | null | undefined
 
 export const transformation = setting({
   label: "Transformation",
+  traits: { audit: ["version"], change: "code", feature: "transformations", kinds: "all", since: null },
   create: firstCode.nullish().meta({
     description: "The endpoint's code from its first event on. It is never sent an envelope.",
   }),

@@ -7,8 +7,9 @@ import { legacyNames, spelledName } from "../../../../lib/http/endpoint_headers.
 import type { Sealer } from "../../../../lib/runtime/seal.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { openHeaders } from "../credentials/header_changes.ts";
-import type { SettingName } from "./all.ts";
+import { namesThrough, type SettingName } from "./all.ts";
 import { appliesTo } from "./applicable.ts";
+import { isSet } from "./changes.ts";
 
 /** The fields of a request that leave no trace in the row. */
 export interface Given {
@@ -65,22 +66,23 @@ function destinationWarnings(row: EndpointRow, given: Given): FieldError[] {
   });
 }
 
+/** The order of the warnings. A new setting needs no entry. */
+const FIRST = "headers auth secret body svix_headers signature_versions legacy_signature".split(" ");
+
 /** `success_statuses` and `tls.ca` are not among these, because this service applies them itself. */
 function unreadSettings(row: EndpointRow, { secret }: Given): FieldError[] {
   const { title, readsHeaders } = kindOf(row);
-  const isSet: { [Name in SettingName]?: unknown } = {
-    ...!readsHeaders && { headers: row.header_names, auth: row.auth },
-    secret,
-    body: row.body,
-    svix_headers: row.svix_headers,
-    signature_versions: row.v1a_enc,
-    legacy_signature: row.legacy_signature,
-    delivery_control: row.delivery_control,
-    tls: row.tls?.client_certificate,
+  const exceptions: { [Name in SettingName]?: boolean } = {
+    headers: !readsHeaders && row.header_names !== undefined,
+    auth: !readsHeaders && row.auth !== undefined,
+    url: false, // it follows from a destination
+    success_statuses: false,
+    secret: Boolean(secret),
+    tls: Boolean(row.tls?.client_certificate),
   };
-  return Object.entries(isSet)
-    .filter(([name, value]) => value && !appliesTo(name as SettingName, kindNameOf(row), row.url))
-    .map(([path]) => ({
+  return [...new Set([...FIRST as SettingName[], ...namesThrough()])]
+    .filter((name) => (exceptions[name] ?? isSet(name, row)) && !appliesTo(name, kindNameOf(row), row.url))
+    .map((path) => ({
       path,
       message: path === "body"
         ? `does not change the message that the template writes for ${title}`

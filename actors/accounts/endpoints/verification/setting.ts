@@ -15,6 +15,7 @@ export const require_verification = {
   ...booleanSetting("require_verification", {
     default: false,
     label: "Endpoint verification",
+    traits: { change: null, feature: "delivery_settings", kinds: "receiver", since: null },
     help: "Events wait until the receiver responds to a challenge, and again after each change of the URL.",
     api:
       "The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each " +

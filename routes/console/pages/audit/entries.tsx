@@ -1,4 +1,5 @@
 /** The table of audit entries, which the audit log and an endpoint's history share. */
+import { traitsOfField } from "../../../../actors/accounts/endpoints/settings/all.ts";
 import type { DisabledReason } from "../../../../lib/failures/disabled_reasons.ts";
 import { MASK } from "../../../../lib/http/auth/credentials.ts";
 import type { FieldChange } from "../../../../lib/store/rows/audit.ts";
@@ -12,8 +13,6 @@ import { entryText, settingText } from "./actions.ts";
 /** Requests of the API for one page. Each scans a bounded number of rows, and may find none. */
 const MAX_SCANS = 5;
 const OPEN_CHANGES = 4;
-/** The application's own notes on an endpoint, which the portal shows nowhere. */
-const INTERNAL_FIELD = /^(metadata|external_id|svix_id|svix_version|identity_ids)\b/;
 
 const DISABLED_BECAUSE: Record<DisabledReason, string> = {
   gone: "The receiver responded with 410 Gone.",
@@ -46,7 +45,7 @@ export async function entryTable(
   const head = ["Action", ...columns, "Actor", "Time"].map((text) => <Th>{text}</Th>);
   const rows = entries.map((entry, i) => {
     const { action, at } = entry, { subject, tenant, actor } = names[i]!;
-    const changes = entry.changes.filter(({ field }) => !portal || !INTERNAL_FIELD.test(field));
+    const changes = entry.changes.filter(({ field }) => !portal || !traitsOfField(field)?.isInternal);
     return (
       <tr class="audit-entry">
         <td>

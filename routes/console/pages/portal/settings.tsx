@@ -1,6 +1,6 @@
 /** The forms in which the platform or a partner sets its portal's branding and options. */
 import { brandingOf } from "../../../../actors/accounts/portal/branding.ts";
-import { PORTAL_FEATURES } from "../../../../actors/accounts/endpoints/portal_rules/features.ts";
+import { PORTAL_FEATURES } from "../../../../lib/portal_features.ts";
 import { portalOptionsOf } from "../../../../actors/accounts/endpoints/portal_rules/options.ts";
 import { DESTINATION_KINDS } from "../../../../lib/destinations/kinds.ts";
 import { TextField, typed } from "../../forms/fields.tsx";

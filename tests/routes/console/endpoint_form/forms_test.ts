@@ -1,7 +1,8 @@
 /** Adding an endpoint of each kind, and the sections of its settings. */
 import assert from "node:assert/strict";
-import { FEATURE_NAMES } from "../../../../actors/accounts/endpoints/portal_rules/features.ts";
+import { FEATURE_NAMES } from "../../../../lib/portal_features.ts";
 import { DESTINATION_KINDS } from "../../../../lib/destinations/kinds.ts";
+import { PLAIN_SAMPLES } from "../../../actors/accounts/setting_samples.ts";
 import { type Api, type Json, URL_OK, withApi } from "../../api/support.ts";
 import { fixtureOf } from "../../../lib/destinations/support.ts";
 import { issue } from "../../../lib/http/mutual_tls/certificates.ts";
@@ -38,22 +39,13 @@ const submit = async (visitor: Visitor, path: string, changes: Record<string, st
   await visitor.post(path, { ...fieldsOf((await visitor.get(path)).text), ...changes });
 
 const EVERYTHING = {
+  ...PLAIN_SAMPLES,
   url: URL_OK,
-  description: "ERP",
   events: ["order.paid"],
   channels: ["north"],
   filter: { currency: "EUR" },
   max_per_second: 0.25,
-  ordering: "owner",
-  on_dead: "stop",
   retry_schedule: [45],
-  timeout_seconds: 9,
-  success_statuses: [409],
-  catch_up: false,
-  delivery_control: true,
-  keep_successful_responses: true,
-  body: "data",
-  svix_headers: true,
   headers: { "x-route": "stored-secret" },
   auth: { type: "basic", username: "annika", password: "stored-secret" },
   tls: { ca: issue("Acme Root").cert },

@@ -1,7 +1,7 @@
 /** Follows every kind of link in the portal, and reads the pages as a customer does. */
 import assert from "node:assert/strict";
 import { Parser } from "htmlparser2";
-import { FEATURE_NAMES } from "../../../../actors/accounts/endpoints/portal_rules/features.ts";
+import { FEATURE_NAMES } from "../../../../lib/portal_features.ts";
 import { startSite } from "../../server/public_url/support.ts";
 import { seed } from "../seed.ts";
 import type { Json } from "../../api/support.ts";

@@ -1,10 +1,7 @@
 /** Portal options: who sets them, and that the server refuses what they withhold to every portal credential. */
 import assert from "node:assert/strict";
 import { sign } from "hono/jwt";
-import {
-  FEATURE_NAMES,
-  type PortalFeature,
-} from "../../../../actors/accounts/endpoints/portal_rules/features.ts";
+import { FEATURE_NAMES, type PortalFeature } from "../../../../lib/portal_features.ts";
 import { createListenToken } from "../../../../actors/accounts/sessions/listen_tokens.ts";
 import { portalKey, redeemPortalLink } from "../../../../actors/accounts/portal/portal.ts";
 import { ApiError } from "../../../../lib/errors.ts";

@@ -1,6 +1,6 @@
 /** The console's Portal page, and its preview. */
 import assert from "node:assert/strict";
-import { FEATURE_NAMES } from "../../../../actors/accounts/endpoints/portal_rules/features.ts";
+import { FEATURE_NAMES } from "../../../../lib/portal_features.ts";
 import { portalSnippet } from "../../../../clients/portal_snippet.ts";
 import { URL_OK, withApi, world } from "../../api/support.ts";
 import { signedIn, Visitor } from "../support.ts";

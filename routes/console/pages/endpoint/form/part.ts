@@ -1,13 +1,14 @@
 /** An endpoint's forms are lists of parts. A part draws the fields of one setting, and reads them for the API. */
 import { type SettingName, SETTINGS } from "../../../../../actors/accounts/endpoints/settings/all.ts";
 import { appliesTo } from "../../../../../actors/accounts/endpoints/settings/applicable.ts";
+import { isSet } from "../../../../../actors/accounts/endpoints/settings/changes.ts";
 import type { KindName } from "../../../../../lib/destinations/kinds.ts";
 import { ApiError, type FieldError, invalidRequest } from "../../../../../lib/errors.ts";
 import type { EndpointRow } from "../../../../../lib/store/rows/endpoints.ts";
 import { fieldErrorsOf } from "../../../field_errors.ts";
 import { plural } from "../../../format.ts";
 import { type Labels, type Refusal, refusalOf } from "../../../forms/refusal.tsx";
-import { offersSetting } from "../../../offers.ts";
+import { offers } from "../../../offers.ts";
 import type { Place } from "../../../reach.ts";
 import type { ConsoleContext, Html } from "../../../table.ts";
 import type { TypesOfPlace } from "../../types.ts";
@@ -42,26 +43,21 @@ export interface Part {
   locate?(error: FieldError, f: EndpointForm): FieldError | false;
 }
 
-/** Whether the endpoint has another value than the default. */
-export function isSet({ row }: EndpointForm, { setting }: Part): boolean {
-  const { show, default: usual = null } = SETTINGS[setting], value = row && show?.(row, false);
-  if (setting === "signature_versions") return Array.isArray(value) && value.length > 1;
-  return (value ?? usual) !== usual && JSON.stringify(value) !== "{}";
-}
+const hasValue = ({ row }: EndpointForm, { setting }: Part): boolean => row !== null && isSet(setting, row);
 
 /**
  * A part that the operator withdrew while its form was open stays in that form, which its first field tells. The API then
  * refuses a change to it, and nothing typed is dropped.
  */
 export const isOffered = ({ c }: EndpointForm, part: Part): boolean =>
-  (offersSetting(c, part.setting) || c.form.has(Object.keys(part.labels)[0]!)) &&
+  (offers(c, SETTINGS[part.setting].traits.feature) || c.form.has(Object.keys(part.labels)[0]!)) &&
   !(part.isInternal && c.visitor.portal);
 
 /** A setting that the kind does not need stays while it has a value, so that it can be removed. */
 export const partsFor = (f: EndpointForm, parts: readonly Part[] = []): Part[] =>
   parts.filter((part) =>
     isOffered(f, part) && !(f.row?.source && part.setting === "body") &&
-    (appliesTo(part.setting, f.kind, f.row?.url) || part.setting !== "url" && isSet(f, part))
+    (appliesTo(part.setting, f.kind, f.row?.url) || part.setting !== "url" && hasValue(f, part))
   );
 
 export const labelsOf = (parts: readonly Part[]): Labels =>
@@ -69,7 +65,7 @@ export const labelsOf = (parts: readonly Part[]): Labels =>
 
 /** Whether a fold with these parts is open. */
 export const isInUse = (f: EndpointForm, parts: readonly Part[]): boolean =>
-  parts.some((part) => isSet(f, part)) ||
+  parts.some((part) => hasValue(f, part)) ||
   Object.keys(labelsOf(parts)).some((id) => f.refusal?.errors.has(id) || f.row === null && f.c.form.get(id));
 
 /** @throws ApiError 400 with the errors of all parts */
