@@ -3,11 +3,17 @@
  * actor and changes are stored once, and an entry about an endpoint is indexed. `actors/accounts/audit/` reads them.
  */
 import { type EndpointId, type Ids, parseId, type PartnerId, type TenantId } from "../../lib/ids.ts";
+import type { CommitDeps } from "../../lib/store/commit/committer.ts";
 import { setRow, type Write } from "../../lib/store/kv.ts";
 import type { Actor, FieldChange } from "../../lib/store/rows/audit.ts";
 import { type AuditRow, controlKeys } from "../../lib/store/rows/control.ts";
 import { scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
 import { actorOf, type By } from "./actor.ts";
+
+/** What a change needs that commits its entry in the audit log. */
+export interface AuditedDeps extends CommitDeps {
+  ids: Ids;
+}
 
 export interface AuditEntry {
   /** `webhook.created`, `key.revoked`, … */

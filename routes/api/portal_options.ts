@@ -1,11 +1,8 @@
 /** Portal options: the features and destination kinds that an application's customers do not get. */
 import * as z from "zod";
 import { FEATURE_NAMES } from "../../lib/portal_features.ts";
-import {
-  type PortalOptionsDeps,
-  portalOptionsOf,
-  setPortalOptions,
-} from "../../actors/accounts/endpoints/portal_rules/options.ts";
+import { portalOptionsOf, setPortalOptions } from "../../actors/accounts/endpoints/portal_rules/options.ts";
+import type { AuditedDeps } from "../../actors/audit/write.ts";
 import { DESTINATION_KINDS } from "../../lib/destinations/kinds.ts";
 import { type Route, route, type Uses } from "../server/table.ts";
 import { partnerOf, setterOf } from "./branding.ts";
@@ -34,7 +31,7 @@ const optionsShown = z.object({
 
 const common = { path: "/v1/portal-options", scope: { by: "caller" } } as const;
 
-export const portalOptionRoutes: Route<PortalOptionsDeps & Uses<"kv">>[] = [
+export const portalOptionRoutes: Route<AuditedDeps & Uses<"kv">>[] = [
   route({
     ...common,
     method: "PUT",

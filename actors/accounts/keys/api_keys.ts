@@ -4,7 +4,7 @@
  * which has no such bounds.
  */
 import { ApiError, invalidRequest, notFound } from "../../../lib/errors.ts";
-import type { Id, IdentityId, Ids, PartnerId, TenantId } from "../../../lib/ids.ts";
+import type { Id, IdentityId, PartnerId, TenantId } from "../../../lib/ids.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import type { FieldChange } from "../../../lib/store/rows/audit.ts";
 import { controlKeys, type KeyLevel, type KeyRow, type Permission } from "../../../lib/store/rows/control.ts";
@@ -12,19 +12,17 @@ import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { scopeName, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import { actorOf } from "../../audit/actor.ts";
-import { type AuditEntry, auditWrites } from "../../audit/write.ts";
+import { type AuditedDeps, type AuditEntry, auditWrites } from "../../audit/write.ts";
 import { keyChanges } from "../model/audit_fields.ts";
 import { exceeded, refuseStronger, refuseWider, subjectOf } from "./key_rules.ts";
 import { reachesKey, wider } from "../model/reach.ts";
 import { hashKey, type KeyMode, mintKey, type ParsedKey } from "../../../lib/api_key_text.ts";
-import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import type { Random } from "../../../lib/runtime/ports.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { tenantOf } from "../tenants/tenancy.ts";
 import { ROLES } from "./roles.ts";
 
-export interface KeyDeps extends CommitDeps {
-  ids: Ids;
+export interface KeyDeps extends AuditedDeps {
   random: Pick<Random, "bytes">;
   /** `PM_KEY_PEPPER`. */
   pepper: Uint8Array;

@@ -1,9 +1,7 @@
 /** Replaces the list of payload versions, unless that would move endpoints by accident. */
 import { ApiError } from "../../../lib/errors.ts";
 import { versionOfRank } from "../../../lib/events/payload_versions.ts";
-import type { Ids } from "../../../lib/ids.ts";
 import { change } from "../../../lib/store/commit/change.ts";
-import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { NO_VERSIONS } from "../../../lib/store/events/version_list.ts";
 import { setRow } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
@@ -14,12 +12,11 @@ import {
 } from "../../../lib/store/rows/payload_versions.ts";
 import { EXTRAS_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { changesOf } from "../../audit/changes.ts";
-import { auditWrites } from "../../audit/write.ts";
+import { type AuditedDeps, auditWrites } from "../../audit/write.ts";
 import { withNames } from "./ranks.ts";
 import { readRanks, type UsageDeps } from "./usage.ts";
 
-export interface VersionDeps extends CommitDeps, UsageDeps {
-  ids: Ids;
+export interface VersionDeps extends AuditedDeps, UsageDeps {
   schema?: StoreFormat;
 }
 

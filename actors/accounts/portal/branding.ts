@@ -2,13 +2,12 @@
  * Branding: how the portal looks to an application's customers. The platform has one, and each partner may have its
  * own. A partner without one has the platform's.
  */
-import type { Ids, PartnerId } from "../../../lib/ids.ts";
+import type { PartnerId } from "../../../lib/ids.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { type BrandingRow, consoleKeys } from "../../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
-import { auditWrites } from "../../audit/write.ts";
+import { type AuditedDeps, auditWrites } from "../../audit/write.ts";
 import { brandingChanges } from "../model/audit_fields.ts";
 import { hasWildcard } from "./embed_origins.ts";
 import {
@@ -32,8 +31,7 @@ export async function brandingOf(kv: Kv, partner: PartnerId | null): Promise<Bra
   return platform.value === null ? null : { row: platform.value, whose: "platform" };
 }
 
-export interface BrandingDeps extends CommitDeps {
-  ids: Ids;
+export interface BrandingDeps extends AuditedDeps {
   schema?: StoreFormat;
 }
 

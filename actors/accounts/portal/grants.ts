@@ -2,14 +2,12 @@
  * Grants: one row for each portal call of `/api/v1`, under its tenant. The call's link and token, and every session and
  * listen token that came from the link, work only while it lasts. So shortening it ends them all.
  */
-import type { Ids } from "../../../lib/ids.ts";
 import { change } from "../../../lib/store/commit/change.ts";
-import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { type Kv, LEAST_CHECKS_PER_COMMIT, setRow, type Write } from "../../../lib/store/kv.ts";
 import { consoleKeys, type PortalLinkRow, type SessionRow } from "../../../lib/store/rows/console.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import type { By } from "../../audit/actor.ts";
-import { auditWrites } from "../../audit/write.ts";
+import { type AuditedDeps, auditWrites } from "../../audit/write.ts";
 
 export async function isGranted(
   kv: Kv,
@@ -21,13 +19,9 @@ export async function isGranted(
   return grant !== null && grant.expires_at > now;
 }
 
-interface GrantDeps extends CommitDeps {
-  ids: Ids;
-}
-
 /** Ends a tenant's grants in `inMs` at the latest: those with one of `sessionIds`, or all if it is empty. */
 export async function endGrants(
-  d: GrantDeps,
+  d: AuditedDeps,
   tenant: TenantRow,
   { inMs, sessionIds }: { inMs: number; sessionIds: readonly string[] },
   by: By,
@@ -52,7 +46,7 @@ export async function endGrants(
 }
 
 /** Reads each grant again under a check, so that a concurrent call with a later end cannot revive one. */
-function shorten(d: GrantDeps, tenant: TenantRow, grants: PortalLinkRow[], end: number): Promise<void> {
+function shorten(d: AuditedDeps, tenant: TenantRow, grants: PortalLinkRow[], end: number): Promise<void> {
   const keys = grants.map(({ id }) => consoleKeys.portalGrant(tenant.id, id));
   return change(d.committer, `grants of ${tenant.id}`, async () => {
     const found = await Promise.all(keys.map((key) => d.kv.get(key))), expireIn = end - d.now();

@@ -9,22 +9,20 @@
  *   meanwhile is found, too.
  */
 import { ApiError } from "../../../lib/errors.ts";
-import type { EndpointId, Ids, SourceId } from "../../../lib/ids.ts";
+import type { EndpointId, SourceId } from "../../../lib/ids.ts";
 import { after, within } from "../../../lib/store/key.ts";
 import { getAll, LEAST_CHECKS_PER_COMMIT, setRow, type Write } from "../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { type MasterRotationRow, storeKeys } from "../../../lib/store/rows/store.ts";
-import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { type Sealer, SealError } from "../../../lib/runtime/seal.ts";
 import { change } from "../../../lib/store/commit/change.ts";
-import { auditWrites } from "../../audit/write.ts";
+import { type AuditedDeps, auditWrites } from "../../audit/write.ts";
 import { SEALED_COLUMNS, type SealedColumn, secretAad } from "../../delivery/endpoints/secrets.ts";
 import { resealResponses } from "../../delivery/attempts/responses/reseal.ts";
 import { sourceKeys } from "../../../lib/store/rows/sources.ts";
 import { sourceAad } from "../../delivery/endpoints/source_cache.ts";
 
-export interface RotateDeps extends CommitDeps {
-  ids: Ids;
+export interface RotateDeps extends AuditedDeps {
   /** Opens values of both keys and seals under the next one. */
   sealer: Sealer;
   /** Called after every batch of endpoints. */

@@ -1,18 +1,17 @@
 /** Sources: create, change, rotate the URL, delete. Each change is audited in its commit. */
 import { ApiError, invalidRequest, invalidState } from "../../../lib/errors.ts";
-import type { Ids, SourceId } from "../../../lib/ids.ts";
+import type { SourceId } from "../../../lib/ids.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import type { Random } from "../../../lib/runtime/ports.ts";
 import type { Sealer } from "../../../lib/runtime/seal.ts";
 import { change } from "../../../lib/store/commit/change.ts";
-import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { setRow, type Write } from "../../../lib/store/kv.ts";
 import { sourceKeys, type SourceRow, type SourceSecrets } from "../../../lib/store/rows/sources.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { requireVersion, SOURCES_VERSION, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 import type { By } from "../../audit/actor.ts";
 import { changesOf } from "../../audit/changes.ts";
-import { auditWrites } from "../../audit/write.ts";
+import { type AuditedDeps, auditWrites } from "../../audit/write.ts";
 import { openSecrets, sourceAad } from "../../delivery/endpoints/source_cache.ts";
 import type { Catalogue } from "../../event_types/catalogue.ts";
 import { clashingHeader } from "./endpoint_rules.ts";
@@ -23,8 +22,7 @@ import { newToken } from "./token.ts";
 export const MAX_SOURCES_PER_TENANT = 100;
 const PUBLIC_FIELDS = ["name", "provider", "custom.*", "secret_count"];
 
-export interface SourceDeps extends CommitDeps {
-  ids: Ids;
+export interface SourceDeps extends AuditedDeps {
   random: Random;
   schema?: StoreFormat;
   sealer: Pick<Sealer, "seal" | "open">;

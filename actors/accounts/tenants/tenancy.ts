@@ -8,15 +8,14 @@
  * to those of its tenants.
  */
 import { ApiError, notFound } from "../../../lib/errors.ts";
-import { type ExternalId, type Ids, parseId, type PartnerId, type TenantId } from "../../../lib/ids.ts";
+import { type ExternalId, parseId, type PartnerId, type TenantId } from "../../../lib/ids.ts";
 import { type Check, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { type PartnerRow, scopeName, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { type Metadata, sameMetadata, storedMetadata } from "../../../lib/metadata.ts";
-import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { By } from "../../audit/actor.ts";
-import { auditWrites } from "../../audit/write.ts";
+import { type AuditedDeps, auditWrites } from "../../audit/write.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { sameForEndpoints } from "../../delivery/model/endpoint_policy.ts";
 import { passIsDue } from "../../delivery/retention/retain.ts";
@@ -37,8 +36,7 @@ import { checkInternalTargets } from "./internal_targets.ts";
 
 export { DEFAULT_POLICY, type PolicyPatch };
 
-export interface TenancyDeps extends CommitDeps {
-  ids: Ids;
+export interface TenancyDeps extends AuditedDeps {
   schema?: StoreFormat;
   /** `retention.events_days` of a new tenant. Absent: that of `DEFAULT_POLICY`. */
   eventsDays?: number;

@@ -6,19 +6,17 @@
 import { ApiError, notFound } from "../../../../lib/errors.ts";
 import { isDenied } from "../../../../lib/http/denied_headers.ts";
 import type { EndpointHeaders } from "../../../../lib/http/endpoint_headers.ts";
-import type { EndpointId, Ids } from "../../../../lib/ids.ts";
+import type { EndpointId } from "../../../../lib/ids.ts";
 import type { Sealer } from "../../../../lib/runtime/seal.ts";
 import { formatSecret } from "../../../../lib/signing/signing.ts";
 import { change } from "../../../../lib/store/commit/change.ts";
-import type { CommitDeps } from "../../../../lib/store/commit/committer.ts";
 import { endpointKeys, type EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { tenantKeys, type TenantRow } from "../../../../lib/store/rows/tenants.ts";
 import type { By } from "../../../audit/actor.ts";
-import { auditWrites } from "../../../audit/write.ts";
+import { type AuditedDeps, auditWrites } from "../../../audit/write.ts";
 import { secretAad } from "../../../delivery/endpoints/secrets.ts";
 
-export interface ReadBackDeps extends CommitDeps {
-  ids: Ids;
+export interface ReadBackDeps extends AuditedDeps {
   sealer: Pick<Sealer, "open">;
 }
 

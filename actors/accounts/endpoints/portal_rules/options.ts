@@ -3,14 +3,13 @@
  * may set its own. They have their own row, so replacing or removing the branding leaves them as they are.
  */
 import { ApiError } from "../../../../lib/errors.ts";
-import type { Ids, PartnerId, TenantId } from "../../../../lib/ids.ts";
+import type { PartnerId, TenantId } from "../../../../lib/ids.ts";
 import { change } from "../../../../lib/store/commit/change.ts";
-import type { CommitDeps } from "../../../../lib/store/commit/committer.ts";
 import { getValues, type Kv, setRow, type Write } from "../../../../lib/store/kv.ts";
 import { consoleKeys, type PortalOptionsRow } from "../../../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../../../lib/store/rows/control.ts";
 import { tenantKeys } from "../../../../lib/store/rows/tenants.ts";
-import { auditWrites } from "../../../audit/write.ts";
+import { type AuditedDeps, auditWrites } from "../../../audit/write.ts";
 import { portalOptionChanges } from "../../model/audit_fields.ts";
 
 export interface PortalOptions extends PortalOptionsRow {
@@ -31,13 +30,9 @@ export async function portalOptionsOfTenant(kv: Kv, tenant: TenantId): Promise<P
   return await portalOptionsOf(kv, value?.partner_id ?? null);
 }
 
-export interface PortalOptionsDeps extends CommitDeps {
-  ids: Ids;
-}
-
 /** @param given null removes the options */
 export async function setPortalOptions(
-  d: PortalOptionsDeps,
+  d: AuditedDeps,
   partner: PartnerId | null,
   given: PortalOptionsRow | null,
   by: KeyRow,
