@@ -648,3 +648,31 @@ tests:
           - { labels: '{alertname="WebhooksStoreUnavailable",job="starting"}', value: 1 }
           - { labels: '{alertname="WebhooksApiErrors"}', value: 1 }
           - { labels: '{alertname="WebhooksDying"}', value: 1 }
+
+  - name: a scrape that keeps only some metrics is recognised under any job name
+    interval: 1m
+    input_series:
+      - series: 'up{job="hooks",instance="a"}'
+        values: "1x10"
+      - series: 'dlq_items{job="hooks",instance="a"}'
+        values: "1x10"
+    promql_expr_test:
+      - expr: *named
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="WebhooksDeadLetters"}', value: 1 }
+
+  - name: another application that is up does not replace a job of the service that has gone
+    interval: 1m
+    input_series:
+      - series: 'up{job="pylota-webhooks",instance="a"}'
+        values: "1x2 stale"
+      - series: 'up{job="billing",instance="a"}'
+        values: "1x10"
+      - series: 'dlq_items{job="billing",instance="a"}'
+        values: "4x10"
+    promql_expr_test:
+      - expr: *named
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="WebhooksAbsent",job="pylota-webhooks"}', value: 1 }

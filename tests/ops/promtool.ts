@@ -40,3 +40,18 @@ export async function usualCases(): Promise<Case[]> {
   const cases: Case[] = parse(await Deno.readTextFile(`${ROOT}/ops/alerts_test.yml`)).tests;
   return cases.filter(({ input_series }) => input_series.some(({ series }) => series.includes(USUAL_JOB)));
 }
+
+/** Moves a case to another job. Each instance gets the series by which the rules know it, for as long as it is a target. */
+export function inJob<One extends Case>(job: string, usual: One): One {
+  const moved: One = JSON.parse(JSON.stringify(usual).replace(/pylota-webhooks(?=\\?")/g, job));
+  const marks = new Map<string, string>();
+  for (const { series, values } of moved.input_series) {
+    const instance = new RegExp(`job="${job}",instance="\\w+"`).exec(series)?.[0];
+    if (instance) {
+      marks.set(`webhook_ssrf_blocked_total{${instance}}`, values.endsWith("stale") ? values : "0x180");
+    }
+  }
+  for (const { series } of moved.input_series) marks.delete(series);
+  moved.input_series.push(...Array.from(marks, ([series, values]) => ({ series, values })));
+  return moved;
+}
