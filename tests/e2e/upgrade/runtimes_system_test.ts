@@ -3,7 +3,8 @@
  * killed with deliveries pending. The release's code comes out of the repository's history.
  */
 import assert from "node:assert/strict";
-import { findCommit, makeCacheIn, unpackCommit } from "../../../bench/snapshots.ts";
+import { findCommit } from "../../../bench/snapshots.ts";
+import { checkoutOf } from "../../support/checkouts.ts";
 import { RELEASES } from "../../../bench/suite/releases.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
@@ -85,10 +86,8 @@ async function moveToNode(version: string, canShare: boolean): Promise<void> {
   });
   await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target, PM_RETRY_SCALE: "0.002" });
   const { PM_STORE: path, PM_PORT: port } = place.env as { PM_STORE: string; PM_PORT: string };
-  const root = `${place.folder}/release/`, call = makeApi(port, FIRST_KEY);
-  await unpackCommit(commit, root);
-  const DENO_DIR = await makeCacheIn(place.folder);
-  const startRelease = () => startService({ ...place.env, DENO_DIR }, { root });
+  const root = await checkoutOf(commit), call = makeApi(port, FIRST_KEY);
+  const startRelease = () => startService(place.env, { root });
 
   await using release = await startRelease();
   const tenants = await makeTenants(call, receiver);

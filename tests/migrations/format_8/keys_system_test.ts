@@ -1,6 +1,6 @@
 /** Idempotency keys beside release 0.12.0 while it still writes format 7, and after the switch to format 8. */
 import assert from "node:assert/strict";
-import { makeCacheIn, unpackCommit } from "../../../bench/snapshots.ts";
+import { checkoutOf } from "../../support/checkouts.ts";
 import { RELEASES } from "../../../bench/suite/releases.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import { type SchemaRow, storeKeys } from "../../../lib/store/rows/store.ts";
@@ -11,12 +11,12 @@ import { eventually } from "../../support/within.ts";
 
 Deno.test("U1: a key creates one event and has one response, whichever release gets its repeat", async () => {
   await using place = await makePlace({ PM_SVIX_API: "on" });
-  const { env, folder } = place, root = `${folder}/release/`, ours = { ...env, PM_PORT: String(freePort()) };
-  await unpackCommit(RELEASES["0.12.0"]!, root);
+  const { env } = place, ours = { ...env, PM_PORT: String(freePort()) };
+  const root = await checkoutOf(RELEASES["0.12.0"]!);
   await (await startService(ours)).end("SIGKILL"); // It creates the store and its secrets.
   using kv = await Deno.openKv(env.PM_STORE);
   await kv.set(storeKeys.schema(), { version: 7, job_shards: 1 });
-  await using release = await startService({ ...env, DENO_DIR: await makeCacheIn(folder) }, { root });
+  await using release = await startService(env, { root });
   await using beside = await startService(ours);
   const raised = (await kv.get<SchemaRow>(storeKeys.schema())).value!;
   assert.equal(raised.version, 8);

@@ -1,6 +1,6 @@
 /** Compressed payloads, and the row reader of release 0.11.0, which is loaded from the repository's history. */
 import assert from "node:assert/strict";
-import { unpackCommit } from "../../../bench/snapshots.ts";
+import { checkoutOf } from "../../support/checkouts.ts";
 import { RELEASES } from "../../../bench/suite/releases.ts";
 import type { EventKey } from "../../../lib/ids.ts";
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";
@@ -11,10 +11,10 @@ import { noise } from "../../support/payloads.ts";
 
 Deno.test("U1: payloads are compressed, and an older mod.ts can still report a duplicate", async () => {
   await using place = await makePlace();
-  const { env, folder } = place, call = makeApi(env.PM_PORT!, FIRST_KEY), data = { n: noise(2_000) };
-  await unpackCommit(RELEASES["0.11.0"]!, `${folder}/release/`);
+  const { env } = place, call = makeApi(env.PM_PORT!, FIRST_KEY), data = { n: noise(2_000) };
+  const root = await checkoutOf(RELEASES["0.11.0"]!);
   const older: { eventRowOf: typeof eventRowOf } = await import(
-    `file://${folder}/release/lib/store/events/event_row.ts`
+    `file://${root}lib/store/events/event_row.ts`
   );
   await using _service = await startService(env);
   using kv = await Deno.openKv(env.PM_STORE);

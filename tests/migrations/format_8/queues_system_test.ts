@@ -3,7 +3,7 @@
  * move. `BACKLOG=200000` runs the full size.
  */
 import assert from "node:assert/strict";
-import { makeCacheIn, unpackCommit } from "../../../bench/snapshots.ts";
+import { checkoutOf } from "../../support/checkouts.ts";
 import { RELEASES } from "../../../bench/suite/releases.ts";
 import type { JobId } from "../../../lib/ids.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
@@ -63,11 +63,10 @@ for (const store of ["a file", "PostgreSQL"]) {
       PM_EVENTS_PER_SECOND: "100000",
       PM_LOG: "error",
     });
-    const { env, folder } = place,
-      root = `${folder}/release/`,
+    const { env } = place,
       ours = { ...env, PM_PORT: String(freePort()) };
-    await unpackCommit(RELEASES["0.11.0"]!, root);
-    await using release = await startService({ ...env, DENO_DIR: await makeCacheIn(folder) }, { root });
+    const root = await checkoutOf(RELEASES["0.11.0"]!);
+    await using release = await startService(env, { root });
     const older = makeApi(env.PM_PORT!, FIRST_KEY), newer = makeApi(ours.PM_PORT, FIRST_KEY);
     const tenant = await makeTenant(older, "acme"),
       { id } = await makeEndpoint(older, tenant, receiver.url("/hook"));

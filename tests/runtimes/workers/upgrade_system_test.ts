@@ -1,6 +1,6 @@
 /** An object's storage that release 0.11.0 wrote, which is bundled from the repository's history. */
 import assert from "node:assert/strict";
-import { unpackCommit } from "../../../bench/snapshots.ts";
+import { checkoutOf } from "../../support/checkouts.ts";
 import { RELEASES } from "../../../bench/suite/releases.ts";
 import { WORKERS_MAIN } from "../../../tools/workers/bundle_worker.ts";
 import {
@@ -22,9 +22,9 @@ Deno.test("U1: a Workers store of 0.11.0 opens with its events, its keys and its
   let isUp = false;
   await using receiver = startReceiver(() => isUp ? 204 : 503);
   await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target, PM_RETRY_SCALE: "0.002" });
-  const { env, folder } = place, call = makeApi(env.PM_PORT!, FIRST_KEY);
-  await unpackCommit(RELEASES["0.11.0"]!, `${folder}/release`);
-  await using release = await startOnWorkers(env, `${folder}/release/${WORKERS_MAIN}`);
+  const { env } = place, call = makeApi(env.PM_PORT!, FIRST_KEY);
+  const releasedMain = await checkoutOf(RELEASES["0.11.0"]!) + WORKERS_MAIN;
+  await using release = await startOnWorkers(env, releasedMain);
   assert.equal((await call("GET", "/health")).body.version, "0.11.0");
   const tenant = await makeTenant(call, "acme");
   receiver.secrets.set("/in", (await makeEndpoint(call, tenant, receiver.url("/in"))).secret);
@@ -61,5 +61,5 @@ Deno.test("U1: a Workers store of 0.11.0 opens with its events, its keys and its
   // After a rollback, the release must not put an empty store in the place of one in a jurisdiction.
   await using other = await makePlace();
   await (await startOnWorkers({ ...other.env, ...inEu })).end("SIGKILL");
-  assert.match(await refusalOnWorkers(other.env, `${folder}/release/${WORKERS_MAIN}`), /A later release/);
+  assert.match(await refusalOnWorkers(other.env, releasedMain), /A later release/);
 });

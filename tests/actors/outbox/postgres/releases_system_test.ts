@@ -1,6 +1,6 @@
 /** The outboxes, the relay and the service of earlier releases work with those of this release (U1). */
 import assert from "node:assert/strict";
-import { makeCacheIn, unpackCommit } from "../../../../bench/snapshots.ts";
+import { checkoutOf } from "../../../support/checkouts.ts";
 import { RELEASES } from "../../../../bench/suite/releases.ts";
 import { installSql } from "../../../../cli/commands/outbox.ts";
 import { Outbox } from "../../../../clients/js/durable_object.js";
@@ -62,28 +62,27 @@ for (const older of ["relay", "service"]) {
     outbox(async (w) => {
       await using place = await makePlace();
       const admin = await w.open(),
-        root = `${place.folder}/release/`,
+        root = await checkoutOf(RELEASES["0.12.0"]!),
         url = `http://127.0.0.1:${place.env.PM_PORT}`;
-      await unpackCommit(RELEASES["0.12.0"]!, root);
-      const cache = { DENO_DIR: await makeCacheIn(place.folder) },
-        call = makeApi(place.env.PM_PORT!, FIRST_KEY);
-      await using _service = await (older === "service"
-        ? startService({ ...place.env, ...cache }, { root })
-        : startService(place.env));
+      const call = makeApi(place.env.PM_PORT!, FIRST_KEY);
+      await using _service =
+        await (older === "service" ? startService(place.env, { root }) : startService(place.env));
       await expecting(201, call("PUT", "/v1/event-types/order.paid", { schema: true, example: 1 }));
       await admin.run(ROLES + installSql({ application: "application", relay: "relay" }));
       await emit(admin, "order-1");
       await admin.run("alter sequence pylota.places restart"); // so that the relay calls a function
       const env = { PM_URL: url, PM_API_KEY: FIRST_KEY, PM_OUTBOX: w.server.url("postgres", "relay") };
       await using _relay = older === "relay"
-        ? spawn("pmail", { ...env, ...cache }, ["relay"], { root })
+        ? spawn("pmail", env, ["relay"], { root })
         : spawn("pmail", env, ["relay"]);
       await drained(admin);
       assert.equal((await admin.rows("select from pylota.relayed")).length, 1);
 
       await admin.run(WITH_HEADERS);
-      await eventually("an event waits rather than lose its headers", async () =>
-        (await admin.rows("select from pylota.outbox where refused_at is not null")).length === 1);
+      await eventually(
+        "an event waits rather than lose its headers",
+        async () => (await admin.rows("select from pylota.outbox where refused_at is not null")).length === 1,
+      );
 
       using storage = new SqliteStorage();
       const object = new Outbox(storage, FIRST_KEY, { url });

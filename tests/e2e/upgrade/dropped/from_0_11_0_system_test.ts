@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { DatabaseSync } from "node:sqlite";
-import { makeCacheIn, unpackCommit } from "../../../../bench/snapshots.ts";
+import { checkoutOf } from "../../../support/checkouts.ts";
 import { secretsPath } from "../../../../lib/settings/local_secrets.ts";
 import { type Job, jobKeys } from "../../../../lib/store/rows/jobs.ts";
 import { startServer } from "../../../../main.ts";
@@ -26,10 +26,9 @@ type Held = Map<string, PromiseWithResolvers<number>>;
 const nameOf = ({ body }: Arrival): string => JSON.parse(body).data.n;
 
 /** Two owners send two events each. The release drops `a1` at both endpoints, which blocks `a2` at the ordered one. */
-async function dropInRelease({ env, folder }: Place, receiver: Receiver, held: Held): Promise<void> {
-  const root = `${folder}/release/`, call = makeApi(env.PM_PORT!, FIRST_KEY);
-  await unpackCommit(RELEASE, root);
-  await using release = await startService({ ...env, DENO_DIR: await makeCacheIn(folder) }, { root });
+async function dropInRelease({ env }: Place, receiver: Receiver, held: Held): Promise<void> {
+  const root = await checkoutOf(RELEASE), call = makeApi(env.PM_PORT!, FIRST_KEY);
+  await using release = await startService(env, { root });
   const { id: partner_id } = await expecting(201, call("POST", "/v1/partners", { name: "Partner" }));
   const { id: tenant } = await expecting(
     201,

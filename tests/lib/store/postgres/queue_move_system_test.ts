@@ -1,12 +1,11 @@
 /** U1: the queue of an older store moves into its table while that store is in use, or waits and says why. */
 import assert from "node:assert/strict";
 import { checkTables } from "../../../../actors/doctor/store.ts";
-import { unpackCommit } from "../../../../bench/snapshots.ts";
+import { checkoutOf } from "../../../support/checkouts.ts";
 import { RELEASES } from "../../../../bench/suite/releases.ts";
 import { Connection } from "../../../../lib/postgres/connection.ts";
 import type { Key } from "../../../../lib/store/key.ts";
 import type { Kv } from "../../../../lib/store/kv.ts";
-import { makePlace } from "../../../e2e/process/support/process.ts";
 import { BadLine } from "../../../support/bad_line.ts";
 import { ManualTime } from "../../../support/manual_time.ts";
 import { PgBouncer } from "../../../support/pgbouncer.ts";
@@ -47,9 +46,9 @@ function startClaiming(kv: Kv, name: string): { stop(): Promise<number> } {
 for (const isPooled of [false, true]) {
   test(`U1: the queue moves beside release 0.11.0, ${isPooled ? "behind a pooler" : "directly"}`, async () => {
     const server = await sharedPostgres(), admin = server.url();
-    await using place = await makePlace(), bouncer = isPooled ? await PgBouncer.start(server) : null;
-    await unpackCommit(RELEASES["0.11.0"]!, `${place.folder}/old`);
-    const release = await import(`${place.folder}/old/runtimes/deno/store/storage.ts`),
+    await using bouncer = isPooled ? await PgBouncer.start(server) : null;
+    const root = await checkoutOf(RELEASES["0.11.0"]!);
+    const release = await import(`${root}runtimes/deno/store/storage.ts`),
       url = bouncer?.url ?? admin;
     using stack = new DisposableStack();
     const openOld = async (): Promise<Kv> =>
