@@ -4,7 +4,7 @@
  * A file's tier is in its name: `x_test.ts`, `x_system_test.ts` or `x_long_test.ts`. `coverage` is the fast tier
  * with a report. `test/plan.ts` decides which commands run; this file runs them. `test_node.ts` runs tests against Node.
  */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -21,6 +21,7 @@ async function main([mode = "", ...args]: string[], scratch: string): Promise<nu
   const planned = plan(mode, args, {
     root: ROOT,
     files: testFiles(),
+    read: (file) => readFileSync(ROOT + file, "utf8"),
     cores: navigator.hardwareConcurrency,
     scratch,
   });
@@ -36,6 +37,7 @@ async function main([mode = "", ...args]: string[], scratch: string): Promise<nu
     ...envWithoutSettings(),
     DENO_JOBS: Deno.env.get("DENO_JOBS") ?? String(planned.workers),
     TEST_QUICK: planned.isQuick ? "1" : "0",
+    TEST_SAMPLE: planned.isSampled ? "1" : "0",
     PATH: pathWithTools(),
     DENO_NO_UPDATE_CHECK: "1", // or each Deno that a test starts would look up its download server
   };

@@ -1,5 +1,5 @@
 /**
- * Runs tests against Node: `tools/test_node.ts [PATH…] [--filter TEXT] [--junit-path FILE]`.
+ * Runs tests against Node: `tools/test_node.ts [PATH…] [--full] [--filter TEXT] [--junit-path FILE]`.
  *
  * `test/node_list.ts` says which files, and `test/nodes.ts` on which binaries. A file's output is printed if it fails,
  * or if paths were given.
@@ -19,7 +19,11 @@ import { mostlyWaits } from "./test/plan.ts";
 import { ROOT, testFiles } from "./test/project_files.ts";
 
 const MAX_CORES = 6;
-const OPTIONS = { "filter": { type: "string" }, "junit-path": { type: "string" } } as const;
+const OPTIONS = {
+  "full": { type: "boolean" },
+  "filter": { type: "string" },
+  "junit-path": { type: "string" },
+} as const;
 
 function summaryOf(cases: readonly TestCase[]): string {
   const count = (wanted: string) => cases.filter(({ isStep, result }) => !isStep && result === wanted).length;
@@ -70,6 +74,7 @@ async function main(args: string[]): Promise<number> {
     files: testFiles(),
     nodes,
     lists: { inProcess: IN_PROCESS, onEveryNode: ON_EVERY_NODE, onNewestNode: ON_NEWEST_NODE },
+    isSampled: !values.full && paths.length === 0,
     usesDenoTest: (file) => !readFileSync(ROOT + file, "utf8").includes('from "node:test"'),
   });
   if (planned.kind === "refused") throw new Error(planned.reason);

@@ -6,6 +6,7 @@ import { hasOwnNetwork, inNetwork } from "../runtimes/deno/platform/own_network.
 import type { Env } from "../e2e/process/support/process.ts";
 import { PgServer, whyNoPostgres } from "../support/postgres.ts";
 import { ROOT } from "../support/runtime.ts";
+import { sampled } from "../support/sizes.ts";
 import { runProgram } from "../support/within.ts";
 import type { Job } from "./follow.ts";
 import { buildImage, type Image } from "./image.ts";
@@ -38,8 +39,9 @@ Deno.test(
     };
     assert.match(examples.released, /^PM_ENV=local$/m);
 
-    for (const { recipe, store, exposed, released } of RECIPES) {
-      for (const example of released ? ["current", "released"] as const : ["current"] as const) {
+    for (const [i, { recipe, store, exposed, released }] of RECIPES.entries()) {
+      const hasBoth = released && sampled(i === 0, true);
+      for (const example of hasBoth ? ["current", "released"] as const : ["current"] as const) {
         await t.step(`${recipe}, with the ${example} .env.example`, async () => {
           const cwd = await Deno.makeTempDir({ dir: folder });
           await mkdir(`${cwd}/etc/systemd/system`, { recursive: true });

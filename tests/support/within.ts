@@ -14,7 +14,7 @@ import { setImmediate } from "node:timers";
 export const PATIENCE_MS = 90_000;
 /** For a compiler or a package manager with an empty cache. Go, for one, first compiles its standard library. */
 export const BUILD_PATIENCE_MS = 600_000;
-const POLL_MS = 20;
+const POLL_MS = 20, MAX_POLL_MS = 200;
 const QUIET_TURNS = 5;
 /** Most work ends within so many turns, which cost less than a timer. */
 const EAGER_TURNS = 3;
@@ -32,20 +32,23 @@ export async function within<T>(what: string, promise: Promise<T>, ms = PATIENCE
   }
 }
 
+/** A long wait polls less often, because each look takes CPU time from what it waits for. */
+const pollMsAfter = (waitedMs: number): number => Math.min(Math.max(POLL_MS, waitedMs / 20), MAX_POLL_MS);
+
 /** Polls until `look` gives something; fails with `what` after `ms`. @param wait between two looks. */
 export async function eventually<T>(
   what: string,
   look: () => Promise<T | null | undefined | false> | T | null | undefined | false,
   ms = PATIENCE_MS,
-  wait = () => pause(POLL_MS),
+  wait?: () => Promise<unknown>,
 ): Promise<T> {
-  const until = performance.now() + ms;
+  const began = performance.now(), until = began + ms;
   for (;;) {
     const looked = look();
     const found = looked instanceof Promise ? await within(what, looked, ms) : looked;
     if (found !== null && found !== undefined && found !== false) return found;
     if (performance.now() > until) throw late(what, ms);
-    await wait();
+    await (wait?.() ?? pause(pollMsAfter(performance.now() - began)));
   }
 }
 

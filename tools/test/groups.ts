@@ -39,6 +39,7 @@ const SYSTEM_GROUPS: Record<string, RegExp> = {
   "tests/routes/console/browser": /^tests\/routes\/console\/browser\//,
   "tests/feature_browsers": /\/(channels|chat|docs|endpoint_labels|filter|mutual_tls|transform)\/browser_/,
   "tests/e2e/process/failover": /^tests\/e2e\/process\/failover\//,
+  "tests/e2e/upgrade/differential": /^tests\/e2e\/upgrade\/differential\//,
   "tests/sim/seeds": /^tests\/sim\/checks\/sim_/,
 };
 

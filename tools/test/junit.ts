@@ -8,6 +8,7 @@ export interface TestCase {
   name: string;
   isStep: boolean;
   result: "passed" | "failed" | "ignored";
+  seconds?: number;
   /** Why it failed, if the report says so. */
   message?: string;
 }
@@ -17,11 +18,15 @@ type Element = ReturnType<typeof DomUtils.getElementsByTagName>[number];
 const elementsOf = (report: string, tag: string): Element[] =>
   DomUtils.getElementsByTagName(tag, parseDocument(report, { xmlMode: true }));
 
-function outcomeOf({ children }: Element): Pick<TestCase, "result" | "message"> {
+function outcomeOf({ children, attribs }: Element): Pick<TestCase, "result" | "seconds" | "message"> {
+  const seconds = Number(attribs.time ?? 0);
   const failures = DomUtils.getElementsByTagName((tag) => /^(failure|error)$/.test(tag), children);
-  if (failures.length > 0) return { result: "failed", message: DomUtils.textContent(failures).trim() };
+  if (failures.length > 0) {
+    return { result: "failed", seconds, message: DomUtils.textContent(failures).trim() };
+  }
   return {
     result: DomUtils.getElementsByTagName("skipped", children, false).length > 0 ? "ignored" : "passed",
+    seconds,
   };
 }
 
@@ -51,10 +56,12 @@ export function parseNodeReport(report: string): TestCase[] {
 
 export function formatReport(cases: readonly TestCase[]): string {
   const escape = (text: string) => text.replace(/[<>&"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
-  const lines = cases.map(({ file, name, result, message = "" }) => {
+  const lines = cases.map(({ file, name, result, seconds = 0, message = "" }) => {
     const content =
       { passed: "", failed: `<failure>${escape(message)}</failure>`, ignored: "<skipped/>" }[result];
-    return `<testcase classname="${escape(file)}" name="${escape(name)}">${content}</testcase>\n`;
+    return `<testcase classname="${escape(file)}" name="${
+      escape(name)
+    }" time="${seconds}">${content}</testcase>\n`;
   });
   return `<testsuites><testsuite name="node">\n${lines.join("")}</testsuite></testsuites>\n`;
 }

@@ -15,6 +15,8 @@ export interface NodeProject {
   /** Newest first. */
   nodes: readonly NodeBinary[];
   lists: { inProcess: readonly string[]; onEveryNode: readonly string[]; onNewestNode: readonly string[] };
+  /** A file of several versions runs on one: inside the newest, or with the service on the oldest. */
+  isSampled?: boolean;
   /** Decides the kind of a file that runs on the newest version alone. */
   usesDenoTest(file: string): boolean;
 }
@@ -26,7 +28,7 @@ const covers = (entry: string, file: string): boolean =>
 
 /** A folder stands for the listed files in it, and no path for all of them. A named file runs, listed or not. */
 export function planNode(paths: readonly string[], project: NodeProject): NodePlan {
-  const { root, files, nodes, lists } = project;
+  const { root, files, nodes, lists, isSampled } = project;
   const stale = Object.values(lists).flat().find((entry) => !files.some((file) => covers(entry, file)));
   if (stale !== undefined) {
     return {
@@ -44,8 +46,9 @@ export function planNode(paths: readonly string[], project: NodeProject): NodePl
         jobs.set(file, versions.map((node) => ({ file, node, kind })));
         count++;
       };
-      if (tierOf(file) === "node" || isIn(lists.inProcess)) on("in-process", nodes);
-      else if (isIn(lists.onEveryNode)) on("process", nodes);
+      if (tierOf(file) === "node" || isIn(lists.inProcess)) {
+        on("in-process", isSampled ? nodes.slice(0, 1) : nodes);
+      } else if (isIn(lists.onEveryNode)) on("process", isSampled ? nodes.slice(-1) : nodes);
       else if (isIn(lists.onNewestNode) || file === path) {
         on(project.usesDenoTest(file) ? "process" : "in-process", nodes.slice(0, 1));
       }

@@ -1,6 +1,7 @@
 /** Turns a tier and its command-line arguments into `deno` commands. Pure: `tools/test.ts` runs them. */
 import { join, relative, resolve, sep } from "node:path";
 import { groupsOf, moduleNameOf } from "./groups.ts";
+import { repeatedFiles } from "./repeated.ts";
 
 export type Tier = "fast" | "system" | "long" | "node";
 export type Mode = Exclude<Tier, "node"> | "coverage";
@@ -10,6 +11,8 @@ export interface Project {
   root: string;
   /** Every test file, relative to the root, with forward slashes. */
   files: readonly string[];
+  /** Gives the text of a file, by its path from the root. */
+  read(file: string): string;
   cores: number;
   /** An empty folder for the modules of the groups. Absolute. */
   scratch: string;
@@ -22,6 +25,8 @@ export type Plan =
     workers: number;
     /** Whether tests use the inline store and their small sizes (`tests/support/sizes.ts`). */
     isQuick: boolean;
+    /** Whether system tests run a sample of their similar cases (`tests/support/sizes.ts`). */
+    isSampled: boolean;
     /** The modules to write before the commands run: their paths, and the test files that each imports. */
     modules: Map<string, string[]>;
   }
@@ -54,10 +59,11 @@ export const mostlyWaits = (file: string): boolean => WAITING.test(file);
  */
 const isSimulation = (file: string): boolean => file.startsWith("tests/sim/checks/");
 
-const PARTS: Record<string, (file: string) => boolean> = {
-  "--part=waiting": mostlyWaits,
-  "--part=simulation": isSimulation,
-  "--part=busy": (file) => !mostlyWaits(file) && !isSimulation(file),
+const PARTS: Record<string, (files: string[], read: Project["read"]) => string[]> = {
+  "--part=waiting": (files) => files.filter(mostlyWaits),
+  "--part=simulation": (files) => files.filter(isSimulation),
+  "--part=busy": (files) => files.filter((file) => !mostlyWaits(file) && !isSimulation(file)),
+  "--part=repeated": repeatedFiles,
 };
 
 /** Flags of `deno test` whose value may be the next argument. */
@@ -68,22 +74,25 @@ const TAKES_VALUE =
 const ISOLATED = "--isolated";
 /** Our own flag: store calls are delayed at random, from the seed in `TEST_SEED`. */
 const STORE_DELAYS = "--store-delays";
-/** Our own flag: the fast tier runs as the others do, at full size and on Deno KV. */
+/** Our own flag: the fast tier runs at full size and on Deno KV, and the system tier runs all of its similar cases. */
 const FULL = "--full";
 /** Flags of `deno test` that choose among its files or report on them, so it has to be given the files themselves. */
 const NEEDS_FILES = /^--(changed|coverage|doc|ignore|related|shard|update-snapshots|watch)\b/;
 
 /** This test limits the duplicates after a kill, which grow with the machine's load. So it runs before the others. */
 const NEEDS_IDLE_MACHINE = "tests/e2e/process/failover/kill_long_test.ts";
-/** Tests create much garbage and run most code only briefly, so V8 collects less often and optimizes later. */
-const QUICK_V8_FLAGS = [
-  "--min-semi-space-size=32",
-  "--initial-old-space-size=256",
-  "--single-threaded-gc",
-  "--invocation-count-for-maglev=1500",
-  "--invocation-count-for-turbofan=30000",
+/** Tests create much garbage, so V8 collects less often, and on one thread. */
+const GC_FLAGS = ["--min-semi-space-size=32", "--initial-old-space-size=256", "--single-threaded-gc"];
+/** All tests but the simulation run most code only briefly, so V8 also optimizes later. */
+const V8_FLAGS = [...GC_FLAGS, "--invocation-count-for-maglev=1500", "--invocation-count-for-turbofan=30000"];
+const BEFORE_A_RELEASE = [
+  ["task", "test", FULL],
+  ["task", "test:system", FULL],
+  ["task", "test:node", FULL],
+  ["task", "sim", "--seeds", "2000"],
+  ["task", "mutate"],
+  ["task", "promises"],
 ];
-const BEFORE_A_RELEASE = [["task", "sim", "--seeds", "2000"], ["task", "mutate"], ["task", "promises"]];
 const COLLECT_COVERAGE = ["--coverage=coverage", "--clean", "--coverage-raw-data-only"];
 
 export const isMode = (word: string): word is Mode => word !== "node" && Object.hasOwn(TASKS, word);
@@ -110,7 +119,8 @@ export function filesAt(
  * A folder among the arguments stands for the tier's files in it, and no path for all of the tier. A file that is
  * named runs whatever its tier, unless only Node can run it, and in an isolate of its own. Flags go on to `deno test`.
  */
-export function plan(mode: Mode, args: readonly string[], { root, files, cores, scratch }: Project): Plan {
+export function plan(mode: Mode, args: readonly string[], project: Project): Plan {
+  const { root, files, read, cores, scratch } = project;
   const tier = mode === "coverage" ? "fast" : mode;
   const part = args.find((arg) => Object.hasOwn(PARTS, arg));
   const { paths, flags } = split(args.filter((arg) => ![part, ISOLATED, STORE_DELAYS, FULL].includes(arg)));
@@ -129,15 +139,15 @@ export function plan(mode: Mode, args: readonly string[], { root, files, cores, 
   const first = isWholeLongTier && chosen.delete(NEEDS_IDLE_MACHINE)
     ? [["task", "test:long", NEEDS_IDLE_MACHINE]]
     : [];
-  const inPart = [...chosen].filter(PARTS[part ?? ""] ?? (() => true));
+  const inPart = PARTS[part ?? ""]?.([...chosen], read) ?? [...chosen];
   if (inPart.length === 0) {
     return { kind: "refused", reason: `Cannot run ${part}: it has none of these tests.` };
   }
   const isQuick = mode === "fast" && !args.includes(FULL) && !args.includes(STORE_DELAYS) &&
     inPart.every((file) => tierOf(file) === "fast");
   const own = mode === "coverage" ? [...COLLECT_COVERAGE] : [];
-  if (isQuick && !flags.some((flag) => flag.startsWith("--v8-flags"))) {
-    own.push(`--v8-flags=${QUICK_V8_FLAGS.join()}`);
+  if ((mode === "fast" || mode === "system") && !flags.some((flag) => flag.startsWith("--v8-flags"))) {
+    own.push(`--v8-flags=${(part === "--part=simulation" ? GC_FLAGS : V8_FLAGS).join()}`);
   }
   const isDirect = inPart.length === 1 || [...own, ...flags].some((flag) => NEEDS_FILES.test(flag));
   const groups = isDirect ? [] : groupsOf(inPart, (file) => args.includes(ISOLATED) || named.has(file));
@@ -150,7 +160,8 @@ export function plan(mode: Mode, args: readonly string[], { root, files, cores, 
     commands.push([...report, "--html"], report);
   }
   const workers = part === "--part=waiting" ? Math.ceil(cores / 2) : workersOf(tier, cores);
-  return { kind: "run", commands: [...first, ...commands], workers, isQuick, modules };
+  const isSampled = mode === "system" && !args.includes(FULL);
+  return { kind: "run", commands: [...first, ...commands], workers, isQuick, isSampled, modules };
 }
 
 function split(args: readonly string[]): { paths: string[]; flags: string[] } {

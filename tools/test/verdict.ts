@@ -1,10 +1,11 @@
 /**
  * The closing lines of `.ci/run`: `verdict.ts EXPECTED_IGNORES FAILED_STEPS [JUNIT_REPORT EXIT_CODE]…`.
  *
- * Sums the reports of the tiers and prints `N passed, N failed`. These count as failures, too: an ignored test that
- * is not expected, a run that crashed, and a failed step that is no test. Exits with 1 if anything failed.
+ * Prints the slowest files, sums the reports of the tiers and prints `N passed, N failed`. These count as failures, too:
+ * an ignored test that is not expected, a run that crashed, and a failed step that is no test. Exits with 1 if anything failed.
  */
 import { parseDenoReport } from "./junit.ts";
+import { slowestFiles } from "./slowest.ts";
 
 export interface Run {
   name: string;
@@ -71,6 +72,7 @@ if (import.meta.main) {
     runs.push({ name, report, exitCode: Number(pairs[i + 1]) });
   }
   const { passed, failures } = judge(runs, parseExpectedIgnores(await Deno.readTextFile(ignores)));
+  if (runs.length > 0) console.log(["== the slowest files", ...slowestFiles(runs)].join("\n"));
   for (const explanation of explainFailures(runs)) console.log(explanation);
   for (const failure of failures) console.log(`FAILED: ${failure}`);
   const failed = failures.length + Number(failedSteps);

@@ -19,6 +19,7 @@ runs:
           ~/.cache/deno/npm
           ~/.cache/pylota-webhooks/*
           !~/.cache/pylota-webhooks/bundles
+          !~/.cache/pylota-webhooks/checkouts
           !~/.cache/pylota-webhooks/postgres
     - if: inputs.tier == 'system' || inputs.tier == 'node' || inputs.tier == 'long'
       uses: mamba-org/setup-micromamba@v2 # .ci/install takes Node 24 and 26 and other tools from conda-forge

@@ -13,6 +13,7 @@ import { makeApi } from "../process/support/api.ts";
 import { portOf } from "../process/support/process.ts";
 import { cloneInto } from "../../support/clone.ts";
 import { inFolder } from "../../support/folder.ts";
+import { sampled } from "../../support/sizes.ts";
 import { firstUse } from "./first_use.ts";
 import { checkLauncher } from "./launcher_checks.ts";
 import { makeMachine, which } from "./machine.ts";
@@ -36,7 +37,7 @@ Deno.test(
       const newest = { node: SUPPORTED!, ...await installNpm(folder) };
       const fromGit = {
         "this machine's Node": await machineOf("a", { node: own }),
-        "a new Node": await machineOf("b", newest),
+        ...sampled({}, { "a new Node": await machineOf("b", newest) }), // Each install from git is a build.
       };
       const fromTarball = {
         "this machine's Node": await machineOf("c", { node: own, deno: Deno.execPath() }),

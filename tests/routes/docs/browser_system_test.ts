@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import type { BrowserContext, Page } from "playwright-core";
 import { COLOUR_RULES, faults } from "../console/browser/page.ts";
 import { inBrowser, newPage } from "../console/browser/support.ts";
+import { sampled } from "../../support/sizes.ts";
 import { eventually } from "../../support/within.ts";
 import { docsPaths } from "../../docs/support/paths.ts";
 
@@ -68,7 +69,7 @@ inBrowser("docs: every page in a browser, light and wide, dark and narrow", asyn
   await strictly(await browser.newContext(), urls, async (page) => {
     const known = seen.size;
     for (const kind of await page.evaluate<string[]>(ELEMENT_KINDS)) seen.add(kind);
-    const skipped = seen.size === known ? COLOUR_RULES : [];
+    const skipped = seen.size === known ? sampled("all", COLOUR_RULES) : [];
     wrong.push(
       ...await faults(page, new URL(page.url()).pathname.slice(1), [["light", 1440], ["dark", 390]], skipped),
       ...await brokenWords(page),

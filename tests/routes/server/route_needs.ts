@@ -1,4 +1,4 @@
-/** Rows that state their needs. `route_needs_system_test.ts` type-checks this file, and nothing runs it. */
+/** A handler gets only the services that its row states. `deno task check` type-checks this file, and nothing runs it. */
 import { createPartner, type TenancyDeps } from "../../../actors/accounts/tenants/tenancy.ts";
 import { type Route, route, type Uses } from "../../../routes/server/table.ts";
 

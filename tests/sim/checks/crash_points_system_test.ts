@@ -3,6 +3,7 @@
  * Then it starts again and drains the store. The same with lost answers, and with several crashes.
  */
 import assert from "node:assert/strict";
+import { sampled } from "../../support/sizes.ts";
 import { scenario } from "../scenario.ts";
 import { Rng } from "../rng.ts";
 import { runScript } from "../seed.ts";
@@ -40,7 +41,7 @@ Deno.test("J1: lost and late answers of the store and several crashes in one sce
   ] as const;
   for (const script of SCRIPTS) {
     const { commitsBeforeCalm } = await runScript(script);
-    for (let i = 0; i < 40; i++) {
+    for (let i = 0; i < sampled(10, 40); i++) {
       const plan: Plan = new Map();
       for (let j = rng.between(1, 3); j > 0; j--) plan.set(rng.int(commitsBeforeCalm), rng.pick(faults));
       await survives(script, plan);

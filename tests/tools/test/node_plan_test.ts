@@ -46,6 +46,15 @@ Deno.test("Node runner: listed files and those named for Node run on their versi
   ]);
 });
 
+Deno.test("Node runner: a sample runs each file once, and uses both versions", () => {
+  assert.deepEqual(planned([], { ...PROJECT, isSampled: true }), [
+    "c/disk_system_test.ts process 26",
+    "b/api_test.ts process 24",
+    "a/guard_test.ts in-process 26",
+    "a/store_node_test.ts in-process 26",
+  ]);
+});
+
 Deno.test("Node runner: an unlisted file runs only when it is named", () => {
   assert.deepEqual(planned(["d/deno_test.ts", "d/portable_test.ts"]), [
     "d/deno_test.ts process 26",

@@ -30,6 +30,7 @@ function planned(mode: Mode, ...args: string[]) {
     files: isolatesOf(result).flat(),
     workers: result.workers,
     isQuick: result.isQuick,
+    isSampled: result.isSampled,
   };
 }
 
@@ -108,6 +109,11 @@ Deno.test("test runner: only the fast tier's own files run small and on the inli
   assert.ok(!planned("fast", "--full").test.includes("--full"));
 });
 
+Deno.test("test runner: only the system tier runs samples, and not with --full", () => {
+  const runs = [planned("system"), planned("system", "--full"), planned("long"), planned("fast")];
+  assert.deepEqual(runs.map(({ isSampled }) => isSampled), [true, false, false, false]);
+});
+
 Deno.test("test runner: tiers that wait for stores or processes have more workers than cores", () => {
   assert.deepEqual((["fast", "system", "long"] as const).map((tier) => planned(tier).workers), [3, 4, 2]);
 });
@@ -125,6 +131,29 @@ Deno.test("test runner: the parts of a tier hold each file once, and the waiting
   assert.equal(partOf("--part=waiting", "tests/a"), "Cannot run --part=waiting: it has none of these tests.");
 });
 
+Deno.test("test runner: CI repeats the files that have a size, also through a helper, and those of the store", () => {
+  const texts = {
+    "tests/a/sized_test.ts": 'import { sized } from "../support/sizes.ts";',
+    "tests/a/helped_test.ts": 'import {\n  ROWS,\n} from "./helper.ts";',
+    "tests/a/helper.ts": 'export { ROWS } from "./rows.ts";',
+    "tests/a/rows.ts": 'import "./helper.ts";\nimport { sized } from "../support/sizes.ts";',
+    "tests/a/store_test.ts": 'import { openMemoryStore } from "../support/memory_store.ts";',
+    "tests/lib/store/commit_test.ts": "",
+    "tests/a/world_test.ts": 'import { world } from "../support/world.ts";',
+    "tests/support/world.ts": 'import { openMemoryStore } from "./memory_store.ts";',
+    "tests/support/memory_store.ts": 'import { IS_QUICK } from "./sizes.ts";',
+    "tests/support/sizes.ts": "",
+  };
+  const files = Object.keys(texts).filter((file) => file.endsWith("_test.ts")).sort();
+  const result = plan("fast", ["--full", "--part=repeated"], {
+    ...PROJECT,
+    files,
+    read: (file) => texts[file],
+  });
+  assert.deepEqual(isolatesOf(result).flat().sort(), files.filter((file) => !file.includes("world")));
+  assert.equal(result.isQuick, false);
+});
+
 Deno.test("test runner: a file for Node is in no tier of Deno, even when it is named", () => {
   const file = "tests/n/store_node_test.ts";
   for (const path of [file, "tests/n"]) {
@@ -133,8 +162,11 @@ Deno.test("test runner: a file for Node is in no tier of Deno, even when it is n
   }
 });
 
-Deno.test("test runner: the whole long tier also runs the fast tier in full, 2,000 seeds, mutation and the invariants' breaks", () => {
+Deno.test("test runner: the whole long tier also runs the other tiers in full, 2,000 seeds, mutation and the invariants' breaks", () => {
   assert.deepEqual(planned("long").after.map((args) => args.join(" ")), [
+    "task test --full",
+    "task test:system --full",
+    "task test:node --full",
     "task sim --seeds 2000",
     "task mutate",
     "task promises",

@@ -1,6 +1,7 @@
 /** What CI makes of test runs. The reports are those of a real `deno test`. */
 import assert from "node:assert/strict";
 import { formatReport, parseDenoReport } from "../../../tools/test/junit.ts";
+import { slowestFiles } from "../../../tools/test/slowest.ts";
 import { explainFailures, judge, parseExpectedIgnores, type Run } from "../../../tools/test/verdict.ts";
 import { runProgram } from "../../support/within.ts";
 
@@ -54,6 +55,21 @@ Deno.test("CI verdict: a run that crashed is a failure, also if no test failed",
   for (const [reason, run] of Object.entries(crashes)) {
     assert.match(judge([run], []).failures.join(), /^fast: the run crashed/, reason);
   }
+});
+
+Deno.test("CI verdict: the 20 slowest files are listed by the sum of their tests, without their steps", () => {
+  const test = (file, name, seconds) => ({ file, name, seconds, isStep: false, result: "passed" });
+  const many = Array.from({ length: 30 }, (_, i) => test(`${i}_test.ts`, `test ${i}`, i));
+  const slow = [test("a_test.ts", "a", 20), test("a_test.ts", "a > step", 19), test("a_test.ts", "b", 15)];
+  const lines = slowestFiles([
+    { name: "/tmp/fast.xml", report: formatReport(many) },
+    { name: "/tmp/node.xml", report: formatReport(slow) },
+    { name: "/tmp/crashed.xml", report: null },
+  ]);
+  assert.deepEqual(
+    [lines.length, lines[0], lines[1], lines[19]],
+    [20, "   35 s  a_test.ts (node)", "   29 s  29_test.ts (fast)", "   11 s  11_test.ts (fast)"],
+  );
 });
 
 Deno.test("CI verdict: every expected ignore has a reason", async () => {

@@ -74,7 +74,10 @@ export function commandOf(task: Task, launch: Launch = {}): string[] {
   }
   const [run, ...words] = wordsOf(task, root);
   const isBundled = TEST_BUNDLES && onNode !== undefined && entry === undefined;
-  const main = isBundled ? [`--config=${ROOT}deno.json`, cachedBundle(words.at(-1)!)] : entry && [entry];
+  // The other tasks only call the command, so they share its bundle.
+  const bundled = (): string[] =>
+    task === "start" ? [cachedBundle(words.at(-1)!)] : [cachedBundle("tools/command.ts"), ...onNode!];
+  const main = isBundled ? [`--config=${ROOT}deno.json`, ...bundled()] : entry && [entry];
   const program = main ? [...words.filter((word) => word.startsWith("-")), ...main] : words;
   return [Deno.execPath(), run!, ...(preload === undefined ? [] : ["--preload", preload]), ...program];
 }

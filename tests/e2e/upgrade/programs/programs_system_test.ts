@@ -11,6 +11,7 @@ import { makeApi, makeTenant } from "../../process/support/api.ts";
 import { FIRST_KEY, makePlace, startService } from "../../process/support/process.ts";
 import { freePort } from "../../../support/free_port.ts";
 import { ROOT } from "../../../support/runtime.ts";
+import { sampled } from "../../../support/sizes.ts";
 import { needsToolchain, OLDEST_PYTHON } from "../../../support/toolchains.ts";
 import { derivedProgram, type Export, namesUsedBy, programsOf, VERSIONS } from "./support/programs.ts";
 import { seededTypes } from "./support/seeded_types.ts";
@@ -37,7 +38,7 @@ Deno.test(needsToolchain("programs: those of each release still compile and run"
   const RECEIVER_PORT = String(freePort());
   await using place = await makePlace({ PM_ALLOWED_TARGETS: `127.0.0.1:${RECEIVER_PORT}` });
   const head = await checkOut(Deno.env.get("PROGRAMS_AGAINST"), `${place.folder}/head`);
-  await using _service = await startService({ ...place.env, ...head.env }, { root: head.root });
+  await using _service = await startService(place.env, { root: head.root });
   const PYLOTA_URL = `http://127.0.0.1:${place.env.PM_PORT}`;
   await unpackClients(head, PYLOTA_URL);
   const workspace = await Workspace.create(`${place.folder}/project`, {
@@ -55,7 +56,9 @@ Deno.test(needsToolchain("programs: those of each release still compile and run"
     `${workspace.folder}/event-types.yaml`,
   ]);
 
-  for (const version of VERSIONS.filter((version) => !isBefore(head.version, version))) {
+  // The newest release's programs import those of the releases in between.
+  const versions = VERSIONS.filter((version) => !isBefore(head.version, version));
+  for (const version of sampled(new Set([versions[0]!, versions.at(-1)!]), versions)) {
     const release = await checkOut(RELEASES[version], `${place.folder}/${version}`),
       trial = { workspace, release, head };
     assert.equal(release.version, version, `Add ${version} to RELEASES in bench/suite/releases.ts.`);
@@ -103,11 +106,13 @@ async function checkClient(t: Deno.TestContext, trial: Trial, language: Language
         `events.${language}`,
         await workspace.generate(generator, "event-types.yaml", optionsOf(release, language)),
       );
+      // With a release's own client, the type checker reads only files that never change.
+      const checksTypes = sampled(clients === head || release.version === head.version, true);
       if (language === "ts") {
-        await workspace.run("node", [...TSC, program, derived]);
+        if (checksTypes) await workspace.run("node", [...TSC, program, derived]);
         await workspace.run("node", ["--import", `./${derived}`, program]);
       } else {
-        await workspace.run("mypy", ["--strict", program, derived]);
+        if (checksTypes) await workspace.run("mypy", ["--strict", program, derived]);
         await workspace.run("python", ["-c", `import derived, ${program.replace(".py", "")}`]);
       }
     });
@@ -123,7 +128,7 @@ async function checkLibrary({ workspace, release, head }: Trial): Promise<void> 
   assertNone(breaks);
   workspace.write("derived.ts", `import "./${program}";\n${derivedProgram("ts", exports)}`);
   // The type check is slow, so it runs for a release only while that release is the head.
-  for (const [{ root, env }, check] of [[release, "--no-check"], [head, "--check"]] as const) {
+  for (const [{ root }, check] of [[release, "--no-check"], [head, "--check"]] as const) {
     workspace.write("mod.ts", `export * from "${pathToFileURL(`${root}mod.ts`)}";`);
     await workspace.run(Deno.execPath(), [
       "run",
@@ -131,7 +136,7 @@ async function checkLibrary({ workspace, release, head }: Trial): Promise<void> 
       "-RWE",
       `--config=${root}deno.json`,
       "derived.ts",
-    ], env);
+    ]);
   }
 }
 

@@ -62,12 +62,12 @@ export async function violations(page: Page, skipped: string[] = []): Promise<st
 
 export type Look = readonly [colorScheme: "light" | "dark", width: number];
 
-/** What is wrong with the loaded page in each look: axe's violations, and sideways scrolling. */
+/** What is wrong with the loaded page in each look: axe's violations, unless all rules are skipped, and sideways scrolling. */
 export async function faults(
   page: Page,
   name: string,
   looks: readonly Look[],
-  skipped: string[] = [],
+  skipped: string[] | "all" = [],
 ): Promise<string[]> {
   const found: string[] = [];
   for (const [colorScheme, width] of looks) {
@@ -75,7 +75,8 @@ export async function faults(
     await page.setViewportSize({ width, height: 900 });
     await shoot(page, `${name.replace(/\W+/g, "-")}-${colorScheme}-${width}`);
     const wide = await page.evaluate("document.documentElement.scrollWidth") as number;
-    const texts = [...wide > width ? [`it is ${wide} px wide`] : [], ...await violations(page, skipped)];
+    const texts = skipped === "all" ? [] : await violations(page, skipped);
+    if (wide > width) texts.push(`it is ${wide} px wide`);
     found.push(...texts.map((text) => `${name}, ${colorScheme}, ${width} px: ${text}`));
   }
   return found;

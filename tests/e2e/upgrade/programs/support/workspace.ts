@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { makeCacheIn, unpackCommit } from "../../../../../bench/snapshots.ts";
+import { findCommit } from "../../../../../bench/snapshots.ts";
+import { checkoutOf } from "../../../../support/checkouts.ts";
 import { JAVASCRIPT_PACKAGE, PYTHON_PACKAGE } from "../../../../../clients/packages.ts";
 import { requireNode } from "../../../../../tools/test/nodes.ts";
 import { commandOf, type Env } from "../../../process/support/process.ts";
@@ -10,15 +11,15 @@ import { ROOT } from "../../../../support/runtime.ts";
 import { runCommands, runTool } from "../../../../support/toolchains.ts";
 import { type Export, PROJECT } from "./programs.ts";
 
+export const EXPRESS = "express@5.3.0";
 /** TypeScript 7 compiles the programs. `compare_types.mjs` needs the JavaScript API of version 5. */
 const PACKAGES =
-  "typescript@7.1.2 typescript-api@npm:typescript@5.9.3 express@5.3.0 @types/express@5.0.6 @types/node@26.6.12";
+  `typescript@7.1.2 typescript-api@npm:typescript@5.9.3 ${EXPRESS} @types/express@5.0.6 @types/node@26.6.12`;
 
 export interface Checkout {
   /** With a closing slash. */
   root: string;
   version: string;
-  env: Env;
   /** Holds the command `pylota-webhooks`, and later the unpacked clients. */
   folder: string;
 }
@@ -30,16 +31,12 @@ export interface Comparison {
 
 /** @param commit undefined for the working tree */
 export async function checkOut(commit: string | undefined, folder: string): Promise<Checkout> {
-  const root = commit === undefined ? ROOT : `${folder}/code/`, env: Env = {};
+  const root = commit === undefined ? ROOT : await checkoutOf(await findCommit(commit));
   mkdirSync(folder);
-  if (commit !== undefined) {
-    await unpackCommit(commit, root);
-    env.DENO_DIR = await makeCacheIn(folder);
-  }
-  const words = [...Object.entries(env).map((entry) => entry.join("=")), ...commandOf("pmail", { root })];
-  const script = `#!/bin/sh\ncd '${root}' && exec env '${words.join("' '")}' "$@"\n`;
+  const words = commandOf("pmail", { root });
+  const script = `#!/bin/sh\ncd '${root}' && exec '${words.join("' '")}' "$@"\n`;
   writeFileSync(`${folder}/pylota-webhooks`, script, { mode: 0o755 });
-  return { root, env, folder, version: JSON.parse(readFileSync(`${root}deno.json`, "utf8")).version };
+  return { root, folder, version: JSON.parse(readFileSync(`${root}deno.json`, "utf8")).version };
 }
 
 /** Unpacks the checkout's clients from a URL of a service or of a folder, into `package/` and `site/`. */
@@ -87,11 +84,11 @@ export class Workspace {
   }
 
   /** Returns the standard output. Fails if the program does. */
-  async run(program: string, args: string[], env: Env = {}): Promise<string> {
+  async run(program: string, args: string[]): Promise<string> {
     const path = program === "node" ? requireNode().path : program;
     const { code, stdout, stderr } = await runTool(path, args, {
       cwd: this.folder,
-      env: { ...this.env, ...env },
+      env: this.env,
     });
     assert.ok(code === 0, `${program} ${args.join(" ")}\n${stdout}${stderr}`);
     return stdout;
