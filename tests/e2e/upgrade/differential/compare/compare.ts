@@ -1,0 +1,62 @@
+/** Finds the differences between two releases that could break a program. Pure. */
+import { adviceIn, Masks } from "./masks.ts";
+import type { Difference, Outcome } from "./outcome.ts";
+import { compareStreams } from "./streams.ts";
+import { compareValues, show } from "./values.ts";
+
+/** A difference that is intended, because the earlier result was wrong. */
+export interface Correction {
+  /** The last release with the wrong result. */
+  release: string;
+  call: RegExp;
+  what: RegExp;
+  reason: string;
+}
+
+export function compare(before: readonly Outcome[], after: readonly Outcome[]): Difference[] {
+  const advice = adviceIn([...before, ...after]), later = new Map(after.map((one) => [one.call, one]));
+  return before.flatMap((earlier) =>
+    differencesOf(earlier, later.get(earlier.call), advice).map((what) => ({ call: earlier.call, what }))
+  );
+}
+
+function differencesOf(before: Outcome, after: Outcome | undefined, advice: string[]): string[] {
+  if (after === undefined) return ["the script no longer reaches this call"];
+  if (before.failed && !after.failed && before.kind !== "check") return [];
+  const masks = new Masks(advice, before.varies);
+  if (before.failed !== after.failed) {
+    const summary = ({ result, streams }: Outcome): string =>
+      `${show(masks.value(result))} ${masks.text(streams?.stderr ?? "")}`.trim();
+    return [`it ${after.failed ? "now" : "no longer"} fails: ${summary(before)} became ${summary(after)}`];
+  }
+  const found = compareValues("result", masks.value(before.result), masks.value(after.result), before.grows);
+  for (const stream of ["stdout", "stderr"] as const) {
+    const texts = { before: before.streams?.[stream] ?? "", after: after.streams?.[stream] ?? "" };
+    found.push(...compareStreams(stream, texts, masks, before));
+  }
+  return found;
+}
+
+/** One line for each difference that no correction explains, and for each correction that explains none. */
+export function unexplained(
+  differences: readonly Difference[],
+  corrections: readonly Correction[],
+): string[] {
+  const explains = (correction: Correction, { call, what }: Difference): boolean =>
+    correction.call.test(call) && correction.what.test(what);
+  return [
+    ...differences.filter((one) => !corrections.some((correction) => explains(correction, one)))
+      .map(({ call, what }) => `${call}\n    ${what}`),
+    ...corrections.filter((correction) => !differences.some((one) => explains(correction, one)))
+      .map(({ call }) => `The correction of ${call} explains no difference. Delete it.`),
+  ];
+}
+
+/** Two releases that refuse a mistyped call agree, so each call must also end as the script expects. */
+export function unexpectedEnds(before: readonly Outcome[], after: readonly Outcome[]): string[] {
+  const wasRefused = new Set(before.filter(({ failed }) => failed).map(({ call }) => call));
+  return after.flatMap(({ call, kind = "valid", failed, result, streams }) => {
+    if (kind === "valid" && failed) return `${call} fails: ${show(result)} ${streams?.stderr ?? ""}`.trim();
+    return kind === "invalid" && !failed && !wasRefused.has(call) ? `${call} is not refused` : [];
+  });
+}
