@@ -8,6 +8,7 @@ import { bundle } from "../build/bundle.ts";
 import { envWithoutSettings } from "./environment.ts";
 import { parseDenoReport, parseNodeReport, type TestCase } from "./junit.ts";
 import type { NodeJob } from "./node_plan.ts";
+import { V8_FLAGS } from "./plan.ts";
 import { ROOT } from "./project_files.ts";
 
 export interface JobOptions {
@@ -85,7 +86,8 @@ function commandOf(
 ): [string, ...string[]] {
   if (kind === "process") {
     const only = filter === undefined ? [] : [`--filter=${filter}`];
-    return [Deno.execPath(), "test", "--allow-all", "--no-check", `--junit-path=${report}`, ...only, file];
+    const flags = ["--allow-all", "--no-check", `--v8-flags=${V8_FLAGS.join()}`, `--junit-path=${report}`];
+    return [Deno.execPath(), "test", ...flags, ...only, file];
   }
   return [
     node.path,

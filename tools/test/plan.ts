@@ -84,7 +84,11 @@ const NEEDS_IDLE_MACHINE = "tests/e2e/process/failover/kill_long_test.ts";
 /** Tests create much garbage, so V8 collects less often, and on one thread. */
 const GC_FLAGS = ["--min-semi-space-size=32", "--initial-old-space-size=256", "--single-threaded-gc"];
 /** All tests but the simulation run most code only briefly, so V8 also optimizes later. */
-const V8_FLAGS = [...GC_FLAGS, "--invocation-count-for-maglev=1500", "--invocation-count-for-turbofan=30000"];
+export const V8_FLAGS: string[] = [
+  ...GC_FLAGS,
+  "--invocation-count-for-maglev=1500",
+  "--invocation-count-for-turbofan=30000",
+];
 const BEFORE_A_RELEASE = [
   ["task", "test", FULL],
   ["task", "test:system", FULL],

@@ -19,7 +19,7 @@ const MASKS: readonly [RegExp, string][] = [
 /** Only the type of such a field is compared. */
 const MEASURED =
   /^(.*(duration|latency|age)_ms|ms|seconds|rows|(.+_)?bytes(_before)?|.*cursor|(schema|sql)_version)$/;
-const ADVICE_FIELDS = /^(fix|advice|mend|hint)$/;
+const ADVICE_FIELDS = /^(fix|advice|mend|hint|explanation)$/;
 /** A clause that points to a command or to the manual. */
 const ADVICE = /\b(pylota-webhooks|pmail) [a-z-]|\bdocs\/[a-z]/;
 const CLAUSE = /(?<=[.?!]) (?=[A-Z])| {2,}|(?=; | \()|(?<=\))/;

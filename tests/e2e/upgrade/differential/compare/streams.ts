@@ -1,6 +1,6 @@
 /**
  * Compares what a command prints, as a script would read it. A release may add a warning on standard error, a labelled
- * line among labelled lines, and a column after the last one. A column in between would move the fields of `awk`.
+ * line unless it printed one bare value, and a column after the last one. A column in between would move the fields of `awk`.
  */
 import { parse as parseYaml } from "yaml";
 import type { Masks } from "./masks.ts";
@@ -11,7 +11,9 @@ type Stream = "stdout" | "stderr";
 
 const WARNING = /^(warning|pylota): /;
 const TABLE_HEAD = /^[A-Z][A-Z _]*( {2}[A-Z][A-Z _]*)+$/;
-const LABELLED = /^ *[a-zA-Z][\w -]*(: | {2})\S/;
+const LABELLED = /^ *[a-zA-Z][\w,-]*( [\w,-]+)*(: | {2})\S/;
+/** Beside a table, two spaces mean a row. */
+const WITH_COLON = /^ *[a-zA-Z][\w,-]*( [\w,-]+)*: \S/;
 /** The help that follows a wrong command line. */
 const HELP = /^(pylota-webhooks .*\[options\]: |Usage: )[^]*/m;
 
@@ -68,9 +70,10 @@ function compareLines(stream: Stream, before: string[], after: string[], expecte
     if (at === -1) lost.push(earlier);
     else added.splice(next = at, 1);
   }
-  const takesFields = stream === "stdout" && !isTable && before.some((line) => LABELLED.test(line));
+  const field = isTable ? WITH_COLON : LABELLED,
+    takesFields = before.length > 1 || field.test(before[0] ?? "");
   const isAllowed = (line: string): boolean =>
-    stream === "stdout" && expected.grows || takesFields && LABELLED.test(line);
+    stream === "stdout" && (expected.grows || takesFields && field.test(line));
   return [
     ...lost.map((line) => `${stream} lost ${show(line)}`),
     ...added.filter((line) => !isAllowed(line)).map((line) => `${stream} gained ${show(line)}`),

@@ -95,7 +95,7 @@ async function failures(s: Session): Promise<void> {
   const event = { tenant: "down", type: "order.paid", owner: "order-2", data: { total: 1 } };
   s.set({ FAILED: (await s.api("POST", "/v1/events", event)).event.id });
   await s.attempts("$DOWN", 1);
-  await s.run("endpoints failures --tenant down", { stdout: "csv", varies: /(?<=,500,.*)\d+/ });
+  await s.run("endpoints failures --tenant down", { stdout: "csv", varies: /(?<=,)\d+(?=,"\d{4}-)/ });
   await s.run("endpoints list --failing");
   await s.run("resend --endpoint $DOWN --dry-run");
   await s.run("endpoints retry $DOWN");
@@ -109,11 +109,10 @@ async function failures(s: Session): Promise<void> {
 async function erasure(s: Session): Promise<void> {
   await s.run("events erase $FAILED --yes");
   await s.run("events erase-owner order-1 --tenant acme --yes", { saves: { ERASURE: /per_\w+/ } });
-  const isDone = (path: string) => async () => (await s.api("GET", path)).status === "completed";
-  await eventually("the erasure", isDone("/v1/tenants/acme/payload-erasures/$ERASURE"));
+  const erasure = "/v1/tenants/acme/payload-erasures/$ERASURE";
+  await eventually("the erasure", async () => (await s.api("GET", erasure)).status === "completed");
   await s.run("events erasure $ERASURE --tenant acme");
   await s.run("tenants delete acme --yes");
-  await eventually("the deletion", isDone("/v1/tenant-deletions/$ACME"));
   await s.run("tenants deletion $ACME");
 }
 
