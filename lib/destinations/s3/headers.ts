@@ -134,10 +134,12 @@ function reviewHeader(name: string, headers: KnownHeaders): HeaderFinding[] {
   const meant = OPTIONS.has(name) ? undefined : SDK_NAMES.get(lettersOf(name));
   if (name.startsWith("x-amz-") && !OPTIONS.has(name)) {
     const refused = REFUSED.find(({ names }) => names.test(name));
-    const advice = meant
-      ? `Did you mean ${meant}?`
-      : `Check its spelling, or use ${METADATA}NAME for metadata`;
-    if (refused === undefined) return found(`${prefixed}, and S3 does not act on it. ${advice}`, false);
+    const question = meant && `Did you mean ${meant}?`;
+    if (refused === undefined) {
+      const advice = question ?? `Check its spelling, or use ${METADATA}NAME for metadata`;
+      return found(`${prefixed}, and S3 does not act on it. ${advice}`, false);
+    }
+    const advice = question ?? "Check its spelling, or remove it";
     const message = `is not an S3 header that an endpoint can set. As metadata, ${refused.reason}. ${advice}`;
     return [{ name, message, isError: true, isHarmless: refused.isHarmless }];
   }

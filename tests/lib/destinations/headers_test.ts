@@ -131,7 +131,7 @@ test("s3: an x-amz- name that would mislead or expose as metadata is refused", s
   for (const [reason, names] of Object.entries(reasons)) {
     for (const name of names.split(" ")) {
       const error = await site.refusal("PATCH", site.path, { headers: { [`x-amz-${name}`]: "a" } });
-      assert.ok(error.includes(reason), error);
+      assert.ok(error.includes(reason) && !error.includes("x-amz-meta-"), error);
     }
   }
 });
