@@ -8,14 +8,15 @@ groups:
       # - those of the job pylota-webhooks. Any series counts that no rule has written, because OTLP has no `up`.
       # - those with a series that only this service exports. The second is there while the store is away at startup.
       # - targets that are down and were instances before. The rule reads its own result, so it never forgets them.
-      # - targets with `dlq_items`, if a day has shown none of the first two kinds. A scrape may keep only some metrics.
+      # - targets with `dlq_items` in a job that is named after the service, if a day has shown none of the first two
+      #   kinds. A scrape may keep only some metrics.
       - record: instance:pylota_webhooks:present
         expr: >-
           group by (job, instance) ({job="pylota-webhooks",__name__!~"ALERTS.*|.*:.*"})
           or group by (job, instance) (webhook_ssrf_blocked_total or store_unavailable{cause="out_of_connections"})
           or group by (job, instance) (up == 0 and on (job, instance)
           (last_over_time(instance:pylota_webhooks:present[1d]) or last_over_time(webhook_ssrf_blocked_total[1d])))
-          or group by (job, instance) (dlq_items and on (job, instance) up == 1 unless on ()
+          or group by (job, instance) (dlq_items{job=~"(?i).*(webhook|pylota).*"} and on (job, instance) up == 1 unless on ()
           (last_over_time(webhook_ssrf_blocked_total[1d]) or last_over_time(instance:pylota_webhooks:present{job="pylota-webhooks"}[1d])
           or group({job="pylota-webhooks",__name__!~"ALERTS.*|.*:.*"})))
 

@@ -649,12 +649,12 @@ tests:
           - { labels: '{alertname="WebhooksApiErrors"}', value: 1 }
           - { labels: '{alertname="WebhooksDying"}', value: 1 }
 
-  - name: a scrape that keeps only some metrics is recognised under any job name
+  - name: a scrape that keeps only some metrics is recognised by its job's name
     interval: 1m
     input_series:
-      - series: 'up{job="hooks",instance="a"}'
+      - series: 'up{job="webhooks",instance="a"}'
         values: "1x10"
-      - series: 'dlq_items{job="hooks",instance="a"}'
+      - series: 'dlq_items{job="webhooks",instance="a"}'
         values: "1x10"
     promql_expr_test:
       - expr: *named
@@ -667,9 +667,22 @@ tests:
     input_series:
       - series: 'up{job="pylota-webhooks",instance="a"}'
         values: "1x2 stale"
-      - series: 'up{job="billing",instance="a"}'
+      - series: 'up{job="billing-webhooks",instance="a"}'
         values: "1x10"
-      - series: 'dlq_items{job="billing",instance="a"}'
+      - series: 'dlq_items{job="billing-webhooks",instance="a"}'
+        values: "4x10"
+    promql_expr_test:
+      - expr: *named
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="WebhooksAbsent",job="pylota-webhooks"}', value: 1 }
+
+  - name: another application that is up does not hide that the service was never scraped
+    interval: 1m
+    input_series:
+      - series: 'up{job="shop",instance="a"}'
+        values: "1x10"
+      - series: 'dlq_items{job="shop",instance="a"}'
         values: "4x10"
     promql_expr_test:
       - expr: *named
