@@ -6,11 +6,10 @@ const MASKS: readonly [RegExp, string][] = [
   [/\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/g, "<uuid>"],
   [/\b(wh(?:sec|pk|sk)|pm[a-z]{1,3})_[\w+/=-]{8,}/g, "<$1>"],
   [/\b(v\da?),[\w+/]{40,}=*/g, "$1,<signature>"],
-  [/\b\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d(:\d\d)?)?/g, "<time>"],
+  [/\b\d{4}-\d\d-\d\d([T ])\d\d:\d\d:\d\d(?:\.\d+)?(Z|[+-]\d\d(?::\d\d)?)?/g, "<date>$1<time>$2"],
   [/\b\d\d:\d\d:\d\d\b/g, "<time>"],
-  [/\b1\d{9}\b/g, "<seconds>"],
+  [/\b(1[7-9]|2\d)\d{8}\b/g, "<seconds>"],
   [/\b\d+(\.\d+)? ms\b|(?<=\bin )\d+(\.\d+)? s\b/g, "<duration>"],
-  [/\b\d+(\.\d+)? (rows|bytes|[kKMG]i?B)\b/g, "<size>"],
   [/\b127\.0\.0\.1:\d+/g, "127.0.0.1:<port>"],
   [/\b[0-9A-HJKMNP-TV-Z]{26}_[0-9a-f]+\b|\b[0-9a-f]{16,}\b/g, "<random>"],
   [/(?<![\w+/$-])(?=[\w+/-]*\d)(?=[\w+/-]*[A-Z])[\w+/-]{26,}=*/g, "<random>"],
@@ -18,11 +17,11 @@ const MASKS: readonly [RegExp, string][] = [
 
 /** Only the type of such a field is compared. */
 const MEASURED =
-  /^(.*(duration|latency|age)_ms|ms|seconds|rows|(.+_)?bytes(_before)?|.*cursor|(schema|sql)_version)$/;
+  /^(.*(duration|latency|age)_ms|ms|seconds|rows|bytes(_before)?|.*cursor|(schema|sql)_version)$/;
 const ADVICE_FIELDS = /^(fix|advice|mend|hint|explanation)$/;
 /** A clause that points to a command or to the manual. */
 const ADVICE = /\b(pylota-webhooks|pmail) [a-z-]|\bdocs\/[a-z]/;
-const CLAUSE = /(?<=[.?!]) (?=[A-Z])| {2,}|(?=; | \()|(?<=\))/;
+const CLAUSE = /(?<=[.?!]) (?=[A-Z])| {2,}|(?=; |, see | \()|(?<=\))/;
 
 /** The texts of all fields that hold advice. The same texts follow a message where there are no fields. */
 export function adviceIn(outcomes: readonly Outcome[]): string[] {

@@ -11,9 +11,12 @@ type Stream = "stdout" | "stderr";
 
 const WARNING = /^(warning|pylota): /;
 const TABLE_HEAD = /^[A-Z][A-Z _]*( {2}[A-Z][A-Z _]*)+$/;
-const LABELLED = /^ *[a-zA-Z][\w,-]*( [\w,-]+)*(: | {2})\S/;
+const LABEL = String.raw`^ *(?!(warning|error):)[a-z][\w,-]*( [\w,()-]+)*`;
+const LABELLED = new RegExp(`${LABEL}(: | {2})\\S`, "i");
 /** Beside a table, two spaces mean a row. */
-const WITH_COLON = /^ *[a-zA-Z][\w,-]*( [\w,-]+)*: \S/;
+const WITH_COLON = new RegExp(`${LABEL}: \\S`, "i");
+/** Indented lines continue a warning. */
+const LINE_END = /(?<!(?:^|\n)warning: .*(?:\n .*)*)\n|\n(?! )/;
 /** The help that follows a wrong command line. */
 const HELP = /^(pylota-webhooks .*\[options\]: |Usage: )[^]*/m;
 
@@ -26,7 +29,7 @@ interface Content {
 function contentOf(stream: Stream, text: string, masks: Masks, { stdout }: Expectation): Content {
   const whole = stream === "stdout" && stdout === "yaml" ? parseYaml(text) : parseJson(text);
   const content: Content = { values: [], lines: [], warnings: [] };
-  const parts = whole === undefined ? text.replace(HELP, "").split("\n") : [whole];
+  const parts = whole === undefined ? text.replace(HELP, "").split(LINE_END) : [whole];
   for (const part of parts) {
     const value = typeof part === "string" ? parseJson(part) ?? part : part;
     const notice = stream === "stderr" && isRecord(value) ? value.notice : undefined;

@@ -63,11 +63,11 @@ async function deadLetters(s: Session): Promise<void> {
 }
 
 async function store(s: Session): Promise<void> {
-  const varies = /(?<=up to version )\w+|^versionstamp$/;
+  const varies = /(?<=up to version )\w+|^versionstamp$|[\d.]+ (rows|bytes|[kM]B)\b/;
   await s.run("backup backup.db", { varies });
   await s.run("restore backup.db --to restored.db", { varies });
   await s.run("store copy --from restored.db --to copy.db", { varies });
-  await s.run("store compact --store copy.db");
+  await s.run("store compact --store copy.db", { varies });
   await s.run("store freeze --store copy.db");
   await s.run("store thaw --store copy.db");
   await s.run("secrets export", { varies: /(?<=PM_\w+=).+|^[\w+/]{43}=$/ });
