@@ -52,7 +52,7 @@ export function makeSystem({ migrations = {}, ...deps }: SystemDeps) {
     outages: {
       outageBegan: (endpoint, lastSuccessAt) => delivery.catchUps.outageBegan(endpoint, lastSuccessAt),
       streakEnded: (endpoint) => delivery.catchUps.resume(endpoint),
-      mayNeedProbe: (endpoint) => delivery.catchUps.probes.watch(endpoint),
+      mayNeedProbe: (endpoint) => delivery.catchUps.outageProbes.watch(endpoint),
     },
   });
   const alerts = deps.email === undefined ? null : wireAlertSender(pipeline, deps.email);

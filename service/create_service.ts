@@ -175,7 +175,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
     busy: () => system.background.busy,
     async nextDueAt() {
       if (!deliveries) return Infinity;
-      return Math.min(await firstDue(opened.kv, schema.jobShards), system.catchUps.probes.nextAt);
+      return Math.min(await firstDue(opened.kv, schema.jobShards), system.catchUps.outageProbes.nextAt);
     },
     async sweep() {
       if (state.working) await sweep(); // the cron runs until the process ends

@@ -43,7 +43,7 @@ export function wireOperations(d: Pipeline) {
   // A probe begins with its change, or when the endpoint is enabled, resumed or verified afterwards.
   d.watched.onWrite(endpointKeys.endpoints(), (write) => {
     const row = write.op === "set" ? write.value as EndpointRow : null;
-    if (row?.changes && d.deliveries) catchUps.probes.changed(row.id);
+    if (row?.changes && d.deliveries) catchUps.probe(row.id);
   });
   const repairer = d.repairs ? new Repairer({ ...d, isBusy: () => d.flow.busy }) : null;
   const tender = new Tender({ ...d, repairer, isTime: () => isTimeForOldRows(d.now()) });

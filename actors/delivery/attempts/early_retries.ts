@@ -62,7 +62,7 @@ export function backoffOf(item: DeliverItem, job: DeliverJob, key: KvKey, now: n
 export type Coverage = Pick<CatchUpRow, "cause" | "since" | "until" | "except" | "change">;
 
 const followsGateway = ({ kind }: Backoff): boolean => kind === "gateway" || kind === "reset";
-export const isShortOfProbes = ({ after_gateway = 0 }: DeliverItem, backoff: Backoff): boolean =>
+export const runsShort = ({ after_gateway = 0 }: DeliverItem, backoff: Backoff): boolean =>
   followsGateway(backoff) && after_gateway >= 2 / 3 * MAX_AFTER_GATEWAY;
 
 /** Whether the delivery may get another early attempt without a person's request. */

@@ -1,7 +1,7 @@
 /**
  * Catch-up: when an endpoint succeeds after an outage, or somebody asks for it, its waiting retries are tried now.
  * Read this first of this folder. `endpoints/outage.ts` says what an outage is, `transitions.ts` has the states, and
- * `attempts/early_retries.ts` what an early attempt means for its delivery. `probes.ts` tries single retries.
+ * `attempts/early_retries.ts` what an early attempt means for its delivery. `change_probe.ts` and `outage_probe.ts` try single retries.
  *
  * The instance that records the success runs the catch-up. The sweep finds those that nobody runs.
  */
@@ -19,7 +19,8 @@ import { findPending, OutageWatch } from "./outage_watch.ts";
 import { type Step, step, type StepDeps } from "./step.ts";
 import { begin } from "./transitions.ts";
 import { isUnverified } from "../../../lib/store/rows/endpoints.ts";
-import { Probes } from "./probes.ts";
+import { stepProbe } from "./change_probe.ts";
+import { OutageProbes } from "./outage_probe.ts";
 import { resolveFailing } from "../endpoints/resolved_incidents.ts";
 
 export interface CatchUpsDeps extends StepDeps, FeederDeps {
@@ -36,10 +37,11 @@ const MAX_STEPS = 4;
 const AFTER_FAULT_MS = 5 * SECOND_MS;
 
 export class CatchUps {
-  readonly probes: Probes;
+  readonly outageProbes: OutageProbes;
   readonly #scanner: JobScanner;
   readonly #watch: OutageWatch;
   readonly #task: Task<EndpointId>;
+  readonly #probes: Task<EndpointId>;
   /** Endpoints that may have recovered since their outages were read. */
   readonly #unchecked = new Set<EndpointId>();
   readonly #waitingForTurn: (() => void)[] = [];
@@ -58,7 +60,13 @@ export class CatchUps {
         this.#task.wakeAfter(AFTER_FAULT_MS, endpoint_id);
       },
     });
-    this.probes = new Probes(d, (endpoint) => this.resume(endpoint));
+    const failed = (error: unknown, id: EndpointId): void => d.failed("catch_up", error, { endpoint_id: id });
+    this.#probes = d.background.task<EndpointId>("catch_up_probe", async (_, endpoint) => {
+      const next = await stepProbe(endpoint, d);
+      if (next === "succeeded") this.resume(endpoint);
+      else if (next !== "idle") this.#probes.wakeAfter(next, endpoint);
+    }, { concurrency: MAX_STEPS, failed });
+    this.outageProbes = new OutageProbes(d, { failed });
     this.#scanner = new JobScanner(d, () => this.#running);
     this.#watch = new OutageWatch({ ...d, recovered: (endpoint) => this.resume(endpoint) });
   }
@@ -106,12 +114,17 @@ export class CatchUps {
     this.#task.wake(endpoint);
   }
 
+  /** Goes on with the probe of the endpoint's change, if it has one. Returns at once. */
+  probe(endpoint: EndpointId): void {
+    this.#probes.wake(endpoint);
+  }
+
   /** Goes on with every catch-up and probe that the store holds. */
   async resumeAll(): Promise<void> {
     const { pending, probes, failing, probeTimes } = await findPending(this.d);
     for (const endpoint of pending) this.resume(endpoint);
-    for (const endpoint of probes) this.probes.changed(endpoint);
-    for (const [endpoint, at] of probeTimes) if (at !== null) this.probes.watch(endpoint, at);
+    for (const endpoint of probes) this.probe(endpoint);
+    for (const [endpoint, at] of probeTimes) if (at !== null) this.outageProbes.watch(endpoint, at, "sweep");
     this.#watch.replace(failing);
   }
 

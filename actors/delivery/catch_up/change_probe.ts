@@ -83,11 +83,8 @@ async function chooseRetry(
   const isUntried = (health.tried?.failed ?? 0) < (row.changes?.at(-1)?.number ?? 0);
   const until = change.at + (isUntried ? IN_EFFECT_MS : 0);
   const coverage = { cause: "recovery", since: 0, until, change } as const;
-  const { suitable } = await findRetries(
-    row.id,
-    (one) => covers(coverage, one.item, one.backoff, d.now()),
-    d,
-  );
+  const isCovered = ({ item, backoff }: WaitingRetry): boolean => covers(coverage, item, backoff, d.now());
+  const { suitable } = await findRetries(row.id, isCovered, d);
   const failing = d.incidents.failingTypes(row);
   return suitable.sort(byLeastTried).find(({ item }) => failing.includes(item.type)) ?? suitable[0] ?? null;
 }
@@ -95,10 +92,8 @@ async function chooseRetry(
 /** @param stopped a stopped catch-up, which would put the retry back. The row of its outage stays. */
 function send(probe: KvEntry<ProbeRow>, retry: WaitingRetry, stopped: Check[], d: ProbeDeps): Promise<void> {
   const { item, backoff } = retry, sent = { event: item.event, attempt: item.attempt, at: d.now() };
-  const writes: Write[] = [
-    setRow(probe.key, { ...probe.value, sent }),
-    ...stopped.map(({ key }): Write => ({ op: "delete", key })),
-  ];
+  const writes: Write[] = [setRow(probe.key, { ...probe.value, sent })];
+  for (const { key } of stopped) writes.push({ op: "delete", key });
   const forwarded = withForward({ cause: "manual", until: probe.value.at }, item, backoff);
   return sendNow(retry, forwarded, { checks: [probe, ...stopped], writes }, d);
 }

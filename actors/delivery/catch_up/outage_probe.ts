@@ -7,18 +7,13 @@
  */
 import type { EndpointId } from "../../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
-import type { Run } from "../../../lib/runtime/background/task.ts";
+import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
+import type { Run, Task, TaskOptions } from "../../../lib/runtime/background/task.ts";
 import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
-import { type Kv, setRow } from "../../../lib/store/kv.ts";
+import { setRow } from "../../../lib/store/kv.ts";
 import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
 import { endpointKeys, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
-import type { DeliverItem } from "../../../lib/store/rows/jobs.ts";
-import {
-  asProbe,
-  hasEarlyAttemptsLeft,
-  isShortOfProbes,
-  MAX_EARLY_FAILURES,
-} from "../attempts/early_retries.ts";
+import { asProbe, hasEarlyAttemptsLeft, MAX_EARLY_FAILURES, runsShort } from "../attempts/early_retries.ts";
 import { outageSince, streakOf } from "../endpoints/outage.ts";
 import { throttledUntil } from "../endpoints/throttle.ts";
 import { isOfReceiver } from "../model/failure_kind.ts";
@@ -27,10 +22,9 @@ import { lineOf, readLine } from "../order/line.ts";
 import type { ProbeDeps } from "./change_probe.ts";
 import { byLeastTried, findRetries, sendNow, type WaitingRetry } from "./find_retry.ts";
 
-export const MIN_PAUSE_MS = 10 * SECOND_MS, MAX_PAUSE_MS = 15 * MINUTE_MS;
-const PAUSE_PART = 0.1;
-/** An instance sends at most one probe in this time, so thousands of dead endpoints take turns and cost little CPU (F1). */
-const SPACING_MS = 100;
+const PAUSE_PART = 0.1, MIN_PAUSE_MS = 10 * SECOND_MS, MAX_PAUSE_MS = 15 * MINUTE_MS;
+/** A queue sends at most one probe in this time, so thousands of dead endpoints take turns and cost little CPU (F1). */
+const SPACING_MS = 160, YOUNG_MS = 5 * MINUTE_MS;
 /** The last third of the attempts that may follow a gateway's error are this part of the age apart, so that they last for hours. */
 const SPARING_PART = 0.45;
 /** A failure that may be the event's doing is probed only once all requests have failed for this time. */
@@ -49,45 +43,72 @@ function usableFrom({ item, backoff }: WaitingRetry, health: HealthRow): number 
   const { kind, failed_at, due, not_before = 0, early_failures = 0 } = backoff, streak = streakOf(health)!;
   if (!hasEarlyAttemptsLeft(item, backoff) || kind === "rejected") return Infinity;
   if (isOfReceiver(kind)) {
-    const pauseMs = isShortOfProbes(item, backoff) ? SPARING_PART * (failed_at - streak.began_at) : 0;
+    const pauseMs = runsShort(item, backoff) ? SPARING_PART * (failed_at - streak.began_at) : 0;
     return Math.max(not_before, pauseMs && failed_at + pauseMs);
   }
-  if (streak.blame === "unknown" && outageSince(health) === null && item.line === undefined) return Infinity;
   // Where several events have failed, each keeps one early attempt for the catch-up.
   const left = MAX_EARLY_FAILURES - early_failures - Number(streak.only_event === null);
   return Math.max(streak.began_at + UNSURE_AFTER_MS, failed_at + (due - failed_at) / (left + 1));
 }
 
-/** Sends a probe if one is due. @returns when to look again, Unix ms. Null: not before the endpoint's next failure. */
-export async function probeOutage(endpoint: EndpointId, run: Run, d: ProbeDeps): Promise<number | null> {
-  const { value: health } = await d.kv.get(endpointKeys.health(endpoint));
-  const earliest = health && nextProbeAt(health), now = d.now();
-  if (health === null || earliest === null || earliest > now) return earliest;
-  await d.directory.refresh();
-  const target = await d.directory.endpoint(endpoint).catch(skipDamaged) ?? null;
-  if (target === null || target.row.deleted_at !== null || target.row.catch_up === false) return null;
-  if (!target.row.enabled || heldBy(target) !== null) return null;
-  const since = outageSince(health) ?? streakOf(health)!.began_at;
-  const outage = await d.kv.get(catchUpKeys.outage(endpoint, since));
-  const dueAt = Math.max(nextProbeAt(health, outage.value?.probed_at)!, throttledUntil(target.row, now) ?? 0);
-  if (dueAt > now) return dueAt;
+export class OutageProbes {
+  /** Old outages take turns in their own queue, so that dead endpoints do not delay the probes of a deployment. */
+  readonly #young: Task<EndpointId>;
+  readonly #old: Task<EndpointId>;
 
-  let laterAt = Infinity;
-  const { suitable, seen } = await findRetries(endpoint, (retry) => {
-    const from = usableFrom(retry, health);
-    if (from > now && from < retry.backoff.due) laterAt = Math.min(laterAt, from);
-    return from <= now;
-  }, d);
-  const [retry] = suitable.sort(byLeastTried);
-  if (retry === undefined) return laterAt < Infinity ? Math.ceil(laterAt) : null;
-  if (seen === 1 && !await blocksOthers(d.kv, endpoint, retry.item)) return null;
-  const writes = [setRow(outage.key, { last_success_at: health.last_success_at, probed_at: now })];
-  await sendNow(retry, asProbe(retry.item, retry.backoff, now), { checks: [outage], writes }, d);
-  await run.sleep(SPACING_MS);
-  return nextProbeAt(health, now);
-}
+  constructor(readonly d: ProbeDeps & { background: BackgroundRunner }, options: TaskOptions<EndpointId>) {
+    const queue = (name: string, maxAgeMs: number): Task<EndpointId> =>
+      d.background.task<EndpointId>(name, async (run, endpoint) => {
+        const at = await this.#probe(endpoint, maxAgeMs, run);
+        if (at !== null) this.watch(endpoint, at);
+      }, { ...options, concurrency: 1 });
+    this.#young = queue("outage_probe", YOUNG_MS);
+    this.#old = queue("old_outage_probe", Infinity);
+  }
 
-/** Whether later events of its owner wait for this delivery (Q1). */
-async function blocksOthers(kv: Kv, endpoint: EndpointId, { line }: DeliverItem): Promise<boolean> {
-  return line !== undefined && ((await readLine(kv, lineOf(endpoint, line))).row?.last ?? 0) > line.seq;
+  /** When a host that stops idle instances has to wake for the next probe, Unix ms. The sweep of that minute finds it. */
+  get nextAt(): number {
+    const now = this.d.now();
+    return Math.max(now + this.#young.earliestWakeMs(), Math.ceil(now / MINUTE_MS) * MINUTE_MS);
+  }
+
+  /** Probes the endpoint for as long as it fails. @param at when to look at it first, Unix ms. The sweep does not advance a planned look. */
+  watch(endpoint: EndpointId, at: number = this.d.now() + MIN_PAUSE_MS, by?: "sweep"): void {
+    if (by === "sweep" && this.#young.nextWakeMs(endpoint) < Infinity) return;
+    this.#young.wakeAfter(Math.min(MAX_PAUSE_MS, Math.max(0, at - this.d.now())), endpoint);
+  }
+
+  /** Sends a probe if one is due. @returns when to look again, Unix ms. Null: not before the next failure, or the other queue goes on. */
+  async #probe(endpoint: EndpointId, maxAgeMs: number, run: Run): Promise<number | null> {
+    const { d } = this, { value: health } = await d.kv.get(endpointKeys.health(endpoint));
+    const earliest = health && nextProbeAt(health), now = d.now();
+    if (health === null || earliest === null || earliest > now) return earliest;
+    if (now - streakOf(health)!.began_at > maxAgeMs) return this.#old.wake(endpoint), null;
+    await d.directory.refresh();
+    const target = await d.directory.endpoint(endpoint).catch(skipDamaged) ?? null;
+    if (target === null || target.row.deleted_at !== null || target.row.catch_up === false) return null;
+    if (!target.row.enabled || heldBy(target) !== null) return null;
+    const since = outageSince(health), { blame, began_at } = streakOf(health)!;
+    if (blame === "unknown" && since === null && target.row.ordering !== "owner") return null;
+    const outage = await d.kv.get(catchUpKeys.outage(endpoint, since ?? began_at)), row = outage.value;
+    const dueAt = Math.max(nextProbeAt(health, row?.probed_at)!, throttledUntil(target.row, now) ?? 0);
+    if (dueAt > now) return dueAt;
+
+    // An outage with nothing to probe stays watched, or every sweep would read its retries again.
+    let laterAt = row === null ? Infinity : now + MAX_PAUSE_MS;
+    const { suitable, seen } = await findRetries(endpoint, (retry) => {
+      const from = usableFrom(retry, health);
+      if (from > now && from < retry.backoff.due) laterAt = Math.min(laterAt, from);
+      return from <= now;
+    }, d);
+    const [retry] = suitable.sort(byLeastTried);
+    if (retry === undefined) return laterAt < Infinity ? Math.ceil(laterAt) : null;
+    // A single failing event keeps its schedule, unless later events of its owner wait for it (Q1).
+    const { line } = retry.item, stream = seen === 1 && line && await readLine(d.kv, lineOf(endpoint, line));
+    if (seen === 1 && !(stream && (stream.row?.last ?? 0) > line.seq)) return row && now + MAX_PAUSE_MS;
+    const writes = [setRow(outage.key, { last_success_at: health.last_success_at, probed_at: now })];
+    await sendNow(retry, asProbe(retry.item, retry.backoff, now), { checks: [outage], writes }, d);
+    await run.sleep(SPACING_MS);
+    return nextProbeAt(health, now);
+  }
 }

@@ -171,12 +171,8 @@ export const fanoutJobsSince = (d: PendingDeps, since: number): JobRange =>
 
 /** The same for the Deliver jobs in an endpoint's queues. */
 export async function* queuedJobsSince(kv: Kv, endpoint: EndpointId, since: number, page = PAGE): JobRange {
-  yield* inTurns(
-    kv,
-    await Array.fromAsync(firstKeys(kv, queuesOf(endpoint)), (key) => key.slice(0, 2)),
-    since - SKEW_MS,
-    page,
-  );
+  const queues = await Array.fromAsync(firstKeys(kv, queuesOf(endpoint)), (key) => key.slice(0, 2));
+  yield* inTurns(kv, queues, since - SKEW_MS, page);
 }
 
 /** The endpoints' jobs that are not due yet. */

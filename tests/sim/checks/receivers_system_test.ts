@@ -1,6 +1,7 @@
 /** F3 on generated receivers. `deno task sim --receivers 2000` gives the figures of the manual. */
 import assert from "node:assert/strict";
-import { HOUR_MS } from "../../../lib/limits.ts";
+import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
+import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { sampled } from "../../support/sizes.ts";
 import { plainModel } from "../receivers/plain.ts";
 import { startService } from "../receivers/service.ts";
@@ -32,3 +33,17 @@ for (
     assert.ok(extra > 30 && extra <= 400, `${extra} extra requests`);
   });
 }
+
+Deno.test("F3, F1: dead endpoints take turns at probes, and do not delay those of a new outage", async () => {
+  const DEAD = 500, beginsAt = 7 * MINUTE_MS, outages = [{ from: 0, until: Infinity, failure: "refused" }];
+  const each = (n) => ({ at: n % (DEAD + 1) === DEAD ? beginsAt : 1_000 });
+  const model = plainModel(2 * (DEAD + 1), { outages, endpoints: DEAD + 1 }, each);
+  const { cluster, receiver, endpoints } = await startService(model), requests = { dead: 0, new: 0 };
+  for (const { id } of endpoints) {
+    cluster.watch(updateEndpoint(cluster.systems[0], id, { retry_schedule: [3_000] }, null));
+  }
+  await cluster.clock.run(beginsAt + 1_000);
+  receiver.onResponse = ({ endpoint }) => requests[endpoint === DEAD ? "new" : "dead"]++;
+  await cluster.clock.run(MINUTE_MS);
+  assert.ok(requests.new >= 5 && requests.dead > 300 && requests.dead <= 380, JSON.stringify(requests));
+});

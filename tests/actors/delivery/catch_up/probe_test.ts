@@ -121,7 +121,7 @@ Deno.test("C2: a crash right after the change loses no probe", () =>
     const e = await endpointOf(w), { first } = w;
     await e.fail(2);
     w.net.at(FIXED, 200);
-    first.system.catchUps.probes.changed = () => first.crash();
+    first.system.catchUps.probe = () => first.crash();
     await edit(w, e, { url: FIXED });
     assert.equal(await e.delivered(), 0);
     await w.isolate();
