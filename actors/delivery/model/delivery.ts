@@ -124,7 +124,7 @@ export type Result =
     at: number;
     retryAfterMs?: number;
     /** The receiver is at its capacity, and should have room for this delivery after this time. */
-    returnInMs?: number;
+    returnInMs?: number | undefined;
     /** It was an early attempt that only asked whether the receiver is back, so it is not among the failures in a row. */
     isProbe?: true;
     gone?: true;

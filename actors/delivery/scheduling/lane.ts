@@ -58,7 +58,7 @@ export interface Lane {
   responsiveness: Responsiveness;
   /** The URL and the timeout of its latest delivery. */
   url: string | null;
-  host: string | null;
+  host: string;
   timeoutMs: number;
   spacing: RequestSpacing;
   /** The `max_per_second` that `spacing` goes by. */
@@ -69,6 +69,8 @@ export interface Lane {
   refusals: LaneRefusals | null;
   /** When its last success ended, monotonic ms. */
   succeededAt: number;
+  /** The earliest attempt of a run that has succeeded, counted from 0. Infinity: none has. */
+  acceptedAttempt: number;
   /** Fetches its rows when `rate` lets it take some again. */
   reopening: TimerId | null;
   /** Whose share its attempts count for. Null: not known yet. */
@@ -122,13 +124,14 @@ export function newLane(endpoint: EndpointId, maxConcurrency: number): Lane {
     concurrency: new ConcurrencyLimit(maxConcurrency),
     responsiveness: new Responsiveness(),
     url: null,
-    host: null,
+    host: "",
     timeoutMs: DEADLINE_MS,
     spacing: new RequestSpacing(),
     perSecond: null,
     rate: null,
     refusals: null,
     succeededAt: -Infinity,
+    acceptedAttempt: Infinity,
     reopening: null,
     whose: null,
     usage: null,
@@ -231,7 +234,7 @@ export const limitOf = ({ concurrency, refusals }: Lane): number =>
  * @param opened the deliveries are in memory. A suspicion is enough to leave the others in the store.
  */
 export function yieldsToLeader({ refusals, host }: Lane, opened: boolean, d: LaneDeps): boolean {
-  if (refusals === null || refusals.rate.isStale(d.clock()) || d.leads(host ?? "")) return false;
+  if (refusals === null || refusals.rate.isStale(d.clock()) || d.leads(host)) return false;
   return opened ? refusals.rate.isLimited : refusals.rate.isSuspected;
 }
 

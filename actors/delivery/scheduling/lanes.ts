@@ -283,7 +283,7 @@ export class Lanes {
     if (lane.url !== row.url) {
       lane.responsiveness.timeouts = 0; // a corrected URL does not wait among the hanging ones
       lane.refusals = null;
-      lane.host = URL.parse(lane.url = row.url)?.host ?? null;
+      lane.host = URL.parse(lane.url = row.url)?.host ?? row.url;
     }
     if (lane.whose === null) {
       lane.whose = shareKeyOfEndpoint(row);

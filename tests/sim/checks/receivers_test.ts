@@ -205,25 +205,6 @@ for (const [failure, early] of [[502, 30], ["reset", 30], [500, 3], ["hang", 3],
   });
 }
 
-Deno.test("F2: a host that refuses the first attempts of every event does not hold back their last ones", async () => {
-  const model = plainModel(
-    200,
-    { endpoints: 20 },
-    (n) => ({ at: 1_000 + n * 30, endpoint: Math.floor(n / 10) }),
-  );
-  const { cluster, receiver, endpoints } = await startService(model), attempts = new Map();
-  for (const { id } of endpoints) {
-    cluster.watch(updateEndpoint(cluster.systems[0], id, { retry_schedule: [1, 1, 6] }, null));
-  }
-  receiver.receive = ({ n }, _, respond) => {
-    attempts.set(n, (attempts.get(n) ?? 0) + 1);
-    const response = { kind: "response", status: attempts.get(n) > 3 ? 204 : 503, body: new Uint8Array(0) };
-    cluster.clock.after(60, () => respond({ ...response, retryAfter: null }));
-  };
-  await cluster.clock.run(MINUTE_MS);
-  assert.deepEqual([...attempts.values()], Array(200).fill(4));
-});
-
 Deno.test("F3, F1: a shared host is paced as one after an outage, and no first attempt waits for that", async () => {
   const parts = { ...bucket(5), ...outage(60, 502), endpoints: 40 };
   const model = plainModel(260, parts, (n) => ({ at: n < 240 ? n * 100 : 70_000 + (n - 240) * 1_000 }));

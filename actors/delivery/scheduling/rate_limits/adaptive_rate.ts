@@ -33,6 +33,7 @@ const DOUBLING_MS = 3 * SECOND_MS;
 const TIMER_SLACK_MS = 5, MAX_BORROWED_TURNS = 2;
 
 export interface PacedRequest extends SentRequest {
+  rate: AdaptiveRate;
   /** The time that the rate has charged for it, and whether the rate has held it up. */
   costMs: number;
   hasWaited: boolean;
@@ -51,6 +52,8 @@ export class AdaptiveRate {
   /** The turn of the latest request. */
   #turnAt = -Infinity;
   acceptedAt = -Infinity;
+  /** At a host: the lowest `Lane.acceptedAttempt` of its endpoints. */
+  acceptedAttempt = Infinity;
   #refusedAt = -Infinity;
   /** The latest refusal, or else the first request, and how long refusals take. Until the first one, they may take any time. */
   readonly #refusal = { at: Infinity, retryAfterMs: 0, ms: MINUTE_MS };
@@ -75,12 +78,13 @@ export class AdaptiveRate {
 
   /** The time from the latest start to the next one. */
   get intervalMs(): number {
-    if (this.#refusingSince === null || this.#refusal.retryAfterMs > 0) return this.gapMs;
+    const { maxGapMs, steadyShare } = this.evidence;
+    if (this.#refusingSince === null || this.#refusal.retryAfterMs > 0) return Math.min(maxGapMs, this.gapMs);
     const leastMs = this.gapMs > 0 && this.#refusedInRow > PAUSE_AFTER ? MIN_PAUSE_MS : 0;
-    const pauseMs = (1 - this.evidence.steadyShare) ** 2 * (this.#turnAt - this.#refusingSince);
+    const pauseMs = (1 - steadyShare) ** 2 * (this.#turnAt - this.#refusingSince);
     // One request follows a refusal after half a gap. Until its result is known, the next one keeps the whole gap.
     const gapMs = Math.max(this.#measuredMs, this.gapMs) / (this.#pending.length > 0 ? 1 : 2);
-    return Math.max(gapMs, leastMs, Math.min(MAX_PAUSE_MS, pauseMs));
+    return Math.min(maxGapMs, Math.max(gapMs, leastMs, Math.min(MAX_PAUSE_MS, pauseMs)));
   }
 
   /** How long no request may start. */
@@ -105,9 +109,9 @@ export class AdaptiveRate {
     this.#turnAt = Math.min(due, at + MAX_BORROWED_TURNS * gapMs);
     const askedMs = this.#refusedInRow > 0 ? this.#refusal.retryAfterMs : 0;
     const costMs = Math.min(this.#turnAt - last, Math.max(intervalMs, askedMs));
-    const request = { at, open, costMs, hasWaited: at - last < 1.5 * intervalMs + 2 * TIMER_SLACK_MS };
-    this.#pending.push(request);
-    return request;
+    const hasWaited = at - last < 1.5 * intervalMs + 2 * TIMER_SLACK_MS;
+    this.#pending.push({ rate: this, at, open, costMs, hasWaited });
+    return this.#pending.at(-1)!;
   }
 
   ended(request: PacedRequest, end: NonNullable<PacedRequest["end"]>): void {

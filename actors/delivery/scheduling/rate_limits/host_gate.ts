@@ -17,6 +17,7 @@ import { RefusalEvidence } from "./refusal_evidence.ts";
 
 export interface HostGateDeps {
   clock(): number;
+  instances(): number;
   leads(host: string): boolean;
   timers: Timers;
   memory: MemoryBudget;
@@ -51,34 +52,36 @@ export class HostGate {
   constructor(readonly d: HostGateDeps) {}
 
   /** Null: the host's requests are not measured. */
-  rateOf(name: string | null): AdaptiveRate | null {
-    return name === null ? null : this.#hosts.get(name)?.rate ?? null;
+  rateOf(name: string): AdaptiveRate | null {
+    return this.#hosts.get(name)?.rate ?? null;
   }
 
-  /** A host that accepts nothing is away, and gets no rate. As at an endpoint, only a 429 needs no success before it. */
+  /** A host that accepts nothing is away, and gets no rate. As at an endpoint, only a 429 needs no recent success. */
   refused(name: string, tenant: string, status: number | null): void {
-    const host = this.#hosts.get(name), at = this.d.clock(), from = status === 429 ? host?.since : -Infinity;
-    if (host?.rate && at - Math.max(from!, host.rate.acceptedAt) > AWAY_AFTER_MS) host.rate.stop();
-    if (host && tenant !== host.firstTenant) host.rate ??= new AdaptiveRate(new RefusalEvidence(MAX_SHARE));
-    if (host !== undefined) return;
-    for (const [other, { rate, waiting }] of this.#hosts.size < MAX_HOSTS ? [] : this.#hosts) {
-      if (waiting.size === 0 && (rate === null || rate.isStale(at))) this.#hosts.delete(other);
-    }
-    if (this.#hosts.size === MAX_HOSTS) return;
-    const idle = { rate: null, passedAt: 0, polledAt: 0, timer: null };
-    this.#hosts.set(name, { firstTenant: tenant, since: at, waiting: new Turns(), ...idle });
+    const host = this.#hosts.get(name), at = this.d.clock();
+    if (host === undefined) return this.#add(name, tenant, at);
+    const from = status === 429 && host.rate?.acceptedAttempt !== Infinity ? host.since : -Infinity;
+    if (host.rate && at - Math.max(from, host.rate.acceptedAt) > AWAY_AFTER_MS) host.rate.stop();
+    if (tenant !== host.firstTenant) host.rate ??= new AdaptiveRate(new RefusalEvidence(MAX_SHARE));
+  }
+
+  /** Beyond `MAX_HOSTS`, the oldest host without waiting retries is forgotten. */
+  #add(name: string, firstTenant: string, since: number): void {
+    const hosts = this.#hosts, idle = { rate: null, passedAt: 0, polledAt: 0, timer: null };
+    hosts.set(name, { firstTenant, since, waiting: new Turns(), ...idle });
+    if (hosts.size > MAX_HOSTS) hosts.delete(hosts.keys().find((other) => !this.isLimiting(other))!);
   }
 
   /** Whether retries wait for the host's rate. */
-  isLimiting(name: string | null): boolean {
-    return name !== null && (this.#hosts.get(name)?.waiting.size ?? 0) > 0;
+  isLimiting(name: string): boolean {
+    return (this.#hosts.get(name)?.waiting.size ?? 0) > 0;
   }
 
   /** How long the tenant's retries for this host stay in the store. Half of the host's room is kept for other tenants. */
-  overflowMs(name: string | null, tenant: string): number {
-    const host = name === null ? undefined : this.#hosts.get(name), at = this.d.clock();
+  overflowMs(name: string, tenant: string): number {
+    const host = this.#hosts.get(name), at = this.d.clock();
     if (!host?.rate?.gapMs || host.rate.isStale(at)) return 0;
-    const room = this.d.leads(name!) ? roomOf(host) / (host.waiting.has(tenant) ? 2 : 1) : 0;
+    const room = this.d.leads(name) ? roomOf(host) / (host.waiting.has(tenant) ? 2 : 1) : 0;
     if (host.waiting.size < room) return 0;
     const gapMs = Math.max(MIN_POLL_GAP_MS, host.rate.gapMs / POLLS_PER_START);
     host.polledAt = Math.min(at + MAX_POLL_MS, Math.max(at + MIN_POLL_MS, host.polledAt + gapMs));
@@ -86,19 +89,19 @@ export class HostGate {
   }
 
   /** @returns whether the gate has taken the delivery. Otherwise it enters its lane at once. */
-  holds(name: string | null, delivery: Delivery): boolean {
-    const host = name !== null && isRetry(delivery.item) ? this.#hosts.get(name) : undefined;
-    if (host?.rate?.isStale(this.d.clock()) && host.waiting.size === 0) return !this.#hosts.delete(name!);
+  holds(name: string, delivery: Delivery): boolean {
+    const host = isRetry(delivery.item) ? this.#hosts.get(name) : undefined;
+    if (host?.rate?.isStale(this.d.clock()) && host.waiting.size === 0) return !this.#hosts.delete(name);
     if (!host?.rate?.gapMs) return false;
     host.waiting.add(shareKeyOfEndpoint(delivery.target.row), delivery);
     this.d.memory.enter(delivery);
-    this.#release(host, this.d.leads(name!) ? roomOf(host) : 0);
+    this.#release(host, this.d.leads(name) ? roomOf(host) : 0);
     return true;
   }
 
   /** A response may have ended the host's pause. */
-  update(name: string | null): void {
-    if (this.isLimiting(name)) this.#release(this.#hosts.get(name!)!);
+  update(name: string): void {
+    if (this.isLimiting(name)) this.#release(this.#hosts.get(name)!);
   }
 
   /** Returns all that waits to the store. */

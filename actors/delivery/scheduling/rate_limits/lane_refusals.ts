@@ -25,13 +25,14 @@ export class LaneRefusals {
 
   /**
    * Whether the refusal may come from a limit. Otherwise the receiver is away, and `catch_up/outage_probe.ts` asks for its return. A
-   * 429 needs no success before it, because another instance may have used the whole allowance.
+   * 429 needs no recent success. Beside other instances it needs none at all, because they may have used the whole allowance.
    */
-  mayBeLimit({ httpStatus, delivery }: Failed, at: number, succeededAt: number): boolean {
+  mayBeLimit({ httpStatus, delivery }: Failed, at: number, succeededAt: number, instances: number): boolean {
     if (this.#since <= succeededAt) this.#since = at, this.#types = new Set();
     if (httpStatus === 429) this.#types = null;
     this.#types?.add(delivery.item.type);
-    return at - (httpStatus === 429 ? this.#since : succeededAt) < AWAY_AFTER_MS;
+    const isCredible = httpStatus === 429 && (instances > 1 || succeededAt > -Infinity);
+    return at - (isCredible ? this.#since : succeededAt) < AWAY_AFTER_MS;
   }
 
   /** A receiver may refuse just one type of event. So while it refuses all, the first event of another type is tried at once. */
@@ -44,18 +45,15 @@ export class LaneRefusals {
     return true;
   }
 
-  /** @returns in how many ms the refused delivery is tried again. Null: it waits alone, and so keeps its schedule. */
-  returnInMs({ delivery }: Failed, at: number): number | null {
-    const { event, forward } = delivery.item;
+  /** @returns in how many ms the refused delivery is tried again. Undefined: it waits alone, and so keeps its schedule. */
+  returnInMs({ delivery: { item, line } }: Failed, at: number): number | undefined {
+    const { event, forward } = item;
     if (this.#latest !== null && this.#latest.event !== event) this.#otherAt = this.#latest.at;
     this.#latest = { event, at };
-    const waitsBehind = hasFollowers(delivery),
-      stillWaitsMs = this.rate.isLimited ? Infinity : STILL_WAITS_MS;
-    if (!waitsBehind && forward === undefined && at - this.#otherAt >= stillWaitsMs) return null;
-    return Math.max(waitsBehind ? MIN_ORDERED_RETURN_MS : MIN_RETURN_MS, this.rate.intervalMs);
+    const blocksOwner = line !== undefined &&
+      (line.members.size > 1 || (line.row?.last ?? 0) > item.line!.seq);
+    const stillWaitsMs = this.rate.isLimited ? Infinity : STILL_WAITS_MS;
+    if (!blocksOwner && forward === undefined && at - this.#otherAt >= stillWaitsMs) return undefined;
+    return Math.max(blocksOwner ? MIN_ORDERED_RETURN_MS : MIN_RETURN_MS, this.rate.intervalMs);
   }
 }
-
-/** Whether later events of its owner wait for an ordered delivery, as far as this instance knows. */
-const hasFollowers = ({ line, item }: Delivery): boolean =>
-  line !== undefined && (line.members.size > 1 || (line.row?.last ?? 0) > item.line!.seq);

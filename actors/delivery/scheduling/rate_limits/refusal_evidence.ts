@@ -18,7 +18,9 @@ const TREND_REQUESTS = 300, USUAL_REQUESTS = 300, RECENT_REQUESTS = 16;
 const SPACED_FACTOR = 1.4;
 /** A limit accepts the same rate however slowly we send. So many rounds that are this much slower than the best one are no limit's. */
 const SLOW_ROUNDS = 3, SLOW_FACTOR = 2.5;
-const STEADY_DECAY = 0.9, MAX_SHARE = 0.9;
+const SMOOTHING = 1 / 8, STEADY_DECAY = 0.9, MAX_SHARE = 0.9;
+/** Most of the recent requests are this share of them. A steady share above it is assumed to be higher by this part of the rest. */
+const MOST = 0.65, SHARE_MARGIN = 1 / 3;
 
 export interface SentRequest {
   at: number;
@@ -39,6 +41,10 @@ export interface Round {
 export class RefusalEvidence {
   /** The share of refusals beside a limit that the limit does not explain. */
   steadyShare = 0;
+  /** The longest time between two requests that a limit can require. It is known only while most requests are refused. */
+  maxGapMs = Infinity;
+  /** The shortest mean time between accepted requests since most were refused. A limit takes at least that rate. */
+  #floodedGapMs = Infinity;
   /** The long-term share of refusals, which the CUSUM test takes for chance. */
   #usualShare = 0;
   #refusals = 0;
@@ -46,7 +52,7 @@ export class RefusalEvidence {
   #cusum = { workers: 0, rate: 0 };
   /** The refusals by the time since the last accepted request, and by concurrency. */
   #trends = [new Sample(), new Sample()] as const;
-  readonly #recent: { concurrency: number; isRefused: boolean }[] = [];
+  readonly #recent: { at: number; concurrency: number; isRefused: boolean }[] = [];
   /** When the latest refusals ended. */
   #refusalEnds: number[] = [];
   /** The current run of refusals went on while the concurrency fell, so no lack of workers explains it. */
@@ -70,29 +76,37 @@ export class RefusalEvidence {
     const share = Math.min(this.maxSteadyShare, Math.max(ASSUMED_SHARE, this.#usualShare));
     if (isRefused) this.#refusalEnds.push(end.at);
     this.#hasOutlasted = isRefused && wasRefused && (this.#hasOutlasted || concurrency < last.concurrency);
-    if (this.#recent.push({ concurrency, isRefused }) > 2 * RECENT_REQUESTS) this.#recent.shift();
+    if (this.#recent.push({ at, concurrency, isRefused }) > 2 * RECENT_REQUESTS) this.#recent.shift();
+    this.#measureFlood(at, wasRefused && !isRefused);
     this.#refusals += refused;
     this.#usualShare += (refused - this.#usualShare) / USUAL_REQUESTS;
     if (this.#trends[1].size === TREND_REQUESTS) this.#trends = [new Sample(), new Sample()];
-    if (this.#acceptedGapMs > 0) {
-      this.#trends[0].add(-Math.min(1, sinceAcceptedMs / this.#acceptedGapMs), refused);
-    }
-    if (!isRefused && sinceAcceptedMs < Infinity) {
-      this.#acceptedGapMs += (Math.max(0, sinceAcceptedMs) - this.#acceptedGapMs) / (RECENT_REQUESTS / 2);
-    }
+    const usualGapMs = this.#acceptedGapMs, excessMs = Math.max(0, sinceAcceptedMs) - usualGapMs;
+    if (usualGapMs > 0) this.#trends[0].add(-Math.min(1, sinceAcceptedMs / usualGapMs), refused);
+    if (!isRefused && excessMs < Infinity) this.#acceptedGapMs += SMOOTHING * excessMs;
     this.#trends[1].add(concurrency, refused);
     const isTooSoon = this.isByRate || sinceAcceptedMs < this.#bestGapMs && this.#bestGapMs < Infinity;
     const isCrowded = isRefused && !isTooSoon && !this.#hasOutlasted && this.#isTooMany(concurrency);
     const ratio = isRefused ? (1 - ACCEPTED_PART * (1 - share)) / share : ACCEPTED_PART;
     const usualStep = end?.blocksOwner ? ORDERED_EVIDENCE : Math.log(ratio);
-    const step = end?.retryAfterMs ? RETRY_AFTER_EVIDENCE : usualStep;
+    const step = end?.retryAfterMs ? RETRY_AFTER_EVIDENCE : usualStep, { steadyShare } = this;
     this.#cusum.workers = Math.max(0, this.#cusum.workers + step);
     if (!isCrowded) this.#cusum.rate = Math.max(0, this.#cusum.rate + step);
-    const isSpaced = !wasRefused && sinceAcceptedMs > SPACED_FACTOR * this.#bestGapMs;
-    if (isSpaced && !isCrowded && !end?.retryAfterMs) {
-      this.steadyShare += (MAX_SHARE * refused - this.steadyShare) / (RECENT_REQUESTS / 2);
-    }
+    const isSpaced = !wasRefused && !isCrowded && sinceAcceptedMs > SPACED_FACTOR * this.#bestGapMs;
+    if (isSpaced && !end?.retryAfterMs) this.steadyShare += SMOOTHING * (MAX_SHARE * refused - steadyShare);
     return { concurrency, isCrowded };
+  }
+
+  /** Without this bound, a high steady share would slow each round down further, and take minutes to be told from a limit. */
+  #measureFlood(at: number, hasReopened: boolean): void {
+    const recent = this.#recent, accepted = recent.filter(({ isRefused }) => !isRefused).length;
+    // The measurement runs from one reopening to the latest, so it covers whole refills or windows.
+    const from = recent.findIndex(({ isRefused }, i) => isRefused && recent[i + 1]?.isRefused === false);
+    const isFlooded = from >= 0 && accepted <= (1 - MOST) * recent.length;
+    const between = recent.slice(from, -1).filter(({ isRefused }) => !isRefused).length;
+    const gapMs = isFlooded && hasReopened && between > 0 ? (at - recent[from]!.at) / between : Infinity;
+    this.#floodedGapMs = accepted > MOST * recent.length ? Infinity : Math.min(this.#floodedGapMs, gapMs);
+    this.maxGapMs = isFlooded ? SPACED_FACTOR * this.#floodedGapMs : Infinity;
   }
 
   /** Whether nearly all recent requests at this concurrency or above were refused, and fewer below it. */
@@ -126,19 +140,21 @@ export class RefusalEvidence {
     const gapMs = ms / (accepted || 1), slow = this.#slowRounds;
     this.steadyShare *= STEADY_DECAY;
     this.#bestGapMs = Math.min(this.#bestGapMs, (endedAt - startedAt) / (accepted || 1));
-    if (gapMs < SLOW_FACTOR * this.#bestGapMs) slow.length = 0;
-    else slow.push(refused / (accepted + refused));
+    const share = refused / (accepted + refused), floodedMs = share > MOST ? this.#floodedGapMs : Infinity;
+    if (gapMs < SLOW_FACTOR * Math.min(this.#bestGapMs, floodedMs)) slow.length = 0;
+    else slow.push(share);
     return slow.length === SLOW_ROUNDS;
   }
 
   /** Keeps only the share that the slow rounds have shown. The refusals of an outage would hide the next limit. */
   reset(): void {
     const slow = this.#slowRounds;
-    this.#usualShare = slow.length < SLOW_ROUNDS ? 0 : slow.reduce((a, b) => a + b) / SLOW_ROUNDS;
+    const share = slow.length < SLOW_ROUNDS ? 0 : slow.reduce((a, b) => a + b) / SLOW_ROUNDS;
+    this.#usualShare = share > MOST ? share + SHARE_MARGIN * (1 - share) : share;
     this.#cusum = { workers: 0, rate: 0 };
     this.steadyShare = this.#refusals = 0;
     this.#trends = [new Sample(), new Sample()];
-    this.#bestGapMs = Infinity;
+    this.#bestGapMs = this.#floodedGapMs = this.maxGapMs = Infinity;
     this.#slowRounds = [];
   }
 }

@@ -59,12 +59,11 @@ Deno.test("two processes: both append to the same owners and deliver; one is kil
 Deno.test("D1: two processes look at the same due retries, and each attempt is made and recorded once", async () => {
   // An endpoint that keeps failing gets five attempts a second, so the events are spread over many.
   const ENDPOINTS = 20, EVENTS_EACH = 10, EVENTS = ENDPOINTS * EVENTS_EACH;
-  // Each fails three times. The last retry waits 6 s, so long that it is left to whoever finds it in the store.
-  // The status is no refusal, because the service would slow down for those.
+  // Each is refused three times. The last retry waits 6 s, so long that it is left to whoever finds it in the store.
   const attempts = new Map<string, number>();
   await using receiver = startReceiver(({ id }) => {
     attempts.set(id, (attempts.get(id) ?? 0) + 1);
-    return attempts.get(id)! > 3 ? 204 : 500;
+    return attempts.get(id)! > 3 ? 204 : 503;
   });
   await using two = await startTwo(receiver);
   const calls = two.ports.map((port) => makeApi(port, FIRST_KEY)), call = calls[0]!;
