@@ -86,7 +86,7 @@ export class RefusalEvidence {
     if (!isRefused && excessMs < Infinity) this.#acceptedGapMs += SMOOTHING * excessMs;
     this.#trends[1].add(concurrency, refused);
     const isTooSoon = this.isByRate || sinceAcceptedMs < this.#bestGapMs && this.#bestGapMs < Infinity;
-    const isCrowded = isRefused && !isTooSoon && !this.#hasOutlasted && this.#isTooMany(concurrency);
+    const isCrowded = isRefused && !this.#hasOutlasted && this.#isTooMany(concurrency, isTooSoon);
     const ratio = isRefused ? (1 - ACCEPTED_PART * (1 - share)) / share : ACCEPTED_PART;
     const usualStep = end?.blocksOwner ? ORDERED_EVIDENCE : Math.log(ratio);
     const step = end?.retryAfterMs ? RETRY_AFTER_EVIDENCE : usualStep, { steadyShare } = this;
@@ -109,13 +109,14 @@ export class RefusalEvidence {
     this.maxGapMs = isFlooded ? SPACED_FACTOR * this.#floodedGapMs : Infinity;
   }
 
-  /** Whether nearly all recent requests at this concurrency or above were refused, and fewer below it. */
-  #isTooMany(concurrency: number): boolean {
-    const isMostlyRefused = (isAbove: boolean): boolean => {
+  /** Whether nearly all recent requests at this concurrency or above were refused, and fewer below it. Beside another cause, all and none. */
+  #isTooMany(concurrency: number, hasOtherCause: boolean): boolean {
+    const [above, below] = [true, false].map((isAbove) => {
       const some = this.#recent.filter((one) => one.concurrency >= concurrency === isAbove);
-      return some.filter(({ isRefused }) => isRefused).length / (some.length || 1) >= 2 / 3;
-    };
-    return concurrency > 1 && isMostlyRefused(true) && !isMostlyRefused(false);
+      return { size: some.length, share: some.filter((one) => one.isRefused).length / (some.length || 1) };
+    });
+    if (!hasOtherCause) return concurrency > 1 && above!.share >= 2 / 3 && below!.share < 2 / 3;
+    return above!.size > 1 && above!.share === 1 && below!.size >= RECENT_REQUESTS && below!.share === 0;
   }
 
   /**
