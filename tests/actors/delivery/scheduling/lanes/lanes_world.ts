@@ -68,7 +68,15 @@ export function lanesWorld(
   const memory = new MemoryBudget(maxInFlight, () => {}, {}, maxAttempts);
   const clock = () => time.now - start, leads = () => true;
   const lanes = new Lanes({
-    hosts: new HostGate({ clock, leads, timers, memory, pass() {}, postpone() {} }),
+    hosts: new HostGate({
+      clock,
+      leads,
+      timers,
+      memory,
+      instances: () => instances,
+      pass() {},
+      postpone() {},
+    }),
     leads,
     maxInFlight,
     maxAttempts,

@@ -25,7 +25,7 @@ export function offeredLoad(behaviour, { seed = 1, instances = 1 } = {}) {
   };
   const start = () =>
     new Lanes({
-      hosts: new HostGate({}),
+      hosts: new HostGate({ clock: () => clock.mono, instances: () => instances }),
       leads: () => true,
       maxInFlight: 512,
       maxAttempts: 1_024,
