@@ -1,5 +1,6 @@
 /** Names what keeps an endpoint's due deliveries from starting in this instance. The API, the console and the command show it. */
-import { type Lane, type LaneDeps, learnedGapMsOf, waitingIn } from "./lane.ts";
+import { type Lane, type LaneDeps, learnedGapMsOf, paceWaitMsOf, waitingIn } from "./lane.ts";
+import { AWAY_AFTER_MS } from "./rate_limits/adaptive_rate.ts";
 
 interface Description {
   what: string;
@@ -40,6 +41,10 @@ const DESCRIPTIONS = {
   receiver_errors: {
     what: "The receiver fails more often with more concurrent requests",
     fix: "Give it more workers, or raise its connection limit.",
+  },
+  probing: {
+    what: "The receiver has failed or slowed down, so the service is testing how much it takes",
+    fix: "The pace rises again while requests succeed.",
   },
   slow_start: {
     what: "The endpoint's concurrency is still rising",
@@ -86,6 +91,8 @@ interface Capacity {
   hasMemory: boolean;
   /** Retries wait for the rate of the lane's host. */
   isHostLimiting: boolean;
+  /** Whether that rate is confirmed. */
+  hasHostLimit: boolean;
 }
 
 /** An attempt without a response for this long, and for several of the usual durations, is taken to hang. */
@@ -95,27 +102,38 @@ const SILENT_MS = 5_000, SILENT_DURATIONS = 3;
 export function bottleneckOf(lane: Lane, capacity: Capacity, d: LaneDeps): Bottleneck | null {
   if (waitingIn(lane) + lane.promised === 0 && !lane.stored && !capacity.isHostLimiting) return null;
   const code = codeOf(lane, capacity, d);
-  // A retry that is just being fetched is no sign of a busy instance.
-  if (code === "instance_busy" && waitingIn(lane) === 0 && !lane.stored) return null;
-  return { code, concurrency: lane.concurrency.limit, ...DESCRIPTIONS[code] };
+  return code && { code, concurrency: lane.concurrency.limit, ...DESCRIPTIONS[code] };
 }
 
-function codeOf(lane: Lane, { hasSlot, hasMemory, isHostLimiting }: Capacity, d: LaneDeps): BottleneckCode {
+/** The scheduler acts on a suspicion, but a cause is named only when it has been confirmed. Until then the code is `probing`. */
+function codeOf(lane: Lane, capacity: Capacity, d: LaneDeps): BottleneckCode | null {
+  const { hasSlot, hasMemory, isHostLimiting, hasHostLimit } = capacity, learned = lane.refusals?.rate;
   const { concurrency, responsiveness, rate, spacing } = lane,
     { inFlight, limit, max, symptom } = concurrency;
   const at = d.clock(), isAtLimit = inFlight >= limit || concurrency.waitMs(at) > 0;
   const isSilent = at - lane.heardAt > Math.max(SILENT_MS, SILENT_DURATIONS * responsiveness.durationMs);
   if (rate?.isThrottled()) return "retry_after";
   if (responsiveness.timeouts > 0 || inFlight > 0 && isSilent) return "receiver_hangs";
-  if (learnedGapMsOf(lane) > spacing.gapMs && inFlight < limit) return "receiver_rate";
-  if (inFlight + 1 > (lane.refusals?.rate.workers ?? Infinity)) return "receiver_errors";
-  if (isHostLimiting && waitingIn(lane) === 0) return "host_rate";
-  if (concurrency.breaker.isOpen) return "receiver_down";
+  if (learnedGapMsOf(lane) > spacing.gapMs && inFlight < limit) {
+    return learned!.isRateConfirmed ? "receiver_rate" : "probing";
+  }
+  if (inFlight + 1 > (learned?.workers ?? Infinity)) {
+    return learned!.areWorkersConfirmed ? "receiver_errors" : "probing";
+  }
+  if (isHostLimiting && waitingIn(lane) === 0) return hasHostLimit ? "host_rate" : "probing";
+  // A receiver that refuses everything with 429, or for a short time, may be busy with other requests.
+  const { openedAt } = concurrency.breaker;
+  const mayBeBusy = lane.refusals?.sawTooManyRequests || learned && at - openedAt! < AWAY_AFTER_MS;
+  if (openedAt !== null) return mayBeBusy ? "probing" : "receiver_down";
   if (lane.usage!.attempts >= d.maxInFlight) return "max_in_flight";
   if (inFlight >= max) return "max_per_endpoint";
   if (!isAtLimit && !hasSlot) return "instance_slots";
   if (!isAtLimit && spacing.gapMs > 0) return "max_per_second";
-  if (symptom !== null) return `receiver_${symptom}`;
+  if (symptom !== null) return concurrency.isSymptomConfirmed ? `receiver_${symptom}` : "probing";
   if (isAtLimit && concurrency.canGrow) return rate?.probing ? "retry_after" : "slow_start";
-  return isAtLimit || hasMemory ? "instance_busy" : "instance_memory";
+  if (isAtLimit) return "instance_busy";
+  if (!hasMemory) return "instance_memory";
+  // The lane has room. Its stored deliveries are being fetched, or are left to another instance.
+  if (waitingIn(lane) === 0) return null;
+  return paceWaitMsOf(lane, d) > 0 || learned?.isLimited ? "probing" : "instance_busy";
 }

@@ -248,6 +248,7 @@ export class Lanes {
       hasSlot: this.#dispatcher.hasSlot(lane),
       hasMemory: this.d.memory.has(lane.whose),
       isHostLimiting: this.d.hosts.isLimiting(lane.host),
+      hasHostLimit: this.d.hosts.rateOf(lane.host)?.isRateConfirmed ?? false,
     }, this.d);
   }
 

@@ -56,7 +56,7 @@ export class ConcurrencyLimit {
   #step = Infinity;
   /** After a `Retry-After`, the limit doubles with each round trip up to this value. */
   #resumeAt = 0;
-  #overload: { symptom: Symptom; limit: number; firstStep: number } | null = null;
+  #overload: { symptom: Symptom; limit: number; firstStep: number; times: number } | null = null;
   /** The smoothed response time of successes, and its lowest value. */
   #latencyMs = 0;
   #lowestLatencyMs = Infinity;
@@ -82,6 +82,11 @@ export class ConcurrencyLimit {
   /** The sign of overload that keeps the limit down, if any. */
   get symptom(): Symptom | null {
     return this.#detector.probing ?? this.#overload?.symptom ?? (this.#detector.hasQueue ? "latency" : null);
+  }
+
+  /** Whether the overload has returned. One probe can mistake the end of an outage, or of slow events, for its own effect. */
+  get isSymptomConfirmed(): boolean {
+    return this.#overload?.symptom === this.symptom && this.#overload.times > 1;
   }
 
   /** False at a limit that already gives more responses than this process can handle. */
@@ -260,7 +265,8 @@ export class ConcurrencyLimit {
     const limit = this.#limit = Math.max(1, Math.min(this.#limit, Math.round(load)));
     const repeated = symptom === "errors" && this.#overload?.symptom === symptom ? this.#overload : null;
     this.#step = repeated ? Math.max(MIN_STEP, repeated.firstStep / 4) : Math.max(1, limit / 8);
-    this.#overload = { symptom, limit, firstStep: this.#step };
+    const times = this.#overload?.symptom === symptom ? this.#overload.times + 1 : 1;
+    this.#overload = { symptom, limit, firstStep: this.#step, times };
     this.#resumeAt = 0;
   }
 

@@ -19,6 +19,8 @@ const FORGET_AFTER_MS = 15 * MINUTE_MS, MIN_GAP_MS = 0.05;
 const HEADROOM = 1.05;
 /** A round lengthens the gap by at most these factors. A `Retry-After` has already made its refusal costly. */
 const ROUND_SIZE = 8, MAX_SLOWDOWN = 4, MAX_ASKED_SLOWDOWN = 1.25;
+/** People are told of a rate limit when so many rounds in a row have each measured a gap within this factor of the last one. */
+const CONFIRMING_ROUNDS = 3, AGREEING_FACTOR = 1.5;
 /** The first round may include the receiver's burst allowance, so its gap is only a guess. */
 const MAX_FIRST_GAP_MS = 250;
 /** While all requests are refused, each waits for as long as that has lasted, within these limits. */
@@ -49,6 +51,8 @@ export class AdaptiveRate {
   /** Requests are judged in the order of their starts, because refusals end before the successes around them. */
   readonly #pending: PacedRequest[] = [];
   #round: Round = { startedAt: 0, ms: 0, accepted: 0, refused: 0 };
+  /** The latest rounds that have agreed with the one before them. */
+  #rounds = 0;
   /** The turn of the latest request. */
   #turnAt = -Infinity;
   acceptedAt = -Infinity;
@@ -74,6 +78,16 @@ export class AdaptiveRate {
   /** Whether a limit is likely, although there may be too little evidence yet to delay any request. */
   get isSuspected(): boolean {
     return this.isLimited || this.evidence.showsLimit("workers", 1 / 3);
+  }
+
+  /** An outage also refuses and then accepts, but only a limit does so round after round at one rate. */
+  get isRateConfirmed(): boolean {
+    return this.#rounds >= CONFIRMING_ROUNDS;
+  }
+
+  /** Whether one concurrency has been refused repeatedly, with accepted requests in between. */
+  get areWorkersConfirmed(): boolean {
+    return this.#crowded.times > 0;
   }
 
   /** The time from the latest start to the next one. */
@@ -131,7 +145,7 @@ export class AdaptiveRate {
 
   /** Ends both limits. */
   stop(): void {
-    this.gapMs = this.#measuredMs = 0;
+    this.gapMs = this.#measuredMs = this.#rounds = 0;
     this.workers = Infinity;
     this.#refusingSince = null;
     this.#refusedInRow = 0;
@@ -198,6 +212,8 @@ export class AdaptiveRate {
     const mostMs = before === 0 ? MAX_FIRST_GAP_MS : slowdown * (wasAsked ? this.gapMs : before);
     const gapMs = (before === 0 ? closedMs : ms / (accepted || 1)) / headroom;
     this.gapMs = this.#measuredMs = Math.max(MIN_GAP_MS, Math.min(gapMs, mostMs));
+    const agrees = Math.max(gapMs / before, before / gapMs) <= AGREEING_FACTOR;
+    this.#rounds = agrees ? this.#rounds + 1 : 0;
     this.#round = { startedAt: at, ms: 0, accepted: 0, refused: 0 };
     if (this.evidence.isByRate) this.workers = Infinity;
     if (before > 0 && this.evidence.isOutdated(round, at)) this.stop();

@@ -23,6 +23,11 @@ export class LaneRefusals {
   #otherAt = -Infinity;
   #since = -Infinity;
 
+  /** Whether one of the latest refusals in a row was a 429. */
+  get sawTooManyRequests(): boolean {
+    return this.#types === null;
+  }
+
   /**
    * Whether the refusal may come from a limit. Otherwise the receiver is away, and `catch_up/outage_probe.ts` asks for its return. A
    * 429 needs no recent success. Beside other instances it needs none at all, because they may have used the whole allowance.
