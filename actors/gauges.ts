@@ -19,6 +19,7 @@ import { isUnexpired } from "../lib/runtime/cache.ts";
 import { survey } from "./incidents/index/survey.ts";
 import { repairIfCostly } from "./incidents/index/repair.ts";
 import { faultOf, outagesOf } from "./incidents/faults.ts";
+import { DELAY_REASONS } from "./delivery/endpoints/status.ts";
 import { isIncident } from "./incidents/trouble.ts";
 
 export interface GaugeDeps extends
@@ -98,6 +99,10 @@ async function measureTroubles(d: GaugeDeps, counted: Backlog): Promise<void> {
     "webhook_degraded_endpoints",
     surveyed.filter(({ row }) => row.enabled && row.degraded).length,
   );
+  for (const reason of new Set(Object.values(DELAY_REASONS))) {
+    const delayed = surveyed.filter((one) => one.row.delayed && one.reason === reason);
+    metrics.gauge("webhook_delayed_endpoints", delayed.length, { reason });
+  }
   metrics.gauge("webhook_outage_tenants", tenants);
   metrics.gauge("webhook_recent_outage_tenants", recent);
   for (const fault of ["service", "receiver"]) {

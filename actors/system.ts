@@ -49,6 +49,7 @@ export function makeSystem({ migrations = {}, ...deps }: SystemDeps) {
     },
     noticesWritten: () => alerts?.wake(),
     freed: () => chores.resume(),
+    deliveredLate: (endpoint) => operations.delays.progressed(endpoint),
     outages: {
       outageBegan: (endpoint, lastSuccessAt) => delivery.catchUps.outageBegan(endpoint, lastSuccessAt),
       streakEnded: (endpoint) => delivery.catchUps.resume(endpoint),

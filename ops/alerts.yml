@@ -140,6 +140,17 @@ groups:
           summary: "At some endpoints an event type, or a large share of requests, keeps failing."
           fix: "pylota-webhooks doctor names the endpoints, their failing types and the responses."
 
+      # WebhooksHeldUp reports the delays that the service causes.
+      - alert: WebhooksDelayed
+        expr: >-
+          max by (reason) (webhook_delayed_endpoints{reason!="service_delayed"}
+          and on (job, instance) instance:pylota_webhooks:recent) > 0
+        for: 5m
+        labels: { fault: receiver, severity: info }
+        annotations:
+          summary: "At some endpoints events wait too long ({{ $labels.reason }})."
+          fix: "pylota-webhooks status names the endpoints, and endpoints show says what cures each delay."
+
       - alert: WebhooksMissed
         expr: max(webhook_missed_events and on (job, instance) instance:pylota_webhooks:recent) > 0
         for: 5m

@@ -150,6 +150,10 @@ tests:
         values: "100x20 101x20"
       - series: 'webhook_degraded_endpoints{job="pylota-webhooks",instance="a"}'
         values: "0x20 1x20"
+      - series: 'webhook_delayed_endpoints{job="pylota-webhooks",instance="a",reason="blocked_in_order"}'
+        values: "0x20 1x20"
+      - series: 'webhook_delayed_endpoints{job="pylota-webhooks",instance="a",reason="service_delayed"}'
+        values: "1x40"
       - series: 'webhook_missed_events{job="pylota-webhooks",instance="a"}'
         values: "0x20 1x20"
       - series: 'outbox_undispatched_oldest_age_ms{job="pylota-webhooks",instance="a"}'
@@ -177,6 +181,7 @@ tests:
           - { labels: '{alertname="WebhooksBacklog"}', value: 1 }
           - { labels: '{alertname="WebhooksWaiting"}', value: 1 }
           - { labels: '{alertname="WebhooksDegraded"}', value: 1 }
+          - { labels: '{alertname="WebhooksDelayed"}', value: 1 }
           - { labels: '{alertname="WebhooksMissed"}', value: 1 }
           - { labels: '{alertname="WebhooksOutboxSlow"}', value: 1 }
           - { labels: '{alertname="WebhooksAppOutboxStopped"}', value: 1 }

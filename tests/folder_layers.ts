@@ -17,6 +17,7 @@ export const DELIVERY_LAYERS = layersOf("actors/delivery", [
   "catch_up", // early retries after an outage
   "listeners", // long polling
   "stats", // the backlog, hourly counts, charts
+  "delays", // finds endpoints whose events wait too long
   "history", // lists, counts and traces of past events and attempts
   "resend", // replay, recovery, redrive, and the choice among them
   "cancel", // ends waiting deliveries

@@ -47,7 +47,7 @@ export function alertContent(facts: AlertFacts, brand: Brand, endpointUrl: strin
     ["Description", endpoint.description],
     ["Account", account],
     ["Endpoint ID", endpoint.id],
-    ["First failure", notice.since === null ? null : utc(notice.since)],
+    [notice.delayed ? "Waiting since" : "First failure", notice.since === null ? null : utc(notice.since)],
     [badge.text, notice.kind === "failing" ? null : utc(notice.at)],
     ["Response", attempt && (attempt.http_status === null ? "None" : `HTTP ${attempt.http_status}`)],
   ];

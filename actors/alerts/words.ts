@@ -15,14 +15,15 @@ const NEXT_EMAIL = "You will get another e-mail when the incident ends.";
 const RESEND = "You can resend undelivered events from the endpoint's page.";
 
 export function wordsOf(
-  { kind, reason, degraded, unresolved }: AlertNotice,
+  { kind, reason, degraded, delayed, unresolved }: AlertNotice,
   attempt: AttemptRow | null,
 ): Words {
-  if (degraded !== undefined) {
+  const degrading = delayed ? causeOfDelay(delayed) : degraded && causeOfDegrading(degraded);
+  if (degrading !== undefined) {
     return {
       state: "is degraded",
       badge: { text: "Degraded", tone: "warn" },
-      lead: `${causeOfDegrading(degraded)} ${NEXT_EMAIL}`,
+      lead: `${degrading} ${NEXT_EMAIL}`,
     };
   }
   if (unresolved) {
@@ -70,6 +71,16 @@ function causeOfDegrading(
   return `The latest ${count} events of ${
     types.length > 1 ? "the types" : "type"
   } ${names} were not delivered, while other types were.`;
+}
+
+function causeOfDelay({ cause, events }: NonNullable<AlertNotice["delayed"]>): string {
+  const waiting = `${events.toLocaleString("en")} ${events === 1 ? "event waits" : "events wait"}`;
+  if (cause === "blocked") {
+    return `${waiting} in order behind an event that has failed. Fix the receiver, or skip that event on the endpoint's page.`;
+  }
+  return `${waiting}, and none has been delivered for five minutes, because the receiver ${
+    cause === "throttled" ? "asks to wait with Retry-After" : "does not accept them"
+  }.`;
 }
 
 function causeOfDisabling(reason: AlertNotice["reason"], attempt: AttemptRow | null): string {

@@ -6,6 +6,7 @@ import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.t
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { CatchUps } from "./catch_up/catch_ups.ts";
 import { deliveriesOff } from "./deliveries_off.ts";
+import { DelayMonitor } from "./delays/monitor.ts";
 import { Erasures } from "./erasure/erasures.ts";
 import { History } from "./history/history.ts";
 import type { Receiver } from "./matching/matcher.ts";
@@ -37,7 +38,8 @@ import { pause } from "../../lib/runtime/waits.ts";
 export type Operations = ReturnType<typeof wireOperations>;
 
 export function wireOperations(d: Pipeline) {
-  const backlog = new BacklogReader(d),
+  const backlog: BacklogReader = new BacklogReader({ ...d, counted: (counted) => delays.see(counted) }),
+    delays = new DelayMonitor({ ...d, backlog, lanes: d.flow.lanes, ownFaults: d.http.ownFaults }),
     recoveries = new Recoveries(d),
     catchUps = new CatchUps(d);
   // A probe begins with its change, or when the endpoint is enabled, resumed or verified afterwards.
@@ -50,7 +52,7 @@ export function wireOperations(d: Pipeline) {
   const members = {
     /** False with `--no-deliveries`. */
     isDelivering: d.deliveries,
-    deliveries: deliveriesOf(d, catchUps, tender),
+    deliveries: deliveriesOf(d, catchUps, tender, delays),
     flow: d.flow,
     /** The pace of each endpoint. */
     lanes: d.flow.lanes,
@@ -93,11 +95,17 @@ export function wireOperations(d: Pipeline) {
     /** Why the store did not take this instance's last sign of life. Null: it did. */
     storeFault: () => d.heartbeat.fault,
   };
-  return { members, repairer, tender };
+  return { members, repairer, tender, delays };
 }
 
 /** What routes ask of the delivery side. `extra` writes (audit rows) join the command's commit. */
-function deliveriesOf(d: Pipeline, catchUps: CatchUps, tender: Tender) {
+function deliveriesOf(d: Pipeline, catchUps: CatchUps, tender: Tender, delays: DelayMonitor) {
+  /** Ending deliveries may end the endpoint's delay. */
+  async function curing<T>(endpoint: EndpointId, ending: Promise<T>): Promise<T> {
+    const result = await ending;
+    if ((await d.directory.endpoint(endpoint))?.row.delayed) delays.cured(endpoint);
+    return result;
+  }
   return {
     /** Sends one test now, with the example if there is one, and returns the attempt. */
     async test(endpoint: EndpointId, extra?: Write[], example?: Example) {
@@ -132,14 +140,15 @@ function deliveriesOf(d: Pipeline, catchUps: CatchUps, tender: Tender) {
     wakeTenant: (tenant: TenantRow) => d.flow.rateLimits.wakeTenant(tenant),
     /** Ends what waits for an endpoint, each delivery with a dead row. */
     cancel: (endpoint: EndpointId, choice: CancelChoice, extra?: Write[]) =>
-      cancel(endpoint, choice, d, extra),
+      curing(endpoint, cancel(endpoint, choice, d, extra)),
     /** What `cancel` would end now. Changes nothing. */
     previewCancel: (endpoint: EndpointId, choice: CancelChoice, limit?: number) =>
       previewCancel(endpoint, choice, d, limit),
     /** What became of an event at each endpoint that `shown` lets through, and what comes next. */
     trace: (event: StoredEvent, shown: (endpoint: EndpointRow) => boolean) => trace(event, shown, d),
     /** Lets the owner of an event go on without it. False: it holds up nothing. Throws `invalid_state`. */
-    skip: (endpoint: EndpointRow, event: StoredEvent, extra?: Write[]) => skip(endpoint, event, d, extra),
+    skip: (endpoint: EndpointRow, event: StoredEvent, extra?: Write[]) =>
+      curing(endpoint.id, skip(endpoint, event, d, extra)),
     /** Called after a change of an endpoint that may let go what waits in its lines. */
     tend(endpoint: EndpointId): void {
       tender.changed(endpoint);

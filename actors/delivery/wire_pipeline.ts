@@ -39,6 +39,7 @@ interface PipelineHooks extends Pick<FlowDeps, "outages"> {
   freed(): void;
   /** A commit with notices about endpoints is durable. */
   noticesWritten(): void;
+  deliveredLate(endpoint: EndpointId): void;
 }
 
 export type Pipeline = ReturnType<typeof wirePipeline>;
@@ -73,6 +74,7 @@ export function wirePipeline(core: Core, deps: PipelineDeps, hooks: PipelineHook
     ...shared,
     endpointChanged,
     fixed: (endpoint) => hooks.outages.streakEnded(endpoint),
+    deliveredLate: hooks.deliveredLate,
   });
   core.watched.onWrite(endpointKeys.endpoints(), (write) => {
     const row = write.op === "set" ? write.value as EndpointRow : null;
@@ -90,7 +92,18 @@ export function wirePipeline(core: Core, deps: PipelineDeps, hooks: PipelineHook
   });
   const listeners: Listeners = new Listeners({ ...shared, instances });
   const betweenRecords = <T>(work: () => Promise<T>): Promise<T> => flow.recorder.between(work);
-  return { ...shared, flow, incidents, notices, heartbeat, listeners, instances, poke, betweenRecords };
+  return {
+    ...shared,
+    flow,
+    incidents,
+    notices,
+    endpointChanged,
+    heartbeat,
+    listeners,
+    instances,
+    poke,
+    betweenRecords,
+  };
 }
 
 function sharedByStages(core: Core, deps: PipelineDeps, observer: FlowObserver) {

@@ -55,7 +55,9 @@ function waitingOf({ at, unrouted }: Backlog, waiting: Tally): Finding {
   if (waiting.endpoints === 0) return ok("waiting", `no event waits for an endpoint${routing}`);
   const found = `${summed(waiting, "waits for", "wait for")}, the oldest since ${clock(since, at)}${routing}`;
   const asked = worst.some(({ row }) => throttledUntil(row, at) !== null);
-  const hasIncident = worst.some(({ reason, row }) => ENDPOINT_REASONS[reason] === "failing" || row.degraded);
+  const hasIncident = worst.some(({ reason, row }) =>
+    ENDPOINT_REASONS[reason] === "failing" || row.degraded || row.delayed
+  );
   if (at - since <= LONG_MS && !hasIncident) {
     return ok("waiting", asked ? `${found}. ${named(waiting, at)}` : found);
   }
@@ -106,6 +108,7 @@ function named({ worst, endpoints }: Tally, now: number): string {
 function whyItWaits(row: EndpointRow, reason: EndpointReason, now: number): string {
   const until = throttledUntil(row, now);
   if (ENDPOINT_REASONS[reason] === "paused") return reason === "unverified" ? ", unverified" : ", paused";
+  if (reason === "blocked_in_order") return ", blocked by a failed event";
   if (until !== null) return `, whose receiver asked to wait until ${clock(until, now)}`;
   return row.enabled && row.max_per_second ? `, limited to ${rateWords(row.max_per_second)}` : "";
 }

@@ -11,8 +11,9 @@ import { type Backlog, NOTHING } from "../delivery/stats/backlog.ts";
 import { recentHours } from "../delivery/stats/charts/recent_hours.ts";
 import { type Hour, totalOf } from "../delivery/stats/stats.ts";
 import { resultsByType, type TypeResult } from "../delivery/stats/type_results.ts";
+import { blockersOf, currentDelay } from "./delays/current_delay.ts";
 import type { IncidentDeps } from "./deps.ts";
-import { lastFailure } from "./last_failure.ts";
+import { failureOfEvent, lastFailure } from "./last_failure.ts";
 import { wordsOf } from "./response_text.ts";
 import { givenUpIn } from "./index/given_up.ts";
 import { backlogMs, limitedBy, type Waiting, withCurrentRun } from "./waiting.ts";
@@ -60,12 +61,19 @@ export async function readEndpointState(
     endpoint.catchUp ?? kv.get(catchUpKeys.run(row.id)).then(({ value }) => value),
   ]);
   if (target === null) throw notFound("webhook");
-  const backlog = counted.endpoints.get(row.id) ?? NOTHING, { status } = endpointStatus(endpoint, d.now());
+  const backlog = counted.endpoints.get(row.id) ?? NOTHING,
+    { status, reason } = endpointStatus(endpoint, d.now());
   const givenUp = totalOf(hours).given_up?.[row.id] ?? 0;
   const isWell = status === "healthy" && !health?.consecutive_failures && !backlog.retrying && givenUp === 0;
+  const delay = currentDelay(d, counted, row, health);
+  const blocker = reason === "blocked_in_order" && delay?.late?.kind === "blocked" ? delay.late.item : null;
   const [dead, last] = await Promise.all([
     givenUp > 0 ? givenUpIn(d, scopeOfEndpoint(row), [row.id]) : null,
-    isWell ? null : lastFailure(kv, row.id, row.enabled && !allFail(row, health) ? endpoint.degraded : null),
+    isWell
+      ? null
+      : blocker
+      ? failureOfEvent(kv, row.id, blocker.event)
+      : lastFailure(kv, row.id, row.enabled && !allFail(row, health) ? endpoint.degraded : null),
   ]);
   const exchange = last !== null && readsResponses ? await d.exchanges.of(row.id, last) : null;
   const change = (await findChanges(kv, [{ ...endpoint, last }])).get(row.id) ?? null;
@@ -84,6 +92,8 @@ export async function readEndpointState(
     suspended: target.suspended,
     etaMs: backlogMs(d, backlog, row, health),
     bottleneck: limitedBy(d, backlog, row),
+    delay,
+    blockers: blockersOf(counted, row),
     countedAt: counted.at,
     results: resultsByType(row.id, hours, counted),
     failed: backlog.missed + (dead?.events.get(row.id) ?? 0),

@@ -7,8 +7,8 @@ import type { Surveyed, Trouble } from "./trouble.ts";
 export const FAULTS = ["service", "sender", "receiver"] as const;
 export type Fault = typeof FAULTS[number];
 
-export function faultOf({ cause, bottleneck, last }: Trouble): Fault {
-  const isOurs = cause === "own_fault" || cause === "behind" && bottleneck?.ours ||
+export function faultOf({ cause, last }: Trouble): Fault {
+  const isOurs = cause === "own_fault" || cause === "held_up" ||
     cause === "failing" && last?.error === "secret_unavailable";
   return isOurs ? "service" : "receiver";
 }
@@ -39,6 +39,17 @@ export function outagesOf(endpoints: readonly Surveyed[], now: number): Outages 
   }
   const widespread = recent.size >= Math.max(WIDESPREAD.tenants, WIDESPREAD.share * down.size);
   return { tenants: down.size, recent: recent.size, widespread };
+}
+
+/** @param shown the incidents that the caller's key may see */
+export function serviceStateOf(
+  { incidents, outages }: { incidents: readonly { fault: Fault }[]; outages: Outages },
+  shown: readonly { fault: Fault }[],
+  isDelivering: boolean,
+): "ok" | "unknown" | "incident" {
+  const isOurs = ({ fault }: { fault: Fault }): boolean => fault === "service";
+  if (!isDelivering || outages.widespread || shown.some(isOurs)) return "incident";
+  return incidents.some(isOurs) ? "unknown" : "ok";
 }
 
 export const widespreadText = ({ recent }: Pick<Outages, "recent">): string =>

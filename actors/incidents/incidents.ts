@@ -1,6 +1,6 @@
 /**
- * What needs a person in a place, one incident for each cause: endpoints that fail in the same way at the same
- * host are one, and so are all that are disabled. Faults of the service itself are incidents of the platform.
+ * What needs a person in a place, one incident for each cause (`grouping.ts`). Faults of the service itself are
+ * incidents of the platform.
  */
 import { type Lru, makeLru } from "../../lib/lru.ts";
 import type { Kv } from "../../lib/store/kv.ts";
@@ -11,7 +11,7 @@ import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { rejectionsIn, repeatsOf, seesRejections } from "../ingest/rejections/read.ts";
 import type { IncidentDeps, Scoped } from "./deps.ts";
 import { type OutboxCause, outboxesInTrouble, type OutboxTrouble } from "./outbox_trouble.ts";
-import { type Cause, eventsOf, isIncident, needsPerson, oldest, stuckJobs, type Trouble } from "./trouble.ts";
+import { type Cause, isIncident, oldest, stuckJobs, type Trouble } from "./trouble.ts";
 import { holds } from "../accounts/model/reach.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { isUnexpired } from "../../lib/runtime/cache.ts";
@@ -21,9 +21,9 @@ import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.t
 import { readById, type TenantEndpoints, tenantEndpoints } from "./index/candidates.ts";
 import { type Survey, survey } from "./index/survey.ts";
 import { repairIfCostly } from "./index/repair.ts";
-import { positionAt } from "./index/listing.ts";
+import { groupByCause, SERVICE_DELAYS } from "./grouping.ts";
+import { positionOf, sortedBy } from "./ranking.ts";
 import { type Fault, faultOf, type Outages, outagesOf } from "./faults.ts";
-import { untriedOf } from "./changes/of_incidents.ts";
 import { parseId } from "../../lib/ids.ts";
 
 export interface Incident {
@@ -53,8 +53,8 @@ export interface Incident {
   rejected?: { events: number; more: boolean; latest: Rejection; alike: number };
 }
 
-export const affectedEvents = (incident: Incident): number =>
-  incident.rejected?.events ?? incident.lost?.count ?? eventsOf(incident);
+export const endpointsOf = ({ lost, endpoints }: Incident): EndpointRow[] =>
+  lost?.named ?? endpoints.map(({ row }) => row);
 
 /** Whether a limit has made `affectedEvents` a lower bound. */
 export const isCutOff = ({ rejected, lost, stuck }: Incident): boolean =>
@@ -125,7 +125,7 @@ async function look(s: IncidentDeps, place: Scoped, backlog: Backlog, own: Tenan
   const troubles = await survey(s, place, { counted: backlog, own, stuck: ours?.of });
   repairIfCostly(s, troubles);
   const incidents = Array.from(
-    Map.groupBy(troubles.found.filter(isIncident), causeKey),
+    groupByCause(troubles.found.filter(isIncident)),
     ([key, endpoints]): Incident => ({
       key,
       fault: faultOf(endpoints[0]!),
@@ -167,7 +167,9 @@ async function look(s: IncidentDeps, place: Scoped, backlog: Backlog, own: Tenan
   }
   const { events, oldest_at } = backlog.unrouted;
   if (ours !== null && oldest_at !== null && oldest_at < backlog.at - UNROUTED_MS) {
-    add({ cause: "unrouted", waiting: events, since: oldest_at });
+    const delays = incidents.find(({ key }) => key === SERVICE_DELAYS);
+    if (delays === undefined) add({ cause: "unrouted", waiting: events, since: oldest_at });
+    else delays.waiting += events;
   }
   const { count, entries, isPartial } = await rejectionsIn(s, place.scope, s.now() - HOUR_MS);
   // An application sees its own error, but nobody at a provider does.
@@ -192,41 +194,13 @@ async function look(s: IncidentDeps, place: Scoped, backlog: Backlog, own: Tenan
       outbox,
     });
   }
-  const positions = new Map(incidents.map((one) => [one, positionOf(one)]));
-  incidents.sort((a, b) => positions.get(a)! < positions.get(b)! ? 1 : -1);
   return {
     ...troubles,
     complete: troubles.complete && !(losses.more && losses.count > 0),
-    incidents,
+    incidents: sortedBy(incidents, positionOf),
     outages: outagesOf(troubles.surveyed, s.now()),
   };
 }
 
-/**
- * Failing receivers come last, because a large installation always has more of them than a page shows. Within each rank
- * the newest incident comes first.
- */
-export function positionOf(incident: Incident): string {
-  const { fault, cause, since, key } = incident;
-  const rank = fault === "service"
-    ? 4
-    : fault === "sender"
-    ? 3
-    : cause === "lost"
-    ? 2
-    : Number(needsPerson(incident));
-  return rank + positionAt(since ?? 0, key);
-}
-
 const sum = (endpoints: readonly Trouble[], what: "waiting" | "missed" | "given_up"): number =>
   endpoints.reduce((total, one) => total + one[what], 0);
-
-/** Endpoints with the same text are one incident. */
-function causeKey(one: Trouble): string {
-  const { cause, row, last } = one;
-  if (cause === "off" || cause === "paused" || cause === "held" || !needsPerson({ cause })) return cause;
-  if (cause !== "failing" || untriedOf(one) !== null) return row.id;
-  return [cause, new URL(row.url).host, last?.http_status, last?.error, last?.cause].filter(Boolean).join(
-    " ",
-  );
-}

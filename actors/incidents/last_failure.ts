@@ -1,5 +1,5 @@
 /** The failed attempt that explains an endpoint's trouble. */
-import type { EndpointId } from "../../lib/ids.ts";
+import type { EndpointId, EventKey } from "../../lib/ids.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import type { IncidentRow } from "../../lib/store/rows/incidents.ts";
@@ -17,15 +17,22 @@ export async function lastFailure(
   incident: IncidentRow | null = null,
 ): Promise<AttemptRow | null> {
   const event = (incident?.types[0] ?? incident?.share)?.event;
-  if (event !== undefined) {
-    const { row: state } = await readState(kv, endpoint, event);
-    const attempts = await readAttempts(kv, endpoint, state?.ids.slice(-2) ?? []);
-    return attempts.findLast((one) => one !== null && hasFailed(one)) ?? null;
-  }
+  if (event !== undefined) return await failureOfEvent(kv, endpoint, event);
   let read = 0;
   for await (const { value } of newestAttempts(kv, endpoint)) {
     if (hasFailed(value)) return value;
     if (++read === MAX_ATTEMPTS_READ) break;
   }
   return null;
+}
+
+/** The latest failed attempt of one delivery. */
+export async function failureOfEvent(
+  kv: Kv,
+  endpoint: EndpointId,
+  event: EventKey,
+): Promise<AttemptRow | null> {
+  const { row: state } = await readState(kv, endpoint, event);
+  const attempts = await readAttempts(kv, endpoint, state?.ids.slice(-2) ?? []);
+  return attempts.findLast((one) => one !== null && hasFailed(one)) ?? null;
 }

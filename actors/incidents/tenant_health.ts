@@ -3,7 +3,7 @@ import type { TenantId } from "../../lib/ids.ts";
 import type { Scope } from "../../lib/store/rows/tenants.ts";
 import type { IncidentDeps } from "./deps.ts";
 import { nowOf } from "./incidents.ts";
-import { type CauseStatus, STATUS_BY_CAUSE, WORST_FIRST } from "./statuses.ts";
+import { type CauseStatus, statusOfTrouble, WORST_FIRST } from "./statuses.ts";
 import { eventsOf, isIncident } from "./trouble.ts";
 import { positionAt } from "./index/listing.ts";
 import type { Listed } from "../../lib/store/listing.ts";
@@ -27,7 +27,7 @@ export async function healthOfTenants(d: IncidentDeps, scope: Scope): Promise<Te
     if (tenant === null) continue;
     const incidents = troubles.filter(isIncident);
     if (incidents.length > 0) troubled.push({ id: positionAt(incidents[0]!.since, tenant), value: tenant });
-    const statuses = new Set(incidents.map(({ cause }) => STATUS_BY_CAUSE[cause]));
+    const statuses = new Set(incidents.map(statusOfTrouble));
     health.set(tenant, {
       status: WORST_FIRST.find((status) => statuses.has(status)) ?? "healthy",
       undelivered: troubles.reduce((sum, trouble) => sum + eventsOf(trouble), 0),

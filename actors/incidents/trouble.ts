@@ -1,9 +1,9 @@
 /** Why an endpoint's events are not delivered, and since when. */
 import type { EndpointReason, EndpointStatus } from "../delivery/endpoints/status.ts";
-import { throttleOf } from "../delivery/endpoints/throttle.ts";
+import { LATE_AFTER_MS } from "../delivery/delays/lateness.ts";
+import type { CurrentDelay } from "./delays/current_delay.ts";
 import type { AttemptError } from "../../lib/failures/attempt_errors.ts";
 import type { EndpointId } from "../../lib/ids.ts";
-import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { DeadLetters } from "../../lib/store/jobs/pending_jobs.ts";
@@ -21,7 +21,9 @@ import type { IncidentRow } from "../../lib/store/rows/incidents.ts";
  * - `backoff`: old events wait for scheduled retries, though the endpoint is not failing.
  * - `retrying`: the same, for events that are not old yet.
  * - `catching_up`: it works through what an outage has left.
- * - `behind`: old events are queued for their first attempt.
+ * - `blocked`: events have waited for long behind a failed event of their owner.
+ * - `behind`: old events are queued, because the receiver takes them too slowly.
+ * - `held_up`: old events are queued, because the service does not send them.
  * - `own_fault`: a fault on our side keeps its events from being sent.
  * - `throttled`: its receiver has asked to wait, with `Retry-After`.
  * - `rate_limited`: events have waited for long for its `max_per_second`.
@@ -38,7 +40,9 @@ export type Cause =
   | "backoff"
   | "retrying"
   | "catching_up"
+  | "blocked"
   | "behind"
+  | "held_up"
   | "own_fault"
   | "throttled"
   | "rate_limited"
@@ -54,10 +58,10 @@ const UNATTENDED: ReadonlySet<string> = new Set<Cause>(["retrying", "catching_up
 
 export const needsPerson = ({ cause }: { cause: string }): boolean => !UNATTENDED.has(cause);
 
-/** Young retries are no incident. Neither is one bad event, unless others of its owner wait behind it. */
-export function isIncident({ cause, retrying = 0, given_up, waiting, due, in_backoff }: Trouble): boolean {
+/** Young retries are no incident, and neither is one bad event. */
+export function isIncident({ cause, retrying = 0, given_up, delay }: Trouble): boolean {
   if (cause !== "backoff" && cause !== "given_up") return cause !== "retrying";
-  return retrying + given_up > 1 || waiting > due + in_backoff;
+  return retrying + given_up > 1 || delay !== null;
 }
 
 interface Facts extends Waiting {
@@ -85,10 +89,14 @@ export interface Trouble extends Surveyed {
   cause: Cause;
 }
 
-/** A retry may take so long without anybody being told. */
-const BEHIND_MS = 5 * MINUTE_MS;
-/** Beside so many due first attempts, retries are not what delays the endpoint. */
-const LONG_QUEUE = 1_000;
+const CAUSE_BY_DELAY: Readonly<Record<CurrentDelay["cause"], Cause>> = {
+  blocked: "blocked",
+  throttled: "throttled",
+  rate_limited: "rate_limited",
+  slow: "behind",
+  retrying: "backoff",
+  service: "held_up",
+};
 
 /** How many events of an endpoint are not where they should be. */
 export const eventsOf = (t: Pick<Trouble, "waiting" | "missed" | "given_up">): number =>
@@ -103,29 +111,27 @@ export function sinceOf({ reason, row, health, oldest_waiting_at, missed_since }
     : CAUSE_BY_REASON[reason] === "degraded"
     ? row.degraded?.since
     : null;
-  return began ?? oldest([oldest_waiting_at, missed_since]) ?? health?.failing_since ??
+  return began ?? oldest([oldest_waiting_at, missed_since, row.delayed?.since ?? null]) ??
+    health?.failing_since ??
     (row.enabled ? health?.last_failure_at : null) ?? row.updated_at;
 }
 
-export function causeOf(t: Facts, hasOwnFault: boolean): Cause | null {
+/** @param retryingSince when the oldest event occurred that has failed and waits */
+export function causeOf(t: Facts, hasOwnFault: boolean, retryingSince: number = Infinity): Cause | null {
   const { reason, countedAt: now } = t;
   // An outage may have begun after the count.
   const isUncounted = reason === "attempts_failing" && (t.health?.last_failure_at ?? 0) > now;
-  if (eventsOf(t) === 0 && !isUncounted && !(t.row.enabled && t.row.degraded !== undefined)) return null;
+  const isDegraded = t.row.enabled && t.row.degraded !== undefined || t.delay !== null;
+  if (eventsOf(t) === 0 && !isUncounted && !isDegraded) return null;
   const cause = CAUSE_BY_REASON[reason];
   if (cause !== null) return cause;
   if (t.stopped > 0) return "stopped";
   if (t.missed > 0) return "missed";
-  const late = t.waiting > 0 && t.oldest_waiting_at! < now - BEHIND_MS, until = throttleOf(t.row)?.until ?? 0;
-  // A backlog between two short throttles has the same cause.
-  if (late && until > now - MINUTE_MS) return "throttled";
+  if (t.delay?.cause === "throttled") return "throttled";
   if (hasOwnFault && t.waiting > 0) return "own_fault";
   if (reason === "catching_up") return "catching_up";
-  if (late) {
-    const queued = t.waiting - t.in_backoff;
-    if (queued / (t.row.max_per_second ?? Infinity) * SECOND_MS > MINUTE_MS) return "rate_limited";
-    return t.retrying && t.due - t.retrying < LONG_QUEUE ? "backoff" : "behind";
-  }
+  if (t.delay !== null) return CAUSE_BY_DELAY[t.delay.cause];
+  if (t.waiting > 0 && retryingSince < now - LATE_AFTER_MS) return "backoff";
   if (t.given_up > 0) return "given_up";
   return t.in_backoff > 0 ? "retrying" : null;
 }

@@ -4,6 +4,8 @@ import type { EndpointRow, HealthRow } from "../../lib/store/rows/endpoints.ts";
 import { throttledUntil } from "../delivery/endpoints/throttle.ts";
 import type { EndpointBacklog } from "../delivery/stats/backlog.ts";
 import type { Bottleneck } from "../delivery/scheduling/bottleneck.ts";
+import type { DeliverItem } from "../../lib/store/rows/jobs.ts";
+import type { CurrentDelay } from "./delays/current_delay.ts";
 import type { IncidentDeps } from "./deps.ts";
 
 export interface CurrentBacklog extends EndpointBacklog {
@@ -19,6 +21,9 @@ export interface Waiting extends CurrentBacklog {
   /** How long until nothing waits. Null: unknown. */
   etaMs: number | null;
   bottleneck: Bottleneck | null;
+  delay: CurrentDelay | null;
+  /** See `blockersOf`. */
+  blockers: readonly DeliverItem[];
   /** When its backlog was counted. */
   countedAt: number;
 }

@@ -91,8 +91,10 @@ export interface Routes {
       external_id?: Id;
       /** Only endpoints whose last attempt or transformation failed, that are degraded, or that the service disabled. The newest incident comes first. */
       failing?: "true" | "false" | boolean;
+      /** Only the endpoints of the incidents that `GET /v1/status` lists. The newest incident comes first. */
+      incident?: "true" | "false" | boolean;
       /** Only endpoints with this `status`. With `new`, `healthy` or `paused`, a page may be short or empty and still have a `next_cursor`. With the others, the newest incident comes first. */
-      status?: "disabled" | "paused" | "failing" | "degraded" | "new" | "recovering" | "healthy";
+      status?: "disabled" | "paused" | "failing" | "degraded" | "recovering" | "new" | "healthy";
       /** Only endpoints on this version. A page may then be short or empty and still have a `next_cursor`. */
       payload_version?: string;
     }): Pages<Webhook>;
@@ -111,8 +113,10 @@ export interface Routes {
       external_id?: Id;
       /** Only endpoints whose last attempt or transformation failed, that are degraded, or that the service disabled. The newest incident comes first. */
       failing?: "true" | "false" | boolean;
+      /** Only the endpoints of the incidents that `GET /v1/status` lists. The newest incident comes first. */
+      incident?: "true" | "false" | boolean;
       /** Only endpoints with this `status`. With `new`, `healthy` or `paused`, a page may be short or empty and still have a `next_cursor`. With the others, the newest incident comes first. */
-      status?: "disabled" | "paused" | "failing" | "degraded" | "new" | "recovering" | "healthy";
+      status?: "disabled" | "paused" | "failing" | "degraded" | "recovering" | "new" | "healthy";
       /** Only endpoints on this version. A page may then be short or empty and still have a `next_cursor`. */
       payload_version?: string;
       /** Also list the endpoints of every tenant and partner that the key can access. A page may then be short or empty and still have a `next_cursor`. */
@@ -948,7 +952,7 @@ export type Webhook = {
     suggestion?: Record<string, unknown>;
   }>;
   /** Its health, as the console and the portal show it. */
-  status: "disabled" | "paused" | "failing" | "degraded" | "new" | "recovering" | "healthy";
+  status: "disabled" | "paused" | "failing" | "degraded" | "recovering" | "new" | "healthy";
   /** Why it has this `status`. */
   status_reason:
     | "disabled_manually"
@@ -961,8 +965,13 @@ export type Webhook = {
     | "types_failing"
     | "share_failing"
     | "throttled"
-    | "nothing_delivered"
     | "catching_up"
+    | "blocked_in_order"
+    | "rate_limited"
+    | "receiver_slow"
+    | "retries_waiting"
+    | "service_delayed"
+    | "nothing_delivered"
     | "no_incident";
   enabled: boolean;
   disabled_reason: "manual" | "gone" | "failing" | "requested" | null;
@@ -1779,7 +1788,7 @@ export type WebhookCreateAnswer = {
     suggestion?: Record<string, unknown>;
   }>;
   /** Its health, as the console and the portal show it. */
-  status: "disabled" | "paused" | "failing" | "degraded" | "new" | "recovering" | "healthy";
+  status: "disabled" | "paused" | "failing" | "degraded" | "recovering" | "new" | "healthy";
   /** Why it has this `status`. */
   status_reason:
     | "disabled_manually"
@@ -1792,8 +1801,13 @@ export type WebhookCreateAnswer = {
     | "types_failing"
     | "share_failing"
     | "throttled"
-    | "nothing_delivered"
     | "catching_up"
+    | "blocked_in_order"
+    | "rate_limited"
+    | "receiver_slow"
+    | "retries_waiting"
+    | "service_delayed"
+    | "nothing_delivered"
     | "no_incident";
   enabled: boolean;
   disabled_reason: "manual" | "gone" | "failing" | "requested" | null;
@@ -2931,7 +2945,7 @@ export type WebhookListForAllItem = {
     suggestion?: Record<string, unknown>;
   }>;
   /** Its health, as the console and the portal show it. */
-  status: "disabled" | "paused" | "failing" | "degraded" | "new" | "recovering" | "healthy";
+  status: "disabled" | "paused" | "failing" | "degraded" | "recovering" | "new" | "healthy";
   /** Why it has this `status`. */
   status_reason:
     | "disabled_manually"
@@ -2944,8 +2958,13 @@ export type WebhookListForAllItem = {
     | "types_failing"
     | "share_failing"
     | "throttled"
-    | "nothing_delivered"
     | "catching_up"
+    | "blocked_in_order"
+    | "rate_limited"
+    | "receiver_slow"
+    | "retries_waiting"
+    | "service_delayed"
+    | "nothing_delivered"
     | "no_incident";
   enabled: boolean;
   disabled_reason: "manual" | "gone" | "failing" | "requested" | null;
@@ -3361,7 +3380,7 @@ export type WebhookUpdateAnswer = {
     suggestion?: Record<string, unknown>;
   }>;
   /** Its health, as the console and the portal show it. */
-  status: "disabled" | "paused" | "failing" | "degraded" | "new" | "recovering" | "healthy";
+  status: "disabled" | "paused" | "failing" | "degraded" | "recovering" | "new" | "healthy";
   /** Why it has this `status`. */
   status_reason:
     | "disabled_manually"
@@ -3374,8 +3393,13 @@ export type WebhookUpdateAnswer = {
     | "types_failing"
     | "share_failing"
     | "throttled"
-    | "nothing_delivered"
     | "catching_up"
+    | "blocked_in_order"
+    | "rate_limited"
+    | "receiver_slow"
+    | "retries_waiting"
+    | "service_delayed"
+    | "nothing_delivered"
     | "no_incident";
   enabled: boolean;
   disabled_reason: "manual" | "gone" | "failing" | "requested" | null;
@@ -3632,7 +3656,7 @@ export type WebhookRotateSecretAnswer = {
     suggestion?: Record<string, unknown>;
   }>;
   /** Its health, as the console and the portal show it. */
-  status: "disabled" | "paused" | "failing" | "degraded" | "new" | "recovering" | "healthy";
+  status: "disabled" | "paused" | "failing" | "degraded" | "recovering" | "new" | "healthy";
   /** Why it has this `status`. */
   status_reason:
     | "disabled_manually"
@@ -3645,8 +3669,13 @@ export type WebhookRotateSecretAnswer = {
     | "types_failing"
     | "share_failing"
     | "throttled"
-    | "nothing_delivered"
     | "catching_up"
+    | "blocked_in_order"
+    | "rate_limited"
+    | "receiver_slow"
+    | "retries_waiting"
+    | "service_delayed"
+    | "nothing_delivered"
     | "no_incident";
   enabled: boolean;
   disabled_reason: "manual" | "gone" | "failing" | "requested" | null;
@@ -3877,7 +3906,7 @@ export type WebhookIncidentAnswer = {
     help: string | null;
     /** The types that fail while others succeed. */
     event_types: Array<string>;
-    /** Of the latest failed attempt. */
+    /** Of the latest failed attempt. For a delay it is the event that blocks the others, or the oldest late one. */
     event_id: string | null;
     http_status: number | null;
     /** From that attempt's response, or the transformation's error, if the key may read responses. */

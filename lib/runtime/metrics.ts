@@ -251,6 +251,11 @@ export const METRICS = {
       "Endpoints at which an event type, or a large share of requests, keeps failing while others succeed.",
     labels: [],
   },
+  webhook_delayed_endpoints: {
+    kind: "gauge",
+    help: "Endpoints that are degraded because their events wait too long, by their status_reason.",
+    labels: ["reason"],
+  },
   webhook_missed_events: {
     kind: "gauge",
     help: "Events that were not delivered because their endpoint was disabled, over all endpoints.",

@@ -3,14 +3,13 @@ import * as z from "zod";
 import { readTenantsOf } from "../../actors/accounts/tenants/lists.ts";
 import type { IncidentDeps } from "../../actors/incidents/deps.ts";
 import {
-  affectedEvents,
+  endpointsOf,
   failedIn,
   type Incident,
   incidentsFor,
   isCutOff,
   type Now,
   nowOf,
-  positionOf,
 } from "../../actors/incidents/incidents.ts";
 import type { TenantId } from "../../lib/ids.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
@@ -21,8 +20,8 @@ import { explain, failureOf, nextRetryOf } from "../console/pages/dashboard/caus
 import { instantShown, iso, isoOrNull, listQuery, pageSize } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
 import { idOf, type Route, route, type Uses } from "../server/table.ts";
-import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
-import { FAULTS } from "../../actors/incidents/faults.ts";
+import { affectedEvents, positionOf } from "../../actors/incidents/ranking.ts";
+import { FAULTS, serviceStateOf } from "../../actors/incidents/faults.ts";
 import { listSorted } from "../../lib/store/listing.ts";
 import { page, type PageDeps } from "../server/cursor.ts";
 import { changesBefore, type IncidentChange } from "../../actors/incidents/changes/of_incidents.ts";
@@ -109,9 +108,6 @@ const statusShown = z.object({
 export type StatusReport = z.output<typeof statusShown>;
 export type ReportedIncident = z.output<typeof incidentShown>;
 
-const rowsOf = ({ lost, endpoints }: Incident): EndpointRow[] =>
-  lost?.named ?? endpoints.map(({ row }) => row);
-
 function showIncident(
   incident: Incident,
   tenants: ReadonlyMap<TenantId | null, Pick<TenantRow, "external_id"> | null>,
@@ -132,7 +128,7 @@ function showIncident(
     change: before && { ...before.change, webhook_id: before.row.id },
     next_retry_at: isoOrNull(nextRetryOf(incident, now)),
     outbox: incident.outbox?.row.name ?? null,
-    endpoints: rowsOf(incident).map((row) => ({
+    endpoints: endpointsOf(incident).map((row) => ({
       id: row.id,
       name: nameOf(row),
       tenant_id: row.tenant_id,
@@ -179,14 +175,12 @@ export const statusRoute: Route<IncidentDeps & PageDeps & Uses<"isDelivering">> 
     });
     const shown = data as Incident[], totals = totalsOf(now, incidents);
     const changes = await changesBefore(services.kv, key, shown.slice(0, MAX_WITH_CHANGE));
-    const hasFault = !delivering || totals.incidents.service > 0 || now.outages.widespread;
-    const hidesFault = now.incidents.some(({ fault }) => fault === "service");
     const complete = now.complete && incidents.length === now.incidents.length;
     const needsAction = !delivering || incidents.some(({ cause }) => cause !== "catching_up");
     const isClear = complete && now.found.length === 0 && now.retrying === 0;
     const body: StatusReport = {
       state: needsAction ? "incident" : isClear ? "ok" : "warning",
-      service_state: hasFault ? "incident" : hidesFault ? "unknown" : "ok",
+      service_state: serviceStateOf(now, incidents, delivering),
       delivering,
       incidents: shown.map((incident, i) => showIncident(incident, tenants, services.now(), changes[i])),
       next_cursor,

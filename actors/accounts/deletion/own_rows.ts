@@ -33,6 +33,7 @@ import { failureKeys } from "../../../lib/store/rows/failures.ts";
 import { type Indexed, rowsOfEvents } from "../../delivery/retention/event_rows.ts";
 import type { PurgeDeps } from "./progress.ts";
 import { WiderEndpoints } from "./wider_endpoints.ts";
+import { delayKeys } from "../../../lib/store/rows/delays.ts";
 import { incidentKeys } from "../../../lib/store/rows/incidents.ts";
 import { retentionKeys } from "../../../lib/store/rows/retention.ts";
 import { troubleKeys } from "../../../lib/store/rows/troubles.ts";
@@ -139,6 +140,7 @@ async function* endpointRows(kv: Kv, endpoint: EndpointId): Pages {
     troubleKeys.givenUp(endpoint),
     incidentKeys.incident(endpoint),
     incidentKeys.evidence(endpoint),
+    delayKeys.entry(endpoint),
     endpointKeys.lastRequest(endpoint),
     recoveryKeys.replays(endpoint),
   ];

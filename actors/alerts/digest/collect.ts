@@ -29,7 +29,7 @@ export async function followsDigest(d: AlertDeps, { target, email }: Lease): Pro
 export async function digestUnit(d: AlertDeps, { target, email }: Lease, due: number): Promise<Unit> {
   const key = alertKeys.digests(email.to),
     found = await d.kv.get(key),
-    { kind, at, degraded, unresolved } = email.notice!;
+    { kind, at, degraded, delayed, unresolved } = email.notice!;
   const open = openDigest(found.value) ?? newEmail(d, email.to, null, due);
   const entry: DigestEntry = {
     scope: target.scope,
@@ -38,7 +38,7 @@ export async function digestUnit(d: AlertDeps, { target, email }: Lease, due: nu
     at,
     alerts: 1,
   };
-  if (degraded || unresolved) entry.status = degraded ? "degraded" : "closed";
+  if (degraded || delayed || unresolved) entry.status = unresolved ? "closed" : "degraded";
   const digest = withEntry(open.digest ?? { entries: [], unlisted: 0 }, entry);
   const others = (found.value ?? []).filter((one) => one !== open);
   return { checks: [found], writes: [setRow(key, [...others, { ...open, digest, created_at: d.now() }])] };

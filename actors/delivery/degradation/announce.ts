@@ -3,8 +3,8 @@
  * notice for e-mail alerts. They share one commit under a check of the endpoint's row, so each is written once.
  */
 import { rfc3339 } from "../../../lib/events/envelope.ts";
-import type { Ids, PartnerId } from "../../../lib/ids.ts";
-import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
+import { type AttemptId, type EndpointId, idOfKey, type Ids, type PartnerId } from "../../../lib/ids.ts";
+import { readRows, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { attemptKeys } from "../../../lib/store/rows/attempts.ts";
 import { endpointKeys, type EndpointRow, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
@@ -37,10 +37,50 @@ export interface IncidentChange {
 const MAX_MAILED_TYPES = 3;
 
 /** An application that has its own type `endpoint.degraded` keeps it, and its receivers get no events of another shape. */
-async function mayEmit(d: AnnounceDeps, { row, partner }: IncidentChange): Promise<boolean> {
+export async function mayEmitDegraded(
+  d: AnnounceDeps,
+  row: EndpointRow,
+  partner: PartnerId | null,
+): Promise<boolean> {
   const scopes = ([row.tenant_id, partner, "platform"] as const).filter((scope) => scope !== null);
   const own = await d.kv.getMany(scopes.map((scope) => eventKeys.eventType(scope, "endpoint.degraded")));
   return own.every(({ value }) => value === null);
+}
+
+export async function eventAbout(
+  d: AnnounceDeps,
+  row: EndpointRow,
+  partner: PartnerId | null,
+  type: string,
+  data: object,
+): Promise<StoredEvent> {
+  const all = { ...endpointData(row), ...data, ...svixIdsIfUsed(await tenantOfEndpoint(d.kv, row), row) };
+  return platformEvent(d.ids.next("event"), {
+    type,
+    tenant: row.tenant_id,
+    partner,
+    about: row.id,
+    data: all,
+  });
+}
+
+/** A failed attempt of the incident's latest event. Null: it is not recorded yet. */
+async function failedAttemptOf(
+  kv: Kv,
+  endpoint: EndpointId,
+  { types, share }: IncidentRow,
+): Promise<AttemptId | null> {
+  const { value: state } = await kv.get(attemptKeys.deliveryState(endpoint, (share ?? types[0]!).event));
+  return (state?.succeeded ? state.ids[0] : state?.ids.at(-1)) ?? null;
+}
+
+async function degradedData(kv: Kv, incident: IncidentRow): Promise<object> {
+  const { event } = incident.share ?? incident.types[0]!, row = (await readRows(kv, [event])).get(event);
+  return {
+    ...showIncident(incident),
+    reason: incident.share ? "share_failing" : "types_failing",
+    ...row && { event_id: row.id ?? idOfKey(event), event_type: row.type },
+  };
 }
 
 export async function announce(
@@ -49,15 +89,11 @@ export async function announce(
 ): Promise<{ writes: Write[]; carry: StoredEvent[] }> {
   const { row: { degraded: was, ...rest }, partner, incident, health } = change, now = d.now();
   const told = { ...rest.told }, carry: StoredEvent[] = [], isLive = rest.enabled && rest.deleted_at === null;
+  // A delay that was reported sends the all-clear when it ends.
+  const isStillDelayed = rest.delayed?.announced === true;
   const emit = async (type: string, data: object): Promise<void> => {
-    const event = {
-      type,
-      tenant: rest.tenant_id,
-      partner,
-      about: rest.id,
-      data: { ...endpointData(rest), ...data, ...svixIdsIfUsed(await tenantOfEndpoint(d.kv, rest), rest) },
-    };
-    carry.push(platformEvent(d.ids.next("event"), event));
+    if (type === "endpoint.recovered" && isStillDelayed) return;
+    carry.push(await eventAbout(d, rest, partner, type, data));
   };
   const outageSince = incidentOf(rest), endsOutage = change.endsOutage && isLive;
   let row: EndpointRow = { ...rest, told };
@@ -65,9 +101,9 @@ export async function announce(
     let announced = was?.announced ?? false;
     if (
       !announced && now - (told.degraded_at ?? 0) >= TELL_FAILING_EVERY_MS &&
-      await mayEmit(d, change)
+      await mayEmitDegraded(d, rest, partner)
     ) {
-      await emit("endpoint.degraded", showIncident(incident));
+      await emit("endpoint.degraded", await degradedData(d.kv, incident));
       told.degraded_at = now;
       announced = true;
     }
@@ -95,22 +131,20 @@ export async function announce(
   const notice = { at: now, reason: null, continues: false };
   if (incident !== null && was === undefined) {
     const { since, types, share } = incident;
-    const { value: state } = await d.kv.get(attemptKeys.deliveryState(row.id, (share ?? types[0]!).event));
     const degraded = {
       types: types.slice(0, MAX_MAILED_TYPES).map(({ type }) => type),
       more_types: Math.max(0, types.length - MAX_MAILED_TYPES),
       failed: share?.failed ?? types.reduce((sum, { events }) => sum + events, 0),
       total: share?.total ?? null,
     };
-    const attempt = state?.succeeded ? state.ids[0] : state?.ids.at(-1);
     ({ row, writes } = await withNotice(d, row, {
       ...notice,
       kind: "failing",
       since,
-      attempt: attempt ?? null,
+      attempt: await failedAttemptOf(d.kv, row.id, incident),
       degraded,
     }));
-  } else if (endsOutage || incident === null && isLive && outageSince === undefined) {
+  } else if (!isStillDelayed && (endsOutage || incident === null && isLive && outageSince === undefined)) {
     const unresolved = !endsOutage && change.isUnresolved;
     const ended = { ...notice, since: outageSince ?? was!.since, attempt: null, unresolved };
     ({ row, writes } = await withNotice(d, row, { ...ended, kind: "recovered" }));

@@ -9,8 +9,8 @@
  * last review, and the retries of those events make up for them.
  */
 import { ENDPOINT_EVENTS, takes } from "../../../lib/events/match.ts";
-import type { EndpointId } from "../../../lib/ids.ts";
-import { SECOND_MS } from "../../../lib/limits.ts";
+import { type EndpointId, ulidTime } from "../../../lib/ids.ts";
+import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { type Lru, makeLru } from "../../../lib/lru.ts";
 import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
@@ -39,6 +39,8 @@ export interface MonitorDeps extends ReviewDeps, MemoryDeps {
   endpointChanged(endpoint: EndpointId): void;
   /** What failed has succeeded again, so a catch-up is due. */
   fixed(endpoint: EndpointId): void;
+  /** An old event has been delivered to an endpoint with a delay. */
+  deliveredLate(endpoint: EndpointId): void;
 }
 
 export const REVIEW_EVERY_MS = 5 * SECOND_MS;
@@ -72,6 +74,9 @@ export class IncidentMonitor {
   observe(result: Result): void {
     if (result.kind !== "succeeded" && (result.kind !== "failed" || result.undeliverable)) return;
     const { item, target: { row } } = result.delivery;
+    if (row.delayed && result.kind === "succeeded" && result.at - ulidTime(item.event) > MINUTE_MS) {
+      this.d.deliveredLate(row.id);
+    }
     if (ENDPOINT_EVENTS.has(item.type)) return;
     const evidence = this.#schedule(row.id), { types } = evidence;
     if (result.kind === "succeeded") {

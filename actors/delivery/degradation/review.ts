@@ -13,6 +13,8 @@ import { allFail } from "../endpoints/outage.ts";
 import { allClearDelayMs, explainsStreak } from "./after_outage.ts";
 import { announce, type AnnounceDeps } from "./announce.ts";
 import { type Delta, hasFailures, mergeEvidence } from "./evidence.ts";
+import { isIdle } from "./share.ts";
+import { readState } from "../attempts/delivery_state.ts";
 import { entryOf } from "./type_streaks.ts";
 import { judgeIncident, type Situation, type Verdict } from "./verdict.ts";
 import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
@@ -69,13 +71,17 @@ export async function review(d: ReviewDeps, id: EndpointId, look: Look): Promise
   // The failures of named types are no share, also once these types have left the incident.
   if (!row.enabled || look.cancelled.includes("*") || current.value?.types.length) evidence.minutes = [];
   const open = current.value && { ...current.value, types: current.value.types.filter(counts) };
+  // No further event would show that a burst is over, so its last failure's retry decides.
+  const isDrained = open?.share && health.consecutive_failures === 0 && isIdle(evidence, now) &&
+    (await readState(d.kv, id, open.share.event)).row?.succeeded;
+  if (isDrained) evidence.minutes = [];
   const verdict = judgeIncident({ ...look, open, evidence, allFail: allFail(row, health), now });
   const { incident } = verdict;
   const fixed = (open?.types ?? []).filter(({ type, since }) =>
     !incident?.types.some((named) => named.type === type) &&
     evidence.types.some((entry) => entry.type === type && entry.succeeded_at > since)
   );
-  const isUnresolved = open?.share ? evidence.minutes.length === 0 : fixed.length === 0;
+  const isUnresolved = open?.share ? evidence.minutes.length === 0 && !isDrained : fixed.length === 0;
   if (open !== null && incident === null) evidence.minutes = [];
 
   const isExplained = explainsStreak(incident, evidence.types, health);

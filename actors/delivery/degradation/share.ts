@@ -42,6 +42,15 @@ export function windowOf(counts: readonly MinuteCounts[], now: number): MinuteCo
   return minutes.slice(0, length);
 }
 
+/** An incident without traffic may end after this time. */
+const MIN_IDLE_MS = 5 * MINUTE_MS;
+
+/** Whether no event has come for as long as the window's events took, as after a burst. */
+export function isIdle({ minutes }: EvidenceRow, now: number): boolean {
+  const latest = (minutes[0]?.at ?? now) + MINUTE_MS;
+  return now - latest >= Math.max(MIN_IDLE_MS, latest - (minutes.at(-1)?.at ?? now));
+}
+
 /** Null: the share is no incident. */
 export function failingShare(
   { minutes, failure, successes }: EvidenceRow,

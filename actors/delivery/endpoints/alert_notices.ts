@@ -6,7 +6,7 @@ import { alertKeys, type AlertNotice } from "../../../lib/store/rows/alerts.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import { type EndpointRow, type HealthRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { scopeName } from "../../../lib/store/rows/tenants.ts";
-import { FAILURES_TO_TELL, isFailing } from "./notices.ts";
+import { FAILURES_TO_TELL, isFailing, staysDegraded } from "./notices.ts";
 
 /** An attempt, and its endpoint's health after it. */
 interface Attempted {
@@ -63,7 +63,7 @@ export async function withAlertNotice(
     : after;
   const was = incidentOf(before), is = incidentOf(row);
   const isDisabled = before.enabled && !after.enabled, unchanged = { row: after, writes: [] };
-  if (!isDisabled && (was === is || is === undefined && after.degraded)) return unchanged;
+  if (!isDisabled && (was === is || is === undefined && staysDegraded(after))) return unchanged;
   const notice: AlertNotice = {
     kind: isDisabled ? "disabled" : is === undefined ? "recovered" : "failing",
     at: d.now(),

@@ -111,7 +111,14 @@ export class EndpointChanges {
       const ids = svixIdsIfUsed(await this.#tenantOf(row), row);
       this.#tell(cause, "webhook.disabled", { webhook_id: id, reason, ...ids });
       if (!ENDPOINT_EVENTS.has(attempt.event_type)) {
-        this.#tell(cause, "endpoint.disabled", { ...endpointData(row), reason, ...ids });
+        const { event_id, event_type } = attempt;
+        this.#tell(cause, "endpoint.disabled", {
+          ...endpointData(row),
+          reason,
+          event_id,
+          event_type,
+          ...ids,
+        });
       }
     } else {
       const news = noticesOf(row, health, attempt, now);
@@ -120,7 +127,9 @@ export class EndpointChanges {
       for (const { type, data } of news) {
         if (type === null) continue;
         const ids = svixIdsIfUsed(await this.#tenantOf(row), row);
-        const [message] = ids && "event_id" in data ? await readMessageIds(this.d.kv, [attempt]) : [];
+        const [message] = ids && type === "endpoint.deliveries_dead"
+          ? await readMessageIds(this.d.kv, [attempt])
+          : [];
         this.#tell(cause, type, { ...endpointData(row), ...data, ...ids, ...message });
       }
     }

@@ -30,7 +30,7 @@ const NOTHING: readonly Notice[] = [];
 
 /** What an attempt makes worth telling. @param health the endpoint's after the attempt. */
 export function noticesOf(
-  row: Pick<EndpointRow, "told" | "degraded">,
+  row: Pick<EndpointRow, "told" | "degraded" | "delayed">,
   health: HealthRow,
   attempt: AttemptRow,
   now: number,
@@ -41,17 +41,17 @@ export function noticesOf(
   if (succeeded) {
     const { failing_since: _, alerted_since: __, ...rest } = told!;
     // A degraded endpoint recovers when its incident ends.
-    if (known === undefined || row.degraded) return [{ type: null, data: {}, told: rest }];
+    if (known === undefined || staysDegraded(row)) return [{ type: null, data: {}, told: rest }];
     return [{ type: "endpoint.recovered", data: { failing_since: rfc3339(known) }, told: rest }];
   }
-  const notices: Notice[] = [], { error, http_status, event_id } = attempt;
+  const notices: Notice[] = [], { error, http_status, event_id, event_type } = attempt;
   const { failing_since: since, consecutive_failures: failures } = health;
   if (
     since !== null && since !== known && isFailing(row, health, now) &&
     isOver(told?.failing_at, TELL_FAILING_EVERY_MS, now)
   ) {
     const { alerted_since: _, ...rest } = told ?? {};
-    const data = { failing_since: rfc3339(since), failures, error, http_status };
+    const data = { failing_since: rfc3339(since), failures, error, http_status, event_id, event_type };
     notices.push({
       type: "endpoint.failing",
       data,
@@ -60,11 +60,15 @@ export function noticesOf(
   }
   if (attempt.status === "dead" && isOver(told?.dead_at, TELL_DEAD_EVERY_MS, now)) {
     const before = notices.at(-1)?.told ?? told;
-    const data = { event_id, error, http_status };
+    const data = { event_id, error, http_status, event_type };
     notices.push({ type: "endpoint.deliveries_dead", data, told: { ...before, dead_at: now } });
   }
   return notices;
 }
+
+/** Whether the all-clear is left to an incident that outlasts the failures in a row. */
+export const staysDegraded = ({ degraded, delayed }: Pick<EndpointRow, "degraded" | "delayed">): boolean =>
+  degraded !== undefined || delayed?.announced === true;
 
 /** Whether its failures in a row are enough to report. */
 export function isFailing(row: Pick<EndpointRow, "degraded">, health: HealthRow, now: number): boolean {

@@ -1,6 +1,7 @@
 /** An endpoint's status and its reason. Every surface looks its words up from these. Pure. */
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import type { CatchUpRow } from "../../../lib/store/rows/catch_up.ts";
+import type { DelayCause } from "../../../lib/store/rows/delays.ts";
 import { type EndpointRow, type HealthRow, isUnverified } from "../../../lib/store/rows/endpoints.ts";
 import { SILENCE_MS } from "../../../lib/store/rows/incidents.ts";
 import { incidentOf } from "./alert_notices.ts";
@@ -20,13 +21,29 @@ export const ENDPOINT_REASONS = {
   types_failing: "degraded",
   share_failing: "degraded",
   throttled: "degraded",
-  nothing_delivered: "new",
   catching_up: "recovering",
+  blocked_in_order: "degraded",
+  rate_limited: "degraded",
+  receiver_slow: "degraded",
+  retries_waiting: "degraded",
+  service_delayed: "degraded",
+  nothing_delivered: "new",
   no_incident: "healthy",
 } as const;
 
 export type EndpointReason = keyof typeof ENDPOINT_REASONS;
 export type EndpointStatus = typeof ENDPOINT_REASONS[EndpointReason];
+
+/** The reason that each cause of a delay gives. */
+export const DELAY_REASONS = {
+  blocked: "blocked_in_order",
+  throttled: "throttled",
+  rate_limited: "rate_limited",
+  slow: "receiver_slow",
+  retrying: "retries_waiting",
+  service: "service_delayed",
+  outage: "retries_waiting",
+} as const satisfies Record<DelayCause, EndpointReason>;
 
 export interface StatusFacts {
   row: EndpointRow;
@@ -60,10 +77,21 @@ function reasonOf({ row, health, suspended, codeFails, catchUp }: StatusFacts, n
   if (codeFails) return "transformation_failing";
   if (row.degraded !== undefined) return row.degraded.types.length > 0 ? "types_failing" : "share_failing";
   if (throttledUntil(row, now) !== null) return "throttled";
-  if (health === null || health.last_success_at === null) return "nothing_delivered";
+  if (isRecovering({ row, health, catchUp }, now)) return "catching_up";
+  if (row.delayed !== undefined) return DELAY_REASONS[row.delayed.cause];
+  return (health?.last_success_at ?? null) === null ? "nothing_delivered" : "no_incident";
+}
+
+function isRecovering(
+  { row, health, catchUp }: Pick<StatusFacts, "row" | "health" | "catchUp">,
+  now: number,
+): boolean {
+  if (health === null || health.last_success_at === null) return false;
   const awaitsAllClear = row.catch_up !== false &&
     health.last_success_at >= Math.max(incidentOf(row) ?? Infinity, now - STALLED_MS);
-  return awaitsAllClear || isShrinking(health, catchUp, now) ? "catching_up" : "no_incident";
+  // Only the next count can tell whether the outage's backlog is gone.
+  const awaitsCount = row.delayed?.cause === "outage" && health.last_success_at >= now - STALLED_MS;
+  return awaitsAllClear || awaitsCount || isShrinking(health, catchUp, now);
 }
 
 /** Whether the endpoint has succeeded after a recent failure. */

@@ -22,6 +22,8 @@ import { backoffOf, covers, hasEarlyAttemptsLeft } from "../attempts/early_retri
 import { listPlaces } from "../order/changes.ts";
 import { failedVersionOf } from "../transform/waiting_for_code.ts";
 import { type BacklogRows, rowsOfAll } from "./backlog_rows.ts";
+import { addWait, type Holder, type Waits } from "./waits.ts";
+import { delayKeys } from "../../../lib/store/rows/delays.ts";
 import { listIncidents } from "../degradation/read.ts";
 
 /** Times are Unix ms. `oldest_waiting_at` and `missed_since`: when the oldest event occurred, or null. */
@@ -69,11 +71,15 @@ export interface Lines {
 export interface Backlog {
   /** When it was counted, Unix ms. */
   at: number;
-  /** Endpoints with something, and all that are degraded. */
+  /** Endpoints with something, and all that are degraded or delayed. */
   endpoints: ReadonlyMap<EndpointId, EndpointBacklog>;
   lines: ReadonlyMap<EndpointId, Lines>;
   /** `waiting` by event type. Null stands for all types beyond the first `MAX_TYPES`. */
   types?: ReadonlyMap<EndpointId, ReadonlyMap<string | null, number>>;
+  /** `waiting` by what it waits for, without parked deliveries. */
+  waits?: ReadonlyMap<EndpointId, Waits>;
+  /** The endpoints that had a delay (`actors/delivery/delays/`). A deleted one may be among them. */
+  delayed?: ReadonlySet<EndpointId>;
   /** Events that are not fanned out yet, though they are due. Dead letters are left out: those wait for an operator. */
   unrouted: { events: number; oldest_at: number | null };
 }
@@ -124,12 +130,14 @@ export async function countBacklog(
   for await (const { key, value } of rows(catchUpKeys.all())) {
     if (isCatchUpRow(value)) catchUps.set(key[1] as EndpointId, value);
   }
+  const waits = new Map<EndpointId, Waits>();
   /** @param key of a job row. Absent: it waits for something else than a time. */
-  const add = (job: Job, key?: KvKey, forCode = false) => {
+  const add = (job: Job, key?: KvKey, holder?: Holder) => {
     if (job.kind === "deliver") {
       if (only !== null && job.endpoint !== only) return;
       const backlog = of(job.endpoint), run = catchUps.get(job.endpoint);
       if (run !== undefined) backlog.run = run;
+      if (!waits.has(job.endpoint)) waits.set(job.endpoint, {});
       for (const item of job.items) {
         const { event, first } = item;
         const name = job.endpoint + event;
@@ -139,7 +147,8 @@ export async function countBacklog(
         if (item.attempt > first) backlog.retrying = (backlog.retrying ?? 0) + 1;
         addType(types, job.endpoint, item.type);
         if (key !== undefined) addTimes(backlog, item, job, key, at);
-        if (forCode) backlog.for_code = (backlog.for_code ?? 0) + 1;
+        if (holder === "code") backlog.for_code = (backlog.for_code ?? 0) + 1;
+        addWait(waits.get(job.endpoint)!, item, key === undefined ? holder! : { job, key, at });
         backlog.oldest_waiting_at = earlier(backlog.oldest_waiting_at, event);
       }
     } else if (key === undefined || dueOf(key) <= at) {
@@ -157,17 +166,19 @@ export async function countBacklog(
   }
   for (const { key, value } of claims) add(value, key);
   for await (const { key, value } of rows(jobKeys.parkedAll())) {
-    add(value, undefined, failedVersionOf(key) !== undefined);
+    add(value, undefined, failedVersionOf(key) === undefined ? "pause" : "code");
   }
-  for await (const { job } of new DeadLetters(kv, Infinity)) if (job.kind === "deliver") add(job);
+  for await (const { job } of new DeadLetters(kv, Infinity)) {
+    if (job.kind === "deliver") add(job, undefined, "dead_letter");
+  }
   const lines = new Map<EndpointId, Lines>();
   let head: Head | null = null;
   for await (
     const { ref: { endpoint }, place: { item, state }, first } of listPlaces(rows(orderKeys.places()))
   ) {
-    if (state === "waits") add({ v: 1, kind: "deliver", endpoint, items: [item] });
     // A first place that waits does so for a Fanout job, and is not what holds up its owner.
     if (first) head = state === "waits" ? null : { item, stopped: state === "stopped", behind: 0 };
+    if (state === "waits") add({ v: 1, kind: "deliver", endpoint, items: [item] }, undefined, { head });
     if (head === null) continue;
     if (!first) head.behind++;
     if (head.behind !== (head.stopped ? 0 : 1)) continue; // each is noted once
@@ -185,13 +196,21 @@ export async function countBacklog(
   }
   const counted = new Set(endpoints.keys());
   for (const endpoint of only === null ? (await listIncidents(kv)).keys() : [only]) of(endpoint);
+  const delayed = new Set<EndpointId>();
+  for await (const { key } of only === null ? rows(delayKeys.entries()) : []) {
+    delayed.add(key[1] as EndpointId);
+  }
+  delayed.forEach(of);
   const stored = await getAll(kv, [...endpoints.keys()].map(endpointKeys.endpoint), BULK_READS);
   for (const { key, value } of stored) {
+    const id = key[1] as EndpointId;
+    if (value?.delayed) delayed.add(id);
     // What is left of a deleted endpoint waits for nothing. Nobody will send it.
-    if (value === null || value.deleted_at !== null) endpoints.delete(key[1] as EndpointId);
-    else if (!counted.has(value.id) && value.degraded === undefined) endpoints.delete(value.id);
+    const isGone = value === null || value.deleted_at !== null;
+    if (isGone) waits.delete(id);
+    if (isGone || !counted.has(id) && !value.degraded && !value.delayed) endpoints.delete(id);
   }
-  return { at, endpoints, lines, types, unrouted };
+  return { at, endpoints, lines, types, waits, delayed, unrouted };
 }
 
 function addType(

@@ -48,9 +48,15 @@ export class BacklogReader {
   #waiters = 0;
   #size = 0;
 
-  constructor(readonly d: PendingDeps & SharedPassDeps & { pacer: Pacer }) {
-    this.#all = sharedPass(() => this.#countAll(), d, sizeOf, PROMPT_ROWS);
-    this.#sampled = sharedPass(() => this.#sample(), d, sizeOf);
+  /** @param d.counted gets each new count */
+  constructor(readonly d: PendingDeps & SharedPassDeps & { pacer: Pacer; counted(backlog: Backlog): void }) {
+    this.#all = sharedPass(async () => this.#publish(await this.#countAll()), d, sizeOf, PROMPT_ROWS);
+    this.#sampled = sharedPass(async () => this.#publish(await this.#sample()), d, sizeOf);
+  }
+
+  #publish<T extends Backlog | null>(counted: T): T {
+    if (counted !== null) this.d.counted(counted);
+    return counted;
   }
 
   /**
@@ -90,7 +96,7 @@ export class BacklogReader {
       size = (counted: Backlog | null): number => counted ? sizeOf(counted) : 0;
     if (known !== undefined && this.d.clock() < known.expiresAt) return known.read();
     const work = async (): Promise<Backlog | null> => {
-      const counted = await count();
+      const counted = this.#publish(await count());
       const isSmall = size(counted) - (counted?.unrouted.events ?? 0) <= SMALL_BACKLOG;
       pass.expiresAt = isSmall ? this.d.clock() + FRESH_MS : Infinity;
       return counted;
@@ -156,10 +162,13 @@ function nullIfTooMany(error: unknown): null {
 /** `base`, with the figures of some endpoints taken from other counts. */
 function withParts(base: Backlog, parts: ReadonlyMap<EndpointId, Backlog>): Backlog {
   const endpoints = new Map(base.endpoints), lines = new Map(base.lines), types = new Map(base.types);
+  const waits = new Map(base.waits), delayed = new Set(base.delayed);
   for (const [endpoint, part] of parts) {
+    if (part.waits?.has(endpoint)) waits.set(endpoint, part.waits.get(endpoint)!);
+    if (part.delayed?.has(endpoint)) delayed.add(endpoint);
     if (part.endpoints.has(endpoint)) endpoints.set(endpoint, part.endpoints.get(endpoint)!);
     if (part.types?.has(endpoint)) types.set(endpoint, part.types.get(endpoint)!);
     if (part.lines.has(endpoint)) lines.set(endpoint, part.lines.get(endpoint)!);
   }
-  return { ...base, endpoints, lines, types };
+  return { ...base, endpoints, lines, types, waits, delayed };
 }

@@ -27,7 +27,7 @@ export function hasFailures(
 export function listSurveyed(
   kv: Kv,
   scope: Scope,
-  endpoints: readonly Surveyed[],
+  endpoints: readonly Pick<Surveyed, "row" | "since">[],
 ): Listing<SelectedEndpoint | null> {
   const ids = listSorted<EndpointId>(
     endpoints.map(({ since, row }) => ({ id: positionAt(since, row.id), value: row.id })),

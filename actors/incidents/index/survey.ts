@@ -11,6 +11,7 @@ import { isCurrentEntry, type TroubleEntry } from "../../../lib/store/rows/troub
 import { endpointStatus } from "../../delivery/endpoints/status.ts";
 import { withPolicy } from "../../delivery/model/endpoint_policy.ts";
 import { type Backlog, NOTHING } from "../../delivery/stats/backlog.ts";
+import { blockersOf, currentDelay } from "../delays/current_delay.ts";
 import type { Scoped, SurveyDeps } from "../deps.ts";
 import { causeOf, sinceOf, type Surveyed, type Trouble } from "../trouble.ts";
 import { backlogMs, limitedBy, withCurrentRun } from "../waiting.ts";
@@ -95,6 +96,7 @@ function assess(
   const { tenant, health, suspended, catchUp } = candidate, row = withPolicy(candidate.row, tenant?.policy);
   const backlog = withCurrentRun(counted.endpoints.get(row.id) ?? NOTHING, catchUp);
   backlog.waiting = Math.max(0, backlog.waiting - (stuck?.get(row.id) ?? 0));
+  const delay = currentDelay(d, counted, row, health);
   const one = {
     ...backlog,
     ...endpointStatus(
@@ -109,9 +111,12 @@ function assess(
     stopped: counted.lines.get(row.id)?.stopped ?? 0,
     etaMs: backlogMs(d, backlog, row, health),
     bottleneck: limitedBy(d, backlog, row),
+    delay: stuck !== undefined && delay?.late?.kind === "dead_lettered" ? null : delay,
+    blockers: blockersOf(counted, row),
     countedAt: counted.at,
   };
-  const cause = causeOf(one, d.guard.ownFaults.of([row.id]).length > 0);
+  const retryingSince = counted.waits?.get(row.id)?.retrying?.oldest[0];
+  const cause = causeOf(one, d.guard.ownFaults.of([row.id]).length > 0, retryingSince);
   const degraded = cause === "degraded" ? candidate.degraded : null;
   return Object.assign(one, { cause, degraded, since: sinceOf(one), last: null });
 }

@@ -2,6 +2,7 @@
 import * as z from "zod";
 import { rfc3339 } from "../../../lib/events/envelope.ts";
 import { attemptError } from "../../../lib/store/rows/attempts.ts";
+import type { Delay } from "../../../lib/store/rows/delays.ts";
 import type { IncidentRow } from "../../../lib/store/rows/incidents.ts";
 
 const time = z.iso.datetime({ precision: 3 });
@@ -17,6 +18,12 @@ export const incidentShown = z.object({
     description:
       "Set while a large share of its latest events fail their first attempt, whatever their type.",
   }),
+});
+
+/** An endpoint whose events wait too long, while no type and no share fails. */
+export const showDelay = ({ since }: Delay): z.infer<typeof incidentShown> => ({
+  ...showIncident(undefined),
+  degraded_since: rfc3339(since),
 });
 
 export function showIncident(incident: IncidentRow | undefined): z.infer<typeof incidentShown> {

@@ -34,6 +34,9 @@ const OPT_IN = "Only for endpoints of a partner or the platform, and not include
 /** What every `endpoint.*` event says: the endpoint, and the host of its URL. Users of the Svix API also get their ids. */
 const endpoint = { webhook_id: id("whk"), host: z.string(), ...svixIds.partial().shape };
 const ENDPOINT = { webhook_id: WEBHOOK, host: "hooks.example.com" };
+/** One of the events that the endpoint has not received. Releases before 0.15.0 did not name it. */
+const affected = { event_id: eventId.optional(), event_type: z.string().optional() };
+const AFFECTED = { event_id: "evt_01JD8T4Y0Z3M5Q7R9S1V2W4X73", event_type: "invoice.paid" };
 const SINCE = "2026-10-02T08:15:02.417Z";
 const USER = "usr_01JD8T4Y0Z3M5Q7R9S1V2W4X70";
 
@@ -59,13 +62,21 @@ export const platformTypes: readonly EventType[] = [
       failures: z.int().positive(),
       error: attemptError,
       http_status: z.int().nullable(),
+      ...affected,
     },
-    { ...ENDPOINT, failing_since: SINCE, failures: 10, error: "status_5xx", http_status: 503 },
+    { ...ENDPOINT, failing_since: SINCE, failures: 10, error: "status_5xx", http_status: 503, ...AFFECTED },
     "10 attempts in a row failed, or all did for an hour. It is sent to the other endpoints, as the next four are.",
   ),
   type(
     "endpoint.degraded",
-    { ...endpoint, ...incidentShown.shape, degraded_since: time },
+    {
+      ...endpoint,
+      ...incidentShown.shape,
+      degraded_since: time,
+      reason: z.string().optional().meta({ description: "The endpoint's `status_reason`." }),
+      waiting_events: z.int().optional().meta({ description: "How many events have stopped advancing." }),
+      ...affected,
+    },
     {
       ...ENDPOINT,
       degraded_since: SINCE,
@@ -77,8 +88,10 @@ export const platformTypes: readonly EventType[] = [
         http_status: 422,
       }],
       failing_share: null,
+      reason: "types_failing",
+      ...AFFECTED,
     },
-    "An event type keeps failing, or a large share of requests does, while others succeed.",
+    "An event type or a large share of requests keeps failing while others succeed, or late events have stopped advancing.",
   ),
   type(
     "endpoint.recovered",
@@ -88,8 +101,8 @@ export const platformTypes: readonly EventType[] = [
   ),
   type(
     "endpoint.disabled",
-    { ...endpoint, reason: disabledReason },
-    { ...ENDPOINT, reason: "failing" },
+    { ...endpoint, reason: disabledReason, ...affected },
+    { ...ENDPOINT, reason: "failing", ...AFFECTED },
     "An endpoint was disabled: by the service, or by somebody (`manual`). It misses what occurs from now on.",
   ),
   type(
@@ -100,12 +113,14 @@ export const platformTypes: readonly EventType[] = [
       event_id: eventId,
       error: attemptError,
       http_status: z.int().nullable(),
+      event_type: affected.event_type,
     },
     {
       ...ENDPOINT,
-      event_id: "evt_01JD8T4Y0Z3M5Q7R9S1V2W4X73",
+      event_id: AFFECTED.event_id,
       error: "status_4xx",
       http_status: 400,
+      event_type: AFFECTED.event_type,
     },
     "The last attempt of a delivery failed. Sent once an hour at most for an endpoint: more may have died with it.",
   ),

@@ -5,6 +5,7 @@ import { openApi, searchOf } from "../../api.ts";
 import { type Command, CommandLineError } from "../../command.ts";
 import { WIDESPREAD_ADVICE, widespreadText } from "../../../actors/incidents/faults.ts";
 import { changeText } from "../../../actors/incidents/changes/change_text.ts";
+import { shellWord } from "../../import/findings.ts";
 import { REJECTED_HINT } from "../rejections.ts";
 
 const MAX_PRINTED_INCIDENTS = 20, MAX_PRINTED_ENDPOINTS = 3;
@@ -41,7 +42,10 @@ export const statusCommand: Command = {
       report.incidents.push(...incidents);
       report.next_cursor = next_cursor;
     }
-    line.answer(report, (onlyService ? serviceLines(report) : linesOf(report)).map(onOneLine).join("\n"));
+    line.answer(
+      report,
+      (onlyService ? serviceLines(report) : linesOf(report, tenant_id)).map(onOneLine).join("\n"),
+    );
     if (onlyService) return report.service_state === "ok" ? 0 : 1;
     return report.state === "ok" || report.state === "warning" && !line.has("strict") ? 0 : 1;
   },
@@ -101,7 +105,7 @@ function headline(report: StatusReport): string {
   return complete ? "! Some events have failed or are being retried." : "! There may be an incident.";
 }
 
-function linesOf(report: StatusReport): string[] {
+function linesOf(report: StatusReport, tenant: string | undefined): string[] {
   const { backlog: { pending, retrying, failed }, incidents } = report;
   const lines = [
     headline(report),
@@ -115,13 +119,17 @@ function linesOf(report: StatusReport): string[] {
       "This report is incomplete: the failed deliveries were too many to count exactly, or the key lacks events:read or platform:read.",
     );
   }
-  if (retrying + failed > 0) {
+  const hasEndpoints = incidents.some(({ endpoints }) => endpoints.length > 0);
+  if (hasEndpoints || retrying + failed > 0) {
     lines.push(
       "",
-      "See which endpoints fail: pylota-webhooks endpoints list --failing",
-      "After a receiver is fixed: pylota-webhooks resend --endpoint ID",
+      hasEndpoints
+        ? "See the endpoints with incidents: pylota-webhooks endpoints list --incidents" +
+          (tenant === undefined ? "" : ` --tenant=${shellWord(tenant)}`)
+        : "See which endpoints fail: pylota-webhooks endpoints list --failing",
     );
   }
+  if (retrying + failed > 0) lines.push("After a receiver is fixed: pylota-webhooks resend --endpoint ID");
   return lines;
 }
 

@@ -50,11 +50,13 @@ export const listEndpointsCommand: Command = {
       about:
         "only those whose last attempt failed, whatever their status, that are degraded, or that the service disabled",
     },
+    incidents: { about: 'only those with an incident, as "status" lists them' },
     status: { value: "STATUS", about: "only those with this status", choices: STATUSES },
     "payload-version": { value: "NAME", about: "only those on this payload version" },
     limit: { ...LIMIT, about: "at most this many, newest first (default: all)" },
   },
   examples: [
+    "pylota-webhooks endpoints list --incidents",
     "pylota-webhooks endpoints list --failing",
     "pylota-webhooks endpoints list --tenant customer_42",
   ],
@@ -65,6 +67,7 @@ export const listEndpointsCommand: Command = {
     const query = {
       ...isWide && { include_tenants: "true" },
       ...onlyFailing && { failing: "true" },
+      ...line.has("incidents") && { incident: "true" },
       status: line.text("status"),
       payload_version: line.text("payload-version"),
     };
@@ -72,13 +75,11 @@ export const listEndpointsCommand: Command = {
     const data = await openApi(line).list(collectionPath(line), query, limit);
     const columns: Column[] = [["STATE", statusOf], ["WAITING", ({ backlog }) => backlog.waiting]];
     if (data.some((one) => one.payload_version)) columns.push(["VERSION", (one) => one.payload_version]);
+    if (query.incident) columns.splice(1, 0, ["REASON", (one) => one.status_reason]);
     const text = endpointTable(data, hasTenant ? columns : [TENANT_COLUMN, ...columns]);
-    line.answer(
-      { data },
-      onlyFailing && !query.status && !query.payload_version && data.length === 0
-        ? "No endpoint is failing."
-        : text,
-    );
+    const none = query.incident ? "No endpoint has an incident." : "No endpoint is failing.";
+    const isPlain = onlyFailing !== line.has("incidents") && !query.status && !query.payload_version;
+    line.answer({ data }, isPlain && data.length === 0 ? none : text);
   },
 };
 

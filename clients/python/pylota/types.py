@@ -347,9 +347,9 @@ class _Endpoint(TypedDict):
     # The key is never shown.
     tls: Union[EndpointTls, None]
     # Its health, as the console and the portal show it.
-    status: Literal["disabled", "paused", "failing", "degraded", "new", "recovering", "healthy"]
+    status: Literal["disabled", "paused", "failing", "degraded", "recovering", "new", "healthy"]
     # Why it has this `status`.
-    status_reason: Literal["disabled_manually", "disabled_automatically", "unverified", "paused_manually", "partner_suspended", "attempts_failing", "transformation_failing", "types_failing", "share_failing", "throttled", "nothing_delivered", "catching_up", "no_incident"]
+    status_reason: Literal["disabled_manually", "disabled_automatically", "unverified", "paused_manually", "partner_suspended", "attempts_failing", "transformation_failing", "types_failing", "share_failing", "throttled", "catching_up", "blocked_in_order", "rate_limited", "receiver_slow", "retries_waiting", "service_delayed", "nothing_delivered", "no_incident"]
     enabled: bool
     disabled_reason: Union[Literal["manual", "gone", "failing", "requested"], None]
     # When it was paused. Its deliveries wait, and none is lost.
@@ -781,9 +781,9 @@ class _ListEndpointsForAllItem(TypedDict):
     # The key is never shown.
     tls: Union[EndpointTls, None]
     # Its health, as the console and the portal show it.
-    status: Literal["disabled", "paused", "failing", "degraded", "new", "recovering", "healthy"]
+    status: Literal["disabled", "paused", "failing", "degraded", "recovering", "new", "healthy"]
     # Why it has this `status`.
-    status_reason: Literal["disabled_manually", "disabled_automatically", "unverified", "paused_manually", "partner_suspended", "attempts_failing", "transformation_failing", "types_failing", "share_failing", "throttled", "nothing_delivered", "catching_up", "no_incident"]
+    status_reason: Literal["disabled_manually", "disabled_automatically", "unverified", "paused_manually", "partner_suspended", "attempts_failing", "transformation_failing", "types_failing", "share_failing", "throttled", "catching_up", "blocked_in_order", "rate_limited", "receiver_slow", "retries_waiting", "service_delayed", "nothing_delivered", "no_incident"]
     enabled: bool
     disabled_reason: Union[Literal["manual", "gone", "failing", "requested"], None]
     # When it was paused. Its deliveries wait, and none is lost.
@@ -956,7 +956,7 @@ class EndpointIncident(TypedDict):
     help: Union[str, None]
     # The types that fail while others succeed.
     event_types: List[str]
-    # Of the latest failed attempt.
+    # Of the latest failed attempt. For a delay it is the event that blocks the others, or the oldest late one.
     event_id: Union[str, None]
     http_status: Union[int, None]
     # From that attempt's response, or the transformation's error, if the key may read responses.
@@ -1613,9 +1613,9 @@ class _CreateEndpointResult(TypedDict):
     # The key is never shown.
     tls: Union[EndpointTls, None]
     # Its health, as the console and the portal show it.
-    status: Literal["disabled", "paused", "failing", "degraded", "new", "recovering", "healthy"]
+    status: Literal["disabled", "paused", "failing", "degraded", "recovering", "new", "healthy"]
     # Why it has this `status`.
-    status_reason: Literal["disabled_manually", "disabled_automatically", "unverified", "paused_manually", "partner_suspended", "attempts_failing", "transformation_failing", "types_failing", "share_failing", "throttled", "nothing_delivered", "catching_up", "no_incident"]
+    status_reason: Literal["disabled_manually", "disabled_automatically", "unverified", "paused_manually", "partner_suspended", "attempts_failing", "transformation_failing", "types_failing", "share_failing", "throttled", "catching_up", "blocked_in_order", "rate_limited", "receiver_slow", "retries_waiting", "service_delayed", "nothing_delivered", "no_incident"]
     enabled: bool
     disabled_reason: Union[Literal["manual", "gone", "failing", "requested"], None]
     # When it was paused. Its deliveries wait, and none is lost.

@@ -141,6 +141,7 @@ const REPLACED: Record<string, [Shape, unknown]> = {
   // The key of such a row says everything.
   ...Object.fromEntries([
     ...[
+      "delayed",
       "job_wake",
       "endpoint_of",
       "tenant_of",

@@ -4,6 +4,7 @@ import { type AttemptId, type EndpointId, type Id, PREFIX } from "../../ids.ts";
 import { SECOND_MS } from "../../limits.ts";
 import type { Key, Prefix } from "../key.ts";
 import { id, ms } from "./columns.ts";
+import { DELAY_CAUSES } from "./delays.ts";
 import { disabledReason } from "./endpoints.ts";
 import type { ScopeName } from "./tenants.ts";
 
@@ -40,6 +41,8 @@ export const alertNotice = z.object({
     failed: z.int(),
     total: z.int().nullable(),
   }).optional(),
+  /** Of a `failing`: so many events have stopped advancing. An earlier release mails it as failing. */
+  delayed: z.object({ cause: z.enum(DELAY_CAUSES), events: z.int() }).optional(),
   /** Of a `recovered`: what failed is no longer sent, and has not succeeded. */
   unresolved: z.boolean().optional(),
 });

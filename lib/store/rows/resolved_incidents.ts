@@ -9,6 +9,7 @@ import { type EndpointId, type PartnerId, type TenantId, ulidFloor } from "../..
 import { DAY_MS } from "../../limits.ts";
 import type { Key, Prefix } from "../key.ts";
 import type { AttemptRow } from "./attempts.ts";
+import type { DelayCause } from "./delays.ts";
 import type { ScopeName } from "./tenants.ts";
 
 export const RESOLVED_KEPT_DAYS = 90;
@@ -29,6 +30,8 @@ export interface ResolvedIncident extends Pick<BegunIncident, "since"> {
   status: "failing" | "degraded";
   /** The types that were the last to fail. None: the incident was not about certain types. */
   types: string[];
+  /** Its events waited too long. It has no `failure` then, and needs store format 10. */
+  delay?: DelayCause;
   ended_at: number;
 }
 

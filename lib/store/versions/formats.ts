@@ -25,6 +25,9 @@ export const SOURCES_VERSION = 9;
 /** The store version in which every instance maintains the index of troubled endpoints. */
 const TROUBLE_INDEX_VERSION = 9;
 
+/** The store version that allows a delay among the resolved incidents, which an older release would take for failed code. */
+export const DELAYS_VERSION = 10;
+
 /** The flag of each migration in the schema row, and the store version to which that migration converts rows. */
 export const MIGRATION_VERSIONS = {
   failures_indexed: FORMAT_8,

@@ -7,6 +7,7 @@ import { type EndpointReason, endpointStatus } from "../../../actors/delivery/en
 import { firstCodeError } from "../../../actors/delivery/transform/waiting_for_code.ts";
 import { changeShown, showChange } from "../../../actors/incidents/changes/show.ts";
 import { readEndpointState, type StateDeps } from "../../../actors/incidents/endpoint_state.ts";
+import { describeDelay, isDelayShown } from "../../../actors/incidents/delays/describe_delay.ts";
 import { chatDiagnosis } from "../../../lib/destinations/chat/diagnosis.ts";
 import { diagnose } from "../../../lib/destinations/diagnosis.ts";
 import { notFound } from "../../../lib/errors.ts";
@@ -25,7 +26,10 @@ const incidentShown = z.object({
   summary: z.string().meta({ description: "What happens, in words for people." }),
   help: z.string().nullable(),
   event_types: z.array(z.string()).meta({ description: "The types that fail while others succeed." }),
-  event_id: z.string().nullable().meta({ description: "Of the latest failed attempt." }),
+  event_id: z.string().nullable().meta({
+    description:
+      "Of the latest failed attempt. For a delay it is the event that blocks the others, or the oldest late one.",
+  }),
   http_status: z.int().nullable(),
   message: z.string().nullable().meta({
     description:
@@ -42,9 +46,6 @@ export type EndpointIncident = z.output<typeof incidentShown>;
 
 const CAUSES: Partial<Record<EndpointReason, EndpointIncident["cause"]>> = {
   attempts_failing: "failing",
-  types_failing: "degraded",
-  share_failing: "degraded",
-  throttled: "degraded",
   transformation_failing: "code",
   disabled_automatically: "disabled",
 };
@@ -53,7 +54,8 @@ async function readIncident(d: StateDeps, key: KeyRow, row: EndpointRow): Promis
   const [endpoint] = await readEndpoints(d.kv, [row.id]);
   if (endpoint === undefined) throw notFound("webhook");
   const { health, degraded } = endpoint, state = await readEndpointState(d, endpoint, readsAnswers(key));
-  const cause = CAUSES[endpointStatus(endpoint, d.now()).reason] ?? "retrying";
+  const { status, reason } = endpointStatus(endpoint, d.now());
+  const cause = status === "degraded" ? status : CAUSES[reason] ?? "retrying";
   if (cause === "retrying" && !(row.enabled && (health?.consecutive_failures || state.retrying))) return null;
   const since = cause === "code" ? null : cause === "degraded" ? degraded?.since : health?.failing_since;
   const incident: EndpointIncident = {
@@ -75,6 +77,19 @@ async function readIncident(d: StateDeps, key: KeyRow, row: EndpointRow): Promis
       summary: "The transformation fails.",
       help: "Events wait for the next version of the code.",
       message,
+    };
+  }
+  const delay = isDelayShown(state, reason) ? state.delay : null;
+  if (delay !== null) {
+    const { what, why, fix } = describeDelay(delay, state),
+      last = delay.cause === "blocked" ? state.last : null;
+    return {
+      ...incident,
+      since: isoOrNull(row.delayed!.since),
+      summary: `${what}. ${why}.`,
+      help: fix,
+      event_id: delay.late?.item.id ?? null,
+      ...last && { http_status: last.http_status, message: state.message || null },
     };
   }
   if (state.untried !== null) return { ...incident, summary: state.untried, untried: true };

@@ -17,9 +17,9 @@ import {
 } from "../../../actors/delivery/endpoints/status.ts";
 import type { Backlog } from "../../../actors/delivery/stats/backlog.ts";
 import type { IncidentDeps } from "../../../actors/incidents/deps.ts";
-import { nowOf } from "../../../actors/incidents/incidents.ts";
+import { endpointsOf, type Incident, nowOf } from "../../../actors/incidents/incidents.ts";
 import { hasFailures, INDEXED_STATUSES, listSurveyed } from "../../../actors/incidents/index/listing.ts";
-import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
+import { type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { rankAt, versionName, versionNamed, versionOfRank } from "../../../lib/events/payload_versions.ts";
 import { readVersions } from "../../../lib/store/events/version_list.ts";
 
@@ -32,6 +32,10 @@ export const endpointsQuery = {
     description:
       "Only endpoints whose last attempt or transformation failed, that are degraded, or that the service " +
       "disabled. The newest incident comes first.",
+  }),
+  incident: z.enum(["true", "false"]).optional().meta({
+    description:
+      "Only the endpoints of the incidents that `GET /v1/status` lists. The newest incident comes first.",
   }),
   status: z.enum([...new Set(Object.values(ENDPOINT_REASONS))]).exclude(["deleted"]).optional().meta({
     description:
@@ -67,19 +71,30 @@ type ListContext = PageContext & {
 export async function endpointsPage(ctx: ListContext, scope: Scope): ReturnType<typeof page> {
   const { services, query, key } = ctx;
   const includesTenants = query.include_tenants === "true", onlyFailing = query.failing === "true";
+  const onlyIncidents = query.incident === "true";
   if (query.payload_version) versionNamed(await readVersions(services.kv), query.payload_version);
   if (query.external_id === undefined) {
-    if (onlyFailing || INDEXED_STATUSES.includes(query.status!)) return await troubledPage(ctx, scope);
+    if (onlyFailing || onlyIncidents || INDEXED_STATUSES.includes(query.status!)) {
+      return await troubledPage(ctx, scope);
+    }
     return await page(ctx, {
       list: listEndpoints(services.kv, { scope, includesTenants }),
       show: (batch) => showBatch(ctx, batch.map(({ value }) => value)),
     });
   }
-  if (includesTenants || onlyFailing || query.status !== undefined || query.payload_version) {
+  if (
+    includesTenants || onlyFailing || onlyIncidents || query.status !== undefined || query.payload_version
+  ) {
     throw invalidRequest([{
       path: "external_id",
       message: `cannot be combined with ${
-        query.status ? "status" : query.payload_version ? "payload_version" : "include_tenants or failing"
+        query.status
+          ? "status"
+          : onlyIncidents
+          ? "incident"
+          : query.payload_version
+          ? "payload_version"
+          : "include_tenants or failing"
       }`,
     }]);
   }
@@ -96,15 +111,26 @@ const matches = (
 /** A page from the index. Later pages share the first one's survey while that is recent. */
 async function troubledPage(ctx: ListContext, scope: Scope): ReturnType<typeof page> {
   const { services, query } = ctx;
-  const { surveyed, counted } = await nowOf(services, { scope }, query.cursor === undefined);
-  const chosen = surveyed.filter(({ row, health, for_code, status }) =>
-    (query.include_tenants === "true" || scopeOfEndpoint(row).level === scope.level) &&
-    matches(ctx, { row, health, codeFails: for_code !== undefined }, status)
+  const { surveyed, counted, incidents } = await nowOf(services, { scope }, query.cursor === undefined);
+  const troubled = query.incident === "true"
+    ? withIncidents(incidents)
+    : surveyed.filter(({ row, health, for_code, status }) =>
+      matches(ctx, { row, health, codeFails: for_code !== undefined }, status)
+    );
+  const chosen = troubled.filter(({ row }) =>
+    query.include_tenants === "true" || scopeOfEndpoint(row).level === scope.level
   );
   return await page(ctx, {
     list: listSurveyed(services.kv, scope, chosen),
     show: (batch) => showBatch(ctx, batch.map(({ value }) => value), counted),
   });
+}
+
+/** Each endpoint of these incidents once, the newest first. */
+function withIncidents(incidents: readonly Incident[]): { row: EndpointRow; since: number }[] {
+  const all = incidents.flatMap((one) => endpointsOf(one).map((row) => ({ row, since: one.since ?? 0 })));
+  return [...new Map(all.map((one) => [one.row.id, one])).values()]
+    .sort((a, b) => b.since - a.since || (a.row.id < b.row.id ? 1 : -1));
 }
 
 async function showBatch(

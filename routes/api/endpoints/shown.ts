@@ -27,7 +27,7 @@ import { seesWholeUrls } from "./chat.ts";
 import { showVerification, verificationShown } from "./verification_shown.ts";
 import { tlsWarningsOf, warnings } from "./warnings.ts";
 import { readIncidents } from "../../../actors/delivery/degradation/read.ts";
-import { incidentShown, showIncident } from "../../../actors/outbox/platform/incident_shown.ts";
+import { incidentShown, showDelay, showIncident } from "../../../actors/outbox/platform/incident_shown.ts";
 import type { IncidentRow } from "../../../lib/store/rows/incidents.ts";
 import { rankAt, versionOfRank } from "../../../lib/events/payload_versions.ts";
 import type { PayloadVersion } from "../../../lib/store/rows/payload_versions.ts";
@@ -55,7 +55,11 @@ const unlessEmpty = <T>(list: T[]): T[] | undefined => list.length > 0 ? list : 
 
 const ofIncident = (
   name: keyof typeof incidentShown.shape,
-): Field => [incidentShown.shape[name], (row, { incidents }) => showIncident(incidents.get(row.id))[name]];
+): Field => [incidentShown.shape[name], (row, { incidents }) => {
+  const incident = incidents.get(row.id),
+    isDelayed = row.enabled && row.delayed && row.delayed.cause !== "outage";
+  return (incident === undefined && isDelayed ? showDelay(row.delayed!) : showIncident(incident))[name];
+}];
 
 /** These settings as fields. A field that `FIELDS` has already keeps its place there. */
 const settings = (...names: SettingName[]): Record<string, Field> =>

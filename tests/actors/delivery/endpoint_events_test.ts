@@ -47,6 +47,8 @@ Deno.test("endpoint events: the 10th failure in a row is told once, and then the
       failures: 10,
       error: "status_5xx",
       http_status: 503,
+      event_id: w.net.to(URL).map(({ body }) => JSON.parse(body).id).sort().at(-1),
+      event_type: ORDERS[0],
     }]);
     await append(w, tenant, sized(12, 30));
     assert.deepEqual(types(w), ["endpoint.failing"]);
@@ -103,7 +105,8 @@ Deno.test("endpoint events: an endpoint that is disabled, by the service or by h
     w.net.at(URL, 410);
     await append(w, tenant, 3);
     const of = { webhook_id: id, host: "hooks.example.com" };
-    assert.deepEqual(told(w).map(({ data }) => data), [{ ...of, reason: "gone" }]);
+    const { id: event_id, type: event_type } = JSON.parse(w.net.to(URL)[0].body);
+    assert.deepEqual(told(w).map(({ data }) => data), [{ ...of, reason: "gone", event_id, event_type }]);
     await w.done(updateEndpoint(w.first.system, id, { enabled: true }, null));
     w.time.now += 10;
     await w.done(updateEndpoint(w.first.system, id, { enabled: false }, null));
@@ -131,6 +134,7 @@ Deno.test("endpoint events: deliveries that die are told of once an hour at most
     const { event_id, ...data } = news()[0].data;
     assert.equal(event_id, (await dead())[0]!.event_id);
     assert.deepEqual(data, {
+      event_type: ORDERS[0],
       webhook_id: id,
       host: "hooks.example.com",
       error: "status_4xx",

@@ -10,7 +10,10 @@ Deno.test("catalogue: a schema takes its example as it is and nothing beside it"
     assert.equal(data.safeParse({ ...example as object, body: "canary" }).success, false, name);
     for (const key of Object.keys(example as object)) {
       const { [key]: _left, ...rest } = example as Record<string, unknown>;
-      if (key !== "reprocessed" && key !== "metrics") {
+      // Events about endpoints that an earlier release has stored lack these.
+      const isNew = name.startsWith("endpoint.") && ["event_id", "event_type", "reason"].includes(key) &&
+        data.shape[key].safeParse(undefined).success;
+      if (key !== "reprocessed" && key !== "metrics" && !isNew) {
         assert.equal(data.safeParse(rest).success, false, `${name} without ${key}`);
       }
     }

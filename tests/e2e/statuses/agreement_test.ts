@@ -53,6 +53,17 @@ const TOURS: Step[][] = [[
 ], [
   [`rejectShare ${"send ".repeat(40)}review review`, "share_failing"],
 ], [
+  ["order send reject send accept burst wait", "blocked_in_order", "waiting waiting_in_order"],
+  ["cancel", "no_incident", "cancelled cancelled"],
+], [
+  ["send crawl burst wait wait wait wait", "rate_limited", "waiting rate_limited"],
+], [
+  ["order takeLong burst burst wait wait wait wait", "receiver_slow", "waiting waiting_in_order"],
+], [
+  ["retryLater rejectFew flood wait wait wait wait", "retries_waiting"],
+], [
+  ["send pause send stall resume wait wait wait wait", "service_delayed"],
+], [
   ["goDown burst review cancel", "attempts_failing", "cancelled cancelled"],
 ]];
 
@@ -95,6 +106,12 @@ function walk(seed: number, steps: readonly Step[]): Promise<void> {
     const actions: Record<string, () => unknown> = {
       send: async () => newest = (await w.append(tenant))[0]!.id,
       burst: () => w.append(tenant, Array(10).fill([{ type: "order.sent" }, {}]).flat()),
+      flood: () => w.append(tenant, 60),
+      stall: () => w.done(w.first.system.flow.pump.stop()),
+      crawl: patch({ max_per_second: 0.02 }),
+      retryLater: patch({ retry_schedule: [3_600] }),
+      takeLong: () => w.net.at(URL, () => w.later(14 * SECOND_MS, 200)),
+      rejectFew: () => w.net.at(URL, (_, nth) => nth % 6 === 1 ? 422 : 200),
       erase: () => call("DELETE", `/v1/events/${newest}/payload`)(),
       accept: respond(200),
       reject: respond(422),
@@ -131,6 +148,7 @@ function walk(seed: number, steps: readonly Step[]): Promise<void> {
           await w.advance(10);
         }
         await w.advance(STEP_MS);
+        await w.done(w.first.system.backlog.sample()); // A request's own count would change the status between two surfaces.
         const endpoint = await agreedOnEndpoint(s), [delivery] = await agreedOnDeliveries(s);
         assert.deepEqual([endpoint, delivery], [ofEndpoint ?? endpoint, ofDelivery ?? delivery]);
       } catch (cause) {

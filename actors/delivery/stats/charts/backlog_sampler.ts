@@ -11,6 +11,8 @@ import type { Pacer } from "../../../../lib/runtime/fair/pacer.ts";
 import { pacedScan } from "../../../../lib/store/paced_scan.ts";
 import { getAll, type Kv, setRow } from "../../../../lib/store/kv.ts";
 import { consoleKeys, HOUR_KEPT_MS, type HourRow, QUARTER_MS } from "../../../../lib/store/rows/console.ts";
+import type { Prefix } from "../../../../lib/store/key.ts";
+import { delayKeys } from "../../../../lib/store/rows/delays.ts";
 import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
 import { orderKeys } from "../../../../lib/store/rows/order.ts";
 import { tenantKeys } from "../../../../lib/store/rows/tenants.ts";
@@ -21,7 +23,7 @@ import { SAMPLED } from "./series.ts";
 
 export interface SamplerDeps extends SummaryDeps {
   now(): number;
-  backlog: { read(): Promise<Pick<Backlog, "endpoints">> };
+  backlog: { read(): Promise<Pick<Backlog, "endpoints" | "delayed">> };
   /** Whether this instance has lately seen attempts, jobs or parked deliveries. It must not read the store. */
   isActive(): boolean;
   /** Absent: a sample is stored at full speed. */
@@ -40,6 +42,8 @@ const LINES_CHECK_MINUTES = 10;
 export class BacklogSampler {
   /** The last sample that this instance knows of was not 0. */
   #hadBacklog = false;
+  /** Its own last count has found a delay, which only a later count ends. */
+  #hadDelays = false;
   #wasIdle = false;
   #summarizedUntil = 0;
 
@@ -53,7 +57,8 @@ export class BacklogSampler {
   /** Call it every minute. */
   async sample(): Promise<void> {
     const { kv, committer } = this.d, minute = Math.floor(this.d.now() / MINUTE_MS) * MINUTE_MS;
-    this.#wasIdle = !this.#hadBacklog && !this.d.isActive() && !await hasLines(kv, minute);
+    this.#wasIdle = !this.#hadBacklog && !this.#hadDelays && !this.d.isActive() &&
+      !await hasHiddenWork(kv, minute);
     if (this.#wasIdle) return;
     const key = consoleKeys.backlogSample(), { value: last, versionstamp } = await kv.get(key);
     this.#hadBacklog = (last?.waiting ?? 0) > 0;
@@ -62,7 +67,9 @@ export class BacklogSampler {
     if (!(await committer.commit({ checks: [{ key, versionstamp }], writes: [claim] })).ok) return;
 
     const waiting = new Map<EndpointId, number>();
-    for (const [id, one] of (await this.d.backlog.read()).endpoints) {
+    const { endpoints, delayed } = await this.d.backlog.read();
+    this.#hadDelays = (delayed?.size ?? 0) > 0;
+    for (const [id, one] of endpoints) {
       if (one.waiting > 0) waiting.set(id, one.waiting);
     }
     const paced = pacedScan(this.d);
@@ -111,10 +118,12 @@ const pauseMs = ({ endpoints, waiting }: { endpoints: number; waiting: number })
     MINUTE_MS * Math.ceil(Math.max(1, endpoints / ENDPOINTS_PER_MINUTE, waiting / DELIVERIES_PER_MINUTE)),
   );
 
-/** Events behind a stopped owner have no job that would show them. */
-async function hasLines(kv: Kv, minute: number): Promise<boolean> {
+/** Events behind a stopped owner have no job that would show them, and neither has a delay whose events are gone. */
+async function hasHiddenWork(kv: Kv, minute: number): Promise<boolean> {
   if (minute / MINUTE_MS % LINES_CHECK_MINUTES !== 0) return false;
-  for await (const _ of kv.list({ prefix: orderKeys.places() }, { limit: 1 })) return true;
+  for (const prefix of [orderKeys.places(), delayKeys.entries()] as Prefix<unknown>[]) {
+    for await (const _ of kv.list({ prefix }, { limit: 1 })) return true;
+  }
   return false;
 }
 

@@ -194,7 +194,8 @@ class Webhooks(_Group):
         cursor: Optional[inputs.Text] = None,
         external_id: Optional[inputs.Id] = None,
         failing: Union[bool, str, None] = None,
-        status: Union[Literal["disabled", "paused", "failing", "degraded", "new", "recovering", "healthy"], inputs.Enum, str, None] = None,
+        incident: Union[bool, str, None] = None,
+        status: Union[Literal["disabled", "paused", "failing", "degraded", "recovering", "new", "healthy"], inputs.Enum, str, None] = None,
         payload_version: Optional[inputs.Text] = None,
     ) -> Pages[types.Endpoint, types.EndpointList]:
         """List a tenant's endpoints, newest first."""
@@ -206,6 +207,7 @@ class Webhooks(_Group):
                 "cursor": cursor,
                 "external_id": external_id,
                 "failing": failing,
+                "incident": incident,
                 "status": status,
                 "payload_version": payload_version,
             },
@@ -229,7 +231,8 @@ class Webhooks(_Group):
         cursor: Optional[inputs.Text] = None,
         external_id: Optional[inputs.Id] = None,
         failing: Union[bool, str, None] = None,
-        status: Union[Literal["disabled", "paused", "failing", "degraded", "new", "recovering", "healthy"], inputs.Enum, str, None] = None,
+        incident: Union[bool, str, None] = None,
+        status: Union[Literal["disabled", "paused", "failing", "degraded", "recovering", "new", "healthy"], inputs.Enum, str, None] = None,
         payload_version: Optional[inputs.Text] = None,
         include_tenants: Union[bool, str, None] = None,
     ) -> Pages[types.ListEndpointsForAllItem, types.ListEndpointsForAllResult]:
@@ -243,6 +246,7 @@ class Webhooks(_Group):
                 "cursor": cursor,
                 "external_id": external_id,
                 "failing": failing,
+                "incident": incident,
                 "status": status,
                 "payload_version": payload_version,
                 "include_tenants": include_tenants,

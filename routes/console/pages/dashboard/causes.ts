@@ -1,14 +1,15 @@
 /** An incident in a few words: its status, what happens, and one detail. Pure. */
 import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.ts";
 import type { Incident } from "../../../../actors/incidents/incidents.ts";
-import { STATUS_BY_CAUSE } from "../../../../actors/incidents/statuses.ts";
+import { statusOfTrouble } from "../../../../actors/incidents/statuses.ts";
 import { oldest, type Trouble } from "../../../../actors/incidents/trouble.ts";
 import { summaryOf } from "../../../../actors/ingest/rejections/read.ts";
 import { wordsOf } from "../../../../actors/outbox/relay/outboxes.ts";
 import { diagnose } from "../../../../lib/destinations/diagnosis.ts";
 import type { DisabledReason } from "../../../../lib/failures/disabled_reasons.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
-import { rateWords } from "../../../../lib/text/rate_words.ts";
+import { describeDelay } from "../../../../actors/incidents/delays/describe_delay.ts";
+import { sharedTypeOf } from "../../../../actors/incidents/grouping.ts";
 import { isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
 import { count, plural, share, span, zonedMoment } from "../../format.ts";
@@ -36,16 +37,18 @@ function lastOf({ last, degraded }: Trouble): Pick<Failure, "error" | "cause" | 
 /** The failure that stands for the whole incident. Null: it has none, or several. */
 export function failureOf({ cause, endpoints }: Incident): Parameters<typeof outcomeText>[0] | null {
   const [first] = endpoints;
-  if (first === undefined || endpoints.length > 1 && cause !== "failing") return null;
+  if (first === undefined || endpoints.length > 1 && !["failing", "degraded", "backoff"].includes(cause)) {
+    return null;
+  }
   if (untriedOf(first) !== null) return null;
   if (cause === "degraded") return lastOf(first);
-  const isShown = ["failing", "backoff", "given_up", "stopped"].includes(cause) ||
+  const isShown = ["failing", "backoff", "given_up", "stopped", "blocked"].includes(cause) ||
     cause === "off" && first.row.disabled_reason !== "manual";
   return isShown ? first.last : null;
 }
 
 export function explain(
-  { endpoints, stuck, damaged, lost, outbox, rejected }: Incident,
+  { key, endpoints, stuck, damaged, lost, outbox, rejected }: Incident,
   now: number,
 ): Explanation {
   if (lost !== undefined) {
@@ -94,9 +97,12 @@ export function explain(
     return ["pending", "Events are not being routed", "Check that an instance runs and the store responds"];
   }
   const [what, detail] = explainEndpoint(endpoints[0]!, now);
+  const type = sharedTypeOf({ key }), tenants = new Set(endpoints.map(({ row }) => row.tenant_id)).size;
   return [
-    STATUS_BY_CAUSE[endpoints[0]!.cause],
-    what,
+    statusOfTrouble(endpoints[0]!),
+    type === null
+      ? what
+      : `${tenants > 1 ? plural(tenants, "tenant") : plural(endpoints.length, "endpoint")} reject ${type}`,
     endpoints.length === 1 ? detail : firstOf(endpoints.map(({ row }) => nameOf(row).replaceAll("`", "'"))),
   ];
 }
@@ -115,6 +121,7 @@ function explainEndpoint(one: Trouble, now: number): [what: string, detail: stri
   const failure = diagnosis ?? "Attempts fail";
   const untried = one.cause === "off" ? null : untriedOf(one);
   if (untried !== null) return [untried, "The failures came before the change"];
+  const delay = one.delay && describeDelay(one.delay, one);
   switch (one.cause) {
     case "failing":
       return [failure, "All requests"];
@@ -134,21 +141,28 @@ function explainEndpoint(one: Trouble, now: number): [what: string, detail: stri
       ];
     case "backoff":
     case "retrying":
-      return ["Earlier events wait for a retry", diagnosis ?? ""];
-    case "behind":
+      return one.delay?.late === null
+        ? [delay!.what, delay!.why]
+        : ["Earlier events wait for a retry", diagnosis ?? ""];
+    case "blocked":
       return [
-        "Deliveries are delayed",
-        one.bottleneck?.what ?? "Events arrive faster than they are delivered",
+        delay!.what,
+        one.blockers.length > 0
+          ? `Failed: ${typesText([...new Set(one.blockers.map(({ type }) => type))])}`
+          : delay!.why,
       ];
+    case "behind":
+    case "held_up":
+    case "rate_limited":
+      return [delay!.what, delay!.why];
     case "own_fault":
       return ["Delayed by a fault on our side", "No attempts are used up"];
-    case "throttled":
-      return [
-        "The receiver has asked to wait",
-        `Retry-After, until ${zonedMoment(throttledUntil(row, now) ?? now, now)}`,
-      ];
-    case "rate_limited":
-      return [`Limited to ${rateWords(row.max_per_second!)}`, "No attempts are used up"];
+    case "throttled": {
+      const until = throttledUntil(row, now);
+      return until === null && delay
+        ? [delay.what, delay.why]
+        : ["The receiver has asked to wait", `Retry-After, until ${zonedMoment(until ?? now, now)}`];
+    }
     case "stopped":
       return [`A failed event holds up ${plural(one.stopped, "owner")}`, "Resend that event, or skip it"];
     case "held":

@@ -1,13 +1,13 @@
 /** The table of incidents: who, status, cause, since, undelivered, next retry, and the action that fixes it. */
 import { holds, readsAnswers } from "../../../../actors/accounts/model/reach.ts";
+import { type Incident, incidentsFor, isCutOff, type Now } from "../../../../actors/incidents/incidents.ts";
+import { sharedTypeOf } from "../../../../actors/incidents/grouping.ts";
 import {
   affectedEvents,
-  type Incident,
-  incidentsFor,
-  isCutOff,
-  type Now,
+  positionByImpact,
   positionOf,
-} from "../../../../actors/incidents/incidents.ts";
+  sortedBy,
+} from "../../../../actors/incidents/ranking.ts";
 import { needsPerson } from "../../../../actors/incidents/trouble.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
 import { isUnverified } from "../../../../lib/store/rows/endpoints.ts";
@@ -29,14 +29,16 @@ import {
   StatusBadge,
   Table,
   Th,
+  withQuery,
 } from "../../ui/kit.ts";
 import { explain, type Explanation, failureOf, firstOf, nextRetryOf } from "./causes.ts";
 import { messageOf } from "../../../../actors/incidents/describe.ts";
 import type { KeyRow } from "../../../../lib/store/rows/control.ts";
-import { WIDESPREAD_ADVICE, widespreadText } from "../../../../actors/incidents/faults.ts";
+import { type Fault, WIDESPREAD_ADVICE, widespreadText } from "../../../../actors/incidents/faults.ts";
 import { changesBefore, type IncidentChange } from "../../../../actors/incidents/changes/of_incidents.ts";
 import { changeText } from "../../../../actors/incidents/changes/change_text.ts";
 import { mayChange } from "../endpoint/acts.tsx";
+import { DelayCure, SkipBlocker } from "../endpoint/cure.tsx";
 
 const PAGE = 20;
 
@@ -111,10 +113,11 @@ function IncidentLine({ explanation: [status, what, detail], since, nextRetry, n
   );
 }
 
-/** The faults of the service have a card of their own, above a page of the other incidents. */
+/** A page of incidents, with a card for each party that has to act. In a card the incident with the most events comes first. */
 export async function incidentTable(c: ConsoleContext, place: Place, now: Now): Promise<Html> {
-  const incidents = incidentsFor(c.visitor.key, now), cursor = c.query.get("cursor");
-  const later = cursor ? incidents.filter((one) => positionOf(one) < cursor) : incidents;
+  const byTime = c.query.get("sort") === "newest", position = byTime ? positionOf : positionByImpact;
+  const incidents = sortedBy(incidentsFor(c.visitor.key, now), position), cursor = c.query.get("cursor");
+  const later = cursor ? incidents.filter((one) => position(one) < cursor) : incidents;
   // All incidents of a later page may have ended.
   const rest = later.length > 0 ? later : incidents, shown = rest.slice(0, PAGE);
   const changes = await changesBefore(c.services.kv, c.visitor.key, shown);
@@ -140,8 +143,15 @@ export async function incidentTable(c: ConsoleContext, place: Place, now: Now): 
   }
   const endpoints = incidents.reduce((sum, one) => sum + one.endpoints.length, 0);
   const footer = incidents.length > shown.length && [
-    `${plural(incidents.length, "incident")} at ${plural(endpoints, "endpoint")}, newest first`,
-    pager(c.url, rest.length > PAGE ? positionOf(shown.at(-1)!) : null),
+    <span>
+      {`${plural(incidents.length, "incident")} at ${plural(endpoints, "endpoint")}, ${
+        byTime ? "newest" : "largest"
+      } first · `}
+      <a class="link" href={withQuery(c.url, { sort: byTime ? null : "newest" })}>
+        Show the {byTime ? "largest" : "newest"} first
+      </a>
+    </span>,
+    pager(c.url, rest.length > PAGE ? position(shown.at(-1)!) : null),
   ];
   const titles = [...new Set(shown.map(cardOf))];
   return (
@@ -178,7 +188,12 @@ export async function incidentTable(c: ConsoleContext, place: Place, now: Now): 
   );
 }
 
-const cardOf = ({ fault }: Incident): string => fault === "service" ? "Service faults" : "Incidents";
+const CARDS: Readonly<Record<Fault, string>> = {
+  service: "Service faults",
+  sender: "Sender faults",
+  receiver: "Incidents",
+};
+const cardOf = ({ fault }: Incident): string => CARDS[fault];
 
 async function incidentLine(
   c: ConsoleContext,
@@ -190,12 +205,16 @@ async function incidentLine(
   const { key } = c.visitor, [status, what, detail] = explain(incident, c.now), failure = failureOf(incident);
   const isCounted = !incident.damaged && !incident.outbox?.row.unseen &&
     !incident.endpoints.some((one) => isUncounted(now.counted, one));
+  const message = readsAnswers(key) ? await messageOf(c.services, incident) : null;
+  const texts: [string, string] = sharedTypeOf(incident) === null
+    ? [message || what, detail]
+    : [what, message?.replaceAll("`", "'") || detail];
   return (
     <IncidentLine
       {...whose(incident, place, key)}
       href={linkOf(incident, place)}
       now={c.now}
-      explanation={[status, readsAnswers(key) && await messageOf(c.services, incident) || what, detail]}
+      explanation={[status, ...texts]}
       chip={failure && <HttpStatus attempt={failure} />}
       change={before && changeNote(incident, before, c.now)}
       since={incident.since}
@@ -245,9 +264,10 @@ function whose(
     };
   }
   const tenants = new Set(rows.map(({ tenant_id }) => tenant_id)).size;
+  const hosts = [...new Set(rows.map(({ url }) => new URL(url).host))];
   return {
     who: tenants > 1 ? plural(tenants, "tenant") : tenant === null ? "All customers" : nameFor(key, tenant),
-    part: endpointsText(incident),
+    part: endpointsText(incident) + (rows.length > 1 && hosts.length === 1 ? ` at ${hosts[0]}` : ""),
   };
 }
 
@@ -269,6 +289,9 @@ function actionOf(c: ConsoleContext, incident: Incident, place: Place): Html {
     const text = holds(key, "webhooks:manage") ? "Fix the code" : "See the error";
     return <a class="button small" href={`${base}/settings/transformation`}>{text}{which}</a>;
   }
+  const cure = { c, endpoint: endpoints[0]!, which };
+  if (cause === "stopped" || cause === "blocked") return <SkipBlocker {...cure} />;
+  if (cause === "held_up" || cause === "rate_limited") return <DelayCure {...cure} />;
   if (!holds(key, "webhooks:operate")) return null;
   const button = (action: string, text: string): Html => (
     <Form c={c} action={action} inline>

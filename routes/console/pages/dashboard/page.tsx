@@ -15,6 +15,7 @@ import { StorageWarning, storedAt } from "../system/storage.tsx";
 import { checklist, isFirstRun } from "./checklist.tsx";
 import { Figures, responseTimeText } from "./figures.tsx";
 import { incidentTable } from "./incidents.tsx";
+import { ServiceLine } from "./service_line.tsx";
 import { volumeParts } from "./volume.tsx";
 
 export async function dashboard(c: ConsoleContext): Promise<View> {
@@ -68,6 +69,7 @@ async function overview(
         <Live id="now" />
         <RangeMenu url={c.url} range={chart.range} />
       </Head>
+      <ServiceLine c={c} place={place} now={now} />
       <ResendNote c={c} />
       {place.tenant !== null && endpoints.length === 0
         ? (

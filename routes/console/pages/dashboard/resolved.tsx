@@ -1,6 +1,7 @@
 /** The incidents of a place that a successful delivery or new code has ended, in pages. */
 import { listResolved } from "../../../../actors/delivery/endpoints/resolved_incidents.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
+import type { DelayCause } from "../../../../lib/store/rows/delays.ts";
 import { RESOLVED_KEPT_DAYS } from "../../../../lib/store/rows/resolved_incidents.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
 import { span } from "../../format.ts";
@@ -13,6 +14,16 @@ import { typesText } from "./causes.ts";
 const PAGE_ROWS = 50;
 /** No position in the list is longer. */
 const MAX_CURSOR_CHARS = 100;
+
+const DELAYS: Readonly<Record<DelayCause, string>> = {
+  blocked: "A failed event blocked later ones",
+  throttled: "The receiver asked to wait",
+  rate_limited: "Events waited for the rate limit",
+  slow: "Events arrived faster than they were delivered",
+  retrying: "Events waited for their retries",
+  outage: "Events waited for their retries",
+  service: "The service delayed events",
+};
 
 export async function resolvedIncidents(c: ConsoleContext): Promise<View> {
   const reach = { kv: c.services.kv, key: c.visitor.key }, place = await placeOf(reach, c.params.scope!);
@@ -39,7 +50,7 @@ export async function resolvedIncidents(c: ConsoleContext): Promise<View> {
           ? <Empty icon="circleCheck" title="No resolved incidents recorded" />
           : (
             <Table label="Resolved incidents" head={head}>
-              {rows.map(({ value: { tenant, status, failure, types, since, ended_at } }, i) => (
+              {rows.map(({ value: { tenant, status, failure, types, delay, since, ended_at } }, i) => (
                 <tr>
                   <td>
                     <div>
@@ -60,7 +71,9 @@ export async function resolvedIncidents(c: ConsoleContext): Promise<View> {
                     {failure && <HttpStatus attempt={failure} />}{" "}
                     <span class="break">
                       <Prose
-                        text={failure === null
+                        text={delay !== undefined
+                          ? DELAYS[delay]
+                          : failure === null
                           ? "The transformation failed"
                           : status === "failing"
                           ? "All requests"

@@ -13,6 +13,8 @@ import { outcomeText } from "../../status.tsx";
 import type { Html } from "../../table.ts";
 import { type Tone, toneOf } from "../../ui/kit.ts";
 import { mayOperate } from "./acts.tsx";
+import { describeDelay, isDelayShown } from "../../../../actors/incidents/delays/describe_delay.ts";
+import { DelayCure } from "./cure.tsx";
 import { baseOf } from "./frame.tsx";
 import type { StateProps } from "./incident.tsx";
 import { type EndpointReason, endpointStatus } from "../../../../actors/delivery/endpoints/status.ts";
@@ -25,6 +27,8 @@ export interface IncidentCause {
   since?: number | null | undefined;
   /** The button that ends it. Its path is the same word. */
   action?: "Enable" | "Resume" | "Verify";
+  /** Any other action that ends it. */
+  cure?: Html;
   /** The latest failed attempt shows why. */
   hasResponse?: boolean;
 }
@@ -34,7 +38,7 @@ export const LATE_MS = 10 * SECOND_MS;
 
 export function incidentCause(p: StateProps): IncidentCause | null {
   const { reason } = endpointStatus(p.endpoint, p.c.now), { untried, retrying, row } = p.state;
-  const cause = holdOf(p, reason) ?? failureOf(p, reason) ?? delayOf(p);
+  const cause = holdOf(p, reason) ?? failureOf(p, reason) ?? lateOf(p, reason) ?? delayOf(p);
   if (untried === null || cause === null || !["failing", "degraded", "retrying"].includes(cause.name)) {
     return cause;
   }
@@ -175,6 +179,22 @@ function failureOf({ c, endpoint, state }: StateProps, reason: EndpointReason): 
       </>
     ),
     hint,
+  };
+}
+
+/** Events wait too long. */
+function lateOf({ c, state }: StateProps, reason: EndpointReason): IncidentCause | null {
+  const { delay, row } = state;
+  if (delay === null || !isDelayShown(state, reason)) return null;
+  const { what, why, fix } = describeDelay(delay, state), isOurs = delay.cause === "service";
+  return {
+    name: `late-${delay.cause}`,
+    tone: "warn",
+    title: what,
+    hint: `${why}. ${isOurs && c.visitor.portal ? "Contact support if this lasts." : fix}`,
+    since: row.delayed!.since,
+    hasResponse: delay.late !== null && (delay.cause === "blocked" || delay.cause === "retrying"),
+    cure: <DelayCure c={c} endpoint={state} />,
   };
 }
 

@@ -45,6 +45,7 @@ export function IncidentBanner(p: StateProps): Html {
           <h2>{cause.title}</h2> <p>{cause.hint}</p>
         </div>
         {last && <a class="button small" href={paneHref(c, last.event_id, last.attempt)}>View response</a>}
+        {cause.cure}
         {cause.action && mayChange(c.visitor, endpoint) && (
           <Act c={c} class="button small primary" action={`${base}/${cause.action.toLowerCase()}`}>
             {cause.action}

@@ -4,6 +4,7 @@ import { holds } from "../../../../actors/accounts/model/reach.ts";
 import type { ListedEndpoint } from "../../../../actors/accounts/roster.ts";
 import { type Incident, incidentsFor, type Now, nowOf } from "../../../../actors/incidents/incidents.ts";
 import { eventsOf, isIncident, needsPerson, type Surveyed } from "../../../../actors/incidents/trouble.ts";
+import { positionByImpact, sortedBy } from "../../../../actors/incidents/ranking.ts";
 import { count, moment, plural } from "../../format.ts";
 import { listedIn, named, textsOf } from "../../listing.ts";
 import { PLAIN } from "../../look.ts";
@@ -72,7 +73,10 @@ export async function endpointList(c: ConsoleContext): Promise<PageView> {
   const from = Math.max(0, Math.floor(Number(c.query.get("cursor"))) || 0);
   const shown = await readEndpoints(kv, fits.slice(from, from + PAGE).map(({ id }) => id));
   const atLimit = mayCreate(place, c.visitor) && !wide ? await limitNote(c, place) : null;
-  const banners = incidentsFor(key, now).filter((one) => needsPerson(one) && !one.lost);
+  const banners = sortedBy(
+    incidentsFor(key, now).filter((one) => needsPerson(one) && !one.lost),
+    positionByImpact,
+  );
   const changes = portal ? await changesBefore(c.services.kv, key, banners.slice(0, MAX_BANNERS)) : [];
   const tabs = Object.entries(FILTERS).map(([state, text]) => ({
     text,
@@ -218,7 +222,8 @@ function Banner(
         <Icon name={TONE_ICONS[tone]} />
         <div class="grow">
           <h2>
-            {endpointsText(incident)}: {failure && (status === "failing" || status === "degraded")
+            {endpointsText(incident)}:{" "}
+            {failure && (incident.cause === "failing" || incident.cause === "degraded")
               ? (
                 <Prose
                   text={`${subject} ${types.length === 1 ? "fails" : "fail"} with ${outcomeText(failure)}`}

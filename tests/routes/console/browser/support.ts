@@ -33,6 +33,8 @@ export interface Served {
   answer: { status: number; body: string | null; secret?: string };
   /** Runs `work` while the service's monotonic clock stands still, so that no time budget runs out. */
   untimed(work: () => Promise<void>): Promise<void>;
+  /** Moves both clocks of the service ahead. Its timers keep their times. */
+  skipTime(ms: number): void;
   close(): Promise<void>;
 }
 
@@ -65,9 +67,13 @@ async function serve(): Promise<Served> {
     PM_KEY_PEPPER: secret(),
     PM_HASH_KEY: secret(),
   }) as Config;
-  let stoppedAt: number | null = null;
+  let stoppedAt: number | null = null, skippedMs = 0;
   const server = await startServer(config, {
-    host: { resolver: noNames, clock: () => stoppedAt ?? realClock() },
+    host: {
+      resolver: noNames,
+      clock: () => (stoppedAt ?? realClock()) + skippedMs,
+      now: () => realNow() + skippedMs,
+    },
   });
   const { services } = server;
   const seeded = await seed(services);
@@ -97,6 +103,7 @@ async function serve(): Promise<Served> {
       stoppedAt = realClock();
       await work().finally(() => stoppedAt = null);
     },
+    skipTime: (ms) => void (skippedMs += ms),
     async close() {
       await within("the service stops", server.stop());
       await within("the receiver ends", receiver.shutdown());

@@ -22,7 +22,7 @@ async function count(api: Api, prefix: Deno.KvKey): Promise<number> {
 }
 
 Deno.test(
-  "dashboard: the title counts the incidents, the service's own come first, then the newest, and each says whose, why and how many events",
+  "dashboard: the title counts the incidents, the service's own come first, then the largest, and each says whose, why and how many events",
   withApi(async (api) => {
     const o = await seedOutage(api.services);
     const visitor = await signedIn(api, (await api.key()).secret);
@@ -32,12 +32,12 @@ Deno.test(
     assert.deepEqual(rows.map((row) => [row.who, row.status, row.events]), [
       ["System", "failed", o.stuck],
       ["Hooli", "failing", o.waiting.ledger],
-      ["Acme Retail", "failing", o.waiting.fulfilment],
       ["2 tenants", "disabled", o.missed],
+      ["Acme Retail", "failing", o.waiting.fulfilment],
       ["Hooli", "failed", o.missedBefore],
     ]);
     assert.equal(await count(api, recoveryKeys.allMissed()), o.missed + o.missedBefore);
-    const [, ledger, fulfilment, off, analytics] = rows;
+    const [, ledger, off, fulfilment, analytics] = rows;
     assert.match(text, /Service faults .*dead letter.*>Incidents .*Ledger/s);
     assert.match(ledger!.text, /Ledger.* timeout /);
     assert.match(off!.text, /3 endpoints.*Edge gateway, Portal hooks and 1 more/);
@@ -53,7 +53,7 @@ Deno.test(
     const own = await signedIn(api, (await api.key({ level: "tenant", tenant_id: hooli })).secret);
     const { needs, rows, text } = await incidents(own, `/console/${hooli}`);
     assert.equal(needs, 3);
-    assert.deepEqual(rows.map((row) => row.who), ["Ledger", "Edge gateway", "Analytics"]);
+    assert.deepEqual(rows.map((row) => row.who), ["Ledger", "Analytics", "Edge gateway"]);
     assert.equal(rows[0]!.events, waiting.ledger);
     assert.ok(!/Acme|Globex|Fulfilment|stuck/i.test(text));
     assert.equal(needsOn((await own.get(`/console/${hooli}/events`)).text), 3);

@@ -55,8 +55,9 @@ Deno.test(
     await p.send(20, 502);
     await p.w.jump(9 * MINUTE_MS);
     await p.send(1, 200);
+    await p.w.done(p.api.services.backlog.sample());
     const { states, rows } = await look(p);
-    assert.deepEqual(states, [["retrying", 20]]);
+    assert.deepEqual(states, [["degraded", 20]]);
     assert.match(rows[0].html, /wait for a retry/);
     await p.submit(/href="([^"]+resend)"/.exec(rows[0].html)![1]);
     await p.w.advance(5_000);
@@ -64,7 +65,7 @@ Deno.test(
   }),
 );
 
-for (const [ordering, states] of [[null, []], ["owner", [["retrying", 3]]]]) {
+for (const [ordering, states] of [[null, []], ["owner", [["degraded", 3]]]]) {
   Deno.test(
     `dashboard: one bad event is an incident only if it holds up others, ordering ${ordering}`,
     inPortal(async (p) => {
@@ -72,6 +73,7 @@ for (const [ordering, states] of [[null, []], ["owner", [["retrying", 3]]]]) {
       await p.send(1, 500);
       await p.send(2, 200);
       await p.w.jump(6 * MINUTE_MS);
+      await p.w.done(p.api.services.backlog.sample());
       const page = await look(p);
       assert.deepEqual(page.states, states);
       assert.equal(

@@ -92,7 +92,8 @@ Deno.test(
     const customer = new Visitor(api);
     await customer.enter(link.body.url);
     const { text } = await customer.get(`/console/${lone}/endpoints`);
-    assert.match(/data-incident="degraded".*?<\/section>/s.exec(text)![0], /Busy.*2 undelivered/);
+    const banners = text.match(/data-incident="degraded".*?<\/section>/gs)!;
+    assert.match(banners.find((one) => one.includes("Busy"))!, /2 undelivered/);
   }),
 );
 
