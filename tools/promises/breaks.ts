@@ -215,6 +215,13 @@ export const BREAKS: readonly Break[] = [
     test: "what a disabled endpoint would have received",
   },
   {
+    invariant: "T2",
+    fault: "an endpoint's status ignores its delay",
+    was: "if (row.delayed !== undefined) return DELAY_REASONS[row.delayed.cause];",
+    is: "",
+    test: "an endpoint is degraded, and then healthy again",
+  },
+  {
     invariant: "L1",
     fault: "a request's CPU budget is not enforced",
     was: "runWithin(patienceMs, work, clock)",

@@ -1,5 +1,6 @@
 /** Compares how long a generated receiver's events wait with the service and with the reference sender (F3). */
 import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
+import { HealthWatch } from "./health.ts";
 import type { Model } from "./model.ts";
 import { runReference } from "./reference.ts";
 import { type Service, startService } from "./service.ts";
@@ -17,6 +18,7 @@ export interface Verdict {
   referenceMs: number;
   /** Refusals for capacity, for each event. Null: the model has too few events. */
   refusals: number | null;
+  /** The service's own errors, and what it has wrongly said about the receiver (T2). */
   faults: string[];
 }
 
@@ -40,6 +42,7 @@ export async function judge(model: Model, started: (service: Service) => void = 
   const deliverable = events.filter(({ n }) => reference.waits.has(n));
   const referenceMs = p95([...reference.waits.values()]);
   const service = await startService(model), { receiver, cluster: { clock, faults } } = service;
+  const health = new HealthWatch(model, service, deliverable);
   started(service);
   if (reference.refusals > 0) faults.push("The reference sender has exceeded the capacity.");
 
@@ -50,5 +53,7 @@ export async function judge(model: Model, started: (service: Service) => void = 
   await clock.run(lastAt);
   while (receiver.now <= lastAt + limitMs(referenceMs) && !isKnown(waitMs())) await clock.run(MINUTE_MS);
   const refusals = events.length >= MIN_EVENTS_FOR_REFUSALS ? receiver.refusals / events.length : null;
-  return { seed, waitMs: waitMs(), referenceMs, refusals, faults };
+  const measured = { seed, waitMs: waitMs(), referenceMs, refusals };
+  await health.awaitReturn();
+  return { ...measured, faults: [...faults, ...health.faults] };
 }

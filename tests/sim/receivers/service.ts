@@ -1,6 +1,7 @@
 /** The real system on virtual time, with a faultless store, sending a model's events to its generated receiver. */
 import { createEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { createTenant } from "../../../actors/accounts/tenants/tenancy.ts";
+import { BacklogSampler } from "../../../actors/delivery/stats/charts/backlog_sampler.ts";
 import type { System } from "../../../actors/system.ts";
 import type { EndpointId, TenantId } from "../../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
@@ -30,8 +31,9 @@ export async function startService(model: Model): Promise<Service> {
   };
   const cluster = new CalmCluster(rng, dial), { clock, systems } = cluster;
   cluster.start(model.instances, { heartbeats: HEARTBEATS });
+  const sweeps = systems.map(sweepOf);
   const sweep = (): unknown =>
-    clock.after(MINUTE_MS, () => (systems.forEach((system) => cluster.watch(system.sweep())), sweep()));
+    clock.after(MINUTE_MS, () => (sweeps.forEach((one) => cluster.watch(one())), sweep()));
   sweep();
   const endpoints: Service["endpoints"] = [];
   for (let i = 0; i < model.endpoints; i++) {
@@ -50,6 +52,16 @@ export async function startService(model: Model): Promise<Service> {
   };
   for (const event of model.events) clock.after(event.at, () => append(event));
   return { cluster, receiver, endpoints };
+}
+
+/** What a host's cron does every minute. */
+function sweepOf(system: System): () => Promise<unknown> {
+  const sampler = new BacklogSampler({
+    ...system,
+    backlog: { read: () => system.backlog.sample() },
+    isActive: () => system.now() - system.sawWorkAt() < 1.5 * MINUTE_MS,
+  });
+  return () => Promise.all([system.sweep(), sampler.sample()]);
 }
 
 async function addEndpoint(system: System, model: Model, i: number): Promise<Service["endpoints"][number]> {
