@@ -29,3 +29,27 @@ export async function* merged<T extends { key: string }>(
     }
   }
 }
+
+/** A stream that costs reads to open. */
+export interface LazyStream<T> {
+  /** No key of it is greater. Undefined: it is empty. */
+  newest: string | undefined;
+  open(): Promise<AsyncIterable<T> | Iterable<T>>;
+}
+
+/** As `merged`, newest first, but streams are opened in batches, and only when the merge reaches their keys. */
+export async function* mergedLazily<T extends { key: string }>(
+  streams: readonly LazyStream<T>[],
+): AsyncGenerator<T> {
+  const sorted = streams.filter(({ newest }) => newest !== undefined)
+    .sort((a, b) => a.newest! < b.newest! ? 1 : -1);
+  // A placeholder stands for its batch. It sorts just above the batch's keys, so it never counts as their duplicate.
+  async function* batchAt(start: number): AsyncGenerator<T | { key: string; isPlaceholder: true }> {
+    yield { key: `${sorted[start]!.newest}\0`, isPlaceholder: true };
+    yield* merged(await Promise.all(sorted.slice(start, start + STARTED_AT_ONCE).map(({ open }) => open())));
+  }
+  const length = Math.ceil(sorted.length / STARTED_AT_ONCE);
+  for await (const item of merged(Array.from({ length }, (_, i) => batchAt(i * STARTED_AT_ONCE)))) {
+    if (!("isPlaceholder" in item)) yield item;
+  }
+}

@@ -3,7 +3,7 @@
  * which suits one tenant. Here the indexes name the endpoints, so an endpoint that has received everything costs nothing.
  */
 import { type EndpointId, type EventKey, parseId } from "../../../../lib/ids.ts";
-import { merged } from "../../../../lib/merged.ts";
+import { type LazyStream, merged, mergedLazily } from "../../../../lib/merged.ts";
 import type { Range } from "../../../../lib/store/events/blocks.ts";
 import { endpointOfKey } from "../../../../lib/store/jobs/job_queues.ts";
 import { DeadLetters } from "../../../../lib/store/jobs/pending_jobs.ts";
@@ -14,7 +14,6 @@ import { type DeliverItem, type Job, jobKeys } from "../../../../lib/store/rows/
 import { orderKeys } from "../../../../lib/store/rows/order.ts";
 import { recoveryKeys } from "../../../../lib/store/rows/recoveries.ts";
 import type { Target } from "../../model/target.ts";
-import { inBatches } from "../list_attempts.ts";
 import type { DeliveryStatus } from "../status.ts";
 import { idsIn } from "./failed_attempts.ts";
 import { type Group, skipScan } from "./skip_scan.ts";
@@ -35,7 +34,7 @@ export interface WideScope {
   eventsOf(target?: Target): EventSource;
 }
 
-type Stream = ReturnType<EventSource>;
+const ABOVE_ALL_KEYS = "~";
 
 /** Jobs are not sorted by event, so a family of them is read whole, up to so many rows. */
 export const MAX_JOB_ROWS = 5_000;
@@ -55,22 +54,28 @@ export async function* candidatesAcrossTenants(
   const untried = statuses.includes("waiting") ? await untriedGroups(d) : [];
   const indexed = untried && await indexGroups(d.kv, statuses);
   if (untried === null || indexed === null) return yield* all(range);
-  const ids = [...new Set([...untried, ...indexed].flatMap((group) => endpointOf(group) ?? []))];
-  const targets = new Map((await inBatches(ids, scope.targetOf)).map((target, i) => [ids[i], target]));
-  const streams: Stream[] = [], shared = untried.filter((group) => endpointOf(group) === null);
+  const shared = untried.filter((group) => endpointOf(group) === null);
   if (shared.some(({ isCut }) => isCut)) return yield* all(range);
-  streams.push(withinScope(new Set(shared.flatMap(({ events }) => events)), all, range));
-  for (const group of untried) {
-    const target = targets.get(endpointOf(group) ?? undefined);
-    if (target) streams.push(group.isCut ? scope.eventsOf(target)(range) : readPart(group, range));
-  }
-  for (const group of indexed) {
-    const target = targets.get(endpointOf(group)!), name = group.prefix.join();
-    if (target && indexesOf(target.row, statuses).some((index) => index.join() === name)) {
-      streams.push(wholeIndex(d.kv, group, range));
-    }
-  }
-  yield* merged(streams);
+  const ofJobs = untried.filter((group) => endpointOf(group) !== null).map((group): LazyStream<EventRef> => ({
+    newest: group.isCut ? ABOVE_ALL_KEYS : readPart(group, range)[0]?.key,
+    async open() {
+      const target = await scope.targetOf(endpointOf(group)!);
+      return !target ? [] : group.isCut ? scope.eventsOf(target)(range) : readPart(group, range);
+    },
+  }));
+  const ofIndexes = indexed.map((group): LazyStream<EventRef> => ({
+    newest: readPart(group, range)[0]?.key ?? (group.isCut ? restOf(group, range).to : undefined),
+    async open() {
+      const target = await scope.targetOf(endpointOf(group)!), name = group.prefix.join();
+      const counts = target && indexesOf(target.row, statuses).some((index) => index.join() === name);
+      return counts ? wholeIndex(d.kv, group, range) : [];
+    },
+  }));
+  // An endpoint is read only when the page gets to its events, so a page does not read all that have failures.
+  yield* merged([
+    withinScope(new Set(shared.flatMap(({ events }) => events)), all, range),
+    mergedLazily([...ofJobs, ...ofIndexes]),
+  ]);
 }
 
 /** Null: the group is shared by endpoints, as a shard and the dead letters are. */
@@ -83,8 +88,13 @@ const readPart = ({ events }: Group, range: Range): EventRef[] =>
 async function* wholeIndex(kv: Kv, group: Group, range: Range): AsyncGenerator<EventRef> {
   yield* readPart(group, range);
   if (!group.isCut) return;
-  yield* idsIn<EventKey>(kv, group.prefix, { ...range, to: [range.to, group.events.at(-1)].sort()[0] });
+  yield* idsIn<EventKey>(kv, group.prefix, restOf(group, range));
 }
+
+const restOf = ({ events }: Group, range: Range): Range => ({
+  ...range,
+  to: [range.to, events.at(-1)].sort()[0],
+});
 
 async function indexGroups(kv: Kv, statuses: readonly DeliveryStatus[]): Promise<Group[] | null> {
   const scan = (prefix: Prefix<true>, depth: number, groupRows?: number): Promise<Group[] | null> =>

@@ -27,14 +27,14 @@ export interface Group {
 
 /** A group is cut once so many of its rows are read. Smaller groups share a read. */
 export const GROUP_ROWS = 32;
-const UNCUT_READ_ROWS = 250, MAX_READS = 2_000;
+const UNCUT_READ_ROWS = 250, MAX_READS = 2_000, MAX_ROWS = 70_000;
 
 /** Null: there are too many groups for one request. */
 export async function skipScan<T>(kv: Kv, family: Family<T>): Promise<Group[] | null> {
   const { prefix, depth, uncutRows, groupRows = GROUP_ROWS } = family, groups: Group[] = [];
   let selector: KvListSelector<T> = { prefix }, rowsInAll = 0, rowsInGroup = 0;
-  for (let reads = 0; reads < MAX_READS; reads++) {
-    const limit = rowsInAll < uncutRows ? UNCUT_READ_ROWS : groupRows;
+  for (let reads = 0, readRows = groupRows; reads < MAX_READS && rowsInAll < MAX_ROWS; reads++) {
+    const limit = rowsInAll < uncutRows ? UNCUT_READ_ROWS : readRows;
     const rows: KvEntry<T>[] = await Array.fromAsync(
       kv.list(selector, { reverse: true, limit, batchSize: limit }),
     );
@@ -51,6 +51,8 @@ export async function skipScan<T>(kv: Kv, family: Family<T>): Promise<Group[] | 
     const group = groups.at(-1)!, { key } = rows.at(-1)!;
     group.isCut = rowsInAll >= uncutRows && rowsInGroup >= groupRows;
     if (group.isCut && depth === prefix.length) return groups;
+    // Reads grow while the groups are small, so that thousands of them take few round trips.
+    readRows = group.isCut ? groupRows : Math.min(2 * readRows, UNCUT_READ_ROWS);
     selector = { prefix, end: group.isCut ? key.slice(0, depth) : key };
   }
   return null;

@@ -5,6 +5,7 @@ import { GROUP_ROWS } from "../../../../../actors/delivery/history/failures/skip
 import { type EndpointId, type JobId, ulidFloor } from "../../../../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../../../lib/limits.ts";
 import { endpointKeys } from "../../../../../lib/store/rows/endpoints.ts";
+import { failureKeys } from "../../../../../lib/store/rows/failures.ts";
 import { jobKeys } from "../../../../../lib/store/rows/jobs.ts";
 import { makeOutbox } from "../../../../../mod.ts";
 import { siteOf } from "../../../accounts/deletion/support.ts";
@@ -112,4 +113,27 @@ Deno.test("failures: a listed event has the status by which it passed the filter
     };
     const listed = await allOf(site, "/v1/events?delivery_status=retrying");
     assert.deepEqual(listed.map(({ delivery }) => delivery.status), ["retrying"]);
+  }));
+
+Deno.test("failures: a page of all tenants does not read the endpoints whose failures are older than it", () =>
+  world(async (w) => {
+    const site = await siteOf(w), { tenant } = await pickyEndpoint(w), others = 10_000;
+    for (let i = 0; i < others;) {
+      const commit = w.store.atomic();
+      do {
+        const index = failureKeys.undeliveredIn(`whk_${ulidFloor(i)}` as EndpointId, "ended");
+        commit.set([...index, ulidFloor(i)], true);
+      } while (++i % 500 !== 0);
+      await commit.commit();
+    }
+    await w.done(w.append(tenant, refusedEvents(...Array(100).fill(9))));
+    await w.advance(30 * SECOND_MS);
+    const { kv } = w.first, { list } = kv;
+    let lists = 0;
+    kv.list = (...args) => (lists++, list(...args));
+    const rows = await rowsReadBy(w, async () => {
+      const { data } = await site.ok("GET", "/v1/events?delivery_status=undelivered&limit=25");
+      assert.equal(data.length, 25);
+    });
+    assert.ok(rows < others + 1_000 && lists < 100, `${rows} rows, ${lists} range reads`);
   }));
