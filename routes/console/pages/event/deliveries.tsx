@@ -11,6 +11,7 @@ import type { ConsoleContext, Html } from "../../table.ts";
 import { Pill, StatusBadge, Table, Th, Time } from "../../ui/kit.ts";
 import { Act } from "../endpoint/frame.tsx";
 import { deliveryPath } from "../events/cells.tsx";
+import { type LastResponse, ResponseText } from "./last_response.tsx";
 import { reasonOf, statusOf, type TracedDelivery } from "./states.ts";
 import { attemptsMade } from "./trace_picture.tsx";
 
@@ -18,6 +19,7 @@ export interface NamedDelivery extends TracedDelivery {
   name: string;
   /** Null: the visitor may not read endpoints. */
   row: EndpointRow | null;
+  response: LastResponse | null;
 }
 
 export function DeliveryTable(
@@ -65,6 +67,9 @@ function DeliveryRow({ c, event, one }: { c: ConsoleContext; event: string; one:
       </td>
       <td class="muted break" data-label="">
         <Details one={one} now={c.now} />
+        {one.response && (
+          <ResponseText response={one.response} href={deliveryPath(webhook_id, event, last!)} />
+        )}
       </td>
       <td class="num">
         {mayAct && one.holds_up && holds(c.visitor.key, "webhooks:manage") && (

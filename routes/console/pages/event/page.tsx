@@ -1,4 +1,5 @@
 /** The page of one event: what became of it at every endpoint in reach, and its envelope. */
+import { inBatches } from "../../../../actors/delivery/history/list_attempts.ts";
 import { typeSent } from "../../../../lib/events/bare_body.ts";
 import { pretty } from "../../../../lib/json/json.ts";
 import { isInternalId } from "../../../../lib/search/excerpt.ts";
@@ -28,6 +29,7 @@ import { eraseMenu } from "../erasure/links.tsx";
 import { TypeName } from "../events/cells.tsx";
 import { typePath } from "../types.ts";
 import { DeliveryTable, type NamedDelivery } from "./deliveries.tsx";
+import { readLastResponse } from "./last_response.tsx";
 import { isOpen, statusOf } from "./states.ts";
 import { overallStatus } from "../../../../actors/delivery/history/status.ts";
 import { STATUS_OF } from "../events/cells.tsx";
@@ -49,10 +51,10 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
     endpointRows(reach, endpoints.map((one) => one.webhook_id)),
     eraseMenu(c, event.id),
   ]);
-  const deliveries = endpoints.map((one, i): NamedDelivery => {
-    const row = rows[i] ?? null;
-    return { ...one, row, name: row ? nameOf(row) : one.webhook_id };
-  }).sort((a, b) => Number(a.rule !== null) - Number(b.rule !== null));
+  const deliveries = (await inBatches([...endpoints.entries()], async ([i, one]): Promise<NamedDelivery> => {
+    const row = rows[i] ?? null, response = row && await readLastResponse(c, row, one, event.erased);
+    return { ...one, row, response, name: row ? nameOf(row) : one.webhook_id };
+  })).sort((a, b) => Number(a.rule !== null) - Number(b.rule !== null));
   const matched = deliveries.filter(({ rule }) => rule === null),
     status = matched.length > 0 && !matched.some(statusOf) ? null : STATUS_OF[overallStatus(matched)];
   const lanes = deliveries.map((one) => {

@@ -32,7 +32,7 @@ export interface Lane {
 }
 
 /** Without the rows that only record the end of a delivery. */
-export const attemptsMade = (rows: readonly Attempt[]): Attempt[] =>
+export const attemptsMade = <T extends Attempt>(rows: readonly T[]): T[] =>
   rows.filter(({ error }) => !UNSENT.has(error));
 
 /** More lines than this could not be read. The table has them all. */

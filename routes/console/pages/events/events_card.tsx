@@ -72,6 +72,9 @@ export function EventsCard({ c, results }: ListProps): Html {
 
 function NoEvents({ c, results: { query } }: ListProps): Html {
   if (c.query.has("cursor")) return <Empty title="No older events" />;
+  if (query.toString() === "status=undelivered") {
+    return <Empty title="No undelivered events">No event is pending, retrying or failed.</Empty>;
+  }
   if (query.size > 0) {
     const clear = <a class="button" href={c.url.pathname}>Clear filters</a>;
     return <Empty icon="search" title="No event matches" action={clear} />;

@@ -9,7 +9,7 @@ import { chosenFilters, NAME_FILTERS, RANGES, STATUSES } from "./query.ts";
 import type { Results } from "./results.ts";
 
 /** The other statuses are in the filter menu. */
-const SEGMENTS: readonly string[] = ["", "delivered", "pending", "retrying", "failed"];
+const SEGMENTS: readonly string[] = ["", "delivered", "undelivered", "pending", "retrying", "failed"];
 const LABELS = {
   status: "Status",
   ...NAME_FILTERS,

@@ -159,3 +159,19 @@ Deno.test(
     assert.match((await visitor.get(href!)).headers.get("content-type")!, /text\/csv/);
   }),
 );
+
+Deno.test("events page: the Undelivered tab keeps the search and the filters, pages, and says when it is empty", () =>
+  world(async (w) => {
+    const { tenant, read } = await scene(w), list = `/console/${tenant.id}/events`;
+    const tabOf = (html: string): string => found(html, /href="([^"]*)"[^>]*>Undelivered</g)[0]!;
+    assert.match(await read(tabOf(await read(list))), /No undelivered events/);
+    const invoice = (refusals: number, currency: string) => ({ data: { refusals, currency } });
+    const wanted = await w.done(w.append(tenant, Array.from({ length: 26 }, () => invoice(9, "CHF")), "a"));
+    await w.done(w.append(tenant, [invoice(0, "CHF"), invoice(9, "EUR")], "a"));
+    await w.done(w.append(tenant, [invoice(9, "CHF")], "b"));
+    await w.advance(30 * SECOND_MS);
+    const first = await read(tabOf(await read(`${list}?q=CHF&owner_id=a`)));
+    assert.match(first, /aria-current[^>]*>Undelivered</);
+    const second = await read(found(first, /href="([^"]*)" data-next/g)[0]!);
+    assert.deepEqual([...eventsOn(first), ...eventsOn(second)], wanted.map(({ id }) => id).reverse());
+  }));
