@@ -16,7 +16,7 @@ import {
   type TypeSummary,
   typeWrites,
 } from "../../lib/store/events/type_row.ts";
-import type { Write } from "../../lib/store/kv.ts";
+import type { KvEntryMaybe, Write } from "../../lib/store/kv.ts";
 import { eventKeys, type EventTypeRow } from "../../lib/store/rows/events.ts";
 import { type ScopeName, scopeNamed } from "../../lib/store/rows/tenants.ts";
 import { CACHE_BYTES, fitted, isMemoryTight, type MemoryDeps } from "../../lib/memory.ts";
@@ -31,6 +31,7 @@ import {
   type TypeTexts,
 } from "./custom_types.ts";
 import { builtInUse } from "./built_in_names.ts";
+import { erasedFields } from "./erased_fields.ts";
 import { isPublic, labelsOf } from "./labels.ts";
 import { compiledBytes, tooSlow, type TypeCache, unusableVersion } from "./type_cache.ts";
 import { parseId } from "../../lib/ids.ts";
@@ -48,7 +49,7 @@ export interface RegistryDeps extends CommitDeps, MemoryDeps {
 export interface Registered {
   row: StoredType;
   created: boolean;
-  /** What the schema has that is ignored. */
+  /** What the schema has that is ignored, and what a replacement has erased. */
   warnings: FieldError[];
 }
 
@@ -122,9 +123,11 @@ export async function putType(
     if (before.value !== null) options.mayReplace?.(before.value);
     const created_at = before.value?.created_at ?? now;
     const summary = { name, description, created_at, updated_at: now, ...labelsOf(definition) };
-    const row = await commitType(d, whose, summary, type, before, options);
+    const old = before.value && await readType(d.kv, whose, before);
+    const erased = await erasedFields(old, definition, type, options.budget ?? UNBOUNDED);
+    const row = await commitType(d, whose, summary, type, { ...before, old }, options);
     if (row === null) return CONFLICT;
-    return { row, created: before.value === null, warnings: type.compiled.warnings };
+    return { row, created: before.value === null, warnings: [...type.compiled.warnings, ...erased] };
   });
 }
 
@@ -162,7 +165,7 @@ export async function patchType(
       }, budget);
     const { description = old.description } = change;
     const summary = { name, description, created_at, updated_at: d.now(), ...labelsOf(change, old) };
-    const row = await commitType(d, whose, summary, type, before, options);
+    const row = await commitType(d, whose, summary, type, { ...before, old }, options);
     if (row === null) return CONFLICT;
     return { row, created: false, warnings: type.compiled?.warnings ?? [] };
   });
@@ -174,12 +177,11 @@ async function commitType(
   whose: ScopeName,
   summary: TypeSummary,
   type: TypeTexts & { compiled: CompiledSchema | null },
-  { value: before, versionstamp }: { value: EventTypeRow | null; versionstamp: string | null },
+  { value: before, versionstamp, old }: KvEntryMaybe<EventTypeRow> & { old: StoredType | null },
   { audit, budget = UNBOUNDED }: PutOptions,
 ): Promise<StoredType | null> {
   const { name } = summary, { schemaText, needsText, compiled } = type;
   const row = storedType(summary, schemaText, type.exampleText, type.schemasText);
-  const old = before && await readType(d.kv, whose, { value: before, versionstamp: versionstamp! });
   const extra = audit?.(old, row) ?? [];
   const hasNewSchema = old !== null && (old.schemaText !== schemaText || old.schemasText !== row.schemasText);
   const schemaChange = hasNewSchema ? { at: row.updated_at, audit: auditIdOf(extra) } : old?.schema_change;

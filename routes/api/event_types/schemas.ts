@@ -49,7 +49,8 @@ export const typeShown = z.object({
 
 export const typeWritten = typeShown.extend({
   warnings: z.array(z.object({ path: z.string(), message: z.string() })).optional().meta({
-    description: "Keywords of the schema that are unknown, and so are ignored.",
+    description:
+      "What may be a mistake, such as an unknown keyword of the schema, or a field that a PUT has erased.",
   }),
 });
 

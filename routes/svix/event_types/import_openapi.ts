@@ -8,6 +8,7 @@ import { labelsOf } from "../../../actors/event_types/labels.ts";
 import { JsonText } from "../../../lib/json/json.ts";
 import type { TypeSummary } from "../../../lib/store/events/type_row.ts";
 import type { TypeChanges } from "../../api/event_types/changes.ts";
+import { withWarnings } from "../../server/selectors.ts";
 import type { Uses } from "../../server/table.ts";
 import { svixError } from "../dialect/errors.ts";
 import { uid } from "../dialect/schemas.ts";
@@ -66,16 +67,20 @@ export async function importOpenApi(
   const warnings = webhooks.flatMap(({ name, warnings }) =>
     warnings.map((message) => ({ path: name, message }))
   );
-  const warned = warnings.length > 0 && { warnings };
-  if (input.dryRun) return { data: { modified, to_modify: types.map(showPlanned) }, ...warned };
-  await inBatches(types, (type) => changes.put(type));
+  if (input.dryRun) return withWarnings({ data: { modified, to_modify: types.map(showPlanned) } }, warnings);
+  await inBatches(types, async (type) => {
+    const written = await changes.put(type);
+    warnings.push(
+      ...written.warnings.map(({ path, message }) => ({ path: type.name, message: `${path} ${message}` })),
+    );
+  });
   if (input.replaceAll) {
     for (const name of modified) existing.delete(name);
     const others = [...existing.values()].filter(({ archived }) => !archived);
     await inBatches(others, ({ name }) => changes.patch({ name, archived: true }));
   }
   // The npm SDK 1.61 cannot read a response without the list.
-  return { data: { modified, to_modify: [] }, ...warned };
+  return withWarnings({ data: { modified, to_modify: [] } }, warnings);
 }
 
 /** A type keeps its group and feature flags unless the document has some, so an import never reveals it by accident. */

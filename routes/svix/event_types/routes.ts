@@ -8,6 +8,7 @@ import { cuttingMs } from "../../../lib/json/large.ts";
 import type { StoredType } from "../../../lib/store/events/type_row.ts";
 import { type TypeChangeDeps, TypeChanges } from "../../api/event_types/changes.ts";
 import { scopeDenied } from "../../server/scope.ts";
+import { withWarnings } from "../../server/selectors.ts";
 import type { Route, Uses } from "../../server/table.ts";
 import { svixError } from "../dialect/errors.ts";
 import { pageQuery, pageSchema } from "../dialect/pages.ts";
@@ -122,16 +123,19 @@ export const eventTypeRoutes: Route<Needs>[] = [
     summary: "Create or replace an event type.",
     params,
     body: eventTypeUpdate,
-    response: eventTypeOut,
+    response: eventTypeOut.extend({ warnings: importOut.shape.warnings }),
     status: 200,
     otherSuccesses: { 201: { description: "The type is new." } },
     handler: async (ctx) => {
       const changes = await changesOf(ctx, ctx.params.name);
       let wasDefined = false;
-      const { row } = await changes.put(await definitionIn(ctx, ctx.params.name), ({ first_use }) => {
-        wasDefined = !first_use;
-      });
-      return { status: wasDefined ? 200 : 201, body: shown(row) };
+      const { row, warnings } = await changes.put(
+        await definitionIn(ctx, ctx.params.name),
+        ({ first_use }) => {
+          wasDefined = !first_use;
+        },
+      );
+      return { status: wasDefined ? 200 : 201, body: withWarnings(shown(row), warnings) };
     },
   }),
   svixRoute({
