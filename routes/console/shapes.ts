@@ -1,5 +1,6 @@
 /** The API's answers as pages read them. Times are RFC 3339 text. */
 import type { FilterWarning } from "../../lib/filter/review/review.ts";
+import type { RotationOutcome } from "../../lib/text/rotation_words.ts";
 
 export interface List<T> {
   data: T[];
@@ -33,6 +34,8 @@ export interface EndpointCreated {
   url: string;
   /** Absent when the same form was sent before: a secret is shown once. */
   secret?: string;
+  /** Only of a rotation. */
+  rotation?: RotationOutcome;
   require_verification: boolean;
   warnings?: FilterWarning[];
 }

@@ -5,6 +5,7 @@
 import { notFound } from "../../../lib/errors.ts";
 import type { EndpointId, Ids, PartnerId } from "../../../lib/ids.ts";
 import { type Check, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import type { RotationOutcome } from "../../../lib/text/rotation_words.ts";
 import { endpointKeys, type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { type Scope, scopeName, tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
@@ -26,7 +27,7 @@ import { claimNames } from "./names.ts";
 import { withOrder } from "./order.ts";
 import { withRotatedKey } from "./seals.ts";
 import { alertDeletions, withAlertNotice } from "../../delivery/endpoints/alert_notices.ts";
-import { hasSecret, newSecret, overlapEnd, resealed } from "./credentials/signing_secret.ts";
+import { hasSecret, newSecret, overlapEnd, resealed, rotationOutcome } from "./credentials/signing_secret.ts";
 import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
 import type { TypeDeps } from "../subscriptions/check_subscriptions.ts";
 import { demandOfferedChanges, demandOfferedEndpoint } from "./portal_rules/enforce.ts";
@@ -162,13 +163,15 @@ export async function rotateSecret(
   by: By,
   given?: string,
   keepPrevious: boolean = false,
-): Promise<{ row: EndpointRow; secret: string }> {
+): Promise<{ old: EndpointRow; row: EndpointRow; secret: string; outcome: RotationOutcome }> {
   const { secret, sealed } = await newSecret(d, id, given);
-  const row = await change(d.committer, id, async () => {
+  const rows = await change(d.committer, id, async () => {
     const { value, versionstamp } = await d.kv.get(endpointKeys.endpoint(id));
     const old = live(value);
     const isRepeat = given !== undefined && await hasSecret(d, old, secret);
-    if (isRepeat && (overlapHours > 0 || old.prev_secret_enc === null)) return { unit: null, result: old };
+    if (isRepeat && (overlapHours > 0 || old.prev_secret_enc === null)) {
+      return { unit: null, result: { old, row: old } };
+    }
     const now = d.now(), { prev_v1a_enc: _, ...withCurrentKey } = old;
     const isKept = keepPrevious && overlapEnd(old, now) !== null;
     const row: EndpointRow = {
@@ -183,9 +186,9 @@ export async function rotateSecret(
     };
     const writes = await changed(d, old, row, { action: "webhook.secret_rotated", by });
     const checks = [{ key: endpointKeys.endpoint(id), versionstamp }];
-    return { unit: await withChangeEvents(d, old, row, { checks, writes }), result: row };
+    return { unit: await withChangeEvents(d, old, row, { checks, writes }), result: { old, row } };
   });
-  return { row, secret };
+  return { ...rows, secret, outcome: rotationOutcome(rows.old, rows.row) };
 }
 
 /** What is pending for it is dropped by the delivery stages; its log stays readable. */

@@ -62,7 +62,14 @@ export const keyCommands: Command[] = [
     async run(line) {
       const hours = line.whole("overlap-hours", 0, MAX_OVERLAP_HOURS);
       const body = hours === undefined ? {} : { overlap_hours: hours };
-      printKey(line, await openApi(line).call("POST", `/v1/keys/${segment(line.args[0]!)}/rotate`, body));
+      const key = await openApi(line).call("POST", `/v1/keys/${segment(line.args[0]!)}/rotate`, body);
+      if (key.expires_at) {
+        line.notice(
+          `warning: the new key inherits the old one's expiry, so neither works after ${key.expires_at}. ` +
+            "If the old key was rotated before, rotate the key that replaced it instead.",
+        );
+      }
+      printKey(line, key);
     },
   },
 ];

@@ -1,5 +1,6 @@
 /** `pylota-webhooks endpoints create`, `list`, `show`, `update`, `delete`, `rotate` and `secret`: endpoints and their settings. */
 import { MAX_OVERLAP_HOURS } from "../../../lib/limits.ts";
+import { rotationWords } from "../../../lib/text/rotation_words.ts";
 import { isoOf, type Json, nullIfRefused, openApi } from "../../api.ts";
 import { type Command, CommandLineError, type Line } from "../../command.ts";
 import { confirmLoss } from "../../service_target.ts";
@@ -233,8 +234,8 @@ export const endpointCommands: Command[] = [
       });
       line.warn(webhook.warnings);
       noteSourceSecret(line, webhook);
-      const until = webhook.previous_secret_expires_at;
-      const old = until === null ? "the old one is gone" : `the old one signs beside it until ${until}`;
+      // A service before 0.15.0 does not report the outcome.
+      const old = rotationWords(webhook.rotation ?? "rotated", webhook.previous_secret_expires_at);
       line.answer(
         webhook,
         `secret ${webhook.secret} (${secretNote(webhook)}); ${old}${publicKeyLine(webhook)}`,

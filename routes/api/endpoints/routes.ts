@@ -198,7 +198,7 @@ const endpointRoutes: Route<Deps & IncidentDeps>[] = [
     handler: async ({ body, json, endpoint, key, services }) => {
       const { overlap_hours, secret: given, keep_previous } = body;
       const readable = await secretReadable(services.kv, endpoint.tenant_id);
-      const { row, secret } = await rotateSecret(
+      const { old, row, secret, outcome } = await rotateSecret(
         services,
         endpoint.id,
         overlap_hours,
@@ -206,13 +206,12 @@ const endpointRoutes: Route<Deps & IncidentDeps>[] = [
         given,
         keep_previous,
       );
-      const found = row.secret_enc === endpoint.secret_enc
-        ? []
-        : rotationWarnings(endpoint, services.now(), json?.value ?? {});
+      const found = outcome === "unchanged" ? [] : rotationWarnings(old, row.updated_at, json?.value ?? {});
       return {
         body: {
           ...await shown(services, row, key),
           secret,
+          rotation: outcome,
           ...readable,
           ...found.length > 0 && { warnings: [...found, ...tlsWarningsOf(services, row)] },
         },

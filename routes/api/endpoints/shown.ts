@@ -25,6 +25,7 @@ import { idOf, type Uses } from "../../server/table.ts";
 import { backlogShown, showBacklog } from "./backlog.ts";
 import { seesWholeUrls } from "./chat.ts";
 import { showVerification, verificationShown } from "./verification_shown.ts";
+import { ROTATION_OUTCOMES } from "../../../lib/text/rotation_words.ts";
 import { tlsWarningsOf, warnings } from "./warnings.ts";
 import { readIncidents } from "../../../actors/delivery/degradation/read.ts";
 import { incidentShown, showDelay, showIncident } from "../../../actors/outbox/platform/incident_shown.ts";
@@ -183,6 +184,12 @@ export const endpointCreated = endpointShown.extend({
   secret: secretShown,
   secret_readable: z.literal(true).optional().meta({
     description: "Present when the secret can be read again.",
+  }),
+  rotation: z.enum(ROTATION_OUTCOMES).optional().meta({
+    description:
+      "Only of a rotation. `rotated`: no overlap was running. During an overlap, the secret that was current " +
+      "(`ended_replaced`), the one before it (`ended_older`) or both have stopped signing. " +
+      "`unchanged`: the given secret was already the current one.",
   }),
 });
 

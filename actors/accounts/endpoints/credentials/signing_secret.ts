@@ -5,6 +5,7 @@ import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import type { Random } from "../../../../lib/runtime/ports.ts";
 import type { Sealer } from "../../../../lib/runtime/seal.ts";
 import { formatSecret, parseSecret, SECRET_BYTES } from "../../../../lib/signing/signing.ts";
+import type { RotationOutcome } from "../../../../lib/text/rotation_words.ts";
 import { secretAad } from "../../../delivery/endpoints/secrets.ts";
 
 interface SecretDeps {
@@ -26,6 +27,14 @@ export async function newSecret(
 /** When the previous secret stops signing, in Unix ms. Null: only the current secret signs. */
 export const overlapEnd = ({ prev_secret_expires_at: end }: EndpointRow, now: number): number | null =>
   (end ?? 0) > now ? end : null;
+
+/** What became of the earlier secrets, from an endpoint's row before and after a rotation. */
+export function rotationOutcome(old: EndpointRow, row: EndpointRow): RotationOutcome {
+  if (row.secret_enc === old.secret_enc) return "unchanged";
+  if (overlapEnd(old, row.updated_at) === null) return "rotated";
+  if (row.prev_secret_enc === null) return "ended_both";
+  return row.prev_secret_enc === old.prev_secret_enc ? "ended_replaced" : "ended_older";
+}
 
 /** `whsec_…`. Null: it cannot be decrypted. */
 export const currentSecret = (d: SecretDeps, row: EndpointRow): Promise<string | null> =>

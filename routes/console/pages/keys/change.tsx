@@ -3,7 +3,7 @@ import { DEFAULT_OVERLAP_HOURS } from "../../../../actors/accounts/keys/key_rule
 import { MAX_OVERLAP_HOURS } from "../../../../lib/limits.ts";
 import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { isPerson } from "../../../../actors/accounts/keys/people.ts";
-import { plural } from "../../format.ts";
+import { plural, zonedMoment } from "../../format.ts";
 import { type Refusal, RefusalNote, refusalOf } from "../../forms/refusal.tsx";
 import { homeOf, type Place, placeOf } from "../../reach.ts";
 import type { List } from "../../shapes.ts";
@@ -141,6 +141,18 @@ export async function rotateKeyPage(c: ConsoleContext): Promise<View> {
       </select>
     </Field>
   );
-  const notes = ownNote("This session ends when it stops working. Copy the new key from the next page.");
+  // A rotation only shortens a key's life, and after an earlier one the key expires with that overlap.
+  const { expires_at: expiry } = target.shown;
+  const notes = [
+    ownNote("This session ends when it stops working. Copy the new key from the next page."),
+    expiry && (
+      <Note
+        tone="warn"
+        title={`Both keys stop working at ${zonedMoment(Date.parse(expiry), c.now)} at the latest.`}
+      >
+        If this key was rotated before, rotate the key that replaced it instead.
+      </Note>
+    ),
+  ];
   return confirmation(c, target, { verb: "Rotate", notes, fields, refusal });
 }

@@ -17,13 +17,14 @@ export interface NewSecret {
 /** A form that is sent again brings no secret. Its first request has remembered it. */
 export async function toSetup(
   c: ConsoleContext,
-  { id, secret }: EndpointCreated,
+  { id, secret, rotation = "rotated" }: EndpointCreated,
   done: "added" | "rotated",
 ): Promise<View> {
   if (secret) {
     await rememberNewSecret(c.services, c.cookies.tokens.get(c.mount.cookie)!, id as EndpointId, secret);
   }
-  return redirect(`/console/endpoints/${id}/setup?done=${done}`);
+  const outcome = rotation === "rotated" ? "" : `&rotation=${rotation}`;
+  return redirect(`/console/endpoints/${id}/setup?done=${done}${outcome}`);
 }
 
 const userOf = ({ lookup, portal }: SessionRow): string =>

@@ -7,6 +7,7 @@
 import { withWholeUrl } from "../../../../../actors/accounts/endpoints/chat/sealed_url.ts";
 import { live } from "../../../../../actors/accounts/endpoints/endpoints.ts";
 import { appliesTo } from "../../../../../actors/accounts/endpoints/settings/applicable.ts";
+import { ROTATION_OUTCOMES } from "../../../../../lib/text/rotation_words.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../../../../lib/events/type_names.ts";
 import { isUnverified } from "../../../../../lib/store/rows/endpoints.ts";
 import { warningsOf } from "../../../../api/endpoints/warnings.ts";
@@ -30,7 +31,9 @@ const TITLES = new Map([["added", "Endpoint added"], ["rotated", "Secret rotated
 
 export async function setupPage(c: ConsoleContext, refusal: Refusal | null = null): Promise<PageView> {
   const f = { ...await settingsForm(c), refusal }, { place } = f, base = baseOf(live(f.row));
-  const done = c.query.get("done") ?? "", title = TITLES.get(done) ?? "Set up the endpoint";
+  const done = c.query.get("done") ?? "",
+    rotation = ROTATION_OUTCOMES.find((one) => one === c.query.get("rotation"));
+  const title = rotation === "unchanged" ? "Secret unchanged" : TITLES.get(done) ?? "Set up the endpoint";
   const body = (
     <>
       <Head title={title} lead={f.row.url} back={[listInScope(c, place, "endpoints"), "Endpoints"]}>
@@ -39,7 +42,7 @@ export async function setupPage(c: ConsoleContext, refusal: Refusal | null = nul
       </Head>
       {done === "added" && !f.isReadOnly && <FirstWarnings f={f} />}
       {(appliesTo("secret", f.kind) || done === "rotated") && (
-        <SecretCard f={f} fresh={await newSecretOf(f)}>
+        <SecretCard f={f} fresh={await newSecretOf(f)} rotation={rotation}>
           <EgressAddressHint addresses={c.services.config.egressAddresses} />
         </SecretCard>
       )}

@@ -4,6 +4,7 @@ import {
   type HeadersRead,
 } from "../../../../../actors/accounts/endpoints/credentials/read_back.ts";
 import { overlapEnd } from "../../../../../actors/accounts/endpoints/credentials/signing_secret.ts";
+import { type RotationOutcome, rotationWords } from "../../../../../lib/text/rotation_words.ts";
 import { zonedMoment } from "../../../format.ts";
 import { HelpLink } from "../../../help/links.tsx";
 import { offers } from "../../../offers.ts";
@@ -41,18 +42,32 @@ const RevealButton = ({ c, id }: { c: ConsoleContext; id: string }): Html => (
   </Form>
 );
 
-export function SecretCard(
-  { f, fresh = null, children }: { f: SettingsForm; fresh?: NewSecret | null; children?: Html },
-): Html {
+interface SecretCardProps {
+  f: SettingsForm;
+  fresh?: NewSecret | null;
+  /** Of the rotation that led here, if "the old secret" would be ambiguous after it. */
+  rotation?: RotationOutcome | undefined;
+  children?: Html;
+}
+
+export function SecretCard({ f, fresh = null, rotation, children }: SecretCardProps): Html {
   const { c, row, place, isReadOnly } = f, end = overlapEnd(row, c.now);
+  const until = end === null ? null : zonedMoment(end, c.now);
+  const overlap = rotation
+    ? `${rotation === "unchanged" ? "You gave this secret again" : "The new secret signs"}; ${
+      rotationWords(rotation, until)
+    }.`
+    : until && `The old secret also signs until ${until}.`;
   return (
     <Card id={CARD_ID} title="Signing secret" hint={<HelpLink topic="rotation" visitor={c.visitor} />}>
       {row.source && <Note tone="info" title={SOURCE_SIGNATURE}>It does not need this secret.</Note>}
       {fresh && <Secret id="secret" text={fresh.secret} />}
       {row.v1a_public && isSetup(c) && <Facts of={{ "Public key": <code>{row.v1a_public}</code> }} />}
-      {end !== null && (
-        <Note tone="info" title={`The old secret also signs until ${zonedMoment(end, c.now)}.`}>
-          Give your receiver the new secret{row.prev_v1a_enc && " or the new public key"} before then.
+      {overlap && (
+        <Note tone="info" title={overlap}>
+          Give your receiver {rotation === "unchanged" ? "this" : "the new"}{" "}
+          secret{row.prev_v1a_enc && " or the new public key"} {until ? "before then" : "now"}.
+          {rotation?.startsWith("ended") && " A receiver that uses a stopped secret rejects every request."}
         </Note>
       )}
       <div class="row wrap">

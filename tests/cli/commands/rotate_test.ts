@@ -1,0 +1,102 @@
+/** What the command and the console say after a rotation agrees with the secrets that sign. */
+import assert from "node:assert/strict";
+import { Webhook } from "standardwebhooks";
+import { FIRST_KEY } from "../../e2e/process/support/process.ts";
+import { Visitor } from "../../routes/console/support.ts";
+import { hosted } from "../../support/hosted.ts";
+import { runLine } from "./daily/support.ts";
+
+const secretOf = (letter: string): string => `whsec_${letter.repeat(32)}`;
+
+/** A rotation to `c`, or again to `b`, while `a` and `b` sign. */
+const CASES = [
+  {
+    to: "c",
+    flags: "",
+    form: { replace: "old" },
+    signing: "bc",
+    says: /it replaces signs beside it until .*, and the one before that has stopped/,
+  },
+  {
+    to: "c",
+    flags: " --keep-previous",
+    form: { replace: "newest" },
+    signing: "ac",
+    says: /it replaces has stopped signing, and the one before that signs beside it until/,
+  },
+  {
+    to: "c",
+    flags: " --overlap-hours 0",
+    form: { replace: "old", overlap_hours: "0" },
+    signing: "c",
+    says: /both earlier secrets have stopped/,
+  },
+  {
+    to: "b",
+    flags: "",
+    form: { replace: "old" },
+    signing: "ab",
+    says: /already the current secret, and the previous one signs beside it until/,
+  },
+  {
+    to: "b",
+    flags: " --overlap-hours 0",
+    form: { replace: "old", overlap_hours: "0" },
+    signing: "b",
+    says: /already the current secret, and no other one signs/,
+  },
+];
+
+async function start() {
+  const h = await hosted(), origin = `http://127.0.0.1:${h.env.PM_PORT}`;
+  async function run(text: string): Promise<string> {
+    const { code, out, err } = await runLine({ PYLOTA_URL: origin, PYLOTA_KEY: FIRST_KEY }, text);
+    assert.equal(code, 0, err);
+    return text.endsWith("--json") ? out : out + err;
+  }
+  const visitor = new Visitor({ fetch: (request) => fetch(request, { redirect: "manual" }) }, origin);
+  await visitor.signIn(FIRST_KEY);
+  return Object.assign(h, { run, visitor });
+}
+
+Deno.test("rotate: a second rotation says which secrets sign and which has stopped", async () => {
+  await using s = await start();
+  const id = await s.endpoint("acme");
+  const rotate = (to: string, flags: string): Promise<string> =>
+    s.run(`endpoints rotate ${id} --secret ${secretOf(to)}${flags}`);
+  async function signers(): Promise<string> {
+    await s.run(`endpoints test ${id}`);
+    const { body, headers } = s.receiver.arrivals.at(-1)!;
+    return [..."abc"].filter((letter) => {
+      const at = new Date(Number(headers["webhook-timestamp"]) * 1_000);
+      return headers["webhook-signature"]!.includes(
+        new Webhook(secretOf(letter)).sign(headers["webhook-id"]!, at, body),
+      );
+    }).join("");
+  }
+  for (const { to, flags, form, signing, says } of CASES) {
+    const inConsole = async (): Promise<string> =>
+      (await s.visitor.submit(`/console/endpoints/${id}/rotate-secret`, { ...form, secret: secretOf(to) }))
+        .text;
+    for (const again of [() => rotate(to, flags), inConsole]) {
+      await rotate("a", " --overlap-hours 0");
+      assert.match(await rotate("b", ""), /; the old one signs beside it until/);
+      const said = await again();
+      assert.match(said, says);
+      assert.doesNotMatch(said, /the old (one|secret) (also signs|signs|is gone)/i);
+      assert.equal(await signers(), signing);
+    }
+  }
+});
+
+Deno.test("rotate: a second rotation of an API key says that both keys end with the first overlap", async () => {
+  await using s = await start();
+  const { id } = JSON.parse(await s.run("keys create --api --level platform --json"));
+  const dialog = async (): Promise<string> => (await s.visitor.get(`/console/keys/${id}/rotate`)).text;
+  assert.doesNotMatch(
+    await dialog() + await s.run(`keys rotate ${id} --overlap-hours 1`),
+    /Both keys|inherits/,
+  );
+  assert.match(await dialog(), /Both keys stop working at/);
+  assert.match(await s.run(`keys rotate ${id} --overlap-hours 100`), /warning: the new key inherits/);
+});
