@@ -33,10 +33,11 @@ import {
 import { checkDegraded } from "./degraded.ts";
 import { checkClock } from "./clock.ts";
 import { checkLosses } from "./damage.ts";
+import { checkVacuum } from "./vacuum.ts";
 
 export type DoctorDeps = EndpointScanDeps & NetworkDeps & ProbeDeps & MailPorts & {
   store:
-    & Pick<OpenedStore, "name" | "time" | "missingConnections">
+    & Pick<OpenedStore, "name" | "time" | "missingConnections" | "oldestTransactions">
     & Partial<Pick<OpenedStore, "guardedClock">>
     & {
       isFile: boolean;
@@ -110,6 +111,7 @@ async function checkStore(d: DoctorDeps): Promise<Finding[]> {
     await checkSchema(kv, store.newestVersion),
     ...checkTables(store),
     ...checkConnections(store),
+    ...await checkVacuum(store),
     ...await checkClock(kv, now, store),
     ...await checkJobs(kv, instances, now),
     ...checkBackground(heartbeats, { instance: d.instance, stuck: d.background.stuck() }),

@@ -49,6 +49,7 @@ import { reportOnly } from "../../lib/store/damage/row_guard.ts";
 import { DamagedRowError, keyText } from "../../lib/store/damage/damaged_row.ts";
 import { checkLosses } from "../../actors/doctor/damage.ts";
 import { withTargetPolicy } from "../../actors/doctor/targets.ts";
+import { checkVacuum } from "../../actors/doctor/vacuum.ts";
 
 const OVER_API = " To check the running service, run: pylota-webhooks doctor --api";
 
@@ -73,6 +74,7 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
     findings.push(await checkSchema(kv, VERSIONS.length), ...await checkClock(kv, host.now, opened));
     findings.push(
       ...checkTables(opened),
+      ...await checkVacuum(opened),
       ...await checkJobs(kv, instances, now),
       ...checkBackground(heartbeats),
     );

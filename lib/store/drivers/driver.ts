@@ -71,6 +71,18 @@ export interface Opened {
   room?: () => Promise<DiskRoom>;
   /** Why the driver could not update its tables, and what to do. The store works all the same. Null: they are current. */
   upgradeObstacle?(): string | null;
+  /** The few oldest transactions that keep its database from removing dead rows. */
+  oldestTransactions?(): Promise<OpenTransaction[]>;
+}
+
+export interface OpenTransaction {
+  pid: number;
+  role: string;
+  database: string;
+  /** Null: the database hides its start from the store's role. */
+  ageMs: number | null;
+  /** How many transactions have written since it began. */
+  transactionsSince: number;
 }
 
 /** A row's `expireIn` counts from `now`, and the row is removed once `horizon` has passed its end (K1). Both are Unix ms. */

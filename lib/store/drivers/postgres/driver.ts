@@ -11,6 +11,7 @@ import { Bells } from "./bells.ts";
 import { startExpiry } from "./expiry.ts";
 import { describeFault, explain } from "./explain.ts";
 import { PgKv } from "./kv.ts";
+import { oldestTransactions } from "./oldest_transactions.ts";
 import { Pool } from "./pool.ts";
 import type { EndOfTurn } from "./read_batcher.ts";
 import { Reservations } from "./reservations.ts";
@@ -65,6 +66,7 @@ export const postgresDriver = (sockets: Sockets, endOfTurn: EndOfTurn): StoreDri
         database.d.expiry = startExpiry(writers, database.d.layout, { ...ports, horizon });
       },
       upgradeObstacle: () => database.d.layout.obstacle,
+      oldestTransactions: () => oldestTransactions(readers),
     };
   },
   explain: (url, _, error) => explain(url, error),

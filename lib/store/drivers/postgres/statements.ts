@@ -5,6 +5,7 @@
 import { SECOND_MS } from "../../../limits.ts";
 import { type Connection, ConnectionEnded, NO_TIME_LIMIT, PgError } from "../../../postgres/connection.ts";
 import { isDirect, SERVER_START } from "../../../postgres/pooler.ts";
+import { OLDEST_TRANSACTIONS } from "./oldest_transactions.ts";
 import { PooledCalls } from "./pooled_calls.ts";
 import { type Layout, READ_RELEASE, type Table } from "./schema/layout.ts";
 import type { Caller } from "./session.ts";
@@ -132,6 +133,7 @@ const STATEMENTS: Record<string, string> = {
   ring: RING,
   time: "select (extract(epoch from clock_timestamp()) * 1000)::bigint",
   layout: READ_RELEASE,
+  read_transactions: OLDEST_TRANSACTIONS,
   move_queue: `select pylota_store.move_queue(${MOVED_AT_ONCE})::int`,
   expire_history: expiryOf(HISTORY),
 };
