@@ -1909,6 +1909,8 @@ export type WebhookCreateAnswer = {
   secret: string;
   /** Present when the secret can be read again. */
   secret_readable?: true;
+  /** Only of a rotation. `rotated`: no overlap was running. During an overlap, the secret that was current (`ended_replaced`), the one before it (`ended_older`) or both have stopped signing. `unchanged`: the given secret was already the current one. */
+  rotation?: "rotated" | "ended_older" | "ended_replaced" | "ended_both" | "unchanged";
 };
 
 export type WebhookCreate = {
@@ -3777,6 +3779,8 @@ export type WebhookRotateSecretAnswer = {
   secret: string;
   /** Present when the secret can be read again. */
   secret_readable?: true;
+  /** Only of a rotation. `rotated`: no overlap was running. During an overlap, the secret that was current (`ended_replaced`), the one before it (`ended_older`) or both have stopped signing. `unchanged`: the given secret was already the current one. */
+  rotation?: "rotated" | "ended_older" | "ended_replaced" | "ended_both" | "unchanged";
 };
 
 export type WebhookVerifyAnswer = {
@@ -4859,7 +4863,7 @@ export type EventTypePutAnswer = {
   schemas: Record<string, unknown> | null;
   created_at: string;
   updated_at: string;
-  /** Keywords of the schema that are unknown, and so are ignored. */
+  /** What may be a mistake, such as an unknown keyword of the schema, or a field that a PUT has erased. */
   warnings?: Array<{
     path: string;
     message: string;

@@ -1650,6 +1650,8 @@ class CreateEndpointResult(_CreateEndpointResult, total=False):
     warnings: List[FieldWarning]
     # Present when the secret can be read again.
     secret_readable: Literal[True]
+    # Only of a rotation. `rotated`: no overlap was running. During an overlap, the secret that was current (`ended_replaced`), the one before it (`ended_older`) or both have stopped signing. `unchanged`: the given secret was already the current one.
+    rotation: Literal["rotated", "ended_older", "ended_replaced", "ended_both", "unchanged"]
 
 
 class VerifyEndpointResult(TypedDict):
@@ -1876,7 +1878,7 @@ class _PutEventTypeResult(TypedDict):
 
 
 class PutEventTypeResult(_PutEventTypeResult, total=False):
-    # Keywords of the schema that are unknown, and so are ignored.
+    # What may be a mistake, such as an unknown keyword of the schema, or a field that a PUT has erased.
     warnings: List[AttemptListWarningsItem]
 
 
