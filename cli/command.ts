@@ -10,6 +10,7 @@ import { onOneLine, visible } from "../clients/cli/text.js";
 import type { ProcessHost } from "../service/host.ts";
 import type { Assignments } from "./env_file.ts";
 import { type Environment, lazyEnvironment, type VariableSources, variableSources } from "./env_sources.ts";
+import { withInvocation } from "./invocation.ts";
 import type { TextFetch } from "./text_fetch.ts";
 
 /** The command line is wrong: exit code 2. */
@@ -77,6 +78,8 @@ export interface LineContext {
   ask?: ((question: string) => Promise<boolean>) | undefined;
   /** Calls the API in place of the global `fetch`. */
   fetch?: TextFetch | undefined;
+  /** What the user types to start the command. Default: its name. */
+  invocation?: string | undefined;
 }
 
 /** A command line that was read: options by name, arguments in order. */
@@ -183,16 +186,24 @@ export class Line {
     throw new CommandLineError(`--${name} ${problem}`);
   }
 
-  /** Prints the value as JSON on one line with `--json`, else the text. */
-  answer(value: unknown, text: string): void {
+  /**
+   * Prints the value as JSON on one line with `--json`, else the text, in which commands are named as the user types them.
+   * @param isVerbatim the text becomes a file, so it must be the same however the command was started
+   */
+  answer(value: unknown, text: string, { isVerbatim = false }: { isVerbatim?: boolean } = {}): void {
     this.flushRemarks();
-    console.log(visible(this.json ? JSON.stringify(value) : text));
+    const shown = isVerbatim ? text : withInvocation(text, this.context.invocation);
+    console.log(visible(this.json ? JSON.stringify(value) : shown));
   }
 
   /** Tells the user something beside the result, on standard error. With `--json` it is a line of JSON. */
   notice(text: string): void {
     this.flushRemarks();
-    console.error(this.json ? visible(JSON.stringify({ notice: text })) : onOneLine(text));
+    console.error(
+      this.json
+        ? visible(JSON.stringify({ notice: text }))
+        : onOneLine(withInvocation(text, this.context.invocation)),
+    );
   }
 
   /**

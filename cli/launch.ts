@@ -6,6 +6,8 @@ export const LAUNCH_VARIABLE = "PYLOTA_LAUNCH";
 export interface Launch {
   /** The launcher's process. */
   pid: number;
+  /** What the user types to start the command. */
+  invocation: string;
   /** The `PM_*` variables that are set. An unknown one among them is refused, as on Node. */
   names: string[];
   /** Lines of `--env-file`, whose variables the launcher has set. They may hold secrets. */

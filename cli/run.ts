@@ -19,6 +19,7 @@ import { quotable, readLine } from "./read_line.ts";
 import { loadCommand } from "./commands/load.ts";
 import { readEnvFiles, takeEnvFiles, type Variables } from "./env_file.ts";
 import { help, overview } from "./help.ts";
+import { withInvocation } from "./invocation.ts";
 import { PROGRAM, withCurrentGroup } from "./names.ts";
 import type { Environment } from "./env_sources.ts";
 
@@ -44,10 +45,11 @@ export async function runCommand(typed: readonly string[], runtime: Runtime): Pr
     return runtime.end(0);
   }
   const { command, needsHost } = await loadCommand(args) ?? {};
+  const { invocation } = runtime;
   let line: Line | undefined;
   try {
     if (command === undefined) {
-      console.log(await withoutCommand(withCurrentGroup(args)));
+      console.log(withInvocation(await withoutCommand(withCurrentGroup(args)), invocation));
       return runtime.end(0);
     }
     const { values, args: positionals, warnings } = readLine(
@@ -55,12 +57,13 @@ export async function runCommand(typed: readonly string[], runtime: Runtime): Pr
       args.slice(command.name.split(" ").length),
     );
     if (values.help === true) {
-      console.log(help(command));
+      console.log(withInvocation(help(command), invocation));
       return runtime.end(0);
     }
     const { variables, assignments } = readEnvFiles(paths, (text) => warnings.push(text));
     const context = {
       ask: runtime.ask,
+      invocation,
       fetch: needsHost ? undefined : runtime.fetch,
       assignments: runtime.assignments ?? assignments,
     };
@@ -76,7 +79,7 @@ export async function runCommand(typed: readonly string[], runtime: Runtime): Pr
     if (command.kind !== "service") runtime.end(code ?? 0);
   } catch (error) {
     const explained = needsHost ? (await import("../lib/store/faults/store_fault.ts")).inWords(error) : error;
-    runtime.end(refuse(explained, command, args.includes("--json"), line?.heldRemarks));
+    runtime.end(refuse(explained, command, args.includes("--json"), invocation, line?.heldRemarks));
   }
 }
 
@@ -112,25 +115,27 @@ function refuse(
   error: unknown,
   command: Command | undefined,
   json: boolean,
+  invocation: string | undefined,
   notices: readonly string[] = [],
 ): number {
+  const report = (text: string): void => complain(json ? text : withInvocation(text, invocation));
   const shown = (code: string, message: string, fix: string | null): string =>
     JSON.stringify({ error: { code, message, fix }, ...notices.length > 0 && { notices } });
   if (error instanceof CommandLineError) {
     const more = command === undefined ? `${PROGRAM} --help lists all commands` : help(command);
-    complain(json ? shown("command_line", error.message, null) : `${PROGRAM}: ${error.message}\n\n${more}`);
+    report(json ? shown("command_line", error.message, null) : `${PROGRAM}: ${error.message}\n\n${more}`);
     return 2;
   }
   if (error instanceof ApiError || error instanceof Refused) {
     const gap = error.message.includes("\n") ? "\n" : " ";
-    complain(
+    report(
       json ? shown(error.code, error.message, error.fix) : `${PROGRAM}: ${error.message}${gap}${error.fix}`,
     );
     return 1;
   }
   if (error instanceof OperatorError) {
     const { name, message } = error;
-    complain(json ? shown(name, message, null) : `${PROGRAM}: ${message}`);
+    report(json ? shown(name, message, null) : `${PROGRAM}: ${message}`);
     return 1;
   }
   throw error;

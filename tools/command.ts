@@ -1,4 +1,4 @@
 /** `deno task pylota-webhooks`: the command (`cli/`) in a clone. */
-import { runOnDeno } from "../runtimes/deno/command.ts";
+import { runInClone } from "./run_in_clone.ts";
 
-await runOnDeno(Deno.args);
+await runInClone(Deno.args);

@@ -1,4 +1,4 @@
 /** `deno task dev`: the command `dev` in a clone. */
-import { runOnDeno } from "../runtimes/deno/command.ts";
+import { runInClone } from "./run_in_clone.ts";
 
-await runOnDeno(["dev", ...Deno.args]);
+await runInClone(["dev", ...Deno.args]);

@@ -12,7 +12,9 @@ import process from "node:process";
 const PINNED_DENO = "2.9.6";
 const DOWNLOAD_MS = 600_000;
 const PRINT_PATH = `if (Deno.version.deno === "${PINNED_DENO}") console.log("path=" + Deno.execPath())`;
-const env = { DENO_NO_UPDATE_CHECK: "1", ...process.env };
+/** How the command's advice names it. Without `-s`, npm would print its banner into a redirected output. */
+const PYLOTA_INVOCATION = "npm run -s pylota-webhooks --";
+const env = { DENO_NO_UPDATE_CHECK: "1", PYLOTA_INVOCATION, ...process.env };
 
 /**
  * @param {string} command

@@ -47,11 +47,12 @@ export function judgeTarget(
   const mayBePrivate = trusted && (rules.allowedNetworks?.length ?? 0) > 0;
   const verdict = judgeUrl(url, rules, mayBePrivate);
   if (verdict.ok) return verdict;
+  // The advice is written for customers. Whoever runs the doctor has this package's command.
+  const advice = wayOut(url, verdict.rule, rules, true).replace("pylota listen", "pylota-webhooks listen");
   const finding = failed(
     "endpoint",
     `${row.id}: its ${isTokenUrl ? "token URL" : "URL"} ${verdict.message}`,
-    `Give it another URL: every attempt is refused. ${wayOut(url, verdict.rule, rules, true)}`
-      .trimEnd(),
+    `Give it another URL: every attempt is refused. ${advice}`.trimEnd(),
   );
   return { ok: false, finding };
 }

@@ -20,7 +20,7 @@ export function completionCommand(commands: () => readonly Description[]): Comma
       const shell = SHELLS.find((name) => name === line.args[0]);
       if (shell === undefined) throw new CommandLineError(`SHELL must be one of ${SHELLS.join(", ")}`);
       const script = SCRIPTS[shell](commands());
-      line.answer({ shell, script }, script);
+      line.answer({ shell, script }, script, { isVerbatim: true });
     },
   };
 }

@@ -36,7 +36,7 @@ async function runExport(line: Line): Promise<void> {
     });
   }
   const text = await formatConfig(document, format === "json");
-  if (output === "-") line.answer(document, text);
+  if (output === "-") line.answer(document, text, { isVerbatim: true });
   else {
     await writeFile(output, `${text}\n`).catch(({ code }) => {
       throw new Refused("unwritable", `Cannot write ${fileName(output)}: ${code}.`, "Check --output.");

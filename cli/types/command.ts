@@ -219,7 +219,9 @@ export const typeCommands: Command[] = [
       const code = lang === "ts"
         ? typescriptModule(types)
         : pythonModule(types, { decimals: line.has("decimal"), client: line.has("client") });
-      line.answer(warnings.length > 0 ? { lang, code, warnings } : { lang, code }, code.trimEnd());
+      line.answer(warnings.length > 0 ? { lang, code, warnings } : { lang, code }, code.trimEnd(), {
+        isVerbatim: true,
+      });
     },
   },
 ];

@@ -6,8 +6,8 @@ import { endProcess } from "./process.ts";
 import { setVariables } from "./set_variables.ts";
 import { files } from "./store/files.ts";
 
-/** @param launch what the package's launcher found */
-export function runOnDeno(args: readonly string[], launch?: Launch): Promise<void> {
+/** @param launch what the package's launcher found, or what the entry knows */
+export function runOnDeno(args: readonly string[], launch?: Partial<Launch>): Promise<void> {
   return runCommand(args, {
     version: `Deno ${Deno.version.deno}`,
     environment(variables) {
@@ -17,6 +17,7 @@ export function runOnDeno(args: readonly string[], launch?: Launch): Promise<voi
     host: async (variables) => (await import("./env_file_host.ts")).hostWith(variables, launch?.names),
     end: endProcess,
     ask: terminalPrompt(),
+    invocation: launch?.invocation,
     assignments: launch?.assignments,
   });
 }

@@ -1,4 +1,6 @@
 /** The command's entry on Deno: the compiled binary, `deno install`, and the package on a Node that is too old. */
+import process from "node:process";
+import { shellWord } from "../../cli/invocation.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { type Launch, LAUNCH_VARIABLE } from "../../cli/launch.ts";
 import { runOnDeno } from "./command.ts";
@@ -26,4 +28,4 @@ if (launch !== null) {
 }
 // Without arguments the binary is the service: units and scripts start it so.
 const args = Deno.build.standalone && Deno.args.length === 0 ? ["serve"] : Deno.args;
-await runOnDeno(args, launch ?? undefined);
+await runOnDeno(args, launch ?? (Deno.build.standalone ? { invocation: shellWord(process.argv0) } : {}));

@@ -6,6 +6,7 @@ import { spawn } from "node:child_process";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { addVariables, checkNodeEnvFiles, readEnvFiles, takeEnvFiles } from "../../cli/env_file.ts";
+import { packageInvocation } from "../../cli/invocation.ts";
 import { PROGRAM, SECRET_VARIABLE, TARGET_VARIABLE } from "../../cli/names.ts";
 import { OperatorError } from "../../lib/errors.ts";
 import { type Launch, LAUNCH_VARIABLE } from "../../cli/launch.ts";
@@ -40,7 +41,12 @@ function start(): void {
     TARGET_VARIABLE.test(name) ||
     SECRET_VARIABLE.test(name) && (fault !== null || warnings.length > 0 || env[name] !== value)
   );
-  const launch: Launch = { pid: process.pid, names, assignments: Object.fromEntries(notable) };
+  const launch: Launch = {
+    pid: process.pid,
+    invocation: packageInvocation(process.argv[1]!, process.cwd),
+    names,
+    assignments: Object.fromEntries(notable),
+  };
   for (const signal of FORWARDED) process.on(signal, () => child.kill(signal));
   const child = spawn(deno.path, ["run", ...denoFlags(), BUNDLE, ...rest], {
     env: { ...env, [LAUNCH_VARIABLE]: JSON.stringify(launch) },

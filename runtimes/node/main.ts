@@ -2,6 +2,7 @@
 import process from "node:process";
 import { terminalPrompt } from "../../cli/confirm.ts";
 import { addVariables, checkNodeEnvFiles, type Variables, warnReadTooLate } from "../../cli/env_file.ts";
+import { packageInvocation } from "../../cli/invocation.ts";
 import { runCommand } from "../../cli/run.ts";
 import { files } from "../shared/files.ts";
 import { endProcess } from "./end_process.ts";
@@ -33,5 +34,6 @@ await runCommand(process.argv.slice(2), {
   },
   end: endProcess,
   fetch: directFetch,
+  invocation: packageInvocation(process.argv[1]!, process.cwd),
   ask: terminalPrompt(),
 });

@@ -17,6 +17,7 @@ export async function runLine(
   env: Record<string, string>,
   text: string,
   ask?: Runtime["ask"],
+  invocation?: string,
 ): Promise<Output> {
   const output = { code: -1, out: "", err: "" }, { log, error } = console;
   console.log = (line) => output.out += `${line}\n`;
@@ -29,6 +30,7 @@ export async function runLine(
         environment: (variables) => ({ storage: denoHost().storage, env: () => ({ ...variables, ...env }) }),
         host: (variables) => ({ ...denoHost(), env: () => ({ ...variables, ...env }) }),
         ask,
+        invocation,
         end: (code) => output.code = code,
       }),
     );
