@@ -2,7 +2,10 @@
 import assert from "node:assert/strict";
 import type { DialResult } from "../../../../lib/runtime/ports.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../../lib/limits.ts";
-import { SHOWN_RESPONSE_CHARS } from "../../../../routes/console/pages/event/last_response.tsx";
+import {
+  readLastResponse,
+  SHOWN_RESPONSE_CHARS,
+} from "../../../../routes/console/pages/event/last_response.tsx";
 import { siteOf } from "../../../actors/accounts/deletion/support.ts";
 import type { Received } from "../../../support/network.ts";
 import { type World, world } from "../../../support/world.ts";
@@ -72,4 +75,20 @@ Deno.test("event page: a response is shown only to those who may read it, and no
     await w.done(site.ok("DELETE", `/v1/events/${event!.id}/payload`));
     assert.deepEqual(await seenBy(site.token), []);
     assert.match(await pageFor(site.token, event!.id), /The response was erased/);
+  }));
+
+Deno.test("event page: an identity's key is told that the response is hidden", () =>
+  world(async (w) => {
+    const { site, tenant } = await scene(w), row = await w.endpoint(tenant, "https://own.example.com/in");
+    w.net.at(row.url, response(422, "own words"));
+    await w.advance(SECOND_MS);
+    const [event] = await w.done(w.append(tenant));
+    await w.advance(15 * SECOND_MS);
+    const { endpoints: [traced] } = await site.ok("GET", `/v1/events/${event!.id}/trace`);
+    const c = {
+      services: site.services,
+      visitor: { key: { level: "identity", permissions: ["events:read"] } },
+    };
+    const shown = JSON.stringify(await w.done(readLastResponse(c as never, row, traced, false)));
+    assert.match(shown, /^{"explanation":".*The response is hidden/);
   }));
