@@ -8,7 +8,11 @@ export async function pathWithCommand(folder: string): Promise<string> {
   await Deno.mkdir(bin);
   const words = commandOf("pmail").map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(" ");
   for (const name of ["pylota-webhooks", "pmail"]) {
-    await Deno.writeTextFile(join(bin, name), `#!/bin/sh\nexec ${words} "$@"\n`, { mode: 0o755 });
+    await Deno.writeTextFile(
+      join(bin, name),
+      `#!/bin/sh\nexport PYLOTA_INVOCATION=pylota-webhooks\nexec ${words} "$@"\n`,
+      { mode: 0o755 },
+    );
   }
   return bin + delimiter + Deno.env.get("PATH");
 }

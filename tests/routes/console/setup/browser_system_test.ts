@@ -180,7 +180,9 @@ inBrowser(
         await press("link", "Rotate secret…");
         await press("button", "Rotate secret");
         const fresh = await secret();
-        await sees(":text('The old secret also signs until')");
+        await sees(
+          isLost ? ":text('The old secret also signs until')" : ":text('it replaces has stopped signing')",
+        );
         await delivers();
         if (!isLost) {
           served.answer.secret = fresh;
