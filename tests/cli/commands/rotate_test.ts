@@ -9,7 +9,7 @@ import { runLine } from "./daily/support.ts";
 const secretOf = (letter: string): string => `whsec_${letter.repeat(32)}`;
 
 /** A rotation to `c`, or again to `b`, while `a` and `b` sign. */
-const CASES = [
+const CASES: { to: string; flags: string; form: Record<string, string>; signing: string; says: RegExp }[] = [
   {
     to: "c",
     flags: "",
