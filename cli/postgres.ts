@@ -7,6 +7,7 @@ import { CommandLineError, type Line, Refused } from "./command.ts";
 import { confirm } from "./confirm.ts";
 import { settingConflict } from "./store_conflict.ts";
 import { noteIgnoredParameters } from "./open_store.ts";
+import { withoutFinalComma } from "../lib/settings/comma_list.ts";
 
 export const POSTGRES = {
   postgres: { value: "URL", about: "postgres://user:password@host:5432/database (default: PM_OUTBOX)" },
@@ -14,7 +15,8 @@ export const POSTGRES = {
 
 /** @throws CommandLineError unless there is one, and it is a URL */
 export function postgresUrl(line: Line): string {
-  const given = line.text("postgres"), url = cleanValue(given ?? line.env.PM_OUTBOX ?? "");
+  const given = line.text("postgres"), text = cleanValue(given ?? line.env.PM_OUTBOX ?? "");
+  const url = given === undefined ? withoutFinalComma(text) : text;
   const name = given === undefined ? "PM_OUTBOX" : "--postgres";
   if (url === "") throw new CommandLineError("--postgres is needed: the URL of the application's database");
   if (given === undefined && splitUrls(url).length > 1) {

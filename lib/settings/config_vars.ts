@@ -18,6 +18,7 @@ import { smtpFrom, smtpUrl } from "./smtp.ts";
 import { WORKERS_PLACEMENT } from "./workers_placement.ts";
 import type { VARIABLE_NAMES } from "./known_variables.ts";
 import { internalTargets } from "./internal_targets.ts";
+import { splitList, withoutFinalComma } from "./comma_list.ts";
 
 /** Key material that no log, error or dump shows. Only `bytes` gives it out. */
 export class Secret {
@@ -90,7 +91,7 @@ export const transferKey = z.string().regex(
 ).transform((text) => new Secret(new TextEncoder().encode(text)));
 
 const targets = z.string().transform((text, context) => {
-  const list = text.split(",").map((item) => item.trim().toLowerCase());
+  const list = splitList(text).map((item) => item.trim().toLowerCase());
   for (const item of list) {
     const port = Number(TARGET.exec(item)?.[2] ?? 0);
     if (port >= 1 && port <= 65_535) continue;
@@ -104,7 +105,7 @@ const targets = z.string().transform((text, context) => {
 });
 
 const proxies = z.string().transform((text, context): Proxies =>
-  text.split(",").flatMap((item) => {
+  splitList(text).flatMap((item) => {
     const range = rangeOf(item.trim());
     if (range !== null) return [range];
     context.addIssue({
@@ -117,7 +118,7 @@ const proxies = z.string().transform((text, context): Proxies =>
 );
 
 const networks = z.string().transform((text, context): readonly Network[] =>
-  text.split(",").flatMap((item) => {
+  splitList(text).flatMap((item) => {
     const range = rangeOf(item.trim());
     if (range !== null && mayBeLetIn(range)) return [range];
     context.addIssue({
@@ -131,7 +132,7 @@ const networks = z.string().transform((text, context): readonly Network[] =>
 );
 
 const databases = z.string().transform((text, context): readonly string[] =>
-  splitUrls(text).map((url) => {
+  splitUrls(withoutFinalComma(text)).map((url) => {
     try {
       addressOf(url);
     } catch (error) {

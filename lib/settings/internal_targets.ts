@@ -1,6 +1,7 @@
 /** `PM_INTERNAL_TARGETS`: its entries, and its rules that involve other settings. */
 import * as z from "zod";
 import { internalKindOf } from "../private_networks.ts";
+import { splitList } from "./comma_list.ts";
 
 const ENTRY = /^(\[[0-9a-f:.]+\]|[a-z0-9_-]{1,63}(?:\.[a-z0-9_-]{1,63})*):([1-9]\d{0,4})$/;
 const IP_LITERAL = /^\[|^[\d.]+$/;
@@ -27,7 +28,7 @@ function parseEntry(item: string, index: number): Entry {
 
 export const internalTargets = z.string().transform((text, context): ReadonlySet<string> => {
   const targets = new Set<string>();
-  for (const entry of text.split(",").map(parseEntry)) {
+  for (const entry of splitList(text).map(parseEntry)) {
     if ("fault" in entry) context.addIssue({ code: "custom", message: `${RULE} (${entry.fault})` });
     else targets.add(`${entry.host}:${entry.port}`);
   }
@@ -44,7 +45,7 @@ export function internalTargetFaults(env: Record<string, string>, ownPort: numbe
   }
   const publicUrl = URL.parse(env.PM_PUBLIC_URL ?? "");
   const ownHosts = [env.PM_API_HOST, env.PM_CONSOLE_HOST, publicUrl?.host].map((host) => host?.toLowerCase());
-  return env.PM_INTERNAL_TARGETS.split(",").map(parseEntry).flatMap((entry) => {
+  return splitList(env.PM_INTERNAL_TARGETS).map(parseEntry).flatMap((entry) => {
     if ("fault" in entry) return [];
     const { host, port } = entry, target = `${host}:${port}`;
     const isOwn = port === ownPort && LOOPBACK.test(host) || ownHosts.includes(target) ||

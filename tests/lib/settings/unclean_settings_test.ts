@@ -179,6 +179,22 @@ Deno.test("values: a CR, a byte order mark, quotes and spaces change nothing, an
   assert.match(refusal(remote), /^DENO_KV_ACCESS_TOKEN has a carriage return/);
 });
 
+Deno.test("values: every list may end with a comma", () => {
+  const lists: Env = {
+    PM_INTERNAL_TARGETS: "n8n:5678,app:80",
+    PM_ALLOWED_TARGETS: "127.0.0.1:9000",
+    PM_ALLOWED_NETWORKS: "10.20.0.0/16",
+    PM_TRUSTED_PROXIES: "127.0.0.1, 10.0.0.0/8",
+    PM_EGRESS_ADDRESSES: "203.0.113.7",
+    PM_RETRY_SCHEDULE: "30s,5m",
+    PM_OUTBOX: DATABASE,
+  };
+  for (const [name, text] of Object.entries(lists)) {
+    const parsed = (end: string) => parse({ PM_ENV: "test", [name]: text + end });
+    for (const end of [",", " , "]) assert.deepEqual(parsed(end), parsed(""), name);
+  }
+});
+
 Deno.test("names: what a runtime's own --env-file makes of a byte order mark is read", () => {
   assert.equal(parse({ "\uFEFFPM_STORE": "./a.db" }).store, "./a.db");
   assert.equal(parse({ "\uFEFFPM_PORT": "1", PM_PORT: "2" }).port, 2);

@@ -38,7 +38,7 @@ Deno.test("internal targets: only the exact host and port of an entry match", ()
 Deno.test("internal targets: a bad entry stops the start, and the message names it", () => {
   const cases: [entries: string[], fault: RegExp, env?: Record<string, string>][] = [
     [
-      ["n8n", "n8n:0", "n8n:65536", "*.svc:80", "::1:80", "012.0.0.1:80", "a..b:80", "a:1,"],
+      ["n8n", "n8n:0", "n8n:65536", "*.svc:80", "::1:80", "012.0.0.1:80", "a..b:80", "a:1,,b:2", ","],
       /is not one exact host/,
     ],
     [["http://me:hunter2@n8n:5678", "10.0.0.0/8"], /^(?![^]*hunter2)[^]*entry 1 has a scheme/],
