@@ -13,7 +13,7 @@ export const BATCH_SLOW_WORK_MS = 5 * SECOND_MS;
 
 /** @returns a function that gives each event its budget */
 export function eventBudgets(newBudget: () => Budget, now: () => number): () => Budget {
-  let slowMs = 0;
+  let slowMs = 0, spares: (() => Budget) | undefined;
   function counted<T>(own: Budget, worstMs: number, work: Work<T>, refusal?: () => ApiError): Promise<T> {
     if (slowMs >= BATCH_SLOW_WORK_MS) return Promise.reject(notChecked());
     // Waiting for its turn does not count, or another tenant's slow work would refuse this batch's events (F1).
@@ -26,6 +26,7 @@ export function eventBudgets(newBudget: () => Budget, now: () => number): () => 
     const own = newBudget();
     return {
       isClockStill: own.isClockStill,
+      spare: () => (spares ??= eventBudgets(newBudget, now))(),
       run: (worstMs, work, refusal) =>
         worstMs <= QUICK_MS ? own.run(worstMs, work, refusal) : counted(own, worstMs, work, refusal),
       // Where schemas are evicted from a small cache, the many quick pieces of compiling them again add up.

@@ -40,6 +40,8 @@ export interface Budget {
   runUntimed?<T>(worstMs: number, work: Work<T>): Promise<T>;
   /** Announces the size of the input that the next pieces read. A large one is paced from its first piece. */
   willRead?(bytes: number): void;
+  /** The request's second budget, for work that may be left undone and must not use up the first. Absent: this one. */
+  spare?(): Budget;
   /** See `CpuGuard`. */
   isClockStill?: true | undefined;
 }
@@ -78,11 +80,12 @@ export const makeBudgets = (d: BudgetDeps): BudgetOf =>
 function timedBudgets({ timers, clock, cpu, pacer: shared }: BudgetDeps): BudgetOf {
   const { processorTime, runWithin } = cpu;
   const quick = new Gate(timers), slow = new Gate(timers);
-  return (stranger, isBatch = false) => {
+  return function budgetOf(stranger, isBatch = false): Budget {
     const pacer = isBatch ? undefined : shared;
-    let leftMs = REQUEST_BUDGET_MS, usedMs = 0;
+    let leftMs = REQUEST_BUDGET_MS, usedMs = 0, spare: Budget | undefined;
     let dearest = { ms: 0, refusal: tooLong };
     return {
+      spare: () => spare ??= budgetOf(stranger, isBatch),
       willRead: (bytes) => void (usedMs += headStartMs(bytes)),
       async runUntimed(worstMs, work) {
         const turn = pacer?.turn(stranger, usedMs), endTurn = turn && await turn;
@@ -129,9 +132,9 @@ function timedBudgets({ timers, clock, cpu, pacer: shared }: BudgetDeps): Budget
 
 function meteredBudgets({ timers, pacer: shared }: BudgetDeps): BudgetOf {
   const quick = new Gate(timers), slow = new Gate(timers);
-  return (stranger, isBatch = false) => {
+  return function budgetOf(stranger, isBatch = false): Budget {
     const pacer = isBatch ? undefined : shared;
-    let leftMs = REQUEST_BUDGET_MS, usedMs = 0;
+    let leftMs = REQUEST_BUDGET_MS, usedMs = 0, spare: Budget | undefined;
     let dearest = { ms: 0, refusal: tooLong };
     async function runUntimed<T>(worstMs: number, work: Work<T>): Promise<T> {
       const turn = pacer?.turn(stranger, usedMs), endTurn = turn && await turn;
@@ -148,6 +151,7 @@ function meteredBudgets({ timers, pacer: shared }: BudgetDeps): BudgetOf {
     }
     return {
       isClockStill: true,
+      spare: () => spare ??= budgetOf(stranger, isBatch),
       willRead: (bytes) => void (usedMs += headStartMs(bytes)),
       runUntimed,
       run: (worstMs, work, refusal) =>

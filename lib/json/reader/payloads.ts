@@ -4,7 +4,9 @@
  *
  *   {"type":"order.paid","data":{"items":[…]}}   →   { type: "order.paid", data: {} }
  */
+import { MAX_PAYLOAD_VERSIONS } from "../../events/payload_versions.ts";
 import { JsonText } from "../json.ts";
+import { skipSpace, stringEnd, valueEnd } from "../scan.ts";
 import { type Cut, IN_ARRAY, type MemberListener } from "./validator.ts";
 
 /** Which members of a request are payloads. Its own schema must accept any value there. */
@@ -12,12 +14,18 @@ export interface PayloadPlace {
   /** 1 in `{"data":…}`, and 3 in `{"events":[{"data":…}]}`. */
   level: number;
   keys: readonly string[];
+  /** An object at the same level whose members are payloads, up to the first `max` of them. */
+  map?: { key: string; max: number };
   /** True: a payload need only follow the grammar of JSON (`json/opaque_payload.ts`). */
   mayBeOpaque?: boolean;
 }
 
-export const EVENT_DATA: PayloadPlace = { level: 1, keys: ["data"] };
-export const BATCH_DATA: PayloadPlace = { level: 3, keys: ["data"] };
+export const EVENT_DATA: PayloadPlace = {
+  level: 1,
+  keys: ["data"],
+  map: { key: "versions", max: MAX_PAYLOAD_VERSIONS },
+};
+export const BATCH_DATA: PayloadPlace = { ...EVENT_DATA, level: 3 };
 
 /** A shorter payload is parsed with its request, which costs less than keeping it apart. */
 const MIN_PAYLOAD_CHARS = 256;
@@ -53,15 +61,32 @@ export class PayloadFinder implements MemberListener {
   }
 
   found(keyAt: number, from: number, to: number): void {
-    const { text } = this;
-    if (to - from < MIN_PAYLOAD_CHARS || STAND_INS[text[from]!] === undefined) return;
-    if (!this.place.keys.some((key) => text.startsWith(`"${key}"`, keyAt))) return;
-    const cuts = this.#cuts.filter(({ at }) => at > from).map(({ at, path }) => ({
-      at: at - from,
-      path: path.slice(this.level).map((key) => key === IN_ARRAY ? key : key - from),
-    }));
-    this.payloads.set(from, new UnparsedJson(text.slice(from, to), cuts));
+    if (to - from < MIN_PAYLOAD_CHARS) return;
+    const { text, place: { keys, map } } = this;
+    if (keys.some((key) => text.startsWith(`"${key}"`, keyAt))) this.#keep(from, to, this.level);
+    else if (map && text[from] === "{" && text.startsWith(`"${map.key}"`, keyAt)) {
+      this.#keepMembers(from, map.max);
+    } else return;
     this.#cuts = [];
+  }
+
+  #keepMembers(from: number, max: number): void {
+    const { text } = this;
+    for (let at = skipSpace(text, from + 1), count = 0; text[at] === '"' && count < max; count++) {
+      const start = skipSpace(text, skipSpace(text, stringEnd(text, at)) + 1), end = valueEnd(text, start);
+      if (end - start >= MIN_PAYLOAD_CHARS) this.#keep(start, end, this.level + 1);
+      at = skipSpace(text, end);
+      if (text[at] === ",") at = skipSpace(text, at + 1);
+    }
+  }
+
+  #keep(from: number, to: number, level: number): void {
+    if (STAND_INS[this.text[from]!] === undefined) return;
+    const cuts = this.#cuts.filter(({ at }) => at > from && at < to).map(({ at, path }) => ({
+      at: at - from,
+      path: path.slice(level).map((key) => key === IN_ARRAY ? key : key - from),
+    }));
+    this.payloads.set(from, new UnparsedJson(this.text.slice(from, to), cuts));
   }
 
   /** The text with a stand-in for each payload. */
