@@ -49,6 +49,8 @@ export interface Accepted {
   event: { id: string; event_id: string | null; type: string; sequence: number | null };
   /** It was accepted before, with the same `event_id`. */
   duplicate: boolean;
+  /** Such as a payload version whose form is missing. Each is also logged once. Absent: none. */
+  warnings?: { path: string; message: string }[];
 }
 
 export interface Refused {

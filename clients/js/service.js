@@ -7,7 +7,7 @@ import { parametersOf, pathOf, queryOf, warnOfAmbiguousId, withTextIds } from ".
 import { jsonOf } from "./internal/json.js";
 import { readFetch, readKey, readLimits, readUrl } from "./internal/options.js";
 import { brandClass, webCrypto } from "./internal/platform.js";
-import { warnOnce } from "./internal/warnings.js";
+import { logEventWarnings, warnOnce } from "./internal/warnings.js";
 
 const FIRST_WAIT_MS = 500;
 const LONGEST_WAIT_MS = 8_000;
@@ -78,7 +78,9 @@ export class Service {
     const end = performance.now() + totalMs;
     for (let attempt = 0;; attempt++) {
       try {
-        return await this.#attempt(target, init, Math.min(timeoutMs, end - performance.now()));
+        const result = await this.#attempt(target, init, Math.min(timeoutMs, end - performance.now()));
+        if (method === "POST" && ["events", "batch"].includes(path.at(-1))) logEventWarnings(result);
+        return result;
       } catch (error) {
         // An attempt whose answer was lost has deleted it.
         if (method === "DELETE" && attempt > 0 && error.status === 404) return undefined;

@@ -13,6 +13,18 @@ export function warnOnce(message) {
 }
 
 /**
+ * Logs the service's warnings about the events that it has accepted.
+ * @param {any} result of one event, or of a batch
+ */
+export function logEventWarnings(result) {
+  for (const one of Array.isArray(result?.data) ? result.data : [result]) {
+    for (const { path, message } of one?.warnings ?? []) {
+      warnOnce(`An event was accepted, but ${String(path).replace(/^events\.\d+\./, "")} ${message}.`);
+    }
+  }
+}
+
+/**
  * Warns of options that are not an object, and of each unknown option that is not undefined. It prints no value.
  * @param {string} caller such as `verify()`
  * @param {unknown} options

@@ -22,7 +22,7 @@ from ._generated.version import VERSION
 from ._options import read_key, read_retries, read_timeouts, read_url
 from ._steps import Exchange, Steps
 from ._transport import Answer, Request, Server
-from ._warnings import warn_caller
+from ._warnings import log_event_warnings, warn_caller
 
 FIRST_WAIT_S = 0.5
 LONGEST_WAIT_S = 8.0
@@ -70,7 +70,10 @@ class Service:
         for attempt in itertools.count():
             outcome = yield Exchange(request, min(end, time.monotonic() + self._timeout))
             try:
-                return self._result(outcome)
+                result = self._result(outcome)
+                if method == "POST" and path[-1] in ("events", "batch"):
+                    log_event_warnings(result)
+                return result
             except PylotaError as error:
                 if method == "DELETE" and attempt > 0 and error.status == 404:
                     return None  # an attempt whose answer was lost has deleted it

@@ -46,8 +46,18 @@ class AcceptedEvent(TypedDict):
     sequence: Optional[int]
 
 
+class EventWarning(TypedDict):
+    path: str
+    message: str
+
+
+class _Warned(TypedDict, total=False):
+    warnings: List[EventWarning]
+    """Such as a payload version whose form is missing. Each is also logged once. Absent: none."""
+
+
 @final  # lets `"error" in result` narrow the type
-class Accepted(TypedDict):
+class Accepted(_Warned):
     tenant_id: str
     event: AcceptedEvent
     duplicate: bool

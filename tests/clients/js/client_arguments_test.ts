@@ -35,6 +35,10 @@ Deno.test(
     const client = (options: Json): Json => new Pylota(key, { url, fetch, ...options });
     const hooks = client({}),
       sendWith = (options: Json) => client(options).send("a", TYPE, 1);
+    const warning = (version: string, bodyOf: (result: Json) => Json) => {
+      const warnings = [{ path: `versions.${version}`, message: "is missing" }];
+      return client({ fetch: () => Response.json(bodyOf({ event: {}, warnings })) });
+    };
     await checkWarnings([
       [() => sendWith({ timeoutMs: "9000", totalMs: "10000", retries: "0", other: undefined })],
       [() => sendWith({ timeout_ms: 1 }), /new Pylota\(\) .* "timeout_ms". Did you mean timeoutMs\?/],
@@ -46,6 +50,11 @@ Deno.test(
       [() => sendWith({ retries: "many" }), /retries must be .* uses 4/],
       [() => sendWith({ url: `${url}?token=a` }), /ignores the user, password, query/],
       [() => sendWith({ fetch: () => new Response(null, { status: 204 }) }), /names no event/],
+      [() => warning("a", (one) => one).send("a", TYPE, 1), /accepted, but versions.a is missing/],
+      [
+        () => warning("b", (one) => ({ data: [one, one] })).sendBatch([event, event]),
+        /but versions.b is missing/,
+      ],
       [() => client({ fetch: {} }), /neither a function nor a service binding/],
       [() => hooks.send("a", TYPE, 1, { ...event, idempotencyKey: 7 })],
       [() => hooks.send("a", TYPE, 1, { tenant: "b" }), /send\(\) ignores the option "tenant"/],

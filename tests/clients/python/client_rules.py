@@ -1,5 +1,6 @@
 """The client's rules, against a service that answers as told: attempts, time-outs, connections, errors."""
 
+import asyncio
 import copy
 import json
 import math
@@ -17,7 +18,7 @@ from datetime import timedelta
 from decimal import Decimal
 from unittest import mock
 
-from pylota import Pylota, PylotaError, VerificationError, _core
+from pylota import AsyncPylota, Pylota, PylotaError, VerificationError, _core
 from pylota.types import PortalLinkCreate
 from scripted import SENT, Service, hang_up
 
@@ -179,6 +180,27 @@ class Rules(unittest.TestCase):
             with Service(lambda handler: handler.reply(200, json.dumps(response).encode())) as service:
                 with self.assertWarnsRegex(UserWarning, warning):
                     call(self.client(service))
+
+    def test_a_warning_of_the_service_is_logged_once_and_never_raises(self):
+        def warned(version):
+            return {**SENT, "warnings": [{"path": f"versions.{version}", "message": "is missing"}]}
+
+        async def send_async(url):
+            async with AsyncPylota("pmk_test", url=url) as hooks:
+                return await hooks.send("a", "b.c", {})
+
+        event = {"tenant": "a", "type": "b.c", "data": {}}
+        cases = [
+            ("a", warned("a"), lambda service: self.client(service).send("a", "b.c", {})),
+            ("b", {"data": [warned("b")] * 2}, lambda service: self.client(service).send_batch([event] * 2)[1]),
+            ("c", warned("c"), lambda service: asyncio.run(send_async(service.url))),
+        ]
+        for version, response, call in cases:
+            with Service(lambda handler: handler.reply(200, json.dumps(response).encode())) as service:
+                with warnings.catch_warnings(), self.assertLogs("pylota", "WARNING") as logs:
+                    warnings.simplefilter("error", UserWarning)
+                    self.assertEqual(call(service), warned(version))
+            self.assertEqual(logs.output, [f"WARNING:pylota:An event was accepted, but versions.{version} is missing."])
 
     def test_portal_sends_every_field_of_its_route_and_no_key_that_would_hide_the_url(self):
         fields = {name: name for name in PortalLinkCreate.__annotations__}
