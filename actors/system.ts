@@ -15,6 +15,7 @@ import { TASKS_WITHOUT_DELIVERIES } from "./delivery/deliveries_off.ts";
 import { roomOf } from "./delivery/pipeline/hand_off.ts";
 import { wireOperations } from "./delivery/wire_operations.ts";
 import { type Pipeline, type PipelineDeps, wirePipeline } from "./delivery/wire_pipeline.ts";
+import { MissingFormRecorder } from "./ingest/missing_forms/recorder.ts";
 import { RejectionRecorder } from "./ingest/rejections/recorder.ts";
 import { wireMail } from "./mail/wire.ts";
 import type { Storage } from "./outbox/storage/storage.ts";
@@ -39,12 +40,13 @@ export function makeSystem({ migrations = {}, ...deps }: SystemDeps) {
     tasksWithoutDeliveries: TASKS_WITHOUT_DELIVERIES,
     failed: deps.observer?.failed ?? (() => {}),
   });
-  const outbox = wireOutbox(core, catalogue), { owners, storage } = outbox;
+  const outbox = wireOutbox(core, catalogue, () => pipeline.directory), { owners, storage } = outbox;
   const { mail, notifier } = wireMail(core, deps.observer);
   const pipeline: Pipeline = wirePipeline(core, deps, {
     appended: (events) => storage.appended(events),
     fanned(event) {
       indexer.see(event);
+      missingForms.see(event);
       if (core.notifications) notifier.take(event);
     },
     noticesWritten: () => alerts?.wake(),
@@ -55,6 +57,10 @@ export function makeSystem({ migrations = {}, ...deps }: SystemDeps) {
       streakEnded: (endpoint) => delivery.catchUps.resume(endpoint),
       mayNeedProbe: (endpoint) => delivery.catchUps.outageProbes.watch(endpoint),
     },
+  });
+  const missingForms: MissingFormRecorder = new MissingFormRecorder({
+    ...core,
+    directory: pipeline.directory,
   });
   const alerts = deps.email === undefined ? null : wireAlertSender(pipeline, deps.email);
   const operations = wireOperations(pipeline), delivery = operations.members;

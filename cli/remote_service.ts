@@ -6,7 +6,7 @@ import {
   type RelayService,
   StaleReceipt,
 } from "../actors/outbox/relay/service.ts";
-import type { ApiError } from "../lib/errors.ts";
+import type { ApiError, FieldError } from "../lib/errors.ts";
 import { readJson } from "../lib/json/json.ts";
 import { SECOND_MS } from "../lib/limits.ts";
 import type { Api, Json } from "./api.ts";
@@ -27,7 +27,12 @@ export class RemoteService implements RelayService {
   #lacksRoutesUntil = -Infinity;
   #lacksTimesUntil = -Infinity;
 
-  constructor(readonly api: Pick<Api, "call">, readonly clock: () => number) {}
+  /** @param warned is told each warning about an accepted event */
+  constructor(
+    readonly api: Pick<Api, "call">,
+    readonly clock: () => number,
+    readonly warned?: (warning: FieldError) => void,
+  ) {}
 
   /** @throws Refused when the service takes nothing, StaleReceipt */
   async send(
@@ -50,7 +55,8 @@ export class RemoteService implements RelayService {
     });
     const response = await this.#post(`"events":[${sent.join(",")}]`, receipt, emittedAt);
     if (response.stale) throw new StaleReceipt();
-    const results: { error?: Refusal; tenant_id?: string }[] = response.data;
+    const results: { error?: Refusal; tenant_id?: string; warnings?: FieldError[] }[] = response.data;
+    for (const warning of results.flatMap(({ warnings }) => warnings ?? [])) this.warned?.(warning);
     if (response.receipt) {
       receipt?.issued({
         id: response.receipt,

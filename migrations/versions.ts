@@ -43,6 +43,8 @@ export const VERSIONS: readonly StoreVersion[] = [
   // A stored payload may have headers and older forms, and an endpoint a payload version.
   // Every instance maintains the index of troubled endpoints, and counts usage.
   { version: 9, release: "0.13.0" },
+  // The list of payload versions may refuse events that lack a form.
+  { version: 10, release: "0.15.0" },
 ];
 
 /** Opens a store with what this release knows. @throws SchemaTooNewError */

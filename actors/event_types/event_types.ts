@@ -27,8 +27,8 @@ import {
   type TypeAudit,
 } from "./registry.ts";
 import { tooSlow, TypeCache } from "./type_cache.ts";
-import { checkExtras, type SentExtras } from "./check_extras.ts";
-import type { NewExtras } from "../../lib/store/events/payload/extras.ts";
+import { type CheckedExtras, checkExtras, type SentExtras } from "./check_extras.ts";
+import { type AudienceDeps, checkMissingForms, type FormedEvent } from "./check_missing_forms.ts";
 import { VersionList } from "../../lib/store/events/version_list.ts";
 import type { StoreFormat } from "../../lib/store/versions/formats.ts";
 
@@ -39,15 +39,28 @@ export interface TypeCheck {
    * An unknown type's error names the nearest.
    * @param data plain, or a `JsonText`
    * @param path prefix of the paths in errors: "" or "events.3.".
+   * @returns the names in the type's `schemas`
    */
-  check(whose: ScopeName, type: string, data: unknown, path?: string, budget?: Budget): Promise<void>;
+  check(
+    whose: ScopeName,
+    type: string,
+    data: unknown,
+    path?: string,
+    budget?: Budget,
+  ): Promise<readonly string[]>;
   /** See `checkExtras`. */
   checkExtras(
     whose: ScopeName,
     event: SentExtras & { type: string },
     path: string,
     budget?: Budget,
-  ): Promise<NewExtras>;
+  ): Promise<CheckedExtras>;
+  /** See `checkMissingForms`. */
+  checkMissingForms(
+    whose: ScopeName,
+    event: FormedEvent,
+    check: { described: readonly string[]; path: string; budget?: Budget | undefined },
+  ): Promise<CheckedExtras>;
 }
 
 /** The check of one request's events. Where unknown types are registered on first use, it lets them pass. */
@@ -92,6 +105,8 @@ export interface EventTypes extends TypeCheck {
 export interface EventTypeDeps extends Omit<RegistryDeps, "cache">, ListDeps {
   /** Default: a cache of its own. */
   versionList?: VersionList;
+  /** Absent: no endpoint is known, so no form is missed. */
+  audience?: AudienceDeps | undefined;
   schema?: StoreFormat;
   /** Default: refuse. */
   unknownTypes?: "refuse" | "register";
@@ -102,11 +117,15 @@ export interface EventTypeDeps extends Omit<RegistryDeps, "cache">, ListDeps {
 }
 
 export function makeEventTypes(deps: EventTypeDeps): EventTypes {
-  const { kv, catalogue, registerOption = "PM_UNKNOWN_TYPES=register" } = deps;
+  const { kv, catalogue, audience, registerOption = "PM_UNKNOWN_TYPES=register" } = deps;
   const cache = new TypeCache(deps);
   const d = { versionList: new VersionList(deps), ...deps, cache };
   const extrasOf: TypeCheck["checkExtras"] = (whose, event, path, budget = UNBOUNDED) =>
     checkExtras(d, whose, event, path, budget);
+  const missingFormsOf: TypeCheck["checkMissingForms"] = (whose, event, { budget = UNBOUNDED, ...check }) =>
+    audience === undefined
+      ? Promise.resolve({})
+      : checkMissingForms({ ...d, audience }, whose, event, { ...check, budget });
   const registersByDefault = deps.unknownTypes === "register";
 
   async function check(
@@ -116,16 +135,17 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
     path = "",
     budget = UNBOUNDED,
     request?: SentTypes,
-  ): Promise<void> {
+  ): Promise<readonly string[]> {
     // A batch may have a thousand events of a new type. The store is asked again only for the first.
     const known = await cache.find(whose, type, budget) ??
       (request?.firstUse?.has(type) ? null : await cache.findNow(whose, type, budget));
     if (known === null) {
-      if (await request?.admit(whose, type, `${path}type`)) return;
+      if (await request?.admit(whose, type, `${path}type`)) return [];
       throw await unknown(whose, type, `${path}type`, budget);
     }
     const at = `${path}data`;
     await checkData(known.schema, data, at, budget, () => tooSlow(at, type));
+    return known.versions;
   }
 
   async function unknown(whose: ScopeName, name: string, path: string, budget: Budget): Promise<ApiError> {
@@ -147,10 +167,17 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
   class SentTypes implements RequestTypes {
     firstUse: FirstUse | null = null;
     readonly checkExtras = extrasOf;
+    readonly checkMissingForms = missingFormsOf;
 
     constructor(readonly sender: Sender) {}
 
-    check(whose: ScopeName, type: string, data: unknown, path?: string, budget?: Budget): Promise<void> {
+    check(
+      whose: ScopeName,
+      type: string,
+      data: unknown,
+      path?: string,
+      budget?: Budget,
+    ): Promise<readonly string[]> {
       return check(whose, type, data, path, budget, this);
     }
 
@@ -211,6 +238,7 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
     prefetch: (tenant) => cache.prefetch(tenant),
     check,
     checkExtras: extrasOf,
+    checkMissingForms: missingFormsOf,
     names,
     publicNames,
     registered: (tenant, wanted) => seenAmong({ level: "tenant", tenant }, wanted, false),

@@ -122,6 +122,7 @@ export class FirstUse {
     const settled = await withinLimit(this.d, whose, name, "type", () => committer.commit(unit));
     if (!settled.ok) return;
     cache.registered(whose, name, {
+      versions: [],
       schema: schemaOf({ name }),
       chars: 2,
       versionstamp: settled.versionstamp,

@@ -38,6 +38,8 @@ import { parseId } from "../../lib/ids.ts";
 import { rowBytes, typeBytes, type TypeQuota } from "./type_usage.ts";
 import { auditIdOf } from "../audit/write.ts";
 import { type PlannedVersions, readVersions } from "../../lib/store/events/version_list.ts";
+import { unlistedSchemas } from "../../lib/events/payload_versions.ts";
+import { versionsOf } from "./documented.ts";
 
 export interface RegistryDeps extends CommitDeps, MemoryDeps {
   catalogue: Catalogue;
@@ -85,11 +87,13 @@ export async function checkedType(
   );
   // The schema of a payload version is enforced, so it must compile.
   const schemas = new Map(Object.entries(plainOf(definition.schemas) ?? {}));
-  for (const { name: version } of schemas.size === 0 ? [] : d.plannedVersions ?? await readVersions(d.kv)) {
+  const listed = schemas.size === 0 ? [] : d.plannedVersions ?? await readVersions(d.kv);
+  for (const { name: version } of listed) {
     const ofVersion = await compileSchemaInPieces(schemas.get(version) ?? {}, run);
     if ("errors" in ofVersion) throw unusableVersion(name, version, ofVersion.errors);
   }
-  return { ...texts, compiled };
+  const unlisted = unlistedSchemas([...schemas.keys()], listed.map((version) => version.name));
+  return { ...texts, compiled: { ...compiled, warnings: [...compiled.warnings, ...unlisted] } };
 }
 
 /** @throws ApiError 400 for a schema that would take more than the cache of all schemas has */
@@ -202,7 +206,7 @@ async function commitType(
   }
   if (compiled !== null) {
     const loaded = { schema: compiled, chars: schemaText.length, versionstamp: settled.versionstamp };
-    d.cache.registered(whose, name, loaded);
+    d.cache.registered(whose, name, { ...loaded, versions: versionsOf(row).map(([version]) => version) });
   }
   if (!isPublic(row) || before !== null && !isPublic(before)) await d.cache.labelled(whose, row);
   return row;

@@ -28,6 +28,8 @@ export interface Compiled {
   chars: number;
   versionstamp: string;
   whose: ScopeName;
+  /** The names in the type's `schemas`. */
+  versions: readonly string[];
 }
 
 interface Names {
@@ -222,9 +224,12 @@ export class TypeCache {
     if (type === null) return null;
     // The event that happens to come first does not pay for this.
     const { run } = untimed(budget);
-    const schemaText = version === undefined
-      ? type.schemaText
-      : await run(readingMs(type.schemasText.length), () => new Map(versionsOf(type)).get(version) ?? "{}");
+    const schemas = new Map(
+      type.schemasText === "null"
+        ? []
+        : await run(readingMs(type.schemasText.length), () => versionsOf(type)),
+    );
+    const schemaText = version === undefined ? type.schemaText : schemas.get(version) ?? "{}";
     const schema = await compileSchemaInPieces(
       await run(readingMs(schemaText.length), () => JSON.parse(schemaText)),
       run,
@@ -232,7 +237,9 @@ export class TypeCache {
     if ("errors" in schema) {
       throw version === undefined ? unusable(type.name) : unusableVersion(type.name, version, schema.errors);
     }
-    return { schema, chars: schemaText.length, versionstamp: entry.versionstamp, whose };
+    // A name that is cut out of the text would keep all of the text in memory.
+    const versions = structuredClone([...schemas.keys()]);
+    return { schema, chars: schemaText.length, versionstamp: entry.versionstamp, whose, versions };
   }
 
   /** @param outdated what was here before `type` was read. It yields to an older version too: a failover lost it. */

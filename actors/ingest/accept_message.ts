@@ -38,13 +38,16 @@ export async function acceptMessage(
   { principal, tenant, event, payloadKeptMs, runner, budget }: Message,
 ): Promise<Appended> {
   const types = d.eventTypes.sentBy(senderOf(d, principal, true));
-  await types.check(tenant.id, event.type, event.data, "", budget).catch(async (error) => {
+  const described = await types.check(tenant.id, event.type, event.data, "", budget).catch(async (error) => {
     // The schema of a raw payload may describe its text, or the JSON in that text.
     const json = event.raw_type &&
       await rawJsonOf((event.data as JsonText).value, event.raw_type, budget.run);
     if (!json) throw error;
-    await types.check(tenant.id, event.type, json, "", budget);
+    return await types.check(tenant.id, event.type, json, "", budget);
   });
+  if (described.length > 0) {
+    Object.assign(event, await types.checkMissingForms(tenant.id, event, { described, path: "", budget }));
+  }
   const accepted = await runner.run(nobody(tenant.id), async (tx) => {
     const appended = await tx.append({ ...newEvent(event), asMessage: true });
     if (payloadKeptMs !== undefined && !appended.duplicate) {

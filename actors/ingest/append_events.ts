@@ -2,7 +2,7 @@
  * Appends validated events of any tenants and owners. Each is accepted or refused by itself, and those of one owner
  * stay in order. Up to a hundred of them form one command, and commands share commits.
  */
-import { ApiError } from "../../lib/errors.ts";
+import { ApiError, type FieldError } from "../../lib/errors.ts";
 import type { EventId, GivenId, TenantId } from "../../lib/ids.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import { isNobody, nobody, type OwnerRef } from "../../lib/store/rows/owners.ts";
@@ -27,6 +27,7 @@ export interface AcceptedEvent {
   sequence: number | null;
   /** Its `event_id` was seen before. The other fields are those of the first event. */
   duplicate: boolean;
+  warnings?: FieldError[];
 }
 
 export type IngestResult = AcceptedEvent | ApiError;
@@ -157,6 +158,7 @@ async function appendEach(tx: Tx, events: readonly CustomEvent[], inOrder: boole
         type: made.type,
         sequence: sequence || null,
         duplicate,
+        ...made.warnings && { warnings: made.warnings },
       });
     } catch (error) {
       outcomes.push(refusal(error));

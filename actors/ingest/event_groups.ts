@@ -34,7 +34,8 @@ export function grouped(events: Iterable<[number, OwnerRef, CustomEvent]>, maxRe
     // Type, owner and channels are also in the index rows of the tenant and of its partner.
     const chars = (data instanceof JsonText ? data.text.length : 0) +
       2 * (type.length + JSON.stringify(owner.id).length) + 3 * channelChars(channels) +
-      (event.extras ? extrasChars(event.extras) : 0);
+      (event.extras ? extrasChars(event.extras) : 0) +
+      (event.warnings ? JSON.stringify(event.warnings).length : 0); // An idempotency key's row holds them.
     const keyBytes = EVENT_KEY_BYTES + (event.emittedId ? EMITTED_KEY_BYTES : 0) +
       (event_id ? MAX_CHAR_BYTES * (event_id.length + owner.id.length) : 0);
     // Without an owner's counter the commit checks each `event_id`, and the request's Idempotency-Key.

@@ -6,18 +6,19 @@ import { ApiError } from "../../lib/errors.ts";
 import { readJson } from "../../lib/json/json.ts";
 import { readLargeJson } from "../../lib/json/large.ts";
 import { EVENT_DATA } from "../../lib/json/reader/payloads.ts";
-import { MAX_SENT_EVENTS } from "../../lib/limits.ts";
+import { HOUR_MS, MAX_SENT_EVENTS } from "../../lib/limits.ts";
 import { type Budget, untimed } from "../../lib/runtime/budget.ts";
 import type { Log } from "../../lib/runtime/log.ts";
 import type { Away } from "../../lib/store/faults/away.ts";
 import type { Principal } from "../accounts/model/principal.ts";
 import { refusalToKeep, type RelayDeps } from "../outbox/relay/relay.ts";
 import { Admission } from "./admission.ts";
-import { refusal } from "./append_events.ts";
+import { type IngestResult, refusal } from "./append_events.ts";
 import type { RateLimiter } from "./rate_limiter.ts";
 import { acceptWithReceipt, type ReceiptDeps } from "./receipts.ts";
 import { describeRejection, isRejection, logFieldsOf } from "./rejections/describe.ts";
 import type { Arrival, RejectionRecorder } from "./rejections/recorder.ts";
+import { Cache } from "../../lib/runtime/cache.ts";
 
 export interface RelayedEventsDeps extends ReceiptDeps {
   budgetOf(callerId: string): Budget;
@@ -29,6 +30,7 @@ export interface RelayedEventsDeps extends ReceiptDeps {
 /** The operator configures a relay, so it reaches every tenant. */
 const RELAY: Principal = { id: "outbox", scope: { level: "platform" }, mayCreateTenants: true };
 const ARRIVAL: Arrival = { principal: RELAY, route: null, request_id: null, isRelayed: true };
+const MAX_LOGGED_WARNINGS = 1_000;
 
 function recordRejection(d: RelayedEventsDeps, event: unknown, error: ApiError): void {
   const description = describeRejection(event, error);
@@ -43,6 +45,18 @@ export function makeRelayedEvents(d: RelayedEventsDeps, limiter: RateLimiter): R
     run: (...work) => d.budgetOf(RELAY.id).run(...work),
     runUntimed: (...work) => untimed(d.budgetOf(RELAY.id)).run(...work),
   };
+
+  const logged = new Cache<string, void>(d.now, HOUR_MS, MAX_LOGGED_WARNINGS);
+  /** Nobody reads a relay's response, so each warning is logged once an hour. */
+  function logWarnings(results: readonly IngestResult[]): void {
+    for (const result of results) {
+      if (result instanceof ApiError) continue;
+      for (const { path: field, message } of result.warnings ?? []) {
+        const fields = { tenant_id: result.tenant, event_id: result.id, event_type: result.type, field };
+        logged.get(`${field} ${message}`, async () => d.log.warn("outbox_event_warning", fields));
+      }
+    }
+  }
 
   return async (texts, receipt, emittedAt) => {
     const refused = new Map<number, ApiError>();
@@ -65,6 +79,7 @@ export function makeRelayedEvents(d: RelayedEventsDeps, limiter: RateLimiter): R
           recordRejection(d, events[index]!.value, result);
         }
       });
+      logWarnings(results);
       return results.map((result) => result instanceof ApiError ? refusalToKeep(result) : null);
     } finally {
       admission.end();

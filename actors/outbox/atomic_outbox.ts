@@ -32,9 +32,11 @@ import { indexWrites } from "../../lib/store/events/event_index.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import type { Appended, Tx } from "./owner.ts";
 import { Turn } from "./turn.ts";
-import { isUnexpired } from "../../lib/runtime/cache.ts";
+import { Cache, isUnexpired } from "../../lib/runtime/cache.ts";
 import type { SentExtras } from "../event_types/check_extras.ts";
 import { EXTRAS_VERSION } from "../../lib/store/versions/formats.ts";
+import type { AudienceDeps, Receivers } from "../event_types/check_missing_forms.ts";
+import { ENDPOINT_CACHE_MS } from "../../lib/store/rows/endpoints.ts";
 
 export interface OutboxDeps {
   kv: Kv;
@@ -47,6 +49,8 @@ export interface OutboxDeps {
   stringify?: (data: unknown) => string | undefined;
   /** Registers unknown types, in the commit of their first event. Absent: they are refused. */
   sender?: Sender | undefined;
+  /** Finds the endpoints that an event lacks a form for. Absent: that is not checked. */
+  directory?: Receivers | undefined;
   /** For the tenants without that policy. Default: refuse. */
   unknownTypes?: "refuse" | "register" | undefined;
 }
@@ -93,12 +97,19 @@ export type Outbox = ReturnType<typeof makeOutbox>;
 export function makeOutbox(deps: OutboxDeps) {
   const { kv, now, ids, catalogue, stringify = JSON.stringify } = deps;
   const jobs = makeJobs({ now, ulid: ids.ulid, instance: WRITER, shards: SHARDS, doorbell: false });
-  const { sender } = deps;
+  const { sender, directory } = deps;
+  const tenants = new Cache<TenantId, Pick<TenantRow, "partner_id">>(now, ENDPOINT_CACHE_MS);
+  const tenantOf: AudienceDeps["tenantOf"] = (id) =>
+    tenants.get(
+      id,
+      async () => ({ partner_id: (await kv.get(tenantKeys.tenant(id))).value?.partner_id ?? null }),
+    );
   const eventTypes = makeEventTypes({
     kv,
     committer: makeCommitter(kv, { maxInFlight: 1 }),
     now,
     catalogue,
+    audience: directory && { directory: () => directory, tenantOf },
     unknownTypes: deps.unknownTypes ?? "refuse",
     registerOption: 'the option unknownTypes: "register"',
   });

@@ -19,7 +19,7 @@ export const MAX_BATCH_EVENTS = 100;
 export const MAX_OWNER_KEY_BYTES = 256;
 
 export interface CustomEvent
-  extends SentExtras, Pick<NewEvent, "channels" | "raw_type" | "extras" | "priority"> {
+  extends SentExtras, Pick<NewEvent, "channels" | "raw_type" | "extras" | "warnings" | "priority"> {
   type: string;
   /** A `JsonText` goes out as the producer wrote it. */
   data: JsonText | unknown;
@@ -50,19 +50,21 @@ export function customOwner(tenant: TenantId, key: string, path = "key"): OwnerR
   return { kind: "custom", tenant, id: key };
 }
 
-/** `TypeCheck.check` for a whole event. It also sets `extras`, to the checked `headers` and `versions`. */
-export function checkEvent(
+/** `TypeCheck.check` for a whole event. It also sets `extras`, to the checked `headers` and `versions`, and `warnings`. */
+export async function checkEvent(
   types: TypeCheck,
   whose: ScopeName,
   event: CustomEvent,
   path: string,
   budget?: Budget,
 ): Promise<void> {
-  const checked = types.check(whose, event.type, event.data, path, budget);
-  if (event.headers === undefined && event.versions === undefined) return checked;
-  return checked.then(async () => {
-    event.extras = await types.checkExtras(whose, event, path, budget);
-  });
+  const described = await types.check(whose, event.type, event.data, path, budget);
+  if (event.headers !== undefined || event.versions !== undefined) {
+    Object.assign(event, await types.checkExtras(whose, event, path, budget));
+  }
+  if (described.length > 0) {
+    Object.assign(event, await types.checkMissingForms(whose, event, { described, path, budget }));
+  }
 }
 
 /**
@@ -102,7 +104,7 @@ export async function appendCustomBatch(
 
 /** Only the fields that ingestion may set. */
 export function newEvent(
-  { type, data, event_id, channels, raw_type, extras, priority, emittedId }: CustomEvent,
+  { type, data, event_id, channels, raw_type, extras, warnings, priority, emittedId }: CustomEvent,
 ): NewEvent {
-  return { type, data, event_id, channels, raw_type, extras, priority, id: emittedId };
+  return { type, data, event_id, channels, raw_type, extras, warnings, priority, id: emittedId };
 }

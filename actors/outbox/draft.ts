@@ -154,7 +154,9 @@ export class Draft implements Tx {
     // Counted uncompressed, so that what fits a command does not depend on its content. That also covers chunk rows.
     this.bytes += (event.event_id === undefined ? 150 : 300) + payloadBytes(stored) + index.bytes;
     this.events.push(stored);
-    return this.lastAppended = appended(stored, alias, false);
+    this.lastAppended = appended(stored, alias, false);
+    if (event.warnings !== undefined) this.lastAppended.warnings = event.warnings;
+    return this.lastAppended;
   }
 
   #layoutFor(alias: GivenId | null): PayloadLayout {
@@ -204,6 +206,9 @@ export class Draft implements Tx {
 function addExtras(stored: StoredEvent, extras: NewExtras): void {
   const payload = concatBytes([stored.body!, encodeExtras(extras)]);
   if (payload.length > MAX_ENVELOPE_BYTES) {
+    // The note of missing forms is ours, so it must not be what makes an event too large.
+    const { missing, ...sent } = extras;
+    if (missing) return sent.headers || sent.forms.length > 0 ? addExtras(stored, sent) : undefined;
     throw tooLarge(payload.length, extras.forms.length > 0 ? "versions" : "headers");
   }
   Object.assign(stored, splitPayload(payload));

@@ -13,7 +13,7 @@
  * Keeps O1: an event exists if and only if its state change committed.
  * Keeps O2: `sequence` strictly increases and is never reused.
  */
-import { ApiError, invariant, notFound } from "../../lib/errors.ts";
+import { ApiError, type FieldError, invariant, notFound } from "../../lib/errors.ts";
 import type { EventId, EventKey, GivenId, IdentityId, Ids, TenantId } from "../../lib/ids.ts";
 import type { Key, KvKey } from "../../lib/store/key.ts";
 import { type Check, type KvEntryMaybe, MAX_MUTATIONS_PER_COMMIT } from "../../lib/store/kv.ts";
@@ -56,6 +56,8 @@ export interface NewEvent {
   /** See `EventRow`. */
   raw_type?: string | undefined;
   extras?: NewExtras | undefined;
+  /** For its sender. They come back in `Appended`. */
+  warnings?: FieldError[] | undefined;
   priority?: Priority | null | undefined;
   /** The message that the event carries. The message's erasure finds the event by it. */
   message?: string;
@@ -76,6 +78,8 @@ export interface Appended {
   occurred_at: number;
   /** Its `event_id` was seen before. The other fields are those of the first event. */
   duplicate: boolean;
+  /** Absent: none, or it is a duplicate. */
+  warnings?: FieldError[];
 }
 
 /**

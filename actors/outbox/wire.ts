@@ -8,8 +8,9 @@ import { makeEventTypes } from "../event_types/event_types.ts";
 import { makeOutboxes } from "./relay/outboxes.ts";
 import { makeOwners } from "./owner.ts";
 import { Storage } from "./storage/storage.ts";
+import type { AudienceDeps } from "../event_types/check_missing_forms.ts";
 
-export function wireOutbox(core: Core, catalogue: Catalogue) {
+export function wireOutbox(core: Core, catalogue: Catalogue, directory: AudienceDeps["directory"]) {
   const { watched } = core, storage = new Storage(core);
   const owners = makeOwners({ ...core, storage, maxReads: core.checksPerCommit - 1 });
   watched.onWrite(tenantKeys.tenants(), ({ key }) => owners.forgetTenant(key[1] as TenantId));
@@ -18,6 +19,7 @@ export function wireOutbox(core: Core, catalogue: Catalogue) {
     if (write.op === "set" && write.value === "announced") owners.forgetTenants();
   });
   const failed = (error: unknown): void => core.failed("event_type", error);
+  const audience = { directory, tenantOf: owners.tenantOf };
   return {
     owners,
     /** What tenants store, and the room on the disk. */
@@ -25,7 +27,7 @@ export function wireOutbox(core: Core, catalogue: Catalogue) {
     /** The built-in event types. */
     catalogue,
     /** The tenants' own event types, with their compiled schemas cached. */
-    eventTypes: makeEventTypes({ ...core, committer: watched, storage, catalogue, failed }),
+    eventTypes: makeEventTypes({ ...core, committer: watched, storage, catalogue, failed, audience }),
     /** The outboxes in applications' databases, as their relays tell of them. */
     outboxes: makeOutboxes(core),
   };

@@ -14,6 +14,7 @@ import { type Command, type Line, Refused } from "../command.ts";
 import { POSTGRES, postgresUrl, refusalOf, withPostgres } from "../postgres.ts";
 import { relayLogins } from "../relay_logins.ts";
 import { RemoteService } from "../remote_service.ts";
+import type { FieldError } from "../../lib/errors.ts";
 
 /** What is being sent may take so long when the process is told to end. Whatever is sent again is a duplicate. */
 const STOP_MS = 8 * SECOND_MS;
@@ -31,7 +32,8 @@ export const relayCommand: Command = {
   async run(line) {
     const url = postgresUrl(line), name = shownAddress(url), log = new Log(line, url);
     const logins = relayLogins(line, url, log), ports = { ...line.host, credential: logins.database };
-    const api = openApi(line, null, logins.key), remote = new RemoteService(api, line.host.clock);
+    const api = openApi(line, null, logins.key),
+      remote = new RemoteService(api, line.host.clock, (warning) => log.warned(warning));
     // An older service refuses a report with fields that it does not know (U1). Its response shows which it knows.
     let serviceVersion = 0;
     const tell = async ({ sql_version, identity, ...state }: OutboxState) => {
@@ -88,6 +90,7 @@ class Log {
   /** What does not work now, with the code of its fault. */
   readonly #faults = new Map<"database" | "service", string>();
   readonly #refused = new Set<string>();
+  readonly #warned = new Set<string>();
 
   constructor(readonly line: Line, readonly url: string) {}
 
@@ -107,6 +110,12 @@ class Log {
       this.say("refused", `${type} was refused: ${message} ${fix}`, { type, code, message, fix });
     }
     return answers;
+  }
+
+  warned({ path, message }: FieldError): void {
+    const text = `${path} ${message}`;
+    if (!this.#warned.has(text)) this.say("warning", `warning: ${text}`, { path, message });
+    this.#warned.add(text);
   }
 
   failed(error: unknown): void {

@@ -25,7 +25,10 @@ export async function exportConfig(api: Api, sections: readonly SectionName[]): 
   const document: Fields = {}, warnings: FieldError[] = [];
   for (const section of sections) {
     if (section === "payload_versions") {
-      if (service[section] || sections.length === 1) document[section] = service[section]?.versions ?? [];
+      const list = service[section];
+      if (list || sections.length === 1) {
+        document[section] = list?.missing_forms ? list : list?.versions ?? [];
+      }
       continue;
     }
     const content = section === "types"

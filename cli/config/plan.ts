@@ -20,7 +20,7 @@ import { filterWarnings, isOutdated } from "./filter_warnings.ts";
 import type { ConfigFile } from "./read_config.ts";
 import { readService, sendEntries } from "./service.ts";
 import { unsetFault } from "./variables.ts";
-import { changedForms, removedVersions } from "./version_changes.ts";
+import { changedForms, removedVersions, schemaNameWarnings } from "./version_changes.ts";
 
 /** A difference as it is printed. It holds no secret. */
 export interface Change extends Pick<Entry, "section" | "name">, Pick<EntryResult, "fields"> {
@@ -89,6 +89,10 @@ export async function planConfig(api: Api, file: ConfigFile, prunes: boolean): P
   }
   file.refuse(faults);
   addWarnings(plan, filterWarnings(file.entries));
+  addWarnings(
+    plan,
+    schemaNameWarnings(file.entries, stored.payload_versions.versions as string[] | undefined),
+  );
   for (const { section, name } of prunes ? [] : extra) {
     plan.changes.push({ section, name, action: "keep", fields: [], breaking: [] });
   }

@@ -1,6 +1,9 @@
-/** The breaking changes that concern payload versions. Pure. */
-import type { EntryResult } from "../../routes/api/config/protocol.ts";
+/** The breaking changes and warnings that concern payload versions. Pure. */
+import type { Entry, EntryResult } from "../../routes/api/config/protocol.ts";
 import { type BreakingChange, breakingChanges } from "../types/breaking/changes.ts";
+import type { FieldError } from "../../lib/errors.ts";
+import { unlistedSchemas } from "../../lib/events/payload_versions.ts";
+import { pathOf } from "./entries.ts";
 
 type Schemas = Record<string, unknown> | null | undefined;
 
@@ -15,7 +18,7 @@ export const changedForms = (listed: readonly string[], old: unknown, next: unkn
 
 /** Of the list itself. */
 export const removedVersions = ({ fields }: EntryResult): BreakingChange[] =>
-  fields.flatMap(({ old, new: next }) =>
+  fields.filter(({ field }) => field === "versions").flatMap(({ old, new: next }) =>
     (old as string[]).filter((name) => !(next as string[]).includes(name))
   )
     .map((field) => ({
@@ -23,3 +26,17 @@ export const removedVersions = ({ fields }: EntryResult): BreakingChange[] =>
       change: "is removed, so events that name it are refused and its endpoints move",
       breaks: "both",
     }));
+
+/**
+ * The names in a file's `schemas` that are no versions. The service sees only the types that have changed.
+ * @param entries in which the service has found no fault
+ * @param stored the service's list, which counts unless the file has one
+ */
+export function schemaNameWarnings(entries: readonly Entry[], stored: readonly string[] = []): FieldError[] {
+  const list = entries.find(({ section }) => section === "payload_versions")?.settings;
+  const listed = (list as { versions: string[] } | undefined)?.versions ?? stored;
+  return entries.filter(({ section }) => section === "types").flatMap((entry) =>
+    unlistedSchemas(Object.keys((entry.settings as { schemas?: Schemas }).schemas ?? {}), listed)
+      .map(({ path, message }) => ({ path: pathOf(entry, path), message }))
+  );
+}

@@ -10,6 +10,7 @@ import { causeText } from "./causes.ts";
 import { ATTEMPT_ERRORS, type AttemptError } from "../failures/attempt_errors.ts";
 import { SECOND_MS } from "../limits.ts";
 import { SOURCE_SIGNATURE, UNSIGNED_TEST } from "../sources/handler_advice.ts";
+import { blameSender, SENDER_MUST_FIX } from "../events/missing_forms.ts";
 
 /** Statuses that say more than their class: the reason phrase, then likely causes and what to check. */
 const STATUSES: Record<number, [phrase: string, help: string]> = {
@@ -81,6 +82,8 @@ const STATUSES: Record<number, [phrase: string, help: string]> = {
 
 /** Their general advice names the endpoint's secret, which the handler of a source does not use. */
 const SIGNATURE_STATUSES: readonly number[] = [400, 401];
+/** How a receiver responds to a payload that it cannot read. Other statuses have other causes, whatever it was sent. */
+const PAYLOAD_STATUSES: readonly number[] = [400, 422, 500];
 
 export interface Diagnosis {
   /** One sentence of what was observed: `The receiver responded with 429 Too Many Requests.` */
@@ -95,6 +98,7 @@ interface Attempted {
   http_status: number | null;
   duration_ms?: number;
   event_type?: string;
+  missing_form?: string | undefined;
 }
 
 /** What the advice depends on, of the attempt's endpoint. */
@@ -130,6 +134,9 @@ export function explain(attempt: Attempted, { source }: Receiver = {}): string |
   const text = causeText(cause)?.text;
   if (text !== undefined) return text;
   if (http_status !== null) {
+    if (attempt.missing_form !== undefined && PAYLOAD_STATUSES.includes(http_status)) {
+      return statusText(http_status, error, `${blameSender(attempt.missing_form)} ${SENDER_MUST_FIX}`);
+    }
     const help = source && SIGNATURE_STATUSES.includes(http_status) ? sourceHelp(attempt) : undefined;
     return statusText(http_status, error, help);
   }

@@ -1,7 +1,7 @@
 /** Which payload version an endpoint has, and which form of an event it therefore gets. Pure. */
 import * as z from "zod";
 import { concatBytes } from "../bytes.ts";
-import { type ApiError, invalidRequest } from "../errors.ts";
+import { type ApiError, type FieldError, invalidRequest } from "../errors.ts";
 import { bareBody } from "./bare_body.ts";
 
 /** Names the endpoint's version. The signature does not cover it. */
@@ -88,3 +88,12 @@ function unknownVersion(listed: readonly PayloadVersion[], name: string, path: s
     "Correct the name, or have the service's operator list the version with PUT /v1/payload-versions.",
   );
 }
+
+/** Warns of the names in a type's `schemas` that are no versions. Without a list, those names only label documentation. */
+export const unlistedSchemas = (names: readonly string[], listed: readonly string[]): FieldError[] =>
+  names.filter((name) => listed.length > 0 && !listed.includes(name)).map((name) => ({
+    path: `schemas.${name}`,
+    message: `is not a payload version, so no event is checked against it; the versions are ${
+      listed.join(", ")
+    }`,
+  }));

@@ -38,7 +38,13 @@ import {
 } from "../server/selectors.ts";
 import { idOf, type Route, route, type Uses } from "../server/table.ts";
 import { showTransformed } from "./transformations.ts";
-import { deliveryShown, exchangeShown, showOne, showWithExchange } from "./endpoints/delivery_shown.ts";
+import {
+  deliveryShown,
+  exchangeShown,
+  showMissingForm,
+  showOne,
+  showWithExchange,
+} from "./endpoints/delivery_shown.ts";
 import { deliveryFilters, listDeliveries } from "./endpoints/list_deliveries.ts";
 import { rankAt, VERSION_HEADER, versionName, versionNamed } from "../../lib/events/payload_versions.ts";
 import { readVersions } from "../../lib/store/events/version_list.ts";
@@ -208,6 +214,7 @@ export const deliveryRoutes: Route<Needs>[] = [
         body: {
           ...shown,
           sent_as: { ...requestFormatOf(row), ...payload_version && { payload_version } },
+          missing_form: showMissingForm(sent?.missingForm),
           transformed,
         },
       };

@@ -33,7 +33,16 @@ export const showEvent = ({ id, event_id, type, sequence }: Caused) => ({ id, ev
 export const showEventOrNull = (event: Caused | null) => event === null ? null : showEvent(event);
 
 const ownerShown = z.object({ tenant_id: idOf("tenant"), key: z.string(), sequence: z.int() });
-const appended = { event: eventCaused, duplicate: z.boolean() };
+export const eventWarnings = z.array(z.object({ path: z.string(), message: z.string() })).optional().meta({
+  description:
+    "The event is accepted, but a payload version's form is missing or was not checked. Absent: none.",
+});
+const appended = { event: eventCaused, duplicate: z.boolean(), warnings: eventWarnings };
+const showAppended = (event: Caused & Pick<Appended, "duplicate" | "warnings">) => ({
+  event: showEvent(event),
+  duplicate: event.duplicate,
+  ...event.warnings && { warnings: event.warnings },
+});
 
 type Needs = TenantDeps & Uses<"owners" | "eventTypes" | "now" | "ids" | "budgetOf">;
 
@@ -109,7 +118,7 @@ export const ownerRoutes: Route<Needs>[] = [
       return {
         body: {
           owner: shown(params, all),
-          data: all.map((event) => ({ event: showEvent(event), duplicate: event.duplicate })),
+          data: all.map(showAppended),
         },
       };
     },
@@ -157,12 +166,12 @@ async function createOnFirstUse(
 }
 
 function eventReply(
-  event: Caused & { duplicate: boolean },
+  event: Caused & Pick<Appended, "duplicate" | "warnings">,
   params: { tenant_id: string; key: string },
 ): Reply<200 | 201> {
   return {
     status: event.duplicate ? 200 : 201,
-    body: { owner: shown(params, [event]), event: showEvent(event), duplicate: event.duplicate },
+    body: { owner: shown(params, [event]), ...showAppended(event) },
   };
 }
 

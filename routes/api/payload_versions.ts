@@ -3,11 +3,15 @@ import * as z from "zod";
 import { setVersions, type VersionDeps } from "../../actors/accounts/payload_versions/versions.ts";
 import { scopeOf } from "../../actors/accounts/model/reach.ts";
 import { MAX_PAYLOAD_VERSIONS, versionName } from "../../lib/events/payload_versions.ts";
-import { readVersions } from "../../lib/store/events/version_list.ts";
+import { readVersionRow } from "../../lib/store/events/version_list.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
-import type { PayloadVersion } from "../../lib/store/rows/payload_versions.ts";
+import type { VersionListRow } from "../../lib/store/rows/payload_versions.ts";
 import { type Route, route } from "../server/table.ts";
 import { endpointsByVersion } from "../../actors/accounts/payload_versions/usage.ts";
+import { MISSING_FORM_RULES } from "../../lib/events/missing_forms.ts";
+import { unlistedSchemasOfPlatform } from "../../actors/event_types/unlisted_schemas.ts";
+import type { ListDeps } from "../../actors/event_types/seen_types.ts";
+import { withWarnings } from "../server/selectors.ts";
 
 const versionNames = z.array(versionName).max(MAX_PAYLOAD_VERSIONS, { abort: true }).superRefine(
   (names, { issues }) => {
@@ -23,6 +27,11 @@ export const versionsGiven = z.strictObject({
   force: z.boolean().optional().meta({
     description: "Removes versions that are in use. Their endpoints move to the next later version.",
   }),
+  missing_forms: z.enum(MISSING_FORM_RULES).optional().meta({
+    description:
+      "What happens to an event that would give an endpoint a form that fails its version's schema. " +
+      "`warn` accepts it with `warnings`, and `refuse` responds with 400. Absent: as before, at first `warn`.",
+  }),
 });
 
 const versionsShown = z.object({
@@ -30,22 +39,27 @@ const versionsShown = z.object({
   endpoints: z.record(z.string(), z.int()).meta({
     description: "By version: how many of the endpoints that the key can access are on it.",
   }),
+  missing_forms: z.literal("refuse").optional().meta({ description: "Absent: `warn`." }),
+  warnings: z.array(z.object({ path: z.string(), message: z.string() })).optional().meta({
+    description: "After a PUT: names in the `schemas` of the platform's types that the list lacks.",
+  }),
 });
 
 const shown = async (
   d: VersionDeps,
-  listed: PayloadVersion[],
+  { versions: listed, missing_forms }: VersionListRow,
   key: KeyRow,
 ): Promise<z.output<typeof versionsShown>> => ({
   versions: listed.map(({ name }) => name),
   endpoints: Object.fromEntries(
     Array.from(await endpointsByVersion(d, listed, scopeOf(key)), ([name, ids]) => [name, ids.length]),
   ),
+  ...missing_forms && { missing_forms },
 });
 
 const common = { path: "/v1/payload-versions", response: versionsShown, status: 200 } as const;
 
-export const payloadVersionRoutes: Route<VersionDeps>[] = [
+export const payloadVersionRoutes: Route<VersionDeps & ListDeps>[] = [
   route({
     ...common,
     method: "PUT",
@@ -54,9 +68,11 @@ export const payloadVersionRoutes: Route<VersionDeps>[] = [
     summary:
       "Replace the list of payload versions. A change that would move endpoints to another version gets 409.",
     body: versionsGiven,
-    handler: async ({ body, key, services }) => ({
-      body: await shown(services, await setVersions(services, body, key), key),
-    }),
+    handler: async ({ body, key, services, budget }) => {
+      const row = await setVersions(services, body, key);
+      const warnings = await unlistedSchemasOfPlatform(services, body.versions, budget);
+      return { body: withWarnings(await shown(services, row, key), warnings) };
+    },
   }),
   route({
     ...common,
@@ -65,7 +81,7 @@ export const payloadVersionRoutes: Route<VersionDeps>[] = [
     scope: { by: "caller" },
     summary: "Read the payload versions, and how many endpoints are on each.",
     handler: async ({ key, services }) => ({
-      body: await shown(services, await readVersions(services.kv), key),
+      body: await shown(services, await readVersionRow(services.kv), key),
     }),
   }),
 ];

@@ -19,9 +19,10 @@ import { ownerKeys } from "../../../lib/store/rows/owners.ts";
 import { deletionKeys } from "../../../lib/store/rows/tenants.ts";
 import { personOfLookup } from "../keys/people.ts";
 import { type PurgeDeps, remove } from "./progress.ts";
-import { removeRejections } from "./rejections.ts";
+import { removeEntries, removeRejections } from "./rejections.ts";
 import { endWaiting, endWakeups } from "./waiting_rows.ts";
 import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
+import { missingFormKeys } from "../../../lib/store/rows/missing_forms.ts";
 
 export interface Scanned {
   /** Each with its partner. */
@@ -122,6 +123,11 @@ const rejections: Family = async (d, { tenants }) => {
   return { writes: [], next: null };
 };
 
+const missingForms: Family = async (d, { tenants }) => {
+  await removeEntries(d, [missingFormKeys.record()], ({ tenant_id }) => tenants.has(tenant_id));
+  return { writes: [], next: null };
+};
+
 /** A stored scan names its family by the index here, so new ones go at the end. */
 export const SHARED_FAMILIES: readonly Family[] = [
   // First what would make a chore work for the tenant.
@@ -140,4 +146,5 @@ export const SHARED_FAMILIES: readonly Family[] = [
   family(jobKeys.wakeups(), endWakeups),
   family(alertKeys.queuesOf("platform"), digests),
   rejections,
+  missingForms,
 ];

@@ -35,12 +35,12 @@ async function liveRows(kv: Kv, scope: Scope): Promise<Listing<EndpointRow | nul
   );
 }
 
-/** The rank of each live endpoint in and below a scope, the newest endpoint first. */
+/** The rank of each live endpoint in and below a scope, the newest first. The handler of a source has none. */
 export async function readRanks({ kv, timers }: UsageDeps, scope: Scope): Promise<Map<EndpointId, number>> {
   const ranks = new Map<EndpointId, number>(), read = (await liveRows(kv, scope))({});
   for (;;) {
     const { rows, more } = await read(ENDPOINTS_PER_READ);
-    for (const { value } of rows) if (value !== null) ranks.set(value.id, rankAt(value));
+    for (const { value } of rows) if (value !== null && !value.source) ranks.set(value.id, rankAt(value));
     if (!more) return ranks;
     await pause(0, timers); // L1
   }

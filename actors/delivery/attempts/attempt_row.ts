@@ -6,6 +6,8 @@ import type { Recorded } from "../model/delivery.ts";
 import { formatOf } from "../model/request_format.ts";
 import { urlHashOf } from "./called_urls.ts";
 import { isEarly } from "./early_retries.ts";
+import { missingFormAt } from "../../../lib/events/missing_forms.ts";
+import { rankAt } from "../../../lib/events/payload_versions.ts";
 
 /** @param next when the next attempt comes, Unix ms; null: never. A failure without one is dead. */
 export function attemptRow(result: Recorded, id: AttemptId, next: number | null): AttemptRow {
@@ -13,6 +15,8 @@ export function attemptRow(result: Recorded, id: AttemptId, next: number | null)
   const dead = kind === "dead" || (kind === "failed" && next === null);
   const isSent = kind === "succeeded" || kind === "failed", early = isSent && isEarly(item, at);
   const early_attempts = (item.early_attempts ?? 0) + (early ? 1 : 0);
+  const missing = kind === "failed" && event &&
+    missingFormAt(event, item.rank ?? rankAt(target.row, event.at));
   return {
     id,
     event: item.event,
@@ -31,6 +35,7 @@ export function attemptRow(result: Recorded, id: AttemptId, next: number | null)
     ...early_attempts > 0 && { early_attempts },
     ...isSent && { url_hash: urlHashOf(target.row) },
     ...(kind === "failed" || kind === "dead") && result.cause !== undefined && { cause: result.cause },
+    ...missing && { missing_form: missing.version },
     ...(target.row.body || target.row.svix_headers) && formatOf(target.row),
   };
 }

@@ -30,7 +30,7 @@ import { ofDeletedOwners } from "../matching/erased_events.ts";
 import { advance, parsePlace, type Place, placeNow, placeText } from "./place.ts";
 import { Waits } from "./waits.ts";
 import { inVersion } from "../../../lib/events/payload_versions.ts";
-import { ownHeadersOf } from "../model/event_request.ts";
+import { hasVersion, ownHeadersOf } from "../model/event_request.ts";
 import type { PayloadVersion } from "../../../lib/store/rows/payload_versions.ts";
 import { payloadBytes } from "../../../lib/store/events/payload/extras.ts";
 import { addProviderHeaders, forwardedOf, originalOf } from "../model/forwarded_request.ts";
@@ -202,9 +202,10 @@ export class Listeners {
     return {
       type: typeSent(event),
       // A test has the version of the endpoint that it was for.
-      headers: event.type === "webhook.test"
-        ? headers
-        : { ...ownHeadersOf({ ...event, version: version?.name }), ...headers },
+      headers: event.type === "webhook.test" ? headers : {
+        ...ownHeadersOf({ ...event, version: hasVersion({}, event) ? version?.name : undefined }),
+        ...headers,
+      },
       body: new TextDecoder("utf-8", { ignoreBOM: true }).decode(body),
       ...original?.base64 && { body: "", body_base64: Buffer.from(body).toString("base64") },
     };

@@ -3,6 +3,7 @@ import { fitAttributes } from "../../../lib/destinations/message_limits.ts";
 import { type EventHeaders, withoutNames } from "../../../lib/http/event_headers.ts";
 import {
   inVersion,
+  type PayloadVersion,
   rankAt,
   UNPINNED,
   VERSION_HEADER,
@@ -15,22 +16,39 @@ import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
 export interface EventForEndpoint extends StoredEvent {
-  /** The version that its request names. Undefined: the endpoint had no pin. */
+  /** The version that its request names. Undefined: the installation has no versions, or the request is a source's. */
   version?: string | undefined;
+}
+
+export interface VersionedDeps {
+  versionList: VersionList;
+  /** Absent outside the pipeline. */
+  directory?: { readonly generation: number };
 }
 
 /** The event in the version of this rank. Default: the one that the endpoint had when the event occurred (O3). */
 export async function eventFor(
-  d: { versionList: VersionList },
+  d: VersionedDeps,
   row: EndpointRow,
   event: StoredEvent,
   rank: number = rankAt(row, event.at),
 ): Promise<EventForEndpoint> {
-  if (rank === UNPINNED) return inVersion(event, rank);
+  if (!hasVersion(row, event)) return event;
+  return { ...inVersion(event, rank), version: versionSent(await listFor(d, row, rank), event, rank) };
+}
+
+/** A source forwards a provider's payloads, which the installation's versions do not describe. */
+export const hasVersion = (row: Pick<EndpointRow, "source">, event: Pick<StoredEvent, "kind">): boolean =>
+  row.source === undefined && event.kind !== "source";
+
+/** The list that names the version of this rank. */
+export async function listFor(d: VersionedDeps, row: EndpointRow, rank: number): Promise<PayloadVersion[]> {
+  if (rank === UNPINNED && d.directory) {
+    return (await d.versionList.inGeneration(d.directory.generation)).versions;
+  }
   // Only the name comes from the list, so a damaged list need not stop deliveries (K3).
-  const listed = await d.versionList.withRank(rank).catch(skipDamaged) ??
+  return await d.versionList.withRank(rank).catch(skipDamaged) ??
     row.payload_pins?.filter((pin) => pin.rank === rank) ?? [];
-  return { ...inVersion(event, rank), version: versionSent(listed, event, rank) };
 }
 
 /** The event's own headers and its version, under the names that are sent. */
@@ -49,5 +67,8 @@ export function eventHeadersFor(
 ): EventHeaders {
   const names = Object.keys(ofCode),
     headers = withoutNames(ownHeadersOf(event), [...settingNames(row), ...names]);
-  return fitAttributes(row, headers, names, event.type === "webhook.test");
+  const fitted = fitAttributes(row, headers, names, event.type === "webhook.test");
+  // A queue from before the list must not lose an attribute of the event to a version that it never asked for.
+  const isCrowded = fitted !== headers && event.version !== undefined && row.payload_pins === undefined;
+  return isCrowded ? eventHeadersFor(row, { ...event, version: undefined }, ofCode) : fitted;
 }

@@ -134,7 +134,9 @@ export async function attempt(delivery: Delivery, d: DeliverDeps, limits: Reques
   let event = delivery.event!;
   // A change of the version that commits late, or comes from a clock that is behind, must not reach a retry (O3).
   if (event.extras?.forms.length) delivery.item.rank ??= rankAt(row, event.at);
-  if (event.extras || row.payload_pins) event = await eventFor(d, row, event, delivery.item.rank);
+  if (event.extras || row.payload_pins || !d.versionList.isEmptyIn(d.directory.generation)) {
+    event = await eventFor(d, row, event, delivery.item.rank);
+  }
   const output = mayBeTransformed(row, event) ? await d.transformer.outputFor(delivery, event) : null;
   if (output !== null && "kind" in output) return output;
   // A slot that the claim is too short to use would be lost.

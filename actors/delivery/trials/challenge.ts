@@ -16,8 +16,12 @@ import type { ChallengeFailure, EndpointRow } from "../../../lib/store/rows/endp
 import type { Target } from "../model/target.ts";
 import { request, type RequestDeps } from "../pipeline/request.ts";
 import { ownFaultError } from "./test_delivery.ts";
+import { listFor } from "../model/event_request.ts";
+import { rankAt, versionOfRank } from "../../../lib/events/payload_versions.ts";
+import type { VersionList } from "../../../lib/store/events/version_list.ts";
 
 export interface ChallengeDeps extends RequestDeps {
+  versionList: VersionList;
   now(): number;
   ids: Ids;
   random: Random;
@@ -69,7 +73,17 @@ async function sendChallenge(target: Target, d: ChallengeDeps): Promise<Challeng
     data: {},
   });
   const secrets = await d.secrets.of(target.row, at);
-  const event = { id, type: TYPE, tenant, owner: "", seq: null, at, body };
+  const rank = rankAt(target.row), listed = target.row.source ? [] : await listFor(d, target.row, rank);
+  const event = {
+    id,
+    type: TYPE,
+    tenant,
+    owner: "",
+    seq: null,
+    at,
+    body,
+    version: versionOfRank(listed, rank)?.name,
+  };
   const sent = await request(target, event, at, d, { test: true, challenge });
   if (secrets === null || sent === "secret_unavailable") return failureOf(failed("secret_unavailable"), at);
   const { outcome, header } = sent;

@@ -3,6 +3,7 @@ import type { ApiError, FieldError } from "../../../lib/errors.ts";
 import type { LogFields } from "../../../lib/runtime/log.ts";
 import type { Rejection } from "../../../lib/store/rows/rejections.ts";
 import { cleanLine } from "../../../lib/text/text.ts";
+import { EXTRA_NAME, maskedPath } from "../../event_types/masked_path.ts";
 
 export type Description = Pick<
   Rejection,
@@ -10,8 +11,6 @@ export type Description = Pick<
 >;
 
 const MAX_TEXT_CHARS = 256;
-const INDEX = /^\d{1,3}$/, PLAIN_NAME = /^[A-Za-z_][A-Za-z_-]{0,39}\d?$/;
-const EXTRA_NAME = /^((?:headers|versions)\.).*/s;
 /** The only message that quotes a payload ends with a key that occurs twice. Those of schemas quote the schema. */
 const QUOTED_KEY = /(the same key twice: line \d+, column \d+).*/s;
 
@@ -76,21 +75,3 @@ export const logFieldsOf = (
 
 const textOf = (value: unknown): string | null =>
   typeof value === "string" && cleanLine(value.slice(0, MAX_TEXT_CHARS), MAX_TEXT_CHARS) || null;
-
-/**
- * The keys of a map are data: `data.balances.ann@example.com.total` becomes `data.balances.*.total`.
- * @param declared the property names of the schema that refused the payload. Absent: the path is in the envelope.
- */
-function maskedPath({ path, message }: FieldError, declared: ReadonlySet<string> | undefined): string {
-  const parts = path.slice(0, MAX_TEXT_CHARS).replace(/^events\.\d+\./, "").split(".");
-  if (declared === undefined) {
-    if (EXTRA_NAME.test(parts.join("."))) return parts.join(".");
-    if (parts.every((part) => PLAIN_NAME.test(part) || INDEX.test(part))) return parts.join(".");
-    return path === "" ? "body" : "*";
-  }
-  const masked = parts.map((part, i) => i === 0 || declared.has(part) || INDEX.test(part) ? part : "*");
-  // An object that allows no further properties is not a map, and the name of the extra one is the finding.
-  const isExtraField = message === "is not allowed" && masked.indexOf("*") === parts.length - 1 &&
-    PLAIN_NAME.test(parts.at(-1)!);
-  return (isExtraField ? parts : masked.filter((part, i) => part !== "*" || masked[i - 1] !== "*")).join(".");
-}

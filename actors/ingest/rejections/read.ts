@@ -36,7 +36,7 @@ export const seesRejections = (key: KeyRow): boolean =>
 export const countOf = (entries: readonly Rejection[]): number =>
   entries.reduce((sum, { count }) => sum + count, 0);
 
-const isInScope = (entry: Rejection, scope: Scope): boolean =>
+export const isInScope = (entry: Pick<Rejection, "tenant_id" | "partner_id">, scope: Scope): boolean =>
   scope.level === "platform" ||
   (scope.level === "partner" ? entry.partner_id === scope.partner : entry.tenant_id === scope.tenant);
 

@@ -48,6 +48,7 @@ export const sendCommand: Command = {
     const { id } = sent.event;
     if (sent.duplicate) return line.answer(sent, `${id} has this --id already, so nothing was sent`);
     line.answer(sent, `${id} accepted: ${type} for ${tenant}`);
+    line.warn(sent.warnings);
     if (line.json) return;
     // A mistyped tenant is created, and has no endpoint.
     const trace: Traced | null = await api.call("GET", `/v1/events/${id}/trace`).catch(nullIfRefused);

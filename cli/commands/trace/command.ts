@@ -60,6 +60,10 @@ function traceText({ event, endpoints }: Json): string {
     const state = endpoint.status === "failed" && endpoint.state !== "dead" ? "failed" : endpoint.state;
     lines.push(`${endpoint.webhook_id} (${endpoint.scope}) ${state}${why}`);
     if (endpoint.payload_version) lines.push(`  payload version: ${endpoint.payload_version}`);
+    const { missing_form: missing } = endpoint;
+    if (missing) {
+      lines.push(`  the sender's fault: no form for ${missing.version}, and ${onOneLine(missing.error)}`);
+    }
     lines.push(...endpoint.attempts.flatMap(attemptLines));
     const explanation = endpoint.attempts.at(-1)?.explanation;
     if (explanation) lines.push(`  ${explanation}`);

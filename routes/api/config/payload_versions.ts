@@ -1,6 +1,11 @@
 /** The section `payload_versions`, which only the platform's configuration has. */
 import { withNames } from "../../../actors/accounts/payload_versions/ranks.ts";
-import { checkedVersions, setVersions } from "../../../actors/accounts/payload_versions/versions.ts";
+import {
+  checkedVersions,
+  type NewVersions,
+  ruleAfter,
+  setVersions,
+} from "../../../actors/accounts/payload_versions/versions.ts";
 import { ApiError, invalidRequest } from "../../../lib/errors.ts";
 import { readVersionRow } from "../../../lib/store/events/version_list.ts";
 import { versionsGiven } from "../payload_versions.ts";
@@ -10,16 +15,20 @@ export const payload_versions: Section = {
   permissions: { diff: "webhooks:read", apply: "webhooks:manage" },
   async plan(entry) {
     const { services, partner, key } = entry, row = await readVersionRow(services.kv);
-    const given = entry.settings ? await parseSettings(versionsGiven, entry) : { versions: [] };
+    const given: NewVersions = entry.settings ? await parseSettings(versionsGiven, entry) : { versions: [] };
     const old = row.versions.map(({ name }) => name);
-    if (old.join() === given.versions.join()) return UNCHANGED;
+    const fields = [
+      { field: "versions", old, new: given.versions },
+      { field: "missing_forms", old: row.missing_forms ?? "warn", new: ruleAfter(row, given) },
+    ].filter((one) => String(one.old) !== String(one.new));
+    if (fields.length === 0) return UNCHANGED;
     if (partner !== null) {
       throw invalidRequest([{ path: "", message: "can be changed only with a platform key" }]);
     }
     await checkedVersions(services, row, given);
     return {
       action: old.length === 0 ? "create" : given.versions.length === 0 ? "delete" : "update",
-      fields: [{ field: "versions", old, new: given.versions }],
+      fields,
       write: () => setVersions(services, given, key),
     };
   },

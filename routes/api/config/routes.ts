@@ -17,7 +17,7 @@ import { configShown, entriesGiven, type EntryResult, resultsShown, type Section
 import type { ConfigDeps, EntryContext, Section } from "./section.ts";
 import { types } from "./types.ts";
 import { payload_versions, withPlannedVersions } from "./payload_versions.ts";
-import { readVersions } from "../../../lib/store/events/version_list.ts";
+import { NO_VERSIONS, readVersionRow } from "../../../lib/store/events/version_list.ts";
 
 const SECTIONS: Record<SectionName, Section> = {
   types,
@@ -45,7 +45,10 @@ async function runEntries(
   mode: Mode,
   { services, key, body, json, budget }: EntriesRequest,
 ): Promise<EntryResult[]> {
-  if (mode === "diff" && body.payload_versions) {
+  // A file's types are applied before its list.
+  if (
+    body.payload_versions && (mode === "diff" || body.entries.every(({ section }) => section === "types"))
+  ) {
     services = await withPlannedVersions(services, body.payload_versions);
   }
   const shared = { services, key, partner: ownerOf(key), fileTypes: body.types }, results: EntryResult[] = [];
@@ -118,12 +121,15 @@ export const configRoutes: Route<ConfigDeps>[] = [
     response: configShown,
     handler: async ({ key, services }) => {
       const partner = ownerOf(key), scope = scopeOf(key);
-      const versions = partner === null ? (await readVersions(services.kv)).map(({ name }) => name) : [];
+      const { versions: listed, missing_forms } = partner === null
+        ? await readVersionRow(services.kv)
+        : NO_VERSIONS;
+      const versions = listed.map(({ name }) => name);
       const body = {
         scope: scope.level,
         branding: await ownBranding(services.kv, partner) ?? {},
         portal_options: await ownPortalOptions(services.kv, partner) ?? {},
-        ...versions.length > 0 && { payload_versions: { versions } },
+        ...versions.length > 0 && { payload_versions: { versions, ...missing_forms && { missing_forms } } },
         default_policy: defaultPolicy({ services, key }),
         endpoints: await exportEndpoints(services, scope),
       };

@@ -25,6 +25,7 @@ import { idOf, type Uses } from "../../server/table.ts";
 import { bothIds } from "../events/event_named.ts";
 import { spellingsShown, transformedShown } from "../transformations.ts";
 import { MISSING_REASONS, type MissingReason } from "../../../actors/delivery/attempts/responses/missing.ts";
+import { explainMissingForm, type MissingForm } from "../../../lib/events/missing_forms.ts";
 
 export const deliveryShown = z.object({
   id: idOf("delivery"),
@@ -109,6 +110,18 @@ export async function ownersOfAttempts(
   return new Map(shown.map(([at, row]) => [at, row.owner]));
 }
 
+export const missingFormShown = z.object({
+  version: z.string(),
+  error: z.string().meta({ description: "How the payload fails that version's schema." }),
+  explanation: z.string().meta({ description: "For people." }),
+}).optional().meta({
+  description:
+    "Present when the sender left out the form of the endpoint's payload version, until the payload is erased.",
+});
+
+export const showMissingForm = (missing: MissingForm | undefined): z.infer<typeof missingFormShown> =>
+  missing && { version: missing.version, error: missing.error, explanation: explainMissingForm(missing) };
+
 const headers = z.record(z.string(), z.string());
 const sharedResponse = z.object({ delivery_id: idOf("delivery").nullable() }).optional().meta({
   description:
@@ -171,6 +184,7 @@ export const exchangeShown = deliveryShown.extend({
     description:
       "The endpoint's `body` and `svix_headers` when this attempt was made, and its payload version when the event occurred.",
   }),
+  missing_form: missingFormShown,
   transformed: transformedShown,
   timing: timing.nullable().meta({
     description: "The duration of each step in milliseconds. Null: there was none, or it did not end.",

@@ -1,7 +1,7 @@
 /** What an attempt sent of its event's extras. An exchange does not keep them, so that they are erased with the payload. */
 import { holds, reachesEvent } from "../../../actors/accounts/model/reach.ts";
 import { eventFor, eventHeadersFor } from "../../../actors/delivery/model/event_request.ts";
-import { rankAt, versionSent } from "../../../lib/events/payload_versions.ts";
+import { rankAt } from "../../../lib/events/payload_versions.ts";
 import { normalHeaders, spellingsOf } from "../../../lib/http/endpoint_headers.ts";
 import { loadEvents } from "../../../lib/store/events/event_store.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
@@ -9,10 +9,12 @@ import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Uses } from "../../server/table.ts";
 import { originalOf } from "../../../actors/delivery/model/forwarded_request.ts";
+import { type MissingForm, missingFormAt } from "../../../lib/events/missing_forms.ts";
 
 export interface SentEvent {
   /** Undefined: the installation has no versions. */
   version: string | undefined;
+  missingForm: MissingForm | undefined;
   /** Lower-case names, and those that were sent in another spelling. */
   headers: Record<string, string>;
   spellings: string[];
@@ -34,9 +36,10 @@ export async function readSentEvent(
   if (attempt.event_type === "webhook.test" || !holds(key, "events:read")) return null;
   const [event] = (await loadEvents(d.kv, [attempt.event], (found) => reachesEvent(key, found))).values();
   if (event === undefined) return null;
-  const rank = rankAt(row, event.at), headers = eventHeadersFor(row, await eventFor(d, row, event), ofCode);
+  const sent = await eventFor(d, row, event), headers = eventHeadersFor(row, sent, ofCode);
   return {
-    version: versionSent(await d.versionList.withRank(rank), event, rank),
+    version: sent.version,
+    missingForm: missingFormAt(event, rankAt(row, event.at)),
     providerId: originalOf(event, row.source)?.id,
     headers: normalHeaders(headers),
     spellings: spellingsOf(Object.keys(headers)),

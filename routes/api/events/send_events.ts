@@ -14,12 +14,13 @@ import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { shownError } from "../../server/errors.ts";
 import { scopeDenied } from "../../server/scope.ts";
 import { type BaseContext, idOf, type Reply, type Route, route, type Uses } from "../../server/table.ts";
-import { eventCaused } from "../owners.ts";
+import { eventCaused, eventWarnings } from "../owners.ts";
 
 const taken = z.object({
   tenant_id: idOf("tenant"),
   event: eventCaused.extend({ sequence: z.int().nullable() }),
   duplicate: z.boolean(),
+  warnings: eventWarnings,
 });
 const refused = z.object({
   error: z.object({
@@ -144,6 +145,11 @@ function eventReply(event: AcceptedEvent): Reply<200 | 201> {
 }
 
 function shown(result: AcceptedEvent): z.input<typeof taken> {
-  const { tenant, id, event_id, type, sequence, duplicate } = result;
-  return { tenant_id: tenant, event: { id, event_id, type, sequence }, duplicate };
+  const { tenant, id, event_id, type, sequence, duplicate, warnings } = result;
+  return {
+    tenant_id: tenant,
+    event: { id, event_id, type, sequence },
+    duplicate,
+    ...warnings && { warnings },
+  };
 }

@@ -15,12 +15,19 @@ import type { GivenIds } from "../../../lib/store/events/event_ids.ts";
 import { DELIVERY_REASONS } from "../../../actors/delivery/history/status.ts";
 import { DELIVERY_STATUSES } from "../../../lib/events/statuses.ts";
 import { type EndpointTrace, TRACE_RULES, TRACE_STATES } from "../../../actors/delivery/history/trace.ts";
-import { deliveryShown, showDelivery } from "../endpoints/delivery_shown.ts";
+import {
+  deliveryShown,
+  missingFormShown,
+  showDelivery,
+  showMissingForm,
+} from "../endpoints/delivery_shown.ts";
 import { bothIds, eventNamed } from "./event_named.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
 import { idOf, type Route, route, type Uses } from "../../server/table.ts";
 import { rankAt, versionSent } from "../../../lib/events/payload_versions.ts";
 import { readVersions } from "../../../lib/store/events/version_list.ts";
+import { hasVersion } from "../../../actors/delivery/model/event_request.ts";
+import { missingFormAt } from "../../../lib/events/missing_forms.ts";
 
 const endpointTraced = z.object({
   webhook_id: idOf("endpoint"),
@@ -66,6 +73,7 @@ const endpointTraced = z.object({
       "The endpoint's `max_per_second`, while the delivery waits for that. `next.at` is then an estimate.",
   }),
   payload_version: z.string().optional().meta({ description: "The endpoint's when the event occurred." }),
+  missing_form: missingFormShown,
   code_error: z.string().optional().meta({
     description: "Of `waiting_for_code`: how the transformation failed.",
   }),
@@ -157,10 +165,15 @@ export const traceRoutes: Route<Uses<"kv" | "deliveries">>[] = [
             ...headers && { headers },
             ...forms.length > 0 && { versions: forms.map(({ name }) => name) },
           },
-          endpoints: endpoints.map((one, i) => ({
-            ...showTrace(one, given, owners, urls[i] ?? (() => null)),
-            payload_version: versionSent(listed, event, rankAt(one.endpoint, event.at)),
-          })),
+          endpoints: endpoints.map((one, i) => {
+            const rank = rankAt(one.endpoint, event.at);
+            const isConcerned = one.state !== "not_matched" || one.rule === "filter";
+            return {
+              ...showTrace(one, given, owners, urls[i] ?? (() => null)),
+              payload_version: hasVersion(one.endpoint, event) ? versionSent(listed, event, rank) : undefined,
+              missing_form: isConcerned ? showMissingForm(missingFormAt(event, rank)) : undefined,
+            };
+          }),
         },
       };
     },

@@ -68,7 +68,7 @@ async function inOneCommit(keyed: KeyedCall, d: Services): Promise<Reply<number>
 const rowOfEvent =
   ({ call: { row }, key, received }: KeyedCall, d: Services): RowOf => (event, tenant, location) => {
     if (row.eventReply === undefined) return event.duplicate ? null : event.key;
-    if (isCompactRequest(location) && !event.duplicate) {
+    if (isCompactRequest(location) && !event.duplicate && event.warnings === undefined) {
       return encodePointer({
         fingerprint: key.fingerprint,
         event: event.key,
@@ -77,6 +77,7 @@ const rowOfEvent =
       });
     }
     // An earlier release replays only a whole response, and a duplicate may differ from the request's body.
+    // A pointer has no room for warnings.
     const reply = row.eventReply({ ...event, tenant, sequence: event.sequence || null }, received.params);
     return {
       ...rowFor(key, d.now()),

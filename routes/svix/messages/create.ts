@@ -19,6 +19,9 @@ import { appRef, queryFlag } from "../dialect/schemas.ts";
 import { type Content, contentOf, MESSAGE_PAYLOAD } from "./content.ts";
 import { type MessageIn, messageIn, payloadKeptMs, refuseScheduled } from "./schemas.ts";
 import { messageShown, payloadOf, showMessage, showPayload } from "./show.ts";
+import { missingFormFault } from "../../../lib/events/missing_forms.ts";
+import { eventWarnings } from "../../api/owners.ts";
+import { withWarnings } from "../../server/selectors.ts";
 
 const FIELD_NAMES = { type: "eventType", data: "payload" };
 
@@ -33,7 +36,7 @@ export const messageRoutes: Route<MessageDeps & CallerDeps & Uses<"owners" | "bu
     query: { with_content: queryFlag(true) },
     payloads: MESSAGE_PAYLOAD,
     body: messageIn,
-    response: messageShown,
+    response: messageShown.extend({ warnings: eventWarnings }),
     status: 202,
     replay: (key, { searchParams }, services) =>
       repeated(services, key, searchParams.get("with_content")?.toLowerCase() !== "false"),
@@ -55,7 +58,7 @@ export const messageRoutes: Route<MessageDeps & CallerDeps & Uses<"owners" | "bu
         budget,
       };
       const result = await renamingFields(FIELD_NAMES, () => acceptMessage(services, message));
-      const { id, occurred_at: at, duplicate } = result;
+      const { id, occurred_at: at, duplicate, warnings = [] } = result;
       if (duplicate) {
         throw svixError(
           409,
@@ -64,7 +67,7 @@ export const messageRoutes: Route<MessageDeps & CallerDeps & Uses<"owners" | "bu
         );
       }
       const payload = query.with_content ? showPayload(content.data.text, content.raw_type) : undefined;
-      return { body: showMessage({ id, type, at, channels }, eventId, payload) };
+      return { body: withWarnings(showMessage({ id, type, at, channels }, eventId, payload), warnings) };
     },
   }),
 ];
@@ -86,5 +89,7 @@ async function repeated({ kv }: Uses<"kv">, key: EventKey, withContent: boolean)
   const event = await loadEvent(kv, key);
   if (event === null) throw changeLost();
   const given = await givenIds(kv, [{ key, id: event.id, given: true }]);
-  return { body: showMessage(event, given.get(key), withContent ? payloadOf(event) : undefined) };
+  const message = showMessage(event, given.get(key), withContent ? payloadOf(event) : undefined);
+  const warnings = event.extras?.missing?.map((missing) => missingFormFault(event.type, missing)) ?? [];
+  return { body: withWarnings(message, warnings) };
 }

@@ -18,6 +18,8 @@ import { MIN_STEP_MS } from "../../../lib/store/clock/clock_state.ts";
 import { extrasIn, extrasShape } from "../../../actors/ingest/event_schema.ts";
 import type { SentExtras } from "../../../actors/event_types/check_extras.ts";
 import { membersOf, readJson } from "../../../lib/json/json.ts";
+import { makeDirectory } from "../../../actors/delivery/endpoints/directory.ts";
+import { logEventWarnings } from "../../../clients/js/internal/warnings.js";
 
 /** What {@link Outbox.append} takes. */
 export interface OutboxEvent {
@@ -62,6 +64,8 @@ export interface AppendedEvent {
   occurredAt: Date;
   /** The `eventId` had been appended before. The other fields are those of the first event. */
   duplicate: boolean;
+  /** Such as a payload version whose form is missing. Each is also logged once. Absent: none. */
+  warnings?: { path: string; message: string }[];
 }
 
 /** Settings of an outbox. */
@@ -162,23 +166,29 @@ export function makeOutbox(kv: Deno.Kv, options: OutboxOptions = {}): Outbox {
     stringify,
     doorbell: options.doorbell ?? false,
     sender: { scope: { level: "platform" }, audit },
+    directory: makeDirectory({ kv, now, clock: realClock }),
     unknownTypes: options.unknownTypes,
   });
   return {
     async append(operation, event) {
       try {
         const { eventId = event.id } = event;
-        const { id, event_id, type, sequence, occurred_at, duplicate } = await rows.append(operation, {
-          tenant: tenantOf(event.tenant),
-          owner: event.owner,
-          type: event.type,
-          data: event.data,
-          event_id: eventId === undefined ? undefined : givenOf(eventId),
-          channels: event.channels === undefined ? undefined : channelsOf(event),
-          priority: checkedPriority(event.priority ?? "normal"),
-          ...(event.headers ?? event.versions ?? null) !== null && extrasOf(event),
-        });
-        return { id, eventId: event_id, type, sequence, occurredAt: new Date(occurred_at), duplicate };
+        const { id, event_id, type, sequence, occurred_at, duplicate, warnings } = await rows.append(
+          operation,
+          {
+            tenant: tenantOf(event.tenant),
+            owner: event.owner,
+            type: event.type,
+            data: event.data,
+            event_id: eventId === undefined ? undefined : givenOf(eventId),
+            channels: event.channels === undefined ? undefined : channelsOf(event),
+            priority: checkedPriority(event.priority ?? "normal"),
+            ...(event.headers ?? event.versions ?? null) !== null && extrasOf(event),
+          },
+        );
+        logEventWarnings({ warnings });
+        const occurredAt = new Date(occurred_at);
+        return { id, eventId: event_id, type, sequence, occurredAt, duplicate, ...warnings && { warnings } };
       } catch (error) {
         if (!(error instanceof ApiError)) throw error;
         const { code, message, fix, details } = error;

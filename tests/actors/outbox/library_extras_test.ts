@@ -1,7 +1,7 @@
 /** The outbox in Deno KV takes an event's headers and versions. */
 import assert from "node:assert/strict";
 import { makeOutbox } from "../../../mod.ts";
-import { type Json, withApi, world } from "../../routes/api/support.ts";
+import { type Json, URL_OK, withApi, world } from "../../routes/api/support.ts";
 
 Deno.test(
   "library: headers and versions are committed with their event, and invalid ones append nothing",
@@ -39,5 +39,36 @@ Deno.test(
     assert.deepEqual([sequence, (await outbox.commit(operation)).ok], [1, true]);
     assert.deepEqual((await call("GET", `/v1/events/${id}/trace`)).event.headers, headers);
     assert.deepEqual((await call("GET", `/v1/events/${id}/versions/v1`)).data, [1]);
+  }),
+);
+
+Deno.test(
+  "library: a missing form is a warning in the result and the log, or with the option an error",
+  withApi(async (api) => {
+    const { platform: key, p: { tenant } } = await world(api),
+      type = "order.forgotten",
+      versions = ["v1", "v2"];
+    const call = async (method: string, path: string, body?: object): Promise<Json> =>
+      (await api.call(method, path, { key, body })).body;
+    await call("PUT", `/v1/event-types/${type}`, { schemas: { v1: { required: ["total"] } } });
+    const { id } = await call("POST", `/v1/tenants/${tenant}/webhooks`, { url: URL_OK, events: [type] });
+    await call("PUT", "/v1/payload-versions", { versions });
+    const event = { tenant, owner: "o", type, data: {} },
+      operation = api.kv.atomic(),
+      outbox = makeOutbox(api.kv);
+    const logged: string[] = [], { warn } = console;
+    console.warn = (line) => logged.push(line);
+    const appended = await outbox.append(operation, event).finally(() => console.warn = warn);
+    assert.equal(appended.warnings![0]!.path, "versions.v1");
+    assert.match(logged.join(), /versions.v1 is missing/);
+    await outbox.commit(operation);
+    const { endpoints } = await call("GET", `/v1/events/${appended.id}/trace`);
+    assert.equal(endpoints.find(({ webhook_id }: Json) => webhook_id === id).missing_form.version, "v1");
+
+    await call("PUT", "/v1/payload-versions", { versions, missing_forms: "refuse" });
+    await assert.rejects(outbox.append(api.kv.atomic(), event), {
+      name: "OutboxError",
+      message: /is missing/,
+    });
   }),
 );

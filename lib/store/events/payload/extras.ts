@@ -11,6 +11,7 @@ import { invariant } from "../../../errors.ts";
 import type { JsonText } from "../../../json/json.ts";
 import type { PayloadForm } from "../../../events/payload_versions.ts";
 import type { Original } from "../../../sources/content.ts";
+import type { MissingForm } from "../../../events/missing_forms.ts";
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
@@ -21,12 +22,14 @@ export interface NewExtras {
   forms: PayloadForm<JsonText>[];
   /** Only an event of a source has it. */
   original?: Original | undefined;
+  missing?: MissingForm[] | undefined;
 }
 
 export interface Extras {
   headers: Record<string, string> | undefined;
   forms: PayloadForm[];
   original?: Original;
+  missing?: MissingForm[];
   /** The whole stored payload. The envelope and the forms are views of it. */
   payload: Bytes;
 }
@@ -34,6 +37,7 @@ export interface Extras {
 interface Directory {
   headers: Record<string, string> | undefined;
   versions: [name: string, rank: number][];
+  missing?: MissingForm[] | undefined;
   original?: Original | undefined;
 }
 
@@ -43,8 +47,13 @@ const separatorIn = (bytes: Bytes, from: number): number =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).indexOf(0, from);
 
 /** The bytes that follow the envelope. */
-export function encodeExtras({ headers, forms, original }: NewExtras): Bytes {
-  const directory: Directory = { headers, versions: forms.map(({ name, rank }) => [name, rank]), original };
+export function encodeExtras({ headers, forms, original, missing }: NewExtras): Bytes {
+  const directory: Directory = {
+    headers,
+    versions: forms.map(({ name, rank }) => [name, rank]),
+    original,
+    missing,
+  };
   return encoder.encode(["", ...forms.map(({ data }) => data.text), JSON.stringify(directory)].join("\0"));
 }
 
@@ -56,10 +65,15 @@ export function splitPayload(payload: Bytes): { body: Bytes; extras?: Extras } {
     parts.push(payload.subarray(from, to));
   }
   if (parts.length === 0) return { body: payload };
-  const { headers, versions, original }: Directory = JSON.parse(decoder.decode(payload.subarray(from)));
+  const { headers, versions, original, missing }: Directory = JSON.parse(
+    decoder.decode(payload.subarray(from)),
+  );
   invariant(versions.length === parts.length - 1, "O3 (a payload has each form that it names)");
   const forms = versions.map(([name, rank], i) => ({ name, rank, data: parts[i + 1]! }));
-  return { body: parts[0]!, extras: { headers, forms, payload, ...original && { original } } };
+  return {
+    body: parts[0]!,
+    extras: { headers, forms, payload, ...original && { original }, ...missing && { missing } },
+  };
 }
 
 /** What an event's payload takes, uncompressed. */
@@ -68,8 +82,8 @@ export const payloadBytes = (
 ): number => (event?.extras?.payload ?? event?.body)?.length ?? 0;
 
 /** About what `encodeExtras` returns, in characters. */
-export const extrasChars = ({ headers, forms }: NewExtras): number =>
+export const extrasChars = ({ headers, forms, missing }: NewExtras): number =>
   forms.reduce(
     (sum, { name, data }) => sum + name.length + data.text.length + 30,
-    JSON.stringify({ headers }).length + 20,
+    JSON.stringify({ headers, missing }).length + 20,
   );

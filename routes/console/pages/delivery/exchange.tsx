@@ -19,6 +19,7 @@ import { asCurl } from "./curl.ts";
 import { evidenceOf } from "./evidence.ts";
 import type { DeliveryProps } from "./pane.tsx";
 import { readSent, type SentRequest } from "./sent.ts";
+import { explainMissingForm } from "../../../../lib/events/missing_forms.ts";
 
 export interface AttemptProps extends DeliveryProps {
   attempt: AttemptRow;
@@ -35,6 +36,11 @@ export async function AttemptDetails(p: AttemptProps): Promise<Html> {
   const sent = await readSent(p);
   return (
     <>
+      {sent.missingForm && (
+        <Note tone="warn" title="The sender sent the wrong payload.">
+          {explainMissingForm(sent.missingForm)}
+        </Note>
+      )}
       <ResponseBlock {...p} sent={sent} id="response" />
       <RequestBlock {...p} sent={sent} />
     </>
@@ -150,7 +156,12 @@ function RequestBlock({ endpoint: { row }, delivery, attempt, sent }: SentProps)
         </small>
       )}
       {sent.isBase64 && <small>The body is binary, and is shown as base64.</small>}
-      {sent.payloadVersion && <small>Payload version {sent.payloadVersion}</small>}
+      {sent.payloadVersion && (
+        <small>
+          Payload version {sent.payloadVersion}
+          {sent.missingForm && ", whose form the sender left out"}
+        </small>
+      )}
       {version !== undefined && <small>Created by version {version} of the transformation.</small>}
       {body !== null && rules?.max !== 0 && (attributes
         ? <HeaderList noun="attribute" headers={Object.fromEntries(attributes)} />

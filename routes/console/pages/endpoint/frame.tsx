@@ -81,7 +81,7 @@ async function VersionLine({ c, endpoint: { row } }: EndpointProps): Promise<Htm
   const listed = await readVersions(c.services.kv),
     own = versionOfRank(listed, rankAt(row)),
     last = listed.at(-1);
-  if (own === undefined || row.deleted_at !== null) return "";
+  if (own === undefined || row.deleted_at !== null || row.source) return "";
   return (
     <div class="row wrap muted" id="payload-version">
       Payload version {own.name}{" "}

@@ -7,7 +7,7 @@ const DECIDED = {
     attempt audit audit_detail audit_endpoint built_in_use catch_up certificates day delayed dlq domain_name endpoint endpoint_count endpoint_deleted
     endpoint_named endpoint_of erasing ev ev_alias ev_chunk ev_deleted ev_expiry ev_given ev_id ev_message ev_partner ev_pending ev_tenant
     event_type event_type_chunk exchange exchange_of given_up trouble health hour idem idem_chunk idem_part job job_wake key key_id key_of
-    last_request line mail_address missed notification notify notify_due notify_pref orders output past_url own owner_of owners pair
+    last_request line mail_address missed missing_forms notification notify notify_due notify_pref orders output past_url own owner_of owners pair
     parked payload_erasure place portal_link recovering recovery recovery_page rejections replay_run replays req retire_due seq session superseded tenant
     tenant_external tenant_of tenant_purge tenant_purge_endpoint tenant_purge_scan tenant_slug transformation usage
     count_day count_usage incident_begun incident_resolved

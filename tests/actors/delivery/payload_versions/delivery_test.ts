@@ -22,7 +22,7 @@ test("payload versions: an endpoint gets its own form, else the next later one, 
     ["data", "data", "data", "data", C],
   ]);
   assert.deepEqual(["old", "a", "b", "c"].flatMap((name) => [...new Set(s.header(name))]), [
-    undefined,
+    A,
     A,
     B,
     C,

@@ -55,7 +55,20 @@ async function sceneOf(w: World) {
   };
 }
 
+export type Scene = Awaited<ReturnType<typeof sceneOf>>;
+
+export const TYPE = "/v1/event-types/order.paid";
+export const needing = (field: string) => ({ required: [field] });
+
+/** An endpoint from before the list, whose version requires `total`. @returns its path */
+export async function withOldEndpoint(s: Scene): Promise<string> {
+  const path = await s.endpoint("old");
+  await s.list([A, B]);
+  await s.ok("PUT", TYPE, { schemas: { [A]: needing("total") } });
+  return path;
+}
+
 export const test = (
   name: string,
-  body: (scene: Awaited<ReturnType<typeof sceneOf>>) => Promise<void>,
+  body: (scene: Scene) => Promise<void>,
 ) => Deno.test(name, () => world(async (w) => await body(await sceneOf(w))));

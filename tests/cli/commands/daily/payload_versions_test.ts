@@ -66,3 +66,27 @@ Deno.test(
     })
   ),
 );
+
+Deno.test(
+  "commands: send warns of a missing form, and the trace names the sender",
+  withApi(async (api) => {
+    const key = (await api.key()).secret, send = "send acme order.paid {}";
+    await using cli = terminalFor(api.fetch, key);
+    await cli.run(send);
+    await cli.run(`endpoints create --tenant acme --url ${URL_OK}`);
+    await api.call("PUT", "/v1/payload-versions", { key, body: { versions } });
+    await api.call("PUT", "/v1/event-types/order.paid", {
+      key,
+      body: { schemas: { v1: { required: ["total"] } } },
+    });
+    const { code, err } = await cli.run(send);
+    assert.equal(code, 0);
+    assert.match(err, /^warning: versions.v1 is missing.*data.total is required$/m);
+    const { event, warnings } = await cli.json(send);
+    assert.equal(warnings.length, 1);
+    assert.match(
+      (await cli.run(`events trace ${event.id}`)).out,
+      /the sender's fault: no form for v1, and data.total/,
+    );
+  }, { unknownTypes: "register" }),
+);

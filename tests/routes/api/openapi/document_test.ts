@@ -99,6 +99,7 @@ Deno.test("openapi: the documents", (t) =>
         "tenant_id",
         "event",
         "duplicate",
+        "warnings",
         "error",
       ]);
       assert.equal(classes.BatchResult.required, undefined);

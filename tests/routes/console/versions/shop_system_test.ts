@@ -89,12 +89,13 @@ Deno.test({
     );
     assert.deepEqual(await dataOf(0), { order_id: 0, cents: 8900 });
 
-    // The customer notices nothing.
+    // The customer notices only a header.
     await call("PUT", "/payload-versions", { versions: payload_versions });
     await call("PUT", "/event-types/order.paid", types["order.paid"]);
     await pay();
     assert.deepEqual(await dataOf(1), { order_id: 1, cents: 8900 });
-    assert.deepEqual(Object.keys(got[1]!.headers), Object.keys(got[0]!.headers));
+    const { "webhook-api-version": named, ...others } = got[1]!.headers;
+    assert.deepEqual([named, Object.keys(others)], [OLD, Object.keys(got[0]!.headers)]);
 
     const browser = stack.adopt(await launch(), (one) => one.close());
     const page = await newPage(await browser.newContext()), shows = showing(page, "versions");
@@ -125,4 +126,17 @@ Deno.test({
     assert.equal(got[retry]!.body, got[3]!.body);
     assert.deepEqual(await dataOf(next), { order_id: 3, total: { cents: 8900, currency: "EUR" } });
     assert.equal(got[next]!.headers["webhook-api-version"], NEW);
+
+    // The shop forgets the old form for a customer who has gone back.
+    await call("PATCH", `/webhooks/${id}`, { payload_version: OLD });
+    status = 500;
+    const data = types["order.paid"].example;
+    const { warnings } = await call("POST", "/events", { tenant: "acme", type: "order.paid", data });
+    assert.equal(warnings[0].path, `versions.${OLD}`);
+    await eventually(
+      "the attempt is on record",
+      async () => (await call("GET", `/webhooks/${id}/deliveries`, undefined)).data[0].http_status === 500,
+    );
+    await page.goto(new URL(`/console/endpoints/${id}`, page.url()).href);
+    await shows("The sender sent the wrong payload", "missing form");
   }));

@@ -1,0 +1,152 @@
+/**
+ * Finds the forms that an event lacks: an endpoint would get a later form, and that form fails the schema of the
+ * endpoint's version. Only the events of types with `schemas` come here, and in the usual case all that it needs is cached.
+ */
+import { ApiError, type FieldError, invalidRequest } from "../../lib/errors.ts";
+import { type MatchEndpoint, type MatchEvent, mismatch } from "../../lib/events/match.ts";
+import { appliesToRank, type MissingForm, missingFormFault } from "../../lib/events/missing_forms.ts";
+import { type PayloadVersion, type Pinned, rankAt } from "../../lib/events/payload_versions.ts";
+import { rawJsonOf } from "../../lib/events/raw_json.ts";
+import type { TenantId } from "../../lib/ids.ts";
+import { plainOf } from "../../lib/json/json.ts";
+import { type Budget, untimed } from "../../lib/runtime/budget.ts";
+import type { NewExtras } from "../../lib/store/events/payload/extras.ts";
+import { type ScopeName, scopeNamed, type TenantRow } from "../../lib/store/rows/tenants.ts";
+import type { CheckedExtras, ExtrasDeps } from "./check_extras.ts";
+import { checkForm, uncheckedForm } from "./check_form.ts";
+import { shortened } from "./custom_types.ts";
+import { maskedPath } from "./masked_path.ts";
+
+/** What the check needs of the endpoint directory. */
+export interface Receivers {
+  readonly generation: number;
+  refresh(): Promise<void>;
+  candidates(
+    event: Pick<MatchEvent, "tenant" | "partner">,
+  ): Promise<readonly { row: MatchEndpoint & Pinned }[]>;
+}
+
+export interface AudienceDeps {
+  directory(): Receivers;
+  tenantOf(tenant: TenantId): Promise<Pick<TenantRow, "partner_id">>;
+}
+
+/** An event whose `data` and `versions` have passed their own checks. */
+export interface FormedEvent extends CheckedExtras {
+  type: string;
+  data: unknown;
+  channels?: readonly string[] | null | undefined;
+  raw_type?: string | undefined;
+}
+
+type Gap = Omit<MissingForm, "error">;
+type Deps = ExtrasDeps & { audience: AudienceDeps };
+
+const MAX_ERROR_CHARS = 200;
+
+/**
+ * @param described the names in the type's `schemas`
+ * @returns the event's extras and warnings, with what it lacks
+ * @throws ApiError 400 if the list refuses such events
+ */
+export async function checkMissingForms(
+  d: Deps,
+  whose: ScopeName,
+  event: FormedEvent,
+  { described, path, budget }: { described: readonly string[]; path: string; budget: Budget },
+): Promise<CheckedExtras> {
+  const { type, extras } = event, directory = d.audience.directory(), forms = extras?.forms ?? [];
+  const list = await d.versionList.inGeneration(directory.generation);
+  const gaps = gapsOf(list.versions, described, forms), warnings = [...event.warnings ?? []];
+  let missing: MissingForm[] = [];
+  for (const gap of await withEndpoints(d.audience, whose, event, gaps)) {
+    const verdict = await checkSubstitute(d, whose, event, gap, budget);
+    if (verdict instanceof ApiError) missing.push({ ...gap, error: summaryOf(verdict) });
+    else if (verdict === "unchecked") warnings.push(uncheckedForm(`${path}versions.${gap.version}`, type));
+  }
+  if (missing.length > 0) {
+    await directory.refresh(); // Another instance may just have upgraded the last of those endpoints.
+    missing = await withEndpoints(d.audience, whose, event, missing);
+  }
+  const faults = missing.map((one) => missingFormFault(type, one, path));
+  if (faults.length > 0 && (await d.versionList.inGeneration(directory.generation)).missing_forms) {
+    throw invalidRequest(
+      faults,
+      "Add that form to the event's versions, or upgrade the endpoints of that version.",
+    );
+  }
+  warnings.push(...faults);
+  return {
+    extras: missing.length === 0 ? extras : { headers: extras?.headers, forms, missing },
+    warnings: warnings.length > 0 ? warnings : undefined,
+  };
+}
+
+/** The versions that have a schema and no form. An endpoint has the schema of its version, else of the next later one. */
+function gapsOf(
+  listed: readonly PayloadVersion[],
+  described: readonly string[],
+  forms: NewExtras["forms"],
+): Gap[] {
+  const gaps: Gap[] = [];
+  let after = -1;
+  for (const { name, rank } of listed) {
+    const hasForm = forms.some((form) => form.rank === rank);
+    if (!hasForm && !described.includes(name)) continue;
+    if (!hasForm) gaps.push({ version: name, after, rank });
+    after = rank;
+  }
+  return gaps;
+}
+
+/** Filters do not count: one that was written for the missing form would drop the event without a trace of the cause. */
+async function withEndpoints<T extends Gap>(
+  { directory, tenantOf }: AudienceDeps,
+  whose: ScopeName,
+  { type, channels }: FormedEvent,
+  gaps: T[],
+): Promise<T[]> {
+  if (gaps.length === 0) return gaps;
+  const scope = scopeNamed(whose), tenant = scope.level === "tenant" ? scope.tenant : null;
+  const partner = scope.level === "partner" ? scope.partner : tenant && (await tenantOf(tenant)).partner_id;
+  const event = {
+    type,
+    tenant,
+    partner,
+    identity: null,
+    about: null,
+    kind: "custom",
+    channels: channels ?? undefined,
+  } as const;
+  const ranks = new Set<number>();
+  for (const { row } of await directory().candidates(event)) {
+    if (mismatch(event, row) === null) ranks.add(rankAt(row));
+  }
+  return gaps.filter((gap) => ranks.values().some((rank) => appliesToRank(gap, rank)));
+}
+
+/** Checks the form that stands in for the missing one. */
+async function checkSubstitute(
+  { cache }: Deps,
+  whose: ScopeName,
+  { type, data, raw_type, extras }: FormedEvent,
+  gap: Gap,
+  budget: Budget,
+): ReturnType<typeof checkForm> {
+  const known = await cache.findVersion(whose, type, gap.version, budget).catch((error: unknown) => {
+    if (error instanceof ApiError && !error.retryable) return null; // The schema is older than the list, and invalid.
+    throw error;
+  });
+  if (known === null) return "unchecked";
+  const form = extras?.forms.find(({ rank }) => rank > gap.rank);
+  if (form !== undefined) return await checkForm(known.schema, form.data, `versions.${form.name}`, budget);
+  const verdict = await checkForm(known.schema, data, "data", budget);
+  // The schema of a raw payload may describe its text, or the JSON in that text.
+  const json = verdict instanceof ApiError && await rawJsonOf(plainOf(data), raw_type, untimed(budget).run);
+  return json ? await checkForm(known.schema, json, "data", budget) : verdict;
+}
+
+function summaryOf(error: ApiError): string {
+  const first = (error.details!.errors as FieldError[])[0]!;
+  return shortened(`${maskedPath(first, error.declaredNames)} ${first.message}`, MAX_ERROR_CHARS);
+}
