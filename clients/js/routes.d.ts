@@ -1192,6 +1192,14 @@ export type Delivery = {
     svix_headers: boolean;
     payload_version?: string;
   };
+  /** Present when the sender left out the form of the endpoint's payload version, until the payload is erased. */
+  missing_form?: {
+    version: string;
+    /** How the payload fails that version's schema. */
+    error: string;
+    /** For people. */
+    explanation: string;
+  };
   /** The transformation's output, which was sent in place of the envelope. Null: the envelope was sent, its payload is gone, or the key may not read events, or is of one identity. */
   transformed: {
     /** With `content-type`, unless that is `application/json`. */
@@ -1452,6 +1460,13 @@ export type PayloadVersion = {
   versions: Array<string>;
   /** By version: how many of the endpoints that the key can access are on it. */
   endpoints: Record<string, number>;
+  /** Absent: `warn`. */
+  missing_forms?: "refuse";
+  /** After a PUT: names in the `schemas` of the platform's types that the list lacks. */
+  warnings?: Array<{
+    path: string;
+    message: string;
+  }>;
 };
 
 export type Source = {
@@ -2139,6 +2154,11 @@ export type EventCreateAnswer = {
     sequence: number | null;
   };
   duplicate: boolean;
+  /** The event is accepted, but a payload version's form is missing or was not checked. Absent: none. */
+  warnings?: Array<{
+    path: string;
+    message: string;
+  }>;
 };
 
 export type EventCreate = {
@@ -4427,6 +4447,11 @@ export type EventCreateBatchAnswer = {
         sequence: number | null;
       };
       duplicate: boolean;
+      /** The event is accepted, but a payload version's form is missing or was not checked. Absent: none. */
+      warnings?: Array<{
+        path: string;
+        message: string;
+      }>;
     } | {
       error: {
         code: string;
@@ -4690,6 +4715,14 @@ export type EventTraceAnswer = {
     rate_limit?: number;
     /** The endpoint's when the event occurred. */
     payload_version?: string;
+    /** Present when the sender left out the form of the endpoint's payload version, until the payload is erased. */
+    missing_form?: {
+      version: string;
+      /** How the payload fails that version's schema. */
+      error: string;
+      /** For people. */
+      explanation: string;
+    };
     /** Of `waiting_for_code`: how the transformation failed. */
     code_error?: string;
   }>;
@@ -4786,6 +4819,11 @@ export type OwnerSendAnswer = {
     sequence: number;
   };
   duplicate: boolean;
+  /** The event is accepted, but a payload version's form is missing or was not checked. Absent: none. */
+  warnings?: Array<{
+    path: string;
+    message: string;
+  }>;
 };
 
 export type OwnerSendBatch = {
@@ -4822,6 +4860,11 @@ export type OwnerSendBatchAnswer = {
       sequence: number;
     };
     duplicate: boolean;
+    /** The event is accepted, but a payload version's form is missing or was not checked. Absent: none. */
+    warnings?: Array<{
+      path: string;
+      message: string;
+    }>;
   }>;
 };
 
@@ -5000,6 +5043,8 @@ export type PayloadVersionPut = {
   versions: Array<string>;
   /** Removes versions that are in use. Their endpoints move to the next later version. */
   force?: boolean;
+  /** What happens to an event that would give an endpoint a form that fails its version's schema. `warn` accepts it with `warnings`, and `refuse` responds with 400. Absent: as before, at first `warn`. */
+  missing_forms?: "warn" | "refuse";
 };
 
 export type SourceUpdate = {

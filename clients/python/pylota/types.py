@@ -470,6 +470,14 @@ class AttemptSentAs(_AttemptSentAs, total=False):
     payload_version: str
 
 
+class AttemptMissingForm(TypedDict):
+    version: str
+    # How the payload fails that version's schema.
+    error: str
+    # For people.
+    explanation: str
+
+
 class _AttemptTransformed(TypedDict):
     # With `content-type`, unless that is `application/json`.
     headers: Dict[str, str]
@@ -534,6 +542,8 @@ class Attempt(_Attempt, total=False):
     response_missing: AttemptResponseMissing
     # Present when the attempt failed for lack of an OAuth2 token: the token URL and its response. `request.address` and `timing` are then of that request.
     token_request: AttemptTokenRequest
+    # Present when the sender left out the form of the endpoint's payload version, until the payload is erased.
+    missing_form: AttemptMissingForm
 
 
 class Recovery(TypedDict):
@@ -627,11 +637,23 @@ class Branding(TypedDict):
     updated_at: Union[str, None]
 
 
-class PayloadVersionList(TypedDict):
+class PayloadVersionListWarningsItem(TypedDict):
+    path: str
+    message: str
+
+
+class _PayloadVersionList(TypedDict):
     # The oldest first. A new endpoint gets the last.
     versions: List[str]
     # By version: how many of the endpoints that the key can access are on it.
     endpoints: Dict[str, int]
+
+
+class PayloadVersionList(_PayloadVersionList, total=False):
+    # Absent: `warn`.
+    missing_forms: Literal["refuse"]
+    # After a PUT: names in the `schemas` of the platform's types that the list lacks.
+    warnings: List[PayloadVersionListWarningsItem]
 
 
 class SourceCustom(TypedDict):
@@ -1002,11 +1024,6 @@ class ListAttemptsItem(TypedDict):
     url: Union[str, None]
 
 
-class AttemptListWarningsItem(TypedDict):
-    path: str
-    message: str
-
-
 class _AttemptList(TypedDict):
     data: List[ListAttemptsItem]
     next_cursor: Union[str, None]
@@ -1014,7 +1031,7 @@ class _AttemptList(TypedDict):
 
 class AttemptList(_AttemptList, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[AttemptListWarningsItem]
+    warnings: List[PayloadVersionListWarningsItem]
 
 
 class ResendProgress(TypedDict):
@@ -1141,7 +1158,7 @@ class _EventSummaryList(TypedDict):
 
 class EventSummaryList(_EventSummaryList, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[AttemptListWarningsItem]
+    warnings: List[PayloadVersionListWarningsItem]
 
 
 class _ListEventsItem(TypedDict):
@@ -1176,7 +1193,7 @@ class _ListEventsResult(TypedDict):
 
 class ListEventsResult(_ListEventsResult, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[AttemptListWarningsItem]
+    warnings: List[PayloadVersionListWarningsItem]
     # How far the search has looked.
     search: SearchProgress
 
@@ -1216,7 +1233,7 @@ class _RejectedEventList(TypedDict):
 
 class RejectedEventList(_RejectedEventList, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[AttemptListWarningsItem]
+    warnings: List[PayloadVersionListWarningsItem]
 
 
 class DailyUsage(TypedDict):
@@ -1247,7 +1264,7 @@ class _DailyUsageList(TypedDict):
 
 class DailyUsageList(_DailyUsageList, total=False):
     # Present when the range begins before `counted_since`.
-    warnings: List[AttemptListWarningsItem]
+    warnings: List[PayloadVersionListWarningsItem]
 
 
 class _ListenResultRequest(TypedDict):
@@ -1307,6 +1324,14 @@ class EventTraceEndpointWaitsFor(TypedDict):
     stopped: bool
 
 
+class EventTraceEndpointMissingForm(TypedDict):
+    version: str
+    # How the payload fails that version's schema.
+    error: str
+    # For people.
+    explanation: str
+
+
 class _EventTraceEndpoint(TypedDict):
     webhook_id: str
     scope: Literal["tenant", "partner", "platform"]
@@ -1337,6 +1362,8 @@ class EventTraceEndpoint(_EventTraceEndpoint, total=False):
     rate_limit: float
     # The endpoint's when the event occurred.
     payload_version: str
+    # Present when the sender left out the form of the endpoint's payload version, until the payload is erased.
+    missing_form: EventTraceEndpointMissingForm
     # Of `waiting_for_code`: how the transformation failed.
     code_error: str
 
@@ -1442,7 +1469,7 @@ class _AuditEventList(TypedDict):
 
 class AuditEventList(_AuditEventList, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[AttemptListWarningsItem]
+    warnings: List[PayloadVersionListWarningsItem]
 
 
 class ListEndpointHistoryResult(TypedDict):
@@ -1671,7 +1698,7 @@ class _ReplayEventsResult(TypedDict):
 
 class ReplayEventsResult(_ReplayEventsResult, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[AttemptListWarningsItem]
+    warnings: List[PayloadVersionListWarningsItem]
 
 
 class _CancelDeliveriesResult(TypedDict):
@@ -1685,7 +1712,7 @@ class CancelDeliveriesResult(_CancelDeliveriesResult, total=False):
     # False: a dry run stopped at `count_limit`. Otherwise absent.
     exact: bool
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[AttemptListWarningsItem]
+    warnings: List[PayloadVersionListWarningsItem]
 
 
 class _TestEndpointResult(TypedDict):
@@ -1750,7 +1777,7 @@ class ResendEventsResult(_ResendEventsResult, total=False):
     # Present with `track`.
     resend_id: str
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[AttemptListWarningsItem]
+    warnings: List[PayloadVersionListWarningsItem]
 
 
 class RetryEndpointNowResult(TypedDict):
@@ -1783,7 +1810,7 @@ class _PutTransformationResult(TypedDict):
 
 class PutTransformationResult(_PutTransformationResult, total=False):
     # The code is saved, but returns extra fields, or is the template of another chat service.
-    warnings: List[AttemptListWarningsItem]
+    warnings: List[PayloadVersionListWarningsItem]
 
 
 class _TransformationTrialOutput(TypedDict):
@@ -1827,16 +1854,26 @@ class SendEventResultEvent(TypedDict):
     sequence: Union[int, None]
 
 
-class SendEventResult(TypedDict):
+class _SendEventResult(TypedDict):
     tenant_id: str
     event: SendEventResultEvent
     duplicate: bool
 
 
-class BatchResultWithTenantId(TypedDict):
+class SendEventResult(_SendEventResult, total=False):
+    # The event is accepted, but a payload version's form is missing or was not checked. Absent: none.
+    warnings: List[PayloadVersionListWarningsItem]
+
+
+class _BatchResultWithTenantId(TypedDict):
     tenant_id: str
     event: SendEventResultEvent
     duplicate: bool
+
+
+class BatchResultWithTenantId(_BatchResultWithTenantId, total=False):
+    # The event is accepted, but a payload version's form is missing or was not checked. Absent: none.
+    warnings: List[PayloadVersionListWarningsItem]
 
 
 class ErrorDetail(TypedDict):
@@ -1879,7 +1916,7 @@ class _PutEventTypeResult(TypedDict):
 
 class PutEventTypeResult(_PutEventTypeResult, total=False):
     # What may be a mistake, such as an unknown keyword of the schema, or a field that a PUT has erased.
-    warnings: List[AttemptListWarningsItem]
+    warnings: List[PayloadVersionListWarningsItem]
 
 
 class Owner(TypedDict):
@@ -1897,15 +1934,25 @@ class SendOwnerEventResultEvent(TypedDict):
     sequence: int
 
 
-class SendOwnerEventResult(TypedDict):
+class _SendOwnerEventResult(TypedDict):
     owner: Owner
     event: SendOwnerEventResultEvent
     duplicate: bool
 
 
-class SendOwnerEventsResultData(TypedDict):
+class SendOwnerEventResult(_SendOwnerEventResult, total=False):
+    # The event is accepted, but a payload version's form is missing or was not checked. Absent: none.
+    warnings: List[PayloadVersionListWarningsItem]
+
+
+class _SendOwnerEventsResultData(TypedDict):
     event: SendOwnerEventResultEvent
     duplicate: bool
+
+
+class SendOwnerEventsResultData(_SendOwnerEventsResultData, total=False):
+    # The event is accepted, but a payload version's form is missing or was not checked. Absent: none.
+    warnings: List[PayloadVersionListWarningsItem]
 
 
 class SendOwnerEventsResult(TypedDict):
@@ -3263,6 +3310,8 @@ class _PayloadVersionsPut(TypedDict):
 class PayloadVersionsPut(_PayloadVersionsPut, total=False):
     # Removes versions that are in use. Their endpoints move to the next later version.
     force: bool
+    # What happens to an event that would give an endpoint a form that fails its version's schema. `warn` accepts it with `warnings`, and `refuse` responds with 400. Absent: as before, at first `warn`.
+    missing_forms: Union[Literal["warn", "refuse"], inputs.Enum]
 
 
 class _CustomProviderInput(TypedDict):
