@@ -8,6 +8,8 @@ import { eventKeys } from "../../lib/store/rows/events.ts";
 import { versionsOf } from "./documented.ts";
 import { type ListDeps, typeRows } from "./seen_types.ts";
 
+type TypeWarning = FieldError & { type: string };
+
 /** An imported catalog may have the same name in each of its types. */
 const MAX_WARNINGS = 20;
 
@@ -16,15 +18,15 @@ export async function unlistedSchemasOfPlatform(
   d: ListDeps,
   listed: readonly string[],
   budget: Budget,
-): Promise<FieldError[]> {
-  const found: FieldError[] = [];
+): Promise<TypeWarning[]> {
+  const found: TypeWarning[] = [];
   if (listed.length === 0) return found;
   for await (const entry of typeRows(d, { prefix: eventKeys.eventTypes("platform") })) {
     const type = entry.value.chunks?.schemas ? await readType(d.kv, "platform", entry) : null;
     if (type === null) continue;
     const schemas = await untimed(budget).run(readingMs(type.schemasText.length), () => versionsOf(type));
     for (const { path, message } of unlistedSchemas(schemas.map(([name]) => name), listed)) {
-      found.push({ path: `types.${type.name}.${path}`, message });
+      found.push({ type: type.name, path: `types.${type.name}.${path}`, message });
     }
     if (found.length >= MAX_WARNINGS) break;
   }

@@ -11,7 +11,6 @@ import { endpointsByVersion } from "../../actors/accounts/payload_versions/usage
 import { MISSING_FORM_RULES } from "../../lib/events/missing_forms.ts";
 import { unlistedSchemasOfPlatform } from "../../actors/event_types/unlisted_schemas.ts";
 import type { ListDeps } from "../../actors/event_types/seen_types.ts";
-import { withWarnings } from "../server/selectors.ts";
 
 const versionNames = z.array(versionName).max(MAX_PAYLOAD_VERSIONS, { abort: true }).superRefine(
   (names, { issues }) => {
@@ -40,7 +39,7 @@ const versionsShown = z.object({
     description: "By version: how many of the endpoints that the key can access are on it.",
   }),
   missing_forms: z.literal("refuse").optional().meta({ description: "Absent: `warn`." }),
-  warnings: z.array(z.object({ path: z.string(), message: z.string() })).optional().meta({
+  warnings: z.array(z.object({ type: z.string(), path: z.string(), message: z.string() })).optional().meta({
     description: "After a PUT: names in the `schemas` of the platform's types that the list lacks.",
   }),
 });
@@ -71,7 +70,7 @@ export const payloadVersionRoutes: Route<VersionDeps & ListDeps>[] = [
     handler: async ({ body, key, services, budget }) => {
       const row = await setVersions(services, body, key);
       const warnings = await unlistedSchemasOfPlatform(services, body.versions, budget);
-      return { body: withWarnings(await shown(services, row, key), warnings) };
+      return { body: { ...await shown(services, row, key), ...warnings.length > 0 && { warnings } } };
     },
   }),
   route({
