@@ -1464,6 +1464,7 @@ export type PayloadVersion = {
   missing_forms?: "refuse";
   /** After a PUT: names in the `schemas` of the platform's types that the list lacks. */
   warnings?: Array<{
+    type: string;
     path: string;
     message: string;
   }>;

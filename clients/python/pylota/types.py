@@ -638,6 +638,7 @@ class Branding(TypedDict):
 
 
 class PayloadVersionListWarningsItem(TypedDict):
+    type: str
     path: str
     message: str
 
@@ -1024,6 +1025,11 @@ class ListAttemptsItem(TypedDict):
     url: Union[str, None]
 
 
+class AttemptListWarningsItem(TypedDict):
+    path: str
+    message: str
+
+
 class _AttemptList(TypedDict):
     data: List[ListAttemptsItem]
     next_cursor: Union[str, None]
@@ -1031,7 +1037,7 @@ class _AttemptList(TypedDict):
 
 class AttemptList(_AttemptList, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[PayloadVersionListWarningsItem]
+    warnings: List[AttemptListWarningsItem]
 
 
 class ResendProgress(TypedDict):
@@ -1158,7 +1164,7 @@ class _EventSummaryList(TypedDict):
 
 class EventSummaryList(_EventSummaryList, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[PayloadVersionListWarningsItem]
+    warnings: List[AttemptListWarningsItem]
 
 
 class _ListEventsItem(TypedDict):
@@ -1193,7 +1199,7 @@ class _ListEventsResult(TypedDict):
 
 class ListEventsResult(_ListEventsResult, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[PayloadVersionListWarningsItem]
+    warnings: List[AttemptListWarningsItem]
     # How far the search has looked.
     search: SearchProgress
 
@@ -1233,7 +1239,7 @@ class _RejectedEventList(TypedDict):
 
 class RejectedEventList(_RejectedEventList, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[PayloadVersionListWarningsItem]
+    warnings: List[AttemptListWarningsItem]
 
 
 class DailyUsage(TypedDict):
@@ -1264,7 +1270,7 @@ class _DailyUsageList(TypedDict):
 
 class DailyUsageList(_DailyUsageList, total=False):
     # Present when the range begins before `counted_since`.
-    warnings: List[PayloadVersionListWarningsItem]
+    warnings: List[AttemptListWarningsItem]
 
 
 class _ListenResultRequest(TypedDict):
@@ -1469,7 +1475,7 @@ class _AuditEventList(TypedDict):
 
 class AuditEventList(_AuditEventList, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[PayloadVersionListWarningsItem]
+    warnings: List[AttemptListWarningsItem]
 
 
 class ListEndpointHistoryResult(TypedDict):
@@ -1698,7 +1704,7 @@ class _ReplayEventsResult(TypedDict):
 
 class ReplayEventsResult(_ReplayEventsResult, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[PayloadVersionListWarningsItem]
+    warnings: List[AttemptListWarningsItem]
 
 
 class _CancelDeliveriesResult(TypedDict):
@@ -1712,7 +1718,7 @@ class CancelDeliveriesResult(_CancelDeliveriesResult, total=False):
     # False: a dry run stopped at `count_limit`. Otherwise absent.
     exact: bool
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[PayloadVersionListWarningsItem]
+    warnings: List[AttemptListWarningsItem]
 
 
 class _TestEndpointResult(TypedDict):
@@ -1777,7 +1783,7 @@ class ResendEventsResult(_ResendEventsResult, total=False):
     # Present with `track`.
     resend_id: str
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[PayloadVersionListWarningsItem]
+    warnings: List[AttemptListWarningsItem]
 
 
 class RetryEndpointNowResult(TypedDict):
@@ -1810,7 +1816,7 @@ class _PutTransformationResult(TypedDict):
 
 class PutTransformationResult(_PutTransformationResult, total=False):
     # The code is saved, but returns extra fields, or is the template of another chat service.
-    warnings: List[PayloadVersionListWarningsItem]
+    warnings: List[AttemptListWarningsItem]
 
 
 class _TransformationTrialOutput(TypedDict):
@@ -1862,7 +1868,7 @@ class _SendEventResult(TypedDict):
 
 class SendEventResult(_SendEventResult, total=False):
     # The event is accepted, but a payload version's form is missing or was not checked. Absent: none.
-    warnings: List[PayloadVersionListWarningsItem]
+    warnings: List[AttemptListWarningsItem]
 
 
 class _BatchResultWithTenantId(TypedDict):
@@ -1873,7 +1879,7 @@ class _BatchResultWithTenantId(TypedDict):
 
 class BatchResultWithTenantId(_BatchResultWithTenantId, total=False):
     # The event is accepted, but a payload version's form is missing or was not checked. Absent: none.
-    warnings: List[PayloadVersionListWarningsItem]
+    warnings: List[AttemptListWarningsItem]
 
 
 class ErrorDetail(TypedDict):
@@ -1916,7 +1922,7 @@ class _PutEventTypeResult(TypedDict):
 
 class PutEventTypeResult(_PutEventTypeResult, total=False):
     # What may be a mistake, such as an unknown keyword of the schema, or a field that a PUT has erased.
-    warnings: List[PayloadVersionListWarningsItem]
+    warnings: List[AttemptListWarningsItem]
 
 
 class Owner(TypedDict):
@@ -1942,7 +1948,7 @@ class _SendOwnerEventResult(TypedDict):
 
 class SendOwnerEventResult(_SendOwnerEventResult, total=False):
     # The event is accepted, but a payload version's form is missing or was not checked. Absent: none.
-    warnings: List[PayloadVersionListWarningsItem]
+    warnings: List[AttemptListWarningsItem]
 
 
 class _SendOwnerEventsResultData(TypedDict):
@@ -1952,7 +1958,7 @@ class _SendOwnerEventsResultData(TypedDict):
 
 class SendOwnerEventsResultData(_SendOwnerEventsResultData, total=False):
     # The event is accepted, but a payload version's form is missing or was not checked. Absent: none.
-    warnings: List[PayloadVersionListWarningsItem]
+    warnings: List[AttemptListWarningsItem]
 
 
 class SendOwnerEventsResult(TypedDict):
