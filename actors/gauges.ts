@@ -18,7 +18,7 @@ import { skipDamaged } from "../lib/store/damage/damaged_row.ts";
 import { isUnexpired } from "../lib/runtime/cache.ts";
 import { survey } from "./incidents/index/survey.ts";
 import { repairIfCostly } from "./incidents/index/repair.ts";
-import { faultOf, outagesOf } from "./incidents/faults.ts";
+import { faultOf, FAULTS, outagesOf } from "./incidents/faults.ts";
 import { DELAY_REASONS } from "./delivery/endpoints/status.ts";
 import { isIncident } from "./incidents/trouble.ts";
 
@@ -105,7 +105,7 @@ async function measureTroubles(d: GaugeDeps, counted: Backlog): Promise<void> {
   }
   metrics.gauge("webhook_outage_tenants", tenants);
   metrics.gauge("webhook_recent_outage_tenants", recent);
-  for (const fault of ["service", "receiver"]) {
+  for (const fault of FAULTS) {
     metrics.gauge(
       "webhook_incident_endpoints",
       found.filter((one) => isIncident(one) && faultOf(one) === fault).length,

@@ -44,6 +44,7 @@ export const VERSIONS: readonly StoreVersion[] = [
   // Every instance maintains the index of troubled endpoints, and counts usage.
   { version: 9, release: "0.13.0" },
   // The list of payload versions may refuse events that lack a form.
+  // A resolved incident may be a delay.
   { version: 10, release: "0.15.0" },
 ];
 

@@ -1,4 +1,5 @@
 /** Keeps a fault of the service apart from a customer's receiver that is down. Pure. */
+import { formAtFault } from "../../lib/destinations/diagnosis.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { outageSince } from "../delivery/endpoints/outage.ts";
 import type { Surveyed, Trouble } from "./trouble.ts";
@@ -7,7 +8,26 @@ import type { Surveyed, Trouble } from "./trouble.ts";
 export const FAULTS = ["service", "sender", "receiver"] as const;
 export type Fault = typeof FAULTS[number];
 
-export function faultOf({ cause, last }: Trouble): Fault {
+/** The causes that the last failed attempt explains. */
+const OF_FAILURES: readonly Trouble["cause"][] = [
+  "failing",
+  "degraded",
+  "backoff",
+  "blocked",
+  "stopped",
+  "given_up",
+];
+
+/** The form that the sender has left out, if that is why the endpoint's events fail. */
+export function missingFormOf({ cause, last, degraded }: Trouble): { type: string; version: string } | null {
+  const version = last && OF_FAILURES.includes(cause) ? formAtFault(last) : null;
+  if (version === null || degraded?.types.some(({ type }) => type !== last!.event_type)) return null;
+  return { type: last!.event_type, version };
+}
+
+export function faultOf(trouble: Trouble): Fault {
+  const { cause, last } = trouble;
+  if (missingFormOf(trouble) !== null) return "sender";
   const isOurs = cause === "own_fault" || cause === "held_up" ||
     cause === "failing" && last?.error === "secret_unavailable";
   return isOurs ? "service" : "receiver";

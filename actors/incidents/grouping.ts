@@ -2,7 +2,7 @@
 import { failureKindOf } from "../delivery/model/failure_kind.ts";
 import type { Failure } from "../../lib/store/rows/troubles.ts";
 import { untriedOf } from "./changes/of_incidents.ts";
-import { faultOf } from "./faults.ts";
+import { faultOf, missingFormOf } from "./faults.ts";
 import { needsPerson, type Trouble } from "./trouble.ts";
 
 /** The key of the one incident for all waits that the service causes. */
@@ -17,10 +17,15 @@ export function groupByCause(troubles: readonly Trouble[]): Map<string, Trouble[
     }
   }
   return Map.groupBy(troubles, (one) => {
+    const form = missingFormOf(one);
+    if (form !== null) return keyOfForm(form);
     const [type] = failingTypes(one).sort((a, b) => tenants.get(b)!.size - tenants.get(a)!.size);
     return type !== undefined && tenants.get(type)!.size > 1 ? TYPE_KEY + type : keyOf(one);
   });
 }
+
+export const keyOfForm = ({ type, version }: { type: string; version: string }): string =>
+  `form ${version} ${type}`;
 
 const TYPE_KEY = "type ";
 
@@ -29,7 +34,9 @@ export const sharedTypeOf = ({ key }: { key: string }): string | null =>
   key.startsWith(TYPE_KEY) ? key.slice(TYPE_KEY.length) : null;
 
 const failingTypes = (one: Trouble): string[] =>
-  untriedOf(one) === null ? one.degraded?.types.map(({ type }) => type) ?? [] : [];
+  untriedOf(one) === null && missingFormOf(one) === null
+    ? one.degraded?.types.map(({ type }) => type) ?? []
+    : [];
 
 function keyOf(one: Trouble): string {
   const { cause, row, last, degraded } = one, { host } = new URL(row.url);

@@ -9,6 +9,7 @@ import { scopeName } from "../../lib/store/rows/tenants.ts";
 import type { Backlog } from "../delivery/stats/backlog.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { rejectionsIn, repeatsOf, seesRejections } from "../ingest/rejections/read.ts";
+import { type MissingFormReport, missingFormsIn } from "../ingest/missing_forms/read.ts";
 import type { IncidentDeps, Scoped } from "./deps.ts";
 import { type OutboxCause, outboxesInTrouble, type OutboxTrouble } from "./outbox_trouble.ts";
 import { type Cause, isIncident, oldest, stuckJobs, type Trouble } from "./trouble.ts";
@@ -21,7 +22,7 @@ import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.t
 import { readById, type TenantEndpoints, tenantEndpoints } from "./index/candidates.ts";
 import { type Survey, survey } from "./index/survey.ts";
 import { repairIfCostly } from "./index/repair.ts";
-import { groupByCause, SERVICE_DELAYS } from "./grouping.ts";
+import { groupByCause, keyOfForm, SERVICE_DELAYS } from "./grouping.ts";
 import { positionOf, sortedBy } from "./ranking.ts";
 import { type Fault, faultOf, type Outages, outagesOf } from "./faults.ts";
 import { parseId } from "../../lib/ids.ts";
@@ -35,7 +36,7 @@ export interface Incident {
    * outbox in an application's database. `rejected` are the events that the API did not accept within the last hour.
    * `damaged` are rows that cannot be read, and `lost` the deliveries that ended without an attempt within the last day.
    */
-  cause: Cause | "stuck" | "damaged" | "lost" | "unrouted" | "rejected" | OutboxCause;
+  cause: Cause | "stuck" | "damaged" | "lost" | "unrouted" | "rejected" | "missing_form" | OutboxCause;
   /** The newest trouble comes first. None for incidents of the platform. */
   endpoints: Trouble[];
   waiting: number;
@@ -49,6 +50,8 @@ export interface Incident {
   /** `named` has the endpoints with losses, the latest first. */
   lost?: Losses & { named: EndpointRow[] };
   outbox?: OutboxTrouble;
+  /** Accepted events have lacked a form. Its cause is `missing_form` only while no endpoint has an incident from that. */
+  form?: MissingFormReport;
   /** `alike` of the `events` have the error of `latest`. */
   rejected?: { events: number; more: boolean; latest: Rejection; alike: number };
 }
@@ -116,8 +119,10 @@ export async function recentNowOf(s: IncidentDeps, place: Scoped): Promise<Pick<
 
 /** The incidents that a key may see. Dead letters and outboxes need `platform:read`, as in the API. */
 export const incidentsFor = (key: KeyRow, { incidents }: Pick<Now, "incidents">): Incident[] =>
-  incidents.filter(({ stuck, damaged, outbox, rejected }) =>
-    rejected ? seesRejections(key) : holds(key, "platform:read") || !stuck && !damaged && !outbox
+  incidents.filter(({ cause, stuck, damaged, outbox, rejected }) =>
+    rejected || cause === "missing_form"
+      ? seesRejections(key)
+      : holds(key, "platform:read") || !stuck && !damaged && !outbox
   );
 
 async function look(s: IncidentDeps, place: Scoped, backlog: Backlog, own: TenantEndpoints): Promise<Now> {
@@ -181,6 +186,11 @@ async function look(s: IncidentDeps, place: Scoped, backlog: Backlog, own: Tenan
       since: entries.at(-1)!.first_at,
       rejected: { events: count, more: isPartial, latest, alike: repeatsOf(latest, entries).count },
     });
+  }
+  for (const form of await missingFormsIn(s, place.scope)) {
+    const key = keyOfForm(form), failing = incidents.find((one) => one.key === key);
+    if (failing !== undefined) failing.form = form;
+    else add({ key, cause: "missing_form", fault: "sender", since: form.first_at, form });
   }
   for (const outbox of ours === null ? [] : await outboxesInTrouble(s)) {
     const { cause, row, events: waiting } = outbox, isStopped = cause === "outbox_stopped";

@@ -3830,7 +3830,7 @@ export type WebhookStatusAnswer = {
   delivering: boolean;
   /** One page. Faults of the service come first, then those of the sender, then those of receivers, each with the newest first. */
   incidents: Array<{
-    /** Who has to act. `service`: its operator. `sender`: the application whose events are rejected. `receiver`: the endpoint's owner. */
+    /** Who has to act. `service`: its operator. `sender`: the application whose events are rejected or lack a form. `receiver`: the endpoint's owner. */
     fault: "service" | "sender" | "receiver";
     /** As on the dashboard, such as `failing`, `degraded` or `rejected`. */
     status: string;

@@ -85,6 +85,12 @@ const SIGNATURE_STATUSES: readonly number[] = [400, 401];
 /** How a receiver responds to a payload that it cannot read. Other statuses have other causes, whatever it was sent. */
 const PAYLOAD_STATUSES: readonly number[] = [400, 422, 500];
 
+/** The payload version whose missing form explains the failure. Null: the sender is not at fault. */
+export const formAtFault = (
+  { missing_form, http_status }: { missing_form?: string | undefined; http_status: number | null },
+): string | null =>
+  missing_form !== undefined && PAYLOAD_STATUSES.includes(http_status!) ? missing_form : null;
+
 export interface Diagnosis {
   /** One sentence of what was observed: `The receiver responded with 429 Too Many Requests.` */
   what: string;
@@ -134,9 +140,8 @@ export function explain(attempt: Attempted, { source }: Receiver = {}): string |
   const text = causeText(cause)?.text;
   if (text !== undefined) return text;
   if (http_status !== null) {
-    if (attempt.missing_form !== undefined && PAYLOAD_STATUSES.includes(http_status)) {
-      return statusText(http_status, error, `${blameSender(attempt.missing_form)} ${SENDER_MUST_FIX}`);
-    }
+    const version = formAtFault(attempt);
+    if (version !== null) return statusText(http_status, error, `${blameSender(version)} ${SENDER_MUST_FIX}`);
     const help = source && SIGNATURE_STATUSES.includes(http_status) ? sourceHelp(attempt) : undefined;
     return statusText(http_status, error, help);
   }

@@ -227,7 +227,7 @@ export const METRICS = {
   },
   webhook_incident_endpoints: {
     kind: "gauge",
-    help: "Endpoints with an incident, by whose fault it is: service or receiver.",
+    help: "Endpoints with an incident, by whose fault it is: service, sender or receiver.",
     labels: ["fault"],
   },
   webhook_failing_endpoints: {

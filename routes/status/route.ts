@@ -32,7 +32,7 @@ const DEFAULT_INCIDENTS = 1_000, MAX_WITH_CHANGE = 20;
 const incidentShown = z.object({
   fault: z.enum(FAULTS).meta({
     description:
-      "Who has to act. `service`: its operator. `sender`: the application whose events are rejected. " +
+      "Who has to act. `service`: its operator. `sender`: the application whose events are rejected or lack a form. " +
       "`receiver`: the endpoint's owner.",
   }),
   status: z.string().meta({

@@ -1,5 +1,5 @@
 /** Names what keeps an endpoint's due deliveries from starting in this instance. The API, the console and the command show it. */
-import { type Lane, type LaneDeps, learnedGapMsOf, paceWaitMsOf, waitingIn } from "./lane.ts";
+import { type Lane, type LaneDeps, learnedGapMsOf, MAX_WAIT_MS, paceWaitMsOf, waitingIn } from "./lane.ts";
 import { AWAY_AFTER_MS } from "./rate_limits/adaptive_rate.ts";
 
 interface Description {
@@ -124,7 +124,8 @@ function codeOf(lane: Lane, capacity: Capacity, d: LaneDeps): BottleneckCode | n
   // A receiver that refuses everything with 429, or for a short time, may be busy with other requests.
   const { openedAt } = concurrency.breaker;
   const mayBeBusy = lane.refusals?.sawTooManyRequests || learned && at - openedAt! < AWAY_AFTER_MS;
-  if (openedAt !== null) return mayBeBusy ? "probing" : "receiver_down";
+  const isOutdated = at - lane.heardAt > MAX_WAIT_MS;
+  if (openedAt !== null) return mayBeBusy || isOutdated ? "probing" : "receiver_down";
   if (lane.usage!.attempts >= d.maxInFlight) return "max_in_flight";
   if (inFlight >= max) return "max_per_endpoint";
   if (!isAtLimit && !hasSlot) return "instance_slots";

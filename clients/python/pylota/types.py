@@ -876,7 +876,7 @@ class StatusReportIncidentEndpoint(TypedDict):
 
 
 class _StatusReportIncident(TypedDict):
-    # Who has to act. `service`: its operator. `sender`: the application whose events are rejected. `receiver`: the endpoint's owner.
+    # Who has to act. `service`: its operator. `sender`: the application whose events are rejected or lack a form. `receiver`: the endpoint's owner.
     fault: Literal["service", "sender", "receiver"]
     # As on the dashboard, such as `failing`, `degraded` or `rejected`.
     status: str

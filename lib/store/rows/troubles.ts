@@ -24,6 +24,7 @@ const failure = attemptRow.pick({
   created_at: true,
   event_type: true,
   tenant_id: true,
+  missing_form: true,
 });
 export type Failure = z.infer<typeof failure>;
 
@@ -43,7 +44,8 @@ export const isCurrentEntry = (entry: TroubleEntry | undefined, health: HealthRo
 export function troubleEntryOf(health: HealthRow | null, failed: AttemptRow | null): TroubleEntry {
   const as_of = health?.last_failure_at ?? 0;
   if (failed === null) return { as_of, failure: null };
-  const { id, error, cause, http_status, duration_ms, created_at, event_type, tenant_id } = failed;
+  const { id, error, cause, http_status, duration_ms, created_at, event_type, tenant_id, missing_form } =
+    failed;
   return {
     as_of,
     failure: {
@@ -55,6 +57,7 @@ export function troubleEntryOf(health: HealthRow | null, failed: AttemptRow | nu
       event_type,
       tenant_id,
       ...cause && { cause },
+      ...missing_form && { missing_form },
     },
   };
 }

@@ -9,6 +9,7 @@ import { diagnose } from "../../../../lib/destinations/diagnosis.ts";
 import type { DisabledReason } from "../../../../lib/failures/disabled_reasons.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
 import { describeDelay } from "../../../../actors/incidents/delays/describe_delay.ts";
+import { missingFormOf } from "../../../../actors/incidents/faults.ts";
 import { sharedTypeOf } from "../../../../actors/incidents/grouping.ts";
 import { isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
@@ -48,7 +49,7 @@ export function failureOf({ cause, endpoints }: Incident): Parameters<typeof out
 }
 
 export function explain(
-  { key, endpoints, stuck, damaged, lost, outbox, rejected }: Incident,
+  { key, endpoints, stuck, damaged, lost, outbox, rejected, form }: Incident,
   now: number,
 ): Explanation {
   if (lost !== undefined) {
@@ -91,6 +92,14 @@ export function explain(
       "failed",
       `${stuck.more ? "At least " : ""}${plural(stuck.jobs, "dead letter")}`,
       `Internal processing failed${stuck.error ? `: ${stuck.error}` : ""}`,
+    ];
+  }
+  const missing = form ?? (endpoints[0] && missingFormOf(endpoints[0]));
+  if (missing) {
+    return [
+      endpoints[0] ? statusOfTrouble(endpoints[0]) : "degraded",
+      `The sender left out version ${missing.version} of ${missing.type}`,
+      form?.error.replaceAll("`", "'") ?? "Retries have the same payload",
     ];
   }
   if (endpoints.length === 0) {

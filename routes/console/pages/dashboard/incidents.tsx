@@ -54,6 +54,8 @@ interface RowProps {
   since: number | null;
   /** Null: not counted yet. */
   events: number | null;
+  /** What a phone shows below that number. */
+  unit: string;
   /** A limit has cut off the count. */
   isPartial: boolean;
   nextRetry?: number | null;
@@ -102,7 +104,7 @@ function IncidentLine({ explanation: [status, what, detail], since, nextRetry, n
           </>
         )}
       </td>
-      <td class="num" data-at="aside" data-unit={status === "rejected" ? status : "undelivered"}>
+      <td class="num" data-at="aside" data-unit={p.unit}>
         <b>{p.events === null ? "–" : count(p.events) + (p.isPartial ? "+" : "")}</b>
       </td>
       <td class="num muted optional">
@@ -205,7 +207,9 @@ async function incidentLine(
   const { key } = c.visitor, [status, what, detail] = explain(incident, c.now), failure = failureOf(incident);
   const isCounted = !incident.damaged && !incident.outbox?.row.unseen &&
     !incident.endpoints.some((one) => isUncounted(now.counted, one));
-  const message = readsAnswers(key) ? await messageOf(c.services, incident) : null;
+  const message = readsAnswers(key) && incident.fault !== "sender"
+    ? await messageOf(c.services, incident)
+    : null;
   const texts: [string, string] = sharedTypeOf(incident) === null
     ? [message || what, detail]
     : [what, message?.replaceAll("`", "'") || detail];
@@ -218,6 +222,7 @@ async function incidentLine(
       chip={failure && <HttpStatus attempt={failure} />}
       change={before && changeNote(incident, before, c.now)}
       since={incident.since}
+      unit={status === "rejected" ? status : incident.cause === "missing_form" ? "affected" : "undelivered"}
       events={isCounted ? affectedEvents(incident) : null}
       isPartial={isCutOff(incident)}
       nextRetry={nextRetryOf(incident, c.now)}
@@ -227,13 +232,14 @@ async function incidentLine(
   );
 }
 
-export function linkOf({ key, cause, endpoints, lost }: Incident, place: Place): string {
+export function linkOf({ key, cause, endpoints, lost, form }: Incident, place: Place): string {
   if (lost !== undefined) {
     return lost.named.length > 0
       ? `/console/endpoints/${lost.named[0]!.id}`
       : `/console/${place.path}/events`;
   }
   if (cause === "rejected") return `/console/${place.path}/events/rejected`;
+  if (cause === "missing_form") return `/console/events/${form!.event_id}`;
   if (endpoints.length === 0) return "/console/system";
   if (endpoints.length === 1) return `/console/endpoints/${endpoints[0]!.row.id}`;
   return `/console/${place.path}/endpoints?incident=${encodeURIComponent(key)}`;
@@ -256,6 +262,9 @@ function whose(
   const latest = incident.rejected?.latest;
   const sender = latest?.key_id.startsWith("src_") ? `Source ${latest.owner}` : "Your application";
   if (incident.cause === "rejected") return { who: sender, part: "Last hour" };
+  if (incident.fault === "sender") {
+    return { who: sender, part: rows.length > 0 ? `Fails at ${endpointsText(incident)}` : "Payload version" };
+  }
   if (tenant === undefined) return { who: "System", part: "This service" };
   if (place.tenant !== null) {
     return {
@@ -290,7 +299,7 @@ function actionOf(c: ConsoleContext, incident: Incident, place: Place): Html {
     return <a class="button small" href={`${base}/settings/transformation`}>{text}{which}</a>;
   }
   const cure = { c, endpoint: endpoints[0]!, which };
-  if (cause === "stopped" || cause === "blocked") return <SkipBlocker {...cure} />;
+  if ((cause === "stopped" || cause === "blocked") && ids.length === 1) return <SkipBlocker {...cure} />;
   if (cause === "held_up" || cause === "rate_limited") return <DelayCure {...cure} />;
   if (!holds(key, "webhooks:operate")) return null;
   const button = (action: string, text: string): Html => (
@@ -298,7 +307,8 @@ function actionOf(c: ConsoleContext, incident: Incident, place: Place): Html {
       <button type="submit" class="button small">{text}{which}</button>
     </Form>
   );
-  if (RESENT.includes(cause)) {
+  // A resend would have the same payload.
+  if (RESENT.includes(cause) && incident.fault !== "sender") {
     const href = ids.length === 1
       ? `${base}/resend`
       : `/console/${place.path}/resend?incident=${encodeURIComponent(incident.key)}`;

@@ -222,8 +222,8 @@ function Banner(
         <Icon name={TONE_ICONS[tone]} />
         <div class="grow">
           <h2>
-            {endpointsText(incident)}:{" "}
-            {failure && (incident.cause === "failing" || incident.cause === "degraded")
+            {endpointsText(incident)}: {failure && incident.fault !== "sender" &&
+                (incident.cause === "failing" || incident.cause === "degraded")
               ? (
                 <Prose
                   text={`${subject} ${types.length === 1 ? "fails" : "fail"} with ${outcomeText(failure)}`}

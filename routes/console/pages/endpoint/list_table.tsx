@@ -51,7 +51,7 @@ export async function endpointTable(
           found.find((one) => one.row.id === row.id) ??
             { ...counted.endpoints.get(row.id) ?? NOTHING, given_up: 0 },
         );
-        const version = versionOfRank(listed, rankAt(row));
+        const version = !row.source && versionOfRank(listed, rankAt(row));
         const owner = row.tenant_id && tenants.get(row.tenant_id);
         const url = row.url.replace(/^https?:\/\//, ""),
           tone = toneOf(endpointStatus(endpoint, c.now).status);

@@ -97,6 +97,7 @@ function Details({ one, now }: { one: NamedDelivery; now: number }): Html {
   return (
     <>
       {reasonOf(one)}
+      {one.missing_form && <small>{one.missing_form.explanation}</small>}
       {one.clause && <small class="mono">{one.clause}</small>}
       {one.code_error && (
         <small>
