@@ -54,9 +54,9 @@ export function judgeDelay({ row, status, late, isCured, at }: Situation): Delay
 export function isStalled(delay: Delay, situation: Situation): boolean {
   const { late, health, status, at } = situation;
   if (late?.cause !== delay.cause || status === "failing" || at - delay.at < CONFIRMED_MS) return false;
+  if (delay.cause === "throttled") return !advances(situation);
+  // A receiver whose retries are overdue, or that has not been asked since its last success, may be willing.
+  if (delay.cause === "service" || isBehindSchedule(situation)) return false;
   if (delay.cause === "blocked") return delay.blocker === late.item.event;
-  if (delay.cause === "service" || advances(situation)) return false;
-  // A receiver that has not been asked since its last success, or whose retries are overdue, may be willing.
-  const hasFailed = (health?.last_failure_at ?? 0) > (health?.last_success_at ?? 0);
-  return delay.cause === "throttled" || hasFailed && !isBehindSchedule(situation);
+  return !advances(situation) && (health?.last_failure_at ?? 0) > (health?.last_success_at ?? 0);
 }

@@ -5,7 +5,7 @@
 import { ulidTime } from "../../../lib/ids.ts";
 import { dueOf } from "../../../lib/store/jobs/jobs.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
-import { type DeliverItem, type DeliverJob, isLow, isRetry } from "../../../lib/store/rows/jobs.ts";
+import { type DeliverItem, type DeliverJob, isRetry } from "../../../lib/store/rows/jobs.ts";
 import { backoffOf } from "../attempts/early_retries.ts";
 
 /**
@@ -48,13 +48,13 @@ export function addWait(waits: Waits, item: DeliverItem, holder: Holder): void {
   if ("head" in holder) {
     const { head } = holder;
     if (head && (head.stopped || isRetry(head.item))) addTo(waits, "blocked", occurredAt, head.item);
-    else addTo(waits, item.replay ? "background" : "queued", occurredAt, item);
+    else addTo(waits, item.replay || item.low ? "background" : "queued", occurredAt, item);
     return;
   }
   const { job, key, at } = holder;
   if (job.cancelled) return;
   if (job.by === undefined) waits.firstDue = Math.min(waits.firstDue ?? Infinity, dueOf(key));
-  const isBackground = isLow(item) && backoffOf(item, job, key, at) === null || item.replay && !isRetry(item);
+  const isBackground = item.low && backoffOf(item, job, key, at) === null || item.replay && !isRetry(item);
   // A replay's event may be weeks old. Its wait began when its job was written, or earlier.
   const since = isBackground && item.replay ? ulidTime(key[3] as string) : occurredAt;
   addTo(waits, isBackground ? "background" : isRetry(item) ? "retrying" : "queued", since, item);

@@ -23,6 +23,7 @@ const SECRET = secretOptions("secret", "one that the receiver has already, whsec
 /** An endpoint as labelled lines. */
 function describe(webhook: Json): string {
   const fault = webhook.backlog?.own_fault;
+  const blocker = webhook.status_reason === "blocked_in_order" ? webhook.incident?.event_id : null;
   const all: ShownLine[] = [
     ["id", webhook.id],
     ["scope", webhook.tenant_id ?? webhook.partner_id ?? webhook.scope],
@@ -41,15 +42,20 @@ function describe(webhook: Json): string {
     ["last failure", webhook.last_failure_at],
     ...backlogLines(webhook.backlog),
     ["status", webhook.status && `${webhook.status} (${webhook.status_reason})`],
-    ...webhook.incident ? incidentLines(webhook.incident) : [],
+    ...webhook.incident ? incidentLines(webhook.incident, webhook.status_reason) : [],
+    ["to skip it", blocker && `pylota-webhooks endpoints skip ${webhook.id} ${blocker}`],
   ];
   return labelledLines(all);
 }
 
+/** These reasons mean that events wait although no attempt fails. */
+const WITHOUT_FAILURES: readonly string[] = ["rate_limited", "receiver_slow", "service_delayed"];
+
 const incidentLines = (
   { since, summary, message, change, help, event_id }: EndpointIncident,
+  reason: string,
 ): ShownLine[] => [
-  ["fails since", since],
+  ["fails since", WITHOUT_FAILURES.includes(reason) ? null : since],
   ["cause", summary],
   ["message", message],
   ["change", change && changeText(change, (ms) => isoOf(ms)!)],

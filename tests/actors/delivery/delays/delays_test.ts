@@ -84,6 +84,10 @@ for (
   const [what, send, reasons] of [
     ["events", (e) => e.send(60), ["no_incident", "rate_limited"]],
     ["events of low priority", (e) => e.send(60, { priority: "low" }), ["no_incident"]],
+    ["ordered events of low priority", async (e) => {
+      await e.call("PATCH", "", ORDERED);
+      await e.send(60, { priority: "low" });
+    }, ["no_incident"]],
     ["replayed events", async (e) => {
       await e.call("PATCH", "", { max_per_second: null });
       const events = await e.send(60);
@@ -134,6 +138,15 @@ Deno.test(
     assert.deepEqual(await e.incidents(), ["service degraded: Deliveries are delayed"]);
     w.first.system.flow.pump.start();
     assert.deepEqual([await e.minutes(1), e.notified, await e.incidents()], [["no_incident"], NOBODY, []]);
+  }),
+);
+
+Deno.test(
+  "T2: a blocker whose retry the service does not send notifies no customer",
+  watched({ ...ORDERED, retry_schedule: [10, 7_200] }, async (e, { w }) => {
+    await block(e, 10);
+    await w.done(w.first.system.flow.pump.stop());
+    assert.deepEqual([await e.minutes(4), e.notified], [["blocked_in_order"], NOBODY]);
   }),
 );
 

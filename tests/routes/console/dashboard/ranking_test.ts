@@ -61,6 +61,9 @@ Deno.test("dashboard: a blocked endpoint is in the list that status points to, a
       poisoned.id,
     ]]);
 
+    const { out } = await cli.run(`endpoints show ${blocked.id}`);
+    assert.ok(out.includes(`endpoints skip ${blocked.id} ${blocked.appended[1].id}`), out);
+
     const { rows: [row, ...others] } = await w.done(incidentsOn(visitor, "/console/platform"));
     assert.deepEqual([row.status, row.cause, others], [
       "degraded",
