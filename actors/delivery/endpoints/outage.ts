@@ -59,11 +59,14 @@ export function outageSince(health: HealthRow): number | null {
 /** `outageSince` for a test that succeeded. Somebody has just fixed the receiver, so any failure is enough, and all are covered. */
 export const outageSinceForTest = (health: HealthRow): number | null => streakOf(health) === null ? null : 0;
 
-/** Whether the streak is explained by less than an outage: by one bad event, or by an incident in which a share fails. */
+/**
+ * Whether the streak is explained by less than an outage: by one bad event, by the retries of events that had failed before the
+ * last success, or by an incident in which a share fails.
+ */
 export function isPartial({ degraded }: Pick<EndpointRow, "degraded">, health: HealthRow): boolean {
   const streak = streakOf(health);
   if (streak === null || health.last_success_at === null) return false;
-  if (streak.only_event && streak.blame === "unknown") return true;
+  if ((streak.only_event || streak.events <= 1) && streak.blame === "unknown") return true;
   const span = (health.last_failure_at ?? 0) - streak.began_at;
   return degraded?.types.length === 0 &&
     span < (streak.events >= EVENTS_OF_LARGE_OUTAGE ? LASTING_MS : HOUR_MS);
