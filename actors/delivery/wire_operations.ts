@@ -39,7 +39,13 @@ export type Operations = ReturnType<typeof wireOperations>;
 
 export function wireOperations(d: Pipeline) {
   const backlog: BacklogReader = new BacklogReader({ ...d, counted: (counted) => delays.see(counted) }),
-    delays = new DelayMonitor({ ...d, backlog, lanes: d.flow.lanes, ownFaults: d.http.ownFaults }),
+    delays = new DelayMonitor({
+      ...d,
+      backlog,
+      lanes: d.flow.lanes,
+      ownFaults: d.http.ownFaults,
+      startedAt: d.now(),
+    }),
     recoveries = new Recoveries(d),
     catchUps = new CatchUps(d);
   // A probe begins with its change, or when the endpoint is enabled, resumed or verified afterwards.

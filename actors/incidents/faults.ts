@@ -1,5 +1,5 @@
 /** Keeps a fault of the service apart from a customer's receiver that is down. Pure. */
-import { formAtFault } from "../../lib/destinations/diagnosis.ts";
+import { formAtFault } from "../../lib/events/missing_forms.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { outageSince } from "../delivery/endpoints/outage.ts";
 import type { Surveyed, Trouble } from "./trouble.ts";

@@ -23,9 +23,15 @@ function rankOf(incident: Incident): number {
 export const positionOf = (incident: Incident): string =>
   rankOf(incident) + positionAt(incident.since ?? 0, incident.key);
 
+/** A person has stopped these endpoints, and knows of it. */
+const isDeliberate = ({ endpoints }: Incident): boolean =>
+  endpoints.length > 0 &&
+  endpoints.every(({ reason }) => reason === "paused_manually" || reason === "disabled_manually");
+
 /** The order of the dashboard: within each rank the incident with the most affected events comes first. */
 export const positionByImpact = (incident: Incident): string =>
-  rankOf(incident) + positionAt(affectedEvents(incident), positionAt(incident.since ?? 0, incident.key));
+  (isDeliberate(incident) ? 0 : rankOf(incident)) +
+  positionAt(affectedEvents(incident), positionAt(incident.since ?? 0, incident.key));
 
 export function sortedBy(
   incidents: readonly Incident[],

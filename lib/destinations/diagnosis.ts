@@ -10,7 +10,7 @@ import { causeText } from "./causes.ts";
 import { ATTEMPT_ERRORS, type AttemptError } from "../failures/attempt_errors.ts";
 import { SECOND_MS } from "../limits.ts";
 import { SOURCE_SIGNATURE, UNSIGNED_TEST } from "../sources/handler_advice.ts";
-import { blameSender, SENDER_MUST_FIX } from "../events/missing_forms.ts";
+import { blameSender, formAtFault, SENDER_MUST_FIX } from "../events/missing_forms.ts";
 
 /** Statuses that say more than their class: the reason phrase, then likely causes and what to check. */
 const STATUSES: Record<number, [phrase: string, help: string]> = {
@@ -82,14 +82,6 @@ const STATUSES: Record<number, [phrase: string, help: string]> = {
 
 /** Their general advice names the endpoint's secret, which the handler of a source does not use. */
 const SIGNATURE_STATUSES: readonly number[] = [400, 401];
-/** How a receiver responds to a payload that it cannot read. Other statuses have other causes, whatever it was sent. */
-const PAYLOAD_STATUSES: readonly number[] = [400, 422, 500];
-
-/** The payload version whose missing form explains the failure. Null: the sender is not at fault. */
-export const formAtFault = (
-  { missing_form, http_status }: { missing_form?: string | undefined; http_status: number | null },
-): string | null =>
-  missing_form !== undefined && PAYLOAD_STATUSES.includes(http_status!) ? missing_form : null;
 
 export interface Diagnosis {
   /** One sentence of what was observed: `The receiver responded with 429 Too Many Requests.` */

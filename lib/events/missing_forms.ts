@@ -38,3 +38,12 @@ export const explainMissingForm = ({ version, error }: MissingForm): string =>
 
 export const SENDER_MUST_FIX: string =
   "This is not the receiver's fault. Retries have the same payload, so the sender has to send a new event.";
+
+/** How a receiver responds to a payload that it cannot read. Other statuses have other causes, whatever it was sent. */
+const PAYLOAD_STATUSES: readonly number[] = [400, 422, 500];
+
+/** The payload version whose missing form explains the failure. Null: the sender is not at fault. */
+export const formAtFault = (
+  { missing_form, http_status }: { missing_form?: string | undefined; http_status: number | null },
+): string | null =>
+  missing_form !== undefined && PAYLOAD_STATUSES.includes(http_status!) ? missing_form : null;

@@ -89,5 +89,7 @@ function causeOf(kind: WaitKind, facts: WaitFacts): Lateness["cause"] {
   if (bottleneck?.code === "max_per_second" || waits[kind]!.events * gapMs > MINUTE_MS) return "rate_limited";
   // Another instance may have the endpoint's lane, and has then seen more than this one.
   const before = row.delayed?.cause;
-  return bottleneck === null && (before === "service" || before === "rate_limited") ? before : "slow";
+  return bottleneck === null && !row.ordering && (before === "service" || before === "rate_limited")
+    ? before
+    : "slow";
 }

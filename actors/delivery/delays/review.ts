@@ -30,6 +30,8 @@ export interface DelayReviewDeps extends AnnounceDeps, ResolvedDeps {
   directory: Pick<Directory, "endpoint">;
   lanes: Pick<Lanes, "bottleneck">;
   ownFaults: Pick<OwnFaults, "of">;
+  /** When this instance started, Unix ms. */
+  startedAt: number;
 }
 
 export interface Subject {
@@ -97,7 +99,7 @@ function situationOf(d: DelayReviewDeps, subject: Subject, target: Target, count
     bottleneck: backlog.due > 0 ? d.lanes.bottleneck(id) : null,
     hasOwnFault: d.ownFaults.of([id]).length > 0,
   };
-  return { ...facts, status, isCured, late: findLateness(facts) };
+  return { ...facts, status, isCured, startedAt: d.startedAt, late: findLateness(facts) };
 }
 
 /** Whether the endpoint's customer has been told of an incident that is still open. */

@@ -2,7 +2,7 @@
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import type { Delay } from "../../../lib/store/rows/delays.ts";
 import type { EndpointStatus } from "../endpoints/status.ts";
-import { advances, isBehindSchedule, type Lateness, type WaitFacts } from "./lateness.ts";
+import { advances, isBehindSchedule, LATE_AFTER_MS, type Lateness, type WaitFacts } from "./lateness.ts";
 
 /** A delay that begins within the first time after another one ends only after the second without a late event. */
 const REPEATS_WITHIN_MS = 15 * MINUTE_MS, HOLD_DOWN_MS = 10 * MINUTE_MS;
@@ -15,11 +15,23 @@ export interface Situation extends WaitFacts {
   late: Lateness | null;
   /** Somebody has skipped or cancelled its events, so no hold-down applies. */
   isCured: boolean;
+  /** When this instance started, Unix ms. */
+  startedAt: number;
+}
+
+/** A running service finds a delay at this age at the latest. */
+const NOTICED_WITHIN_MS = LATE_AFTER_MS + 1.5 * MINUTE_MS;
+
+/** A backlog that piled up while the service did not send is still the service's fault while the receiver works it off. */
+function isLeftByService({ row, startedAt }: Situation, { cause, oldest: [oldest] }: Lateness): boolean {
+  if (cause !== "slow" && cause !== "rate_limited") return false;
+  if (row.delayed !== undefined) return row.delayed.cause === "service" && oldest! < row.delayed.at;
+  return Math.max(oldest!, row.updated_at) + NOTICED_WITHIN_MS < startedAt;
 }
 
 /** Undefined: the endpoint has no delay. */
-export function judgeDelay({ row, status, late, isCured, at }: Situation): Delay | undefined {
-  const { delayed: open } = row;
+export function judgeDelay(situation: Situation): Delay | undefined {
+  const { row, status, late, isCured, at } = situation, { delayed: open } = row;
   if (status === "deleted" || status === "disabled") return undefined;
   // Those who were told of the delay hear of its end when events are delivered again.
   if (status === "paused") return open?.announced && open;
@@ -29,7 +41,8 @@ export function judgeDelay({ row, status, late, isCured, at }: Situation): Delay
     const calm_since = open.calm_since ?? at;
     return at - calm_since < HOLD_DOWN_MS ? { ...open, calm_since } : undefined;
   }
-  const cause = isOutage && late.cause !== "service" ? "outage" : late.cause;
+  const isOurs = late.cause === "service" || !isOutage && isLeftByService(situation, late);
+  const cause = isOurs ? "service" : isOutage ? "outage" : late.cause;
   const found: Delay = {
     cause,
     since: late.oldest[0]!,
@@ -46,7 +59,7 @@ export function judgeDelay({ row, status, late, isCured, at }: Situation): Delay
   // The failures of a blocking event can look like an outage until another owner's event succeeds.
   const isSame = cause === open.cause && found.blocker === blocker ||
     cause === "outage" && open.cause !== "service";
-  const stays = isSame || open.cause !== "outage" && at - open.at < CONFIRMED_MS;
+  const stays = isSame || open.cause !== "outage" && cause !== "blocked" && at - open.at < CONFIRMED_MS;
   return stays && calm_since === undefined ? open : { ...rest, ...found, since: open.since };
 }
 

@@ -45,20 +45,29 @@ export function describeDelay(
         : "The incident is about to end.",
     };
   }
+  if (cause === "blocked" && late.kind !== "blocked" || cause === "service" && late.cause !== "service") {
+    return {
+      what: "Delayed events are being sent",
+      why: cause === "blocked"
+        ? "They waited behind a failed event"
+        : "They piled up while the service did not send",
+      fix: "They need no action.",
+    };
+  }
   const events = number(late.events);
   switch (cause) {
-    case "blocked":
+    case "blocked": {
+      const many = `${number(blockers.length)}${
+        blockers.length === MAX_HEADS ? " or more" : ""
+      } failed events block`;
       return {
-        what: blockers.length > 1
-          ? `${number(blockers.length)}${
-            blockers.length === MAX_HEADS ? " or more" : ""
-          } failed events block ${events}`
-          : late.kind === "blocked"
-          ? `One event blocks ${events}`
-          : "Events waited behind a failed one",
+        what: `${blockers.length > 1 ? many : "One event blocks"} ${events} other${
+          late.events === 1 ? "" : "s"
+        }`,
         why: "An owner's events are delivered in order",
         fix: "Fix the receiver and resend the failed event, or skip it so that the later events are sent.",
       };
+    }
     case "throttled":
       return {
         what: "The receiver has asked to wait",

@@ -27,8 +27,11 @@ test("missing forms: the first such event is an incident of the sender, which it
   const { rows: [row], text } = await s.w.done(
     incidentsOn(await signedIn(s.site, s.site.token), "/console/platform"),
   );
-  assert.match(text, /1 incident lies with the sender.*Sender faults/s);
-  assert.deepEqual([row.who, row.cause], ["Your application", `${SUMMARY} data.total is required`]);
+  assert.match(text, /The sender has 1 incident.*Sender faults/s);
+  assert.deepEqual([row.who, row.cause], [
+    "Your application",
+    `${SUMMARY} order.paid : data.total is required`,
+  ]);
   assert.ok(row.html.includes(`href="/console/events/${id}"`));
   assert.doesNotMatch(await portalPage(s, `/console/${s.tenant.id}/endpoints`), /data-incident/);
 });

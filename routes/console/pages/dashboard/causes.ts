@@ -99,7 +99,7 @@ export function explain(
     return [
       endpoints[0] ? statusOfTrouble(endpoints[0]) : "degraded",
       `The sender left out version ${missing.version} of ${missing.type}`,
-      form?.error.replaceAll("`", "'") ?? "Retries have the same payload",
+      `${typesText([missing.type])}: ${form?.error.replaceAll("`", "'") ?? "retries have the same payload"}`,
     ];
   }
   if (endpoints.length === 0) {

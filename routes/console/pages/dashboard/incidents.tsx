@@ -153,7 +153,7 @@ export async function incidentTable(c: ConsoleContext, place: Place, now: Now): 
         Show the {byTime ? "largest" : "newest"} first
       </a>
     </span>,
-    pager(c.url, rest.length > PAGE ? position(shown.at(-1)!) : null),
+    pager(c.url, rest.length > PAGE ? position(shown.at(-1)!) : null, ["First page", "Next page"]),
   ];
   const titles = [...new Set(shown.map(cardOf))];
   return (
@@ -176,7 +176,7 @@ export async function incidentTable(c: ConsoleContext, place: Place, now: Now): 
                 [place.tenant ? "Endpoint" : "Tenant", "Status", "Cause", "Since"].map((name) => (
                   <Th>{name}</Th>
                 )),
-                <Th num>Undelivered</Th>,
+                <Th num>{title === CARDS.sender ? "Events" : "Undelivered"}</Th>,
                 <Th num optional>Next retry</Th>,
                 <Th optional />,
               ]}
@@ -222,7 +222,7 @@ async function incidentLine(
       chip={failure && <HttpStatus attempt={failure} />}
       change={before && changeNote(incident, before, c.now)}
       since={incident.since}
-      unit={status === "rejected" ? status : incident.cause === "missing_form" ? "affected" : "undelivered"}
+      unit={status === "rejected" ? status : incident.form ? "affected" : "undelivered"}
       events={isCounted ? affectedEvents(incident) : null}
       isPartial={isCutOff(incident)}
       nextRetry={nextRetryOf(incident, c.now)}

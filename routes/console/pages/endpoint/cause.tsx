@@ -3,8 +3,8 @@ import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.t
 import type { EndpointState } from "../../../../actors/incidents/endpoint_state.ts";
 import { chatDiagnosis } from "../../../../lib/destinations/chat/diagnosis.ts";
 import { CHAT_SERVICES, serviceOf } from "../../../../lib/destinations/chat/services.ts";
-import { blameSender, SENDER_MUST_FIX } from "../../../../lib/events/missing_forms.ts";
-import { diagnose, formAtFault } from "../../../../lib/destinations/diagnosis.ts";
+import { blameSender, formAtFault, SENDER_MUST_FIX } from "../../../../lib/events/missing_forms.ts";
+import { diagnose } from "../../../../lib/destinations/diagnosis.ts";
 import { DISABLED_REASONS } from "../../../../lib/failures/disabled_reasons.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
 import { plural, relative, share, zonedMoment } from "../../format.ts";

@@ -6,17 +6,22 @@ import { type ConsoleContext, type Html, redirect, type View } from "../../table
 import { Card, Moment, Pill, Table, Th } from "../../ui/kit.ts";
 import { paneHref } from "../delivery/links.ts";
 import { mayManage, mayOperate } from "./acts.tsx";
+import type { StateProps } from "./incident.tsx";
 import { LATE_MS } from "./cause.tsx";
 import { Act, baseOf, type EndpointProps } from "./frame.tsx";
 
 const MAX_ROWS = 10;
 
-/** Null: no owner has waited for long. */
-export async function waitingOwners({ c, endpoint }: EndpointProps): Promise<Html> {
+/** Null: no owner has waited for long behind an event that needs a person. */
+export async function waitingOwners({ c, endpoint, state }: StateProps): Promise<Html> {
   const { row } = endpoint;
   if (!row.ordering || row.deleted_at !== null || c.visitor.key.level === "identity") return null;
   const order = await c.api.call<OrderShown>("GET /v1/webhooks/{webhook_id}/order", { params: c.params });
+  // An event that has not failed is just next in line, unless it is a dead letter or waits for the code.
+  const isHeld = state.for_code !== undefined ||
+    state.counted.waits?.get(row.id)?.dead_lettered !== undefined;
   const shown = order.first_events
+    .filter(({ id, stopped }) => stopped || isHeld || state.blockers.some((one) => one.id === id))
     .filter(({ stopped, occurred_at }) =>
       stopped || !row.paused_at && Date.parse(occurred_at) < c.now - LATE_MS
     )

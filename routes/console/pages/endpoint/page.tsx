@@ -40,7 +40,7 @@ export async function endpointPage(c: ConsoleContext): Promise<PageView> {
     state.hours.some(({ succeeded, failed }) => succeeded + failed > 0);
   const [list, owners, chart] = await Promise.all([
     readDeliveryList(c, state.target, state),
-    waitingOwners({ c, endpoint }),
+    waitingOwners({ c, endpoint, state }),
     hasFigures && chartsOfEndpoint(c, row, { hours: state.hours, usual: "day" }),
   ]);
   const [newest] = list.deliveries;

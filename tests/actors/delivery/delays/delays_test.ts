@@ -22,7 +22,7 @@ Deno.test(
   watched(ORDERED, async (e, { w, mail }) => {
     const { id } = await block(e, 10);
     assert.deepEqual([await e.minutes(1), e.notified], [["blocked_in_order"], NOBODY]);
-    assert.deepEqual(await e.incidents(), ["receiver degraded: One event blocks 10"]);
+    assert.deepEqual(await e.incidents(), ["receiver degraded: One event blocks 10 others"]);
     await e.send(1, {}, "another owner");
     assert.deepEqual([await e.minutes(12), e.notified], [["blocked_in_order"], TOLD]);
     const { reason, event_id, event_type, waiting_events, degraded_since } = e.told[0].data;
@@ -205,6 +205,51 @@ Deno.test(
       "failing",
       "recovered",
     ]]);
+  }),
+);
+
+for (
+  const [settings, bad, behind, reason] of [[ORDERED, 5, 4, "blocked_in_order"], [
+    {},
+    12,
+    0,
+    "retries_waiting",
+  ]]
+) {
+  Deno.test(
+    `T2: the retries of ${bad} bad events between successes are no outage, and give ${reason}`,
+    watched({ ...settings, retry_schedule: [30, 60, 60, 60, 60, 7_200] }, async (e, { w, tenant }) => {
+      w.net.at(HOOK, ({ body }) => JSON.parse(body).data.isBad ? 422 : 200);
+      for (let i = 0; i < bad; i++) {
+        await w.append(tenant, [{ data: { isBad: true } }, ...Array(behind).fill({})], `owner ${i}`);
+      }
+      await w.advance(3 * SECOND_MS);
+      const seen = [];
+      for (let i = 0; i < 8; i++) seen.push(...(await e.send(1, {}, "another owner"), await e.minutes(1)));
+      assert.deepEqual([seen.includes("attempts_failing"), seen.at(-1)], [false, reason]);
+    }),
+  );
+}
+
+Deno.test(
+  "T2: a backlog from the service's downtime stays the service's fault while a slow receiver works it off",
+  watched({ max_per_second: 0.2 }, async (e, { w }) => {
+    await w.jump(MINUTE_MS);
+    await e.send(40);
+    await w.done(w.first.system.stop(0));
+    await w.jump(10 * MINUTE_MS);
+    const { system } = await w.isolate(), causes = [];
+    for (let i = 0; i < 4; i++) {
+      await w.advance(MINUTE_MS);
+      await w.done(system.backlog.sample());
+      causes.push((await w.store.get(["endpoint", e.s.endpoint.id])).value.delayed?.cause);
+    }
+    assert.deepEqual([causes[0], causes[1], causes[3], e.notified], [
+      "service",
+      "service",
+      undefined,
+      NOBODY,
+    ]);
   }),
 );
 

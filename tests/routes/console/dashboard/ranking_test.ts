@@ -32,7 +32,7 @@ Deno.test("dashboard: a host's outage stands above a newer type that three tenan
     await w.advance(3 * REVIEW_EVERY_MS);
     const operator = await operatorOf(w), visitor = await operator.signIn();
     const page = await w.done(incidentsOn(visitor, "/console/platform"));
-    assert.equal(firstLine(page), "The service has no fault. 2 incidents lie with receivers.");
+    assert.equal(firstLine(page), "The service has no fault. Endpoints have 2 incidents.");
     assert.deepEqual(page.rows.map(({ who, events }) => [who, events]), [["3 tenants", 105], [
       "3 tenants",
       30,
@@ -49,7 +49,8 @@ Deno.test("dashboard: a blocked endpoint is in the list that status points to, a
     const blocked = await rejecting(w, "a", [{}, { type: "invoice.paid" }, ...Array(11).fill({})], {
       ordering: "owner",
     });
-    const poisoned = await rejecting(w, "b", [{}, { type: "invoice.paid" }]);
+    const poisoned = await rejecting(w, "b", [{}]);
+    await w.done(w.append(poisoned.tenant, [{ type: "invoice.paid" }]));
     await w.done(w.append(blocked.tenant, 1, "other"));
     await w.advance(MINUTE_MS);
     await w.done(w.first.system.backlog.sample());
@@ -67,7 +68,7 @@ Deno.test("dashboard: a blocked endpoint is in the list that status points to, a
     const { rows: [row, ...others] } = await w.done(incidentsOn(visitor, "/console/platform"));
     assert.deepEqual([row.status, row.cause, others], [
       "degraded",
-      "422 One event blocks 11 Failed: invoice.paid",
+      "422 One event blocks 11 others Failed: invoice.paid",
       [],
     ]);
     const [, action, event_id] = /action="([^"]+\/skip)".*name="event_id" value="(\w+)"/s.exec(row.html);

@@ -94,8 +94,8 @@ Deno.test(`an idle application that only the cron wakes reads ${MAX_IDLE_READ_UN
   platform.idleMs = IDLE_MS;
   await minute();
   const { families } = store.ledger, { readUnits } = store.ledger.total();
-  // Old rows, dropped deliveries, open incidents and stalled lines are looked for every ten minutes by the clock.
-  const tenth = ["place", ...families.retention ? ["retention", "repair", "incident"] : []]
+  // Old rows, dropped deliveries, open incidents, delays and stalled lines are looked for every ten minutes by the clock.
+  const tenth = ["place", "delayed", ...families.retention ? ["retention", "repair", "incident"] : []]
     .reduce((sum, family) => sum + (families[family]?.readUnits ?? 0), 0);
   // An instance writes its heartbeat at start and deletes it at the end. On a busy machine it lives to write more.
   const laterBeats = Math.max(0, families.instance.writes - 2);

@@ -96,6 +96,11 @@ async function failures(s: Session): Promise<void> {
   s.set({ FAILED: (await s.api("POST", "/v1/events", event)).event.id });
   await s.attempts("$DOWN", 1);
   await s.run("endpoints failures --tenant down", { stdout: "csv", varies: /(?<=,)\d+(?=,"\d{4}-)/ });
+  // On a busy machine, the count of all endpoints is kept for seconds.
+  await eventually("the failed event is counted", async () => {
+    const { data } = await s.api("GET", "/v1/webhooks?include_tenants=true&failing=true");
+    return data.some(({ backlog }) => backlog.in_backoff > 0);
+  });
   await s.run("endpoints list --failing");
   await s.run("resend --endpoint $DOWN --dry-run");
   await s.run("cancel $FAILED --dry-run");
