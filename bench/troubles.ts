@@ -1,6 +1,7 @@
 /**
  * `deno task bench troubles [--tenants N] [--failing N]`: the SQL statements that the views of troubled endpoints take on
  * PostgreSQL, and whether their totals are exact. The receivers are closed ports, and each has six events.
+ * Their probes are off, because those would add about 200 statements a second to every figure.
  *
  * Each view is read on the instance that made the attempts, and as the first request of a new instance. The counts
  * include whatever the instance does meanwhile. Exits with 1 if a total is wrong or a view takes too many statements.
@@ -65,7 +66,12 @@ async function start(store: string, env: Record<string, string> = {}): Promise<I
 async function seed({ call }: Instance): Promise<void> {
   await inParallel(tenants, CALLERS, async (i) => {
     await expecting(201, call("PUT", `/v1/tenants/c${i}`, {}));
-    const endpoint = { url: `http://${hosts[i % HOSTS]}/${i}`, events: ["order.*"], retry_schedule: [3_600] };
+    const endpoint = {
+      url: `http://${hosts[i % HOSTS]}/${i}`,
+      events: ["order.*"],
+      retry_schedule: [3_600],
+      catch_up: false,
+    };
     await expecting(201, call("POST", `/v1/tenants/c${i}/webhooks`, endpoint));
   });
   await inParallel(failing * EVENTS, CALLERS, async (i) => {
