@@ -1,5 +1,5 @@
 /** Names what keeps an endpoint's due deliveries from starting in this instance. The API, the console and the command show it. */
-import { type Lane, type LaneDeps, learnedGapMsOf, MAX_WAIT_MS, paceWaitMsOf, waitingIn } from "./lane.ts";
+import { type Lane, type LaneDeps, learnedGapMsOf, MAX_WAIT_MS, waitingIn } from "./lane.ts";
 import { AWAY_AFTER_MS } from "./rate_limits/adaptive_rate.ts";
 
 interface Description {
@@ -121,11 +121,7 @@ function codeOf(lane: Lane, capacity: Capacity, d: LaneDeps): BottleneckCode | n
     return learned!.areWorkersConfirmed ? "receiver_errors" : "probing";
   }
   if (isHostLimiting && waitingIn(lane) === 0) return hasHostLimit ? "host_rate" : "probing";
-  // A receiver that refuses everything with 429, or for a short time, may be busy with other requests.
-  const { openedAt } = concurrency.breaker;
-  const mayBeBusy = lane.refusals?.sawTooManyRequests || learned && at - openedAt! < AWAY_AFTER_MS;
-  const isOutdated = at - lane.heardAt > MAX_WAIT_MS;
-  if (openedAt !== null) return mayBeBusy || isOutdated ? "probing" : "receiver_down";
+  if (concurrency.breaker.isOpen) return isDown(lane, at) ? "receiver_down" : "probing";
   if (lane.usage!.attempts >= d.maxInFlight) return "max_in_flight";
   if (inFlight >= max) return "max_per_endpoint";
   if (!isAtLimit && !hasSlot) return "instance_slots";
@@ -136,5 +132,12 @@ function codeOf(lane: Lane, capacity: Capacity, d: LaneDeps): BottleneckCode | n
   if (!hasMemory) return "instance_memory";
   // The lane has room. Its stored deliveries are being fetched, or are left to another instance.
   if (waitingIn(lane) === 0) return null;
-  return paceWaitMsOf(lane, d) > 0 || learned?.isLimited ? "probing" : "instance_busy";
+  return lane.timer !== null || learned?.isLimited ? "probing" : "instance_busy";
+}
+
+/** Whether the open breaker is current, and the receiver is not just busy: with our earlier requests, or with those of others. */
+function isDown({ concurrency, refusals, heardAt, succeededAt }: Lane, at: number): boolean {
+  if (at - heardAt > MAX_WAIT_MS || at - succeededAt < MAX_WAIT_MS) return false;
+  return refusals === null ||
+    !refusals.sawTooManyRequests && at - concurrency.breaker.openedAt! >= AWAY_AFTER_MS;
 }

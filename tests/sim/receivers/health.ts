@@ -38,7 +38,8 @@ function causesOf(model: Model): Set<BottleneckCode> {
     retry_after: refuses && model.retryAfter,
     receiver_rate: refuses,
     host_rate: refuses && model.endpoints > 1,
-    receiver_errors: refuses,
+    // A queue fails more requests with more concurrency too, because they time out.
+    receiver_errors: refuses || queues,
     receiver_latency: queues,
     receiver_hangs: failures.includes("hang") || queues || isSlow,
     // While only bad events are left, or by chance, such a receiver does fail every request.
