@@ -1,7 +1,7 @@
 /**
  * `deno task bench troubles [--tenants N] [--failing N]`: the SQL statements that the views of troubled endpoints take on
  * PostgreSQL, and whether their totals are exact. The receivers are closed ports, and each has six events.
- * Their probes are off, because those would add about 200 statements a second to every figure.
+ * Their probes are off, because those would add about 50 statements a second to every figure.
  *
  * Each view is read on the instance that made the attempts, and as the first request of a new instance. The counts
  * include whatever the instance does meanwhile. Exits with 1 if a total is wrong or a view takes too many statements.
