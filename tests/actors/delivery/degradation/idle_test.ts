@@ -22,9 +22,9 @@ for (
       w.net.at(HOOK, ({ body }) => sent.has(body) ? retries : 200);
       await w.advance(MINUTE_MS);
       await e.send([GOOD]);
-      await w.jump(8 * MINUTE_MS);
+      await w.jump(MINUTE_MS);
       await e.send([GOOD]); // A catch-up has followed the first success.
-      await w.jump(20 * MINUTE_MS);
+      await w.jump(8 * MINUTE_MS);
       await w.done(w.first.system.incidents.sweep());
       await e.reviewed();
       assert.deepEqual([await e.status(), mail.alerts()], [status, told]);
