@@ -49,6 +49,8 @@ interface Run {
 export class CatchUpRules {
   readonly #endpoints = new Map<string, Endpoint>();
   readonly #runs = new Map<string, Run>();
+  /** The names of all runs. A failover does not undo them, because an instance remembers the refusals that it has seen. */
+  readonly #seenRuns = new Set<string>();
   /** The attempts that a probe, a refusal or a repeat has brought forward. */
   readonly #unprompted = new Set<string>();
   /** When each endpoint's latest failure in the current commit began. A commit's rows do not come in the order of their attempts. */
@@ -151,7 +153,8 @@ export class CatchUpRules {
       status = previous?.http_status ?? null;
     facts.d.tally.count(`probe_${row.status}`);
     if (!asked && !this.#wasOn(id)) facts.violated("C3", `${delivery} came early with catch-up off`);
-    const hasOthers = this.#runs.keys().some((name) => name.startsWith(id) && !name.startsWith(delivery)) ||
+    const hasOthers =
+      this.#seenRuns.keys().some((name) => name.startsWith(id) && !name.startsWith(delivery)) ||
       facts.endpoints.get(id)!.during(0, facts.d.mono()).some(({ order }) => order !== undefined);
     if (!hasOthers && !asked && !tested) {
       facts.violated("C3", `${delivery} came early although it fails alone`);
@@ -207,6 +210,7 @@ export class CatchUpRules {
     const found = this.#runs.get(name) ??
       { earlyAttempts: 0, caused: 0, afterGateway: 0, afterOwnFailure: 0, due: null };
     this.#runs.set(name, found);
+    this.#seenRuns.add(name);
     return found;
   }
 }

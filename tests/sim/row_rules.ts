@@ -159,9 +159,10 @@ export class RowRules {
       const was = (before as EndpointRow).degraded, is = (after as EndpointRow).degraded;
       const endsOutage = (before as EndpointRow).told?.failing_since &&
         !(after as EndpointRow).told?.failing_since;
+      const [wasDelayed, isDelayed] = [before, after].map((row) => (row as EndpointRow).delayed?.announced);
       return type === "endpoint.degraded"
-        ? is && !was?.announced
-        : type === "endpoint.recovered" && (was || endsOutage) && !is;
+        ? is && !was?.announced || isDelayed && !wasDelayed
+        : type === "endpoint.recovered" && (was || endsOutage || wasDelayed) && !is && !isDelayed;
     });
     if (!by.some(({ key }) => key[0] === FAMILY.endpoint) || !caused && !manual && !ofIncident) {
       this.facts.violated("O1", `${id} (${type}) follows from nothing`);
