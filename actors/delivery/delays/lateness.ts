@@ -1,11 +1,13 @@
 /** Decides from a count whether an endpoint's events wait too long, and why (T2). Pure. */
 import { invariant } from "../../../lib/errors.ts";
+import type { OwnFaults } from "../../../lib/http/own_faults.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { DelayCause } from "../../../lib/store/rows/delays.ts";
 import type { EndpointRow, HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { throttleOf } from "../endpoints/throttle.ts";
 import type { Bottleneck } from "../scheduling/bottleneck.ts";
-import type { EndpointBacklog } from "../stats/backlog.ts";
+import type { Lanes } from "../scheduling/lanes.ts";
+import { type Backlog, type EndpointBacklog, NOTHING } from "../stats/backlog.ts";
 import { OLDEST_KEPT, type WaitGroup, type WaitKind, type Waits } from "../stats/waits.ts";
 
 export const LATE_AFTER_MS = 5 * MINUTE_MS;
@@ -30,13 +32,34 @@ export interface WaitFacts {
   /** Under its tenant's policy. */
   row: EndpointRow;
   health: HealthRow | null;
-  backlog: Pick<EndpointBacklog, "due" | "in_backoff">;
+  backlog: EndpointBacklog;
   waits: Waits;
   /** These two are what this instance has seen. */
   bottleneck: Bottleneck | null;
   hasOwnFault: boolean;
   /** When the backlog was counted, Unix ms. */
   at: number;
+}
+
+/** What this instance has seen of its endpoints. */
+export interface Observations {
+  lanes: Pick<Lanes, "bottleneck">;
+  ownFaults: Pick<OwnFaults, "of">;
+}
+
+export function waitFactsOf(
+  seen: Observations,
+  counted: Backlog,
+  row: EndpointRow,
+  health: HealthRow | null,
+): WaitFacts {
+  const backlog = counted.endpoints.get(row.id) ?? NOTHING;
+  return {
+    ...{ row, health, backlog, at: counted.at },
+    waits: counted.waits?.get(row.id) ?? {},
+    bottleneck: backlog.due > 0 ? seen.lanes.bottleneck(row.id) : null,
+    hasOwnFault: seen.ownFaults.of([row.id]).length > 0,
+  };
 }
 
 /** The events that are late. */

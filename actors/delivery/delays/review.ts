@@ -3,7 +3,6 @@
  * check of the endpoint's row, so each is written once.
  */
 import { rfc3339 } from "../../../lib/events/envelope.ts";
-import type { OwnFaults } from "../../../lib/http/own_faults.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import type { Unit } from "../../../lib/store/commit/committer.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
@@ -21,15 +20,12 @@ import { allFail } from "../endpoints/outage.ts";
 import { resolvedDelayWrites, type ResolvedDeps } from "../endpoints/resolved_incidents.ts";
 import { DELAY_REASONS, endpointStatus } from "../endpoints/status.ts";
 import type { Target } from "../model/target.ts";
-import type { Lanes } from "../scheduling/lanes.ts";
-import { type Backlog, NOTHING } from "../stats/backlog.ts";
-import { findLateness, lateKinds } from "./lateness.ts";
+import type { Backlog } from "../stats/backlog.ts";
+import { findLateness, lateKinds, type Observations, waitFactsOf } from "./lateness.ts";
 import { isStalled, judgeDelay, type Situation } from "./verdict.ts";
 
-export interface DelayReviewDeps extends AnnounceDeps, ResolvedDeps {
+export interface DelayReviewDeps extends AnnounceDeps, Observations, ResolvedDeps {
   directory: Pick<Directory, "endpoint">;
-  lanes: Pick<Lanes, "bottleneck">;
-  ownFaults: Pick<OwnFaults, "of">;
   /** When this instance started, Unix ms. */
   startedAt: number;
 }
@@ -81,11 +77,10 @@ export async function reviewDelay(
 }
 
 function situationOf(d: DelayReviewDeps, subject: Subject, target: Target, counted: Backlog): Situation {
-  const { id, stored, health, isCured } = subject,
-    { at } = counted,
-    backlog = counted.endpoints.get(id) ?? NOTHING;
+  const { stored, health, isCured } = subject;
   const row = { ...stored.value!, max_per_second: target.row.max_per_second },
     { delayed: _, ...undelayed } = row;
+  const facts = waitFactsOf(d, counted, row, health), { backlog } = facts;
   const { status } = endpointStatus({
     row: undelayed,
     health,
@@ -93,12 +88,6 @@ function situationOf(d: DelayReviewDeps, subject: Subject, target: Target, count
     codeFails: backlog.for_code !== undefined,
     catchUp: backlog.run ?? null,
   }, d.now());
-  const facts = {
-    ...{ row, health, backlog, at },
-    waits: counted.waits?.get(id) ?? {},
-    bottleneck: backlog.due > 0 ? d.lanes.bottleneck(id) : null,
-    hasOwnFault: d.ownFaults.of([id]).length > 0,
-  };
   return { ...facts, status, isCured, startedAt: d.startedAt, late: findLateness(facts) };
 }
 

@@ -2,8 +2,8 @@
 import type { DelayCause } from "../../../lib/store/rows/delays.ts";
 import type { EndpointRow, HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { type DeliverItem, isRetry } from "../../../lib/store/rows/jobs.ts";
-import { findLateness, type Lateness } from "../../delivery/delays/lateness.ts";
-import { type Backlog, NOTHING } from "../../delivery/stats/backlog.ts";
+import { findLateness, type Lateness, waitFactsOf } from "../../delivery/delays/lateness.ts";
+import type { Backlog } from "../../delivery/stats/backlog.ts";
 import type { IncidentDeps } from "../deps.ts";
 
 export interface CurrentDelay {
@@ -20,13 +20,9 @@ export function currentDelay(
   health: HealthRow | null,
 ): CurrentDelay | null {
   if (!row.enabled || row.paused_at || row.deleted_at !== null) return null;
-  const backlog = counted.endpoints.get(row.id) ?? NOTHING;
-  const late = findLateness({
-    ...{ row, health, backlog, at: counted.at },
-    waits: counted.waits?.get(row.id) ?? {},
-    bottleneck: backlog.due > 0 ? d.lanes.bottleneck(row.id) : null,
-    hasOwnFault: d.guard.ownFaults.of([row.id]).length > 0,
-  });
+  const late = findLateness(
+    waitFactsOf({ lanes: d.lanes, ownFaults: d.guard.ownFaults }, counted, row, health),
+  );
   const stored = row.delayed?.cause,
     cause = stored === "outage" ? late?.cause ?? "retrying" : stored ?? late?.cause;
   return cause === undefined ? null : { cause, late };
