@@ -1,6 +1,7 @@
 """Sends events to a Pylota service, and verifies the webhooks that it sends."""
 
 from ._client import AsyncPylota, Pylota
+from ._emit import emit
 from ._errors import PylotaError, VerificationError
 from ._events import Accepted, BatchResult, EventOptions, NewEvent, Refused
 from ._generated.version import VERSION
@@ -24,6 +25,7 @@ __all__ = [
     "Refused",
     "VerificationError",
     "challenge_response",
+    "emit",
     "to_json",
     "verify",
 ]

@@ -8,6 +8,7 @@ from http.server import BaseHTTPRequestHandler
 from uuid import UUID
 
 import attrs
+import django.db
 import django.http
 import events
 import fastapi
@@ -15,7 +16,7 @@ import flask
 import pydantic
 
 import pylota
-from pylota.testing import Recorder, start_async_service, start_service
+from pylota.testing import Outbox, Recorder, start_async_service, start_service
 from pylota.types import Endpoint, EndpointUpdate
 
 
@@ -101,3 +102,10 @@ async def kit() -> events.AsyncPylota:
     async with start_async_service() as other:
         print((await other.wait_for(events.OrderPaidEvent))["data"]["order"])  # wrong
     return Recorder().client(events.AsyncPylota)
+
+
+def outbox() -> str:
+    print(Outbox(django.db.connection, parse_float=Decimal).events()[0]["data"])
+    pylota.emit(django.db.connection, tenant=42, type="order.paid", data={}, channels="eu")  # wrong
+    pylota.emit(django.db.connection, 42, "order-1", "order.paid", {})  # wrong
+    return pylota.emit(django.db.connection, tenant=42, type=Kind.PAID, data=Order(), channels=[7])
