@@ -44,6 +44,24 @@ export type NewEvent<Events = Record<string, unknown>, OwnId extends Id = string
   };
 }[keyof Events & string];
 
+/** A client or transaction of pg, postgres.js, Drizzle, Prisma 7 or Prisma 8, or a function that returns the rows. */
+export type Database =
+  | { query(sql: string, params: string[]): PromiseLike<unknown> }
+  | { unsafe(sql: string, params: never): unknown }
+  | { execute(query: never): unknown; select: unknown }
+  | { $queryRawUnsafe(sql: string): unknown }
+  | { raw: { sql: unknown }; query: unknown }
+  | ((sql: string, params: string[]) => PromiseLike<readonly unknown[] | { rows: readonly unknown[] }>);
+
+/**
+ * Writes an event to the PostgreSQL outbox, and returns its UUID. It is sent if and only if `tx` commits.
+ * @throws Error if `tx` is not in a transaction, as a pool never is
+ */
+export function emit<Events = Record<string, unknown>, Versions = unknown>(
+  tx: Database,
+  event: NewEvent<Events, Id, Versions> & { tenant: Id },
+): Promise<string>;
+
 export interface Accepted {
   tenant_id: string;
   event: { id: string; event_id: string | null; type: string; sequence: number | null };

@@ -8,6 +8,7 @@ import { warnOfSurplusArguments, warnOfUnknownOptions, warnOnce } from "./intern
 import { Service } from "./service.js";
 
 export { stringify } from "./internal/json.js";
+export { emit } from "./internal/postgres/emit.js";
 export { PylotaError } from "./service.js";
 export { challengeResponse, VerificationError, verify } from "./verify.js";
 

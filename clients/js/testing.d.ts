@@ -1,5 +1,5 @@
 /// <reference lib="esnext.disposable" />
-import { type EventExtras, type Id, Pylota, type WebhookEvent } from "./index.js";
+import { type Database, type EventExtras, type Id, Pylota, type WebhookEvent } from "./index.js";
 
 type AnyEvents = Record<string, unknown>;
 
@@ -28,6 +28,16 @@ export class RecordingPylota<Events = AnyEvents, Versions = unknown> extends Pyl
   readonly sent: RecordedEvent<Events, Versions>[];
   /** Forgets the events, their ids and their sequence numbers. */
   clear(): void;
+}
+
+/** The PostgreSQL outbox of a test database. `events` and `clear` throw if a relay serves that database. */
+export class Outbox<Events = AnyEvents, Versions = unknown> {
+  constructor(db: Database);
+  /** Installs the outbox, unless the database has this version or a newer one. Parallel workers may all call it. */
+  install(): Promise<void>;
+  /** The waiting events in the order of their emission, with those of the open transaction of `db`. */
+  events(): Promise<RecordedEvent<Events, Versions>[]>;
+  clear(): Promise<void>;
 }
 
 /** A verified webhook's body. `tenant` is added: your own id of the customer. */

@@ -28,8 +28,6 @@ const LARAVEL = {
   look: `php -r "new PDO('pgsql:'); ${AUTOLOAD}"`,
 };
 const GO = { packages: "golang-go golang-github-lib-pq-dev", look: "go list github.com/lib/pq" };
-/** From npm's cache alone, which `.ci/install` fills. */
-const NPM = { packages: "npm; then run .ci/install", look: "cd drizzle && npm install --dry-run" };
 
 /** Each example by a word of its block. */
 const EXAMPLES: Record<string, Needs> = {
@@ -40,7 +38,6 @@ const EXAMPLES: Record<string, Needs> = {
   "with_laravel.php": LARAVEL,
   "with_pdo.php": PHP,
   "shop.go": GO,
-  "shop.js": NPM,
 };
 
 /** What stands around a migration where its framework runs it. */
@@ -170,9 +167,6 @@ async function openShop() {
     PATH: `/usr/bin:${dirname(Deno.execPath())}:${Deno.env.get("PATH")}`,
     GO111MODULE: "off",
     GOPATH: "/usr/share/gocode",
-    npm_config_audit: "false",
-    npm_config_offline: "true",
-    npm_config_update_notifier: "false",
   };
   const ran = async (database: string, stdin: string) =>
     (await program("sh", ["-eu"], { cwd: folder, env: { ...env, PGDATABASE: database }, stdin }))!;

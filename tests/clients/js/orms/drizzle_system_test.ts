@@ -1,0 +1,16 @@
+/** The Drizzle example by the commands of its README, and the client on pg, postgres.js and Drizzle over both. */
+import { inExample, needsPostgresAndNode } from "./example.ts";
+
+Deno.test(
+  "examples: Drizzle migrates, emits and tests",
+  needsPostgresAndNode,
+  (t) =>
+    inExample("drizzle", async ({ block, run, test, check }) => {
+      await run(block("npm install") + block("drizzle-kit migrate"));
+      await t.step("the event exists if and only if its transaction commits", test);
+      await t.step(
+        "every driver fits, in ES modules and CommonJS",
+        () => check("drizzle.ts", "commonjs.cts"),
+      );
+    }),
+);
