@@ -7,20 +7,18 @@ import { blocksOf, program, ROOT } from "../../docs/support/blocks.ts";
 import { makePlace } from "../../e2e/process/support/process.ts";
 import { linkProjectInto } from "../../support/clone.ts";
 import { PgServer, whyNoPostgres } from "../../support/postgres.ts";
+import { needsToolchain, PINNED_PYTHON } from "../../support/toolchains.ts";
 
 /** Packages of Debian, and a command that fails without them. */
 interface Needs {
   packages: string;
   look: string;
 }
-const DJANGO = { packages: "python3-django python3-psycopg2", look: "python3 -c 'import django, psycopg2'" };
-const SQLALCHEMY = {
-  packages: "python3-sqlalchemy python3-psycopg2",
-  look: "python3 -c 'import sqlalchemy, psycopg2'",
-};
-const ALEMBIC = { packages: "alembic python3-psycopg2", look: "python3 -c 'import alembic, psycopg2'" };
 const RUBY = { packages: "ruby-pg", look: "ruby -r pg -e ''" };
-const RAILS = { packages: "ruby-activerecord ruby-pg", look: "ruby -r active_record -r pg -e ''" };
+const RAILS = {
+  packages: "ruby-railties ruby-activerecord ruby-pg",
+  look: "ruby -r logger -r rails -r active_record -r pg -e ''",
+};
 const PHP = { packages: "php-cli php-pgsql", look: "php -r 'new PDO(\"pgsql:\");'" };
 const AUTOLOAD = "require 'Illuminate/Database/autoload.php';";
 const LARAVEL = {
@@ -31,48 +29,20 @@ const GO = { packages: "golang-go golang-github-lib-pq-dev", look: "go list gith
 
 /** Each example by a word of its block. */
 const EXAMPLES: Record<string, Needs> = {
-  "-m django": DJANGO,
-  "sqlalchemy/shop.py": SQLALCHEMY,
-  "with_rails.rb": RAILS,
   "with_pg.rb": RUBY,
   "with_laravel.php": LARAVEL,
   "with_pdo.php": PHP,
   "shop.go": GO,
 };
 
-/** What stands around a migration where its framework runs it. */
-const MIGRATIONS: Record<string, { needs: Needs; before: string; after: string }> = {
-  python: {
-    needs: ALEMBIC,
-    before: `
-from alembic import op
-from alembic.migration import MigrationContext
-from alembic.operations import Operations
-from sqlalchemy import create_engine
-`,
-    after: `
-with create_engine("postgresql://").begin() as connection:
-    with Operations.context(MigrationContext.configure(connection)):
-        upgrade()
-`,
-  },
-  ruby: {
-    needs: RAILS,
-    before: 'require "active_record"\nActiveRecord::Base.establish_connection(adapter: "postgresql")\n',
-    after: "InstallOutbox.migrate(:up)\n",
-  },
-  php: {
-    needs: LARAVEL,
-    before: `<?php
+/** What stands before a migration of Laravel. */
+const LARAVEL_START = `<?php
 use Illuminate\\Database\\Capsule\\Manager as DB;
 ${AUTOLOAD}
 $manager = new DB();
 $manager->addConnection(['driver' => 'pgsql', 'database' => getenv('PGDATABASE')]);
 $manager->setAsGlobal();
-`,
-    after: "",
-  },
-};
+`;
 
 const EVENT = { tenant: "customer_42", owner: "order-1001", type: "order.paid", event_id: null };
 const why = whyNoPostgres === null ? "" : ` (${whyNoPostgres})`;
@@ -90,7 +60,7 @@ Deno.test({
     const step = async (name: string, { look, packages }: Needs, work: (db: Database) => Promise<void>) => {
       const ignore = (await shop.ran("shop", look)).code !== 0;
       const fn = async () => {
-        await using db = await shop.copy(name.replace(/\W+/g, "_"));
+        await using db = await shop.copy(name.toLowerCase().replace(/\W+/g, "_"));
         await work(db);
       };
       await t.step({ name: ignore ? `${name} (apt-get install ${packages})` : name, ignore, fn });
@@ -110,32 +80,68 @@ Deno.test({
 
     for (const [word, needs] of Object.entries(EXAMPLES)) {
       await step(word, needs, async (db) => {
-        // Its own migration installs the outbox.
-        if (needs === DJANGO) await db.connection.run("drop schema pylota cascade");
         await shop.run(db.name, blockWith(word));
-        // Python writes a space behind a colon.
-        const events = (await db.events()).map((event) => ({
-          ...event,
-          data: event.data!.replace(/ /g, ""),
-        }));
-        assert.deepEqual(events, [{ ...EVENT, data: '{"order_id":1001,"amount":"42.50"}' }]);
-        const paid = await db.connection.rows("select id from orders where state = 'paid'");
-        assert.deepEqual(paid, [{ id: "1001" }]);
+        await assertFirstOrderPaid(db, '"42.50"');
       });
     }
 
-    for (const [language, { needs, before, after }] of Object.entries(MIGRATIONS)) {
-      await step(`a migration in ${language}`, needs, async (db) => {
-        await db.connection.run("drop schema pylota cascade");
-        const { code } = blocks.find((block) => block.language === language)!;
-        await Deno.writeTextFile(`${shop.folder}/migration`, before + code + after);
-        await shop.run(db.name, `${language === "python" ? "python3" : language} migration`);
-        await db.connection.run(blockWith("begin;"));
-        assert.equal((await db.events()).length, 1);
-      });
-    }
+    await step("a migration in Laravel", LARAVEL, async (db) => {
+      await db.connection.run("drop schema pylota cascade");
+      await Deno.writeTextFile(`${shop.folder}/migration`, LARAVEL_START + blockWith("DB::unprepared"));
+      await shop.run(db.name, "php migration");
+      await db.connection.run(blockWith("begin;"));
+      assert.equal((await db.events()).length, 1);
+    });
+
+    /** Runs the commands of a project's README in one shell. Its tests must leave its own database alone. */
+    const project = async (folder: string, amount: string): Promise<string> => {
+      const commands = (await blocksOf(`examples/postgres/${folder}/README.md`))
+        .filter(({ mark }) => mark.endsWith("/examples_system_test.ts")).map(({ code }) => code);
+      const output = await shop.run("postgres", `cd ${folder}\n${commands.join("")}`);
+      await using db = await shop.open(`${folder === "ruby" ? "rails" : folder}_shop`);
+      await assertFirstOrderPaid(db, amount);
+      return output;
+    };
+    const assertFails = async (commands: string, expected: RegExp): Promise<void> => {
+      const { code, text } = await shop.ran("django_shop", commands);
+      assert.match(text, expected);
+      assert.notEqual(code, 0);
+    };
+
+    await t.step({
+      ...needsToolchain("the Django project", "python"),
+      async fn() {
+        const output = await project("django", "42.50");
+        assert.match(output, /Ran 3 tests/);
+        assert.match(output, /4 passed/);
+        const onSqlite = "cd django; env -u PGDATABASE python manage.py shell";
+        await assertFails(`${onSqlite} < try.py`, /Cannot emit the event: the database is sqlite/);
+        const states = `${onSqlite} -c 'print(list(Order.objects.values_list("state", flat=True)))'`;
+        assert.match(await shop.run("postgres", states), /\['open', 'open'\]/);
+      },
+    });
+
+    await t.step({
+      ...needsToolchain("the SQLAlchemy project", "python"),
+      fn: async () => assert.match(await project("sqlalchemy", "42.50"), /2 passed/),
+    });
+
+    await step("the Rails project", RAILS, async () => {
+      assert.match(await project("ruby", '"42.50"'), /3 runs, \d+ assertions, 0 failures, 0 errors/);
+      // The test database came from structure.sql, not from the migration, which writes this row.
+      await using loaded = await shop.open("rails_shop_test");
+      assert.deepEqual(await loaded.connection.rows("select id from pylota.ids"), []);
+      assert.deepEqual(await loaded.events(), []);
+    });
   },
 });
+
+/** @param amount its JSON text */
+async function assertFirstOrderPaid(db: Database, amount: string): Promise<void> {
+  assert.deepEqual(await db.events(), [{ ...EVENT, data: `{"order_id":1001,"amount":${amount}}` }]);
+  const orders = await db.connection.rows("select id, state from orders order by id");
+  assert.deepEqual(orders, [{ id: "1001", state: "paid" }, { id: "1002", state: "open" }]);
+}
 
 interface Database extends AsyncDisposable {
   name: string;
@@ -163,29 +169,36 @@ async function openShop() {
     PGHOST: "127.0.0.1",
     PGPORT: `${server.port}`,
     PGUSER: "postgres",
-    // Debian's programs find Debian's packages.
-    PATH: `/usr/bin:${dirname(Deno.execPath())}:${Deno.env.get("PATH")}`,
+    // Debian's programs find Debian's packages. Python is the pinned one.
+    PATH: `${dirname(PINNED_PYTHON)}:/usr/bin:${dirname(Deno.execPath())}:${Deno.env.get("PATH")}`,
+    PYTHONPATH: `${ROOT}clients/python`,
+    PYTHONDONTWRITEBYTECODE: "1",
     GO111MODULE: "off",
     GOPATH: "/usr/share/gocode",
   };
   const ran = async (database: string, stdin: string) =>
     (await program("sh", ["-eu"], { cwd: folder, env: { ...env, PGDATABASE: database }, stdin }))!;
+  const database = async (name: string): Promise<Database> => {
+    const connection = await open(name);
+    return {
+      name,
+      connection,
+      events: () => connection.rows("select tenant, owner, type, event_id, data::text from pylota.outbox"),
+      [Symbol.asyncDispose]: async () => connection.close(),
+    };
+  };
   return {
     folder,
     ran,
-    async run(database: string, commands: string): Promise<void> {
+    async run(database: string, commands: string): Promise<string> {
       const { code, text } = await ran(database, commands);
       assert.equal(code, 0, `${commands}\n${text}`);
+      return text;
     },
+    open: database,
     async copy(name: string): Promise<Database> {
       await main.run(`create database ${name} template shop`);
-      const connection = await open(name);
-      return {
-        name,
-        connection,
-        events: () => connection.rows("select tenant, owner, type, event_id, data::text from pylota.outbox"),
-        [Symbol.asyncDispose]: async () => connection.close(),
-      };
+      return await database(name);
     },
     [Symbol.asyncDispose]: () => stack.disposeAsync(),
   };

@@ -1,14 +1,5 @@
-import json
-
-from django.core.serializers.json import DjangoJSONEncoder
 from django.db import connection, models, transaction
-
-
-def emit(tenant, owner, type, data):
-    """Writes an event. It exists if and only if the transaction around it commits."""
-    values = [tenant, owner, type, json.dumps(data, cls=DjangoJSONEncoder)]
-    with connection.cursor() as cursor:
-        cursor.execute("select pylota.emit(%s, %s, %s, %s)", values)
+from pylota import emit
 
 
 class Order(models.Model):
@@ -18,10 +9,10 @@ class Order(models.Model):
 
     class Meta:
         db_table = "orders"
-        managed = False
 
     @transaction.atomic
     def pay(self):
         self.state = "paid"
         self.save()
-        emit(self.customer, f"order-{self.id}", "order.paid", {"order_id": self.id, "amount": self.amount})
+        data = {"order_id": self.id, "amount": self.amount}
+        emit(connection, tenant=self.customer, owner=f"order-{self.id}", type="order.paid", data=data)
