@@ -80,5 +80,5 @@ def run_sql(db: Any, sql: str, values: Optional[Mapping[str, object]] = None) ->
         return list(result.scalars()) if result.returns_rows else []
     with db.cursor(row_factory=lambda _: tuple) if hasattr(db, "row_factory") else db.cursor() as cursor:
         cursor.execute(sql if values is None else re.sub(r":(\w+)", r"%(\1)s", sql), values)
-        rows: List[Any] = cursor.fetchall() if cursor.description else []
+        rows: List[Any] = cursor.fetchall() if sql.startswith("select") else []
     return [next(iter(row.values() if hasattr(row, "values") else row)) for row in rows]

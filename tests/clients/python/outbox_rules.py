@@ -62,6 +62,12 @@ def in_psycopg_autocommit():
 
 
 @contextlib.contextmanager
+def in_psycopg_pipeline():
+    with psycopg.connect() as db, db.pipeline():
+        yield db
+
+
+@contextlib.contextmanager
 def in_psycopg2(autocommit=False, **options):
     with contextlib.closing(psycopg2.connect("", **options)) as db:
         db.autocommit = autocommit
@@ -94,6 +100,7 @@ TRANSACTIONS = {
     "psycopg with dicts": lambda: psycopg.connect(row_factory=dict_row),
     "psycopg with scalars": lambda: psycopg.connect(row_factory=scalar_row, cursor_factory=psycopg.ClientCursor),
     "psycopg in autocommit": in_psycopg_autocommit,
+    "psycopg in a pipeline": in_psycopg_pipeline,
     "psycopg2": in_psycopg2,
     "psycopg2's cursor": cursor_of(in_psycopg2),
     "psycopg2 with dicts": lambda: in_psycopg2(cursor_factory=psycopg2.extras.RealDictCursor),
