@@ -51,6 +51,12 @@ export const ATTEMPT_CAUSES = {
     text:
       "The DNS lookup of the host name timed out, so nothing was sent. Check that the domain's name servers are running and reachable on port 53.",
   },
+  dns_search_domain: {
+    label: "search domain fails",
+    does: "has an internal host whose lookup fails in a search domain",
+    text:
+      "The lookup of the internal host failed in one of this service's DNS search domains, so nothing was sent. The log line search_domain_fails and the doctor name that domain. Repair its name servers, remove it from /etc/resolv.conf, or lower ndots there.",
+  },
 
   // The connection.
   connection_refused: {

@@ -56,6 +56,7 @@ export class DnsFailure extends Error {
     message: string,
     readonly reason: DnsFault = "dns_unreachable",
     readonly attemptCause?: AttemptCause,
+    readonly searchDomain?: string,
   ) {
     super(message);
   }

@@ -20,6 +20,8 @@ export type Failed = {
   cause?: AttemptCause;
   httpStatus: number | null;
   retryAfterMs?: number;
+  /** Whose lookup failed. It is the operator's, so it is logged and not stored with the attempt. */
+  searchDomain?: string;
   /** The destination says that it is gone for good, by other means than 410. */
   gone?: true;
   /** The destination can never take this event, and takes others: no retry follows, and health is not affected. */

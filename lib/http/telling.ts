@@ -30,6 +30,9 @@ export function telling(http: GuardedHttp, log: Log, metrics?: Pick<Metrics, "co
           event_id: headers["webhook-id"],
         });
       }
+      if (outcome.kind === "failed" && outcome.searchDomain) {
+        log.warn("search_domain_fails", { host: outcome.searchDomain, endpoint_id: request.endpoint });
+      }
       if (tlsFailing !== http.tlsFailing()) {
         tlsFailing = !tlsFailing;
         if (tlsFailing) log.error("tls_fails_here", { reason: "PM_HTTP_TRANSPORT:fetch_may_help" });

@@ -36,6 +36,8 @@ export interface Resolver {
   resolve(host: string): Promise<Addresses>;
   /** The same with the machine's search domains. It is only for names that the operator listed. */
   search?(host: string): Promise<Addresses>;
+  /** Connecting to the name's addresses has failed, so a cached answer may be out of date. */
+  forget?(host: string): void;
   /** Why the machine's configuration names no server, or null. Lookups may work all the same, by a default. */
   configFault?(): string | null;
 }

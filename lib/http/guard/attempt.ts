@@ -78,7 +78,9 @@ class Attempt {
 
   /** @param letIn private networks that count as public. Null: an allowed target, at whatever address. */
   async byName(letIn: Rules["letIn"] | null): Promise<Done> {
-    return await this.#withAnswer(await lookUp(this.url.hostname, this.#lookupLimitMs, this.d), letIn);
+    const done = await this.#withAnswer(await lookUp(this.url.hostname, this.#lookupLimitMs, this.d), letIn);
+    if (failedToConnect(done.outcome)) this.d.resolver.forget?.(this.url.hostname);
+    return done;
   }
 
   /** However short the endpoint's timeout, the resolver has the time to tell whose fault a failure is (D4). */
@@ -209,6 +211,12 @@ function failedAddress(one: Unreached): NonNullable<Seen["failedAddresses"]>[num
   const { address, result: { error } } = one, cause = hasNoRoute(one) ? "no_route" : one.result.cause;
   return cause === undefined ? { address, error } : { address, error, cause };
 }
+
+/** A failed handshake counts, because another server may have taken over the address. */
+const failedToConnect = (outcome: Outcome): boolean =>
+  outcome.kind === "failed"
+    ? outcome.error === "connect" || outcome.error === "tls" || outcome.cause === "connect_timeout"
+    : outcome.kind === "ours" && outcome.reason === NO_ROUTE;
 
 /** A stored URL that only an internal target may have was permitted when it was saved. */
 function refusalOf(rule: string): Outcome {

@@ -28,7 +28,10 @@ export function internalRouteOf(rules: UrlRules, d: AttemptDeps): InternalRoute 
     deps: {
       ...d,
       judgeInternal: (url, addresses) => judgeInternalAnswers(url, addresses, rules),
-      resolver: { resolve: (host) => resolveInternal(host, d.resolver) },
+      resolver: {
+        resolve: (host) => resolveInternal(host, d.resolver),
+        forget: (host) => d.resolver.forget?.(host),
+      },
       dialer: { ...d.dialer, dial: (request) => d.dialer.dial({ ...request, direct: true }) },
       // A connection inside the network does not show that the route to the internet works (D4).
       routes: new RouteOutages(d.clock),

@@ -147,15 +147,18 @@ export function resolverOn(query: Query | null, deps: ResolverDeps = NO_SERVERS)
   async function search(host: string): Promise<TimedAddresses> {
     const [a, aaaa] = await Promise.all([local(`${host}.`, "A"), local(`${host}.`, "AAAA")]);
     for (const name of a || aaaa ? [] : searchList(host, config())) {
-      const found = await lookUp(name, true);
+      const found = await lookUp(name, true).catch((error) => Promise.reject(inSearch(error, host, name)));
       if (found.addresses.a.length + found.addresses.aaaa.length > 0) return found;
     }
     return { addresses: { a: a ?? [], aaaa: aaaa ?? [] }, ttlMs: 0 };
   }
 
+  // Each has its own budget, so that failing public receivers do not keep an internal one from being looked up again.
+  const rooted = cacheAnswers(lookUp, clock), searched = cacheAnswers(search, clock);
   return {
-    resolve: cacheAnswers(lookUp, clock),
-    search: cacheAnswers(search, clock),
+    resolve: rooted.resolve,
+    search: searched.resolve,
+    forget: (host) => (rooted.forget(host), searched.forget(host)),
     configFault: () => config().fault,
   };
 }
@@ -183,6 +186,14 @@ const nameFailure = (code: Reply["code"]): DnsFailure =>
   code === "silent"
     ? new DnsFailure("name", "its name servers do not respond", undefined, "dns_timeout")
     : new DnsFailure("name", "its name servers respond with an error", undefined, "dns_server_failure");
+
+/** @param name `host`, perhaps with a search domain */
+function inSearch(error: unknown, host: string, name: string): unknown {
+  if (name === host || !(error instanceof DnsFailure) || error.fault === "ours") return error;
+  const domain = name.slice(host.length + 1);
+  const message = `the lookup in the search domain ${domain} fails: ${error.message}`;
+  return new DnsFailure("name", message, undefined, "dns_search_domain", domain);
+}
 
 const ourFailure = (reason: DnsFault): DnsFailure => new DnsFailure("ours", DNS_FAULTS[reason].what, reason);
 
