@@ -45,6 +45,7 @@ export const VERSIONS: readonly StoreVersion[] = [
   { version: 9, release: "0.13.0" },
   // A source's name may begin a built-in type.
   // The list of payload versions may refuse events that lack a form.
+  // An endpoint at an internal target may have the headers `Host` and `X-Forwarded-Proto`.
   // A resolved incident may be a delay.
   // A source may have further providers and `forward_headers`, and a `standard` key may be the secret's text.
   { version: 10, release: "0.15.0" },

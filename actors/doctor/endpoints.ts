@@ -89,8 +89,8 @@ export class SealCheck {
 
 /** One warning for each endpoint with stored headers that are not sent. */
 export const checkHeaders = (rows: readonly EndpointRow[]): Finding[] =>
-  rows.flatMap(({ id, header_names }) => {
-    const names = headersNotSent(header_names);
+  rows.flatMap((row) => {
+    const { id } = row, names = headersNotSent(row);
     return names.length === 0 ? [] : warning(
       "headers",
       `${id} has headers that are not sent: ${names.join(", ")}`,

@@ -31,6 +31,12 @@ export const ATTEMPT_CAUSES = {
     text:
       "The internal host resolves to an address that is not allowed, so nothing was sent. Check its DNS records: every address must be private or loopback, and must not be a metadata service or this service itself.",
   },
+  routing_headers_refused: {
+    label: "headers not allowed",
+    does: "has headers that only an internal target may get",
+    text:
+      "The endpoint has the header Host or X-Forwarded-Proto, but its URL is no longer an internal target that it may use, so nothing was sent. Remove those headers, or ask the service's operator to check PM_INTERNAL_TARGETS and the tenant's policy.internal_targets.",
+  },
 
   // The name.
   dns_no_address: {
@@ -120,6 +126,12 @@ export const ATTEMPT_CAUSES = {
     does: "sends response headers that are too long",
     text:
       "The request was sent, but the response's headers are too long, or arrive in too many pieces. The receiver may have processed the event: make it send fewer headers and interim responses.",
+  },
+  redirect_to_https: {
+    label: "redirect to https",
+    does: "redirects to https",
+    text:
+      "The receiver redirected the request to https, and redirects are not followed. Change the URL to https. If this is an internal target that normally sits behind a proxy, use a platform key to give the endpoint the headers X-Forwarded-Proto: https and Host, with the application's public name, and make the application trust the former.",
   },
   protocol_switched: {
     label: "protocol switched",

@@ -121,6 +121,9 @@ export function isDenied(name: string): boolean {
     BEGINNINGS.some((beginning) => plain.startsWith(beginning));
 }
 
+/** The two denied names that an internal target may get, in place of its own proxy's. `name` in any case. */
+export const isRouting = (name: string): boolean => /^(host|x-forwarded-proto)$/i.test(name);
+
 /** `isDenied` as the source of a regular expression, for lower-case names. */
 export const deniedPattern = (): string =>
   `${RESERVED.source}|^(${

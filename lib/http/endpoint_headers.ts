@@ -6,7 +6,7 @@
  * cookies (`lib/http/denied_headers.ts`). All of them together stay small. Names are kept in lower case. Values are secrets.
  */
 import type { FieldError } from "../errors.ts";
-import { isDenied } from "./denied_headers.ts";
+import { isDenied, isRouting } from "./denied_headers.ts";
 
 export const MAX_ENDPOINT_HEADERS = 20;
 export const MAX_HEADER_NAME_CHARS = 64;
@@ -20,6 +20,8 @@ export interface HeaderLimits {
 const STATIC_LIMITS: HeaderLimits = { valueChars: 4_096, totalChars: 8_192 };
 /** Of a transformation's headers, which are stored for each event. */
 export const OUTPUT_LIMITS: HeaderLimits = { valueChars: 1_024, totalChars: 4_096 };
+
+export const RESERVED_FAULT = "is reserved for the delivery itself and for proxies";
 
 export interface ValueRule {
   pattern: RegExp;
@@ -43,11 +45,13 @@ const HTTP_VALUES: ValueRule = {
  * What is wrong with the headers, by field (`headers.x-name`). Empty when they may be
  * set. Never repeats a value.
  * @param values another rule, where the values do not travel as HTTP headers
+ * @param allowsRouting the caller decides about `Host` and `X-Forwarded-Proto`
  */
 export function checkHeaders(
   headers: EndpointHeaders,
   values = HTTP_VALUES,
   limits = STATIC_LIMITS,
+  allowsRouting: boolean = false,
 ): FieldError[] {
   const errors: FieldError[] = [];
   const seen = new Set<string>();
@@ -58,7 +62,8 @@ export function checkHeaders(
   }
   for (const [given, value] of entries.slice(0, MAX_ENDPOINT_HEADERS + 1)) {
     const name = given.toLowerCase();
-    const message = fault(name, value, seen, limits) ?? (values.pattern.test(value) ? null : values.message);
+    const message = (allowsRouting && isRouting(name) ? null : nameFault(name)) ??
+      fault(name, value, seen, limits) ?? (values.pattern.test(value) ? null : values.message);
     if (message !== null) {
       errors.push({ path: `headers.${given.slice(0, MAX_HEADER_NAME_CHARS)}`, message });
     }
@@ -75,12 +80,10 @@ export function checkHeaders(
 export function nameFault(name: string): string | null {
   if (name.length > MAX_HEADER_NAME_CHARS) return `its name is over ${MAX_HEADER_NAME_CHARS} characters`;
   if (!NAME.test(name)) return "its name must be letters, digits, dots, - and _, and start with a letter";
-  return isDenied(name) ? "is reserved for the delivery itself and for proxies" : null;
+  return isDenied(name) ? RESERVED_FAULT : null;
 }
 
 function fault(name: string, value: string, seen: ReadonlySet<string>, limits: HeaderLimits): string | null {
-  const message = nameFault(name);
-  if (message !== null) return message;
   if (seen.has(name)) return "is given twice";
   return value.length > limits.valueChars ? `is over ${limits.valueChars} characters` : null;
 }
@@ -102,6 +105,7 @@ export const spelledName = (row: { header_spellings?: string[] | undefined }, na
 /** The columns of an endpoint that set headers. */
 interface HeaderSources {
   header_names?: string[] | undefined;
+  routing_headers?: true | undefined;
   legacy_signature?: { header: string; timestamp_header: string | null } | undefined;
   auth?: unknown;
 }
@@ -114,9 +118,16 @@ export const settingNames = (
   row: HeaderSources,
 ): string[] => [...row.header_names ?? [], ...legacyNames(row), ...row.auth ? ["authorization"] : []];
 
+/** Whether a stored header is sent. */
+export const isSent = (row: HeaderSources, name: string): boolean =>
+  !isDenied(name) || row.routing_headers === true && isRouting(name);
+
 /** What is shown of the headers that are sent: `{ "authorization": "***" }` */
-export const maskedHeaders = (names: readonly string[]): EndpointHeaders =>
-  Object.fromEntries(names.filter((name) => !isDenied(name)).map((name) => [name, "***"]));
+export const maskedHeaders = (row: HeaderSources): EndpointHeaders =>
+  Object.fromEntries(
+    (row.header_names ?? []).filter((name) => isSent(row, name)).map((name) => [name, "***"]),
+  );
 
 /** The names that release 0.2.0 or earlier stored and that are denied now. They stay stored, and are not sent. */
-export const headersNotSent = (names: readonly string[] = []): string[] => names.filter(isDenied);
+export const headersNotSent = (row: HeaderSources): string[] =>
+  (row.header_names ?? []).filter((name) => !isSent(row, name));

@@ -61,6 +61,8 @@ export interface DialRequest {
   /** The judged address, where the socket must go (D3). */
   address: string;
   headers: Record<string, string>;
+  /** The `Host` header of an internal target. TLS and the pool go by `url`. `fetch` has no internal targets. */
+  host?: string | undefined;
   /** Default: POST. */
   method?: "POST" | "PUT" | undefined;
   /** How lower-case names of `headers` are written, such as `X-Shop-Token`. The last spelling of a name counts. */

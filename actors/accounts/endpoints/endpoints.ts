@@ -54,7 +54,7 @@ export interface EndpointDeps extends TypeDeps, EndpointLimitDeps, ChangeEventDe
   random: Random;
   schema?: StoreFormat;
   sealer: Pick<Sealer, "seal" | "open">;
-  guard: Pick<GuardedHttp, "check" | "whyNoTls" | "hasInternalTargets">;
+  guard: Pick<GuardedHttp, "check" | "whyNoTls" | "hasInternalTargets" | "isInternalTarget">;
   /** Needed for code. */
   sandbox?: Sandbox;
 }

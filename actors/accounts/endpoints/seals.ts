@@ -5,6 +5,7 @@
  */
 import type { EndpointId } from "../../../lib/ids.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { isRouting } from "../../../lib/http/denied_headers.ts";
 import { type EndpointHeaders, normalHeaders, spellingsOf } from "../../../lib/http/endpoint_headers.ts";
 import type { LegacySignature } from "../../../lib/signing/legacy_signing.ts";
 import { type SignatureVersion, v1aKeyPair } from "../../../lib/signing/signing.ts";
@@ -28,7 +29,7 @@ export async function withHeaders(
   row: EndpointRow,
   headers: EndpointHeaders | null,
 ): Promise<EndpointRow> {
-  const { headers_enc: _, header_names: __, header_spellings: ___, ...bare } = row;
+  const { headers_enc: _, header_names: __, header_spellings: ___, routing_headers: ____, ...bare } = row;
   const normal = normalHeaders(headers ?? {});
   const names = Object.keys(normal);
   if (names.length === 0) return bare;
@@ -38,6 +39,7 @@ export async function withHeaders(
     ...bare,
     headers_enc: await d.sealer.seal(plain, secretAad("headers_enc", row.id)),
     header_names: names,
+    ...names.some(isRouting) && { routing_headers: true },
     ...spellings.length > 0 && { header_spellings: spellings },
   };
 }

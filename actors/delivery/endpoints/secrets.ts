@@ -5,7 +5,7 @@
 import type { Credentials } from "../../../lib/destinations/kind.ts";
 import type { Auth } from "../../../lib/http/auth/credentials.ts";
 import { isDenied } from "../../../lib/http/denied_headers.ts";
-import { headersNotSent } from "../../../lib/http/endpoint_headers.ts";
+import { headersNotSent, isSent } from "../../../lib/http/endpoint_headers.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { makeLru } from "../../../lib/lru.ts";
 import { type EndpointRow, signatureVersionsOf } from "../../../lib/store/rows/endpoints.ts";
@@ -131,7 +131,7 @@ export function makeSecrets(
           [current, previous].filter((key) => key !== null),
           pairs.filter((key) => key !== null),
         ),
-        headers: headers === null ? null : headersToSend(headers),
+        headers: headers === null ? null : headersToSend(row, headers),
         legacy: legacy === null ? null : legacyOf(legacy),
         auth: auth === null ? null : parsed(auth),
         clientKey,
@@ -152,7 +152,7 @@ export function makeSecrets(
   }
 
   function reportNotSent(row: EndpointRow): void {
-    const names = headersNotSent(row.header_names), key = `${row.id} ${names}`;
+    const names = headersNotSent(row), key = `${row.id} ${names}`;
     if (names.length === 0 || reported.get(key)) return;
     reported.set(key, true);
     for (const name of names) notSent(row.id, name);
@@ -184,7 +184,7 @@ function legacyOf(opened: Uint8Array): LegacySigner | null {
 }
 
 /** Some names were allowed when an endpoint was stored, and are not any more. Those headers stay here. */
-function headersToSend(opened: Uint8Array): Record<string, string> {
+function headersToSend(row: EndpointRow, opened: Uint8Array): Record<string, string> {
   const stored: Record<string, string> = parsed(opened);
-  return Object.fromEntries(Object.entries(stored).filter(([name]) => !isDenied(name)));
+  return Object.fromEntries(Object.entries(stored).filter(([name]) => isSent(row, name)));
 }

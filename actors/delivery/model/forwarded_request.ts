@@ -24,18 +24,24 @@ export interface Forwarded {
 export const originalOf = (event: Event, source: { id: SourceId } | undefined): Original | undefined =>
   source && isFromSource(event, source.id) ? event.extras?.original : undefined;
 
-/** @param at Unix ms @param to the handler's URL, which some providers sign */
+/** The URL as a receiver rebuilds it from the endpoint's `Host` and `X-Forwarded-Proto`. */
+const asReceived = (url: string, { host, "x-forwarded-proto": proto }: Record<string, string>): string =>
+  url.replace(/^(\w+):\/\/([^/?]*)/, (_, scheme, authority) => `${proto ?? scheme}://${host ?? authority}`);
+
+/** @param at Unix ms @param to the handler's URL, which some providers sign @param own the endpoint's headers */
 export function forwardedOf(
   event: Event,
   original: Original,
   keys: ProviderKeys,
   at: number,
   to: string,
+  own: Record<string, string> | null = null,
 ): Forwarded {
   const body = originalBody(event.body!, event.raw_type, original), headers = event.extras?.headers ?? {};
   const base = keys.provider.signsSentUrl && URL.canParse(to) ? new URL(to).href : to;
   const url = original.hash_in_url ? withBodyHash(base, body) : base;
-  return { body, url, signature: keys.sign(original, body, at, url), headers, original };
+  const signature = keys.sign(original, body, at, own === null ? url : asReceived(url, own));
+  return { body, url, signature, headers, original };
 }
 
 /** @param headers ours, signed under `original.id` if there is one. A header of both signatures keeps both. */

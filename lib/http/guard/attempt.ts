@@ -174,6 +174,7 @@ class Attempt {
       method: this.request.method,
       address,
       headers,
+      host: this.request.host,
       spellings: this.request.spellings,
       body,
       timeoutMs,

@@ -16,9 +16,19 @@ export function readStatus(response: DialResponse, now: number, retryAfter = res
   return outcome;
 }
 
+/** A redirect to another path, such as a login page, has another cause. */
+function isUpgrade(from: URL, { headers }: DialResponse): boolean {
+  const to = URL.parse(headers?.location ?? "");
+  return from.protocol === "http:" && to?.protocol === "https:" && to.pathname === from.pathname;
+}
+
 export function dialOutcome(result: DialResult, url: URL, now: () => number, read?: ReadResponse): Done {
   if (result.kind === "response") {
-    return { outcome: read?.(result, url, now()) ?? readStatus(result, now()), responseBody: result.body };
+    const outcome = read?.(result, url, now()) ?? readStatus(result, now());
+    if (outcome.kind === "failed" && outcome.error === "redirect" && isUpgrade(url, result)) {
+      outcome.cause ??= "redirect_to_https";
+    }
+    return { outcome, responseBody: result.body };
   }
   if (result.detail === STALE_CONNECTION) {
     return { outcome: { kind: "ours", reason: STALE_CONNECTION, waitMs: 0 } };

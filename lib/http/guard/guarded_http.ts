@@ -14,6 +14,7 @@ import { attempt, type AttemptDeps } from "./attempt.ts";
 import { lookUp } from "./look_up.ts";
 import { type SendRequest, type Sent, TLS_FAILS } from "./request.ts";
 import { keepVerdicts, type Rules } from "./verdicts.ts";
+import { failed } from "../outcome.ts";
 import { OwnFaults } from "../own_faults.ts";
 import { OwnNetwork } from "../own_network.ts";
 import { OwnTls } from "../own_tls.ts";
@@ -55,6 +56,8 @@ export interface GuardedHttp {
   check(url: string, trusted?: boolean, mayBeInternal?: boolean): Promise<CheckVerdict>;
   /** Whether `PM_INTERNAL_TARGETS` is set. */
   hasInternalTargets?: boolean;
+  /** Whether it lists the URL's host and port. */
+  isInternalTarget?(url: string): boolean;
   /** Whether TLS fails on this side: deliveries over https wait. */
   tlsFailing(): boolean;
   /** Why an endpoint's own TLS settings cannot be used here, for people. Undefined: they can. */
@@ -91,10 +94,19 @@ export function makeGuardedHttp(deps: GuardedHttpDeps): GuardedHttp {
   const internal = internalRouteOf(deps.rules, d);
   const internalFor = (url: string, mayBeInternal = false): InternalRoute | null =>
     mayBeInternal && internal?.isListed(url) ? internal : null;
+  const isInternalTarget = (url: string): boolean =>
+    URL.canParse(url) && deps.rules.internalTargets?.has(target(new URL(url))) === true;
 
   return {
     async send(request) {
       const startedAt = clock();
+      if ("host" in request.headers || "x-forwarded-proto" in request.headers) {
+        if (!request.mayBeInternal || !isInternalTarget(request.url)) {
+          return { outcome: failed("ssrf_blocked", "routing_headers_refused"), durationMs: 0 };
+        }
+        const { host, ...headers } = request.headers;
+        request = { ...request, host, headers };
+      }
       const route = internalFor(request.url, request.mayBeInternal);
       const rules = route?.rules ?? (request.trusted ? forTrusted : forAll);
       const done = await attempt(request, rules, startedAt, route?.deps ?? d);
@@ -133,6 +145,7 @@ export function makeGuardedHttp(deps: GuardedHttpDeps): GuardedHttp {
       return addresses.ok ? { ...accepted, resolved: "public" } : refused(addresses);
     },
     hasInternalTargets: internal !== null,
+    isInternalTarget,
     tlsFailing: () => ownTls.failing,
     whyNoTls: dialer.whyNoIdentity,
     network,

@@ -14,7 +14,10 @@ export interface SendRequest {
   method?: DialRequest["method"];
   /** In place of the path and the query of `url`. It begins with a slash. The origin that is checked is the one dialled (D3). */
   path?: string;
+  /** `host` and `x-forwarded-proto` are refused, except for an internal target. */
   headers: Record<string, string>;
+  /** The guard moves `headers.host` here, for the dialer. */
+  host?: string | undefined;
   /** As in a `DialRequest`. */
   spellings?: readonly string[] | undefined;
   body: Uint8Array;

@@ -16,6 +16,8 @@ export const S3_REQUEST_VERSION = 9;
 export const RESPONSES_VERSION = 9;
 /** The store version that allows `policy.internal_targets`, and a URL that leads to an internal target. */
 export const INTERNAL_TARGETS_VERSION = 9;
+/** The store version that allows an internal target to get `Host` and `X-Forwarded-Proto`. */
+export const ROUTING_HEADERS_VERSION = 10;
 /** The store version that allows the row of a probe, which an older release would take for an outage. */
 export const PROBE_VERSION = 9;
 /** The store version that allows payload versions, and an event's own headers. */

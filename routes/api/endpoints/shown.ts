@@ -108,7 +108,7 @@ const FIELDS: [name: string, Field][] = Object.entries({
       description:
         "Names that an earlier release stored and that are refused now. Absent when there is none.",
     }),
-    (row) => unlessEmpty(headersNotSent(row.header_names)),
+    (row) => unlessEmpty(headersNotSent(row)),
   ),
   ...through("signature_versions"),
   public_key: field(

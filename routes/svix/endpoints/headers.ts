@@ -13,7 +13,7 @@ import type { Route } from "../../server/table.ts";
 import { svixRoute } from "../dialect/route.ts";
 import { endpointOf, ONE_ENDPOINT } from "./find.ts";
 import { headers, headersPatch } from "./input.ts";
-import { replacedPassword, type WriteContext } from "./write.ts";
+import { passingOn, replacedPassword, type WriteContext } from "./write.ts";
 
 const path = "/api/v1/app/{tenant_id}/endpoint/{endpoint_id}/headers";
 
@@ -21,7 +21,7 @@ const path = "/api/v1/app/{tenant_id}/endpoint/{endpoint_id}/headers";
 async function shownHeaders({ services, key, tenant }: WriteContext, row: EndpointRow): Promise<HeadersRead> {
   const read = holds(key, "webhooks:manage") && hasReadableSecrets(tenant)
     ? await readHeaders(services, row.id, key)
-    : { headers: {}, sensitive: Object.keys(maskedHeaders(row.header_names ?? [])) };
+    : { headers: {}, sensitive: Object.keys(maskedHeaders(row)) };
   return {
     headers: Object.fromEntries(
       Object.entries<string>(read.headers).map(([name, value]) => [spelledName(row, name), value]),
@@ -56,7 +56,7 @@ export const headerRoutes: Route<WriteContext["services"]>[] = [
     status: 204,
     handler: async (ctx) => {
       const old = await endpointOf(ctx), { headers } = ctx.body;
-      await changeEndpoint(ctx, old, { headers, ...replacedPassword(headers, old) });
+      await changeEndpoint(passingOn(ctx), old, { headers, ...replacedPassword(headers, old) });
       return {};
     },
   }),
@@ -71,7 +71,7 @@ export const headerRoutes: Route<WriteContext["services"]>[] = [
     handler: async (ctx) => {
       const removed = Object.fromEntries((ctx.body.deleteHeaders ?? []).map((name) => [name, null]));
       const old = await endpointOf(ctx);
-      await changeEndpoint(ctx, old, {
+      await changeEndpoint(passingOn(ctx), old, {
         header_changes: { ...removed, ...ctx.body.headers },
         ...replacedPassword(ctx.body.headers, old),
       });

@@ -33,6 +33,12 @@ export interface WriteContext extends ShowContext {
   headers: HeaderReader;
 }
 
+/** Applications that were written for Svix pass on their customers' URLs and headers with their own token. */
+export const passingOn = (ctx: WriteContext): WriteContext & { key: { passesOnInput: true } } => ({
+  ...ctx,
+  key: { ...ctx.key, passesOnInput: true },
+});
+
 /** @throws ApiError 400, 409 for a uid that is taken, 422 at the application's limit */
 export function create(ctx: WriteContext, body: EndpointIn): Promise<EndpointRow> {
   return inSvixTerms(body, async () => {
@@ -52,7 +58,8 @@ export function create(ctx: WriteContext, body: EndpointIn): Promise<EndpointRow
       headers: body.headers,
       defaults: { body: "data", svix_headers: true },
     } as const;
-    return (await createEndpoint(ctx.services, scopeOfApp(ctx.tenant), input, ctx.key, ctx.budget)).row;
+    return (await createEndpoint(ctx.services, scopeOfApp(ctx.tenant), input, passingOn(ctx).key, ctx.budget))
+      .row;
   });
 }
 
@@ -99,7 +106,7 @@ export function update(
       patch.events = eventsOf(orAll(eventTypes), before);
       await checkTypes(ctx, patch.events, [...old.events, ...typesOf(before)]);
     }
-    return await changeEndpoint(ctx, old, patch);
+    return await changeEndpoint(passingOn(ctx), old, patch);
   });
 }
 

@@ -47,7 +47,7 @@ export function makeDialer(options: PoolOptions): Dialer {
       const pool = pools.get(request.url, request.address, now, request.tls, request.direct);
       if (!pool) return Promise.resolve(failure("ssrf_blocked", "ssrf_blocked"));
       const head = requestHead(
-        partsOf(request.url),
+        request.host === undefined ? partsOf(request.url) : { ...partsOf(request.url), host: request.host },
         spelledHeaders(request),
         request.body.length,
         request.method,

@@ -56,7 +56,7 @@ Deno.test("headers: one that was stored before its name was refused is not sent,
     await w.settle();
     const names = Object.keys(w.net.to(URL)[0]!.headers);
     assert.deepEqual(names.filter((name) => /^x-|_/.test(name)), ["x-tenant"]);
-    assert.deepEqual(maskedHeaders(stored.header_names!), { "x-tenant": "***" });
+    assert.deepEqual(maskedHeaders(stored), { "x-tenant": "***" });
     await w.advance(2 * SECRET_CACHE_MS);
     await w.append(tenant);
     await w.settle();

@@ -8,7 +8,8 @@ import { transformationKeys } from "../../../../lib/store/rows/transformations.t
 import { checkCode } from "../../../delivery/transform/check_code.ts";
 import { READY } from "../../../delivery/transform/ready.ts";
 
-export type Author = Pick<KeyRow, "id" | "level"> & { name?: string };
+/** `passesOnInput`: the request may be a customer's, whatever the key's level. */
+export type Author = Pick<KeyRow, "id" | "level"> & { name?: string; passesOnInput?: true };
 
 /**
  * A new row with `code` as its version 1, and the write of that version.

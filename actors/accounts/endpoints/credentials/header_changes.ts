@@ -2,10 +2,10 @@
 import { CONFIGURATIONS } from "../../../../lib/destinations/schemas.ts";
 import { ApiError, invalidRequest } from "../../../../lib/errors.ts";
 import { MASK } from "../../../../lib/http/auth/credentials.ts";
-import { isDenied } from "../../../../lib/http/denied_headers.ts";
 import {
   checkHeaders,
   type EndpointHeaders,
+  isSent,
   spelledName,
   type ValueRule,
 } from "../../../../lib/http/endpoint_headers.ts";
@@ -32,7 +32,7 @@ export async function changedHeaders(
 ): Promise<EndpointHeaders> {
   const changed = new Set(Object.keys(changes).map((name) => name.toLowerCase()));
   const kept = Object.entries(await storedHeaders(sealer, row))
-    .filter(([name]) => !changed.has(name) && !isDenied(name))
+    .filter(([name]) => !changed.has(name) && isSent(row, name))
     .map(([name, value]) => [spelledName(row, name), value]);
   const headers = Object.fromEntries([
     ...kept,
@@ -62,7 +62,7 @@ export async function unmaskedHeaders(
 }
 
 function checked(row: EndpointRow, headers: EndpointHeaders): EndpointHeaders {
-  const errors = checkHeaders(headers, valueRuleOf(row));
+  const errors = checkHeaders(headers, valueRuleOf(row), undefined, true);
   if (errors.length > 0) throw invalidRequest(errors);
   return headers;
 }

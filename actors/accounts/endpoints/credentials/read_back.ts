@@ -4,8 +4,7 @@
  * permission and reach.
  */
 import { ApiError, notFound } from "../../../../lib/errors.ts";
-import { isDenied } from "../../../../lib/http/denied_headers.ts";
-import type { EndpointHeaders } from "../../../../lib/http/endpoint_headers.ts";
+import { type EndpointHeaders, isSent } from "../../../../lib/http/endpoint_headers.ts";
 import type { EndpointId } from "../../../../lib/ids.ts";
 import type { Sealer } from "../../../../lib/runtime/seal.ts";
 import { formatSecret } from "../../../../lib/signing/signing.ts";
@@ -45,7 +44,7 @@ export function readHeaders(d: ReadBackDeps, id: EndpointId, by: By): Promise<He
   return audited(d, id, "headers", by, async (row) => {
     if (row.headers_enc === undefined) return { headers: {}, sensitive: [] };
     const json = new TextDecoder().decode(await open(d, row.id, "headers_enc", row.headers_enc));
-    const sent = Object.entries<string>(JSON.parse(json)).filter(([name]) => !isDenied(name));
+    const sent = Object.entries<string>(JSON.parse(json)).filter(([name]) => isSent(row, name));
     return {
       headers: Object.fromEntries(sent.filter(([name]) => !SENSITIVE_NAMES.has(name))),
       sensitive: sent.map(([name]) => name).filter((name) => SENSITIVE_NAMES.has(name)),

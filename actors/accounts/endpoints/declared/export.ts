@@ -5,8 +5,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { serviceOf } from "../../../../lib/destinations/chat/services.ts";
 import type { KindName } from "../../../../lib/destinations/kinds.ts";
-import { isDenied } from "../../../../lib/http/denied_headers.ts";
-import { spelledName } from "../../../../lib/http/endpoint_headers.ts";
+import { isSent, spelledName } from "../../../../lib/http/endpoint_headers.ts";
 import { isObject } from "../../../../lib/json_schema/run.ts";
 import { endpointKeys, type EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { maskUrl } from "../../../audit/mask.ts";
@@ -85,7 +84,7 @@ function withheld(shown: unknown, sealed: unknown, mask: Mask): unknown {
 
 /** Header names are stored in lower case, and sent as they were given. */
 function spelledHeaders(row: EndpointRow, { headers, legacy_signature }: Fields): Fields {
-  const sent = Object.entries(headers ?? {}).filter(([name]) => !isDenied(name));
+  const sent = Object.entries(headers ?? {}).filter(([name]) => isSent(row, name));
   const spelled = (name: string | null): string | undefined =>
     name === null ? undefined : spelledName({ header_spellings: row.legacy_spellings }, name);
   return {

@@ -3,6 +3,7 @@ import { invalidRequest } from "../../../../lib/errors.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { requireVersion } from "../../../../lib/store/versions/formats.ts";
 import { checkOAuth2Client } from "../credentials/auth.ts";
+import { checkRoutingHeaders } from "../credentials/routing_headers.ts";
 import { checkRowSize } from "../credentials/row_size.ts";
 import { takeRoom } from "../limit.ts";
 import { claimNames } from "../names.ts";
@@ -40,6 +41,7 @@ export async function checkSettings(input: Values, edit: Edit): Promise<Values> 
 
 async function checkWholeRow(row: EndpointRow, commit: Commit): Promise<EndpointRow> {
   const { old } = commit;
+  await checkRoutingHeaders(row, commit);
   checkOAuth2Client(row, old);
   if (row.destination) await checkFitsDestination(row, commit);
   // The reserve covers the reason, so that a full row can still be disabled.

@@ -57,15 +57,15 @@ export const credentialSettings = {
     given: z.record(z.string(), z.string()).nullish().meta({
       description:
         "Custom headers for every request, by name. They replace all stored ones. Their values are encrypted. " +
-        "In an update, `***` keeps the stored value.",
+        "In an update, `***` keeps the stored value. A platform key may set `Host` and `X-Forwarded-Proto` for an internal target.",
     }),
-    problems: (headers, { old, input }) => checkHeaders(headers, valueRuleOf(old ?? input)),
+    problems: (headers, { old, input }) => checkHeaders(headers, valueRuleOf(old ?? input), undefined, true),
     apply: async (row, headers, { d }) =>
       headers === undefined
         ? row
         : withHeaders(d, row, headers && await unmaskedHeaders(d.sealer, row, headers)),
     shown: z.record(z.string(), z.string()).meta({ description: "Names only: every value is `***`." }),
-    show: (row) => maskedHeaders(row.header_names ?? []),
+    show: maskedHeaders,
     secret: "headers_enc",
   }),
   header_changes: setting({

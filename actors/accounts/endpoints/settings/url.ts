@@ -38,6 +38,9 @@ export const resolveChangedUrl = (patch: EndpointPatch, old: EndpointRow): Endpo
 const isTrusted = (url: string, { by, old }: Edit): boolean =>
   url === old?.url ? isTrustedUrl(old) : by?.level === "platform";
 
+export const mayUseInternalTargets = async ({ d, scope }: Pick<Edit, "d" | "scope">): Promise<boolean> =>
+  scope.level === "platform" || (await policyOfScope(d.kv, scope))?.internal_targets === true;
+
 /** @throws ApiError 409 for an internal target, while a release that would refuse its attempts may be running (U1) */
 export async function checkUrl(
   { d, scope }: Pick<Edit, "d" | "scope">,
@@ -45,8 +48,7 @@ export async function checkUrl(
   trusted: boolean,
   path = "url",
 ): Promise<FieldError[]> {
-  const mayBeInternal = d.guard.hasInternalTargets &&
-    (scope.level === "platform" || (await policyOfScope(d.kv, scope))?.internal_targets);
+  const mayBeInternal = d.guard.hasInternalTargets && await mayUseInternalTargets({ d, scope });
   const verdict = await d.guard.check(url, trusted, mayBeInternal);
   if (verdict.ok && verdict.internal) {
     requireVersion(d.schema, INTERNAL_TARGETS_VERSION, "an internal target");

@@ -17,7 +17,7 @@ export const headersPart: Part = {
   setting: "headers",
   labels: { headers: "Custom headers" },
   render(f) {
-    const names = f.row?.header_names ?? [], notSent = headersNotSent(names), isSet = names.length > 0;
+    const names = f.row?.header_names ?? [], notSent = headersNotSent(f.row ?? {}), isSet = names.length > 0;
     const list = names.map((name) =>
       spelledName(f.row!, name) + (notSent.includes(name) ? " (not sent)" : ": ***")
     )

@@ -11,7 +11,7 @@ import { mayCreate } from "../list.tsx";
 export function SettingNotices(
   { c, endpoint }: { c: ConsoleContext; endpoint: Endpoint & { place: Place } },
 ): Html {
-  const { row, place, urlProblem } = endpoint, notSent = headersNotSent(row.header_names);
+  const { row, place, urlProblem } = endpoint, notSent = headersNotSent(row);
   if (row.deleted_at !== null) return null;
   const link = (section: string, text: string): Html =>
     mayManage(c.visitor, endpoint) && <a href={`/console/endpoints/${row.id}/settings/${section}`}>{text}</a>;
