@@ -44,6 +44,7 @@ export function makeSystem({ migrations = {}, ...deps }: SystemDeps) {
   const outbox = wireOutbox(core, catalogue, () => pipeline.directory), { owners, storage } = outbox;
   const { mail, notifier } = wireMail(core, deps.observer);
   const pipeline: Pipeline = wirePipeline(core, deps, {
+    tenantOf: owners.tenantOf,
     appended: (events) => storage.appended(events),
     fanned(event) {
       indexer.see(event);

@@ -32,7 +32,7 @@ export interface PipelineDeps extends CoreDeps {
 }
 
 /** What the pipeline tells the other areas. */
-interface PipelineHooks extends Pick<FlowDeps, "outages"> {
+interface PipelineHooks extends Pick<FlowDeps, "outages" | "tenantOf"> {
   appended(events: readonly StoredEvent[]): void;
   fanned(event: StoredEvent): void;
   /** The claims of a dead instance were released. */
@@ -89,6 +89,7 @@ export function wirePipeline(core: Core, deps: PipelineDeps, hooks: PipelineHook
     life: () => heartbeat.life(),
     leads: (host) => heartbeat.leads(host),
     outages: hooks.outages,
+    tenantOf: hooks.tenantOf,
   });
   const listeners: Listeners = new Listeners({ ...shared, instances });
   const betweenRecords = <T>(work: () => Promise<T>): Promise<T> => flow.recorder.between(work);

@@ -16,9 +16,13 @@ import type { VersionList } from "../../../lib/store/events/version_list.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
 
+const TENANT_HEADER = "webhook-tenant";
+
 export interface EventForEndpoint extends StoredEvent {
   /** The version that its request names. Undefined: the installation has no versions, or the request is a source's. */
   version?: string | undefined;
+  /** Its tenant's `external_id`, percent-encoded (`tenant_header.ts`). */
+  tenantHeader?: string | undefined;
 }
 
 export interface VersionedDeps {
@@ -57,7 +61,7 @@ export async function listFor(d: VersionedDeps, row: EndpointRow, rank: number):
  * @param isForwarded the request is the provider's. In a request of ours, its `webhook-*` headers would pass for ours
  */
 export function ownHeadersOf(
-  { extras, version }: Pick<EventForEndpoint, "extras" | "version">,
+  { extras, version, tenantHeader }: Pick<EventForEndpoint, "extras" | "version" | "tenantHeader">,
   isForwarded: boolean = false,
 ): EventHeaders {
   const headers = extras?.headers ?? {};
@@ -66,6 +70,7 @@ export function ownHeadersOf(
     : [];
   return {
     ...version && { [VERSION_HEADER]: version },
+    ...tenantHeader && { [TENANT_HEADER]: tenantHeader },
     ...reserved.length > 0 ? withoutNames(headers, reserved) : headers,
   };
 }
@@ -73,7 +78,7 @@ export function ownHeadersOf(
 /** The same for an endpoint, whose settings and code come first. @param ofCode the headers of its transformation */
 export function eventHeadersFor(
   row: EndpointRow,
-  event: Pick<EventForEndpoint, "type" | "extras" | "version">,
+  event: Pick<EventForEndpoint, "type" | "extras" | "version" | "tenantHeader">,
   ofCode: Record<string, string> = {},
 ): EventHeaders {
   const names = Object.keys(ofCode),

@@ -17,6 +17,8 @@ import { isErased, isOutdated, leaveOutDeleted } from "../matching/erased_events
 import { heldBy, type Target } from "../model/target.ts";
 import { isSlow } from "../scheduling/rate_limits/lane_rate.ts";
 import { mayBeTransformed, type Transformer } from "../transform/transformer.ts";
+import { getsTenantHeader, withTenantHeader } from "../model/tenant_header.ts";
+import type { Owners } from "../../outbox/owner.ts";
 import { request, type RequestDeps } from "./request.ts";
 import { applyDeliveryControl } from "../model/delivery_control.ts";
 import { missingEvents } from "./record_losses.ts";
@@ -25,6 +27,7 @@ import { rankAt } from "../../../lib/events/payload_versions.ts";
 import type { VersionList } from "../../../lib/store/events/version_list.ts";
 
 export interface DeliverDeps extends RequestDeps {
+  tenantOf: Owners["tenantOf"];
   now(): number;
   horizon(): number;
   /** Counts how often others may have taken this instance for dead (`Heartbeat.life`). */
@@ -137,6 +140,7 @@ export async function attempt(delivery: Delivery, d: DeliverDeps, limits: Reques
   if (event.extras || row.payload_pins || !d.versionList.isEmptyIn(d.directory.generation)) {
     event = await eventFor(d, row, event, delivery.item.rank);
   }
+  if (getsTenantHeader(row)) event = await withTenantHeader(event, d.tenantOf);
   const output = mayBeTransformed(row, event) ? await d.transformer.outputFor(delivery, event) : null;
   if (output !== null && "kind" in output) return output;
   // A slot that the claim is too short to use would be lost.

@@ -1,6 +1,7 @@
 /** What an attempt sent of its event's extras. An exchange does not keep them, so that they are erased with the payload. */
 import { holds, reachesEvent } from "../../../actors/accounts/model/reach.ts";
 import { eventFor, eventHeadersFor } from "../../../actors/delivery/model/event_request.ts";
+import { getsTenantHeader, withTenantHeader } from "../../../actors/delivery/model/tenant_header.ts";
 import { rankAt } from "../../../lib/events/payload_versions.ts";
 import { normalHeaders, spellingsOf } from "../../../lib/http/endpoint_headers.ts";
 import { loadEvents } from "../../../lib/store/events/event_store.ts";
@@ -27,7 +28,7 @@ export interface SentEvent {
  * @returns null for a test, whose exchange has its headers, and for an event that is gone or that the key may not read
  */
 export async function readSentEvent(
-  d: Uses<"kv" | "versionList">,
+  d: Uses<"kv" | "versionList" | "owners">,
   row: EndpointRow,
   attempt: Pick<AttemptRow, "event" | "event_type">,
   key: KeyRow,
@@ -36,7 +37,8 @@ export async function readSentEvent(
   if (attempt.event_type === "webhook.test" || !holds(key, "events:read")) return null;
   const [event] = (await loadEvents(d.kv, [attempt.event], (found) => reachesEvent(key, found))).values();
   if (event === undefined) return null;
-  const sent = await eventFor(d, row, event), headers = eventHeadersFor(row, sent, ofCode);
+  const named = getsTenantHeader(row) ? await withTenantHeader(event, d.owners.tenantOf) : event;
+  const sent = await eventFor(d, row, named), headers = eventHeadersFor(row, sent, ofCode);
   return {
     version: sent.version,
     missingForm: missingFormAt(event, rankAt(row, event.at)),
