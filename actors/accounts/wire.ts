@@ -11,7 +11,8 @@ import { makeTenantNames } from "./tenants/tenant_names.ts";
 import { sourceKeys } from "../../lib/store/rows/sources.ts";
 
 export function wireAccounts(d: Pipeline, owners: Owners, flushRejections: () => Promise<void>) {
-  const { kv, now, ids, memoryBytes, eventsDays } = d, tenancy = { kv, committer: d.watched, now, ids };
+  const { kv, now, ids, memoryBytes, eventsDays, defaultPolicy } = d,
+    tenancy = { kv, committer: d.watched, now, ids };
   const tenantCachesExpired = (): Promise<void> => d.heartbeat.tenantCachesExpired();
   const environments = new EnvironmentCache(d);
   d.watched.onWrite(tenantKeys.tenants(), (write) => {
@@ -29,10 +30,18 @@ export function wireAccounts(d: Pipeline, owners: Owners, flushRejections: () =>
     endpointsPerTenant: d.endpointsPerTenant,
     /** `PM_RETENTION_DAYS`. */
     eventsDays,
+    defaultPolicy,
     /** The names of all tenants and endpoints. */
     roster: makeRoster(d),
     /** Tenants by what the application calls them. */
-    tenantNames: makeTenantNames({ ...tenancy, owners, memoryBytes, eventsDays, schema: d.schema }),
+    tenantNames: makeTenantNames({
+      ...tenancy,
+      owners,
+      memoryBytes,
+      eventsDays,
+      defaultPolicy,
+      schema: d.schema,
+    }),
     /** Deletes a tenant, and begins to remove its rows. */
     async deleteTenant(tenant: TenantId, by: By) {
       const deletion = await deleteTenant({ ...tenancy, tenantCachesExpired, flushRejections }, tenant, by);

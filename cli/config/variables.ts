@@ -9,7 +9,7 @@ import type { FieldError } from "../../lib/errors.ts";
 import { isMapping } from "../../lib/json/exact_numbers.ts";
 import { validate } from "../../lib/json/validate.ts";
 import type { Entry, SectionName } from "../../routes/api/config/protocol.ts";
-import { policyPatch } from "../../routes/api/tenants/policy.ts";
+import { policyPatch } from "../../lib/settings/tenant_policy.ts";
 import { handlerDepth, pathOf } from "./entries.ts";
 
 /** A file cannot send other secrets of a CI job to an endpoint. On Deno the command could not read them either. */

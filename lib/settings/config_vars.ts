@@ -18,6 +18,7 @@ import { smtpFrom, smtpUrl } from "./smtp.ts";
 import { WORKERS_PLACEMENT } from "./workers_placement.ts";
 import type { VARIABLE_NAMES } from "./known_variables.ts";
 import { internalTargets } from "./internal_targets.ts";
+import { defaultPolicy } from "./tenant_policy.ts";
 import { splitList, withoutFinalComma } from "./comma_list.ts";
 
 /** Key material that no log, error or dump shows. Only `bytes` gives it out. */
@@ -208,6 +209,7 @@ const SCHEMAS = {
   PM_MAX_PER_ENDPOINT: whole(1, 10_000).optional(),
   PM_ENDPOINTS_PER_TENANT: whole(1, MAX_ENDPOINTS_PER_TENANT).optional(),
   PM_RETENTION_DAYS: whole(1, MAX_EVENTS_DAYS).optional(),
+  PM_DEFAULT_POLICY: defaultPolicy.optional(),
   PM_STORAGE_QUOTA_MB: whole(1, 999_999_999).optional(),
   PM_RESPONSE_BUDGET_MB: whole(0, 999_999_999).optional(),
   PM_EVENTS_PER_SECOND: whole(0, MAX_RATE).optional(),

@@ -56,6 +56,7 @@ export interface PipelineSettings {
   endpointsPerTenant: number;
   /** `retention.events_days` of a new tenant. */
   eventsDays: number;
+  defaultPolicy?: Variables["PM_DEFAULT_POLICY"];
   /** What happens to an event whose type is not registered. */
   unknownTypes: "refuse" | "register";
   /** New mail is handed to the Notifier. */
@@ -117,6 +118,7 @@ export const pipelineOf = (v: Variables) =>
       : v.PM_RESPONSE_BUDGET_MB * MEGABYTE,
     endpointsPerTenant: v.PM_ENDPOINTS_PER_TENANT ?? PIPELINE_DEFAULTS.endpointsPerTenant,
     eventsDays: v.PM_RETENTION_DAYS ?? PIPELINE_DEFAULTS.eventsDays,
+    ...v.PM_DEFAULT_POLICY && { defaultPolicy: v.PM_DEFAULT_POLICY },
     hotHandOff: v.PM_HOT_HANDOFF !== "off",
     deliveries: v.PM_DELIVERIES !== "off",
     unknownTypes: v.PM_UNKNOWN_TYPES ?? PIPELINE_DEFAULTS.unknownTypes,

@@ -7,7 +7,7 @@ export const textsOf = (env: Readonly<Record<string, unknown>>): Record<string, 
   Object.fromEntries(
     Object.entries(env).filter(([name]) => /^\uFEFF?pm/i.test(name)).map((
       [name, value],
-    ) => [name, String(value)]),
+    ) => [name, value?.constructor === Object ? JSON.stringify(value) : String(value)]),
   );
 
 const cleaned = new WeakMap<Env, Record<string, string>>();

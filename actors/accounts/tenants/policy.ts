@@ -96,6 +96,13 @@ export function patchedPolicy(base: Policy, patch: PolicyPatch = {}): Policy {
   return isStored ? { ...policy, delivery_rules } : policy;
 }
 
+/** What the settings give a new tenant. A partner controls its tenants, so those never get `internal_targets` this way. */
+export const startingPolicy = (
+  d: { eventsDays?: number; defaultPolicy?: PolicyPatch | undefined },
+  partner: string | null,
+): Policy =>
+  patchedPolicy(newPolicy(d.eventsDays), { ...d.defaultPolicy, ...partner && { internal_targets: false } });
+
 export function changedFields(before: Policy, after: Policy): string[] {
   const fields: string[] = [];
   if (before.webhook_text_bytes !== after.webhook_text_bytes) fields.push("webhook_text_bytes");

@@ -29,7 +29,14 @@ import { builtInUseWrites, takenNames } from "../../event_types/built_in_names.t
 import { partnerChanges, tenantChanges } from "../model/audit_fields.ts";
 import { refuseTwin } from "./imports/twins.ts";
 import { claimNames, namesakesOf, releaseExternalId, taken } from "./claim_names.ts";
-import { changedFields, DEFAULT_POLICY, newPolicy, patchedPolicy, type PolicyPatch } from "./policy.ts";
+import {
+  changedFields,
+  DEFAULT_POLICY,
+  newPolicy,
+  patchedPolicy,
+  type PolicyPatch,
+  startingPolicy,
+} from "./policy.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { checkInternalTargets } from "./internal_targets.ts";
@@ -40,6 +47,8 @@ export interface TenancyDeps extends AuditedDeps {
   schema?: StoreFormat;
   /** `retention.events_days` of a new tenant. Absent: that of `DEFAULT_POLICY`. */
   eventsDays?: number;
+  /** `PM_DEFAULT_POLICY`. */
+  defaultPolicy?: PolicyPatch | undefined;
   /** Absent where nothing is delivered. */
   deliveries?: { wakeTenant(tenant: TenantRow): Promise<void> };
 }
@@ -180,11 +189,11 @@ export async function createTenant(d: TenancyDeps, input: NewTenant, by: By): Pr
       ...metadata && { metadata },
       slug,
       name: input.name ?? external!,
-      policy: patchedPolicy(newPolicy(d.eventsDays), input.policy),
+      policy: patchedPolicy(startingPolicy(d, partner), input.policy),
       created_at: now,
       updated_at: now,
     };
-    checkInternalTargets(d.schema, undefined, row.policy, by);
+    checkInternalTargets(d.schema, undefined, row.policy, input.policy?.internal_targets ? by : null);
     if (!input.separate) await refuseTwin(d.kv, row, null, input.idPath);
     const checks: Check[] = [{ key: slugKey, versionstamp: null }, ...names.checks];
     const writes: Write[] = [

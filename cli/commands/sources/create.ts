@@ -79,7 +79,9 @@ export const createSourceCommand: Command = {
     if (tenant === null && isNamed) {
       line.remark(`The tenant ${line.need("tenant")} did not exist, and is now created.`);
     }
-    const opensPolicy = line.has("internal") && !tenant?.policy.internal_targets;
+    // A tenant that was just created may have it from PM_DEFAULT_POLICY.
+    const opensPolicy = line.has("internal") &&
+      !(tenant ?? await findTenant(api, tenantIn(line)))?.policy.internal_targets;
     const webhook = url === undefined ? null : await createHandler(line, source.id, url, opensPolicy);
     line.warn(webhook?.warnings);
     const which = isNamed ? `--tenant ${source.tenant_id} --source ${name}` : `--source ${source.id}`;

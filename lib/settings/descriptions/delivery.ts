@@ -127,6 +127,11 @@ export const LIMITS = {
         "On Cloudflare Workers the default is 7.",
       default: PIPELINE_DEFAULTS.eventsDays,
     },
+    PM_DEFAULT_POLICY: {
+      about: "The policy that a new tenant starts with. Its fields win over the other settings, such as " +
+        "`PM_RETENTION_DAYS`. See [the rules](../reference/limits.md#the-default-policy).",
+      values: 'the `policy` of `POST /v1/tenants`, as JSON: `{"max_endpoints":100,"internal_targets":true}`',
+    },
     PM_STORAGE_QUOTA_MB: {
       about:
         "How many megabytes of events and event types a tenant may store, unless its policy sets another quota.",

@@ -4,14 +4,15 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { tenantNamed } from "../../../actors/accounts/tenants/claim_names.ts";
-import { newPolicy, patchedPolicy } from "../../../actors/accounts/tenants/policy.ts";
+import { patchedPolicy, startingPolicy } from "../../../actors/accounts/tenants/policy.ts";
 import { createTenant, updateTenant } from "../../../actors/accounts/tenants/tenancy.ts";
 import { changesOf } from "../../../actors/audit/changes.ts";
 import type { FieldError } from "../../../lib/errors.ts";
 import { EXTERNAL_ID_RULE, type ExternalId, parseExternalId } from "../../../lib/ids.ts";
 import { isObject } from "../../../lib/json_schema/run.ts";
 import { DryRunCommitter } from "../../../lib/store/commit/dry_run.ts";
-import { checkMaySet, LIMIT_FIELDS, policyPatch, showPolicy } from "../tenants/policy.ts";
+import { policyPatch } from "../../../lib/settings/tenant_policy.ts";
+import { checkMaySet, LIMIT_FIELDS, showPolicy } from "../tenants/policy.ts";
 import { checkName, type EntryContext, parseSettings, type Section } from "./section.ts";
 import { checkInternalTargets } from "../../../actors/accounts/tenants/internal_targets.ts";
 
@@ -21,7 +22,7 @@ type Fields = Record<string, unknown>;
 export function defaultPolicy(
   { services, key }: Pick<EntryContext, "services" | "key">,
 ): Record<string, unknown> {
-  const policy: Record<string, unknown> = showPolicy(newPolicy(services.eventsDays));
+  const policy: Record<string, unknown> = showPolicy(startingPolicy(services, key.partner_id));
   for (const name of key.level === "platform" ? [] : [...LIMIT_FIELDS, "internal_targets"]) {
     delete policy[name];
   }

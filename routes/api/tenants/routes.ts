@@ -20,7 +20,8 @@ import { createTenant, type TenancyDeps, updateTenant } from "../../../actors/ac
 import { claimedOrganization } from "../../../lib/svix/tokens.ts";
 import { page, type PageDeps } from "../../server/cursor.ts";
 import { showEventOrNull } from "../owners.ts";
-import { checkMaySet, policyPatch, policyShown, showPolicy } from "./policy.ts";
+import { policyPatch } from "../../../lib/settings/tenant_policy.ts";
+import { checkMaySet, policyShown, showPolicy } from "./policy.ts";
 import { platformEventCaused } from "../platform_events.ts";
 import { instantShown, iso, listOf, listQuery, text } from "../../server/schemas.ts";
 import { resolveScope, scopeDenied } from "../../server/scope.ts";

@@ -2,19 +2,10 @@
 import * as z from "zod";
 import { parseRate } from "../../../../lib/text/rate_words.ts";
 import { setRow } from "../../../../lib/store/kv.ts";
-import {
-  endpointKeys,
-  endpointRow,
-  MAX_PER_SECOND,
-  MIN_PER_SECOND,
-} from "../../../../lib/store/rows/endpoints.ts";
+import { endpointKeys, endpointRow, perSecond } from "../../../../lib/store/rows/endpoints.ts";
 import { withoutStreak } from "../../../delivery/endpoints/health.ts";
 import { withThrottleLifted } from "../../../delivery/endpoints/throttle.ts";
 import { nullableColumn, setting } from "./setting.ts";
-
-export const perSecond = z.number("must be a number such as 1000 or 0.5")
-  .min(MIN_PER_SECOND, `must be at least ${MIN_PER_SECOND}`)
-  .max(MAX_PER_SECOND, `must be at most ${MAX_PER_SECOND}`);
 
 export const pacingSettings = {
   max_per_second: setting({
