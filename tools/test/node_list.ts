@@ -76,6 +76,7 @@ export const ON_NEWEST_NODE: readonly string[] = [
   "tests/e2e/process/failover/kill_system_test.ts",
   "tests/e2e/process/disk/",
   "tests/lib/store/damage/file_system_test.ts",
+  "tests/lib/http/internal_targets/django_system_test.ts",
   "tests/lib/http/internal_targets/production_system_test.ts",
   "tests/lib/http/network/network_system_test.ts",
   "tests/lib/listen/files_system_test.ts",

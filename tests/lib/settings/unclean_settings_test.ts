@@ -1,5 +1,6 @@
 /** Settings as files and shells leave them: each means what the clean one means, or is refused with its cause. */
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { Buffer } from "node:buffer";
 import { type Hosting, parseSettings } from "../../../lib/settings/config.ts";
 import { ConfigError } from "../../../lib/settings/config_error.ts";
@@ -188,9 +189,29 @@ Deno.test("values: every list may end with a comma", () => {
     PM_EGRESS_ADDRESSES: "203.0.113.7",
     PM_RETRY_SCHEDULE: "30s,5m",
     PM_OUTBOX: DATABASE,
+    PM_OIDC_ADMINS: "ops,ada@example.com",
+    PM_OIDC_SUPPORT: "help",
+    PM_OIDC_VIEWERS: "staff",
+    PM_OIDC_SCOPES: "openid,email",
+  };
+  const described = readFileSync("docs/reference/settings.md", "utf8").split("\n### ")
+    .filter((section) => /\*\*Values:\*\*.*\bcommas?\b/.test(section)).map((section) =>
+      section.split("\n")[0]
+    );
+  assert.deepEqual(Object.keys(lists).sort(), described.sort(), "each list of the reference is tried");
+  const others = {
+    PM_ENV: "test",
+    PM_PUBLIC_URL: "https://webhooks.example.com",
+    PM_OIDC_ISSUER: "https://id.example.com",
+    PM_OIDC_CLIENT_ID: "pylota",
+    PM_OIDC_CLIENT_SECRET: "secret",
+    PM_OIDC_ADMINS: "ops",
   };
   for (const [name, text] of Object.entries(lists)) {
-    const parsed = (end: string) => parse({ PM_ENV: "test", [name]: text + end });
+    const parsed = (end: string): object => {
+      const settings = parse({ ...others, [name]: text + end });
+      return { ...settings, oidc: { ...settings.oidc, clientSecret: null } };
+    };
     for (const end of [",", " , "]) assert.deepEqual(parsed(end), parsed(""), name);
   }
 });

@@ -104,6 +104,8 @@ export interface ApiOptions {
   networks?: string;
   /** `PM_INTERNAL_TARGETS`. */
   internalTargets?: string;
+  /** `PM_DEFAULT_POLICY`. */
+  defaultPolicy?: string;
   /** Opens the store's version for the whole system. Absent: every format is allowed. */
   schema?: (kv: Kv) => Promise<Schema>;
   /** Wraps the store that the API works on, so that a test can watch it. `api.kv` stays the store itself. */
@@ -165,7 +167,12 @@ function makeApi(store: Deno.Kv, options: ApiOptions, schema?: Schema): Api {
     },
     sealer: makeSealer(secrets.bytes(32), null, random),
     hashKey,
-    settings: { jobShards: 4, hotHandOff: false, unknownTypes: options.unknownTypes ?? "refuse" },
+    settings: {
+      jobShards: 4,
+      hotHandOff: false,
+      unknownTypes: options.unknownTypes ?? "refuse",
+      defaultPolicy: parseConfig({ PM_DEFAULT_POLICY: options.defaultPolicy ?? "" }).pipeline.defaultPolicy,
+    },
     observer: makeObserver({ metrics, log, now, spans: null, successesLogged: Infinity }),
   });
   // Its real timer would write in the middle of a test. A read of the rejected events still writes them.

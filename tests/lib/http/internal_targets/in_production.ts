@@ -1,6 +1,6 @@
 /** Run by `production_system_test.ts` in its own network, which has the search domains of a Kubernetes pod. */
 import assert from "node:assert/strict";
-import { randomBytes } from "node:crypto";
+import { createHmac, randomBytes } from "node:crypto";
 import { sign } from "hono/jwt";
 import { Webhook } from "standardwebhooks";
 import {
@@ -66,7 +66,7 @@ await using place = await makePlace({
   PM_SVIX_API: "on",
   PM_SVIX_JWT_SECRET: secret(),
   PM_UNKNOWN_TYPES: "register",
-  PM_INTERNAL_TARGETS: [...TARGETS, "hooks.example.com:443", "n8n:8000", "n8n:5679"].join(),
+  PM_INTERNAL_TARGETS: [...TARGETS, "hooks.example.com:443", "n8n:443", "n8n:8000", "n8n:5679"].join(),
   DENO_CERT: "tests/lib/http/certs/ca.pem",
   NODE_EXTRA_CA_CERTS: "tests/lib/http/certs/ca.pem",
 });
@@ -103,6 +103,42 @@ assert.match(
 assert.match(await tested(await makeEndpoint(call, null, "http://n8n:5679/")), /connection_refused/);
 assert.match(await tested(await makeEndpoint(call, null, "http://n8n:5678/moved")), /"redirect"/);
 assert.ok(!arrivals.some(({ url }) => url.endsWith("/next")));
+
+// An endpoint's own Host changes neither the name that TLS checks, nor the requests that share its connection.
+const headers = { "Host": "app.example.net", "X-Forwarded-Proto": "https" };
+const routed = await expecting(
+  201,
+  call("POST", "/v1/webhooks", { url: "https://hooks.example.com/routed", events: ["*"], headers }),
+);
+const both = await send();
+assert.equal((await arrival("https://app.example.net/routed", both)).headers["x-forwarded-proto"], "https");
+assert.equal((await arrival("https://hooks.example.com/in", both)).headers["x-forwarded-proto"], undefined);
+const misnamed = { url: "https://n8n/", events: ["webhook.test"], headers: { Host: "hooks.example.com" } };
+assert.match(
+  await tested(await expecting(201, call("POST", "/v1/webhooks", misnamed))),
+  /certificate_name_mismatch/,
+);
+
+// A provider's signature of the URL is made for the URL that the handler sees.
+const twilioSignature = (url: string): string =>
+  createHmac("sha1", "token").update(`${url}MessageStatussent`).digest("base64");
+await expecting(201, call("PUT", "/v1/tenants/own", { policy: { internal_targets: true } }));
+const source = await expecting(
+  201,
+  call("POST", "/v1/tenants/own/sources", { name: "twilio", provider: "twilio", secrets: ["token"] }),
+);
+await expecting(
+  201,
+  call("POST", "/v1/tenants/own/webhooks", { source: "twilio", url: "http://n8n:5678/sms", headers }),
+);
+const accepted = await fetch(`http://127.0.0.1:8000${new URL(source.url).pathname}`, {
+  method: "POST",
+  headers: { "x-twilio-signature": twilioSignature(source.url) },
+  body: new URLSearchParams({ MessageStatus: "sent" }),
+});
+assert.ok(accepted.ok, await accepted.text());
+const sms = await eventually("the handler is called", () => arrivals.find(({ url }) => url.endsWith("/sms")));
+assert.equal(sms.headers["x-twilio-signature"], twilioSignature("https://app.example.net/sms"));
 
 // Each way to add a tenant's endpoint is refused without the policy, and works with it.
 const { secret: tenantKey } = await expecting(
@@ -171,5 +207,6 @@ await service.end("SIGTERM");
 const changed = { ...env, PM_INTERNAL_TARGETS: "my_app:5678", PM_ALLOWED_NETWORKS: "10.9.0.0/16" };
 await using restarted = await startService(changed);
 assert.match(await tested(endpoints[0]), /internal_target_refused/);
+assert.match(await tested(routed), /routing_headers_refused/);
 await restarted.says(/PM_INTERNAL_TARGETS instead/);
 assert.match((await run("pmail", changed, ["doctor"])).stdout, /PM_INTERNAL_TARGETS instead/);
