@@ -162,7 +162,7 @@ type Needs =
   & AuditDeps
   & PageDeps
   & TypeDeps
-  & Uses<"eventTypes" | "deliveries" | "exchanges" | "versionList">;
+  & Uses<"eventTypes" | "deliveries" | "exchanges" | "versionList" | "owners">;
 
 export const deliveryRoutes: Route<Needs>[] = [
   route({

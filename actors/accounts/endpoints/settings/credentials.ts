@@ -59,7 +59,10 @@ export const credentialSettings = {
         "Custom headers for every request, by name. They replace all stored ones. Their values are encrypted. " +
         "In an update, `***` keeps the stored value. A platform key may set `Host` and `X-Forwarded-Proto` for an internal target.",
     }),
-    problems: (headers, { old, input }) => checkHeaders(headers, valueRuleOf(old ?? input), undefined, true),
+    problems(headers, { d, by, old, input }) {
+      const mayRoute = old?.routing_headers || by?.level === "platform" && d.guard.hasInternalTargets;
+      return checkHeaders(headers, valueRuleOf(old ?? input), undefined, mayRoute);
+    },
     apply: async (row, headers, { d }) =>
       headers === undefined
         ? row

@@ -183,7 +183,7 @@ test("one that an early release stored is still not sent", async (s) => {
   await s.api.kv.set(key, row);
   const patch = (body: Json): Promise<Answer> => s.ask("PATCH", `/v1/webhooks/${id}`, body, s.p.tenantKey);
   assert.deepEqual((await patch({ description: "Old" })).body.headers_not_sent, Object.keys(MASKED));
-  refused(await patch({ headers: MASKED }), 400, "invalid_request", PATHS);
+  refused(await patch({ headers: { ...ROUTING, Host: "***" } }), 400, "invalid_request", PATHS);
   assert.deepEqual(await s.sent(id), [undefined, undefined]);
 });
 
