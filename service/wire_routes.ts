@@ -147,6 +147,10 @@ export function wireRelays(foundation: Foundation, services: Services, limiter: 
     return new Relay({
       url,
       service: services.outboxes.service,
+      relayer: async () => ({
+        store: await services.away.unless("read", () => services.outboxes.storeId()),
+        environment: config.envName ?? config.env,
+      }),
       // The relay asks for the time only to drop a lost event as too old (K1).
       ports: { ...ports, now: services.horizon },
       activity: services.background.activity("outbox_relay", watching),

@@ -1,23 +1,40 @@
 /** `pylota-webhooks outbox …`: installs the outbox in an application's database, shows what waits there, and drops events. */
+import { inspectOutbox } from "../../actors/outbox/relay/claim/release.ts";
 import { readState } from "../../actors/outbox/relay/state.ts";
 import { correction, showOutbox } from "../../actors/outbox/relay/outboxes.ts";
 import { shownAddress } from "../../lib/postgres/address.ts";
 import { PgError } from "../../lib/postgres/connection.ts";
 import outbox from "../../lib/postgres/outbox.sql" with { type: "text" };
-import { describeEmitters, readOutboxAccess } from "../../lib/postgres/outbox_access.ts";
+import { describeAccess, readOutboxAccess } from "../../lib/postgres/outbox_access.ts";
 import { outdatedOutbox } from "../../lib/postgres/outbox_version.ts";
 import { type Command, CommandLineError, type Line, Refused, table } from "../command.ts";
 import { POSTGRES, postgresUrl, withPostgres } from "../postgres.ts";
 import { warnIneffective } from "../option_warnings.ts";
+import { outboxRelease } from "./outbox_release.ts";
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 const UNDEFINED_OBJECT = "42704", PERMISSION_DENIED = "42501", NEWER_INSTALLED = "55000";
 
+const UNLESS_MISSING = `exception when undefined_object then
+  raise warning 'The outbox is installed without the grants of a role: %.', sqlerrm using
+    hint = 'If this database needs that role, create it and run this SQL again.';
+end;`;
+
 const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
-/** The outbox, and what the roles need, as one statement. */
-export function installSql(roles: { application?: string | undefined; relay?: string | undefined }): string {
+/**
+ * The outbox, and what the roles need, as one statement.
+ * @param isMigration it also runs where a role is missing, as on a developer's machine, and warns there
+ */
+export function installSql(
+  roles: { application?: string | undefined; relay?: string | undefined },
+  isMigration = false,
+): string {
   const grants: string[] = [];
+  const grant = (...statements: string[]): number =>
+    grants.push(
+      ...isMigration ? ["begin", ...statements.map((sql) => `  ${sql}`), UNLESS_MISSING] : statements,
+    );
   if (roles.application === "public") {
     throw new CommandLineError(
       "--application cannot be public: name the application's role, or a group role",
@@ -25,7 +42,7 @@ export function installSql(roles: { application?: string | undefined; relay?: st
   }
   if (roles.application !== undefined) {
     const application = quoted(roles.application);
-    grants.push(
+    grant(
       "perform pylota.restrict_emit();",
       `grant usage on schema pylota to ${application};`,
       `grant execute on function pylota.emit(text, text, text, json, text) to ${application};`,
@@ -33,7 +50,7 @@ export function installSql(roles: { application?: string | undefined; relay?: st
   }
   if (roles.relay !== undefined) {
     const relay = quoted(roles.relay);
-    grants.push(
+    grant(
       `grant usage on schema pylota to ${relay};`,
       `grant select, update, delete on pylota.outbox, pylota.commits to ${relay};`,
       `grant select on sequence pylota.places to ${relay};`,
@@ -70,7 +87,10 @@ export const outboxCommands: Command[] = [
       "pylota-webhooks outbox install --print > migrations/0042_pylota.sql",
     ],
     async run(line) {
-      const sql = installSql({ application: line.text("application"), relay: line.text("relay") });
+      const sql = installSql(
+        { application: line.text("application"), relay: line.text("relay") },
+        line.has("print"),
+      );
       if (line.has("print")) {
         warnIneffective(line, ["postgres"], "with --print: nothing is installed");
         return line.answer({ sql }, sql.trimEnd());
@@ -92,9 +112,9 @@ export const outboxCommands: Command[] = [
         : `Roles that can no longer emit, because no grant names them: ${denied.join(", ")}. ` +
           "If one of them is an application, run this again with --application ROLE.\n";
       line.answer(
-        { name, installed: true, emitters: access.emitters, denied },
+        { name, installed: true, emitters: access.emitters, writers: access.otherWriters, denied },
         `The outbox is in ${name}. In a transaction of the application:\n\n  ${EXAMPLE}\n\n` +
-          `${describeEmitters(access)}\n${warning}` +
+          `${describeAccess(access)}\n${warning}` +
           "Its relay runs in the service with PM_OUTBOX, or by itself: pylota-webhooks relay",
       );
     },
@@ -107,11 +127,12 @@ export const outboxCommands: Command[] = [
     examples: ["pylota-webhooks outbox status --postgres postgres://pylota:…@db.example.com/shop"],
     async run(line) {
       const url = postgresUrl(line), name = shownAddress(url);
-      const { service, access, ...found } = await withPostgres(line, url, async (connection) => {
+      const { service, access, inspection, ...found } = await withPostgres(line, url, async (connection) => {
         const [owner] = await connection.rows<{ id: string }>("select id from pylota.service");
         return {
           service: owner?.id ?? null,
           access: await readOutboxAccess(connection),
+          inspection: await inspectOutbox(connection, name),
           ...await readState(connection),
         };
       }, { onlyReads: true });
@@ -141,12 +162,27 @@ export const outboxCommands: Command[] = [
       }
       lines.push(
         "",
-        describeEmitters(access),
+        describeAccess(access),
         service === null
           ? "It belongs to no service yet: the first whose relay finds it takes its events."
           : `Its events go to the service ${service} alone. To give them to another one: pylota-webhooks outbox release`,
       );
-      line.answer({ name, service, emitters: access.emitters, ...shown, refused }, lines.join("\n"));
+      if (inspection.isCopy) {
+        line.remark(
+          `warning: This database looks like a copy of ${
+            inspection.origin!.address
+          }, unless it has moved since it was last ` +
+            "relayed. To send none of a copy's events: pylota-webhooks outbox release --discard",
+        );
+      }
+      line.answer({
+        name,
+        service,
+        emitters: access.emitters,
+        writers: access.otherWriters,
+        ...shown,
+        refused,
+      }, lines.join("\n"));
     },
   },
   {
@@ -160,25 +196,7 @@ export const outboxCommands: Command[] = [
     ],
     run: drop,
   },
-  {
-    name: "outbox release",
-    kind: "outbox",
-    summary: "let another service take the events: the next whose relay finds the outbox",
-    options: POSTGRES,
-    examples: ["pylota-webhooks outbox release --postgres postgres://pylota:…@db.example.com/shop"],
-    async run(line) {
-      const url = postgresUrl(line), name = shownAddress(url);
-      const [was] = await withPostgres(
-        line,
-        url,
-        (connection) => connection.rows<{ id: string }>("delete from pylota.service returning id"),
-      );
-      line.answer(
-        { name, service: was?.id ?? null },
-        `The outbox in ${name} belongs to no service. The next whose relay finds it takes its events.`,
-      );
-    },
-  },
+  outboxRelease,
 ];
 
 async function drop(line: Line): Promise<void> {

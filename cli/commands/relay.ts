@@ -1,5 +1,6 @@
 /** `pylota-webhooks relay`: brings the events of applications' outboxes to the service, as a process of its own. */
 import { isPassing, type OutboxState, type Refusal, Relay } from "../../actors/outbox/relay/relay.ts";
+import type { Relayer } from "../../actors/outbox/relay/claim/origin.ts";
 import { TurnOverrun } from "../../actors/outbox/relay/deadlines.ts";
 import { readState } from "../../actors/outbox/relay/state.ts";
 import { showOutbox, wordsOf } from "../../actors/outbox/relay/outboxes.ts";
@@ -35,7 +36,7 @@ export const relayCommand: Command = {
     const api = openApi(line, null, logins.key),
       remote = new RemoteService(api, line.host.clock, (warning) => log.warned(warning));
     // An older service refuses a report with fields that it does not know (U1). Its response shows which it knows.
-    let serviceVersion = 0;
+    let serviceVersion = 0, relayer: Relayer | null = null;
     const tell = async ({ sql_version, identity, ...state }: OutboxState) => {
       const report = {
         ...showOutbox(serviceVersion > 0 ? { ...state, sql_version } : state),
@@ -44,6 +45,7 @@ export const relayCommand: Command = {
       serviceVersion = 0; // after a failure, the next report may reach an older instance
       const answer = await api.call("PUT", `/v1/outboxes/${segment(state.name)}`, report);
       serviceVersion = answer.sql_version ?? 0;
+      if (answer.store !== undefined) relayer = { store: answer.store, environment: answer.environment };
       log.well("service");
       return answer.service as string;
     };
@@ -52,6 +54,7 @@ export const relayCommand: Command = {
     const relay = new Relay({
       url,
       service,
+      relayer: async () => relayer,
       ports,
       send: async (events, ...rest) => log.sent(events, await remote.send(events, ...rest)),
       async check(receipt, tenants) {

@@ -83,7 +83,7 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
     findings.push(...await checkDegraded(kv));
     findings.push(...await checkBacklog(kv, await countBacklog(kv, host.now())));
     findings.push(...checkOutboxes(await outboxesIn(kv), host.now()));
-    findings.push(...await checkOutboxVersions(kv, parsed.outboxes, host));
+    findings.push(...await checkOutboxVersions(kv, parsed.outboxes, host, parsed.envName ?? parsed.env));
     if (can.file && storage.files) findings.push(await checkDisk(storage.files, parsed.store));
     findings.push(await checkQuotas(kv, parsed.pipeline.storageQuotaBytes));
     findings.push(await checkRetention(kv, now()), ...await checkLosses(kv, now()));

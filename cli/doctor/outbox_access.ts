@@ -2,7 +2,10 @@
 import { failed, type Finding, ok, warning } from "../../actors/doctor/finding.ts";
 import type { OutboxAccess } from "../../lib/postgres/outbox_access.ts";
 
-export function accessFinding(name: string, { emitters, unnamed, writers }: OutboxAccess): Finding {
+export function accessFinding(
+  name: string,
+  { emitters, unnamed, writers, writerGroups }: OutboxAccess,
+): Finding {
   const check = `outbox roles ${name}`;
   if (unnamed.length > 0) {
     return failed(
@@ -15,7 +18,9 @@ export function accessFinding(name: string, { emitters, unnamed, writers }: Outb
     return warning(
       check,
       `${writers.join(", ")} can send events by writing to the outbox's tables`,
-      "Replace pg_write_all_data by grants on your own tables. If the access is intended: grant usage on schema pylota to ROLE",
+      `Replace ${writerGroups.join(", ") || "that privilege"} by grants on your own tables. ` +
+        "If your provider gives it to every role from its console, as Neon does, create the role with SQL. " +
+        "If the access is intended: grant usage on schema pylota to ROLE",
     );
   }
   return ok(check, `only ${[...emitters, "superusers"].join(", ")} may emit`);

@@ -5190,6 +5190,10 @@ export type Outbox = {
   service: string;
   /** The version of the outbox SQL that this release installs. */
   sql_version: number;
+  /** The id of the service's store, by which a relay recognises a copy of a database. */
+  store: string;
+  /** `PM_ENV_NAME`, or else `PM_ENV`. */
+  environment: string;
 };
 
 export type OutboxListItem = {

@@ -83,7 +83,13 @@ export const PG_FAULTS = {
     fix:
       "A service is known by its PM_HASH_KEY: if this one has relayed the database before, set the key that it had then. " +
       "Otherwise leave the database out of this service's PM_OUTBOX. Or shall this one have its events? Then leave it out of the other's, " +
-      "and say: pylota-webhooks outbox release --postgres URL",
+      "and say: pylota-webhooks outbox release --postgres URL. In a copy of the database, add --discard.",
+  },
+  looks_like_copy: {
+    what: "looks like a copy of another service's database",
+    fix:
+      "If it is a copy, as in staging, discard the events that came with it: pylota-webhooks outbox release --discard --postgres URL. " +
+      "If it is the other service's own database, correct PM_OUTBOX. If this service replaces the other one, release it without --discard.",
   },
   locked: {
     what: "has rows or a table that an open transaction keeps locked",
@@ -116,6 +122,11 @@ export class OtherService extends Error {
   }
 }
 
+/** The outbox looks like a copy of one that another service relays. Its message gives the reason. */
+export class CopiedOutbox extends Error {
+  override name = "CopiedOutbox";
+}
+
 /** The outbox in the database needs the relay of a newer release. */
 export class NewerOutbox extends Error {
   override name = "NewerOutbox";
@@ -138,12 +149,14 @@ const OF_STATE: Record<string, PgFault> = {
   "3F000": "not_installed",
   "42P01": "not_installed",
   "42883": "not_installed",
+  "42P10": "not_installed", // a restore has not created the keys yet
   "42501": "permission_denied",
 };
 
 /** @param error what `Connection` threw */
 export function pgFaultOf(error: unknown): PgFault {
   if (error instanceof OtherService) return "other_service";
+  if (error instanceof CopiedOutbox) return "looks_like_copy";
   if (error instanceof NewerOutbox) return "newer_outbox";
   if (error instanceof NotStandby) return "not_standby";
   if (error instanceof PgError) {

@@ -255,9 +255,21 @@ create table if not exists pylota.service (
   is_only boolean primary key default true check (is_only)
 );
 
+-- The relay records its store, its environment and this database as JSON in `origin`, and in `ids` how many rows
+-- `pylota.ids` has. By those it recognises a copy of the database. Only where the columns are missing, for the change
+-- waits for a relay's turn.
+do $$
+begin
+  if not exists (select from pg_attribute where attrelid = 'pylota.service'::regclass and attname = 'origin') then
+    alter table pylota.service add origin text, add ids int;
+  end if;
+end $$;
+
 -- Identifies the outbox after its database has moved. Logical replication adds the source's id to the target's.
+-- A schema that was loaded without its rows gets its id here, which is no sign of a copy.
 create table if not exists pylota.ids (id uuid primary key);
-insert into pylota.ids select gen_random_uuid() where not exists (select from pylota.ids);
+with added as (insert into pylota.ids select gen_random_uuid() where not exists (select from pylota.ids) returning id)
+  update pylota.service set ids = 1 where exists (select from added);
 grant select on pylota.ids to public;
 
 -- Holds nothing. A row that is inserted here calls `settle` after the triggers that wait already.

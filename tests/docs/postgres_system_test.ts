@@ -36,7 +36,8 @@ const follow = (name: string, fn: () => Promise<void>) =>
 
 /** The block with these words. Its addresses become those of the test. */
 async function block(words: string, addresses: Env): Promise<string> {
-  const found = (await Promise.all(PAGES.map(blocksOf))).flat().filter(({ code }) => code.includes(words));
+  const found = (await Promise.all(PAGES.map(blocksOf))).flat()
+    .filter(({ code }) => code.includes(words) && !code.includes("$STAGING"));
   assert.equal(found.length, 1, words);
   return Object.entries(addresses).reduce((code, [from, to]) => code.replaceAll(from, to), found[0]!.code);
 }
@@ -138,7 +139,15 @@ follow("an event of a transaction arrives, through the service and through a rel
     const rows = "insert into orders values (6, null, 'customer_42'), (7, null, 'customer_42');";
     await run(rows + await block("create trigger", {}), { sql: server.url("shop", "owner") });
     const pay = (id: number): string => `update orders set state = 'paid' where id = ${id};`;
-    await run(`begin; ${pay(6)} rollback; ${pay(7)} ${pay(7)} ${pay(6)}`, { sql: shop });
+    // A role of end users fires the trigger, and can emit in no other way.
+    await run("create role authenticated login;", { sql: server.url() });
+    await run("grant select, update on orders to authenticated;", { sql: server.url("shop", "owner") });
+    const user = server.url("shop", "authenticated");
+    await run(`begin; ${pay(6)} rollback; ${pay(7)} ${pay(7)} ${pay(6)}`, { sql: user });
+    await assert.rejects(run(emit, { sql: user }), /permission denied/);
+    const own =
+      "create temp table own (id int); create trigger own after insert on own execute function emit_paid();";
+    await assert.rejects(run(own, { sql: user }), /permission denied for function/);
     await arrived(5);
     const { data } = await expecting(
       200,

@@ -4,6 +4,7 @@
  */
 import { createHmac } from "node:crypto";
 import { rfc3339 } from "../../../lib/events/envelope.ts";
+import type { Ids } from "../../../lib/ids.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import { invariant } from "../../../lib/errors.ts";
 import { invisibleProblem, withoutInvisible } from "../../../lib/json/invisible.ts";
@@ -12,6 +13,7 @@ import type { Committer } from "../../../lib/store/commit/committer.ts";
 import { type Kv, MAX_VALUE_BYTES, setRow, type Write } from "../../../lib/store/kv.ts";
 import { type Listing, listRows } from "../../../lib/store/listing.ts";
 import { type OutboxIdentity, outboxKeys, type OutboxRow } from "../../../lib/store/rows/outboxes.ts";
+import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { capUtf8 } from "../../../lib/text/text.ts";
 import { isForUnknownType } from "../../event_types/catalogue.ts";
 import { ABANDONED_MS, hasMoved } from "./moves.ts";
@@ -27,6 +29,8 @@ const UNSEEN: Seen = { waiting: 0, oldest_at: null, refused: { count: 0, events:
 export interface Outboxes {
   /** This service's id, by which an outbox knows whose its events are. All instances have the same. */
   readonly service: string;
+  /** The store's id, which is created on first use. With the environment it tells this service from one with the same secrets. */
+  storeId(): Promise<string>;
   /**
    * Replaces what is known of the outbox, and forgets the addresses that it has left. A relay that has yet to reach the
    * database changes its fault alone.
@@ -84,11 +88,11 @@ export const outboxesIn = (kv: Kv): Promise<OutboxRow[]> =>
   Array.fromAsync(kv.list({ prefix: outboxKeys.outboxes() }), ({ value }) => value);
 
 export function makeOutboxes(
-  d: { kv: Kv; committer: Committer; now(): number; hashKey: Uint8Array },
+  d: { kv: Kv; committer: Committer; now(): number; hashKey: Uint8Array; ids: Ids },
 ): Outboxes {
   /** What waits there, as far as anybody knows. */
   function seenOf(state: OutboxState, before: OutboxRow | undefined): Seen {
-    if (state.fault === "other_service") return UNSEEN; // it is no business of this one
+    if (state.fault === "other_service" || state.fault === "looks_like_copy") return UNSEEN; // they are not its events
     if (state.fault === null || state.waiting > 0 || state.refused.count > 0) return state;
     return before ?? UNSEEN;
   }
@@ -98,6 +102,16 @@ export function makeOutboxes(
       0,
       ID_CHARS,
     ),
+    async storeId() {
+      for (const key = storeKeys.id();;) {
+        const { value } = await d.kv.get(key);
+        if (value !== null) return value;
+        await d.committer.commit({
+          checks: [{ key, versionstamp: null }],
+          writes: [setRow(key, d.ids.ulid())],
+        });
+      }
+    },
     async tell({ identity: reported, ...state }) {
       const rows = await outboxesIn(d.kv),
         before = rows.find(({ name }) => name === state.name),

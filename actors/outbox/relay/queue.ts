@@ -3,26 +3,28 @@
  *
  * A turn is one transaction: take events, send them, then delete what the service has. It holds a lock, so one relay
  * at a time works on a database. All of it also works through PgBouncer, which gives each transaction another session.
- * The outbox remembers the service of its first turn, and gives no other one a turn.
+ * The outbox remembers the service of its first turn, and gives no other one a turn (`claim/`).
  *
  * Events are read in the order of their commits, from a floor on: PostgreSQL would else go through all that was deleted
  * before, for as long as any transaction might still see it. A commit becomes visible some time after it got its
  * position. So the floor rises only to a position below which no transaction is still to commit.
  */
 import { type Connection, NO_TIME_LIMIT, PgError } from "../../../lib/postgres/connection.ts";
-import { OtherService } from "../../../lib/postgres/faults.ts";
 import { isDirect } from "../../../lib/postgres/pooler.ts";
+import { type OriginSource, SessionClaim } from "./claim/session_claim.ts";
 import { isPassing, type Kept, type Refusal, type Waiting } from "./events.ts";
 import { deleteFinishedCommits, needsRepair, repairSequence } from "./sequence_repair.ts";
 import { canRetain, RetainedTable, type RetentionClocks } from "./retained/table.ts";
 import type { OutboxSession, Receipt, Selection } from "./session.ts";
 import { readState } from "./state.ts";
 import {
+  asciiJson,
   BEGIN,
   COMMITTING,
   DELETE,
   DUE,
   EVICT,
+  EXCLUSIVE_USE,
   KEEP,
   keysOf,
   LOCKS,
@@ -31,17 +33,14 @@ import {
   SETTINGS,
   SLEEPING,
   TAKE_TURN,
+  TAKE_TURN_WITH_IDS,
 } from "./statements.ts";
 
 /** After so many events it looks how far the floor may rise. */
 const EVENTS_A_LOOK = 20;
 
 /** Its words may have characters that the database's encoding lacks. So it is stored in ASCII. */
-const stored = ({ code, message, fix }: Refusal): string =>
-  JSON.stringify({ code, message, fix }).replace(
-    /[^\0-\x7f]/g,
-    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
-  );
+const stored = ({ code, message, fix }: Refusal): string => asciiJson({ code, message, fix });
 
 export class Queue implements OutboxSession {
   lastReceipt: string | null = null;
@@ -66,19 +65,23 @@ export class Queue implements OutboxSession {
    */
   #file: string | null = null;
 
-  /**
-   * @param service the id of the one that gets the events
-   * @param isDirect no pooler is in between, so the session stays the same: it keeps settings and statements.
-   */
+  /** @param isDirect no pooler is in between, so the session stays the same: it keeps settings and statements. */
   private constructor(
     readonly connection: Connection,
-    readonly service: string,
+    readonly claim: SessionClaim,
     readonly isDirect: boolean,
     readonly clocks: RetentionClocks,
   ) {}
 
-  static async over(connection: Connection, service: string, clocks: RetentionClocks): Promise<Queue> {
-    const queue = new Queue(connection, service, await isDirect(connection), clocks);
+  /** @param service the id of the one that gets the events @param source without it, no copy is recognised */
+  static async over(
+    connection: Connection,
+    service: string,
+    clocks: RetentionClocks,
+    source?: OriginSource,
+  ): Promise<Queue> {
+    const claim = new SessionClaim(connection, service, source);
+    const queue = new Queue(connection, claim, await isDirect(connection), clocks);
     if (queue.isDirect) {
       await connection.run(SETTINGS.replaceAll("set local", "set"));
       await connection.rows(NO_TIME_LIMIT);
@@ -94,11 +97,12 @@ export class Queue implements OutboxSession {
   }
 
   async take(which: Selection): Promise<Waiting[] | null> {
-    const { connection } = this, { position, place } = this.#last;
+    const { connection, claim } = this, { position, place } = this.#last;
+    await claim.identifyRelayer();
     // They travel together. The lock is there before the events are read.
     const [, [turn], events, receipt] = await Promise.all([
       connection.run(this.isDirect ? BEGIN : BEGIN + SETTINGS),
-      this.#rows(TAKE_TURN),
+      this.#rows(claim.countsIds ? TAKE_TURN_WITH_IDS : TAKE_TURN),
       which === "next"
         ? this.#rows<Waiting>(NEXT, [`${this.#floor}`, position, place])
         : which === "due"
@@ -107,32 +111,26 @@ export class Queue implements OutboxSession {
       this.#retained?.lastReceipt() ?? null,
     ]);
     this.lastReceipt = receipt;
-    const { mine, file, service, sequence } = turn!;
+    const { mine, file, sequence } = turn!;
     if (Number(sequence) < Number(position)) this.#file = null;
-    if (mine === "t" && service === this.service) {
-      if (file === this.#file) return events;
-      await this.#begin();
-      this.#file = file!;
-    } else {
+    if (mine === "f") {
       await this.leave();
-      if (service !== null && service !== this.service) throw new OtherService(service!);
-      if (mine === "f") return null;
-      await this.#claim();
-      this.#file = null;
+      await claim.refuseOtherService(turn!);
+      return null;
     }
+    const wasChecked = await claim.check(turn!);
+    if (wasChecked && file === this.#file) return events;
+    if (file === this.#file && turn!.claim !== null) await connection.run("commit");
+    else await this.#begin();
+    this.#file = file!;
     return await this.take(which);
-  }
-
-  /** The outbox is this service's now, unless another was quicker. */
-  async #claim(): Promise<void> {
-    await this.#rows("insert into pylota.service (id) values ($1) on conflict do nothing", [this.service]);
   }
 
   /** Ends the first turn on tables that are new to this session. The next turn reads from the start. */
   async #begin(): Promise<void> {
     this.#repairsItself = await repairSequence(this.connection);
     this.#retained = await canRetain(this.connection)
-      ? new RetainedTable(this.#rows, this.service, this.clocks)
+      ? new RetainedTable(this.#rows, this.claim.service, this.clocks)
       : null;
     await this.connection.run("commit");
     this.#floor = this.#settled = 0;
@@ -233,6 +231,10 @@ export class Queue implements OutboxSession {
     }
     this.#retained?.resetFloor();
     return state;
+  }
+
+  async isInTheWay(): Promise<boolean> {
+    return this.isDirect && (await this.#rows(EXCLUSIVE_USE)).length > 0;
   }
 
   close(): void {

@@ -7,7 +7,8 @@
  * - standing by: another relay sleeps or works, or a pooler such as PgBouncer is in between, through which nobody can
  *   be notified. It looks several times a second.
  *
- * When a connection ends it makes another one. An event may be sent again then. Its id makes that a duplicate.
+ * It ends its session when that keeps somebody from dropping the database. When a connection ends it makes another one.
+ * An event may be sent again then. Its id makes that a duplicate.
  */
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { shownAddress } from "../../../lib/postgres/address.ts";
@@ -48,7 +49,12 @@ const FIRST_RETRY_MS = SECOND_MS, MAX_RETRY_MS = 4 * SECOND_MS;
 const ASLEEP_MS = 5 * SECOND_MS, REFUSED_MS = SECOND_MS;
 /** Standing by, its pauses grow from the first to the second. */
 const SHORT_MS = 5, STAND_BY_MS = SECOND_MS / 4;
+/** PostgreSQL waits 5 s for other sessions to leave a database that is to be dropped. The relay looks sooner. */
+const IN_THE_WAY_MS = 2 * SECOND_MS;
 const TELL_MS = 5 * SECOND_MS, TELL_ANYWAY_MS = MINUTE_MS / 2;
+
+/** Ends a session without a fault. */
+class InTheWay extends Error {}
 
 export class Relay {
   #stopping = false;
@@ -71,6 +77,8 @@ export class Relay {
   #telling: Promise<void> = Promise.resolve();
   /** When it looks next for what is to be told. Monotonic ms. */
   #tellAt = -Infinity;
+  /** When it may next look whether its session is in the way. Monotonic ms. */
+  #inTheWayAt = -Infinity;
 
   constructor(readonly d: RelayDeps) {
     const nothing = { waiting: 0, oldest_at: null, refused: { count: 0, events: [] }, fault: null };
@@ -114,8 +122,9 @@ export class Relay {
           this.#endOperation("failed");
         });
       } catch (error) {
+        if (error instanceof InTheWay) continue;
         this.#fail(error);
-        await this.#backOff();
+        await this.#pause(this.#nextBackoffMs(), true);
       }
     }
   }
@@ -132,7 +141,7 @@ export class Relay {
       await this.#look(queue);
       this.#busy = found !== "nothing";
       if (found === "failed") {
-        await this.#backOff();
+        await this.#rest(queue, this.#nextBackoffMs(), true);
         continue;
       }
       if (this.#shut === null) this.#failuresInARow = 0;
@@ -140,10 +149,10 @@ export class Relay {
         if (asleep) await this.#soon(queue.wake());
         asleep = false;
       } else if (asleep && found !== "taken") {
-        await this.#pause(this.#turns.wasRefused ? REFUSED_MS : ASLEEP_MS);
+        await this.#rest(queue, this.#turns.wasRefused ? REFUSED_MS : ASLEEP_MS);
       } else if (found === "nothing" && isDirect && (asleep = await this.#soon(queue.sleep()))) continue; // once more: nobody may have notified
       else if (found !== "some") {
-        await this.#pause(pauseMs);
+        await this.#rest(queue, pauseMs);
         pauseMs = Math.min(2 * pauseMs, STAND_BY_MS);
         continue;
       }
@@ -178,8 +187,20 @@ export class Relay {
     this.#operation = undefined;
   }
 
-  async #backOff(): Promise<void> {
-    await this.#pause(backoffMs(++this.#failuresInARow, FIRST_RETRY_MS, MAX_RETRY_MS), true);
+  #nextBackoffMs(): number {
+    return backoffMs(++this.#failuresInARow, FIRST_RETRY_MS, MAX_RETRY_MS);
+  }
+
+  /** `#pause` with an open session. @throws InTheWay */
+  async #rest(queue: OutboxSession, ms: number, deaf = false): Promise<void> {
+    const { clock } = this.d.ports;
+    for (let left = ms; left > 0 && !this.#stopping && (deaf || !this.#rung); left -= IN_THE_WAY_MS) {
+      if (queue.isInTheWay && clock() >= this.#inTheWayAt) {
+        this.#inTheWayAt = clock() + IN_THE_WAY_MS / 2;
+        if (await this.#soon(queue.isInTheWay())) throw new InTheWay();
+      }
+      await this.#pause(Math.min(left, IN_THE_WAY_MS), deaf);
+    }
   }
 
   /** Tells how the outbox is doing, when it is time. */

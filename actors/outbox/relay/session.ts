@@ -29,7 +29,7 @@ export interface OutboxSession {
   readonly isDirect: boolean;
   /** The receipt of the newest retained turn, as of the last `take`. Null: no event is retained. */
   readonly lastReceipt: string | null;
-  /** Begins a turn. Null: another relay has the turn. @throws OtherService */
+  /** Begins a turn. Null: another relay has the turn. @throws OtherService, CopiedOutbox, ServiceFailure */
   take(which: Selection): Promise<Waiting[] | null>;
   /** Renews the turn's lease. */
   renew(): Promise<void>;
@@ -64,6 +64,8 @@ export interface OutboxSession {
   wake(): Promise<void>;
   /** Outside a turn. Retained events do not count as waiting. */
   state(): Promise<Omit<OutboxState, "name" | "fault">>;
+  /** Outside a turn: whether this session keeps somebody from dropping, renaming or cloning the database. */
+  isInTheWay?(): Promise<boolean>;
   /** Rolls back an open turn, and releases the session's locks. */
   close(): void;
 }

@@ -10,6 +10,13 @@ export type Query = <T = Record<string, string | null>>(sql: string, values?: st
 /** An array literal of numbers or ids. */
 export const arrayOf = (values: readonly (string | null)[]): string => `{${values.map(String).join(",")}}`;
 
+/** JSON that a database of any encoding can store. */
+export const asciiJson = (value: object): string =>
+  JSON.stringify(value).replace(
+    /[^\0-\x7f]/g,
+    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
+
 /** The locks of `outbox.sql` have this class. */
 export const LOCKS = 1_887_005_807;
 /** Up to this number they are those of owners. */
@@ -118,11 +125,25 @@ export const COMMITTING = `select virtualtransaction as name, pid from pg_locks
   where locktype = 'advisory' and classid = ${LOCKS} and objsubid = 2 and objid <= ${LAST_OWNER}
     and database = (select oid from pg_database where datname = current_database())`;
 
+/** The row of `pylota.service` as JSON, because its columns depend on the outbox's version. */
+export const CLAIM = "(select to_json(s) from pylota.service s)";
+
 export const TAKE_TURN = `select pg_try_advisory_xact_lock(${LOCKS}, ${TURN}) as mine,
   concat_ws(' ', pg_relation_filenode('pylota.commits'), pg_relation_filenode('pylota.places'),
     to_regclass('pylota.relayed')::oid, ${SERVER_START}) as file,
   (select last_value from pylota.places) as sequence,
-  (select id from pylota.service) as service`;
+  ${CLAIM} as claim`;
+
+/** For an outbox that records its origin. */
+export const TAKE_TURN_WITH_IDS = `${TAKE_TURN}, (select count(*) from pylota.ids) as ids`;
+
+/**
+ * Whether a statement waits for all sessions to leave the database, in order to drop it, rename it or use it as a
+ * template. PostgreSQL waits 5 s for that. A new session waits for the statement's end.
+ */
+export const EXCLUSIVE_USE = `select from pg_catalog.pg_locks
+  where locktype = 'object' and classid = 'pg_catalog.pg_database'::regclass and mode in ('AccessExclusiveLock', 'ShareLock')
+    and objid = (select oid from pg_catalog.pg_database where datname = pg_catalog.current_database())`;
 
 /** The server's own timeout comes first. */
 const EVICT_AFTER_MS = TURN_LEASE_MS + SECOND_MS;

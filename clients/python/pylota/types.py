@@ -2105,6 +2105,10 @@ class ReportOutboxResult(TypedDict):
     service: str
     # The version of the outbox SQL that this release installs.
     sql_version: int
+    # The id of the service's store, by which a relay recognises a copy of a database.
+    store: str
+    # `PM_ENV_NAME`, or else `PM_ENV`.
+    environment: str
 
 
 class SendPlatformEventResult(TypedDict):

@@ -117,6 +117,8 @@ export const storeKeys = {
   retention: (): Key<RetentionRow> => ["retention"],
   /** In this family because every release copies it with the store, and takes a store that has only it for new (U1). */
   secretsRecord: (): Key<SecretsRecord> => ["retention", "secrets"],
+  /** Tells this store from another with the same secrets. A backup and a moved store keep it. In this family for the same reason. */
+  id: (): Key<string> => ["retention", "store_id"],
   /** Where `migrations/format_8/seal_urls.ts` resumes. */
   urlBackfill: (): Key<{ family: number; from: KvKey | null }> => ["url_backfill"],
   /** The oldest audit row that `migrations/format_8/index_audit.ts` has indexed. */

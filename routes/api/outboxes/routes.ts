@@ -51,7 +51,7 @@ const shown = z.object({ name, ...fieldsOf(instantShown), told_at: instantShown 
 
 const common = { scope: "platform", tag: "outboxes" } as const;
 
-export const outboxRoutes: Route<PageDeps & Uses<"outboxes" | "isDelivering" | "ids">>[] = [
+export const outboxRoutes: Route<PageDeps & Uses<"outboxes" | "isDelivering" | "ids" | "config">>[] = [
   route({
     ...common,
     method: "PUT",
@@ -64,13 +64,22 @@ export const outboxRoutes: Route<PageDeps & Uses<"outboxes" | "isDelivering" | "
       service: z.string().meta({
         description: "This service's id. An outbox gives its events to one service.",
       }),
-      sql_version: z.int().meta({ description: "The version of the outbox SQL that this release installs." }),
+      sql_version: z.int().meta({
+        description: "The version of the outbox SQL that this release installs.",
+      }),
+      store: z.string().meta({
+        description: "The id of the service's store, by which a relay recognises a copy of a database.",
+      }),
+      environment: z.string().meta({ description: "`PM_ENV_NAME`, or else `PM_ENV`." }),
     }),
     status: 200,
-    handler: async ({ params, body, services: { outboxes, isDelivering } }) => {
+    handler: async (
+      { params, body, services: { outboxes, isDelivering, config } },
+    ) => {
       if (!isDelivering) throw deliveriesOff("take events from an outbox");
       await outboxes.tell({ ...body, name: params.name });
-      return { body: { service: outboxes.service, sql_version: OUTBOX_VERSION } };
+      const store = await outboxes.storeId(), environment = config.environmentName ?? "";
+      return { body: { service: outboxes.service, sql_version: OUTBOX_VERSION, store, environment } };
     },
   }),
   route({

@@ -1,5 +1,7 @@
 /** `pylota-webhooks outbox` and `pylota-webhooks relay` as an operator uses them: a real database with plain roles, and a real service. */
 import assert from "node:assert/strict";
+import { accessFinding } from "../../../cli/doctor/outbox_access.ts";
+import { readOutboxAccess } from "../../../lib/postgres/outbox_access.ts";
 import { ulidTime } from "../../../lib/ids.ts";
 import { Connection } from "../../../lib/postgres/connection.ts";
 import { OUTBOX_VERSION } from "../../../lib/postgres/outbox_version.ts";
@@ -7,7 +9,8 @@ import { postgresPorts } from "../../../runtimes/deno/sockets.ts";
 import { expecting, makeApi } from "../../e2e/process/support/api.ts";
 import { FIRST_KEY, makePlace, spawn, startService } from "../../e2e/process/support/process.ts";
 import { whyNoPostgres } from "../../support/postgres.ts";
-import { eventually } from "../../support/within.ts";
+import { psql } from "../../support/psql.ts";
+import { eventually, runProgram } from "../../support/within.ts";
 import { json, pmail } from "../support.ts";
 import { sharedPostgres } from "../../support/shared_postgres.ts";
 
@@ -68,6 +71,60 @@ Deno.test(
       assert.equal(granted, "t");
       connection.close();
     }
+  },
+);
+
+Deno.test(
+  "pmail outbox: the printed SQL warns of a missing role, and grants the other one its rights",
+  options,
+  async () => {
+    const url = (await sharedPostgres()).url();
+    await psql(url, "create role shop login");
+    const { stdout } = await pmail(
+      {},
+      "outbox",
+      "install",
+      "--print",
+      "--application",
+      "shop",
+      "--relay",
+      "it's $pylota$",
+    );
+    const ran = await runProgram("psql", ["-Xq", "-v", "ON_ERROR_STOP=1", url], { stdin: stdout });
+    assert.equal(ran.code, 0, ran.stderr);
+    assert.match(
+      ran.stderr,
+      /WARNING: .*without the grants of a role: role "it's \$pylota\$" does not exist/,
+    );
+    assert.deepEqual((await json({ PM_OUTBOX: url }, ["outbox", "status"])).emitters, ["shop"]);
+  },
+);
+
+Deno.test(
+  "pmail outbox: install and status name every role that can write events, and the doctor names their group",
+  options,
+  async () => {
+    const server = await sharedPostgres(), env = { PM_OUTBOX: server.url() };
+    await psql(
+      server.url(),
+      `create role shop; create role carrier; create role masker;
+      create role from_console in role pg_write_all_data; create role analyst in role from_console`,
+    );
+    const installed = await pmail(env, "outbox", "install", "--application", "shop", "--relay", "carrier");
+    assert.match(installed.stdout, /by writing to the tables: analyst, carrier, from_console\.$/m);
+    await psql(
+      server.url(),
+      "grant usage on schema pylota to masker; grant update (data) on pylota.outbox to masker",
+    );
+    assert.deepEqual((await json(env, ["outbox", "status"])).writers, [
+      "analyst",
+      "carrier",
+      "from_console",
+      "masker",
+    ]);
+    const admin = await open(server.url()), { mend } = accessFinding("shop", await readOutboxAccess(admin));
+    admin.close();
+    assert.match(mend!, /^Replace from_console, pg_write_all_data by grants.*create the role with SQL/);
   },
 );
 

@@ -33,7 +33,12 @@ Deno.test(
     };
     const told = await api.call("PUT", PATH, { key, body: state });
     assert.equal(told.status, 200, told.text);
-    assert.deepEqual(told.body, { service: api.services.outboxes.service, sql_version: OUTBOX_VERSION });
+    assert.deepEqual(told.body, {
+      service: api.services.outboxes.service,
+      sql_version: OUTBOX_VERSION,
+      store: await api.services.outboxes.storeId(),
+      environment: api.services.config.environmentName ?? "",
+    });
     const { data } = (await api.call("GET", "/v1/outboxes", { key })).body;
     assert.deepEqual(data, [{
       name: "db.example.com:5432/shop",

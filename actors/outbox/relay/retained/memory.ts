@@ -124,6 +124,7 @@ export function withMemory(queue: Queue, memory: RetainedMemory): OutboxSession 
     renew: () => queue.renew(),
     leave: () => queue.leave(),
     evictFrozen: () => queue.evictFrozen(),
+    isInTheWay: () => queue.isInTheWay(),
     sleep: () => queue.sleep(),
     wake: () => queue.wake(),
     state: () => queue.state(),
