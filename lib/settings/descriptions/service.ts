@@ -17,7 +17,7 @@ export const SERVER = {
     },
     PM_ENV_NAME: {
       about:
-        "The name that the console, the command and `/health` show, such as `Staging` for a second service in production mode. It also tells an outbox's relay [a copy of the database](outbox.md#copies-of-the-database) from its original.",
+        "The name that the console, the command and `/health` show, such as `Staging` for a second service in production mode. An outbox's relay also compares it, to recognise a copy of the application's database.",
       values: "up to 40 characters",
       unset: "the value of `PM_ENV`",
     },

@@ -90,6 +90,7 @@ class OutboxWorld implements World, AsyncDisposable {
     const relay = new Relay({
       url: this.server.url(),
       service: this.api.services.outboxes.service,
+      relayer: async () => ({ store: await this.api.services.outboxes.storeId(), environment: "test" }),
       ports: { ...postgresPorts, now: () => this.api.now },
       send: this.send,
       check: (receipt, tenants) => checkReceipt(this.api.services.kv, receipt, tenants),
