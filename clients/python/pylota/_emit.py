@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import importlib
 import inspect
 import json
 import re
@@ -75,7 +74,7 @@ def run_sql(db: Any, sql: str, values: Optional[Mapping[str, object]] = None) ->
     """Returns the first column. Without `values`, neither `:name` nor `%` in `sql` is a placeholder."""
     if hasattr(db, "exec_driver_sql"):
         if values is not None:
-            return list(db.scalars(importlib.import_module("sqlalchemy").text(sql), values))
+            return list(db.scalars(__import__("sqlalchemy").text(sql), values))
         result = db.exec_driver_sql(sql, execution_options={"no_parameters": True})
         return list(result.scalars()) if result.returns_rows else []
     with db.cursor(row_factory=lambda _: tuple) if hasattr(db, "row_factory") else db.cursor() as cursor:
