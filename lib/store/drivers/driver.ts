@@ -76,9 +76,11 @@ export interface Opened {
 }
 
 export interface OpenTransaction {
-  pid: number;
-  role: string;
-  database: string;
+  kind: "session" | "standby" | "prepared" | "slot";
+  /** The id of its process, or its name as an SQL literal. */
+  id: string;
+  /** Its role, database and application, as far as it has them. */
+  details: string;
   /** Null: the database hides its start from the store's role. */
   ageMs: number | null;
   /** How many transactions have written since it began. */
