@@ -22,6 +22,8 @@ export const TASKS_WITHOUT_DELIVERIES: ReadonlySet<string> = new Set([
   "rejections",
   "source_activity",
   "usage_rollup",
+  "payload_erasures",
+  "tenant_deletions",
 ]);
 
 /** @param action continues "Cannot …" */

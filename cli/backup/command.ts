@@ -83,6 +83,10 @@ export const backupCommands: Command[] = [
       try {
         const copied = await copyStore(file, to, line.host);
         const version = await schemaOf(line.host, to);
+        line.remark(
+          "warning: a restore undoes later revocations, deletions, cancellations, erasures and rotations. Start " +
+            "with serve --no-deliveries, and repeat them from an exported audit log: see /docs/operate/restore",
+        );
         line.answer(
           { file: to, secrets, ...copied, schema_version: version },
           `${to}: ${copied.rows} rows, everything up to version ${copied.versionstamp}\n` +

@@ -5019,6 +5019,8 @@ export type Usage = {
 export type OwnerErasePayloads = {
   /** The owner, exactly as its events name it. */
   owner_id: string;
+  /** True: `owner_id` is the `owner_hash` in the audit entry of an erasure that is repeated. */
+  hashed?: boolean;
 };
 
 export type Owner = {

@@ -7,6 +7,8 @@ import * as z from "zod";
 import { MAX_REPLAY_IDS } from "../../actors/delivery/resend/replay/replay.ts";
 import { seenBy } from "../../actors/delivery/resend/candidates.ts";
 import { keysOfIds } from "../../lib/store/events/event_ids.ts";
+import { readRows } from "../../lib/store/events/event_store.ts";
+import { idOfKey } from "../../lib/ids.ts";
 import { invalidRequest } from "../../lib/errors.ts";
 import { givenId } from "../../lib/json/id_schemas.ts";
 import { attemptStatus } from "../../lib/store/rows/attempts.ts";
@@ -291,7 +293,12 @@ export const deliveryRoutes: Route<Needs>[] = [
       const choice = { ...selection, keys }, warnings = ids ? await eventIdWarnings(kv, endpoint, ids) : [];
       const preview = dry_run && await deliveries.previewCancel(webhook_id, choice, count_limit);
       if (preview) return { body: withWarnings(preview, warnings) };
-      const extra = await audit(services, "webhook.deliveries_cancelled", endpoint, key, body);
+      // The log holds no producer's ids, and an entry without any id would say that everything was cancelled.
+      const event_ids = keys &&
+        Array.from(await readRows(kv, [...keys]), ([at, { id }]) => id ?? idOfKey(at));
+      const extra = event_ids?.length === 0
+        ? []
+        : await audit(services, "webhook.deliveries_cancelled", endpoint, key, { ...selection, event_ids });
       return { body: withWarnings(await deliveries.cancel(webhook_id, choice, extra), warnings) };
     },
   }),

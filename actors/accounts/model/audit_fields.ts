@@ -85,8 +85,11 @@ export function selectionChanges(
   { event_ids, types, status, since, until }: AuditedSelection,
 ): FieldChange[] {
   const timeOf = (ms: number | undefined): string | null => new Date(ms ?? NaN).toJSON();
+  const ids = event_ids?.filter(ulidOfEventId) ?? [];
+  // One value would be cut after 30 ids, and repeating the action after a restore needs them all.
+  const parts = Object.groupBy(ids, (_, i) => i < 25 ? "event_ids" : `event_ids.${Math.floor(i / 25) + 1}`);
   const fields = {
-    event_ids: event_ids?.filter(ulidOfEventId),
+    ...parts,
     types,
     status,
     since: timeOf(since),

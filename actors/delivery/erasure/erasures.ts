@@ -7,6 +7,7 @@
  * backlog, which a request does not read. A tenant's single events share that scan. A pass over an owner runs in bounded
  * steps. Each is safe to repeat and then commits its progress, so any instance resumes it after a crash.
  */
+import { createHmac } from "node:crypto";
 import { type EventKey, OWNER_KIND_NAMES, type OwnerKind, type TenantId } from "../../../lib/ids.ts";
 import { SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
 import { PAYLOAD_ERASURE_KEPT_MS } from "../../../lib/store/ends.ts";
@@ -32,6 +33,7 @@ import { type ContentDeps, eraseContent, eraseResponses, targetsOf } from "./era
 export interface ErasuresDeps extends ContentDeps, LineDeps, WaitingDeps {
   /** Begins the chore that calls `resume`. */
   wake(): void;
+  hashKey: Uint8Array;
 }
 
 /** The owner's events that a step erases, the tenant's that it looks through, and the waiting deliveries it reads. */
@@ -85,6 +87,19 @@ export class Erasures {
       : null;
     if (next === null || next.completed_at === null) d.wake();
     return next ?? erasure;
+  }
+
+  /** Stands for an owner in the audit log, because an owner's id may be personal data. */
+  hashOfOwner(tenant: TenantId, owner: string): string {
+    return createHmac("sha256", this.d.hashKey).update(`erased owner\n${tenant}\n${owner}`).digest("hex");
+  }
+
+  /** Reads through the tenant's owners. Null: none has this hash. */
+  async ownerOfHash(tenant: TenantId, hash: string): Promise<string | null> {
+    for await (const { key } of this.d.kv.list({ prefix: ownerKeys.ownerMetasOf("custom", tenant) })) {
+      if (this.hashOfOwner(tenant, key.at(-1) as string) === hash) return key.at(-1) as string;
+    }
+    return null;
   }
 
   /** Null: there is no such erasure of an owner, or its status has expired. */

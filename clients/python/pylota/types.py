@@ -3238,9 +3238,14 @@ class SendEventsRequest(_SendEventsRequest, total=False):
     in_order: bool
 
 
-class EraseOwnerPayloadsRequest(TypedDict):
+class _EraseOwnerPayloadsRequest(TypedDict):
     # The owner, exactly as its events name it.
     owner_id: inputs.Id
+
+
+class EraseOwnerPayloadsRequest(_EraseOwnerPayloadsRequest, total=False):
+    # True: `owner_id` is the `owner_hash` in the audit entry of an erasure that is repeated.
+    hashed: bool
 
 
 class EventTypePut(TypedDict, total=False):

@@ -102,16 +102,34 @@ export const erasureRoutes: Route<Uses<"kv" | "now" | "ids" | "erasures">>[] = [
     params: { tenant_id: tenantRef },
     body: z.strictObject({
       owner_id: ownerKey.meta({ description: "The owner, exactly as its events name it." }),
+      hashed: z.boolean().optional().meta({
+        description:
+          "True: `owner_id` is the `owner_hash` in the audit entry of an erasure that is repeated.",
+      }),
+    }).refine(({ owner_id, hashed }) => !hashed || /^[0-9a-f]{64}$/.test(owner_id), {
+      path: ["owner_id"],
+      message: "must be the owner_hash of an audit entry if hashed is true",
     }),
     response: payloadErasureShown,
     status: 200,
     otherSuccesses: { 202: { description: "The erasure continues in the background." } },
     handler: async ({ tenant: { id: tenant, partner_id: partner }, body, key, services }) => {
-      refuseOtherOwner(body.owner_id, await services.erasures.kindsOfOwner(tenant, body.owner_id));
+      const owner_hash = body.hashed ? body.owner_id : services.erasures.hashOfOwner(tenant, body.owner_id);
+      // An unknown hash is an owner without events, as an unknown id is.
+      const owner = body.hashed && await services.erasures.ownerOfHash(tenant, owner_hash) || body.owner_id;
+      refuseOtherOwner(owner, await services.erasures.kindsOfOwner(tenant, owner));
+      const changes = [{ field: "owner_hash", old: null, new: owner_hash }];
       // An owner's id may be personal data, so the audit trail names the erasure instead.
       const auditOf = (subject: string) =>
-        auditWrites(services, { action: "owner.payloads_erased", by: key, tenant, partner, subject });
-      const erasure = await services.erasures.eraseOwner(tenant, body.owner_id, auditOf);
+        auditWrites(services, {
+          action: "owner.payloads_erased",
+          by: key,
+          tenant,
+          partner,
+          subject,
+          changes,
+        });
+      const erasure = await services.erasures.eraseOwner(tenant, owner, auditOf);
       return { status: erasure.completed_at === null ? 202 : 200, body: showErasure(erasure) };
     },
   }),

@@ -38,6 +38,23 @@ Deno.test("an owner's payloads are erased within the request, and nobody else's,
     assert.equal((await eraseOwner("unknown")).body.events_erased, 0);
   }));
 
+Deno.test("the hash in an erasure's audit entry finds that owner again, in that tenant only", () =>
+  world(async (w) => {
+    const { site, base, send, eraseOwner } = await sceneOf(w);
+    await eraseOwner(OWNER);
+    const [entry] = (await site.ok("GET", "/v1/audit-events?action=owner.payloads_erased")).data;
+    const other = await w.tenant();
+    await w.done(w.append(other, [{ data: "KEPT" }], OWNER));
+    await send(OWNER, "PRIVATE");
+    await send("another", "KEPT");
+    const erase = (at: string, owner_id: string) =>
+      w.done(site.ask("POST", `${at}/payload-erasures`, { owner_id, hashed: true }));
+    assert.equal((await erase(base, OWNER)).status, 400);
+    assert.equal((await erase(`/v1/tenants/${other.id}`, entry.changes[0].new)).body.events_erased, 0);
+    assert.equal((await erase(base, entry.changes[0].new)).body.events_erased, 1);
+    assert.deepEqual([await holding(w, "PRIVATE"), await holding(w, "KEPT")], [0, 2]);
+  }));
+
 for (const crashes of [false, true]) {
   Deno.test(`a large owner is erased in the background${crashes ? ", by another instance after a crash" : ""}`, () =>
     world(async (w) => {
