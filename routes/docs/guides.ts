@@ -31,6 +31,7 @@ const GROUPS: readonly GuideGroup[] = [
       "guides/produce-events",
       "guides/testing",
       "guides/postgres",
+      "guides/mysql-sqlite",
       "guides/durable-objects",
       "guides/deno-kv",
       "guides/sources",
@@ -138,6 +139,7 @@ const GROUPS: readonly GuideGroup[] = [
     heading: "Maintain",
     guides: [
       "operate/backups",
+      "operate/restore",
       "operate/upgrade",
       "operate/scale",
       "operate/move-store",

@@ -1,0 +1,73 @@
+// Sends the rows of webhook_outbox, and deletes each only after the service has accepted it.
+import process from "node:process";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Pylota, PylotaError } from "pylota";
+
+const BATCH_ROWS = 200, POLL_MS = 500, OUTAGE_MS = 5_000, MAX_DELAY_S = 3_600;
+
+/** Returns a function that runs one statement. `url` is mysql://…, or the path of an SQLite file. */
+async function connect(url) {
+  if (url.startsWith("mysql://")) {
+    const mysql = await import("mysql2/promise");
+    const connection = await mysql.createConnection({ uri: url, jsonStrings: true });
+    return async (sql, values) => (await connection.query(sql, values))[0];
+  }
+  const database = new (await import("node:sqlite")).DatabaseSync(url, { timeout: 30_000 });
+  return (sql, values = []) => database.prepare(sql).all(...values);
+}
+
+// Numbers keep their digits. JSON.parse alone would round a 64-bit id.
+const parse = (text) =>
+  JSON.parse(text, (_, value, { source }) => typeof value === "number" ? JSON.rawJSON(source) : value);
+
+/** Returns a result for each row. The client splits the rows into requests within the service's limits. */
+async function send(hooks, rows) {
+  try {
+    return await hooks.sendBatch(rows.map(({ event_id, tenant, owner, type, data }) => (
+      { event_id, tenant, owner: owner ?? undefined, type, data: parse(data) }
+    )));
+  } catch (error) {
+    if (error instanceof PylotaError && ![400, 413].includes(error.status)) throw error;
+    // One row may have spoilt the whole request, so each gets its own.
+    if (rows.length === 1) return [{ error }];
+    const results = [];
+    for (const row of rows) results.push(...await send(hooks, [row]));
+    return results;
+  }
+}
+
+const query = await connect(process.env.DATABASE_URL);
+const hooks = new Pylota(process.env.PYLOTA_KEY, { url: process.env.PYLOTA_URL });
+const now = () => Math.floor(Date.now() / 1_000);
+
+while (true) {
+  // No cursor: a row with a lower id may commit later.
+  const rows = await query(
+    `select * from webhook_outbox where retry_at <= ? order by retry_at, id limit ${BATCH_ROWS}`,
+    [now()],
+  );
+  if (rows.length === 0) {
+    await sleep(POLL_MS);
+    continue;
+  }
+  const results = await send(hooks, rows).catch((error) => console.error(`Cannot send: ${error.message}`));
+  if (results === undefined) {
+    await sleep(OUTAGE_MS);
+    continue;
+  }
+  // One row at a time, because a statement that scans would wait for the application's open transactions.
+  await query("begin");
+  for (const [i, { event_id, rejections }] of rows.entries()) {
+    const { error } = results[i];
+    if (error === undefined) {
+      await query("delete from webhook_outbox where event_id = ?", [event_id]);
+      continue;
+    }
+    console.error(`Rejected ${event_id}: ${error.message}`);
+    await query(
+      "update webhook_outbox set rejections = rejections + 1, retry_at = ?, error = ? where event_id = ?",
+      [now() + Math.min(2 ** (rejections + 1), MAX_DELAY_S), error.message.slice(0, 1_000), event_id],
+    );
+  }
+  await query("commit");
+}
