@@ -111,6 +111,10 @@ async function follow(store: Store): Promise<void> {
   }
   const at = (name: string): string => `/webhooks/${endpoints[name].id}`;
   const keys = { revoked: await makeKey(), rotated: await makeKey(), kept: await makeKey() };
+  const source = await ok("POST", "/tenants/all/sources", {
+    name: "git",
+    provider: "github",
+  });
   await send("deleted", "deleted");
   await send("gone", "gone");
   await send("all", "cancelled");
@@ -139,6 +143,7 @@ async function follow(store: Store): Promise<void> {
     await ok("POST", `/keys/${keys.rotated.id}/rotate`, { overlap_hours: 0 });
     await ok("DELETE", `/keys/${(await makeKey()).id}`);
     await ok("DELETE", at("deleted"));
+    await ok("DELETE", `/sources/${source.id}`);
     await ok("DELETE", "/tenants/gone");
     await ok("POST", `${at("all")}/cancellations`, {});
     const event_ids = Array.from({ length: 40 }, (_, i) => `by-own-id-${i}`);
@@ -160,6 +165,21 @@ async function follow(store: Store): Promise<void> {
     const repeat = await codeWith(GUIDE, "node repeat.mjs");
     const narrow = { name: "t", level: "tenant", tenant_id: "all", role: "admin" };
     assert.equal((await attempt(repeat, { PYLOTA_KEY: (await ok("POST", "/keys", narrow)).secret })).code, 1);
+    const exported = await Deno.readTextFile(`${folder}/audit.jsonl`);
+    const last = (action: string): Json =>
+      JSON.parse(exported.split("\n").findLast((line) => line.includes(`"${action}"`))!);
+    const cut = { field: "event_ids", old: null, new: "…", truncated: true };
+    for (
+      const [entry, why] of [
+        [{ ...last("owner.payloads_erased"), changes: [] }, /failed: the entry does not identify the owner/],
+        [{ ...last("webhook.deliveries_cancelled"), changes: [cut] }, /failed: the entry is incomplete/],
+        [{ error: { code: "export_incomplete" } }, /no complete audit export/],
+      ]
+    ) {
+      await Deno.writeTextFile(`${folder}/bad.jsonl`, JSON.stringify(entry));
+      const { code, text } = await attempt(repeat.replace("audit.jsonl", "bad.jsonl"));
+      assert.deepEqual([code, why.test(text)], [1, true], text);
+    }
     const results = (await run(repeat)).stdout.trim().split("\n").map((line) => line.split(" "));
     assert.deepEqual(results.map(([, action, , result]) => `${action} ${result}`), [
       "key.revoked repeated",
@@ -167,6 +187,7 @@ async function follow(store: Store): Promise<void> {
       "key.created manual",
       "key.revoked absent",
       "webhook.deleted repeated",
+      "source.deleted repeated",
       "tenant.deleted repeated",
       "webhook.deliveries_cancelled paused",
       "webhook.deliveries_cancelled paused",

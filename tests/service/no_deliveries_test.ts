@@ -73,3 +73,13 @@ Deno.test("no deliveries: nothing leaves, the backlog stays as it is, and a norm
   assert.deepEqual([attempt.attempt, attempt.status], [1, "succeeded"]);
   await eventually("the token and the e-mail are tried", () => connections >= 2);
 });
+
+Deno.test("no deliveries: a backup is copied into the service, whose API then works on it", async () => {
+  await using world = new World();
+  const live = await world.start("live"), tenant = await makeTenant(live.api, "acme");
+  assert.equal((await world.copy(live.url, world.path("backup"))).error, undefined);
+  const restored = await world.start("restored", { PM_DELIVERIES: "off" });
+  assert.equal((await world.copy(world.path("backup"), restored.url)).error, undefined);
+  assert.equal((await expecting(200, restored.api("GET", "/v1/status"))).delivering, false);
+  await expecting(200, restored.api("GET", `/v1/tenants/${tenant}`));
+});
