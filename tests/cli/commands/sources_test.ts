@@ -103,6 +103,13 @@ Deno.test("sources: --internal admits a listed private handler in the same comma
   assert.equal(await isOpen(), true, "a refusal leaves on what was on");
 });
 
+Deno.test("sources: a refused --internal leaves on what PM_DEFAULT_POLICY gave the new tenant", async () => {
+  const PM_DEFAULT_POLICY = '{"internal_targets":true}';
+  await using s = await start({ PM_INTERNAL_TARGETS: "127.0.0.9:3000", PM_DEFAULT_POLICY });
+  await s.run("sources create stripe --tenant ours --url http://127.0.0.9:3001/in --internal", 1);
+  assert.equal((await s.get("/v1/tenants/ours")).policy.internal_targets, true);
+});
+
 Deno.test("sources: the commands explain each refusal", async () => {
   await using s = await start();
   const { url } = await s.json(`${CREATE} --secret one`),
