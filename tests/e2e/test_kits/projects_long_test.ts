@@ -21,6 +21,20 @@ const APPLICATION = {
   "package.json": '{ "type": "module" }',
   ".env": "PM_ENV=production\n",
   "shop.js": 'export const pay = (hooks, order_id) => hooks.send("acme", "order.paid", { order_id });',
+  "orders.js": `import pg from "pg";
+    import { emit } from "pylota";
+    export const db = new pg.Pool({ connectionString: process.env.DATABASE_URL, allowExitOnIdle: true });
+    export async function payOrder(db, order_id) {
+      const tx = await db.connect();
+      await tx.query("begin");
+      await emit(tx, { tenant: "acme", type: "order.paid", data: { order_id } });
+      await tx.query("commit").finally(() => tx.release());
+    }`,
+  "orders.py": `import os, psycopg, pylota
+def connect(): return psycopg.connect(os.environ["DATABASE_URL"])
+def pay_order(db, order_id):
+    pylota.emit(db, tenant="acme", type="order.paid", data={"order_id": order_id})
+    db.commit()`,
   "receiver.js": `import { webhook } from "pylota/fetch";
     export const SECRET = "whsec_c2VjcmV0", POST = webhook(SECRET, () => {});`,
   "never_stops.cjs": 'require("pylota/testing").startService().then(({ url }) => console.log(url));',
@@ -44,10 +58,11 @@ Deno.test(needsToolchain("testing: new projects use the kit", "python"), async (
     }
     for (const source of [app.cwd, `${ROOT}examples/shop`]) await cp(source, shop.cwd, { recursive: true });
 
-    await t.step(
-      "the guide's tests pass in Vitest and pytest, and fail for another event",
-      () => runGuide(app),
-    );
+    await t.step({
+      name: "the guide's tests pass in Vitest and pytest, and fail for another event",
+      ignore: whyNoPostgres !== null,
+      fn: () => runGuide(app),
+    });
     await t.step({
       name: "the shop works as its README says",
       ignore: whyNoPostgres !== null || !HAS_CHROMIUM,
@@ -65,16 +80,20 @@ async function runGuide(project: Project): Promise<void> {
     assert.ok(code.trimEnd().split("\n").length <= MAX_TEST_LINES, at);
     await write(language === "ts" ? `guide_${i}.test.ts` : `test_guide_${i}.py`, code);
   }
-  const run = (commands: string) => runCommands(commands, project);
-  const { vitest } = JSON.parse(await Deno.readTextFile(`${ROOT}examples/shop/package.json`)).devDependencies;
-  await run(`npm install ./*.tgz vitest@${vitest}; pip install --target site ./*.whl`);
-  assert.match(await run("npx vitest run"), /Tests +3 passed/);
-  assert.match(await run("PYTHONPATH=site pytest"), /2 passed/);
+  await using postgres = await PgServer.start();
+  const env = { ...project.env, DATABASE_URL: postgres.url() };
+  const run = (commands: string) => runCommands(commands, { ...project, env });
+  const { dependencies: { pg }, devDependencies: { vitest } } = JSON.parse(
+    await Deno.readTextFile(`${ROOT}examples/shop/package.json`),
+  );
+  await run(`npm install ./*.tgz vitest@${vitest} pg@${pg}; pip install --target site ./*.whl`);
+  assert.match(await run("npx vitest run"), /Tests +4 passed/);
+  assert.match(await run("PYTHONPATH=site pytest"), /3 passed/);
   assert.match(await run("node never_stops.cjs"), /^http:/);
 
-  await run("sed -i s/order.paid/order.payed/ shop.js shop.py");
+  await run("sed -i s/order.paid/order.payed/ shop.js shop.py orders.js orders.py");
   for (const runner of ["npx vitest run", "PYTHONPATH=site pytest"]) {
-    assert.match(await run(`! ${runner} 2>&1`), /Received:\s.*order\.payed for acme[^]*2 failed/);
+    assert.match(await run(`! ${runner} 2>&1`), /Received:\s.*order\.payed for acme[^]*3 failed/);
   }
 }
 
