@@ -53,10 +53,7 @@ export type Database =
   | { raw: { sql: unknown }; query: unknown }
   | ((sql: string, params: string[]) => PromiseLike<readonly unknown[] | { rows: readonly unknown[] }>);
 
-/**
- * Writes an event to the PostgreSQL outbox, and returns its UUID. It is sent if and only if `tx` commits.
- * @throws Error if `tx` is not in a transaction, as a pool never is
- */
+/** Writes an event to the PostgreSQL outbox, and returns its UUID. It throws if `tx` is not in a transaction. */
 export function emit<Events = Record<string, unknown>, Versions = unknown>(
   tx: Database,
   event: NewEvent<Events, Id, Versions> & { tenant: Id },

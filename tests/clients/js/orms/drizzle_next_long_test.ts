@@ -1,12 +1,11 @@
 /** The Drizzle example on the release candidate of version 1.0, whose `drizzle-kit push` manages every schema. */
 import assert from "node:assert/strict";
-import { inExample, needsPostgresAndNode } from "./example.ts";
+import { inExample, needsExample } from "./example.ts";
 
 const VERSION = "1.0.0-rc.6";
 
 Deno.test(
-  "examples: Drizzle 1.0 migrates, emits and tests, and push leaves the outbox alone",
-  needsPostgresAndNode,
+  await needsExample("drizzle", "Drizzle 1.0 migrates, emits and tests, and push leaves the outbox alone"),
   () =>
     inExample("drizzle", async ({ db, block, run, test, check }) => {
       await run(`npm install ./*.tgz drizzle-kit@${VERSION} drizzle-orm@${VERSION}`, {

@@ -1,9 +1,8 @@
 /** The Drizzle example by the commands of its README, and the client on pg, postgres.js and Drizzle over both. */
-import { inExample, needsPostgresAndNode } from "./example.ts";
+import { inExample, needsExample } from "./example.ts";
 
 Deno.test(
-  "examples: Drizzle migrates, emits and tests",
-  needsPostgresAndNode,
+  await needsExample("drizzle", "Drizzle migrates, emits and tests"),
   (t) =>
     inExample("drizzle", async ({ block, run, test, check }) => {
       await run(block("npm install") + block("drizzle-kit migrate"));

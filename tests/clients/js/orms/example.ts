@@ -7,14 +7,23 @@ import { JAVASCRIPT_PACKAGE } from "../../../../clients/packages.ts";
 import { Connection } from "../../../../lib/postgres/connection.ts";
 import { RELEASE } from "../../../../lib/release.ts";
 import { hasNode, requireNode } from "../../../../tools/test/nodes.ts";
-import { blocksOf, ROOT } from "../../../docs/support/blocks.ts";
+import { blocksOf, program, ROOT } from "../../../docs/support/blocks.ts";
 import { commandOf } from "../../../e2e/process/support/process.ts";
 import { inFolder } from "../../../support/folder.ts";
 import { PgServer, whyNoPostgres } from "../../../support/postgres.ts";
 import { postgresPorts } from "../../../support/postgres_ports.ts";
 import { runCommands } from "../../../support/toolchains.ts";
 
-export const needsPostgresAndNode = { ignore: whyNoPostgres !== null || !hasNode() };
+/** Options of a test of this example. It is ignored unless npm's cache has the example's packages. */
+export async function needsExample(
+  example: string,
+  name: string,
+): Promise<{ name: string; ignore: boolean }> {
+  const cwd = `${ROOT}examples/postgres/${example}`;
+  const isReady = whyNoPostgres === null && hasNode() &&
+    (await program("npm", ["install", "--dry-run", "--offline", "--no-audit"], { cwd }))?.code === 0;
+  return { name: `examples: ${name}${isReady ? "" : " (run .ci/install)"}`, ignore: !isReady };
+}
 
 const PROJECT = new URL("project/", import.meta.url);
 const TSC = "npx tsc --ignoreConfig --noEmit --strict --skipLibCheck --module nodenext --types node " +

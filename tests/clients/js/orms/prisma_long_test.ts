@@ -1,6 +1,6 @@
 /** The Prisma examples by the commands of their READMEs, and the client on both versions. */
 import assert from "node:assert/strict";
-import { type Example, inExample, needsPostgresAndNode } from "./example.ts";
+import { type Example, inExample, needsExample } from "./example.ts";
 
 /** How many events these lines commit, inside a transaction `tx`. */
 async function eventsOf(lines: string, method: string, { folder, db, run }: Example): Promise<number> {
@@ -13,8 +13,7 @@ async function eventsOf(lines: string, method: string, { folder, db, run }: Exam
 }
 
 Deno.test(
-  "examples: Prisma 7 migrates, emits and tests",
-  needsPostgresAndNode,
+  await needsExample("prisma7", "Prisma 7 migrates, emits and tests"),
   (t) =>
     inExample("prisma7", async (example) => {
       const { db, block, run, test, check } = example;
@@ -30,8 +29,7 @@ Deno.test(
 );
 
 Deno.test(
-  "examples: Prisma 8 migrates, emits and tests",
-  needsPostgresAndNode,
+  await needsExample("prisma8", "Prisma 8 migrates, emits and tests"),
   (t) =>
     inExample("prisma8", async (example) => {
       const { db, block, run, test, check } = example;
