@@ -36,10 +36,17 @@ export async function readDatabaseIdentity(
     ? "(select system_identifier from pg_catalog.pg_control_system())"
     : "null";
   const [row] = await connection.rows(
-    `select concat_ws(' ', ${cluster}, oid, 'pylota.outbox'::regclass::oid) as objects, ${SERVER_START} as started_at,
+    `select concat_ws(' ', ${cluster}, 'pylota.outbox'::regclass::oid) as table, oid as database,
+      ${SERVER_START} as started_at,
       ${can!.ids === "t" ? "(select count(*) from pylota.ids)" : "null"} as ids
     from pg_catalog.pg_database where datname = current_database()`,
   );
-  const { objects, started_at, ids } = row!;
-  return { objects: objects!, started_at: started_at!, address, ids: ids === null ? null : Number(ids) };
+  const { table, database, started_at, ids } = row!;
+  return {
+    table: table!,
+    database: database!,
+    started_at: started_at!,
+    address,
+    ids: ids === null ? null : Number(ids),
+  };
 }

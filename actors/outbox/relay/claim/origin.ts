@@ -14,8 +14,10 @@ export interface Relayer {
 }
 
 export interface DatabaseIdentity {
-  /** The cluster, the database and the outbox's table. Only a physical copy has the same. */
-  objects: string;
+  /** The ids of the cluster and of the outbox's table. A restored dump has others. */
+  table: string;
+  /** The database's id, which tells a template from its clone. */
+  database: string;
   /** When the server started. */
   started_at: string;
   /** `db.example.com:5432/shop`, as the client has reached it. */
@@ -29,7 +31,7 @@ export type Origin = Relayer & DatabaseIdentity;
 
 /** A physical copy runs on another server at another address. A restart or a pooler changes only one of the two. */
 export const isSameDatabase = (origin: Origin, here: DatabaseIdentity): boolean =>
-  origin.objects === here.objects &&
+  origin.table === here.table && origin.database === here.database &&
   (origin.started_at === here.started_at || origin.address === here.address);
 
 /** Whether the tables have stayed and got the rows of another outbox, as from a dump without the schema. */

@@ -27,7 +27,8 @@ const keyAge = (table: string): string =>
 
 /**
  * The transactions that have emitted since a dump was restored. Such a restore, also a parallel one, creates a table's key
- * after it has loaded the rows. After any other kind of copy the claim is younger than its key, and this finds nothing.
+ * after it has loaded the rows. If the rows came after the schema, the claim is younger than its key, and this finds nothing.
+ * $1 is false for a snapshot and a clone, whose keys may just have been rebuilt.
  */
 const OWN_BATCHES = `select c.batch from pylota.commits c, pylota.service s
   where $1 and age(s.xmin) >= ${keyAge("pylota.service")} and age(c.xmin) < ${keyAge("pylota.commits")}`;
@@ -52,7 +53,7 @@ export async function inspectOutbox(connection: Connection, address: string): Pr
   if (origin === null) return { ...contents, origin, isCopy: false, isRecreated: false };
   const here = await readDatabaseIdentity(connection, address);
   const isCopy = !isSameDatabase(origin, here) || hasForeignRows(origin, here);
-  return { ...contents, origin, isCopy, isRecreated: origin.objects !== here.objects };
+  return { ...contents, origin, isCopy, isRecreated: origin.table !== here.table };
 }
 
 /**

@@ -26,7 +26,7 @@ const RECORD = `with old as (delete from pylota.service where id = $1 returning 
   insert into pylota.service (id, origin, ids) select id, $2, $3 from old`;
 
 /** The address is not among them, because relays may reach one server at different addresses. */
-const RECORDED_FIELDS = ["store", "environment", "objects", "started_at", "ids"] as const;
+const RECORDED_FIELDS = ["store", "environment", "table", "database", "started_at", "ids"] as const;
 
 export class SessionClaim {
   /** Whether a turn should count the rows of `pylota.ids`. */

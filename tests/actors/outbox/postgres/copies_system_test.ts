@@ -185,6 +185,7 @@ Deno.test(
     const shop = await production(w), sql = await dump(shop);
     const schema = await dump(shop, "--schema-only"),
       rows = await dump(shop, "--data-only", "--disable-triggers");
+    await psql(shop, `reindex schema concurrently pylota; ${EMIT(1)}`);
     await psql(w.server.url(), "create database clone template shop");
     // A parallel restore may finish all other tables before it loads this one.
     const steps = stepsOf(sql),
