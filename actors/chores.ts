@@ -62,13 +62,16 @@ export function registerChores(d: ChoresDeps, { members, tender, repairer }: Ope
     .map(([name, chore]): [string, Work<void>] => [name, (run) => chore({ ...d, stopping: run.checkpoint })]);
   const migrations = Object.entries(d.migrations)
     .map(([name, migrate]): [string, Work<void>] => [name, (run) => migrate(d, run)]);
+  // Without deliveries, a restored copy loses no data until somebody repeats an erasure or a deletion on it.
+  const mayDelete = (task: string): boolean => d.deliveries || background.wasRequested(task);
   const resumable = register({
     ...Object.fromEntries([...ofOwners, ...migrations]),
     search_index: (run) => d.indexer.run(run.checkpoint),
     lines: (run) => tender.run(run.checkpoint),
     recoveries: () => recoveries.goOn(),
-    payload_erasures: (run) => erasures.resume(run.checkpoint),
-    tenant_deletions: (run) => purgeTenants({ ...d, stopping: run.checkpoint }),
+    payload_erasures: async (run) => mayDelete("payload_erasures") && await erasures.resume(run.checkpoint),
+    tenant_deletions: async (run) =>
+      mayDelete("tenant_deletions") && await purgeTenants({ ...d, stopping: run.checkpoint }),
   });
   // These only move waiting deliveries. The sweep wakes them if there are any, which spares an idle store two reads.
   const ofWaiting = register({

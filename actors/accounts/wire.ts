@@ -45,7 +45,7 @@ export function wireAccounts(d: Pipeline, owners: Owners, flushRejections: () =>
     /** Deletes a tenant, and begins to remove its rows. */
     async deleteTenant(tenant: TenantId, by: By) {
       const deletion = await deleteTenant({ ...tenancy, tenantCachesExpired, flushRejections }, tenant, by);
-      d.background.wake("tenant_deletions");
+      d.background.request("tenant_deletions");
       return deletion;
     },
   };

@@ -77,7 +77,7 @@ export function wireOperations(d: Pipeline) {
     /** Where many deliveries stand, and counts of attempts. */
     history: new History({ ...d, backlog }),
     /** Erases the payloads of an event or an owner. */
-    erasures: new Erasures({ ...d, wake: () => d.background.wake("payload_erasures") }),
+    erasures: new Erasures({ ...d, wake: () => d.background.request("payload_erasures") }),
     /** Deliver again what endpoints have not received. */
     recoveries,
     /** Finds degraded endpoints. */

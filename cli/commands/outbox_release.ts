@@ -24,13 +24,12 @@ export const outboxRelease: Command = {
       if (found.waiting + found.relayed > 0) await confirmRelease(line, found, found.isCopy);
       return await releaseOutbox(connection, { discard, isRecreated: found.isRecreated });
     });
+    const counts = `\nEvents discarded: ${result.discarded}\nEvents waiting: ${result.waiting}`;
     line.answer(
       { name, ...result },
-      [
-        `The outbox in ${name} belongs to no service. The next whose relay finds it takes its events.`,
-        ...discard ? [`Events discarded: ${result.discarded}`] : [],
-        `Events waiting: ${result.waiting}`,
-      ].join("\n"),
+      `The outbox in ${name} belongs to no service. The next whose relay finds it takes its events.${
+        discard ? counts : ""
+      }`,
     );
   },
 };

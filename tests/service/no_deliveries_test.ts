@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
+import { deletionKeys } from "../../lib/store/rows/tenants.ts";
 import { Visitor } from "../routes/console/support.ts";
 import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../e2e/process/support/api.ts";
 import { FIRST_KEY } from "../e2e/process/support/process.ts";
@@ -72,6 +73,26 @@ Deno.test("no deliveries: nothing leaves, the backlog stays as it is, and a norm
   );
   assert.deepEqual([attempt.attempt, attempt.status], [1, "succeeded"]);
   await eventually("the token and the e-mail are tried", () => connections >= 2);
+});
+
+Deno.test("no deliveries: a deletion that the backup had begun waits until another is requested", async () => {
+  await using world = new World();
+  const copy = await world.start("pm", { PM_DELIVERIES: "off", PM_FIRST_KEY: FIRST_KEY });
+  const api = makeApi(copy.port, FIRST_KEY), { kv } = copy.service.system;
+  const key = deletionKeys.purge(await makeTenant(api, "begun")), other = await makeTenant(api, "other");
+  await kv.set(deletionKeys.deletion(key[1]), {
+    tenant_id: key[1],
+    partner_id: null,
+    requested_at: 0,
+    completed_at: null,
+  });
+  await kv.set(deletionKeys.deletionsUsed(), "known");
+  const { versionstamp } = await kv.set(key, { stage: "scan", round: 1, due: 0 });
+  await copy.service.sweep();
+  await within("it is idle", copy.service.system.idle());
+  assert.equal((await kv.get(key)).versionstamp, versionstamp);
+  await expecting(202, api("DELETE", `/v1/tenants/${other}`));
+  await eventually("the deletion goes on", async () => (await kv.get(key)).versionstamp !== versionstamp);
 });
 
 Deno.test("no deliveries: a backup is copied into the service, whose API then works on it", async () => {

@@ -32,6 +32,7 @@ export const describeStuck = ({ task, ms }: StuckTask): string =>
 export class BackgroundRunner {
   readonly #activities = new Map<string, Activity>();
   readonly #tasks = new Map<string, Pick<Task, "wake" | "stop">>();
+  readonly #requested = new Set<string>();
   readonly #stopHooks: ((graceMs: number) => unknown)[] = [];
   #change: PromiseWithResolvers<void> | null = null;
   readonly budget: ReadBudget;
@@ -74,6 +75,16 @@ export class BackgroundRunner {
   /** Wakes a task that has no keys, by its name. See `Task.wake`. */
   wake(name: string): Promise<void> {
     return this.#task(name).wake();
+  }
+
+  /** `wake`, for work that a caller of this instance has asked for. */
+  request(name: string): Promise<void> {
+    this.#requested.add(name);
+    return this.wake(name);
+  }
+
+  wasRequested(name: string): boolean {
+    return this.#requested.has(name);
   }
 
   /** Stops one task for good. Later wakes do nothing. */

@@ -102,7 +102,6 @@ for (const isRemote of [false, true]) {
       assert.deepEqual([staging.notes(), data.length], [["early", "late"], 2]);
 
       const released = await pmail({}, "outbox", "release", "--postgres", PRODUCTION);
-      assert.match(released.stdout, /^Events waiting: 2$/m);
       assert.match(released.stderr, /warning: The outbox holds 2 waiting and 1 already relayed events/);
       assert.equal(
         (await json({}, ["outbox", "release", "--discard", "--yes", "--postgres", PRODUCTION])).discarded,
