@@ -173,10 +173,15 @@ async function follow(store: Store): Promise<void> {
       const [entry, why] of [
         [{ ...last("owner.payloads_erased"), changes: [] }, /failed: the entry does not identify the owner/],
         [{ ...last("webhook.deliveries_cancelled"), changes: [cut] }, /failed: the entry is incomplete/],
-        [{ error: { code: "export_incomplete" } }, /no complete audit export/],
+        [{ error: { code: "export_incomplete" } }, /Line 1 is not an audit entry/],
+        [`\uFEFF${JSON.stringify(last("key.revoked"))}\r\n \r\n{"id":"aud_`, /Line 3 is not an audit entry/],
+        ["", /The export is empty/],
       ]
     ) {
-      await Deno.writeTextFile(`${folder}/bad.jsonl`, JSON.stringify(entry));
+      await Deno.writeTextFile(
+        `${folder}/bad.jsonl`,
+        typeof entry === "string" ? entry : JSON.stringify(entry),
+      );
       const { code, text } = await attempt(repeat.replace("audit.jsonl", "bad.jsonl"));
       assert.deepEqual([code, why.test(text)], [1, true], text);
     }
