@@ -1,4 +1,5 @@
 // Sends the rows of webhook_outbox, and deletes each only after the service has accepted it.
+import { existsSync } from "node:fs";
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Pylota, PylotaError } from "pylota";
@@ -11,6 +12,9 @@ async function connect(url) {
     const mysql = await import("mysql2/promise");
     const connection = await mysql.createConnection({ uri: url, jsonStrings: true });
     return async (sql, values) => (await connection.query(sql, values))[0];
+  }
+  if (!existsSync(url)) {
+    throw new Error("DATABASE_URL is neither mysql://… nor the path of an existing file.");
   }
   const database = new (await import("node:sqlite")).DatabaseSync(url, { timeout: 30_000 });
   return (sql, values = []) => database.prepare(sql).all(...values);

@@ -25,6 +25,8 @@ def connect(url):
             user=unquote(parts.username or ""), password=unquote(parts.password or ""),
             charset="utf8mb4", autocommit=True,
         ), "%s"
+    elif not os.path.exists(url):
+        sys.exit("DATABASE_URL is neither mysql://… nor the path of an existing file.")
     else:
         connection, mark = sqlite3.connect(url, timeout=30, isolation_level=None), "?"
         connection.text_factory = lambda text: text.decode(errors="surrogateescape")  # fails one row, not all

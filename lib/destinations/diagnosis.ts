@@ -102,7 +102,15 @@ interface Attempted {
 /** What the advice depends on, of the attempt's endpoint. */
 interface Receiver {
   source?: object | undefined;
+  url?: string | undefined;
+  routing_headers?: true | undefined;
 }
+
+/** Outside development, only an internal target has an http URL. */
+const hostHelp = ({ url, routing_headers }: Receiver): string =>
+  url?.startsWith("http://") && !routing_headers
+    ? " An internal target may also refuse this host name: a platform key can set the header Host."
+    : "";
 
 const sourceHelp = ({ event_type }: Attempted): string =>
   event_type === "webhook.test"
@@ -126,7 +134,7 @@ function statusText(status: number, error: AttemptError, help?: string): string 
 }
 
 /** The most precise text there is: of the cause, the status or the error code. Null for an attempt that succeeded. */
-export function explain(attempt: Attempted, { source }: Receiver = {}): string | null {
+export function explain(attempt: Attempted, endpoint: Receiver = {}): string | null {
   const { error, cause, http_status, duration_ms = 0 } = attempt;
   if (error === null) return null;
   const text = causeText(cause)?.text;
@@ -134,8 +142,10 @@ export function explain(attempt: Attempted, { source }: Receiver = {}): string |
   if (http_status !== null) {
     const version = formAtFault(attempt);
     if (version !== null) return statusText(http_status, error, `${blameSender(version)} ${SENDER_MUST_FIX}`);
-    const help = source && SIGNATURE_STATUSES.includes(http_status) ? sourceHelp(attempt) : undefined;
-    return statusText(http_status, error, help);
+    const help = endpoint.source && SIGNATURE_STATUSES.includes(http_status)
+      ? sourceHelp(attempt)
+      : undefined;
+    return statusText(http_status, error, help) + (http_status === 400 ? hostHelp(endpoint) : "");
   }
   return error === "timeout" ? timeoutText(duration_ms) : ATTEMPT_ERRORS[error];
 }

@@ -255,6 +255,10 @@ create table if not exists pylota.service (
   is_only boolean primary key default true check (is_only)
 );
 
+-- Identifies the outbox after its database has moved. Logical replication adds the source's id to the target's.
+-- It has no key, so that every dump that is loaded adds a row, even one that was loaded before.
+create table if not exists pylota.ids (id uuid not null);
+
 -- The relay records its store, its environment and this database as JSON in `origin`, and in `ids` how many rows
 -- `pylota.ids` has. By those it recognises a copy of the database. Only where the columns are missing, for the change
 -- waits for a relay's turn.
@@ -262,12 +266,12 @@ do $$
 begin
   if not exists (select from pg_attribute where attrelid = 'pylota.service'::regclass and attname = 'origin') then
     alter table pylota.service add origin text, add ids int;
+    alter table pylota.ids replica identity full;
   end if;
+  if to_regclass('pylota.ids_pkey') is not null then alter table pylota.ids drop constraint ids_pkey; end if;
 end $$;
 
--- Identifies the outbox after its database has moved. Logical replication adds the source's id to the target's.
 -- A schema that was loaded without its rows gets its id here, which is no sign of a copy.
-create table if not exists pylota.ids (id uuid primary key);
 with added as (insert into pylota.ids select gen_random_uuid() where not exists (select from pylota.ids) returning id)
   update pylota.service set ids = 1 where exists (select from added);
 grant select on pylota.ids to public;

@@ -22,7 +22,7 @@ const INSTANCE =
 async function readIdentity(connection: Connection): Promise<OutboxIdentity> {
   const [row] = await connection.rows(INSTANCE);
   const ids = row!.has_ids === "t"
-    ? await connection.rows(`select id from pylota.ids order by id limit ${MAX_OUTBOX_IDS}`)
+    ? await connection.rows(`select distinct id from pylota.ids order by id limit ${MAX_OUTBOX_IDS}`)
     : [];
   return { ids: ids.map(({ id }) => id!), instance: row!.instance! };
 }

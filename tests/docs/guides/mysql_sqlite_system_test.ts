@@ -104,6 +104,12 @@ async function trial(folder: string, command: string, DATABASE_URL: string, seed
   };
   const arrives = (text: string): Promise<unknown> =>
     eventually(`${text} arrives`, () => receiver.arrivals.some(({ body }) => body.includes(text)));
+  if (!isMySql) {
+    await using early = startRelay();
+    assert.equal((await early.done()).code, 1);
+    assert.match(early.output, /nor the path of an existing file/);
+    await Deno.writeTextFile(DATABASE_URL, "");
+  }
   const table = statementsOf(await Deno.readTextFile(`${folder}/${isMySql ? "mysql" : "sqlite"}.sql`));
   await sql(...table, ["create table orders (id int primary key, state text)"]);
 

@@ -22,7 +22,7 @@ export interface DatabaseIdentity {
   started_at: string;
   /** `db.example.com:5432/shop`, as the client has reached it. */
   address: string;
-  /** The rows of `pylota.ids`. They become more when the data of another outbox is loaded into this one. Null: unreadable. */
+  /** The rows of `pylota.ids`. They become more whenever a dump is loaded into this outbox. Null: unreadable. */
   ids: number | null;
 }
 
@@ -34,7 +34,7 @@ export const isSameDatabase = (origin: Origin, here: DatabaseIdentity): boolean 
   origin.table === here.table && origin.database === here.database &&
   (origin.started_at === here.started_at || origin.address === here.address);
 
-/** Whether the tables have stayed and got the rows of another outbox, as from a dump without the schema. */
+/** Whether the tables have stayed and got the rows of another outbox, as from a restore that has not dropped them. */
 export const hasForeignRows = (origin: Origin, here: DatabaseIdentity): boolean =>
   isSameDatabase(origin, here) && (here.ids ?? 0) > (origin.ids ?? Infinity);
 

@@ -179,6 +179,35 @@ Deno.test(
 );
 
 Deno.test(
+  "outbox copies: every later refresh stops staging again, also one that drops nothing",
+  postgres,
+  outbox(async (w) => {
+    const shop = await production(w, await releasedSql(RELEASES["0.14.0"]!) + installSql({}));
+    const url = await restored(w.server, "staging", await dump(shop)), folder = await Deno.makeTempDir();
+    try {
+      for (const format of ["plain", "custom"]) {
+        for (const options of [[], ["--data-only"], ["--inserts"], ["--exclude-table=pylota.service"]]) {
+          assert.equal((await discard(w, url)).isCopy, true);
+          assert.equal(await firstTurn(w, url, STAGING), 0);
+          await psql(shop, EMIT(2));
+          const file = `${folder}/dump`;
+          await dump(shop, `--format=${format}`, `--file=${file}`, ...options);
+          // Both programs report what exists already, and carry on.
+          await runProgram(format === "plain" ? "psql" : "pg_restore", [
+            `--dbname=${url}`,
+            format === "plain" ? `--file=${file}` : file,
+          ]);
+          assert.notEqual(await psql(url, WAITING), "", `${format} ${options}`);
+          assert.equal(await firstTurn(w, url, STAGING), "looks_like_copy", `${format} ${options}`);
+        }
+      }
+    } finally {
+      await Deno.remove(folder, { recursive: true });
+    }
+  }),
+);
+
+Deno.test(
   "outbox copies: discarding keeps only what is certainly the copy's own",
   postgres,
   outbox(async (w) => {

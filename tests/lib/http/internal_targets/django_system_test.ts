@@ -80,7 +80,7 @@ Deno.test(needsToolchain("Django's production settings accept an internal delive
 
   const path = `/v1/webhooks/${endpoint.id}`;
   const tested = async (): Promise<Json> => (await call("POST", `${path}/test`)).text;
-  assert.match(await tested(), /"http_status":400/);
+  assert.match(await tested(), /"http_status":400.*refuse this host name/);
   await expecting(200, call("PATCH", path, { headers: { Host: "app.example.com" } }));
   assert.match(await tested(), /redirect_to_https.*X-Forwarded-Proto: https and Host/);
   await expecting(200, call("PATCH", path, { headers: null }));

@@ -59,6 +59,8 @@ const FILES: [name: string, content: string, kind?: Expectation["kind"]][] = [
 
 /** The date and the checksum in a request to S3, and the list of its signed headers, which may grow. */
 const VARIES = /\d{8}T\d{6}Z|(?<=AKIA\w+\/)\d{8}|\d{4}\/\d\d\/\d\d|(?<=SignedHeaders=)[^,]+|^content-md5$/;
+/** These are null until the next periodic count has seen a new endpoint. */
+const COUNTED = /^(counted_at|catch_up_seconds)$/;
 
 export async function configurationFile(s: Session): Promise<void> {
   s.scene = "configuration file";
@@ -86,7 +88,11 @@ export async function configurationFile(s: Session): Promise<void> {
 async function deliverAndDelete(s: Session, path: string | null): Promise<void> {
   const { data } = await s.api("GET", "/v1/webhooks");
   if (path !== null) {
-    s.record(`the endpoint at ${path}${s.mode.json ? " after --json" : ""}`, { failed: false, result: data });
+    s.record(`the endpoint at ${path}${s.mode.json ? " after --json" : ""}`, {
+      failed: false,
+      result: data,
+      varies: COUNTED,
+    });
     await s.api("POST", "/v1/events", {
       tenant: "acme",
       type: "order.paid",
