@@ -9,6 +9,7 @@ import { RELEASES } from "../../../../bench/suite/releases.ts";
 import { shownAddress } from "../../../../lib/postgres/address.ts";
 import { pgFaultOf } from "../../../../lib/postgres/faults.ts";
 import { postgresPorts } from "../../../../runtimes/deno/sockets.ts";
+import { inFolder } from "../../../support/folder.ts";
 import { PgServer } from "../../../support/postgres.ts";
 import { psql } from "../../../support/psql.ts";
 import { eventually, runProgram } from "../../../support/within.ts";
@@ -183,8 +184,8 @@ Deno.test(
   postgres,
   outbox(async (w) => {
     const shop = await production(w, await releasedSql(RELEASES["0.14.0"]!) + installSql({}));
-    const url = await restored(w.server, "staging", await dump(shop)), folder = await Deno.makeTempDir();
-    try {
+    const url = await restored(w.server, "staging", await dump(shop));
+    await inFolder(async (folder) => {
       for (const format of ["plain", "custom"]) {
         for (const options of [[], ["--data-only"], ["--inserts"], ["--exclude-table=pylota.service"]]) {
           assert.equal((await discard(w, url)).isCopy, true);
@@ -201,9 +202,7 @@ Deno.test(
           assert.equal(await firstTurn(w, url, STAGING), "looks_like_copy", `${format} ${options}`);
         }
       }
-    } finally {
-      await Deno.remove(folder, { recursive: true });
-    }
+    });
   }),
 );
 

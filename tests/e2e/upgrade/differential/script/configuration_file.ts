@@ -1,4 +1,5 @@
 /** Configuration files as people write them. Each is applied, and its endpoint shows how it was read. */
+import { eventually } from "../../../../support/within.ts";
 import type { Expectation } from "../compare/outcome.ts";
 import type { Session } from "../run/session.ts";
 
@@ -59,8 +60,6 @@ const FILES: [name: string, content: string, kind?: Expectation["kind"]][] = [
 
 /** The date and the checksum in a request to S3, and the list of its signed headers, which may grow. */
 const VARIES = /\d{8}T\d{6}Z|(?<=AKIA\w+\/)\d{8}|\d{4}\/\d\d\/\d\d|(?<=SignedHeaders=)[^,]+|^content-md5$/;
-/** These are null until the next periodic count has seen a new endpoint. */
-const COUNTED = /^(counted_at|catch_up_seconds)$/;
 
 export async function configurationFile(s: Session): Promise<void> {
   s.scene = "configuration file";
@@ -86,13 +85,13 @@ export async function configurationFile(s: Session): Promise<void> {
 
 /** The endpoints are deleted, so that a file which only one release accepts changes no later result. */
 async function deliverAndDelete(s: Session, path: string | null): Promise<void> {
-  const { data } = await s.api("GET", "/v1/webhooks");
+  // The last count of the backlog is reused for a second, and may be older than a new endpoint.
+  const data = await eventually("every endpoint's backlog is counted", async () => {
+    const { data } = await s.api("GET", "/v1/webhooks");
+    return data.every(({ backlog }) => backlog.counted_at !== null) && data;
+  });
   if (path !== null) {
-    s.record(`the endpoint at ${path}${s.mode.json ? " after --json" : ""}`, {
-      failed: false,
-      result: data,
-      varies: COUNTED,
-    });
+    s.record(`the endpoint at ${path}${s.mode.json ? " after --json" : ""}`, { failed: false, result: data });
     await s.api("POST", "/v1/events", {
       tenant: "acme",
       type: "order.paid",
