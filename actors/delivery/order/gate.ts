@@ -39,13 +39,13 @@ export class Gate {
   /** Lines whose deliveries all wait, and the claims that may yet bring what they wait for. */
   readonly #idle = new Map<OpenLine, OpenClaim[]>();
   /** Lines whose rows are from before a failover. They may have seen sequences that other events now have. */
-  readonly #outdated = new WeakSet<OpenLine>();
+  #outdated = new WeakSet<OpenLine>();
 
   constructor(readonly d: GateDeps) {
     this.#resting = makeLru(fitted(MAX_RESTING, d));
     d.kv.onFailover?.(() => {
       this.#resting.clear();
-      for (const line of this.#lines.values()) this.#outdated.add(line);
+      this.#outdated = new WeakSet(this.#lines.values());
     });
   }
 
@@ -74,10 +74,11 @@ export class Gate {
 
   /** @returns whether one of them has changed. */
   async reread(lines: readonly OpenLine[]): Promise<boolean> {
-    const before = lines.map(({ versionstamp }) => versionstamp);
+    // A failover during the read replaces the set, so the lines stay outdated.
+    const before = lines.map(({ versionstamp }) => versionstamp), outdated = this.#outdated;
     const found = await getAll(this.d.kv, lines.map(({ ref }) => orderKeys.line(ref)));
     for (const [i, line] of lines.entries()) {
-      this.#outdated.delete(line);
+      outdated.delete(line);
       // What was known before the read is never later, though after a fail-over its turn may be higher.
       if (line.versionstamp === before[i]) line.row = null;
       learn(line, found[i]!.value, found[i]!.versionstamp);

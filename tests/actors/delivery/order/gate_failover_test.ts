@@ -11,7 +11,7 @@ const delivery = (seq: number) => ({
   state: null,
 });
 
-for (const line of ["resting", "in use"]) {
+for (const line of ["resting", "in use", "being read"]) {
   Deno.test(`Q1: after a failover the gate does not trust a line that was ${line}`, async () => {
     using kv = await Deno.openKv(":memory:");
     let failOver;
@@ -25,10 +25,12 @@ for (const line of ["resting", "in use"]) {
     });
     const key = orderKeys.line(lineOf(row.id, first.item.line));
     await kv.set(key, { from: 1, seen: 1, turn: 1 });
-    await gate.read([first]);
+    const reading = gate.read([first]);
+    if (line === "being read") failOver();
+    await reading;
     if (line === "resting") gate.recorded([first]);
     await kv.set(key, { from: 1, seen: 0, turn: 0 });
-    failOver();
+    if (line !== "being read") failOver();
     if (line !== "resting") gate.recorded([first]);
     await gate.read([second]);
     gate.enter(second);
