@@ -276,7 +276,8 @@ with added as (insert into pylota.ids select gen_random_uuid() where not exists 
   update pylota.service set ids = 1 where exists (select from added);
 grant select on pylota.ids to public;
 
--- Holds a row only while its transaction commits. A row that is inserted here calls `settle` after the triggers that wait already.
+-- Holds a row only while its transaction commits. A row that is inserted here calls `settle` after the triggers that
+-- wait already.
 create unlogged table if not exists pylota.rounds (
   batch bigint not null,
   asked_at timestamptz not null

@@ -53,3 +53,21 @@ Deno.test(
     assert.ok(Object.values(counts).every((count) => count > 100), JSON.stringify(counts));
   }),
 );
+
+Deno.test(
+  "outbox in PostgreSQL: an owner gets the same lock on emit's fast path and on its general path",
+  postgres,
+  outbox(async (w) => {
+    const app = await w.open();
+    async function locksOf(owner, isolation) {
+      await app.run(`begin isolation level ${isolation}`);
+      await app.rows("select pylota.emit('shop', $1, 'order.paid', '{}')", [owner]);
+      const [{ locks }] = await app.rows("select current_setting('pylota.owners') as locks");
+      await app.run("rollback");
+      return locks;
+    }
+    for (const owner of [null, ...Array.from({ length: 30 }, (_, i) => `order/${i}`)]) {
+      assert.equal(await locksOf(owner, "read committed"), await locksOf(owner, "serializable"), owner);
+    }
+  }),
+);
