@@ -4,7 +4,7 @@ import { type Round, slot } from "../measures.ts";
 import { figure } from "../report.ts";
 
 const MAX_GROWTH = 1.5;
-/** Each idempotency key lands on another page of a large index, and PostgreSQL logs that page whole. */
+/** A random idempotency key lands on another page of a large index, and PostgreSQL logs that page whole. */
 const MAX_WAL_GROWTH = 2.2;
 /** A page's time is the median of a few visits in one round, so a few milliseconds are noise. */
 const MAX_PAGE_GROWTH = 2, PAGE_SLACK_MS = 10;
@@ -15,8 +15,11 @@ const JUDGED: Record<string, [name: string, maxGrowth: number]> = {
   pagesRead: ["pages read an event", MAX_GROWTH],
   walKb: ["WAL an event, KB", MAX_WAL_GROWTH],
 };
-/** It reads the last hour's attempts, so its time depends on recent traffic and not on the store's size. */
-const UNJUDGED_PAGE = "/platform/activity";
+/**
+ * Their time depends on recent traffic and not on the store's size. One reads the last hour's attempts. The other counts the
+ * backlog if its cached count has expired, and is judged in its next visit, as `/platform?range=month`.
+ */
+const UNJUDGED_PAGES = new Set(["/platform/activity", "/platform"]);
 const SHOWN: Record<string, string> = {
   pagesMissed: "pages read from outside shared_buffers an event",
   pageImages: "full-page images an event",
@@ -51,7 +54,7 @@ export function reportSize(phases: Round["phases"]): { markdown: string; missed:
     ...Object.entries(SHOWN).map(([field, name]) => row(name, both("load", field))),
   ];
   const pages = Object.keys(phases[slot("usual", "small")]!).map((page) => [
-    ...row(page, both("usual", page), page === UNJUDGED_PAGE ? undefined : MAX_PAGE_GROWTH, PAGE_SLACK_MS),
+    ...row(page, both("usual", page), UNJUDGED_PAGES.has(page) ? undefined : MAX_PAGE_GROWTH, PAGE_SLACK_MS),
     ...both("first", page).map((ms) => figure(ms)),
   ]);
   if (both("load", "overdueRows").some((rows) => rows > 0)) {
