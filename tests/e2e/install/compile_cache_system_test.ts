@@ -110,4 +110,22 @@ for (const node of nodeBinaries()) {
     const logged = new Set([...cold, ...warm].join().match(/\S+(?= was (accepted|not initialized))/g));
     assert.equal(written.length, 1 + logged.size);
   });
+
+  Deno.test(`compile cache: V8 rejects nothing in the package's own cache, on Node ${node.major}`, async () => {
+    await using place = await makePlace();
+    const preload = join(place.folder, "enable.cjs"), origin = `http://127.0.0.1:${place.env.PM_PORT}`;
+    writeFileSync(preload, 'require("module").enableCompileCache(`${__dirname}/cache`);');
+    const env = { ...place.env, NODE_COMPILE_CACHE: "", NODE_DEBUG_NATIVE: "COMPILE_CACHE" };
+    let log;
+    for (const pages of [["/console", "/docs"], ["/docs", "/console"]]) {
+      await using service = new Process(
+        spawnUnread([node.path, "--require", preload, cachedBundle(NODE_MAIN), "serve"], env),
+      );
+      await eventually("the service is ready", async () => await statusOf(`${origin}/ready`) === 200);
+      for (const page of pages) assert.equal(await statusOf(origin + page), 200, page);
+      log = (await service.end("SIGTERM")).stderr;
+    }
+    assert.deepEqual(log.match(/\S+ was rejected/g), null);
+    assert.match(log, /chunk-\w+\.js was accepted/);
+  });
 }
