@@ -116,9 +116,7 @@ export class Turns {
     const mayExtend = which === "next" && !hasMore && clock() < this.#quietAt && this.d.isNotified() &&
       session.canExtend;
     try {
-      const first = this.#send(sending, events, mayExtend);
-      isReleased = await this.#holdDuring(session, first);
-      await first;
+      await this.#holdDuring(session, this.#send(sending, events, mayExtend), () => isReleased = true);
       if (sending.isOpen) hasMore = await this.#extend(session, sending, events);
     } catch (error) {
       if (error instanceof ServiceFailure && !isReleased) await this.#soon(session.leave());
@@ -150,10 +148,6 @@ export class Turns {
    */
   async #extend(session: OutboxSession, sending: Sending, events: Waiting[]): Promise<boolean> {
     const { clock } = this.d.ports, until = clock() + MAX_EXTENSION_MS;
-    const holding = async (work: Promise<void>): Promise<void> => {
-      await this.#holdDuring(session, work);
-      await work;
-    };
     const isAccepted = (event: Waiting): boolean => sending.refusals.get(event) === null;
     await this.#soon(session.extend());
     let part: Waiting[] | null = events;
@@ -164,9 +158,9 @@ export class Turns {
       part = await this.#soon(session.takeNew(Math.min(BUSY_EVENTS, this.#maxEvents + 1)));
       if (part === null) break;
       events.push(...part);
-      await holding(this.#send(sending, part, true));
+      await this.#holdDuring(session, this.#send(sending, part, true));
     }
-    await holding(sending.close());
+    await this.#holdDuring(session, sending.close());
     return part === null;
   }
 
@@ -188,15 +182,16 @@ export class Turns {
   /**
    * Holds the turn while the service works. A pooled session is released if that takes long: others wait for it, and the
    * service's store may be one of them. Another relay may then send the same events, which are duplicates.
-   * @returns whether the turn was released
    */
-  async #holdDuring(session: OutboxSession, sending: Promise<unknown>): Promise<boolean> {
+  async #holdDuring(session: OutboxSession, sending: Promise<void>, onRelease?: () => void): Promise<void> {
     const settled = sending.then(() => true, () => true);
     while (!await inTime(settled, RENEW_MS, false, this.d.ports.timers)) {
       await this.#soon(session.isDirect ? session.renew() : session.leave());
-      if (!session.isDirect) return true;
+      if (session.isDirect) continue;
+      onRelease?.();
+      break;
     }
-    return false;
+    await sending;
   }
 
   /** Takes the turn again. @returns the first of `events`, as far as they still wait unchanged. None: it has no turn. */
