@@ -15,11 +15,8 @@ const JUDGED: Record<string, [name: string, maxGrowth: number]> = {
   pagesRead: ["pages read an event", MAX_GROWTH],
   walKb: ["WAL an event, KB", MAX_WAL_GROWTH],
 };
-/**
- * Their time depends on recent traffic and not on the store's size. One reads the last hour's attempts. The other counts the
- * backlog if its cached count has expired, and is judged in its next visit, as `/platform?range=month`.
- */
-const UNJUDGED_PAGES = new Set(["/platform/activity", "/platform"]);
+/** This page reads the last hour's attempts, so its time depends on recent traffic and not on the store's size. */
+const UNJUDGED_PAGE = "/platform/activity";
 const SHOWN: Record<string, string> = {
   pagesMissed: "pages read from outside shared_buffers an event",
   pageImages: "full-page images an event",
@@ -54,7 +51,7 @@ export function reportSize(phases: Round["phases"]): { markdown: string; missed:
     ...Object.entries(SHOWN).map(([field, name]) => row(name, both("load", field))),
   ];
   const pages = Object.keys(phases[slot("usual", "small")]!).map((page) => [
-    ...row(page, both("usual", page), UNJUDGED_PAGES.has(page) ? undefined : MAX_PAGE_GROWTH, PAGE_SLACK_MS),
+    ...row(page, both("usual", page), page === UNJUDGED_PAGE ? undefined : MAX_PAGE_GROWTH, PAGE_SLACK_MS),
     ...both("first", page).map((ms) => figure(ms)),
   ]);
   if (both("load", "overdueRows").some((rows) => rows > 0)) {
