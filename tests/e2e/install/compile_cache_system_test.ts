@@ -1,6 +1,14 @@
 /** When the package's command keeps a compile cache, where, and that V8 accepts it. */
 import assert from "node:assert/strict";
-import { chownSync, cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  chownSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { cachedBundle, NODE_MAIN } from "../../../tools/test/bundle_cache.ts";
 import { nodeBinaries, requireNode } from "../../../tools/test/nodes.ts";
@@ -75,32 +83,37 @@ Deno.test("compile cache: root writes nothing into another user's package", {
     assert.ok(!existsSync(join(folder, "dist/cache")));
   }));
 
+/** Runs a service, and visits pages that each load code after the heap's limits have changed. @returns its log */
+async function serve(program: string[], env: Record<string, string>, pages: string[]): Promise<string> {
+  const origin = `http://127.0.0.1:${env.PM_PORT}`;
+  await using service = new Process(spawnUnread([...program, "serve"], env));
+  await eventually("the service is ready", async () => await statusOf(`${origin}/ready`) === 200);
+  for (const page of pages) assert.equal(await statusOf(origin + page), 200, page);
+  return (await service.end("SIGTERM")).stderr;
+}
+
+const PAGES = ["/console", "/docs", "/openapi.json"];
+
 for (const node of nodeBinaries()) {
   Deno.test(`compile cache: V8 rejects nothing that the service or a command wrote, on Node ${node.major}`, async () => {
     await using place = await makePlace();
-    const cache = join(place.folder, "cache"), origin = `http://127.0.0.1:${place.env.PM_PORT}`;
+    const cache = join(place.folder, "cache"), program = [node.path, cachedBundle(NODE_MAIN)];
     const env = { ...place.env, NODE_COMPILE_CACHE: cache, NODE_DEBUG_NATIVE: "COMPILE_CACHE" };
-    const start = (...args: string[]): Process =>
-      new Process(spawnUnread([node.path, cachedBundle(NODE_MAIN), ...args], env));
     const command = async (...args: string[]): Promise<string> => {
-      await using process = start(...args);
+      await using process = new Process(spawnUnread([...program, ...args], env));
       const { code, stderr } = await process.done();
       assert.equal(code, 0, stderr);
       return stderr;
     };
-    /** Each page loads code, after the heap's limits have changed. */
-    const serve = async (...pages: string[]): Promise<string> => {
-      await using service = start("serve");
-      await eventually("the service is ready", async () => await statusOf(`${origin}/ready`) === 200);
-      for (const page of pages) assert.equal(await statusOf(origin + page), 200, page);
-      return (await service.end("SIGTERM")).stderr;
-    };
-    const pages = ["/console", "/docs", "/openapi.json"],
-      createKey = ["keys", "create", "--level", "platform"];
-    const cold = [await command("send", "--help"), await serve(...pages), await command(...createKey)];
+    const createKey = ["keys", "create", "--level", "platform"];
+    const cold = [
+      await command("send", "--help"),
+      await serve(program, env, PAGES),
+      await command(...createKey),
+    ];
     const written = readdirSync(cache, { recursive: true });
     const warm = [
-      await serve(...pages.toReversed()),
+      await serve(program, env, PAGES.toReversed()),
       await command(...createKey),
       await command("send", "--help"),
     ];
@@ -113,18 +126,14 @@ for (const node of nodeBinaries()) {
 
   Deno.test(`compile cache: V8 rejects nothing in the package's own cache, on Node ${node.major}`, async () => {
     await using place = await makePlace();
-    const preload = join(place.folder, "enable.cjs"), origin = `http://127.0.0.1:${place.env.PM_PORT}`;
-    writeFileSync(preload, 'require("module").enableCompileCache(`${__dirname}/cache`);');
+    const preload = join(place.folder, "enable.cjs");
+    const program = [node.path, "--require", preload, cachedBundle(NODE_MAIN)];
     const env = { ...place.env, NODE_COMPILE_CACHE: "", NODE_DEBUG_NATIVE: "COMPILE_CACHE" };
-    let log;
-    for (const pages of [["/console", "/docs"], ["/docs", "/console"]]) {
-      await using service = new Process(
-        spawnUnread([node.path, "--require", preload, cachedBundle(NODE_MAIN), "serve"], env),
-      );
-      await eventually("the service is ready", async () => await statusOf(`${origin}/ready`) === 200);
-      for (const page of pages) assert.equal(await statusOf(origin + page), 200, page);
-      log = (await service.end("SIGTERM")).stderr;
-    }
+    writeFileSync(preload, 'require("module").enableCompileCache(`${__dirname}/cache`);');
+    await serve(program, env, PAGES);
+    // The second service sees no collections, so its limits are sure to differ from the first one's.
+    appendFileSync(preload, "PerformanceObserver.prototype.observe = () => {};");
+    const log = await serve(program, env, PAGES);
     assert.deepEqual(log.match(/\S+ was rejected/g), null);
     assert.match(log, /chunk-\w+\.js was accepted/);
   });
