@@ -17,7 +17,7 @@ import { grow } from "./grow.ts";
 import { broken, measureCase, type Measured, measureText } from "./measure.ts";
 import { NO_LIMITS } from "../../tests/e2e/hostile/world.ts";
 import { ON_STILL_HOST } from "../../tests/e2e/hostile/still_host.ts";
-import { type Ratio, regressionsAmong } from "./ratio.ts";
+import { type Ratio, repeatedRegressions, type Wanted } from "./ratio.ts";
 import { STILL_STALLS } from "./still_clock.ts";
 import { openMeasuredWorld } from "./world.ts";
 
@@ -61,14 +61,16 @@ function say(
 
 async function measureRatios(): Promise<void> {
   const timed = [growth, bodyStalls, threadlessStalls, doorStalls, largeStateStalls, backlogs];
-  const found: Ratio[] = [];
-  for (const ratios of isStill ? STILL_STALLS : timed) {
-    for await (const { name, ratio, of, most } of ratios((name) => wanted({ name }))) {
-      found.push({ name, ratio, of, most });
-      console.log(`${ratio.toFixed(2)} × ${of} · ${name}${ratio > most ? ` · OVER ${most}` : ""}`);
+  async function* measure(isChosen: Wanted): AsyncGenerator<Ratio> {
+    for (const ratios of isStill ? STILL_STALLS : timed) {
+      for await (const found of ratios((name) => wanted({ name }) && isChosen(name))) {
+        const { name, ratio, of, most } = found;
+        console.log(`${ratio.toFixed(2)} × ${of} · ${name}${ratio > most ? ` · OVER ${most}` : ""}`);
+        yield found;
+      }
     }
   }
-  for (const { name } of regressionsAmong(found, isStill ?? false)) {
+  for (const { name } of await repeatedRegressions(measure, TRIES, isStill ?? false)) {
     console.log(`missed: ${name}`);
     noticed++;
   }

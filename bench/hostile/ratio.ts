@@ -23,3 +23,23 @@ export function regressionsAmong(ratios: readonly Ratio[], isClockStill: boolean
   );
   return over.length > KNOWN_EXCESSES ? over : over.filter(({ ratio, most }) => ratio > most * MAX_EXCESS);
 }
+
+/**
+ * A single measurement can include a pause that its input did not cause, so a regression has to show in each try.
+ * @param measure yields the ratios of the chosen measures, whose names begin with the name that was asked about
+ */
+export async function repeatedRegressions(
+  measure: (isChosen: Wanted) => AsyncIterable<Ratio>,
+  tries: number,
+  isClockStill: boolean,
+): Promise<Ratio[]> {
+  let regressions = regressionsAmong(await Array.fromAsync(measure(() => true)), isClockStill);
+  for (let tried = 1; tried < tries && regressions.length > 0; tried++) {
+    const again = await Array.fromAsync(
+      measure((asked) => regressions.some(({ name }) => name.startsWith(asked))),
+    );
+    const latest = regressions.map((before) => again.find(({ name }) => name === before.name) ?? before);
+    regressions = regressionsAmong(latest, isClockStill);
+  }
+  return regressions;
+}

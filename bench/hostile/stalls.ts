@@ -59,7 +59,7 @@ async function stallIn(world: MeasuredWorld, name: string, send: () => Promise<u
   await world.look();
   world.answers.clear();
   await atOnce(send);
-  return ratioOf(`${name} (${[...world.answers.keys()].join(", ")})`, (await world.look()).computed);
+  return ratioOf(`${name} (${[...world.answers.keys()].sort().join(", ")})`, (await world.look()).computed);
 }
 
 export async function* bodyStalls(wanted: Wanted, cpu: CpuGuard = cpuGuard): AsyncGenerator<Ratio> {

@@ -1,6 +1,6 @@
 /** When a benchmark raises the alarm. Nothing is measured here. */
 import assert from "node:assert/strict";
-import { regressionsAmong } from "../../bench/hostile/ratio.ts";
+import { regressionsAmong, repeatedRegressions } from "../../bench/hostile/ratio.ts";
 import { atMost, type Limit, NO_WORSE, type Verdict, verdictOnRatios } from "../../bench/limits.ts";
 import { judge, type Measure, of, relative } from "../../bench/measures.ts";
 import { seeded } from "../support/manual_time.ts";
@@ -55,4 +55,17 @@ Deno.test("limits: two hostile inputs may be slightly over their bound, and a th
     count(true, "template: a", 6),
     count(false, "template: a", 4),
   ], [0, 1, 1]);
+});
+
+Deno.test("bench hostile: a stall is a regression only if its input causes it in every try", async () => {
+  const stalls = { calm: [0.1], once: [3, 0.1], twice: [3, 3, 0.1], always: [3, 3, 3] };
+  async function* measure(isChosen) {
+    for (const [door, ratios] of Object.entries(stalls)) {
+      if (isChosen(door)) yield { name: `${door}, text 1`, ratio: ratios.shift(), of: "100 ms", most: 1 };
+    }
+  }
+  assert.deepEqual((await repeatedRegressions(measure, 3, false)).map(({ name }) => name), [
+    "always, text 1",
+  ]);
+  assert.deepEqual(Object.values(stalls).flat(), []);
 });
