@@ -13,8 +13,8 @@ export type Wanted = (name: string) => boolean;
 
 /** The last release has two inputs that hold the event loop slightly too long. */
 const KNOWN_EXCESSES = 2, MAX_EXCESS = 1.5;
-/** Where the clock stands still, only their size bounds chat templates and the maps of Svix's API. */
-const UNTIMED = /^(template: |door: items of )/, MAX_UNTIMED_EXCESS = 5;
+/** Where the clock stands still, only their size bounds chat templates, a batch's list and the maps of Svix's API. */
+const UNTIMED = /^(template: |body: a list of |door: items of )/, MAX_UNTIMED_EXCESS = 5;
 
 /** @returns those that are further over their bounds, or more in number, than in the last release */
 export function regressionsAmong(ratios: readonly Ratio[], isClockStill: boolean): Ratio[] {
