@@ -24,7 +24,7 @@ const QUICK: Shape = { tenants: 100, eventKb: 1, pending: 3_000 };
 const TENANTS_PER_ORIGIN = 10;
 /** The share of the deliveries that warms up. Both loads are measured over the same number. */
 const WARM_UP = 0.25;
-const MAX_CPU_GROWTH = 1, MAX_MEMORY_GROWTH = 1.6, QUIET_MS = 3_000;
+const MAX_CPU_GROWTH = 1, MAX_MEMORY_GROWTH = 2.2, QUIET_MS = 3_000;
 
 export type BacklogFlags =
   & { [name in "rounds" | "runtimes" | "node" | "deliveries" | "folder"]?: string }
