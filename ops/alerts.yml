@@ -232,7 +232,7 @@ groups:
         labels: { fault: service, severity: page }
         annotations:
           summary: "A clock has stepped or is off by over a minute, or a start has found it over a week ahead."
-          fix: "Check the date on the service's and the database's machines. docs/operate/clocks.md, When a clock is wrong."
+          fix: "Check the date on the service's and the database's machines. docs/operate/troubleshoot.md, When a clock is wrong."
 
       - alert: WebhooksDiskLow
         expr: min(storage_disk_free_ratio and on (job, instance) instance:pylota_webhooks:recent) < 0.2

@@ -20,6 +20,7 @@ const GROUPS: readonly GuideGroup[] = [
       "start/node",
       "start/python",
       "start/deno",
+      "start/first-webhook",
       "start/concepts",
       "start/production",
     ],
@@ -36,7 +37,6 @@ const GROUPS: readonly GuideGroup[] = [
       "guides/deno-kv",
       "guides/sources",
       "guides/order",
-      "guides/rejected-events",
     ],
   },
   {
@@ -44,7 +44,6 @@ const GROUPS: readonly GuideGroup[] = [
     heading: "Event types",
     guides: [
       "guides/event-types",
-      "guides/type-files",
       "guides/payload-versions",
     ],
   },
@@ -67,7 +66,6 @@ const GROUPS: readonly GuideGroup[] = [
     heading: "Customers",
     guides: [
       "guides/tenants",
-      "guides/usage",
       "guides/portal",
       "guides/email-alerts",
       "guides/erase",
@@ -82,7 +80,6 @@ const GROUPS: readonly GuideGroup[] = [
       "guides/python",
       "guides/go",
       "guides/java",
-      "guides/generated-clients",
       "guides/adapters",
     ],
   },
@@ -124,14 +121,11 @@ const GROUPS: readonly GuideGroup[] = [
     guides: [
       "operate/console",
       "operate/search",
-      "operate/export",
       "operate/health",
       "operate/outages",
       "operate/monitoring",
-      "operate/logs",
       "operate/troubleshoot",
       "operate/damage",
-      "operate/clocks",
     ],
   },
   {
@@ -175,6 +169,7 @@ const GROUPS: readonly GuideGroup[] = [
     heading: "Applications",
     guides: [
       "reference/statuses",
+      "reference/tenants",
       "reference/event-types",
       "reference/files",
       "reference/clients",
@@ -191,10 +186,12 @@ const GROUPS: readonly GuideGroup[] = [
       "reference/destinations",
       "reference/transformations",
       "reference/deliveries",
+      "reference/order",
       "reference/concurrency",
       "reference/connections",
       "reference/alerts",
       "reference/console",
+      "reference/portal",
     ],
   },
   {

@@ -1,6 +1,6 @@
-/** Earlier releases served every page at `/docs/guides/NAME`. Their messages, alerts and packages still link there. */
+/** Former URLs of the manual's pages. The messages, alerts and packages of earlier releases still link to them. */
 
-/** Today's place below `/docs/` by the former name, for each page that is no longer at its former URL. */
+/** Earlier releases served every page at `/docs/guides/NAME`. These pages then moved, to this place below `/docs/`. */
 const MOVED: ReadonlyMap<string, string> = new Map([
   ["audit", "operate/audit"],
   ["changelog", "reference/changelog"],
@@ -52,8 +52,25 @@ const MOVED: ReadonlyMap<string, string> = new Map([
   ["workers", "operate/workers"],
 ]);
 
+/** Pages that became a section of another page, by their last place below `/docs/`. */
+const JOINED: ReadonlyMap<string, string> = new Map([
+  ["guides/generated-clients", "guides/clients#generate-a-client"],
+  ["guides/rejected-events", "operate/troubleshoot#an-event-was-rejected"],
+  ["guides/type-files", "guides/event-types#keep-types-in-a-file"],
+  ["guides/usage", "guides/tenants#usage-and-billing"],
+  ["operate/clocks", "operate/troubleshoot#when-a-clock-is-wrong"],
+  ["operate/export", "operate/search#export-to-csv-or-json-lines"],
+  ["operate/logs", "operate/monitoring#logs"],
+]);
+
+/** The folders below `/docs/` that pages have left, each with its route's parameter, which the log shows. */
+export const FORMER_FOLDERS: Readonly<Record<string, string>> = { guides: "guide", operate: "runbook" };
+
 /** @param name the end of a former URL, with `.md` if it asks for Markdown. @returns null if the page has not moved */
-export function movedPathOf(name: string): string | null {
-  const bare = name.replace(/\.md$/, ""), place = MOVED.get(bare);
-  return place === undefined ? null : `/docs/${place}${name.slice(bare.length)}`;
+export function movedPathOf(folder: string, name: string): string | null {
+  const bare = name.replace(/\.md$/, ""), former = `${folder}/${bare}`;
+  const moved = (folder === "guides" ? MOVED.get(bare) : undefined) ?? former;
+  const place = JOINED.get(moved) ?? moved;
+  if (place === former) return null;
+  return bare === name ? `/docs/${place}` : `/docs/${place.split("#")[0]}.md`;
 }

@@ -39,7 +39,7 @@ function overview(document: Json, parts: readonly ReferencePage[], mail: readonl
 
 Version ${document.info.version}. Authenticate with an API key: \`Authorization: Bearer pmk_…\`. Request bodies are JSON, and
 unknown fields are rejected. [/openapi-webhooks.json](/openapi-webhooks.json) describes the webhook API, and you can
-[generate a client](/docs/guides/generated-clients) from it. [/openapi.json](/openapi.json) also has mail, the downloads
+[generate a client](/docs/guides/clients#generate-a-client) from it. [/openapi.json](/openapi.json) also has mail, the downloads
 and the built-in events.
 
 - **Names.** In paths and fields, a \`webhook\` (\`whk_…\`) is an endpoint, and a \`delivery\` (\`dlv_…\`) is one attempt.

@@ -14,19 +14,42 @@ const FORMER_NAMES = `
   workers
 `.trim().split(/\s+/);
 
+/** The pages that 0.14.0 served beside those. */
+const PAGES_OF_0_14 = {
+  start: `concepts deno node production python`,
+  guides: `payload-versions sources`,
+  operate:
+    `audit backups clocks command config console damage deno-deploy deploy-deno deploy export health logs
+    monitoring move-store outages postgres-hosting postgres-relay postgres-store reverse-proxy scale
+    search secrets secure team troubleshoot upgrade workers`,
+  reference: `alerts clients command-line concurrency connections console deliveries destinations endpoints
+    event-types files guarantees limits operations outbox performance platforms postgres-urls
+    postgres-views security settings sizing sources statuses svix-api svix-differences telemetry
+    transformations`,
+};
+
+const FORMER_PATHS = [
+  ...FORMER_NAMES.map((name) => `/docs/guides/${name}`),
+  ...Object.entries(PAGES_OF_0_14).flatMap(([folder, names]) =>
+    names.split(/\s+/).map((name) => `/docs/${folder}/${name}`)
+  ),
+];
+
 Deno.test(
-  "docs: each former URL of a page leads to a page, as HTML and as Markdown",
+  "docs: each former URL leads to a page in at most one redirect, and to a heading that the page has",
   withDocs(async (api) => {
     const broken = [];
-    for (const name of FORMER_NAMES) {
+    for (const path of FORMER_PATHS) {
       for (const [suffix, type] of [["", "text/html"], [".md", "text/markdown"]]) {
-        let response = await api.fetch(new Request(`http://localhost/docs/guides/${name}${suffix}`));
+        let url = new URL(`http://localhost${path}${suffix}`), response = await api.fetch(new Request(url));
         if (response.status === 301) {
-          response = await api.fetch(new Request(`http://localhost${response.headers.get("location")}`));
+          url = new URL(response.headers.get("location"), url);
+          response = await api.fetch(new Request(url.origin + url.pathname));
         }
-        await response.body.cancel();
-        if (!response.ok || !response.headers.get("content-type").startsWith(type)) {
-          broken.push(name + suffix);
+        const text = await response.text();
+        const hasHeading = url.hash === "" || text.includes(`id="${url.hash.slice(1)}"`);
+        if (!response.ok || !response.headers.get("content-type").startsWith(type) || !hasHeading) {
+          broken.push(path + suffix);
         }
       }
     }

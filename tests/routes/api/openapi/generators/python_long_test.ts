@@ -4,7 +4,7 @@ import { fixture, printed, startScene } from "./scene.ts";
 
 Deno.test(needsToolchain("openapi-python-client: no warning, and a life cycle", "python"), async () => {
   await using scene = await startScene();
-  await scene.run(`${(await printed("generated-clients", "sh")).trim()} --fail-on-warning`);
+  await scene.run(`${(await printed("clients", "sh")).trim()} --fail-on-warning`);
   await scene.lifeCycle(`PYTHONPATH=. python "${fixture("python/life_cycle.py")}"`);
 });
 
