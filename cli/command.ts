@@ -14,7 +14,12 @@ import { withInvocation } from "./invocation.ts";
 import type { TextFetch } from "./text_fetch.ts";
 
 /** The command line is wrong: exit code 2. */
-export class CommandLineError extends Error {}
+export class CommandLineError extends Error {
+  /** @param help what to show below the message, where the line names no command */
+  constructor(message: string, readonly help?: string) {
+    super(message);
+  }
+}
 
 /** The command was refused or failed, and the message says what to do: exit code 1. */
 export class Refused extends Error {
@@ -43,6 +48,8 @@ export interface Command {
   name: string;
   /** One line. */
   summary: string;
+  /** A paragraph that the command's own help shows below the summary. */
+  note?: string;
   /**
    * `service`: runs until a signal, and ends the process itself. `offline`: works on the store's file. `api`: calls
    * the API. `outbox`: works in an application's database. `local`: none of these.

@@ -12,40 +12,110 @@ const KINDS: Record<Description["kind"], string> = {
   local: "On this machine only:",
 };
 
+const TITLE = `${PROGRAM}: run and operate Pylota webhooks`;
+
+// The first screen has its own texts, because the commands' summaries would wrap in a terminal of 80 columns.
+const FIRST_STEPS: Readonly<Record<string, string>> = {
+  dev: "try the service, with a key and a receiver",
+  serve: "run the service",
+};
+
 const DAILY_TITLE = "Daily jobs (on the service at PYLOTA_URL, with the API key in PYLOTA_KEY):";
-const DAILY_JOBS = [
-  "send",
-  "status",
-  "resend",
-  "endpoints list",
-  "events trace",
-  "tenants create",
-  "portal",
-  "listen",
-];
+const DAILY_JOBS: Readonly<Record<string, string>> = {
+  send: "send an event",
+  status: "show incidents and the backlog",
+  resend: "send undelivered events again",
+  "endpoints list": "list the endpoints with their status",
+  "events trace": "explain why an event has or has not arrived",
+  "tenants create": "create a tenant for a customer",
+  portal: "print a link to a customer's portal",
+  listen: "bring webhooks to a receiver on this machine",
+};
+
+/** What each group of commands is for, by the first word of its commands. */
+const GROUPS: ReadonlyMap<string, string> = new Map([
+  ["endpoints", "create, change and test the URLs that receive events"],
+  ["events", "find, explain and erase events"],
+  ["types", "register event types, and generate code from them"],
+  ["tenants", "create, list and delete your customers"],
+  ["keys", "create, rotate and revoke API keys"],
+  ["sources", "receive the webhooks of Stripe, GitHub and others"],
+  ["outbox", "emit events in your own PostgreSQL transactions"],
+  ["config", "keep the service's configuration in a file"],
+  ["alerts", "choose who gets an e-mail when an endpoint fails"],
+  ["audit", "see who changed what"],
+  ["import", "move from Svix"],
+  ["dlq", "handle jobs that failed inside the service"],
+  ["store", "copy, freeze and compact the service's database"],
+  ["secrets", "export and rotate the service's own secrets"],
+]);
 
 const EXIT_CODES = "Exit codes: 0 done, 1 refused or failed, 2 the command line is wrong.";
 
+export const isGroup = (word: string): boolean => GROUPS.has(word);
+
+/** What the command prints without arguments. It fits a terminal of 40 lines and 80 columns. */
+export function firstScreen(commands: readonly Description[]): string {
+  const texts = { ...FIRST_STEPS, ...DAILY_JOBS };
+  const width = widthOf(named(texts, commands));
+  const linesOf = (part: typeof texts): string[] =>
+    named(part, commands).map((command) => row(usageOf(command), width, texts[command.name]!));
+  const others = commands.map(({ name }) => name).filter((name) =>
+    !(name in texts) && !isGroup(name.split(" ")[0]!)
+  );
+  const groupWidth = Math.max(...[...GROUPS.keys()].map((name) => name.length));
+  return [
+    TITLE,
+    "",
+    "Start:",
+    ...linesOf(FIRST_STEPS),
+    "",
+    DAILY_TITLE,
+    ...linesOf(DAILY_JOBS),
+    "",
+    "Groups of commands:",
+    ...[...GROUPS].map(([name, purpose]) => row(name, groupWidth, purpose)),
+    "",
+    `Other commands: ${others.sort().join(", ")}`,
+    "",
+    "Add --help to a command for its options, or to a group for its commands.",
+    `${PROGRAM} --help lists every command.`,
+  ].join("\n");
+}
+
 /** Every command, one line each. */
 export function overview(commands: readonly Description[]): string {
-  const width = Math.max(...commands.map((command) => usageOf(command).length));
-  const lines = [`${PROGRAM}: run and operate Pylota webhooks`, ""];
-  const daily = DAILY_JOBS.flatMap((name) => commands.filter((command) => command.name === name));
-  const sections = new Map([[DAILY_TITLE, daily]]);
-  for (const [kind, title] of Object.entries(KINDS)) {
-    sections.set(title, commands.filter((command) => command.kind === kind && !daily.includes(command)));
-  }
-  for (const [title, mine] of sections) {
-    if (mine.length === 0) continue;
-    lines.push(title, ...mine.map((command) => `  ${usageOf(command).padEnd(width)}  ${command.summary}`));
-    lines.push("");
-  }
-  lines.push(
+  return [
+    TITLE,
+    "",
+    ...sections(commands, named(DAILY_JOBS, commands)),
     `Every command takes --json, --env-file FILE, --yes and --help. ${PROGRAM} --version prints the version.`,
     EXIT_CODES,
     `Example: ${PROGRAM} keys create --level platform --json`,
+  ].join("\n");
+}
+
+/** One group: its commands, one line each, and an example. */
+export function groupHelp(group: string, all: readonly Description[]): string {
+  const commands = all.filter(({ name }) => name.startsWith(`${group} `));
+  return [
+    `${PROGRAM} ${group} COMMAND [options]: ${GROUPS.get(group)}`,
+    "",
+    ...sections(commands, []),
+    "Add --help to a command for its options.",
+    `Example: ${commands[0]!.examples[0]}`,
+  ].join("\n");
+}
+
+/** The daily commands under their title, and the others under what they work on. */
+function sections(commands: readonly Description[], daily: readonly Description[]): string[] {
+  const width = widthOf(commands), byTitle = new Map([[DAILY_TITLE, daily]]);
+  for (const [kind, title] of Object.entries(KINDS)) {
+    byTitle.set(title, commands.filter((command) => command.kind === kind && !daily.includes(command)));
+  }
+  return [...byTitle].flatMap(([title, mine]) =>
+    mine.length === 0 ? [] : [title, ...mine.map((one) => row(usageOf(one), width, one.summary)), ""]
   );
-  return lines.join("\n");
 }
 
 /** One command: its options and examples. */
@@ -57,7 +127,8 @@ export function help(command: Description): string {
   return [
     `${PROGRAM} ${usageOf(command)} [options]: ${command.summary}`,
     "",
-    ...options.map(([name, text]) => `  ${name!.padEnd(width)}  ${text}`),
+    ...command.note === undefined ? [] : [command.note, ""],
+    ...options.map(([name, text]) => row(name!, width, text!)),
     "",
     ...command.examples.map((example, i) => `${i === 0 ? "Examples:\n" : ""}  ${example}`),
     "",
@@ -65,6 +136,11 @@ export function help(command: Description): string {
   ].join("\n");
 }
 
+const named = (texts: Readonly<Record<string, string>>, commands: readonly Description[]): Description[] =>
+  Object.keys(texts).flatMap((name) => commands.filter((command) => command.name === name));
+const row = (name: string, width: number, text: string): string => `  ${name.padEnd(width)}  ${text}`;
+const widthOf = (commands: readonly Description[]): number =>
+  Math.max(...commands.map((command) => usageOf(command).length));
 const usageOf = (command: Description): string => [command.name, ...command.args ?? []].join(" ");
 const flag = (name: string, option: Option): string => `--${name}${option.value ? ` ${option.value}` : ""}`;
 const about = (option: Option): string =>

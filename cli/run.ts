@@ -18,7 +18,7 @@ import { type Command, CommandLineError, Line, type LineContext, Refused } from 
 import { quotable, readLine } from "./read_line.ts";
 import { loadCommand } from "./commands/load.ts";
 import { readEnvFiles, takeEnvFiles, type Variables } from "./env_file.ts";
-import { help, overview } from "./help.ts";
+import { firstScreen, groupHelp, help, isGroup, overview } from "./help.ts";
 import { withInvocation } from "./invocation.ts";
 import { PROGRAM, withCurrentGroup } from "./names.ts";
 import type { Environment } from "./env_sources.ts";
@@ -83,11 +83,13 @@ export async function runCommand(typed: readonly string[], runtime: Runtime): Pr
   }
 }
 
-/** The overview. @throws CommandLineError when the line does not ask for it. */
+/** The first screen, a group's help or the overview. @throws CommandLineError when the line asks for none of them. */
 async function withoutCommand(args: readonly string[]): Promise<string> {
-  const [first = "--help"] = args;
+  const [first] = args;
   const { DESCRIPTIONS } = await import("./commands/descriptions.ts");
-  if (args.length === 0 || args.includes("--help") || first === "-h") {
+  if (first === undefined) return firstScreen(DESCRIPTIONS);
+  if (args.includes("--help") || first === "-h" || (isGroup(first) && args[1] === "-h")) {
+    if (isGroup(first)) return groupHelp(first, DESCRIPTIONS);
     const meant = DESCRIPTIONS.filter(({ name }) => first.startsWith("-") || name.startsWith(first));
     if (meant.length === 0) complain(`warning: there is no command "${quotable([first])}".`);
     return overview(meant.length > 0 ? meant : DESCRIPTIONS);
@@ -100,7 +102,10 @@ async function withoutCommand(args: readonly string[]): Promise<string> {
     name.startsWith(`${first} `) ? name.slice(first.length + 1) : []
   );
   if (actions.length > 0 && args[1]?.startsWith("-") !== false) {
-    throw new CommandLineError(`"${first}" needs one of: ${actions.join(", ")}`);
+    throw new CommandLineError(
+      `"${first}" needs one of: ${actions.join(", ")}`,
+      groupHelp(first, DESCRIPTIONS),
+    );
   }
   const words = quotable(args.filter((word) => !word.startsWith("-")).slice(0, 2));
   const meant = words.replace(/^webhook\b/, "endpoints");
@@ -122,7 +127,7 @@ function refuse(
   const shown = (code: string, message: string, fix: string | null): string =>
     JSON.stringify({ error: { code, message, fix }, ...notices.length > 0 && { notices } });
   if (error instanceof CommandLineError) {
-    const more = command === undefined ? `${PROGRAM} --help lists all commands` : help(command);
+    const more = command === undefined ? error.help ?? `${PROGRAM} --help lists all commands` : help(command);
     report(json ? shown("command_line", error.message, null) : `${PROGRAM}: ${error.message}\n\n${more}`);
     return 2;
   }

@@ -34,7 +34,11 @@ export const deadLetterCommands: Command[] = [
   {
     name: "dlq redrive",
     kind: "api",
-    summary: "put a dead letter's job back in line, or clear the report of a damaged row",
+    summary: "queue a dead letter's job again, or clear a damaged row's report; for an endpoint, see resend",
+    note:
+      "If dlq list names an endpoint, resend queues all its dead letters again, with its other undelivered events:\n" +
+      "  pylota-webhooks resend --endpoint whk_01K…\n" +
+      "You need this command for a dead letter without an endpoint, and for a damaged row.",
     args: ["DEAD_LETTER_ID"],
     options: {},
     examples: ["pylota-webhooks dlq redrive dlq_01K…"],

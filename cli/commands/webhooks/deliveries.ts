@@ -92,7 +92,10 @@ export const deliveryCommands: Command[] = [
   {
     name: "endpoints retry",
     kind: "api",
-    summary: "retry everything that waits in backoff now; no scheduled attempt is used",
+    summary: "retry everything that waits in backoff now, using no scheduled attempt; resend does this too",
+    note:
+      "You rarely need this command. resend also sends the events that have failed, and can wait for the result:\n" +
+      "  pylota-webhooks resend --endpoint whk_01K… --wait",
     args: ["ENDPOINT"],
     options: IN_TENANT,
     examples: ["pylota-webhooks endpoints retry whk_01K…"],
@@ -107,7 +110,11 @@ export const deliveryCommands: Command[] = [
   {
     name: "endpoints replay",
     kind: "api",
-    summary: "deliver events again, by ids or by a window of their time",
+    summary: "deliver events again, by ids or by a window of their time; resend does this too",
+    note:
+      "You rarely need this command. resend also sends delivered events again, and can count first or wait:\n" +
+      "  pylota-webhooks resend evt_01K… --endpoint whk_01K… --wait\n" +
+      "  pylota-webhooks resend --endpoint whk_01K… --since 2h --status all --dry-run",
     args: ["ENDPOINT"],
     options: {
       ...IN_TENANT,

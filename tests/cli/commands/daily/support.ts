@@ -25,7 +25,7 @@ export async function runLine(
   try {
     await within(
       text,
-      runCommand(text.split(" "), {
+      runCommand(text === "" ? [] : text.split(" "), {
         version: "test",
         environment: (variables) => ({ storage: denoHost().storage, env: () => ({ ...variables, ...env }) }),
         host: (variables) => ({ ...denoHost(), env: () => ({ ...variables, ...env }) }),
