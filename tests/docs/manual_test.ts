@@ -54,3 +54,11 @@ Deno.test("manual: a picture has its size, and one from another site is only tex
   );
   assert.match(html, /<img src="[^"]+" alt="A &quot;b&quot;" width="1040" height="482"><\/a> C</);
 });
+
+Deno.test("contributing: the first page has at most 8,000 bytes, and each index lists its whole folder", () => {
+  assert.ok(Deno.statSync(new URL("../CONTRIBUTING.md", DOCS)).size <= 8_000);
+  const unlisted = (index, folder, prefix) =>
+    filesIn(folder).filter((file) => file !== "README.md" && !read(index).includes(`](${prefix}${file})`));
+  assert.deepEqual(unlisted("../CONTRIBUTING.md", "contributing/", "docs/contributing/"), []);
+  assert.deepEqual(unlisted("decisions/README.md", "decisions/", ""), []);
+});

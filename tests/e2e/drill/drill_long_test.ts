@@ -1,4 +1,4 @@
-/** The drill on each runtime. CONTRIBUTING.md lists its variables. */
+/** The drill on each runtime. docs/contributing/checks.md lists its variables. */
 import assert from "node:assert/strict";
 import { hasNode } from "../../../tools/test/nodes.ts";
 import { whyNoPgBouncer } from "../../support/pgbouncer.ts";

@@ -5,6 +5,6 @@ import { programsOf, PROJECT, VERSIONS } from "./support/programs.ts";
 Deno.test("programs: each release since 0.11.0 has its programs", () => {
   assert.ok(VERSIONS.includes("0.11.0"));
   for (const file of VERSIONS.flatMap((version) => Object.values(programsOf(version)))) {
-    assert.ok(existsSync(`${PROJECT}/${file}`), `${file} is missing: see "Release" in CONTRIBUTING.md`);
+    assert.ok(existsSync(`${PROJECT}/${file}`), `${file} is missing: see docs/contributing/release.md`);
   }
 });
