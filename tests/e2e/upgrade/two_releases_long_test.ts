@@ -127,7 +127,11 @@ for (const [release, commit] of Object.entries(RELEASES)) {
 
         await checkAttempts(PM_STORE);
         await checkShapes(kv);
-        assert.deepEqual([earlier.output, now.output], ["", ""], "neither has a fault to tell");
+        // The takeover from a killed instance is the one warning that is due.
+        const told = signal === "SIGKILL"
+          ? now.output.replace(/^.*"event":"jobs_taken_over".*\n/gm, "")
+          : now.output;
+        assert.deepEqual([earlier.output, told], ["", ""], "neither has a fault to tell");
       });
     }
   });
