@@ -22,6 +22,7 @@ export const PORTAL_PAGES: readonly string[] = [
     "/activity",
     "/attempts",
     "/settings",
+    "/settings/advanced",
     "/history",
     "/test",
     "/resend",

@@ -20,7 +20,7 @@ const STATUSES: Record<number, [phrase: string, help: string]> = {
   ],
   401: [
     "Unauthorized",
-    "It may expect credentials, or signature verification may have failed. Add any password or token that it expects under Authentication, and compare its signing secret with this endpoint's.",
+    "It may expect credentials, or signature verification may have failed. Add any password or token that it expects under Advanced › Authentication, and compare its signing secret with this endpoint's.",
   ],
   403: [
     "Forbidden",

@@ -224,7 +224,7 @@ export const ATTEMPT_CAUSES = {
     label: "not from the trusted authority",
     does: "has a certificate that does not chain to its trusted authority",
     text:
-      "The receiver's certificate does not chain to the endpoint's own trusted authority. Another authority may have issued it, or an intermediate may be missing. Replace the authority under Authentication, or make the server send its full chain. Public authorities do not count while the endpoint has its own.",
+      "The receiver's certificate does not chain to the endpoint's own trusted authority. Another authority may have issued it, or an intermediate may be missing. Replace the authority under Advanced › Certificates, or make the server send its full chain. Public authorities do not count while the endpoint has its own.",
   },
   certificate_invalid: {
     label: "invalid certificate",
@@ -277,19 +277,19 @@ export const ATTEMPT_CAUSES = {
     label: "401 with credentials",
     does: "responds with 401 to its credentials",
     text:
-      "The receiver responded with 401 to a request with the endpoint's credentials. They may be wrong, or signature verification may have failed. Enter them again under Authentication, check that it expects this method, and compare its signing secret with this endpoint's.",
+      "The receiver responded with 401 to a request with the endpoint's credentials. They may be wrong, or signature verification may have failed. Enter them again under Advanced › Authentication, check that it expects this method, and compare its signing secret with this endpoint's.",
   },
   oauth2_token_forbidden: {
     label: "403 with token",
     does: "responds with 403 to its OAuth2 token",
     text:
-      "The receiver responded with 403 to a request with an OAuth2 token. The token probably lacks a scope or a role. Check the scopes under Authentication, and grant the client its roles at the token server. A test then gets a new token. If it still fails, read the receiver's response.",
+      "The receiver responded with 403 to a request with an OAuth2 token. The token probably lacks a scope or a role. Check the scopes under Advanced › Authentication, and grant the client its roles at the token server. A test then gets a new token. If it still fails, read the receiver's response.",
   },
   oauth2_token_rejected: {
     label: "401 with token",
     does: "responds with 401 to its OAuth2 token",
     text:
-      "The receiver responded with 401 to a request with an OAuth2 token. It may not accept the token, or signature verification may have failed. Check the scopes and the audience under Authentication and that the receiver trusts this token server, and compare its signing secret with this endpoint's.",
+      "The receiver responded with 401 to a request with an OAuth2 token. It may not accept the token, or signature verification may have failed. Check the scopes and the audience under Advanced › Authentication and that the receiver trusts this token server, and compare its signing secret with this endpoint's.",
   },
 
   unsubscribed: {

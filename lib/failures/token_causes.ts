@@ -5,13 +5,13 @@ export const TOKEN_CAUSES = {
     label: "OAuth2 client refused",
     does: "has OAuth2 credentials that its token server refuses",
     text:
-      "The token server refused the client id or secret (invalid_client). Enter them again under Authentication: the secret may have expired or been replaced. A client without a secret needs its certificate registered, and the token URL for mutual TLS.",
+      "The token server refused the client id or secret (invalid_client). Enter them again under Advanced › Authentication: the secret may have expired or been replaced. A client without a secret needs its certificate registered, and the token URL for mutual TLS.",
   },
   token_invalid_scope: {
     label: "OAuth2 scope refused",
     does: "asks for an OAuth2 scope that its token server refuses",
     text:
-      "The token server refused the scopes, the audience or the resource (invalid_scope, invalid_target). Fix them under Authentication, or grant them to the client.",
+      "The token server refused the scopes, the audience or the resource (invalid_scope, invalid_target). Fix them under Advanced › Authentication, or grant them to the client.",
   },
   token_grant_refused: {
     label: "OAuth2 grant refused",
@@ -29,7 +29,7 @@ export const TOKEN_CAUSES = {
     label: "token refused",
     does: "gets no token from its token server",
     text:
-      "The token server refused the token request. Read its response, and check the client, the scopes and the audience under Authentication.",
+      "The token server refused the token request. Read its response, and check the client, the scopes and the audience under Advanced › Authentication.",
   },
   token_url_not_found: {
     label: "token URL not found",

@@ -18,12 +18,12 @@ export interface Tab {
   current: boolean;
 }
 
-/** @param p.as `segments` for a filter, `nav` for a list at the side */
+/** @param p.as `segments` for a filter */
 export const Tabs = (
   p: {
     label: string;
     tabs: readonly Tab[];
-    as?: "segments" | "nav";
+    as?: "segments";
     into?: string | undefined;
     children?: Html;
   },

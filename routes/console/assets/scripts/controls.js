@@ -44,7 +44,8 @@ on("input", "[data-filter]", (input) => {
   }
   for (const group of list.querySelectorAll("[data-group]")) {
     group.hidden = group.querySelector("[data-item]:not([hidden])") === null;
-    if (text !== "") group.open = true;
+    if (text === "" || group.hidden) continue;
+    for (let fold = group; fold; fold = fold.parentElement.closest("details")) fold.open = true;
   }
 });
 on(

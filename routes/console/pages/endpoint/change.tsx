@@ -8,8 +8,8 @@ import type { Html } from "../../table.ts";
 import { mayManage } from "./acts.tsx";
 import { baseOf } from "./frame.tsx";
 import type { StateProps } from "./incident.tsx";
-import { formOf, hasSection } from "./settings/frame.tsx";
-import { sectionPath } from "./settings/sections.ts";
+import { formOf } from "./settings/frame.tsx";
+import { hasSection, sectionPath } from "./settings/sections.ts";
 
 const SECTION_BY_KIND: Readonly<Record<Exclude<ChangeKind, "schema" | "code" | "payload_version">, string>> =
   {

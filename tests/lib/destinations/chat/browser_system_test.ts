@@ -19,6 +19,7 @@ inBrowser(
       await page.goto(`${origin}/console/portal${new URL(link.url).search}`);
       await press("Open");
       await page.getByRole("link", { name: "Add endpoint" }).first().click();
+      await page.getByText("Other destinations").click();
       await page.getByRole("radio", { name: "Discord" }).check();
       await page.getByLabel("URL", { exact: true }).fill(`${receiver}/api/webhooks/1/***`);
       await press("Add endpoint");

@@ -40,7 +40,10 @@ for (const javaScriptEnabled of [true, false]) {
         await field("Authentication").selectOption("bearer");
         await field("Token").fill("typed-token");
         assert.ok(await field("Client secret").isHidden());
+        assert.ok(await field("Amazon SQS").isHidden());
+        await page.getByText("Other destinations").click();
         await field("Amazon SQS").check();
+        await page.getByText("Chosen: Amazon SQS").waitFor();
         await field("Secret access key").fill("typed-key");
         assert.ok(await field("Token").isHidden() && await field("Bucket").isHidden());
         await field("Webhook").check();
@@ -81,6 +84,25 @@ inBrowser(
       assert.ok(!await all.isChecked());
       await all.check();
       assert.ok(!await boxes.isChecked());
+    }),
+);
+
+inBrowser(
+  "a customer's search opens the folded built-in types",
+  (browser, served) =>
+    withPage(browser, {}, async (page) => {
+      const { call, tenant } = await setUp(served), box = page.locator('[value="endpoint.failing"]');
+      const link = await expecting(
+        201,
+        call("POST", `/v1/tenants/${tenant}/portal-links`, { mode: "manage" }),
+      );
+      await page.goto(`${served.origin}/console/portal${new URL(link.url).search}&next=/endpoints/new`);
+      await page.getByRole("button", { name: "Open" }).click();
+      await page.getByLabel("Search event types").fill("warehouse");
+      assert.ok(await box.isHidden() && await page.getByText("Built-in", { exact: true }).isHidden());
+      await page.getByLabel("Search event types").fill("failing");
+      await box.check();
+      assert.deepEqual(await faults(page, "more types", LOOKS), []);
     }),
 );
 

@@ -3,40 +3,11 @@ import assert from "node:assert/strict";
 import { FEATURE_NAMES } from "../../../../lib/portal_features.ts";
 import { DESTINATION_KINDS } from "../../../../lib/destinations/kinds.ts";
 import { PLAIN_SAMPLES } from "../../../actors/accounts/setting_samples.ts";
-import { type Api, type Json, URL_OK, withApi } from "../../api/support.ts";
+import { type Json, URL_OK, withApi } from "../../api/support.ts";
 import { fixtureOf } from "../../../lib/destinations/support.ts";
 import { issue } from "../../../lib/http/mutual_tls/certificates.ts";
-import { signedIn, Visitor } from "../support.ts";
-import { fieldsOf, sectionsOf } from "./support.ts";
-
-async function setUp(api: Api) {
-  const key = (await api.key()).secret,
-    tenant = await api.tenant(key, "acme"),
-    list = `/v1/tenants/${tenant}/webhooks`;
-  async function call(method: string, path: string, body?: object): Promise<Json> {
-    const response = await api.call(method, path, { key, body });
-    assert.ok(response.status < 300, response.text);
-    return response.body;
-  }
-  for (const name of ["order.paid", "order.sent"]) await call("PUT", `/v1/event-types/${name}`, {});
-  return {
-    call,
-    add: `/console/${tenant}/endpoints/new`,
-    operator: await signedIn(api, key),
-    create: async (body: object) =>
-      `/console/endpoints/${(await call("POST", list, { events: ["*"], ...body })).id}`,
-    newest: async (): Promise<Json> => ({ ...(await call("GET", list)).data[0], updated_at: null }),
-    async portal(mode: string): Promise<Visitor> {
-      const visitor = new Visitor(api);
-      await visitor.enter((await call("POST", `/v1/tenants/${tenant}/portal-links`, { mode })).url);
-      return visitor;
-    },
-  };
-}
-
-/** Opens a form, changes these fields, and sends it whole. */
-const submit = async (visitor: Visitor, path: string, changes: Record<string, string> = {}) =>
-  await visitor.post(path, { ...fieldsOf((await visitor.get(path)).text), ...changes });
+import { signedIn } from "../support.ts";
+import { fieldsOf, sectionsOf, setUp, submit } from "./support.ts";
 
 const EVERYTHING = {
   ...PLAIN_SAMPLES,
@@ -102,7 +73,7 @@ Deno.test(
     const { operator, create, newest } = await setUp(api),
       base = await create(EVERYTHING),
       before = await newest();
-    const sections = sectionsOf((await operator.get(`${base}/settings`)).text).slice(0, -1);
+    const sections = (await sectionsOf(operator, base)).slice(0, -1);
     assert.equal(sections.length, 7);
     for (const section of sections) {
       const { text } = await operator.get(base + section);
@@ -126,7 +97,7 @@ Deno.test(
       base = await create(EVERYTHING),
       reader = await portal("read");
     let seen = "";
-    for (const section of sectionsOf((await reader.get(`${base}/settings`)).text)) {
+    for (const section of await sectionsOf(reader, base)) {
       seen += (await reader.get(base + section)).text;
       assert.equal((await reader.post(base + section, { url: URL_OK })).status, 403);
     }
@@ -171,7 +142,7 @@ Deno.test(
     };
     for (const [kind, names] of Object.entries(expected)) {
       const base = await create((await fixtureOf(kind)).given), fields = {};
-      for (const section of sectionsOf((await operator.get(`${base}/settings`)).text)) {
+      for (const section of await sectionsOf(operator, base)) {
         Object.assign(fields, fieldsOf((await operator.get(base + section)).text));
       }
       assert.deepEqual(all.filter((name) => name in fields), names, kind);
@@ -211,7 +182,7 @@ Deno.test(
     const customer = await portal("manage"), before = await newest();
     assert.doesNotMatch((await customer.get(add)).text, /value="slack"|name="(auth|filter|ordering|bucket)"/);
     assert.equal((await submit(customer, add, { kind: "slack", url: URL_OK })).status, 403);
-    assert.deepEqual(sectionsOf((await customer.get(`${base}/settings`)).text), [
+    assert.deepEqual(await sectionsOf(customer, base), [
       "/settings",
       "/settings/events",
       "/settings/signing",

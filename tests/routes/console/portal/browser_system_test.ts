@@ -213,6 +213,7 @@ inBrowser(
       await eventually("black on yellow", async () => await preview.evaluate(ink) === "rgb(0, 0, 0)");
 
       await link(preview, "Add endpoint").press("Enter");
+      await preview.locator("summary", { hasText: "Other destinations" }).press("Enter");
       await preview.getByText("Discord", { exact: true }).waitFor();
       await page.getByLabel("Discord").uncheck();
       await button(page, "Save options").click();

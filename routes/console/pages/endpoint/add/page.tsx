@@ -8,7 +8,6 @@ import { summarizeSchedule } from "../../../../../lib/retries/schedule_text.ts";
 import { exampleOf } from "../../../../api/deliveries.ts";
 import { RefusalNote } from "../../../forms/refusal.tsx";
 import { offersKind } from "../../../offers.ts";
-import { KindIcon } from "../../../parts/kind_icon.tsx";
 import { type ConsoleContext, type Html, page, type PageView } from "../../../table.ts";
 import { Code, Fold, Form, Head, Note } from "../../../ui/kit.ts";
 import { authPart } from "../form/auth.tsx";
@@ -21,11 +20,12 @@ import { secretPart } from "../form/signatures.tsx";
 import { destinationPart, urlPart } from "../form/target.tsx";
 import { chosenTypes, identitiesPart, typesPart } from "../form/types.tsx";
 import { allCustomersPart } from "./all_customers.tsx";
+import { KindTiles, OtherDestinations } from "./kinds.tsx";
 import { listInScope } from "../../../session/chosen_scope.ts";
 
 export const TITLE = "Add endpoint";
 
-const TARGET = [urlPart, destinationPart, plainPart("description")];
+const BELOW_URL = [destinationPart, plainPart("description")];
 const ADVANCED = [
   authPart,
   headersPart,
@@ -34,7 +34,7 @@ const ADVANCED = [
   identitiesPart,
   secretPart,
 ];
-export const PARTS: readonly Part[] = [allCustomersPart, ...TARGET, typesPart, ...ADVANCED];
+export const PARTS: readonly Part[] = [allCustomersPart, urlPart, ...BELOW_URL, typesPart, ...ADVANCED];
 
 /** A longer example is cut (L1). */
 const MAX_EXAMPLE_CHARS = 2_000;
@@ -69,8 +69,9 @@ export async function addPage(f: EndpointForm): Promise<PageView> {
           <input type="submit" hidden />
           <RefusalNote refusal={f.refusal} labels={labelsOf(PARTS)} />
           {allCustomersPart.render(f)}
-          <Kinds kinds={offered} chosen={f.kind} />
-          <div class="columns fields">{fields(TARGET)}</div>
+          {offered.includes("webhook")
+            ? [fields([urlPart]), <OtherDestinations kinds={offered} chosen={f.kind} />]
+            : [<KindTiles kinds={offered} chosen={f.kind} />, fields([urlPart])]}
           {INTEGRATIONS.filter((kind) => offered.includes(kind)).map((kind) => (
             <When kinds={[kind]}>
               <Note tone="info" title="Where to get the URL">
@@ -82,6 +83,7 @@ export async function addPage(f: EndpointForm): Promise<PageView> {
               </Note>
             </When>
           ))}
+          <div class="columns fields">{fields(BELOW_URL)}</div>
           {typesPart.render(f)}
           <Fold class="card advanced" summary={summary} open={Boolean(f.tried) || isInUse(f, ADVANCED)}>
             <div class="card-body columns fields">{fields(ADVANCED)}</div>
@@ -100,21 +102,6 @@ export async function addPage(f: EndpointForm): Promise<PageView> {
   );
   return page(TITLE, body, { place, nav: "endpoints" });
 }
-
-const Kinds = ({ kinds, chosen }: { kinds: readonly KindName[]; chosen: KindName }): Html => (
-  <fieldset id="kind" hidden={kinds.join() === "webhook"}>
-    <legend class="label">Send to</legend>
-    <div class="kinds">
-      {kinds.map((kind) => (
-        <label class="choice">
-          <input type="radio" name="kind" value={kind} checked={kind === chosen} />
-          <KindIcon kind={kind} />
-          {DESTINATION_KINDS[kind].title}
-        </label>
-      ))}
-    </div>
-  </fieldset>
-);
 
 /** The example of the first chosen type, or else of the application's first. The script asks for others by `?events=`. */
 async function example(f: EndpointForm): Promise<Html> {

@@ -43,7 +43,8 @@ export interface Part {
   locate?(error: FieldError, f: EndpointForm): FieldError | false;
 }
 
-const hasValue = ({ row }: EndpointForm, { setting }: Part): boolean => row !== null && isSet(setting, row);
+export const hasValue = ({ row }: EndpointForm, { setting }: Part): boolean =>
+  row !== null && isSet(setting, row);
 
 /**
  * A part that the operator withdrew while its form was open stays in that form, which its first field tells. The API then

@@ -91,12 +91,19 @@ function Picker({ f }: { f: EndpointForm }): Html {
       </details>
     );
   };
-  const groups = [
-    ...own.map((family, i) => group(family.name?.slice(0, -2) ?? "General", [family], i === 0)),
-    group("Built-in", service, false),
-    group("Mail", mail, true),
-  ];
+  const isCustomer = f.c.visitor.portal;
+  const ownGroups = own.map((family, i) => group(family.name?.slice(0, -2) ?? "General", [family], i === 0));
+  const shownAsOwn = new Set(shown);
+  const builtIn = group("Built-in", service, isCustomer);
+  const hasBuiltIn = [...chosen].some((name) => shown.has(name) && !shownAsOwn.has(name));
+  const mailGroup = group("Mail", mail, true);
   const others = [...chosen].filter((name) => !shown.has(name));
+  const unlisted = (!f.place.tenant || source || registersUnknown || others.length > 0) && (
+    <Unlisted names={others} />
+  );
+  // An error names a chosen type, or asks for one, which may have to come from the fold.
+  const isMoreOpen = hasBuiltIn || others.length > 0 ||
+    error !== undefined && ![...ownGroups, mailGroup].some(Boolean);
   return (
     <fieldset id="events" class="stack tight" aria-describedby={error && "events-error"}>
       <legend class="label">Event types</legend>
@@ -109,9 +116,15 @@ function Picker({ f }: { f: EndpointForm }): Html {
             {ALL_LABEL}
           </label>
         </div>
-        {groups}
+        {ownGroups}
+        {!isCustomer && builtIn}
+        {mailGroup}
         <p class="empty">No event type matches.</p>
-        {(!f.place.tenant || source || registersUnknown || others.length > 0) && <Unlisted names={others} />}
+        {isCustomer
+          ? (builtIn || unlisted) && (
+            <Fold class="more-types" summary="More types" open={isMoreOpen}>{builtIn}{unlisted}</Fold>
+          )
+          : unlisted}
       </div>
     </fieldset>
   );

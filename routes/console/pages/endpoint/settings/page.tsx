@@ -13,9 +13,9 @@ import { typesFor } from "../../types.ts";
 import { matchWarnings, Warnings, withFilterTried } from "../form/filter.tsx";
 import { isInUse, labelsOf, partsFor, readParts, refused, refusedStatus } from "../form/part.ts";
 import { baseOf } from "../frame.tsx";
-import { hasSection, type SettingsForm, settingsForm, settingsFrame } from "./frame.tsx";
+import { type SettingsForm, settingsForm, settingsFrame } from "./frame.tsx";
 import { SecretCard } from "../setup/secret.tsx";
-import { SECTIONS } from "./sections.ts";
+import { hasSection, partsOf, SECTIONS } from "./sections.ts";
 import { storageWarnings } from "../../../../api/endpoints/warnings.ts";
 import { readFormerUrl } from "../../../../../actors/incidents/changes/former_url.ts";
 
@@ -28,8 +28,7 @@ export async function showSection(c: ConsoleContext, name: string): Promise<View
 }
 
 export async function saveSection(c: ConsoleContext, name: string): Promise<View> {
-  const f = await settingsForm(c), { parts: usual, rare } = SECTIONS[name]!;
-  const parts = partsFor(f, [...usual, ...rare?.parts ?? []]);
+  const f = await settingsForm(c), parts = partsOf(f, name);
   live(f.row);
   if (c.visitor.portal && parts.length === 0) throw notOffered(SECTIONS[name]!.title);
   if (f.isReadOnly || parts.length === 0) throw scopeDenied("it cannot change these settings");

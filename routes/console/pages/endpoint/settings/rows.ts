@@ -5,10 +5,11 @@ import { ofFeature } from "../../../offers.ts";
 import { type ConsoleRow, ENDPOINT, get, moved, post } from "../../../table.ts";
 import { addEndpoint } from "../add/handler.tsx";
 import { setupPage, submitSetup } from "../setup/page.tsx";
+import { showAdvanced } from "./advanced.tsx";
 import { deleteEndpoint, rotateSecret } from "./dialogs.tsx";
 import { saveSection, showSection } from "./page.tsx";
 import { reveal } from "../setup/secret.tsx";
-import { sectionPath, SECTIONS } from "./sections.ts";
+import { ADVANCED, sectionPath, SECTIONS } from "./sections.ts";
 import { changeTransformation, transformationPage } from "./transformation/page.tsx";
 import { saveVersion, versionPage } from "../../versions/upgrade.tsx";
 
@@ -19,6 +20,7 @@ export const endpointFormRows: readonly ConsoleRow[] = [
     get(ENDPOINT + sectionPath(name), "webhooks:read", (c) => showSection(c, name)),
     post(ENDPOINT + sectionPath(name), "webhooks:manage", (c) => saveSection(c, name)),
   ]),
+  get(ENDPOINT + sectionPath(ADVANCED), "webhooks:read", showAdvanced),
   ...ofFeature("transformations", [
     get(`${ENDPOINT}/settings/transformation`, "webhooks:read", transformationPage),
   ]),
