@@ -85,7 +85,9 @@ async function VersionLine({ c, endpoint: { row } }: EndpointProps): Promise<Htm
   return (
     <div class="row wrap muted" id="payload-version">
       Payload version {own.name}{" "}
-      {own !== last && <a class="link" href={`${baseOf(row)}/settings/version`}>{last!.name} is available</a>}
+      {own !== last && mayManage(c.visitor, { row }) && (
+        <a class="link" href={`${baseOf(row)}/settings/version`}>Upgrade available: {last!.name}</a>
+      )}
     </div>
   );
 }

@@ -84,12 +84,7 @@ export async function endpointTable(
                   : <code class="tag clip">{row.events[0]}</code>}
                 {row.events.length > 1 && <span class="muted">+{row.events.length - 1}</span>}
               </div>
-              {version && (
-                <small class="clip">
-                  Version {version.name}
-                  {version !== listed.at(-1) && " · upgrade available"}
-                </small>
-              )}
+              {version && <small class="clip">Version {version.name}</small>}
               {row.channels && <small class="clip">Channels: {firstOf(row.channels)}</small>}
             </td>
             <td class="optional">

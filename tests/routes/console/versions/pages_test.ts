@@ -63,6 +63,7 @@ Deno.test(
       const path of [
         "",
         "/settings",
+        "/settings/advanced",
         PAGE,
         "/test",
         "/setup",
@@ -77,7 +78,7 @@ Deno.test(
 Deno.test(
   "versions: a customer compares, tests, upgrades and goes back",
   versioned(async (p, path) => {
-    assert.equal((await look(p)).text("payload-version"), "Payload version v1 v2 is available");
+    assert.equal((await look(p)).text("payload-version"), "Payload version v1 Upgrade available: v2");
     const { html, text } = await look(p, PAGE);
     assert.deepEqual(changesIn(html), ["Removed euros", "Changed id", "Added total", "Added total.cents"]);
     assert.match(text("type-0"), /<i>Gross<\/i>/);
@@ -94,6 +95,28 @@ Deno.test(
       );
       assert.equal(await versionOf(p), "v1", name);
     }
+  }),
+);
+
+Deno.test(
+  "versions: an upgrade is offered on the endpoint's page to who may make it, and in no list",
+  versioned(async (p, path) => {
+    assert.ok((await look(p)).html.includes(`href="${path}${PAGE}">Upgrade available: v2<`));
+    for (const list of ["endpoints", "payload-versions"]) {
+      const { html } = await look(p, `/console/${p.tenant.id}/${list}`);
+      assert.match(html, /Version v1/, list);
+      assert.doesNotMatch(html, /upgrade available/i, list);
+    }
+    await p.visitor.enter(
+      (await p.call("POST", `/v1/tenants/${p.tenant.id}/portal-links`, { mode: "read" })).url,
+    );
+    assert.equal((await look(p)).text("payload-version"), "Payload version v1");
+    assert.ok(
+      (await look(p, "/settings/advanced")).html.includes(`href="${path}${PAGE}"`),
+      "a reader can still compare",
+    );
+    await p.visitor.signIn((await p.api.key({ permissions: ["webhooks:read", "webhooks:operate"] })).secret);
+    assert.equal((await look(p)).text("payload-version"), "Payload version v1");
   }),
 );
 

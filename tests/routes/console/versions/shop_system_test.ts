@@ -103,7 +103,7 @@ Deno.test({
     await page.goto((await call("POST", "/tenants/acme/portal-links", { mode: "manage" })).url);
     await click("button", "Open");
     await click("link", "Accounting");
-    await click("link", `${NEW} is available`);
+    await click("link", `Upgrade available: ${NEW}`);
     await shows("total.currency", "changes");
     await click("link", `Send test in ${NEW}`);
     await click("button", "Send test");
