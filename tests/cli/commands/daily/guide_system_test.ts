@@ -17,7 +17,11 @@ Deno.test("daily jobs: the guide's commands work, and listen brings a piped even
     await Deno.readTextFile(`${ROOT}docs/operate/command.md`),
   )!;
   const { stdout, stderr } = await shell(block!);
-  assert.match(stdout, /is created[^]*token=[^]*accepted[^]*No incidents[^]*No endpoint is failing/, stderr);
+  assert.match(
+    stdout,
+    /is created[^]*token=[^]*accepted[^]*No incidents[^]*No endpoint has an incident/,
+    stderr,
+  );
 
   const received: [body: string, headers: Record<string, string>][] = [];
   await using receiver = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {
