@@ -100,7 +100,7 @@ Deno.test("sso settings: what matches a list of roles", () => {
 });
 
 Deno.test("sso settings: those of the guide suit production", async () => {
-  const [block] = await blocksOf("docs/operate/team.md");
+  const block = (await blocksOf("docs/operate/team.md")).find(({ code }) => code.includes("PM_OIDC_ISSUER"));
   const { oidc } = parseConfig({
     PM_ENV: "production",
     ...SECRETS,
