@@ -157,7 +157,7 @@ groups:
         labels: { fault: receiver, severity: info }
         annotations:
           summary: "Events were not delivered because their endpoints were disabled."
-          fix: "pylota-webhooks doctor names the endpoints. Enable and recover each one once its receiver is fixed, or delete it."
+          fix: "pylota-webhooks doctor names the endpoints. Once its receiver is fixed, enable each one and resend its events, or delete it."
 
       - alert: WebhooksOutboxSlow
         expr: >-
@@ -330,7 +330,7 @@ groups:
         labels: { fault: receiver, severity: info }
         annotations:
           summary: "Endpoints were disabled ({{ $labels.reason }})."
-          fix: "Tell their customers. Once a receiver is fixed, enable its endpoint and recover what it missed."
+          fix: "Tell their customers. Once a receiver is fixed, enable its endpoint and resend what it missed."
 
       - alert: WebhooksDying
         expr: >-
@@ -341,7 +341,7 @@ groups:
         labels: { fault: receiver, severity: info }
         annotations:
           summary: "Deliveries are dead: every attempt of their retry schedule failed."
-          fix: "Replay them once the receiver is fixed, before retention deletes the events (30 days by default)."
+          fix: "Resend them once the receiver is fixed, before retention deletes the events (30 days by default)."
 
       # Not confirmations: any customer's typo makes one fail.
       - alert: WebhooksAlertEmailsFailed
