@@ -15,7 +15,10 @@ import { inFolder } from "../../support/folder.ts";
 import { needsToolchain, OLDEST_PYTHON, runCommands, runTool } from "../../support/toolchains.ts";
 import { manualFiles } from "../../docs/support/manual.ts";
 
-/** The programs by their file names. A page's blocks that run one after another are one program. */
+/**
+ * The programs by their file names. A page's blocks that run one after another are one program, and a block
+ * may name its file in its first line, so that others can import it.
+ */
 async function programs(): Promise<Record<string, string>> {
   const calls = (await operations()).filter(hasClientMethod).map((operation, i) =>
     `def example_${i}(hooks: Pylota) -> None:\n${pythonOf(operation).replace(/^/gm, "    ")}\n`
@@ -24,7 +27,6 @@ async function programs(): Promise<Record<string, string>> {
     "events.py": pythonModule(PAYMENT_TYPES, { client: true }),
     "one_event.py": pythonModule(typesOf({ one: object({ a: true }) }), { client: true, decimals: true }),
     "typed_use.py": await Deno.readTextFile(new URL("typed_use.py", import.meta.url)),
-    "shop.py": await Deno.readTextFile(new URL("../../e2e/test_kits/shop.py", import.meta.url)),
     "reference.py": `from pylota import Pylota\n${calls.join("")}`,
   };
   for (const { id, code } of FRAMEWORKS.filter(({ language }) => language === "python")) {
@@ -34,7 +36,8 @@ async function programs(): Promise<Record<string, string>> {
   const guides = manualFiles().filter((file) => file !== "docs/guides/svix.md");
   for (const page of ["clients/python/README.md", ...guides]) {
     for (const { at, language, mark, code } of await blocksOf(page)) {
-      const name = `${(mark === "run" ? page : at).replace(/\W/g, "_")}.py`;
+      const name = /^# (\w+\.py)\n/.exec(code)?.[1] ??
+        `${(mark === "run" ? page : at).replace(/\W/g, "_")}.py`;
       if (language === "python") found[name] = (found[name] ?? "") + code;
     }
   }

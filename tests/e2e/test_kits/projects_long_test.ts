@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { cp } from "node:fs/promises";
 import { delimiter, dirname } from "node:path";
+import { pathToFileURL } from "node:url";
 import { buildPackage } from "../../../clients/archives.ts";
 import { JAVASCRIPT_PACKAGE, PYTHON_PACKAGE } from "../../../clients/packages.ts";
 import { RELEASE } from "../../../lib/release.ts";
@@ -20,21 +21,6 @@ const MAX_TEST_LINES = 15;
 const APPLICATION = {
   "package.json": '{ "type": "module" }',
   ".env": "PM_ENV=production\n",
-  "shop.js": 'export const pay = (hooks, order_id) => hooks.send("acme", "order.paid", { order_id });',
-  "orders.js": `import pg from "pg";
-    import { emit } from "pylota";
-    export const db = new pg.Pool({ connectionString: process.env.DATABASE_URL, allowExitOnIdle: true });
-    export async function payOrder(db, order_id) {
-      const tx = await db.connect();
-      await tx.query("begin");
-      await emit(tx, { tenant: "acme", type: "order.paid", data: { order_id } });
-      await tx.query("commit").finally(() => tx.release());
-    }`,
-  "orders.py": `import os, psycopg, pylota
-def connect(): return psycopg.connect(os.environ["DATABASE_URL"])
-def pay_order(db, order_id):
-    pylota.emit(db, tenant="acme", type="order.paid", data={"order_id": order_id})
-    db.commit()`,
   "receiver.js": `import { webhook } from "pylota/fetch";
     export const SECRET = "whsec_c2VjcmV0", POST = webhook(SECRET, () => {});`,
   "never_stops.cjs": 'require("pylota/testing").startService().then(({ url }) => console.log(url));',
@@ -61,7 +47,7 @@ Deno.test(needsToolchain("testing: new projects use the kit", "python"), async (
     await t.step({
       name: "the guide's tests pass in Vitest and pytest, and fail for another event",
       ignore: whyNoPostgres !== null,
-      fn: () => runGuide(app),
+      fn: () => runGuide(app, pathToFileURL(shop.cwd).href),
     });
     await t.step({
       name: "the shop works as its README says",
@@ -71,14 +57,16 @@ Deno.test(needsToolchain("testing: new projects use the kit", "python"), async (
   });
 });
 
-async function runGuide(project: Project): Promise<void> {
+/** @param downloads the URL of a folder with the clients' files, which stands in for a service */
+async function runGuide(project: Project, downloads: string): Promise<void> {
   const write = (name: string, text: string) => Deno.writeTextFile(`${project.cwd}/${name}`, text);
   for (const [name, text] of Object.entries(APPLICATION)) await write(name, text);
-  await cp(new URL("shop.py", import.meta.url), `${project.cwd}/shop.py`);
-  const tests = (await blocksOf("docs/guides/testing.md")).filter(({ language }) => language !== "text");
-  for (const [i, { at, language, code }] of tests.entries()) {
-    assert.ok(code.trimEnd().split("\n").length <= MAX_TEST_LINES, at);
-    await write(language === "ts" ? `guide_${i}.test.ts` : `test_guide_${i}.py`, code);
+  const blocks = await blocksOf("docs/guides/testing.md");
+  for (const { at, code } of blocks.filter(({ language }) => language !== "text" && language !== "sh")) {
+    const name = /^(?:\/\/|#) (\S+)\n/.exec(code)?.[1];
+    assert.ok(name, `${at} does not name its file`);
+    assert.ok(!name.includes("test") || code.trimEnd().split("\n").length <= MAX_TEST_LINES, at);
+    await write(name, code);
   }
   await using postgres = await PgServer.start();
   const env = { ...project.env, DATABASE_URL: postgres.url() };
@@ -86,14 +74,20 @@ async function runGuide(project: Project): Promise<void> {
   const { dependencies: { pg }, devDependencies: { vitest } } = JSON.parse(
     await Deno.readTextFile(`${ROOT}examples/shop/package.json`),
   );
-  await run(`npm install ./*.tgz vitest@${vitest} pg@${pg}; pip install --target site ./*.whl`);
+  // The pinned Python has pytest and psycopg, and must not keep the client.
+  const install = blocks.filter(({ language }) => language === "sh").map(({ code }) => code).join("")
+    .replace("vitest", `vitest@${vitest}`).replace(
+      /pip install (\S+) pytest/,
+      "pip install --target site $1",
+    );
+  await run(`PYLOTA_URL=${downloads}\n${install}npm install ./pylota-webhooks-*.tgz pg@${pg}`);
   assert.match(await run("npx vitest run"), /Tests +4 passed/);
   assert.match(await run("PYTHONPATH=site pytest"), /3 passed/);
   assert.match(await run("node never_stops.cjs"), /^http:/);
 
   await run("sed -i s/order.paid/order.payed/ shop.js shop.py orders.js orders.py");
   for (const runner of ["npx vitest run", "PYTHONPATH=site pytest"]) {
-    assert.match(await run(`! ${runner} 2>&1`), /Received:\s.*order\.payed for acme[^]*3 failed/);
+    assert.match(await run(`! ${runner} 2>&1`), /Received:\s.*order\.payed for customer_42[^]*3 failed/);
   }
 }
 
