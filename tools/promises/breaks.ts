@@ -132,7 +132,8 @@ export const BREAKS: readonly Break[] = [
   {
     invariant: "C3",
     fault: "an event that fails alone is probed",
-    was: "if (seen === 1 && !await blocksOthers(d.kv, endpoint, retry.item)) return null;",
+    was:
+      "if (seen === 1 && !(stream && (stream.row?.last ?? 0) > line.seq)) return row && now + MAX_PAUSE_MS;",
     is: "",
     test: "a single failing event keeps its schedule",
   },
@@ -196,8 +197,8 @@ export const BREAKS: readonly Break[] = [
   {
     invariant: "F3",
     fault: "a refused event waits for its schedule",
-    was: "if (returnInMs !== null) refused.returnInMs = returnInMs;",
-    is: "",
+    was: "refused.returnInMs = refusals.returnInMs(refused, at);",
+    is: "refusals.returnInMs(refused, at);",
     test: "events wait little longer than they must",
   },
   {
