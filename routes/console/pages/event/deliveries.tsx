@@ -11,6 +11,7 @@ import type { ConsoleContext, Html } from "../../table.ts";
 import { Pill, StatusBadge, Table, Th, Time } from "../../ui/kit.ts";
 import { Act } from "../endpoint/frame.tsx";
 import { deliveryPath } from "../events/cells.tsx";
+import { attemptResults } from "./attempt_results.ts";
 import { type LastResponse, ResponseText } from "./last_response.tsx";
 import { reasonOf, statusOf, type TracedDelivery } from "./states.ts";
 import { attemptsMade } from "./trace_picture.tsx";
@@ -36,12 +37,22 @@ export function DeliveryTable(
   );
   return (
     <Table label="Deliveries" head={head}>
-      {deliveries.map((one) => <DeliveryRow c={c} event={event} one={one} />)}
+      {deliveries.map((one) => (
+        <DeliveryRow
+          c={c}
+          event={event}
+          one={one}
+          isAlone={deliveries.length === 1}
+        />
+      ))}
     </Table>
   );
 }
 
-function DeliveryRow({ c, event, one }: { c: ConsoleContext; event: string; one: NamedDelivery }): Html {
+/** @param p.isAlone the page has no diagram, so the row has the result of each attempt */
+function DeliveryRow(
+  { c, event, one, isAlone }: { c: ConsoleContext; event: string; one: NamedDelivery; isAlone: boolean },
+): Html {
   const { name, row, webhook_id } = one, base = `/console/endpoints/${webhook_id}`, status = statusOf(one);
   const mayAct = holds(c.visitor.key, "webhooks:operate") && c.visitor.key.level !== "identity";
   const mayResend = mayAct && offers(c, "resend") && row?.enabled !== false &&
@@ -67,6 +78,9 @@ function DeliveryRow({ c, event, one }: { c: ConsoleContext; event: string; one:
       </td>
       <td class="muted break" data-label="">
         <Details one={one} now={c.now} />
+        {isAlone && one.attempts.length > 1 && (
+          <small id="attempt-results">{attemptResults(one.attempts)}</small>
+        )}
         {one.response && (
           <ResponseText response={one.response} href={deliveryPath(webhook_id, event, last!)} />
         )}
@@ -120,7 +134,7 @@ function Details({ one, now }: { one: NamedDelivery; now: number }): Html {
         </p>
       )}
       {one.throttled_until && <small>It waits because the receiver asked to, with Retry-After.</small>}
-      {rate_limit && <small>The endpoint's rate limit is {rateWords(rate_limit)}.</small>}
+      {rate_limit && <small>It waits because the endpoint's rate limit is {rateWords(rate_limit)}.</small>}
       {one.holds_up && <small>Later events of its owner wait for it.</small>}
     </>
   );

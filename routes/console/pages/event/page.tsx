@@ -106,7 +106,7 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
         : <Payload {...form} at={Date.parse(event.occurred_at)} />}
       {headers && <Code id="event-headers" label="Event headers" text={escapeBidi(headers)} wrap />}
       <div id="trace" data-with="deliveries">
-        {lanes.length > 0 && (
+        {lanes.length > 1 && (
           <Card title="Trace">
             <TracePicture type={event.type} lanes={lanes} now={c.now} />
           </Card>
