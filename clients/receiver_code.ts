@@ -1,6 +1,7 @@
 /**
  * Code that receives an application's events, by framework. Each verifies the signature over the raw body,
- * refuses what is older than five minutes, and answers 204.
+ * refuses what is older than five minutes, and answers 204. It is the shortest correct code: what only some receivers
+ * need is a second sample (`exactIntegers`).
  *
  * JavaScript uses `standardwebhooks` from npm. The other languages have HMAC, so their code needs no package.
  * Without its secret none of them starts, or each request is refused: an empty key would let everybody sign.
@@ -17,6 +18,8 @@ export interface ReceiverFill {
   field: string | null;
   /** The endpoint has `body: "data"`: the body is the data, and a header names the type. */
   bare?: boolean;
+  /** The second sample of a framework that `roundsIntegers`. */
+  exactIntegers?: boolean;
 }
 
 export interface Framework {
@@ -26,8 +29,17 @@ export interface Framework {
   language: "js" | "ts" | "python" | "go" | "ruby" | "php" | "java";
   /** A shell command. Null: there is nothing to install. */
   install: string | null;
+  /** Its JSON parser rounds large integers. */
+  roundsIntegers?: true;
   code(fill: ReceiverFill): string;
 }
+
+/** Introduces the second sample. */
+export const EXACT_INTEGERS = {
+  title: "If payloads have very large integers",
+  text:
+    "The JSON parsers of JavaScript and PHP round very large integers, such as 64-bit ids. This code reads them as strings.",
+} as const;
 
 /** `Northwind Ltd.` → `NORTHWIND_LTD_WEBHOOK_SECRET`. A name without Latin letters leaves `WEBHOOK_SECRET`. */
 export function secretNameOf(application: string): string {
@@ -53,7 +65,8 @@ const indexedType = (bare = false): string => bare ? `request.headers[${HEADER}]
 
 /** A reviver would be shorter, but before Node 21 it does not get a number's source text. */
 const parseExactly = (annotation = ""): string =>
-  String.raw`// JSON.parse rounds integers beyond 2^53, such as 64-bit ids. This reads them as strings.
+  String.raw`
+// JSON.parse rounds integers beyond 2^53, such as 64-bit ids. This reads them as strings.
 function parse(text${annotation}) {
   const quote = (token${annotation}) =>
     /^-?\d+$/.test(token) && !Number.isSafeInteger(+token) ? '"' + token + '"' : token;
@@ -61,7 +74,9 @@ function parse(text${annotation}) {
 }
 `;
 
-const express: Framework["code"] = ({ secretName, type, field, bare }) =>
+const parser = (exactIntegers = false): string => exactIntegers ? "parse" : "JSON.parse";
+
+const express: Framework["code"] = ({ secretName, type, field, bare, exactIntegers }) =>
   `// receiver.mjs: node --env-file=.env receiver.mjs
 import express from "express";
 import { Webhook } from "standardwebhooks";
@@ -76,16 +91,15 @@ app.post("/hook", express.raw({ type: "*/*", limit: "2mb" }), (req, res) => {
   } catch {
     return res.sendStatus(400);
   }
-  const event = parse(req.body.toString());
+  const event = ${parser(exactIntegers)}(req.body.toString());
   if (${bare ? `req.get(${HEADER})` : "event.type"} === "${type}") console.log(${dotted(field, bare)});
   res.sendStatus(204);
 });
 
 app.listen(3000);
+${exactIntegers ? parseExactly() : ""}`;
 
-${parseExactly()}`;
-
-const next: Framework["code"] = ({ secretName, type, field, bare }) =>
+const next: Framework["code"] = ({ secretName, type, field, bare, exactIntegers }) =>
   `// app/hook/route.js
 import { Webhook } from "standardwebhooks";
 
@@ -97,16 +111,15 @@ export async function POST(request) {
   } catch {
     return new Response(null, { status: 400 });
   }
-  const event = parse(body);
+  const event = ${parser(exactIntegers)}(body);
   if (${bare ? `request.headers.get(${HEADER})` : "event.type"} === "${type}") console.log(${
     dotted(field, bare)
   });
   return new Response(null, { status: 204 });
 }
+${exactIntegers ? parseExactly() : ""}`;
 
-${parseExactly()}`;
-
-const hono: Framework["code"] = ({ secretName, type, field, bare }) =>
+const hono: Framework["code"] = ({ secretName, type, field, bare, exactIntegers }) =>
   `// receiver.ts: deno run --allow-env --allow-net receiver.ts
 import { Hono } from "hono";
 import { Webhook } from "standardwebhooks";
@@ -121,14 +134,13 @@ app.post("/hook", async (c) => {
   } catch {
     return c.body(null, 400);
   }
-  const event = parse(body);
+  const event = ${parser(exactIntegers)}(body);
   if (${bare ? `c.req.header(${HEADER})` : "event.type"} === "${type}") console.log(${dotted(field, bare)});
   return c.body(null, 204);
 });
 
 Deno.serve({ port: 3000 }, app.fetch);
-
-${parseExactly(": string")}`;
+${exactIntegers ? parseExactly(": string") : ""}`;
 
 /** `headers` may be read by a name in any case, as all three frameworks let it. */
 const pythonVerify = (secretName: string): string =>
@@ -218,18 +230,28 @@ def hook() -> tuple[str, int]:
     return "", 204
 `;
 
-const goData = (field: string | null): string => field === null ? "any" : "map[string]any";
+/** The data stays raw JSON: the receiver decodes it into a struct of its own, and no number is rounded before. */
+const goHandler = (type: string, bare = false): string =>
+  bare
+    ? `if r.Header.Get(${HEADER}) == "${type}" {
+			log.Print(string(body))
+		}`
+    : `var event struct {
+			Type string
+			Data json.RawMessage
+		}
+		if json.Unmarshal(body, &event) == nil && event.Type == "${type}" {
+			log.Print(string(event.Data))
+		}`;
 
-const go: Framework["code"] = ({ secretName, type, field, bare }) =>
+const go: Framework["code"] = ({ secretName, type, bare }) =>
   `// main.go: go run main.go
 package main
 
 import (
-	"bytes"
 	"crypto/hmac"
 	"crypto/sha256"
-	"encoding/base64"
-	"encoding/json"
+	"encoding/base64"${bare ? "" : '\n\t"encoding/json"'}
 	"io"
 	"log"
 	"net/http"
@@ -267,17 +289,7 @@ func main() {
 			w.WriteHeader(http.StatusBadRequest)
 			return
 		}
-		var event ${bare ? goData(field) : `struct {\n\t\t\tType string\n\t\t\tData ${goData(field)}\n\t\t}`}
-		decoder := json.NewDecoder(bytes.NewReader(body))
-		decoder.UseNumber() // a float64 would round 64-bit ids
-		err = decoder.Decode(&event)
-		if ${bare ? `r.Header.Get(${HEADER})` : "event.Type"} == "${type}" {
-			if err != nil {
-				http.Error(w, err.Error(), http.StatusInternalServerError)
-				return
-			}
-			log.Print(event${bare ? "" : ".Data"}${field === null ? "" : `["${field}"]`})
-		}
+		${goHandler(type, bare)}
 		w.WriteHeader(http.StatusNoContent)
 	})
 	log.Fatal(http.ListenAndServe(":3000", nil))
@@ -316,7 +328,7 @@ function laravelData(field: string | null, bare = false): string {
   return path === "" ? "$event" : `data_get($event, '${path}')`;
 }
 
-const laravel: Framework["code"] = ({ secretName, type, field, bare }) =>
+const laravel: Framework["code"] = ({ secretName, type, field, bare, exactIntegers }) =>
   `<?php
 // routes/api.php, so the address ends in /api/hook
 // config/services.php: 'webhooks' => ['secret' => env('${secretName}')],
@@ -333,7 +345,9 @@ Route::post('/hook', function (Request $request) {
     $fits = array_filter($given, fn ($signature) => hash_equals($wanted, $signature));
     abort_unless($fits && abs(time() - (int) $timestamp) <= 300, 400);
 
-    $event = json_decode($request->getContent(), true, flags: JSON_BIGINT_AS_STRING);
+    $event = json_decode($request->getContent(), true${
+    exactIntegers ? ", flags: JSON_BIGINT_AS_STRING" : ""
+  });
     if (${bare ? `$request->header('${EVENT_TYPE_HEADER}')` : "$event['type']"} === '${type}') {
         logger()->info('${type}', (array) ${laravelData(field, bare)});
     }
@@ -404,14 +418,23 @@ export const FRAMEWORKS: readonly Framework[] = [
     title: "Express",
     language: "js",
     install: "npm install express standardwebhooks",
+    roundsIntegers: true,
     code: express,
   },
-  { id: "next", title: "Next.js", language: "js", install: "npm install standardwebhooks", code: next },
+  {
+    id: "next",
+    title: "Next.js",
+    language: "js",
+    install: "npm install standardwebhooks",
+    roundsIntegers: true,
+    code: next,
+  },
   {
     id: "hono",
     title: "Hono / Deno",
     language: "ts",
     install: "deno add npm:hono npm:standardwebhooks",
+    roundsIntegers: true,
     code: hono,
   },
   {
@@ -425,6 +448,6 @@ export const FRAMEWORKS: readonly Framework[] = [
   { id: "flask", title: "Flask", language: "python", install: "pip install flask", code: flask },
   { id: "go", title: "Go", language: "go", install: null, code: go },
   { id: "rails", title: "Rails", language: "ruby", install: null, code: rails },
-  { id: "laravel", title: "Laravel", language: "php", install: null, code: laravel },
+  { id: "laravel", title: "Laravel", language: "php", install: null, roundsIntegers: true, code: laravel },
   { id: "java", title: "Java", language: "java", install: null, code: java },
 ];

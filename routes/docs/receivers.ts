@@ -6,7 +6,13 @@ import { brandingOf } from "../../actors/accounts/portal/branding.ts";
 import { type ListDeps, typesSeen } from "../../actors/event_types/seen_types.ts";
 import { documented } from "../../actors/event_types/documented.ts";
 import { isPublic } from "../../actors/event_types/labels.ts";
-import { fieldOf, FRAMEWORKS, secretNameOf } from "../../clients/receiver_code.ts";
+import {
+  EXACT_INTEGERS,
+  fieldOf,
+  type Framework,
+  FRAMEWORKS,
+  secretNameOf,
+} from "../../clients/receiver_code.ts";
 import { indentJson } from "../../lib/json/layout.ts";
 import { DEFAULT_SCHEDULE, type RetrySchedule } from "../../lib/retries/schedule.ts";
 import { describeSchedule, summarizeSchedule } from "../../lib/retries/schedule_text.ts";
@@ -132,10 +138,11 @@ function startPage(
     type: first?.name ?? "order.paid",
     field: first === undefined ? "order_id" : fieldOf(first.details?.example),
   };
-  const code = FRAMEWORKS.map(({ title, language, install, code }) => {
-    const installed = install === null ? "" : `${language === "python" ? "#" : "//"} ${install}\n`;
-    return `\`\`\`${language} ${title}\n${installed}${code(fill)}\`\`\``;
-  });
+  const samples = (frameworks: readonly Framework[], exactIntegers: boolean): string =>
+    frameworks.map(({ title, language, install, code }) => {
+      const installed = install === null ? "" : `${language === "python" ? "#" : "//"} ${install}\n`;
+      return `\`\`\`${language} ${title}\n${installed}${code({ ...fill, exactIntegers })}\`\`\``;
+    }).join("\n\n");
   const whose = name === null ? "an application" : literal(name);
   const markdown = `# Receive webhooks
 
@@ -148,7 +155,16 @@ shown only once. Put it in your server's environment as \`${secretName}\`.
 
 **2. Verify the signature of each request.** Choose your framework:
 
-${code.join("\n\n")}
+${samples(FRAMEWORKS, false)}
+
+<details>
+<summary>${EXACT_INTEGERS.title}</summary>
+
+${EXACT_INTEGERS.text}
+
+${samples(FRAMEWORKS.filter(({ roundsIntegers }) => roundsIntegers), true)}
+
+</details>
 
 **3. Send a test event** from the same settings, and watch it arrive. To test on localhost, without a public URL, run
 the command shown there: it forwards events to your machine.

@@ -12,18 +12,22 @@ const DATA = '{"order_id":"ord_Käse"}', ENVELOPE = `{"id":"evt_1","type":"order
 
 /** One framework of each language is also run with the data alone. */
 const ALSO_BARE = new Set(["hono", "flask", "go", "rails", "laravel"]);
-const CASES = FRAMEWORKS.flatMap((framework) =>
-  (ALSO_BARE.has(framework.id) ? [false, true] : [false]).map((bare) => ({ framework, bare }))
-);
+const CASES = FRAMEWORKS.flatMap((framework) => [
+  { framework, bare: false, exactIntegers: false },
+  ...ALSO_BARE.has(framework.id) ? [{ framework, bare: true, exactIntegers: false }] : [],
+  ...framework.roundsIntegers ? [{ framework, bare: false, exactIntegers: true }] : [],
+]);
 
 type Variation = Partial<{ key: typeof KEY; at: number; signed: string; body: string; also: string }>;
 
-for (const { framework, bare } of CASES) {
+for (const { framework, bare, exactIntegers } of CASES) {
   const BODY = bare ? DATA : ENVELOPE;
   const program = programOf(framework),
     missing = program === null ? " (not installed: see .ci/packages)" : "";
   Deno.test(
-    `a receiver made with ${framework.title} verifies${bare ? " the data alone" : ""}${missing}`,
+    `a receiver made with ${framework.title} verifies${bare ? " the data alone" : ""}${
+      exactIntegers ? ", with exact integers" : ""
+    }${missing}`,
     { ignore: program === null },
     async () => {
       const code = framework.code({
@@ -31,6 +35,7 @@ for (const { framework, bare } of CASES) {
         type: "order.paid",
         field: "order_id",
         bare,
+        exactIntegers,
       });
       await using receiver = await startReceiver(framework, program!, code, { SHOP_WEBHOOK_SECRET: SECRET });
       const now = Math.floor(Date.now() / 1000);
@@ -58,11 +63,13 @@ for (const { framework, bare } of CASES) {
       const largest = BODY.replace('"ord_Käse"', `1,"note":"${"x".repeat(MAX_ENVELOPE_BYTES)}"`);
       assert.equal(await send({ signed: largest }), 204, "the largest event");
       if (framework.id === "go") {
-        assert.equal(await send({ signed: BODY.replace(DATA, "[1]") }), 500, "data that it cannot decode");
+        assert.equal(await send({ signed: BODY.replace(DATA, "[1]") }), 204);
+        await eventually("data of another shape is not dropped", () => receiver.printed().includes("[1]"));
       }
 
       const others = String.raw`"a":"\" 12345678901234567890 \\","b":[0.12345678901234567890,1e+21,true]`;
-      for (const id of ["1234567890123456789", "-9007199254740993", "18446744073709551615"]) {
+      const isExact = exactIntegers || !framework.roundsIntegers;
+      for (const id of isExact ? ["1234567890123456789", "-9007199254740993", "18446744073709551615"] : []) {
         assert.equal(await send({ signed: BODY.replace('"ord_Käse"', `${id},${others}`) }), 204);
         await eventually(`it prints every digit of ${id}`, () => receiver.printed().includes(id));
       }

@@ -3,7 +3,13 @@ import { requestFormatOf } from "../../../actors/accounts/endpoints/settings/req
 import { createListenToken } from "../../../actors/accounts/sessions/listen_tokens.ts";
 import { holds } from "../../../actors/accounts/model/reach.ts";
 import { listenCommand } from "../../../clients/command.ts";
-import { fieldOf, FRAMEWORKS, type ReceiverFill, secretNameOf } from "../../../clients/receiver_code.ts";
+import {
+  EXACT_INTEGERS,
+  fieldOf,
+  FRAMEWORKS,
+  type ReceiverFill,
+  secretNameOf,
+} from "../../../clients/receiver_code.ts";
 import { takes } from "../../../lib/events/match.ts";
 import type { TenantId } from "../../../lib/ids.ts";
 import { plainOf } from "../../../lib/json/json.ts";
@@ -16,7 +22,7 @@ import { typesFor } from "../pages/types.ts";
 import { endpointsOf, type Place, placeOf } from "../reach.ts";
 import { type ConsoleContext, type Html, page, type View } from "../table.ts";
 import { CodeText } from "../ui/code_text.tsx";
-import { Card, Code, Form, Head, Menu, Tabs, withQuery } from "../ui/kit.ts";
+import { Card, Code, Fold, Form, Head, Menu, Tabs, withQuery } from "../ui/kit.ts";
 import { HelpLink } from "./links.tsx";
 import { rankAt } from "../../../lib/events/payload_versions.ts";
 import { chosenVersion } from "../pages/versions/choice.tsx";
@@ -127,6 +133,18 @@ export function ReceiverCode(p: { url: URL; fill: ReceiverFill; note?: Html; int
       <Tabs label="Framework" as="segments" tabs={tabs} into={p.into} />
       {shown.install && <Code id="install" label="Install" text={shown.install} wrap />}
       <Code id="receiver" label={shown.title} note={p.note} text={<CodeText text={shown.code(p.fill)} />} />
+      {shown.roundsIntegers && (
+        <Fold summary={<span class="muted">{EXACT_INTEGERS.title}</span>}>
+          <div class="stack tight" id="exact-integers">
+            <p class="muted">{EXACT_INTEGERS.text}</p>
+            <Code
+              id="exact-receiver"
+              label={`${shown.title}, with exact integers`}
+              text={<CodeText text={shown.code({ ...p.fill, exactIntegers: true })} />}
+            />
+          </div>
+        </Fold>
+      )}
     </>
   );
 }

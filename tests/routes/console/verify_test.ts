@@ -42,3 +42,26 @@ for (const mode of ["manage", "read"]) {
     }),
   );
 }
+
+Deno.test(
+  "receiver code: the parser for large integers is folded below the first sample",
+  withApi(async (api) => {
+    const { visitor, key, lone, path } = await customer(api);
+    const { body } = await api.call("POST", `/v1/tenants/${lone}/webhooks`, {
+      key,
+      body: { url: URL_OK, events: ["*"] },
+    });
+    for (const page of [path, `/console/endpoints/${body.id}/setup`, "/docs/receive"]) {
+      const [first, second] = (await visitor.get(page)).text.split(
+        /<details[^>]*>(?=\s*<summary>(?:(?!<\/summary>)[^])*very large integers)/,
+      );
+      assert.match(first!, /standardwebhooks/, page);
+      assert.deepEqual(
+        [first!.includes("isSafeInteger"), second?.includes("isSafeInteger")],
+        [false, true],
+        page,
+      );
+    }
+    assert.doesNotMatch((await visitor.get(`${path}?framework=flask`)).text, /very large integers/);
+  }),
+);
