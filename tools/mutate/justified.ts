@@ -56,6 +56,12 @@ export const JUSTIFIED: readonly Justified[] = [
   },
   {
     file: "lib/signing/signing.ts",
+    was: "for (let i = 0; i < secret.length; i++) block[i] = secret[i]! ^ pad;",
+    is: "for (let i = 0; i <= secret.length; i++) block[i] = secret[i]! ^ pad;",
+    reason: "`undefined ^ pad` is the pad, with which the block is filled already",
+  },
+  {
+    file: "lib/signing/signing.ts",
     was: "const scratch = new Uint8Array(64 * 1024);",
     is: "const scratch = new Uint8Array(65 * 1024);",
     reason: SCRATCH,

@@ -2,10 +2,12 @@
 import assert from "node:assert/strict";
 import { BASE_PERMISSIONS } from "../../../actors/accounts/model/permissions.ts";
 import type { IdentityId, TenantId } from "../../../lib/ids.ts";
+import { realIds } from "../../../lib/runtime/ports.ts";
 import { type KeyLevel, type KeyRow, permission } from "../../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import {
   holds,
+  isOfPortal,
   reachesEndpoint,
   reachesEvent,
   reachesKey,
@@ -135,4 +137,9 @@ Deno.test("reach: the scope of a key is its own, and an identity's is its tenant
       ? { level: "partner", partner: k.partner_id }
       : { level: "tenant", tenant: k.tenant_id };
   for (const k of KEYS) assert.deepEqual(scopeOf(k), wanted(k));
+});
+
+Deno.test("reach: only a portal link's id stands for a portal's visitor", () => {
+  assert.equal(isOfPortal({ id: realIds().next("portalLink") }), true);
+  assert.equal(isOfPortal({ id: realIds().next("key") }), false);
 });
