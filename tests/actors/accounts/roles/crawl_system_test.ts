@@ -55,6 +55,7 @@ async function crawl(w: World, visitor: Visitor, starts: string[]): Promise<Craw
       offers.add(routeOf("POST", target)!);
       found.forms.set(target.pathname, fields);
     }
+    offers.add(routeOf("GET", url) ?? ""); // An open page needs no link to itself.
     offers.delete("");
     found.offers.set(path, offers);
   }

@@ -20,7 +20,7 @@ for (const hasServer of [false, true]) {
     );
     for (const isOffered of [true, false]) {
       await h.call("PUT", "/v1/portal-options", { disabled_features: isOffered ? [] : ["email_alerts"] });
-      for (const path of [location!, `/console/endpoints/${id}/settings`, "/console/help"]) {
+      for (const path of [location!, `/console/endpoints/${id}/settings/advanced`, "/console/help"]) {
         const { status, text } = await customer.get(path);
         assert.deepEqual([status, /e-mail\salerts/i.test(text)], [200, hasServer && isOffered], path);
       }
