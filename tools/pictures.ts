@@ -39,7 +39,7 @@ await page.getByText("Data warehouse").waitFor();
 await save("portal-endpoints", 900, 482);
 await page.getByRole("link", { name: /(Add|New) endpoint/ }).click();
 await page.locator("[name=url]").fill("https://crm.example.com/webhooks");
-await save("portal-new-endpoint", 760, 820);
+await save("portal-new-endpoint", 760, 748);
 await page.goto(origin);
 await page.frameLocator("iframe").getByText("Data warehouse").waitFor();
 await save("portal-embedded", 1080, 452);
