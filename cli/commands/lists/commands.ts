@@ -95,7 +95,7 @@ export const listCommands: Command[] = [
       tenant: TENANT,
       action: { value: "ACTION", about: "only this action, such as webhook.created" },
       actor: { value: "WHO", about: "only this person, key or portal user: an id, address or name" },
-      webhook: { value: "ID", about: "only this endpoint" },
+      endpoint: { value: "ID", about: "only this endpoint", formerName: "webhook" },
       ...LIST_OPTIONS,
     },
     examples: [
@@ -108,7 +108,7 @@ export const listCommands: Command[] = [
         tenant_id: line.text("tenant"),
         action: line.text("action"),
         actor: line.text("actor"),
-        webhook_id: line.text("webhook"),
+        webhook_id: line.text("endpoint"),
         ...rangeOf(line),
       };
       if (format !== undefined) return await writeExport(line, "/v1/export/audit-events", query, format);
