@@ -1,7 +1,8 @@
-/** `deno task pictures` writes the pictures of console and portal in `docs/images/`. It needs Chromium. */
+/** `deno task pictures` writes the diagrams, and the pictures of console and portal, in `docs/images/`. It needs Chromium. */
 import type { Locator, Page } from "playwright-core";
 import { HAS_CHROMIUM, launch, signIn } from "../tests/routes/console/browser/chromium.ts";
 import { applicationPage } from "./pictures/application.ts";
+import { DIAGRAM_WIDTH_PX, DIAGRAMS } from "./pictures/diagrams.ts";
 import { CUSTOMER, startScene } from "./pictures/scene.ts";
 
 /** The pictures are part of the Worker's bundle, whose size is limited. */
@@ -15,6 +16,12 @@ await using scene = await startScene();
 await using browser = await launch();
 const encoder = await browser.newPage();
 const page = await browser.newPage({ colorScheme: "light", reducedMotion: "reduce", timezoneId: "UTC" });
+
+for (const [name, html] of Object.entries(DIAGRAMS)) {
+  await page.setContent(html);
+  await page.evaluate("document.fonts.ready");
+  await save(name, DIAGRAM_WIDTH_PX, 600, page.locator("body"));
+}
 
 await signIn(page, scene.url, scene.key);
 await save("console-dashboard", 1040, 712);

@@ -6,6 +6,8 @@ export const PICTURES: ReadonlySet<string> = new Set([
   "/docs/images/console-endpoint.webp",
   "/docs/images/console-event.webp",
   "/docs/images/console-resend.webp",
+  "/docs/images/diagram-outbox.webp",
+  "/docs/images/diagram-sources.webp",
   "/docs/images/portal-embedded.webp",
   "/docs/images/portal-endpoints.webp",
   "/docs/images/portal-new-endpoint.webp",
