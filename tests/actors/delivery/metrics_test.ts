@@ -83,7 +83,7 @@ Deno.test("webhook_attempts_total: every attempt once, by its result, also tests
 Deno.test("webhook_dead_total: deliveries whose 13th attempt failed, by the class of their event", () =>
   world(async (w) => {
     const tenant = await w.tenant();
-    await w.endpoint(tenant, URL);
+    await w.endpoint(tenant, URL, { catch_up: false }); // or two failing events would get probes, too
     w.net.at(URL, 500);
     await appendMail(w, tenant, "message.received");
     await w.settle();
