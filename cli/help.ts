@@ -18,6 +18,7 @@ const TITLE = `${PROGRAM}: run and operate Pylota webhooks`;
 const FIRST_STEPS: Readonly<Record<string, string>> = {
   dev: "try the service, with a key and a receiver",
   serve: "run the service",
+  doctor: "check everything that a delivery needs",
 };
 
 const DAILY_TITLE = "Daily jobs (on the service at PYLOTA_URL, with the API key in PYLOTA_KEY):";
@@ -25,6 +26,7 @@ const DAILY_JOBS: Readonly<Record<string, string>> = {
   send: "send an event",
   status: "show incidents and the backlog",
   resend: "send undelivered events again",
+  cancel: "cancel deliveries that still wait",
   "endpoints list": "list the endpoints with their status",
   "events trace": "explain why an event has or has not arrived",
   "tenants create": "create a tenant for a customer",

@@ -23,6 +23,14 @@ import { withInvocation } from "./invocation.ts";
 import { PROGRAM, withCurrentGroup } from "./names.ts";
 import type { Environment } from "./env_sources.ts";
 
+/** The command that does the job for which people try another word. */
+const SYNONYMS: ReadonlyMap<string, string> = new Map([
+  ["start", "serve"],
+  ["retry", "resend"],
+  ["replay", "resend"],
+  ["redrive", "resend"],
+]);
+
 /** What the command needs of the runtime that started it. */
 export interface Runtime extends LineContext {
   /** `Node 24.16.0` */
@@ -109,7 +117,7 @@ async function withoutCommand(args: readonly string[]): Promise<string> {
   }
   const words = quotable(args.filter((word) => !word.startsWith("-")).slice(0, 2));
   const meant = words.replace(/^webhook\b/, "endpoints");
-  const near = first === "start" ? "serve" : nearest(meant, DESCRIPTIONS.map(({ name }) => name));
+  const near = SYNONYMS.get(first) ?? nearest(meant, DESCRIPTIONS.map(({ name }) => name));
   throw new CommandLineError(
     `there is no command "${words}"${near === null ? "" : `; the nearest is "${near}"`}`,
   );

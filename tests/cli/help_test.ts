@@ -50,6 +50,7 @@ Deno.test("help: retry, replay and redrive point to resend, with lines that rese
     assert.match(overview, new RegExp(`^  ${name} .*\\bresend\\b`, "m"));
     const lines = (await runLine({}, `${name} --help`)).out.match(/(?<=^ {2}pylota-webhooks resend ).*/gm);
     assert.ok(lines, name);
+    assert.match((await runLine({}, name.split(" ")[1])).err, /; the nearest is "resend"/);
     for (const line of lines) assert.ok(readLine(resendCommand, line.split(" ")).values.endpoint, line);
   }
 });
