@@ -69,7 +69,7 @@ Deno.test("docs: the blocks marked run do what they say", async (t) => {
     PM_API_KEY: key,
     PATH: await pathWithCommand(place.folder),
     BACKUPS: backups,
-    WEBHOOK: webhook.id,
+    ENDPOINT: webhook.id,
     PYTHONPATH: `${ROOT}clients/python`,
   };
 

@@ -32,7 +32,7 @@ Deno.test("docs: the guide to ordered delivery finds a blocking event, and relea
     PATH: await pathWithCommand(place.folder),
     PYLOTA_URL: `http://127.0.0.1:${place.env.PM_PORT}`,
     PYLOTA_KEY: FIRST_KEY,
-    WEBHOOK: id,
+    ENDPOINT: id,
   };
   const type = async (stdin: string, ids: Record<string, string> = {}): Promise<string> => {
     const { code, text } = (await program("sh", ["-eu"], { env: { ...env, ...ids }, stdin }))!;

@@ -85,7 +85,7 @@ follow("an event of a transaction arrives, through the service and through a rel
   await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target, PM_LOG: "info" });
   const { env } = place, key = await platformKey(env), shop = server.url("shop", "shop");
   const addresses = {
-    "postgres://owner:secret@db.example.com/shop": server.url("shop", "owner"),
+    "postgres://admin:secret@db.example.com/shop": server.url("shop", "owner"),
     "postgres://relay:secret@db.example.com/shop": server.url("shop", "relay"),
     "https://hooks.example.com": `http://127.0.0.1:${env.PM_PORT}`,
     "pmk_live_…": key,
