@@ -165,7 +165,8 @@ export const outboxCommands: Command[] = [
         describeAccess(access),
         service === null
           ? "It belongs to no service yet: the first whose relay finds it takes its events."
-          : `Its events go to the service ${service} alone. To give them to another one: pylota-webhooks outbox release`,
+          : `Its events go to the service ${service} alone.` +
+            (inspection.isCopy ? "" : " To give them to another one: pylota-webhooks outbox release"),
       );
       if (inspection.isCopy) {
         line.remark(

@@ -84,9 +84,12 @@ for (const isRemote of [false, true]) {
       );
       const doctor = await pmail({ ...staging.env, PM_OUTBOX: STAGING }, "doctor", "--skip", "dns");
       assert.match(doctor.stdout, /outbox origin.*looks like a copy.*another store relayed it at .*\/shop/s);
-      assert.match(
-        (await pmail({}, "outbox", "status", "--postgres", STAGING)).stderr,
-        /looks like a copy of .*\/shop/,
+      const ofCopy = await pmail({}, "outbox", "status", "--postgres", STAGING);
+      assert.match(ofCopy.stderr, /looks like a copy of .*\/shop/);
+      assert.doesNotMatch(
+        ofCopy.stdout,
+        /outbox release(?! --discard)/,
+        "that would send production's events",
       );
 
       assert.match(await follow(release!), /^Events discarded: 2\nEvents waiting: 1$/m);
