@@ -26,7 +26,7 @@ function accessText({ c, row, place, isReadOnly }: SettingsForm, fresh: NewSecre
     ? `Copy it now. It is shown only in this browser, until ${zonedMoment(fresh.until, c.now)}.`
     : "It is shown only during setup, to whoever created it.";
   return overlapEnd(row, c.now) === null
-    ? `${shown} If you lose it, rotate it: it keeps signing for a time that you choose.`
+    ? `${shown} If you lose it, rotate it. The old secret then keeps signing for a time that you choose.`
     : `${shown} If you lose it before your receiver has it, rotate again and replace only the newest secret.`;
 }
 
