@@ -1,6 +1,7 @@
 /**
  * Markdown as HTML. Every page of /docs is Markdown first, so people, tools and the search read the same text.
- * Code blocks with different labels that follow each other say the same thing: they become tabs.
+ * Code blocks with different labels that follow each other say the same thing: they become tabs. A block of
+ * `text` is output, and stays below its command.
  */
 import { Marked, Renderer, type Token, type Tokens } from "marked";
 import type { Assets } from "../../lib/runtime/assets.ts";
@@ -109,7 +110,7 @@ function withTabs(tokens: Token[]): Token[] {
   let same: Tokens.Code[] = [];
   for (const token of tokens) {
     if (token.type === "space") continue;
-    const code = token.type === "code" ? token as Tokens.Code : null;
+    const code = token.type === "code" && token.lang !== "text" ? token as Tokens.Code : null;
     if (code !== null && same.length > 0 && same.every((other) => labelOf(other) !== labelOf(code))) {
       same.push(code);
       joined[joined.length - 1] = { ...same[0]!, same: [...same] } as Token;

@@ -62,3 +62,12 @@ Deno.test("contributing: the first page has at most 8,000 bytes, and each index 
   assert.deepEqual(unlisted("../CONTRIBUTING.md", "contributing/", "docs/contributing/"), []);
   assert.deepEqual(unlisted("decisions/README.md", "decisions/", ""), []);
 });
+
+Deno.test("manual: blocks in two languages become tabs, but a command's output stays visible below it", async () => {
+  const tabsOf = async (...languages) => {
+    const markdown = languages.map((language) => `\`\`\`${language}\nx\n\`\`\``).join("\n\n");
+    return (await renderMarkdown(markdown, async () => {}, fileAssets)).match(/(?<=<label[^>]*>)\w+/g);
+  };
+  assert.deepEqual(await tabsOf("js", "python", "text"), ["JavaScript", "Python"]);
+  assert.equal(await tabsOf("sh", "text", "js"), null);
+});
