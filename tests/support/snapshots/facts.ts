@@ -48,6 +48,8 @@ export interface Facts {
   outages?: OutageFacts;
   /** From 0.13.0: a platform key, a source's URL, and an event in a form of store format 9 for each endpoint. */
   extras?: { key: string; url: string; delivered: Record<string, string> };
+  /** From 0.15.0: a platform key, a source's URL, and an event of low priority with its idempotency key and endpoint. */
+  format10?: { key: string; url: string; requestKey: string; event: string; endpoint: string };
 }
 
 /** An endpoint that is back after an outage. `waiting`: its events whose scheduled retry is hours away. */

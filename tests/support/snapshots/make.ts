@@ -6,7 +6,8 @@
  * The store is that of a service killed at a bad moment. One event is not fanned out yet, one is in flight,
  * one is to be retried, some are parked for a suspended partner, and one is a dead letter. One endpoint is
  * amid a rotation. `receiver_settings.ts` adds the forms of format 5, `application.ts` those of format 6,
- * `outages.ts` those of format 7, and `extras.ts` those of format 9. All is sealed under the tests' own master key.
+ * `outages.ts` those of format 7, `extras.ts` those of format 9, and `format_10.ts` those of format 10.
+ * All is sealed under the tests' own master key.
  */
 import assert from "node:assert/strict";
 import { rotateSecret } from "../../../actors/accounts/endpoints/endpoints.ts";
@@ -35,6 +36,7 @@ import { World } from "../world.ts";
 import { application } from "./application.ts";
 import { dump } from "./dump.ts";
 import { digestOf, type Facts } from "./facts.ts";
+import { format10 } from "./format_10.ts";
 import { outages } from "./outages.ts";
 import { receiverSettings } from "./receiver_settings.ts";
 import { extras } from "./extras.ts";
@@ -112,7 +114,7 @@ async function fill(w: World, mailbox: Mailbox): Promise<Facts> {
   const letter = await giveUpOn(w, endpoints[OPS]!, first!);
   const app = await application(w);
   const receivers = await receiverSettings(w);
-  const withExtras = await extras(w);
+  const withExtras = await extras(w), inFormat10 = await format10(w);
 
   // The last thing: killed while one attempt is open, and before another event has been told to anybody.
   w.net.at(FINE, "hang");
@@ -138,6 +140,7 @@ async function fill(w: World, mailbox: Mailbox): Promise<Facts> {
     application: app,
     outages: earlier,
     extras: withExtras,
+    format10: inFormat10,
     deadLetter: { id: letter, url: OPS, event: first!.id },
     bodies: Object.fromEntries(
       w.net.received.filter(({ url }) => url in endpoints)

@@ -10,6 +10,7 @@ import { isBefore } from "../../../../lib/store/versions/older_instances.ts";
 import { makeApi, makeTenant } from "../../process/support/api.ts";
 import { FIRST_KEY, makePlace, startService } from "../../process/support/process.ts";
 import { freePort } from "../../../support/free_port.ts";
+import { PgServer, whyNoPostgres } from "../../../support/postgres.ts";
 import { ROOT } from "../../../support/runtime.ts";
 import { sampled } from "../../../support/sizes.ts";
 import { needsToolchain, OLDEST_PYTHON } from "../../../support/toolchains.ts";
@@ -34,7 +35,10 @@ interface Trial {
   head: Checkout;
 }
 
-Deno.test(needsToolchain("programs: those of each release still compile and run", "python"), async (t) => {
+const { name, ignore } = needsToolchain("programs: those of each release still compile and run", "python");
+
+Deno.test({ name, ignore: ignore || whyNoPostgres !== null }, async (t) => {
+  await using database = await PgServer.start();
   const RECEIVER_PORT = String(freePort());
   await using place = await makePlace({ PM_ALLOWED_TARGETS: `127.0.0.1:${RECEIVER_PORT}` });
   const head = await checkOut(Deno.env.get("PROGRAMS_AGAINST"), `${place.folder}/head`);
@@ -45,6 +49,7 @@ Deno.test(needsToolchain("programs: those of each release still compile and run"
     PYLOTA_URL,
     PYLOTA_KEY: FIRST_KEY,
     RECEIVER_PORT,
+    DATABASE_URL: database.url(),
     STORE: place.env.PM_STORE!,
     TENANT: await makeTenant(makeApi(place.env.PM_PORT!, FIRST_KEY), "acme"),
   });
