@@ -14,7 +14,7 @@ const db = new pg.Client(process.env.DATABASE_URL), outbox = new Outbox<EventDat
 await db.connect();
 await outbox.install();
 await outbox.clear();
-await assert.rejects(emit<EventData>(db, { tenant, type: "parcel.sent", data }), { code: "no_transaction" });
+await assert.rejects(emit<EventData>(db, { tenant, type: "parcel.sent", data }), /not in a transaction/);
 for (const end of ["rollback", "commit"]) {
   await db.query("begin");
   await emit<EventData>(db, { tenant, type: "parcel.sent", data, owner: end, priority: "low" });
