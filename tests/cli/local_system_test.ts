@@ -186,7 +186,7 @@ Deno.test("keys create --print: a key for PM_FIRST_KEY, alone on its line, witho
 });
 
 Deno.test("pmail: help names every command, and each has options, an example and the exit codes", async () => {
-  const { code, stdout } = await pmail({});
+  const { code, stdout } = await pmail({}, "--help");
   assert.equal(code, 0);
   const names = [...stdout.matchAll(/^ {2}((?:[a-z-]+ ?)+?)(?: [A-Z_]+)? {2,}/gm)].map((match) =>
     match[1]!.trim()

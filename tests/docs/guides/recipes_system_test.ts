@@ -12,7 +12,9 @@ Deno.test("docs: test and live are separate, and a REST hook's samples equal its
   await using _service = await startService(place.env);
   const port = place.env.PM_PORT!;
   async function follow(guide: string, key: string, lastLine = ""): Promise<string> {
-    const { code } = (await blocksOf(`docs/guides/${guide}.md`)).find(({ language }) => language === "js")!;
+    const { code } = (await blocksOf(`docs/guides/${guide}.md`)).find(({ language, mark }) =>
+      language === "js" && mark === "run"
+    )!;
     const stdin = code.replace('"pylota"', `"${ROOT}clients/js/index.js"`).replace(
       "https://hooks.example.com",
       receiver.url(""),
