@@ -10,26 +10,16 @@
  */
 import { visible } from "../clients/cli/text.js";
 import { ApiError, OperatorError } from "../lib/errors.ts";
-import { nearest } from "../lib/text/nearest.ts";
 import { RELEASE } from "../lib/release.ts";
 import { refuseMisspeltNames } from "../lib/settings/variable_names.ts";
 import type { ProcessHost } from "../service/host.ts";
 import { type Command, CommandLineError, Line, type LineContext, Refused } from "./command.ts";
-import { quotable, readLine } from "./read_line.ts";
+import { readLine } from "./read_line.ts";
 import { loadCommand } from "./commands/load.ts";
 import { readEnvFiles, takeEnvFiles, type Variables } from "./env_file.ts";
-import { firstScreen, groupHelp, help, isGroup, overview } from "./help.ts";
 import { withInvocation } from "./invocation.ts";
 import { PROGRAM, withCurrentGroup } from "./names.ts";
 import type { Environment } from "./env_sources.ts";
-
-/** The command that does the job for which people try another word. */
-const SYNONYMS: ReadonlyMap<string, string> = new Map([
-  ["start", "serve"],
-  ["retry", "resend"],
-  ["replay", "resend"],
-  ["redrive", "resend"],
-]);
 
 /** What the command needs of the runtime that started it. */
 export interface Runtime extends LineContext {
@@ -57,7 +47,8 @@ export async function runCommand(typed: readonly string[], runtime: Runtime): Pr
   let line: Line | undefined;
   try {
     if (command === undefined) {
-      console.log(withInvocation(await withoutCommand(withCurrentGroup(args)), invocation));
+      const { withoutCommand } = await import("./without_command.ts");
+      console.log(withInvocation(await withoutCommand(withCurrentGroup(args), complain), invocation));
       return runtime.end(0);
     }
     const { values, args: positionals, warnings } = readLine(
@@ -65,7 +56,7 @@ export async function runCommand(typed: readonly string[], runtime: Runtime): Pr
       args.slice(command.name.split(" ").length),
     );
     if (values.help === true) {
-      console.log(withInvocation(help(command), invocation));
+      console.log(withInvocation(await helpOf(command), invocation));
       return runtime.end(0);
     }
     const { variables, assignments } = readEnvFiles(paths, (text) => warnings.push(text));
@@ -87,55 +78,27 @@ export async function runCommand(typed: readonly string[], runtime: Runtime): Pr
     if (command.kind !== "service") runtime.end(code ?? 0);
   } catch (error) {
     const explained = needsHost ? (await import("../lib/store/faults/store_fault.ts")).inWords(error) : error;
-    runtime.end(refuse(explained, command, args.includes("--json"), invocation, line?.heldRemarks));
+    runtime.end(await refuse(explained, command, args.includes("--json"), invocation, line?.heldRemarks));
   }
 }
 
-/** The first screen, a group's help or the overview. @throws CommandLineError when the line asks for none of them. */
-async function withoutCommand(args: readonly string[]): Promise<string> {
-  const [first] = args;
-  const { DESCRIPTIONS } = await import("./commands/descriptions.ts");
-  if (first === undefined) return firstScreen(DESCRIPTIONS);
-  if (args.includes("--help") || first === "-h" || (isGroup(first) && args[1] === "-h")) {
-    if (isGroup(first)) return groupHelp(first, DESCRIPTIONS);
-    const meant = DESCRIPTIONS.filter(({ name }) => first.startsWith("-") || name.startsWith(first));
-    if (meant.length === 0) complain(`warning: there is no command "${quotable([first])}".`);
-    return overview(meant.length > 0 ? meant : DESCRIPTIONS);
-  }
-  if (first === "--env-file") throw new CommandLineError("--env-file needs the name of a file");
-  if (first.startsWith("-")) {
-    throw new CommandLineError(`the command comes first, then ${first.split("=")[0]}`);
-  }
-  const actions = DESCRIPTIONS.flatMap(({ name }) =>
-    name.startsWith(`${first} `) ? name.slice(first.length + 1) : []
-  );
-  if (actions.length > 0 && args[1]?.startsWith("-") !== false) {
-    throw new CommandLineError(
-      `"${first}" needs one of: ${actions.join(", ")}`,
-      groupHelp(first, DESCRIPTIONS),
-    );
-  }
-  const words = quotable(args.filter((word) => !word.startsWith("-")).slice(0, 2));
-  const meant = words.replace(/^webhook\b/, "endpoints");
-  const near = SYNONYMS.get(first) ?? nearest(meant, DESCRIPTIONS.map(({ name }) => name));
-  throw new CommandLineError(
-    `there is no command "${words}"${near === null ? "" : `; the nearest is "${near}"`}`,
-  );
-}
+const helpOf = async (command: Command): Promise<string> => (await import("./help.ts")).help(command);
 
 /** Prints what is wrong and what to do. Returns the exit code. */
-function refuse(
+async function refuse(
   error: unknown,
   command: Command | undefined,
   json: boolean,
   invocation: string | undefined,
   notices: readonly string[] = [],
-): number {
+): Promise<number> {
   const report = (text: string): void => complain(json ? text : withInvocation(text, invocation));
   const shown = (code: string, message: string, fix: string | null): string =>
     JSON.stringify({ error: { code, message, fix }, ...notices.length > 0 && { notices } });
   if (error instanceof CommandLineError) {
-    const more = command === undefined ? error.help ?? `${PROGRAM} --help lists all commands` : help(command);
+    const more = command === undefined
+      ? error.help ?? `${PROGRAM} --help lists all commands`
+      : await helpOf(command);
     report(json ? shown("command_line", error.message, null) : `${PROGRAM}: ${error.message}\n\n${more}`);
     return 2;
   }
