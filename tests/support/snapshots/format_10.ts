@@ -2,6 +2,7 @@
  * A snapshot's rows in the forms of store format 10: a source of a further provider under a built-in type's name, a list
  * of payload versions that refuses missing forms, and an event of low priority under a UUIDv7 idempotency key.
  */
+import { uuidV7 } from "../../../clients/js/internal/uuid.js";
 import { siteOf } from "../../actors/accounts/deletion/support.ts";
 
 export const GITLAB_HANDLER_URL = "https://gitlab-handler.example.com/in";
@@ -33,8 +34,7 @@ export async function format10(w) {
   await site.ok("PUT", "/v1/payload-versions", { versions: ["v1"], missing_forms: "refuse" });
   const endpoint = await site.ok("POST", `${base}/webhooks`, { url: IMPORT_URL, events: [TYPE] });
   await sendPush(site, url, "push-1");
-  const time = w.now().toString(16).padStart(12, "0");
-  const requestKey = `${time.slice(0, 8)}-${time.slice(8)}-7000-8000-000000000001`;
+  const requestKey = uuidV7({ randomUUID: () => "00000000-0000-4000-8000-000000000001" }, w.now());
   const { event } = await sendImported(site, requestKey);
   await w.settle();
   return { key: site.token, url, requestKey, event: event.id, endpoint: endpoint.id };
