@@ -15,7 +15,9 @@ export const CORRECTIONS: readonly Correction[] = [
   {
     release: "0.14.0",
     call: /^alert rules under the job webhooks:/,
-    what: /^result(: "WebhooksAbsent" became| lost \{"alertname":"WebhooksAbsent")/,
+    // In its first five minutes the false alert had not fired yet, so the faults that page sooner replace nothing.
+    what:
+      /^result(: "WebhooksAbsent" became| lost \{"alertname":"WebhooksAbsent"|: "" became "Webhooks(SecretsDoNotOpen|StoreUnavailable)"$)/,
     reason:
       "Under another job name, the rules reported a running service as absent, and missed all of its faults.",
   },
