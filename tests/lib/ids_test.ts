@@ -26,22 +26,22 @@ Deno.test("ids: each is higher than the one before, within a millisecond and whe
   assert.match(made[0]!, /^[0-7][0-9A-HJKMNP-TV-Z]{25}$/);
 });
 
-Deno.test("firstAttemptId: an id of a delivery, of the event's time, the same each time", () =>
-  fc.assert(fc.property(endpoints, events, (endpoint, event) => {
+Deno.test("firstAttemptId: an id of a delivery, of the event's time, the same each time", async () =>
+  await fc.assert(fc.property(endpoints, events, (endpoint, event) => {
     const id = firstAttemptId(endpoint, event);
     assert.equal(parseId("delivery", id), id);
     assert.equal(ulidTime(id), ulidTime(event));
     assert.equal(firstAttemptId(endpoint, event), id);
   })));
 
-Deno.test("firstAttemptId: two events never share one at an endpoint: it tells which event it is of", () =>
-  fc.assert(fc.property(endpoints, events, (endpoint, event) => {
+Deno.test("firstAttemptId: two events never share one at an endpoint: it tells which event it is of", async () =>
+  await fc.assert(fc.property(endpoints, events, (endpoint, event) => {
     const id = firstAttemptId(endpoint, event);
     assert.equal(firstAttemptId(endpoint, id.slice(4) as EventKey).slice(4), event);
   })));
 
-Deno.test("firstAttemptId: two endpoints do not share one for an event", () =>
-  fc.assert(fc.property(endpoints, endpoints, events, (one, other, event) => {
+Deno.test("firstAttemptId: two endpoints do not share one for an event", async () =>
+  await fc.assert(fc.property(endpoints, endpoints, events, (one, other, event) => {
     fc.pre(one !== other);
     assert.notEqual(firstAttemptId(one, event), firstAttemptId(other, event));
   })));

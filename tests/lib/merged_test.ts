@@ -1,11 +1,11 @@
 /** The lazy k-way merge. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type LazyStream, mergedLazily } from "../../lib/merged.ts";
 
-Deno.test("mergedLazily: yields each key of any streams once, newest first", () =>
-  fc.assert(
-    fc.asyncProperty(
+Deno.test("mergedLazily: yields each key of any streams once, newest first", async () =>
+  await fc.assert(
+    fc.property(
       fc.array(fc.uniqueArray(fc.integer({ min: 100, max: 199 }), { maxLength: 5 }), {
         maxLength: 80,
         size: "max",

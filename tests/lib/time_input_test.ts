@@ -48,9 +48,9 @@ Deno.test("a time that does not exist, or is in a local form, is refused with it
   for (const [text, cause] of REFUSED) assert.match((parseTime(text) as { problem: string }).problem, cause);
 });
 
-Deno.test("every valid RFC 3339 time is read as Date.parse reads it", () => {
+Deno.test("every valid RFC 3339 time is read as Date.parse reads it", async () => {
   const zone = fc.constantFrom("Z", "+00:00", "-00:30", "+05:45", "-12:00", "+23:59");
-  fc.assert(fc.property(fc.integer({ min: 0, max: 2e14 }), zone, (ms, zone) => {
+  await fc.assert(fc.property(fc.integer({ min: 0, max: 2e14 }), zone, (ms, zone) => {
     const text = new Date(ms).toISOString().replace("Z", zone);
     assert.deepEqual(parseTime(text), { ms: Date.parse(text) });
   }));

@@ -5,7 +5,7 @@
  * (with `FUZZ_PATH=1:0`) repeats a run that failed: fast-check prints both with the smallest input that fails.
  */
 import process from "node:process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const SEED = process.env.FUZZ_SEED ?? (process.env.FUZZ_RUNS !== undefined ? null : "1");
 if (SEED !== null) fc.configureGlobal({ seed: Number(SEED) });

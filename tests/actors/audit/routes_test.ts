@@ -35,7 +35,7 @@ Deno.test(
     const faults: (string | null)[] = [];
     for (const row of rows.filter((row) => isAudited(nameOf(row)))) {
       await withThings(async (api, { ids }) => {
-        const request = goodRequest(row, ids);
+        const request = await goodRequest(row, ids);
         if (request.path.endsWith("/transformation")) {
           await api.call("PUT", request.path, {
             key: (await api.key()).secret,

@@ -1,6 +1,6 @@
 /** One event under an `Idempotency-Key`: one commit, and the same response from any instance in any store format. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type EventKey, type TenantId, ulidFrom } from "../../../lib/ids.ts";
 import { DAY_MS } from "../../../lib/limits.ts";
 import { IDEMPOTENCY_TTL_MS } from "../../../lib/store/ends.ts";
@@ -191,7 +191,7 @@ test("U1: the lease of a release that died is taken over at once, and its commit
   assertReplays(await send(one, "k"), taken);
 });
 
-Deno.test("idempotency: an event's pointer is read as it was written", () => {
+Deno.test("idempotency: an event's pointer is read as it was written", async () => {
   const ulid = fc.tuple(
     fc.integer({ min: 0, max: 2 ** 48 - 1 }),
     fc.uint8Array({ minLength: 10, maxLength: 10 }),
@@ -203,7 +203,7 @@ Deno.test("idempotency: an event's pointer is read as it was written", () => {
     tenant: fc.option(ulid.map((key) => `ten_${key}` as TenantId)),
     sequence: fc.maxSafeNat(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       pointers,
       (pointer) => assert.deepEqual(decodePointer(encodePointer(pointer)), { ...pointer }),

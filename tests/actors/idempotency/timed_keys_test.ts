@@ -1,6 +1,6 @@
 /** Idempotency keys that are UUIDv7: where their rows are, and that a repeat is recognised in every store format. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { uuidV7 } from "../../../clients/js/internal/uuid.js";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { encodeKey } from "../../../lib/store/drivers/key_bytes.ts";
@@ -116,11 +116,11 @@ Deno.test("timed keys: only a whole UUID of version 7 and of the RFC's variant h
   }
 });
 
-Deno.test("timed keys: rows sort by their hour in any scope, and by their second within a scope", () => {
+Deno.test("timed keys: rows sort by their hour in any scope, and by their second within a scope", async () => {
   const scopes = fc.constantFrom("platform", "ten_0000000001", "ten_ZZZZZZZZZZ");
   const times = fc.integer({ min: 0, max: 2 ** 48 - 1 - DAY_MS });
   const gaps = fc.integer({ min: SECOND_MS, max: 2 * HOUR_MS });
-  fc.assert(
+  await fc.assert(
     fc.property(times, gaps, scopes, scopes, (at, gap, first, second) => {
       const later = encodeKey(timed(keyAt(at + gap), gap < HOUR_MS ? first : second)!);
       assert.ok(encodeKey(timed(keyAt(at), first)!) < later);
@@ -180,7 +180,7 @@ Deno.test("U1: before, during and after the upgrade, keys with any time behave a
     raisedAfterMs: fc.constantFrom(0, MINUTE_MS, HOUR_MS),
     steps: fc.array(steps, { minLength: 30, maxLength: 30 }),
   });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     plans,
     ({ keys, raisedAfterMs, steps }) =>
       inScene(async ({ apis, send }) => {

@@ -71,12 +71,12 @@ for (const [from, result, to, event, reason] of TABLE) {
   });
 }
 
-Deno.test("domain: whatever happens, an event is sent exactly when the state changes, but for verifying and reminders", () => {
+Deno.test("domain: whatever happens, an event is sent exactly when the state changes, but for verifying and reminders", async () => {
   const act = fc.oneof(
     fc.constantFrom(...checkResult.options).map((result) => ({ result })),
     fc.integer({ min: 1, max: 40 * 24 }).map((hours) => ({ hours })),
   );
-  fc.assert(fc.property(fc.array(act, { maxLength: 30 }), (acts) => {
+  await fc.assert(fc.property(fc.array(act, { maxLength: 30 }), (acts) => {
     let row = newDomain(ID, "a.dev", START).row, now = START;
     for (const act of acts) {
       const before = row;

@@ -236,7 +236,7 @@ Deno.test(
   }),
 );
 
-Deno.test("the state machine: ends are ends, and what a message shows follows from its recipients", () => {
+Deno.test("the state machine: ends are ends, and what a message shows follows from its recipients", async () => {
   const outcomes: MessageOutcome[] = [
     "sent",
     "rejected",
@@ -256,13 +256,15 @@ Deno.test("the state machine: ends are ends, and what a message shows follows fr
   for (const end of ["bounced", "complained", "suppressed"] as const) {
     for (const outcome of recipients) assert.equal(nextRecipient(end, outcome), null);
   }
-  fc.assert(fc.property(fc.array(fc.constantFrom(...recipientState.options), { minLength: 1 }), (states) => {
-    const shown = statusFromRecipients(states);
-    const open = states.some((state) => state === "pending" || state === "deferred");
-    if (shown === "delivered") assert.ok(!open && !states.includes("bounced"));
-    if (states.includes("complained")) assert.equal(shown, "complained");
-    assert.equal(statusFromRecipients(states.toReversed()), shown, "order does not matter");
-  }));
+  await fc.assert(
+    fc.property(fc.array(fc.constantFrom(...recipientState.options), { minLength: 1 }), (states) => {
+      const shown = statusFromRecipients(states);
+      const open = states.some((state) => state === "pending" || state === "deferred");
+      if (shown === "delivered") assert.ok(!open && !states.includes("bounced"));
+      if (states.includes("complained")) assert.equal(shown, "complained");
+      assert.equal(statusFromRecipients(states.toReversed()), shown, "order does not matter");
+    }),
+  );
 });
 
 Deno.test(
@@ -280,7 +282,7 @@ Deno.test(
       { outcome: "reconciled", status: "sent" },
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(steps, { maxLength: 8 }), async (outcomes) => {
+      fc.property(fc.array(steps, { maxLength: 8 }), async (outcomes) => {
         const address = `r${run++}@x.example`; // nobody suppressed yet
         const to = [{ address, name: null }, { address: "ines@x.example", name: null }];
         const { state } = await box.queue({ to });

@@ -97,8 +97,8 @@ const soiled = fc.record({
 });
 const BODY = "CANARY-of-the-body";
 
-Deno.test("payloads: no body field but the capped extracted_text gets into data, whatever the rows hold", () => {
-  fc.assert(fc.property(fc.array(soiled), fc.string(), fc.nat(200), (dirt, filler, cap) => {
+Deno.test("payloads: no body field but the capped extracted_text gets into data, whatever the rows hold", async () => {
+  await fc.assert(fc.property(fc.array(soiled), fc.string(), fc.nat(200), (dirt, filler, cap) => {
     const add = <T extends object>(where: string, to: T): T => ({
       ...to,
       ...Object.fromEntries(dirt.filter((d) => d.where === where).map((d) => [d.key, BODY + filler])),

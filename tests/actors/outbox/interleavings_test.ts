@@ -82,7 +82,7 @@ const byOf = (row: EventRow): string => JSON.parse(new TextDecoder().decode(row.
 
 Deno.test("O1, O2: whatever order a store answers in, and whatever commits it loses, events and state agree", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.scheduler(),
       fc.array(command, { minLength: 1, maxLength: 10 }),
       fates,
@@ -169,7 +169,7 @@ const step: fc.Arbitrary<Step> = fc.record({
 
 Deno.test("committer: whatever order a store answers in, units end as if they had run one by one in their order", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.scheduler(),
       fc.array(step, { minLength: 1, maxLength: 14 }),
       fc.constantFrom(1, 3),

@@ -2,7 +2,7 @@
  * A real KV that starts and answers every operation when fast-check's scheduler says so.
  * Its commits fail where a test says so: before they are made, or after, when the caller cannot know.
  */
-import type fc from "fast-check";
+import type * as fc from "fast-check";
 import type { Kv } from "../../../lib/store/kv.ts";
 
 /** A commit is made; or it is not made and throws (`lost`); or it is made and throws (`unknown`). */

@@ -39,7 +39,7 @@ Deno.test("sequence_strictly_increases: whatever commands two isolates run at on
     rest: fc.boolean(),
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 25 }), (steps) =>
+    fc.property(fc.array(step, { minLength: 1, maxLength: 25 }), (steps) =>
       world(async (w) => {
         await w.isolate();
         const tenant = await w.tenant();

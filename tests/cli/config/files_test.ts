@@ -1,7 +1,7 @@
 /** The guide's file as editors and shells save it, and the YAML that an export writes. */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseYaml } from "../../../actors/event_types/openapi/parse_yaml.ts";
 import { writeYaml } from "../../../cli/files/write_yaml.ts";
 import guide from "../../../docs/operate/config.md" with { type: "text" };
@@ -63,7 +63,7 @@ Deno.test(
   }),
 );
 
-Deno.test("config: exported YAML reads back as the same keys and texts", () => {
+Deno.test("config: exported YAML reads back as the same keys and texts", async () => {
   const unit = fc.constantFrom(
     ..."a1 \n\r\t#:-'\"“”\\|\u00a0\u0085\u202e\ufeff",
     "<<",
@@ -74,7 +74,7 @@ Deno.test("config: exported YAML reads back as the same keys and texts", () => {
     "__proto__",
   );
   const text = fc.string({ unit, maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (key, value) => {
       const document = { a: { [key]: value }, b: [value] };
       assert.deepEqual(parseYaml(`${writeYaml(document)}\n# end`), [document]);

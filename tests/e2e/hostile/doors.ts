@@ -180,7 +180,9 @@ async function inField(
   world: World,
 ): Promise<void> {
   const ids = row.dialect ? svixNamesOf(world) : world.victim.ids;
-  const { method, path, body } = row.dialect ? svixRequest(row, ids, Date.now()) : goodRequest(row, ids);
+  const { method, path, body } = row.dialect
+    ? svixRequest(row, ids, Date.now())
+    : await goodRequest(row, ids);
   const short = encodeURIComponent(text.slice(0, MAX_URL_TEXT).toWellFormed());
   if (place === "path") {
     const other = row.path.replace(/\{(\w+)\}/g, (_, param) => param === name ? short : ids[param] ?? "x");

@@ -190,5 +190,5 @@ Deno.test("statuses: all surfaces agree at each step of a random walk", async ()
   const any = fc.constantFrom(...TOURS.flat().flatMap(([actions]) => [...new Set(actions.split(" "))]));
   const step = fc.tuple(fc.oneof(any, undoing), any).map((names): Step => [names.join(" ")]);
   const steps = fc.array(step, { maxLength: MAX_RANDOM_STEPS, size: "max" });
-  await fc.assert(fc.asyncProperty(fc.nat(), steps, walk), { ...runs(2), unbiased: true });
+  await fc.assert(fc.property(fc.nat(), steps, walk), { ...runs(2), plugins: [fc.unbiased()] });
 });

@@ -31,8 +31,8 @@ Deno.test("envelope: its fields have one order, with nothing between them", () =
   );
 });
 
-Deno.test("envelope: any data reads back as it was given", () => {
-  fc.assert(fc.property(fc.jsonValue(), fc.nat(), (data, sequence) => {
+Deno.test("envelope: any data reads back as it was given", async () => {
+  await fc.assert(fc.property(fc.jsonValue(), fc.nat(), (data, sequence) => {
     const read = JSON.parse(text(buildEnvelope({ ...PARTS, sequence, data })));
     assert.deepEqual(read, {
       id: PARTS.id,

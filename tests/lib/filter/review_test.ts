@@ -160,14 +160,14 @@ Deno.test("L1: a review ends within its steps, and says nothing that it did not 
   assert.deepEqual(review({ a: 1 }, [{ $ref: "#", allOf: [{ $ref: "#" }] }], []), []);
 });
 
-Deno.test("filter review: whatever the filter, a suggestion is a valid filter", () => {
+Deno.test("filter review: whatever the filter, a suggestion is a valid filter", async () => {
   const names = fc.constantFrom(
     ...["data", "buyer", "buyer.tier", "tier", "total", "count", "gte", "in", "__proto__", "a.$gt", ".", ""],
     ...["$gte", "$in", "$eq", "$not", "$or", "$number", "$startsWith"],
   );
   const values = fc.constantFrom(1, "1", "gold", true, null, [1, "a"], [{ tier: 1 }]);
   const filters = fc.object({ key: names, values: [values], maxDepth: 2, maxKeys: 2 });
-  fc.assert(
+  await fc.assert(
     fc.property(filters, (filter) => {
       let isValid = false;
       try {

@@ -58,7 +58,7 @@ Deno.test("filter: the clause that says no is the smallest one that does so alon
   ) assert.deepEqual(verdict(filter, data), { rule: "filter", clause: JSON.stringify(clause) });
 });
 
-Deno.test("filter: any JSON is refused or judges any data, and $not says the opposite", () => {
+Deno.test("filter: any JSON is refused or judges any data, and $not says the opposite", async () => {
   const { json } = fc.letrec((tie) => ({
     json: fc.oneof(
       { maxDepth: 4 },
@@ -68,7 +68,7 @@ Deno.test("filter: any JSON is refused or judges any data, and $not says the opp
       fc.dictionary(fc.constantFrom("$or", "$and", "$not", ...OPERATORS.keys()), tie("json"), { maxKeys: 2 }),
     ),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(json, json, (a, value) => {
       const filter = { a }, data = { a: value };
       try {

@@ -27,11 +27,13 @@ Deno.test("outcome: any 2xx succeeds, every other status has its code", () => {
   }
 });
 
-Deno.test("outcome: whatever a receiver answers, the code is one the log knows", () => {
-  fc.assert(fc.property(fc.integer({ min: 0, max: 999 }), fc.option(fc.string()), (status, retryAfter) => {
-    const outcome = classifyResponse(status, retryAfter, NOW);
-    if (outcome.kind === "failed") attemptError.parse(outcome.error);
-  }));
+Deno.test("outcome: whatever a receiver answers, the code is one the log knows", async () => {
+  await fc.assert(
+    fc.property(fc.integer({ min: 0, max: 999 }), fc.option(fc.string()), (status, retryAfter) => {
+      const outcome = classifyResponse(status, retryAfter, NOW);
+      if (outcome.kind === "failed") attemptError.parse(outcome.error);
+    }),
+  );
 });
 
 Deno.test("outcome: Retry-After counts on 429 and 503 alone", () => {

@@ -50,13 +50,13 @@ Deno.test("a refusal names line, column and cause, in a small text and in a larg
   );
 });
 
-Deno.test("the diagnosis finds a problem in exactly the texts that the reader refuses", () => {
+Deno.test("the diagnosis finds a problem in exactly the texts that the reader refuses", async () => {
   const typo = fc.constantFrom("", ...',:[]{}"\\ \n\t0-.eEu', "\ud800", '"a":1,', "null");
   const edited = fc.tuple(fc.jsonValue(), fc.nat(), fc.nat(1), typo).map(([value, place, drop, typo]) => {
     const text = JSON.stringify({ a: value, b: [value] }), at = place % text.length;
     return text.slice(0, at) + typo + text.slice(at + drop);
   });
-  fc.assert(fc.property(edited, (text) => {
+  await fc.assert(fc.property(edited, (text) => {
     if (jsonProblem(text) === null) readValue(text, 0);
     else assert.throws(() => readValue(text, 0));
   }));

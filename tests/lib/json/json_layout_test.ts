@@ -1,10 +1,10 @@
 /** Compacting and indenting JSON text changes its white space and nothing else. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compactJson, indentJson, numbersSurviveParsing } from "../../../lib/json/layout.ts";
 
-Deno.test("JSON text is laid out as JSON.stringify does it", () => {
-  fc.assert(
+Deno.test("JSON text is laid out as JSON.stringify does it", async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       const compact = JSON.stringify(value), indented = JSON.stringify(value, null, 2);
       assert.equal(compactJson(` ${indented}\r\n`), compact);

@@ -22,7 +22,7 @@ function* sequences(parts: readonly string[], most: number): Generator<string> {
 }
 
 /** JSON with runs of white space, so that its cuts fall at any level. */
-const spread = fc.tuple(fc.jsonValue({ depthSize: "large", maxDepth: 6 }), fc.infiniteStream(fc.nat(3_000)))
+const spread = fc.tuple(fc.jsonValue({ depthSize: "large", maxDepth: 6 }), fc.iterator(fc.nat(3_000)))
   .map((
     [value, gaps],
   ) =>
@@ -52,9 +52,9 @@ Deno.test("a duplicate key is found among many keys, escaped keys and keys with 
   }
 });
 
-Deno.test("a value that is built from pieces equals the one parsed whole, with its keys in order", () =>
-  fc.assert(
-    fc.asyncProperty(spread, async (text) => {
+Deno.test("a value that is built from pieces equals the one parsed whole, with its keys in order", async () =>
+  await fc.assert(
+    fc.property(spread, async (text) => {
       const expected = JSON.stringify(JSON.parse(text));
       assert.equal(JSON.stringify((await readLargeJson(text, run)).value), expected);
       assert.equal(
@@ -65,9 +65,9 @@ Deno.test("a value that is built from pieces equals the one parsed whole, with i
     { numRuns: sized(20, 100) },
   ));
 
-Deno.test("O3: the payloads of a batch keep their text, and parse to their values", () =>
-  fc.assert(
-    fc.asyncProperty(fc.array(spread, { maxLength: 3 }), async (some) => {
+Deno.test("O3: the payloads of a batch keep their text, and parse to their values", async () =>
+  await fc.assert(
+    fc.property(fc.array(spread, { maxLength: 3 }), async (some) => {
       const texts = [...some, JSON.stringify('"]}'.repeat(200)), "1".repeat(300), "[1]"];
       const events = texts.map((text, i) => `{"other":${text}, "data" : ${text} ,"n":${i}}`);
       const batch = await readLargeJson(`{"events":[${events}],"z":1}`, run, undefined, BATCH_DATA);

@@ -41,8 +41,8 @@ for (const [reason, text] of VERBATIM) {
   });
 }
 
-Deno.test("O3: members and elements are cut where the grammar says, for any JSON", () => {
-  fc.assert(
+Deno.test("O3: members and elements are cut where the grammar says, for any JSON", async () => {
+  await fc.assert(
     fc.property(fc.dictionary(fc.string(), fc.jsonValue(), { maxKeys: 6 }), fc.nat(8), (object, indent) => {
       const text = JSON.stringify(object, null, indent);
       const members = membersOf(readJson(text))!;
@@ -60,14 +60,14 @@ Deno.test("O3: members and elements are cut where the grammar says, for any JSON
   );
 });
 
-Deno.test("O3: a number that is rebuilt keeps its digits", () => {
+Deno.test("O3: a number that is rebuilt keeps its digits", async () => {
   const number = fc.tuple(
     fc.constantFrom("", "-"),
     fc.oneof(fc.constant("0"), fc.bigInt({ min: 1n, max: 10n ** 30n }).map(String)),
     fc.oneof(fc.constant(""), fc.stringMatching(/^\.\d{1,25}$/)),
     fc.oneof(fc.constant(""), fc.stringMatching(/^[eE][+-]?\d{1,3}$/)),
   ).map((parts) => parts.join(""));
-  fc.assert(fc.property(fc.array(number), (numbers) => {
+  await fc.assert(fc.property(fc.array(number), (numbers) => {
     const text = `{"a":[${numbers.join(",")}]}`;
     assert.equal(stringify(parseJson(text)), text);
     assert.equal(JSON.stringify(parseJson(text)), text);
@@ -75,8 +75,8 @@ Deno.test("O3: a number that is rebuilt keeps its digits", () => {
   assert.equal(typeof (parseJson("[1,1.5,-2e-7]") as unknown[])[1], "number");
 });
 
-Deno.test("O3: stringify agrees with JSON.stringify on plain values and splices texts", () => {
-  fc.assert(fc.property(fc.jsonValue(), (value) => {
+Deno.test("O3: stringify agrees with JSON.stringify on plain values and splices texts", async () => {
+  await fc.assert(fc.property(fc.jsonValue(), (value) => {
     assert.equal(stringify(value), JSON.stringify(value));
     const text = new JsonText(' {"b":1.0}', { b: 1 });
     assert.equal(
@@ -151,7 +151,7 @@ Deno.test("L1: a large text is read in pieces as readJson reads it whole", async
     }
   };
   await fc.assert(
-    fc.asyncProperty(text, async (text) => {
+    fc.property(text, async (text) => {
       const inPieces = await outcome(() => readLargeJson(text, async (_, work) => work()));
       assert.deepEqual(inPieces, await outcome(() => readJson(text)));
     }),

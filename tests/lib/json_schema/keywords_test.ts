@@ -125,13 +125,13 @@ Deno.test("$ref: a pointer that its own resource lacks is read from the top of t
   assert.deepEqual(errorsOf(schema, ["a", 1]), ["data.1: must be of type string"]);
 });
 
-Deno.test("json schema: multipleOf agrees with whole-number arithmetic", () => {
+Deno.test("json schema: multipleOf agrees with whole-number arithmetic", async () => {
   const cases = [
     fc.integer({ min: -1e9, max: 1e9 }),
     fc.integer({ min: 1, max: 25 }),
     fc.integer({ min: -30, max: 30 }),
   ] as const;
-  fc.assert(fc.property(...cases, (n, of, exponent) => {
+  await fc.assert(fc.property(...cases, (n, of, exponent) => {
     const errors = errorsOf({ multipleOf: Number(`${of}e${exponent}`) }, Number(`${n}e${exponent}`));
     assert.equal(errors.length === 0, n % of === 0);
   }));

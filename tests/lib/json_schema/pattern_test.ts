@@ -157,9 +157,9 @@ function patterns(leaves: string[], groups: string[]) {
 const textsOf = (characters: string) =>
   fc.array(fc.string({ unit: fc.constantFrom(...characters), maxLength: 6 }), { minLength: 5, maxLength: 5 });
 
-Deno.test("pattern: both matchers agree with the platform's engine on characters", () => {
+Deno.test("pattern: both matchers agree with the platform's engine on characters", async () => {
   const texts = textsOf("ab1😀\n\r\u2028\v\u00a0\ufeff]-eα{\b");
-  fc.assert(
+  await fc.assert(
     fc.property(patterns(LEAVES, ["(?:"]), texts, (source, texts) => {
       const linear = compileLinear(source);
       fc.pre(linear !== null);
@@ -173,10 +173,10 @@ Deno.test("pattern: both matchers agree with the platform's engine on characters
   );
 });
 
-Deno.test("pattern: agrees with the platform's engine on look-arounds and back-references", () => {
+Deno.test("pattern: agrees with the platform's engine on look-arounds and back-references", async () => {
   const leaves = ["a", "b", "a", "b", ".", "[ab]", "a*", "b+?", "^", "$", "\\b", "\\B", "\\1", "\\2", "()"];
   const sources = patterns(leaves, ["(", "(?=", "(?!", "(?<=", "(?<!"]);
-  fc.assert(
+  await fc.assert(
     fc.property(sources, sources, textsOf("aab-"), (first, second, texts) => {
       const source = `^(${first})(${second})$`;
       for (const text of texts) {

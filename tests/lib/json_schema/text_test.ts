@@ -39,8 +39,8 @@ const { schema, value } = fc.letrec((tie) => {
   };
 });
 
-Deno.test("a short text is accepted exactly when its value is", () => {
-  fc.assert(
+Deno.test("a short text is accepted exactly when its value is", async () => {
+  await fc.assert(
     fc.property(schema, fc.array(value, { minLength: 20 }), fc.nat(1), (schema, values, indent) => {
       const check = compiled(schema);
       for (const text of values.map((value) => JSON.stringify(value, null, indent))) {

@@ -42,8 +42,8 @@ const headersOf = (id: string, timestamp: number, signature: string) => ({
   "webhook-signature": signature,
 });
 
-Deno.test("rotation_two_signatures: both secrets verify in an overlap, the old one alone no more, a third one never", () => {
-  fc.assert(
+Deno.test("rotation_two_signatures: both secrets verify in an overlap, the old one alone no more, a third one never", async () => {
+  await fc.assert(
     fc.property(secret, secret, secret, body, id, (current, previous, third, body, id) => {
       const at = now();
       const both = headersOf(
@@ -83,14 +83,14 @@ Deno.test("rotation_two_signatures: a delivery carries both during the overlap, 
     await signedBy(secret);
   }));
 
-Deno.test("standard_webhooks: any change of body, id, time or signature is refused", () => {
+Deno.test("standard_webhooks: any change of body, id, time or signature is refused", async () => {
   const change = fc.constantFrom("body", "id", "time", "signature");
   const put = fc.oneof(
     fc.constantFrom(" ", "v1,", "=", ".", "0", "a"),
     fc.string({ unit: "binary", maxLength: 2 }),
   );
   const changed = (text: string) => mutated(fc.constant(text), put).filter((other) => other !== text);
-  fc.assert(
+  await fc.assert(
     fc.property(secret, body, id, change, fc.gen(), (secret, body, id, change, gen) => {
       const at = now(), signature = signatureHeader([v1Signer(secret)], id, at, bytesOf(body));
       const headers = headersOf(id, at, signature);
@@ -112,10 +112,10 @@ Deno.test("standard_webhooks: any change of body, id, time or signature is refus
   );
 });
 
-Deno.test("signing: a secret string has one spelling; any change of it is another secret or none", () => {
+Deno.test("signing: a secret string has one spelling; any change of it is another secret or none", async () => {
   const put = fc.constantFrom("=", "+", "/", "-", "_", " ", "A", "B", "whsec_", "\n");
   const text = secret.map((bytes) => formatSecret(bytes));
-  fc.assert(
+  await fc.assert(
     fc.property(
       text.chain((text) => fc.tuple(fc.constant(text), mutated(fc.constant(text), put))),
       ([a, b]) => {

@@ -67,11 +67,11 @@ Deno.test("rotation_two_signatures: both during the overlap, new first, one spac
   assert.equal(signatureHeader([v1Signer(current)], "evt_1", 1, body), signV1(current, "evt_1", 1, body));
 });
 
-Deno.test("standard_webhooks: an independent verifier takes any body under any secret, and nothing changed", () => {
+Deno.test("standard_webhooks: an independent verifier takes any body under any secret, and nothing changed", async () => {
   const secret = fc.uint8Array({ minLength: 24, maxLength: 75 });
   // The package refuses old timestamps: signed as of the verifier's own clock.
   const timestamp = Math.floor(Date.now() / 1000);
-  fc.assert(
+  await fc.assert(
     fc.property(secret, secret, fc.json(), fc.uuid(), (current, previous, payload, uuid) => {
       const id = "evt_" + uuid;
       const headers = (signature: string, webhookId = id) => ({
@@ -118,8 +118,8 @@ Deno.test("signing: a body around the size of the shared buffer is signed whole"
   }
 });
 
-Deno.test("signing: a secret goes out and comes back, and what is none is refused", () => {
-  fc.assert(fc.property(fc.uint8Array({ minLength: 24, maxLength: 75 }), (bytes) => {
+Deno.test("signing: a secret goes out and comes back, and what is none is refused", async () => {
+  await fc.assert(fc.property(fc.uint8Array({ minLength: 24, maxLength: 75 }), (bytes) => {
     assert.deepEqual(parseSecret(formatSecret(bytes)), new Uint8Array(bytes));
   }));
   const good = formatSecret(new Uint8Array(32));

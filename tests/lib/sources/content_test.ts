@@ -24,7 +24,7 @@ Deno.test("O3: any body of a provider makes a valid envelope, and comes back byt
   );
   const type = fc.constantFrom("application/json", FORM, undefined);
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.oneof(text, fc.uint8Array()),
       type,
       async (body, type) => void await roundTrip(body, type),

@@ -19,7 +19,7 @@ Deno.test("source fields: a path finds what JSON.parse has there, in objects and
   });
   const path = fc.array(name, { minLength: 1, maxLength: 3 });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       value,
       fc.array(path, { minLength: 8, maxLength: 20 }),
       fc.nat(2),
@@ -42,12 +42,12 @@ Deno.test("source fields: a path finds what JSON.parse has there, in objects and
   );
 });
 
-Deno.test("source fields: any text is read as the form that URLSearchParams reads", () => {
+Deno.test("source fields: any text is read as the form that URLSearchParams reads", async () => {
   const text = fc.string({
     unit: fc.constantFrom(..."ab=&+%24CFfg ë", "%C3%AB", "%EF%BB%BF", "%00"),
     maxLength: 20,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(text, (sent) => {
       // Some runtimes misread a raw character beside a broken escape, so the reference gets it escaped.
       const form = new URLSearchParams(sent.replaceAll("ë", "%C3%AB"));
@@ -83,7 +83,7 @@ Deno.test("source fields: a multipart form's text fields are found beside any at
   const decoy = bytes('\r\nContent-Disposition: form-data; name="token"\r\n\r\ndecoy\r\n');
   const file = fc.oneof(fc.uint8Array(), fc.constant(decoy)),
     text = fc.string({ unit: "grapheme", minLength: 1 });
-  await fc.assert(fc.asyncProperty(text, file, file, async (token, before, after) => {
+  await fc.assert(fc.property(text, file, file, async (token, before, after) => {
     const form = new FormData();
     form.append("a", new File([before], "a.bin"));
     form.append("token", token);
@@ -94,7 +94,7 @@ Deno.test("source fields: a multipart form's text fields are found beside any at
   }));
 });
 
-Deno.test("source handshakes: no unverified request gets a response that depends on a key", () => {
+Deno.test("source handshakes: no unverified request gets a response that depends on a key", async () => {
   const all = Object.values(PROVIDERS).filter(({ handshakes }) => handshakes);
   const places = all.flatMap(({ handshakes }) => handshakes.flatMap(({ when }) => Object.entries(when)));
   const given = fc.subarray(places).chain((some) =>
@@ -105,7 +105,7 @@ Deno.test("source handshakes: no unverified request gets a response that depends
     )
   );
   let answered = 0;
-  fc.assert(fc.property(given, fc.constantFrom("GET", "POST", "PUT"), (pairs, method) => {
+  await fc.assert(fc.property(given, fc.constantFrom("GET", "POST", "PUT"), (pairs, method) => {
     const values = new Map(pairs),
       query = pairs.flatMap(([place, value]) => place[0] === "?" ? [[place.slice(1), value]] : []);
     const at = placeReader((name) => values.get(name) ?? null, `?${new URLSearchParams(query)}`, values);

@@ -60,7 +60,7 @@ Deno.test("source signatures: an obsolete signature alone proves nothing", async
 Deno.test("source signatures: any body verifies once signed, and only with the secrets that signed it", async () => {
   const renewable = overBody.filter(({ provider }) => !["linear", "sendgrid"].includes(provider));
   const body = fc.oneof(fc.uint8Array(), fc.json().map(bytes), fc.webQueryParameters().map(bytes));
-  await fc.assert(fc.asyncProperty(fc.constantFrom(...renewable), body, async (vector, body) => {
+  await fc.assert(fc.property(fc.constantFrom(...renewable), body, async (vector, body) => {
     const url = "https://handler.example.com/a?b=%2F", other = otherSecret(vector);
     const { signed } = await verdictOn(own(vector), vector);
     const signature = keysOf(vector, vector.secret, other).sign(signed, body, SIGNED_AT, url);
@@ -106,7 +106,7 @@ Deno.test("source signatures: a changed, cut or arbitrary header is refused, and
   );
   const inHeaders = fc.constantFrom(...VECTORS.filter(({ signedInBody }) => !signedInBody));
   await fc.assert(
-    fc.asyncProperty(inHeaders, fc.nat(), edit, async (vector, n, edited) => {
+    fc.property(inHeaders, fc.nat(), edit, async (vector, n, edited) => {
       const spare = vector.provider === "jira" ? /^$/ : /^svix-|^x-(hub|hubspot|square)-signature$/;
       const needed = Object.entries(vector.signature).filter(([name]) => !spare.test(name));
       const [name, value] = needed[n % needed.length], signature = Object.fromEntries(needed);
@@ -130,7 +130,7 @@ Deno.test("source signatures: no body of any shape passes for one with a signatu
     maxKeys: 3,
   });
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom("mailgun", "adyen"), shape, async (provider, value) => {
+    fc.property(fc.constantFrom("mailgun", "adyen"), shape, async (provider, value) => {
       const verdict = await verdictOn(own(vectorOf(provider)), { body: JSON.stringify(value) });
       assert.equal(typeof verdict.cause, "string");
     }),
@@ -142,7 +142,7 @@ Deno.test("source signatures: each of Adyen's items must verify", async () => {
   const vector = vectorOf("adyen"), [good] = JSON.parse(vector.body).notificationItems;
   const forged = { NotificationRequestItem: { ...good.NotificationRequestItem, success: "false" } };
   const item = fc.constantFrom(good, good, good, forged, null, {}, { NotificationRequestItem: {} });
-  await fc.assert(fc.asyncProperty(fc.array(item, { maxLength: 4 }), async (notificationItems) => {
+  await fc.assert(fc.property(fc.array(item, { maxLength: 4 }), async (notificationItems) => {
     const { signed } = await verdictOn(own(vector), { body: JSON.stringify({ notificationItems }) });
     assert.equal(
       signed !== undefined,
@@ -156,7 +156,7 @@ Deno.test("source signatures: each of Adyen's items must verify", async () => {
 Deno.test("source signatures: Twilio's covers a form's sorted fields, in whichever order they are sent", async () => {
   const text = fc.string({ unit: fc.constantFrom(..."aB&=+% ë🎉"), maxLength: 4 }),
     vector = vectorOf("twilio");
-  await fc.assert(fc.asyncProperty(fc.array(fc.tuple(text, text)), async (pairs) => {
+  await fc.assert(fc.property(fc.array(fc.tuple(text, text)), async (pairs) => {
     const form = new URLSearchParams(pairs), body = form.toString();
     const signs = [...new Set(form.keys())].sort()
       .flatMap((name) => [...new Set(form.getAll(name))].sort().map((value) => name + value)).join("");
@@ -177,7 +177,7 @@ Deno.test("source signatures: Zendesk's time may be any ISO 8601 instant, and no
         "x-zendesk-webhook-signature-timestamp": time,
       },
     })).cause;
-  await fc.assert(fc.asyncProperty(fc.integer({ min: -6e5, max: 6e5 }), fc.nat(9), async (offMs, hours) => {
+  await fc.assert(fc.property(fc.integer({ min: -6e5, max: 6e5 }), fc.nat(9), async (offMs, hours) => {
     const time = new Date(SIGNED_AT + offMs + hours * 3_600_000).toISOString().replace("Z", `+0${hours}:00`);
     assert.equal(await causeAt(time) === undefined, Math.abs(offMs) <= TOLERANCE_MS);
   }));
@@ -213,25 +213,27 @@ Deno.test("source signatures: a secret that is no base64 does not become an empt
   assert.match((await verdictOn(keysOf(vector, "!"), { ...vector, signature })).cause, /does not match/);
 });
 
-Deno.test("source signatures: items are found in any order, among unknown ones", () => {
+Deno.test("source signatures: items are found in any order, among unknown ones", async () => {
   const hex = fc.uint8Array({ minLength: 32, maxLength: 32 }).map((digest) => digest.toHex());
   const item = fc.tuple(fc.constantFrom("v1", "v0", "xv1"), hex),
     template = new SignatureTemplate("t={timestamp},v1={hex}");
-  fc.assert(fc.property(fc.array(item), fc.nat(10), fc.constantFrom(",", ", "), (items, at, separator) => {
-    const header = items.map(([name, digest]) => `${name}=${digest.toUpperCase()}`).toSpliced(at, 0, "t=17")
-      .join(separator);
-    const digests = items.flatMap(([name, digest]) => name === "v1" ? digest : []);
-    assert.deepEqual(template.read(header), { digests, timestamp: "17" });
-  }));
+  await fc.assert(
+    fc.property(fc.array(item), fc.nat(10), fc.constantFrom(",", ", "), (items, at, separator) => {
+      const header = items.map(([name, digest]) => `${name}=${digest.toUpperCase()}`).toSpliced(at, 0, "t=17")
+        .join(separator);
+      const digests = items.flatMap(([name, digest]) => name === "v1" ? digest : []);
+      assert.deepEqual(template.read(header), { digests, timestamp: "17" });
+    }),
+  );
 });
 
-Deno.test("source signatures: every template that the API accepts reads what it writes", () => {
+Deno.test("source signatures: every template that the API accepts reads what it writes", async () => {
   const literal = fc.string({ unit: fc.constantFrom(...'t1a=,; .$&(\\"/'), maxLength: 3 });
   const places = fc.constantFrom("{hex}", "{base64}").chain((digest) =>
     fc.constantFrom([digest, ""], [digest, "{timestamp}"], ["{timestamp}", digest])
   );
   const algorithms = fc.constantFrom("sha1", "sha256", "sha512");
-  fc.assert(
+  await fc.assert(
     fc.property(literal, literal, literal, places, algorithms, (a, b, c, [first, second], algorithm) => {
       const value = a + first + b + second + c, signs = second ? "{timestamp}.{body}" : "{body}";
       const source = { name: "a", provider: "custom", custom: { header: "x", value, signs, algorithm } };

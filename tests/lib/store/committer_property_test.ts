@@ -59,7 +59,7 @@ function runOnModel(
 
 Deno.test("committer: any units in any grouping leave what running them one by one leaves", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.array(step, { minLength: 1, maxLength: 12 }), { minLength: 1, maxLength: 4 }),
       fc.constantFrom(1, 3),
       async (rounds, maxInFlight) => {
@@ -99,8 +99,8 @@ const keyPart = fc.oneof(
   fc.uint8Array({ maxLength: 5 }),
 );
 
-Deno.test("committer: two keys have one name exactly when they are one key", () => {
-  fc.assert(fc.property(fc.array(keyPart), fc.array(keyPart), (a, b) => {
+Deno.test("committer: two keys have one name exactly when they are one key", async () => {
+  await fc.assert(fc.property(fc.array(keyPart), fc.array(keyPart), (a, b) => {
     let same = true;
     try {
       assert.deepEqual(a, b);
@@ -115,7 +115,7 @@ Deno.test("committer: two keys have one name exactly when they are one key", () 
 Deno.test("committer: the size estimate is never below what V8 and the KV store", async () => {
   const { serialize } = await import("node:v8");
   const encoder = new TextEncoder();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.string({ unit: "binary" }), fc.uint8Array(), (value, text, bytes) => {
       const stored = { value, text, bytes: new Uint8Array(bytes) };
       assert.ok(

@@ -88,9 +88,9 @@ Deno.test("jobs: all of an endpoint share a shard whatever their ids, Fanout job
   }
 });
 
-Deno.test("doorbell: one a second-bucket within two minutes, a minute-bucket beyond, the next second for now, never before it is due", () => {
+Deno.test("doorbell: one a second-bucket within two minutes, a minute-bucket beyond, the next second for now, never before it is due", async () => {
   const due = fc.oneof(fc.integer({ min: -10, max: 130_000 }), fc.integer({ min: 0, max: 86_400_000 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(due, { maxLength: 30 }), (delays) => {
       const { jobs } = jobsOf();
       const rung = new Set<number>();

@@ -83,7 +83,7 @@ each("peeks at a row's version before the commit, or not at all", async (open, {
 each("answers as Deno KV does, operation by operation", async (open, { runs, remote }) => {
   const under = remote ? ["rows of the test"] : [];
   await fc.assert(
-    fc.asyncProperty(fc.array(op, { minLength: 5, maxLength: 30 }), async (ops) => {
+    fc.property(fc.array(op, { minLength: 5, maxLength: 30 }), async (ops) => {
       const expected = await askDenoKv("operations", ops, under);
       const { kv } = await open(), rank = ranks();
       try {

@@ -1,5 +1,5 @@
 /** Random operations on a store, with outcomes that can be compared between two stores. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Kv } from "../../../lib/store/kv.ts";
 
 /** The outcome of an operation, without what may differ: versionstamps are numbered, errors keep their kind. */

@@ -25,8 +25,8 @@ const { value } = fc.letrec((tie) => ({
   ),
 }));
 
-Deno.test("tagged JSON: a value comes back as it was, and is not changed itself", () => {
-  fc.assert(
+Deno.test("tagged JSON: a value comes back as it was, and is not changed itself", async () => {
+  await fc.assert(
     fc.property(value, (given) => {
       const before = structuredClone(given), stored = toTaggedJson(given);
       assert.ok(stored.json.isWellFormed(), "SQLite keeps text as UTF-8");
@@ -57,8 +57,8 @@ Deno.test("tagged JSON: what it cannot keep or did not write is refused", () => 
   );
 });
 
-Deno.test("workers store: it never counts a value as larger than Deno KV does", () => {
-  fc.assert(
+Deno.test("workers store: it never counts a value as larger than Deno KV does", async () => {
+  await fc.assert(
     fc.property(value, (given) => assert.ok(v8Bytes(given) <= serializeForKv(given).length)),
     { numRuns: 1_000 },
   );

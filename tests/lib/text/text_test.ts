@@ -28,8 +28,8 @@ Deno.test("payload_text_cap: the cut falls on a UTF-8 character boundary", () =>
   }
 });
 
-Deno.test("payload_text_cap: any text, any cap: a prefix within the cap that no further character fits", () => {
-  fc.assert(fc.property(fc.string({ unit: "binary" }), fc.nat(80), (text, cap) => {
+Deno.test("payload_text_cap: any text, any cap: a prefix within the cap that no further character fits", async () => {
+  await fc.assert(fc.property(fc.string({ unit: "binary" }), fc.nat(80), (text, cap) => {
     const cut = capUtf8(text, cap);
     assert.ok(text.startsWith(cut.text));
     assert.ok(bytes(cut.text) <= cap);

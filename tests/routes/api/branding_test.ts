@@ -47,13 +47,13 @@ Deno.test(
   }),
 );
 
-Deno.test("branding: whatever colour is chosen, text in it and on it can be read, in light and dark", () => {
+Deno.test("branding: whatever colour is chosen, text in it and on it can be read, in light and dark", async () => {
   const backgrounds = [
     ...css.matchAll(/--(?:[\w-]*bg|surface|sunken|raised): light-dark\((#\w+), (#\w+)\)/g),
   ];
   assert.ok(backgrounds.length >= 8);
   const part = fc.integer({ min: 0, max: 255 }).map((n) => n.toString(16).padStart(2, "0"));
-  fc.assert(fc.property(fc.tuple(part, part, part), (parts) => {
+  await fc.assert(fc.property(fc.tuple(part, part, part), (parts) => {
     const { light, dark } = themeOf(`#${parts.join("")}`);
     for (const [i, { text, fill, onFill, hover }] of [light, dark].entries()) {
       const grounds = backgrounds.map((pair) => pair[i + 1]!.replace(/^#fff$/, "#ffffff"));

@@ -33,7 +33,10 @@ Deno.test("whatever a request causes, its answer names each event", async () => 
   const ask = (name: string, bodyOf?: (ids: Things["ids"]) => Json) =>
     withThings(async (api, { ids, keys: { platform } }) => {
       const key = platform!;
-      const { first, method, path, body } = goodRequest(api.rows.find((row) => nameOf(row) === name)!, ids);
+      const { first, method, path, body } = await goodRequest(
+        api.rows.find((row) => nameOf(row) === name)!,
+        ids,
+      );
       if (first !== undefined) await api.call(...first, { key });
       const before = await eventsOf(api);
       const answer = await api.call(method, path, { key, body: bodyOf?.(ids) ?? body });

@@ -569,7 +569,7 @@ Deno.test(
       }
       for (const [reason, change, errors] of cases) {
         api.now += 200; // room in every rate limit
-        const answer = await refuse(api, changed(goodRequest(row, t.ids), change), {}, key);
+        const answer = await refuse(api, changed(await goodRequest(row, t.ids), change), {}, key);
         refused(answer, 400, "invalid_request");
         assert.deepEqual(errorsOf(answer), errors, `${name}: ${reason}`);
       }
@@ -698,7 +698,7 @@ Deno.test("refused inputs: what every row of its kind refuses, and none has an e
         for (const row of api.rows) {
           if (!on(row) || row.permission === "public") continue;
           api.now += 200;
-          const answer = await refuse(api, request(goodRequest(row, t.ids), row, t), headers, key);
+          const answer = await refuse(api, request(await goodRequest(row, t.ids), row, t), headers, key);
           assert.equal(answer.status, status, `${nameOf(row)}: ${answer.text}`);
           refused(answer, status, code);
           if (errors !== undefined) assert.deepEqual(errorsOf(answer), errors(row), nameOf(row));
@@ -724,7 +724,7 @@ Deno.test(
         ) {
           // An application's own id of a tenant may be any text that is not like ours.
           if (name === "tenant_id" && !wrong.startsWith("ten_")) continue;
-          const good = goodRequest(row, { ...t.ids, ...swapped(row, name, wrong) });
+          const good = await goodRequest(row, { ...t.ids, ...swapped(row, name, wrong) });
           api.now += 200;
           const answer = await refuse(api, good, {}, key);
           refused(answer, 400, "invalid_request");
@@ -760,7 +760,7 @@ Deno.test(
       for (const method of methods.filter((method) => !has.includes(method))) {
         const answer = await refuse(
           api,
-          { method, path: goodRequest(rows[0]!, t.ids).path.split("?")[0]! },
+          { method, path: (await goodRequest(rows[0]!, t.ids)).path.split("?")[0]! },
           {},
           key,
         );

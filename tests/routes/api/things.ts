@@ -3,7 +3,7 @@
  * table a request that succeeds for whoever reaches what it names. Every test that walks the route table
  * starts from here. A new row is described here only where its schemas do not say enough.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import assert from "node:assert/strict";
 import * as z from "zod";
 import { signToken } from "../../../actors/doctor/concurrency/token.ts";
@@ -188,7 +188,7 @@ export async function things(api: Api): Promise<Things> {
     const adds = `POST /v1/tenants/{tenant_id}/${path.split("/")[2]}`;
     const row = api.rows.find((row) => nameOf(row) === adds);
     assert.ok(row !== undefined, `say here what {${scope.param}} of ${path} is`);
-    const good = goodRequest(row, ids), answer = await made(good.method, good.path, good.body);
+    const good = await goodRequest(row, ids), answer = await made(good.method, good.path, good.body);
     const [id] = new RegExp(`${prefixOf(params[scope.param]!)}_\\w{26}`).exec(JSON.stringify(answer)) ?? [];
     assert.ok(id !== undefined, `${adds} answers no id`);
     ids[scope.param] = id;
@@ -351,7 +351,7 @@ const PARTICULARS: Record<string, Particular> = {
 export const nameOf = (row: Route): string => `${row.method} ${row.path}`;
 
 /** A request to a row that is good for whoever reaches what it names. */
-export function goodRequest(row: Route, ids: Things["ids"]): Good {
+export async function goodRequest(row: Route, ids: Things["ids"]): Promise<Good> {
   const { body = fitting(row), query, first, with: others = {} } = PARTICULARS[nameOf(row)] ?? {};
   const path = row.path.replace(/\{([a-z_]+)\}/g, (_, name: string) => {
     const id = ids[others[name] ?? name];
@@ -361,14 +361,14 @@ export function goodRequest(row: Route, ids: Things["ids"]): Good {
   return {
     method: row.method,
     path: query === undefined ? path : `${path}?${query(ids)}`,
-    ...(body === undefined ? {} : { body: body(ids) }),
+    ...(body === undefined ? {} : { body: await body(ids) }),
     ...(first === undefined ? {} : { first: first(ids) }),
   };
 }
 
 /** Makes a body up, the same each time, where the row needs one. */
-function fitting({ body }: Route): (() => Json) | undefined {
+function fitting({ body }: Route): (() => Promise<Json>) | undefined {
   if (body === null || body.safeParse({}).success) return undefined;
   const schema = z.toJSONSchema(body, { io: "input", unrepresentable: "any" });
-  return () => fc.sample(fromSchema(schema, {}), { numRuns: 1, seed: 1 })[0];
+  return async () => (await fc.sample(fromSchema(schema, {}), { numRuns: 1, seed: 1 }))[0];
 }

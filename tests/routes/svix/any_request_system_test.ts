@@ -24,7 +24,7 @@ Deno.test(
       const { properties = {} } = z.toJSONSchema(row.body!, { io: "input", unrepresentable: "any" });
       const fields = [...Object.keys(properties), ...Object.keys(row.query), "unknown"];
       const change = fc.tuple(fc.constantFrom(...fields), spoilt(fc.constantFrom("a", ["a"], { a: "b" }, 1)));
-      for (const [field, value] of fc.sample(change, runs(2 * fields.length))) {
+      for (const [field, value] of await fc.sample(change, runs(2 * fields.length))) {
         const query = new URLSearchParams(field in row.query ? { [field]: JSON.stringify(value) ?? "" } : {});
         const url = `http://api.pylota.dev${path}?${query}`;
         const body = method === "GET" ? null : JSON.stringify({ ...good as object, [field]: value });

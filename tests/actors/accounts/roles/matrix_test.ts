@@ -84,8 +84,8 @@ for (const [nth, role] of ROLE_NAMES.entries()) {
     withWatchedApi(async (api) => {
       const { ids, secrets } = await withSecrets(api), key = await keyOf(api, role);
       const cases = api.rows.filter((row) => !row.dialect && WEAKEST_ROLE.has(nameOf(row))).map(
-        (row): Case => {
-          const name = nameOf(row), { method, path, body } = goodRequest(row, ids);
+        async (row): Promise<Case> => {
+          const name = nameOf(row), { method, path, body } = await goodRequest(row, ids);
           // An earlier change may have removed the thing, or changed its state.
           const mayConflict = role === "admin" && method !== "GET" ||
             role === "support" && name.endsWith("/recoveries");
@@ -97,7 +97,7 @@ for (const [nth, role] of ROLE_NAMES.entries()) {
           };
         },
       );
-      await check(api, role, cases, secrets);
+      await check(api, role, await Promise.all(cases), secrets);
     }, SVIX_ON),
   );
 

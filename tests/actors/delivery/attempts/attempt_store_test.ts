@@ -64,7 +64,7 @@ const bound = fc.option(
 
 Deno.test("D1: attempts are listed once, in order, as they were recorded, in any range and both directions", async () => {
   await fc.assert(
-    fc.asyncProperty(drawn, bound, bound, fc.boolean(), async (attempts, from, to, reverse) => {
+    fc.property(drawn, bound, bound, fc.boolean(), async (attempts, from, to, reverse) => {
       using kv = await openMemoryStore();
       for (let n = 0; n <= 5; n++) {
         const mine = attempts.filter(({ commit }) => commit === n);
@@ -125,7 +125,7 @@ Deno.test("D1: first attempts and the marks of their buckets are found among man
 
 Deno.test("D1: late first attempts are listed as they were recorded, and are the state of their deliveries", async () => {
   await fc.assert(
-    fc.asyncProperty(drawn, async (attempts) => {
+    fc.property(drawn, async (attempts) => {
       using kv = await openMemoryStore();
       const late = attempts.map(({ commit, row }, n) => {
         const ms = 10_000 + row.duration_ms % 100, id = `dlv_${ulidAt(ms, n)}` as AttemptId;

@@ -17,9 +17,9 @@ Deno.test("j4_retry_schedule: half a second and more goes up, less goes down, be
   }
 });
 
-Deno.test("j4_retry_schedule: any jitter is the nearest whole second to the delay it stands for", () => {
+Deno.test("j4_retry_schedule: any jitter is the nearest whole second to the delay it stands for", async () => {
   const unit = fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: DELAYS_MS.length }), unit, (k, unit) => {
       const exact = DELAYS_MS[k - 1]! * (0.9 + 0.2 * unit);
       assert.ok(Math.abs(nextDelayMs(k, unit)! - exact) <= 500.001);

@@ -23,10 +23,10 @@ Deno.test("j4_retry_schedule: the whole of it is about 72 hours", () => {
   assert.ok(sum > 70 * HOUR_MS && sum < 74 * HOUR_MS, String(sum));
 });
 
-Deno.test("j4_retry_schedule: whole seconds within ±10 %, never over a day, never before Retry-After", () => {
+Deno.test("j4_retry_schedule: whole seconds within ±10 %, never over a day, never before Retry-After", async () => {
   const k = fc.integer({ min: 1, max: 12 });
   const unit = fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(
       k,
       unit,

@@ -1,6 +1,6 @@
 /** The list of payload versions: who is on which, and what a change may do. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { withNames } from "../../../../actors/accounts/payload_versions/ranks.ts";
 import { DAY_MS } from "../../../../lib/limits.ts";
 import { A, B, C, test, urlOf } from "./support.ts";
@@ -111,8 +111,8 @@ test("U1: versions and headers wait until no earlier release runs", async ({ w, 
   await site.ok("POST", "/v1/events", event({ headers: {}, versions: {} }));
 });
 
-Deno.test("payload versions: ranks rise along any list, and a version that stays keeps its rank", () =>
-  fc.assert(
+Deno.test("payload versions: ranks rise along any list, and a version that stays keeps its rank", async () =>
+  await fc.assert(
     fc.property(fc.array(fc.subarray([..."abcdefg"])), (lists) => {
       let old = { versions: [], last_rank: 0 };
       for (const names of lists) {

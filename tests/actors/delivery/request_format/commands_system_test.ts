@@ -1,7 +1,7 @@
 /** Bare bodies and `svix-*` headers over real sockets, through `pylota-webhooks endpoints`, `pylota-webhooks listen` and `pylota listen`. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { Webhook } from "svix-2.8";
+import { Webhook } from "svix-2";
 import { formatSecret } from "../../../../lib/signing/signing.ts";
 import { json, pmail } from "../../../cli/support.ts";
 import { expecting, makeApi, makeTenant, TYPE } from "../../../e2e/process/support/api.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Webhook as Oldest } from "svix-1.45";
 import { Webhook as Middle } from "svix-1.99";
-import { Webhook as Newest } from "svix-2.8";
+import { Webhook as Newest } from "svix-2";
 import { signedNow } from "../../../../clients/cli/receiver.js";
 import { formatOf, Mistake } from "../../../../clients/cli/settings.js";
 import { formatSecret } from "../../../../lib/signing/signing.ts";

@@ -1,6 +1,6 @@
 /** Retry schedules as people write them, in `PM_RETRY_SCHEDULE`, the command and the form. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DEFAULT_SCHEDULE } from "../../../../lib/retries/schedule.ts";
 import { describeSchedule, formatSchedule, parseSchedule } from "../../../../lib/retries/schedule_text.ts";
 import { VARIABLES } from "../../../../lib/settings/config_vars.ts";
@@ -39,9 +39,9 @@ Deno.test("schedule text: what cannot be meant is refused with its cause", () =>
   }
 });
 
-Deno.test("schedule text: any schedule is read back as it was written", () => {
+Deno.test("schedule text: any schedule is read back as it was written", async () => {
   const schedules = fc.array(fc.integer({ min: 1, max: 86_400 }), { maxLength: 14 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       schedules,
       (schedule) => assert.deepEqual(parseSchedule(formatSchedule(schedule)), { schedule }),

@@ -152,8 +152,8 @@ Deno.test("stats: a write that fails is made up for by the next", () =>
     await committer.idle();
   }));
 
-Deno.test("histogram: a quantile is within a quarter of the true one, and buckets are in order", () => {
-  fc.assert(
+Deno.test("histogram: a quantile is within a quarter of the true one, and buckets are in order", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 1, max: 3_000_000 }), { minLength: 1, maxLength: 300 }),
       fc.constantFrom(0.01, 0.5, 0.95, 1),

@@ -16,7 +16,7 @@ const STANDARD = {
   verifiesWith: "both",
 } as const;
 const GITHUB = { provider: "github", type: "issues.opened" };
-const SHOPIFY = { provider: "shopify", package: "@shopify/shopify-api@15.0.0" };
+const SHOPIFY = { provider: "shopify", package: "@shopify/shopify-api@15.2.0" };
 const SLACK = {
   provider: "slack",
   package: "@slack/bolt@5.2.0",
@@ -33,7 +33,7 @@ const GITLAB_SIGNED = {
 } as const;
 const HUBSPOT = {
   provider: "hubspot",
-  package: "@hubspot/api-client@13.5.0",
+  package: "@hubspot/api-client@14.0.1",
   secret: secrets.uuid,
   type: "contact.propertyChange",
   hasNoId: true,
@@ -41,7 +41,7 @@ const HUBSPOT = {
 } as const;
 const TWILIO = {
   provider: "twilio",
-  package: "twilio@6.3.1",
+  package: "twilio@6.4.1",
   handler: "twilio_auth_token",
   sender: messaging.twilioFormWith("sha1"),
   type: "received",
@@ -98,7 +98,7 @@ export const ROWS: Record<string, Row> = {
     verifiesWith: "both",
   },
   standard: { ...STANDARD, package: "standardwebhooks@1.4.2", sender: work.standard },
-  svix: { ...STANDARD, package: "svix@2.8.0", handler: "svix", sender: work.svix },
+  svix: { ...STANDARD, package: "svix@2.11.2", handler: "svix", sender: work.svix },
   github: { ...GITHUB, package: "@octokit/webhooks@14.4.0", sender: work.github },
   github_form: {
     ...GITHUB,

@@ -54,7 +54,7 @@ Deno.test({ name, ignore: ignore || whyNoPostgres !== null }, async (t) => {
     TENANT: await makeTenant(makeApi(place.env.PM_PORT!, FIRST_KEY), "acme"),
   });
   workspace.copy(`${head.folder}/pylota-webhooks`, "pylota-webhooks");
-  workspace.write("seeded.json", JSON.stringify(seededTypes()));
+  workspace.write("seeded.json", JSON.stringify(await seededTypes()));
   await workspace.run(`${head.folder}/pylota-webhooks`, [
     "types",
     "push",

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { createPublicKey, generateKeyPairSync, X509Certificate } from "node:crypto";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { readTls, type TlsGiven } from "../../../../actors/accounts/endpoints/credentials/tls_input.ts";
 import { ApiError } from "../../../../lib/errors.ts";
 import { completeChain } from "../../../../lib/x509/certificates.ts";
@@ -174,11 +174,11 @@ for (const [what, given, message] of REFUSED) {
     }));
 }
 
-test("a certificate or key with changed bytes is read or refused, and never crashes", () => {
+test("a certificate or key with changed bytes is read or refused, and never crashes", async () => {
   const changed = (bytes: Buffer, at: number, byte: number): Uint8Array =>
     Uint8Array.from(bytes).with(at % bytes.length, byte);
   const rsaDer = new X509Certificate(rsa.cert).raw, keyDer = toPkcs8(rsa.privateKey);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), fc.nat(255), fc.boolean(), (at, byte, isKey) => {
       try {
         const { chain, key } = readTls(

@@ -67,24 +67,24 @@ Deno.test("ssrf_ranges: both edges of every IPv6 range and of global unicast, an
   }
 });
 
-Deno.test("ssrf_ranges: any IPv4 address is judged as arithmetic says", () => {
-  fc.assert(
+Deno.test("ssrf_ranges: any IPv4 address is judged as arithmetic says", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 0xffffffff }), (n) => judgeAddress(v4(n)).ok === !v4Refused(n)),
     { numRuns: 2_000 },
   );
 });
 
-Deno.test("ssrf_ranges: any IPv6 address is judged as arithmetic says", () => {
+Deno.test("ssrf_ranges: any IPv6 address is judged as arithmetic says", async () => {
   const anywhere = fc.bigInt({ min: 0n, max: (1n << 128n) - 1n });
   const global = fc.bigInt({ min: GLOBAL[0], max: GLOBAL[1] });
   const isatap = global.map((n) => n >> 64n << 64n | 0x0200_5efe_0a00_0001n);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(anywhere, global, isatap), (n) => judgeAddress(v6(n)).ok === !v6Refused(n)),
     { numRuns: 2_000 },
   );
 });
 
-Deno.test("ssrf_ranges: no IPv6 form carries an IPv4 address through", () => {
+Deno.test("ssrf_ranges: no IPv6 form carries an IPv4 address through", async () => {
   const embed = (n: number) => [
     `::${v4(n)}`,
     `::ffff:${v4(n)}`,
@@ -96,7 +96,7 @@ Deno.test("ssrf_ranges: no IPv6 form carries an IPv4 address through", () => {
     `2606:4700::5efe:${v4(n)}`,
     `2606:4700::200:5efe:${v4(n)}`,
   ];
-  fc.assert(fc.property(fc.integer({ min: 0, max: 0xffffffff }), (n) => {
+  await fc.assert(fc.property(fc.integer({ min: 0, max: 0xffffffff }), (n) => {
     for (const form of embed(n)) assert.equal(judgeAddress(form).ok, false, form);
   }));
 });

@@ -68,30 +68,30 @@ test("ssrf_url_rules: two guards agree on every URL of the corpus", () => {
   for (const { url } of CASES) agree(url);
 });
 
-test("ssrf_url_rules: two guards agree on mutated URLs of the corpus", () => {
+test("ssrf_url_rules: two guards agree on mutated URLs of the corpus", async () => {
   // Mostly behind the scheme: what breaks it is refused before anything else is looked at.
   const behind = mutated(url.map((text) => text.replace(/^https:\/\//i, "")), piece).map((t) =>
     "https://" + t
   );
   const either = fc.oneof({ weight: 4, arbitrary: behind }, mutated(url, piece));
-  fc.assert(fc.property(either, agree), runs(sized(4_000, 20_000)));
+  await fc.assert(fc.property(either, agree), runs(sized(4_000, 20_000)));
 });
 
-test("ssrf_url_rules: two guards agree on URLs put together from pieces", () => {
+test("ssrf_url_rules: two guards agree on URLs put together from pieces", async () => {
   const authority = fc.array(fc.oneof({ weight: 3, arbitrary: fc.domain() }, piece), { maxLength: 4 });
   const rest = fc.oneof(fc.constant(""), fc.webPath(), piece);
   const made = fc.tuple(fc.constantFrom("https://", "HTTPS://", "https:/", "http://"), authority, rest);
-  fc.assert(
+  await fc.assert(
     fc.property(made.map(([scheme, host, rest]) => scheme + host.join("") + rest), agree),
     runs(sized(1_000, 5_000)),
   );
 });
 
-test("ssrf_url_rules: no notation of any IPv4 address passes for a host name", () => {
+test("ssrf_url_rules: no notation of any IPv4 address passes for a host name", async () => {
   const bytes = fc.array(fc.integer({ min: 0, max: 255 }), { minLength: 4, maxLength: 4 });
   const bases = fc.array(fc.constantFrom(8, 10, 16), { minLength: 1, maxLength: 4 });
   const dots = fc.constantFrom(".", "。", "．", "%2e");
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, bases, fc.integer({ min: 1, max: 4 }), dots, (bytes, bases, parts, dot) => {
       const host = notationsOf(bytes, bases, parts).replaceAll(".", dot);
       for (const text of [`https://${host}/`, `https://${host}:8443/x`, `https://${host}.`]) {
@@ -139,8 +139,8 @@ const dotted6 = fc.tuple(fc.constantFrom("::", "::ffff:", "2606:4700::", "2606:4
 const address = fc.oneof(v4, nearV4, octets(16).map(v6Text), nearV6, shortened, dotted6);
 const odd = mutated(address, fc.constantFrom(":", "::", ".", "0", "%eth0", "g", " ", "/8", "00", "１"));
 
-test("ssrf_ranges: two guards agree on addresses, near the edges, anywhere and misspelt", () => {
-  fc.assert(
+test("ssrf_ranges: two guards agree on addresses, near the edges, anywhere and misspelt", async () => {
+  await fc.assert(
     fc.property(fc.oneof({ weight: 3, arbitrary: address }, odd), (text) => {
       assert.equal(judgeAnswers([text]).ok, addressIsPublic(text), text);
     }),
@@ -148,8 +148,8 @@ test("ssrf_ranges: two guards agree on addresses, near the edges, anywhere and m
   );
 });
 
-test("ssrf_ranges: a look-up passes exactly when both guards pass each of its answers, in any order", () => {
-  fc.assert(
+test("ssrf_ranges: a look-up passes exactly when both guards pass each of its answers, in any order", async () => {
+  await fc.assert(
     fc.property(fc.array(address, { maxLength: 4 }), (answers) => {
       const fine = answers.length > 0 && answers.every(addressIsPublic);
       assert.equal(judgeAnswers(answers).ok, fine);

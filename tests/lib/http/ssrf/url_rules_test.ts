@@ -129,8 +129,8 @@ test("ssrf_url_rules: 2,048 bytes, counted as UTF-8", () => {
   assert.equal(rule(base + "é".repeat(1_012)), "length");
 });
 
-test("ssrf_url_rules: a refusal has a sentence for a person and no exception for any text", () => {
-  fc.assert(fc.property(fc.oneof(fc.string({ unit: "binary" }), fc.webUrl()), (text) => {
+test("ssrf_url_rules: a refusal has a sentence for a person and no exception for any text", async () => {
+  await fc.assert(fc.property(fc.oneof(fc.string({ unit: "binary" }), fc.webUrl()), (text) => {
     const verdict = judgeUrl(text, RULES);
     if (!verdict.ok) assert.match(verdict.message, /^must /);
     else assert.equal(verdict.url.protocol, "https:");

@@ -32,7 +32,7 @@ async function store(kv: Kv, count: number, data: unknown): Promise<Map<EventKey
   return new Map(events.map((event) => [event.key, event]));
 }
 
-Deno.test("O3: a payload of any size reads back exactly in each layout, and counts its uncompressed bytes", () => {
+Deno.test("O3: a payload of any size reads back exactly in each layout, and counts its uncompressed bytes", async () => {
   const cases = fc.record({
     chars: fc.oneof(fc.nat(1_500), fc.nat(12_000), fc.integer({ min: 59_000, max: 200_000 })),
     layout: fc.constantFrom("compressed" as const, "paged" as const),
@@ -40,7 +40,7 @@ Deno.test("O3: a payload of any size reads back exactly in each layout, and coun
     // With another sequence than the envelope's, the head is stored too.
     seq: fc.constantFrom(7, 8),
   });
-  fc.assert(fc.property(cases, ({ chars, layout, owner, seq }) => {
+  await fc.assert(fc.property(cases, ({ chars, layout, owner, seq }) => {
     const event = { ...eventOf(["é😀", noise(chars)]), owner, seq };
     const { value, chunks } = encodeEvent(event.key, event, layout), row = eventRowOf(event.key, value)!;
     assert.deepEqual([row.owner, row.chunks, row.bodyBytes], [owner, chunks.length, event.body.length]);

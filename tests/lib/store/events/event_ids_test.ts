@@ -21,7 +21,7 @@ Deno.test("a producer's id finds all its events of a scope, whoever else uses it
     owner: fc.constantFrom("x", "y", "ÿ"),
   });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.uniqueArray(event, { selector: (one) => JSON.stringify(one), maxLength: 30 }),
       fc.uniqueArray(fc.nat(7), { maxLength: 5 }),
       async (events, ofPartner) => {

@@ -84,7 +84,7 @@ const bound = fc.oneof(
 
 Deno.test("S1: an index tells of its own events alone, once, in order, in any range and both directions", async () => {
   await fc.assert(
-    fc.asyncProperty(drawn, bound, bound, fc.boolean(), async (events, from, to, reverse) => {
+    fc.property(drawn, bound, bound, fc.boolean(), async (events, from, to, reverse) => {
       using kv = await openMemoryStore();
       for (let n = 0; n <= 5; n++) {
         const mine = events.filter(({ commit }) => commit === n);
@@ -177,8 +177,8 @@ Deno.test("index: a block that would be too large is two, each under its own fir
   );
 });
 
-Deno.test("index: what a commit leaves free for its events is never less than their rows", () => {
-  fc.assert(
+Deno.test("index: what a commit leaves free for its events is never less than their rows", async () => {
+  await fc.assert(
     fc.property(drawn, fc.integer({ min: 0, max: 128 }), (events, length) => {
       const room = { ...NO_ROOM };
       for (const event of events) {

@@ -107,8 +107,8 @@ const json = fc.oneof(
   fc.constantFrom('{"amount":1.50}', "-0", "[1e400]").map((t) => parseJson(t)),
 );
 
-Deno.test("O3: a row reads back as it was written, whatever its fields and its body", () => {
-  fc.assert(
+Deno.test("O3: a row reads back as it was written, whatever its fields and its body", async () => {
+  await fc.assert(
     fc.property(
       ulid,
       fields,

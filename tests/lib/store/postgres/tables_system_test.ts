@@ -1,6 +1,6 @@
 /** Two tables behind one `Kv`: routing, commits and ranges that span both, and expiry. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DAY_MS, HOUR_MS } from "../../../../lib/limits.ts";
 import { EXPIRED_AT_ONCE } from "../../../../lib/store/drivers/postgres/statements.ts";
 import type { Key } from "../../../../lib/store/key.ts";
@@ -28,7 +28,7 @@ const change = fc.record({
   ),
   write: fc.constantFrom("none", "set", "set", "delete"),
 });
-const COMMITS = fc.sample(fc.array(change, { minLength: 1, maxLength: 7 }), { seed: 1, numRuns: 300 });
+const COMMITS = await fc.sample(fc.array(change, { minLength: 1, maxLength: 7 }), { seed: 1, numRuns: 300 });
 
 /** Runs a commit. @returns its result, and what reads find afterwards */
 async function observe(kv: Kv, n: number): Promise<unknown> {

@@ -1,6 +1,6 @@
 /** The SQL views show what the API shows, for the rows of every release, and nothing else of the store. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { overallStatus } from "../../../../actors/delivery/history/status.ts";
 import { type EventKey, type GivenId, ulidFrom } from "../../../../lib/ids.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../../lib/limits.ts";
@@ -174,7 +174,7 @@ test("the view of events reads any header, as bytes and as the object of release
     at: fc.integer({ min: 0, max: 2 * START }),
     body: fc.constantFrom(null, 3, new Uint8Array(9_000)),
   });
-  const rows = fc.sample(headers, { seed: 1, numRuns: 200 }).map((header, i) => {
+  const rows = (await fc.sample(headers, { seed: 1, numRuns: 200 })).map((header, i) => {
     const key = keyAt(START + i),
       row = { ...EVENT, ...header, ...i % 4 === 0 && { channels: ["eu", "us"] } } as EventRow;
     const shown = {

@@ -137,7 +137,7 @@ Deno.test("batch: a typo in any events never moves, drops or invents another eve
   );
   const list = { key: "events", maxItems: 10, keeps: [] };
   await fc.assert(
-    fc.asyncProperty(fc.array(event, { minLength: 1, maxLength: 4 }), async (events) => {
+    fc.property(fc.array(event, { minLength: 1, maxLength: 4 }), async (events) => {
       const read = await readItems(`{"events":[${events}]}`, list, UNBOUNDED.run).catch((error) => {
         assert.equal(error.status, 400);
       });

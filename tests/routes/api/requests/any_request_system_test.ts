@@ -128,7 +128,7 @@ async function ask(api: Api, world: Fixture, asked: Asked): Promise<void> {
 
 Deno.test("every route under almost any request: no 500, one error shape, and what is refused changes nothing", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.noBias(fc.array(requests(ROWS), { minLength: 1, maxLength: 100, size: "max" })),
       async (asked) => {
         await withApi(async (api) => {

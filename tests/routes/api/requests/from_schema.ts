@@ -3,7 +3,7 @@
  * spoilt. An id of the fixture stands as `$ten$0` (prefix, number) and is put in when a request is sent. So a
  * failing case does not depend on the ids of one run.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 // deno-lint-ignore no-explicit-any
 type Json = any;

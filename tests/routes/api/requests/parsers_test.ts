@@ -40,20 +40,20 @@ const refusedAs = (run: () => unknown): number => {
   return 200;
 };
 
-Deno.test("cursors: any change, any other time, operation or key is 400 or 410, never accepted and never a fault", () => {
+Deno.test("cursors: any change, any other time, operation or key is 400 or 410, never accepted and never a fault", async () => {
   const position = fc.oneof(
     fc.stringMatching(/^[0-7][0-9A-HJKMNP-TV-Z]{25}$/),
     fc.string({ unit: "binary" }),
   );
   const now = 1_800_000_000_000;
-  fc.assert(
+  await fc.assert(
     fc.property(pair(position.map((at) => makeCursor(at, now, scope))), ([cursor, other]) => {
       assert.equal(refusedAs(() => openCursor(cursor, now, scope)), 200);
       assert.equal(refusedAs(() => openCursor(other, now, scope)), 400, other);
     }),
     runs(sized(200, 2_000)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       position,
       fc.nat(2 * CURSOR_TTL_MS),
@@ -74,7 +74,7 @@ Deno.test("cursors: any change, any other time, operation or key is 400 or 410, 
     ),
     runs(sized(60, 300)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.string({ unit: "binary" }),
       (text) => refusedAs(() => openCursor(text, now, scope)) === 400,
@@ -83,13 +83,13 @@ Deno.test("cursors: any change, any other time, operation or key is 400 or 410, 
   );
 });
 
-Deno.test("api_keys: any change of a key is no key, or one that does not match", () => {
+Deno.test("api_keys: any change of a key is no key, or one that does not match", async () => {
   const pepper = new Uint8Array(32).fill(1);
-  const bytes = fc.infiniteStream(fc.integer({ min: 0, max: 255 }));
+  const bytes = fc.iterator(fc.integer({ min: 0, max: 255 }));
   const key = fc.tuple(fc.constantFrom("live" as const, "test" as const), bytes).map(([mode, stream]) =>
     mintKey(mode, { bytes: (n) => Uint8Array.from({ length: n }, () => stream.next().value as number) }).text
   );
-  fc.assert(
+  await fc.assert(
     fc.property(pair(key), ([text, other]) => {
       const kept = hashKey(text, pepper);
       assert.ok(parseKey(text) !== null && keyMatches(text, kept, pepper));
@@ -110,7 +110,7 @@ Deno.test("sealed values: any bit flipped, any text changed or parts swapped is 
     assert.rejects(sealer.open(sealed, aad), (error) => error instanceof SealError, JSON.stringify(sealed));
   const plain = fc.uint8Array({ maxLength: 80 });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       plain,
       plain,
       fc.string(),
@@ -135,12 +135,12 @@ Deno.test("sealed values: any bit flipped, any text changed or parts swapped is 
   );
 });
 
-Deno.test("ids: a text is an id of a kind exactly when it is the prefix and 26 characters of the alphabet below 8", () => {
+Deno.test("ids: a text is an id of a kind exactly when it is the prefix and 26 characters of the alphabet below 8", async () => {
   const kinds = Object.keys(PREFIX) as IdKind[];
   const ulid = fc.stringMatching(/^[0-9A-Z]{26}$/);
   const id = fc.tuple(fc.constantFrom(...kinds), ulid).map(([kind, ulid]) => `${PREFIX[kind]}_${ulid}`);
   const alphabet = new Set("0123456789ABCDEFGHJKMNPQRSTVWXYZ");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(id, mutated(id, put)), fc.constantFrom(...kinds), (text, kind) => {
       const [prefix, rest, ...more] = text.split("_");
       const good = prefix === PREFIX[kind] && rest?.length === 26 && more.length === 0 &&
@@ -149,15 +149,15 @@ Deno.test("ids: a text is an id of a kind exactly when it is the prefix and 26 c
     }),
     runs(sized(1_000, 5_000)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.anything(), (value) => typeof value === "string" || parseId("event", value) === null),
   );
 });
 
-Deno.test("ids: a ULID keeps its time and bytes, in the order of time then bytes, and its floor lies below all of it", () => {
+Deno.test("ids: a ULID keeps its time and bytes, in the order of time then bytes, and its floor lies below all of it", async () => {
   const ms = fc.integer({ min: 0, max: 2 ** 48 - 1 }),
     random = fc.uint8Array({ minLength: 10, maxLength: 10 });
-  fc.assert(
+  await fc.assert(
     fc.property(ms, ms, random, random, (t1, t2, r1, r2) => {
       const a = ulidFrom(t1, r1), b = ulidFrom(t2, r2);
       assert.equal(ulidTime(a), t1);
@@ -173,18 +173,18 @@ Deno.test("ids: a ULID keeps its time and bytes, in the order of time then bytes
   );
 });
 
-function inZone(zone: string, run: () => void): void {
+async function inZone(zone: string, run: () => Promise<void>): Promise<void> {
   const home = Deno.env.get("TZ");
   Deno.env.set("TZ", zone);
   try {
-    run();
+    await run();
   } finally {
     if (home === undefined) Deno.env.delete("TZ");
     else Deno.env.set("TZ", home);
   }
 }
 
-Deno.test("Retry-After: seconds and every HTTP date mean what they say; any other text is null; never over a day", () => {
+Deno.test("Retry-After: seconds and every HTTP date mean what they say; any other text is null; never over a day", async () => {
   const now = Date.UTC(2026, 9, 9, 12);
   const day = (of: Date, length: "long" | "short") =>
     of.toLocaleDateString("en", { weekday: length, timeZone: "UTC" });
@@ -201,7 +201,7 @@ Deno.test("Retry-After: seconds and every HTTP date mean what they say; any othe
   const wanted = (ms: number) => ms > 0 ? Math.min(ms, DAY_MS) : null;
   // The time zone of the host must not matter.
   for (const zone of ["America/St_Johns", "Asia/Kolkata", "UTC"]) {
-    inZone(zone, () =>
+    await inZone(zone, () =>
       fc.assert(
         fc.property(seconds, (s) => {
           if (s >= 0) assert.equal(parseRetryAfter(String(s), now), wanted(s * 1_000));
@@ -217,7 +217,7 @@ Deno.test("Retry-After: seconds and every HTTP date mean what they say; any othe
     seconds.map((s) => forms(now + s * 1_000)[0]!),
     fc.double().map(String),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(mutated(written, put), fc.string({ unit: "binary" })), (text) => {
       const ms = parseRetryAfter(text, now);
       assert.ok(ms === null || Number.isFinite(ms) && ms > 0 && ms <= DAY_MS, `${text}: ${ms}`);

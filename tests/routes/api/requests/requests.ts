@@ -1,5 +1,5 @@
 /** Requests to a row of the route table: mostly almost right, sometimes anything at all. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as z from "zod";
 import type { Route } from "../../../../routes/server/table.ts";
 import { URL_OK } from "../support.ts";

@@ -89,8 +89,9 @@ Deno.test(
     for (const [i, { provider, header, field, custom }] of SOURCES.entries()) {
       const send = await senderTo(s, `s${i}`, provider, custom), seen = new Set<string>();
       for (
-        const [inHeader, inField, [wrap, isRead]] of fc.sample(request, runs(header && field ? 60 : 20))
-          .flatMap((one, i, all) => [one, all[i >> 1]])
+        const [inHeader, inField, [wrap, isRead]]
+          of (await fc.sample(request, runs(header && field ? 60 : 20)))
+            .flatMap((one, i, all) => [one, all[i >> 1]])
       ) {
         const body = wrap(inField[0] === undefined ? '"m":1' : `"${field}":${inField[0]}`);
         const headers: Headers = { ...FORM, "x-shopify-event-id": "e1", "x-shopify-topic": "a/b" };

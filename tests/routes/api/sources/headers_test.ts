@@ -109,7 +109,7 @@ Deno.test(
   }),
 );
 
-Deno.test("sources: no list that is accepted forwards a denied header", () => {
+Deno.test("sources: no list that is accepted forwards a denied header", async () => {
   const word = fc.constantFrom(
     ..."x forwarded user real ip remote gitlab token authorization host proxy content length webhook signature amz"
       .split(" "),
@@ -117,7 +117,7 @@ Deno.test("sources: no list that is accepted forwards a denied header", () => {
   const name = fc.tuple(fc.array(word, { minLength: 1, maxLength: 3 }), fc.constantFrom("-", "_", ".")).map((
     [words, by],
   ) => words.join(by));
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(...PROVIDER_NAMES),
       fc.array(fc.tuple(name, fc.nat(20))),

@@ -1,6 +1,6 @@
 /** Creating, editing and deleting event types in the console. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { MAX_SCHEMA_BYTES } from "../../../../actors/event_types/documented.ts";
 import { UNBOUNDED } from "../../../../lib/runtime/budget.ts";
 import { readLargeForm } from "../../../../routes/console/forms/large_form.ts";
@@ -126,7 +126,7 @@ Deno.test("console types: the reader of large forms agrees with URLSearchParams"
   const part = fc.constantFrom("a", "=", "+", "%", "%4", "%41", "%zz", "%C3%A9", "%C3", "%EF%BB%BF", "%26");
   const field = fc.array(part, { minLength: 1 }).map((parts) => parts.join(""));
   await fc.assert(
-    fc.asyncProperty(fc.array(field), async (fields) => {
+    fc.property(fc.array(field), async (fields) => {
       const text = fields.join("&"), form = await readLargeForm(new TextEncoder().encode(text), UNBOUNDED);
       assert.deepEqual([...form], [...new URLSearchParams(text)]);
     }),

@@ -115,7 +115,7 @@ async function refuses(
   who: Who,
   want: Expected,
 ): Promise<void> {
-  const what = `${nameOf(row)} for ${who}`, good = goodRequest(row, t.ids), key = t.keys[who];
+  const what = `${nameOf(row)} for ${who}`, good = await goodRequest(row, t.ids), key = t.keys[who];
   await ask(api, { method: "GET", path: "/v1/keys" }, key); // so that the key itself is not read again below
   if (want === "not_found") await ask(api, good, key); // nor the key's own tenant
   // A request with events reads that tenant, which brings an old usage row up to date. That is done now.
@@ -175,7 +175,7 @@ Deno.test(
 );
 
 async function responds(api: Api, t: Things, name: string, who: Who): Promise<void> {
-  const row = api.rows.find((other) => nameOf(other) === name)!, good = goodRequest(row, t.ids);
+  const row = api.rows.find((other) => nameOf(other) === name)!, good = await goodRequest(row, t.ids);
   const prepares = expected(row, who) === "own" ? who : "platform";
   if (good.first !== undefined) await api.call(...good.first, { key: t.keys[prepares]! });
   const answer = await ask(api, good, t.keys[who]);

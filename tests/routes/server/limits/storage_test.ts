@@ -47,7 +47,7 @@ Deno.test(
     const rows = api.rows.filter((row) => row.method !== "GET" && row.path.startsWith("/v1/"))
       .sort((a, b) => last(nameOf(a)) - last(nameOf(b)));
     for (const row of rows) {
-      const { first, method, path, body } = goodRequest(row, ids);
+      const { first, method, path, body } = await goodRequest(row, ids);
       if (first !== undefined) await api.call(...first, { key });
       const answer = await api.call(method, path, { key, body });
       if (answer.body?.data?.[0]?.error?.code === "storage_full") full.push(nameOf(row)); // it answers each event by itself

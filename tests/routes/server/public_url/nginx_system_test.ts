@@ -118,7 +118,7 @@ Deno.test("nginx: clients and commands take a URL with a path", {
     );
 
   await t.step("the JavaScript client and Svix's SDKs", async () => {
-    const sdks = ["svix-1.45", "svix-1.99", "svix-2.8"];
+    const sdks = ["svix-1.45", "svix-1.99", "svix-2"];
     const code = `import { Pylota } from "./clients/js/index.js";
       await new Pylota("${FIRST_KEY}", { url: "${base}" }).send("${tenant}", "${TYPE}", { n: "js" });
       for (const n of ${JSON.stringify(sdks)}) {

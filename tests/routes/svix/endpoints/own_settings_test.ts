@@ -1,6 +1,6 @@
 /** Endpoints that were set up through /v1, as Svix's API shows and changes them. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { endpointKeys, type EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { takes } from "../../../../lib/events/match.ts";
 import { eventsOf, eventTypesOf, subscriptionsOf } from "../../../../routes/svix/endpoints/subscriptions.ts";
@@ -50,10 +50,10 @@ Deno.test(
   }),
 );
 
-Deno.test("S1: an endpoint takes exactly the known types that stay in the list that was shown", () => {
+Deno.test("S1: an endpoint takes exactly the known types that stay in the list that was shown", async () => {
   const types = ["a.b", "a.c", "a/b", "a/c", "b.a", "c:d"].sort();
   const entries = fc.subarray(["a.*", "a/*", "b.a", "c:d", "d.*"], { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(entries, fc.subarray(types), (events, dropped) => {
       const before = subscriptionsOf(events, types), shown = eventTypesOf(before)!;
       for (const name of shown) assert.match(name, /^[\w.-]+$/);

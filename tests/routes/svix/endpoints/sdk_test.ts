@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as v145 from "svix-1.45";
 import * as v199 from "svix-1.99";
-import * as v28 from "svix-2.8";
+import * as v2 from "svix-2";
 import { type Json, URL_OK } from "../../api/support.ts";
 import { listen } from "../support/api.ts";
 import { withApp } from "./support.ts";
@@ -9,7 +9,7 @@ import { withApp } from "./support.ts";
 const SDKS: [version: string, sdk: Json, types: string, rate: string][] = [
   ["1.45", v145, "filterTypes", "rateLimit"],
   ["1.99", v199, "filterTypes", "throttleRate"],
-  ["2.8", v28, "eventTypes", "throttleRate"],
+  ["2.11", v2, "eventTypes", "throttleRate"],
 ];
 
 Deno.test(

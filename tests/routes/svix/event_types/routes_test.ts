@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Svix as Svix145 } from "svix-1.45";
 import { Svix as Svix199 } from "svix-1.99";
-import { Svix as Svix28 } from "svix-2.8";
+import { Svix as Svix2 } from "svix-2";
 import { MAX_SCHEMA_BYTES } from "../../../../actors/event_types/documented.ts";
 import type { Json } from "../../api/support.ts";
 import { failed, invalidFields, listen, succeeded, type SvixApi, withSvixApi } from "../support/api.ts";
@@ -12,7 +12,7 @@ const create = (api: SvixApi, name: string, more: object = {}, token?: string) =
 const send = (api: SvixApi, eventType: string) => api.svix("POST", "/app/a/msg", { eventType, payload: {} });
 const namesOf = ({ data }: Json): string[] => data.map(({ name }: Json) => name);
 
-for (const [version, Svix] of Object.entries({ "1.45": Svix145, "1.99": Svix199, "2.8": Svix28 })) {
+for (const [version, Svix] of Object.entries({ "1.45": Svix145, "1.99": Svix199, "2.11": Svix2 })) {
   Deno.test(
     `svix ${version}: a type is created, read, replaced, changed, archived, revived and imported`,
     withSvixApi(async (api) => {

@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { Svix as Svix145 } from "svix-1.45";
 import { Svix as Svix199 } from "svix-1.99";
-import { Svix as Svix28 } from "svix-2.8";
+import { Svix as Svix2 } from "svix-2";
 import type { Json } from "../../api/support.ts";
 import { listen } from "../support/api.ts";
 import { idsOf, responseWith, scene } from "./scene.ts";
 
-for (const [version, Svix] of Object.entries({ "1.45": Svix145, "1.99": Svix199, "2.8": Svix28 })) {
+for (const [version, Svix] of Object.entries({ "1.45": Svix145, "1.99": Svix199, "2.11": Svix2 })) {
   Deno.test(
     `svix ${version} lists, resends, recovers and expunges`,
     scene(async (s) => {

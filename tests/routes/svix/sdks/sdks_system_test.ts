@@ -8,7 +8,7 @@ import { get } from "node:http";
 import { json } from "node:stream/consumers";
 import * as v145 from "svix-1.45";
 import * as v199 from "svix-1.99";
-import * as v28 from "svix-2.8";
+import * as v2 from "svix-2";
 import { svixRoutes } from "../../../../routes/svix/all.ts";
 import type { Json } from "../../api/support.ts";
 import { nameOf } from "../../api/things.ts";
@@ -47,7 +47,7 @@ const VERSIONS: Version[] = [
   { name: "v1-99", sdk: v199, typesField: "filterTypes", rateField: "throttleRate", lacks: [] },
   {
     name: "v2-8",
-    sdk: v28,
+    sdk: v2,
     typesField: "eventTypes",
     rateField: "throttleRate",
     lacks: ["POST /api/v1/auth/dashboard-access/{app_id}"],

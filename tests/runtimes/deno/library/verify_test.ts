@@ -89,8 +89,8 @@ Deno.test("rotation_two_signatures: one of several signatures under one of sever
   assert.throws(() => sign("MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw", MESSAGE), TypeError);
 });
 
-Deno.test("verify: what the library signs, the standardwebhooks package verifies, and the other way round", () => {
-  fc.assert(fc.property(
+Deno.test("verify: what the library signs, the standardwebhooks package verifies, and the other way round", async () => {
+  await fc.assert(fc.property(
     fc.uint8Array({ minLength: 24, maxLength: 64 }),
     fc.json(),
     fc.uuid(),

@@ -29,8 +29,8 @@ const flat = fc.oneof(
   fc.array(fc.tuple(name, primitive), { maxLength: 4 }).map(Object.fromEntries),
 );
 
-test("flat values: V8 reads back what was written", () => {
-  fc.assert(
+test("flat values: V8 reads back what was written", async () => {
+  await fc.assert(
     fc.property(flat, (value) => assert.deepEqual(deserializeValue(serializeFlat(value)!), value)),
     runs(2_000),
   );

@@ -1,6 +1,6 @@
 /** Without QuickJS the built-in templates give the same requests as in it, and no other code runs. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { READY } from "../../../../actors/delivery/transform/ready.ts";
 import { presetsOnly } from "../../../support/presets_only.ts";
 import { COSTLY_DATA } from "../../../e2e/hostile/costly_work.ts";
@@ -67,7 +67,7 @@ const EVENTS = [
   eventOf(`{"all":[${NUMBERS}],"named":{${NUMBERS.map((number, i) => `"n${i}":${number}`)}}}`),
   // The template counts brackets, and a number that it has computed takes no spelling from the event.
   eventOf('{"link":"https://a.example/(x)","later":{"n":-1.0,"z":0.0}}'),
-  ...fc.sample(events, { seed: 1, numRuns: Number(Deno.env.get("FUZZ_RUNS") ?? 15) }),
+  ...await fc.sample(events, { seed: 1, numRuns: Number(Deno.env.get("FUZZ_RUNS") ?? 15) }),
 ];
 
 for (const [template, code] of templates()) {

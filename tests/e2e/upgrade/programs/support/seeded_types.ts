@@ -50,8 +50,8 @@ const models = fc.record({
 });
 
 /** The content of a types file. `FUZZ_RUNS` draws new groups of events. */
-export function seededTypes(): Record<string, { schema: object }> {
-  const groups = fc.sample(fc.tuple(models, models, ...EVENTS.map(() => value(1))), runs(15));
+export async function seededTypes(): Promise<Record<string, { schema: object }>> {
+  const groups = await fc.sample(fc.tuple(models, models, ...EVENTS.map(() => value(1))), runs(15));
   return Object.fromEntries(groups.flatMap(([shared, other, ...roots], group) =>
     EVENTS.map((event, i) => {
       const schema = JSON.stringify({ ...roots[i], $defs: i === 0 ? other : shared }).replaceAll(

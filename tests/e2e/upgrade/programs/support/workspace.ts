@@ -14,7 +14,7 @@ import { type Export, PROJECT } from "./programs.ts";
 export const EXPRESS = "express@5.3.0";
 /** TypeScript 7 compiles the programs. `compare_types.mjs` needs the JavaScript API of version 5. */
 const PACKAGES =
-  `typescript@7.1.2 typescript-api@npm:typescript@5.9.3 ${EXPRESS} @types/express@5.0.6 @types/node@26.6.12 ` +
+  `typescript@7.1.2 typescript-api@npm:typescript@5.9.3 ${EXPRESS} @types/express@5.0.6 @types/node@26.6.13 ` +
   "pg@8.23.1 @types/pg@8.23.1";
 
 export interface Checkout {

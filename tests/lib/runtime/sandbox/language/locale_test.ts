@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import process from "node:process";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { checkBodies, type Row } from "./table.ts";
 
 const DATA = '{"at":"2026-07-01T22:30:00Z","amount":1234.5,"id":1234567890123456789}';
@@ -51,7 +51,7 @@ test("code: a locale call is honoured", () =>
 
 test("code: a sort has the order of its locale and options", async () => {
   const unit = fc.constantFrom(..."aAbeEzZ019 _-.,~@$/éÉèêëěåäőñżçęāăßøЖ");
-  const random = fc.sample(fc.string({ unit, maxLength: 3 }), { seed: 3, numRuns: 400 });
+  const random = await fc.sample(fc.string({ unit, maxLength: 3 }), { seed: 3, numRuns: 400 });
   // Each of these falls between the last one and "n", until no rank is left there.
   const texts = ["a", "n", ...Array.from({ length: 120 }, (_, i) => `m${1_000 + i}`), ...random];
   for (const [locale, options] of [[], ["sv"], ["de", { numeric: true, sensitivity: "base" }]] as const) {

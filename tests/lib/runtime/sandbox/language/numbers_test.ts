@@ -1,6 +1,6 @@
 /** Numbers that code passes on keep their digits, and stay numbers. */
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { check, checkBodies } from "./table.ts";
 
 const ID = "1234567890123456789", NEXT = "1234567890123456790", PI = "3.14159265358979323846";
@@ -157,9 +157,9 @@ test("L1: a number with very many digits cannot be repeated without bound", () =
     ["Array(500).fill(d[1]).map(String)", /too many digits/],
   ]));
 
-test("code: any set of close ids keeps its digits and its order", () =>
-  fc.assert(
-    fc.asyncProperty(
+test("code: any set of close ids keeps its digits and its order", async () =>
+  await fc.assert(
+    fc.property(
       fc.bigInt(2n ** 53n - 50n, 10n ** 24n),
       fc.array(fc.bigInt(0n, 2_000n), { minLength: 1, maxLength: 30 }),
       (base, offsets) => {
