@@ -15,10 +15,10 @@ const FLUSH_CACHE_MS = 3000;
 
 if (process.versions.bun !== undefined) {
   refuse(
-    "Bun is not supported, because it cannot read the store's format. Run the command with Node 24.15 or later.",
+    "Bun is not supported, because it cannot read the store's format. Run the command with Node 26 or later.",
   );
 } else if (major < 18) {
-  refuse(`Node ${process.versions.node} is too old. Install Node 24.15 or later.`);
+  refuse(`Node ${process.versions.node} is too old. Install Node 26 or later.`);
 } else if (!existsSync(entry)) {
   refuse(
     "the package was not built. In a clone, run: npm run prepare. " +

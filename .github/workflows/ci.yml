@@ -37,7 +37,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:
-      image: node:20-bookworm # .ci/packages names Debian's packages
+      image: node:26-bookworm # .ci/packages names Debian's packages
       options: ${{ matrix.options }}
     steps:
       - uses: actions/checkout@v6
@@ -54,7 +54,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --init --privileged
     steps:
       - uses: actions/checkout@v6
@@ -79,6 +79,10 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+          package-manager-cache: false
       - run: node tools/task.mjs release
       - name: Check that the tag holds this release
         run: |

@@ -34,7 +34,7 @@ export function findDeno(env: NodeJS.ProcessEnv): FoundDeno & { from: string } {
   const found = "path" in onPath ? `the Deno on the PATH is ${onPath.version}` : "no Deno is on the PATH";
   throw new NoDenoError(
     `Cannot start: Node ${process.versions.node} is too old, ${found}, and npx did not get ` +
-      `deno@${PINNED_DENO} (${fromNpm.fault}). Install Node 24.15 or later, or Deno ${PINNED_DENO}.`,
+      `deno@${PINNED_DENO} (${fromNpm.fault}). Install Node 26 or later, or Deno ${PINNED_DENO}.`,
   );
 }
 

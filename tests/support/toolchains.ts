@@ -18,6 +18,8 @@ const cached = (path: string): string => join(cacheFolder(), path);
 export const PINNED_PYTHON: string = cached("python/bin/python");
 /** Python 3.9, the oldest that the client supports, without packages. */
 export const OLDEST_PYTHON: string = cached("python/oldest/bin/python");
+/** Node 20, on which the clients still run, and the package's command hands over to Deno. */
+export const OLD_NODE: string = cached("old-node/bin/node");
 export const OPENAPI_GENERATOR_JAR: string = cached("java/openapi-generator-cli.jar");
 
 /** Options of a test or step that needs these parts. Without them it is ignored, and its name says why. */
@@ -27,11 +29,18 @@ export function needsToolchain(name: string, ...parts: Toolchain[]): { name: str
   return { name: ignore ? `${name} (run .ci/install ${missing.join(" ")})` : name, ignore };
 }
 
+/** Options of a test or step that needs `OLD_NODE`. */
+export function needsOldNode(name: string): { name: string; ignore: boolean } {
+  const ignore = !existsSync(OLD_NODE);
+  return { name: ignore ? `${name} (run .ci/install node)` : name, ignore };
+}
+
 /** The variables that put the pinned programs first on the `PATH`, and keep them offline. */
 export const toolchainEnv = (): Record<string, string> => ({
-  PATH: [cached("python/bin"), cached("go/toolchain/bin"), cached("java/bin"), process.env.PATH].join(
-    delimiter,
-  ),
+  PATH: [
+    ...["python/bin", "go/toolchain/bin", "java/bin", "java/toolchain/bin"].map(cached),
+    process.env.PATH,
+  ].join(delimiter),
   PIP_NO_INDEX: "1",
   PIP_DISABLE_PIP_VERSION_CHECK: "1",
   PYTHONDONTWRITEBYTECODE: "1",
@@ -71,7 +80,7 @@ export const pinnedClasspath = (name: string): string =>
 
 /** Compiles a project of openapi-generator, and returns the class path of its classes and dependencies. */
 export async function compileWithMaven(project: string): Promise<string> {
-  const goal = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath";
+  const goal = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath";
   await runCommands(`mvn --quiet compile ${goal} -Dmdep.outputFile=target/classpath`, { cwd: project });
   return [join(project, "target/classes"), readFileSync(join(project, "target/classpath"), "utf8")].join(
     delimiter,

@@ -18,6 +18,7 @@ import {
   startService,
 } from "../../e2e/process/support/process.ts";
 import { ROOT } from "../../support/runtime.ts";
+import { needsOldNode, OLD_NODE } from "../../support/toolchains.ts";
 import { eventually } from "../../support/within.ts";
 
 const COMMAND = fileURLToPath(new URL("../../../clients/cli/pylota.js", import.meta.url));
@@ -129,40 +130,43 @@ Deno.test("cli: the printed npx command runs on npm 10, 11 and 12", { ignore: !h
   }
 });
 
-Deno.test("cli: each event comes once, also over a kill of the service", async () => {
-  await using place = await makePlace();
-  const { origin, key, service: first, send } = await ready(place.env);
-  let service = first;
-  const receiver = startReceiver(() => secretIn(cli.process));
-  const args = [COMMAND, "listen", `${receiver.port}/hook`, "--tenant", "customer_42", "--url", origin];
-  const cli = start("node", args, place.folder, { PYLOTA_KEY: key });
-  try {
-    await listens(cli.process);
-    const sent = [await send()];
-    await eventually("the first event", () => receiver.ids.length === 1);
-    await service.end("SIGKILL");
-    service = await startService(place.env);
-    sent.push(await send(), await send());
-    await eventually("the events after the restart", () => cli.process.output.split("✓ 200").length > 3);
-    assert.deepEqual([receiver.ids, [...receiver.paths]], [sent, ["/hook"]]);
-    await receiver.stop();
-    await send();
-    await cli.process.says(/Nobody listens at/);
-    assert.match(cli.process.output, /thank \\u001b\[2Jyou/, "control characters are made visible");
-    // deno-lint-ignore no-control-regex -- that there is none is the point
-    assert.doesNotMatch(cli.process.output, /\u001b/, "no colours where there is no terminal");
-    assert.equal((await cli.process.end("SIGTERM")).code, 0, cli.process.output);
+Deno.test(
+  needsOldNode("cli: on Node 20, each event comes once, also over a kill of the service"),
+  async () => {
+    await using place = await makePlace();
+    const { origin, key, service: first, send } = await ready(place.env);
+    let service = first;
+    const receiver = startReceiver(() => secretIn(cli.process));
+    const args = [COMMAND, "listen", `${receiver.port}/hook`, "--tenant", "customer_42", "--url", origin];
+    const cli = start(OLD_NODE, args, place.folder, { PYLOTA_KEY: key });
+    try {
+      await listens(cli.process);
+      const sent = [await send()];
+      await eventually("the first event", () => receiver.ids.length === 1);
+      await service.end("SIGKILL");
+      service = await startService(place.env);
+      sent.push(await send(), await send());
+      await eventually("the events after the restart", () => cli.process.output.split("✓ 200").length > 3);
+      assert.deepEqual([receiver.ids, [...receiver.paths]], [sent, ["/hook"]]);
+      await receiver.stop();
+      await send();
+      await cli.process.says(/Nobody listens at/);
+      assert.match(cli.process.output, /thank \\u001b\[2Jyou/, "control characters are made visible");
+      // deno-lint-ignore no-control-regex -- that there is none is the point
+      assert.doesNotMatch(cli.process.output, /\u001b/, "no colours where there is no terminal");
+      assert.equal((await cli.process.end("SIGTERM")).code, 0, cli.process.output);
 
-    const wrongKey = key.replace(/.$/, (last) => last === "0" ? "1" : "0");
-    const wrong = start("node", [...args, "--key", wrongKey], place.folder);
-    const refused = await wrong.process.done();
-    assert.equal(refused.code, 1);
-    assert.match(refused.stderr, /^Cannot authenticate the request/);
-  } finally {
-    await cli.process.end("SIGKILL");
-    await service.end("SIGTERM");
-  }
-});
+      const wrongKey = key.replace(/.$/, (last) => last === "0" ? "1" : "0");
+      const wrong = start("node", [...args, "--key", wrongKey], place.folder);
+      const refused = await wrong.process.done();
+      assert.equal(refused.code, 1);
+      assert.match(refused.stderr, /^Cannot authenticate the request/);
+    } finally {
+      await cli.process.end("SIGKILL");
+      await service.end("SIGTERM");
+    }
+  },
+);
 
 Deno.test("cli: both commands listen in a payload version, and forward an event's headers", async () => {
   await using place = await makePlace();

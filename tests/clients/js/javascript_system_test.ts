@@ -7,13 +7,14 @@ import { RELEASE } from "../../../lib/release.ts";
 import { makeApi } from "../../e2e/process/support/api.ts";
 import { makePlace, platformKey, Process, startService } from "../../e2e/process/support/process.ts";
 import { freePort } from "../../support/free_port.ts";
+import { needsOldNode, OLD_NODE } from "../../support/toolchains.ts";
 import { BUILD_PATIENCE_MS, eventually, runProgram } from "../../support/within.ts";
 import { v1aCases } from "./v1a/cases.ts";
 
 const PROJECT = new URL("./project/", import.meta.url);
 /** Exact versions, so that a release of somebody else breaks no test. */
-const FRAMEWORKS = ["express@5.3.0", "hono@4.13.27", "standardwebhooks@1.4.2"];
-const TYPES = ["typescript@7.1.2", "@types/node@26.6.12", "@types/express@5.0.6"];
+const FRAMEWORKS = ["express@5.3.0", "hono@5.0.9", "standardwebhooks@1.4.2"];
+const TYPES = ["typescript@7.1.2", "@types/node@26.6.13", "@types/express@5.0.6"];
 
 Deno.test("javascript: the package of a running service, in an empty project", async (t) => {
   const port = freePort(), v1aPort = freePort(), receiver = `http://127.0.0.1:${port}/hook`;
@@ -80,13 +81,19 @@ Deno.test("javascript: the package of a running service, in an empty project", a
     assert.deepEqual(attempts.map((attempt: { status: string }) => attempt.status), ["succeeded"]);
   });
 
-  await t.step("require() loads it without require(esm) and without a global crypto", async () => {
-    const cases = v1aCases();
-    env.CASES = JSON.stringify(cases);
-    const flags = ["--no-experimental-require-module", "--no-experimental-global-webcrypto"];
-    const known = await run("node", "--help");
-    const said = await run("node", ...flags.filter((flag) => known.includes(flag)), "commonjs.cjs");
-    assert.equal(said, `${cases.length}\n`);
+  const cases = v1aCases();
+  env.CASES = JSON.stringify(cases);
+  await t.step("require() loads it without require(esm)", async () => {
+    assert.equal(await run("node", "--no-experimental-require-module", "commonjs.cjs"), `${cases.length}\n`);
+  });
+
+  await t.step({
+    ...needsOldNode("Node 20 sends with it, and verifies without a global crypto"),
+    async fn() {
+      assert.equal(JSON.parse(await run(OLD_NODE, "send.js")).batch, 1_001);
+      const flags = ["--no-experimental-require-module", "--no-experimental-global-webcrypto"];
+      assert.equal(await run(OLD_NODE, ...flags, "commonjs.cjs"), `${cases.length}\n`);
+    },
   });
 
   await t.step("public keys verify the service's deliveries during a rotation", async () => {

@@ -1,8 +1,10 @@
 /**
- * From a fresh clone to a running service, as a user installs it: from the tarball and from git, on this machine's
- * own Node and on the oldest one that runs the service itself, with npm 12. The clone is gone before the command first runs.
+ * From a fresh clone to a running service, as a user installs it: from the tarball and from git. That happens on this
+ * machine's own Node, on the oldest one that runs the service itself, with npm 12, and on Node 20, which hands over to
+ * Deno. The clone is gone before the command first runs.
  */
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import manifest from "../../../package.json" with { type: "json" };
@@ -14,6 +16,7 @@ import { portOf } from "../process/support/process.ts";
 import { cloneInto } from "../../support/clone.ts";
 import { inFolder } from "../../support/folder.ts";
 import { sampled } from "../../support/sizes.ts";
+import { OLD_NODE } from "../../support/toolchains.ts";
 import { firstUse } from "./first_use.ts";
 import { checkLauncher } from "./launcher_checks.ts";
 import { makeMachine, which } from "./machine.ts";
@@ -22,9 +25,9 @@ import { gitInstall, installNpm } from "./npm_versions.ts";
 const SUPPORTED = nodeBinaries().at(-1)?.path;
 
 Deno.test(
-  "install: the tarball and a git URL give a working service, on this machine's Node and on a new one",
+  "install: the tarball and a git URL give a working service, on this machine's Node and on older ones",
   {
-    ignore: SUPPORTED === undefined || !HAS_CHROMIUM,
+    ignore: SUPPORTED === undefined || !existsSync(OLD_NODE) || !HAS_CHROMIUM,
     sanitizeOps: false, // Playwright keeps pipes and timers
     sanitizeResources: false,
   },
@@ -34,14 +37,18 @@ Deno.test(
       await cloneInto(clone);
       const machineOf = (name: string, programs: Record<string, string>) =>
         makeMachine(join(folder, name), programs);
-      const newest = { node: SUPPORTED!, ...await installNpm(folder) };
+      const withNpm12 = { node: SUPPORTED!, ...await installNpm(folder) };
       const fromGit = {
         "this machine's Node": await machineOf("a", { node: own }),
-        ...sampled({}, { "a new Node": await machineOf("b", newest) }), // Each install from git is a build.
+        // Each install from git is a build.
+        ...sampled({}, {
+          "Node 24": await machineOf("b", withNpm12),
+          "Node 20": await machineOf("f", { node: OLD_NODE }),
+        }),
       };
       const fromTarball = {
-        "this machine's Node": await machineOf("c", { node: own, deno: Deno.execPath() }),
-        "a new Node": await machineOf("d", newest),
+        "Node 24": await machineOf("d", withNpm12),
+        "Node 20": await machineOf("c", { node: OLD_NODE, deno: Deno.execPath() }),
       };
 
       // The README's own lines, in the clone.
@@ -72,9 +79,7 @@ Deno.test(
               (await machine.expect(join(bin, "pmail"), ["--version", "--json"])).stdout,
             );
             assert.equal(version, manifest.version);
-            if (node === "a new Node") {
-              assert.match(runtime, /^Node /);
-            }
+            assert.match(runtime, node === "Node 20" ? /^Deno / : /^Node /);
             const from = source === "git" ? "npm" : "the PATH";
             const notice = new RegExp(
               `^pylota-webhooks: Node \\S+ is older than 24\\.15, so this runs on ${runtime} from ${from}\\.\n$`,
@@ -123,7 +128,7 @@ Deno.test(
       await checkLauncher(
         t,
         join(installed, "dist", "bundle", "launcher", "main.js"),
-        (name, programs) => machineOf(name, { node: own, ...programs }),
+        (name, programs) => machineOf(name, { node: OLD_NODE, ...programs }),
       );
     }),
 );

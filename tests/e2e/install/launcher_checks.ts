@@ -55,7 +55,7 @@ export async function checkLauncher(
     assert.deepEqual({ code, stdout }, { code: 1, stdout: "" });
     assert.match(
       stderr,
-      /the Deno on the PATH is 2\.1\.4, and npx did not get deno@.*Install Node 24\.15 or later/,
+      /the Deno on the PATH is 2\.1\.4, and npx did not get deno@.*Install Node 26 or later/,
     );
   });
 }
