@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { PgError } from "../../lib/postgres/connection.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { parseSettings } from "../../lib/settings/config.ts";
-import { NewerSchemaError } from "../../lib/store/drivers/postgres/schema/migrate.ts";
+import { NewerSchemaError } from "../../lib/store/drivers/postgres/schema/inspect.ts";
 import { OpenStoreError } from "../../lib/store/open_store.ts";
 import { StoreError } from "../../lib/store/faults/store_fault.ts";
 import { runService } from "../../service/run_service.ts";

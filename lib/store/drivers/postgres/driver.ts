@@ -16,7 +16,6 @@ import { Pool } from "./pool.ts";
 import type { EndOfTurn } from "./read_batcher.ts";
 import { Reservations } from "./reservations.ts";
 import { Layout } from "./schema/layout.ts";
-import { migrate } from "./schema/migrate.ts";
 import { startQueueMover } from "./schema/queue_mover.ts";
 import { ServerClock } from "./clock.ts";
 import { Session } from "./session.ts";
@@ -96,6 +95,7 @@ async function connect(
     connection.ended.then(() => connections.delete(connection));
     return connection;
   };
+  const { migrate } = await import("./schema/migrate.ts"); // A service on another store does not load its SQL.
   const layout = new Layout();
   const migrateSchema = async (): Promise<void> => {
     const connection = await open();

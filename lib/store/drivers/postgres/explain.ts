@@ -2,8 +2,7 @@
 import { AddressError, addressOf, shownAddress } from "../../../postgres/address.ts";
 import { PgError } from "../../../postgres/connection.ts";
 import { PG_FAULTS, type PgFault, pgFaultOf } from "../../../postgres/faults.ts";
-import { UnusableSchemaError } from "./schema/inspect.ts";
-import { NewerSchemaError } from "./schema/migrate.ts";
+import { NewerSchemaError, UnusableSchemaError } from "./schema/inspect.ts";
 
 /** `PG_FAULTS` has advice for an outbox under these codes. */
 const STORE_FAULTS: Partial<Record<PgFault, { what: string; fix: string }>> = {

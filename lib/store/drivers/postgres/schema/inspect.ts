@@ -6,6 +6,11 @@ export class UnusableSchemaError extends Error {
   override name = "UnusableSchemaError";
 }
 
+/** The message is for people. */
+export class NewerSchemaError extends Error {
+  override name = "NewerSchemaError";
+}
+
 /** It is one statement, so a migration by another instance is seen whole or not at all. */
 const TABLES = `select relname as name,
     exists (select from pg_catalog.pg_index where indrelid = c.oid and indisprimary) as has_key,

@@ -7,7 +7,13 @@ import { STATEMENT_MS } from "../statements.ts";
 import decode from "../views/decode.sql" with { type: "text" };
 import views from "../views/views.sql" with { type: "text" };
 import commit from "./commit.sql" with { type: "text" };
-import { brokenSchema, checkMayCreate, inspectTables, UnusableSchemaError } from "./inspect.ts";
+import {
+  brokenSchema,
+  checkMayCreate,
+  inspectTables,
+  NewerSchemaError,
+  UnusableSchemaError,
+} from "./inspect.ts";
 import { READ_RELEASE, type ReleaseRow } from "./layout.ts";
 import queue from "./queue.sql" with { type: "text" };
 import rows from "./rows.sql" with { type: "text" };
@@ -33,11 +39,6 @@ const DEADLINE_MS = LOCK_TIMEOUT_MS + 15 * SECOND_MS;
 const BEGIN = `begin isolation level read committed; set local search_path = pg_catalog;
   set local standard_conforming_strings = on; set local statement_timeout = 0; set local lock_timeout = ${LOCK_TIMEOUT_MS};
   set local idle_in_transaction_session_timeout = ${STATEMENT_MS}; select pg_advisory_xact_lock(5796210177)`;
-
-/** The message is for people. */
-export class NewerSchemaError extends Error {
-  override name = "NewerSchemaError";
-}
 
 /**
  * @returns why the revisions have to wait, and what to do, for people. Null: the schema is up to date.
