@@ -9,10 +9,11 @@ import { staticImports } from "../../support/static_imports.ts";
 
 const MAX_PARSED_BYTES = 3_750_000, MAX_EVALUATED_BYTES = 200_000;
 
-Deno.test("workers: the bundle that a start parses is within its budget, and has no QuickJS", async () => {
+Deno.test("workers: the bundle that a start parses is within its budget, and has no QuickJS and no pg", async () => {
   const bundle = await Deno.readTextFile(cachedWorker(WORKERS_MAIN));
   assert.ok(bundle.length < MAX_PARSED_BYTES, `${bundle.length} bytes`);
   assert.ok(!bundle.includes("QTS_NewRuntime"));
+  assert.ok(!bundle.includes("SCRAM-SERVER-FIRST-MESSAGE"));
 });
 
 Deno.test("workers: a start evaluates little source, and only small packages", async () => {
