@@ -64,6 +64,10 @@ jobs:
       - uses: ./.github/actions/setup
         with:
           tier: long
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
       - run: bash .ci/install
       - run: node tools/task.mjs test:long
 

@@ -37,10 +37,9 @@ export function needsOldNode(name: string): { name: string; ignore: boolean } {
 
 /** The variables that put the pinned programs first on the `PATH`, and keep them offline. */
 export const toolchainEnv = (): Record<string, string> => ({
-  PATH: [
-    ...["python/bin", "go/toolchain/bin", "java/bin", "java/toolchain/bin"].map(cached),
-    process.env.PATH,
-  ].join(delimiter),
+  PATH: [cached("python/bin"), cached("go/toolchain/bin"), cached("java/bin"), process.env.PATH].join(
+    delimiter,
+  ),
   PIP_NO_INDEX: "1",
   PIP_DISABLE_PIP_VERSION_CHECK: "1",
   PYTHONDONTWRITEBYTECODE: "1",
