@@ -1,7 +1,7 @@
 /**
  * Runs Python, Go and Java with the pinned packages of `.ci/install python go java`. The package managers are
- * offline, so a test that needs another package fails until `.ci/pins` names it. `.ci/run` installs only the part
- * `python`: a test that needs another part belongs in the long tier.
+ * offline, so a test that needs another package fails until `.ci/pins` names it. `.ci/run` installs only the parts
+ * `python` and `old-node`: a test that needs another part belongs in the long tier.
  */
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
@@ -11,7 +11,7 @@ import { pathToFileURL } from "node:url";
 import { cacheFolder } from "../../tools/test/cache.ts";
 import { BUILD_PATIENCE_MS, type ProgramOptions, type Ran, runProgram } from "./within.ts";
 
-export type Toolchain = "python" | "go" | "java";
+export type Toolchain = "python" | "go" | "java" | "old-node";
 
 const cached = (path: string): string => join(cacheFolder(), path);
 
@@ -27,12 +27,6 @@ export function needsToolchain(name: string, ...parts: Toolchain[]): { name: str
   const missing = parts.filter((part) => !existsSync(cached(`${part}/installed`)));
   const ignore = missing.length > 0;
   return { name: ignore ? `${name} (run .ci/install ${missing.join(" ")})` : name, ignore };
-}
-
-/** Options of a test or step that needs `OLD_NODE`. */
-export function needsOldNode(name: string): { name: string; ignore: boolean } {
-  const ignore = !existsSync(OLD_NODE);
-  return { name: ignore ? `${name} (run .ci/install node)` : name, ignore };
 }
 
 /** The variables that put the pinned programs first on the `PATH`, and keep them offline. */

@@ -18,7 +18,7 @@ import {
   startService,
 } from "../../e2e/process/support/process.ts";
 import { ROOT } from "../../support/runtime.ts";
-import { needsOldNode, OLD_NODE } from "../../support/toolchains.ts";
+import { needsToolchain, OLD_NODE } from "../../support/toolchains.ts";
 import { eventually } from "../../support/within.ts";
 
 const COMMAND = fileURLToPath(new URL("../../../clients/cli/pylota.js", import.meta.url));
@@ -131,7 +131,7 @@ Deno.test("cli: the printed npx command runs on npm 10, 11 and 12", { ignore: !h
 });
 
 Deno.test(
-  needsOldNode("cli: on Node 20, each event comes once, also over a kill of the service"),
+  needsToolchain("cli: on Node 20, each event comes once, also over a kill of the service", "old-node"),
   async () => {
     await using place = await makePlace();
     const { origin, key, service: first, send } = await ready(place.env);

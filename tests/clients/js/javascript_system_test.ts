@@ -7,7 +7,7 @@ import { RELEASE } from "../../../lib/release.ts";
 import { makeApi } from "../../e2e/process/support/api.ts";
 import { makePlace, platformKey, Process, startService } from "../../e2e/process/support/process.ts";
 import { freePort } from "../../support/free_port.ts";
-import { needsOldNode, OLD_NODE } from "../../support/toolchains.ts";
+import { needsToolchain, OLD_NODE } from "../../support/toolchains.ts";
 import { BUILD_PATIENCE_MS, eventually, runProgram } from "../../support/within.ts";
 import { v1aCases } from "./v1a/cases.ts";
 
@@ -88,7 +88,7 @@ Deno.test("javascript: the package of a running service, in an empty project", a
   });
 
   await t.step({
-    ...needsOldNode("Node 20 sends with it, and verifies without a global crypto"),
+    ...needsToolchain("Node 20 sends with it, and verifies without a global crypto", "old-node"),
     async fn() {
       assert.equal(JSON.parse(await run(OLD_NODE, "send.js")).batch, 1_001);
       const flags = ["--no-experimental-require-module", "--no-experimental-global-webcrypto"];

@@ -4,7 +4,6 @@
  * Deno. The clone is gone before the command first runs.
  */
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import manifest from "../../../package.json" with { type: "json" };
@@ -16,7 +15,7 @@ import { portOf } from "../process/support/process.ts";
 import { cloneInto } from "../../support/clone.ts";
 import { inFolder } from "../../support/folder.ts";
 import { sampled } from "../../support/sizes.ts";
-import { OLD_NODE } from "../../support/toolchains.ts";
+import { needsToolchain, OLD_NODE } from "../../support/toolchains.ts";
 import { firstUse } from "./first_use.ts";
 import { checkLauncher } from "./launcher_checks.ts";
 import { makeMachine, which } from "./machine.ts";
@@ -27,7 +26,7 @@ const SUPPORTED = nodeBinaries().at(-1)?.path;
 Deno.test(
   "install: the tarball and a git URL give a working service, on this machine's Node and on older ones",
   {
-    ignore: SUPPORTED === undefined || !existsSync(OLD_NODE) || !HAS_CHROMIUM,
+    ignore: SUPPORTED === undefined || needsToolchain("install", "old-node").ignore || !HAS_CHROMIUM,
     sanitizeOps: false, // Playwright keeps pipes and timers
     sanitizeResources: false,
   },
@@ -47,6 +46,7 @@ Deno.test(
         }),
       };
       const fromTarball = {
+        "this machine's Node": await machineOf("g", { node: own }),
         "Node 24": await machineOf("d", withNpm12),
         "Node 20": await machineOf("c", { node: OLD_NODE, deno: Deno.execPath() }),
       };
