@@ -51,7 +51,8 @@ Deno.test("bench footprint: a runtime is held against the baseline on the same r
 
 Deno.test("bench: the default baseline is the last release, and a release's commit is named by its version", async () => {
   const [version, commit] = Object.entries(RELEASES).at(-1)!;
-  assert.deepEqual(await Promise.all([undefined, version, commit].map(baselineOf)), [
+  // The clone's tags are left out, because a release's own commit has its tag and is not listed yet.
+  assert.deepEqual(await Promise.all([undefined, version, commit].map((name) => baselineOf(name, []))), [
     version,
     version,
     version,

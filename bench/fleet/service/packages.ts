@@ -13,9 +13,12 @@ export type Build = string;
 
 export const commitOf = (build: Build): string => RELEASES[build] ?? build;
 
-/** The value of `--baseline`, by default the last release. A branch becomes its commit: the cache is kept by name. */
-export async function baselineOf(name?: string): Promise<Build> {
-  name ??= lastRelease(await listTags());
+/**
+ * The value of `--baseline`, by default the last release. A branch becomes its commit: the cache is kept by name.
+ * @param tags by default the clone's
+ */
+export async function baselineOf(name?: string, tags?: readonly string[]): Promise<Build> {
+  name ??= lastRelease(tags ?? await listTags());
   const releaseOf = (name: string) => Object.entries(RELEASES).find((release) => release.includes(name))?.[0];
   const known = releaseOf(name) ?? await findCommit(name);
   return releaseOf(known) ?? known.slice(0, 12);
