@@ -1,0 +1,1 @@
+import "./library_0_14_0.ts";
