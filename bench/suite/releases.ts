@@ -18,6 +18,7 @@ export const RELEASES: Record<string, string> = {
   "0.12.0": "16aad0588665dc88bb06420e0a2d950e3be0da99",
   "0.13.0": "edec9e2384b38695faa0fc47600085501f7be624",
   "0.14.0": "b543b89794a5d4369572b93af18ec025fccf33de",
+  "0.15.0": "2a48f591650ba4738cd071e14f3db463fe096326",
 };
 
 /** The newest of the releases and of the tags such as `v1.2.3`, as a name that git knows. A tag wins a tie. */
