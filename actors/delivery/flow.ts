@@ -74,6 +74,7 @@ export interface FlowDeps extends Omit<DeliverDeps, "directory"> {
   recordLingerMs: number;
   /** False: commits write their Fanout job due now and the pump takes it, as on a platform that stops idle instances. */
   hotHandOff: boolean;
+  learnsRates: boolean;
   observer: FlowObserver;
 }
 

@@ -48,6 +48,8 @@ export interface PipelineSettings {
   hotHandOff: boolean;
   /** How long successes may wait to share a commit. The default is 0, because a manual clock would never end the wait. */
   recordLingerMs: number;
+  /** False: refusals set no pace and cause no pause. Only the simulator's plain sender turns it off (F4). */
+  learnsRates: boolean;
   /** False: nothing is sent (`actors/delivery/deliveries_off.ts`). */
   deliveries: boolean;
   /** How much a tenant may store unless its policy says otherwise, bytes. Null: any amount. */
@@ -84,6 +86,7 @@ export const PIPELINE_DEFAULTS: Readonly<PipelineSettings> = {
   doorbell: false,
   hotHandOff: true,
   recordLingerMs: 0,
+  learnsRates: true,
   deliveries: true,
   storageQuotaBytes: null,
   endpointsPerTenant: MAX_ENDPOINTS_PER_SCOPE_OWNER,

@@ -6,7 +6,7 @@
  *   deno task sim --script '…'                             one world, as a failure printed it
  *   deno task sim --fleet 80                               one fleet, with the service that its receivers got
  *   deno task sim --trial 83                               one trial of a wrong clock (odd) or damaged rows (even)
- *   deno task sim --receivers 2000 [--from 1]              many generated receivers, beside a sender that knows them
+ *   deno task sim --receivers 2000 [--from 1]              many generated receivers, beside the plain and the ideal sender
  *   deno task sim --receiver 98                            one of them, with every request
  */
 import { HOUR_MS } from "../../lib/limits.ts";
@@ -14,7 +14,7 @@ import { runBatch } from "./batch.ts";
 import { fleetOf, hasFleet, runFleet } from "./fleet/service_rules.ts";
 import { judge } from "./receivers/judge.ts";
 import { drawModel } from "./receivers/model.ts";
-import { judgeMany, lineOf } from "./receivers/summary.ts";
+import { judgeMany, lineOf, reportOf } from "./receivers/summary.ts";
 import { runScript, scriptOf } from "./seed.ts";
 import { shrink } from "./shrink.ts";
 import { SOMETIMES } from "./sometimes.ts";
@@ -113,13 +113,9 @@ async function oneReceiver(seed: number): Promise<boolean> {
 }
 
 async function manyReceivers(from: number, count: number, threads: number): Promise<boolean> {
-  const { onTime, withinLimit, notFlooded, faults } = await judgeMany(from, count, threads, console.log);
-  const percent = (share: number): string => `${(100 * share).toFixed(2)} %`;
-  console.log(`${count} receivers from seed ${from} at ${await commitId()}:
-${percent(onTime)} have a p95 within 1.5 times the reference's and 60 s
-${percent(withinLimit)} have a p95 within 4 times the reference's and 10 minutes
-${percent(notFlooded)} of those with 200 events or more refuse at most one request for every two events`);
-  return faults.length === 0;
+  const summary = await judgeMany(from, count, threads, console.log);
+  console.log(`${count} receivers from seed ${from} at ${await commitId()}:\n${reportOf(summary)}`);
+  return summary.faults.length === 0;
 }
 
 const receiver = option("receiver"), receivers = option("receivers");

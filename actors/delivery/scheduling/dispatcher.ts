@@ -28,6 +28,7 @@ export interface DispatcherDeps extends LaneDeps {
   timers: Timers;
   memory: MemoryBudget;
   hosts: HostGate;
+  learnsRates: boolean;
   /** Makes one attempt. Never rejects. Null: nothing was to be done. */
   run(delivery: Delivery): Promise<Result | null>;
   /** Takes the result of an attempt, before its slot is released. */
@@ -173,7 +174,7 @@ export class Dispatcher {
     if (concurrency.inFlight === 0) lane.heardAt = startedAt;
     const permit = concurrency.acquire(startedAt);
     spacing.started(startedAt);
-    const paced = new PacedAttempt(lane, permit, this.d.hosts);
+    const paced = this.d.learnsRates ? new PacedAttempt(lane, permit, this.d.hosts) : null;
     this.inFlight++;
 
     const result = await this.d.run(delivery);
@@ -183,7 +184,7 @@ export class Dispatcher {
     if (result !== null) this.d.record(result);
 
     const at = lane.heardAt = this.d.clock();
-    const isPaced = paced.ended(result, at);
+    const isPaced = paced?.ended(result, at);
     let completion: Completion | null = null;
     if (result?.kind === "succeeded" || result?.kind === "failed") {
       const outcome = isPaced ? "unrelated" : outcomeOf(result);

@@ -12,7 +12,8 @@ import type { EndpointId } from "../../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import type { Failure, Model, ModelEvent } from "./model.ts";
+import type { Behaviour, Failure } from "./behaviour.ts";
+import { behavioursOf, type Model, type ModelEvent } from "./model.ts";
 import type { Service } from "./service.ts";
 
 const STUCK = { events: 10, ms: 10 * MINUTE_MS };
@@ -23,11 +24,11 @@ const RETURN_MS = 15 * MINUTE_MS;
 /** No response takes this long in a model with constant times. */
 const SLOW_MS = 5 * SECOND_MS;
 
-/** The codes of `limited_by` that are true of the model. The simulated service never lacks capacity. */
-function causesOf(model: Model): Set<BottleneckCode> {
-  const { capacity, refusal, outages, errors, poison, responseTime: time } = model;
-  const failures: Failure[] = [...outages.map(({ failure }) => failure), errors?.failure ?? [], poison ?? []]
-    .flat();
+/** The codes of `limited_by` that are true of one behaviour of the model. The simulated service never lacks capacity. */
+function causesOf(model: Model, behaviour: Behaviour): BottleneckCode[] {
+  const { capacity, refusal, errors, poison, penalty, badBackend, notReady, responseTime: time } = behaviour;
+  const failing = [...model.outages, errors, badBackend, notReady, penalty?.kind === "ban" ? penalty : null];
+  const failures: Failure[] = [...failing.map((part) => part?.failure ?? []), poison ?? []].flat();
   const queues = capacity.kind !== "none" && refusal === "queue",
     refuses = capacity.kind !== "none" && !queues;
   const isSlow = time.kind === "heavy_tail" || "slowMs" in time && time.slowMs > SLOW_MS ||
@@ -35,7 +36,7 @@ function causesOf(model: Model): Set<BottleneckCode> {
   const has: Partial<Record<BottleneckCode, boolean>> = {
     slow_start: true,
     probing: capacity.kind !== "none" || failures.length > 0 || time.kind !== "constant",
-    retry_after: refuses && model.retryAfter,
+    retry_after: refuses && behaviour.retryAfter || Boolean(badBackend?.retryAfterS),
     receiver_rate: refuses,
     host_rate: refuses && model.endpoints > 1,
     // A queue fails more requests with more concurrency too, because they time out.
@@ -45,7 +46,7 @@ function causesOf(model: Model): Set<BottleneckCode> {
     // While only bad events are left, or by chance, such a receiver does fail every request.
     receiver_down: failures.length > 0,
   };
-  return new Set((Object.keys(has) as BottleneckCode[]).filter((code) => has[code]));
+  return (Object.keys(has) as BottleneckCode[]).filter((code) => has[code]);
 }
 
 export class HealthWatch {
@@ -54,9 +55,9 @@ export class HealthWatch {
   readonly #causes: Set<BottleneckCode>;
   readonly #events: Map<number, ModelEvent[]>;
 
-  /** @param deliverable the events that the reference sender delivers */
+  /** @param deliverable the events that the ideal sender delivers */
   constructor(readonly model: Model, readonly service: Service, deliverable: readonly ModelEvent[]) {
-    this.#causes = causesOf(model);
+    this.#causes = new Set(behavioursOf(model).flatMap((behaviour) => causesOf(model, behaviour)));
     this.#events = Map.groupBy(deliverable, ({ endpoint }) => endpoint);
     const look = (): unknown => service.cluster.clock.after(LOOK_EVERY_MS, () => (this.#look(), look()));
     look();

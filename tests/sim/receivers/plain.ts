@@ -15,6 +15,7 @@ export function plainModel(
   return {
     ...{ seed: 1, capacity: { kind: "none" }, isShared: true, refusal: 429, retryAfter: false },
     ...{ responseTime: { kind: "constant", ms: 50 }, outages: [], errors: null, poison: null, change: null },
+    ...{ penalty: null, badBackend: null, notReady: null, becomes: null },
     ...{ traffic: "burst", instances: 1, endpoints, owners, events },
     ...parts,
   };

@@ -10,6 +10,7 @@ import { nobody } from "../../../lib/store/rows/owners.ts";
 import { CalmCluster } from "../fleet/calm_cluster.ts";
 import { Rng } from "../rng.ts";
 import { TYPES } from "../setup.ts";
+import { overKeptConnections } from "./connections.ts";
 import type { Model, ModelEvent } from "./model.ts";
 import { GeneratedReceiver } from "./receiver.ts";
 
@@ -22,22 +23,26 @@ export interface Service {
   endpoints: { id: EndpointId; tenant: TenantId }[];
 }
 
+/** `plain`: the service learns no rates, and makes no early attempts. */
+export type Sender = "service" | "plain";
+
 /** Creates the tenants and schedules all events. The caller runs the clock. */
-export async function startService(model: Model): Promise<Service> {
+export async function startService(model: Model, sender: Sender = "service"): Promise<Service> {
   const rng = new Rng(model.seed).fork("service");
-  const dial = ({ body, timeoutMs }: DialRequest): Promise<DialResult> => {
+  const send = ({ body, timeoutMs }: DialRequest): Promise<DialResult> => {
     const event = model.events[JSON.parse(new TextDecoder().decode(body)).data.n]!;
     return new Promise((resolve) => receiver.receive(event, timeoutMs, resolve));
   };
-  const cluster = new CalmCluster(rng, dial), { clock, systems } = cluster;
-  cluster.start(model.instances, { heartbeats: HEARTBEATS });
-  const sweeps = systems.map(sweepOf);
+  const cluster: CalmCluster = new CalmCluster(rng, overKeptConnections(send, () => cluster.clock.mono));
+  const { clock, systems } = cluster;
+  cluster.start(model.instances, { heartbeats: HEARTBEATS, learnsRates: sender === "service" });
+  const sweeps = systems.map(sender === "service" ? sweepOf : (system) => () => system.sweep());
   const sweep = (): unknown =>
     clock.after(MINUTE_MS, () => (sweeps.forEach((one) => cluster.watch(one())), sweep()));
   sweep();
   const endpoints: Service["endpoints"] = [];
   for (let i = 0; i < model.endpoints; i++) {
-    cluster.watch(addEndpoint(systems[0]!, model, i).then((endpoint) => endpoints[i] = endpoint));
+    cluster.watch(addEndpoint(systems[0]!, model, i, sender).then((endpoint) => endpoints[i] = endpoint));
   }
   await clock.run(2 * MINUTE_MS);
 
@@ -64,11 +69,17 @@ function sweepOf(system: System): () => Promise<unknown> {
   return () => Promise.all([system.sweep(), sampler.sample()]);
 }
 
-async function addEndpoint(system: System, model: Model, i: number): Promise<Service["endpoints"][number]> {
+async function addEndpoint(
+  system: System,
+  model: Model,
+  i: number,
+  sender: Sender,
+): Promise<Service["endpoints"][number]> {
   const { id: tenant } = await createTenant(system, { slug: `t${i}`, name: `t${i}`, partner: null }, null);
   const input = {
     url: `https://hooks.example.com/${i}`,
     events: TYPES.slice(0, 2),
+    ...sender === "plain" && { catch_up: false },
     ...model.owners > 0 && { ordering: "owner" as const },
   };
   const { row } = await createEndpoint(system, { level: "tenant", tenant }, input, null);

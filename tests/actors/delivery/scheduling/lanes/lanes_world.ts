@@ -81,6 +81,7 @@ export function lanesWorld(
     maxInFlight,
     maxAttempts,
     maxPerEndpoint,
+    learnsRates: true,
     instances: () => instances,
     now: () => time.now + skewMs,
     clock,

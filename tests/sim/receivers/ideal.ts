@@ -1,5 +1,5 @@
 /**
- * The reference sender knows a receiver's capacity and its outages. It never exceeds the one or sends into the other, and
+ * The ideal sender knows a receiver's capacity and its outages. It never exceeds the one or sends into the other, and
  * sends the oldest event first. After any other error it follows the default retry schedule.
  */
 import { DEADLINE_MS, SECOND_MS } from "../../../lib/limits.ts";
@@ -10,7 +10,7 @@ import type { Model, ModelEvent } from "./model.ts";
 import { GeneratedReceiver } from "./receiver.ts";
 
 /** @returns the receiver after `horizonMs`, with the waits of the events that were delivered by then */
-export function runReference(model: Model, horizonMs: number): GeneratedReceiver {
+export function runIdeal(model: Model, horizonMs: number): GeneratedReceiver {
   const clock = new SimClock(), receiver = new GeneratedReceiver(model, clock);
   const failures = new Map<number, number>(), lines = new Map<string, ModelEvent[]>();
   let ready: ModelEvent[] = [], timer: TimerId | null = null;
@@ -26,7 +26,7 @@ export function runReference(model: Model, horizonMs: number): GeneratedReceiver
   }
 
   function dispatch(): void {
-    const { outage, now } = receiver, changeAt = model.change?.at ?? 0;
+    const { outage, now } = receiver, changeAt = (model.change ?? model.becomes)?.at ?? 0;
     let nextMs = outage ? outage.until - now : changeAt > now ? changeAt - now : Infinity;
     const full = new Set<unknown>();
     ready = ready.filter((event) => {
