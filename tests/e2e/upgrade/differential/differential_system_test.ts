@@ -9,9 +9,10 @@ import { DESCRIPTIONS } from "../../../../cli/commands/descriptions.ts";
 import { ROOT } from "../../../support/runtime.ts";
 import { needsToolchain } from "../../../support/toolchains.ts";
 import { makePlace } from "../../process/support/process.ts";
-import { compare, unexpectedEnds, unexplained } from "./compare/compare.ts";
+import { unexplained } from "../breaks/accept.ts";
+import { BREAKS } from "../breaks/list.ts";
+import { compare, unexpectedEnds } from "./compare/compare.ts";
 import type { Outcome } from "./compare/outcome.ts";
-import { CORRECTIONS } from "./corrections.ts";
 import { type Build, buildOf } from "./run/build.ts";
 import { Session } from "./run/session.ts";
 import { EVERY_MODE, SCRIPT } from "./script/all.ts";
@@ -42,14 +43,15 @@ const assertNone = (faults: readonly string[]): void =>
   assert.ok(faults.length === 0, `\n${faults.join("\n")}\n\nAll outcomes are in ${ARTIFACTS}.`);
 
 Deno.test(
-  needsToolchain("differential: a user of the previous release notices no break", "python"),
+  needsToolchain("differential: a user of the previous release notices no unlisted break", "python"),
   async (t) => {
     assert.ok(PARTS.every((name) => name in SCRIPT), `The parts are ${Object.keys(SCRIPT).join(", ")}.`);
     const previous = await buildOf(PROGRAMS_FROM ?? lastRelease([])), head = await buildOf(PROGRAMS_AGAINST);
     const [before, after] = await Promise.all([playScript(previous, previous), playScript(head, previous)]);
     const isWhole = !PROGRAMS_PART && !PROGRAMS_AGAINST;
-    const corrections = CORRECTIONS.filter(({ release, call }) =>
-      release === previous.version && (isWhole || before.some((one) => call.test(one.call)))
+    const breaks = BREAKS.filter(({ release, seenIn, call }) =>
+      release === previous.version && seenIn === "behaviour" &&
+      (isWhole || before.some((one) => call.test(one.call)))
     );
     mkdirSync(ARTIFACTS, { recursive: true });
     for (const [name, outcomes] of Object.entries({ before, after })) {
@@ -60,8 +62,8 @@ Deno.test(
       assertNone([...unexpectedEnds([], stops), ...unexpectedEnds(before, after)]);
     });
     await t.step(
-      "each difference is a listed correction",
-      () => assertNone(unexplained(compare(before, after), corrections)),
+      "each difference is a listed break",
+      () => assertNone(unexplained(compare(before, after), breaks)),
     );
     if (isWhole) await t.step("each command is called in each mode", () => assertNone(uncalled(after)));
   },

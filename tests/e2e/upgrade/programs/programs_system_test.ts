@@ -14,6 +14,8 @@ import { PgServer, whyNoPostgres } from "../../../support/postgres.ts";
 import { ROOT } from "../../../support/runtime.ts";
 import { sampled } from "../../../support/sizes.ts";
 import { needsToolchain, OLDEST_PYTHON } from "../../../support/toolchains.ts";
+import { type Break, unexplained } from "../breaks/accept.ts";
+import { BREAKS } from "../breaks/list.ts";
 import { derivedProgram, type Export, namesUsedBy, programsOf, VERSIONS } from "./support/programs.ts";
 import { seededTypes } from "./support/seeded_types.ts";
 import { type Checkout, checkOut, type Comparison, unpackClients, Workspace } from "./support/workspace.ts";
@@ -86,11 +88,16 @@ async function checkClient(t: Deno.TestContext, trial: Trial, language: Language
   await t.step("the program uses every export", () => assertUsed(program, client.exports));
   await t.step(
     "the exported types are compatible",
-    () => assertNone(client.breaks.filter((one) => !CONFLICTS[release.version]?.test(one))),
+    () =>
+      assertListed(
+        trial,
+        `exports (${language})`,
+        client.breaks.filter((one) => !CONFLICTS[release.version]?.test(one)),
+      ),
   );
   await t.step("generated names keep their meaning", async () => {
-    assertNone(generated.breaks);
-    assertNone((await compareGenerated(trial, language, "seeded.json")).breaks);
+    const seeded = await compareGenerated(trial, language, "seeded.json");
+    assertListed(trial, `generated names (${language})`, [...generated.breaks, ...seeded.breaks]);
   });
   if (language === "ts") {
     await t.step(
@@ -124,13 +131,14 @@ async function checkClient(t: Deno.TestContext, trial: Trial, language: Language
   }
 }
 
-async function checkLibrary({ workspace, release, head }: Trial): Promise<void> {
+async function checkLibrary(trial: Trial): Promise<void> {
+  const { workspace, release, head } = trial;
   const program = programsOf(release.version).library;
   const { exports, breaks } = await workspace.compare("ts", "additive", {
     "./mod.ts": [`${release.root}mod.ts`, `${head.root}mod.ts`],
   });
   assertUsed(program, exports);
-  assertNone(breaks);
+  assertListed(trial, "mod.ts", breaks);
   workspace.write("derived.ts", `import "./${program}";\n${derivedProgram("ts", exports)}`);
   // The type check is slow, so it runs for a release only while that release is the head.
   for (const [{ root }, check] of [[release, "--no-check"], [head, "--check"]] as const) {
@@ -203,6 +211,14 @@ function assertUsed(program: string, exports: readonly Export[]): void {
     kind === "value" && !used.includes(`${module} ${name}`)
   );
   assertNone(unused.map(({ module, name }) => `${program} does not use ${name} of ${module}`));
+}
+
+/** A break of one release also breaks the programs of those before it. Only its own release has to show it. */
+function assertListed({ release: { version } }: Trial, call: string, found: readonly string[]): void {
+  const applies = (one: Break): boolean =>
+    one.seenIn === "types" && one.call.test(call) && !isBefore(one.release, version) &&
+    (one.release === version || found.some((what) => one.what.test(what)));
+  assertNone(unexplained(found.map((what) => ({ call, what })), BREAKS.filter(applies)));
 }
 
 const assertNone = (faults: readonly string[]): void =>

@@ -4,15 +4,6 @@ import type { Difference, Outcome } from "./outcome.ts";
 import { compareStreams } from "./streams.ts";
 import { compareValues, show } from "./values.ts";
 
-/** A difference that is intended, because the earlier result was wrong. */
-export interface Correction {
-  /** The last release with the wrong result. */
-  release: string;
-  call: RegExp;
-  what: RegExp;
-  reason: string;
-}
-
 export function compare(before: readonly Outcome[], after: readonly Outcome[]): Difference[] {
   const advice = adviceIn([...before, ...after]), later = new Map(after.map((one) => [one.call, one]));
   return before.flatMap((earlier) =>
@@ -35,21 +26,6 @@ function differencesOf(before: Outcome, after: Outcome | undefined, advice: stri
     found.push(...compareStreams(stream, texts, masks, before));
   }
   return found;
-}
-
-/** One line for each difference that no correction explains, and for each correction that explains none. */
-export function unexplained(
-  differences: readonly Difference[],
-  corrections: readonly Correction[],
-): string[] {
-  const explains = (correction: Correction, { call, what }: Difference): boolean =>
-    correction.call.test(call) && correction.what.test(what);
-  return [
-    ...differences.filter((one) => !corrections.some((correction) => explains(correction, one)))
-      .map(({ call, what }) => `${call}\n    ${what}`),
-    ...corrections.filter((correction) => !differences.some((one) => explains(correction, one)))
-      .map(({ call }) => `The correction of ${call} explains no difference. Delete it.`),
-  ];
 }
 
 /** Two releases that refuse a mistyped call agree, so each call must also end as the script expects. */

@@ -1,6 +1,6 @@
 /** The rules by which the differential test tells a break from a compatible change. */
 import assert from "node:assert/strict";
-import { compare, unexpectedEnds, unexplained } from "./compare.ts";
+import { compare, unexpectedEnds } from "./compare.ts";
 
 const printed = (stdout, stderr = "", exit = 0) => ({
   failed: exit !== 0,
@@ -96,14 +96,6 @@ Deno.test("differential: advice that JSON has in a field may also change in the 
     { call: "get", ...printed("", `It is gone. ${fix}`, 1) },
   ];
   assert.deepEqual(compare(outcomes("Look again."), outcomes("Create it.")), []);
-});
-
-Deno.test("differential: a correction explains only its own difference, and must explain one", () => {
-  const found = differences(json({ a: 1, b: 1 }), json({ a: 2, b: 2 }));
-  const correction = (what) => ({ release: "1.0.0", call: /a call/, what, reason: "It was wrong." });
-  assert.deepEqual(unexplained(found, [correction(/\.[ab]:/)]), []);
-  assert.match(unexplained(found, [correction(/\.a:/)]).join(), /^a call\s+stdout\[0]\.b: 1 became 2$/);
-  assert.match(unexplained([], [correction(/\.a:/)]).join(), /explains no difference/);
 });
 
 Deno.test("differential: a call that ends otherwise than the script expects is a fault, even if both agree", () => {
