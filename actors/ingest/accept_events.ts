@@ -129,12 +129,13 @@ async function acceptRest(
     for (const [name, tenant] of created) tenants.set(name, tenant);
   }
 
-  const overLimit = await admission.shared(sharesOf(parsed, events, tenants));
+  const cuts = await admission.shared(sharesOf(parsed, events, tenants));
   const admitted = new Map<number, SentEvent>();
   for (const [index, event] of parsed) {
     const tenant = tenants.get(event.tenant)!;
+    const cut = tenant instanceof ApiError ? undefined : cuts.get(tenant.id);
     if (tenant instanceof ApiError) results.set(index, tenant);
-    else if (overLimit.has(tenant.id)) results.set(index, overLimit.get(tenant.id)!);
+    else if (cut !== undefined && cut.events-- <= 0) results.set(index, cut.error);
     else admitted.set(index, ofTenant(d, event, tenant, request.emittedAt?.[index]));
   }
 
@@ -193,7 +194,7 @@ function ownerNamedIn({ value }: JsonText): string | undefined {
   return typeof owner === "string" ? JSON.stringify([tenant, owner]) : undefined;
 }
 
-/** Events and bytes by tenant. */
+/** The sizes of the events, by tenant. */
 function sharesOf(
   events: ReadonlyMap<number, ParsedEvent>,
   texts: readonly JsonText[],
@@ -203,12 +204,8 @@ function sharesOf(
   for (const [index, event] of events) {
     const tenant = tenants.get(event.tenant)!;
     if (tenant instanceof ApiError) continue;
-    const share = shares.get(tenant.id) ?? { tenant, events: 0, bytes: 0 };
-    shares.set(tenant.id, {
-      tenant,
-      events: share.events + 1,
-      bytes: share.bytes + texts[index]!.text.length,
-    });
+    if (!shares.has(tenant.id)) shares.set(tenant.id, { tenant, sizes: [] });
+    shares.get(tenant.id)!.sizes.push(texts[index]!.text.length);
   }
   return [...shares.values()];
 }

@@ -3,7 +3,8 @@
  * permits (`fair_semaphore.ts`) for the work that the request causes.
  *
  * Where the tenant is known, its limits are charged before the body is read, for as much as the body may hold. The
- * excess is refunded once the events are counted. A refused request costs its bytes and one event.
+ * excess is refunded once the events are counted. A refused request costs its bytes and one event. A batch is charged a
+ * second's allowance at the most until it is counted, and then as far as it is accepted (`batch_limits.ts`).
  *
  * A principal that reaches several tenants may name them in the body. A large body then waits in the principal's
  * queue before it is parsed, and a small one is parsed at once. Each tenant is charged afterwards (`shared`).
@@ -17,12 +18,19 @@ import { readingMs } from "../../lib/json/large.ts";
 import { QUICK_MS } from "../../lib/limits.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import type { Principal } from "../accounts/model/principal.ts";
+import { type Cut, cutOf, limitsOf, requireRoom } from "./batch_limits.ts";
 import type { RateLimiter } from "./rate_limiter.ts";
 
 const LEFT = "ratelimit-remaining";
 
 /** What a request brings for one tenant. */
 export interface Share {
+  tenant: TenantRow;
+  /** The bytes of each event. */
+  sizes: number[];
+}
+
+interface Charge {
   tenant: TenantRow;
   events: number;
   bytes: number;
@@ -36,10 +44,13 @@ export interface UpperBound {
 
 export class Admission {
   /** Whose limits were asked. */
-  #tenant: TenantId | null = null;
+  #tenant: TenantRow | null = null;
   /** What was taken of them. */
   #events = 0;
   #bytes = 0;
+  /** The most that is taken before the events are counted. */
+  readonly #advance = { events: Infinity, event_bytes: Infinity };
+  #bodyBytes = 0;
   /** The queue in which it waited for permits. */
   #queue: string | null = null;
   #release: (() => void) | null = null;
@@ -66,15 +77,20 @@ export class Admission {
   /** The tenant that the request names is found. @throws ApiError 429 `rate_limited` */
   found(tenant: TenantRow): void {
     if (this.#tenant !== null) return;
-    this.#tenant = tenant.id;
-    const share = { tenant, events: this.atMost.events, bytes: this.atMost.bytes() };
-    Object.assign(this.headers, this.#take(share));
-    this.#events = share.events;
-    this.#bytes = share.bytes;
+    this.#tenant = tenant;
+    const advance = this.#advance;
+    if (this.atMost.events > 1) {
+      for (const { bucket, limit } of limitsOf(this.limiter, tenant)) advance[bucket] = limit;
+    }
+    const events = Math.min(this.atMost.events, advance.events);
+    const bytes = Math.min(this.atMost.bytes(), advance.event_bytes);
+    Object.assign(this.headers, this.#take({ tenant, events, bytes }));
+    this.#events = events;
+    this.#bytes = bytes;
   }
 
   /** Takes all of it, or nothing. @throws ApiError 429 `rate_limited` */
-  #take({ tenant: { id, policy }, events, bytes }: Share): Record<string, string> {
+  #take({ tenant: { id, policy }, events, bytes }: Charge): Record<string, string> {
     const { limiter } = this, left = limiter.take("events", id, events, policy.events_per_second);
     try {
       limiter.take("event_bytes", id, bytes, policy.event_bytes_per_second);
@@ -87,9 +103,10 @@ export class Admission {
 
   /** The body is there. Waits for permits to work on it. */
   arrived(bytes: number): Promise<void> | undefined {
+    this.#bodyBytes = bytes;
     if (this.#tenant !== null) {
-      this.#correct(this.#events, bytes);
-      return this.#acquire(this.#tenant, this.#events, bytes);
+      this.#correct(this.#events, Math.min(bytes, this.#advance.event_bytes));
+      return this.#acquire(this.#tenant.id, this.atMost.events, bytes);
     }
     return readingMs(bytes) > QUICK_MS
       ? this.#acquire(this.principal.id, this.atMost.events, bytes)
@@ -116,31 +133,43 @@ export class Admission {
     this.#release = release;
   }
 
+  /** The request's events are accepted all or none. @throws ApiError 429 `rate_limited`, or 413 for too large a batch */
   counted(events: number): void {
-    if (this.#tenant !== null) this.#correct(events, this.#bytes);
+    if (this.#tenant === null) return;
+    if (this.atMost.events === 1) return this.#correct(events, this.#bytes);
+    this.#correct(0, 0);
+    if (events > 1) requireRoom(this.limiter, this.#tenant, events, this.#bodyBytes);
+    this.#correct(events, this.#bodyBytes);
   }
 
   /**
    * The body has told whose its events are. If they are all of one tenant, the rest of the work waits in its queue.
    * So what a key brings for one tenant holds up none of its others.
-   * @returns why a tenant's events are refused: 429 `rate_limited`
+   * @returns from which event on a tenant's events are refused, and why: 429 `rate_limited`
    * @throws ApiError 429 when there is none in reach, and the key may make no more requests
    */
-  async shared(shares: readonly Share[]): Promise<ReadonlyMap<TenantId, ApiError>> {
-    const refusals = new Map<TenantId, ApiError>();
-    if (this.#tenant !== null) return refusals; // its limits were asked before the body was read
-    for (const share of shares) {
+  async shared(shares: readonly Share[]): Promise<ReadonlyMap<TenantId, Cut>> {
+    const cuts = new Map<TenantId, Cut>(), taken: Charge[] = [], isCharged = this.#tenant !== null;
+    if (isCharged && this.atMost.events === 1) return cuts; // its limits were asked before the body was read
+    if (isCharged && shares.length > 0) this.#correct(0, 0);
+    for (const { tenant, sizes } of shares) {
+      const cut = sizes.length > 1 ? cutOf(this.limiter, tenant, sizes) : null,
+        accepted = sizes.slice(0, cut?.events);
+      if (cut !== null) cuts.set(tenant.id, cut);
+      if (accepted.length === 0) continue;
+      const charge = { tenant, events: accepted.length, bytes: accepted.reduce((sum, size) => sum + size) };
       try {
-        const left = this.#take(share);
+        const left = this.#take(charge);
         if (shares.length === 1) Object.assign(this.headers, left);
+        taken.push(charge);
       } catch (error) {
         if (!(error instanceof ApiError)) throw error;
-        refusals.set(share.tenant.id, error);
+        cuts.set(tenant.id, { events: 0, error });
       }
     }
+    if (isCharged) return cuts;
     if (shares.length === 0) this.limiter.take("key", this.principal.id);
-    const taken = shares.filter(({ tenant }) => !refusals.has(tenant.id)), [one] = taken;
-    const sum = (of: "events" | "bytes") => taken.reduce((sum, share) => sum + share[of], 0);
+    const [one] = taken, sum = (of: "events" | "bytes") => taken.reduce((sum, charge) => sum + charge[of], 0);
     if (one) {
       await this.#acquire(
         taken.length === 1 ? one.tenant.id : this.principal.id,
@@ -148,7 +177,7 @@ export class Admission {
         sum("bytes"),
       );
     }
-    return refusals;
+    return cuts;
   }
 
   /** Counts as a request of the key, as it would without an event. @throws ApiError 429 `rate_limited` */
@@ -169,9 +198,9 @@ export class Admission {
   }
 
   #correct(events: number, bytes: number): void {
-    const left = this.limiter.correct("events", this.#tenant!, events - this.#events);
+    const left = this.limiter.correct("events", this.#tenant!.id, events - this.#events);
     if (LEFT in this.headers) this.headers[LEFT] = String(left);
-    this.limiter.correct("event_bytes", this.#tenant!, bytes - this.#bytes);
+    this.limiter.correct("event_bytes", this.#tenant!.id, bytes - this.#bytes);
     this.#events = events;
     this.#bytes = bytes;
   }

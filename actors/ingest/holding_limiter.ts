@@ -6,13 +6,13 @@
  * The wait is bounded by `MAX_HOLD_MS`, and the number of waiting requests by fair shares (F1). The server waits
  * before it reads the body, so a held request takes little memory.
  */
-import { invariant } from "../../lib/errors.ts";
+import { type ApiError, invariant } from "../../lib/errors.ts";
 import { GRACEFUL_STOP_MS, SECOND_MS } from "../../lib/limits.ts";
 import type { Shares } from "../../lib/runtime/fair/shares.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
 import type { FairSemaphore } from "./fair_semaphore.ts";
-import type { BucketName, RateLimiter } from "./rate_limiter.ts";
+import type { Allowance, BucketName, RateLimiter } from "./rate_limiter.ts";
 
 /** Where clients do not retry a 429, a request waits up to so long for its rate limit. Their timeouts are 15 s and more. */
 export const MAX_HOLD_MS = 10 * SECOND_MS;
@@ -37,6 +37,14 @@ export class HoldingLimiter implements RateLimiter {
   take(bucket: BucketName, id: string, amount?: number, limit?: number): Record<string, string> {
     const hold = bucket === "failed_auth" ? undefined : (ms: number) => this.#hold(id, ms);
     return this.limiter.take(bucket, id, amount, limit, hold);
+  }
+
+  allowance(bucket: BucketName, id: string, limit?: number): Allowance | null {
+    return this.limiter.allowance(bucket, id, limit);
+  }
+
+  refusal(bucket: BucketName, limit: number, lacking: number): ApiError {
+    return this.limiter.refusal(bucket, limit, lacking);
   }
 
   correct(bucket: BucketName, id: string, by: number): number {

@@ -40,6 +40,14 @@ interface Bucket {
   limit: number;
 }
 
+export interface Allowance {
+  limit: number;
+  /** What the bucket holds. */
+  capacity: number;
+  /** It is negative while the bucket is over-full. */
+  room: number;
+}
+
 export interface RateLimiter {
   readonly semaphore: FairSemaphore;
   /** The requests that wait for room in a bucket (`holding_limiter.ts`), by the bucket's id. */
@@ -60,6 +68,10 @@ export interface RateLimiter {
     limit?: number,
     hold?: (ms: number) => boolean,
   ): Record<string, string>;
+  /** How much a bucket has room for, without taking any. Null: it has no limit. @param limit as for `take` */
+  allowance(bucket: BucketName, id: string, limit?: number): Allowance | null;
+  /** Counts a refusal. @returns its error: 429 `rate_limited`, with the time in which `lacking` more will have room */
+  refusal(bucket: BucketName, limit: number, lacking: number): ApiError;
   /** Corrects what was taken, once it is known better. @returns how much room there is */
   correct(bucket: BucketName, id: string, by: number): number;
   /** Whether it has no room. */
@@ -109,37 +121,35 @@ export function makeRateLimiter(
     return bucket;
   }
 
+  function refusal(name: BucketName, limit: number, lacking: number): ApiError {
+    const { what, per, perS } = KINDS[name], retryS = Math.max(1, Math.ceil(lacking * perS / limit));
+    counted(name);
+    return new ApiError(
+      "rate_limited",
+      `Cannot accept the request: the rate limit is ${limit} ${what} a ${per}.`,
+      `Retry in ${retryS} s.`,
+      { bucket: name, limit, per, retry_after_seconds: retryS },
+      { ...headersOf(name, limit, 0), "ratelimit-reset": String(retryS), "retry-after": String(retryS) },
+    );
+  }
+
   return {
+    refusal,
     semaphore: new FairSemaphore(timers, background && ingestionActivity(background)),
     held: new Shares(MAX_HELD_REQUESTS),
     take(name, id, amount = 1, limit = limits[name], hold) {
       const bucket = bucketOf(name, id, limit);
       if (limit === 0) return {};
-      const { what, per, perS, burstS } = KINDS[name];
-      const capacity = capacityOf(name, limit), room = capacity - bucket.filled;
-      const headers = {
-        "ratelimit-limit": String(capacity),
-        "ratelimit-policy": `${capacity};w=${burstS}`,
-        "ratelimit-remaining": String(Math.max(0, Math.floor(room - amount))),
-      };
-      if (room >= 1 || hold?.((1 - room) * perS * SECOND_MS / limit)) {
-        bucket.filled += amount;
-        return headers;
+      const room = capacityOf(name, limit) - bucket.filled;
+      if (room < 1 && !hold?.((1 - room) * KINDS[name].perS * SECOND_MS / limit)) {
+        throw refusal(name, limit, 1 - room);
       }
-      counted(name);
-      const retryS = Math.max(1, Math.ceil((1 - room) * perS / limit));
-      throw new ApiError(
-        "rate_limited",
-        `Cannot accept the request: the rate limit is ${limit} ${what} a ${per}.`,
-        `Retry in ${retryS} s.`,
-        { bucket: name, limit, per, retry_after_seconds: retryS },
-        {
-          ...headers,
-          "ratelimit-remaining": "0",
-          "ratelimit-reset": String(retryS),
-          "retry-after": String(retryS),
-        },
-      );
+      bucket.filled += amount;
+      return headersOf(name, limit, room - amount);
+    },
+    allowance(name, id, limit = limits[name]) {
+      const { filled } = bucketOf(name, id, limit), capacity = capacityOf(name, limit);
+      return limit === 0 ? null : { limit, capacity, room: capacity - filled };
     },
     spent(name, id) {
       const { filled, limit } = bucketOf(name, id);
@@ -150,6 +160,15 @@ export function makeRateLimiter(
       bucket.filled = Math.max(0, bucket.filled + by);
       return Math.max(0, Math.floor(capacityOf(name, bucket.limit) - bucket.filled));
     },
+  };
+}
+
+function headersOf(name: BucketName, limit: number, room: number): Record<string, string> {
+  const capacity = capacityOf(name, limit);
+  return {
+    "ratelimit-limit": String(capacity),
+    "ratelimit-policy": `${capacity};w=${KINDS[name].burstS}`,
+    "ratelimit-remaining": String(Math.max(0, Math.floor(room))),
   };
 }
 

@@ -231,8 +231,11 @@ export interface RouteInput<
    * request answers without them.
    */
   oneTime?: readonly string[];
-  /** How many events a request makes. Default: one where the permission is `events:send` or `events:write` and the path names a tenant or an owner. */
-  events?: { atMost: number; in: (body: B extends z.ZodType ? z.output<B> : undefined) => number } | null;
+  /**
+   * How many events a request makes. Default: one where the permission is `events:send` or `events:write` and the path names a
+   * tenant or an owner. Without `in`, each event is accepted or refused by itself, and the handler charges the rate limits.
+   */
+  events?: { atMost: number; in?: (body: B extends z.ZodType ? z.output<B> : undefined) => number } | null;
   /** Begins reads that the handler will need, while the scope is looked up. Changes nothing. */
   expect?: (params: Out<P>, services: Needs, key: KeyRow) => void;
   handler: (
@@ -286,7 +289,7 @@ export interface Route<_Needs = unknown> extends Readonly<DialectOptions<any, an
   readonly sendsEvents: boolean;
   /** Null: requests are limited as such. Else they are limited by their events and bytes. */
   // deno-lint-ignore no-explicit-any
-  readonly events: { atMost: number; in: (body: any) => number } | null;
+  readonly events: { atMost: number; in?: (body: any) => number } | null;
   // deno-lint-ignore no-explicit-any
   readonly expect: ((params: any, services: any, key: KeyRow) => void) | undefined;
   // deno-lint-ignore no-explicit-any

@@ -97,7 +97,7 @@ export const sendingRoutes: Route<IngestDeps & Uses<"budgetOf">>[] = [
     items: BATCH_ITEMS,
     response: z.object({ data: batchResults }),
     status: 200,
-    events: { atMost: MAX_SENT_EVENTS, in: (body) => body.events.length },
+    events: { atMost: MAX_SENT_EVENTS },
     handler: async (context) => {
       const { body, parts } = context, { events, ...batch } = await readBatch(context);
       const results = await send(events, context, { ...batch, inOrder: body.in_order, checkpoints: parts });

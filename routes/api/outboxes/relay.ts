@@ -48,7 +48,7 @@ export const relayRoutes: Route<ReceiptDeps & Uses<"budgetOf" | "isDelivering">>
       receipt: z.string().nullable().meta({ description: "Null if no event was accepted." }),
       data: batchResults,
     }),
-    events: { atMost: MAX_SENT_EVENTS, in: (body) => body.events.length },
+    events: { atMost: MAX_SENT_EVENTS },
     handler: async (context) => {
       const { services, admission, refusedItems: refused, body: { after } } = context;
       context.intake.isRelayed = true;

@@ -104,7 +104,7 @@ export async function receive(
     } else if (isNew) await findTenant(params, key, services, "idOrMade");
     const naming = isNew ? params : parsed as Record<string, unknown>;
     found ??= await scopeOf(call, naming, services, limiter, admission);
-    admission?.counted(row.events!.in(parsed));
+    if (row.events?.in) admission?.counted(row.events.in(parsed));
     return { url, params, query, budget, found, body, parsed, idempotencyKey };
   } catch (thrown) {
     admission?.refused();

@@ -72,8 +72,8 @@ export const applicationRoutes: Route<CallerDeps>[] = [
     handler: async (ctx) => {
       if (ctx.query.get_if_exists) {
         const { tenant, created } = await getOrCreateApplication(ctx, ctx.body);
-        const refusals = await ctx.admission?.shared([{ tenant, events: 1, bytes: ctx.bodyText.length }]);
-        if (!created && refusals?.has(tenant.id)) throw refusals.get(tenant.id);
+        const cuts = await ctx.admission?.shared([{ tenant, sizes: [ctx.bodyText.length] }]);
+        if (!created && cuts?.has(tenant.id)) throw cuts.get(tenant.id)!.error;
         return { status: created ? 201 : 200, body: showApplication(tenant) };
       }
       const tenant = await createApplication(ctx, ctx.body);

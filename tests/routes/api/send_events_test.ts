@@ -201,9 +201,12 @@ Deno.test(
   "limits: each tenant of a batch has its own, whoever sends for it",
   withApi(async (api) => {
     const { lone, p, send, sendBatch, platform } = await ready(api);
-    const many = Array.from({ length: 150 }, () => paid({ tenant: lone }));
+    const many = Array.from({ length: 110 }, () => paid({ tenant: lone }));
     const first = await sendBatch([...many, paid({ tenant: p.tenant })]);
-    assert.ok(codesOf(first.body.data).every((code) => code === null), "a burst's last request is not cut");
+    assert.ok(
+      codesOf(first.body.data).every((code) => code === null),
+      "a batch may exceed the burst by a second's allowance",
+    );
     const second = await sendBatch([
       paid({ tenant: lone }),
       paid({ tenant: p.tenant }),
@@ -226,6 +229,34 @@ Deno.test(
     assert.equal(late2.body.data[0].error.details.bucket, "event_bytes");
     assert.equal((await api.call("GET", "/v1/tenants", { key: platform })).status, 200);
   }, { rates: ratesOf({ PM_EVENTS_PER_SECOND: 10, PM_EVENT_BYTES_PER_SECOND: 2_000 }) }),
+);
+
+Deno.test(
+  "limits: a large batch is cut, so that it leaves room for its tenant's next event",
+  withApi(async (api) => {
+    const { lone, send, sendBatch } = await ready(api);
+    const { body } = await sendBatch(Array.from({ length: 1_000 }, () => paid({ tenant: lone })));
+    assert.deepEqual(codesOf(body.data), [...Array(45).fill(null), ...Array(955).fill("rate_limited")]);
+    assert.equal(body.data[45].error.retryable, true);
+    assert.equal((await send(paid({ tenant: lone }))).status, 201);
+  }, { rates: ratesOf({ PM_EVENTS_PER_SECOND: 5 }) }),
+);
+
+Deno.test(
+  "limits: an all-or-none batch leaves at most one burst of debt, and stores nothing otherwise",
+  withApi(async (api) => {
+    const { lone, platform } = await ready(api);
+    const sendAll = (length: number) =>
+      api.call("POST", `/v1/tenants/${lone}/owners/order-1/events/batch`, {
+        key: platform,
+        body: { events: Array.from({ length }, () => paid()) },
+      });
+    refused(await sendAll(41), 413, "payload_too_large");
+    assert.equal((await sendAll(24)).status, 201);
+    api.now += 5_000;
+    refused(await sendAll(28), 429, "rate_limited");
+    assert.deepEqual(codesOf((await sendAll(2)).body.data), [25, 26]);
+  }, { rates: ratesOf({ PM_EVENTS_PER_SECOND: 2 }) }),
 );
 
 Deno.test(
