@@ -81,7 +81,7 @@ groups:
 
       - alert: WebhooksOwnFault
         expr: >-
-          sum by (reason) (increase(webhook_delivery_faults_total{reason!~"proxy_denied|stale_connection"}[2m])
+          sum by (reason) (increase(webhook_delivery_faults_total{reason!="proxy_denied"}[2m])
           and on (job, instance) instance:pylota_webhooks:recent) > 0
         for: 5m
         labels: { fault: service, severity: page }

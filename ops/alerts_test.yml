@@ -215,8 +215,6 @@ tests:
         values: "0x20 1+1x40"
       - series: 'webhook_delivery_faults_total{job="pylota-webhooks",instance="a",reason="proxy_denied"}'
         values: "0x20 1+1x40"
-      - series: 'webhook_delivery_faults_total{job="pylota-webhooks",instance="a",reason="stale_connection"}'
-        values: "0x20 1+1x40"
       - series: 'webhook_attempts_total{job="pylota-webhooks",instance="a",result="succeeded"}'
         values: "0+10x60"
       - series: 'webhook_attempts_total{job="pylota-webhooks",instance="a",result="status_5xx"}'

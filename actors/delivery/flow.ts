@@ -33,7 +33,7 @@ import type { Matcher } from "./matching/matcher.ts";
 import { HandOff } from "./pipeline/hand_off.ts";
 import { Lanes } from "./scheduling/lanes.ts";
 import { MemoryBudget } from "./scheduling/memory_budget.ts";
-import { HostGate } from "./scheduling/rate_limits/host_gate.ts";
+import { HostGate } from "./scheduling/adaptive_rate/host_gate.ts";
 import { RateLimits } from "./scheduling/rate_limits/rate_limits.ts";
 import { Gate } from "./order/gate.ts";
 import { LinesRevision } from "./order/revision.ts";
@@ -173,6 +173,7 @@ export class Flow {
       admit: (job) => this.recorder.congested ? "full" : this.#admission.admit(job, this.#stopping),
       admitQueued: (job) =>
         this.recorder.congested ? "full" : this.#admission.admitQueued(job, this.#stopping),
+      questionPosition: (endpoint) => this.lanes.questionPosition(endpoint),
       hasMemory: (endpoint) => this.#takesJobs && this.#admission.hasMemory(endpoint),
       take: (claim, release) => void this.#open(claim, null, release),
       stored: (endpoint) => this.#stored(endpoint),
@@ -324,8 +325,8 @@ export class Flow {
       const waitMs = Math.max(URGENT_AGAIN_MS, this.lanes.urgentOverflowMs(delivery.target.row.id));
       return this.recorder.add({ kind: "later", delivery, due: this.d.now() + waitMs });
     }
-    const due = this.#stopping ? this.d.now() : this.lanes.later(delivery.target.row.id, 1);
-    this.recorder.add({ kind: "later", delivery, due, early: true });
+    if (this.#stopping) return this.recorder.add({ kind: "later", delivery, due: this.d.now(), early: true });
+    this.recorder.add(this.lanes.deferred(delivery));
   }
 
   #stored(endpoint: EndpointId): void {

@@ -38,6 +38,7 @@ import { pause } from "../../lib/runtime/waits.ts";
 export type Operations = ReturnType<typeof wireOperations>;
 
 export function wireOperations(d: Pipeline) {
+  const endPause = (endpoint: EndpointId): void => d.flow.lanes.endPause(endpoint);
   const backlog: BacklogReader = new BacklogReader({ ...d, counted: (counted) => delays.see(counted) }),
     delays = new DelayMonitor({
       ...d,
@@ -47,10 +48,11 @@ export function wireOperations(d: Pipeline) {
       startedAt: d.now(),
     }),
     recoveries = new Recoveries(d),
-    catchUps = new CatchUps(d);
+    catchUps = new CatchUps({ ...d, endPause, hasBacklog: (endpoint) => d.flow.lanes.hasBacklog(endpoint) });
   // A probe begins with its change, or when the endpoint is enabled, resumed or verified afterwards.
   d.watched.onWrite(endpointKeys.endpoints(), (write) => {
     const row = write.op === "set" ? write.value as EndpointRow : null;
+    if (row !== null) d.flow.lanes.changed(row);
     if (row?.changes && d.deliveries) catchUps.probe(row.id);
   });
   const repairer = d.repairs ? new Repairer({ ...d, isBusy: () => d.flow.busy }) : null;
@@ -85,7 +87,13 @@ export function wireOperations(d: Pipeline) {
     /** Early retries of what waits in backoff. */
     catchUps,
     /** Resends events by a replay, a recovery or a catch-up. */
-    resender: new Resender({ ...d, recoveries, catchUps, wake: (id) => d.flow.rateLimits.wake(id) }),
+    resender: new Resender({
+      ...d,
+      recoveries,
+      catchUps,
+      endPause,
+      wake: (id) => d.flow.rateLimits.wake(id),
+    }),
     /** Finds and repairs the dropped deliveries of a time range. */
     checkRange: (request: RangeRequest) =>
       checkRange(d.deliveries ? request : { ...request, dry_run: true }, d),

@@ -107,6 +107,12 @@ export const ATTEMPT_CAUSES = {
     text:
       "The request was sent, and the connection was closed without a response. The receiver may have processed the event: check its logs for a crash, a restart or a size limit. If the URL begins with http, check that the port does not expect TLS.",
   },
+  stale_connection: {
+    label: "connection lost",
+    does: "loses a kept-alive connection",
+    text:
+      "The request was sent on a kept-alive connection, and nothing came back. Usually the receiver or a firewall had already closed that connection. The request is repeated at once on a new one, and uses no scheduled attempt.",
+  },
 
   // The response.
   malformed_response: {

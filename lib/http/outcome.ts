@@ -65,7 +65,7 @@ export const failed = (error: AttemptError, cause?: AttemptCause): Failed => ({
   ...cause && { cause },
 });
 
-/** Nothing at all came back on a connection that had been idle, so a NAT may have forgotten it. */
+/** Nothing at all came back on a reused connection. The receiver may have closed it, or a NAT may have forgotten it. */
 export const STALE_CONNECTION = "stale_connection";
 /** No connection was begun, because the process had no socket or no time left for it. */
 export const CONNECT_BACKLOG = "connect_backlog";
@@ -88,7 +88,6 @@ const OUR_CODES = new Set([
   "UND_ERR_DESTROYED",
   "UND_ERR_CLOSED",
   "shutdown",
-  STALE_CONNECTION,
   CONNECT_BACKLOG,
   ...Object.keys(PROXY_FAULTS),
   "tls_settings_unsupported",

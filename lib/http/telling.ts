@@ -2,7 +2,6 @@
  * Faults of ours in the log. They are charged to nobody (D4) and show in no delivery log: unsaid, they would be silence.
  */
 import { type GuardedHttp, TLS_FAILS, WITHDRAWN } from "./guard/guarded_http.ts";
-import { STALE_CONNECTION } from "./outcome.ts";
 import type { Log } from "../runtime/log.ts";
 import type { Metrics } from "../runtime/metrics.ts";
 
@@ -23,8 +22,7 @@ export function telling(http: GuardedHttp, log: Log, metrics?: Pick<Metrics, "co
       }
       if (outcome.kind === "ours" && !UNTOLD.has(outcome.reason)) {
         const { endpoint, headers } = request;
-        // A receiver that begins to hang looks like a stale connection, and needs no operator.
-        log[outcome.reason === STALE_CONNECTION ? "warn" : "error"]("delivery_fault", {
+        log.error("delivery_fault", {
           reason: outcome.reason,
           endpoint_id: endpoint,
           event_id: headers["webhook-id"],

@@ -83,6 +83,11 @@ export interface DialRequest {
   isHedge?: boolean | undefined;
   /** A test or a token request, which is not repeated at once. It avoids connections that a NAT may have forgotten. */
   needsLiveConnection?: boolean | undefined;
+  /**
+   * By default the dialer repeats a request that loses a reused connection. `reported`: it fails as `stale_connection`, and the
+   * caller decides. `never`: the request gets a new connection.
+   */
+  reuse?: "reported" | "never" | undefined;
   /** The body of a 2xx is needed: the result waits for its end, for this many bytes of it, or for the deadline. */
   maxBodyBytes?: number | undefined;
 }

@@ -2,11 +2,12 @@
  * Rules of early retries.
  *
  * - C1: an early attempt uses no scheduled one. If it fails, the delivery is due as before.
+ * - C1: a scheduled attempt is counted as an early one only to make up for one that was refused.
  * - C2: each early attempt of a catch-up has a cause of its own: a success after failures, or a person who asked.
  *   The failures of one bad event are a cause only with a test. With catch-up switched off no success is one.
  * - A change of the endpoint is the cause of one probe. Nothing else is brought forward while the endpoint's catch-up is stopped.
- * - C3: any other early attempt needs several waiting events, and catch-up switched on. An event gets at most 30 of them after
- *   a 502 or 504, and three between scheduled attempts after any failure that does not point at the receiver.
+ * - C3: any other early attempt needs several waiting events, and catch-up switched on.
+ * - C3: unless a person acts, the handler's work is repeated early at most three times between scheduled attempts, and 20 in all.
  *
  * `drill.ts` checks that a catch-up stops in time, and that it brings everything forward in the end.
  */
@@ -39,9 +40,11 @@ interface Run {
   earlyAttempts: number;
   /** Early attempts that needed a cause: all but those after a 429. */
   caused: number;
-  /** Early attempts without a catch-up: after a 502 or 504, and after an event's own failure since the last scheduled attempt. */
-  afterGateway: number;
-  afterOwnFailure: number;
+  /** Early attempts that may have repeated the handler's work: in all, and since the last scheduled attempt. */
+  afterWork: number;
+  afterWorkInRow: number;
+  /** Its scheduled attempts that were refused and have not been made up. */
+  owed: number;
   /** When its next scheduled attempt is due. */
   due: number | null;
 }
@@ -116,14 +119,20 @@ export class CatchUpRules {
   recorded(delivery: string, row: AttemptRow): void {
     const id = delivery.split(" ")[0]!, endpoint = this.#endpoint(id), run = this.#run(delivery, row);
     const isTest = row.event_type === "webhook.test", { discord } = this.facts.d;
-    if (row.early) {
+    const isScheduled = row.created_at >= (run.due ?? 0);
+    if (isScheduled && (row.http_status === 429 || row.http_status === 503 || row.error === "connect")) {
+      run.owed++;
+    }
+    if (row.early && isScheduled && run.owed > 0) this.#madeUp(row, run);
+    else if (row.early) {
       const isUnprompted = this.#unprompted.has(`${delivery} ${row.first_attempt} ${row.attempt}`);
-      if (isUnprompted) this.#checkProbe(delivery, row, run);
+      if (isUnprompted) this.#checkProbe(delivery, row);
       else this.#checkCause(delivery, row, run);
+      this.#checkBudget(delivery, row, run);
       this.#checkEarly(delivery, row, run);
     } else if (row.http_status !== null && row.created_at + discord() < (run.due ?? 0)) {
       this.facts.violated("C1", `${delivery} used a scheduled attempt before its time`);
-    } else Object.assign(run, { due: row.next_attempt_at, afterOwnFailure: 0 });
+    } else Object.assign(run, { due: row.next_attempt_at, afterWorkInRow: 0 });
     if ((row.early_attempts ?? 0) !== run.earlyAttempts) {
       this.facts.violated(
         "C1",
@@ -142,15 +151,20 @@ export class CatchUpRules {
     }
   }
 
+  #madeUp({ next_attempt_at }: AttemptRow, run: Run): void {
+    this.facts.d.tally.count("attempt_made_up");
+    run.owed--;
+    run.earlyAttempts++;
+    Object.assign(run, { due: next_attempt_at, afterWorkInRow: 0 });
+  }
+
   #wasOn(id: string): boolean {
     return this.facts.endpoints.get(id)!.during(this.facts.staleSince(120_000), this.facts.d.mono())
       .some(({ catch_up }) => catch_up !== false);
   }
 
-  #checkProbe(delivery: string, row: AttemptRow, run: Run): void {
+  #checkProbe(delivery: string, row: AttemptRow): void {
     const id = delivery.split(" ")[0]!, { asked, tested } = this.#endpoint(id), { facts } = this;
-    const previous = facts.attempts.get(`${delivery} ${row.attempt - 1}`),
-      status = previous?.http_status ?? null;
     facts.d.tally.count(`probe_${row.status}`);
     if (!asked && !this.#wasOn(id)) facts.violated("C3", `${delivery} came early with catch-up off`);
     const hasOthers =
@@ -159,13 +173,21 @@ export class CatchUpRules {
     if (!hasOthers && !asked && !tested) {
       facts.violated("C3", `${delivery} came early although it fails alone`);
     }
-    if (status === 502 || status === 504) run.afterGateway++;
-    const isOwn = status === null
-      ? previous?.error === "timeout" && !previous.cause
-      : OF_THE_EVENT.has(status);
-    if (isOwn) run.afterOwnFailure++;
-    if (run.afterGateway > 30 || run.afterOwnFailure > 3 && !asked && !tested) {
-      facts.violated("C3", `${delivery} came early too often after failures that may follow side effects`);
+  }
+
+  #checkBudget(delivery: string, row: AttemptRow, run: Run): void {
+    const { asked, tested } = this.#endpoint(delivery.split(" ")[0]!);
+    const { http_status: status, error, cause } = this.facts.attempts.get(`${delivery} ${row.attempt - 1}`) ??
+      {};
+    const mayFollowWork = status === null ? error === "timeout" && !cause : status !== 429;
+    if (!mayFollowWork || asked || tested) return;
+    run.afterWork++;
+    run.afterWorkInRow++;
+    if (run.afterWork > 20 || run.afterWorkInRow > 3) {
+      this.facts.violated(
+        "C3",
+        `${delivery} came early too often after failures that may follow side effects`,
+      );
     }
   }
 
@@ -208,7 +230,7 @@ export class CatchUpRules {
   #run(delivery: string, { first_attempt }: AttemptRow): Run {
     const name = `${delivery} ${first_attempt}`;
     const found = this.#runs.get(name) ??
-      { earlyAttempts: 0, caused: 0, afterGateway: 0, afterOwnFailure: 0, due: null };
+      { earlyAttempts: 0, caused: 0, afterWork: 0, afterWorkInRow: 0, owed: 0, due: null };
     this.#runs.set(name, found);
     this.#seenRuns.add(name);
     return found;

@@ -2,8 +2,8 @@
  * Rules of rate limits. That nothing uses an attempt while it waits is D4 (`wire_rules.ts`): each recorded attempt
  * has a response behind it.
  *
- * - An isolate that got a `Retry-After` starts no request to that endpoint until then.
- * - Nor does any other isolate, once the endpoint's row says so.
+ * - An isolate that got a 429 with `Retry-After` starts no request to that endpoint until then.
+ * - Nor does any isolate once the endpoint's row says so. That is all for a 503, which may be about one event or one backend.
  * - Except for an event that somebody has resent on its own, and whose job says so.
  * - Below one request a second, each request has a slot of its own, and slots are as far apart as the rate says.
  */
@@ -28,8 +28,6 @@ export const PREPARED_MS = 30_000;
 export class RateRules {
   /** By isolate and host. */
   readonly #asked = new Map<object, Map<string, Asked>>();
-  /** Events that got a `Retry-After`, with their host. A 503 for one of them may be about that event alone. */
-  readonly #refused = new Set<string>();
   /** Slots that no request has used, by endpoint. */
   readonly #slots = new Map<string, number>();
   /** The headers of requests that have used a slot. One request may dial several addresses. */
@@ -84,7 +82,7 @@ export class RateRules {
       this.#slotUsers.add(headers);
       this.#useSlot(id);
     }
-    return (result) => this.#answered(isolate, host, headers["webhook-id"]!, started, result);
+    return (result) => this.#answered(isolate, host, started, result);
   }
 
   #useSlot(id: string): void {
@@ -94,11 +92,9 @@ export class RateRules {
     if (left < 0) this.facts.violated("rate", `${id} was dialled without a slot`);
   }
 
-  #answered(isolate: object, host: string, event: string, started: number, result: DialResult): void {
-    if (result.kind !== "response" || result.retryAfter === null) return;
-    const again = this.#refused.has(`${host} ${event}`), { d } = this.facts;
-    this.#refused.add(`${host} ${event}`);
-    if (again && result.status === 503) return;
+  #answered(isolate: object, host: string, started: number, result: DialResult): void {
+    if (result.kind !== "response" || result.retryAfter === null || result.status === 503) return;
+    const { d } = this.facts;
     const ms = secondsAsked(result.retryAfter) * 1_000,
       ofIsolate = this.#asked.get(isolate) ?? new Map<string, Asked>();
     this.#asked.set(isolate, ofIsolate.set(host, { started, mono: d.mono() + ms, wall: d.now() + ms }));

@@ -197,9 +197,16 @@ export const BREAKS: readonly Break[] = [
   {
     invariant: "F3",
     fault: "a refused event waits for its schedule",
-    was: "refused.returnInMs = refusals.returnInMs(refused, at);",
-    is: "refusals.returnInMs(refused, at);",
+    was: "result.returns = refusals.returnOf(result);",
+    is: "refusals.returnOf(result);",
     test: "events wait little longer than they must",
+  },
+  {
+    invariant: "F4",
+    fault: "a new event waits for the pause that bad events have caused",
+    was: "const isFresh = !isRetry(item) &&",
+    is: "const isFresh = !isRetry(item) && at < 0 &&",
+    test: "do not hold up the events after them",
   },
   {
     invariant: "V1",

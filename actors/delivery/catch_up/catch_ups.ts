@@ -8,25 +8,25 @@
 import { invalidState, notFound } from "../../../lib/errors.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
-import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import type { Run, Task } from "../../../lib/runtime/background/task.ts";
 import type { Write } from "../../../lib/store/kv.ts";
 import type { LogContext } from "../model/log_context.ts";
 import { heldBy, VERIFY_FIRST } from "../model/target.ts";
-import { Feeder, type FeederDeps } from "./feeder.ts";
+import { Feeder } from "./feeder.ts";
 import { JobScanner, STUCK_AFTER_MS } from "./job_scanner.ts";
 import { findPending, OutageWatch } from "./outage_watch.ts";
-import { type Step, step, type StepDeps } from "./step.ts";
+import { type Step, step } from "./step.ts";
 import { begin } from "./transitions.ts";
 import { isUnverified } from "../../../lib/store/rows/endpoints.ts";
 import { stepProbe } from "./change_probe.ts";
-import { OutageProbes } from "./outage_probe.ts";
+import { type OutageProbeDeps, OutageProbes } from "./outage_probe.ts";
 import { resolveFailing } from "../endpoints/resolved_incidents.ts";
 
-export interface CatchUpsDeps extends StepDeps, FeederDeps {
-  background: BackgroundRunner;
+export interface CatchUpsDeps extends OutageProbeDeps {
   /** Instances that live on the store. */
   instances(): number;
+  /** The receiver may be well again, so its lane sends without waiting for its pause. */
+  endPause(endpoint: EndpointId): void;
   failed(what: string, error: unknown, about?: LogContext): void;
 }
 
@@ -91,11 +91,13 @@ export class CatchUps {
         : invalidState("Cannot retry now: the endpoint's partner is suspended.", "Reactivate it first.");
     }
     await begin(endpoint, "manual", this.d, { extra });
+    this.d.endPause(endpoint);
     this.resume(endpoint);
   }
 
   /** A test delivery has succeeded, with the example of `type`. Never rejects: the test stands without its catch-up. */
   async tested(endpoint_id: EndpointId, type?: string): Promise<void> {
+    this.d.endPause(endpoint_id);
     try {
       if (await begin(endpoint_id, "test", this.d, { testedType: type })) this.resume(endpoint_id);
     } catch (error) {

@@ -10,23 +10,23 @@ import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import type { Run, Task, TaskOptions } from "../../../lib/runtime/background/task.ts";
 import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
+import { hashOf } from "../../../lib/store/jobs/jobs.ts";
 import { setRow } from "../../../lib/store/kv.ts";
 import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
 import { endpointKeys, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
-import { asProbe, hasEarlyAttemptsLeft, MAX_EARLY_FAILURES, runsShort } from "../attempts/early_retries.ts";
+import { hasEarlyAttemptsLeft, repeatsLeft, spreadDelayMs } from "../attempts/early_budget.ts";
+import { asProbe } from "../attempts/early_retries.ts";
 import { outageSince, streakOf } from "../endpoints/outage.ts";
 import { throttledUntil } from "../endpoints/throttle.ts";
 import { isOfReceiver } from "../model/failure_kind.ts";
 import { heldBy } from "../model/target.ts";
 import { lineOf, readLine } from "../order/line.ts";
 import type { ProbeDeps } from "./change_probe.ts";
-import { byLeastTried, findRetries, sendNow, type WaitingRetry } from "./find_retry.ts";
+import { findRetries, sendNow, type WaitingRetry } from "./find_retry.ts";
 
 const PAUSE_PART = 0.1, MIN_PAUSE_MS = 10 * SECOND_MS, MAX_PAUSE_MS = 15 * MINUTE_MS;
 /** A queue sends at most one probe in this time, so thousands of dead endpoints take turns and cost little CPU (F1). */
 const SPACING_MS = 160, YOUNG_MS = 5 * MINUTE_MS;
-/** The last third of the attempts that may follow a gateway's error are this part of the age apart, so that they last for hours. */
-const SPARING_PART = 0.45;
 /** A failure that may be the event's doing is probed only once all requests have failed for this time. */
 const UNSURE_AFTER_MS = 2 * MINUTE_MS;
 
@@ -40,15 +40,26 @@ export function nextProbeAt(health: HealthRow, probedAt = 0): number | null {
 
 /** When this retry may serve as a probe, Unix ms. The few early attempts that may follow side effects are spread out. */
 function usableFrom({ item, backoff }: WaitingRetry, health: HealthRow): number {
-  const { kind, failed_at, due, not_before = 0, early_failures = 0 } = backoff, streak = streakOf(health)!;
+  const { kind, failed_at, due, not_before = 0 } = backoff,
+    { began_at, events, only_event } = streakOf(health)!;
   if (!hasEarlyAttemptsLeft(item, backoff) || kind === "rejected") return Infinity;
-  if (isOfReceiver(kind)) {
-    const pauseMs = runsShort(item, backoff) ? SPARING_PART * (failed_at - streak.began_at) : 0;
-    return Math.max(not_before, pauseMs && failed_at + pauseMs);
-  }
-  // Where several events have failed, each keeps one early attempt for the catch-up.
-  const left = MAX_EARLY_FAILURES - early_failures - Number(streak.only_event === null);
-  return Math.max(streak.began_at + UNSURE_AFTER_MS, failed_at + (due - failed_at) / (left + 1));
+  if (backoff.before_work) return not_before;
+  // Where several events have failed, they take turns, and each keeps one early attempt for the catch-up.
+  const left = repeatsLeft(item, backoff) - Number(only_event === null);
+  if (left <= 0) return Infinity;
+  const spreadAt = failed_at +
+    spreadDelayMs(failed_at - began_at, due - failed_at, left * Math.max(1, events));
+  return Math.max(not_before, spreadAt, isOfReceiver(kind) ? 0 : began_at + UNSURE_AFTER_MS);
+}
+
+/** Bad events are often neighbours, so among equals the probes go by a hash instead of by age. */
+const byLeastTriedApart = ({ item: a }: WaitingRetry, { item: b }: WaitingRetry): number =>
+  a.attempt - b.attempt || hashOf(a.event) - hashOf(b.event);
+
+export interface OutageProbeDeps extends ProbeDeps {
+  background: BackgroundRunner;
+  /** Whether due deliveries of the endpoint wait for its lane in this instance. */
+  hasBacklog(endpoint: EndpointId): boolean;
 }
 
 export class OutageProbes {
@@ -56,7 +67,7 @@ export class OutageProbes {
   readonly #young: Task<EndpointId>;
   readonly #old: Task<EndpointId>;
 
-  constructor(readonly d: ProbeDeps & { background: BackgroundRunner }, options: TaskOptions<EndpointId>) {
+  constructor(readonly d: OutageProbeDeps, options: TaskOptions<EndpointId>) {
     const queue = (name: string, maxAgeMs: number): Task<EndpointId> =>
       d.background.task<EndpointId>(name, async (run, endpoint) => {
         const at = await this.#probe(endpoint, maxAgeMs, run);
@@ -80,6 +91,8 @@ export class OutageProbes {
 
   /** Sends a probe if one is due. @returns when to look again, Unix ms. Null: not before the next failure, or the other queue goes on. */
   async #probe(endpoint: EndpointId, maxAgeMs: number, run: Run): Promise<number | null> {
+    // Deliveries that are due already ask the receiver as soon as their lane lets them.
+    if (this.d.hasBacklog(endpoint)) return this.d.now() + MIN_PAUSE_MS;
     const { d } = this, { value: health } = await d.kv.get(endpointKeys.health(endpoint));
     const earliest = health && nextProbeAt(health), now = d.now();
     if (health === null || earliest === null || earliest > now) return earliest;
@@ -101,7 +114,7 @@ export class OutageProbes {
       if (from > now && from < retry.backoff.due) laterAt = Math.min(laterAt, from);
       return from <= now;
     }, d);
-    const [retry] = suitable.sort(byLeastTried);
+    const [retry] = suitable.sort(byLeastTriedApart);
     if (retry === undefined) return laterAt < Infinity ? Math.ceil(laterAt) : null;
     // A single failing event keeps its schedule, unless later events of its owner wait for it (Q1).
     const { line } = retry.item, stream = seen === 1 && line && await readLine(d.kv, lineOf(endpoint, line));

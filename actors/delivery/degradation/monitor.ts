@@ -21,7 +21,7 @@ import { getAll } from "../../../lib/store/kv.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { incidentKeys } from "../../../lib/store/rows/incidents.ts";
 import { incidentOf } from "../endpoints/alert_notices.ts";
-import { blameOf } from "../model/failure_kind.ts";
+import { blameOf, isStale } from "../model/failure_kind.ts";
 import type { Result } from "../model/delivery.ts";
 import type { FlowObserver } from "../model/observer.ts";
 import { allClearDelayMs } from "./after_outage.ts";
@@ -72,7 +72,9 @@ export class IncidentMonitor {
 
   /** Counts an attempt, and marks a result that says nothing about the endpoint as a whole. */
   observe(result: Result): void {
-    if (result.kind !== "succeeded" && (result.kind !== "failed" || result.undeliverable)) return;
+    if (
+      result.kind !== "succeeded" && (result.kind !== "failed" || result.undeliverable || isStale(result))
+    ) return;
     const { item, target: { row } } = result.delivery;
     if (row.delayed && result.kind === "succeeded" && result.at - ulidTime(item.event) > MINUTE_MS) {
       this.d.deliveredLate(row.id);

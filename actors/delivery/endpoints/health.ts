@@ -4,6 +4,7 @@ import type { HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { HOUR_MS, SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
 import type { Result } from "../model/delivery.ts";
 import { streakAfter } from "./outage.ts";
+import { isStale } from "../model/failure_kind.ts";
 import { asksToDisable } from "../model/delivery_control.ts";
 import { ENDPOINT_EVENTS } from "../../../lib/events/match.ts";
 import { NONE_TRIED } from "../../../lib/store/rows/request_changes.ts";
@@ -48,7 +49,7 @@ export function observe(
     if (!ENDPOINT_EVENTS.has(type)) after.last_success = { type, at };
     return after;
   }
-  if (result.alreadyThrottled || result.undeliverable) return health;
+  if (result.alreadyThrottled || result.undeliverable || isStale(result)) return health;
   if (result.partial || result.overtaken || result.scattered || result.isProbe) {
     return { ...health, last_failure_at: Math.max(at, health.last_failure_at ?? at) };
   }

@@ -97,6 +97,14 @@ export interface OpenLine extends LineRead {
   waiting: Delivery[];
 }
 
+/** What a lane knows about the return of a refused delivery. */
+export interface Return {
+  /** The receiver has no room before this time has passed. */
+  afterMs: number;
+  /** For how long it has refused every request. */
+  refusingMs: number;
+}
+
 /** The result of an attempt that tried to send a request. */
 export type RequestResult = Result & { kind: "succeeded" | "failed" };
 
@@ -123,8 +131,14 @@ export type Result =
     durationMs: number;
     at: number;
     retryAfterMs?: number;
-    /** The receiver is at its capacity, and should have room for this delivery after this time. */
-    returnInMs?: number | undefined;
+    /** Its `Retry-After` throttles the whole endpoint. */
+    holdsEndpoint?: true;
+    /** It was refused while other events wait, and may return before its scheduled time. */
+    returns?: Return | undefined;
+    /** The lane takes the refusal for a limit's: of a rate, proven once refused events were accepted later, or of workers. */
+    limit?: "suspected" | "proven" | "workers";
+    /** Another request has just succeeded, which the endpoint's health may not show yet. */
+    followsSuccess?: true;
     /** It was an early attempt that only asked whether the receiver is back, so it is not among the failures in a row. */
     isProbe?: true;
     gone?: true;

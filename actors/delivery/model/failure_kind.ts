@@ -43,13 +43,16 @@ export function failureKindOf({ error, cause, httpStatus: status }: Failure): Fa
 /** Whether receivers use this failure to turn away what exceeds their capacity. */
 export const isRefusal = (kind: FailureKind | undefined): boolean => kind === "refused" || kind === "reset";
 
-/** Whether the receiver has taken no work for the request. A reset is taken for that, although it may follow the work. */
-export const isTurnedAway = (kind: FailureKind | undefined): boolean =>
-  isRefusal(kind) || kind === "unreachable";
+/** Whether the handler cannot have run. Any other failure may follow its work, also a 503 or a reset. */
+export const precedesWork = (failure: Failure): boolean =>
+  failure.httpStatus === 429 || failureKindOf(failure) === "unreachable";
+
+/** Whether a reused connection was lost, which is no fault of the receiver if it had closed that connection (D4). */
+export const isStale = ({ cause }: Failure): boolean => cause === "stale_connection";
 
 /** Whether the failure points at the receiver, and not at the event. */
 export const isOfReceiver = (kind: FailureKind | undefined): boolean =>
-  isTurnedAway(kind) || kind === "gateway";
+  isRefusal(kind) || kind === "unreachable" || kind === "gateway";
 
 export function blameOf(failure: Failure): Streak["blame"] {
   const kind = failureKindOf(failure);

@@ -3,7 +3,7 @@ import { DEADLINE_MS } from "../../../lib/limits.ts";
 import { deadlineMsOf } from "../attempts/attempt_rules.ts";
 import type { FlowObserver } from "../model/observer.ts";
 import { attempt, type DeliverDeps, type RequestLimits, resultWithoutRequest } from "./deliver.ts";
-import type { Delivery, Result } from "../model/delivery.ts";
+import type { Delivery, Failed, Result } from "../model/delivery.ts";
 import type { Lanes } from "../scheduling/lanes.ts";
 import type { RateLimits } from "../scheduling/rate_limits/rate_limits.ts";
 import type { Gate } from "../order/gate.ts";
@@ -37,12 +37,11 @@ export class AttemptRunner {
         if (due !== null) return { kind: "later", delivery, due };
         if (!await this.gate.isStillNext(delivery)) return { kind: "behind", delivery };
       }
-      const singledOut = target.row.throttle !== undefined && await this.rateLimits.isSingledOut(delivery);
       const result = await resultWithoutRequest(delivery, this.d) ??
         await attempt(delivery, this.d, this.#limits);
-      if (result.kind === "failed" && result.retryAfterMs) {
-        const isAboutEvent = target.row.rules === "svix" || singledOut && result.httpStatus === 503;
-        if (!isAboutEvent) await this.rateLimits.throttle(result, result.retryAfterMs);
+      if (result.kind === "failed" && result.retryAfterMs && this.#holdsEndpoint(result)) {
+        result.holdsEndpoint = true;
+        await this.rateLimits.throttle(result, result.retryAfterMs);
       }
       return result;
     } catch (error) {
@@ -50,5 +49,11 @@ export class AttemptRunner {
       this.d.observer.failed("deliver", error, { endpoint_id: target.row.id, event_id: item.id });
       return { kind: "threw", delivery };
     }
+  }
+
+  /** Whether a `Retry-After` is about all requests. With a 503 it may come from one bad backend, or be about one event. */
+  #holdsEndpoint({ delivery, httpStatus }: Failed): boolean {
+    if (delivery.target.row.rules === "svix") return false;
+    return httpStatus !== 503 || this.lanes.refusesOthers(delivery);
   }
 }

@@ -12,6 +12,7 @@ import { deadlineMsOf } from "../attempts/attempt_rules.ts";
 import type { Exchanges } from "../attempts/responses/exchange_store.ts";
 import { fillStates, isSuperseded } from "../attempts/delivery_state.ts";
 import { isEarly, isProbe, withoutForward } from "../attempts/early_retries.ts";
+import { mayReuseConnection } from "../attempts/excused_attempts.ts";
 import { type Delivery, expired, type OpenClaim, type Result } from "../model/delivery.ts";
 import { isErased, isOutdated, leaveOutDeleted } from "../matching/erased_events.ts";
 import { heldBy, type Target } from "../model/target.ts";
@@ -165,6 +166,7 @@ export async function attempt(delivery: Delivery, d: DeliverDeps, limits: Reques
     wanted,
     output,
     run: delivery.item.first,
+    reuse: mayReuseConnection(delivery.item) ? "reported" : "never",
   });
   if (sent === "secret_unavailable") {
     return { kind: "failed", delivery, error: "secret_unavailable", httpStatus: null, durationMs: 0, at };

@@ -8,7 +8,7 @@ import { SECOND_MS } from "../../../lib/limits.ts";
 import { type Check, getAll, type Kv, LEAST_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
 import { HANDOVER_AFTER_MS } from "../../../lib/store/rows/jobs.ts";
 import { fillStates, MAX_STATE_CHECKS, NO_STATE, recordChecks } from "../attempts/delivery_state.ts";
-import { scheduledAttemptOfItem } from "../attempts/early_retries.ts";
+import { scheduledAttemptOfItem } from "../attempts/early_budget.ts";
 import type { ScheduleOf } from "../attempts/retry_schedule.ts";
 import { isFailure } from "../attempts/failure_index.ts";
 import { isGone } from "../endpoints/health.ts";
@@ -121,11 +121,8 @@ export class RecordBatch {
     if (lanes !== null && left.length === 0) {
       for (const delivery of claim.open) {
         if (!this.#fits(delivery, [])) break;
-        const endpoint = delivery.target.row.id;
         if (delivery.started || !lanes.remove(delivery)) handover.push(delivery);
-        else if (claim.open.delete(delivery)) {
-          results.push({ kind: "later", delivery, due: lanes.later(endpoint, 1), early: true });
-        }
+        else if (claim.open.delete(delivery)) results.push(lanes.deferred(delivery));
       }
     }
     const close = !claim.opening && left.length === 0 && claim.open.size === handover.length;

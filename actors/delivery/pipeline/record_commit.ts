@@ -22,9 +22,10 @@ import {
   type Retry,
   retryAfterEarly,
   retryAt,
-  scheduledAttemptOfItem,
-  withReturn,
+  withSingledOutCounted,
 } from "../attempts/early_retries.ts";
+import { scheduledAttemptOfItem } from "../attempts/early_budget.ts";
+import { AWAY_AFTER_MS, withReturn } from "../attempts/returns.ts";
 import { firstWrites } from "../attempts/first_attempts.ts";
 import { type FailureIndexDeps, indexedAttemptWrites } from "../attempts/failure_index.ts";
 import { lateWrites } from "../attempts/late_writes.ts";
@@ -39,12 +40,18 @@ import type { HealthCache } from "../endpoints/health_cache.ts";
 import { RecordLines } from "./record_lines.ts";
 import type { LinesRevision } from "../order/revision.ts";
 import type { Lanes } from "../scheduling/lanes.ts";
-import { AWAY_AFTER_MS } from "../scheduling/rate_limits/adaptive_rate.ts";
 import { checkName, type Taken } from "./record_batch.ts";
 import { RecordJobs, type RecordJobsDeps } from "./record_jobs.ts";
 import { RecordOutages } from "./record_outages.ts";
 import { isAborted } from "../model/delivery_control.ts";
-import { type ClockDoubt, retryIfExcused } from "../attempts/excused_attempts.ts";
+import {
+  type ClockDoubt,
+  retryAfterStale,
+  retryIfClockInDoubt,
+  retryIfLimited,
+  withLimitCounted,
+} from "../attempts/excused_attempts.ts";
+import { isStale } from "../model/failure_kind.ts";
 import { RecordLosses } from "./record_losses.ts";
 import {
   type TroubleEntry,
@@ -298,15 +305,22 @@ export class RecordCommit {
   }
 
   /** Null: it was the last attempt. */
-  #retryOf(result: Failed, { last_success_at, failing_since }: HealthRow): Retry | null {
+  #retryOf(failed: Failed, { last_success_at, failing_since }: HealthRow): Retry | null {
+    const result = withSingledOutCounted(failed, last_success_at);
     const { delivery: { item, target }, at, retryAfterMs } = result, now = this.d.now();
     if (last_success_at !== null) this.d.lanes.sawSuccess(target.row.id, now - last_success_at);
-    if (now - (failing_since ?? now) > AWAY_AFTER_MS) delete result.returnInMs; // the lane may have forgotten that
+    if (now - (failing_since ?? now) > AWAY_AFTER_MS) delete failed.returns;
     if (isAborted(result)) return null;
-    if (isEarly(item, at)) return retryAfterEarly(result, last_success_at, now);
-    const delay = this.d.nextDelayMs(target.row, scheduledAttemptOfItem(item), retryAfterMs);
-    const doubt = this.d.clockDoubt(), excused = doubt && retryIfExcused(result, doubt, delay === null, now);
-    return excused ?? (delay === null ? null : retryAt(result, now + delay, now));
+    if (isEarly(item, at)) return retryAfterEarly(result, now);
+    if (isStale(result)) return retryAfterStale(result, now);
+    const scheduled = scheduledAttemptOfItem(item),
+      delay = this.d.nextDelayMs(target.row, scheduled, retryAfterMs);
+    const doubt = this.d.clockDoubt(),
+      excused = doubt && retryIfClockInDoubt(result, doubt, delay === null, now);
+    if (excused) return excused;
+    const counted = withLimitCounted(result, last_success_at, now);
+    if (delay !== null) return retryAt(counted, now + delay, now);
+    return scheduled > 1 ? retryIfLimited(counted, now) : null; // an empty schedule asks for no retry at all
   }
 
   /** The time by which a streak of failures is judged. No streak is long enough while the clock is in doubt (K1). */

@@ -32,6 +32,7 @@ export interface ResenderDeps extends ReplayDeps {
   recoveries: Recoveries;
   catchUps: Pick<CatchUps, "retryNow" | "resume">;
   /** Makes due what waited for a throttle. */
+  endPause(endpoint: EndpointId): void;
   wake(endpoint: EndpointId): Promise<unknown>;
 }
 
@@ -102,6 +103,7 @@ export class Resender {
     if (selection.event_ids?.length !== 1) extra.push(...progressWrites(endpoint, plan, recovery, d.now()));
     if (extra.length > 0) await d.committer.commit({ checks: [], writes: extra });
     if (!isSingle && mayHaveEvents(plan) || !plan.replay && !isFiltered(selection)) {
+      d.endPause(endpoint);
       await this.#liftThrottle(target);
     }
     const result = resultOf(target, plan, recovery);

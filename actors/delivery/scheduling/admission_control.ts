@@ -4,7 +4,7 @@ import { type DeliverJob, isRetry, isUrgent, type Job } from "../../../lib/store
 import { MIXED_SHARE, shareKeyOfEndpoint } from "../model/share_key.ts";
 import type { Delivery } from "../model/delivery.ts";
 import { hasOutwaited } from "../endpoints/throttle.ts";
-import { priorityOf, priorityOfJob } from "./lane.ts";
+import { priorityOf, priorityOfJob } from "./lane_queues.ts";
 import type { Lanes } from "./lanes.ts";
 import type { MemoryBudget } from "./memory_budget.ts";
 import { isSlow, type LaneRate } from "./rate_limits/lane_rate.ts";
@@ -35,7 +35,7 @@ export class AdmissionControl {
   /** What the pump may do with a due job of a shard. */
   admit(job: Job, stopping: boolean): Admission {
     return this.#admit(job, stopping, ({ endpoint, items }) => ({
-      later: this.lanes.later(endpoint, items.length),
+      later: this.lanes.later(endpoint, items),
     }));
   }
 
@@ -43,7 +43,7 @@ export class AdmissionControl {
   admitQueued(job: DeliverJob, stopping: boolean): QueueAdmission {
     const isOfRetries = !job.early && !job.cancelled && job.items.every(isRetry);
     return isOfRetries && this.lanes.awaitHost(job.endpoint) ||
-      this.#admit(job, stopping, ({ endpoint }) => this.lanes.awaitRoom(endpoint));
+      this.#admit(job, stopping, (full) => this.lanes.awaitRoom(full));
   }
 
   hasMemory(endpoint: EndpointId): boolean {
@@ -73,6 +73,9 @@ export class AdmissionControl {
     if (job.cancelled || items.some(isUrgent)) return this.memory.promise(whose, job);
     if (!this.lanes.takes(endpoint, items.length, priorityOfJob(items, this.d.now()))) {
       const rate = this.lanes.rateOf(endpoint);
+      if (items.some((item) => this.lanes.wantsAsQuestion(endpoint, item))) {
+        return this.memory.promise(whose, job);
+      }
       // Opening the job ends them.
       if (rate && items.some(({ event }) => hasOutwaited(rate.row, event, this.d.horizon()))) {
         return this.memory.promise(whose, job);
@@ -88,7 +91,7 @@ export class AdmissionControl {
     const { target: { row }, item } = delivery;
     if (stopping || !this.memory.fits(shareKeyOfEndpoint(row))) return false;
     if (isUrgent(item)) return this.lanes.urgentOverflowMs(row.id) === 0;
-    if (this.lanes.takesAsScout(delivery)) return true;
+    if (this.lanes.wantsAsQuestion(row.id, item)) return true;
     const fits = this.lanes.takes(row.id, 1, priorityOf(item, this.d.now()), true);
     return fits && !(rate && this.#goesBehind(delivery, rate));
   }

@@ -1,6 +1,5 @@
 /** Names what keeps an endpoint's due deliveries from starting in this instance. The API, the console and the command show it. */
 import { type Lane, type LaneDeps, learnedGapMsOf, MAX_WAIT_MS, waitingIn } from "./lane.ts";
-import { AWAY_AFTER_MS } from "./rate_limits/adaptive_rate.ts";
 
 interface Description {
   what: string;
@@ -21,6 +20,10 @@ const DESCRIPTIONS = {
   receiver_rate: {
     what: "The receiver refuses requests above a certain rate",
     fix: "Raise the receiver's rate limit. The service sends at about the rate that it accepts.",
+  },
+  receiver_refuses: {
+    what: "The receiver refuses every request",
+    fix: "The pause between two requests grows until one succeeds. After a fix, send a test to end it.",
   },
   host_rate: {
     what: "The endpoint's host, which other tenants share, refuses requests above a certain rate",
@@ -114,11 +117,9 @@ function codeOf(lane: Lane, capacity: Capacity, d: LaneDeps): BottleneckCode | n
   const isSilent = at - lane.heardAt > Math.max(SILENT_MS, SILENT_DURATIONS * responsiveness.durationMs);
   if (rate?.isThrottled()) return "retry_after";
   if (responsiveness.timeouts > 0 || inFlight > 0 && isSilent) return "receiver_hangs";
-  if (learnedGapMsOf(lane) > spacing.gapMs && inFlight < limit) {
-    return learned!.isRateConfirmed ? "receiver_rate" : "probing";
-  }
-  if (inFlight + 1 > (learned?.workers ?? Infinity)) {
-    return learned!.areWorkersConfirmed ? "receiver_errors" : "probing";
+  if (learned?.state === "paused" || learnedGapMsOf(lane) > spacing.gapMs && inFlight < limit) {
+    if (learned!.isConfirmed) return "receiver_rate";
+    return learned!.isBlocked(at) ? "receiver_refuses" : "probing";
   }
   if (isHostLimiting && waitingIn(lane) === 0) return hasHostLimit ? "host_rate" : "probing";
   if (concurrency.breaker.isOpen) return isDown(lane, at) ? "receiver_down" : "probing";
@@ -132,12 +133,10 @@ function codeOf(lane: Lane, capacity: Capacity, d: LaneDeps): BottleneckCode | n
   if (!hasMemory) return "instance_memory";
   // The lane has room. Its stored deliveries are being fetched, or are left to another instance.
   if (waitingIn(lane) === 0) return null;
-  return lane.timer !== null || learned?.isLimited ? "probing" : "instance_busy";
+  return lane.timer !== null || learnedGapMsOf(lane) > 0 ? "probing" : "instance_busy";
 }
 
 /** Whether the open breaker is current, and the receiver is not just busy: with our earlier requests, or with those of others. */
-function isDown({ concurrency, refusals, heardAt, succeededAt }: Lane, at: number): boolean {
-  if (at - heardAt > MAX_WAIT_MS || at - succeededAt < MAX_WAIT_MS) return false;
-  return refusals === null ||
-    !refusals.sawTooManyRequests && at - concurrency.breaker.openedAt! >= AWAY_AFTER_MS;
+function isDown({ heardAt, succeededAt, refusals }: Lane, at: number): boolean {
+  return at - heardAt <= MAX_WAIT_MS && at - succeededAt >= MAX_WAIT_MS && !refusals?.rate.refusalsInRow;
 }

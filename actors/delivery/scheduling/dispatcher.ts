@@ -1,19 +1,21 @@
 /**
  * Starts the attempts of all lanes. An attempt needs a permit of its endpoint (`concurrency/`), its turn by the endpoint's
- * rate (`rate_limits/`), and a slot of this instance (`slots/`).
+ * rate (`rate_limits/`, `adaptive_rate/`), and a slot of this instance (`slots/`).
  *
  * A lane may wait for a slot while all its deliveries are in the store. When its turn comes, the slot is reserved for it
  * while the pump fetches them. So endpoints that wait for long hold neither memory nor leases (J3).
  */
 import { SECOND_MS } from "../../../lib/limits.ts";
 import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
+import { isRetry } from "../../../lib/store/rows/jobs.ts";
 import type { Delivery, Result } from "../model/delivery.ts";
+import { isStale } from "../model/failure_kind.ts";
 import { type Completion, INITIAL_LIMIT } from "./concurrency/concurrency_limit.ts";
 import { outcomeOf } from "./concurrency/outcome.ts";
-import { dequeue, type Lane, type LaneDeps, limitOf, paceWaitMsOf, standingOf, waitingIn } from "./lane.ts";
+import { dequeue, type Lane, type LaneDeps, paceWaitMsOf, restEndOf, standingOf, waitingIn } from "./lane.ts";
 import type { MemoryBudget } from "./memory_budget.ts";
-import type { HostGate } from "./rate_limits/host_gate.ts";
-import { PacedAttempt } from "./rate_limits/paced_attempt.ts";
+import type { HostGate } from "./adaptive_rate/host_gate.ts";
+import { explainRefusal, PacedAttempt } from "./adaptive_rate/paced_attempt.ts";
 import { type Slot, SlotPools } from "./slots/slot_pools.ts";
 import { SlotQueue } from "./slots/slot_queue.ts";
 
@@ -66,6 +68,7 @@ export class Dispatcher {
   /** Whether the lane may wait long for a slot, so that its deliveries have to wait in the store. */
   isStarved(lane: Lane): boolean {
     if (lane.usage === null) return false;
+    if (lane.restsUntil > this.d.clock()) return true;
     const standing = standingOf(lane, this.d.clock());
     return (standing === "hanging" || standing !== "responsive" && this.d.memory.isScarce(lane.whose)) &&
       !this.hasSlot(lane);
@@ -88,14 +91,18 @@ export class Dispatcher {
   stop(lanes: Iterable<Lane>): void {
     this.#stopped = true;
     this.#wakeAt(Infinity);
-    for (const lane of lanes) if (lane.reservation !== null) this.#cancelReservation(lane);
+    for (const lane of lanes) {
+      if (lane.reservation !== null) this.#cancelReservation(lane);
+      if (waitingIn(lane) === 0) this.cancelTimer(lane);
+    }
   }
 
-  /** If only the lane's rate is in the way, a timer asks again. */
+  /** If only the lane's rate or its rest is in the way, a timer asks again. */
   #wantsSlot(lane: Lane): boolean {
-    if (lane.concurrency.inFlight >= limitOf(lane)) return false;
-    if (waitingIn(lane) === 0) return lane.storedForSlot && !this.#stopped;
-    const waitMs = paceWaitMsOf(lane, this.d);
+    if (lane.concurrency.inFlight >= lane.concurrency.limit) return false;
+    const isEmpty = waitingIn(lane) === 0;
+    if (isEmpty && (!lane.storedForSlot || this.#stopped)) return false;
+    const waitMs = isEmpty ? Math.max(0, lane.restsUntil - this.d.clock()) : paceWaitMsOf(lane, this.d);
     if (waitMs > 0) {
       lane.timer ??= this.d.timers.after(Math.ceil(waitMs), () => {
         lane.timer = null;
@@ -174,7 +181,7 @@ export class Dispatcher {
     if (concurrency.inFlight === 0) lane.heardAt = startedAt;
     const permit = concurrency.acquire(startedAt);
     spacing.started(startedAt);
-    const paced = this.d.learnsRates ? new PacedAttempt(lane, permit, this.d.hosts) : null;
+    const paced = this.d.learnsRates ? new PacedAttempt(lane, delivery, permit, this.d) : null;
     this.inFlight++;
 
     const result = await this.d.run(delivery);
@@ -184,20 +191,26 @@ export class Dispatcher {
     if (result !== null) this.d.record(result);
 
     const at = lane.heardAt = this.d.clock();
-    const isPaced = paced?.ended(result, at);
+    paced?.ended(result, at);
+    if (result?.kind === "failed" && lane.refusals !== null) explainRefusal(result, lane.refusals);
+    if (result?.kind === "succeeded") lane.succeededAt = at;
+    if (result?.kind === "failed" && at - lane.succeededAt < timeoutMs) result.followsSuccess = true;
     let completion: Completion | null = null;
-    if (result?.kind === "succeeded" || result?.kind === "failed") {
-      const outcome = isPaced ? "unrelated" : outcomeOf(result);
+    if (result?.kind === "succeeded" || result?.kind === "failed" && !isStale(result)) {
+      const outcome = outcomeOf(result);
       const ms = result.durationMs, isShared = this.d.instances() > 1;
       completion = { outcome, ms, timeoutMs, hasBacklog: waitingIn(lane) > 0 || lane.stored, isShared };
+      completion.isLimited = result.kind === "failed" && result.limit !== undefined;
       lane.responsiveness.ended(at, ms, outcome === "timed_out");
       // Only its response shows that a request on a new connection has arrived.
       spacing.arrived(wasIdle ? at : at - ms);
-    } else spacing.refund();
+    } else if (result?.kind !== "failed") spacing.refund();
     // The timer waits for a gap that no request has used, or for a pause that a success ends.
     if (completion === null || spacing.gapMs === 0 || lane.refusals !== null) this.cancelTimer(lane);
     // During a throttle the limit stays at one, for the first attempt after it.
     concurrency.release(at, permit, lane.rate?.isThrottled() ? null : completion);
+    // An event that has hung before may be a bad one, and new events must not wait because of it (F4).
+    if (completion !== null) lane.restsUntil = isRetry(delivery.item) ? -Infinity : restEndOf(lane, at);
     if (completion && lane.rate && concurrency.limit >= Math.min(INITIAL_LIMIT, concurrency.max)) {
       lane.rate.probing = false;
     }

@@ -1,16 +1,17 @@
 /** The state of one endpoint's lane, how many deliveries it accepts (J3), and when the others are due. `dispatcher.ts` runs it. */
-import type { EndpointId } from "../../../lib/ids.ts";
+import { type EndpointId, ulidTime } from "../../../lib/ids.ts";
 import { DEADLINE_MS, MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
-import { Turns } from "../../../lib/runtime/fair/turns.ts";
 import type { TimerId } from "../../../lib/runtime/ports.ts";
 import { hashOf } from "../../../lib/store/jobs/jobs.ts";
-import { type DeliverItem, isLow, isUrgent, MAX_ITEMS_PER_JOB } from "../../../lib/store/rows/jobs.ts";
-import { isEarly, yieldsAfterRefusals } from "../attempts/early_retries.ts";
+import { type DeliverItem, isRetry, MAX_ITEMS_PER_JOB } from "../../../lib/store/rows/jobs.ts";
+import { seemsPoison } from "../attempts/early_retries.ts";
 import type { Delivery } from "../model/delivery.ts";
-import { shareKeyOfEvent } from "../model/share_key.ts";
+import type { LaneRefusals } from "./adaptive_rate/lane_refusals.ts";
+import { NEWEST } from "./adaptive_rate/question.ts";
 import { ConcurrencyLimit } from "./concurrency/concurrency_limit.ts";
+import { Deferrals, MIN_LATER_MS } from "./deferrals.ts";
+import { LaneQueues, LOW_EVERY, type Priority } from "./lane_queues.ts";
 import type { LaneRate } from "./rate_limits/lane_rate.ts";
-import type { LaneRefusals } from "./rate_limits/lane_refusals.ts";
 import { RequestSpacing } from "./rate_limits/request_spacing.ts";
 import { Responsiveness, type Standing } from "./slots/responsiveness.ts";
 import type { Slot } from "./slots/slot_pools.ts";
@@ -31,26 +32,16 @@ export interface LaneDeps {
 export const MAX_WAIT_MS = VISIBILITY_MS / 3;
 /** A lane may hold more than `maxInFlight` if it would be through with them within this time: the pace may change. */
 const QUICK_MS = SECOND_MS;
-/** A delivery that found no room is due again this much later at the least. */
-const MIN_LATER_MS = 500;
-/** Deliveries that found no room are spread at their lane's pace, but no further ahead than this: the pace may change. */
-const NEAR_MS = MINUTE_MS;
-/** Beyond that they come one row after the other: a lane that stands still costs the store 500 moves a second at the most. */
-const FAR_STEP_MS = 2;
 /** After a throttle a lane holds a row's deliveries and so many windows of them: another throttle sends all of them back. */
 const PROBING_WINDOWS = 4;
 /** The pump looks this seldom at the jobs of a lane that waits for a slot, because there may be thousands of such lanes. */
 const STARVED_POLL_MS = 2 * MINUTE_MS;
-/** A busy lane looks this often for early retries whose scheduled time has come. */
-const PROMOTE_EVERY_MS = SECOND_MS;
-/** After leaving so many deliveries to another instance, a lane sends again. A busy endpoint may need more than one instance. */
-const MAX_YIELDED = 500;
-/** Events of low priority that are in the lane get one start in so many, so that they never starve. */
-const LOW_EVERY = 10;
-
-/** A lane's queues, in the order in which it serves them. */
-const PRIORITIES = ["urgent", "normal", "background", "low"] as const;
-export type Priority = typeof PRIORITIES[number];
+/** An endpoint whose requests all time out rests for this part of the time for which they have, because each costs several commits. */
+const REST_PART = 1 / 4;
+/** A lane leaves its backlog to the leader for this long after a sign of a limit. A busy endpoint may need all instances again. */
+const YIELD_MS = 15 * MINUTE_MS;
+/** A lane takes so many deliveries beyond its room, to ask a receiver that refuses with other events than the next ones. */
+const MAX_QUESTIONS = 2 * MAX_ITEMS_PER_JOB;
 
 export interface Lane {
   endpoint: EndpointId;
@@ -60,30 +51,27 @@ export interface Lane {
   url: string | null;
   host: string;
   timeoutMs: number;
+  /** When its endpoint was last changed, Unix ms. */
+  updatedAt: number;
   spacing: RequestSpacing;
   /** The `max_per_second` that `spacing` goes by. */
   perSecond: number | null;
-  /** Null for most endpoints. */
+  /** Its `Retry-After` or its very low `max_per_second`. Null for most endpoints. */
   rate: LaneRate | null;
   /** Null unless its receiver has refused a request lately. */
   refusals: LaneRefusals | null;
   /** When its last success ended, monotonic ms. */
   succeededAt: number;
-  /** The earliest attempt of a run that has succeeded, counted from 0. Infinity: none has. */
-  acceptedAttempt: number;
-  /** Fetches its rows when `rate` lets it take some again. */
+  /** Fetches its rows when a throttle or a pause lets it take some again. */
   reopening: TimerId | null;
   /** Whose share its attempts count for. Null: not known yet. */
   whose: string | null;
   usage: TenantUsage | null;
-  /** In each, the tenants of the events take turns. */
-  queues: Record<Priority, Turns<Delivery>>;
-  /** The starts since the last one of low priority. */
-  startsSinceLow: number;
-  /** When the background queue was last searched for retries that have become due, monotonic ms. */
-  promotedAt: number;
+  queues: LaneQueues;
   /** When the last attempt ended, or the first of those under way began, monotonic ms. */
   heardAt: number;
+  /** Until when it sends nothing because its endpoint hangs, monotonic ms. */
+  restsUntil: number;
   /** The set in which it waits for a slot, and since when, monotonic ms. Null: it waits for none. */
   queuedIn: Set<Lane> | null;
   queuedAt: number;
@@ -93,13 +81,7 @@ export interface Lane {
   reservation: { slot: Slot; timer: TimerId } | null;
   /** Wakes it when its pace lets it go on. */
   timer: TimerId | null;
-  /** Until when deferred deliveries are spread already at the lane's pace, and beyond it, Unix ms. */
-  near: number;
-  far: number;
-  /** When those are due that were deferred last, at the lane's pace. */
-  due: number;
-  /** When it was last asked to defer, Unix ms. */
-  asked: number;
+  deferrals: Deferrals;
   /** Rows of it may wait for room in the store. */
   stored: boolean;
   /** Some of those are not of low priority, and are fetched before the lane's low queue has drained. */
@@ -126,28 +108,24 @@ export function newLane(endpoint: EndpointId, maxConcurrency: number): Lane {
     url: null,
     host: "",
     timeoutMs: DEADLINE_MS,
+    updatedAt: 0,
     spacing: new RequestSpacing(),
     perSecond: null,
     rate: null,
     refusals: null,
     succeededAt: -Infinity,
-    acceptedAttempt: Infinity,
     reopening: null,
     whose: null,
     usage: null,
-    queues: { urgent: new Turns(), normal: new Turns(), background: new Turns(), low: new Turns() },
-    startsSinceLow: 0,
-    promotedAt: -Infinity,
+    queues: new LaneQueues(),
     heardAt: 0,
+    restsUntil: -Infinity,
     queuedIn: null,
     queuedAt: 0,
     offeredAt: 0,
     reservation: null,
     timer: null,
-    near: 0,
-    due: 0,
-    far: 0,
-    asked: 0,
+    deferrals: new Deferrals(),
     stored: false,
     storedAboveLow: false,
     storedForSlot: false,
@@ -155,22 +133,7 @@ export function newLane(endpoint: EndpointId, maxConcurrency: number): Lane {
   };
 }
 
-/** Replays and catch-ups let new events and due retries go first. From its scheduled time on, a retry is not early (C1). */
-export function priorityOf(item: DeliverItem, now: number): Priority {
-  if (isUrgent(item)) return "urgent";
-  if (isLow(item)) return "low";
-  if (item.replay || yieldsAfterRefusals(item, now)) return "background";
-  return isEarly(item, now) && !item.backoff!.is_probe ? "background" : "normal";
-}
-
-/** A job is admitted on the terms of its lowest priority, but events of low priority hold back no others. */
-export function priorityOfJob(items: readonly DeliverItem[], now: number): Priority {
-  if (items.every(isLow)) return "low";
-  return items.some((item) => priorityOf(item, now) === "background") ? "background" : "normal";
-}
-
-export const waitingIn = ({ queues: { urgent, normal, background, low } }: Lane): number =>
-  urgent.size + normal.size + background.size + low.size;
+export const waitingIn = ({ queues }: Lane): number => queues.size;
 
 /** The deliveries that wait in the lane, are in flight, or have been promised room. */
 export const sizeOf = (lane: Lane): number => waitingIn(lane) + lane.concurrency.inFlight + lane.promised;
@@ -178,32 +141,13 @@ export const sizeOf = (lane: Lane): number => waitingIn(lane) + lane.concurrency
 export const standingOf = ({ responsiveness, concurrency }: Lane, at: number): Standing =>
   responsiveness.standing(at, concurrency.inFlight);
 
-const tenantOf = ({ event }: Delivery): string => event === null ? "" : shareKeyOfEvent(event);
-
-export function enqueue(lane: Lane, delivery: Delivery, d: LaneDeps): void {
-  const priority = lane.refusals?.scout === delivery ? "urgent" : priorityOf(delivery.item, d.now());
-  lane.queues[priority].add(tenantOf(delivery), delivery);
-}
-
 /** Takes the next delivery out of a lane that is not empty. */
-export function dequeue(lane: Lane, d: LaneDeps): Delivery {
-  const { queues } = lane, { urgent, normal, background, low } = queues;
-  // Without this, a retry that was brought forward would wait for as long as new events keep the lane busy.
-  if (normal.size > 0 && background.size > 0 && d.clock() - lane.promotedAt >= PROMOTE_EVERY_MS) {
-    lane.promotedAt = d.clock();
-    queues.background = new Turns();
-    for (let delivery; (delivery = background.next());) enqueue(lane, delivery, d);
-  }
-  if (urgent.size > 0) return urgent.next()!;
-  const isLowsTurn = low.size > 0 && ++lane.startsSinceLow >= LOW_EVERY;
-  const other = isLowsTurn ? undefined : normal.next() ?? queues.background.next();
-  if (other === undefined) lane.startsSinceLow = 0;
-  return other ?? low.next()!;
+export function dequeue({ queues, refusals }: Lane, d: LaneDeps): Delivery {
+  const chosen = refusals?.choose(queues);
+  if (chosen === undefined) return queues.next(d.clock(), d.now());
+  queues.remove(chosen);
+  return chosen;
 }
-
-/** @returns whether the delivery was waiting in the lane */
-export const withdraw = ({ queues }: Lane, delivery: Delivery): boolean =>
-  PRIORITIES.some((priority) => queues[priority].remove(tenantOf(delivery), delivery));
 
 /** How long no attempt of the lane may begin. */
 export const waitMsOf = (lane: Lane, d: LaneDeps): number =>
@@ -211,8 +155,7 @@ export const waitMsOf = (lane: Lane, d: LaneDeps): number =>
 
 /** The same without a throttle. It holds for what is in the lane, because a throttled lane takes only urgent deliveries. */
 export function paceWaitMsOf({ concurrency, spacing, rate, refusals, queues }: Lane, d: LaneDeps): number {
-  const at = d.clock(), hasScout = refusals?.scout && queues.urgent.size > 0;
-  const learnedMs = hasScout ? 0 : refusals?.rate.waitMs(at) ?? 0;
+  const at = d.clock(), learnedMs = refusals?.waitMs(queues) ?? 0;
   return Math.max(concurrency.waitMs(at), spacing.waitMs(at), rate?.slotWaitMs() ?? 0, learnedMs);
 }
 
@@ -221,26 +164,61 @@ export function intervalMsOf(lane: Lane, d: LaneDeps): number {
   const { concurrency, responsiveness, spacing, heardAt } = lane;
   const silentMs = concurrency.inFlight === 0 ? 0 : d.clock() - heardAt;
   const durationMs = Math.max(1, responsiveness.durationMs, silentMs) + concurrency.breaker.pauseMs;
-  return Math.max(spacing.gapMs, learnedGapMsOf(lane), durationMs / limitOf(lane));
+  return Math.max(spacing.gapMs, learnedGapMsOf(lane), durationMs / concurrency.limit);
 }
-
-/** How many attempts may be in flight. */
-export const limitOf = ({ concurrency, refusals }: Lane): number =>
-  Math.min(concurrency.limit, Math.floor(refusals?.rate.workers ?? Infinity));
 
 /**
- * Whether the lane leaves its deliveries to another instance. Several instances cannot each learn one receiver's limit, because
- * each would take the others' share for a steady share of refusals.
- * @param opened the deliveries are in memory. A suspicion is enough to leave the others in the store.
+ * Whether the lane leaves its backlog to another instance. Several instances cannot each learn one receiver's limit, because
+ * each would take the others' share for bad events, and no pause would be a silence.
  */
-export function yieldsToLeader({ refusals, host }: Lane, opened: boolean, d: LaneDeps): boolean {
-  if (refusals === null || refusals.rate.isStale(d.clock()) || d.leads(host)) return false;
-  return opened ? refusals.rate.isLimited : refusals.rate.isSuspected;
+export function yieldsToLeader({ refusals, concurrency, host }: Lane, d: LaneDeps): boolean {
+  if (refusals === null) return false;
+  const { rate } = refusals, at = d.clock();
+  const limitedAt = concurrency.knowsWorkers
+    ? rate.refusedAt
+    : rate.state === "open"
+    ? -Infinity
+    : rate.limitedAt;
+  return (rate.isBlocked(at) && !rate.isStale(at) || at - limitedAt < YIELD_MS) && !d.leads(host);
 }
 
+/** A lane that yields its backlog still sends single events, unless one was lately refused. Those then need no other instance. */
+const sendsAlone = (lane: Lane, d: LaneDeps): boolean =>
+  waitingIn(lane) === 0 && waitMsOf(lane, d) < QUICK_MS &&
+  d.clock() - lane.refusals!.rate.refusedAt > MINUTE_MS;
+
 /** The time between two starts at the lane's adaptive rate. It is 0 without one. */
-export const learnedGapMsOf = ({ refusals }: Lane): number =>
-  refusals?.rate.gapMs ? refusals.rate.intervalMs : 0;
+export const learnedGapMsOf = ({ refusals }: Lane): number => refusals?.rate.gapMs ?? 0;
+
+/** Whether the lane has more than it can start within the leases, because its rate has fallen or its pause has grown (J3). */
+export function isOverfull(lane: Lane, d: LaneDeps): boolean {
+  const { refusals } = lane, waiting = waitingIn(lane);
+  if (refusals === null || waiting === 0) return false;
+  if (refusals.rate.isBlocked(d.clock()) || yieldsToLeader(lane, d) && waiting > 1) return true;
+  if (refusals.rate.state === "open") return false;
+  return refusals.waitMs(lane.queues) + (waiting - 1) * intervalMsOf(lane, d) > 1.5 * MAX_WAIT_MS;
+}
+
+/** Whether the lane takes the delivery even when it is full, because its next request should carry such an event. */
+export function isWantedAsQuestion(lane: Lane, item: DeliverItem, d: LaneDeps): boolean {
+  const { refusals, queues } = lane;
+  if (refusals === null || lane.rate?.isThrottled() || refusals.waitMsOf(item) > MAX_WAIT_MS / 2) {
+    return false;
+  }
+  if (queues.size >= MAX_QUESTIONS + MAX_WAIT_MS / intervalMsOf(lane, d)) return false;
+  const isNewest = !isRetry(item) && item.event > (queues.newest?.item.event ?? "");
+  const standing = refusals.standingOf(item);
+  if (!isRetry(item) && (standing !== "backlog" || refusals.isOfOtherType(item))) return isNewest;
+  if (yieldsToLeader(lane, d)) return false;
+  if (standing !== "backlog") {
+    return queues.size * refusals.rate.pauseMsOf(standing) < MAX_WAIT_MS / 2;
+  }
+  const { question } = refusals;
+  if (question !== "retry" && question !== "repeat") return question === NEWEST && isNewest;
+  const mostAttempts = queues.retryTried("most")?.item.attempt ?? 0;
+  return isRetry(item) && !seemsPoison(item) &&
+    (question === "repeat" ? item.attempt > mostAttempts : mostAttempts === 0);
+}
 
 /**
  * Whether the lane takes so many more now: what it is likely to start well before their claim runs out. More than it ever takes go in
@@ -254,16 +232,16 @@ export function laneTakes(
   opened: boolean,
   d: LaneDeps,
 ): boolean {
-  if (yieldsToLeader(lane, opened, d)) return false;
+  if (yieldsToLeader(lane, d)) return opened && sendsAlone(lane, d);
   const intervalMs = intervalMsOf(lane, d);
   const untried = opened ? Infinity : Math.max(d.maxInFlight, QUICK_MS / intervalMs);
   const waiting = Math.min(untried, MAX_WAIT_MS / intervalMs);
-  const room = Math.min(limitOf(lane) + Math.floor(waiting), roomByRate(lane, d));
+  const room = Math.min(lane.concurrency.limit + Math.floor(waiting), roomByRate(lane, d));
   if (room === 0) return false;
-  const most = queue === "normal" ? room : Math.ceil(room / 2), { low } = lane.queues;
-  if (queue !== "low") return sizeOf(lane) - low.size + Math.min(count, most) <= most;
+  const most = queue === "normal" ? room : Math.ceil(room / 2), low = lane.queues.sizeOf("low");
+  if (queue !== "low") return sizeOf(lane) - low + Math.min(count, most) <= most;
   // Beside a backlog of other events, it still takes enough for their share of the starts.
-  const hasShare = opened ? low.size < room / LOW_EVERY : low.size + lane.promised === 0;
+  const hasShare = opened ? low < room / LOW_EVERY : low + lane.promised === 0;
   return hasShare || sizeOf(lane) + Math.min(count, most) <= most;
 }
 
@@ -280,44 +258,49 @@ export function needsMore(lane: Lane, opened: boolean, d: LaneDeps): boolean {
 /** How many deliveries its rate limits let the lane hold, those in flight included. */
 function roomByRate(lane: Lane, d: LaneDeps): number {
   const { concurrency, spacing, rate } = lane, { inFlight } = concurrency;
-  const learned = inFlight + 1 + Math.floor(MAX_WAIT_MS / learnedGapMsOf(lane));
+  const learned = roomByRefusals(lane, d);
   if (rate === null) return Math.min(learned, inFlight + spacing.startsWithin(MAX_WAIT_MS));
   if (rate.isThrottled()) return 0;
   const probing = rate.probing ? MAX_ITEMS_PER_JOB + PROBING_WINDOWS * concurrency.limit : Infinity;
   return Math.min(probing, learned, inFlight + spacing.startsWithin(MAX_WAIT_MS - waitMsOf(lane, d)));
 }
 
-/**
- * When a row with `count` deliveries of a full lane is likely to find room: spread at the lane's own pace for a minute, and beyond it
- * as thinly as many rows need, so that a backlog is looked at again the later the larger it is.
- */
-export function deferredUntil(lane: Lane, count: number, d: LaneDeps): number {
-  const now = d.now();
-  if (now < lane.asked) lane.near = lane.due = lane.far = 0; // the clock went back: those times are no guide any more
-  lane.asked = now;
+/** How long a lane leaves its backlog in the store. It fetches that shortly before a pause or a slow rate lets it send. */
+export function fetchInMs({ rate, refusals }: Lane, d: LaneDeps): number {
+  const ownMs = (rate?.waitMs() ?? 0) - (rate?.isThrottled() ? 0 : MAX_WAIT_MS);
+  const pauseMs = refusals?.rate.waitMs(d.clock()) ?? 0;
+  return Math.max(0, ownMs, pauseMs - MAX_WAIT_MS / 2);
+}
+
+/** A long pause ends in one request. The lane is filled again only if that succeeds. */
+function roomByRefusals({ refusals, concurrency: { inFlight } }: Lane, d: LaneDeps): number {
+  if (refusals === null) return Infinity;
+  const { rate } = refusals, at = d.clock(), waitMs = rate.waitMs(at);
+  if (rate.isBlocked(at)) return waitMs > MAX_WAIT_MS / 2 ? 0 : 1;
+  return waitMs > MAX_WAIT_MS ? 0 : inFlight + 1 + Math.floor(MAX_WAIT_MS / rate.gapMs);
+}
+
+/** When a row with these deliveries of a full lane is due, Unix ms. */
+export function deferredUntil(lane: Lane, items: readonly DeliverItem[], d: LaneDeps): number {
+  const now = d.now(), count = items.length;
   lane.stored = true;
-  if (yieldsToLeader(lane, true, d)) {
-    if ((lane.refusals!.yielded += count) >= MAX_YIELDED) lane.refusals = null;
-    return now + MIN_LATER_MS;
+  // The queue is then in the order of its events, so that a question can take the newest (`pump/queue_pump.ts`).
+  if (lane.refusals !== null && lane.refusals.rate.state !== "open") {
+    return Math.min(now, ulidTime(items[0]!.event));
   }
-  if (lane.rate?.defers) {
-    const ms = lane.rate.defer(count, waitMsOf(lane, d), MAX_WAIT_MS);
-    return Math.ceil(now + (ms > 0 ? ms : MIN_LATER_MS));
-  }
-  const intervalMs = intervalMsOf(lane, d);
-  const near = Math.max(lane.near, now + MIN_LATER_MS) + intervalMs * count;
-  if (near <= now + NEAR_MS) {
-    lane.near = near;
-    // As many as a row holds and the lane takes at once are due together: a row for each would cost the store much more.
-    const more = Math.min(MAX_ITEMS_PER_JOB * intervalMs, MAX_WAIT_MS) - intervalMs * count;
-    if (near > lane.due) lane.due = Math.ceil(near + Math.max(0, more));
-    return lane.due;
-  }
-  return lane.far = Math.ceil(Math.max(lane.far, now + NEAR_MS)) + FAR_STEP_MS;
+  if (!lane.rate?.defers) return lane.deferrals.next(count, intervalMsOf(lane, d), MAX_WAIT_MS, now);
+  const ms = lane.rate.defer(count, waitMsOf(lane, d), MAX_WAIT_MS);
+  return Math.ceil(now + (ms > 0 ? ms : MIN_LATER_MS));
+}
+
+/** Until when a lane rests after an attempt that has ended at this time, monotonic ms. */
+export function restEndOf({ concurrency: { breaker }, responsiveness }: Lane, at: number): number {
+  if (breaker.openedAt === null || responsiveness.timeouts === 0) return -Infinity;
+  return at + Math.min(STARVED_POLL_MS, REST_PART * (at - breaker.openedAt));
 }
 
 /**
- * When the pump next looks at the jobs of a lane that waits for a slot, Unix ms. The lane itself asks as soon as it has one, so
+ * When the pump next looks at the jobs of a lane that hangs or waits for a slot, Unix ms. The lane itself asks as soon as it has room, so
  * only another instance or a restart waits this long. Each endpoint has its own phase, which spreads the visits evenly.
  */
 export function nextPollOf({ endpoint }: Lane, now: number): number {

@@ -6,35 +6,38 @@
  * start well before its claim expires (J3). A throttled lane holds only urgent deliveries: the others wait in the store (`rate_limits/`).
  */
 import type { EndpointId } from "../../../lib/ids.ts";
-import { SECOND_MS } from "../../../lib/limits.ts";
+import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { type DeliverItem, type DeliverJob, isRetry } from "../../../lib/store/rows/jobs.ts";
 import { timeoutMsOf } from "../attempts/attempt_rules.ts";
-import type { Delivery } from "../model/delivery.ts";
+import type { Delivery, Result } from "../model/delivery.ts";
 import { shareKeyOfEndpoint } from "../model/share_key.ts";
 import type { Target } from "../model/target.ts";
+import { NEWEST } from "./adaptive_rate/question.ts";
 import { type Bottleneck, bottleneckOf } from "./bottleneck.ts";
+import { MIN_LATER_MS } from "./deferrals.ts";
 import { Dispatcher, type DispatcherDeps } from "./dispatcher.ts";
 import {
   deferredUntil,
-  dequeue,
-  enqueue,
+  fetchInMs,
   type FullLane,
   intervalMsOf,
+  isOverfull,
+  isWantedAsQuestion,
   type Lane,
   laneTakes,
-  limitOf,
   MAX_WAIT_MS,
   needsMore,
   newLane,
   nextPollOf,
   paceWaitMsOf,
-  type Priority,
   sizeOf,
   standingOf,
   waitingIn,
   waitMsOf,
-  withdraw,
   yieldsToLeader,
 } from "./lane.ts";
+import { newerOf, type Priority } from "./lane_queues.ts";
 import { isSlow, LaneRate, needsLaneRate } from "./rate_limits/lane_rate.ts";
 import { TenantUsage } from "./slots/tenant_usage.ts";
 
@@ -49,6 +52,8 @@ export interface LanesDeps extends DispatcherDeps {
   rateChanged(endpoint: EndpointId): void;
 }
 
+/** A lane that leaves its backlog to another instance looks this often whether it still should, and seldom during a block. */
+const LEADER_POLL_MS = 5 * SECOND_MS;
 /** Lanes kept before those that rest are forgotten. */
 const MAX_LANES = 50_000;
 
@@ -74,8 +79,10 @@ export class Lanes {
   push(delivery: Delivery): void {
     const { row } = delivery.target, lane = this.#laneOf(row);
     this.#limit(lane, row);
-    enqueue(lane, delivery, this.d);
+    lane.queues.add(delivery, this.d.now());
     this.d.memory.enter(delivery);
+    // This event may have a shorter pause than the one that the timer waits for.
+    if (lane.refusals?.rate.state === "paused") this.#dispatcher.cancelTimer(lane);
     this.#dispatcher.update(lane);
   }
 
@@ -128,7 +135,7 @@ export class Lanes {
   /** The lane's rate or throttle has changed. What waits in it was accepted on other terms (J3). */
   #obey(lane: Lane, rate: LaneRate): void {
     this.#limit(lane, rate.row);
-    if (rate.probing && !lane.refusals?.rate.isLimited) lane.concurrency.restart();
+    if (rate.probing && !lane.refusals?.rate.isProven) lane.concurrency.restart();
     this.#cancelReopening(lane);
     this.#evict(lane);
     this.#callStored(lane);
@@ -136,26 +143,57 @@ export class Lanes {
 
   #progressed(lane: Lane): void {
     const hangs = lane.responsiveness.timeouts > 0 && this.#dispatcher.isStarved(lane);
-    if (hangs || yieldsToLeader(lane, true, this.d)) this.#evict(lane);
-    // A limit that has fallen leaves the lane with more than it can start within their leases (J3).
-    const leftMs = lane.refusals?.rate.isLimited ? (waitingIn(lane) - 1) * intervalMsOf(lane, this.d) : 0;
-    if (leftMs > 1.5 * MAX_WAIT_MS) {
-      this.#evict(lane, true);
+    if (hangs) this.#evict(lane);
+    else if (isOverfull(lane, this.d)) {
+      this.#evict(lane, (item) => isWantedAsQuestion(lane, item, this.d));
       this.#dispatcher.update(lane);
     }
+    if (lane.refusals !== null) this.#cancelReopening(lane);
     this.#callStored(lane);
   }
 
-  /** Sends the deliveries that wait in the lane back to the store. */
-  #evict(lane: Lane, keepsScouts = false): void {
+  /** Sends the deliveries that wait in the lane back to the store. @param keeps whether one stays */
+  #evict(lane: Lane, keeps: (item: DeliverItem) => boolean = () => false): void {
+    const { queues } = lane, at = this.d.clock(), now = this.d.now();
     this.#dispatcher.cancelTimer(lane);
-    for (const delivery of Array.from({ length: waitingIn(lane) }, () => dequeue(lane, this.d))) {
-      if (keepsScouts && this.takesAsScout(delivery)) enqueue(lane, delivery, this.d);
-      else {
+    const waiting = Array.from({ length: queues.size }, () => queues.next(at, now));
+    const newest = waiting.reduce<Delivery | null>(newerOf, null);
+    for (const delivery of waiting) {
+      const isCandidate = delivery === newest || isRetry(delivery.item);
+      if (isCandidate && keeps(delivery.item) && hasLeaseFor(delivery, now)) {
+        queues.add(delivery, now);
+      } else {
         this.d.evicted(delivery);
         this.d.memory.leave(delivery);
       }
     }
+  }
+
+  /** A person has changed or tested the endpoint, or asked for its events, so the receiver may be well again. */
+  endPause(endpoint: EndpointId): void {
+    const lane = this.#lanes.get(endpoint);
+    const isPaused = lane?.refusals?.rate.state === "paused";
+    if (lane === undefined || !isPaused && lane.restsUntil <= this.d.clock()) return;
+    if (isPaused) lane.refusals = null;
+    lane.restsUntil = -Infinity;
+    lane.stored = true;
+    this.#cancelReopening(lane);
+    this.#dispatcher.cancelTimer(lane);
+    this.#dispatcher.update(lane);
+    this.#callStored(lane);
+  }
+
+  /** Learns of a change to an endpoint. */
+  changed({ id, updated_at, enabled }: EndpointRow): void {
+    const lane = this.#lanes.get(id);
+    if (lane === undefined || updated_at <= lane.updatedAt && enabled) return;
+    lane.updatedAt = updated_at;
+    this.endPause(id);
+  }
+
+  /** Whether the endpoint's other requests are refused too (`LaneRefusals.refusesOthers`). */
+  refusesOthers({ target, item }: Delivery): boolean {
+    return this.#lanes.get(target.row.id)?.refusals?.refusesOthers(item) ?? false;
   }
 
   #cancelReopening(lane: Lane): void {
@@ -166,7 +204,7 @@ export class Lanes {
   /** Takes out what has not started. The caller says what becomes of it. */
   remove(delivery: Delivery): boolean {
     const lane = this.#lanes.get(delivery.target.row.id);
-    if (lane === undefined || !withdraw(lane, delivery)) return false;
+    if (lane === undefined || !lane.queues.remove(delivery)) return false;
     if (waitingIn(lane) === 0) this.#dispatcher.cancelTimer(lane);
     this.d.memory.leave(delivery);
     return true;
@@ -201,10 +239,27 @@ export class Lanes {
     return waitMs === 0 ? null : { waitMs, isBusy: false };
   }
 
-  /** Whether the delivery enters its lane even if that is full (`LaneRefusals.takesAsScout`). */
-  takesAsScout(delivery: Delivery): boolean {
-    const lane = this.#lane(delivery.target.row.id);
-    return !lane.rate?.isThrottled() && (lane.refusals?.takesAsScout(delivery, lane.succeededAt) ?? false);
+  /** Whether the delivery enters its lane even if that is full (`isWantedAsQuestion`). */
+  wantsAsQuestion(endpoint: EndpointId, item: DeliverItem): boolean {
+    const lane = this.#lanes.get(endpoint);
+    return lane !== undefined && isWantedAsQuestion(lane, item, this.d);
+  }
+
+  /** The position in its backlog of the event that the lane may ask with next. Null: it takes its jobs in their order. */
+  questionPosition(endpoint: EndpointId): number | null {
+    const lane = this.#lanes.get(endpoint), refusals = lane?.refusals;
+    if (!refusals || lane.rate?.isThrottled()) return null;
+    const { question, rate } = refusals, at = this.d.clock();
+    if (rate.state !== "paused") return question === NEWEST ? NEWEST : null;
+    const isNear = rate.isBlocked(at) && rate.waitMs(at) <= MAX_WAIT_MS / 2 && sizeOf(lane) === 0;
+    return isNear && typeof question === "number" && !yieldsToLeader(lane, this.d) ? question : NEWEST;
+  }
+
+  /** Whether due deliveries of the endpoint are known to wait for its lane. */
+  hasBacklog(endpoint: EndpointId): boolean {
+    const lane = this.#lanes.get(endpoint);
+    return lane !== undefined && lane.whose !== null &&
+      (lane.stored || lane.storedForSlot || waitingIn(lane) > 0);
   }
 
   /** Whether the endpoint has responded recently. */
@@ -216,7 +271,8 @@ export class Lanes {
   /** How long until the lane has room for an urgent delivery, which obeys its rate and concurrency but no throttle (J3). */
   urgentOverflowMs(endpoint: EndpointId): number {
     const lane = this.#lane(endpoint);
-    const startsInMs = paceWaitMsOf(lane, this.d) + lane.queues.urgent.size * intervalMsOf(lane, this.d);
+    const waitMs = lane.refusals?.rate.state === "paused" ? 0 : paceWaitMsOf(lane, this.d);
+    const startsInMs = waitMs + lane.queues.sizeOf("urgent") * intervalMsOf(lane, this.d);
     return Math.max(0, Math.ceil(startsInMs - MAX_WAIT_MS));
   }
 
@@ -248,24 +304,43 @@ export class Lanes {
       hasSlot: this.#dispatcher.hasSlot(lane),
       hasMemory: this.d.memory.has(lane.whose),
       isHostLimiting: this.d.hosts.isLimiting(lane.host),
-      hasHostLimit: this.d.hosts.rateOf(lane.host)?.isRateConfirmed ?? false,
+      hasHostLimit: this.d.hosts.rateOf(lane.host)?.isConfirmed ?? false,
     }, this.d);
   }
 
+  /** The result of a delivery that has found no room, or has to leave its lane. It uses no attempt. */
+  deferred(delivery: Delivery): Result {
+    const { target: { row }, item } = delivery, { refusals } = this.#lane(row.id);
+    // Behind the first attempts of a long backlog, no question would find a retry.
+    if (isRetry(item) && refusals !== null && refusals.rate.state !== "open") {
+      this.#lane(row.id).stored = true;
+      return { kind: "later", delivery, due: this.d.now() + MIN_LATER_MS };
+    }
+    return { kind: "later", delivery, due: this.later(row.id, [item]), early: true };
+  }
+
   /** When deliveries that found no room are due, Unix ms (`deferredUntil`). */
-  later(endpoint: EndpointId, count: number): number {
-    const lane = this.#lane(endpoint), due = deferredUntil(lane, count, this.d);
+  later(endpoint: EndpointId, items: readonly DeliverItem[]): number {
+    const lane = this.#lane(endpoint), due = deferredUntil(lane, items, this.d);
     return !lane.rate?.defers && this.#dispatcher.isStarved(lane) ? nextPollOf(lane, this.d.now()) : due;
   }
 
   /** A queued job has found the lane full, which now reports when it has room. */
-  awaitRoom(endpoint: EndpointId): FullLane {
+  awaitRoom({ endpoint, items }: DeliverJob): FullLane {
     const lane = this.#lane(endpoint);
     lane.stored = true;
-    if (yieldsToLeader(lane, false, this.d)) return { waitMs: SECOND_MS, isBusy: false };
-    const waitMs = waitMsOf(lane, this.d), isBusy = waitingIn(lane) + lane.concurrency.inFlight > 0;
+    if (yieldsToLeader(lane, this.d)) {
+      // Wake-ups for the same time become one row.
+      const stepMs = lane.refusals!.rate.isBlocked(this.d.clock()) ? MINUTE_MS : LEADER_POLL_MS;
+      return { waitMs: stepMs - this.d.now() % stepMs, isBusy: false };
+    }
+    const waitMs = Math.max(
+      lane.rate?.waitMs() ?? 0,
+      lane.refusals?.waitMsOf(items[0]!) ?? waitMsOf(lane, this.d),
+    );
+    const isBusy = waitingIn(lane) + lane.concurrency.inFlight > 0;
     const now = this.d.now(), hangs = isBusy && lane.responsiveness.timeouts > 0;
-    const stalledMs = this.#awaitSlot(lane) ? nextPollOf(lane, now) - now : hangs ? lane.timeoutMs : 0;
+    const stalledMs = this.#awaitSlot(lane) || hangs ? nextPollOf(lane, now) - now : 0;
     return { waitMs: Math.max(waitMs, stalledMs), isBusy };
   }
 
@@ -286,6 +361,7 @@ export class Lanes {
       lane.refusals = null;
       lane.host = URL.parse(lane.url = row.url)?.host ?? row.url;
     }
+    if (row.updated_at > lane.updatedAt) this.changed(row);
     if (lane.whose === null) {
       lane.whose = shareKeyOfEndpoint(row);
       this.#usage.set(lane.whose, lane.usage = this.#usage.get(lane.whose) ?? new TenantUsage());
@@ -307,7 +383,7 @@ export class Lanes {
     this.#usage.clear();
     for (const [endpoint, lane] of this.#lanes) {
       const idle = sizeOf(lane) === 0 && (lane.reopening ?? lane.queuedIn ?? lane.reservation) === null;
-      if (idle && Math.max(lane.near, lane.far) < this.d.now()) this.#lanes.delete(endpoint);
+      if (idle && lane.deferrals.lastDue < this.d.now()) this.#lanes.delete(endpoint);
       else if (lane.whose !== null) this.#usage.set(lane.whose, lane.usage!);
     }
   }
@@ -321,10 +397,10 @@ export class Lanes {
 
   /** Not for a lane that has sent nothing yet: it is not known whose memory its deliveries found full. */
   #callStored(lane: Lane): void {
-    const waiting = waitingIn(lane) - (lane.storedAboveLow ? lane.queues.low.size : 0);
-    if (!lane.stored || lane.whose === null || waiting >= limitOf(lane)) return;
-    if (yieldsToLeader(lane, false, this.d)) return;
-    if (lane.rate !== null && this.#awaitReopening(lane, lane.rate)) return;
+    const waiting = waitingIn(lane) - (lane.storedAboveLow ? lane.queues.sizeOf("low") : 0);
+    if (!lane.stored || lane.whose === null || waiting >= lane.concurrency.limit) return;
+    if (yieldsToLeader(lane, this.d)) return;
+    if ((lane.rate ?? lane.refusals) !== null && this.#awaitReopening(lane)) return;
     if (this.#awaitSlot(lane)) return;
     const isBusy = waitingIn(lane) + lane.concurrency.inFlight > 0;
     if (isBusy && this.d.memory.isScarce(lane.whose) && !needsMore(lane, false, this.d)) return;
@@ -333,8 +409,8 @@ export class Lanes {
   }
 
   /** @returns whether the lane takes nothing for now. It then calls for its rows when it does. */
-  #awaitReopening(lane: Lane, rate: LaneRate): boolean {
-    const ms = waitMsOf(lane, this.d) - (rate.isThrottled() ? 0 : MAX_WAIT_MS);
+  #awaitReopening(lane: Lane): boolean {
+    const ms = fetchInMs(lane, this.d);
     if (ms <= 0) return false;
     if (this.#stopped) return true;
     lane.reopening ??= this.d.timers.after(Math.ceil(ms), () => {
@@ -344,6 +420,8 @@ export class Lanes {
     return true;
   }
 }
+
+const hasLeaseFor = ({ claim }: Delivery, now: number): boolean => claim.until - now > 2 * MAX_WAIT_MS;
 
 const waitsAtOtherRate = (lane: Lane, row: Target["row"]): boolean =>
   lane.perSecond !== (row.max_per_second ?? null) && waitingIn(lane) > 0;

@@ -185,6 +185,7 @@ class Attempt {
       mayWrite,
       isHedge,
       needsLiveConnection: inspect,
+      reuse: this.request.reuse,
     });
   }
 

@@ -1,7 +1,7 @@
 /** From the dialer's result to the attempt's outcome. Pure. */
 import type { DialResponse, DialResult } from "../../runtime/ports.ts";
 import { causeOfPage } from "../causes.ts";
-import { classifyResponse, failed, isOurCode, type Outcome, STALE_CONNECTION } from "../outcome.ts";
+import { classifyResponse, failed, isOurCode, type Outcome } from "../outcome.ts";
 import type { ReadResponse, Sent } from "./request.ts";
 
 export type Done = Omit<Sent, "durationMs">;
@@ -29,9 +29,6 @@ export function dialOutcome(result: DialResult, url: URL, now: () => number, rea
       outcome.cause ??= "redirect_to_https";
     }
     return { outcome, responseBody: result.body };
-  }
-  if (result.detail === STALE_CONNECTION) {
-    return { outcome: { kind: "ours", reason: STALE_CONNECTION, waitMs: 0 } };
   }
   return {
     outcome: isOurCode(result.detail)

@@ -38,6 +38,7 @@ export interface SendRequest {
   readHeader?: ControlHeader | undefined;
   /** As in a `DialRequest`. */
   maxBodyBytes?: number;
+  reuse?: DialRequest["reuse"];
   /** Default: the status alone decides. */
   readResponse?: ReadResponse;
   /** Asked after the look-up, and before each further address: whether the request is still to be made (D2). False: `ours`, `withdrawn`. */

@@ -34,6 +34,10 @@ export class Turns<T> {
     return this.#queues.has(whose);
   }
 
+  values(): IteratorObject<T> {
+    return this.#queues.values().flatMap((queue) => queue);
+  }
+
   /** Takes the newest entry out of the longest queue. There must be one. */
   takeFromLongest(): T {
     const [whose, queue] = this.#queues.entries().reduce((a, b) => b[1].length >= a[1].length ? b : a);

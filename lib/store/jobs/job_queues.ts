@@ -24,6 +24,10 @@ export function queueOf({ endpoint, items, early, cancelled }: DeliverJob): Queu
   return `${endpoint}${priority}${early ? "/deferred" : items.every(isRetry) ? "" : "/first"}`;
 }
 
+/** Whether the queue is one in which first attempts wait for room. */
+export const holdsUntried = (queue: QueueName): boolean =>
+  queue.endsWith("/deferred") && !queue.includes("/forward");
+
 /** Whether a catch-up has brought some of the job's deliveries forward. */
 export const isForward = ({ items }: Pick<DeliverJob, "items">): boolean =>
   items.some(({ forward }) => forward !== undefined);

@@ -75,12 +75,16 @@ export const backoff = z.object({
   due: ms,
   /** The end of the `Retry-After` that the attempt before got. */
   not_before: ms.optional(),
-  /** Early attempts since the last scheduled one, or since the last "retry now". */
+  /** Early attempts that may have repeated the handler's work, since the last scheduled one. */
   early_failures: z.int().nonnegative().optional(),
-  /** The same for those that were refused. Earlier releases ignore this field and the next three. */
-  early_refusals: z.int().nonnegative().optional(),
+  /** The attempt before has failed with a 429, or without a connection. Absent: the handler may have run. */
+  before_work: z.literal(true).optional(),
+  /** The attempt before has lost a reused connection. */
+  stale: z.literal(true).optional(),
   /** How the attempt before has failed. */
   kind: z.enum(KINDS).optional(),
+  /** A person has brought it forward, so that attempt is outside the budget. */
+  is_manual: z.literal(true).optional(),
   /** No catch-up has brought it forward, but a probe or its refusal. */
   is_probe: z.literal(true).optional(),
   /** Counts the early attempts in a row that repeat one which failed for another reason than the outage before it. */
@@ -109,8 +113,13 @@ export const deliverItem = z.object({
   forward: ms.optional(),
   /** Attempts of its run that were early, and do not count for its schedule. */
   early_attempts: z.int().positive().optional(),
-  /** Those of them that followed a gateway's error or a reset. */
-  after_gateway: z.int().positive().optional(),
+  /** Those of them that may have repeated the handler's work. */
+  after_work: z.int().positive().optional(),
+  /** Its repeated failures before each of which the receiver had accepted another event. */
+  singled_out: z.int().positive().optional(),
+  /** Its scheduled attempts that only the receiver's limit has refused, and how many of those it has got back. */
+  limited: z.int().positive().optional(),
+  made_up: z.int().positive().optional(),
   /** The rank of the payload version of its first attempt, for an event with several forms. */
   rank: z.number().optional(),
 });

@@ -83,12 +83,13 @@ export class AddressPool {
 
   /**
    * The connection used last, which is the most likely to be alive, or a new one. Null: the budget has no room.
-   * @param trustedOnly a connection that a NAT may have forgotten will not do
+   * @param maxIdleMs a connection that has been idle for this long will not do. A new one takes its place.
    */
-  take(trustedOnly: boolean): Connection | null {
+  take(maxIdleMs: number): Connection | null {
     const last = this.#idle.at(-1);
-    if (trustedOnly && last !== undefined && last.idleMs > TRUSTED_IDLE_MS) this.#closeIdle();
-    const idle = this.#idle.pop(), connection = idle ?? new Connection(this.#deps);
+    const isUsable = last !== undefined && last.idleMs < maxIdleMs;
+    if (!isUsable) this.#closeIdle(1);
+    const idle = isUsable ? this.#idle.pop() : undefined, connection = idle ?? new Connection(this.#deps);
     if (idle !== undefined) this.budget.markBusy(idle);
     else if (this.budget.add(connection)) this.#unproven.add(connection);
     else return null;

@@ -2,9 +2,10 @@
  * The delivery client: one POST to one judged address. In: a `DialRequest`. Out: a `DialResult`, never a rejection. Keeps D3: the socket
  * goes to the address it was given.
  *
- * - A request that loses its connection fails, unless it crossed the close of an idle one (`dialer_connection.ts`).
+ * - A request that loses its connection fails, unless it may have crossed the close of an idle one (`dialer_connection.ts`).
+ *   A delivery then ends as `STALE_CONNECTION`, because its repeat has to be logged and counted (C3).
  * - Silence on a connection that had been idle may be a NAT's doing or the receiver's. The request keeps its whole deadline, so a
- *   slow receiver gets no duplicate. It then ends as `STALE_CONNECTION`, which is not charged (D4), and a new connection decides.
+ *   slow receiver gets no duplicate. It then ends as `STALE_CONNECTION`, too, and a new connection decides.
  * - The status line decides, and settles a 2xx at once. Its body is read on beside, for a second and 4 KB at most, so
  *   that the connection can be used again. The text of any other answer is for people: it is read as far before it is settled.
  *   If a body drips, breaks off or runs on, the status stands and the connection is dropped.
@@ -53,7 +54,9 @@ export function makeDialer(options: PoolOptions): Dialer {
         request.method,
       );
       if (head === null) return Promise.resolve(failure("connect", "UND_ERR_INVALID_ARG"));
-      const connection = pool.take(request.needsLiveConnection === true);
+      const connection = pool.take(
+        request.reuse === "never" ? 0 : request.needsLiveConnection ? TRUSTED_IDLE_MS : Infinity,
+      );
       if (connection === null || request.isHedge && !pool.budget.markExtra(connection)) {
         if (connection !== null) pool.release(connection, 0);
         return Promise.resolve(failure("connect", CONNECT_BACKLOG));
@@ -173,11 +176,16 @@ class Attempt implements Deadlined, Exchange, ResponseSink {
     this.end(fromError(error));
   }
 
+  mayRepeat(): boolean {
+    if (this.request.reuse !== undefined) this.end(failure("connect", STALE_CONNECTION, STALE_CONNECTION));
+    return !this.#over;
+  }
+
   expire(): void {
     const idleMs = this.connection.idleMsBeforeSilence;
     if (idleMs > TRUSTED_IDLE_MS) {
       this.pool.noteLoss(idleMs);
-      this.end(failure("timeout", STALE_CONNECTION));
+      this.end(failure("timeout", STALE_CONNECTION, STALE_CONNECTION));
     } else this.end(failure("timeout", this.#progress() === "idle" ? CONNECT_BACKLOG : "deadline"));
   }
 

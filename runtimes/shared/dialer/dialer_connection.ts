@@ -2,7 +2,7 @@
  * One HTTP/1.1 connection to a receiver, used for one request after the other.
  *
  * A receiver may close an idle socket while a request is on its way. So when a reused socket ends soon after the write,
- * without a response, the request is written again on a new socket. On a new socket a request is never repeated.
+ * without a response, the request may be written again on a new socket. On a new socket a request is never repeated.
  * All that arrives goes to the `ResponseReader` of the request that was written last, which keeps L1.
  * Bytes that arrive between two requests close the socket, so they are never taken for the next response.
  */
@@ -32,6 +32,8 @@ export interface Exchange {
   begin(): ResponseReader | null;
   /** All that has arrived was read, and the body goes on. */
   waits(): void;
+  /** A reused socket has ended without a response. False: the request has ended with it. */
+  mayRepeat(): boolean;
   /** The socket could not be opened, or has ended. */
   fail(error: unknown): void;
 }
@@ -216,7 +218,7 @@ export class Connection {
   /** The first error counts: in TLS 1.3 a client certificate is refused by an alert, and a close follows it. */
   #ended(socket: Socket, error: Error): void {
     if (socket !== this.#socket) return;
-    if (this.#mayBeStale) return this.#open();
+    if (this.#mayBeStale) return this.#exchange!.mayRepeat() ? this.#open() : undefined;
     this.#closeSocket();
     if (this.#reader !== null) this.#exchange!.fail(error);
   }

@@ -124,7 +124,7 @@ Deno.test(
     await w.done(takeFirstSteps({ ...system, log: { warn: assert.fail } } as never, job));
     await w.advance(SECOND_MS);
     assert.deepEqual(await ends(), dead(1));
-    assert.deepEqual(await waiting(), [["message.received"], ["identity.deleted"]]);
+    assert.deepEqual((await waiting()).sort(), [["identity.deleted"], ["message.received"]]);
     w.net.at(URL, 200);
     await w.jump(3 * HOUR_MS);
     await w.advance(SECOND_MS);

@@ -16,7 +16,7 @@ import type { SocketLimits } from "../../../runtimes/shared/dialer/socket_budget
 import { within } from "../../support/within.ts";
 import { ManualTimers, OK, receiver, request, testDialer } from "./support.ts";
 
-const STALE = { kind: "ours", reason: "stale_connection", waitMs: 0 };
+const STALE = { kind: "failed", error: "timeout", cause: "stale_connection", httpStatus: null };
 const BACKLOG = { kind: "ours", reason: "connect_backlog" };
 const TIMEOUT = { kind: "failed", error: "timeout", httpStatus: null };
 
@@ -61,7 +61,7 @@ test("D4: a request that a NAT resets is repeated on a new connection", async ()
   assert.deepEqual(await t.connectionsAfter(MINUTE_MS), [2]);
 });
 
-test("D4: silence after an idle time is not charged, and the host's connections are kept half as long", async () => {
+test("D4: silence after an idle time is a stale connection, and the host's connections are kept half as long", async () => {
   await using t = await setUp();
   await Promise.all([t.send(), t.send()]);
   t.timers.advance(MINUTE_MS);

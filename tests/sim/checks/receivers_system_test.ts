@@ -1,4 +1,4 @@
-/** F3 on generated receivers. `deno task sim --receivers 2000` gives the figures of the manual. */
+/** F3 and F4 on generated receivers. `deno task sim --receivers 2000` gives the figures of the manual. */
 import assert from "node:assert/strict";
 import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
@@ -9,11 +9,12 @@ import { judgeMany } from "../receivers/summary.ts";
 
 const SEEDS = sampled(40, 400);
 
-Deno.test(`F3: nine in ten of ${SEEDS} generated receivers get their events on time, and most are not flooded`, async () => {
-  const missed = [],
-    { onTime, faults } = await judgeMany(1, SEEDS, 1, (line) => missed.push(line));
-  assert.deepEqual(faults, []);
-  assert.ok(onTime >= 0.7, missed.join("\n"));
+// A sample varies more than the manual's figures, so these bounds only catch a large regression.
+Deno.test(`F3, F4: few of ${SEEDS} generated receivers wait longer than with the plain sender, and no handler runs too often`, async () => {
+  const missed = [], summary = await judgeMany(1, SEEDS, 1, (line) => missed.push(line));
+  assert.deepEqual(summary.faults, []);
+  assert.ok(summary.firstRuns <= 10 && summary.runs <= 33, missed.join("\n"));
+  assert.ok(summary.unharmed >= 0.875 && summary.onTime >= 0.8, missed.join("\n"));
 });
 
 for (

@@ -1,4 +1,5 @@
-/** Keeps the connections to a generated receiver alive as the real dialer does, so that its repeats reach the handler too. */
+/** Keeps the connections to a generated receiver alive as the real dialer does, so that a reset may look like a stale connection. */
+import { STALE_CONNECTION } from "../../../lib/http/outcome.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import type { DialRequest, DialResult } from "../../../lib/runtime/ports.ts";
 import { IDLE_CLOSE_RACE_MS } from "../../../runtimes/shared/dialer/dialer_connection.ts";
@@ -12,10 +13,12 @@ export function overKeptConnections(send: Dial, clock: () => number): Dial {
   /** Since when each unused connection has been idle, oldest first. */
   const idleSince: number[] = [];
   return async (request) => {
-    const sentAt = clock(), isReused = sentAt - (idleSince.pop() ?? -Infinity) < KEEP_ALIVE_MS;
-    let result = await send(request);
+    const sentAt = clock(), idleMs = sentAt - (idleSince.pop() ?? -Infinity);
+    const isReused = idleMs < KEEP_ALIVE_MS && request.reuse !== "never", result = await send(request);
     const isReset = result.kind === "failed" && result.detail === "ECONNRESET";
-    if (isReused && isReset && clock() - sentAt <= IDLE_CLOSE_RACE_MS) result = await send(request);
+    if (isReused && isReset && clock() - sentAt <= IDLE_CLOSE_RACE_MS) {
+      return { kind: "failed", error: "connect", detail: STALE_CONNECTION, cause: STALE_CONNECTION };
+    }
     if (result.kind === "response") idleSince.push(clock());
     return result;
   };

@@ -12,7 +12,7 @@ import type { EndpointId } from "../../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import type { Behaviour, Failure } from "./behaviour.ts";
+import { type Behaviour, type Failure, REFUSALS } from "./behaviour.ts";
 import { behavioursOf, type Model, type ModelEvent } from "./model.ts";
 import type { Service } from "./service.ts";
 
@@ -38,6 +38,7 @@ function causesOf(model: Model, behaviour: Behaviour): BottleneckCode[] {
     probing: capacity.kind !== "none" || failures.length > 0 || time.kind !== "constant",
     retry_after: refuses && behaviour.retryAfter || Boolean(badBackend?.retryAfterS),
     receiver_rate: refuses,
+    receiver_refuses: refuses || failures.some((failure) => REFUSALS.includes(failure)),
     host_rate: refuses && model.endpoints > 1,
     // A queue fails more requests with more concurrency too, because they time out.
     receiver_errors: refuses || queues,

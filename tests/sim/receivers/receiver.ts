@@ -21,7 +21,7 @@ export class GeneratedReceiver {
   refusals = 0;
   /** By event: how long it waited until the handler began the request that the sender saw succeed. */
   readonly waits = new Map<number, number>();
-  /** By event: when the handler ran. A failure in an outage counts too, except a failed connection and a 429. */
+  /** By event: when each request was sent that ran the handler. A failure in an outage counts too, except a failed connection and a 429. */
   readonly runs = new Map<number, number[]>();
   /** Called with each response that its sender sees. */
   onResponse: (event: ModelEvent, sentAt: number, response: Failure) => void = () => {};
@@ -92,7 +92,7 @@ export class GeneratedReceiver {
       const { ms, response } = this.#draw(event, timeoutMs);
       beganAt = this.now;
       limiter.take(beganAt, beganAt + ms);
-      this.#countRun(event, response);
+      this.#countRun(event, response, sentAt);
       respond(ms, response);
     };
     const jumps = event.n % (this.model.jumpsEvery ?? NaN) === 0;
@@ -105,7 +105,7 @@ export class GeneratedReceiver {
     const banFailure = limiter.banFailure(now);
     if (banFailure !== null) return [banFailure];
     if (outage !== undefined) {
-      this.#countRun(event, outage.failure);
+      this.#countRun(event, outage.failure, now);
       return [outage.failure];
     }
     if (limiter.waitMs(now) > 0 && refusal !== "queue") {
@@ -117,9 +117,9 @@ export class GeneratedReceiver {
     return hitsBadBackend ? [badBackend.failure, badBackend.retryAfterS] : null;
   }
 
-  #countRun({ n }: ModelEvent, response: Failure): void {
+  #countRun({ n }: ModelEvent, response: Failure, sentAt: number): void {
     if (response === "refused" || response === 429) return;
-    this.runs.set(n, [...this.runs.get(n) ?? [], this.now]);
+    this.runs.set(n, [...this.runs.get(n) ?? [], sentAt]);
   }
 
   #serve(limiter: Limiter): void {

@@ -14,7 +14,7 @@ import { VISIBILITY_MS } from "../../../../lib/limits.ts";
 import { longestAttemptMs } from "../../attempts/attempt_rules.ts";
 import { deliverWrites } from "../../../../lib/store/jobs/jobs.ts";
 import { orderOf } from "../../../../lib/store/orders.ts";
-import { MAX_ATTEMPTS_OF_DELIVERY } from "../../attempts/early_retries.ts";
+import { MAX_ATTEMPTS_OF_DELIVERY } from "../../attempts/early_budget.ts";
 import { ofDeletedOwners } from "../../matching/erased_events.ts";
 import type { Matcher } from "../../matching/matcher.ts";
 import { withoutDeletedTenants } from "../../../../lib/store/events/deleted_tenants.ts";

@@ -1,6 +1,6 @@
 /**
  * The adaptive concurrency limit of one endpoint. It grows while deliveries wait for it, and shrinks only for overload
- * (`overload_detector.ts`, `timeout_run.ts`), for a `Retry-After`, or while the receiver is down (`circuit_breaker.ts`). Keeps F2.
+ * (`overload_detector.ts`, `timeout_run.ts`, `worker_count.ts`), for a `Retry-After`, or while the receiver is down (`circuit_breaker.ts`). Keeps F2.
  *
  * Slow start triples the limit with each round trip. After an overload the limit grows by a small step a round, and the
  * step doubles with each normal round. Pure: the caller passes the time, as monotonic ms.
@@ -11,6 +11,7 @@ import type { Outcome } from "./outcome.ts";
 import { OverloadDetector, type Symptom } from "./overload_detector.ts";
 import { type Permit, type Round, ROUND_SIZE, Rounds } from "./rounds.ts";
 import { TimeoutRun } from "./timeout_run.ts";
+import { WorkerCount } from "./worker_count.ts";
 
 export const INITIAL_LIMIT = 16;
 /** The growth in one round trip, and the same while requests already queue at the receiver. */
@@ -42,6 +43,8 @@ export interface Completion {
   hasBacklog: boolean;
   /** Whether other instances run on the store. */
   isShared: boolean;
+  /** Whether a limit of the receiver has refused the request. */
+  isLimited?: boolean;
 }
 
 export class ConcurrencyLimit {
@@ -50,6 +53,7 @@ export class ConcurrencyLimit {
   readonly #rounds = new Rounds();
   readonly #load = new Load();
   readonly #timeouts = new TimeoutRun(this.breaker);
+  readonly #workers = new WorkerCount();
   #limit: number;
   #limitBeforeProbe = 0;
   /** The growth in one round. It is infinite in slow start. */
@@ -76,17 +80,23 @@ export class ConcurrencyLimit {
 
   /** How many attempts may be in flight. */
   get limit(): number {
-    return this.breaker.isOpen ? 1 : Math.min(this.max, Math.floor(this.#limit) + this.#load.stragglers);
+    if (this.breaker.isOpen) return 1;
+    return Math.min(this.max, this.#workers.limit, Math.floor(this.#limit) + this.#load.stragglers);
   }
 
   /** The sign of overload that keeps the limit down, if any. */
   get symptom(): Symptom | null {
+    if (this.#workers.isKnown) return "errors";
     return this.#detector.probing ?? this.#overload?.symptom ?? (this.#detector.hasQueue ? "latency" : null);
   }
 
   /** Whether the overload has returned. One probe can mistake the end of an outage, or of slow events, for its own effect. */
   get isSymptomConfirmed(): boolean {
-    return this.#overload?.symptom === this.symptom && this.#overload.times > 1;
+    return this.#workers.isCertain || this.#overload?.symptom === this.symptom && this.#overload.times > 1;
+  }
+
+  get knowsWorkers(): boolean {
+    return this.#workers.isKnown;
   }
 
   /** False at a limit that already gives more responses than this process can handle. */
@@ -110,6 +120,7 @@ export class ConcurrencyLimit {
       startedAt: at,
       load: this.#load.at(at) + 1,
       open: this.#load.open + 1,
+      inFlight: this.inFlight + 1,
       successes: this.#successes,
       round: null,
     };
@@ -121,6 +132,11 @@ export class ConcurrencyLimit {
   /** Whether a failure of this attempt is one of a large burst's scattered failures, and so no sign of an outage. */
   isScattered({ sequence }: Permit): boolean {
     return this.#limit > INITIAL_LIMIT && this.breaker.isScattered(sequence, this.inFlight);
+  }
+
+  /** Takes a refusal. @returns whether the receiver only lacks workers, so that this limit answers for it */
+  refused(permit: Permit): boolean {
+    return this.#workers.refused(permit);
   }
 
   /** @param completion null if the attempt says nothing about the receiver */
@@ -148,7 +164,8 @@ export class ConcurrencyLimit {
     if (outcome === "succeeded") this.#avoidTimeouts(permit, completion);
     // The limit stays ahead of the use, so that a burst does not wait for it.
     const isNeeded = hasBacklog || 2 * Math.max(load, permit.load) > this.#limit;
-    if (isNeeded && outcome !== "failed" && outcome !== "timed_out") this.#grow(round, permit, completion);
+    const hadRoom = outcome !== "failed" && outcome !== "timed_out" && !completion.isLimited;
+    if (isNeeded && hadRoom) this.#grow(round, permit, completion);
   }
 
   /** The receiver has asked for a pause. One attempt follows it, and then slow start up to half of the previous limit. */
@@ -167,6 +184,7 @@ export class ConcurrencyLimit {
       if (this.#timeouts.length > 0) this.#step = Infinity;
     }
     this.#timeouts.succeeded(ms);
+    this.#workers.succeeded(permit);
     this.breaker.succeeded(permit.sequence);
     this.#latencyMs += (ms - this.#latencyMs) / Math.min(8, ++this.#successes);
     this.#lowestLatencyMs = Math.min(this.#lowestLatencyMs, this.#latencyMs);

@@ -19,6 +19,8 @@ export interface Permit {
   /** The load (`load.ts`) and the open requests at its start, itself included. */
   load: number;
   open: number;
+  /** The same with the stragglers. */
+  inFlight: number;
   /** The endpoint's successes before its start. */
   successes: number;
   /** Null while the circuit breaker is open. */

@@ -29,6 +29,8 @@ export type Admission = (() => void) | "pass" | "full" | { later: number };
 export interface PumpDeps extends QueuePumpDeps {
   background: BackgroundRunner;
   timers: Timers;
+  /** Instances that live on the store. */
+  instances(): number;
   /** Asked for each due row, in due order. */
   admit(job: Job): Admission;
 }
@@ -43,6 +45,8 @@ const FAR_PART = 1 / 10;
 const LATE_MS = 2 * SECOND_MS;
 /** What was read so lately is not read again. */
 const GLANCED_MS = 5 * SECOND_MS;
+/** While there are jobs, other instances may leave an endpoint's backlog to this one. It then looks this often. */
+const SHARED_SLEEP_MS = 5 * SECOND_MS;
 /** Pause after the store refused a claim. */
 const REFUSED_MS = 1_000;
 
@@ -185,7 +189,7 @@ export class Pump {
       } finally { // also when a shard cannot be read: no claim is under way behind a round
         answered = await Promise.all(looks.flatMap((look) => look.claims));
       }
-      const next = Math.min(this.d.now() + MINUTE_MS, ...looks.map((look) => look.next));
+      const next = Math.min(this.d.now() + this.#longestSleepMs, ...looks.map((look) => look.next));
       if (answered.includes(false)) {
         this.#again = false; // not at once, though the room of those claims is free again: the store may be down
         return this.noteDue(Math.min(next, this.d.now() + REFUSED_MS));
@@ -193,6 +197,11 @@ export class Pump {
       if (this.#stopped || !looks.some((look) => look.more)) return this.noteDue(next);
       this.#withQueues = true;
     }
+  }
+
+  get #longestSleepMs(): number {
+    const sharesWork = this.d.instances() > 1 && Math.abs(this.d.now() - this.sawJobAt) < 2 * MINUTE_MS;
+    return sharesWork ? SHARED_SLEEP_MS : MINUTE_MS;
   }
 
   async #findsNothing(): Promise<boolean> {

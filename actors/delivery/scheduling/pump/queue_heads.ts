@@ -4,10 +4,12 @@ import { dueOf } from "../../../../lib/store/jobs/jobs.ts";
 import { after, type Bound } from "../../../../lib/store/key.ts";
 import type { Kv, KvEntry } from "../../../../lib/store/kv.ts";
 import { pastQueue, queuesOf } from "../../../../lib/store/jobs/pending_jobs.ts";
-import type { DeliverJob, Job } from "../../../../lib/store/rows/jobs.ts";
+import { type DeliverJob, type Job, jobKeys, type QueueName } from "../../../../lib/store/rows/jobs.ts";
+import { atPosition } from "../adaptive_rate/question.ts";
 
-/** Pages grow, so that a look at an endpoint without capacity reads next to nothing. */
-const FIRST_PAGE = 3, GROWTH = 4, MAX_PAGE = 64;
+/** Pages grow, so that a look at an endpoint without capacity reads little. The first one covers all queues of a small backlog. */
+const FIRST_PAGE = 8, GROWTH = 4, MAX_PAGE = 64;
+const MAX_SAMPLED = 256;
 
 type Row = KvEntry<DeliverJob>;
 
@@ -56,6 +58,18 @@ export class QueueHeads {
   /** Leaves out the rest of this row's queue. */
   close({ key }: Row): void {
     this.#cursors.delete(key[1]);
+  }
+
+  /** The names of the queues that are not closed. */
+  get queues(): QueueName[] {
+    return [...this.#cursors.keys()] as QueueName[];
+  }
+
+  /** The row at a position of a queue, from 0 to 1. Only the last position looks beyond `MAX_SAMPLED` rows. */
+  async rowAt(queue: QueueName, position: number): Promise<Row | undefined> {
+    const options = position === 1 ? { limit: 1, reverse: true } : { limit: MAX_SAMPLED };
+    const rows = await Array.fromAsync(this.kv.list({ prefix: jobKeys.queue(queue) }, options)) as Row[];
+    return atPosition(rows, position);
   }
 
   #read(start: Bound<Job>, end: Bound<Job>, limit: number): Promise<Row[]> {

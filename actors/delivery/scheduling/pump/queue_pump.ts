@@ -8,7 +8,7 @@
  */
 import type { EndpointId } from "../../../../lib/ids.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
-import { isForward } from "../../../../lib/store/jobs/job_queues.ts";
+import { holdsUntried, isForward } from "../../../../lib/store/jobs/job_queues.ts";
 import { dueOf, dueOfWakeup } from "../../../../lib/store/jobs/jobs.ts";
 import { type KvEntry, setRow, type Write } from "../../../../lib/store/kv.ts";
 import { type DeliverJob, jobKeys } from "../../../../lib/store/rows/jobs.ts";
@@ -23,6 +23,8 @@ export type QueueAdmission = (() => void) | "pass" | "full" | FullLane;
 
 export interface QueuePumpDeps extends ClaimDeps {
   admitQueued(job: DeliverJob): QueueAdmission;
+  /** The position in its deferred queues of the job that the lane wants before the first ones, if there is one. */
+  questionPosition(endpoint: EndpointId): number | null;
   /** Whether the endpoint's tenant may take on more work. If not, the pump is poked when it may. */
   hasMemory(endpoint: EndpointId): boolean;
   /** Jobs of the endpoint wait in the store for room in its lane. */
@@ -126,7 +128,9 @@ export class QueuePump {
   /** @param takesDeferred deferred jobs may start before they are due */
   async #admit(endpoint: EndpointId, takesDeferred: boolean, visit: Visit): Promise<void> {
     const heads = await QueueHeads.open(this.d.kv, endpoint);
+    const questions = await this.#admitQuestions(endpoint, heads, visit);
     for (let row, skips = ROWS_PER_VISIT; (row = await heads.next());) {
+      if (questions.has(row.key[3])) continue;
       const job = row.value, due = dueOf(row.key);
       if (due > this.d.now() && !(takesDeferred && job.early)) {
         visit.next = Math.min(visit.next, due);
@@ -143,6 +147,20 @@ export class QueuePump {
         if (!isForward(job) || skips-- <= 0) heads.close(row);
       }
     }
+  }
+
+  /** A lane whose receiver refuses the first jobs asks with others (`adaptive_rate/question.ts`). @returns their ids */
+  async #admitQuestions(endpoint: EndpointId, heads: QueueHeads, visit: Visit): Promise<Set<unknown>> {
+    const position = this.d.questionPosition(endpoint), ids = new Set<unknown>();
+    if (position === null) return ids;
+    for (const queue of heads.queues.filter(holdsUntried)) {
+      const row = await heads.rowAt(queue, position);
+      const admission = row && this.d.admitQueued(row.value);
+      if (typeof admission !== "function") continue;
+      visit.begin.push({ row: row!, release: admission });
+      ids.add(row!.key[3]);
+    }
+    return ids;
   }
 
   #postpone(

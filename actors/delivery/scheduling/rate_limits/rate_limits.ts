@@ -17,7 +17,7 @@ import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
 import type { TenantRow } from "../../../../lib/store/rows/tenants.ts";
 import type { Directory } from "../../endpoints/directory.ts";
 import { naming, REVISION_TURNS } from "../../endpoints/revision.ts";
-import { type RetryAfter, sharesThrottle, throttleOf, withThrottle } from "../../endpoints/throttle.ts";
+import { type RetryAfter, sharesThrottle, withThrottle } from "../../endpoints/throttle.ts";
 import type { Delivery, Failed, Result } from "../../model/delivery.ts";
 import type { FlowObserver } from "../../model/observer.ts";
 import type { Lanes } from "../lanes.ts";
@@ -57,17 +57,6 @@ export class RateLimits {
     const rate = this.d.lanes.rateOf(row.id);
     if (rate?.row.max_per_second === row.max_per_second) rate!.awaitSlot(nextMs);
     return taken ? null : { kind: "later", delivery, due: this.d.now() + nextMs, early: true };
-  }
-
-  /**
-   * Whether the delivery caused a throttle before, and the endpoint has accepted another event since. A 503 is
-   * then about this event, and its `Retry-After` delays nothing else.
-   */
-  async isSingledOut({ target: { row }, item }: Delivery): Promise<boolean> {
-    const throttle = throttleOf(row);
-    if (!throttle?.causes.includes(item.event)) return false;
-    const health = await this.d.kv.get(endpointKeys.health(row.id));
-    return (health.value?.last_success_at ?? 0) > throttle.since;
   }
 
   /** Throttles the endpoint at once. Resolves when the store has it, or has failed. Never rejects. */

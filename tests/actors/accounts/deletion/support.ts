@@ -137,8 +137,8 @@ export async function fill(w: World, site: Site, mark: string, creator: string):
   };
   const tls = { client_certificate: certificate.cert, client_key: certificate.key };
   const healthy = await endpoint("healthy", 200, { tls, external_id: mark });
-  const failing = await endpoint("failing", 500, { retry_schedule: [36_000] });
-  await endpoint("ordered", 500, { ordering: "owner", retry_schedule: [36_000] });
+  const failing = await endpoint("failing", 500, { retry_schedule: [36_000], catch_up: false });
+  await endpoint("ordered", 500, { ordering: "owner", retry_schedule: [36_000], catch_up: false });
   await endpoint("slow", 200, { max_per_second: 0.001 });
   const paused = await endpoint("paused", 200), disabled = await endpoint("disabled", 200);
   const deleted = await endpoint("deleted", 500, { retry_schedule: [36_000] });

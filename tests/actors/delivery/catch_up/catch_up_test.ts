@@ -197,7 +197,7 @@ Deno.test("C2: bad events at the head of the backlog do not keep the good ones b
     assert.equal(await e.delivered(), 8);
   }));
 
-Deno.test("C2: a flapping receiver gets at most three early attempts of a delivery between two scheduled ones", () =>
+Deno.test("C3: a delivery that has failed twice more while others were accepted gets no further early attempt", () =>
   world(async (w) => {
     const e = await endpointOf(w);
     await e.fail(bad(10), 500);
@@ -205,7 +205,7 @@ Deno.test("C2: a flapping receiver gets at most three early attempts of a delive
       await e.mend((request) => isBad(request) ? 500 : 200, 3 * SECOND_MS);
       await w.jump(MINUTE_MS);
     }
-    assert.equal((await e.early()).length, 30);
+    assert.equal((await e.early()).length, 2 * 10);
   }));
 
 Deno.test("catch-up obeys max_per_second, and a 429 only slows it down", () =>

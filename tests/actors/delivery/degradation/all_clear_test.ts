@@ -80,7 +80,7 @@ for (const [events, expected] of [[1, []], [3, [`${BAD} 422 12`]]]) {
     `${events} rejections after an outage make ${expected.length} incidents`,
     shop(async (e, { w, site }) => {
       await site.ok("PATCH", e.path, { catch_up: false });
-      e.respond(503, 503);
+      e.respond(502, 502);
       await e.send(times(12, GOOD, BAD));
       await w.advance(15_000);
       e.respond(422);

@@ -161,6 +161,7 @@ Deno.test("status, --failing and doctor are not green while events fail, and res
       (await cli.run("status --strict")).code,
       idsOf(await cli.json("endpoints list --failing")),
     ];
+    await e.patch({ catch_up: false }); // only the command sends anything early
     const delivered = await e.send(1, 200);
     assert.deepEqual(await health(), ["ok", 0, 0, []]);
     const single = await e.send(1, 500);

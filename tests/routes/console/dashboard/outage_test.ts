@@ -69,7 +69,7 @@ for (const [ordering, states] of [[null, []], ["owner", [["degraded", 3]]]]) {
   Deno.test(
     `dashboard: one bad event is an incident only if it holds up others, ordering ${ordering}`,
     inPortal(async (p) => {
-      if (ordering) await p.call("PATCH", p.base, { ordering });
+      if (ordering) await p.call("PATCH", p.base, { ordering, catch_up: false });
       await p.send(1, 500);
       await p.send(2, 200);
       await p.w.jump(6 * MINUTE_MS);

@@ -5,7 +5,7 @@ import type { Json } from "../../api/support.ts";
 import { type Scene, scene } from "../history/scene.ts";
 import assert from "node:assert/strict";
 
-export const WAIT_AN_HOUR: DialResult = { kind: "response", status: 503, retryAfter: "3600" };
+export const WAIT_AN_HOUR: DialResult = { kind: "response", status: 429, retryAfter: "3600" };
 
 /** Calls `/v1` a moment later, and lets the pipeline come to rest. */
 export async function v1(s: Scene, method: string, path: string, body?: unknown): Promise<Json> {

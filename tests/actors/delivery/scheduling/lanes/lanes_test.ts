@@ -103,7 +103,7 @@ async function learn(b: ReturnType<typeof lanesWorld>, ms: number, failed = fals
 Deno.test("pace: rows of a full lane come back as it is likely to have room, none sooner than half a second", async () => {
   const b = lanesWorld({ maxPerEndpoint: 8 });
   await learn(b, 64);
-  const dues = Array.from({ length: 1_000 }, () => b.lanes.later(DEAD, 1) - b.now());
+  const dues = Array.from({ length: 1_000 }, () => b.lanes.later(DEAD, [{}]) - b.now());
   assert.ok(dues[0]! >= 500 && dues[0]! <= 510 + 20 * 8, `${dues[0]}`);
   assert.equal(new Set(dues).size, 1_000 / 20, "as many as a row holds are due together");
   assert.ok(Math.abs(dues.at(-1)! - (500 + 1_000 * 8)) < 200, `${dues.at(-1)}: 8 at a time, 64 ms each`);
@@ -113,9 +113,9 @@ Deno.test("pace: rows of a full lane come back as it is likely to have room, non
 Deno.test("pace: a backlog of a lane that stands still costs the store at most 500 moves a second, however large it is", async () => {
   const rows = 60_000, minutes = 10;
   const b = lanesWorld();
-  await learn(b, DEADLINE_MS, true);
+  await learn(b, DEADLINE_MS - 1);
   const began = b.now();
-  const due = Float64Array.from({ length: rows }, () => b.lanes.later(DEAD, 1));
+  const due = Float64Array.from({ length: rows }, () => b.lanes.later(DEAD, [{}]));
   let moves = 0, most = 0;
   for (let second = 0; second < minutes * 60; second++) {
     await b.pass(SECOND_MS);
@@ -123,7 +123,7 @@ Deno.test("pace: a backlog of a lane that stands still costs the store at most 5
     let late = 0;
     for (let i = 0; i < rows; i++) {
       if (due[i]! > now) continue;
-      due[i] = b.lanes.later(DEAD, 1);
+      due[i] = b.lanes.later(DEAD, [{}]);
       late++;
     }
     moves += late;
@@ -138,18 +138,18 @@ Deno.test("pace: a backlog of a lane that stands still costs the store at most 5
 Deno.test("pace: a lane that has become quick again sends nothing behind its old backlog", async () => {
   const b = lanesWorld();
   await learn(b, DEADLINE_MS, true);
-  for (let i = 0; i < 60_000; i++) b.lanes.later(DEAD, 1);
+  for (let i = 0; i < 60_000; i++) b.lanes.later(DEAD, [{}]);
   await learn(b, 5);
   await b.pass(MINUTE_MS);
-  assert.ok(b.lanes.later(DEAD, 1) - b.now() < SECOND_MS);
+  assert.ok(b.lanes.later(DEAD, [{}]) - b.now() < SECOND_MS);
 });
 
 Deno.test("pace: a clock that goes back a day sends no row a day away", async () => {
   const b = lanesWorld();
-  await learn(b, DEADLINE_MS, true);
-  for (let i = 0; i < 1_000; i++) b.lanes.later(DEAD, 1);
+  await learn(b, DEADLINE_MS - 1);
+  for (let i = 0; i < 1_000; i++) b.lanes.later(DEAD, [{}]);
   b.shift(-DAY_MS);
-  assert.ok(b.lanes.later(DEAD, 1) - b.now() <= MINUTE_MS);
+  assert.ok(b.lanes.later(DEAD, [{}]) - b.now() <= MINUTE_MS);
 });
 
 Deno.test("pace: a lane that put deliveries off says once that it has room again", async () => {
@@ -158,7 +158,7 @@ Deno.test("pace: a lane that put deliveries off says once that it has room again
   await b.pass(MINUTE_MS);
   assert.deepEqual(b.hadRoom, [], "nothing was put off");
   b.push(40, { endpoint: DEAD });
-  b.lanes.later(DEAD, 1);
+  b.lanes.later(DEAD, [{}]);
   await b.pass(20);
   assert.deepEqual(b.hadRoom, [], "it has more than it can begin");
   await b.pass(MINUTE_MS);

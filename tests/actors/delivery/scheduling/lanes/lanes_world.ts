@@ -2,7 +2,7 @@
 import type { Delivery, Result } from "../../../../../actors/delivery/model/delivery.ts";
 import { Lanes } from "../../../../../actors/delivery/scheduling/lanes.ts";
 import { MemoryBudget } from "../../../../../actors/delivery/scheduling/memory_budget.ts";
-import { HostGate } from "../../../../../actors/delivery/scheduling/rate_limits/host_gate.ts";
+import { HostGate } from "../../../../../actors/delivery/scheduling/adaptive_rate/host_gate.ts";
 import type { EndpointId } from "../../../../../lib/ids.ts";
 import { DEADLINE_MS } from "../../../../../lib/limits.ts";
 import { ManualTime } from "../../../../support/manual_time.ts";
@@ -73,7 +73,6 @@ export function lanesWorld(
       leads,
       timers,
       memory,
-      instances: () => instances,
       pass() {},
       postpone() {},
     }),
@@ -120,7 +119,7 @@ export function lanesWorld(
         const event = { tenant, partner: null, body: { length: more.bytes ?? 0 } };
         const early = more.scheduledAt && { forward: time.now, backoff: { due: more.scheduledAt } };
         const item = { replay: more.replay ?? false, ...early };
-        lanes.push({ target: { row }, item, event } as unknown as Delivery);
+        lanes.push({ target: { row }, item, event, claim: { until: Infinity } } as unknown as Delivery);
       }
     },
     async pass(ms: number) {

@@ -1,7 +1,8 @@
 /** Offers a steady rate of events to one lane with a simulated receiver, in virtual time. */
 import { Lanes } from "../../../../../actors/delivery/scheduling/lanes.ts";
 import { MemoryBudget } from "../../../../../actors/delivery/scheduling/memory_budget.ts";
-import { HostGate } from "../../../../../actors/delivery/scheduling/rate_limits/host_gate.ts";
+import { HostGate } from "../../../../../actors/delivery/scheduling/adaptive_rate/host_gate.ts";
+import { makeIds } from "../../../../../lib/ids.ts";
 import { DEADLINE_MS } from "../../../../../lib/limits.ts";
 import { SimClock } from "../../../../sim/clock.ts";
 import { Receiver } from "../../../../sim/fleet/receiver.ts";
@@ -13,6 +14,7 @@ export function offeredLoad(behaviour, { seed = 1, instances = 1 } = {}) {
   const clock = new SimClock(),
     rng = new Rng(seed).fork("load"),
     receiver = new Receiver(behaviour, clock, rng);
+  const ids = makeIds(clock.now, () => 0.5);
   const run = async (delivery) => {
     const at = delivery.sentAt = clock.mono, { status, error } = await receiver.receive(DEADLINE_MS);
     return {
@@ -23,10 +25,11 @@ export function offeredLoad(behaviour, { seed = 1, instances = 1 } = {}) {
       durationMs: clock.mono - at,
     };
   };
-  const start = () =>
+  const start = (index = instances - 1) =>
     new Lanes({
-      hosts: new HostGate({ clock: () => clock.mono, instances: () => instances }),
-      leads: () => true,
+      hosts: new HostGate({ clock: () => clock.mono }),
+      learnsRates: true,
+      leads: () => index === 0,
       maxInFlight: 512,
       maxAttempts: 1_024,
       maxPerEndpoint: Infinity,
@@ -39,7 +42,7 @@ export function offeredLoad(behaviour, { seed = 1, instances = 1 } = {}) {
       record() {},
       evicted: (delivery) => clock.after(500, () => rng.pick(all).push(delivery)),
     });
-  const all = Array.from({ length: instances }, start), offered = [];
+  const all = Array.from({ length: instances }, (_, index) => start(index)), offered = [];
   return {
     receiver,
     lanes: all[0],
@@ -61,7 +64,14 @@ export function offeredLoad(behaviour, { seed = 1, instances = 1 } = {}) {
       for (let i = 0; i < perSecond * seconds; i += batch) {
         clock.after(batch === 1 ? rng.int(ms) : i / perSecond * 1_000, () => {
           for (let n = 0; n < batch; n++) {
-            deliveries.push({ target: { row: ROW }, item: {}, event: null, at: clock.mono });
+            const item = { event: ids.ulid(), attempt: 1, first: 1 };
+            deliveries.push({
+              target: { row: ROW },
+              item,
+              claim: { until: Infinity },
+              event: null,
+              at: clock.mono,
+            });
             rng.pick(all).push(deliveries.at(-1));
           }
         });

@@ -11,7 +11,7 @@ for (
   const [reason, perSecond, behaviour, batch] of [
     ["5 % of 500", 200, errors(0.05, 500)],
     ["5 % of 429 that end before the successes of their batch", 200, errors(0.05, 429, true), 25],
-    ["50 % of 503", 50, errors(0.5, 503, true)],
+    ["50 % of 500", 50, errors(0.5, 500, true)],
     ["90 % of 422", 50, errors(0.9, 422)],
     ["20 % of requests that hang", 50, { medianMs: 4, ...errors(0.2, "hang") }],
     ["a long tail of response times", 100, { medianMs: 200, sigma: 1.2 }],
@@ -24,6 +24,15 @@ for (
     assert.ok(p99WaitMs < 250, `${p99WaitMs} ms`);
   });
 }
+
+Deno.test("F4: a receiver that responds to half of all requests with 503 holds none up for more than seconds", async () => {
+  for (let seed = 1; seed <= sized(3, 10); seed++) {
+    const load = offeredLoad({ medianMs: 1_000, ...errors(0.5, 503, true) }, { seed }), waits = [];
+    for (let period = 0; period < 12; period++) waits.push((await load.offer(50, 5)).p99WaitMs);
+    waits.sort((a, b) => a - b);
+    assert.ok(waits[5] < 250 && waits.at(-1) < 10_000, `seed ${seed}: ${waits}`);
+  }
+});
 
 for (
   const [change, after] of [

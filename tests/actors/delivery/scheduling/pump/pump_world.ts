@@ -65,6 +65,8 @@ async function bench(store: Deno.Kv, options: Partial<JobsDeps> = {}) {
   };
   const background = testRunner(timers, () => time.now);
   const pump = new Pump({
+    instances: () => 1,
+    questionPosition: () => null,
     background,
     kv,
     committer,

@@ -9,6 +9,8 @@ import { type World, world } from "../../../../support/world.ts";
 import { sized } from "../../../../support/sizes.ts";
 
 const URL = "https://hooks.example.com/in";
+/** After a pause the requests begin slowly, and reach full speed within this time. */
+const RESUME_MS = 10 * SECOND_MS;
 
 /** An endpoint whose first request is refused for `seconds`, with `waiting` more events behind it. */
 async function throttled(w: World, seconds: number, waiting: number, more: EndpointPatch = {}) {
@@ -36,7 +38,7 @@ Deno.test("Retry-After: nothing is sent until then, and the backlog rests in the
     await w.settle();
     assert.deepEqual([w.net.to(URL).length, w.net.to(other).length], [1, 1]);
     assert.equal((await w.first.system.backlog.read()).endpoints.get(id)!.waiting, 302, "T1");
-    await w.advance(2 * SECOND_MS);
+    await w.advance(SECOND_MS + RESUME_MS);
     assert.equal(w.net.to(URL)[1]!.at, until);
     assert.deepEqual([await delivered(w, id), (await attempts(w, id)).length], [302, 303]);
     const lines = w.first.lines.filter(({ event }) => event === "webhook_throttled");
@@ -50,17 +52,16 @@ Deno.test("Retry-After: nothing is sent until then, and the backlog rests in the
 Deno.test("Retry-After: requests in flight count as one failure, the longest wait holds, and a probe comes first", () =>
   world(async (w) => {
     const tenant = await w.tenant(), { id } = await w.endpoint(tenant, URL), start = w.now();
-    w.net.at(URL, (_, nth) => w.later(nth, 0).then(() => response(503, nth === 5 ? "40" : "10")));
+    w.net.at(URL, (_, nth) => w.later(nth, 0).then(() => response(429, nth === 5 ? "40" : "10")));
     await w.append(tenant, 100);
     await w.advance(SECOND_MS);
     assert.deepEqual([w.net.received.length, (await health(w, id))!.consecutive_failures], [16, 1]);
     w.net.at(URL, () => w.later(100, 200));
-    await w.advance(45 * SECOND_MS);
-    const rounds = Map.groupBy(w.net.received.slice(16), ({ at }) => at - start);
-    assert.equal([...rounds.keys()][0], 40_005);
-    const sizes = [...rounds.values()].map(({ length }) => length);
-    assert.deepEqual(sizes.slice(0, 2), [1, 2]);
-    assert.ok(Math.max(...sizes) > 8, `it speeds up: ${sizes}`);
+    await w.advance(40 * SECOND_MS + RESUME_MS);
+    const starts = w.net.received.slice(16).map(({ at }) => at - start);
+    assert.equal(starts[0], 40_005);
+    assert.ok(starts[1]! >= 40_105, "the second request waits for the probe");
+    assert.ok(starts[99]! - starts[89]! < (starts[10]! - starts[0]!) / 4, `it speeds up: ${starts}`);
     assert.equal(await delivered(w, id), 100);
   }));
 
@@ -114,24 +115,49 @@ Deno.test("Retry-After: a clock that goes back does not prolong the wait", () =>
     w.skewMs = -HOUR_MS;
     await w.advance(19 * SECOND_MS);
     assert.equal(w.net.received.length, 1);
-    await w.advance(2 * SECOND_MS);
+    await w.advance(SECOND_MS + RESUME_MS);
     assert.equal(await delivered(w, id), 30);
   }));
 
-Deno.test("Retry-After: one event that always gets 503 stops the others only once", () =>
+Deno.test("F4, Retry-After: one event that always gets 503 waits itself, and never stops the others", () =>
   world(async (w) => {
     const tenant = await w.tenant(), { id } = await w.endpoint(tenant, URL);
     w.net.at(URL, ({ body }) => body.includes("poison") ? response(503, "3600") : w.later(10, 200));
     await w.append(tenant, [{ data: { poison: true } }]);
     await w.settle();
     await w.append(tenant, 60);
-    await w.settle();
-    await w.jump(HOUR_MS);
-    await w.advance(10 * SECOND_MS);
-    assert.equal(w.net.received.filter(({ body }) => body.includes("poison")).length, 2);
+    await w.advance(SECOND_MS);
+    assert.equal(await delivered(w, id), 60);
+    await w.jump(HOUR_MS - MINUTE_MS);
+    const tries = () => w.net.received.filter(({ body }) => body.includes("poison")).length;
+    assert.equal(tries(), 1);
+    await w.advance(2 * MINUTE_MS);
     await w.append(tenant);
     await w.advance(SECOND_MS);
-    assert.equal(await delivered(w, id), 61);
+    assert.deepEqual([tries(), await delivered(w, id)], [2, 61]);
+  }));
+
+Deno.test("F4, Retry-After: a 503 from one backend in three holds only its own events", () =>
+  world(async (w) => {
+    const tenant = await w.tenant(), { id } = await w.endpoint(tenant, URL);
+    w.net.at(URL, (_, nth) => nth % 3 === 0 ? response(503, "30") : 200);
+    for (let second = 0; second < 24; second++) {
+      await w.append(tenant);
+      await w.advance(SECOND_MS);
+    }
+    assert.deepEqual([w.net.received.length, await delivered(w, id)], [24, 16]);
+  }));
+
+Deno.test("Retry-After: a 503 holds the whole endpoint once its other requests fail too", () =>
+  world(async (w) => {
+    const tenant = await w.tenant(), { id } = await w.endpoint(tenant, URL);
+    w.net.at(URL, response(503, "60"));
+    for (let second = 0; second < 30; second++) {
+      await w.append(tenant);
+      await w.advance(SECOND_MS);
+    }
+    assert.equal(w.net.received.length, 3);
+    assert.equal((await endpointRow(w, id)).throttle?.until, w.net.received[2]!.at + MINUTE_MS);
   }));
 
 Deno.test("R1, Retry-After: a receiver that refuses for ever gets one probe a time, and its events end", () =>
@@ -172,11 +198,9 @@ Deno.test("Retry-After: a receiver that keeps throttling refuses fewer requests 
     const recent = () => w.net.received.filter(({ at }) => at > w.now() - SECOND_MS).length;
     w.net.at(URL, () => recent() > 5 ? w.later(30, 0).then(() => response(429, "1")) : w.later(30, 200));
     await w.append(tenant, 100);
-    await w.advance(2 * SECOND_MS);
-    const before = w.net.received.length, accepted = await delivered(w, id);
-    await w.advance(8 * SECOND_MS);
-    const sent = w.net.received.length - before, taken = await delivered(w, id) - accepted;
-    assert.ok(taken >= 30 && sent < 2 * taken, `${taken} of ${sent}`);
+    await w.advance(40 * SECOND_MS);
+    assert.equal(await delivered(w, id), 100);
+    assert.ok(w.net.received.length < 200, `${w.net.received.length} requests`);
   }));
 
 Deno.test("F1, Retry-After: throttles leave the endpoints of other tenants in every instance's cache", () =>

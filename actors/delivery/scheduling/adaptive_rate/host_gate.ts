@@ -12,12 +12,11 @@ import { isRetry } from "../../../../lib/store/rows/jobs.ts";
 import type { Delivery } from "../../model/delivery.ts";
 import { shareKeyOfEndpoint } from "../../model/share_key.ts";
 import type { MemoryBudget } from "../memory_budget.ts";
-import { AdaptiveRate, AWAY_AFTER_MS } from "./adaptive_rate.ts";
-import { RefusalEvidence } from "./refusal_evidence.ts";
+import { AdaptiveRate } from "./adaptive_rate.ts";
+import { SHORT_PAUSE_MS } from "./pause.ts";
 
 export interface HostGateDeps {
   clock(): number;
-  instances(): number;
   leads(host: string): boolean;
   timers: Timers;
   memory: MemoryBudget;
@@ -28,9 +27,8 @@ export interface HostGateDeps {
 }
 
 interface Host {
-  /** The tenant that was refused first, and when. The host gets a rate when another one is. */
+  /** The tenant that was refused first. The host gets a rate when another one is. */
   firstTenant: string;
-  since: number;
   rate: AdaptiveRate | null;
   waiting: Turns<Delivery>;
   passedAt: number;
@@ -43,8 +41,7 @@ interface Host {
 const HOLD_MS = 10 * SECOND_MS;
 /** Endpoints with retries in the store ask for room within these times. The more they are, the less often each one asks. */
 const MIN_POLL_MS = HOLD_MS / 4, MAX_POLL_MS = 5 * MINUTE_MS, POLLS_PER_START = 4, MIN_POLL_GAP_MS = 10;
-/** First attempts keep being refused however slowly the retries go. So more refusals than this share never count as steady. */
-const MAX_SHARE = 0.7, MAX_HOSTS = 10_000;
+const MAX_HOSTS = 10_000;
 
 export class HostGate {
   readonly #hosts = new Map<string, Host>();
@@ -56,19 +53,16 @@ export class HostGate {
     return this.#hosts.get(name)?.rate ?? null;
   }
 
-  /** A host that accepts nothing is away, and gets no rate. As at an endpoint, only a 429 needs no recent success. */
-  refused(name: string, tenant: string, status: number | null): void {
-    const host = this.#hosts.get(name), at = this.d.clock();
-    if (host === undefined) return this.#add(name, tenant, at);
-    const from = status === 429 && host.rate?.acceptedAttempt !== Infinity ? host.since : -Infinity;
-    if (host.rate && at - Math.max(from, host.rate.acceptedAt) > AWAY_AFTER_MS) host.rate.stop();
-    if (tenant !== host.firstTenant) host.rate ??= new AdaptiveRate(new RefusalEvidence(MAX_SHARE));
+  refused(name: string, tenant: string): void {
+    const host = this.#hosts.get(name);
+    if (host === undefined) return this.#add(name, tenant);
+    if (tenant !== host.firstTenant) host.rate ??= new AdaptiveRate(this.d.clock(), 0);
   }
 
   /** Beyond `MAX_HOSTS`, the oldest host without waiting retries is forgotten. */
-  #add(name: string, firstTenant: string, since: number): void {
+  #add(name: string, firstTenant: string): void {
     const hosts = this.#hosts, idle = { rate: null, passedAt: 0, polledAt: 0, timer: null };
-    hosts.set(name, { firstTenant, since, waiting: new Turns(), ...idle });
+    hosts.set(name, { firstTenant, waiting: new Turns(), ...idle });
     if (hosts.size > MAX_HOSTS) hosts.delete(hosts.keys().find((other) => !this.isLimiting(other))!);
   }
 
@@ -80,7 +74,7 @@ export class HostGate {
   /** How long the tenant's retries for this host stay in the store. Half of the host's room is kept for other tenants. */
   overflowMs(name: string, tenant: string): number {
     const host = this.#hosts.get(name), at = this.d.clock();
-    if (!host?.rate?.gapMs || host.rate.isStale(at)) return 0;
+    if (!host?.rate || !isPacing(host.rate, at)) return 0;
     const room = this.d.leads(name) ? roomOf(host) / (host.waiting.has(tenant) ? 2 : 1) : 0;
     if (host.waiting.size < room) return 0;
     const gapMs = Math.max(MIN_POLL_GAP_MS, host.rate.gapMs / POLLS_PER_START);
@@ -92,7 +86,7 @@ export class HostGate {
   holds(name: string, delivery: Delivery): boolean {
     const host = isRetry(delivery.item) ? this.#hosts.get(name) : undefined;
     if (host?.rate?.isStale(this.d.clock()) && host.waiting.size === 0) return !this.#hosts.delete(name);
-    if (!host?.rate?.gapMs) return false;
+    if (!host?.rate || !isPacing(host.rate, this.d.clock())) return false;
     host.waiting.add(shareKeyOfEndpoint(delivery.target.row), delivery);
     this.d.memory.enter(delivery);
     this.#release(host, this.d.leads(name) ? roomOf(host) : 0);
@@ -111,7 +105,8 @@ export class HostGate {
 
   #release(host: Host, room = roomOf(host)): void {
     const { waiting, rate } = host, { timers, memory } = this.d, next = (): void => this.#release(host);
-    const waitMs = (at: number): number => Math.max(rate!.waitMs(at), host.passedAt + rate!.gapMs / 2 - at);
+    const waitMs = (at: number): number =>
+      isPacing(rate!, at) ? Math.max(rate!.waitMs(at), host.passedAt + rate!.gapMs / 2 - at) : 0;
     while (waiting.size > 0 && (waiting.size > room || waitMs(this.d.clock()) <= 0)) {
       const isOver = waiting.size > room, delivery = isOver ? waiting.takeFromLongest() : waiting.next()!;
       if (!isOver) host.passedAt = this.d.clock();
@@ -120,8 +115,17 @@ export class HostGate {
       memory.leave(delivery);
     }
     if (host.timer !== null) timers.cancel(host.timer);
-    host.timer = waiting.size === 0 ? null : timers.after(Math.ceil(waitMs(this.d.clock())), next);
+    host.timer = waiting.size === 0
+      ? null
+      : timers.after(Math.ceil(Math.min(SHORT_PAUSE_MS, waitMs(this.d.clock()))), next);
   }
 }
 
-const roomOf = ({ rate }: Host): number => rate?.gapMs ? 1 + HOLD_MS / rate.intervalMs : Infinity;
+const roomOf = ({ rate }: Host): number => rate?.gapMs ? 1 + HOLD_MS / rate.gapMs : Infinity;
+
+/**
+ * Only a proven limit holds retries, so the bad events of some tenants delay no others (F1). While the host refuses everything,
+ * each endpoint has its own pause.
+ */
+const isPacing = (rate: AdaptiveRate, at: number): boolean =>
+  rate.gapMs > 0 && rate.isProven && !rate.isBlocked(at) && !rate.isStale(at);

@@ -1,0 +1,137 @@
+/**
+ * Weighs the refusals since the last accepted request, to tell a busy receiver from bad events and from chance (F2). Pure.
+ *
+ * A refusal counts for more the less usual it is. Where half of all requests are refused at any pace, it takes five in a row
+ * to show that the receiver is busy. Where none is, one is enough.
+ */
+
+/** An event's first, second, third or any later attempt. Each has its own usual share, because an event that has failed says little. */
+export const KINDS = ["first", "second", "third", "later"] as const;
+export type AttemptKind = typeof KINDS[number];
+
+/**
+ * A run shows a busy receiver if chance explains it less often than this. A wrong verdict costs one short pause, but those add
+ * up at a receiver that is known to refuse at random.
+ */
+const CHANCE = { usually: 1 / 20, atRandomRefusals: 1 / 5_000 };
+/** So many refusals that no limit explains, and this share of them, show that a receiver refuses at random. */
+const RANDOM_REFUSALS = 2, RANDOM_SHARE = 0.15;
+/** Above this share, runs of refusals are the rule. */
+const MOST_SHARE = 0.6;
+/**
+ * A fast limit accepts a request now and then, so its runs stay short. Until a usual share is known, a receiver also counts as
+ * busy once it has refused so many more than two requests in three.
+ */
+const FLOOD_EXCESS = 16;
+/** The usual shares before any measurement. They make a run of five first attempts, of eleven second ones, or of nineteen later ones. */
+const ASSUMED_SHARES: Readonly<Record<AttemptKind, number>> = {
+  first: 0.5,
+  second: 0.75,
+  third: 0.85,
+  later: 0.85,
+};
+/** The assumption weighs as much as the first number of requests, and the average covers about the second. */
+const ASSUMED_REQUESTS = 2, AVERAGED_REQUESTS = 16;
+/** A receiver that refuses everything must still be recognised, after 60 requests at the most. */
+export const MAX_SHARE = 0.95;
+/** Attempts that are refused this often are not worth making early. It takes five second attempts in a row to get there. */
+const HOPELESS_SHARE = 0.92;
+/**
+ * Some receivers refuse every event at first, and a limit treats all attempts alike. So once a later kind has ended so many
+ * runs of one kind at its first try, and none of that kind has succeeded, its refusals say nothing.
+ */
+const OVERTAKEN_RUNS = 3;
+
+export class RefusalRun {
+  length = 0;
+  /** How likely the run is at a receiver that is not busy. */
+  #chance = 1;
+  #shares: Record<AttemptKind, number> = { ...ASSUMED_SHARES };
+  #measured: Record<AttemptKind, number> = { first: 0, second: 0, third: 0, later: 0 };
+  /** The recent refusals, less two for each accepted request. */
+  #excess = 0;
+  /** The refusals that no limit explains. */
+  #unexplained = 0;
+  /** The kinds in the current run, and how many runs of each a later attempt has ended since its last success. */
+  readonly #kinds = new Set<AttemptKind>();
+  readonly #overtaken: Record<AttemptKind, number>;
+
+  /** @param hasAccepted the receiver has lately accepted a request. Otherwise one run fewer shows that a kind is always refused. */
+  constructor(hasAccepted: boolean) {
+    const runs = hasAccepted ? 0 : 1;
+    this.#overtaken = { first: runs, second: runs, third: runs, later: 0 };
+  }
+
+  get showsBusy(): boolean {
+    if (this.#measured.first === 0 && this.#excess >= FLOOD_EXCESS) return true;
+    const isRandom = this.#unexplained >= RANDOM_REFUSALS && this.#shares.first >= RANDOM_SHARE;
+    return this.#chance < CHANCE[isRandom ? "atRandomRefusals" : "usually"];
+  }
+
+  /** Whether the receiver refuses most requests at any pace, so that a run which ends without a pause says nothing. */
+  get refusesMost(): boolean {
+    return this.#unexplained > RANDOM_REFUSALS && this.#shares.first > MOST_SHARE;
+  }
+
+  /** The share of such requests that is refused at any pace. */
+  usualShare(kind: AttemptKind): number {
+    return this.isAlwaysRefused(kind) ? 1 : Math.min(MAX_SHARE, this.#shares[kind]);
+  }
+
+  isAlwaysRefused(kind: AttemptKind): boolean {
+    return this.#overtaken[kind] >= OVERTAKEN_RUNS;
+  }
+
+  isHopeless(kind: AttemptKind): boolean {
+    return this.#shares[kind] > HOPELESS_SHARE && !this.isAlwaysRefused(kind);
+  }
+
+  /** @param weight it counts as so many refusals */
+  add(kind: AttemptKind, weight: number = 1): void {
+    this.length++;
+    this.#excess += Number(!this.isAlwaysRefused(kind));
+    this.#kinds.add(kind);
+    this.#chance *= this.usualShare(kind) ** weight;
+  }
+
+  /** An attempt of this kind has got a success as its response. */
+  succeeded(kind: AttemptKind): void {
+    this.#overtaken[kind] = 0;
+  }
+
+  /**
+   * @param by the kind of the accepted request
+   * @returns whether another kind has now turned out to be always refused
+   */
+  end(by: AttemptKind): boolean {
+    const overtaken = this.#kinds.has(by)
+      ? []
+      : [...this.#kinds].filter((kind) => KINDS.indexOf(kind) < KINDS.indexOf(by));
+    for (const kind of overtaken) this.#overtaken[kind]++;
+    this.#kinds.clear();
+    this.#excess = Math.max(0, this.#excess - 2);
+    this.length = 0;
+    this.#chance = 1;
+    return overtaken.some((kind) => this.#overtaken[kind] === OVERTAKEN_RUNS);
+  }
+
+  /** A run has ended although nothing had slowed down. */
+  endedByItself(): void {
+    this.#unexplained++;
+  }
+
+  /** A limit treats all attempts alike, and may have caused the refusals that were measured so far. */
+  assumeLimit(): void {
+    const { first } = ASSUMED_SHARES;
+    this.#shares = { first, second: first, third: first, later: first };
+    this.#measured = { first: 0, second: 0, third: 0, later: 0 };
+    this.#unexplained = this.#excess = 0;
+  }
+
+  /** Takes the result of a request that came so slowly that no limit can have refused it. */
+  measure(kind: AttemptKind, isRefused: boolean): void {
+    const requests = Math.min(AVERAGED_REQUESTS, ASSUMED_REQUESTS + ++this.#measured[kind]);
+    this.#unexplained += Number(isRefused);
+    this.#shares[kind] += (Number(isRefused) - this.#shares[kind]) / requests;
+  }
+}

@@ -1,0 +1,57 @@
+/**
+ * Recognises a receiver that refuses a request whenever all its workers are busy (F3). A rate would fit it badly, because its
+ * capacity changes with each response time. Pure.
+ *
+ *   unknown ── three refusals, each beside the same number of open requests ──▶ known ── one more is accepted ──▶ unknown
+ */
+import type { Permit } from "./rounds.ts";
+
+type Start = Pick<Permit, "inFlight" | "sequence">;
+
+/** A rate limit may refuse beside the same number twice by chance, but seldom once more. */
+const CONFIRMING_REFUSALS = 3;
+/** People are told of the limit after so many, because random refusals also meet a few trials in a row. */
+const CERTAIN_REFUSALS = 10;
+/** One more request is tried after so many successes, so these trials cost few refusals. */
+const TRIAL_EVERY = 20;
+
+export class WorkerCount {
+  /** The open requests beside the latest refusal, and how many refusals in a row had that many, with successes between them. */
+  #busy = 0;
+  #refusals = 0;
+  #successes = 0;
+  /** Only a request that began after the latest refused one shows that the receiver has had room since. */
+  #refusedSequence = 0;
+  #hadRoom = false;
+
+  get isKnown(): boolean {
+    return this.#refusals >= CONFIRMING_REFUSALS;
+  }
+
+  get isCertain(): boolean {
+    return this.#refusals >= CERTAIN_REFUSALS;
+  }
+
+  /** How many requests may be open. */
+  get limit(): number {
+    return this.isKnown ? this.#busy + Number(this.#successes >= TRIAL_EVERY) : Infinity;
+  }
+
+  succeeded({ inFlight, sequence }: Start): void {
+    this.#successes++;
+    this.#hadRoom ||= sequence > this.#refusedSequence;
+    if (inFlight > this.#busy) this.#refusals = 0;
+  }
+
+  /** @returns whether a lack of workers explains the refusal */
+  refused({ inFlight, sequence }: Start): boolean {
+    const busy = inFlight - 1;
+    if (busy !== this.#busy || busy === 0) this.#refusals = Number(busy > 0);
+    else if (this.#hadRoom) this.#refusals++;
+    this.#busy = busy;
+    this.#successes = 0;
+    this.#refusedSequence = sequence;
+    this.#hadRoom = false;
+    return this.isKnown;
+  }
+}

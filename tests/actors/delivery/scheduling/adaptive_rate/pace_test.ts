@@ -1,0 +1,64 @@
+/** The pause while all requests are refused, and the gap between requests after it, by example. */
+import assert from "node:assert/strict";
+import { Pace } from "../../../../../actors/delivery/scheduling/adaptive_rate/pace.ts";
+import { nextPauseMs } from "../../../../../actors/delivery/scheduling/adaptive_rate/pause.ts";
+import { MINUTE_MS, SECOND_MS } from "../../../../../lib/limits.ts";
+
+Deno.test("pause: it doubles while it is short, then grows by a quarter, and ends at 15 minutes", () => {
+  const next = [50, 1_600, 3_200, 4_000, MINUTE_MS, 14 * MINUTE_MS].map((ms) => nextPauseMs(ms, 0.1));
+  assert.deepEqual(next, [100, 3_200, 4_000, 5_000, 75_000, 15 * MINUTE_MS]);
+});
+
+Deno.test("pause: it grows less where most requests are refused at any pace", () => {
+  assert.equal(nextPauseMs(400, 0.8), 500);
+});
+
+/** Rounds of so many accepted requests in `ms`, each of which ends in a pause. */
+function afterRounds(rounds, { accepted = 10, ms, pausedMs, isProven = true }) {
+  const pace = new Pace(0, 0);
+  for (let round = 1; round <= rounds; round++) {
+    for (let i = 0; i < accepted; i++) pace.count(ms / accepted);
+    pace.beginRound(round * ms, pausedMs, isProven);
+  }
+  return pace;
+}
+
+const WINDOW = { ms: 20 * SECOND_MS, pausedMs: 5 * SECOND_MS };
+
+Deno.test("pace: a round begins just below the rate of the last one, once two rounds have shown that", () => {
+  assert.deepEqual([1, 2].map((rounds) => Math.round(afterRounds(rounds, WINDOW).gapMs)), [275, 2_200]);
+});
+
+Deno.test("F4, pace: without a proof of a limit the gap stays short, and is gone within seconds", () => {
+  const pace = afterRounds(5, { ...WINDOW, isProven: false });
+  let ms = 0;
+  for (; pace.gapMs > 0 && ms < MINUTE_MS; pace.speedUp(100_000 + ms, true, 0)) ms += pace.gapMs;
+  assert.ok(ms > SECOND_MS && ms < 8 * SECOND_MS, `${ms} ms`);
+});
+
+Deno.test("pace: the rate at most doubles in the time that a refusal takes", () => {
+  const pace = afterRounds(1, WINDOW);
+  while (pace.gapMs > 2) pace.speedUp(MINUTE_MS, true, 100);
+  const before = pace.gapMs;
+  for (let ms = 0; ms < 100; pace.speedUp(MINUTE_MS, true, 100)) ms += pace.gapMs;
+  assert.ok(pace.gapMs > before / 2.1 && pace.gapMs < before / 1.5, `${before}, then ${pace.gapMs} ms`);
+});
+
+Deno.test("pace: after a second block the rate stays at half of its cause, until that has had its time", () => {
+  const pace = afterRounds(1, { ms: MINUTE_MS, pausedMs: MINUTE_MS });
+  while (pace.gapMs > 50) pace.speedUp(MINUTE_MS, true, 0);
+  const causedMs = pace.gapMs;
+  for (let i = 0; i < 40; i++) pace.count(1_500);
+  pace.beginRound(2 * MINUTE_MS, MINUTE_MS, true);
+  const gapAt = (at, isLate) => {
+    for (let i = 0; i < 1_000; i++) pace.speedUp(at, isLate, 0);
+    return pace.gapMs;
+  };
+  assert.ok(gapAt(30 * MINUTE_MS, true) >= 2 * causedMs);
+  assert.ok(gapAt(40 * MINUTE_MS, false) >= 2 * causedMs, "no event needs a higher rate");
+  assert.equal(gapAt(40 * MINUTE_MS, true), 0);
+});
+
+Deno.test("pace: people are told of a limit only when several rounds agree", () => {
+  assert.deepEqual([3, 4].map((rounds) => afterRounds(rounds, WINDOW).isConfirmed), [false, true]);
+});

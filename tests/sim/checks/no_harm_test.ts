@@ -1,0 +1,86 @@
+/** F4 and C3, one receiver at a time, on the whole system in virtual time. */
+import assert from "node:assert/strict";
+import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { isBadlyHarmed, judge } from "../receivers/judge.ts";
+import { plainModel } from "../receivers/plain.ts";
+import { startService } from "../receivers/service.ts";
+
+const every = (ms) => (n) => ({ at: n * ms });
+
+async function run(model, ms, settings = null) {
+  const { cluster, receiver, endpoints } = await startService(model);
+  if (settings) cluster.watch(updateEndpoint(cluster.systems[0], endpoints[0].id, settings, null));
+  await cluster.clock.run(ms);
+  assert.deepEqual(cluster.faults, []);
+  return receiver;
+}
+
+for (const poison of [429, 503, "reset"]) {
+  Deno.test(`F4: sixty events that always get ${poison} do not hold up the events after them`, async () => {
+    const isPoison = (n) => n >= 10 && n < 70, at = (n) => (n < 10 ? n : n < 70 ? 10 : n - 40) * SECOND_MS;
+    const { waits } = await run(
+      plainModel(130, { poison }, (n) => ({ at: at(n), isPoison: isPoison(n) })),
+      95_000,
+    );
+    assert.ok(waits.size === 70 && Math.max(...waits.values()) < 2 * SECOND_MS, `${[...waits.values()]}`);
+  });
+
+  Deno.test(`F4: a minute in which every new event gets ${poison} costs the next ones under half a minute`, async () => {
+    const model = plainModel(130, { poison }, (n) => ({ at: n * SECOND_MS, isPoison: n >= 10 && n < 70 }));
+    const { waits } = await run(model, 140 * SECOND_MS);
+    assert.ok(waits.size === 70 && Math.max(...waits.values()) < 30 * SECOND_MS, `${[...waits.values()]}`);
+  });
+}
+
+Deno.test("F4: the retries of good events are not starved by those of many bad ones", async () => {
+  const parts = { poison: 503, errors: { share: 0.5, failure: 404 } };
+  const model = plainModel(74, parts, (n) => ({ at: n * 5_000, isPoison: n >= 10 && n < 70 }));
+  const verdict = await judge(model);
+  assert.ok(!isBadlyHarmed(verdict), JSON.stringify(verdict));
+});
+
+Deno.test("F4: the retries of events that always hang do not make an endpoint rest", async () => {
+  for (const at of [300_000, 400_000, 900_000]) {
+    const model = plainModel(7, { poison: "hang" }, (n) => ({ at: n < 6 ? 1_000 : at, isPoison: n < 6 }));
+    const { waits } = await run(model, at + 2 * MINUTE_MS);
+    assert.ok(waits.get(6) < 35 * SECOND_MS, `${waits.get(6)} ms at ${at}`);
+  }
+});
+
+Deno.test("an endpoint at which first attempts keep hanging gets ever fewer requests", async () => {
+  const outages = [{ from: 0, until: Infinity, failure: "hang" }];
+  const { requests } = await run(plainModel(200, { outages }, every(1)), 20 * MINUTE_MS);
+  assert.ok(requests > 20 && requests < 16 + 40, `${requests} requests`);
+});
+
+Deno.test("F3: after a block, traffic at a tenth of the limit flows again and causes no further one", async () => {
+  const capacity = { kind: "window", limit: 10, windowMs: SECOND_MS };
+  const parts = { capacity, penalty: { kind: "block", ms: MINUTE_MS } };
+  const receiver = await run(plainModel(430, parts, (n) => ({ at: Math.max(0, n - 29) * 1_000 })), 405_000);
+  assert.ok(
+    receiver.waits.size === 430 && receiver.blocks <= 3,
+    `${receiver.waits.size}, ${receiver.blocks}`,
+  );
+  assert.ok(receiver.waits.get(429) < SECOND_MS);
+});
+
+Deno.test("F3: an event that only waits for the receiver's limit outlasts a short schedule", async () => {
+  const model = plainModel(60, { capacity: { kind: "bucket", perSecond: 1, burst: 1 } }, every(1));
+  assert.equal((await run(model, 5 * MINUTE_MS, { retry_schedule: [1] })).waits.size, 60);
+});
+
+Deno.test("F3: an event that gets 429 for its own sake still ends", async () => {
+  const model = plainModel(120, { poison: 429 }, (n) => ({ at: n * MINUTE_MS, isPoison: n === 1 }));
+  const receiver = await run(model, 2 * HOUR_MS, { retry_schedule: [1] }), tries = receiver.requests - 119;
+  assert.ok(tries > 2 && tries <= 22, `${tries} requests`);
+});
+
+for (const poison of [503, "reset", 502, 500]) {
+  Deno.test(`C3: a handler that fails with ${poison} after its work runs at most 10 times in five minutes, and 33 in all`, async () => {
+    const model = plainModel(3, { poison, owners: 1 }, (n) => ({ at: n * 1_000, isPoison: true }));
+    const [times] = (await run(model, 82 * HOUR_MS)).runs.values();
+    const first = times.filter((at) => at < times[0] + 5 * MINUTE_MS);
+    assert.ok(first.length <= 10 && times.length > 13 && times.length <= 33, `${times}`);
+  });
+}
