@@ -40,7 +40,7 @@ Deno.test("pace: the rate at most doubles in the time that a refusal takes", () 
   const pace = afterRounds(1, WINDOW);
   while (pace.gapMs > 2) pace.speedUp(MINUTE_MS, true, 100);
   const before = pace.gapMs;
-  for (let ms = 0; ms < 100; pace.speedUp(MINUTE_MS, true, 100)) ms += pace.gapMs;
+  for (let ms = 0; ms < 100 && pace.gapMs > 0; pace.speedUp(MINUTE_MS, true, 100)) ms += pace.gapMs;
   assert.ok(pace.gapMs > before / 2.1 && pace.gapMs < before / 1.5, `${before}, then ${pace.gapMs} ms`);
 });
 
