@@ -65,9 +65,8 @@ export function withLimitCounted(result: Failed, succeededAt: number | null, now
   const { delivery } = result,
     { item } = delivery,
     acceptsOthers = now - (succeededAt ?? -Infinity) < LIMITED_MS;
-  const isLimit = result.httpStatus === 429
-    ? acceptsOthers || result.followsSuccess
-    : result.limit === "proven" || result.limit === "workers";
+  const mayBeLimit = result.httpStatus === 429 || result.limit === "suspected";
+  const isLimit = mayBeLimit ? acceptsOthers || result.followsSuccess : result.limit !== undefined;
   return isLimit ? withItem(result, { limited: (item.limited ?? 0) + 1 }) : result;
 }
 

@@ -70,6 +70,12 @@ Deno.test("F3: an event that only waits for the receiver's limit outlasts a shor
   assert.equal((await run(model, 5 * MINUTE_MS, { retry_schedule: [1] })).waits.size, 60);
 });
 
+Deno.test("F3, C3: so do most at a slow limit that refuses with 503, as far as their budget lasts", async () => {
+  const parts = { capacity: { kind: "bucket", perSecond: 0.2, burst: 1 }, refusal: 503 };
+  const { waits } = await run(plainModel(6, parts, every(1)), 10 * MINUTE_MS, { retry_schedule: [1] });
+  assert.ok(waits.size >= 5, `${waits.size} events`);
+});
+
 Deno.test("F3: an event that gets 429 for its own sake still ends", async () => {
   const model = plainModel(120, { poison: 429 }, (n) => ({ at: n * MINUTE_MS, isPoison: n === 1 }));
   const receiver = await run(model, 2 * HOUR_MS, { retry_schedule: [1] }), tries = receiver.requests - 119;

@@ -99,6 +99,16 @@ for (
   });
 }
 
+Deno.test("F3: a limit of a few requests a second is not taken for random refusals, which would strand its events", async () => {
+  for (const perSecond of [1.5, 2, 2.5, 3]) {
+    for (const [burst, ms, refusal] of [[2, 3, 429], [5, 30, 429], [2, 10, 503]]) {
+      const parts = { ...bucket(perSecond, burst), refusal, responseTime: { kind: "constant", ms } };
+      const { receiver } = await run(plainModel(100, parts, () => ({ at: 1_000 })), 150_000 / perSecond);
+      assert.equal(receiver.waits.size, 100, JSON.stringify(parts));
+    }
+  }
+});
+
 for (const kind of ["by_type", "by_event"]) {
   Deno.test(`F2: a burst of slow events is no overload: ${kind}`, async () => {
     const responseTime = { kind, ms: 20, slowMs: 10_000, share: 0 }, isSlow = (n) => n >= 80 && n % 8 > 0;

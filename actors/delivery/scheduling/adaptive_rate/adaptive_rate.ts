@@ -31,6 +31,8 @@ const CLOCK_SLACK_MS = 20;
 const COSTLY_WEIGHT = 5;
 /** A refused event waits this long for its return. So in a run of refusals, as much time between two requests is no idle time. */
 export const RETURN_MS = SECOND_MS;
+/** Each time that a request has needed includes the one before it, so without this bound it would grow for ever. */
+const MAX_NEEDED_GAPS = 4;
 /** Timers are late by up to this time, and the next request makes up for it. */
 const TIMER_SLACK_MS = 5;
 
@@ -260,7 +262,8 @@ export class AdaptiveRate {
 
   #accepted(request: PacedRequest): void {
     const { at, waitedMs, wasHeld, isLate } = request, paused = this.#paused;
-    const mayFollowLimit = this.#run.length > 0 && !this.#run.refusesMost;
+    // Until a limit is seen, the usual share includes the refusals of one, so it cannot rule that out.
+    const mayFollowLimit = this.#run.length > 0 && !(this.hasSeenLimit && this.#run.refusesMost);
     if (this.state === "open" && this.#run.length > 0) this.#run.endedByItself();
     this.#measureUsualShare(request);
     this.#pace.count(this.#runWaitedMs + waitedMs);
@@ -271,12 +274,15 @@ export class AdaptiveRate {
       this.#pace.beginRound(at, at - this.#runStartedAt, this.isProven);
       this.#proof.beginRound(at, at - this.#runStartedAt);
       this.#turnAt = this.#startedAt;
-    } else if (wasHeld && this.gapMs > 0 && !mayFollowLimit) {
+    } else if (wasHeld && this.gapMs > 0 && !mayFollowLimit && this.#neededMs === 0) {
       this.#pace.speedUp(at, isLate, this.#requests.refusalMs);
     }
     // The next request gets as much time. No limit refuses it then, so its result shows whether these refusals were a limit's.
-    this.#neededMs = paused === null && mayFollowLimit && this.gapMs > 0 ? this.#runWaitedMs + waitedMs : 0;
+    this.#neededMs = paused === null && mayFollowLimit && this.gapMs > 0
+      ? Math.min(MAX_NEEDED_GAPS * this.gapMs, this.#runWaitedMs + waitedMs)
+      : 0;
     this.#turnAt += Math.max(0, MARGIN * this.#neededMs - this.gapMs);
+    if (paused !== null) this.#run.paused();
     this.#paused = null;
     this.#acceptedGapMs = paused === null && this.#run.length > 0 ? at - this.#acceptedAt : 0;
     this.#acceptedAt = at;

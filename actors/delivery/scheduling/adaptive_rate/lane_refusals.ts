@@ -19,6 +19,8 @@ const SEVERAL_REFUSALS = 3;
 const FOLLOWERS = 16;
 /** After a pause, so many refused events go ahead of the backlog until one succeeds. A limit may refuse the first ones again. */
 const PROOF_TRIES = 3;
+/** Each success of another event earns this part of one more such try, or first attempts could take all of a limit's room. */
+const TRY_PER_SUCCESS = 1 / 4;
 /** A receiver that refuses more types than this refuses them all. */
 const MAX_SUSPECTED_TYPES = 4;
 /** An event that was refused within this time is taken to wait still. Under a limit, any other refused event is. */
@@ -79,7 +81,7 @@ export class LaneRefusals {
     if (rate.state === "paused") {
       return rate.refusalsInRow >= SEVERAL_REFUSALS ? questionOf(this.#currentRun?.questions ?? 0) : null;
     }
-    if (rate.lacksProof && rate.refusalsInRow === 0 && this.#askedForProof < PROOF_TRIES) return "retry";
+    if (rate.lacksProof && rate.refusalsInRow === 0 && this.#askedForProof + 1 <= PROOF_TRIES) return "retry";
     if (this.#following.left > 0) return this.#following.position;
     // Until a limit has been seen, the oldest events are likely to be the bad ones.
     return rate.state === "paced" && !rate.hasSeenLimit ? NEWEST : null;
@@ -181,6 +183,7 @@ export class LaneRefusals {
 
   /** Call it after the rate has got the result. */
   succeeded(startedAt: number): void {
+    this.#askedForProof = Math.max(0, Math.min(PROOF_TRIES, this.#askedForProof) - TRY_PER_SUCCESS);
     this.#doubtsRetryAfter ||= startedAt > (this.#latest?.at ?? Infinity) &&
       startedAt < this.#retryAfterEndsAt;
   }

@@ -16,13 +16,13 @@ export type AttemptKind = typeof KINDS[number];
 const CHANCE = { usually: 1 / 20, atRandomRefusals: 1 / 5_000 };
 /** So many refusals that no limit explains, and this share of them, show that a receiver refuses at random. */
 const RANDOM_REFUSALS = 2, RANDOM_SHARE = 0.15;
-/** Above this share, runs of refusals are the rule. */
-const MOST_SHARE = 0.6;
+/** Above this share, runs of refusals are the rule. It takes so many measurements, because a limit may spoil the first few. */
+const MOST_SHARE = 0.6, MOST_MEASURED = 8;
 /**
- * A fast limit accepts a request now and then, so its runs stay short. Until a usual share is known, a receiver also counts as
- * busy once it has refused so many more than two requests in three.
+ * A limit that is far exceeded still accepts a request now and then, so its runs stay short. An accepted request makes up for twice
+ * the usual refusals, and at least for two. A receiver also counts as busy once so many accepted requests are missing.
  */
-const FLOOD_EXCESS = 16;
+const FLOOD_EXCESS = 8;
 /** The usual shares before any measurement. They make a run of five first attempts, of eleven second ones, or of nineteen later ones. */
 const ASSUMED_SHARES: Readonly<Record<AttemptKind, number>> = {
   first: 0.5,
@@ -38,9 +38,10 @@ export const MAX_SHARE = 0.95;
 const HOPELESS_SHARE = 0.92;
 /**
  * Some receivers refuse every event at first, and a limit treats all attempts alike. So once a later kind has ended so many
- * runs of one kind at its first try, and none of that kind has succeeded, its refusals say nothing.
+ * runs of one kind at its first try, its refusals say nothing. A limit does that by chance too, so it takes more runs after a
+ * success of that kind or of an earlier one.
  */
-const OVERTAKEN_RUNS = 3;
+const OVERTAKEN_RUNS = 3, RUNS_AFTER_SUCCESS = 5;
 
 export class RefusalRun {
   length = 0;
@@ -48,7 +49,7 @@ export class RefusalRun {
   #chance = 1;
   #shares: Record<AttemptKind, number> = { ...ASSUMED_SHARES };
   #measured: Record<AttemptKind, number> = { first: 0, second: 0, third: 0, later: 0 };
-  /** The recent refusals, less two for each accepted request. */
+  /** How many accepted requests are missing to make up for the recent refusals. */
   #excess = 0;
   /** The refusals that no limit explains. */
   #unexplained = 0;
@@ -63,14 +64,14 @@ export class RefusalRun {
   }
 
   get showsBusy(): boolean {
-    if (this.#measured.first === 0 && this.#excess >= FLOOD_EXCESS) return true;
+    if (this.#excess >= FLOOD_EXCESS) return true;
     const isRandom = this.#unexplained >= RANDOM_REFUSALS && this.#shares.first >= RANDOM_SHARE;
     return this.#chance < CHANCE[isRandom ? "atRandomRefusals" : "usually"];
   }
 
   /** Whether the receiver refuses most requests at any pace, so that a run which ends without a pause says nothing. */
   get refusesMost(): boolean {
-    return this.#unexplained > RANDOM_REFUSALS && this.#shares.first > MOST_SHARE;
+    return this.#measured.first >= MOST_MEASURED && this.#shares.first > MOST_SHARE;
   }
 
   /** The share of such requests that is refused at any pace. */
@@ -89,14 +90,17 @@ export class RefusalRun {
   /** @param weight it counts as so many refusals */
   add(kind: AttemptKind, weight: number = 1): void {
     this.length++;
-    this.#excess += Number(!this.isAlwaysRefused(kind));
+    const share = this.#measured.first === 0 && !this.isAlwaysRefused(kind) ? 0 : this.usualShare(kind);
+    this.#excess += Math.min(1, (1 - share) / share) / 2;
     this.#kinds.add(kind);
     this.#chance *= this.usualShare(kind) ** weight;
   }
 
   /** An attempt of this kind has got a success as its response. */
   succeeded(kind: AttemptKind): void {
-    this.#overtaken[kind] = 0;
+    for (const cleared of KINDS.slice(KINDS.indexOf(kind))) {
+      this.#overtaken[cleared] = OVERTAKEN_RUNS - RUNS_AFTER_SUCCESS;
+    }
   }
 
   /**
@@ -109,10 +113,15 @@ export class RefusalRun {
       : [...this.#kinds].filter((kind) => KINDS.indexOf(kind) < KINDS.indexOf(by));
     for (const kind of overtaken) this.#overtaken[kind]++;
     this.#kinds.clear();
-    this.#excess = Math.max(0, this.#excess - 2);
+    this.#excess = Math.max(0, this.#excess - 1);
     this.length = 0;
     this.#chance = 1;
     return overtaken.some((kind) => this.#overtaken[kind] === OVERTAKEN_RUNS);
+  }
+
+  /** A pause has answered the refusals so far. */
+  paused(): void {
+    this.#excess = 0;
   }
 
   /** A run has ended although nothing had slowed down. */
