@@ -52,7 +52,7 @@ export interface LanesDeps extends DispatcherDeps {
   rateChanged(endpoint: EndpointId): void;
 }
 
-/** A lane that leaves its backlog to another instance looks this often whether it still should, and seldom during a block. */
+/** A lane that leaves its backlog to another instance looks this often whether it still should, and seldom during a long pause. */
 const LEADER_POLL_MS = 5 * SECOND_MS;
 /** Lanes kept before those that rest are forgotten. */
 const MAX_LANES = 50_000;
@@ -331,7 +331,8 @@ export class Lanes {
     lane.stored = true;
     if (yieldsToLeader(lane, this.d)) {
       // Wake-ups for the same time become one row.
-      const stepMs = lane.refusals!.rate.isBlocked(this.d.clock()) ? MINUTE_MS : LEADER_POLL_MS;
+      const isLong = lane.refusals!.rate.pauseMsOf("backlog") >= MINUTE_MS;
+      const stepMs = isLong ? MINUTE_MS : LEADER_POLL_MS;
       return { waitMs: stepMs - this.d.now() % stepMs, isBusy: false };
     }
     const waitMs = Math.max(

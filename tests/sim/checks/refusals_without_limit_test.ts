@@ -47,7 +47,7 @@ for (const status of [429, 503]) {
 Deno.test("F2: nor is it at a host whose tenants begin one after the other", async () => {
   const each = (n) => ({ at: 1_000 + Math.floor(n / 10) * 2_000, endpoint: Math.floor(n / 10) });
   const model = plainModel(200, { endpoints: 20, instances: 2 }, each);
-  assert.equal(await acceptedWithin(75, model, (nth) => nth > 3 ? 204 : 503), 200);
+  assert.equal(await acceptedWithin(60, model, (nth) => nth > 3 ? 204 : 503), 200);
 });
 
 Deno.test("F2: a steady share of three quarters looks like a limit for over a minute in few cases", async () => {
