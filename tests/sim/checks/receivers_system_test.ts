@@ -1,4 +1,4 @@
-/** F3 and F4 on generated receivers. `deno task sim --receivers 2000` gives the figures of the manual. */
+/** F3 and F4 on generated receivers. `deno task sim --receivers` gives the figures of the manual. */
 import assert from "node:assert/strict";
 import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
