@@ -10,8 +10,8 @@ import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { PROBATION_MS } from "../../../lib/store/clock/clock_state.ts";
 import type { DeliverItem } from "../../../lib/store/rows/jobs.ts";
 import type { Failed } from "../model/delivery.ts";
-import { precedesWork } from "../model/failure_kind.ts";
 import {
+  MAX_AFTER_WORK,
   MAX_AUTOMATIC_ATTEMPTS,
   MAX_EARLY_FAILURES,
   repeatsLeft,
@@ -70,14 +70,20 @@ export function withLimitCounted(result: Failed, succeededAt: number | null, now
   return isLimit ? withItem(result, { limited: (item.limited ?? 0) + 1 }) : result;
 }
 
-/** Repeats the last scheduled attempt in place of one that the limit has refused. @returns null if none is owed */
+/**
+ * Repeats the last scheduled attempt in place of one that the limit has refused. After a 503 or a reset that uses the budget
+ * of early attempts. A proven limit may use all of it, because the schedule releases no more.
+ * @returns null if none is owed
+ */
 export function retryIfLimited(result: Failed, now: number): Retry | null {
-  const { item } = result.delivery, { limited = 0, made_up = 0 } = item, isFree = precedesWork(result);
+  const { item } = result.delivery, { limited = 0, made_up = 0, after_work = 0 } = item;
   if (made_up >= Math.min(limited, MAX_MADE_UP) || item.attempt >= MAX_AUTOMATIC_ATTEMPTS) return null;
-  if (!isFree && repeatsLeft(item, undefined) <= 0) return null;
   const retry = excuse(result, now + Math.ceil(Math.max(MAKE_UP_MS, result.retryAfterMs ?? 0)), now);
   retry.item.made_up = made_up + 1;
-  return isFree ? retry : { ...retry, item: withRepeatCharged(retry.item, undefined) };
+  if (retry.item.backoff!.before_work) return retry;
+  const isProven = result.limit === "proven" || result.limit === "workers";
+  const left = isProven ? MAX_AFTER_WORK - after_work : repeatsLeft(item, undefined);
+  return left > 0 ? { ...retry, item: withRepeatCharged(retry.item, undefined) } : null;
 }
 
 function excuse(result: Failed, dueAt: number, now: number, excused: number = 1): Retry {

@@ -137,6 +137,8 @@ export type Result =
     returns?: Return | undefined;
     /** The lane takes the refusal for a limit's: of a rate, proven once refused events were accepted later, or of workers. */
     limit?: "suspected" | "proven" | "workers";
+    /** The lane's adaptive rate has seen this refusal, which is the event's first in a row or a repeated one. */
+    refusal?: "first" | "repeated";
     /** Another request has just succeeded, which the endpoint's health may not show yet. */
     followsSuccess?: true;
     /** It was an early attempt that only asked whether the receiver is back, so it is not among the failures in a row. */

@@ -200,7 +200,7 @@ export class Dispatcher {
       const outcome = outcomeOf(result);
       const ms = result.durationMs, isShared = this.d.instances() > 1;
       completion = { outcome, ms, timeoutMs, hasBacklog: waitingIn(lane) > 0 || lane.stored, isShared };
-      completion.isLimited = result.kind === "failed" && result.limit !== undefined;
+      completion.isRefused = result.kind === "failed" && result.refusal !== undefined;
       lane.responsiveness.ended(at, ms, outcome === "timed_out");
       // Only its response shows that a request on a new connection has arrived.
       spacing.arrived(wasIdle ? at : at - ms);

@@ -7,7 +7,7 @@ import { type DeliverItem, isRetry, MAX_ITEMS_PER_JOB } from "../../../lib/store
 import { seemsPoison } from "../attempts/early_retries.ts";
 import type { Delivery } from "../model/delivery.ts";
 import type { LaneRefusals } from "./adaptive_rate/lane_refusals.ts";
-import { NEWEST } from "./adaptive_rate/question.ts";
+import { NEWEST } from "./adaptive_rate/questions.ts";
 import { ConcurrencyLimit } from "./concurrency/concurrency_limit.ts";
 import { Deferrals, MIN_LATER_MS } from "./deferrals.ts";
 import { LaneQueues, LOW_EVERY, type Priority } from "./lane_queues.ts";

@@ -13,7 +13,8 @@ import { timeoutMsOf } from "../attempts/attempt_rules.ts";
 import type { Delivery, Result } from "../model/delivery.ts";
 import { shareKeyOfEndpoint } from "../model/share_key.ts";
 import type { Target } from "../model/target.ts";
-import { NEWEST } from "./adaptive_rate/question.ts";
+import { LaneRefusals } from "./adaptive_rate/lane_refusals.ts";
+import { NEWEST } from "./adaptive_rate/questions.ts";
 import { type Bottleneck, bottleneckOf } from "./bottleneck.ts";
 import { MIN_LATER_MS } from "./deferrals.ts";
 import { Dispatcher, type DispatcherDeps } from "./dispatcher.ts";
@@ -135,6 +136,10 @@ export class Lanes {
   /** The lane's rate or throttle has changed. What waits in it was accepted on other terms (J3). */
   #obey(lane: Lane, rate: LaneRate): void {
     this.#limit(lane, rate.row);
+    if (rate.isThrottled() && this.d.learnsRates && !lane.concurrency.knowsWorkers) {
+      lane.refusals ??= new LaneRefusals(lane.responsiveness.activity(this.d.clock()), this.d);
+      lane.refusals.rate.throttled(this.d.clock(), rate.waitMs());
+    }
     if (rate.probing && !lane.refusals?.rate.isProven) lane.concurrency.restart();
     this.#cancelReopening(lane);
     this.#evict(lane);

@@ -43,7 +43,7 @@ Deno.test(
   async () => {
     let well = 0;
     await using server = await PgServer.start();
-    await using receiver = startReceiver(() => well-- > 0 ? 204 : 503);
+    await using receiver = startReceiver(() => well-- > 0 ? 204 : 500);
     await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target, PM_RETRY_SCALE: "0.001" });
     const file = place.env.PM_STORE!, back = `${place.folder}/back/pm.db`;
     const api = makeApi(place.env.PM_PORT!, FIRST_KEY), ids: string[] = [];
@@ -65,7 +65,7 @@ Deno.test(
         ids.push((await expecting(201, made)).event.id);
       }
       await expecting(201, api("POST", `/v1/tenants/${tenant}/portal-links`, { mode: "read" }));
-      await eventually("each was refused", () => receiver.arrivals.length >= EVENTS);
+      await eventually("each has failed", () => receiver.arrivals.length >= EVENTS);
       assert.equal((await service.end("SIGTERM")).code, 0);
     }
     const there = await json(place.env, ["store", "copy", "--to", server.url()]);

@@ -70,10 +70,14 @@ Deno.test("F3: an event that only waits for the receiver's limit outlasts a shor
   assert.equal((await run(model, 5 * MINUTE_MS, { retry_schedule: [1] })).waits.size, 60);
 });
 
-Deno.test("F3, C3: so do most at a slow limit that refuses with 503, as far as their budget lasts", async () => {
+Deno.test("F3, C3: so do those at a slow limit that refuses with 503, once the limit is proven", async () => {
   const parts = { capacity: { kind: "bucket", perSecond: 0.2, burst: 1 }, refusal: 503 };
-  const { waits } = await run(plainModel(6, parts, every(1)), 10 * MINUTE_MS, { retry_schedule: [1] });
-  assert.ok(waits.size >= 5, `${waits.size} events`);
+  let delivered = 0;
+  for (const count of [6, 8, 20]) {
+    delivered +=
+      (await run(plainModel(count, parts, every(1)), 20 * MINUTE_MS, { retry_schedule: [1] })).waits.size;
+  }
+  assert.equal(delivered, 6 + 8 + 20);
 });
 
 Deno.test("F3: an event that gets 429 for its own sake still ends", async () => {

@@ -225,6 +225,7 @@ Deno.test("F3, F1: a shared host is paced as one after an outage, and no first a
     `${receiver.waits.size}, ${receiver.refusals}`,
   );
   for (const { n, at } of model.events.slice(240)) {
-    assert.ok(requests.find((one) => one.n === n).at - at < 100);
+    // Its endpoint's own gap may apply, which is a quarter of a second without a proof. The host's turn takes many seconds.
+    assert.ok(requests.find((one) => one.n === n).at - at < 300);
   }
 });

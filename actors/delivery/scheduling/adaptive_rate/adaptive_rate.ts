@@ -2,52 +2,37 @@
  * Client-side throttling: decides when the next request may go to a receiver that has refused some (F3, F4). Pure. Times are
  * monotonic ms.
  *
- *   open ── a run of refusals ──▶ paused ── any accepted request ──▶ paced ── the gap has shrunk to nothing ──▶ open
- *                                   ▲                                  │
+ *   open ── a run of refusals ──▶ paused ── any accepted request ──▶ paced ── the gap has shrunk to nothing, ──▶ open
+ *                                   ▲                                  │      or the limit is refuted
  *                                   └──────── a run of refusals ───────┘
  *
  * - `open`: requests do not wait. `refusal_run.ts` says which run of refusals ends that.
  * - `paused`: one request at a time asks whether the receiver accepts again, each after a longer pause (`pause.ts`).
- * - `paced`: requests keep a gap (`pace.ts`). A single refusal returns most of its gap, so bad events do not lower the rate.
+ * - `paced`: requests keep a gap (`pace.ts`), which is long only with a proof of a limit (`proof.ts`).
  */
 import { SECOND_MS } from "../../../../lib/limits.ts";
-import { MARGIN, Pace } from "./pace.ts";
-import { MAX_PAUSE_MS, nextPauseMs, SHORT_PAUSE_MS, SHORTEST_BLOCK_MS } from "./pause.ts";
+import { FollowUps, RETURN_MS } from "./follow_ups.ts";
+import { Pace } from "./pace.ts";
+import {
+  MAX_PAUSE_MS,
+  Pause,
+  SHORT_PAUSE_MS,
+  SHORTEST_BLOCK_MS,
+  type Standing,
+  TOLERATED_PART,
+} from "./pause.ts";
 import { Proof } from "./proof.ts";
-import { type AttemptKind, MAX_SHARE, RefusalRun } from "./refusal_run.ts";
+import { type AttemptKind, BUSY_RUN, MAX_SHARE, RefusalRun } from "./refusal_run.ts";
 import { type Started, StartOrder, type Verdict } from "./start_order.ts";
 
-/** The first pause is this part of the expected one, because a limiter that was only just exceeded has room again sooner. */
-const FIRST_PAUSE_PART = 1 / 4;
-/** A shorter pause would only repeat the same moment's refusal. */
-const MIN_PAUSE_MS = 50;
 /** What was learned is dropped after this time without a refusal. It outlasts any pause. */
 const FORGET_AFTER_MS = 2 * MAX_PAUSE_MS;
-/** A higher usual share of refusals causes pauses by chance, so people are not told of a limit beside it. */
-const CONFIRMING_SHARE = 0.1;
 /** The stored time of an attempt may differ so much from the time of its start here. */
 const CLOCK_SLACK_MS = 20;
-/** One refusal is enough for a pause where more are costly: after a block, and for an ordered owner with few early attempts. */
-const COSTLY_WEIGHT = 5;
-/** A refused event waits this long for its return. So in a run of refusals, as much time between two requests is no idle time. */
-export const RETURN_MS = SECOND_MS;
-/** Each time that a request has needed includes the one before it, so without this bound it would grow for ever. */
-const MAX_NEEDED_GAPS = 4;
 /** Timers are late by up to this time, and the next request makes up for it. */
 const TIMER_SLACK_MS = 5;
 
 export type RateState = "open" | "paused" | "paced";
-
-/**
- * Which pause an event waits for. The refusals so far may have been about a run of bad events, and those must not hold up others.
- *
- * - `backlog`: it was there when the pause began, or has been refused since.
- * - `fresh`: it has come since. Only refusals of other fresh events lengthen its pause.
- * - `scheduled`: its retry is due, and its last failure was before the pause or long ago. Only such retries lengthen its pause.
- * - `overdue`: it was fresh or scheduled already when the backlog last asked. It follows that request closely, so no number
- *   of bad events can keep it waiting, and the rest of the pause is still a silence.
- */
-export type Standing = "backlog" | "fresh" | "scheduled" | "overdue";
 
 /** What the rate has to know of a request's event. */
 export interface RequestFacts {
@@ -57,8 +42,8 @@ export interface RequestFacts {
   seemsPoison: boolean;
   /** When the receiver last turned the event away. It is -Infinity if the event has had no such failure. */
   refusedAt: number;
-  /** The event has waited noticeably. */
-  isLate: boolean;
+  /** The time since the event was created. */
+  ageMs: number;
   /** Later events wait for this one, so all the time since the last request was spent waiting for the receiver. */
   blocksOthers: boolean;
 }
@@ -68,48 +53,35 @@ export interface PacedRequest extends Started, RequestFacts {
   waitedMs: number;
   /** Whether the rate has held it up. */
   wasHeld: boolean;
-  /** The wait that the receiver has asked of all requests. */
-  retryAfterMs?: number;
-}
-
-interface Paused {
-  since: number;
-  pauseMs: Record<Standing, number>;
-  /** The backlog's pause counts from its own last request, so that others cannot take all turns. Theirs count from any request. */
-  backlogAskedAt: number;
-  retryAfterMs: number;
 }
 
 export class AdaptiveRate {
+  /** When the receiver last refused a request. */
+  refusedAt: number;
   /** When a pause last ended that was long, or that came with a proof. */
   limitedAt = -Infinity;
   readonly #requests = new StartOrder<PacedRequest>();
   readonly #run: RefusalRun;
+  readonly #followUps = new FollowUps();
   readonly #proof = new Proof();
   #pace: Pace;
-  #paused: Paused | null = null;
+  #pause: Pause | null = null;
   /** When the gap of the latest request began. */
   #turnAt = -Infinity;
-  #startedAt = -Infinity;
-  #acceptedAt = -Infinity;
-  /** The time between the last two accepted requests. */
-  #acceptedGapMs = 0;
-  #refusedAt: number;
-  /** When the current run of refusals began, and how long its requests have waited. */
+  /** The latest start of any request, of a refused one, and of one that has succeeded. */
+  readonly #latest = { any: -Infinity, refused: -Infinity, succeeded: -Infinity };
   #runStartedAt = -Infinity;
-  #runWaitedMs = 0;
-  /** The time that the latest accepted request has needed with its follow-ups. It is 0 if it needed none. */
-  #neededMs = 0;
+  #throttledUntil = -Infinity;
 
   /** @param accepted about how many requests the receiver has just taken */
   constructor(at: number, accepted: number) {
     this.#pace = new Pace(at, accepted);
     this.#run = new RefusalRun(accepted > 0);
-    this.#refusedAt = at;
+    this.refusedAt = at;
   }
 
   get state(): RateState {
-    return this.#paused !== null ? "paused" : this.#pace.gapMs > 0 ? "paced" : "open";
+    return this.#pause !== null ? "paused" : this.#pace.gapMs > 0 ? "paced" : "open";
   }
 
   /** The time between two starts outside a pause. */
@@ -132,37 +104,38 @@ export class AdaptiveRate {
     return this.state !== "open" && !this.#proof.isOfThisRound;
   }
 
+  /** Whether the refused events are bad ones, so that neither a pace nor their early return can help. A slow retry may yet succeed. */
+  get isRefuted(): boolean {
+    return this.#proof.isRefuted && !this.#requests.awaitsResult(({ kind }) => kind !== "first");
+  }
+
+  /** Whether people may be told of a rate limit. */
   get isConfirmed(): boolean {
-    return this.#pace.isConfirmed && this.#run.usualShare("first") < CONFIRMING_SHARE;
+    return this.#pace.isConfirmed && this.#run.refusesFew;
+  }
+
+  /** Whether a timeout or a closed port may be a firewall's ban, which follows refusals and looks like an outage. */
+  get mayBeBanned(): boolean {
+    return this.state !== "open" || this.#latest.refused >= this.#latest.succeeded;
+  }
+
+  get refusalsInRow(): number {
+    return this.#run.length;
   }
 
   /** The time between two such requests while all are refused. */
   pauseMsOf(standing: Standing): number {
-    return this.#paused?.pauseMs[standing] ?? 0;
+    return this.#pause?.lengthMs(standing) ?? 0;
   }
 
   /** How long ago the backlog last asked in this pause. */
   sinceAskedMs(at: number): number {
-    return at - (this.#paused?.backlogAskedAt ?? -Infinity);
+    return at - (this.#pause?.askedAt ?? -Infinity);
   }
 
   /** Whether the event was last refused in the current run. */
   isOfRun({ refusedAt }: Pick<RequestFacts, "refusedAt">): boolean {
     return this.#run.length > 0 && refusedAt >= this.#runStartedAt - CLOCK_SLACK_MS;
-  }
-
-  /** Whether such attempts are refused at any pace, so that early ones would only use the receiver's capacity. */
-  isHopeless(kind: AttemptKind): boolean {
-    return this.#run.isHopeless(kind);
-  }
-
-  /** When the receiver last refused a request. */
-  get refusedAt(): number {
-    return this.#refusedAt;
-  }
-
-  get refusalsInRow(): number {
-    return this.#run.length;
   }
 
   /** For how long every request has been refused. */
@@ -172,65 +145,83 @@ export class AdaptiveRate {
 
   /** Whether the receiver has refused everything for longer than an ordinary limiter's short pauses take. */
   isBlocked(at: number): boolean {
-    return this.#paused !== null && at - this.#paused.since > SHORT_PAUSE_MS;
+    return this.#pause !== null && at - this.#pause.since > SHORT_PAUSE_MS;
   }
 
   /** Whether the receiver has refused nothing for so long that this object can be dropped. */
   isStale(at: number): boolean {
-    return at > Math.max(this.#refusedAt + FORGET_AFTER_MS, this.#pace.ceilingEndsAt);
+    return at >
+      Math.max(Math.max(this.refusedAt, this.#throttledUntil) + FORGET_AFTER_MS, this.#pace.ceilingEndsAt);
   }
 
   /** How long no request may start. */
   waitMs(at: number, standing: Standing = "backlog"): number {
     this.#judgeEnded(at);
-    const paused = this.#paused, open = this.#requests.newest;
-    if (paused === null) return Math.max(0, this.#turnAt + this.gapMs - at, this.#requests.undecidedMs(at));
-    const backlogAt = paused.backlogAskedAt + paused.pauseMs.backlog;
-    const pauseEndsAt = standing === "backlog"
-      ? backlogAt
-      : Math.min(backlogAt, this.#startedAt + paused.pauseMs[standing]);
-    if (open === undefined) return Math.max(0, pauseEndsAt - at);
-    const verdictAt = this.#requests.presumesAccepted ? this.#requests.presumedAt(open) : at + SECOND_MS;
-    return Math.max(1, verdictAt - at);
+    const requests = this.#requests, open = requests.newest;
+    if (this.#pause === null) return Math.max(0, this.#turnAt + this.gapMs - at, requests.undecidedMs(at));
+    // A bad event may take seconds to fail, and those that must not be held up do not wait for that.
+    if (open === undefined || standing === "fresh" || standing === "overdue") {
+      return Math.max(0, this.#pause.endsAt(standing, this.#latest.any) - at);
+    }
+    return requests.presumesAccepted ? Math.max(1, requests.presumedAt(open) - at) : SECOND_MS;
   }
 
   started(at: number, facts: RequestFacts): PacedRequest {
     this.#judgeEnded(at);
-    const paused = this.#paused, { gapMs } = this, sinceMs = Math.max(0, at - this.#startedAt);
-    const pacedMs = Math.max(0, this.#turnAt + gapMs - this.#startedAt) || 0;
-    const pausedMs = paused === null ? 0 : Math.max(paused.pauseMs.backlog, paused.retryAfterMs);
-    const demandedMs = Math.max(paused === null ? pacedMs : pausedMs, this.#run.length > 0 ? RETURN_MS : 0);
+    const { gapMs } = this, sinceMs = Math.max(0, at - this.#latest.any);
     const request: PacedRequest = {
       ...facts,
       at,
-      waitedMs: facts.blocksOthers && sinceMs < Infinity ? sinceMs : Math.min(sinceMs, demandedMs),
+      waitedMs: sinceMs === Infinity
+        ? 0
+        : Math.min(sinceMs, facts.blocksOthers ? Infinity : this.#demandedMs),
       wasHeld: at <= this.#turnAt + 1.5 * gapMs + 2 * TIMER_SLACK_MS,
     };
     this.#turnAt = Math.max(at - TIMER_SLACK_MS, Math.min(at, this.#turnAt + gapMs));
-    this.#startedAt = Math.max(this.#startedAt, at);
+    this.#latest.any = Math.max(this.#latest.any, at);
     this.#requests.add(request);
     return request;
   }
 
-  /** @param retryAfterMs the wait that the receiver has asked of all requests */
-  ended(request: PacedRequest, at: number, verdict: Verdict, retryAfterMs: number = 0): void {
+  /** The time that the next request had to keep from the latest one. */
+  get #demandedMs(): number {
+    const heldMs = this.#pause === null
+      ? this.#turnAt + this.gapMs - this.#latest.any
+      : Math.max(this.#pause.lengthMs("backlog"), this.#throttledUntil - this.#latest.any);
+    return Math.max(heldMs, this.#run.length > 0 ? RETURN_MS : 0);
+  }
+
+  ended(request: PacedRequest, at: number, verdict: Verdict): void {
     // A slow refusal has counted as accepted. Unless a limit is known, the pace may rest on nothing but such mistakes.
     if (verdict === "refused" && request.verdict === "accepted" && !this.hasSeenLimit) this.#forgetPace(at);
-    request.verdict ??= verdict;
-    request.retryAfterMs = retryAfterMs;
+    this.#requests.ended(request, verdict);
     this.#requests.presumesAccepted = true;
     if (verdict === "refused") {
-      this.#refusedAt = at;
+      this.refusedAt = at;
+      this.#latest.refused = Math.max(this.#latest.refused, request.at);
       this.#requests.sawRefusal(at - request.at);
     }
     this.#judgeEnded(at);
   }
 
-  /** A firewall may ban a sender by dropping its packets. So a timeout counts as a refusal while nothing is accepted. */
+  /** A firewall may ban a sender by dropping its packets. So a timeout counts as a refusal while nothing has succeeded since. */
   timedOut(request: PacedRequest, at: number): void {
-    request.verdict ??= "refused";
+    const wasMisjudged = request.verdict === "accepted" && request.at >= this.#latest.succeeded;
+    if (wasMisjudged) this.#requests.add({ ...request, verdict: "refused" });
+    this.#requests.ended(request, "refused");
     this.#requests.presumesAccepted = false;
     this.#judgeEnded(at);
+  }
+
+  /** The receiver has asked for a pause with `Retry-After`, in a response to this instance or to another one. */
+  throttled(at: number, ms: number): void {
+    this.#throttledUntil = at + ms;
+    this.refusedAt = at;
+    if (this.#pause !== null) return;
+    if (this.#run.length === 0) this.#runStartedAt = at;
+    if (this.#latest.any === -Infinity) this.#latest.any = at;
+    this.#run.add("later");
+    this.#beginPause(at);
   }
 
   /** A request from before the first refusal was accepted. It has not shown that the receiver accepts again. */
@@ -243,6 +234,7 @@ export class AdaptiveRate {
   succeeded({ at, kind, refusedAt }: PacedRequest): void {
     const proof = this.#proof, hadSeenLimit = proof.hasSeenLimit;
     this.#run.succeeded(kind);
+    this.#latest.succeeded = Math.max(this.#latest.succeeded, at);
     if (refusedAt > -Infinity) proof.add(refusedAt, this.refusingMs(at));
     if (proof.hasSeenLimit && !hadSeenLimit) this.#run.assumeLimit();
   }
@@ -253,96 +245,84 @@ export class AdaptiveRate {
 
   #judgeEnded(at: number): void {
     for (let request; (request = this.#requests.next(at));) {
+      const pause = this.#pause;
       if (request.verdict === "void") this.#turnAt -= this.gapMs;
-      else if (request.verdict === "accepted") this.#accepted(request);
-      else if (this.#paused !== null) this.#refusedInPause(request, this.#paused);
-      else if (!request.seemsPoison) this.#refused(request);
+      else if (request.verdict === "refused" && pause !== null) this.#refusedInPause(request, pause);
+      else if (request.verdict === "refused") this.#refused(request);
+      else if (pause === null) this.#accepted(request);
+      else if (request.at >= pause.since) this.#endPause(request, pause);
+      else this.#pace.count(0); // it was in flight when a throttle began
     }
   }
 
   #accepted(request: PacedRequest): void {
-    const { at, waitedMs, wasHeld, isLate } = request, paused = this.#paused;
-    // Until a limit is seen, the usual share includes the refusals of one, so it cannot rule that out.
-    const mayFollowLimit = this.#run.length > 0 && !(this.hasSeenLimit && this.#run.refusesMost);
-    if (this.state === "open" && this.#run.length > 0) this.#run.endedByItself();
+    const { at, waitedMs, wasHeld, ageMs } = request, run = this.#run, followUps = this.#followUps;
+    const endsRun = run.length > 0, mayFollowLimit = endsRun && this.hasSeenLimit && !run.refusesMost;
+    if (endsRun && this.state === "open") run.endedByItself();
     this.#measureUsualShare(request);
-    this.#pace.count(this.#runWaitedMs + waitedMs);
-    if (paused !== null) {
-      // Only time has changed for an event that has waited through a long pause, so its success proves as much as a retry's.
-      if (at - paused.since >= SHORTEST_BLOCK_MS && request.standing === "backlog") this.#proof.addBlock();
-      if (this.isProven || this.isBlocked(at)) this.limitedAt = at;
-      this.#pace.beginRound(at, at - this.#runStartedAt, this.isProven);
-      this.#proof.beginRound(at, at - this.#runStartedAt);
-      this.#turnAt = this.#startedAt;
-    } else if (wasHeld && this.gapMs > 0 && !mayFollowLimit && this.#neededMs === 0) {
-      this.#pace.speedUp(at, isLate, this.#requests.refusalMs);
+    this.#pace.count(followUps.waitedMs + waitedMs);
+    const isUnexplained = run.refusesMost || followUps.hasControl && run.refusesAtRandom;
+    if (endsRun && isUnexplained) this.#pace.doubleRate(at);
+    else if (wasHeld && !mayFollowLimit && !followUps.hasControl) {
+      this.#pace.speedUp(at, ageMs, this.#requests.refusalMs);
     }
-    // The next request gets as much time. No limit refuses it then, so its result shows whether these refusals were a limit's.
-    this.#neededMs = paused === null && mayFollowLimit && this.gapMs > 0
-      ? Math.min(MAX_NEEDED_GAPS * this.gapMs, this.#runWaitedMs + waitedMs)
-      : 0;
-    this.#turnAt += Math.max(0, MARGIN * this.#neededMs - this.gapMs);
-    if (paused !== null) this.#run.paused();
-    this.#paused = null;
-    this.#acceptedGapMs = paused === null && this.#run.length > 0 ? at - this.#acceptedAt : 0;
-    this.#acceptedAt = at;
-    const hasFoundOtherCause = this.#run.end(request.kind);
-    if (hasFoundOtherCause) this.#forgetPace(at);
-    this.#runWaitedMs = 0;
+    // A request that has already started has not kept the distance of a control request.
+    const wantsControl = mayFollowLimit && this.#requests.newest === undefined;
+    this.#turnAt += followUps.accepted(request, endsRun, wantsControl ? this.gapMs : 0);
+    this.#endRun(request);
+  }
+
+  #endPause(request: PacedRequest, { since }: Pause): void {
+    const { at, waitedMs, ageMs, standing } = request, refusingMs = this.refusingMs(at);
+    // Only time has changed for an event that has waited through a long pause, so its success proves as much as a retry's.
+    if (standing === "backlog" && Math.min(ageMs, at - since) >= SHORTEST_BLOCK_MS) this.#proof.addBlock();
+    if (this.isProven || this.isBlocked(at)) this.limitedAt = at;
+    this.#pace.count(this.#followUps.waitedMs + waitedMs);
+    this.#pace.beginRound(at, refusingMs, this.isProven);
+    this.#proof.beginRound(at, refusingMs);
+    this.#followUps.accepted(request, false, 0);
+    this.#turnAt = this.#latest.any;
+    this.#pause = null;
+    this.#run.paused();
+    this.#endRun(request);
+  }
+
+  #endRun({ at, kind }: PacedRequest): void {
+    const hasFoundOtherCause = this.#run.end(kind);
+    if (hasFoundOtherCause || this.isRefuted) this.#forgetPace(at);
   }
 
   #refused(request: PacedRequest): void {
-    const { at, kind, waitedMs, retryAfterMs = 0 } = request, { gapMs } = this;
-    const isFirst = this.#run.length === 0;
+    if (request.seemsPoison) return;
+    const { at, kind, blocksOthers } = request, run = this.#run, isFirst = run.length === 0;
     this.#measureUsualShare(request);
     if (isFirst) this.#runStartedAt = at;
-    this.#run.add(
-      kind,
-      request.blocksOthers || this.#pace.lastPauseMs >= SHORTEST_BLOCK_MS ? COSTLY_WEIGHT : 1,
-    );
-    // The next request follows soon. A limit refuses that one too, and so the run grows, whereas a bad event's run ends.
-    const followUpMs = FIRST_PAUSE_PART * gapMs * (1 - this.#run.usualShare(kind));
-    this.#turnAt -= gapMs - followUpMs;
-    this.#runWaitedMs += isFirst || request.blocksOthers || gapMs === 0
-      ? waitedMs
-      : Math.min(waitedMs, followUpMs);
-    if (!this.#run.showsBusy && retryAfterMs === 0) return;
-    const firstMs = Math.min(
-      MAX_PAUSE_MS,
-      Math.max(MIN_PAUSE_MS, FIRST_PAUSE_PART * this.#pace.expectedPauseMs),
-    );
-    const pauseMs = { backlog: firstMs, fresh: firstMs, scheduled: firstMs, overdue: MIN_PAUSE_MS };
-    this.#paused = { since: at, pauseMs, backlogAskedAt: this.#startedAt, retryAfterMs };
+    if (isFirst && kind !== "first") this.#proof.addDoubt();
+    // One refusal is enough where more are costly: after a block, and for an ordered owner with few early attempts.
+    run.add(kind, blocksOthers || this.#pace.lastPauseMs >= SHORTEST_BLOCK_MS ? BUSY_RUN : 1);
+    this.#turnAt -= this.#followUps.refused(request, isFirst, this.gapMs, run.usualShare(kind));
+    if (run.showsBusy) this.#beginPause(at);
   }
 
-  #refusedInPause(request: PacedRequest, paused: Paused): void {
-    const { at, kind, standing, waitedMs, retryAfterMs = 0 } = request;
-    this.#run.add(kind);
-    this.#runWaitedMs += waitedMs;
-    paused.retryAfterMs = retryAfterMs;
+  /** The first pause is a part of the expected one, because a limiter that was only just exceeded has room again sooner. */
+  #beginPause(at: number): void {
+    this.#pause = new Pause(at, this.#latest.any, TOLERATED_PART * this.#pace.expectedPauseMs);
+  }
+
+  #refusedInPause(request: PacedRequest, pause: Pause): void {
+    const { at, kind, standing, seemsPoison, waitedMs } = request, run = this.#run;
+    run.add(kind);
+    this.#followUps.waitedMs += waitedMs;
     // An event that has failed before may be a bad one, so its refusal adds little. A repeat within the run adds in full.
-    const { pauseMs } = paused, isRepeat = this.isOfRun(request);
-    const usualShare = request.seemsPoison
-      ? MAX_SHARE
-      : isRepeat
-      ? Math.min(this.#run.usualShare("first"), this.#run.usualShare(kind))
-      : this.#run.usualShare(kind);
-    if (standing === "fresh") pauseMs.fresh = nextPauseMs(pauseMs.fresh, usualShare);
-    // An overdue repeat has lengthened the backlog's pause before, and is now sent in case it is good after all.
-    if (standing === "scheduled") {
-      pauseMs.scheduled = nextPauseMs(pauseMs.scheduled, isRepeat ? MAX_SHARE : usualShare);
-    }
-    // A request that was already in flight, or had a shorter pause, has not waited for the backlog's pause.
-    if (at < paused.backlogAskedAt + paused.pauseMs.backlog) return;
-    paused.pauseMs.backlog = nextPauseMs(paused.pauseMs.backlog, usualShare);
-    paused.backlogAskedAt = at;
+    const share = Math.min(run.usualShare(kind), this.isOfRun(request) ? run.usualShare("first") : 1);
+    pause.refused(standing, at, seemsPoison ? MAX_SHARE : share);
   }
 
   #measureUsualShare({ at, kind, verdict }: PacedRequest): void {
-    if (this.#run.length > 0 || this.#acceptedAt === -Infinity) return;
+    if (this.#run.length > 0 || !this.#followUps.hasAccepted) return;
     // While no limit is known, any request counts. First attempts wait for a pause, or they could keep the first one from coming.
-    const isSafe = this.#proof.hasSeenLimit
-      ? at - this.#acceptedAt >= Math.max(this.#acceptedGapMs, this.#neededMs || this.#pace.safeGapMs)
+    const isSafe = this.hasSeenLimit
+      ? this.#followUps.isSafe(at, this.#pace.safeGapMs)
       : kind !== "first" || this.#pace.safeGapMs < Infinity;
     if (isSafe) this.#run.measure(kind, verdict === "refused");
   }

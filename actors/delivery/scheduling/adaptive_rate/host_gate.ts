@@ -76,10 +76,7 @@ export class HostGate {
     const host = this.#hosts.get(name), at = this.d.clock();
     if (!host?.rate || !isPacing(host.rate, at)) return 0;
     const room = this.d.leads(name) ? roomOf(host) / (host.waiting.has(tenant) ? 2 : 1) : 0;
-    if (host.waiting.size < room) return 0;
-    const gapMs = Math.max(MIN_POLL_GAP_MS, host.rate.gapMs / POLLS_PER_START);
-    host.polledAt = Math.min(at + MAX_POLL_MS, Math.max(at + MIN_POLL_MS, host.polledAt + gapMs));
-    return host.polledAt - at;
+    return host.waiting.size < room ? 0 : takePoll(host, at);
   }
 
   /** @returns whether the gate has taken the delivery. Otherwise it enters its lane at once. */
@@ -110,7 +107,7 @@ export class HostGate {
     while (waiting.size > 0 && (waiting.size > room || waitMs(this.d.clock()) <= 0)) {
       const isOver = waiting.size > room, delivery = isOver ? waiting.takeFromLongest() : waiting.next()!;
       if (!isOver) host.passedAt = this.d.clock();
-      if (isOver) this.d.postpone(delivery, MIN_POLL_MS);
+      if (isOver) this.d.postpone(delivery, room === 0 ? MIN_POLL_MS : takePoll(host, this.d.clock()));
       else this.d.pass(delivery);
       memory.leave(delivery);
     }
@@ -119,6 +116,13 @@ export class HostGate {
       ? null
       : timers.after(Math.ceil(Math.min(SHORT_PAUSE_MS, waitMs(this.d.clock()))), next);
   }
+}
+
+/** @returns after which time the caller asks the host for room again */
+function takePoll(host: Host, at: number): number {
+  const gapMs = Math.max(MIN_POLL_GAP_MS, host.rate!.gapMs / POLLS_PER_START);
+  host.polledAt = Math.min(at + MAX_POLL_MS, Math.max(at + MIN_POLL_MS, host.polledAt + gapMs));
+  return Math.ceil(host.polledAt - at);
 }
 
 const roomOf = ({ rate }: Host): number => rate?.gapMs ? 1 + HOLD_MS / rate.gapMs : Infinity;

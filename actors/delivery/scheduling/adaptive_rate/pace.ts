@@ -13,7 +13,7 @@ const UNPROVEN_GAP_MS = 250;
 /** After a block the gap may be this part of its length. If it was an outage, the way back adds 6 % to its length. */
 const RESUME_PART = 1 / 400;
 /** A round begins with a gap this much longer than the measured one, so its first requests show what is refused at any pace. */
-export const MARGIN = 1.1;
+const MARGIN = 1.1;
 /** The n-th accepted request of a round raises the rate by n times this part: by 15 % after 10, and 200-fold after 60. */
 const SPEEDUP_STEP = 0.003;
 /** No process sends this quickly, so a shorter gap is no limit. */
@@ -44,6 +44,7 @@ interface Ceiling {
   until: number;
   /** By how much each request raises the rate up to it. */
   speedup?: number;
+  isOfBlock?: boolean;
 }
 
 const NO_CEILING: Ceiling = { gapMs: 0, until: -Infinity };
@@ -51,13 +52,13 @@ const NO_CEILING: Ceiling = { gapMs: 0, until: -Infinity };
 export class Pace {
   /** It is 0 before the first pause, and again when the receiver has taken any speed. */
   gapMs = 0;
-  /** The mean time between the accepted requests of the last round. No limit refuses a request that keeps this distance. */
-  safeGapMs = Infinity;
   /** The length of the last pause. It is 0 if that came without a proof. */
   lastPauseMs = 0;
   #round: Round;
   /** The gap that the last round has measured, and how many requests it had. */
   #previous = { gapMs: UNPROVEN_GAP_MS, accepted: Infinity };
+  /** The mean time between the accepted requests of the last round, idle time included. */
+  #acceptedGapMs = Infinity;
   #longestPauseMs = 0;
   #ceiling = NO_CEILING;
   /** The requests that have raised the rate since it was last lowered or held. */
@@ -79,6 +80,11 @@ export class Pace {
     return Math.max(this.gapMs, Math.min(MAX_EXPECTED_PAUSE_MS, this.lastPauseMs));
   }
 
+  /** No limit refuses a request that keeps this distance. The last round may have had a burst's allowance, so this one counts too. */
+  get safeGapMs(): number {
+    return Math.max(this.#acceptedGapMs, this.#round.busyMs / Math.max(1, this.#round.accepted));
+  }
+
   get ceilingEndsAt(): number {
     return this.#ceiling.until;
   }
@@ -91,17 +97,25 @@ export class Pace {
 
   /**
    * A request that had to wait for the gap was accepted.
-   * @param isLate its event has waited noticeably. Without that, a higher rate is not worth another pause.
+   * @param ageMs of its event. Unless that has waited noticeably, a higher rate is not worth another pause.
    * @param refusalMs how long a refusal takes. The rate at most doubles in that time, or a flood would be sent before it shows.
    */
-  speedUp(at: number, isLate: boolean, refusalMs: number): void {
-    const ceiling = at < this.#ceiling.until || !isLate ? this.#ceiling : NO_CEILING;
+  speedUp(at: number, ageMs: number, refusalMs: number): void {
+    if (this.gapMs === 0) return;
+    const ceiling = at < this.#ceiling.until || ageMs < SECOND_MS ? this.#ceiling : NO_CEILING;
     const speedup = Math.min(
       ceiling.speedup ?? SPEEDUP_STEP * ++this.#speedups,
       Math.LN2 * this.gapMs / Math.min(Math.max(refusalMs, MIN_GAP_MS), UNPROVEN_GAP_MS),
     );
     this.gapMs = Math.max(this.gapMs / (1 + speedup), Math.min(this.gapMs, ceiling.gapMs));
     if (this.gapMs <= ceiling.gapMs) this.#speedups = 0;
+    if (this.gapMs < MIN_GAP_MS) this.gapMs = 0;
+  }
+
+  /** A refusal has shown that slowing down does not help. Only the ceiling of a block still holds. */
+  doubleRate(at: number): void {
+    const { isOfBlock, until, gapMs } = this.#ceiling, leastMs = isOfBlock && at < until ? gapMs : 0;
+    this.gapMs = Math.max(this.gapMs / 2, Math.min(this.gapMs, leastMs));
     if (this.gapMs < MIN_GAP_MS) this.gapMs = 0;
   }
 
@@ -116,8 +130,12 @@ export class Pace {
     const believedMs = isProven
       ? Math.max(previous.gapMs, CEILING_FACTOR * causedGapMs)
       : Math.max(UNPROVEN_GAP_MS, causedGapMs / 2);
-    this.gapMs = MARGIN * Math.min(measuredMs, Math.max(believedMs, pausedMs * RESUME_PART));
-    this.safeGapMs = (at - startedAt) / accepted;
+    // The round's mean includes its slow beginning. One gap and the pause are all that the last request has needed.
+    const neededMs = Math.min(measuredMs, causedGapMs + pausedMs);
+    this.gapMs = MARGIN * Math.min(neededMs, Math.max(believedMs, pausedMs * RESUME_PART));
+    // The first round has had a bucket's whole allowance, so only its pause says how long a refill takes.
+    const isFirst = this.#acceptedGapMs === Infinity;
+    this.#acceptedGapMs = Math.max((at - startedAt) / accepted, isFirst ? pausedMs : 0);
     this.#round = { startedAt: at, accepted: 0, busyMs: 0 };
     this.#speedups = 0;
     this.lastPauseMs = isProven ? pausedMs : 0;
@@ -139,6 +157,7 @@ export class Pace {
       until: Math.max(current.until, until),
       // A window may show an excess only when its whole allowance is used, so the rate doubles once for each allowance.
       speedup: Math.LN2 / Math.max(MIN_ALLOWANCE, allowance),
+      isOfBlock: isBlock || current.isOfBlock === true,
     };
   }
 

@@ -54,7 +54,7 @@ export class PacedAttempt {
       refused.limit = "workers";
       lane.refusals!.forgetRate();
     }
-    if (this.#ofHost !== null) this.#report(this.#ofHost, result, at, 0);
+    if (this.#ofHost !== null) this.#report(this.#ofHost, result, at);
     const { refusals } = lane;
     if (refusals === null) return;
     const isTracked = this.#own?.rate === refusals.rate;
@@ -64,7 +64,7 @@ export class PacedAttempt {
     }
     const own = isTracked ? this.#own! : this.#start(refusals.rate, factsOf(this.delivery.item, this.d));
     if (refused?.limit === "workers") own.request.verdict = "void";
-    this.#report(own, result, at, refused?.holdsEndpoint && !refused.limit ? refused.retryAfterMs! : 0);
+    this.#report(own, result, at);
     if (result.kind === "succeeded") refusals.succeeded(this.permit.startedAt);
     if (refused !== null) refusals.refused(refused);
   }
@@ -73,12 +73,12 @@ export class PacedAttempt {
     return { rate, request: rate.started(this.permit.startedAt, facts) };
   }
 
-  #report({ rate, request }: Report, result: RequestResult, at: number, retryAfterMs: number): void {
+  #report({ rate, request }: Report, result: RequestResult, at: number): void {
     if (result.kind === "succeeded") rate.succeeded(request);
-    if (result.kind === "failed" && result.error === "timeout" && rate.state !== "open") {
+    if (result.kind === "failed" && result.error === "timeout" && rate.mayBeBanned) {
       return rate.timedOut(request, at);
     }
-    rate.ended(request, at, verdictOf(result, rate), retryAfterMs);
+    rate.ended(request, at, verdictOf(result, rate));
   }
 }
 
@@ -86,6 +86,7 @@ export class PacedAttempt {
 export function explainRefusal(result: Failed, refusals: LaneRefusals): void {
   if (!isRefused(result) || isStale(result)) return;
   const { state, isProven } = refusals.rate;
+  result.refusal = isRefusal(result.delivery.item.backoff?.kind) ? "repeated" : "first";
   result.returns = refusals.returnOf(result);
   // Any other refusal is left to the concurrency limit, because the receiver may lack workers.
   const isOfRate = state === "paused" || state === "paced" && isProven;
@@ -99,5 +100,5 @@ function verdictOf(result: RequestResult, rate: AdaptiveRate): Verdict {
   if (result.kind === "succeeded") return "accepted";
   const mayBeBan = failureKindOf(result) === "unreachable" || result.httpStatus === 403;
   if (!mayBeBan) return isRefused(result) ? "refused" : "accepted";
-  return rate.state !== "open" || rate.refusalsInRow > 0 ? "refused" : "void";
+  return rate.mayBeBanned ? "refused" : "void";
 }

@@ -9,6 +9,8 @@
 export const KINDS = ["first", "second", "third", "later"] as const;
 export type AttemptKind = typeof KINDS[number];
 
+/** So many first attempts in a row show a busy receiver, until the usual share is known. */
+export const BUSY_RUN = 5;
 /**
  * A run shows a busy receiver if chance explains it less often than this. A wrong verdict costs one short pause, but those add
  * up at a receiver that is known to refuse at random.
@@ -16,6 +18,8 @@ export type AttemptKind = typeof KINDS[number];
 const CHANCE = { usually: 1 / 20, atRandomRefusals: 1 / 5_000 };
 /** So many refusals that no limit explains, and this share of them, show that a receiver refuses at random. */
 const RANDOM_REFUSALS = 2, RANDOM_SHARE = 0.15;
+/** Below this share, two refusals in a row are already unlikely. */
+const FEW_SHARE = 0.1;
 /** Above this share, runs of refusals are the rule. It takes so many measurements, because a limit may spoil the first few. */
 const MOST_SHARE = 0.6, MOST_MEASURED = 8;
 /**
@@ -34,8 +38,6 @@ const ASSUMED_SHARES: Readonly<Record<AttemptKind, number>> = {
 const ASSUMED_REQUESTS = 2, AVERAGED_REQUESTS = 16;
 /** A receiver that refuses everything must still be recognised, after 60 requests at the most. */
 export const MAX_SHARE = 0.95;
-/** Attempts that are refused this often are not worth making early. It takes five second attempts in a row to get there. */
-const HOPELESS_SHARE = 0.92;
 /**
  * Some receivers refuse every event at first, and a limit treats all attempts alike. So once a later kind has ended so many
  * runs of one kind at its first try, its refusals say nothing. A limit does that by chance too, so it takes more runs after a
@@ -65,13 +67,21 @@ export class RefusalRun {
 
   get showsBusy(): boolean {
     if (this.#excess >= FLOOD_EXCESS) return true;
-    const isRandom = this.#unexplained >= RANDOM_REFUSALS && this.#shares.first >= RANDOM_SHARE;
-    return this.#chance < CHANCE[isRandom ? "atRandomRefusals" : "usually"];
+    return this.#chance < CHANCE[this.refusesAtRandom ? "atRandomRefusals" : "usually"];
+  }
+
+  get refusesAtRandom(): boolean {
+    return this.#unexplained >= RANDOM_REFUSALS && this.#shares.first >= RANDOM_SHARE;
   }
 
   /** Whether the receiver refuses most requests at any pace, so that a run which ends without a pause says nothing. */
   get refusesMost(): boolean {
     return this.#measured.first >= MOST_MEASURED && this.#shares.first > MOST_SHARE;
+  }
+
+  /** Whether pauses by chance are so rare that the ones that come may be called a limit's. */
+  get refusesFew(): boolean {
+    return this.usualShare("first") < FEW_SHARE;
   }
 
   /** The share of such requests that is refused at any pace. */
@@ -81,10 +91,6 @@ export class RefusalRun {
 
   isAlwaysRefused(kind: AttemptKind): boolean {
     return this.#overtaken[kind] >= OVERTAKEN_RUNS;
-  }
-
-  isHopeless(kind: AttemptKind): boolean {
-    return this.#shares[kind] > HOPELESS_SHARE && !this.isAlwaysRefused(kind);
   }
 
   /** @param weight it counts as so many refusals */

@@ -28,6 +28,8 @@ export class StartOrder<T extends Started> {
   /** Off while requests time out, because an open request then proves nothing. */
   presumesAccepted = true;
   readonly #open: T[] = [];
+  /** The requests that count as accepted, and have no result yet. */
+  readonly #presumed = new Set<T>();
 
   get newest(): T | undefined {
     return this.#open.at(-1);
@@ -35,6 +37,17 @@ export class StartOrder<T extends Started> {
 
   add(request: T): void {
     this.#open.push(request);
+  }
+
+  /** A request that already counts as accepted stays so. */
+  ended(request: T, verdict: Verdict): void {
+    request.verdict ??= verdict;
+    this.#presumed.delete(request);
+  }
+
+  /** Whether such a request counts as accepted, and has no result yet. */
+  awaitsResult(matches: (request: T) => boolean): boolean {
+    return this.#presumed.values().some(matches);
   }
 
   sawRefusal(ms: number): void {
@@ -57,7 +70,10 @@ export class StartOrder<T extends Started> {
   next(at: number): T | undefined {
     const [oldest] = this.#open;
     if (oldest === undefined) return undefined;
-    if (this.presumesAccepted && at >= this.presumedAt(oldest)) oldest.verdict ??= "accepted";
+    if (oldest.verdict === undefined && this.presumesAccepted && at >= this.presumedAt(oldest)) {
+      oldest.verdict = "accepted";
+      this.#presumed.add(oldest);
+    }
     return oldest.verdict === undefined ? undefined : this.#open.shift();
   }
 }

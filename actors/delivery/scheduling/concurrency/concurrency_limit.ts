@@ -43,8 +43,8 @@ export interface Completion {
   hasBacklog: boolean;
   /** Whether other instances run on the store. */
   isShared: boolean;
-  /** Whether a limit of the receiver has refused the request. */
-  isLimited?: boolean;
+  /** Whether the request was refused. The adaptive rate pauses for a run of those, so the breaker does not. */
+  isRefused?: boolean;
 }
 
 export class ConcurrencyLimit {
@@ -151,7 +151,9 @@ export class ConcurrencyLimit {
     if (outcome === "timed_out") this.#slowSuccessAt = -Infinity;
     if (outcome === "succeeded" && (wasOverdue || ms > completion.timeoutMs / 4)) this.#slowSuccessAt = at;
     if (outcome === "succeeded") this.#succeeded(at, permit, ms);
-    else if (outcome !== "unrelated") this.breaker.failed(at, permit.sequence, this.inFlight);
+    else if (outcome !== "unrelated" && !completion.isRefused) {
+      this.breaker.failed(at, permit.sequence, this.inFlight);
+    }
     if (outcome === "timed_out") this.#timedOut(at, permit, completion);
     if (round === null || this.breaker.isOpen) return;
     if (outcome === "failed" && ms < this.#latencyMs) this.#load.failed(permit, this.#latencyMs);
@@ -164,7 +166,7 @@ export class ConcurrencyLimit {
     if (outcome === "succeeded") this.#avoidTimeouts(permit, completion);
     // The limit stays ahead of the use, so that a burst does not wait for it.
     const isNeeded = hasBacklog || 2 * Math.max(load, permit.load) > this.#limit;
-    const hadRoom = outcome !== "failed" && outcome !== "timed_out" && !completion.isLimited;
+    const hadRoom = outcome !== "failed" && outcome !== "timed_out" && !completion.isRefused;
     if (isNeeded && hadRoom) this.#grow(round, permit, completion);
   }
 

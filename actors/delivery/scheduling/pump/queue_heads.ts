@@ -5,7 +5,7 @@ import { after, type Bound } from "../../../../lib/store/key.ts";
 import type { Kv, KvEntry } from "../../../../lib/store/kv.ts";
 import { pastQueue, queuesOf } from "../../../../lib/store/jobs/pending_jobs.ts";
 import { type DeliverJob, type Job, jobKeys, type QueueName } from "../../../../lib/store/rows/jobs.ts";
-import { atPosition } from "../adaptive_rate/question.ts";
+import { atPosition } from "../adaptive_rate/questions.ts";
 
 /** Pages grow, so that a look at an endpoint without capacity reads little. The first one covers all queues of a small backlog. */
 const FIRST_PAGE = 8, GROWTH = 4, MAX_PAGE = 64;

@@ -149,7 +149,7 @@ export class QueuePump {
     }
   }
 
-  /** A lane whose receiver refuses the first jobs asks with others (`adaptive_rate/question.ts`). @returns their ids */
+  /** A lane whose receiver refuses the first jobs asks with others (`adaptive_rate/questions.ts`). @returns their ids */
   async #admitQuestions(endpoint: EndpointId, heads: QueueHeads, visit: Visit): Promise<Set<unknown>> {
     const position = this.d.questionPosition(endpoint), ids = new Set<unknown>();
     if (position === null) return ids;

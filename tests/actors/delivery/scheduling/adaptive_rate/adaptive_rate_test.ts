@@ -2,20 +2,19 @@
 import assert from "node:assert/strict";
 import { AdaptiveRate } from "../../../../../actors/delivery/scheduling/adaptive_rate/adaptive_rate.ts";
 import { Proof } from "../../../../../actors/delivery/scheduling/adaptive_rate/proof.ts";
-import { questionOf } from "../../../../../actors/delivery/scheduling/adaptive_rate/question.ts";
 import { StartOrder } from "../../../../../actors/delivery/scheduling/adaptive_rate/start_order.ts";
 import { MINUTE_MS } from "../../../../../lib/limits.ts";
 
-const FIRST = { kind: "first", standing: "backlog", seemsPoison: false, refusedAt: -Infinity, isLate: true };
+const FIRST = { kind: "first", standing: "backlog", seemsPoison: false, refusedAt: -Infinity, ageMs: 1_000 };
 
 /** Sends each request as soon as the rate allows. */
 function sender() {
   const rate = new AdaptiveRate(0, 1), s = { rate, at: 0 };
-  const send = (verdict, facts = {}, retryAfterMs = 0) => {
+  const send = (verdict, facts = {}) => {
     const waitMs = rate.waitMs(s.at, facts.standing),
       request = rate.started(s.at += waitMs, { ...FIRST, ...facts });
     if (verdict === "accepted") rate.succeeded(request);
-    rate.ended(request, s.at, verdict, retryAfterMs);
+    rate.ended(request, s.at, verdict);
     return waitMs;
   };
   const refuse = (times, facts = {}) => Array.from({ length: times }, () => send("refused", facts));
@@ -32,10 +31,82 @@ Deno.test("rate: a run of refusals pauses, any success ends the pause, and the g
   assert.equal(rate.state, "open");
 });
 
-Deno.test("rate: one Retry-After is enough for a pause", () => {
-  const { rate, send } = sender();
-  send("refused", {}, 1_000);
+Deno.test("rate: a throttle is a pause, which a request from before it does not end", () => {
+  const rate = new AdaptiveRate(0, 1), earlier = rate.started(0, FIRST);
+  rate.throttled(10, MINUTE_MS);
+  rate.ended(earlier, 15, "accepted");
   assert.equal(rate.state, "paused");
+  rate.ended(rate.started(MINUTE_MS + 10, FIRST), MINUTE_MS + 15, "accepted");
+  assert.equal(rate.state, "paced");
+});
+
+Deno.test("rate: timeouts after a refusal are a ban, although they had counted as accepted", () => {
+  const s = sender();
+  s.send("refused");
+  const hanging = Array.from({ length: 5 }, (_, i) => s.rate.started(100 * (i + 1), FIRST));
+  assert.deepEqual([s.rate.waitMs(1_000), s.rate.refusalsInRow, s.rate.mayBeBanned], [0, 0, true]);
+  for (const request of hanging) s.rate.timedOut(request, request.at + 15_000);
+  assert.equal(s.rate.state, "paused");
+});
+
+Deno.test("rate: a success after the last refusal rules out a ban", () => {
+  const s = sender();
+  s.send("refused");
+  s.at += 10;
+  s.send("accepted");
+  assert.equal(s.rate.mayBeBanned, false);
+});
+
+Deno.test("F4, rate: retries that are refused beside accepted events end the pace, until one of them succeeds", () => {
+  const s = sender(), retry = { kind: "second", refusedAt: 0 }, states = [];
+  s.refuse(9);
+  s.send("accepted");
+  for (let i = 0; i < 8; i++) {
+    s.send("refused", retry);
+    s.send("accepted");
+    states.push(s.rate.state);
+  }
+  assert.deepEqual([states, s.rate.isRefuted], [[...Array(7).fill("paced"), "open"], true]);
+  const slow = s.rate.started(s.at, { ...FIRST, ...retry });
+  s.rate.waitMs(s.at += 1_000);
+  assert.equal(s.rate.isRefuted, false, "it may yet succeed");
+  s.rate.ended(slow, s.at, "refused");
+  assert.equal(s.rate.isRefuted, true);
+  s.send("accepted", retry);
+  assert.equal(s.rate.isRefuted, false);
+});
+
+Deno.test("F4, rate: only an event that has waited through a long pause proves a limit", () => {
+  const isProven = (ageMs) => {
+    const s = sender();
+    s.refuse(20);
+    s.send("accepted", { ageMs });
+    return s.rate.isProven;
+  };
+  assert.deepEqual([isProven(0), isProven(MINUTE_MS)], [false, true]);
+});
+
+Deno.test("F2, rate: a control request follows a short run, and a second refusal of one doubles the rate", () => {
+  const s = sender();
+  s.refuse(9);
+  s.send("accepted", { kind: "second", refusedAt: 0 });
+  s.send("refused");
+  s.send("accepted");
+  const { gapMs } = s.rate;
+  assert.ok(s.send("refused") > gapMs);
+  s.send("accepted");
+  assert.equal(s.rate.gapMs, gapMs);
+  s.send("refused");
+  s.send("accepted");
+  assert.equal(s.rate.gapMs, gapMs / 2);
+});
+
+Deno.test("F4, rate: in a pause, a new event does not wait for a slow refusal of an old one", () => {
+  const s = sender();
+  s.refuse(5);
+  s.rate.ended(s.rate.started(s.at, FIRST), s.at += 1_500, "refused");
+  s.rate.started(s.at, FIRST);
+  assert.ok(s.rate.waitMs(s.at, "fresh") <= 50 && s.rate.waitMs(s.at) > 1_000);
 });
 
 Deno.test("F4, rate: events that keep failing begin no pause", () => {
@@ -93,11 +164,4 @@ Deno.test("start order: a quick refusal waits for an older request, which counts
   order.sawRefusal(10);
   assert.equal(order.next(39), undefined);
   assert.deepEqual([order.next(40), order.next(40)], [{ at: 0, verdict: "accepted" }, refused]);
-});
-
-Deno.test("questions: the newest event comes first, and later ones spread over the backlog", () => {
-  const questions = Array.from({ length: 20 }, (_, asked) => questionOf(asked));
-  assert.deepEqual([questions[0], questions[1], questions[3], questions[4]], [1, "repeat", "retry", 1]);
-  const fifths = questions.filter((one) => one < 1).map((position) => Math.floor(5 * position));
-  assert.deepEqual(fifths.sort(), [0, 1, 2, 3, 4]);
 });

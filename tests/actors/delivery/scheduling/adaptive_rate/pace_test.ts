@@ -32,31 +32,40 @@ Deno.test("pace: a round begins just below the rate of the last one, once two ro
 Deno.test("F4, pace: without a proof of a limit the gap stays short, and is gone within seconds", () => {
   const pace = afterRounds(5, { ...WINDOW, isProven: false });
   let ms = 0;
-  for (; pace.gapMs > 0 && ms < MINUTE_MS; pace.speedUp(100_000 + ms, true, 0)) ms += pace.gapMs;
+  for (; pace.gapMs > 0 && ms < MINUTE_MS; pace.speedUp(100_000 + ms, SECOND_MS, 0)) ms += pace.gapMs;
   assert.ok(ms > SECOND_MS && ms < 8 * SECOND_MS, `${ms} ms`);
 });
 
 Deno.test("pace: the rate at most doubles in the time that a refusal takes", () => {
   const pace = afterRounds(1, WINDOW);
-  while (pace.gapMs > 2) pace.speedUp(MINUTE_MS, true, 100);
+  while (pace.gapMs > 2) pace.speedUp(MINUTE_MS, SECOND_MS, 100);
   const before = pace.gapMs;
-  for (let ms = 0; ms < 100 && pace.gapMs > 0; pace.speedUp(MINUTE_MS, true, 100)) ms += pace.gapMs;
+  for (let ms = 0; ms < 100 && pace.gapMs > 0; pace.speedUp(MINUTE_MS, SECOND_MS, 100)) ms += pace.gapMs;
   assert.ok(pace.gapMs > before / 2.1 && pace.gapMs < before / 1.5, `${before}, then ${pace.gapMs} ms`);
 });
 
 Deno.test("pace: after a second block the rate stays at half of its cause, until that has had its time", () => {
   const pace = afterRounds(1, { ms: MINUTE_MS, pausedMs: MINUTE_MS });
-  while (pace.gapMs > 50) pace.speedUp(MINUTE_MS, true, 0);
+  while (pace.gapMs > 50) pace.speedUp(MINUTE_MS, SECOND_MS, 0);
   const causedMs = pace.gapMs;
   for (let i = 0; i < 40; i++) pace.count(1_500);
   pace.beginRound(2 * MINUTE_MS, MINUTE_MS, true);
-  const gapAt = (at, isLate) => {
-    for (let i = 0; i < 1_000; i++) pace.speedUp(at, isLate, 0);
+  const gapAt = (at, ageMs) => {
+    for (let i = 0; i < 1_000; i++) pace.speedUp(at, ageMs, 0);
     return pace.gapMs;
   };
-  assert.ok(gapAt(30 * MINUTE_MS, true) >= 2 * causedMs);
-  assert.ok(gapAt(40 * MINUTE_MS, false) >= 2 * causedMs, "no event needs a higher rate");
-  assert.equal(gapAt(40 * MINUTE_MS, true), 0);
+  assert.ok(gapAt(30 * MINUTE_MS, SECOND_MS) >= 2 * causedMs);
+  pace.doubleRate(30 * MINUTE_MS);
+  assert.ok(pace.gapMs >= 2 * causedMs, "random refusals do not lift it");
+  assert.ok(gapAt(40 * MINUTE_MS, 0) >= 2 * causedMs, "no event needs a higher rate");
+  assert.equal(gapAt(40 * MINUTE_MS, SECOND_MS), 0);
+});
+
+Deno.test("pace: a safe distance is the longest that the first pause or either round has shown", () => {
+  const pace = afterRounds(1, WINDOW);
+  assert.equal(pace.safeGapMs, WINDOW.pausedMs);
+  pace.count(8 * SECOND_MS);
+  assert.deepEqual([pace.safeGapMs, afterRounds(2, WINDOW).safeGapMs], [8 * SECOND_MS, 2 * SECOND_MS]);
 });
 
 Deno.test("pace: people are told of a limit only when several rounds agree", () => {

@@ -51,14 +51,3 @@ Deno.test("refusals: first attempts say nothing once retries have ended three ru
   run.succeeded("first");
   assert.equal(run.isAlwaysRefused("first"), false);
 });
-
-Deno.test("refusals: early attempts of a kind that keeps failing are hopeless, unless a limit turns out to be the cause", () => {
-  const run = new RefusalRun(true);
-  for (let i = 0; i < 5; i++) {
-    assert.equal(run.isHopeless("second"), false);
-    run.measure("second", true);
-  }
-  assert.equal(run.isHopeless("second"), true);
-  run.assumeLimit();
-  assert.equal(run.isHopeless("second"), false);
-});

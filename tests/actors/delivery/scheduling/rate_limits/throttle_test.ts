@@ -74,7 +74,7 @@ Deno.test("Retry-After: another instance obeys it, and so does the next one afte
     second.crash();
     const third = await w.isolate();
     await w.append(tenant, 5, "owner", third);
-    await w.advance(31 * SECOND_MS);
+    await w.advance(31 * SECOND_MS + RESUME_MS);
     assert.equal(w.net.received[1]!.at, until);
     assert.equal(await delivered(w, id), 41);
   }));

@@ -1,0 +1,69 @@
+/** With which event a lane asks a receiver that refuses, and when a 503's `Retry-After` is about all events, by example. */
+import assert from "node:assert/strict";
+import { questionOf, Questions } from "../../../../../actors/delivery/scheduling/adaptive_rate/questions.ts";
+import { RefusedEvents } from "../../../../../actors/delivery/scheduling/adaptive_rate/refused_events.ts";
+import { LaneQueues } from "../../../../../actors/delivery/scheduling/lane_queues.ts";
+
+const PAUSED = { state: "paused", refusalsInRow: 5 };
+const PACED = { state: "paced", refusalsInRow: 0, hasSeenLimit: true, lacksProof: false };
+
+/** Events "a" to "e" are untried, and "x" and "y" wait for their second and fourth attempts. */
+function backlog() {
+  const waiting = new LaneQueues(), questions = new Questions();
+  for (const [event, attempt] of Object.entries({ x: 2, y: 4, a: 1, b: 1, c: 1, d: 1, e: 1 })) {
+    waiting.add({ item: { event, attempt, first: 1 }, event: null }, 0);
+  }
+  const ask = (rate, times) =>
+    Array.from({ length: times }, () => questions.choose(waiting, rate)?.item.event);
+  return { questions, ask };
+}
+
+Deno.test("questions: a pause asks with the newest event, the most tried, one from the middle, and the least tried", () => {
+  assert.deepEqual(backlog().ask(PAUSED, 5), ["e", "y", "c", "x", "e"]);
+  assert.deepEqual(backlog().ask({ ...PAUSED, refusalsInRow: 2 }, 1), [undefined]);
+});
+
+Deno.test("questions: those from the middle spread over the backlog", () => {
+  const positions = Array.from({ length: 20 }, (_, asked) => questionOf(asked)).filter((one) => one < 1);
+  assert.deepEqual(positions.map((position) => Math.floor(5 * position)).sort(), [0, 1, 2, 3, 4]);
+});
+
+Deno.test("questions: sixteen events follow the one that ended the pause, and then the oldest go first", () => {
+  const { ask } = backlog();
+  ask(PAUSED, 3);
+  assert.deepEqual(ask(PACED, 17), [...Array(16).fill("c"), undefined]);
+});
+
+Deno.test("questions: three retries go ahead for a proof, and four successes earn another", () => {
+  const { ask, questions } = backlog(), unproven = { ...PACED, lacksProof: true };
+  assert.deepEqual(ask(unproven, 4), ["x", "x", "x", undefined]);
+  for (let i = 0; i < 4; i++) questions.succeeded();
+  assert.deepEqual(ask(unproven, 2), ["x", undefined]);
+});
+
+Deno.test("questions: without a recent proof, every other follow-up of a refusal is a retry", () => {
+  const unproven = { ...PACED, hasSeenLimit: false, lacksProof: true };
+  const asked = [1, 2, 3, 4].flatMap((refusalsInRow) => backlog().ask({ ...unproven, refusalsInRow }, 1));
+  assert.deepEqual(asked, ["e", "x", "e", "x"]);
+});
+
+const refusing = (refusalsInRow, ms) => ({ state: "paused", refusalsInRow, refusingMs: () => ms });
+
+Deno.test("F4: a 503's Retry-After holds the endpoint only after three refusals of several events in two seconds", () => {
+  const events = new RefusedEvents();
+  events.refused("a", 0, 30_000);
+  const holds = (event, rate) => events.refusesOthers(event, 2_000, rate);
+  assert.deepEqual(
+    [refusing(2, 2_000), refusing(1, 2_000), refusing(2, 1_000)].map((rate) => holds("b", rate)),
+    [true, false, false],
+  );
+  assert.equal(holds("a", refusing(2, 2_000)), false);
+});
+
+Deno.test("F4: it takes twelve once a request has succeeded during such a wait", () => {
+  const events = new RefusedEvents();
+  events.refused("a", 0, 30_000);
+  events.succeeded(1_000);
+  const holds = (inRow) => events.refusesOthers("b", 5_000, refusing(inRow, 2_000));
+  assert.deepEqual([holds(10), holds(11)], [false, true]);
+});
