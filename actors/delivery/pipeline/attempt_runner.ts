@@ -12,6 +12,7 @@ import { heldUntil } from "../order/holds.ts";
 export class AttemptRunner {
   readonly #limits: RequestLimits = {
     isThrottled: (target) => this.lanes.see(target)?.isThrottled() ?? false,
+    isHopeless: (delivery) => this.lanes.isHopeless(delivery),
     takeSlot: (delivery) => this.rateLimits.takeSlot(delivery),
   };
   readonly #longTimeout = Promise.withResolvers<void>();
@@ -37,7 +38,7 @@ export class AttemptRunner {
         if (due !== null) return { kind: "later", delivery, due };
         if (!await this.gate.isStillNext(delivery)) return { kind: "behind", delivery };
       }
-      const result = await resultWithoutRequest(delivery, this.d) ??
+      const result = await resultWithoutRequest(delivery, this.d, this.#limits) ??
         await attempt(delivery, this.d, this.#limits);
       if (result.kind === "failed" && result.retryAfterMs && this.#holdsEndpoint(result)) {
         result.holdsEndpoint = true;

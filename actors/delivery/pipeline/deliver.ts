@@ -100,10 +100,14 @@ const hasUnsubscribed = ({ row }: Target, event: StoredEvent): boolean =>
   row.rules === "svix" && !(takes(row.events, event.type) && takesChannels(row.channels, event.channels));
 
 /** The result that is known without a request; null when the attempt has to be made. */
-export async function resultWithoutRequest(delivery: Delivery, d: DeliverDeps): Promise<Result | null> {
+export async function resultWithoutRequest(
+  delivery: Delivery,
+  d: DeliverDeps,
+  limits: RequestLimits,
+): Promise<Result | null> {
   const { target, event } = delivery;
   if (isOver(delivery)) return { kind: "nothing", delivery };
-  if (isEarly(delivery.item, d.now()) && await isCatchUpOff(delivery, d)) {
+  if (isEarly(delivery.item, d.now()) && (limits.isHopeless(delivery) || await isCatchUpOff(delivery, d))) {
     delivery.item = withoutForward(delivery.item);
     return { kind: "later", delivery, due: delivery.item.backoff!.due };
   }
@@ -124,6 +128,8 @@ export async function resultWithoutRequest(delivery: Delivery, d: DeliverDeps): 
 /** What the endpoint's rate limits say just before a request (`scheduling/rate_limits/`). */
 export interface RequestLimits {
   isThrottled(target: Target): boolean;
+  /** Whether an early attempt would probably be refused again. */
+  isHopeless(delivery: Delivery): boolean;
   /** Null: the request may start. */
   takeSlot(delivery: Delivery): Promise<Result | null>;
 }

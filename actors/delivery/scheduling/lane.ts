@@ -7,7 +7,7 @@ import { type DeliverItem, isRetry, MAX_ITEMS_PER_JOB } from "../../../lib/store
 import { seemsPoison } from "../attempts/early_retries.ts";
 import type { Delivery } from "../model/delivery.ts";
 import type { LaneRefusals } from "./adaptive_rate/lane_refusals.ts";
-import { NEWEST } from "./adaptive_rate/questions.ts";
+import { NEWEST, retryRankOf } from "./adaptive_rate/questions.ts";
 import { ConcurrencyLimit } from "./concurrency/concurrency_limit.ts";
 import { Deferrals, MIN_LATER_MS } from "./deferrals.ts";
 import { LaneQueues, LOW_EVERY, type Priority } from "./lane_queues.ts";
@@ -215,9 +215,9 @@ export function isWantedAsQuestion(lane: Lane, item: DeliverItem, d: LaneDeps): 
   }
   const { question } = refusals;
   if (question !== "retry" && question !== "repeat") return question === NEWEST && isNewest;
-  const mostAttempts = queues.retryTried("most")?.item.attempt ?? 0;
-  return isRetry(item) && !seemsPoison(item) &&
-    (question === "repeat" ? item.attempt > mostAttempts : mostAttempts === 0);
+  if (!isRetry(item) || seemsPoison(item)) return false;
+  const rankOf = retryRankOf(question, refusals.rate), best = queues.bestRetry(rankOf);
+  return best === undefined || rankOf(item) > rankOf(best.item);
 }
 
 /**

@@ -66,11 +66,10 @@ export class LaneQueues {
     return this.#all().filter(({ item }) => isRetry(item));
   }
 
-  /** The retry with the fewest attempts, which is the least likely to be of a bad event, or the one with the most. */
-  retryTried(how: "least" | "most"): Delivery | undefined {
-    const sign = how === "least" ? 1 : -1;
+  /** The first retry with the highest rank, among those that do not seem to be of a bad event. */
+  bestRetry(rankOf: (item: DeliverItem) => number): Delivery | undefined {
     return this.retries().filter(({ item }) => !seemsPoison(item)).reduce<Delivery | undefined>(
-      (a, b) => a && sign * a.item.attempt <= sign * b.item.attempt ? a : b,
+      (best, other) => best && rankOf(best.item) >= rankOf(other.item) ? best : other,
       undefined,
     );
   }

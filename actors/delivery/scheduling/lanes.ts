@@ -177,7 +177,7 @@ export class Lanes {
   /** A person has changed or tested the endpoint, or asked for its events, so the receiver may be well again. */
   endPause(endpoint: EndpointId): void {
     const lane = this.#lanes.get(endpoint);
-    const isPaused = lane?.refusals?.rate.state === "paused";
+    const isPaused = lane?.refusals?.rate.state === "paused" || lane?.refusals?.rate.isRefuted;
     if (lane === undefined || !isPaused && lane.restsUntil <= this.d.clock()) return;
     if (isPaused) lane.refusals = null;
     lane.restsUntil = -Infinity;
@@ -199,6 +199,11 @@ export class Lanes {
   /** Whether the endpoint's other requests are refused too (`LaneRefusals.refusesOthers`). */
   refusesOthers({ target, item }: Delivery): boolean {
     return this.#lanes.get(target.row.id)?.refusals?.refusesOthers(item) ?? false;
+  }
+
+  /** Whether the delivery's early attempt should be left out (`LaneRefusals.isHopeless`). */
+  isHopeless({ target, item }: Delivery): boolean {
+    return this.#lanes.get(target.row.id)?.refusals?.isHopeless(item) ?? false;
   }
 
   #cancelReopening(lane: Lane): void {

@@ -40,6 +40,19 @@ Deno.test("F4: the retries of good events are not starved by those of many bad o
   assert.ok(!isBadlyHarmed(verdict), JSON.stringify(verdict));
 });
 
+Deno.test("F4: events that are always refused get few early attempts, which would use up a limiter's allowance", async () => {
+  const model = plainModel(200, { poison: 503 }, (n) => ({ at: n * 500, isPoison: n % 8 < 4 }));
+  const { requests } = await run(model, 100 * SECOND_MS), scheduled = 200 + 70;
+  assert.ok(requests < scheduled + 70, `${requests} requests`);
+});
+
+Deno.test("F4: a run of bad events after a real limit does not set the pace for the good ones", async () => {
+  const parts = { poison: 429, refusal: 503, capacity: { kind: "workers", workers: 4 }, instances: 3 };
+  const responseTime = { kind: "constant", ms: 300 };
+  const model = plainModel(360, { ...parts, responseTime }, (n) => ({ at: n, isPoison: n >= 50 && n < 150 }));
+  assert.equal((await run(model, 5 * MINUTE_MS)).waits.size, 260);
+});
+
 Deno.test("F4: the retries of events that always hang do not make an endpoint rest", async () => {
   for (const at of [300_000, 400_000, 900_000]) {
     const model = plainModel(7, { poison: "hang" }, (n) => ({ at: n < 6 ? 1_000 : at, isPoison: n < 6 }));

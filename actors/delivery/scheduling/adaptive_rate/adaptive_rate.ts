@@ -99,14 +99,14 @@ export class AdaptiveRate {
     return this.#proof.hasSeenLimit;
   }
 
-  /** Whether the current round has had no such proof yet. */
+  /** Whether the last pause has had no such proof yet. */
   get lacksProof(): boolean {
-    return this.state !== "open" && !this.#proof.isOfThisRound;
+    return this.state !== "open" && !this.#proof.coversLastPause;
   }
 
   /** Whether the refused events are bad ones, so that neither a pace nor their early return can help. A slow retry may yet succeed. */
   get isRefuted(): boolean {
-    return this.#proof.isRefuted && !this.#requests.awaitsResult(({ kind }) => kind !== "first");
+    return this.#proof.isRefuted && !this.#requests.awaitsResult(({ refusedAt }) => refusedAt > -Infinity);
   }
 
   /** Whether people may be told of a rate limit. */
@@ -275,11 +275,11 @@ export class AdaptiveRate {
   #endPause(request: PacedRequest, { since }: Pause): void {
     const { at, waitedMs, ageMs, standing } = request, refusingMs = this.refusingMs(at);
     // Only time has changed for an event that has waited through a long pause, so its success proves as much as a retry's.
-    if (standing === "backlog" && Math.min(ageMs, at - since) >= SHORTEST_BLOCK_MS) this.#proof.addBlock();
+    if (standing === "backlog" && Math.min(ageMs, at - since) >= SHORTEST_BLOCK_MS) this.#proof.addBlock(at);
+    this.#proof.pauseEnded(this.#runStartedAt - CLOCK_SLACK_MS, at);
     if (this.isProven || this.isBlocked(at)) this.limitedAt = at;
     this.#pace.count(this.#followUps.waitedMs + waitedMs);
     this.#pace.beginRound(at, refusingMs, this.isProven);
-    this.#proof.beginRound(at, refusingMs);
     this.#followUps.accepted(request, false, 0);
     this.#turnAt = this.#latest.any;
     this.#pause = null;
@@ -290,18 +290,30 @@ export class AdaptiveRate {
   #endRun({ at, kind }: PacedRequest): void {
     const hasFoundOtherCause = this.#run.end(kind);
     if (hasFoundOtherCause || this.isRefuted) this.#forgetPace(at);
+    this.#proof.accepted();
   }
 
   #refused(request: PacedRequest): void {
-    if (request.seemsPoison) return;
-    const { at, kind, blocksOthers } = request, run = this.#run, isFirst = run.length === 0;
+    if (request.seemsPoison) return this.#refusedAsUsual(request);
+    const { at, kind, refusedAt, blocksOthers } = request, run = this.#run, isFirst = run.length === 0;
     this.#measureUsualShare(request);
     if (isFirst) this.#runStartedAt = at;
-    if (isFirst && kind !== "first") this.#proof.addDoubt();
+    // Within a run a limit refuses retries too, unless nothing has ever pointed to one.
+    const isFairTry = isFirst || this.state === "open" && !this.hasSeenLimit;
+    if (isFairTry && refusedAt > -Infinity && refusedAt < this.#latest.succeeded) this.#proof.addDoubt();
     // One refusal is enough where more are costly: after a block, and for an ordered owner with few early attempts.
-    run.add(kind, blocksOthers || this.#pace.lastPauseMs >= SHORTEST_BLOCK_MS ? BUSY_RUN : 1);
+    run.add(kind, blocksOthers || this.#pace.followsBlock ? BUSY_RUN : 1);
     this.#turnAt -= this.#followUps.refused(request, isFirst, this.gapMs, run.usualShare(kind));
     if (run.showsBusy) this.#beginPause(at);
+  }
+
+  /** A bad event is refused behind the limiter, so it counts towards the pace like an accepted one. It ends no run. */
+  #refusedAsUsual({ at, waitedMs, wasHeld, ageMs }: PacedRequest): void {
+    if (this.#run.length > 0) return;
+    this.#proof.addDoubt();
+    this.#pace.count(waitedMs);
+    if (this.isRefuted) this.#forgetPace(at);
+    else if (wasHeld) this.#pace.speedUp(at, ageMs, this.#requests.refusalMs);
   }
 
   /** The first pause is a part of the expected one, because a limiter that was only just exceeded has room again sooner. */

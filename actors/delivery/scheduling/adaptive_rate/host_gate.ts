@@ -129,7 +129,8 @@ const roomOf = ({ rate }: Host): number => rate?.gapMs ? 1 + HOLD_MS / rate.gapM
 
 /**
  * Only a proven limit holds retries, so the bad events of some tenants delay no others (F1). While the host refuses everything,
- * each endpoint has its own pause.
+ * or nearly everything, each endpoint has its own pause.
  */
 const isPacing = (rate: AdaptiveRate, at: number): boolean =>
-  rate.gapMs > 0 && rate.isProven && !rate.isBlocked(at) && !rate.isStale(at);
+  rate.gapMs > 0 && rate.gapMs <= HOLD_MS && (rate.isProven || rate.hasSeenLimit) && !rate.isBlocked(at) &&
+  !rate.isStale(at);

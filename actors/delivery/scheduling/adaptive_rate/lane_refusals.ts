@@ -150,12 +150,18 @@ export class LaneRefusals {
     return this.#events.refusesOthers(event, this.d.clock(), this.rate);
   }
 
+  /** Whether an automatic early attempt would only use the receiver's allowance. A long pause needs them as questions. */
+  isHopeless({ backoff }: DeliverItem): boolean {
+    const isReturn = isRefusal(backoff?.kind) && !backoff!.stale && !backoff!.is_manual;
+    return isReturn && this.rate.isRefuted && !this.rate.isBlocked(this.d.clock());
+  }
+
   /** When the refused delivery may be tried again. Undefined: it keeps its schedule. */
   returnOf({ delivery: { item, line }, retryAfterMs, httpStatus }: Failed): Return | undefined {
     const at = this.d.clock(), { rate } = this;
     // Each such refusal stops the whole endpoint, which a bad event must not do again and again.
     const throttlesAgain = !!retryAfterMs && httpStatus === 429 && isRefusal(item.backoff?.kind);
-    if (!item.line && (rate.isRefuted || throttlesAgain && !rate.isProven)) return undefined;
+    if (rate.isRefuted || throttlesAgain && !rate.isProven && !item.line) return undefined;
     const blocksOwner = line !== undefined &&
       (line.members.size > 1 || (line.row?.last ?? 0) > item.line!.seq);
     if (this.#events.isAlone(at, rate) && !blocksOwner && item.forward === undefined) return undefined;

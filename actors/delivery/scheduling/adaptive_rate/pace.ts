@@ -5,7 +5,7 @@
  * or a whole block. Each round begins just below the rate that the last one achieved, and speeds up until it is refused.
  * Where a pause is long, it stops at a ceiling for a while, because the next pause would cost more than the speed gains.
  */
-import { SECOND_MS } from "../../../../lib/limits.ts";
+import { MINUTE_MS, SECOND_MS } from "../../../../lib/limits.ts";
 import { SHORTEST_BLOCK_MS } from "./pause.ts";
 
 /** No gap is longer than this until a limit is proven. The way back to full speed then costs about six seconds (F4). */
@@ -18,6 +18,8 @@ const MARGIN = 1.1;
 const SPEEDUP_STEP = 0.003;
 /** No process sends this quickly, so a shorter gap is no limit. */
 const MIN_GAP_MS = 0.05;
+/** A slower limit is left to the pause, which any success ends. A wrong gap of that length would take hours to shrink. */
+const MAX_GAP_MS = MINUTE_MS;
 /** After a block the ceiling is half of the rate that caused it. */
 const CEILING_FACTOR = 2;
 /**
@@ -52,8 +54,10 @@ const NO_CEILING: Ceiling = { gapMs: 0, until: -Infinity };
 export class Pace {
   /** It is 0 before the first pause, and again when the receiver has taken any speed. */
   gapMs = 0;
+  /** Whether the last pause was a block, which costs much more than keeping below its cause would have. */
+  followsBlock = false;
   /** The length of the last pause. It is 0 if that came without a proof. */
-  lastPauseMs = 0;
+  #lastPauseMs = 0;
   #round: Round;
   /** The gap that the last round has measured, and how many requests it had. */
   #previous = { gapMs: UNPROVEN_GAP_MS, accepted: Infinity };
@@ -77,7 +81,7 @@ export class Pace {
 
   /** How long the next pause may take: one gap, or as long as the last one. */
   get expectedPauseMs(): number {
-    return Math.max(this.gapMs, Math.min(MAX_EXPECTED_PAUSE_MS, this.lastPauseMs));
+    return Math.max(this.gapMs, Math.min(MAX_EXPECTED_PAUSE_MS, this.#lastPauseMs));
   }
 
   /** No limit refuses a request that keeps this distance. The last round may have had a burst's allowance, so this one counts too. */
@@ -128,28 +132,29 @@ export class Pace {
     const measuredMs = Math.max(MIN_GAP_MS, busyMs / accepted), causedGapMs = this.gapMs;
     // One long pause may be an outage, so a much longer gap needs two rounds in a row. Without a proof the gap soon shrinks.
     const believedMs = isProven
-      ? Math.max(previous.gapMs, CEILING_FACTOR * causedGapMs)
+      ? Math.max(previous.gapMs, CEILING_FACTOR * causedGapMs, pausedMs * RESUME_PART)
       : Math.max(UNPROVEN_GAP_MS, causedGapMs / 2);
     // The round's mean includes its slow beginning. One gap and the pause are all that the last request has needed.
     const neededMs = Math.min(measuredMs, causedGapMs + pausedMs);
-    this.gapMs = MARGIN * Math.min(neededMs, Math.max(believedMs, pausedMs * RESUME_PART));
+    this.gapMs = Math.min(MAX_GAP_MS, MARGIN * Math.min(neededMs, believedMs));
     // The first round has had a bucket's whole allowance, so only its pause says how long a refill takes.
     const isFirst = this.#acceptedGapMs === Infinity;
     this.#acceptedGapMs = Math.max((at - startedAt) / accepted, isFirst ? pausedMs : 0);
     this.#round = { startedAt: at, accepted: 0, busyMs: 0 };
     this.#speedups = 0;
-    this.lastPauseMs = isProven ? pausedMs : 0;
+    this.#lastPauseMs = isProven ? pausedMs : 0;
+    this.followsBlock = false;
     if (isProven) this.#lowerCeiling(at, measuredMs, causedGapMs, Math.min(accepted, previous.accepted));
     this.#remember(measuredMs, accepted, pausedMs);
   }
 
   #lowerCeiling(at: number, measuredMs: number, causedGapMs: number, allowance: number): void {
     // A rise without a ceiling is so quick that it has far exceeded the limit by the time that a window shows it.
-    const wasFree = at - this.lastPauseMs >= this.#ceiling.until || this.#ceiling.gapMs === 0;
-    const safeMs = (wasFree ? CEILING_FACTOR ** 2 : CEILING_FACTOR) * causedGapMs,
-      isBlock = safeMs < measuredMs && this.lastPauseMs >= SHORTEST_BLOCK_MS;
+    const wasFree = at - this.#lastPauseMs >= this.#ceiling.until || this.#ceiling.gapMs === 0;
+    const safeMs = (wasFree ? CEILING_FACTOR ** 2 : CEILING_FACTOR) * causedGapMs;
+    const isBlock = this.followsBlock = safeMs < measuredMs && this.#lastPauseMs >= SHORTEST_BLOCK_MS;
     // A pause counts only as far as an earlier one was as long, because one outage is no reason for a ceiling.
-    const repeatedMs = Math.min(this.lastPauseMs, this.#longestPauseMs);
+    const repeatedMs = Math.min(this.#lastPauseMs, this.#longestPauseMs);
     const until = at + CEILING_PAUSES[isBlock ? "block" : "other"] * repeatedMs;
     const current = at < this.#ceiling.until ? this.#ceiling : NO_CEILING;
     this.#ceiling = {

@@ -4,24 +4,36 @@
  * A run of bad events looks just like a limit, until one of the refused events is accepted. That never happens to a bad event.
  * Without this proof, the service pauses but does not slow down for long. Once retries have refuted the limit, it does not slow
  * down at all, and leaves refused events to their schedule.
+ *
+ * A proof is about the time of the event's refusal. So the events of an outage prove nothing about runs of bad events after it.
  */
 import { AWAY_AFTER_MS } from "../../attempts/returns.ts";
+import { SHORTEST_BLOCK_MS } from "./pause.ts";
 
-/** A proof counts for the round in which it came and for the next, because a refused event needs time to return. */
-const PROVEN_ROUNDS = 2;
 /** A limit treats all attempts alike, so it seldom refuses this many retries, each right after an accepted request, and accepts none. */
-const REFUTING_RETRIES = 8;
+const REFUTING_RETRIES = 12;
+
+/** One accepted request in so many is followed by a retry that asks for a proof. */
+export const TRY_PER_SUCCESS = 1 / 4;
 
 export class Proof {
   /** Whether there has ever been a proof that no outage explains. */
   hasSeenLimit = false;
-  #roundsAgo = Infinity;
+  /** The latest refusal of an event that was accepted later. */
+  #provenAt = -Infinity;
+  /** When the run of refusals began that has led to the last pause, and from when on a proof counts as recent. */
+  #lastRunAt = -Number.MAX_VALUE;
+  #recentFrom = -Number.MAX_VALUE;
+  #outageEndedAt = -Infinity;
   #refusedRetries = 0;
-  /** When the latest pause ended that was long enough for an outage, and whether no other pause has ended since. */
-  #outage = { endedAt: -Infinity, isLatest: false };
 
+  /** The pause before the last one counts too, and any within a few seconds, because a refused event needs time to return. */
   get isRecent(): boolean {
-    return this.#roundsAgo < PROVEN_ROUNDS;
+    return this.#provenAt >= this.#recentFrom;
+  }
+
+  get coversLastPause(): boolean {
+    return this.#provenAt >= this.#lastRunAt;
   }
 
   /** Whether the refused events have turned out to be bad ones. The next proof ends that. */
@@ -29,36 +41,36 @@ export class Proof {
     return this.#refusedRetries >= REFUTING_RETRIES;
   }
 
-  get isOfThisRound(): boolean {
-    return this.#roundsAgo === 0;
-  }
-
   /**
-   * An event has succeeded that was refused at this time. The events of an outage prove only the pause of that outage, because
-   * the pauses after it may come from bad events among them.
+   * An event has succeeded that was refused at this time.
    * @param refusingMs for how long the receiver has refused everything, if this success ends that
    */
   add(refusedAt: number, refusingMs: number): void {
+    this.#provenAt = Math.max(this.#provenAt, refusedAt);
     this.#refusedRetries = 0;
-    const isOfOutage = refusedAt < this.#outage.endedAt;
-    if (isOfOutage && !this.#outage.isLatest) return;
-    this.#roundsAgo = 0;
-    this.hasSeenLimit ||= !isOfOutage && refusingMs <= AWAY_AFTER_MS;
+    this.hasSeenLimit ||= refusedAt >= this.#outageEndedAt && refusingMs <= AWAY_AFTER_MS;
   }
 
   /** An event was refused again, right after another one was accepted. */
   addDoubt(): void {
-    this.#refusedRetries++;
+    this.#refusedRetries = Math.min(REFUTING_RETRIES, this.#refusedRetries) + 1;
   }
 
-  /** An event has waited through a long pause, and has then been accepted. */
-  addBlock(): void {
-    this.#roundsAgo = this.#refusedRetries = 0;
+  /** Any accepted request earns a part of one more try, because no retry could succeed without one. */
+  accepted(): void {
+    if (this.isRefuted) this.#refusedRetries -= TRY_PER_SUCCESS;
   }
 
-  beginRound(at: number, pausedMs: number): void {
-    this.#roundsAgo++;
-    if (pausedMs > AWAY_AFTER_MS) this.#outage = { endedAt: at, isLatest: true };
-    else this.#outage.isLatest = false;
+  /** An event has waited through a long pause, and has been accepted at this time. */
+  addBlock(at: number): void {
+    this.#provenAt = at;
+  }
+
+  /** A pause has ended. After a long one the retries get a new chance, because good events may be among them now. */
+  pauseEnded(runStartedAt: number, at: number): void {
+    this.#recentFrom = Math.min(this.#lastRunAt, runStartedAt - SHORTEST_BLOCK_MS);
+    this.#lastRunAt = runStartedAt;
+    if (at - runStartedAt >= SHORTEST_BLOCK_MS) this.#refusedRetries = 0;
+    if (at - runStartedAt > AWAY_AFTER_MS) this.#outageEndedAt = at;
   }
 }

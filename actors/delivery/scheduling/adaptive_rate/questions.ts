@@ -2,9 +2,11 @@
  * Chooses the event with which a lane asks a receiver that has refused several requests in a row. Bad events come in runs, so
  * the next one in line would say little (F4).
  */
+import type { DeliverItem } from "../../../../lib/store/rows/jobs.ts";
 import type { Delivery } from "../../model/delivery.ts";
 import type { LaneQueues } from "../lane_queues.ts";
 import type { AdaptiveRate } from "./adaptive_rate.ts";
+import { TRY_PER_SUCCESS } from "./proof.ts";
 
 /**
  * - `retry`: an event that was refused before, but seldom. Its success proves a limit.
@@ -22,8 +24,6 @@ export const SEVERAL_REFUSALS = 3;
 const FOLLOWERS = 16;
 /** After a pause, so many refused events go ahead of the backlog until one succeeds. A limit may refuse the first ones again. */
 const PROOF_TRIES = 3;
-/** Each success of another event earns this part of one more such try, or first attempts could take all of a limit's room. */
-const TRY_PER_SUCCESS = 1 / 4;
 
 export class Questions {
   /** How many questions the current pause has had. */
@@ -57,7 +57,7 @@ export class Questions {
     if (isPaused) this.#asked++;
     // Without untried events, a question for one would take the next retry in line, which says the least.
     const wantsRetry = typeof question !== "number" || isPaused && waiting.newest === null;
-    const retry = wantsRetry ? waiting.retryTried(question === "retry" ? "least" : "most") : undefined;
+    const retry = wantsRetry ? waiting.bestRetry(retryRankOf(question, rate)) : undefined;
     if (retry !== undefined) {
       this.#proofTriesLeft = Math.max(0, this.#proofTriesLeft - 1);
       return retry;
@@ -87,6 +87,12 @@ export class Questions {
   succeeded(): void {
     this.#proofTriesLeft = Math.min(PROOF_TRIES, this.#proofTriesLeft + TRY_PER_SUCCESS);
   }
+}
+
+/** How well a retry suits the question. After a pause, only one that was refused in it can prove its limit. */
+export function retryRankOf(question: Question, { state }: AdaptiveRate): (item: DeliverItem) => number {
+  if (state !== "paused") return ({ backoff }) => backoff?.failed_at ?? 0;
+  return question === "retry" ? ({ attempt }) => -attempt : ({ attempt }) => attempt;
 }
 
 /** @param asked how many questions this pause has had */

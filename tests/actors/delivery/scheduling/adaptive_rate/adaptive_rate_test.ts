@@ -61,12 +61,13 @@ Deno.test("F4, rate: retries that are refused beside accepted events end the pac
   const s = sender(), retry = { kind: "second", refusedAt: 0 }, states = [];
   s.refuse(9);
   s.send("accepted");
-  for (let i = 0; i < 8; i++) {
+  for (let i = 0; i < 12; i++) {
     s.send("refused", retry);
     s.send("accepted");
     states.push(s.rate.state);
   }
-  assert.deepEqual([states, s.rate.isRefuted], [[...Array(7).fill("paced"), "open"], true]);
+  assert.deepEqual(states, [...Array(11).fill("paced"), "open"]);
+  s.send("refused", retry);
   const slow = s.rate.started(s.at, { ...FIRST, ...retry });
   s.rate.waitMs(s.at += 1_000);
   assert.equal(s.rate.isRefuted, false, "it may yet succeed");
@@ -115,6 +116,15 @@ Deno.test("F4, rate: events that keep failing begin no pause", () => {
   assert.equal(rate.state, "open");
 });
 
+Deno.test("F4, rate: they pass the limiter, and so raise the rate as accepted requests do", () => {
+  const { rate, refuse, send } = sender();
+  refuse(9);
+  send("accepted");
+  const { gapMs } = rate;
+  refuse(5, { seemsPoison: true });
+  assert.ok(rate.gapMs > 0 && rate.gapMs < gapMs);
+});
+
 Deno.test("F4, rate: a long pause holds a new event only once new ones are refused too", () => {
   const s = sender();
   s.refuse(30);
@@ -138,23 +148,34 @@ Deno.test("rate: a single refusal returns most of its gap", () => {
   assert.ok(s.rate.state === "paced" && s.rate.waitMs(s.at) <= s.rate.gapMs / 4);
 });
 
-Deno.test("proof: a refused event that succeeds proves a limit for two rounds", () => {
+Deno.test("proof: a refused event that succeeds proves the pause in which it was refused, and the next one", () => {
   const proof = new Proof(), recent = [];
   assert.equal(proof.isRecent, false);
-  proof.add(0, 0);
-  for (let round = 0; round < 3; round++) {
-    recent.push(proof.isRecent);
-    proof.beginRound(round, 100);
+  proof.add(MINUTE_MS + 50, 0);
+  for (const at of [MINUTE_MS, 2 * MINUTE_MS, 3 * MINUTE_MS]) {
+    proof.pauseEnded(at, at + 100);
+    recent.push([proof.coversLastPause, proof.isRecent]);
   }
-  assert.deepEqual([recent, proof.hasSeenLimit], [[true, true, false], true]);
+  assert.deepEqual([recent, proof.hasSeenLimit], [[[true, true], [false, true], [false, false]], true]);
 });
 
-Deno.test("proof: the events of an outage prove nothing about the pauses after it", () => {
+Deno.test("proof: the events of an outage show no limit, and prove nothing about later pauses", () => {
   const proof = new Proof();
-  proof.beginRound(10 * MINUTE_MS, 5 * MINUTE_MS);
-  proof.beginRound(11 * MINUTE_MS, 1_000);
+  proof.pauseEnded(5 * MINUTE_MS, 10 * MINUTE_MS);
+  for (const at of [11 * MINUTE_MS, 12 * MINUTE_MS]) proof.pauseEnded(at, at + 1_000);
   proof.add(8 * MINUTE_MS, 0);
   assert.deepEqual([proof.isRecent, proof.hasSeenLimit], [false, false]);
+});
+
+Deno.test("proof: a refutation yields to a few accepted requests, and to a long pause", () => {
+  const proof = new Proof(), refuted = [];
+  for (let i = 0; i < 100; i++) proof.addDoubt();
+  for (let i = 0; i < 5; i++) refuted.push((proof.accepted(), proof.isRefuted));
+  assert.deepEqual(refuted, [true, true, true, true, false]);
+  proof.addDoubt();
+  assert.equal(proof.isRefuted, true);
+  proof.pauseEnded(0, MINUTE_MS);
+  assert.equal(proof.isRefuted, false);
 });
 
 Deno.test("start order: a quick refusal waits for an older request, which counts as accepted after a while", () => {

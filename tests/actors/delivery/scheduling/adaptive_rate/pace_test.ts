@@ -61,6 +61,18 @@ Deno.test("pace: after a second block the rate stays at half of its cause, until
   assert.equal(gapAt(40 * MINUTE_MS, SECOND_MS), 0);
 });
 
+Deno.test("F4, pace: a gap is at most a minute, and no longer than the last request has needed", () => {
+  const daily = { accepted: 1, ms: 24 * 60 * MINUTE_MS, pausedMs: 24 * 60 * MINUTE_MS };
+  assert.equal(afterRounds(3, daily).gapMs, MINUTE_MS);
+  assert.equal(Math.round(afterRounds(2, { ...WINDOW, pausedMs: 300 }).gapMs), Math.round(1.1 * (275 + 300)));
+});
+
+Deno.test("F4, pace: a long pause without a proof does not make the gap long", () => {
+  const hours = { ms: 120 * MINUTE_MS, pausedMs: 120 * MINUTE_MS };
+  const gaps = [true, false].map((isProven) => Math.round(afterRounds(1, { ...hours, isProven }).gapMs));
+  assert.deepEqual(gaps, [19_800, 275]);
+});
+
 Deno.test("pace: a safe distance is the longest that the first pause or either round has shown", () => {
   const pace = afterRounds(1, WINDOW);
   assert.equal(pace.safeGapMs, WINDOW.pausedMs);

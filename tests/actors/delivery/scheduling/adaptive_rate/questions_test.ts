@@ -7,11 +7,11 @@ import { LaneQueues } from "../../../../../actors/delivery/scheduling/lane_queue
 const PAUSED = { state: "paused", refusalsInRow: 5 };
 const PACED = { state: "paced", refusalsInRow: 0, hasSeenLimit: true, lacksProof: false };
 
-/** Events "a" to "e" are untried, and "x" and "y" wait for their second and fourth attempts. */
+/** Events "a" to "e" are untried, and "x" and "y" wait for their second and fourth attempts. "x" has failed last. */
 function backlog() {
   const waiting = new LaneQueues(), questions = new Questions();
   for (const [event, attempt] of Object.entries({ x: 2, y: 4, a: 1, b: 1, c: 1, d: 1, e: 1 })) {
-    waiting.add({ item: { event, attempt, first: 1 }, event: null }, 0);
+    waiting.add({ item: { event, attempt, first: 1, backoff: { failed_at: -attempt } }, event: null }, 0);
   }
   const ask = (rate, times) =>
     Array.from({ length: times }, () => questions.choose(waiting, rate)?.item.event);
