@@ -8,6 +8,7 @@
  */
 import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { PROBATION_MS } from "../../../lib/store/clock/clock_state.ts";
+import { hashOf } from "../../../lib/store/jobs/jobs.ts";
 import type { DeliverItem } from "../../../lib/store/rows/jobs.ts";
 import type { Failed } from "../model/delivery.ts";
 import {
@@ -23,7 +24,7 @@ import { type Retry, retryAt, withItem } from "./early_retries.ts";
 const LIMITED_MS = 25 * HOUR_MS;
 /** A delivery gets back so many attempts at the most, so an event that is refused for its own sake still ends. */
 const MAX_MADE_UP = 20;
-/** An attempt that is made up is due after this time. It may return earlier, and it waits for its turn like any other. */
+/** An attempt that is made up is due after this time, and up to half of it later so that a burst is spread. It may return earlier, and it waits for its turn like any other. */
 const MAKE_UP_MS = MINUTE_MS;
 
 export interface ClockDoubt {
@@ -65,7 +66,8 @@ export function withLimitCounted(result: Failed, succeededAt: number | null, now
   const { delivery } = result,
     { item } = delivery,
     acceptsOthers = now - (succeededAt ?? -Infinity) < LIMITED_MS;
-  const mayBeLimit = result.httpStatus === 429 || result.limit === "suspected";
+  const mayBeLimit = result.httpStatus === 429 || result.limit === "suspected" ||
+    result.limit === undefined && result.returns !== undefined && result.followsSuccess;
   const isLimit = mayBeLimit ? acceptsOthers || result.followsSuccess : result.limit !== undefined;
   return isLimit ? withItem(result, { limited: (item.limited ?? 0) + 1 }) : result;
 }
@@ -78,7 +80,8 @@ export function withLimitCounted(result: Failed, succeededAt: number | null, now
 export function retryIfLimited(result: Failed, now: number): Retry | null {
   const { item } = result.delivery, { limited = 0, made_up = 0, after_work = 0 } = item;
   if (made_up >= Math.min(limited, MAX_MADE_UP) || item.attempt >= MAX_AUTOMATIC_ATTEMPTS) return null;
-  const retry = excuse(result, now + Math.ceil(Math.max(MAKE_UP_MS, result.retryAfterMs ?? 0)), now);
+  const waitMs = Math.max(MAKE_UP_MS + hashOf(item.event) % (MAKE_UP_MS / 2), result.retryAfterMs ?? 0);
+  const retry = excuse(result, now + Math.ceil(waitMs), now);
   retry.item.made_up = made_up + 1;
   if (retry.item.backoff!.before_work) return retry;
   const isProven = result.limit === "proven" || result.limit === "workers";

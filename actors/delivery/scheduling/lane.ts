@@ -217,7 +217,7 @@ export function isWantedAsQuestion(lane: Lane, item: DeliverItem, d: LaneDeps): 
   if (question !== "retry" && question !== "repeat") return question === NEWEST && isNewest;
   if (!isRetry(item) || seemsPoison(item)) return false;
   const rankOf = retryRankOf(question, refusals.rate), best = queues.bestRetry(rankOf);
-  return best === undefined || rankOf(item) > rankOf(best.item);
+  return rankOf(item) > (best ? rankOf(best.item) : -Infinity);
 }
 
 /**

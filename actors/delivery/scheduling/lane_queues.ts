@@ -68,7 +68,9 @@ export class LaneQueues {
 
   /** The first retry with the highest rank, among those that do not seem to be of a bad event. */
   bestRetry(rankOf: (item: DeliverItem) => number): Delivery | undefined {
-    return this.retries().filter(({ item }) => !seemsPoison(item)).reduce<Delivery | undefined>(
+    return this.retries().filter(({ item }) => !seemsPoison(item) && rankOf(item) > -Infinity).reduce<
+      Delivery | undefined
+    >(
       (best, other) => best && rankOf(best.item) >= rankOf(other.item) ? best : other,
       undefined,
     );

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { isBadlyHarmed, judge } from "../receivers/judge.ts";
+import { isBadlyHarmed, isLate, judge } from "../receivers/judge.ts";
 import { plainModel } from "../receivers/plain.ts";
 import { startService } from "../receivers/service.ts";
 
@@ -33,6 +33,14 @@ for (const poison of [429, 503, "reset"]) {
   });
 }
 
+Deno.test("F4: a stream in which seven of eight new events are bad holds the good ones up for seconds", async () => {
+  for (const gapMs of [300, 500, 700, 1_100]) {
+    const model = plainModel(200, { poison: 503 }, (n) => ({ at: n * gapMs, isPoison: n % 8 > 0 }));
+    const { waits } = await run(model, 200 * gapMs + 10 * SECOND_MS);
+    assert.ok(waits.size === 25 && Math.max(...waits.values()) < 20 * SECOND_MS, `${[...waits.values()]}`);
+  }
+});
+
 Deno.test("F4: the retries of good events are not starved by those of many bad ones", async () => {
   const parts = { poison: 503, errors: { share: 0.5, failure: 404 } };
   const model = plainModel(74, parts, (n) => ({ at: n * 5_000, isPoison: n >= 10 && n < 70 }));
@@ -50,7 +58,8 @@ Deno.test("F4: a run of bad events after a real limit does not set the pace for 
   const parts = { poison: 429, refusal: 503, capacity: { kind: "workers", workers: 4 }, instances: 3 };
   const responseTime = { kind: "constant", ms: 300 };
   const model = plainModel(360, { ...parts, responseTime }, (n) => ({ at: n, isPoison: n >= 50 && n < 150 }));
-  assert.equal((await run(model, 5 * MINUTE_MS)).waits.size, 260);
+  const verdict = await judge(model);
+  assert.ok(!isLate(verdict), JSON.stringify(verdict));
 });
 
 Deno.test("F4: the retries of events that always hang do not make an endpoint rest", async () => {
@@ -91,6 +100,13 @@ Deno.test("F3, C3: so do those at a slow limit that refuses with 503, once the l
       (await run(plainModel(count, parts, every(1)), 20 * MINUTE_MS, { retry_schedule: [1] })).waits.size;
   }
   assert.equal(delivered, 6 + 8 + 20);
+});
+
+Deno.test("F3, C3: so do most of a burst that is too small for a pause, as far as their budget lasts", async () => {
+  const parts = { capacity: { kind: "bucket", perSecond: 1, burst: 1 }, refusal: 503 };
+  const model = plainModel(16, parts, (n) => ({ at: 1_000 + 15_000 * Math.floor(n / 4) }));
+  const { waits } = await run(model, 10 * MINUTE_MS, { retry_schedule: [1] });
+  assert.ok(waits.size >= 14, `${waits.size} events`);
 });
 
 Deno.test("F3: an event that gets 429 for its own sake still ends", async () => {

@@ -27,6 +27,8 @@ import { type Started, StartOrder, type Verdict } from "./start_order.ts";
 
 /** What was learned is dropped after this time without a refusal. It outlasts any pause. */
 const FORGET_AFTER_MS = 2 * MAX_PAUSE_MS;
+/** A limit of one request a second has room after this time, and good events hardly notice it. */
+const MAX_FAIR_WAIT_MS = 1.5 * SECOND_MS;
 /** The stored time of an attempt may differ so much from the time of its start here. */
 const CLOCK_SLACK_MS = 20;
 /** Timers are late by up to this time, and the next request makes up for it. */
@@ -276,12 +278,16 @@ export class AdaptiveRate {
     const { at, waitedMs, ageMs, standing } = request, refusingMs = this.refusingMs(at);
     // Only time has changed for an event that has waited through a long pause, so its success proves as much as a retry's.
     if (standing === "backlog" && Math.min(ageMs, at - since) >= SHORTEST_BLOCK_MS) this.#proof.addBlock(at);
+    const isOfBadEvents = this.#proof.isDoubtful || this.#proof.isUntested && standing !== "backlog";
+    if (isOfBadEvents && request.refusedAt === -Infinity) this.#run.wasOfBadEvents();
     this.#proof.pauseEnded(this.#runStartedAt - CLOCK_SLACK_MS, at);
     if (this.isProven || this.isBlocked(at)) this.limitedAt = at;
     this.#pace.count(this.#followUps.waitedMs + waitedMs);
     this.#pace.beginRound(at, refusingMs, this.isProven);
     this.#followUps.accepted(request, false, 0);
-    this.#turnAt = this.#latest.any;
+    // The next request is a retry. If it waits as long as this one had to, a limit accepts it and is proven at once.
+    const fairMs = this.#proof.isUntested ? Math.min(refusingMs, MAX_FAIR_WAIT_MS) : 0;
+    this.#turnAt = this.#latest.any + Math.max(0, fairMs - this.gapMs);
     this.#pause = null;
     this.#run.paused();
     this.#endRun(request);
@@ -333,9 +339,10 @@ export class AdaptiveRate {
   #measureUsualShare({ at, kind, verdict }: PacedRequest): void {
     if (this.#run.length > 0 || !this.#followUps.hasAccepted) return;
     // While no limit is known, any request counts. First attempts wait for a pause, or they could keep the first one from coming.
+    const { safeGapMs } = this.#pace;
     const isSafe = this.hasSeenLimit
-      ? this.#followUps.isSafe(at, this.#pace.safeGapMs)
-      : kind !== "first" || this.#pace.safeGapMs < Infinity;
+      ? this.#followUps.isSafe(at, safeGapMs)
+      : kind !== "first" || safeGapMs < Infinity;
     if (isSafe) this.#run.measure(kind, verdict === "refused");
   }
 }

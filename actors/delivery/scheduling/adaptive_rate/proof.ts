@@ -32,6 +32,16 @@ export class Proof {
     return this.#provenAt >= this.#recentFrom;
   }
 
+  /** Whether no retry has shown anything yet. */
+  get isUntested(): boolean {
+    return this.#provenAt === -Infinity && this.#refusedRetries === 0;
+  }
+
+  /** Whether the latest retries were refused, and none has lately succeeded. */
+  get isDoubtful(): boolean {
+    return this.#refusedRetries > 0 && !this.isRecent;
+  }
+
   get coversLastPause(): boolean {
     return this.#provenAt >= this.#lastRunAt;
   }

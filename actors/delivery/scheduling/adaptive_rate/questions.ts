@@ -19,7 +19,7 @@ export const NEWEST = 1;
 /** Its multiples spread evenly between 0 and 1, however many there are. */
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
 /** From so many refusals in a row on, the next event in line is suspect too. */
-export const SEVERAL_REFUSALS = 3;
+const SEVERAL_REFUSALS = 3;
 /** After a question has succeeded, so many more events come from the same place. Then the oldest go first again. */
 const FOLLOWERS = 16;
 /** After a pause, so many refused events go ahead of the backlog until one succeeds. A limit may refuse the first ones again. */
@@ -89,9 +89,12 @@ export class Questions {
   }
 }
 
-/** How well a retry suits the question. After a pause, only one that was refused in it can prove its limit. */
+/**
+ * How well a retry suits the question, or -Infinity. After a pause, only one that was refused in it can prove its limit. One that
+ * had a `Retry-After` does not go ahead, because its refusal would stop all others again.
+ */
 export function retryRankOf(question: Question, { state }: AdaptiveRate): (item: DeliverItem) => number {
-  if (state !== "paused") return ({ backoff }) => backoff?.failed_at ?? 0;
+  if (state !== "paused") return ({ backoff }) => backoff?.not_before ? -Infinity : backoff?.failed_at ?? 0;
   return question === "retry" ? ({ attempt }) => -attempt : ({ attempt }) => attempt;
 }
 

@@ -47,6 +47,7 @@ const OVERTAKEN_RUNS = 3, RUNS_AFTER_SUCCESS = 5;
 
 export class RefusalRun {
   length = 0;
+  #firstAttempts = 0;
   /** How likely the run is at a receiver that is not busy. */
   #chance = 1;
   #shares: Record<AttemptKind, number> = { ...ASSUMED_SHARES };
@@ -96,6 +97,7 @@ export class RefusalRun {
   /** @param weight it counts as so many refusals */
   add(kind: AttemptKind, weight: number = 1): void {
     this.length++;
+    this.#firstAttempts += Number(kind === "first");
     const share = this.#measured.first === 0 && !this.isAlwaysRefused(kind) ? 0 : this.usualShare(kind);
     this.#excess += Math.min(1, (1 - share) / share) / 2;
     this.#kinds.add(kind);
@@ -120,9 +122,15 @@ export class RefusalRun {
     for (const kind of overtaken) this.#overtaken[kind]++;
     this.#kinds.clear();
     this.#excess = Math.max(0, this.#excess - 1);
-    this.length = 0;
+    this.length = this.#firstAttempts = 0;
     this.#chance = 1;
     return overtaken.some((kind) => this.#overtaken[kind] === OVERTAKEN_RUNS);
+  }
+
+  /** The run has turned out to be one of bad events, so its first attempts show what share of the new events is bad. */
+  wasOfBadEvents(): void {
+    for (let i = Math.min(AVERAGED_REQUESTS, this.#firstAttempts); i > 0; i--) this.measure("first", true);
+    this.measure("first", false);
   }
 
   /** A pause has answered the refusals so far. */

@@ -5,14 +5,11 @@
 import type { EventKey } from "../../../../lib/ids.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
 import type { AdaptiveRate } from "./adaptive_rate.ts";
-import { SEVERAL_REFUSALS } from "./questions.ts";
+import { SHORT_PAUSE_MS } from "./pause.ts";
+import { BUSY_RUN } from "./refusal_run.ts";
 
 /** An event that was refused within the default schedule's first delay is taken to wait still. Under a limit, any is. */
 const STILL_WAITS_MS = 30 * SECOND_MS;
-/** The `Retry-After` of a 503 holds the endpoint once its refusals have lasted this long, so other events had their chance. */
-const HOLD_AFTER_MS = 2 * SECOND_MS;
-/** Where such a header has proven to be about single requests, it also takes so many refusals in a row. */
-const DOUBTED_REFUSALS = 12;
 
 type Rate = Pick<AdaptiveRate, "state" | "refusalsInRow" | "refusingMs">;
 
@@ -34,12 +31,15 @@ export class RefusedEvents {
     this.#doubtsRetryAfter ||= startedAt > at && startedAt < at + retryAfterMs;
   }
 
-  /** Whether other requests fail too, so that one more 503 with `Retry-After` for this event is about the whole endpoint. */
+  /**
+   * Whether other requests fail too, so that one more 503 with `Retry-After` for this event is about the whole endpoint. They
+   * must have had some seconds to succeed. Where the header has been about single requests, the pause alone backs off.
+   */
   refusesOthers(event: EventKey, at: number, rate: Rate): boolean {
     const refusingMs = rate.refusingMs(at);
     const hasOthers = this.#latest?.event !== event || at - this.#otherRefusedAt <= refusingMs;
-    const needed = this.#doubtsRetryAfter ? DOUBTED_REFUSALS : SEVERAL_REFUSALS;
-    return hasOthers && refusingMs >= HOLD_AFTER_MS && rate.refusalsInRow + 1 >= needed;
+    const isLasting = refusingMs >= SHORT_PAUSE_MS && rate.refusalsInRow + 1 >= BUSY_RUN;
+    return hasOthers && isLasting && !this.#doubtsRetryAfter;
   }
 
   /** Whether the event that was refused last is the only refused one that waits. */

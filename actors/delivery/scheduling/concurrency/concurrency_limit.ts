@@ -136,7 +136,10 @@ export class ConcurrencyLimit {
 
   /** Takes a refusal. @returns whether the receiver only lacks workers, so that this limit answers for it */
   refused(permit: Permit): boolean {
-    return this.#workers.refused(permit);
+    if (!this.#workers.refused(permit)) return false;
+    // If the count turns out to be wrong, the limit grows from there instead of flooding the receiver.
+    this.#limit = Math.min(this.#limit, this.#workers.limit + 1);
+    return true;
   }
 
   /** @param completion null if the attempt says nothing about the receiver */

@@ -23,6 +23,7 @@ export class WorkerCount {
   /** Only a request that began after the latest refused one shows that the receiver has had room since. */
   #refusedSequence = 0;
   #hadRoom = false;
+  #wasOffByOne = false;
 
   get isKnown(): boolean {
     return this.#refusals >= CONFIRMING_REFUSALS;
@@ -46,6 +47,12 @@ export class WorkerCount {
   /** @returns whether a lack of workers explains the refusal */
   refused({ inFlight, sequence }: Start): boolean {
     const busy = inFlight - 1;
+    // Two requests that start together may arrive in either order. Only a repeat shows that a worker is gone.
+    this.#wasOffByOne = this.isKnown && busy === this.#busy - 1 && !this.#wasOffByOne;
+    if (this.#wasOffByOne) {
+      this.#successes = 0;
+      return true;
+    }
     if (busy !== this.#busy || busy === 0) this.#refusals = Number(busy > 0);
     else if (this.#hadRoom) this.#refusals++;
     this.#busy = busy;

@@ -31,6 +31,16 @@ Deno.test("rate: a run of refusals pauses, any success ends the pause, and the g
   assert.equal(rate.state, "open");
 });
 
+Deno.test("rate: the first retry after the first pause waits as long as that has lasted, up to 1.5 s", () => {
+  const waitAfter = (refusals) => {
+    const s = sender();
+    s.refuse(refusals);
+    s.send("accepted");
+    return Math.round(s.rate.waitMs(s.at));
+  };
+  assert.deepEqual([waitAfter(8), waitAfter(12)], [750, 1_500]);
+});
+
 Deno.test("rate: a throttle is a pause, which a request from before it does not end", () => {
   const rate = new AdaptiveRate(0, 1), earlier = rate.started(0, FIRST);
   rate.throttled(10, MINUTE_MS);

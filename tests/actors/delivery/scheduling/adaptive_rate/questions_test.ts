@@ -49,21 +49,20 @@ Deno.test("questions: without a recent proof, every other follow-up of a refusal
 
 const refusing = (refusalsInRow, ms) => ({ state: "paused", refusalsInRow, refusingMs: () => ms });
 
-Deno.test("F4: a 503's Retry-After holds the endpoint only after three refusals of several events in two seconds", () => {
+Deno.test("F4: a 503's Retry-After holds the endpoint only after five refusals of several events in four seconds", () => {
   const events = new RefusedEvents();
   events.refused("a", 0, 30_000);
-  const holds = (event, rate) => events.refusesOthers(event, 2_000, rate);
+  const holds = (event, rate) => events.refusesOthers(event, 4_000, rate);
   assert.deepEqual(
-    [refusing(2, 2_000), refusing(1, 2_000), refusing(2, 1_000)].map((rate) => holds("b", rate)),
+    [refusing(4, 4_000), refusing(3, 4_000), refusing(4, 3_000)].map((rate) => holds("b", rate)),
     [true, false, false],
   );
-  assert.equal(holds("a", refusing(2, 2_000)), false);
+  assert.equal(holds("a", refusing(4, 4_000)), false);
 });
 
-Deno.test("F4: it takes twelve once a request has succeeded during such a wait", () => {
+Deno.test("F4: it holds nothing once a request has succeeded during such a wait", () => {
   const events = new RefusedEvents();
   events.refused("a", 0, 30_000);
   events.succeeded(1_000);
-  const holds = (inRow) => events.refusesOthers("b", 5_000, refusing(inRow, 2_000));
-  assert.deepEqual([holds(10), holds(11)], [false, true]);
+  assert.equal(events.refusesOthers("b", 60_000, refusing(100, 50_000)), false);
 });

@@ -34,6 +34,15 @@ Deno.test("refusals: one is enough where slow requests are never refused, and it
   assert.deepEqual([measured(30, 30).refusesMost, measured(30, 5).refusesMost], [false, true]);
 });
 
+Deno.test("F4, refusals: after a run of bad events, it takes a longer run to show a busy receiver", () => {
+  const run = new RefusalRun(true);
+  for (let i = 0; i < 7; i++) run.add("first");
+  run.wasOfBadEvents();
+  run.paused();
+  run.end("first");
+  assert.ok(refusalsUntilBusy(run, "first") > 14);
+});
+
 Deno.test("refusals: short runs add up at a fast limit", () => {
   const run = new RefusalRun(true);
   let runs = 0;

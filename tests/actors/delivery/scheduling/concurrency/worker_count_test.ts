@@ -21,6 +21,11 @@ Deno.test("workers: a window that has closed is no lack of workers, although old
   assert.equal(refusedThrice((refused) => refused / 10).limit, Infinity);
 });
 
+Deno.test("workers: one refusal beside a request fewer keeps the limit, and a second one ends it", () => {
+  const workers = refusedThrice((refused) => refused + 1);
+  assert.deepEqual([40, 41].map((sequence) => workers.refused({ inFlight: 4, sequence })), [true, false]);
+});
+
 Deno.test("workers: one more request is tried now and then, and its success lifts the limit", () => {
   const workers = refusedThrice((refused) => refused + 1);
   for (let sequence = 40; sequence < 60; sequence++) workers.succeeded({ inFlight: 4, sequence });

@@ -156,8 +156,8 @@ Deno.test("Retry-After: a 503 holds the whole endpoint once its other requests f
       await w.append(tenant);
       await w.advance(SECOND_MS);
     }
-    assert.equal(w.net.received.length, 3);
-    assert.equal((await endpointRow(w, id)).throttle?.until, w.net.received[2]!.at + MINUTE_MS);
+    assert.equal(w.net.received.length, 5);
+    assert.equal((await endpointRow(w, id)).throttle?.until, w.net.received[4]!.at + MINUTE_MS);
   }));
 
 Deno.test("R1, Retry-After: a receiver that refuses for ever gets one probe a time, and its events end", () =>
