@@ -131,13 +131,11 @@ export type Result =
     durationMs: number;
     at: number;
     retryAfterMs?: number;
-    /** Its `Retry-After` throttles the whole endpoint. */
-    holdsEndpoint?: true;
     /** It was refused while other events wait, and may return before its scheduled time. */
     returns?: Return | undefined;
     /** The lane takes the refusal for a limit's: of a rate, proven once refused events were accepted later, or of workers. */
     limit?: "suspected" | "proven" | "workers";
-    /** The lane's adaptive rate has seen this refusal, which is the event's first in a row or a repeated one. */
+    /** The lane's adaptive rate answers for this refusal, which is the event's first in a row or a repeated one. */
     refusal?: "first" | "repeated";
     /** Another request has just succeeded, which the endpoint's health may not show yet. */
     followsSuccess?: true;

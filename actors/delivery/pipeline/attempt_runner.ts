@@ -41,7 +41,6 @@ export class AttemptRunner {
       const result = await resultWithoutRequest(delivery, this.d, this.#limits) ??
         await attempt(delivery, this.d, this.#limits);
       if (result.kind === "failed" && result.retryAfterMs && this.#holdsEndpoint(result)) {
-        result.holdsEndpoint = true;
         await this.rateLimits.throttle(result, result.retryAfterMs);
       }
       return result;

@@ -31,8 +31,9 @@ import { readTracked, trackResend } from "./tracking.ts";
 export interface ResenderDeps extends ReplayDeps {
   recoveries: Recoveries;
   catchUps: Pick<CatchUps, "retryNow" | "resume">;
-  /** Makes due what waited for a throttle. */
+  /** The endpoint's lane sends without waiting for its pause. */
   endPause(endpoint: EndpointId): void;
+  /** Makes due what waited for a throttle. */
   wake(endpoint: EndpointId): Promise<unknown>;
 }
 

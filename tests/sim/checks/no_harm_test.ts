@@ -56,8 +56,12 @@ Deno.test("F4: events that are always refused get few early attempts, which woul
 
 Deno.test("F4: a run of bad events after a real limit does not set the pace for the good ones", async () => {
   const parts = { poison: 429, refusal: 503, capacity: { kind: "workers", workers: 4 }, instances: 3 };
-  const responseTime = { kind: "constant", ms: 300 };
-  const model = plainModel(360, { ...parts, responseTime }, (n) => ({ at: n, isPoison: n >= 50 && n < 150 }));
+  const responseTime = { kind: "by_type", ms: 70, slowMs: 6_000, share: 0 };
+  const model = plainModel(
+    360,
+    { ...parts, responseTime },
+    (n) => ({ at: n, isPoison: n >= 50 && n < 150, isSlow: n >= 200 && n < 280 }),
+  );
   const verdict = await judge(model);
   assert.ok(!isLate(verdict), JSON.stringify(verdict));
 });
@@ -74,6 +78,12 @@ Deno.test("an endpoint at which first attempts keep hanging gets ever fewer requ
   const outages = [{ from: 0, until: Infinity, failure: "hang" }];
   const { requests } = await run(plainModel(200, { outages }, every(1)), 20 * MINUTE_MS);
   assert.ok(requests > 20 && requests < 16 + 40, `${requests} requests`);
+});
+
+Deno.test("a receiver that takes seconds to refuse every request gets one at a time", async () => {
+  const parts = { poison: 503, responseTime: { kind: "constant", ms: 3_000 } };
+  const { requests } = await run(plainModel(300, parts, (n) => ({ at: n, isPoison: true })), MINUTE_MS);
+  assert.ok(requests < 3 * 16 + 20, `${requests} requests`);
 });
 
 Deno.test("F3: after a block, traffic at a tenth of the limit flows again and causes no further one", async () => {

@@ -86,11 +86,12 @@ export class PacedAttempt {
 export function explainRefusal(result: Failed, refusals: LaneRefusals): void {
   if (!isRefused(result) || isStale(result)) return;
   const { state, isProven } = refusals.rate;
-  result.refusal = isRefusal(result.delivery.item.backoff?.kind) ? "repeated" : "first";
   result.returns = refusals.returnOf(result);
+  // A slower refusal has counted as accepted, so no pause answers for it.
+  if (result.durationMs > SLOWEST_REFUSAL_MS) return;
+  result.refusal = isRefusal(result.delivery.item.backoff?.kind) ? "repeated" : "first";
   // Any other refusal is left to the concurrency limit, because the receiver may lack workers.
-  const isOfRate = state === "paused" || state === "paced" && isProven;
-  if (isOfRate && result.durationMs <= SLOWEST_REFUSAL_MS) result.limit ??= isProven ? "proven" : "suspected";
+  if (state === "paused" || state === "paced" && isProven) result.limit ??= isProven ? "proven" : "suspected";
 }
 
 const isRefused = (result: Failed): boolean => isRefusal(failureKindOf(result));
