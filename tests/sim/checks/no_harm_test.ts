@@ -43,7 +43,7 @@ Deno.test("F4: a stream in which seven of eight new events are bad holds the goo
 
 Deno.test("F4: the retries of good events are not starved by those of many bad ones", async () => {
   const parts = { poison: 503, errors: { share: 0.5, failure: 404 } };
-  const model = plainModel(74, parts, (n) => ({ at: n * 5_000, isPoison: n >= 10 && n < 70 }));
+  const model = plainModel(210, parts, (n) => ({ at: n * 100, isPoison: n >= 10 }));
   const verdict = await judge(model);
   assert.ok(!isBadlyHarmed(verdict), JSON.stringify(verdict));
 });

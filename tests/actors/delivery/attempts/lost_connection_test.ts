@@ -1,5 +1,6 @@
 /** C3, D4: a request that loses a reused connection is repeated at once, as an early attempt that the log shows. */
 import assert from "node:assert/strict";
+import { mayReuseConnection } from "../../../../actors/delivery/attempts/excused_attempts.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
 import { attempts, health } from "../../../support/rows.ts";
 import { world } from "../../../support/world.ts";
@@ -20,3 +21,14 @@ Deno.test("a lost connection uses no scheduled attempt, and does not count again
     ]);
     assert.equal((await health(w, id)).last_failure_at, null);
   }));
+
+Deno.test("C3: a retry gets a new connection where a lost one would need a repeat beyond the budget", () => {
+  const retry = (backoff, more = {}) => mayReuseConnection({ attempt: 2, first: 1, backoff, ...more });
+  assert.deepEqual([retry({ kind: "error" }), retry({ kind: "reset" }), retry({ stale: true })], [
+    true,
+    false,
+    false,
+  ]);
+  assert.equal(retry({ kind: "error", early_failures: 3 }), false);
+  assert.equal(retry({ kind: "error", early_failures: 2 }, { forward: 1 }), false);
+});
