@@ -4,6 +4,7 @@ import { type DeliverJob, isRetry, isUrgent, type Job } from "../../../lib/store
 import { MIXED_SHARE, shareKeyOfEndpoint } from "../model/share_key.ts";
 import type { Delivery } from "../model/delivery.ts";
 import { hasOutwaited } from "../endpoints/throttle.ts";
+import { MIN_LATER_MS } from "./deferrals.ts";
 import { priorityOf, priorityOfJob } from "./lane_queues.ts";
 import type { Lanes } from "./lanes.ts";
 import type { MemoryBudget } from "./memory_budget.ts";
@@ -35,7 +36,8 @@ export class AdmissionControl {
   /** What the pump may do with a due job of a shard. */
   admit(job: Job, stopping: boolean): Admission {
     return this.#admit(job, stopping, ({ endpoint, items }) => ({
-      later: this.lanes.later(endpoint, items),
+      // In its queue a job may be due in the past, to keep the order of its events. Here the pump would take it again at once.
+      later: Math.max(this.d.now() + MIN_LATER_MS, this.lanes.later(endpoint, items)),
     }));
   }
 

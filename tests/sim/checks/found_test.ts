@@ -1,6 +1,7 @@
 /** Faults that the simulator found, each as the shortest scenario that shows it. */
 import assert from "node:assert/strict";
 import { makeDirectory } from "../../../actors/delivery/endpoints/directory.ts";
+import { AdmissionControl } from "../../../actors/delivery/scheduling/admission_control.ts";
 import { makeDue } from "../../../actors/delivery/scheduling/make_due.ts";
 import type { Committer } from "../../../lib/store/commit/committer.ts";
 import { makeGuardedHttp } from "../../../lib/http/guard/guarded_http.ts";
@@ -123,4 +124,18 @@ Deno.test("D2: an endpoint disabled in another isolate is noticed, also after th
   wall += 100, mono += 100;
   assert.equal((await directory.current(target))?.row.enabled, false);
   kv.close();
+});
+
+Deno.test("V1: a job in a shard whose paused lane is full moves to a later time, so the pump does not spin", () => {
+  const now = 5_000, createdAt = 1_000;
+  const lanes = {
+    whose: () => null,
+    takes: () => false,
+    rateOf: () => null,
+    wantsAsQuestion: () => false,
+    later: () => createdAt,
+  };
+  const control = new AdmissionControl({ has: () => true }, lanes, { now: () => now });
+  const { later } = control.admit({ kind: "deliver", items: [{ attempt: 1, first: 1 }] }, false);
+  assert.ok(later > now, `${later}`);
 });
