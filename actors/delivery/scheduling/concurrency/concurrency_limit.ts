@@ -136,6 +136,7 @@ export class ConcurrencyLimit {
 
   /** Takes a refusal. @returns whether the receiver only lacks workers, so that this limit answers for it */
   refused(permit: Permit): boolean {
+    this.#load.refused(permit);
     if (!this.#workers.refused(permit)) return false;
     // If the count turns out to be wrong, the limit grows from there instead of flooding the receiver.
     this.#limit = Math.min(this.#limit, this.#workers.limit + 1);
@@ -152,6 +153,8 @@ export class ConcurrencyLimit {
     const { outcome, ms, hasBacklog } = completion;
     if (outcome === "succeeded") this.#countWorkers(at, permit, completion);
     if (outcome === "timed_out") this.#slowSuccessAt = -Infinity;
+    // The rounds have counted the overdue attempts as failed, and they were only slow.
+    if (outcome === "succeeded" && wasOverdue && this.#mayHang(at, completion)) this.#abandonRounds();
     if (outcome === "succeeded" && (wasOverdue || ms > completion.timeoutMs / 4)) this.#slowSuccessAt = at;
     if (outcome === "succeeded") this.#succeeded(at, permit, ms);
     else if (outcome !== "unrelated" && !completion.isRefused) {
@@ -162,7 +165,7 @@ export class ConcurrencyLimit {
     if (outcome === "failed" && ms < this.#latencyMs) this.#load.failed(permit, this.#latencyMs);
     round.saturated ||= hasBacklog && load >= Math.floor(this.#limit);
     this.#detector.observe(round);
-    const mayHang = at - this.#slowSuccessAt > 2 * completion.timeoutMs;
+    const mayHang = this.#mayHang(at, completion);
     for (let complete; (complete = this.#rounds.takeComplete(at, this.#latencyMs, mayHang));) {
       this.#judge(complete, completion);
     }
@@ -180,6 +183,10 @@ export class ConcurrencyLimit {
     this.#limit = 1;
     this.#step = 4;
     this.breaker.close();
+  }
+
+  #mayHang(at: number, { timeoutMs }: Completion): boolean {
+    return at - this.#slowSuccessAt > 2 * timeoutMs;
   }
 
   #succeeded(at: number, permit: Permit, ms: number): void {
@@ -237,6 +244,7 @@ export class ConcurrencyLimit {
       this.max,
       Math.ceil(load * Math.min(SLOW_START_FACTOR, factor)),
       this.#usefulLimit,
+      this.#workers.limit + 1,
     );
     const step = isResuming ? 1 : Math.min(SLOW_START_FACTOR, this.#step / Math.max(ROUND_SIZE, this.#limit));
     const successShare = Math.max(0.05, 1 - this.#detector.steadyFailureShare);

@@ -14,6 +14,7 @@ const OVERTAKEN_FACTOR = 2, OVERTAKEN_SLACK_MS = 50;
 interface Attempt {
   sequence: number;
   startedAt: number;
+  inFlight: number;
 }
 
 export class Load {
@@ -48,6 +49,11 @@ export class Load {
 
   ended(attempt: Attempt): void {
     if (!this.#open.delete(attempt)) this.stragglers--;
+  }
+
+  /** The later attempts have not met this one at the receiver. */
+  refused({ sequence }: Attempt): void {
+    for (const other of this.#open) other.inFlight -= Number(other.sequence > sequence);
   }
 
   succeeded({ startedAt }: Attempt, latencyMs: number): void {

@@ -130,8 +130,9 @@ export class OverloadDetector {
 
   #symptomOf(round: Round, timeoutMs: number): Symptom | null {
     const { mean, standardError } = round.latency;
-    // High latency does no harm while nothing waits and the timeout is far.
-    const matters = !round.isParallel && (round.saturated || mean > MAX_QUEUE_PART * timeoutMs);
+    // High latency does no harm while nothing waits, unless it grows with the load and nears the timeout.
+    const nearsTimeout = this.hasQueue && mean > MAX_QUEUE_PART * timeoutMs;
+    const matters = !round.isParallel && (round.saturated || nearsTimeout);
     if (matters && this.isSlow(mean - standardError, timeoutMs)) return "latency";
     if (round.failures.mean === 1) return null; // an outage, whose end a probe would take for its own success
     const failsMost = ({ mean, standardError }: Sample): boolean =>
@@ -163,7 +164,8 @@ export class OverloadDetector {
     const sigmas = probe.failures.mean > HIGH_PROBE_SHARE ? CERTAIN_SIGMAS : CONFIRM_SIGMAS;
     this.reset();
     const hasImproved = symptom === "latency"
-      ? probe.latency.mean < IMPROVED_LATENCY * before.latency.mean && !probe.isParallel
+      ? probe.latency.size > 0 && probe.latency.mean < IMPROVED_LATENCY * before.latency.mean &&
+        !probe.isParallel
       : hasTrend || before.failures.excessOver(probe.failures) > sigmas;
     const isKnown = symptom === "latency" ? this.hasQueue : this.#sheds;
     this.#isInDoubt = !this.#isInDoubt && !hasImproved && isShared && isKnown;

@@ -19,7 +19,7 @@ export interface Permit {
   /** The load (`load.ts`) and the open requests at its start, itself included. */
   load: number;
   open: number;
-  /** The same with the stragglers. */
+  /** The same with the stragglers, and without the requests that have turned out to be refused. Those have had no worker. */
   inFlight: number;
   /** The endpoint's successes before its start. */
   successes: number;

@@ -2,7 +2,7 @@
  * Recognises a receiver that refuses a request whenever all its workers are busy (F3). A rate would fit it badly, because its
  * capacity changes with each response time. Pure.
  *
- *   unknown ── three refusals, each beside the same number of open requests ──▶ known ── one more is accepted ──▶ unknown
+ *   unknown ── three refusals, each beside the same number of open requests ──▶ known ── one more, accepted twice ──▶ unknown
  */
 import type { Permit } from "./rounds.ts";
 
@@ -20,10 +20,11 @@ export class WorkerCount {
   #busy = 0;
   #refusals = 0;
   #successes = 0;
-  /** Only a request that began after the latest refused one shows that the receiver has had room since. */
-  #refusedSequence = 0;
-  #hadRoom = false;
+  /** The first of those refusals, and whether a later request has succeeded. Until then, no result can contradict them. */
+  #first = { sequence: 0, isTested: false };
   #wasOffByOne = false;
+  /** Since the latest refusal, a request was accepted beside as many others. */
+  #tookOneMore = false;
 
   get isKnown(): boolean {
     return this.#refusals >= CONFIRMING_REFUSALS;
@@ -39,26 +40,31 @@ export class WorkerCount {
   }
 
   succeeded({ inFlight, sequence }: Start): void {
+    this.#first.isTested ||= sequence > this.#first.sequence;
     this.#successes++;
-    this.#hadRoom ||= sequence > this.#refusedSequence;
-    if (inFlight > this.#busy) this.#refusals = 0;
+    if (inFlight <= this.#busy) return;
+    // A worker may have finished while the request was on its way. Only a repeat shows that there is one more.
+    if (!this.isKnown || this.#tookOneMore) this.#refusals = 0;
+    this.#tookOneMore = true;
   }
 
   /** @returns whether a lack of workers explains the refusal */
   refused({ inFlight, sequence }: Start): boolean {
     const busy = inFlight - 1;
     // Two requests that start together may arrive in either order. Only a repeat shows that a worker is gone.
-    this.#wasOffByOne = this.isKnown && busy === this.#busy - 1 && !this.#wasOffByOne;
-    if (this.#wasOffByOne) {
-      this.#successes = 0;
-      return true;
-    }
-    if (busy !== this.#busy || busy === 0) this.#refusals = Number(busy > 0);
-    else if (this.#hadRoom) this.#refusals++;
-    this.#busy = busy;
+    this.#wasOffByOne = this.#refusals > 0 && busy === this.#busy - 1 && !this.#wasOffByOne;
+    if (!this.#wasOffByOne) this.#count(busy, sequence);
     this.#successes = 0;
-    this.#refusedSequence = sequence;
-    this.#hadRoom = false;
+    this.#tookOneMore = false;
     return this.isKnown;
+  }
+
+  /** The same number after a success shows that another request has got that worker. A closed window would refuse beside ever fewer. */
+  #count(busy: number, sequence: number): void {
+    if (busy !== this.#busy || this.#refusals === 0) {
+      this.#refusals = Number(busy > 0);
+      this.#first = { sequence, isTested: false };
+    } else if (this.#successes > 0 && this.#first.isTested) this.#refusals++;
+    this.#busy = busy;
   }
 }

@@ -39,3 +39,23 @@ Deno.test("F2: one probe is enough for a single instance, and for a receiver tha
   assert.deepEqual([alone(0.5, 0), alone(0.5, 0.5)], ["overloaded", "not_overloaded"]);
   assert.equal(prober(true)(0.5, 0.5), "not_overloaded");
 });
+
+/** The verdicts on rounds without failures, each given by its response time. Null: none of its requests succeeds. */
+function verdictsOn(latencies, saturated) {
+  const detector = new OverloadDetector();
+  return latencies.map((ms) => {
+    const round = Object.assign(roundOf(8, 0), { saturated });
+    for (let i = 0; i < ROUND_SIZE && ms !== null; i++) round.latency.add(8, ms);
+    return detector.judge(round, DEADLINE_MS, false).kind;
+  });
+}
+
+Deno.test("F2: slow responses start no probe while nothing waits and no queue has shown", () => {
+  const lastOf = (saturated) => verdictsOn([10, 10, 7_000], saturated).at(-1);
+  assert.deepEqual([lastOf(false), lastOf(true)], ["normal", "suspicious"]);
+});
+
+Deno.test("T2: a probe without a success does not show that the latency has fallen", () => {
+  const afterProbe = (ms) => verdictsOn([10, 7_000, 7_000, ms], true).at(-1);
+  assert.deepEqual([afterProbe(null), afterProbe(10)], ["not_overloaded", "overloaded"]);
+});
