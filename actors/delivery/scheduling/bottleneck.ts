@@ -130,7 +130,8 @@ function codeOf(lane: Lane, capacity: Capacity, d: LaneDeps): BottleneckCode | n
   if (symptom !== null) return concurrency.isSymptomConfirmed ? `receiver_${symptom}` : "probing";
   if (isAtLimit && concurrency.canGrow) return rate?.probing ? "retry_after" : "slow_start";
   if (isAtLimit) return "instance_busy";
-  if (!hasMemory) return "instance_memory";
+  // Until a job is opened, it counts with the largest payloads that it may have.
+  if (!hasMemory && lane.promised === 0) return "instance_memory";
   // The lane has room. Its stored deliveries are being fetched, or are left to another instance.
   if (waitingIn(lane) === 0) return null;
   return lane.timer !== null || learnedGapMsOf(lane) > 0 ? "probing" : "instance_busy";
