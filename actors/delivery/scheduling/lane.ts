@@ -6,7 +6,7 @@ import { hashOf } from "../../../lib/store/jobs/jobs.ts";
 import { type DeliverItem, isRetry, MAX_ITEMS_PER_JOB } from "../../../lib/store/rows/jobs.ts";
 import { seemsPoison } from "../attempts/early_retries.ts";
 import type { Delivery } from "../model/delivery.ts";
-import type { LaneRefusals } from "./adaptive_rate/lane_refusals.ts";
+import { type Clocks, LaneRefusals } from "./adaptive_rate/lane_refusals.ts";
 import { NEWEST, retryRankOf } from "./adaptive_rate/questions.ts";
 import { ConcurrencyLimit } from "./concurrency/concurrency_limit.ts";
 import { Deferrals, MIN_LATER_MS } from "./deferrals.ts";
@@ -141,6 +141,10 @@ export const sizeOf = (lane: Lane): number => waitingIn(lane) + lane.concurrency
 export const standingOf = ({ responsiveness, concurrency }: Lane, at: number): Standing =>
   responsiveness.standing(at, concurrency.inFlight);
 
+/** Begins to track the lane's refusals, unless it does already. */
+export const refusalsOf = (lane: Lane, d: Clocks): LaneRefusals =>
+  lane.refusals ??= new LaneRefusals(lane.responsiveness.activity(d.clock()), d);
+
 /** Takes the next delivery out of a lane that is not empty. */
 export function dequeue({ queues, refusals }: Lane, d: LaneDeps): Delivery {
   const chosen = refusals?.choose(queues);
@@ -216,8 +220,9 @@ export function isWantedAsQuestion(lane: Lane, item: DeliverItem, d: LaneDeps): 
   const { question } = refusals;
   if (question !== "retry" && question !== "repeat") return question === NEWEST && isNewest;
   if (!isRetry(item) || seemsPoison(item)) return false;
-  const rankOf = retryRankOf(question, refusals.rate), best = queues.bestRetry(rankOf);
-  return rankOf(item) > (best ? rankOf(best.item) : -Infinity);
+  const rankOf = retryRankOf(question, refusals.rate), rank = rankOf(item);
+  return rank > -Infinity &&
+    !queues.retries().some(({ item: other }) => !seemsPoison(other) && rankOf(other) >= rank);
 }
 
 /**

@@ -68,12 +68,12 @@ export class LaneQueues {
 
   /** The first retry with the highest rank, among those that do not seem to be of a bad event. */
   bestRetry(rankOf: (item: DeliverItem) => number): Delivery | undefined {
-    return this.retries().filter(({ item }) => !seemsPoison(item) && rankOf(item) > -Infinity).reduce<
-      Delivery | undefined
-    >(
-      (best, other) => best && rankOf(best.item) >= rankOf(other.item) ? best : other,
-      undefined,
-    );
+    let best: Delivery | undefined, bestRank = -Infinity;
+    for (const delivery of this.retries()) {
+      const rank = seemsPoison(delivery.item) ? -Infinity : rankOf(delivery.item);
+      if (rank > bestRank) [best, bestRank] = [delivery, rank];
+    }
+    return best;
   }
 
   /** @param now Unix ms */

@@ -13,7 +13,6 @@ import { timeoutMsOf } from "../attempts/attempt_rules.ts";
 import type { Delivery, Result } from "../model/delivery.ts";
 import { shareKeyOfEndpoint } from "../model/share_key.ts";
 import type { Target } from "../model/target.ts";
-import { LaneRefusals } from "./adaptive_rate/lane_refusals.ts";
 import { NEWEST } from "./adaptive_rate/questions.ts";
 import { type Bottleneck, bottleneckOf } from "./bottleneck.ts";
 import { MIN_LATER_MS } from "./deferrals.ts";
@@ -32,6 +31,7 @@ import {
   newLane,
   nextPollOf,
   paceWaitMsOf,
+  refusalsOf,
   sizeOf,
   standingOf,
   waitingIn,
@@ -137,10 +137,11 @@ export class Lanes {
   #obey(lane: Lane, rate: LaneRate): void {
     this.#limit(lane, rate.row);
     if (rate.isThrottled() && this.d.learnsRates && !lane.concurrency.knowsWorkers) {
-      lane.refusals ??= new LaneRefusals(lane.responsiveness.activity(this.d.clock()), this.d);
-      lane.refusals.rate.throttled(this.d.clock(), rate.waitMs());
+      refusalsOf(lane, this.d).rate.throttled(this.d.clock(), rate.waitMs());
     }
-    if (rate.probing && !lane.refusals?.rate.isProven) lane.concurrency.restart();
+    // A known limit has its pace. With one request at a time, each slow event would hold up all others.
+    const learned = lane.refusals?.rate;
+    if (rate.probing && !learned?.isProven && !learned?.hasSeenLimit) lane.concurrency.restart();
     this.#cancelReopening(lane);
     this.#evict(lane);
     this.#callStored(lane);
@@ -177,9 +178,9 @@ export class Lanes {
   /** A person has changed or tested the endpoint, or asked for its events, so the receiver may be well again. */
   endPause(endpoint: EndpointId): void {
     const lane = this.#lanes.get(endpoint);
-    const isPaused = lane?.refusals?.rate.state === "paused" || lane?.refusals?.rate.isRefuted;
-    if (lane === undefined || !isPaused && lane.restsUntil <= this.d.clock()) return;
-    if (isPaused) lane.refusals = null;
+    const holdsEvents = lane?.refusals?.rate.state === "paused" || lane?.refusals?.rate.isRefuted;
+    if (lane === undefined || !holdsEvents && lane.restsUntil <= this.d.clock()) return;
+    if (holdsEvents) lane.refusals = null;
     lane.restsUntil = -Infinity;
     lane.stored = true;
     this.#cancelReopening(lane);

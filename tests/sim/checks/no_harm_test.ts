@@ -55,14 +55,42 @@ Deno.test("F4: events that are always refused get few early attempts, which woul
 });
 
 Deno.test("F4: a run of bad events after a real limit does not set the pace for the good ones", async () => {
-  const parts = { poison: 429, refusal: 503, capacity: { kind: "workers", workers: 4 }, instances: 3 };
-  const responseTime = { kind: "by_type", ms: 70, slowMs: 6_000, share: 0 };
-  const model = plainModel(
-    360,
-    { ...parts, responseTime },
-    (n) => ({ at: n, isPoison: n >= 50 && n < 150, isSlow: n >= 200 && n < 280 }),
-  );
-  const verdict = await judge(model);
+  const capacity = { kind: "bucket", perSecond: 2, burst: 5 };
+  const becomes = { at: MINUTE_MS, behaviour: plainModel(0, { poison: 429 }) };
+  for (const [bad, of] of [[12, 17], [20, 25], [35, 40], [50, 60]]) {
+    const each = (n) => n < 40 ? {} : { at: 2 * MINUTE_MS + n, isPoison: (n - 40) % of < bad };
+    const model = plainModel(340, { capacity, becomes }, each), { waits } = await run(model, 5 * MINUTE_MS);
+    assert.equal(waits.size, model.events.filter(({ isPoison }) => !isPoison).length, `${bad} of ${of}`);
+  }
+});
+
+Deno.test("F4: the good events between several runs of bad ones in one batch are found within two minutes", async () => {
+  for (const [bad, of] of [[35, 40], [50, 60], [50, 70], [80, 100]]) {
+    const each = (n) => n < 40 ? {} : { at: 2 * MINUTE_MS + n, isPoison: (n - 40) % of < bad };
+    const model = plainModel(340, { poison: 429 }, each), { waits } = await run(model, 4 * MINUTE_MS);
+    assert.equal(waits.size, model.events.filter(({ isPoison }) => !isPoison).length, `${bad} of ${of}`);
+  }
+});
+
+Deno.test("F2: a run of slow events among quick ones does not lower the concurrency", async () => {
+  const responseTime = { kind: "by_type", ms: 10, slowMs: 10_000, share: 0 };
+  const model = plainModel(300, { responseTime }, (n) => ({ at: n * 250, isSlow: n >= 100 && n % 5 > 0 }));
+  const { waits } = await run(model, 2 * MINUTE_MS);
+  assert.ok(waits.size === 300 && Math.max(...waits.values()) < 15 * SECOND_MS, `${[...waits.values()]}`);
+});
+
+Deno.test("F3: several instances do not all send into the end of each Retry-After", async () => {
+  const parts = { capacity: { kind: "workers", workers: 1 }, retryAfter: true, instances: 3 };
+  const { waits } = await run(plainModel(400, parts, every(200)), 2 * MINUTE_MS);
+  assert.equal(waits.size, 400);
+});
+
+Deno.test("F3: at a known limit with Retry-After, a slow event does not hold up the others", async () => {
+  const capacity = { kind: "window", limit: 1, windowMs: SECOND_MS };
+  const responseTime = { kind: "by_type", ms: 250, slowMs: 9_000, share: 0 };
+  const parts = { capacity, responseTime, retryAfter: true, instances: 3 };
+  const each = (n) => ({ at: Math.floor(n / 3) * 4_500, isSlow: n >= 60 });
+  const verdict = await judge(plainModel(300, parts, each));
   assert.ok(!isLate(verdict), JSON.stringify(verdict));
 });
 

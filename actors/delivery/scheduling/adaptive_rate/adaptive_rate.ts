@@ -13,14 +13,7 @@
 import { SECOND_MS } from "../../../../lib/limits.ts";
 import { FollowUps, RETURN_MS } from "./follow_ups.ts";
 import { Pace } from "./pace.ts";
-import {
-  MAX_PAUSE_MS,
-  Pause,
-  SHORT_PAUSE_MS,
-  SHORTEST_BLOCK_MS,
-  type Standing,
-  TOLERATED_PART,
-} from "./pause.ts";
+import { MAX_PAUSE_MS, Pause, SHORT_PAUSE_MS, SHORTEST_BLOCK_MS, type Standing } from "./pause.ts";
 import { Proof } from "./proof.ts";
 import { type AttemptKind, BUSY_RUN, MAX_SHARE, RefusalRun } from "./refusal_run.ts";
 import { type Started, StartOrder, type Verdict } from "./start_order.ts";
@@ -29,6 +22,8 @@ import { type Started, StartOrder, type Verdict } from "./start_order.ts";
 const FORGET_AFTER_MS = 2 * MAX_PAUSE_MS;
 /** A limit of one request a second has room after this time, and good events hardly notice it. */
 const MAX_FAIR_WAIT_MS = 1.5 * SECOND_MS;
+/** The first pause is this part of the expected one, because a limiter that was only just exceeded has room again sooner. */
+const FIRST_PAUSE_PART = 1 / 4;
 /** The stored time of an attempt may differ so much from the time of its start here. */
 const CLOCK_SLACK_MS = 20;
 /** Timers are late by up to this time, and the next request makes up for it. */
@@ -46,7 +41,7 @@ export interface RequestFacts {
   refusedAt: number;
   /** The time since the event was created. */
   ageMs: number;
-  /** Later events wait for this one, so all the time since the last request was spent waiting for the receiver. */
+  /** Later events wait for this one, so all the time since its refusal was spent waiting for the receiver. */
   blocksOthers: boolean;
 }
 
@@ -60,7 +55,7 @@ export interface PacedRequest extends Started, RequestFacts {
 export class AdaptiveRate {
   /** When the receiver last refused a request. */
   refusedAt: number;
-  /** When a pause last ended that was long, or that came with a proof. */
+  /** When the receiver last asked for a pause, or one ended that was long or came with a proof. */
   limitedAt = -Infinity;
   readonly #requests = new StartOrder<PacedRequest>();
   readonly #run: RefusalRun;
@@ -121,6 +116,11 @@ export class AdaptiveRate {
     return this.state !== "open" || this.#latest.refused >= this.#latest.succeeded;
   }
 
+  /** Whether the receiver has lately blocked this sender. A burst of requests would then bring the next block. */
+  get followsBlock(): boolean {
+    return this.#pace.followsBlock;
+  }
+
   get refusalsInRow(): number {
     return this.#run.length;
   }
@@ -171,12 +171,11 @@ export class AdaptiveRate {
   started(at: number, facts: RequestFacts): PacedRequest {
     this.#judgeEnded(at);
     const { gapMs } = this, sinceMs = Math.max(0, at - this.#latest.any);
+    const blockedMs = facts.blocksOthers ? at - facts.refusedAt : 0;
     const request: PacedRequest = {
       ...facts,
       at,
-      waitedMs: sinceMs === Infinity
-        ? 0
-        : Math.min(sinceMs, facts.blocksOthers ? Infinity : this.#demandedMs),
+      waitedMs: sinceMs === Infinity ? 0 : Math.min(sinceMs, Math.max(blockedMs, this.#demandedMs)),
       wasHeld: at <= this.#turnAt + 1.5 * gapMs + 2 * TIMER_SLACK_MS,
     };
     this.#turnAt = Math.max(at - TIMER_SLACK_MS, Math.min(at, this.#turnAt + gapMs));
@@ -218,7 +217,7 @@ export class AdaptiveRate {
   /** The receiver has asked for a pause with `Retry-After`, in a response to this instance or to another one. */
   throttled(at: number, ms: number): void {
     this.#throttledUntil = at + ms;
-    this.refusedAt = at;
+    this.refusedAt = this.limitedAt = at;
     if (this.#pause !== null) return;
     if (this.#run.length === 0) this.#runStartedAt = at;
     if (this.#latest.any === -Infinity) this.#latest.any = at;
@@ -245,6 +244,12 @@ export class AdaptiveRate {
     this.#pace = new Pace(at, 0);
   }
 
+  #addDoubt(): void {
+    const wasProven = this.isProven;
+    this.#proof.addDoubt();
+    if (wasProven && !this.isProven) this.#pace.dropProof();
+  }
+
   #judgeEnded(at: number): void {
     for (let request; (request = this.#requests.next(at));) {
       const pause = this.#pause;
@@ -265,7 +270,7 @@ export class AdaptiveRate {
     this.#pace.count(followUps.waitedMs + waitedMs);
     const isUnexplained = run.refusesMost || followUps.hasControl && run.refusesAtRandom;
     if (endsRun && isUnexplained) this.#pace.doubleRate(at);
-    else if (wasHeld && !mayFollowLimit && !followUps.hasControl) {
+    else if (wasHeld && !mayFollowLimit) {
       this.#pace.speedUp(at, ageMs, this.#requests.refusalMs);
     }
     // A request that has already started has not kept the distance of a control request.
@@ -274,14 +279,19 @@ export class AdaptiveRate {
     this.#endRun(request);
   }
 
-  #endPause(request: PacedRequest, { since }: Pause): void {
-    const { at, waitedMs, ageMs, standing } = request, refusingMs = this.refusingMs(at);
-    // Only time has changed for an event that has waited through a long pause, so its success proves as much as a retry's.
-    if (standing === "backlog" && Math.min(ageMs, at - since) >= SHORTEST_BLOCK_MS) this.#proof.addBlock(at);
+  /** Notes what the request that ends a pause shows about the pause's cause. */
+  #explainPause({ at, ageMs, standing, refusedAt }: PacedRequest, { since }: Pause): void {
+    const hasWaited = standing === "backlog" || refusedAt > -Infinity;
+    if (hasWaited && Math.min(ageMs, at - since) >= SHORTEST_BLOCK_MS) this.#proof.addBlock(at);
     const isOfBadEvents = this.#proof.isDoubtful || this.#proof.isUntested && standing !== "backlog";
-    if (isOfBadEvents && request.refusedAt === -Infinity) this.#run.wasOfBadEvents();
+    if (isOfBadEvents && refusedAt === -Infinity) this.#run.wasOfBadEvents();
     this.#proof.pauseEnded(this.#runStartedAt - CLOCK_SLACK_MS, at);
     if (this.isProven || this.isBlocked(at)) this.limitedAt = at;
+  }
+
+  #endPause(request: PacedRequest, pause: Pause): void {
+    const { at, waitedMs } = request, refusingMs = this.refusingMs(at);
+    this.#explainPause(request, pause);
     this.#pace.count(this.#followUps.waitedMs + waitedMs);
     this.#pace.beginRound(at, refusingMs, this.isProven);
     this.#followUps.accepted(request, false, 0);
@@ -306,7 +316,7 @@ export class AdaptiveRate {
     if (isFirst) this.#runStartedAt = at;
     // Within a run a limit refuses retries too, unless nothing has ever pointed to one.
     const isFairTry = isFirst || this.state === "open" && !this.hasSeenLimit;
-    if (isFairTry && refusedAt > -Infinity && refusedAt < this.#latest.succeeded) this.#proof.addDoubt();
+    if (isFairTry && refusedAt > -Infinity && refusedAt < this.#latest.succeeded) this.#addDoubt();
     // One refusal is enough where more are costly: after a block, and for an ordered owner with few early attempts.
     run.add(kind, blocksOthers || this.#pace.followsBlock ? BUSY_RUN : 1);
     this.#turnAt -= this.#followUps.refused(request, isFirst, this.gapMs, run.usualShare(kind));
@@ -316,15 +326,14 @@ export class AdaptiveRate {
   /** A bad event is refused behind the limiter, so it counts towards the pace like an accepted one. It ends no run. */
   #refusedAsUsual({ at, waitedMs, wasHeld, ageMs }: PacedRequest): void {
     if (this.#run.length > 0) return;
-    this.#proof.addDoubt();
+    this.#addDoubt();
     this.#pace.count(waitedMs);
     if (this.isRefuted) this.#forgetPace(at);
     else if (wasHeld) this.#pace.speedUp(at, ageMs, this.#requests.refusalMs);
   }
 
-  /** The first pause is a part of the expected one, because a limiter that was only just exceeded has room again sooner. */
   #beginPause(at: number): void {
-    this.#pause = new Pause(at, this.#latest.any, TOLERATED_PART * this.#pace.expectedPauseMs);
+    this.#pause = new Pause(at, this.#latest.any, FIRST_PAUSE_PART * this.#pace.expectedPauseMs);
   }
 
   #refusedInPause(request: PacedRequest, pause: Pause): void {
@@ -333,7 +342,8 @@ export class AdaptiveRate {
     this.#followUps.waitedMs += waitedMs;
     // An event that has failed before may be a bad one, so its refusal adds little. A repeat within the run adds in full.
     const share = Math.min(run.usualShare(kind), this.isOfRun(request) ? run.usualShare("first") : 1);
-    pause.refused(standing, at, seemsPoison ? MAX_SHARE : share);
+    const isSuspect = seemsPoison || kind === "first" && this.#proof.suspectsEvents;
+    pause.refused(standing, at, isSuspect ? MAX_SHARE : share);
   }
 
   #measureUsualShare({ at, kind, verdict }: PacedRequest): void {

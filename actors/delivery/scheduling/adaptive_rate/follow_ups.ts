@@ -8,10 +8,11 @@
  * control request, so its refusal shows that slowing down does not help.
  */
 import { SECOND_MS } from "../../../../lib/limits.ts";
-import { TOLERATED_PART } from "./pause.ts";
 
 /** A refused event waits this long for its return. So in a run of refusals, as much time between two requests is no idle time. */
 export const RETURN_MS = SECOND_MS;
+/** A follow-up keeps at most this part of the gap, so that several of them still meet a limit that was just reached. */
+const FOLLOW_UP_PART = 1 / 4;
 /** A bucket may have had most of a token left, so the control request waits this much longer. */
 const CONTROL_FACTOR = 1.5;
 /** Each wait of a control request includes the one before it, so without this bound it would grow for ever. */
@@ -53,7 +54,7 @@ export class FollowUps {
    * @returns how much of its gap the refused request gives back
    */
   refused({ waitedMs, blocksOthers }: Request, isFirst: boolean, gapMs: number, usualShare: number): number {
-    const followUpMs = TOLERATED_PART * gapMs * (1 - usualShare);
+    const followUpMs = FOLLOW_UP_PART * gapMs * (1 - usualShare);
     this.waitedMs += isFirst || blocksOthers || gapMs === 0 ? waitedMs : Math.min(waitedMs, followUpMs);
     return gapMs - followUpMs;
   }

@@ -68,7 +68,7 @@ export class LaneRefusals {
     const readyForMs = this.d.now() - (isRetry(item) ? scheduledAt(item) : createdAt);
     const isFresh = !isRetry(item) && item.event > run.newest && createdAt > run.since;
     if (isRetry(item) ? readyForMs < 0 : !isFresh) return "backlog";
-    if (rate.isBlocked(at) && readyForMs >= rate.sinceAskedMs(at)) return "overdue";
+    if (rate.isBlocked(at) && !rate.followsBlock && readyForMs >= rate.sinceAskedMs(at)) return "overdue";
     if (isFresh) return "fresh";
     return rate.isOfRun({ refusedAt: refusedAtOf(item, this.d) }) ? "backlog" : "scheduled";
   }
@@ -181,7 +181,8 @@ const scheduledAt = ({ backoff }: DeliverItem): number => backoff?.due ?? 0;
 function refusedAtOf(item: DeliverItem, d: Clocks): number {
   const { backoff } = item;
   if (!isRetry(item) || backoff === undefined || backoff.stale) return -Infinity;
-  const wasTurnedAway = isRefusal(backoff.kind) || backoff.kind === "unreachable";
+  const wasTurnedAway = isRefusal(backoff.kind) || backoff.kind === "unreachable" ||
+    backoff.kind === "unavailable";
   return wasTurnedAway ? d.clock() - (d.now() - backoff.failed_at) : -Infinity;
 }
 

@@ -107,19 +107,32 @@ export class Pace {
   speedUp(at: number, ageMs: number, refusalMs: number): void {
     if (this.gapMs === 0) return;
     const ceiling = at < this.#ceiling.until || ageMs < SECOND_MS ? this.#ceiling : NO_CEILING;
+    // A long gap has few requests to shorten it. Unless two rounds agree on it, it also shrinks with the time that it costs.
+    const byTime = this.#agreeingRounds === 0 ? this.gapMs / MAX_GAP_MS : 0;
     const speedup = Math.min(
-      ceiling.speedup ?? SPEEDUP_STEP * ++this.#speedups,
+      ceiling.speedup ?? Math.max(byTime, SPEEDUP_STEP * ++this.#speedups),
       Math.LN2 * this.gapMs / Math.min(Math.max(refusalMs, MIN_GAP_MS), UNPROVEN_GAP_MS),
     );
-    this.gapMs = Math.max(this.gapMs / (1 + speedup), Math.min(this.gapMs, ceiling.gapMs));
+    this.#divideGap(1 + speedup, ceiling.gapMs);
     if (this.gapMs <= ceiling.gapMs) this.#speedups = 0;
-    if (this.gapMs < MIN_GAP_MS) this.gapMs = 0;
   }
 
   /** A refusal has shown that slowing down does not help. Only the ceiling of a block still holds. */
   doubleRate(at: number): void {
-    const { isOfBlock, until, gapMs } = this.#ceiling, leastMs = isOfBlock && at < until ? gapMs : 0;
-    this.gapMs = Math.max(this.gapMs / 2, Math.min(this.gapMs, leastMs));
+    const { isOfBlock, until, gapMs } = this.#ceiling;
+    this.#divideGap(2, isOfBlock && at < until ? gapMs : 0);
+  }
+
+  /** The last pause may have been no block after all, so the round goes on as one without a proof. */
+  dropProof(): void {
+    this.gapMs = Math.min(this.gapMs, UNPROVEN_GAP_MS);
+    this.#ceiling = NO_CEILING;
+    this.#lastPauseMs = 0;
+    this.followsBlock = false;
+  }
+
+  #divideGap(divisor: number, leastMs: number): void {
+    this.gapMs = Math.max(this.gapMs / divisor, Math.min(this.gapMs, leastMs));
     if (this.gapMs < MIN_GAP_MS) this.gapMs = 0;
   }
 

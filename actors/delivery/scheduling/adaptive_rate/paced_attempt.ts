@@ -2,10 +2,10 @@
 import type { Delivery, Failed, RequestResult, Result } from "../../model/delivery.ts";
 import { failureKindOf, isRefusal, isStale } from "../../model/failure_kind.ts";
 import type { Permit } from "../concurrency/rounds.ts";
-import type { Lane } from "../lane.ts";
+import { type Lane, refusalsOf } from "../lane.ts";
 import type { AdaptiveRate, PacedRequest, RequestFacts } from "./adaptive_rate.ts";
 import type { HostGate } from "./host_gate.ts";
-import { type Clocks, factsOf, LaneRefusals } from "./lane_refusals.ts";
+import { type Clocks, factsOf, type LaneRefusals } from "./lane_refusals.ts";
 import { SLOWEST_REFUSAL_MS, type Verdict } from "./start_order.ts";
 
 interface Report {
@@ -44,7 +44,7 @@ export class PacedAttempt {
     }
     const { lane } = this, refused = result.kind === "failed" && isRefused(result) ? result : null;
     if (refused !== null) {
-      lane.refusals ??= new LaneRefusals(lane.responsiveness.activity(at), this.d);
+      refusalsOf(lane, this.d);
       this.d.hosts.refused(lane.host, lane.whose!);
     }
     if (

@@ -17,7 +17,7 @@ export const SHORTEST_BLOCK_MS = 10 * SECOND_MS;
 /** A receiver that was away for days is still found soon after its return. */
 export const MAX_PAUSE_MS = 15 * MINUTE_MS;
 /** No event should wait longer by more than this part because of what the service has learned (F4). */
-export const TOLERATED_PART = 1 / 4;
+const TOLERATED_PART = 1 / 4;
 
 /**
  * Which pause an event waits for. The refusals so far may have been about a run of bad events, and those must not hold up others.

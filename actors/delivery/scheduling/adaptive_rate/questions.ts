@@ -98,10 +98,14 @@ export function retryRankOf(question: Question, { state }: AdaptiveRate): (item:
   return question === "retry" ? ({ attempt }) => -attempt : ({ attempt }) => attempt;
 }
 
-/** @param asked how many questions this pause has had */
+/**
+ * A long pause asks with untried events alone, because it has few turns, and its due retries go in any case (`pause.ts`).
+ * @param asked how many questions this pause has had
+ */
 export function questionOf(asked: number): Question {
-  const turns: Question[] = [NEWEST, "repeat", Math.floor(asked / 4 + 1) * GOLDEN_RATIO % 1, "retry"];
-  return turns[asked % turns.length]!;
+  const position = asked * GOLDEN_RATIO % 1;
+  const turns: Question[] = [NEWEST, "repeat", position, "retry", position, "repeat"];
+  return turns[asked] ?? position;
 }
 
 /** The element at a position from 0 to 1. */

@@ -97,6 +97,41 @@ Deno.test("F4, rate: only an event that has waited through a long pause proves a
   assert.deepEqual([isProven(0), isProven(MINUTE_MS)], [false, true]);
 });
 
+Deno.test("F4, rate: a refused retry takes that proof back with its pace, and no later pause replaces it", () => {
+  const s = sender(), retry = { kind: "second", refusedAt: 0 };
+  s.refuse(30);
+  s.send("accepted", { ageMs: MINUTE_MS });
+  assert.ok(s.rate.isProven && s.rate.lacksProof && s.rate.gapMs > 250);
+  s.send("refused", retry);
+  assert.deepEqual([s.rate.isProven, s.rate.gapMs], [false, 250]);
+  s.refuse(30);
+  s.send("accepted", { ageMs: MINUTE_MS });
+  assert.equal(s.rate.isProven, false);
+});
+
+Deno.test("rate: any refused event that succeeds confirms a block, also one from long before it", () => {
+  const s = sender(), retry = { kind: "second", refusedAt: -60 * MINUTE_MS };
+  s.refuse(30);
+  s.send("accepted", { ...retry, standing: "scheduled", ageMs: 70 * MINUTE_MS });
+  s.send("accepted", retry);
+  s.send("refused", retry);
+  assert.equal(s.rate.isProven, true);
+});
+
+Deno.test("F4, rate: after three retries were refused beside accepted events, new events lengthen a pause slowly", () => {
+  const growthAfter = (retries) => {
+    const s = sender();
+    for (let i = 0; i < retries; i++) {
+      s.at += 1_000;
+      s.send("accepted");
+      s.send("refused", { kind: "second", refusedAt: 0 });
+    }
+    const [before, after] = s.refuse(20).filter((ms) => ms > 0);
+    return (after / before).toFixed(2);
+  };
+  assert.deepEqual([growthAfter(2), growthAfter(3)], ["2.00", "1.05"]);
+});
+
 Deno.test("F2, rate: a control request follows a short run, and a second refusal of one doubles the rate", () => {
   const s = sender();
   s.refuse(9);
@@ -110,6 +145,22 @@ Deno.test("F2, rate: a control request follows a short run, and a second refusal
   s.send("refused");
   s.send("accepted");
   assert.equal(s.rate.gapMs, gapMs / 2);
+});
+
+Deno.test("F2, rate: an accepted control request raises the rate, as every other request may be a refusal or its follow-up", () => {
+  const s = sender();
+  s.refuse(9);
+  s.send("accepted", { kind: "second", refusedAt: 0 });
+  const { gapMs } = s.rate;
+  const gaps = ["refused", "accepted", "accepted"].map((verdict) => (s.send(verdict), s.rate.gapMs));
+  assert.deepEqual(gaps.map((ms) => ms < gapMs), [false, false, true]);
+});
+
+Deno.test("rate: an ordered owner has waited for the receiver only since its event's refusal", () => {
+  const s = sender();
+  s.send("accepted");
+  const retry = { ...FIRST, blocksOthers: true, refusedAt: MINUTE_MS - 100 };
+  assert.equal(s.rate.started(MINUTE_MS, retry).waitedMs, 100);
 });
 
 Deno.test("F4, rate: in a pause, a new event does not wait for a slow refusal of an old one", () => {

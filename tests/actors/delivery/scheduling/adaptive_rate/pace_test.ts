@@ -83,3 +83,13 @@ Deno.test("pace: a safe distance is the longest that the first pause or either r
 Deno.test("pace: people are told of a limit only when several rounds agree", () => {
   assert.deepEqual([3, 4].map((rounds) => afterRounds(rounds, WINDOW).isConfirmed), [false, true]);
 });
+
+Deno.test("F4, pace: a long gap shrinks with the time that it costs, unless two rounds agree on it", () => {
+  const partLeft = (rounds) => {
+    const pace = afterRounds(rounds, { ms: 200 * SECOND_MS, pausedMs: 30 * SECOND_MS });
+    pace.gapMs = MINUTE_MS / 4;
+    pace.speedUp(1_000 * MINUTE_MS, SECOND_MS, 0);
+    return (pace.gapMs / (MINUTE_MS / 4)).toFixed(2);
+  };
+  assert.deepEqual([partLeft(1), partLeft(2)], ["0.80", "1.00"]);
+});

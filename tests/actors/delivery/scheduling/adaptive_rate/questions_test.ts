@@ -19,19 +19,19 @@ function backlog() {
 }
 
 Deno.test("questions: a pause asks with the newest event, the most tried, one from the middle, and the least tried", () => {
-  assert.deepEqual(backlog().ask(PAUSED, 5), ["e", "y", "c", "x", "e"]);
+  assert.deepEqual(backlog().ask(PAUSED, 7), ["e", "y", "b", "x", "c", "y", "d"]);
   assert.deepEqual(backlog().ask({ ...PAUSED, refusalsInRow: 2 }, 1), [undefined]);
 });
 
-Deno.test("questions: those from the middle spread over the backlog", () => {
-  const positions = Array.from({ length: 20 }, (_, asked) => questionOf(asked)).filter((one) => one < 1);
-  assert.deepEqual(positions.map((position) => Math.floor(5 * position)).sort(), [0, 1, 2, 3, 4]);
+Deno.test("questions: all later ones are untried events, which spread over the backlog", () => {
+  const positions = Array.from({ length: 8 }, (_, i) => questionOf(6 + i));
+  assert.deepEqual(new Set(positions.map((position) => Math.floor(5 * position))), new Set([0, 1, 2, 3, 4]));
 });
 
 Deno.test("questions: sixteen events follow the one that ended the pause, and then the oldest go first", () => {
   const { ask } = backlog();
   ask(PAUSED, 3);
-  assert.deepEqual(ask(PACED, 17), [...Array(16).fill("c"), undefined]);
+  assert.deepEqual(ask(PACED, 17), [...Array(16).fill("b"), undefined]);
 });
 
 Deno.test("questions: three retries go ahead for a proof, and four successes earn another", () => {
