@@ -79,12 +79,6 @@ Deno.test("F2: a run of slow events among quick ones does not lower the concurre
   assert.ok(waits.size === 300 && Math.max(...waits.values()) < 15 * SECOND_MS, `${[...waits.values()]}`);
 });
 
-Deno.test("F3: several instances do not all send into the end of each Retry-After", async () => {
-  const parts = { capacity: { kind: "workers", workers: 1 }, retryAfter: true, instances: 3 };
-  const { waits } = await run(plainModel(400, parts, every(200)), 2 * MINUTE_MS);
-  assert.equal(waits.size, 400);
-});
-
 Deno.test("F3: at a known limit with Retry-After, a slow event does not hold up the others", async () => {
   const capacity = { kind: "window", limit: 1, windowMs: SECOND_MS };
   const responseTime = { kind: "by_type", ms: 250, slowMs: 9_000, share: 0 };

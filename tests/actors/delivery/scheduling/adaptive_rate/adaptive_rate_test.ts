@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { AdaptiveRate } from "../../../../../actors/delivery/scheduling/adaptive_rate/adaptive_rate.ts";
 import { Proof } from "../../../../../actors/delivery/scheduling/adaptive_rate/proof.ts";
 import { StartOrder } from "../../../../../actors/delivery/scheduling/adaptive_rate/start_order.ts";
+import { yieldsToLeader } from "../../../../../actors/delivery/scheduling/lane.ts";
 import { MINUTE_MS } from "../../../../../lib/limits.ts";
 
 const FIRST = { kind: "first", standing: "backlog", seemsPoison: false, refusedAt: -Infinity, ageMs: 1_000 };
@@ -48,6 +49,13 @@ Deno.test("rate: a throttle is a pause, which a request from before it does not 
   assert.equal(rate.state, "paused");
   rate.ended(rate.started(MINUTE_MS + 10, FIRST), MINUTE_MS + 15, "accepted");
   assert.equal(rate.state, "paced");
+});
+
+Deno.test("rate: after a throttle only the leading instance sends the backlog, or all would send at its end", () => {
+  const rate = new AdaptiveRate(0, 1), lane = { refusals: { rate }, concurrency: { knowsWorkers: false } };
+  rate.throttled(0, 1_000);
+  const yields = (leads) => yieldsToLeader(lane, { clock: () => 500, leads: () => leads });
+  assert.deepEqual([yields(false), yields(true)], [true, false]);
 });
 
 Deno.test("rate: timeouts after a refusal are a ban, although they had counted as accepted", () => {
@@ -111,6 +119,8 @@ Deno.test("F4, rate: a refused retry takes that proof back with its pace, and no
 
 Deno.test("rate: any refused event that succeeds confirms a block, also one from long before it", () => {
   const s = sender(), retry = { kind: "second", refusedAt: -60 * MINUTE_MS };
+  s.refuse(9);
+  s.send("accepted");
   s.refuse(30);
   s.send("accepted", { ...retry, standing: "scheduled", ageMs: 70 * MINUTE_MS });
   s.send("accepted", retry);
