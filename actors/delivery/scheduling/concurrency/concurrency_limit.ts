@@ -90,9 +90,13 @@ export class ConcurrencyLimit {
     return this.#detector.probing ?? this.#overload?.symptom ?? (this.#detector.hasQueue ? "latency" : null);
   }
 
-  /** Whether the overload has returned. One probe can mistake the end of an outage, or of slow events, for its own effect. */
+  /**
+   * Whether the overload has returned. One probe can mistake the end of an outage, or of slow events, for its own effect.
+   * The return of errors is not probed, and may be one more run of bad events, so it has to repeat.
+   */
   get isSymptomConfirmed(): boolean {
-    return this.#workers.isCertain || this.#overload?.symptom === this.symptom && this.#overload.times > 1;
+    const times = this.#overload?.symptom === this.symptom ? this.#overload.times : 0;
+    return this.#workers.isCertain || times > (this.symptom === "errors" ? 2 : 1);
   }
 
   get knowsWorkers(): boolean {
