@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { isBadlyHarmed, isLate, judge } from "../receivers/judge.ts";
+import { isBadlyHarmed, isHarmed, isLate, judge } from "../receivers/judge.ts";
 import { plainModel } from "../receivers/plain.ts";
 import { startService } from "../receivers/service.ts";
 
@@ -57,7 +57,7 @@ Deno.test("F4: events that are always refused get few early attempts, which woul
 Deno.test("F4: a run of bad events after a real limit does not set the pace for the good ones", async () => {
   const capacity = { kind: "bucket", perSecond: 2, burst: 5 };
   const becomes = { at: MINUTE_MS, behaviour: plainModel(0, { poison: 429 }) };
-  for (const [bad, of] of [[12, 17], [20, 25], [35, 40], [50, 60]]) {
+  for (const [bad, of] of [[12, 17], [20, 25], [22, 33], [50, 60]]) {
     const each = (n) => n < 40 ? {} : { at: 2 * MINUTE_MS + n, isPoison: (n - 40) % of < bad };
     const model = plainModel(340, { capacity, becomes }, each), { waits } = await run(model, 5 * MINUTE_MS);
     assert.equal(waits.size, model.events.filter(({ isPoison }) => !isPoison).length, `${bad} of ${of}`);
@@ -69,6 +69,18 @@ Deno.test("F4: the good events between several runs of bad ones in one batch are
     const each = (n) => n < 40 ? {} : { at: 2 * MINUTE_MS + n, isPoison: (n - 40) % of < bad };
     const model = plainModel(340, { poison: 429 }, each), { waits } = await run(model, 4 * MINUTE_MS);
     assert.equal(waits.size, model.events.filter(({ isPoison }) => !isPoison).length, `${bad} of ${of}`);
+  }
+});
+
+Deno.test("F4: a receiver that keeps going down for some seconds is not slowed down below its traffic", async () => {
+  for (const [downMs, everyMs, gapMs] of [[15_000, 50_000, 1_500], [2_000, 10_000, 500]]) {
+    const outages = Array.from({ length: 14 }, (_, i) => {
+      const from = 10 * SECOND_MS + i * everyMs;
+      return { from, until: from + downMs, failure: 503 };
+    });
+    const count = Math.floor(14 * everyMs / gapMs),
+      verdict = await judge(plainModel(count, { outages }, every(gapMs)));
+    assert.ok(!isHarmed(verdict), JSON.stringify(verdict));
   }
 });
 

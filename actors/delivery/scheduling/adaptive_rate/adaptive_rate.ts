@@ -343,7 +343,8 @@ export class AdaptiveRate {
     // An event that has failed before may be a bad one, so its refusal adds little. A repeat within the run adds in full.
     const share = Math.min(run.usualShare(kind), this.isOfRun(request) ? run.usualShare("first") : 1);
     const isSuspect = seemsPoison || kind === "first" && this.#proof.suspectsEvents;
-    pause.refused(standing, at, isSuspect ? MAX_SHARE : share);
+    const searches = request.refusedAt === -Infinity && !this.followsBlock;
+    pause.refused(standing, at, isSuspect ? MAX_SHARE : share, searches);
   }
 
   #measureUsualShare({ at, kind, verdict }: PacedRequest): void {

@@ -31,6 +31,11 @@ const CEILING_PAUSES = { block: 30, other: 5 };
 const MAX_EXPECTED_PAUSE_MS = 16 * SECOND_MS;
 /** No step towards a ceiling is larger than a quarter. */
 const MIN_ALLOWANCE = 3;
+/**
+ * A limit accepts as much at any pace near it. Where so many rounds in a row have each achieved less than the one before, the
+ * pace itself has lowered the throughput, as at a receiver that keeps going down. One such round may be a lowered limit.
+ */
+const FALLING_ROUNDS = 2;
 /** People are told of a rate limit when so many rounds in a row have each measured a gap within this factor of the last one. */
 const CONFIRMING_ROUNDS = 3, AGREEING_FACTOR = 1.5;
 
@@ -67,7 +72,9 @@ export class Pace {
   #ceiling = NO_CEILING;
   /** The requests that have raised the rate since it was last lowered or held. */
   #speedups = 0;
+  #rounds = 0;
   #agreeingRounds = 0;
+  #fallingRounds = 0;
 
   /** @param accepted the requests that the receiver took just before its first refusal */
   constructor(at: number, accepted: number) {
@@ -123,7 +130,7 @@ export class Pace {
     this.#divideGap(2, isOfBlock && at < until ? gapMs : 0);
   }
 
-  /** The last pause may have been no block after all, so the round goes on as one without a proof. */
+  /** The pauses were no limit's after all, so the pace goes on as one without a proof. */
   dropProof(): void {
     this.gapMs = Math.min(this.gapMs, UNPROVEN_GAP_MS);
     this.#ceiling = NO_CEILING;
@@ -138,11 +145,14 @@ export class Pace {
 
   /**
    * A pause has ended. Count the request that ended it first.
-   * @param isProven an event that was refused has been accepted since, so the events themselves were not the cause
+   * @param hasProof an event that was refused has been accepted since, so the events themselves were not the cause
    */
-  beginRound(at: number, pausedMs: number, isProven: boolean): void {
+  beginRound(at: number, pausedMs: number, hasProof: boolean): void {
     const { startedAt, accepted, busyMs } = this.#round, previous = this.#previous;
-    const measuredMs = Math.max(MIN_GAP_MS, busyMs / accepted), causedGapMs = this.gapMs;
+    const measuredMs = Math.max(MIN_GAP_MS, busyMs / accepted);
+    const isFutile = this.#countFalling(measuredMs) >= FALLING_ROUNDS, isProven = hasProof && !isFutile;
+    if (isFutile) this.dropProof();
+    const causedGapMs = this.gapMs;
     // One long pause may be an outage, so a much longer gap needs two rounds in a row. Without a proof the gap soon shrinks.
     const believedMs = isProven
       ? Math.max(previous.gapMs, CEILING_FACTOR * causedGapMs, pausedMs * RESUME_PART)
@@ -151,14 +161,20 @@ export class Pace {
     const neededMs = Math.min(measuredMs, causedGapMs + pausedMs);
     this.gapMs = Math.min(MAX_GAP_MS, MARGIN * Math.min(neededMs, believedMs));
     // The first round has had a bucket's whole allowance, so only its pause says how long a refill takes.
-    const isFirst = this.#acceptedGapMs === Infinity;
-    this.#acceptedGapMs = Math.max((at - startedAt) / accepted, isFirst ? pausedMs : 0);
+    this.#acceptedGapMs = Math.max((at - startedAt) / accepted, this.#rounds++ === 0 ? pausedMs : 0);
     this.#round = { startedAt: at, accepted: 0, busyMs: 0 };
     this.#speedups = 0;
     this.#lastPauseMs = isProven ? pausedMs : 0;
     this.followsBlock = false;
     if (isProven) this.#lowerCeiling(at, measuredMs, causedGapMs, Math.min(accepted, previous.accepted));
     this.#remember(measuredMs, accepted, pausedMs);
+  }
+
+  /** Only a round with a proven pace counts. The second one falls in any case, because the first has had a burst's allowance. */
+  #countFalling(measuredMs: number): number {
+    const isFalling = this.#rounds >= 2 && this.#lastPauseMs > 0 &&
+      measuredMs > MARGIN * this.#previous.gapMs;
+    return this.#fallingRounds = isFalling ? this.#fallingRounds + 1 : 0;
   }
 
   #lowerCeiling(at: number, measuredMs: number, causedGapMs: number, allowance: number): void {

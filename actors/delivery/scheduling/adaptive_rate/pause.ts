@@ -18,6 +18,11 @@ export const SHORTEST_BLOCK_MS = 10 * SECOND_MS;
 export const MAX_PAUSE_MS = 15 * MINUTE_MS;
 /** No event should wait longer by more than this part because of what the service has learned (F4). */
 const TOLERATED_PART = 1 / 4;
+/**
+ * With one question in each turn, a pause would outgrow its chance of finding a good event, if fewer than a fifth are good.
+ * So it asks several in a row while it has these lengths. Later ones would keep a limiter closed that counts its refusals.
+ */
+const SEARCH = { questions: 4, fromMs: SHORTEST_BLOCK_MS, untilMs: MINUTE_MS };
 
 /**
  * Which pause an event waits for. The refusals so far may have been about a run of bad events, and those must not hold up others.
@@ -32,6 +37,8 @@ export type Standing = "backlog" | "fresh" | "scheduled" | "overdue";
 
 export class Pause {
   readonly #lengthMs: Record<Standing, number>;
+  /** How many more questions follow the backlog's latest one closely. */
+  #questionsLeft = 0;
 
   /**
    * @param askedAt when the backlog last asked. Its pause counts from then, so that others cannot take all turns.
@@ -50,12 +57,18 @@ export class Pause {
   /** When such a request may start. @param startedAt the start of the latest request of any standing */
   endsAt(standing: Standing, startedAt: number): number {
     const backlogAt = this.askedAt + this.#lengthMs.backlog;
-    return standing === "backlog" ? backlogAt : Math.min(backlogAt, startedAt + this.#lengthMs[standing]);
+    if (standing !== "backlog") return Math.min(backlogAt, startedAt + this.#lengthMs[standing]);
+    return this.#questionsLeft > 0 ? startedAt + MIN_PAUSE_MS : backlogAt;
   }
 
-  /** A request that started at this time was refused. @param usualShare as for `nextPauseMs` */
-  refused(standing: Standing, at: number, usualShare: number): void {
+  /**
+   * A request that started at this time was refused.
+   * @param usualShare as for `nextPauseMs`
+   * @param searches it had an untried event, and others may follow it in search of a good one
+   */
+  refused(standing: Standing, at: number, usualShare: number, searches: boolean): void {
     const lengthMs = this.#lengthMs;
+    if (standing === "backlog") this.#questionsLeft = searches ? this.#questionsLeft - 1 : 0;
     if (standing === "fresh" || standing === "scheduled") {
       lengthMs[standing] = nextPauseMs(lengthMs[standing], usualShare);
     }
@@ -63,6 +76,8 @@ export class Pause {
     if (at < this.askedAt + lengthMs.backlog) return;
     lengthMs.backlog = nextPauseMs(lengthMs.backlog, usualShare);
     this.askedAt = at;
+    const isInSearch = lengthMs.backlog >= SEARCH.fromMs && lengthMs.backlog < SEARCH.untilMs;
+    if (searches && isInSearch && standing === "backlog") this.#questionsLeft = SEARCH.questions - 1;
   }
 }
 

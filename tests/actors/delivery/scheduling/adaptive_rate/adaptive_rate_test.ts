@@ -196,16 +196,27 @@ Deno.test("F4, rate: they pass the limiter, and so raise the rate as accepted re
   assert.ok(rate.gapMs > 0 && rate.gapMs < gapMs);
 });
 
+Deno.test("F4, rate: between 10 s and a minute, each turn of a pause asks with four untried events", () => {
+  const waitsOf = (facts) => sender().refuse(70, facts).map(Math.round);
+  const waits = waitsOf({}), first = waits.findIndex((ms) => ms > 9_000);
+  assert.deepEqual(waits.slice(first, first + 5), [9_766, 50, 50, 50, 12_057]);
+  assert.ok(waits.slice(-5).every((ms) => ms > MINUTE_MS));
+  assert.ok(
+    waitsOf({ refusedAt: 0 }).slice(first).every((ms) => ms > 9_000),
+    "retries do not follow each other",
+  );
+});
+
 Deno.test("F4, rate: a long pause holds a new event only once new ones are refused too", () => {
   const s = sender();
-  s.refuse(30);
+  s.refuse(55);
   assert.ok(s.rate.waitMs(s.at) > MINUTE_MS);
   assert.deepEqual(s.refuse(4, { standing: "fresh" }), [50, 100, 200, 400]);
 });
 
 Deno.test("F4, rate: overdue retries follow the backlog's request closely, and do not move its next one", () => {
   const s = sender();
-  s.refuse(30);
+  s.refuse(55);
   const nextAt = s.at + s.rate.waitMs(s.at);
   assert.deepEqual(s.refuse(20, { standing: "overdue" }).map(Math.round), Array(20).fill(50));
   assert.equal(Math.round(s.at + s.rate.waitMs(s.at)), Math.round(nextAt));

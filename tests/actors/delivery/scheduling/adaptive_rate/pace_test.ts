@@ -93,3 +93,13 @@ Deno.test("F4, pace: a long gap shrinks with the time that it costs, unless two 
   };
   assert.deepEqual([partLeft(1), partLeft(2)], ["0.80", "1.00"]);
 });
+
+Deno.test("F4, pace: when two rounds in a row have each achieved less, slowing down has not helped, and ends", () => {
+  const pace = afterRounds(2, WINDOW);
+  const gaps = [8, 6].map((accepted, i) => {
+    for (let n = 0; n < accepted; n++) pace.count(WINDOW.ms / accepted);
+    pace.beginRound((3 + i) * WINDOW.ms, WINDOW.pausedMs, true);
+    return Math.round(pace.gapMs);
+  });
+  assert.deepEqual([gaps, pace.ceilingEndsAt], [[2_750, 275], -Infinity]);
+});
