@@ -206,7 +206,7 @@ export const BREAKS: readonly Break[] = [
     fault: "a new event waits for the pause that bad events have caused",
     was: "const isFresh = !isRetry(item) &&",
     is: "const isFresh = !isRetry(item) && at < 0 &&",
-    test: "do not hold up the events after them",
+    test: "sixty events that always get",
   },
   {
     invariant: "V1",
