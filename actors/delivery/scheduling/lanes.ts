@@ -5,7 +5,7 @@
  * New events and retries go before replays and catch-ups, and those before events of low priority. A lane accepts only what it can
  * start well before its claim expires (J3). A throttled lane holds only urgent deliveries: the others wait in the store (`rate_limits/`).
  */
-import type { EndpointId } from "../../../lib/ids.ts";
+import { type EndpointId, ulidTime } from "../../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { type DeliverItem, type DeliverJob, isRetry } from "../../../lib/store/rows/jobs.ts";
@@ -341,8 +341,11 @@ export class Lanes {
     const lane = this.#lane(endpoint);
     lane.stored = true;
     if (yieldsToLeader(lane, this.d)) {
+      const { rate } = lane.refusals!;
+      // This lane gets no refusals meanwhile. It would forget the limit, and send at full speed beside the leader.
+      if (this.d.now() - ulidTime(items[0]!.event) > MINUTE_MS) rate.limitedElsewhere(this.d.clock());
       // Wake-ups for the same time become one row.
-      const isLong = lane.refusals!.rate.pauseMsOf("backlog") >= MINUTE_MS;
+      const isLong = rate.pauseMsOf("backlog") >= MINUTE_MS;
       const stepMs = isLong ? MINUTE_MS : LEADER_POLL_MS;
       return { waitMs: stepMs - this.d.now() % stepMs, isBusy: false };
     }

@@ -73,7 +73,9 @@ Deno.test("F4: the good events between several runs of bad ones in one batch are
 });
 
 Deno.test("F4: a receiver that keeps going down for some seconds is not slowed down below its traffic", async () => {
-  for (const [downMs, everyMs, gapMs] of [[15_000, 50_000, 1_500], [2_000, 10_000, 500]]) {
+  for (
+    const [downMs, everyMs, gapMs] of [[15_000, 50_000, 1_500], [2_000, 10_000, 500], [1_000, 5_000, 200]]
+  ) {
     const outages = Array.from({ length: 14 }, (_, i) => {
       const from = 10 * SECOND_MS + i * everyMs;
       return { from, until: from + downMs, failure: 503 };
@@ -129,6 +131,23 @@ Deno.test("F3: after a block, traffic at a tenth of the limit flows again and ca
     `${receiver.waits.size}, ${receiver.blocks}`,
   );
   assert.ok(receiver.waits.get(429) < SECOND_MS);
+});
+
+const blocking = (kind) => ({
+  capacity: { kind: "sliding", limit: 1, windowMs: SECOND_MS },
+  penalty: { kind, ms: 5 * MINUTE_MS },
+});
+
+Deno.test("F3: a handler's slow refusal does not lift the pace that long blocks have set", async () => {
+  const parts = { responseTime: { kind: "constant", ms: 700 }, errors: { share: 0.02, failure: 429 } };
+  const { waits, blocks } = await run(plainModel(300, { ...blocking("block"), ...parts }), HOUR_MS);
+  assert.ok(waits.size === 300 && blocks <= 4, `${waits.size} events, ${blocks} blocks`);
+});
+
+Deno.test("F3: the other instances leave a blocked backlog to the leader for as long as it lasts", async () => {
+  const model = plainModel(200, { ...blocking("renewing_block"), instances: 3, owners: 5 });
+  const { waits, blocks } = await run(model, 2 * HOUR_MS);
+  assert.ok(waits.size === 200 && blocks <= 3, `${waits.size} events, ${blocks} blocks`);
 });
 
 Deno.test("F3: an event that only waits for the receiver's limit outlasts a short schedule", async () => {

@@ -61,7 +61,7 @@ export class AdaptiveRate {
   readonly #run: RefusalRun;
   readonly #followUps = new FollowUps();
   readonly #proof = new Proof();
-  #pace: Pace;
+  readonly #pace: Pace;
   #pause: Pause | null = null;
   /** When the gap of the latest request began. */
   #turnAt = -Infinity;
@@ -194,7 +194,8 @@ export class AdaptiveRate {
 
   ended(request: PacedRequest, at: number, verdict: Verdict): void {
     // A slow refusal has counted as accepted. Unless a limit is known, the pace may rest on nothing but such mistakes.
-    if (verdict === "refused" && request.verdict === "accepted" && !this.hasSeenLimit) this.#forgetPace(at);
+    const isLimitKnown = this.hasSeenLimit || at < this.#pace.ceilingEndsAt;
+    if (verdict === "refused" && request.verdict === "accepted" && !isLimitKnown) this.#pace.drop();
     this.#requests.ended(request, verdict);
     this.#requests.presumesAccepted = true;
     if (verdict === "refused") {
@@ -225,6 +226,11 @@ export class AdaptiveRate {
     this.#beginPause(at);
   }
 
+  /** The limit still holds up the instance that has taken over the backlog. */
+  limitedElsewhere(at: number): void {
+    this.refusedAt = this.limitedAt = at;
+  }
+
   /** A request from before the first refusal was accepted. It has not shown that the receiver accepts again. */
   acceptedEarlier(): void {
     this.#pace.count(0);
@@ -240,14 +246,10 @@ export class AdaptiveRate {
     if (proof.hasSeenLimit && !hadSeenLimit) this.#run.assumeLimit();
   }
 
-  #forgetPace(at: number): void {
-    this.#pace = new Pace(at, 0);
-  }
-
   #addDoubt(): void {
     const wasProven = this.isProven;
     this.#proof.addDoubt();
-    if (wasProven && !this.isProven) this.#pace.dropProof();
+    if (wasProven && !this.isProven) this.#pace.drop(true);
   }
 
   #judgeEnded(at: number): void {
@@ -303,9 +305,9 @@ export class AdaptiveRate {
     this.#endRun(request);
   }
 
-  #endRun({ at, kind }: PacedRequest): void {
+  #endRun({ kind }: PacedRequest): void {
     const hasFoundOtherCause = this.#run.end(kind);
-    if (hasFoundOtherCause || this.isRefuted) this.#forgetPace(at);
+    if (hasFoundOtherCause || this.isRefuted) this.#pace.drop();
     this.#proof.accepted();
   }
 
@@ -328,7 +330,7 @@ export class AdaptiveRate {
     if (this.#run.length > 0) return;
     this.#addDoubt();
     this.#pace.count(waitedMs);
-    if (this.isRefuted) this.#forgetPace(at);
+    if (this.isRefuted) this.#pace.drop();
     else if (wasHeld) this.#pace.speedUp(at, ageMs, this.#requests.refusalMs);
   }
 

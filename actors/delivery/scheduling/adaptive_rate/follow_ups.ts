@@ -8,6 +8,7 @@
  * control request, so its refusal shows that slowing down does not help.
  */
 import { SECOND_MS } from "../../../../lib/limits.ts";
+import { MAX_GAP_MS } from "./pace.ts";
 
 /** A refused event waits this long for its return. So in a run of refusals, as much time between two requests is no idle time. */
 export const RETURN_MS = SECOND_MS;
@@ -64,7 +65,9 @@ export class FollowUps {
    * @returns how much longer than that gap the next request waits
    */
   accepted({ at, waitedMs }: Request, isFollowUp: boolean, gapMs: number): number {
-    this.#controlMs = Math.min(MAX_CONTROL_GAPS * gapMs, this.waitedMs + waitedMs);
+    const controlMs = Math.min(MAX_CONTROL_GAPS * gapMs, this.waitedMs + waitedMs);
+    // A longer silence would cost more than it shows, and other instances would take it for a stalled service.
+    this.#controlMs = CONTROL_FACTOR * controlMs <= MAX_GAP_MS ? controlMs : 0;
     this.#acceptedGapMs = isFollowUp ? at - this.#acceptedAt : 0;
     this.#acceptedAt = at;
     this.waitedMs = 0;

@@ -19,7 +19,7 @@ const SPEEDUP_STEP = 0.003;
 /** No process sends this quickly, so a shorter gap is no limit. */
 const MIN_GAP_MS = 0.05;
 /** A slower limit is left to the pause, which any success ends. A wrong gap of that length would take hours to shrink. */
-const MAX_GAP_MS = MINUTE_MS;
+export const MAX_GAP_MS = MINUTE_MS;
 /** After a block the ceiling is half of the rate that caused it. */
 const CEILING_FACTOR = 2;
 /**
@@ -130,9 +130,10 @@ export class Pace {
     this.#divideGap(2, isOfBlock && at < until ? gapMs : 0);
   }
 
-  /** The pauses were no limit's after all, so the pace goes on as one without a proof. */
-  dropProof(): void {
-    this.gapMs = Math.min(this.gapMs, UNPROVEN_GAP_MS);
+  /** The pauses were no limit's after all. @param mayBeLimit the pace goes on as one without a proof */
+  drop(mayBeLimit: boolean = false): void {
+    this.gapMs = mayBeLimit ? Math.min(this.gapMs, UNPROVEN_GAP_MS) : 0;
+    this.#agreeingRounds = 0;
     this.#ceiling = NO_CEILING;
     this.#lastPauseMs = 0;
     this.followsBlock = false;
@@ -151,7 +152,7 @@ export class Pace {
     const { startedAt, accepted, busyMs } = this.#round, previous = this.#previous;
     const measuredMs = Math.max(MIN_GAP_MS, busyMs / accepted);
     const isFutile = this.#countFalling(measuredMs) >= FALLING_ROUNDS, isProven = hasProof && !isFutile;
-    if (isFutile) this.dropProof();
+    if (isFutile) this.drop();
     const causedGapMs = this.gapMs;
     // One long pause may be an outage, so a much longer gap needs two rounds in a row. Without a proof the gap soon shrinks.
     const believedMs = isProven
@@ -159,9 +160,11 @@ export class Pace {
       : Math.max(UNPROVEN_GAP_MS, causedGapMs / 2);
     // The round's mean includes its slow beginning. One gap and the pause are all that the last request has needed.
     const neededMs = Math.min(measuredMs, causedGapMs + pausedMs);
-    this.gapMs = Math.min(MAX_GAP_MS, MARGIN * Math.min(neededMs, believedMs));
+    // The backlog of a futile pace may go at once, unless that could bring the next block.
+    const opens = isFutile && pausedMs < SHORTEST_BLOCK_MS;
+    this.gapMs = opens ? 0 : Math.min(MAX_GAP_MS, MARGIN * Math.min(neededMs, believedMs));
     // The first round has had a bucket's whole allowance, so only its pause says how long a refill takes.
-    this.#acceptedGapMs = Math.max((at - startedAt) / accepted, this.#rounds++ === 0 ? pausedMs : 0);
+    this.#acceptedGapMs = Math.max((at - startedAt) / accepted, this.#rounds === 0 ? pausedMs : 0);
     this.#round = { startedAt: at, accepted: 0, busyMs: 0 };
     this.#speedups = 0;
     this.#lastPauseMs = isProven ? pausedMs : 0;
@@ -199,6 +202,7 @@ export class Pace {
     const ratio = gapMs / this.#previous.gapMs;
     this.#agreeingRounds = Math.max(ratio, 1 / ratio) <= AGREEING_FACTOR ? this.#agreeingRounds + 1 : 0;
     this.#previous = { gapMs, accepted };
+    this.#rounds++;
     this.#longestPauseMs = Math.max(this.#longestPauseMs, pausedMs);
   }
 }

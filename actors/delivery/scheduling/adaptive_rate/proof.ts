@@ -37,14 +37,19 @@ export class Proof {
   #outageEndedAt = -Infinity;
   #refusedRetries = 0;
 
+  /** The time of the latest proof, a presumed one included. */
+  get #shownAt(): number {
+    return Math.max(this.#provenAt, this.#presumedAt);
+  }
+
   /** The pause before the last one counts too, and any shortly before it, because a refused event needs time to return. */
   get isRecent(): boolean {
-    return Math.max(this.#provenAt, this.#presumedAt) >= this.#recentFrom;
+    return this.#shownAt >= this.#recentFrom;
   }
 
   /** Whether no retry has shown anything yet. */
   get isUntested(): boolean {
-    return Math.max(this.#provenAt, this.#presumedAt) === -Infinity && this.#refusedRetries === 0;
+    return this.#shownAt === -Infinity && this.#refusedRetries === 0;
   }
 
   /** Whether the latest retries were refused, and none has lately succeeded. */
@@ -71,7 +76,7 @@ export class Proof {
    * @param refusingMs for how long the receiver has refused everything, if this success ends that
    */
   add(refusedAt: number, refusingMs: number): void {
-    this.#provenAt = Math.max(this.#provenAt, this.#presumedAt, refusedAt);
+    this.#provenAt = Math.max(this.#shownAt, refusedAt);
     this.#refusedRetries = 0;
     this.#doubts = 0;
     this.hasSeenLimit ||= refusedAt >= this.#outageEndedAt && refusingMs <= AWAY_AFTER_MS;

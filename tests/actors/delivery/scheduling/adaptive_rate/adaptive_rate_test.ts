@@ -1,6 +1,7 @@
 /** The states of the adaptive rate and its parts, by example. `tests/sim/checks/` runs it against whole receivers. */
 import assert from "node:assert/strict";
 import { AdaptiveRate } from "../../../../../actors/delivery/scheduling/adaptive_rate/adaptive_rate.ts";
+import { FollowUps } from "../../../../../actors/delivery/scheduling/adaptive_rate/follow_ups.ts";
 import { Proof } from "../../../../../actors/delivery/scheduling/adaptive_rate/proof.ts";
 import { StartOrder } from "../../../../../actors/delivery/scheduling/adaptive_rate/start_order.ts";
 import { yieldsToLeader } from "../../../../../actors/delivery/scheduling/lane.ts";
@@ -164,6 +165,11 @@ Deno.test("F2, rate: an accepted control request raises the rate, as every other
   const { gapMs } = s.rate;
   const gaps = ["refused", "accepted", "accepted"].map((verdict) => (s.send(verdict), s.rate.gapMs));
   assert.deepEqual(gaps.map((ms) => ms < gapMs), [false, false, true]);
+});
+
+Deno.test("rate: no control request waits for over a minute", () => {
+  const extraWaitAt = (gapMs) => new FollowUps().accepted({ at: 0, waitedMs: gapMs }, true, gapMs);
+  assert.deepEqual([extraWaitAt(40_000), extraWaitAt(50_000)], [20_000, 0]);
 });
 
 Deno.test("rate: an ordered owner has waited for the receiver only since its event's refusal", () => {

@@ -95,11 +95,15 @@ Deno.test("F4, pace: a long gap shrinks with the time that it costs, unless two 
 });
 
 Deno.test("F4, pace: when two rounds in a row have each achieved less, slowing down has not helped, and ends", () => {
-  const pace = afterRounds(2, WINDOW);
-  const gaps = [8, 6].map((accepted, i) => {
-    for (let n = 0; n < accepted; n++) pace.count(WINDOW.ms / accepted);
-    pace.beginRound((3 + i) * WINDOW.ms, WINDOW.pausedMs, true);
-    return Math.round(pace.gapMs);
-  });
-  assert.deepEqual([gaps, pace.ceilingEndsAt], [[2_750, 275], -Infinity]);
+  const afterFalling = (pausedMs) => {
+    const pace = afterRounds(2, WINDOW);
+    const gaps = [8, 6].map((accepted, i) => {
+      for (let n = 0; n < accepted; n++) pace.count(WINDOW.ms / accepted);
+      pace.beginRound((3 + i) * WINDOW.ms, pausedMs, true);
+      return Math.round(pace.gapMs);
+    });
+    return [gaps, pace.ceilingEndsAt];
+  };
+  assert.deepEqual(afterFalling(15 * SECOND_MS), [[2_750, 275], -Infinity]);
+  assert.deepEqual(afterFalling(5 * SECOND_MS), [[2_750, 0], -Infinity]);
 });
