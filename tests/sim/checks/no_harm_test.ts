@@ -76,11 +76,11 @@ Deno.test("F4: a receiver that keeps going down for some seconds is not slowed d
   for (
     const [downMs, everyMs, gapMs] of [[15_000, 50_000, 1_500], [2_000, 10_000, 500], [1_000, 5_000, 200]]
   ) {
-    const outages = Array.from({ length: 14 }, (_, i) => {
+    const outages = Array.from({ length: 24 }, (_, i) => {
       const from = 10 * SECOND_MS + i * everyMs;
       return { from, until: from + downMs, failure: 503 };
     });
-    const count = Math.floor(14 * everyMs / gapMs),
+    const count = Math.floor(24 * everyMs / gapMs),
       verdict = await judge(plainModel(count, { outages }, every(gapMs)));
     assert.ok(!isHarmed(verdict), JSON.stringify(verdict));
   }
