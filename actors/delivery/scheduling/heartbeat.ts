@@ -134,7 +134,9 @@ export class Heartbeat {
     const beats: KvEntry<Beat>[] = [];
     for await (const row of this.d.kv.list({ prefix: jobKeys.heartbeats() })) beats.push(row);
     this.living = Math.max(1, beats.length);
-    this.#instances = beats.map(({ key }) => key[1] as string);
+    // An outbox in the store writes a row that is dead from the start. It would lead hosts to which nobody then sends.
+    const alive = beats.filter(({ value }) => lookedAt - value.at <= deadAfterOf(value));
+    this.#instances = alive.map(({ key }) => key[1] as string);
     this.isOtherAhead = beats.some(({ key, value }) =>
       key[1] !== this.d.jobs.instance && value.at > this.d.now() + VISIBILITY_MS
     );

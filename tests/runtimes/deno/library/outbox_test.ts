@@ -307,3 +307,13 @@ Deno.test("a tenant's policy unknown_types overrides the option", async () => {
     assert.notEqual((await w.store.get(eventKeys.eventType("platform", "order.new"))).value, null);
   });
 });
+
+Deno.test("F3: the outbox's row among the instances leads no host, so a limited endpoint keeps its sender", () =>
+  onDenoKv(async (w) => {
+    const hosts = Array.from({ length: 20 }, (_, i) => `host${i}.example.com`);
+    for (let i = 0; i < 15; i++) {
+      await w.store.set(jobKeys.heartbeat("outbox"), { at: 0, started_at: 0 });
+      await w.advance(SECOND_MS);
+      assert.ok(hosts.every(w.first.system.lanes.d.leads), `after ${i} s`);
+    }
+  }));
