@@ -5,6 +5,7 @@ import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { isBadlyHarmed, isHarmed, isLate, judge } from "../receivers/judge.ts";
 import { plainModel } from "../receivers/plain.ts";
 import { startService } from "../receivers/service.ts";
+import { Rng } from "../rng.ts";
 
 const every = (ms) => (n) => ({ at: n * ms });
 
@@ -133,19 +134,40 @@ Deno.test("F3: after a block, traffic at a tenth of the limit flows again and ca
   assert.ok(receiver.waits.get(429) < SECOND_MS);
 });
 
-const blocking = (kind) => ({
-  capacity: { kind: "sliding", limit: 1, windowMs: SECOND_MS },
+Deno.test("F3: late responses do not make one block look like several", async () => {
+  const capacity = { kind: "window", limit: 10, windowMs: SECOND_MS },
+    penalty = { kind: "block", ms: MINUTE_MS };
+  for (const seed of [1, 2, 3]) {
+    const model = plainModel(
+      400,
+      { seed, capacity, penalty },
+      (n) => ({ at: Math.max(0, n - 29) * SECOND_MS }),
+    );
+    const { cluster: { clock }, receiver } = await startService(model);
+    const receive = receiver.receive.bind(receiver), rng = new Rng(seed);
+    receiver.receive = (event, timeoutMs, done) =>
+      receive(event, timeoutMs, (result) => clock.after(rng.chance(0.1) ? 300 : 0, () => done(result)));
+    await clock.run(7 * MINUTE_MS);
+    assert.equal(receiver.waits.size, 400, `seed ${seed}`);
+  }
+});
+
+const blocking = (kind, limit) => ({
+  capacity: { kind: "sliding", limit, windowMs: SECOND_MS },
   penalty: { kind, ms: 5 * MINUTE_MS },
 });
 
 Deno.test("F3: a handler's slow refusal does not lift the pace that long blocks have set", async () => {
   const parts = { responseTime: { kind: "constant", ms: 700 }, errors: { share: 0.02, failure: 429 } };
-  const { waits, blocks } = await run(plainModel(300, { ...blocking("block"), ...parts }), HOUR_MS);
-  assert.ok(waits.size === 300 && blocks <= 4, `${waits.size} events, ${blocks} blocks`);
+  const { waits, blocks } = await run(
+    plainModel(300, { ...blocking("block", 3), ...parts, seed: 2 }),
+    HOUR_MS,
+  );
+  assert.ok(waits.size === 300 && blocks <= 3, `${waits.size} events, ${blocks} blocks`);
 });
 
 Deno.test("F3: the other instances leave a blocked backlog to the leader for as long as it lasts", async () => {
-  const model = plainModel(200, { ...blocking("renewing_block"), instances: 3, owners: 5 });
+  const model = plainModel(200, { ...blocking("renewing_block", 1), instances: 3, owners: 5 });
   const { waits, blocks } = await run(model, 2 * HOUR_MS);
   assert.ok(waits.size === 200 && blocks <= 3, `${waits.size} events, ${blocks} blocks`);
 });

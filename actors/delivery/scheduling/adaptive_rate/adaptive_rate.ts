@@ -24,6 +24,8 @@ const FORGET_AFTER_MS = 2 * MAX_PAUSE_MS;
 const MAX_FAIR_WAIT_MS = 1.5 * SECOND_MS;
 /** The first pause is this part of the expected one, because a limiter that was only just exceeded has room again sooner. */
 const FIRST_PAUSE_PART = 1 / 4;
+/** A pause waits this part of its length for a response. One late refusal would otherwise end it, and split an outage into blocks. */
+const PATIENCE_PART = 1 / 4;
 /** The stored time of an attempt may differ so much from the time of its start here. */
 const CLOCK_SLACK_MS = 20;
 /** Timers are late by up to this time, and the next request makes up for it. */
@@ -116,9 +118,9 @@ export class AdaptiveRate {
     return this.state !== "open" || this.#latest.refused >= this.#latest.succeeded;
   }
 
-  /** Whether the receiver has lately blocked this sender. A burst of requests would then bring the next block. */
+  /** Whether the receiver has blocked this sender repeatedly. A burst of requests would then bring the next block. */
   get followsBlock(): boolean {
-    return this.#pace.followsBlock;
+    return this.#pace.followsBlock && this.refusedAt < this.#pace.ceilingEndsAt;
   }
 
   get refusalsInRow(): number {
@@ -301,6 +303,7 @@ export class AdaptiveRate {
     const fairMs = this.#proof.isUntested ? Math.min(refusingMs, MAX_FAIR_WAIT_MS) : 0;
     this.#turnAt = this.#latest.any + Math.max(0, fairMs - this.gapMs);
     this.#pause = null;
+    this.#requests.patienceMs = 0;
     this.#run.paused();
     this.#endRun(request);
   }
@@ -347,6 +350,7 @@ export class AdaptiveRate {
     const isSuspect = seemsPoison || kind === "first" && this.#proof.suspectsEvents;
     const searches = request.refusedAt === -Infinity && !this.followsBlock;
     pause.refused(standing, at, isSuspect ? MAX_SHARE : share, searches);
+    this.#requests.patienceMs = PATIENCE_PART * pause.lengthMs("backlog");
   }
 
   #measureUsualShare({ at, kind, verdict }: PacedRequest): void {

@@ -55,6 +55,7 @@ interface Ceiling {
 }
 
 const NO_CEILING: Ceiling = { gapMs: 0, until: -Infinity };
+const NO_ROUND = { gapMs: UNPROVEN_GAP_MS, accepted: Infinity };
 
 export class Pace {
   /** It is 0 before the first pause, and again when the receiver has taken any speed. */
@@ -65,7 +66,7 @@ export class Pace {
   #lastPauseMs = 0;
   #round: Round;
   /** The gap that the last round has measured, and how many requests it had. */
-  #previous = { gapMs: UNPROVEN_GAP_MS, accepted: Infinity };
+  #previous = NO_ROUND;
   /** The mean time between the accepted requests of the last round, idle time included. */
   #acceptedGapMs = Infinity;
   #longestPauseMs = 0;
@@ -133,7 +134,8 @@ export class Pace {
   /** The pauses were no limit's after all. @param mayBeLimit the pace goes on as one without a proof */
   drop(mayBeLimit: boolean = false): void {
     this.gapMs = mayBeLimit ? Math.min(this.gapMs, UNPROVEN_GAP_MS) : 0;
-    this.#agreeingRounds = 0;
+    this.#previous = NO_ROUND;
+    this.#agreeingRounds = this.#longestPauseMs = 0;
     this.#ceiling = NO_CEILING;
     this.#lastPauseMs = 0;
     this.followsBlock = false;

@@ -19,6 +19,8 @@ export interface Started {
 export const SLOWEST_REFUSAL_MS = 2 * SECOND_MS;
 /** A busy process sees a response this much later. */
 const SLACK_MS = 20;
+/** A late refusal is remembered for about a hundred others. */
+const SLOWEST_DECAY = 0.995;
 /** Chance seldom makes a longer run, so waiting for its verdict costs other receivers little. */
 const UNDECIDED_RUN = 8;
 
@@ -27,6 +29,10 @@ export class StartOrder<T extends Started> {
   refusalMs = 0;
   /** Off while requests time out, because an open request then proves nothing. */
   presumesAccepted = true;
+  /** No request counts as accepted before this time is over. */
+  patienceMs = 0;
+  /** The longest of the recent refusals. A network delays a few responses by much more than their mean. */
+  #slowestMs = 0;
   readonly #open: T[] = [];
   /** The requests that count as accepted, and have no result yet. */
   readonly #presumed = new Set<T>();
@@ -52,11 +58,13 @@ export class StartOrder<T extends Started> {
 
   sawRefusal(ms: number): void {
     this.refusalMs = this.refusalMs === 0 ? ms : (3 * this.refusalMs + ms) / 4;
+    this.#slowestMs = Math.max(ms, SLOWEST_DECAY * this.#slowestMs);
   }
 
   /** When the request counts as accepted unless it has ended. */
   presumedAt({ at }: T): number {
-    return at + Math.min(SLOWEST_REFUSAL_MS, 2 * this.refusalMs + SLACK_MS);
+    const usualMs = Math.max(2 * this.refusalMs, this.#slowestMs) + SLACK_MS;
+    return at + Math.max(this.patienceMs, Math.min(SLOWEST_REFUSAL_MS, usualMs));
   }
 
   /** How long a run of refusals still waits for the verdict on an older request. Nothing should be sent into it meanwhile. */

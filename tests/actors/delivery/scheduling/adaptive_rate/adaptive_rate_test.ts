@@ -59,6 +59,15 @@ Deno.test("rate: after a throttle only the leading instance sends the backlog, o
   assert.deepEqual([yields(false), yields(true)], [true, false]);
 });
 
+Deno.test("rate: a late refusal does not end a long pause", () => {
+  const s = sender();
+  s.refuse(55);
+  const late = s.rate.started(s.at += s.rate.waitMs(s.at), FIRST);
+  s.rate.waitMs(s.at += 5_000);
+  s.rate.ended(late, s.at, "refused");
+  assert.equal(s.rate.state, "paused");
+});
+
 Deno.test("rate: timeouts after a refusal are a ban, although they had counted as accepted", () => {
   const s = sender();
   s.send("refused");
@@ -273,4 +282,10 @@ Deno.test("start order: a quick refusal waits for an older request, which counts
   order.sawRefusal(10);
   assert.equal(order.next(39), undefined);
   assert.deepEqual([order.next(40), order.next(40)], [{ at: 0, verdict: "accepted" }, refused]);
+});
+
+Deno.test("start order: one late refusal is remembered beyond the next quick ones", () => {
+  const order = new StartOrder();
+  for (const ms of [800, ...Array(20).fill(10)]) order.sawRefusal(ms);
+  assert.ok(order.presumedAt({ at: 0 }) > 700);
 });

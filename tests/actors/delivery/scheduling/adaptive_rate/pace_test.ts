@@ -107,3 +107,11 @@ Deno.test("F4, pace: when two rounds in a row have each achieved less, slowing d
   assert.deepEqual(afterFalling(15 * SECOND_MS), [[2_750, 275], -Infinity]);
   assert.deepEqual(afterFalling(5 * SECOND_MS), [[2_750, 0], -Infinity]);
 });
+
+Deno.test("pace: the pauses before a drop do not make the next one a repeated block", () => {
+  const pace = afterRounds(1, { ms: MINUTE_MS, pausedMs: MINUTE_MS });
+  pace.drop();
+  pace.count(MINUTE_MS);
+  pace.beginRound(2 * MINUTE_MS, MINUTE_MS, true);
+  assert.deepEqual([pace.gapMs, pace.ceilingEndsAt], [275, 2 * MINUTE_MS]);
+});
