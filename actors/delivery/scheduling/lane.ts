@@ -30,6 +30,8 @@ export interface LaneDeps {
 
 /** A lane accepts what it can start within this time. */
 export const MAX_WAIT_MS = VISIBILITY_MS / 3;
+/** What would wait for longer than this goes back to the store. */
+const OVERDUE_MS = 1.5 * MAX_WAIT_MS;
 /** A lane may hold more than `maxInFlight` if it would be through with them within this time: the pace may change. */
 const QUICK_MS = SECOND_MS;
 /** After a throttle a lane holds a row's deliveries and so many windows of them: another throttle sends all of them back. */
@@ -200,7 +202,9 @@ export function isOverfull(lane: Lane, d: LaneDeps): boolean {
   if (refusals === null || waiting === 0) return false;
   if (refusals.rate.isBlocked(d.clock()) || yieldsToLeader(lane, d) && waiting > 1) return true;
   if (refusals.rate.state === "open") return false;
-  return refusals.waitMs(lane.queues) + (waiting - 1) * intervalMsOf(lane, d) > 1.5 * MAX_WAIT_MS;
+  // Questions go ahead of the line, so an old delivery may be passed over until its job's claim expires. The job's others then go twice.
+  if (lane.queues.findsLeaseEndingBefore(d.now() + VISIBILITY_MS - OVERDUE_MS, d.clock())) return true;
+  return refusals.waitMs(lane.queues) + (waiting - 1) * intervalMsOf(lane, d) > OVERDUE_MS;
 }
 
 /** Whether the lane takes the delivery even when it is full, because its next request should carry such an event. */

@@ -12,8 +12,8 @@ export type Priority = typeof PRIORITIES[number];
 
 /** Events of low priority that are in the lane get one start in so many, so that they never starve. */
 export const LOW_EVERY = 10;
-/** A busy lane looks this often for early retries whose scheduled time has come. */
-const PROMOTE_EVERY_MS = SECOND_MS;
+/** A busy lane looks this often for early retries whose scheduled time has come, and for leases that end. */
+const LOOK_EVERY_MS = SECOND_MS;
 
 /** Replays and catch-ups let new events and due retries go first. From its scheduled time on, a retry is not early (C1). */
 export function priorityOf(item: DeliverItem, now: number): Priority {
@@ -43,6 +43,8 @@ export class LaneQueues {
   #startsSinceLow = 0;
   /** When the background queue was last searched for retries that have become due, monotonic ms. */
   #promotedAt = -Infinity;
+  /** When the leases were last looked at, monotonic ms. */
+  #leasesSeenAt = -Infinity;
   /** Undefined: it has to be searched for. Most lanes never do. */
   #newest: Delivery | null | undefined;
 
@@ -76,6 +78,13 @@ export class LaneQueues {
     return best;
   }
 
+  /** Whether a lease ends before this time, Unix ms. It looks only now and then, and is false otherwise. @param at monotonic ms */
+  findsLeaseEndingBefore(time: number, at: number): boolean {
+    if (at - this.#leasesSeenAt < LOOK_EVERY_MS) return false;
+    this.#leasesSeenAt = at;
+    return this.#all().some(({ claim }) => claim.until < time);
+  }
+
   /** @param now Unix ms */
   add(delivery: Delivery, now: number): void {
     this.#queues[priorityOf(delivery.item, now)].add(tenantOf(delivery), delivery);
@@ -106,7 +115,7 @@ export class LaneQueues {
   /** Without this, a retry that was brought forward would wait for as long as new events keep the lane busy. */
   #promote(at: number, now: number): void {
     const { normal, background } = this.#queues;
-    if (normal.size === 0 || background.size === 0 || at - this.#promotedAt < PROMOTE_EVERY_MS) return;
+    if (normal.size === 0 || background.size === 0 || at - this.#promotedAt < LOOK_EVERY_MS) return;
     this.#promotedAt = at;
     this.#queues.background = new Turns();
     for (let delivery; (delivery = background.next());) this.add(this.#removed(delivery), now);

@@ -152,22 +152,10 @@ Deno.test("F3: late responses do not make one block look like several", async ()
   }
 });
 
-const blocking = (kind, limit) => ({
-  capacity: { kind: "sliding", limit, windowMs: SECOND_MS },
-  penalty: { kind, ms: 5 * MINUTE_MS },
-});
-
-Deno.test("F3: a handler's slow refusal does not lift the pace that long blocks have set", async () => {
-  const parts = { responseTime: { kind: "constant", ms: 700 }, errors: { share: 0.02, failure: 429 } };
-  const { waits, blocks } = await run(
-    plainModel(300, { ...blocking("block", 3), ...parts, seed: 2 }),
-    HOUR_MS,
-  );
-  assert.ok(waits.size === 300 && blocks <= 3, `${waits.size} events, ${blocks} blocks`);
-});
-
 Deno.test("F3: the other instances leave a blocked backlog to the leader for as long as it lasts", async () => {
-  const model = plainModel(200, { ...blocking("renewing_block", 1), instances: 3, owners: 5 });
+  const capacity = { kind: "sliding", limit: 1, windowMs: SECOND_MS };
+  const penalty = { kind: "renewing_block", ms: 5 * MINUTE_MS };
+  const model = plainModel(200, { capacity, penalty, instances: 3, owners: 5 });
   const { waits, blocks } = await run(model, 2 * HOUR_MS);
   assert.ok(waits.size === 200 && blocks <= 3, `${waits.size} events, ${blocks} blocks`);
 });

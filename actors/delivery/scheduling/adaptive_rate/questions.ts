@@ -18,6 +18,8 @@ export type Question = "retry" | "repeat" | number;
 export const NEWEST = 1;
 /** Its multiples spread evenly between 0 and 1, however many there are. */
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
+/** Every so many questions ask with the newest event again, because the first one may not have found it in the lane. */
+const NEWEST_EVERY = 8;
 /** From so many refusals in a row on, the next event in line is suspect too. */
 const SEVERAL_REFUSALS = 3;
 /** After a question has succeeded, so many more events come from the same place. Then the oldest go first again. */
@@ -105,7 +107,7 @@ export function retryRankOf(question: Question, { state }: AdaptiveRate): (item:
 export function questionOf(asked: number): Question {
   const position = asked * GOLDEN_RATIO % 1;
   const turns: Question[] = [NEWEST, "repeat", position, "retry", position, "repeat"];
-  return turns[asked] ?? position;
+  return turns[asked] ?? (asked % NEWEST_EVERY === 0 ? NEWEST : position);
 }
 
 /** The element at a position from 0 to 1. */

@@ -68,6 +68,21 @@ Deno.test("rate: a late refusal does not end a long pause", () => {
   assert.equal(s.rate.state, "paused");
 });
 
+Deno.test("rate: a slow refusal drops the pace after one long pause, but not the ceiling after two", () => {
+  const gapAfter = (pauses) => {
+    const s = sender();
+    for (let i = 0; i < pauses; i++) {
+      s.refuse(55);
+      s.send("accepted", { ageMs: MINUTE_MS });
+    }
+    const slow = s.rate.started(s.at += s.rate.waitMs(s.at), FIRST);
+    s.rate.waitMs(s.at += 700);
+    s.rate.ended(slow, s.at, "refused");
+    return s.rate.gapMs;
+  };
+  assert.deepEqual([gapAfter(1) > 0, gapAfter(2) > 0], [false, true]);
+});
+
 Deno.test("rate: timeouts after a refusal are a ban, although they had counted as accepted", () => {
   const s = sender();
   s.send("refused");

@@ -4,6 +4,7 @@ import {
   factsOf,
   LaneRefusals,
 } from "../../../../../actors/delivery/scheduling/adaptive_rate/lane_refusals.ts";
+import { isOverfull, newLane } from "../../../../../actors/delivery/scheduling/lane.ts";
 import { makeIds } from "../../../../../lib/ids.ts";
 
 const NOW = 100_000, CLOCKS = { now: () => NOW, clock: () => NOW };
@@ -30,4 +31,17 @@ Deno.test("rate: after a block, a long pause has no bursts of overdue retries", 
     return refusals.standingOf(item);
   };
   assert.deepEqual([standingIn(false), standingIn(true)], ["overdue", "scheduled"]);
+});
+
+Deno.test("J3: a paced lane gives back a delivery that questions have passed over for half of its lease", () => {
+  const isOverfullWith = (leaseMs) => {
+    const lane = { ...newLane("whk_1", 16), refusals: new LaneRefusals(0, CLOCKS) };
+    lane.refusals.rate = { state: "paced", gapMs: 1_000, isBlocked: () => false, waitMs: () => 0 };
+    lane.queues.add(
+      { item: { event, attempt: 1, first: 1 }, event: null, claim: { until: NOW + leaseMs } },
+      NOW,
+    );
+    return isOverfull(lane, { ...CLOCKS, leads: () => true });
+  };
+  assert.deepEqual([isOverfullWith(31_000), isOverfullWith(29_000)], [false, true]);
 });

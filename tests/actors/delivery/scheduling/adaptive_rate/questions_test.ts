@@ -23,9 +23,13 @@ Deno.test("questions: a pause asks with the newest event, the most tried, one fr
   assert.deepEqual(backlog().ask({ ...PAUSED, refusalsInRow: 2 }, 1), [undefined]);
 });
 
-Deno.test("questions: all later ones are untried events, which spread over the backlog", () => {
-  const positions = Array.from({ length: 8 }, (_, i) => questionOf(6 + i));
-  assert.deepEqual(new Set(positions.map((position) => Math.floor(5 * position))), new Set([0, 1, 2, 3, 4]));
+Deno.test("questions: all later ones are untried events, which spread over the backlog and include the newest", () => {
+  const positions = Array.from({ length: 11 }, (_, i) => questionOf(6 + i));
+  assert.equal(positions.pop(), 1);
+  assert.deepEqual(
+    new Set(positions.map((position) => Math.floor(4.99 * position))),
+    new Set([0, 1, 2, 3, 4]),
+  );
 });
 
 Deno.test("questions: sixteen events follow the one that ended the pause, and then the oldest go first", () => {
