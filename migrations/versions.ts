@@ -50,6 +50,8 @@ export const VERSIONS: readonly StoreVersion[] = [
   // A source may have further providers and `forward_headers`, and a `standard` key may be the secret's text.
   // An idempotency key that is a UUIDv7 is stored by its time.
   { version: 10, release: "0.15.0" },
+  // The schema row says when the store reached each version.
+  { version: 11, release: "0.16.0" },
 ];
 
 /** Opens a store with what this release knows. @throws SchemaTooNewError */

@@ -28,7 +28,7 @@ export interface IdempotencyDeps {
   now(): number;
   horizon(): number;
   timers: Timers;
-  schema: Pick<Schema, "version" | "raisedAt"> | undefined;
+  schema: Pick<Schema, "version" | "reachedAt"> | undefined;
   owners: Owners;
   jobs: { instance: string };
 }
@@ -81,8 +81,9 @@ async function compactLocationsOf(d: IdempotencyDeps, id: RequestKey["id"]): Pro
   return d.now() < switchedAt || (await d.kv.get(untimed)).value !== null ? [timed, untimed] : [timed];
 }
 
-/** From when no instance writes an earlier format, Unix ms. */
-const switchEnd = ({ schema }: IdempotencyDeps): number => (schema?.raisedAt ?? -Infinity) + SWITCH_MS;
+/** From when no instance writes a key in a format before that of timed keys, Unix ms. */
+const switchEnd = ({ schema }: IdempotencyDeps): number =>
+  (schema?.reachedAt(TIMED_KEYS_VERSION) ?? 0) + SWITCH_MS;
 
 /** Where the row of a dialect's key is. @param isEvent the row points to an event, and holds no response */
 export const dialectLocationOf = (id: RequestKey["id"], isEvent: boolean): Key<RequestRow> =>

@@ -21,10 +21,9 @@ export function upgradingSchema(msSinceUpgrade: () => number, now: () => number)
     get versionEverywhere(): number {
       return msSinceUpgrade() >= SETTLED_MS ? VERSIONS.length : FORMAT_8 - 1;
     },
-    get raisedAt(): number {
-      return now() - msSinceUpgrade();
-    },
+    reachedAt: () => now() - msSinceUpgrade(),
     release: "simulated",
+    newestVersion: VERSIONS.length,
     isMigrated: (flag) => migrated.has(flag),
     noteMigrated: async (flag) => void migrated.add(flag),
     check: () => ({ key: storeKeys.schema(), versionstamp: null }),

@@ -239,7 +239,7 @@ export const BREAKS: readonly Break[] = [
   {
     invariant: "U1",
     fault: "the store's version rises while an older release runs",
-    was: "if ((await heartbeatsBefore(this.d.kv, next.release)).length > 0) return;",
+    was: "if ((await heartbeatsBefore(this.d.kv, next)).length > 0) return;",
     is: "",
     test: "the version rises once the older instance",
   },

@@ -248,7 +248,10 @@ export class Heartbeat {
       ...(wentBack ? { latest: this.#latest } : {}),
     };
     const key = jobKeys.heartbeat(this.d.jobs.instance), { schema } = this.d;
-    if (schema !== undefined) value.release = schema.release;
+    if (schema !== undefined) {
+      value.release = schema.release;
+      value.store_version = schema.newestVersion;
+    }
     const stuck = this.d.background.stuck().filter(({ task }) => task !== "heartbeat");
     if (stuck.length > 0) value.stuck = stuck;
     const checks = schema === undefined ? [] : [schema.check()];

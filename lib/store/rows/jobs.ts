@@ -185,6 +185,8 @@ export const heartbeat = z.object({
   started_at: ms,
   latest: ms.optional(),
   release: z.string().optional(),
+  /** The newest store version that it knows. Two builds may have the same release number, and differ in this. */
+  store_version: z.int().optional(),
   /** For how long it may be silent, ms. */
   dead_after: ms.optional(),
   /** The background tasks that have made no progress for `ms`. Absent: none is stuck. */

@@ -13,6 +13,8 @@ export const storeSchema = z.object({
   /** The history from before format 8 is in the failure index. */
   failures_indexed: z.literal(true).optional(),
   raised_at: ms.optional(),
+  /** When the store reached each of its earlier versions. 0: it was created in that version. */
+  reached_at: z.record(z.string(), ms).optional(),
   /** The Deliver jobs from before format 8 have moved to their endpoints' queues. */
   jobs_queued: z.literal(true).optional(),
   /** The chat URLs from before format 8 are sealed. */

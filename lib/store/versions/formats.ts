@@ -38,6 +38,9 @@ export const SOURCE_NAMES_VERSION = 10;
 /** The store version that allows an idempotency key to be stored by its time, where an older release would not look. */
 export const TIMED_KEYS_VERSION = 10;
 
+/** The store version of release 0.16.0. `migrations/versions.ts` lists its forms. */
+export const FORMAT_11 = 11;
+
 /** The flag of each migration in the schema row, and the store version to which that migration converts rows. */
 export const MIGRATION_VERSIONS = {
   failures_indexed: FORMAT_8,

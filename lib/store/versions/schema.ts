@@ -152,8 +152,8 @@ export class Schema {
         ? { version: newest, job_shards: d.jobShards }
         : { ...row, job_shards: row.job_shards ?? Math.max(d.jobShards, JOB_SHARDS_BEFORE) };
       if (row !== null && row.version < ALWAYS_WRITTEN) {
-        const { release, prepare } = d.versions[ALWAYS_WRITTEN - 1]!;
-        const running = await findRunningRelease({ timers: realTimers, ...d }, release);
+        const always = d.versions[ALWAYS_WRITTEN - 1]!, { release, prepare } = always;
+        const running = await findRunningRelease({ timers: realTimers, ...d }, always);
         if (running !== null) throw new OlderReleaseRunningError(running, release);
         await prepare?.(d.kv);
         made.version = ALWAYS_WRITTEN;
@@ -176,9 +176,11 @@ export class Schema {
     return writableVersion(this.#row, this.d.now() - SETTLED_AFTER_MS);
   }
 
-  /** When the version last rose, Unix ms. Undefined: the store was created in it. */
-  get raisedAt(): number | undefined {
-    return this.#row.raised_at;
+  /** When the store reached `version`, Unix ms, or else its present one. 0: it never had an earlier version. */
+  reachedAt(version: number): number {
+    const { reached_at: earlier = {}, raised_at: latest = 0 } = this.#row;
+    // The keys are integers, so they come in ascending order.
+    return Object.entries(earlier).find(([one]) => Number(one) >= version)?.[1] ?? latest;
   }
 
   /** Whether the store has no row that the migration converts: it has ended, or the store never had an older version. */
@@ -193,6 +195,11 @@ export class Schema {
 
   get release(): string {
     return this.d.release;
+  }
+
+  /** The newest version that this release knows. */
+  get newestVersion(): number {
+    return this.d.versions.length;
   }
 
   get jobShards(): number {
@@ -248,7 +255,7 @@ export class Schema {
       return this.#transferBegun.resolve();
     }
     this.#row = row;
-    const { version } = this.#row, newest = this.d.versions.length;
+    const { version } = this.#row, newest = this.newestVersion;
     if (version > newest) this.#outgrown.resolve(new SchemaTooNewError(version, newest));
   }
 
@@ -260,9 +267,15 @@ export class Schema {
   async #tryRaise(): Promise<void | typeof CONFLICT> {
     const next = this.d.versions[this.#row.version];
     if (next === undefined || writableVersion(this.#row, this.d.now()) < this.#row.version) return;
-    if ((await heartbeatsBefore(this.d.kv, next.release)).length > 0) return;
+    if ((await heartbeatsBefore(this.d.kv, next)).length > 0) return;
     if (this.#inTransfer) return; // the row must keep saying so
-    const raised: SchemaRow = { ...this.#row, version: next.version, raised_at: this.d.now() };
+    const { version, raised_at = 0, reached_at } = this.#row;
+    const raised: SchemaRow = {
+      ...this.#row,
+      version: next.version,
+      raised_at: this.d.now(),
+      reached_at: { ...reached_at, [version]: raised_at },
+    };
     // With `raised_at`, only the flags tell which migrations the store never needed.
     for (const flag of Object.keys(MIGRATION_VERSIONS) as MigrationFlag[]) {
       if (this.isMigrated(flag)) raised[flag] = true;

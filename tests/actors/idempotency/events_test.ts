@@ -163,7 +163,7 @@ test("two instances create one event for a key", async ({ one, two, send, rows }
 
 /** Sends an event under the key `k`, and rewrites the key's row as format 7 stored it. */
 async function sendInFormat7({ one, send, rows }: Pick<Scene, "one" | "send" | "rows">): Promise<Answer> {
-  one.services.schema = { version: 8, raisedAt: one.now };
+  one.services.schema = { version: 8, reachedAt: () => one.now };
   const first = await send(one, "k"), [row] = await rows("req"), [caller] = await rows("key_id");
   await one.kv.atomic().delete(row!.key).set(["idem", caller!.key[1]!, "platform", "k"], {
     fingerprint: decodePointer(row!.value as Uint8Array).fingerprint,

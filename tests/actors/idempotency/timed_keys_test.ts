@@ -8,8 +8,10 @@ import { endOf, IDEMPOTENCY_TTL_MS } from "../../../lib/store/ends.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { controlKeys, type IdempotencyRow } from "../../../lib/store/rows/control.ts";
+import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { TIMED_KEYS_VERSION } from "../../../lib/store/versions/formats.ts";
 import { type Schema, writableVersion } from "../../../lib/store/versions/schema.ts";
+import { openSchema } from "../../../migrations/versions.ts";
 import { type Answer, type Api, refused, START, withApi } from "../../routes/api/support.ts";
 import { sized } from "../../support/sizes.ts";
 
@@ -78,9 +80,7 @@ function upgrade(api: Api, raisedAt: number): void {
     get version(): number {
       return api.now < raisedAt ? TIMED_KEYS_VERSION - 1 : writableVersion(row, api.now);
     },
-    get raisedAt(): number | undefined {
-      return api.now < raisedAt ? undefined : raisedAt;
-    },
+    reachedAt: () => api.now < raisedAt ? 0 : raisedAt,
   } as Schema;
 }
 
@@ -145,6 +145,20 @@ Deno.test("timed keys: the earlier location is checked for an hour after the upg
     assert.deepEqual(await costAt(START + HOUR_MS + IDEMPOTENCY_TTL_MS), [0, 1]);
     const rows = await Array.fromAsync(one.kv.list({ prefix: ["req"] }));
     assert.deepEqual(rows.map(({ key }) => key.length), [3, 4, 4, 4, 4], "one row is from the first minute");
+  }));
+
+Deno.test("timed keys: a later version of the store brings back neither the check nor the read", () =>
+  inScene(async ({ apis: [one], send, calls }) => {
+    for (const raised of [{}, { raised_at: START - HOUR_MS - IDEMPOTENCY_TTL_MS }]) {
+      await one.kv.set(storeKeys.schema(), { version: TIMED_KEYS_VERSION, job_shards: 1, ...raised });
+      const schema = one.services.schema = await openSchema({ kv: one.kv, now: () => one.now, jobShards: 1 });
+      await schema.raise();
+      one.now += 20 * MINUTE_MS;
+      assert.equal(schema.version, TIMED_KEYS_VERSION + 1);
+      Object.assign(calls, { reads: 0, checks: 0 });
+      assert.equal((await send(one, keyAt(one.now))).status, 201);
+      assert.deepEqual(calls, { reads: 0, checks: 1 });
+    }
   }));
 
 Deno.test("U1: instances that disagree about the format create one event for a timed key", () =>

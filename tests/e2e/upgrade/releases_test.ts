@@ -106,3 +106,13 @@ Deno.test("U1: an older instance that starts while the version rises, or was tak
     assert.equal(newer.schema.version, BEFORE);
     assert.equal((await heartbeats(w)).length, 3, "they show signs of life until they have ended");
   }));
+
+Deno.test("U1: an instance with this release's number that does not know the next version holds it back", () =>
+  store(async (w, start) => {
+    const newer = await start(NEW), key = jobKeys.heartbeat("earlier build");
+    for (const knows of [{}, { store_version: BEFORE }]) {
+      await w.store.set(key, { at: w.now(), started_at: w.now(), release: NEW.release, ...knows });
+      await w.done(newer.system.sweep());
+      assert.equal(await stored(w), BEFORE);
+    }
+  }));

@@ -88,7 +88,7 @@ Deno.test("schema: a store that was created in format 8 needs no backfill after 
   await kv.set(storeKeys.schema(), { version: 8, job_shards: 1 });
   const schema = await openSchema({ kv, now, jobShards: 1 });
   await schema.raise();
-  assert.equal(schema.raisedAt, now());
+  assert.equal(schema.reachedAt(9), now());
   assert.ok(
     schema.isMigrated("failures_indexed") && schema.isMigrated("jobs_queued") &&
       schema.isMigrated("urls_sealed") && schema.isMigrated("audit_indexed"),
