@@ -2800,7 +2800,7 @@ export type SourceCreate = {
     | "sendgrid"
     | "polar"
     | "custom";
-  /** The provider's signing secret, or two during a rotation. The first signs what is forwarded. Without one, requests get 503. Never shown. */
+  /** The provider's signing secret, or two during a rotation. The first signs what is forwarded. Without one, requests get 503. A secret in quotes is refused, unless `literal:` stands before them. Never shown. */
   secrets?: Array<string>;
   /** Required for the provider `custom`. */
   custom?: {
@@ -5395,7 +5395,7 @@ export type SourceListForTenantItem = {
 };
 
 export type SourceUpdate = {
-  /** The provider's signing secret, or two during a rotation. The first signs what is forwarded. Without one, requests get 503. Never shown. */
+  /** The provider's signing secret, or two during a rotation. The first signs what is forwarded. Without one, requests get 503. A secret in quotes is refused, unless `literal:` stands before them. Never shown. */
   secrets?: Array<string>;
   /** An omitted field keeps its value. Null removes an optional header or field. */
   custom?: {

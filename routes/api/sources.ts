@@ -122,13 +122,12 @@ const showEach = (c: Viewer) => (rows: Listed<SourceRow | null>[]): Promise<(Sou
   return Promise.all(rows.map(({ value }) => value && showSource(c, value, endpointsOf)));
 };
 
-/** Adds the warnings about what was just given. */
+/** Adds the warnings about its settings. */
 async function showSaved(
   c: Viewer,
   row: SourceRow,
-  secrets: string[] = [],
 ): Promise<SourceSaved> {
-  const warnings = sourceWarnings(row, secrets, c.services.config.hasPublicUrl);
+  const warnings = sourceWarnings(row, c.services.config.hasPublicUrl);
   return { ...await showSource(c, row), ...warnings.length > 0 && { warnings } };
 }
 
@@ -155,7 +154,7 @@ export const sourceRoutes: Route<SourceDeps & PageDeps & Viewer["services"] & Us
       checkNewSource(services, body);
       const id = parseId("tenant", name) ?? await services.tenantNames.idOrMade(principalOf(key), name);
       const tenant = await tenantInReach(services.kv, id, key);
-      return { body: await showSaved(c, await createSource(services, tenant, body, key), body.secrets) };
+      return { body: await showSaved(c, await createSource(services, tenant, body, key)) };
     },
   }),
   route({
@@ -205,7 +204,6 @@ export const sourceRoutes: Route<SourceDeps & PageDeps & Viewer["services"] & Us
       body: await showSaved(
         c,
         await updateSource(c.services, c.params.source_id, c.body, c.key),
-        c.body.secrets,
       ),
     }),
   }),

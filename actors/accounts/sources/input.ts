@@ -10,7 +10,6 @@ import { signatureHeadersOf } from "../../../lib/sources/provider.ts";
 import { isLogin, isToken, publicKeyOf, TOKEN } from "../../../lib/sources/secrets.ts";
 import { PROVIDER_NAMES, type ProviderChoice, providerOf } from "../../../lib/sources/providers.ts";
 import { checkTimestampTold, legacyFields } from "../model/legacy_signature.ts";
-import { QUOTED } from "./warnings.ts";
 
 const { header, value, signs, algorithm, timestamp_header } = legacyFields;
 const TOKEN_VALUE = /^[ -z|~]*\{secret\}$/;
@@ -62,15 +61,28 @@ export function mergeCustom(old: CustomProvider | undefined, patch: Partial<Cust
   throw invalidRequest(fieldErrors(error, "custom"));
 }
 
+const QUOTED = /^(["'`]).*\1$|^[“‘„«‚‹].*[”’“»‘›]$/;
+/** Before a secret in quotes, this says that the quotes are a part of it. */
+const LITERAL = "literal:";
+
+/** The secret that a given text stands for. */
+export const secretMeant = (text: string): string =>
+  text.startsWith(LITERAL) && QUOTED.test(text.slice(LITERAL.length)) ? text.slice(LITERAL.length) : text;
+
 const secret = z.string().min(1).max(1_024)
   .refine((text) => text === text.trim(), "has a space or a line break at its start or end. Remove it")
-  .refine((text) => !/\p{C}/u.test(text.trim()), "has a control character or an invisible one");
+  .refine((text) => !/\p{C}/u.test(text.trim()), "has a control character or an invisible one")
+  .refine(
+    (text) => !QUOTED.test(text),
+    `is in quotes. Remove them. If the provider's own secret has them too, write ${LITERAL} before the first`,
+  )
+  .overwrite(secretMeant);
 
 export const sourcePatch = z.strictObject({
   secrets: z.array(secret).max(2).optional().meta({
     description:
       "The provider's signing secret, or two during a rotation. The first signs what is forwarded. " +
-      "Without one, requests get 503. Never shown.",
+      "Without one, requests get 503. A secret in quotes is refused, unless `literal:` stands before them. Never shown.",
   }),
   custom: customPatch.optional(),
   forward_headers: z.array(headerPattern).max(MAX_ENDPOINT_HEADERS).optional().meta({
@@ -105,8 +117,7 @@ export function sourceProblems(source: ProviderChoice, secrets: readonly string[
   for (const [i, text] of secrets.entries()) {
     const path = `secrets.${i}`;
     if (provider.secretPattern?.test(text) === false || isPublicKey && publicKeyOf(text) === null) {
-      const quotes = QUOTED.test(text) ? "is in quotes. Without quotes, it " : "";
-      errors.push({ path, message: `${quotes}must be ${provider.secretHelp}` });
+      errors.push({ path, message: `must be ${provider.secretHelp}` });
     } else if (isInHeader && /[^ -~]/.test(text)) {
       errors.push({ path, message: "must be ASCII, because a header carries it" });
     } else if (secrets.indexOf(text) < i) errors.push({ path, message: "is listed twice" });

@@ -1,26 +1,11 @@
-/** What is accepted for a source, but is probably a mistake. No warning repeats a secret. Pure. */
+/** What is accepted for a source, but is probably a mistake. Pure. */
 import type { FieldError } from "../../../lib/errors.ts";
 import { signsUrl } from "../../../lib/sources/provider.ts";
 import { type ProviderChoice, providerOf } from "../../../lib/sources/providers.ts";
 
-export const QUOTED = /^(["'`]).*\1$|^[“‘„«].*[”’“»]$/;
-
-/** @param secrets those that were just given @param hasPublicUrl a setting names the service's URL */
-export function sourceWarnings(
-  source: ProviderChoice,
-  secrets: readonly string[],
-  hasPublicUrl: boolean | undefined,
-): FieldError[] {
-  const { custom } = source, provider = providerOf(source);
-  const warnings = secrets.flatMap((secret, i) =>
-    QUOTED.test(secret)
-      ? {
-        path: `secrets.${i}`,
-        message:
-          "is in quotes, which count as a part of the secret. Set it without them, unless the provider has them too",
-      }
-      : []
-  );
+/** @param hasPublicUrl a setting names the service's URL */
+export function sourceWarnings(source: ProviderChoice, hasPublicUrl: boolean | undefined): FieldError[] {
+  const { custom } = source, provider = providerOf(source), warnings: FieldError[] = [];
   const sendsTime = custom && (custom.value.includes("{timestamp}") || custom.timestamp_header !== null);
   if (sendsTime && !custom.signs.includes("{timestamp}")) {
     warnings.push({

@@ -3535,7 +3535,7 @@ class _SourceCreate(TypedDict):
 
 
 class SourceCreate(_SourceCreate, total=False):
-    # The provider's signing secret, or two during a rotation. The first signs what is forwarded. Without one, requests get 503. Never shown.
+    # The provider's signing secret, or two during a rotation. The first signs what is forwarded. Without one, requests get 503. A secret in quotes is refused, unless `literal:` stands before them. Never shown.
     secrets: inputs.Items[inputs.Text]
     # Required for the provider `custom`.
     custom: Union[CustomProviderInput, inputs.Model]
@@ -3566,7 +3566,7 @@ class CustomProviderUpdate(TypedDict, total=False):
 
 
 class SourceUpdate(TypedDict, total=False):
-    # The provider's signing secret, or two during a rotation. The first signs what is forwarded. Without one, requests get 503. Never shown.
+    # The provider's signing secret, or two during a rotation. The first signs what is forwarded. Without one, requests get 503. A secret in quotes is refused, unless `literal:` stands before them. Never shown.
     secrets: inputs.Items[inputs.Text]
     # An omitted field keeps its value. Null removes an optional header or field.
     custom: Union[CustomProviderUpdate, inputs.Model]

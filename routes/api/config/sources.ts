@@ -7,7 +7,7 @@ import { isWithheld, WITHHELD } from "../../../actors/accounts/endpoints/declare
 import { principalOf } from "../../../actors/accounts/model/principal.ts";
 import { allSources, previewSource } from "../../../actors/accounts/sources/declared.ts";
 import { SOURCES_TENANT } from "../../../actors/accounts/sources/default_tenant.ts";
-import { type NewSource, newSource } from "../../../actors/accounts/sources/input.ts";
+import { type NewSource, newSource, secretMeant } from "../../../actors/accounts/sources/input.ts";
 import { sourcesOfTenant } from "../../../actors/accounts/sources/read.ts";
 import { createSource, deleteSource, updateSource } from "../../../actors/accounts/sources/sources.ts";
 import { sourceWarnings } from "../../../actors/accounts/sources/warnings.ts";
@@ -101,7 +101,8 @@ async function compareSource(
     );
   }
   const stored = (await openSecrets(d.sealer, old))?.secrets ?? [];
-  const wanted = secrets?.map((one, i) => isWithheld(one) ? stored[i] ?? "withheld" : one) ?? stored;
+  const wanted =
+    secrets?.map((one, i) => isWithheld(one) ? stored[i] ?? "withheld" : secretMeant(String(one))) ?? stored;
   const fieldsOf = ({ custom, forward_headers = [] }: SourceRow | NewSource, list: unknown[]): object => ({
     custom,
     forward_headers,
@@ -158,7 +159,7 @@ export const sources: Section = {
     const handlers = await planHandlers({ ...entry, services: { ...services, kv } }, planned);
 
     const warnings = [
-      ...sourceWarnings(planned, given.secrets ?? [], services.config.hasPublicUrl),
+      ...sourceWarnings(planned, services.config.hasPublicUrl),
       ...handlers.warnings,
     ];
     if (!found && tenantName !== SOURCES_TENANT) {

@@ -76,6 +76,8 @@ Deno.test(
     )
       .replace("/stripe", "/moved");
     o.env.PYLOTA_GITHUB = '"hunter2-quoted"';
+    assert.match(JSON.stringify(await o.expectNoWrite(1, "config apply", edited)), /secrets.0.*is in quotes/);
+    o.env.PYLOTA_GITHUB = 'literal:"hunter2-quoted"';
     const changed = await o.expect(0, "config apply", edited);
     assert.deepEqual(linesOf(changed), [
       "~ sources.github",
@@ -87,8 +89,8 @@ Deno.test(
       '    custom.id_field: "id" -> null',
       '    custom.type_field: null -> "t"',
     ]);
-    assert.match(changed.notices.join("\n"), /secrets.0 is in quotes[^]*github loses its current secrets/);
-    assert.deepEqual([await push(o, ENV.PYLOTA_GITHUB), await push(o, o.env.PYLOTA_GITHUB)], [401, 200]);
+    assert.match(changed.notices.join("\n"), /github loses its current secrets/);
+    assert.deepEqual([await push(o, ENV.PYLOTA_GITHUB), await push(o, '"hunter2-quoted"')], [401, 200]);
     assert.deepEqual(await urlsOf(o), urls);
     await o.expectNoWrite(0, "config diff", edited);
     await o.expectNoWrite(0, "config apply --prune", edited.replace(/ +secrets.*\n/, ""));

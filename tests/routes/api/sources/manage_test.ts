@@ -1,5 +1,6 @@
 /** Managing sources and their endpoints. */
 import assert from "node:assert/strict";
+import { createHmac } from "node:crypto";
 import { rotateMaster } from "../../../../actors/accounts/secrets/rotate_master.ts";
 import { checkNewSource } from "../../../../actors/accounts/sources/sources.ts";
 import { openSecrets, SOURCE_CACHE_MS } from "../../../../actors/delivery/endpoints/source_cache.ts";
@@ -8,7 +9,7 @@ import { realRandom } from "../../../../lib/runtime/ports.ts";
 import { makeSealer } from "../../../../lib/runtime/seal.ts";
 import { sourceKeys } from "../../../../lib/store/rows/sources.ts";
 import { complete, dump, siteOf } from "../../../actors/accounts/deletion/support.ts";
-import { HANDLER, OURS, SECRET, withScene } from "./support.ts";
+import { HANDLER, OURS, SECRET, sourceOf, vectorOf, withScene } from "./support.ts";
 
 const stored = async (w) => JSON.stringify([...await dump(w)]);
 
@@ -212,14 +213,11 @@ Deno.test(
 );
 
 Deno.test(
-  "sources: a secret in quotes, a template without signs, and a signed URL without a public one get a warning",
+  "sources: a template without signs and a signed URL without a public one get a warning",
   withScene(async (s) => {
     const custom = { header: "X-Sig", value: "t={timestamp},v1={hex}" };
     for (
       const [i, [given, paths]] of [
-        [{ provider: "github", secrets: ["plain", '"canary"'] }, ["secrets.1"]],
-        [{ provider: "slack", secrets: ["'canary'", "“canary”"] }, ["secrets.0", "secrets.1"]],
-        [{ provider: "github", secrets: ['"half'] }, undefined],
         [{ provider: "custom", custom }, ["custom.signs"]],
         [{ provider: "custom", custom: { ...custom, signs: "{timestamp}.{body}" } }, undefined],
         [{ provider: "square" }, ["provider"]],
@@ -227,19 +225,51 @@ Deno.test(
     ) {
       const { id, warnings } = await s.ok("POST", `${OURS}/sources`, { name: `s${i}`, ...given });
       assert.deepEqual(warnings?.map(({ path }) => path), paths);
-      assert.doesNotMatch(JSON.stringify(warnings ?? ""), /canary/);
       assert.deepEqual(
-        (await s.ok("PATCH", `/v1/sources/${id}`, { secrets: given.secrets })).warnings,
+        (await s.ok("PATCH", `/v1/sources/${id}`, {})).warnings,
         warnings,
       );
     }
-    await s.refused(400, /is in quotes/, "PATCH", s.path, { secrets: ['"whsec_a"'] });
     for (const provider of ["sendgrid", "adyen", "postmark"]) {
       await s.refused(400, /secrets.0: must be the/, "POST", `${OURS}/sources`, {
         name: "a",
         provider,
         secrets: ["no key"],
       });
+    }
+  }),
+);
+
+Deno.test(
+  "sources: a secret with quotes or white space around it is refused, and literal: keeps quotes",
+  withScene(async (s) => {
+    const github = await sourceOf(s, vectorOf("github"));
+    for (
+      const secret of [
+        '"canary"',
+        "'canary'",
+        "`canary`",
+        "“canary”",
+        "„canary“",
+        " canary",
+        "canary\n",
+        '"canary"\n',
+      ]
+    ) {
+      const given = { name: "a", provider: "github", secrets: ["plain", secret] },
+        cause = /secrets.1: (is in quotes|has a space)/;
+      await s.refused(400, cause, "POST", `${OURS}/sources`, given);
+      await s.refused(400, cause, "PATCH", github.path, { secrets: given.secrets });
+    }
+    const statusWith = async (key) =>
+      (await s.post(github.url, "{}", {
+        "x-hub-signature-256": `sha256=${createHmac("sha256", key).update("{}").digest("hex")}`,
+      })).status;
+    for (const [given, key] of [['literal:"a"', '"a"'], ["literal:a", "literal:a"], ['"half', '"half']]) {
+      await s.ok("PATCH", github.path, { secrets: [given] });
+      // A stored secret in quotes does not stand in the way of other changes.
+      await s.ok("PATCH", github.path, { forward_headers: [] });
+      assert.deepEqual([await statusWith(key), await statusWith("a")], [200, 401]);
     }
   }),
 );

@@ -82,8 +82,10 @@ inBrowser(
       await page.locator("#secrets_1").fill('"quoted"');
       await page.getByRole("button", { name: "Set secrets" }).click();
       await page.getByText("is in quotes").waitFor();
-      await look("warning");
-      await page.getByRole("link", { name: "Continue" }).click();
+      await look("quoted secret");
+      await page.locator("#secrets_0").fill("first");
+      await page.locator("#secrets_1").fill("second");
+      await page.getByRole("button", { name: "Set secrets" }).click();
       await page.getByText("Two are set").waitFor();
       await look("event", `/console/events/${event}`);
       for (const name of ["headers", "rotate-url", "delete"]) await look(name, `${source}/${name}`);

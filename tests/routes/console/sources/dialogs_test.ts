@@ -37,11 +37,16 @@ Deno.test(
   withApi(async (api) => {
     const { visitor, newest } = await scene(api);
     const custom = { provider: "custom", name: "acme", header: "X-Sig", value: "t={timestamp},v1={hex}" };
-    const created = await fill(visitor, NEW, { ...custom, secrets_0: "'hunter2'" });
+    const created = await fill(visitor, NEW, { ...custom, secrets_0: "hunter2" });
     const path = `/console/sources/${(await newest()).id}`;
-    assert.match(created.text, /Secret: is in quotes[^]*Signed text: lacks \{timestamp\}/);
-    const changed = await fill(visitor, `${path}/secrets`, { secrets_0: "one", secrets_1: "'hunter2'" });
-    assert.match(changed.text, /during a rotation: is in quotes/);
+    assert.match(created.text, /Signed text: lacks \{timestamp\}/);
+    const quoted = await fill(visitor, `${path}/secrets`, { secrets_0: "one", secrets_1: "'hunter2'" });
+    assert.equal(quoted.status, 400);
+    assert.match(quoted.text, /is in quotes/);
+    const changed = await fill(visitor, `${path}/secrets`, {
+      secrets_0: "one",
+      secrets_1: "literal:'hunter2'",
+    });
     for (const { status, text } of [created, changed]) {
       assert.equal(status, 200);
       assert.match(text, RegExp(`href="${path}(\\?saved)?"[^>]*>Continue`));
