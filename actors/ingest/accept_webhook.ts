@@ -3,23 +3,18 @@
  * refuses it: no schema applies, and its type is registered only if there is room.
  */
 import { ApiError } from "../../lib/errors.ts";
-import { normalHeaders } from "../../lib/http/endpoint_headers.ts";
-import type { EventKey, GivenId } from "../../lib/ids.ts";
 import { MAX_ENVELOPE_BYTES } from "../../lib/limits.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
-import { originalBody } from "../../lib/sources/content.ts";
-import { type DeliveryIds, fingerprintOf } from "../../lib/sources/identify.ts";
-import { providerOf } from "../../lib/sources/providers.ts";
-import type { HeaderOf } from "../../lib/sources/signature_scheme.ts";
-import { loadEvent } from "../../lib/store/events/event_store.ts";
+import type { DeliveryIds } from "../../lib/sources/identify.ts";
+import { REMEMBERED_MS } from "../../lib/sources/signature_scheme.ts";
+import { CONFLICT, retryOnConflict } from "../../lib/store/commit/change.ts";
 import type { Kv } from "../../lib/store/kv.ts";
-import { type EventAlias, eventKeys } from "../../lib/store/rows/events.ts";
-import type { OwnerRef } from "../../lib/store/rows/owners.ts";
-import type { SourceRow } from "../../lib/store/rows/sources.ts";
+import { sourceKeys, type SourceRow } from "../../lib/store/rows/sources.ts";
 import type { Principal } from "../accounts/model/principal.ts";
 import type { EventTypes } from "../event_types/event_types.ts";
 import type { Appended, NewEvent, Owners } from "../outbox/owner.ts";
 import type { Admission } from "./admission.ts";
+import { findDelivery, type FoundDelivery, ownerOfSource } from "./find_delivery.ts";
 import { forwardAgain, type ForwardAgainDeps } from "./forward_again.ts";
 import { type SenderDeps, senderOf } from "./sender.ts";
 
@@ -50,14 +45,8 @@ export async function acceptWebhook(
   admission: Admission,
   budget: Budget,
 ): Promise<Accepted> {
-  const owner: OwnerRef = { kind: "source", tenant: source.tenant_id, id: source.id };
-  const { usual, former, alternative } = ids ?? {}, fingerprint = alternative?.fingerprint;
-  // An owner's commands run one at a time, so this read would cost each of them a round trip there.
-  const find = async (id: GivenId | undefined): Promise<EventAlias | null> =>
-    id === undefined ? null : (await d.kv.get(eventKeys.eventAlias(id, owner))).value;
-  const isOther = async (seen: EventAlias | null): Promise<boolean> =>
-    seen !== null &&
-    (seen.fingerprint ?? await storedFingerprint(d.kv, source, seen.key) ?? fingerprint) !== fingerprint;
+  const owner = ownerOfSource(source);
+  const bodyKey = ids?.bodyHash === undefined ? undefined : sourceKeys.seenBody(source.id, ids.bodyHash);
   let charged: Promise<void> | undefined;
   const charge = (): Promise<void> =>
     charged ??= (async () => {
@@ -65,25 +54,33 @@ export async function acceptWebhook(
       await admission.arrived(admission.atMost.bytes());
     })();
 
-  async function append(event_id: GivenId | undefined, seen: EventAlias | null): Promise<Appended> {
-    let isUnseen = seen === null;
+  /** @returns CONFLICT if what was found no longer holds, as when requests with one id arrive at the same time */
+  async function append(found: FoundDelivery | undefined): Promise<Appended | typeof CONFLICT> {
     // Anybody who has seen a request can repeat it, so a repeat is not charged to the tenant.
-    if (isUnseen) await charge();
-    return await d.owners.run(owner, (tx) => {
+    if (!found?.isSeen) await charge();
+    let isUnseen = true;
+    return await d.owners.run(owner, async (tx) => {
       tx.onConflict(() => isUnseen = false);
-      return tx.append({ ...event, event_id, fingerprint, isUnseen });
+      const seenBody = bodyKey && await tx.get(bodyKey),
+        first = seenBody && await tx.appendedAs(seenBody.event_id);
+      if (first) return first;
+      const appended = found?.isSeen
+        ? await tx.appendedAs(found.event_id)
+        : await tx.append({ ...event, event_id: found?.event_id, fingerprint: ids?.fingerprint, isUnseen });
+      if (appended === null || appended.duplicate && !found?.isSeen) return CONFLICT;
+      if (bodyKey) {
+        tx.set(bodyKey, { event_id: found!.event_id, expires_at: tx.now + REMEMBERED_MS }, REMEMBERED_MS);
+      }
+      return appended;
     }).catch((error) => {
       throw error instanceof ApiError && error.code === "invalid_request" ? tooLargeToStore() : error;
     });
   }
 
-  const [seen, seenFormerly] = await Promise.all([find(usual), find(former)]);
-  const isFormer = seenFormerly !== null && !await isOther(seenFormerly);
-  let appended = await (isFormer ? append(former, seenFormerly) : append(usual, seen));
-  // Deliveries that share an id arrive at the same time, so only the commit tells which of them got the id.
-  if (appended.duplicate && !isFormer && alternative && await isOther(seen ?? await find(usual))) {
-    appended = await append(alternative.id, await find(alternative.id));
-  }
+  // An owner's commands run one at a time, so the reads of `findDelivery` would cost each of them a round trip there.
+  const appended = await retryOnConflict(async () =>
+    await append(ids && await findDelivery(d.kv, source, event.type, ids))
+  );
   if (appended.duplicate) {
     return {
       ...appended,
@@ -92,18 +89,6 @@ export async function acceptWebhook(
   }
   await d.eventTypes.registerIfNew(senderOf(d, admission.principal), event.type, budget);
   return appended;
-}
-
-/**
- * A release before 0.15.0 kept no fingerprint, so it is computed from the event. Undefined: the event was erased. It
- * then counts as the same delivery, so that a repeat does not bring its data back.
- */
-async function storedFingerprint(kv: Kv, source: SourceRow, key: EventKey): Promise<string | undefined> {
-  const { body, raw_type, extras } = await loadEvent(kv, key) ?? {};
-  if (!body || !extras?.original) return undefined;
-  const headers = normalHeaders(extras.headers ?? {}),
-    header: HeaderOf = (name) => headers[name.toLowerCase()] ?? null;
-  return fingerprintOf(providerOf(source), header, originalBody(body, raw_type, extras.original));
 }
 
 const tooLargeToStore = (): ApiError =>

@@ -14,13 +14,14 @@ const LIST_ITEM = /\.\d+(\.|$)/;
 /** Of base64. Only deliveries with the same id are compared, so 72 bits suffice. */
 const FINGERPRINT_CHARS = 12;
 
-export const fieldPathsOf = ({ id, type, signatures, handshakes = [] }: Provider): Place[] =>
+export const fieldPathsOf = ({ id, type, uniqueBy, signatures, handshakes = [] }: Provider): Place[] =>
   [
     ...id,
     ...type,
+    uniqueBy ?? [],
     ...handshakes.map(({ when }) => Object.keys(when)),
     ...signatures.flatMap(({ each, header, signs, sentAt }) =>
-      each ? [] : [header, sentAt?.field ?? [], fieldsIn(signs)]
+      each ? [] : [header, sentAt ?? [], fieldsIn(signs)]
     ),
   ].flat().filter(isField);
 
@@ -49,25 +50,29 @@ const isIdPart = (value: string): boolean => /[^\s,]/.test(value) && !value.incl
 
 /** Equal for the repeats of a delivery. It covers the body, and the headers that name the type or the delivery. */
 export function fingerprintOf(
-  { type, deliveryHeader, retryCounter }: Provider,
+  { type, deliveryHeader, changedByRetry }: Provider,
   header: HeaderOf,
   body: Uint8Array,
 ): string {
   const names = [...type.flat(), deliveryHeader ?? []].flat().filter((place) => !isField(place));
-  const compared = retryCounter ? Buffer.from(body).toString("latin1").replace(retryCounter, "") : body;
+  const compared = changedByRetry ? Buffer.from(body).toString("latin1").replace(changedByRetry, "") : body;
   return createHash("sha256").update(JSON.stringify(names.map((name) => forwardable(header(name))))).update(
     compared,
   )
     .digest("base64").slice(0, FINGERPRINT_CHARS);
 }
 
-/** The `event_id`s under which a delivery may be stored. */
+/** The `event_id`s under which a delivery may be stored, and what tells it from other deliveries. */
 export interface DeliveryIds {
   usual: GivenId;
   /** See `Provider.formerId`. */
   former: GivenId | undefined;
-  /** Absent: the id alone identifies the delivery. Else the delivery gets `id` if another one has the usual id. */
-  alternative: { id: GivenId; fingerprint: string } | undefined;
+  /** The delivery gets this id if another delivery has the usual one. */
+  alternative: GivenId;
+  /** Absent: the id and the event's type identify the delivery, and a retry may change the rest. */
+  fingerprint: string | undefined;
+  /** The hash of a body that no other delivery can have. See `Provider.uniqueBy`. */
+  bodyHash: string | undefined;
 }
 
 /**
@@ -79,20 +84,25 @@ export function deliveryIdsOf(
   signedId: string | undefined,
   { header, fields, body }: { header: HeaderOf; fields: Fields; body: Uint8Array },
 ): DeliveryIds | undefined {
-  if (signedId && isIdPart(signedId)) {
-    return { usual: eventIdOf(signedId), former: undefined, alternative: undefined };
-  }
-  const places = provider.id.find((one) => one.length > 0 && valuesAt(one, header, fields).every(isIdPart));
-  if (places === undefined) return undefined;
-  const text = valuesAt(places, header, fields).join("."), former = valueAt(provider.formerId ?? [], header);
-  // Nothing ties a header to the body, and the id of a list's item says nothing about the other items.
-  const isCoarse = places.some((place) => !isField(place) || LIST_ITEM.test(place));
-  const fingerprint = isCoarse ? fingerprintOf(provider, header, body) : undefined;
-  return {
-    usual: eventIdOf(text),
+  const isUnique = provider.uniqueBy !== undefined && fields.has(provider.uniqueBy);
+  const bodyHash = isUnique ? hash("sha256", body) : undefined;
+  const idsOf = (id: string, fingerprint?: string, former?: string): DeliveryIds => ({
+    usual: eventIdOf(id),
     former: former === undefined ? undefined : eventIdOf(former),
-    alternative: fingerprint === undefined ? undefined : { id: eventIdOf([text, fingerprint]), fingerprint },
-  };
+    alternative: eventIdOf([id, fingerprint ?? valueAt(provider.type, header, fields) ?? UNTYPED]),
+    fingerprint,
+    bodyHash,
+  });
+  if (signedId && isIdPart(signedId)) return idsOf(signedId);
+  const places = provider.id.find((one) => one.length > 0 && valuesAt(one, header, fields).every(isIdPart));
+  if (places === undefined) return bodyHash === undefined ? undefined : idsOf(`sha256:${bodyHash}`);
+  // Nothing ties a header to the body, and the id of a list's item says nothing about the other items.
+  const isCoarse = provider.reusesIds || places.some((place) => !isField(place) || LIST_ITEM.test(place));
+  return idsOf(
+    valuesAt(places, header, fields).join("."),
+    isCoarse ? fingerprintOf(provider, header, body) : undefined,
+    valueAt(provider.formerId ?? [], header),
+  );
 }
 
 /** The prefix keeps a provider from raising any other type. The body and the headers keep the provider's spelling. */

@@ -26,8 +26,13 @@ export interface SignatureFormat {
   preferredSecret?: RegExp;
   /** The timestamp is in ISO 8601, and no Unix time. */
   isIsoTime?: true;
-  /** The body says when it was sent, in Unix ms. We check that time, but cannot renew it. */
-  sentAt?: { field: Place; toleranceMs: number };
+  /** The field that says when the body was sent, in Unix ms. We check that time, but cannot renew it. */
+  sentAt?: Place;
+  /**
+   * How old the signed time may be, where a retry may keep the time of the first attempt. It covers the provider's whole
+   * retry schedule. Default: `TOLERANCE_MS`.
+   */
+  maxAgeMs?: number;
   id_header?: string;
   /** The path of a list whose items each have a signature. The other paths begin at the item. */
   each?: Place;
@@ -78,6 +83,13 @@ export interface Provider {
   id: readonly Place[][];
   /** A stored event of a release before 0.15.0 may have this id instead. It is read like `type`. */
   formerId?: readonly Place[][];
+  /** Different events may have the same id in their body, so it counts only together with the rest of the body. */
+  reusesIds?: true;
+  /**
+   * A field with a time in ms, which makes a body unique. Requests with the same such body are one delivery, whatever their
+   * unsigned headers say.
+   */
+  uniqueBy?: Place;
   /** Tells apart deliveries that have the same body and the same `id` or `formerId`. It must be one of `headers`. */
   deliveryHeader?: string;
   /** Alternatives. The first whose first place has a value counts, with the values of its other places appended. */
@@ -95,11 +107,13 @@ export interface Provider {
   /** Its handlers verify the URL at which they are called, so that one is signed: a bare host gets its slash. */
   signsSentUrl?: true;
   /** Matches what its retries change in the body. */
-  retryCounter?: RegExp;
+  changedByRetry?: RegExp;
   /** Every format is forwarded, whichever of them the request had. */
   signsAll?: true;
   /** It sends each request once, so a refusal loses the event. */
   neverRetries?: true;
+  /** The exception to `neverRetries`. Completes "It retries only …". */
+  retriesOnly?: string;
   /** What a person does at the provider about refused requests, once their cause is corrected. Whole sentences. */
   recovery: string;
 }

@@ -1,7 +1,8 @@
 /** One signature format with a source's secrets: it verifies a request's signature, and makes it anew. Pure. */
 import { Buffer } from "node:buffer";
 import { createHash, createHmac, type KeyObject, verify } from "node:crypto";
-import { SECOND_MS } from "../limits.ts";
+import { invariant } from "../errors.ts";
+import { DAY_MS, SECOND_MS } from "../limits.ts";
 import { type Hmac, makeHmac } from "../signing/signing.ts";
 import { isField, type KeyForm, type SignatureFormat } from "./provider.ts";
 import { isSameDigest, isSameSecret, isToken, keyOf, publicKeyOf, tokenOf } from "./secrets.ts";
@@ -10,6 +11,8 @@ import { fieldOf, hasBodyHash, type SignedParts, signedText } from "./signed_tex
 
 /** A signed timestamp may differ from our clock by this much, as in most providers' own libraries. */
 export const TOLERANCE_MS = 300 * SECOND_MS;
+/** The duplicate check stops a replay for at least this long, which is the shortest retention. */
+export const REMEMBERED_MS = DAY_MS;
 /** A timestamp with this many digits counts milliseconds. */
 const MS_DIGITS = 13;
 const UNIX_TIME = /^\d{1,13}$/, ISO_TIME = /^\d{4}-\d\d-\d\dT[\d:]{8}(\.\d{1,9})?(Z|[+-]\d\d:?\d\d)$/;
@@ -65,9 +68,11 @@ function digestOf(format: SignatureFormat, key: Uint8Array, encoding: "hex" | "b
     );
 }
 
-function staleness(ageMs: number, toleranceMs: number): Verdict | null {
-  if (Math.abs(ageMs) <= toleranceMs) return null;
-  const offset = `the signature is right, but its timestamp is over ${toleranceMs / SECOND_MS} s`;
+function staleness(ageMs: number, maxAgeMs: number = TOLERANCE_MS): Verdict | null {
+  if (ageMs >= -TOLERANCE_MS && ageMs <= maxAgeMs) return null;
+  const offset = `the signature is right, but its timestamp is over ${
+    (ageMs > 0 ? maxAgeMs : TOLERANCE_MS) / SECOND_MS
+  } s`;
   return {
     cause: ageMs > 0
       ? `${offset} old. The request is a replay, or this server's clock is ahead`
@@ -82,6 +87,7 @@ export class SignatureScheme {
 
   /** @param forms each secret is read in the first of these that fits it */
   constructor(readonly format: SignatureFormat, secrets: readonly string[], forms: readonly KeyForm[]) {
+    invariant((format.maxAgeMs ?? 0) + TOLERANCE_MS < REMEMBERED_MS, "a replay that verifies is a duplicate");
     const { encoding } = this.#template = new SignatureTemplate(format.value);
     const own = secrets.filter((secret) => format.secretPattern?.test(secret) ?? true);
     this.#signers = own.flatMap((secret) => {
@@ -152,13 +158,13 @@ export class SignatureScheme {
         cause: `the signature in ${name} has another length than one of ${format.algorithm ?? "sha256"}`,
       };
     }
-    const sent = sentAt ? Number(fieldOf(document, sentAt.field)) : 0;
+    const sent = sentAt ? Number(fieldOf(document, sentAt)) : 0;
     if (sentAt && isNaN(sent)) {
-      return { cause: `its body has no time in ${sentAt.field.slice(1)}` };
+      return { cause: `its body has no time in ${sentAt.slice(1)}` };
     }
     const stale = sentAt
-      ? staleness(now - sent, sentAt.toleranceMs)
-      : signs.includes("{timestamp}") && staleness(now - signedAt, TOLERANCE_MS);
+      ? staleness(now - sent, format.maxAgeMs)
+      : signs.includes("{timestamp}") && staleness(now - signedAt, format.maxAgeMs);
     const signed: Signed = { ...id && { id }, ...isInMs && { in_ms: true } };
     if (signs.includes("{form}") && hasBodyHash(url)) signed.hash_in_url = true;
     return stale || { signed, key: signer.key };

@@ -29,6 +29,7 @@ import type { DuplicatesRow } from "./rows/duplicates.ts";
 import type { MissingFormsRow } from "./rows/missing_forms.ts";
 import type { RejectionsRow } from "./rows/rejections.ts";
 import { SOURCE_ACTIVITY_KEPT_MS, type TroubledSource } from "./rows/source_activity.ts";
+import type { SeenBodyRow } from "./rows/sources.ts";
 import { type EvidenceRow, SILENCE_MS } from "./rows/incidents.ts";
 import { MAX_EVENTS_DAYS } from "./rows/tenants.ts";
 import { LOSSES_KEPT_MS } from "./rows/losses.ts";
@@ -94,6 +95,7 @@ const ENDS: Record<string, (row: Row, now: number) => number> = {
   rejections: ({ value }) => (value as RejectionsRow).expires_at,
   duplicates: ({ value }) => (value as DuplicatesRow).expires_at,
   missing_forms: ({ value }) => (value as MissingFormsRow).expires_at,
+  source_body: ({ value }) => (value as SeenBodyRow).expires_at,
   source_refusing: ({ value }) => (value as TroubledSource).written_at + SOURCE_ACTIVITY_KEPT_MS,
   payload_erasure: ({ value }, now) =>
     ((value as PayloadErasureRow).completed_at ?? now) + PAYLOAD_ERASURE_KEPT_MS,

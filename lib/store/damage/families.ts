@@ -100,6 +100,7 @@ const REMOVED: Record<string, Shape> = {
     unforwarded: arrayOf(arrayOf(any)),
     batches: arrayOf(string),
   }),
+  source_body: object({ event_id: string, expires_at: number }),
   source_refusing: object({
     id: string,
     name: string,

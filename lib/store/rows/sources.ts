@@ -1,6 +1,6 @@
 /** Sources: URLs that receive a provider's webhooks as a tenant's events. */
 import * as z from "zod";
-import type { SourceId, TenantId } from "../../ids.ts";
+import type { GivenId, SourceId, TenantId } from "../../ids.ts";
 import { customProvider } from "../../sources/custom_provider.ts";
 import type { Key, Prefix } from "../key.ts";
 import { id, ms } from "./columns.ts";
@@ -33,9 +33,14 @@ export interface SourceSecrets {
   offered?: string | undefined;
 }
 
+/** The event that a unique body became. It stops a replay whose unsigned id was changed. */
+export const seenBodyRow = z.object({ event_id: id<GivenId>(), expires_at: ms });
+export type SeenBodyRow = z.infer<typeof seenBodyRow>;
+
 export const sourceKeys = {
   source: (source: SourceId): Key<SourceRow> => ["source", source],
   sources: (): Prefix<SourceRow> => ["source"],
   sourceNamed: (tenant: TenantId, name: string): Key<SourceId> => ["source_named", tenant, name],
   sourceNames: (tenant: TenantId): Prefix<SourceId> => ["source_named", tenant],
+  seenBody: (source: SourceId, hash: string): Key<SeenBodyRow> => ["source_body", source, hash],
 };

@@ -28,6 +28,8 @@ import { MAX_ENTRIES } from "../../../lib/runtime/cache.ts";
 export const INBOUND_PATH = `${SOURCE_PATH}{token}`;
 /** The mean delay of a refusal in a flood. Jitter keeps the flood's connections from returning all at once. */
 const FLOOD_PAUSE_MS = SECOND_MS;
+/** Zendesk drops a request that is told to wait for a minute or longer. */
+const MAX_RETRY_AFTER_S = 50;
 
 export function inboundHandler(
   services: Services,
@@ -83,7 +85,11 @@ export function inboundHandler(
       record(description);
       if (!known.isUnsigned) services.sourceActivity.refused({ ...known, token }, description);
       await slowFlood();
-      return refuse(routed, thrown, INBOUND_PATH, services, {}, known.source);
+      const response = refuse(routed, thrown, INBOUND_PATH, services, {}, known.source);
+      if (Number(response.headers.get("retry-after")) > MAX_RETRY_AFTER_S) {
+        response.headers.set("retry-after", String(MAX_RETRY_AFTER_S));
+      }
+      return response;
     }
   };
 }

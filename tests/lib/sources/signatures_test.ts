@@ -33,7 +33,7 @@ Deno.test("source signatures: each provider's vector verifies, and is signed aga
     const isTimed = JSON.stringify(signature).includes(String(SIGNED_AT / 1_000));
     const { toleranceMs = isTimed ? TOLERANCE_MS : null } = vector;
     for (const [sign, cause] of [[1, /old/], [-1, /future/]]) {
-      const edge = SIGNED_AT + sign * (toleranceMs ?? 1e10);
+      const edge = SIGNED_AT + sign * (toleranceMs === null ? 1e10 : sign > 0 ? toleranceMs : TOLERANCE_MS);
       assert.ok((await verdictOn(keys, vector, edge)).signed, provider);
       assert.match(
         (await verdictOn(keys, vector, edge + sign)).cause ?? "",
@@ -177,9 +177,9 @@ Deno.test("source signatures: Zendesk's time may be any ISO 8601 instant, and no
         "x-zendesk-webhook-signature-timestamp": time,
       },
     })).cause;
-  await fc.assert(fc.property(fc.integer({ min: -6e5, max: 6e5 }), fc.nat(9), async (offMs, hours) => {
+  await fc.assert(fc.property(fc.integer({ min: -12e5, max: 6e5 }), fc.nat(9), async (offMs, hours) => {
     const time = new Date(SIGNED_AT + offMs + hours * 3_600_000).toISOString().replace("Z", `+0${hours}:00`);
-    assert.equal(await causeAt(time) === undefined, Math.abs(offMs) <= TOLERANCE_MS);
+    assert.equal(await causeAt(time) === undefined, offMs >= -vector.toleranceMs && offMs <= TOLERANCE_MS);
   }));
   for (const time of ["1790000000", "2026-13-45T00:00:00Z", new Date(SIGNED_AT).toUTCString()]) {
     assert.match(await causeAt(time), /not an ISO 8601 time/);

@@ -1,7 +1,7 @@
 /**
  * Signed requests of each provider. Python's `hmac` and OpenSSL computed the signatures, so they do not depend on our code.
  * `url` is the one that was signed. `signedInBody` lists the texts of the body that a signature inside it covers.
- * `toleranceMs` is how old the request may be where no Unix timestamp in `signature` tells it. Null: any age.
+ * `toleranceMs` is how old the request may be if that is not 300 s for a Unix timestamp in `signature`. Null: any age.
  */
 export const SIGNED_AT = 1_790_000_000_000;
 
@@ -179,7 +179,7 @@ export const VECTORS = [
     signature: {
       "linear-signature": "4a239ddf6bb84efa24c83469e53ab552e7e8b3231ff39f421a02fe8ccf154d0c",
     },
-    toleranceMs: 60000,
+    toleranceMs: 8 * 3_600_000,
     headers: {
       "linear-delivery": "d-1",
       "linear-event": "Issue",
@@ -233,6 +233,7 @@ export const VECTORS = [
       "x-zm-signature": "v0=9e8b4b358d7df5afb96529f204dc9f682b067a9187b0960e2e9c6225f66f8c81",
       "x-zm-request-timestamp": "1790000000",
     },
+    toleranceMs: 2 * 3_600_000,
     headers: {
       "x-zm-request-id": "r-1",
     },
@@ -257,7 +258,7 @@ export const VECTORS = [
       "x-zendesk-webhook-signature": "02fNb5wvipY8hUos3dUb+zgKXseeetWW8Zl/mCdOZeY=",
       "x-zendesk-webhook-signature-timestamp": "2026-09-21T14:13:20Z",
     },
-    toleranceMs: 300000,
+    toleranceMs: 900_000,
     headers: {
       "x-zendesk-webhook-invocation-id": "i-1",
     },

@@ -1,6 +1,7 @@
 /** One source: its status, URL, secrets, headers, endpoints and last requests. */
 import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { SOURCES_TENANT } from "../../../../actors/accounts/sources/default_tenant.ts";
+import type { Provider } from "../../../../lib/sources/provider.ts";
 import { providerOf } from "../../../../lib/sources/providers.ts";
 import { handshakeStep } from "../../../../lib/sources/handshake_step.ts";
 import type { SourceShown } from "../../../api/sources.ts";
@@ -13,8 +14,11 @@ import { Card, Head, Note, Secret, StatusBadge } from "../../ui/kit.ts";
 import { lastRequests } from "./requests.tsx";
 import { HeadersCard, RefusalsCard, StatusNotes } from "./status.tsx";
 
-const NO_RETRY =
-  "does not retry. A rejected request, or one sent while this service is down, loses the event.";
+function noRetryNote({ title, retriesOnly }: Provider): string {
+  return retriesOnly
+    ? `${title} retries only ${retriesOnly}. Any other request is lost if it is rejected, or sent while this service is down.`
+    : `${title} does not retry. A rejected request, or one sent while this service is down, loses the event.`;
+}
 
 export async function sourcePage(c: ConsoleContext): Promise<PageView> {
   const source = await c.api.call<SourceShown>("GET /v1/sources/{source_id}", { params: c.params });
@@ -23,7 +27,7 @@ export async function sourcePage(c: ConsoleContext): Promise<PageView> {
     .filter(({ row }) => row.source?.id === source.id && row.deleted_at === null);
   // Nobody has chosen the default tenant, so the page does not switch to it.
   const shown = source.tenant_external_id === SOURCES_TENANT ? await placeOf(reach, "platform") : place;
-  const { title, secretHelp, neverRetries } = providerOf({ provider: source.provider });
+  const provider = providerOf({ provider: source.provider }), { title, secretHelp, neverRetries } = provider;
   const { url, previous_url_expires_at: end } = source, manages = holds(reach.key, "webhooks:manage");
   const action = (path: string, text: string): Html =>
     manages && <a class="button small" href={`${c.url.pathname}/${path}`} data-dialog>{text}…</a>;
@@ -49,7 +53,7 @@ export async function sourcePage(c: ConsoleContext): Promise<PageView> {
         {url === null ? whyNoUrl : <Secret id="source-url" text={new URL(url, c.url).href} />}
         {url?.startsWith("/") && <p>If the provider needs another scheme or host, set PM_PUBLIC_URL.</p>}
         {end && <p>The previous URL works until {zonedMoment(Date.parse(end), c.now)}.</p>}
-        {neverRetries && <Note tone="info" title={`${title} ${NO_RETRY}`} />}
+        {neverRetries && <Note tone="info" title={noRetryNote(provider)} />}
       </Card>
       {source.handshake_token && (
         <Card title="Handshake token">

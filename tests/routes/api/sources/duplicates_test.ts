@@ -1,9 +1,11 @@
 /** A source drops the repeats of a delivery, and nothing else. */
 import assert from "node:assert/strict";
+import { createHmac, hash } from "node:crypto";
 import { ProviderKeys } from "../../../../lib/sources/provider_keys.ts";
 import { type ProviderName, providerOf } from "../../../../lib/sources/providers.ts";
 import { setRow } from "../../../../lib/store/kv.ts";
 import { eventKeys } from "../../../../lib/store/rows/events.ts";
+import { sourceKeys } from "../../../../lib/store/rows/sources.ts";
 import { fc, runs } from "../../../support/runs.ts";
 import { OURS, type sceneOf, sourceOf, vectorOf, withScene } from "./support.ts";
 
@@ -79,7 +81,7 @@ const SOURCES: { provider: ProviderName; header?: string; field?: string; custom
 ];
 
 Deno.test(
-  "sources: a request is a duplicate exactly if an earlier one had all the same parts of an id, and the same body if a header has one",
+  "sources: a request is a duplicate exactly if an earlier one had all the same parts of an id, and the same body if a header or a custom field has one",
   withScene(async (s: Scene) => {
     const request = fc.tuple(
       fc.constantFrom(...HEADERS),
@@ -97,7 +99,8 @@ Deno.test(
         const headers: Headers = { ...FORM, "x-shopify-event-id": "e1", "x-shopify-topic": "a/b" };
         if (header && inHeader[0] !== undefined) headers[header] = inHeader[0];
         const parts = [...header ? [inHeader[1]] : [], ...field ? [isRead ? inField[1] : null] : []];
-        const id = JSON.stringify([parts, header && body]), hasId = parts.length > 0 && !parts.includes(null);
+        const id = JSON.stringify([parts, (header || custom) && body]),
+          hasId = parts.length > 0 && !parts.includes(null);
         assert.equal(await send(body, headers), hasId && seen.has(id), `${provider} ${inHeader[0]} ${body}`);
         seen.add(id);
       }
@@ -217,5 +220,79 @@ Deno.test(
     await s.send("evt_1");
     await s.w.advance(3_600_000);
     assert.deepEqual([await counts(), (await s.events()).length], [after, 1]);
+  }),
+);
+
+Deno.test(
+  "sources: an id from the body hides no event of another type, and a retry may change other fields",
+  withScene(async (s: Scene) => {
+    for (
+      const [provider, id] of [["stripe", "id"], ["notion", "id"], ["slack", "event_id"], [
+        "standard",
+        "n",
+      ]] as const
+    ) {
+      const send = await senderTo(s, provider + "2", provider), duplicates: boolean[] = [];
+      for (const [attempt, type] of ["created", "paid", "paid", "created"].entries()) {
+        duplicates.push(await send(JSON.stringify({ [id]: 7, type, attempt }), { "webhook-id": "m1" }));
+      }
+      assert.deepEqual(duplicates, [false, false, true, true], provider);
+    }
+  }),
+);
+
+Deno.test(
+  "sources: where ids are reused, different events with one id all arrive, and their retries do not",
+  withScene(async (s: Scene) => {
+    const custom = { header: "X-Signature", value: "{hex}", id_field: "id", type_field: "type" };
+    const shop = await s.ok("POST", `${OURS}/sources`, {
+      name: "shop",
+      provider: "custom",
+      custom,
+      secrets: ["k"],
+    });
+    const telegram = await sourceOf(s, vectorOf("telegram")),
+      mailgun = await sourceOf(s, vectorOf("mailgun"));
+    const hex = (key: string, text: string): string => createHmac("sha256", key).update(text).digest("hex");
+    for (const attempt of [1, 2]) {
+      for (const [type, total] of [["created", 1], ["updated", 2], ["updated", 3]] as const) {
+        const order = JSON.stringify({ id: 7, type, total });
+        await s.post(shop.url, order, { "x-signature": hex("k", order) });
+        const update = JSON.stringify({ update_id: 7, message: { text: total } });
+        await s.post(telegram.url, update, telegram.sign(update));
+        const signature = {
+          timestamp: "1",
+          token: `t${attempt}`,
+          signature: hex(vectorOf("mailgun").secret, `1t${attempt}`),
+        };
+        const mail = JSON.stringify({
+          signature,
+          "event-data": { id: "7", event: "opened", timestamp: total },
+        });
+        await s.post(mailgun.url, mail, {});
+      }
+      assert.equal((await s.events()).length, 9);
+    }
+  }),
+);
+
+Deno.test(
+  "sources: an event without a fingerprint, or with one by earlier rules, still has its repeats dropped",
+  withScene(async (s: Scene) => {
+    const cases = [
+      ["telegram", undefined, '{"update_id":7,"message":{}}', {}],
+      ["linear", "earlier rules", `{"webhookTimestamp":${s.w.now()}}`, { "linear-delivery": "7" }],
+    ] as const;
+    for (const [i, [provider, fingerprint, body, headers]] of cases.entries()) {
+      const { id, tenant_id, url, sign } = await sourceOf(s, vectorOf(provider)),
+        { kv, committer } = s.site.services;
+      await s.post(url, body, { ...headers, ...sign(body) });
+      const alias = eventKeys.eventAlias("7", { kind: "source", tenant: tenant_id, id }),
+        { key } = (await kv.get(alias)).value;
+      const forgotten = { op: "delete", key: sourceKeys.seenBody(id, hash("sha256", body)) };
+      await committer.commit({ checks: [], writes: [setRow(alias, { key, fingerprint }), forgotten] });
+      assert.equal((await s.post(url, body, { ...headers, ...sign(body) })).status, 200);
+      assert.equal((await s.events()).length, i + 1);
+    }
   }),
 );
