@@ -1,8 +1,25 @@
 /** An event's data from the command line, a file or standard input. It stays text, so numbers keep their digits (O3). */
 import { existsSync } from "node:fs";
 import { jsonProblem } from "../../lib/json/diagnose.ts";
+import { MAX_BODY_BYTES, MAX_ENVELOPE_BYTES } from "../../lib/limits.ts";
 import { CommandLineError, type Line, Refused } from "../command.ts";
-import { fileName, readText, STDIN } from "./read_file.ts";
+import { fileName, readText, type SizeLimit, STDIN } from "./read_file.ts";
+
+/** No request holds a larger file, even if it is UTF-16. The service judges the exact size. */
+const DATA_LIMIT: SizeLimit = {
+  bytes: 2 * MAX_BODY_BYTES,
+  reason: `an event holds at most ${MAX_ENVELOPE_BYTES / 1024} KiB`,
+  fix: "Store the content elsewhere and send its URL, or split it into several events.",
+};
+
+const ENCODED_TWICE = "is a string that holds JSON, so receivers would get text in place of its fields";
+
+/** @param text one JSON value */
+function isEncodedTwice(text: string): boolean {
+  if (!text.trimStart().startsWith('"')) return false;
+  const inner: string = JSON.parse(text);
+  return /^\s*[{[]/.test(inner) && jsonProblem(inner) === null;
+}
 
 /** The text of exactly one JSON value, from `given` or `--file`. Undefined: neither is there. @throws CommandLineError, Refused */
 export async function readData(line: Line, given: string | undefined): Promise<string | undefined> {
@@ -33,7 +50,10 @@ export async function readOlderForms(line: Line): Promise<string | undefined> {
 async function readValue(given: string, label: string, beforeFile: string): Promise<string> {
   if (given === STDIN || given.startsWith("@")) return await readJsonFile(given.replace(/^@/, ""));
   const text = given.trim(), problem = jsonProblem(text);
-  if (problem === null) return text;
+  if (problem === null) {
+    if (isEncodedTwice(text)) throw new CommandLineError(`${label} ${ENCODED_TWICE}. Give the JSON itself`);
+    return text;
+  }
   if (existsSync(given)) {
     throw new CommandLineError(`${label} names a file. To send its content, write ${beforeFile}${given}`);
   }
@@ -43,7 +63,10 @@ async function readValue(given: string, label: string, beforeFile: string): Prom
 }
 
 async function readJsonFile(path: string): Promise<string> {
-  const text = await readText(path), problem = text.trim() === "" ? "is empty" : jsonProblem(text)?.message;
+  const text = await readText(path, DATA_LIMIT);
+  const problem = text.trim() === ""
+    ? "is empty"
+    : jsonProblem(text)?.message ?? (isEncodedTwice(text) ? ENCODED_TWICE : undefined);
   if (problem === undefined) return text;
   throw new Refused(
     "invalid_json",

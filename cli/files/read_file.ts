@@ -1,8 +1,8 @@
 /** Reads the files that users name on the command line. `-` is standard input. */
-import { readFile } from "node:fs/promises";
+import { Buffer } from "node:buffer";
+import { createReadStream } from "node:fs";
 import { resolve } from "node:path";
 import process from "node:process";
-import { buffer } from "node:stream/consumers";
 import { Refused } from "../command.ts";
 import { decodeText } from "./decode_text.ts";
 
@@ -11,10 +11,32 @@ export const STDIN = "-";
 /** A file as messages name it. The path is absolute, because `deno task` changes the working folder. */
 export const fileName = (path: string): string => path === STDIN ? "standard input" : resolve(path);
 
-/** The exact bytes. @throws Refused `unreadable` */
-export async function readBytes(path: string): Promise<Uint8Array> {
+/** The most that a file may hold. Reading stops there, so a larger file takes no more memory. */
+export interface SizeLimit {
+  bytes: number;
+  /** Continues "it is too large, because". */
+  reason: string;
+  fix: string;
+}
+
+/** The exact bytes. @throws Refused `unreadable` or `too_large` */
+export async function readBytes(path: string, limit?: SizeLimit): Promise<Uint8Array> {
+  const chunks: Uint8Array[] = [];
+  let size = 0;
+  for await (const chunk of chunksOf(path)) {
+    size += chunk.length;
+    if (limit !== undefined && size > limit.bytes) {
+      const message = `Cannot use ${fileName(path)}: it is too large, because ${limit.reason}.`;
+      throw new Refused("too_large", message, limit.fix);
+    }
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+}
+
+async function* chunksOf(path: string): AsyncGenerator<Uint8Array> {
   try {
-    return path === STDIN ? await buffer(process.stdin) : await readFile(path);
+    yield* path === STDIN ? process.stdin : createReadStream(path);
   } catch (error) {
     const { code, message } = error as Error & { code?: string };
     const why = code === "ENOENT" ? "there is no such file" : code === "EISDIR" ? "it is a folder" : message;
@@ -22,9 +44,9 @@ export async function readBytes(path: string): Promise<Uint8Array> {
   }
 }
 
-/** The text, as `decodeText` gives it. @throws Refused `unreadable`, or `invalid_encoding` with line and column */
-export async function readText(path: string): Promise<string> {
-  const decoded = decodeText(await readBytes(path));
+/** The text, as `decodeText` gives it. @throws Refused as `readBytes`, or `invalid_encoding` with line and column */
+export async function readText(path: string, limit?: SizeLimit): Promise<string> {
+  const decoded = decodeText(await readBytes(path, limit));
   if ("text" in decoded) return decoded.text;
   throw new Refused(
     "invalid_encoding",

@@ -19,7 +19,10 @@ export const sendCommand: Command = {
   args: ["TENANT", "TYPE", "[DATA]"],
   options: {
     file: { value: "FILE", about: "read DATA from this file (default DATA: {})" },
-    id: { value: "ID", about: "your own id of the event; the same id and owner are not sent twice" },
+    id: {
+      value: "ID",
+      about: "your own id of the event; a repeat is not sent twice, and other data is refused",
+    },
     owner: { value: "OWNER", about: "what the event happened to, such as an order; its events are numbered" },
     channels: { value: "A,B", about: "the event's channels" },
     header: { value: "'N: V'", about: "a header for each request of this event", many: true },
