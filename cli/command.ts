@@ -31,7 +31,7 @@ export class Refused extends Error {
   }
 }
 
-/** An option. `value` names what it takes. Without `value` it is a switch. */
+/** An option. `value` names what it takes. Without `value` it is a switch. One like `A,B` is a list. */
 export interface Option {
   value?: string;
   about: string;
@@ -68,8 +68,8 @@ export type Description = Omit<Command, "run">;
 
 const COMMON: Record<string, Option> = {
   json: { about: "print JSON on standard output" },
-  "env-file": { value: "FILE", about: "read variables from a file; the environment's win", many: true },
-  yes: { about: "confirm without a question; a script needs it for what cannot be undone" },
+  "env-file": { value: "FILE", about: "read variables from a file", many: true },
+  yes: { about: "confirm without a question; a script needs it to destroy or break something" },
   help: { about: "show this" },
 };
 
@@ -150,11 +150,8 @@ export class Line {
 
   /** A list separated by commas. Undefined when it is not given. */
   list(name: string): string[] | undefined {
-    const items = this.text(name)?.split(",").map((item) => item.trim());
-    if (items?.includes("") && this.text(name) !== "") {
-      this.remark(`warning: --${name} has an empty item, which is left out.`);
-    }
-    return items?.filter((item) => item !== "");
+    const text = this.text(name);
+    return text === "" ? [] : text?.split(",").map((item) => item.trim());
   }
 
   id<K extends IdKind>(name: string, kind: K) {

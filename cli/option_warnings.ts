@@ -1,23 +1,23 @@
 /** Warnings for options that are accepted, because scripts may have them, but that lack their effect. */
 import { DAY_MS, REPLAY_WINDOW_MS } from "../lib/limits.ts";
 import { realNow } from "../lib/runtime/ports.ts";
-import type { Line } from "./command.ts";
+import { CommandLineError, type Line } from "./command.ts";
 
 /** @param why continues "--name has no effect" */
 export function warnIneffective(line: Line, names: readonly string[], why: string): void {
   for (const name of names) if (name in line.values) line.remark(`warning: --${name} has no effect ${why}.`);
 }
 
-/** The entries of a repeated option as an object. Undefined without any. */
+/** The entries of a repeated option as an object. Undefined without any. @throws CommandLineError */
 export function entriesOf(
-  line: Line,
+  _line: Line,
   option: string,
   entries: readonly [string, string][],
 ): Record<string, string> | undefined {
   const last = new Map(entries);
   for (const [name, value] of entries) {
     if (last.get(name) === value) continue;
-    line.remark(`warning: --${option} sets ${name} more than once, and only the last value counts.`);
+    throw new CommandLineError(`--${option} gives ${name} two values`);
   }
   return entries.length > 0 ? Object.fromEntries(last) : undefined;
 }

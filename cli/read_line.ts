@@ -2,7 +2,7 @@
 import { parseArgs } from "node:util";
 import { mayHoldSecret } from "../lib/settings/clean_text.ts";
 import { nearest } from "../lib/text/nearest.ts";
-import { type Command, CommandLineError, type Line, optionsOf } from "./command.ts";
+import { type Command, CommandLineError, type Line, type Option, optionsOf } from "./command.ts";
 
 /** Longer than our ids, and not a path. */
 const LIKE_A_TOKEN = /^[\w.-]{36,}$/;
@@ -15,39 +15,52 @@ export const quotable = (words: readonly string[]): string =>
 const takesSecret = ({ options }: Command, name: string): boolean =>
   name === "header" || options[name.replace(/-(?:file|env)$/, "")]?.value === "SECRET";
 
-/** What any command line can get wrong. No warning repeats a value. @param given each option as it was typed */
-function optionWarnings(
+/** A list such as `--events A,B` may also be given in parts. */
+const isList = ({ value, many }: Option): boolean => !many && value?.includes(",") === true;
+
+/** The help of an option says when '' has a meaning. */
+const mayBeEmpty = ({ about }: Option): boolean => about.includes("''");
+
+/**
+ * The one value of each option that is not `many`, under its current name. No message repeats a value.
+ * @param given each option as it was typed
+ * @throws CommandLineError for a value that would be dropped, or that an unset shell variable has left empty
+ */
+function singleValues(
   { options }: Command,
   given: readonly { name: string; value?: string | undefined }[],
-): string[] {
-  const warnings: string[] = [], readers: string[] = [];
-  for (const [name, { many, formerName, value: takes, about }] of Object.entries(options)) {
-    const uses = given.filter((one) => one.name === name || one.name === formerName);
-    const values = new Set(uses.map(({ value }) => value));
-    if (!many && values.size > 1) {
-      const counts = uses.some((one) => one.name === name) ? name : formerName;
-      const fix = takes?.includes(",") ? " Give it once, with commas between the values." : "";
-      warnings.push(`--${name} is given ${uses.length} times, and only the last --${counts} counts.${fix}`);
-    }
-    // The help of an option says when '' has a meaning.
-    if (values.has("") && !about.includes("''")) {
-      warnings.push(
-        `--${name} is empty. If a shell variable should fill it, check that the variable is set.`,
+): Record<string, string> {
+  const single: Record<string, string> = {}, readers: string[] = [];
+  for (const [name, option] of Object.entries(options)) {
+    const values = given.filter((one) => one.name === name || one.name === option.formerName)
+      .flatMap(({ value }) => value ?? []);
+    const items = isList(option) ? values.flatMap((value) => value.split(",")) : values;
+    if (items.some((item) => item.trim() === "") && !mayBeEmpty(option)) {
+      throw new CommandLineError(
+        `--${name} ${values.includes("") || !isList(option) ? "is empty" : "has an empty item"}. ` +
+          "If a shell variable should fill it, check that the variable is set",
       );
     }
-    if (takes === "FILE" && values.has("-") && name !== "output" || values.has("@-")) {
+    if (option.value === "FILE" && values.includes("-") && name !== "output" || values.includes("@-")) {
       readers.push(`--${name}`);
     }
+    if (option.many || values.length === 0) continue;
+    if (!isList(option) && new Set(values).size > 1) {
+      throw new CommandLineError(`--${name} is given ${values.length} times, but takes one value`);
+    }
+    single[name] = isList(option) ? values.join(",") : values[0]!;
   }
-  if (readers.length > 1) warnings.push(`Only one of ${readers.join(" and ")} can read standard input.`);
-  return warnings;
+  if (readers.length > 1) {
+    throw new CommandLineError(`only one of ${readers.join(" and ")} can read standard input`);
+  }
+  return single;
 }
 
 /** Reads what follows the command's name. */
 export function readLine(
   command: Command,
   rest: string[],
-): Pick<Line, "values" | "args"> & { warnings: string[] } {
+): Pick<Line, "values" | "args"> {
   const known = Object.entries(optionsOf(command)).flatMap(([current, option]) =>
     [current, option.formerName ?? []].flat().map((name) =>
       [name, {
@@ -74,7 +87,7 @@ export function readLine(
     throw new CommandLineError((error as Error).message);
   }
   const { values, positionals } = parsed, wanted = command.args ?? [];
-  if (values.help === true) return { values, args: positionals, warnings: [] };
+  if (values.help === true) return { values, args: positionals };
   const takesMore = wanted.at(-1)?.endsWith("...") === true;
   const needed = wanted.filter((name) => !name.startsWith("[")).length;
   if (positionals.length < needed || !takesMore && positionals.length > wanted.length) {
@@ -87,11 +100,11 @@ export function readLine(
     }
     throw new CommandLineError(`"${command.name}" takes ${what}, not "${quotable(positionals)}"`);
   }
-  for (const [name, { choices, formerName }] of Object.entries(command.options)) {
-    if (formerName !== undefined && formerName in values) values[name] ??= values[formerName];
+  Object.assign(values, singleValues(command, given));
+  for (const [name, { choices }] of Object.entries(command.options)) {
     const value = values[name];
     if (choices === undefined || typeof value !== "string" || choices.includes(value)) continue;
     throw new CommandLineError(`--${name} must be one of ${choices.join(", ")}`);
   }
-  return { values, args: positionals, warnings: optionWarnings(command, given) };
+  return { values, args: positionals };
 }

@@ -51,7 +51,7 @@ export async function runCommand(typed: readonly string[], runtime: Runtime): Pr
       console.log(withInvocation(await withoutCommand(withCurrentGroup(args), complain), invocation));
       return runtime.end(0);
     }
-    const { values, args: positionals, warnings } = readLine(
+    const { values, args: positionals } = readLine(
       command,
       args.slice(command.name.split(" ").length),
     );
@@ -59,6 +59,7 @@ export async function runCommand(typed: readonly string[], runtime: Runtime): Pr
       console.log(withInvocation(await helpOf(command), invocation));
       return runtime.end(0);
     }
+    const warnings: string[] = [];
     const { variables, assignments } = readEnvFiles(paths, (text) => warnings.push(text));
     const context = {
       ask: runtime.ask,

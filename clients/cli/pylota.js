@@ -37,8 +37,8 @@ const OPTIONS = {
   key: { type: "string" },
   token: { type: "string" },
   tenant: { type: "string" },
-  events: { type: "string" },
-  channels: { type: "string" },
+  events: { type: "string", multiple: true },
+  channels: { type: "string", multiple: true },
   source: { type: "string" },
   replay: { type: "string", multiple: true },
   body: { type: "string" },
@@ -65,17 +65,17 @@ async function main(args) {
     const notice = `warning: ${text}`;
     process.stderr.write(`${values.json ? JSON.stringify({ notice }) : notice}\n`);
   };
-  const repeated = tokens.filter(({ kind, name, value = true }) =>
+  const repeated = tokens.find(({ kind, name, value = true }) =>
     kind === "option" && !OPTIONS[name].multiple && value !== values[name]
   );
-  for (const name of new Set(repeated.map(({ name }) => name))) {
-    warn(`--${name} is given more than once, and only the last --${name} counts.`);
-  }
+  if (repeated) throw new Mistake(`--${repeated.name} is given more than once, but takes one value.`);
+  const empty = tokens.find(({ kind, value }) => kind === "option" && value?.trim() === "");
+  if (empty) throw new Mistake(`--${empty.name} is empty. Check the shell variable that should fill it.`);
   await listen({
     target: targetOf(target),
     service: serviceOf(values, process.env, warn),
-    events: values.events ?? "*",
-    channels: values.channels,
+    events: values.events?.join(",") ?? "*",
+    channels: values.channels?.join(","),
     replay: values.replay,
     format: formatOf(values),
     json: values.json,

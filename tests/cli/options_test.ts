@@ -1,4 +1,4 @@
-/** Each option of the command has its effect, or gets an error or a warning. */
+/** Each option of the command has its effect, or gets an error, or a warning if nothing is lost. */
 import assert from "node:assert/strict";
 import { readLine } from "../../cli/read_line.ts";
 import { COMMANDS } from "../../cli/commands/all.ts";
@@ -7,40 +7,43 @@ import { hosted } from "../support/hosted.ts";
 import { runLine, terminalFor } from "./commands/daily/support.ts";
 import { withScene } from "./import/support.ts";
 
-Deno.test("options: a value that a later one replaces gets a warning, in every command", () => {
+Deno.test("options: a repeated list is joined, and any other repeated option is refused, in every command", () => {
+  const lists = new Set<string>();
   for (const command of COMMANDS) {
-    for (const [name, { value, many, choices }] of Object.entries(command.options)) {
+    for (const [name, { value, many }] of Object.entries(command.options)) {
       if (value === undefined) continue;
-      const words = [...command.args ?? [], `--${name}=hunter2`, `--${name}=${choices?.[0] ?? "b"}`];
-      assert.match(
-        readLine(command, words).warnings.join(),
-        many ? /^$/ : /^(?!.*hunter2).*only the last/,
-        name,
-      );
+      const read = (): unknown =>
+        readLine(command, [...command.args ?? [], `--${name}=hunter2`, `--${name}=b`]).values[name];
+      if (many) assert.deepEqual(read(), ["hunter2", "b"]);
+      else if (value.includes(",")) {
+        assert.equal(read(), "hunter2,b", name);
+        lists.add(name);
+      } else assert.throws(read, { message: `--${name} is given 2 times, but takes one value` });
     }
   }
+  for (const name of ["events", "channels", "types", "permissions", "scopes"]) {
+    assert.ok(lists.has(name), name);
+  }
   const verify = COMMANDS.find(({ name }) => name === "verify")!;
-  assert.match(
-    readLine(verify, ["--headers=-", "--body=-"]).warnings.join(),
-    /Only one of .* standard input/,
-  );
+  assert.throws(() => readLine(verify, ["--headers=-", "--body=-"]), /only one of .* standard input/);
 });
 
-Deno.test("options: what lacks its effect is named, and a line that worked keeps its exit code", async () => {
+Deno.test("options: what would be dropped is refused, and what only lacks its effect is named", async () => {
   await using h = await hosted();
   const id = await h.endpoint("acme"), [event] = await h.send("acme"), update = `endpoints update ${id}`;
   const env = { PYLOTA_URL: `http://127.0.0.1:${h.env.PM_PORT}`, PYLOTA_KEY: FIRST_KEY };
   const cases: [text: string, said: RegExp, code?: number][] = [
-    [`${update} --events * --events order.*`, /only the last --events counts. Give it once, with commas/],
-    [`alerts list --endpoint ${id} --webhook b`, /only the last --endpoint counts/],
-    ["send acme order.paid {} --channels=", /--channels is empty/],
-    ["send acme order.paid {} --channels a,,b", /--channels has an empty item/],
-    [`${update} --header A:1 --header A:2`, /--header sets A more than once/],
-    [`${update} --metadata a=1 --metadata a=2`, /--metadata sets a more than once/],
+    [`alerts list --endpoint ${id} --webhook b`, /--endpoint is given 2 times/, 2],
+    ["send acme order.paid {} --channels=", /--channels is empty/, 2],
+    ["send acme order.paid {} --id=", /--id is empty/, 2],
+    ["send acme order.paid {} --channels a,,b", /--channels has an empty item/, 2],
+    [`${update} --description=`, /--description is empty/, 2],
+    [`${update} --header A:1 --header A:2`, /--header gives A two values/, 2],
+    [`${update} --metadata a=1 --metadata a=2`, /--metadata gives a two values/, 2],
     [`${update} --metadata a=1,b=2`, /not split at commas/],
     [`${update} --on-dead stop`, /warning: .*on.dead/],
     [`${update} --filter {"id":1e999}`, /number/, 1],
-    [`endpoints replay ${id} --event ${event} --status dead`, /--status has no effect with --event/],
+    [`endpoints replay ${id} --event ${event} --status dead`, /--status needs --since/, 2],
     [`endpoints replay ${id} --since 31d`, /over 30 days/],
     [`resend --endpoint ${id} --since 31d`, /over 30 days/],
     [`resend --endpoint ${id} --since 30d --dry-run --dry-run`, /^$/],
@@ -49,8 +52,8 @@ Deno.test("options: what lacks its effect is named, and a line that worked keeps
       "keys create --api --level tenant --tenant acme --permissions platform:ops",
       /even with platform:ops/,
     ],
-    ["keys revoke ", /"" is not an id/, 1],
-    ["outbox install --print --postgres x", /--postgres has no effect with --print/],
+    ["keys revoke  --yes", /"" is not an id/, 1],
+    ["outbox install --print --postgres x", /--print or --postgres, not both/, 2],
     [`store thaw --store ${h.env.PM_STORE} --discard-import`, /--discard-import has no effect/],
     ["events list --type order.payed --format jsonl", /no rows. Check the spelling of --type/],
     [
@@ -66,6 +69,8 @@ Deno.test("options: what lacks its effect is named, and a line that worked keeps
     if (code !== expected || !said.test(err)) wrong.push(`${text}: ${code} ${err}`);
   }
   assert.deepEqual(wrong, []);
+  const { out } = await runLine(env, `${update} --events order.paid --events webhook.test --json`);
+  assert.deepEqual(JSON.parse(out).events.sort(), ["order.paid", "webhook.test"]);
 });
 
 Deno.test(

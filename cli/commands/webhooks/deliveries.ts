@@ -3,7 +3,7 @@ import { realNow } from "../../../lib/runtime/ports.ts";
 import { isoOf, type Json, nullIfRefused, openApi } from "../../api.ts";
 import { type Command, CommandLineError, type Line } from "../../command.ts";
 import { endpointPath, IN_TENANT } from "./common.ts";
-import { resendSince, warnIneffective } from "../../option_warnings.ts";
+import { resendSince } from "../../option_warnings.ts";
 import { bodyWithData, readData } from "../../files/event_data.ts";
 import { resultLine } from "../trace/attempts.ts";
 import { UNSIGNED_TEST } from "../../../lib/sources/handler_advice.ts";
@@ -132,7 +132,8 @@ export const deliveryCommands: Command[] = [
       if (event_ids.length > 0 === (since !== undefined)) {
         throw new CommandLineError("give --event or --since, one of them");
       }
-      if (event_ids.length > 0) warnIneffective(line, ["until", "status"], "with --event");
+      const selector = ["until", "status"].find((name) => name in line.values);
+      if (event_ids.length > 0 && selector) throw new CommandLineError(`--${selector} needs --since`);
       const body = event_ids.length > 0 ? { event_ids } : {
         since: isoOf(since),
         until: isoOf(line.time("until") ?? realNow()),

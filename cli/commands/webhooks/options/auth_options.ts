@@ -18,7 +18,7 @@ const OPTIONS = {
     "client-id": { value: "ID", about: "the OAuth2 client" },
     ...secretOptions("client-secret", "its secret"),
     "no-client-secret": { about: "authenticate the OAuth2 client by the client certificate" },
-    scopes: { value: "'A B'", about: "OAuth2 scopes, separated by spaces or commas" },
+    scopes: { value: "A,B", about: "OAuth2 scopes, separated by spaces or commas; '' removes them" },
     audience: { value: "TEXT", about: "the OAuth2 audience, which Auth0 asks for" },
     "token-param": {
       value: "N=V",

@@ -35,8 +35,8 @@ const OPTIONS: Record<string, Option> = Object.assign(
   ...FIELDS.map(({ name, schema, about }) => ({
     [optionName(name)]: {
       value: "VALUE",
-      about,
-      ...isBoolean(schema) && { value: "STATE", choices: ["on", "off"] },
+      about: schema.safeParse(undefined).success ? `${about}; '' restores that` : about,
+      ...isBoolean(schema) && { about, value: "STATE", choices: ["on", "off"] },
     },
   })),
   ...CREDENTIALS.map(({ name, about }) => secretOptions(optionName(name), about)),
