@@ -1,12 +1,14 @@
 /** Calls the HTTP API for the commands, with `PYLOTA_URL` and `PYLOTA_KEY`. */
+import { isFromService } from "../clients/cli/service.js";
 import { SECOND_MS } from "../lib/limits.ts";
 import type { Credential } from "../lib/runtime/credential.ts";
 import { MAX_EXPORT_MS } from "../routes/api/export/limits.ts";
 import { type Line, Refused } from "./command.ts";
-import { type Connection, connectionOf, serviceVariables } from "./connection.ts";
+import { type Connection, serviceVariables } from "./connection.ts";
 import { RateLimitWaiter } from "./rate_limit_waiter.ts";
 import { abortableBody } from "../lib/http/response/abortable_body.ts";
-import { announceService, warnOfConnection } from "./service_target.ts";
+import { announceService } from "./service_target.ts";
+import { agreedConnection } from "./target_conflict.ts";
 import type { TextFetch, TextResponse } from "./text_fetch.ts";
 
 // deno-lint-ignore no-explicit-any
@@ -75,7 +77,7 @@ export function openApi(
     if (method !== "GET" && !READING_POSTS.includes(path) && !line.has("dry-run")) {
       await announceService(line);
     }
-    if (connection === undefined) warnOfConnection(line, connection = connectionOf(line.env));
+    connection ??= agreedConnection(line);
     const { origin, prefix } = connection;
     const key = credential?.current ?? connection.key;
     const headers: Record<string, string> = { authorization: `Bearer ${key}` };
@@ -89,8 +91,8 @@ export function openApi(
         signal: AbortSignal.timeout(sent.timeoutMs),
         redirect: "error",
       });
-      if (response.ok) return await read(response);
-      text = await response.text();
+      if (response.ok && isFromService(response)) return await read(response);
+      text = response.ok ? "" : await response.text();
     } catch (error) {
       if (NOT_TLS.test(whyFetchFailed(error))) {
         const fix = `If it serves plain HTTP, begin ${serviceVariables(line.env).url} with http://.`;
@@ -104,7 +106,7 @@ export function openApi(
     }
     if (response.status === 401 && credential?.reload(key)) return await request(sent, read, waitedMs);
     const names = serviceVariables(line.env);
-    let refused = refusal(response.status, text, origin, names.url);
+    let refused = refusal(response, text, origin, `the URL in ${names.url}`);
     if (refused.code === "unauthenticated") {
       refused = new Refused(
         refused.code,
@@ -182,19 +184,30 @@ export const searchOf = (query: Record<string, string | undefined>): URLSearchPa
     Object.entries(query).filter((entry): entry is [string, string] => entry[1] !== undefined),
   );
 
-/** @param source where the URL was given */
-export function refusal(status: number, text: string, origin: string, source = "the URL"): Refused {
-  try {
-    const { code, message, fix, details } = JSON.parse(text).error;
-    const errors = (details?.errors ?? []) as { path: string; message: string }[];
-    const more = errors.slice(1).map((error) => ` ${error.path}: ${error.message}.`).join("");
-    return new Refused(code, message + more, fix, details);
-  } catch {
+/**
+ * The error of a response that has failed, or that is not the service's.
+ * @param source where the URL was given
+ */
+export function refusal(response: TextResponse, text: string, origin: string, source = "the URL"): Refused {
+  const error = isFromService(response) ? errorIn(text) : undefined;
+  if (error === undefined) {
     return new Refused(
       "unexpected_answer",
-      `Cannot use the response of ${origin}: status ${status}.`,
+      `Cannot use the response of ${origin}: it has status ${response.status}, and is not the service's.`,
       `Check ${source}.`,
     );
+  }
+  const { code, message, fix, details } = error;
+  const errors = (details?.errors ?? []) as { path: string; message: string }[];
+  const more = errors.slice(1).map((error) => ` ${error.path}: ${error.message}.`).join("");
+  return new Refused(code, message + more, fix, details);
+}
+
+function errorIn(text: string): Json {
+  try {
+    return JSON.parse(text).error;
+  } catch {
+    return undefined;
   }
 }
 

@@ -1,4 +1,4 @@
-/** Confirmation of a risky step. A person at a terminal is asked, a script never is, and `--yes` skips the question. */
+/** Confirmation of a risky step. A person at a terminal is asked, a script is stopped, and `--yes` is the answer of both. */
 import process from "node:process";
 import { isatty } from "node:tty";
 import { onOneLine } from "../clients/cli/text.js";
@@ -22,13 +22,20 @@ async function askOnTerminal(question: string): Promise<boolean> {
 }
 
 /**
- * Asks on a terminal. In a script, and with `--yes`, it warns and continues.
+ * Returns only with `--yes`, or when the person at the terminal agrees.
  * @param risk whole sentences
- * @throws Refused when the person declines
+ * @throws Refused
  */
 export async function confirm(line: Line, risk: string): Promise<void> {
+  if (line.has("yes")) return;
   const { ask } = line.context;
-  if (ask === undefined || line.has("yes")) return line.remark(`warning: ${risk}`);
+  if (ask === undefined) {
+    throw new Refused(
+      "not_confirmed",
+      `Cannot continue without confirmation. ${risk}`,
+      "Nothing was changed. If this is what you want, add --yes.",
+    );
+  }
   if (await ask(`${risk} Continue?`)) return;
   throw new Refused("not_confirmed", "Nothing was changed.", "To continue, type y or add --yes.");
 }

@@ -1,6 +1,6 @@
 /**
  * Finds the service's URL and API key in the environment. Both come from one pair of variables, so a key never goes
- * to the other pair's URL. The former pair wins, because a script may have set the current pair for its application.
+ * to the other pair's URL. The former pair wins, if both name the same service.
  */
 import { baseOf, ignoredLogin } from "../clients/cli/settings.js";
 import { misspells } from "../lib/text/nearest.ts";
@@ -25,7 +25,7 @@ export interface Connection {
   /** The URL without a closing slash. */
   prefix: string;
   key: string;
-  /** Says which variable is ignored, where the user may expect it to count. */
+  /** Says which part of the URL is not sent. */
   warning: string | null;
 }
 
@@ -42,36 +42,42 @@ const refused = (problem: string, fix: string): Refused =>
 export const serviceVariables = (env: Env): ServiceVariables =>
   isSet(env, FORMER.key) || (isSet(env, FORMER.url) && !isSet(env, CURRENT.key)) ? FORMER : CURRENT;
 
-/** @throws Refused when the key is missing, the URL is invalid, or the two pairs are mixed */
+/** @throws Refused when the key is missing, the URL is invalid, or a variable that is not read names another service */
 export function connectionOf(env: Env): Connection {
   const names = serviceVariables(env), prefix = urlIn(env, names.url), key = valueOf(env, names.key);
   if (key === "") {
+    const guessed = similarVariable(env, names.key);
     throw refused(
       `${names.key} is not set`,
-      misspelling(env, names.key) ?? "Set it to an API key, such as one from pylota-webhooks keys create.",
+      guessed === undefined
+        ? "Set it to an API key, such as one from pylota-webhooks keys create."
+        : `${guessed} is not read; did you mean ${names.key}?`,
     );
   }
-  if (names === CURRENT && isSet(env, FORMER.url) && urlIn(env, FORMER.url) !== prefix) {
-    throw refused(
-      `${CURRENT.key} belongs to ${CURRENT.url}, but ${FORMER.url} names another service`,
-      `Set ${CURRENT.url} to the service of this key, and unset ${FORMER.url}.`,
+  const other = otherUrlVariables(env, names.url).find((name) =>
+    baseOf(env[name]?.trim()) !== baseOf(prefix)
+  );
+  if (other !== undefined) {
+    const isGuessed = other !== FORMER.url && other !== CURRENT.url;
+    throw new Refused(
+      "conflicting_targets",
+      `Cannot choose the service: ${names.key} belongs to ${names.url}, but ${other} names another service.`,
+      isGuessed
+        ? `${other} is not read; did you mean ${names.url}?`
+        : `Set ${names.url} to the service of this key, and unset ${other}.`,
     );
   }
   const { origin } = new URL(prefix);
   // As in `listen`, the URL may end in `/v1` or be a page of the console. The former variable is used as written.
-  if (names === CURRENT) {
-    return {
-      origin,
-      prefix: baseOf(prefix)!,
-      key,
-      warning: misspelling(env, names.url) ?? ignoredLogin(names.url, prefix),
-    };
-  }
-  const other = writtenIn(env, CURRENT.url);
-  const warning = other && URL.parse(other)?.origin !== origin
-    ? `${CURRENT.url} is ignored because ${FORMER.key} is set. This command calls ${origin}.`
-    : null;
-  return { origin, prefix, key, warning };
+  return names === CURRENT
+    ? { origin, prefix: baseOf(prefix)!, key, warning: ignoredLogin(names.url, prefix) }
+    : { origin, prefix, key, warning: null };
+}
+
+/** The variables beside `used` with which the user may have meant to name the service. */
+function otherUrlVariables(env: Env, used: string): string[] {
+  const other = used === CURRENT.url ? FORMER.url : CURRENT.url, guessed = similarVariable(env, used);
+  return [...isSet(env, other) ? [other] : [], ...guessed === undefined ? [] : [guessed]];
 }
 
 function valueOf(env: Env, name: string): string {
@@ -87,11 +93,10 @@ function urlIn(env: Env, name: string): string {
 }
 
 /** Applications have `PYLOTA_*` variables of their own, so a similar name matters only while `name` is not set. */
-function misspelling(env: Env, name: string): string | null {
-  if (isSet(env, name)) return null;
-  const written = Object.keys(unchecked(env)).find((other) =>
+function similarVariable(env: Env, name: string): string | undefined {
+  if (isSet(env, name)) return undefined;
+  return Object.keys(unchecked(env)).find((other) =>
     unchecked(env)[other] &&
     (other.toUpperCase().replace(GUESSED_WORDS, "_") === name || misspells(other, [name]))
   );
-  return written === undefined ? null : `${written} is not read; did you mean ${name}?`;
 }

@@ -66,15 +66,16 @@ export function takeEnvFiles(args: readonly string[]): { paths: string[]; rest: 
 }
 
 /**
- * A later file wins over an earlier one. An empty value counts as not set, except that of the store, which the
+ * A later file wins over an earlier one, but must not name another target. An empty value counts as not set, except that of the store, which the
  * settings judge. @throws EnvFileError
  */
 export function readEnvFiles(
   paths: readonly string[],
   warn: (text: string) => void = console.error,
 ): { variables: Variables; assignments: Assignments } {
-  const names = new Set<string>();
-  const all = [...new Map(paths.flatMap((path) => [...parseEnvFile(decodedFile(path), path, names, warn)]))];
+  const assignments = new Map<string, Assignment>();
+  for (const path of paths) addAssignments(decodedFile(path), path, assignments, warn);
+  const all = [...assignments];
   const set = all.filter(([name, { value }]) => value !== "" || name === "PM_STORE");
   return {
     variables: Object.fromEntries(set.map(([name, { value }]) => [name, value])),
@@ -123,14 +124,14 @@ export function warnReadTooLate(names: readonly string[], runtime: string): void
   );
 }
 
-/** @param path for messages @param names of the variables so far, to which it adds @throws EnvFileError */
-function parseEnvFile(
+/** @param path for messages @param assignments those of the earlier files @throws EnvFileError */
+function addAssignments(
   { text, encoding }: DecodedFile,
   path: string,
-  names: Set<string>,
+  assignments: Map<string, Assignment>,
   warn: (text: string) => void,
-): Map<string, Assignment> {
-  const assignments = new Map<string, Assignment>(), lines = withoutEndMark(text).split(/\r\n|\r|\n/);
+): void {
+  const inThisFile = new Set<string>(), lines = withoutEndMark(text).split(/\r\n|\r|\n/);
   for (let i = 0; i < lines.length; i++) {
     const refuse = (fault: string): never => {
       throw new EnvFileError(`Cannot read ${path}, line ${i + 1}: ${fault}.`);
@@ -147,9 +148,16 @@ function parseEnvFile(
       refuse(`${name} must be written ${name!.toUpperCase()}`);
     }
     const { value } = read, place = `${path}, line ${i + 1}`, isSetting = SETTING.test(name!);
-    const fault = isSetting || TARGET_VARIABLE.test(name!) ? settingFault(read) : secretFault(read, names);
+    const isTarget = TARGET_VARIABLE.test(name!), earlier = assignments.get(name!);
+    const isChanged = earlier !== undefined && earlier.value !== value;
+    const contradiction = isTarget && isChanged && earlier.value !== ""
+      ? `has another value in ${earlier.place}. Keep only the one that you mean`
+      : null;
+    const fault = isSetting || isTarget
+      ? settingFault(read) ?? contradiction
+      : secretFault(read, new Set(assignments.keys()));
     if (isSetting && fault !== null) refuse(`${name} ${fault}`);
-    const isRepeated = (assignments.get(name!)?.value ?? value) !== value;
+    const isRepeated = isChanged && inThisFile.has(name!);
     const warnings = [
       isRepeated && "is set a second time. This later value counts",
       (!isSetting || read.isCut) && valueDoubt(read),
@@ -162,10 +170,9 @@ function parseEnvFile(
       fault: fault && `Cannot read ${place}: ${name} ${fault}.`,
       warnings,
     });
-    names.add(name!);
+    inThisFile.add(name!);
     i += read.moreLines;
   }
-  return assignments;
 }
 
 /** `copy con` and `copy a+b` end a file with Ctrl-Z. */

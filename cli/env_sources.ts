@@ -57,8 +57,9 @@ export function lazyEnvironment(
     if (cleanValue(given[name] ?? "") !== cleanValue(value)) {
       if (value === "" || !given[name] || name.startsWith("PM_") || TARGET_VARIABLE.test(name)) continue;
       onUse(name, () => {
-        warn(`${place}: ${name} is ignored, because the shell sets another value.`);
-        return given[name];
+        throw new EnvFileError(
+          `Cannot use ${name}: ${place} and the shell give it different values. To use the file, unset ${name}.`,
+        );
       });
     } else if (fault !== null || warnings.length > 0) {
       onUse(name, () => {

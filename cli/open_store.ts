@@ -6,13 +6,17 @@ import { type ParsedConfig, readSettings } from "../lib/settings/config.ts";
 import { ignoredParameterNotices } from "../lib/postgres/url/notices.ts";
 import { visible } from "../clients/cli/text.js";
 import type { Line } from "./command.ts";
+import { refuseStoreConflict } from "./target_conflict.ts";
 
 /** @param path as in `PM_STORE` @throws OpenStoreError */
 export const openStore = (host: ProcessHost, path: string): Promise<OpenedStore> =>
   openStoreIn(host.storage, path, { ...host, ids: realIds(host.now) });
 
-/** @throws ConfigError */
-export const settingsOf = ({ host }: Line): ParsedConfig => readSettings(host.env(), host);
+/** @throws ConfigError, or Refused if the env file and the shell name different stores */
+export function settingsOf(line: Line): ParsedConfig {
+  refuseStoreConflict(line);
+  return readSettings(line.host.env(), line.host);
+}
 
 /** Says which parameters of a PostgreSQL URL have no effect. With `--json` standard error is for the error alone. */
 export function noteIgnoredParameters(line: Line, ...urls: string[]): void {

@@ -4,8 +4,7 @@ import { Connection } from "../lib/postgres/connection.ts";
 import { PG_FAULTS, pgFaultOf } from "../lib/postgres/faults.ts";
 import { cleanValue } from "../lib/settings/clean_text.ts";
 import { CommandLineError, type Line, Refused } from "./command.ts";
-import { confirm } from "./confirm.ts";
-import { settingConflict } from "./store_conflict.ts";
+import { refuseSettingConflict } from "./target_conflict.ts";
 import { noteIgnoredParameters } from "./open_store.ts";
 import { withoutFinalComma } from "../lib/settings/comma_list.ts";
 
@@ -13,8 +12,9 @@ export const POSTGRES = {
   postgres: { value: "URL", about: "postgres://user:password@host:5432/database (default: PM_OUTBOX)" },
 };
 
-/** @throws CommandLineError unless there is one, and it is a URL */
+/** @throws CommandLineError unless there is one, and it is a URL. Refused if there are two. */
 export function postgresUrl(line: Line): string {
+  if (!("postgres" in line.values)) refuseSettingConflict(line, ["PM_OUTBOX"], "database");
   const given = line.text("postgres"), text = cleanValue(given ?? line.env.PM_OUTBOX ?? "");
   const url = given === undefined ? withoutFinalComma(text) : text;
   const name = given === undefined ? "PM_OUTBOX" : "--postgres";
@@ -42,8 +42,6 @@ export async function withPostgres<T>(
   { onlyReads = false } = {},
 ): Promise<T> {
   if (!onlyReads) line.remark(`Database: ${shownAddress(url)}`);
-  const conflict = "postgres" in line.values ? null : settingConflict(line, ["PM_OUTBOX"], "database");
-  if (conflict !== null) await (onlyReads ? line.remark(`warning: ${conflict}`) : confirm(line, conflict));
   let connection: Connection | null = null;
   try {
     connection = await Connection.open(url, line.host);

@@ -2,6 +2,7 @@
 import { locateStore } from "../lib/settings/store_location.ts";
 import { storeSetting } from "../lib/settings/store_setting.ts";
 import { CommandLineError, type Line } from "./command.ts";
+import { refuseStoreConflict } from "./target_conflict.ts";
 
 /** @param name what the user knows it by: `--to`, `FILE` @throws CommandLineError */
 export function storeArgument(line: Line, name: string, given: string): string {
@@ -11,10 +12,11 @@ export function storeArgument(line: Line, name: string, given: string): string {
   return store;
 }
 
-/** The store of an option that defaults to `PM_STORE`. Undefined: neither names one. @throws CommandLineError */
+/** The store of an option that defaults to `PM_STORE`. Undefined: neither names one. @throws CommandLineError, Refused */
 export function storeOption(line: Line, option: string): string | undefined {
   const given = line.text(option);
   if (given !== undefined) return storeArgument(line, `--${option}`, given);
+  refuseStoreConflict(line);
   const { name, value } = storeSetting(line.env);
   return value === undefined ? undefined : storeArgument(line, name, value);
 }

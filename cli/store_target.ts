@@ -12,24 +12,16 @@ import { driverIn } from "../lib/store/open_store.ts";
 import { openSchema } from "../migrations/versions.ts";
 import type { Line } from "./command.ts";
 import { noteIgnoredParameters, openStore, settingsOf } from "./open_store.ts";
-import { confirm } from "./confirm.ts";
 import { describeService, identifyService } from "./service_target.ts";
-import { storeConflict } from "./store_conflict.ts";
 
-/**
- * Names a store, or the service of an `api+` URL, and confirms a conflict with the env file.
- * @param option takes the place of `PM_STORE` if it is given
- * @throws Refused
- */
-export async function announceStore(line: Line, store: URL | string, option?: string): Promise<void> {
-  const conflict = storeConflict(line, option);
+/** Names a store, or the service of an `api+` URL. */
+export async function announceStore(line: Line, store: URL | string): Promise<void> {
   if (store instanceof URL) line.remark(describeService(await identifyService(store.href)));
-  else if (!line.json || conflict !== null) {
+  else if (!line.json) {
     // Scripts read `keys create --json` from a container's terminal, which merges both streams.
     const driver = driverIn(line.host.storage, store);
     line.remark(`Store: ${driver.can.file ? resolve(store) : driver.show(store)}`);
   }
-  if (conflict !== null) await confirm(line, conflict);
 }
 
 export interface Store {

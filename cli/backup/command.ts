@@ -14,7 +14,6 @@ import { type Command, Refused } from "../command.ts";
 import { openStore, settingsOf } from "../open_store.ts";
 import { storeArgument, storeOption } from "../store_argument.ts";
 import { announceStore } from "../store_target.ts";
-import { warnOfStore } from "../store_conflict.ts";
 
 const SECRET_NAMES = ["PM_MASTER_KEY", "PM_MASTER_KEY_NEXT", "PM_KEY_PEPPER", "PM_HASH_KEY"];
 
@@ -28,7 +27,6 @@ export const backupCommands: Command[] = [
     examples: ["pylota-webhooks backup /backups/pm-2026-10-09.db"],
     async run(line) {
       const { store } = settingsOf(line);
-      warnOfStore(line);
       const file = storeArgument(line, "FILE", line.args[0]!);
       mustBeFile(line.host.storage, store);
       mustBeFile(line.host.storage, file);
@@ -77,7 +75,7 @@ export const backupCommands: Command[] = [
       }
       mustBeFile(line.host.storage, file);
       mustBeFile(line.host.storage, to);
-      await announceStore(line, to, "to");
+      await announceStore(line, to);
       await mkdir(dirname(to), { recursive: true, mode: FOLDER_MODE });
       const secrets = await copySecrets(file, to);
       try {

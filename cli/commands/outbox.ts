@@ -3,13 +3,13 @@ import { inspectOutbox } from "../../actors/outbox/relay/claim/release.ts";
 import { readState } from "../../actors/outbox/relay/state.ts";
 import { correction, showOutbox } from "../../actors/outbox/relay/outboxes.ts";
 import { shownAddress } from "../../lib/postgres/address.ts";
-import { PgError } from "../../lib/postgres/connection.ts";
+import { type Connection, PgError } from "../../lib/postgres/connection.ts";
 import outbox from "../../lib/postgres/outbox.sql" with { type: "text" };
-import { describeAccess, readOutboxAccess } from "../../lib/postgres/outbox_access.ts";
+import { describeAccess, type OutboxAccess, readOutboxAccess } from "../../lib/postgres/outbox_access.ts";
 import { outdatedOutbox } from "../../lib/postgres/outbox_version.ts";
 import { type Command, CommandLineError, type Line, Refused, table } from "../command.ts";
+import { confirm } from "../confirm.ts";
 import { POSTGRES, postgresUrl, withPostgres } from "../postgres.ts";
-import { warnIneffective } from "../option_warnings.ts";
 import { outboxRelease } from "./outbox_release.ts";
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
@@ -92,29 +92,25 @@ export const outboxCommands: Command[] = [
         line.has("print"),
       );
       if (line.has("print")) {
-        warnIneffective(line, ["postgres"], "with --print: nothing is installed");
+        if ("postgres" in line.values) throw new CommandLineError("give --print or --postgres, not both");
         return line.answer({ sql }, sql.trimEnd());
       }
       const url = postgresUrl(line), name = shownAddress(url);
       const { access, denied } = await withPostgres(line, url, async (connection) => {
-        const before = await readOutboxAccess(connection);
-        const [{ role, database }] = await connection.rows<{ role: string; database: string }>(
-          "select quote_ident(current_user) as role, quote_ident(current_database()) as database",
-        ) as [{ role: string; database: string }];
-        await connection.run(sql).catch((error) => {
-          throw notInstalled(error, role, database) ?? error;
-        });
-        const access = await readOutboxAccess(connection);
-        return { access, denied: before.emitters.filter((role) => !access.emitters.includes(role)) };
+        const tried = await install(connection, sql, line.has("yes"));
+        if (tried.isCommitted) return tried;
+        await confirm(
+          line,
+          `These roles could no longer emit, because no grant names them: ${tried.denied.join(", ")}. ` +
+            "If one of them is an application, name it with --application ROLE.",
+        );
+        return await install(connection, sql, true);
       });
-      const warning = denied.length === 0
-        ? ""
-        : `Roles that can no longer emit, because no grant names them: ${denied.join(", ")}. ` +
-          "If one of them is an application, run this again with --application ROLE.\n";
+      const lost = denied.length === 0 ? "" : `Roles that can no longer emit: ${denied.join(", ")}.\n`;
       line.answer(
         { name, installed: true, emitters: access.emitters, writers: access.otherWriters, denied },
         `The outbox is in ${name}. In a transaction of the application:\n\n  ${EXAMPLE}\n\n` +
-          `${describeAccess(access)}\n${warning}` +
+          `${describeAccess(access)}\n${lost}` +
           "Its relay runs in the service with PM_OUTBOX, or by itself: pylota-webhooks relay",
       );
     },
@@ -193,23 +189,50 @@ export const outboxCommands: Command[] = [
     args: ["ID,…"],
     options: POSTGRES,
     examples: [
-      "pylota-webhooks outbox drop 5f0c1a52-7c1f-4b0e-9d2e-0c6f4f6f9b11 --postgres postgres://…/shop",
+      "pylota-webhooks outbox drop 5f0c1a52-7c1f-4b0e-9d2e-0c6f4f6f9b11 --postgres postgres://…/shop --yes",
     ],
     run: drop,
   },
   outboxRelease,
 ];
 
+/**
+ * Runs the SQL in a transaction, which holds no lock while a person is asked.
+ * @param mayDeny whether to commit although roles lose the right to emit
+ * @throws Refused
+ */
+async function install(
+  connection: Connection,
+  sql: string,
+  mayDeny: boolean,
+): Promise<{ access: OutboxAccess; denied: string[]; isCommitted: boolean }> {
+  const before = await readOutboxAccess(connection);
+  const [{ role, database }] = await connection.rows<{ role: string; database: string }>(
+    "select quote_ident(current_user) as role, quote_ident(current_database()) as database",
+  ) as [{ role: string; database: string }];
+  await connection.run("begin");
+  await connection.run(sql).catch((error) => {
+    throw notInstalled(error, role, database) ?? error;
+  });
+  const access = await readOutboxAccess(connection);
+  const denied = before.emitters.filter((role) => !access.emitters.includes(role));
+  const isCommitted = mayDeny || denied.length === 0;
+  await connection.run(isCommitted ? "commit" : "rollback");
+  return { access, denied, isCommitted };
+}
+
 async function drop(line: Line): Promise<void> {
   const ids = line.args[0]!.toLowerCase().split(",");
   const wrong = ids.find((id) => !UUID.test(id));
   if (wrong !== undefined) throw new CommandLineError(`"${wrong}" is not the id of an event in an outbox`);
   const url = postgresUrl(line);
-  const rows = await withPostgres(line, url, (connection) =>
-    connection.rows<{ id: string }>(
+  const rows = await withPostgres(line, url, async (connection) => {
+    await confirm(line, "A dropped event is never sent, and cannot be restored.");
+    return await connection.rows<{ id: string }>(
       "delete from pylota.outbox where id = any($1::uuid[]) and refused_at is not null returning id",
       [`{${ids.join(",")}}`],
-    ));
+    );
+  });
   const dropped = rows.map(({ id }) => id), missing = ids.filter((id) => !dropped.includes(id));
   if (missing.length > 0) {
     const done = dropped.length === 0 ? "Nothing was dropped." : `Dropped: ${dropped.join(", ")}.`;

@@ -13,7 +13,6 @@ import { type Command, type Line, Refused } from "../command.ts";
 import { openStore } from "../open_store.ts";
 import { storeOption } from "../store_argument.ts";
 import { withStore } from "../store_target.ts";
-import { warnOfStore } from "../store_conflict.ts";
 
 export const secretCommands: Command[] = [{
   name: "secrets rotate-master",
@@ -80,7 +79,6 @@ export const secretCommands: Command[] = [{
 /** It reads no other setting, because production's are not valid until they have these secrets. */
 async function exportSecrets(line: Line): Promise<void> {
   const { host } = line, store = storeOption(line, "store") ?? host.defaults(line.env).store;
-  warnOfStore(line, "store");
   const refused = (why: string, fix: string): Refused =>
     new Refused(
       "no_secrets",

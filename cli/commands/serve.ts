@@ -2,7 +2,7 @@
 import { refuseStart } from "../../lib/runtime/process_end.ts";
 import type { ProcessHost } from "../../service/host.ts";
 import type { Command, Line, Option } from "../command.ts";
-import { warnOfStore } from "../store_conflict.ts";
+import { refuseSettingConflict, refuseStoreConflict } from "../target_conflict.ts";
 
 const PORT: Option = {
   value: "PORT",
@@ -73,7 +73,8 @@ export const serviceCommands: Command[] = [
 /** The host, with the command line's options in the place of their variables. */
 function hostFor(line: Line): ProcessHost {
   const env = { ...line.host.env() }, port = line.whole("port", 0, 65_535), address = line.text("host");
-  warnOfStore(line);
+  refuseStoreConflict(line);
+  if (!line.has("no-deliveries")) refuseSettingConflict(line, ["PM_OUTBOX"], "database");
   if (port !== undefined) env.PM_PORT = String(port);
   if (address !== undefined) env.PM_HOST = address;
   if (line.has("no-deliveries")) env.PM_DELIVERIES = "off";

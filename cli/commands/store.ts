@@ -10,6 +10,7 @@ import type { Copied } from "../../lib/store/transfer/write_page.ts";
 import { byteSize } from "../../lib/text/text.ts";
 import { compactStore } from "../backup/compact_store.ts";
 import { type Command, CommandLineError, type Line, Refused } from "../command.ts";
+import { confirm } from "../confirm.ts";
 import { storeArgument, storeOption } from "../store_argument.ts";
 import { copyOpened, freezeAndDrain, withEnd, withSource, withTarget } from "../transfer/ends.ts";
 import { mustBeStore, mustExist } from "../transfer/places.ts";
@@ -55,8 +56,9 @@ const copyCommand: Command = {
       throw new CommandLineError("--from and --to must not be the same service");
     }
     const salvage = line.has("salvage") ? salvageOf(line, from, to) : null;
-    if (from instanceof URL) await announceStore(line, from, "from"); // a running source is frozen
-    await announceStore(line, to, "from");
+    if (from instanceof URL) await announceStore(line, from); // a running source is frozen
+    await announceStore(line, to);
+    if (line.has("replace")) await confirm(line, `--replace deletes every row of ${shown(line, to)}.`);
     const startedAt = realClock(), notice = (text: string): void => line.notice(text);
     const options = { replace: line.has("replace"), progress: makeProgress(), notice };
     const { secrets = false, ...copied }: Copied & { secrets?: boolean } = overApi
@@ -109,7 +111,7 @@ const freezeCommand: Command = {
   async run(line) {
     const side = sideOf(line, "store"), store = shown(line, side);
     if (typeof side === "string") await mustExist(line.host.storage, side, "freeze");
-    await announceStore(line, side, "store");
+    await announceStore(line, side);
     await withEnd(line, side, freezeAndDrain);
     line.answer(
       { store, state: "frozen" },
@@ -130,7 +132,7 @@ const thawCommand: Command = {
   async run(line) {
     const side = sideOf(line, "store"), store = shown(line, side);
     if (typeof side === "string") await mustExist(line.host.storage, side, "thaw");
-    await announceStore(line, side, "store");
+    await announceStore(line, side);
     const { before, after } = await withEnd(line, side, async (end) => {
       const before = (await end.status()).state;
       if (before !== "importing" || !line.has("discard-import")) {
@@ -170,7 +172,7 @@ const compactCommand: Command = {
       );
     }
     await mustExist(storage, store, "compact");
-    await announceStore(line, store, "store");
+    await announceStore(line, store);
     const compacted = await compactStore(store, random), { rows, bytes, bytes_before } = compacted;
     line.answer(
       { store, ...compacted },

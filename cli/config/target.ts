@@ -1,8 +1,9 @@
 /** What `config` and `types push` check before a file reaches a service. */
 import type { Line } from "../command.ts";
 import { confirm } from "../confirm.ts";
-import { connectionOf, serviceVariables } from "../connection.ts";
-import { announceService, identifyService, overriddenVariables } from "../service_target.ts";
+import { serviceVariables } from "../connection.ts";
+import { announceService, identifyService } from "../service_target.ts";
+import { agreedConnection } from "../target_conflict.ts";
 import type { ConfigFile } from "./read_config.ts";
 import { unsetFault } from "./variables.ts";
 
@@ -19,13 +20,7 @@ export async function checkTarget(line: Line, file: ConfigFile | undefined, writ
     path = "environment",
     stated = variables.expandText(file.environment, path).trim();
   file.refuse([...variables.faults, ...variables.unset.filter((one) => one.path === path).map(unsetFault)]);
-  file.refuse(
-    overriddenVariables(line).filter((name) => file.environment!.includes(`{${name}}`)).map((name) => ({
-      path,
-      message: `is ambiguous, because the shell and the env file give ${name} different values: unset it`,
-    })),
-  );
-  const { url, environment } = announced ?? await identifyService(connectionOf(line.env).prefix);
+  const { url, environment } = announced ?? await identifyService(agreedConnection(line).prefix);
   if (environment?.toLowerCase() === stated.toLowerCase()) return;
   const fix = `check ${serviceVariables(line.env).url}`;
   const problem = environment === null
@@ -34,7 +29,7 @@ export async function checkTarget(line: Line, file: ConfigFile | undefined, writ
   file.refuse([{ path, message: `is "${stated}", but ${problem}` }]);
 }
 
-/** Asks on a terminal, and warns in a script. @param risks clauses, or none @throws Refused */
+/** A terminal is asked, and a script needs `--yes`. @param risks clauses, or none @throws Refused */
 export async function confirmBreaking(line: Line, risks: readonly string[]): Promise<void> {
   if (risks.length === 0) return;
   const more = risks.length > MAX_RISKS_LISTED ? `; and ${risks.length - MAX_RISKS_LISTED} more` : "";

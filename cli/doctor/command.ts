@@ -6,7 +6,7 @@ import { deepRequestOf, examineDeep } from "./deep.ts";
 import { examineOffline } from "./offline.ts";
 import { examineOverApi } from "./over_api.ts";
 import { announceStore } from "../store_target.ts";
-import { warnOfStore } from "../store_conflict.ts";
+import { refuseStoreConflict } from "../target_conflict.ts";
 import { announceService } from "../service_target.ts";
 
 const MARKS = { ok: "✓", warning: "!", failed: "✗" } as const;
@@ -50,6 +50,7 @@ export const doctorCommand: Command = {
       throw new CommandLineError(`--skip must be among ${known.join(", ")}`);
     }
     const request = deepRequestOf(line);
+    if (!isOverApi) refuseStoreConflict(line);
     const findings = isOverApi ? await examineOverApi(line, skip) : await examineOffline(line.host, skip);
     const isBlocked = findings.some(({ check, status }) =>
       status === "failed" && NEEDED_BY_DEEP.includes(check)
@@ -58,7 +59,7 @@ export const doctorCommand: Command = {
       await (isOverApi
         ? announceService(line)
         : announceStore(line, parseSettings(line.host.env(), line.host).store));
-    } else if (!isOverApi) warnOfStore(line);
+    }
     const deep = request === null || isBlocked ? null : await examineDeep(line, request);
     findings.push(...deep?.findings ?? []);
     const count = (status: Finding["status"]) =>

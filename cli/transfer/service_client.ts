@@ -3,6 +3,7 @@
  * connection, a restart of the service and a page that was damaged on its way are retried with backoff.
  */
 import { transferStatus } from "../../actors/transfer/status.ts";
+import { isFromService } from "../../clients/cli/service.js";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { realClock, realTimers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
@@ -89,10 +90,10 @@ async function send(base: string, key: string, path: string, body: unknown): Pro
       error: new Refused("unreachable", message, "Check the URL, and that the service runs."),
     };
   }
-  if (!response.ok) return refusedBy(base, response.status, text);
+  if (!response.ok || !isFromService(response)) return refusedBy(base, response, text);
   const value = parseResponse(path, text);
   if (value !== null) return { kind: "ok", value };
-  const message = `Cannot use a response of ${base}: it is damaged, or not of this service.`;
+  const message = `Cannot use a response of ${base}: it is damaged.`;
   return {
     kind: "damaged",
     error: new Refused("damaged", message, "Check the URL, and any proxy on the way."),
@@ -112,8 +113,8 @@ function parseResponse(path: string, text: string): unknown {
   }
 }
 
-function refusedBy(base: string, status: number, text: string): Outcome {
-  const { code, message, fix, details } = refusal(status, text, base);
+function refusedBy(base: string, response: Response, text: string): Outcome {
+  const { status } = response, { code, message, fix, details } = refusal(response, text, base);
   if (code === "route_not_found" || code === "unexpected_answer") {
     const error = new Refused(
       "unexpected_answer",

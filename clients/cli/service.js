@@ -10,6 +10,12 @@ const PACE_MS = 250;
 /** The service said no, and will say it again. */
 export class Refused extends Error {}
 
+/**
+ * Every response of the service has this header. A load balancer's default page does not.
+ * @param {{ headers: Pick<Headers, "get"> }} response
+ */
+export const isFromService = ({ headers }) => /(^|, *)req_/.test(headers.get("request-id") ?? "");
+
 export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
 /**
@@ -77,7 +83,7 @@ async function ask(url, credential) {
   } catch (error) {
     return { fault: `Cannot reach ${new URL(url).origin} (${error.cause?.code ?? error.name}).` };
   }
-  const body = parse(text);
+  const body = isFromService(response) ? parse(text) : undefined;
   if (response.ok && Array.isArray(body?.requests)) return { body };
   const error = body?.error;
   if (error?.code === "cursor_expired") return { expired: true };
@@ -95,7 +101,7 @@ async function ask(url, credential) {
     error === undefined
       ? `${
         new URL(url).origin
-      } responds with ${response.status}, not as a Pylota service does. Is --url right?`
+      } responds with ${response.status}, not as a Pylota service does. Check the URL in --url or PYLOTA_URL.`
       : `${error.message} ${error.fix}`,
   );
 }

@@ -35,7 +35,7 @@ export function serviceOf(options, env, warn = () => {}) {
       `${source} contains invalid characters, such as quotes or a comment. Give the key or token alone.`,
     );
   }
-  if (source === "--token" && "key" in options) warn("--key has no effect with --token.");
+  if (source === "--token" && "key" in options) throw new Mistake("Give --key or --token, not both.");
   if (source === "PYLOTA_TOKEN" && "PYLOTA_KEY" in env) {
     warn("PYLOTA_KEY has no effect while PYLOTA_TOKEN is set.");
   }
@@ -52,7 +52,16 @@ export function serviceOf(options, env, warn = () => {}) {
   const ignored = urlSource && ignoredLogin(urlSource, written);
   if (ignored) warn(ignored);
   if (urlSource === "PYLOTA_URL" && origin !== null && origin !== url) {
-    warn(`This command is from ${origin}, but it calls ${url} because PYLOTA_URL is set.`);
+    throw new Mistake(
+      `This command is from ${origin}, but PYLOTA_URL names ${url}. Unset PYLOTA_URL, or choose with --url.`,
+    );
+  }
+  // A key in the environment belongs to the service beside it, and must not be sent to another.
+  const ambient = baseOf(env.PYLOTA_URL?.trim());
+  if (!source.startsWith("--") && ambient !== null && ambient !== url) {
+    throw new Mistake(
+      `${source} belongs to ${ambient}, but --url names ${url}. Give that service's key with --key, or unset PYLOTA_URL.`,
+    );
   }
   return { url, credential, tenant: options.tenant };
 }

@@ -4,7 +4,7 @@ import { type Api, openApi } from "../../cli/api.ts";
 import { RateLimitWaiter } from "../../cli/rate_limit_waiter.ts";
 import { checkRoom, listTypes, putTypes } from "../../cli/types/registry.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
-import { lineWith } from "../support/command_line.ts";
+import { asService, lineWith } from "../support/command_line.ts";
 
 const TYPE = { description: "", schema: {}, example: null };
 
@@ -14,7 +14,7 @@ function serve(
 ): AsyncDisposable & { api: Api; waits: number[]; notices: string[] } {
   const server = Deno.serve(
     { hostname: "127.0.0.1", port: 0, onListen() {} },
-    ({ url }) => respond(new URL(url)),
+    ({ url }) => asService(respond(new URL(url))),
   );
   const waits: number[] = [], notices: string[] = [], notice = (text: string) => void notices.push(text);
   const timers = { after: (ms: number, run: () => void) => (waits.push(ms), run()) } as unknown as Timers;
@@ -95,7 +95,7 @@ Deno.test("API client: a wrong key and a wrong scheme name the variable to corre
   const error = { code: "unauthenticated", message: "No.", fix: "Send a header." };
   await using server = Deno.serve(
     { hostname: "127.0.0.1", port: 0, onListen() {} },
-    () => Response.json({ error }, { status: 401 }),
+    () => asService(Response.json({ error }, { status: 401 })),
   );
   for (const [scheme, fix] of [["http", /Set PYLOTA_KEY/], ["https", /PYLOTA_URL with http:/]]) {
     const env = { PYLOTA_URL: `${scheme}://127.0.0.1:${server.addr.port}`, PYLOTA_KEY: "pmk_test_x" };

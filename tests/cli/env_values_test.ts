@@ -69,8 +69,8 @@ Deno.test("env file: every use of a variable is checked, and an unused variable 
   const { err } = await run("PM_LOG=warn #quiet", `${UPDATE} --json`);
   assert.match(JSON.parse(err).notices[0], /PM_LOG ends before its #/);
   const overridden = await run("PYLOTA_T=${A}", undefined, { PYLOTA_T: "shell" });
-  assert.equal(overridden.sent[0].auth.token, "shell");
-  assert.match(overridden.err, /line 2: PYLOTA_T is ignored, because the shell sets another value/);
+  assert.deepEqual([overridden.code, overridden.sent], [1, []]);
+  assert.match(overridden.err, /line 2 and the shell give it different values/);
 });
 
 Deno.test("env file: a secret keeps its $ and #, and a doubtful one gets a warning", async () => {

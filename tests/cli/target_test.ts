@@ -1,4 +1,4 @@
-/** A command names what it changes, and notices when the env file and the shell disagree on that. */
+/** A command names what it changes, and refuses when the env file and the shell disagree on that. */
 import assert from "node:assert/strict";
 import { COMMANDS } from "../../cli/commands/all.ts";
 import { FIRST_KEY } from "../e2e/process/support/process.ts";
@@ -6,6 +6,7 @@ import { inFolder } from "../support/folder.ts";
 import { hosted } from "../support/hosted.ts";
 import { runLine, terminalFor } from "./commands/daily/support.ts";
 
+const agree = (): Promise<boolean> => Promise.resolve(true);
 const decline = (): Promise<boolean> => Promise.resolve(false);
 
 Deno.test("target: a change names URL and environment with any key, and a JSON error stays one value", async () => {
@@ -23,7 +24,7 @@ Deno.test("target: a change names URL and environment with any key, and a JSON e
   const withLogin = { ...env, PYLOTA_URL: url.replace("//", "//user:hunter2@") };
   assert.equal(
     (await runLine(withLogin, "send acme order.paid {}")).err,
-    `${named}\nwarning: The user name and password in PYLOTA_URL are not sent.\n`,
+    `warning: The user name and password in PYLOTA_URL are not sent.\n${named}\n`,
   );
   const { error, notices } = JSON.parse((await runLine(env, "tenants delete acme --yes --json")).err);
   assert.deepEqual([error.code, notices], ["permission_denied", [named]]);
@@ -36,7 +37,7 @@ Deno.test("target: an older service, or a proxy that hides /health, does not sto
       ({ method }) => Promise.resolve(method === "GET" ? health : new Response(null, { status: 204 })),
       FIRST_KEY.replace("test", "live"),
     );
-    assert.deepEqual(await service.run("keys revoke k"), {
+    assert.deepEqual(await service.run("keys revoke k --yes"), {
       code: 0,
       out: "k is revoked\n",
       err: `Service: ${service.url} (environment: unknown; the key is for PM_ENV=production)\n`,
@@ -44,7 +45,7 @@ Deno.test("target: an older service, or a proxy that hides /health, does not sto
   }
 });
 
-Deno.test("target: different services in env file and shell are asked about, or warned of in a script", () =>
+Deno.test("target: different services in env file and shell are refused, even with --yes", () =>
   inFolder(async (folder) => {
     const changed: string[] = [];
     await using service = terminalFor(({ method, url }) => {
@@ -53,61 +54,93 @@ Deno.test("target: different services in env file and shell are asked about, or 
     }, "");
     const a = `${service.url}/a`, b = `${service.url}/b`, shell = { PYLOTA_URL: a, PYLOTA_KEY: "hunter2a" };
     for (const [name, url] of Object.entries({ a, b })) await Deno.writeTextFile(`${folder}/${name}`, url);
-    const cases: [file: string, shell: Record<string, string>, winner: string, warning?: RegExp][] = [
-      [`PYLOTA_URL=${b}\nPYLOTA_KEY=hunter2b`, shell, "a", /line 1 names http.*\/b, .* calls http.*\/a\./],
-      ["PYLOTA_KEY=hunter2b", shell, "a", /has another API key/],
-      [`PYLOTA_URL=${b}\nPYLOTA_KEY=hunter2b`, { PM_URL: a, PM_API_KEY: "hunter2a" }, "a", /unset PM_URL/],
-      [`PM_URL=${b}\nPM_API_KEY=hunter2b`, shell, "b", /shell's PYLOTA_URL names http.*\/a,/],
-      [
-        `PYLOTA_URL_FILE=${folder}/b`,
-        { PYLOTA_URL_FILE: `${folder}/a`, PYLOTA_KEY: "k" },
-        "a",
-        /names http.*\/b/,
-      ],
+    const cases: [file: string, shell: Record<string, string>, outcome: string | RegExp][] = [
+      [`PYLOTA_URL=${b}\nPYLOTA_KEY=hunter2b`, shell, /line 1 names http.*\/b, .* names http.*\/a\./],
+      ["PYLOTA_KEY=hunter2b", shell, /has another API key/],
+      [`PYLOTA_URL=${b}\nPYLOTA_KEY=hunter2b`, { PYLOTA_KEY: "hunter2a" }, /has another API key/],
+      [`PYLOTA_URL=${b}\nPYLOTA_KEY=hunter2b`, { PM_URL: a, PM_API_KEY: "hunter2a" }, /unset PM_URL/],
+      [`PM_URL=${b}\nPM_API_KEY=hunter2b`, shell, /shell's PYLOTA_URL names http.*\/a\./],
+      [`PYLOTA_URL_FILE=${folder}/b`, { PYLOTA_URL_FILE: `${folder}/a`, PYLOTA_KEY: "k" }, /names http.*\/b/],
+      [`PYLOTA_URL=${a}\nPYLOTA_URL=${b}`, { PYLOTA_KEY: "k" }, /line 2: PYLOTA_URL has another value in/],
       [`PYLOTA_URL=${a}/v1/\nPYLOTA_KEY=hunter2a`, shell, "a"],
       [`PYLOTA_URL=${b}`, { PYLOTA_KEY: "k" }, "b"],
       ["PYLOTA_KEY=k\nPM_STORE=b.db", { PYLOTA_URL: a, PM_STORE: "a.db" }, "a"],
     ];
-    for (const [file, env, winner, warning] of cases) {
+    for (const [file, env, outcome] of cases) {
       await Deno.writeTextFile(`${folder}/env`, file);
       const option = `--env-file ${folder}/env`, text = `keys revoke k ${option}`;
-      for (const { code, err } of [await runLine(env, text), await runLine(env, `${text} --yes`, decline)]) {
-        assert.deepEqual([code, changed.shift(), /hunter2/.test(err)], [0, winner, false], file);
-        assert.match(err, warning ?? /^Service: .*\n$/);
+      for (const [words, ask] of [[`${text} --yes`], [text, agree], [`keys list ${option}`]] as const) {
+        const { code, err } = await runLine(env, words, ask), written = changed.splice(0);
+        assert.doesNotMatch(err, /hunter2/);
+        if (typeof outcome === "string") {
+          assert.deepEqual([code, written], [0, words.startsWith(text) ? [outcome] : []], file);
+        } else {
+          assert.deepEqual([code, written], [1, []], file);
+          assert.match(err, outcome);
+        }
       }
-      const { code } = await runLine(env, text, decline);
-      assert.deepEqual([code, changed.splice(0)], warning ? [1, []] : [0, [winner]], file);
-      assert.match((await runLine(env, `keys list ${option}`, decline)).err, warning ?? /^$/);
     }
+    await Deno.writeTextFile(`${folder}/other`, `PYLOTA_URL=${b}`);
+    await Deno.writeTextFile(`${folder}/env`, `PYLOTA_URL=${a}\nPYLOTA_KEY=k`);
+    const both = await runLine({}, `keys revoke k --yes --env-file ${folder}/env --env-file ${folder}/other`);
+    assert.deepEqual([both.code, changed], [1, []]);
+    assert.match(both.err, /other, line 1: PYLOTA_URL has another value in .*env, line 1/);
   }));
 
-Deno.test("target: every command that changes a store or a database names it, and asks first", () =>
+Deno.test("target: a script needs --yes for each command that destroys something, and a person is asked", async () => {
+  let changes = 0;
+  await using service = terminalFor(({ method }) => {
+    if (method !== "GET") changes++;
+    return Promise.resolve(Response.json({ count: 0, under_way: 0 }));
+  }, "k");
+  const env = { PYLOTA_URL: service.url, PYLOTA_KEY: "k" }, endpoint = "whk_01K6F5CYZG0000000000000000";
+  const lines = [
+    "keys revoke k",
+    "dlq discard d",
+    `cancel --endpoint ${endpoint}`,
+    `cancel --endpoint ${endpoint} --since 2h`,
+    `endpoints delete ${endpoint}`,
+    "tenants delete acme",
+    "types delete a",
+    "events erase e",
+    "events erase-owner o --tenant acme",
+  ];
+  for (const text of lines) {
+    const script = await runLine(env, text), person = await runLine(env, text, decline);
+    assert.deepEqual([script.code, person.code, changes], [2, 1, 0], text);
+    assert.match(script.err, /--yes is needed/);
+    assert.deepEqual([(await runLine(env, `${text} --yes`)).code, changes--], [0, 1], text);
+  }
+});
+
+Deno.test("target: every command refuses two stores or two databases, unless an option names one", () =>
   inFolder(async (folder) => {
     await using unused = terminalFor(() => assert.fail("nothing connects"), "");
     const database = `${new URL(unused.url).host}/shop`;
     const env = { PM_STORE: `${folder}/a.db`, PM_OUTBOX: `postgres://u:hunter2@${database}` };
     await Deno.writeTextFile(`${folder}/env`, `PM_STORE=${folder}/b.db\nPM_OUTBOX=${env.PM_OUTBOX}2`);
-    const option = `--env-file ${folder}/env`,
-      created = await runLine(env, `keys create --level platform ${option}`);
-    assert.match(
-      created.err,
-      /^Store: .*a\.db\nwarning: .*line 1 names another store, but the shell's PM_STORE wins/,
-    );
-    const reading = ["backup", "secrets export", "outbox status"];
+    const option = `--env-file ${folder}/env`;
     const rests: Record<string, string> = {
       "keys create": " --level platform",
+      backup: ` ${folder}/c.db`,
       restore: ` ${folder}/c.db`,
       "store copy": ` --to ${folder}/c.db`,
       doctor: " --deep --skip dns,endpoints,smtp",
       "outbox drop": ` ${crypto.randomUUID()}`,
     };
     for (const { name, kind } of COMMANDS) {
-      if (!["offline", "outbox"].includes(kind) || reading.includes(name)) continue;
-      const shell = kind === "outbox" ? env : { ...env, PM_OUTBOX: "" };
-      const { code, err } = await runLine(shell, `${name}${rests[name] ?? ""} ${option}`, decline);
-      assert.match(err, /^(Store: \/.*\.db|Database: .*\/shop)\n.*Nothing was changed/, name);
+      if (!["offline", "outbox", "service"].includes(kind) && name !== "relay") continue;
+      const shell = kind === "outbox" || name === "relay" ? env : { ...env, PM_OUTBOX: "" };
+      const { code, err } = await runLine(shell, `${name}${rests[name] ?? ""} ${option} --yes`, agree);
+      assert.match(
+        err,
+        /^pylota-webhooks: Cannot choose the (store|database): .*line \d names another/,
+        name,
+      );
       assert.deepEqual([code, /hunter2/.test(err)], [1, false]);
     }
-    assert.match((await runLine(env, `secrets export ${option}`, decline)).err, /^warning: .*another store/);
+    assert.deepEqual((await Array.fromAsync(Deno.readDir(folder))).map(({ name }) => name), ["env"]);
+    const created = await runLine({ PM_STORE: env.PM_STORE }, "keys create --level platform");
+    assert.match(created.err, /^Store: .*a\.db\n$/);
     assert.equal((await runLine(env, `store thaw --store ${env.PM_STORE} ${option}`, decline)).code, 0);
   }));

@@ -40,34 +40,32 @@ async function onTerminal(env: object, args: string[], answers: string[]): Promi
   }
 }
 
-Deno.test("command: a terminal is asked before a change, and a script is not", async () => {
+Deno.test("command: a terminal is asked before a change, and a script is stopped", async () => {
   await using h = await hosted({ PM_ENV_NAME: "Production" });
   const id = await h.endpoint("acme"), file = `${h.folder}/staging.env`;
   const env = { PYLOTA_URL: `http://127.0.0.1:${h.env.PM_PORT}`, PYLOTA_KEY: FIRST_KEY };
-  await Deno.writeTextFile(file, `PYLOTA_URL=${h.receiver.url("/staging")}\nPYLOTA_T=\${TOKEN}\n`);
-  const script = await pmail(env, "endpoints", "update", id, "--pause", "--env-file", file);
-  assert.equal(script.code, 0);
-  assert.match(script.stderr, /^Service: .*Production\)\nwarning: .*staging.env, line 1 names .*\n$/);
+  await Deno.writeTextFile(file, `PYLOTA_T=\${TOKEN}\n`);
+  assert.equal((await pmail(env, "endpoints", "delete", id, "--env-file", file)).code, 2);
   const cases: [answers: string[], code: number, status: number][] = [
     [["\n"], 1, 200],
-    [["y\n", "\x04"], 1, 200],
-    [["y\n", "Yes\n"], 0, 404],
+    [["\x04"], 1, 200],
+    [["Yes\n"], 0, 404],
   ];
   for (const [answers, expected, status] of cases) {
     const { code, stdout } = await onTerminal(env, ["endpoints", "delete", id, "--env-file", file], answers);
-    assert.match(stdout, /Service: .*Production\)\r\n.*staging.env, line 1 names .* Continue\? \[y\/N\]/);
+    assert.match(stdout, /Service: .*Production\)\r\n.*cannot be restored.* Continue\? \[y\/N\]/);
     assert.deepEqual([code, (await h.call("GET", `/v1/webhooks/${id}`)).status], [expected, status], stdout);
   }
 });
 
-Deno.test("command: the start task and pylota listen warn of an option that they ignore", async () => {
+Deno.test("command: the start task names an option that it ignores, and pylota listen refuses one", async () => {
   const started = await run("start", { PM_PORT: "invalid" }, ["--port=1"], { runtime: "deno" });
   assert.match(started.stderr, /^warning: --port has no effect/);
   await using listen = spawnDeno(
-    "run -E clients/cli/pylota.js listen 3000 --events a --events b".split(" "),
+    "run -E clients/cli/pylota.js listen 3000 --events a --events b --tenant a --tenant b".split(" "),
     {},
   );
-  assert.match((await listen.done()).stderr, /^warning: --events is given more than once/);
+  assert.match((await listen.done()).stderr, /^--tenant is given more than once/);
 });
 
 Deno.test("command: a key that the env file takes from a pipe is read once, and is no conflict", async () => {

@@ -3,6 +3,7 @@ import { parseId } from "../../../lib/ids.ts";
 import type { Traced } from "../../../routes/api/events/trace.ts";
 import { isoOf, type Json, openApi, segment } from "../../api.ts";
 import { type Command, CommandLineError, type Line, Refused } from "../../command.ts";
+import { confirmLoss } from "../../service_target.ts";
 import { endpointPath, IN_TENANT } from "../webhooks/common.ts";
 
 export const cancelCommand: Command = {
@@ -28,13 +29,21 @@ export const cancelCommand: Command = {
     if (count_limit !== undefined && !dry_run) throw new CommandLineError("--count-limit needs --dry-run");
     const since = isoOf(line.time("since")), until = isoOf(line.time("until"));
     const body = { since, until, types: line.list("types"), dry_run, count_limit }, data: Json[] = [];
-    for (const [path, event_ids] of await targetsOf(line)) {
+    const targets = await targetsOf(line), isNamed = line.args.length > 0;
+    if (!isNamed && !dry_run) {
+      await confirmLoss(
+        line,
+        "every waiting delivery that matches is cancelled (--dry-run counts them)",
+        line.text("endpoint"),
+      );
+    }
+    for (const [path, event_ids] of targets) {
       const result = await openApi(line).call("POST", `${path}/cancellations`, { ...body, event_ids });
       line.warn(result.warnings);
       data.push({ webhook_id: path.split("/").at(-1), ...result });
     }
     const sumOf = (field: string): number => data.reduce((sum, one) => sum + one[field], 0);
-    const count = sumOf("count"), under_way = sumOf("under_way"), isNamed = line.args.length > 0;
+    const count = sumOf("count"), under_way = sumOf("under_way");
     if (isNamed && count + under_way === 0 && data.every(({ exact }) => exact !== false)) {
       throw new Refused(
         "nothing_to_cancel",

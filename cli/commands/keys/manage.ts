@@ -3,6 +3,7 @@ import { realNow } from "../../../lib/runtime/ports.ts";
 import { MAX_OVERLAP_HOURS } from "../../../lib/limits.ts";
 import { type Json, openApi, segment } from "../../api.ts";
 import { type Command, type Line, table } from "../../command.ts";
+import { confirmLoss } from "../../service_target.ts";
 
 const LIMIT = { value: "N", about: "at most this many, newest first (default 100)" };
 
@@ -43,8 +44,9 @@ export const keyCommands: Command[] = [
     summary: "revoke a key at once",
     args: ["KEY_ID"],
     options: {},
-    examples: ["pylota-webhooks keys revoke key_01K…"],
+    examples: ["pylota-webhooks keys revoke key_01K… --yes"],
     async run(line) {
+      await confirmLoss(line, "a revoked key never works again");
       const id = line.args[0]!;
       await openApi(line).call("DELETE", `/v1/keys/${segment(id)}`);
       line.answer({ id, revoked: true }, `${id} is revoked`);

@@ -5,10 +5,8 @@
 import { Refused as ServiceRefusal } from "../../../clients/cli/service.js";
 import { formatOf, Mistake, serviceOf, targetOf } from "../../../clients/cli/settings.js";
 import { type Command, CommandLineError, type Line, type Option, Refused } from "../../command.ts";
-import { connectionOf } from "../../connection.ts";
 import { FROM_ENDPOINT_OPTIONS, listenToEndpoint } from "./from_endpoint.ts";
-import { warnOfConnection } from "../../service_target.ts";
-import { settingConflict } from "../../store_conflict.ts";
+import { agreedConnection, refuseSettingConflict } from "../../target_conflict.ts";
 
 const FROM_SERVICE_OPTIONS: Record<string, Option> = {
   tenant: { value: "ID", about: "whose events, by your id or ten_… (default: the tenant of your key)" },
@@ -79,15 +77,13 @@ function targetIn(line: Line): string | undefined {
 function serviceIn(line: Line): ReturnType<typeof serviceOf> {
   const { values, env } = line;
   if (values.url ?? values.key ?? values.token ?? env.PYLOTA_TOKEN) {
-    const warn = (text: string): void => line.remark(`warning: ${text}`);
-    const usesKey = !(values.key ?? values.token ?? env.PYLOTA_TOKEN);
-    const conflict = !values.url && settingConflict(line, ["PYLOTA_URL"], "service") ||
-      usesKey && settingConflict(line, ["PYLOTA_KEY"], "API key");
-    if (conflict) warn(conflict);
-    return serviceOf(values, env, warn);
+    if (!values.url) refuseSettingConflict(line, ["PYLOTA_URL"], "service");
+    if (!(values.key ?? values.token ?? env.PYLOTA_TOKEN)) {
+      refuseSettingConflict(line, ["PYLOTA_KEY"], "API key");
+    }
+    return serviceOf(values, env, (text) => line.remark(`warning: ${text}`));
   }
-  const connection = connectionOf(env), { prefix, key } = connection;
-  warnOfConnection(line, connection);
+  const { prefix, key } = agreedConnection(line);
   return serviceOf({ ...values, url: prefix, key }, {});
 }
 

@@ -1,6 +1,7 @@
 /** `pylota-webhooks dlq …`: jobs that the service failed to process. */
 import { openApi, segment } from "../../api.ts";
 import { type Command, table } from "../../command.ts";
+import { confirmLoss } from "../../service_target.ts";
 import { LIMIT, limitOf } from "./common.ts";
 import { onOneLine } from "../../../clients/cli/text.js";
 
@@ -53,8 +54,9 @@ export const deadLetterCommands: Command[] = [
     summary: "delete or rebuild a damaged row, and clear its report",
     args: ["DEAD_LETTER_ID"],
     options: {},
-    examples: ["pylota-webhooks dlq discard dlq_000…"],
+    examples: ["pylota-webhooks dlq discard dlq_000… --yes"],
     async run(line) {
+      await confirmLoss(line, "the content of a discarded row cannot be restored");
       const item = await openApi(line).call("POST", `/v1/platform/dlq/${segment(line.args[0]!)}/discard`);
       line.answer(item, `${item.id} is discarded`);
     },

@@ -35,7 +35,7 @@ Deno.test("transfer: secrets that differ are named, and a target in use is refus
     (await world.store("copy", args, { PM_TRANSFER_KEY: PM_TRANSFER_KEY! })).error!,
     /not set: PM_MASTER_KEY, PM_KEY_PEPPER, PM_HASH_KEY/,
   );
-  assert.match((await world.copy(source.url, used.url, "--replace")).error!, /never overwritten/);
+  assert.match((await world.copy(source.url, used.url, "--replace", "--yes")).error!, /never overwritten/);
   assert.deepEqual(await Promise.all([source, used, other].map(stateOf)), ["running", "running", "running"]);
   assert.deepEqual((await contentsOf(source.file)).transfers, []);
 });
@@ -75,10 +75,11 @@ Deno.test("transfer: a service moves between two running services and back, whic
   await makeTenant(b.api, "globex");
 
   const alias = world.proxy(a, (_, body, forward) => forward(body));
-  assert.match((await world.copy(a.url, alias, "--replace")).error!, /into itself/);
+  assert.match((await world.copy(a.url, alias, "--replace", "--yes")).error!, /into itself/);
   assert.match((await world.copy(b.url, a.url)).error!, /the target is frozen.*add --replace/);
   assert.equal(await stateOf(b), "running");
-  assert.equal((await world.copy(b.url, a.url, "--replace")).error, undefined);
+  assert.match((await world.copy(b.url, a.url, "--replace")).error!, /deletes every row.*--yes/);
+  assert.equal((await world.copy(b.url, a.url, "--replace", "--yes")).error, undefined);
   assert.deepEqual((await listAll(a.api, "/v1/tenants")).map(({ slug }) => slug), ["globex", "acme"]);
 });
 
@@ -87,7 +88,7 @@ Deno.test("transfer: a service that was tried out is replaced once it is frozen"
   const a = await world.start("a"), b = await world.start("b");
   await Promise.all([makeTenant(a.api, "acme"), makeTenant(b.api, "trial")]);
   assert.equal((await world.store("freeze", ["--store", b.url])).result.state, "frozen");
-  assert.equal((await world.copy(a.url, b.url, "--replace")).error, undefined);
+  assert.equal((await world.copy(a.url, b.url, "--replace", "--yes")).error, undefined);
   assert.deepEqual((await listAll(b.api, "/v1/tenants")).map(({ slug }) => slug), ["acme"]);
 });
 

@@ -67,7 +67,7 @@ export async function roundTrip(startTarget: (env: Env) => Promise<Target>): Pro
 
   // One job falls due on the target. The others do when the store is in a file again.
   assert.ok(await makeJobsDue(back, 1) > 1);
-  await copy(back, url, "--replace");
+  await copy(back, url, "--replace", "--yes");
   await eventually("a pending delivery arrives from the target", () => arrived().size > 0);
   await copy(url, last);
   assert.ok(arrived().size < expected.size);

@@ -1,4 +1,5 @@
 /** Real services on store files in this process, the command beside them, and a proxy between them for faults. */
+import { asService } from "../../support/command_line.ts";
 import { type Command, Line, Refused } from "../../../cli/command.ts";
 import { readLine } from "../../../cli/read_line.ts";
 import { storeCommands } from "../../../cli/commands/store.ts";
@@ -134,7 +135,7 @@ export class World implements AsyncDisposable {
         return new Response(await response.text(), { status: response.status });
       };
       return await meddle(pathname.replace("/v1/store", ""), await request.text(), forward)
-        .catch(() => new Response(null, { status: 502 }));
+        .then(asService, () => new Response(null, { status: 502 }));
     });
     this.#ends.push(() => within("the proxy ends", server.shutdown()));
     return `api+http://127.0.0.1:${server.addr.port}`;

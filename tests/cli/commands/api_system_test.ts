@@ -167,7 +167,7 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
     assert.deepEqual([denied.code, /webhooks:manage/.test(denied.stderr)], [1, true], denied.stderr);
     const next = await json(env, ["keys", "rotate", made.id, "--overlap-hours", "0"]);
     assert.equal((await pmail(reader, "events", "list", "--tenant", tenant)).code, 1, "the old one is over");
-    await json(env, ["keys", "revoke", next.id]);
+    await json(env, ["keys", "revoke", next.id, "--yes"]);
     const listed = await pmail(env, "keys", "list", "--tenant", tenant);
     assert.equal(listed.stdout.match(/ revoked /g)?.length, 2, listed.stdout);
   });

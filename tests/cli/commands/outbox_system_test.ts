@@ -192,7 +192,7 @@ Deno.test(
     await t.step("the outbox belongs to this service, until it is released", async () => {
       const { service } = await json(env, ["outbox", "status"]);
       assert.match((await pmail(env, "outbox", "status")).stdout, new RegExp(`the service ${service} alone`));
-      assert.deepEqual((await json(env, ["outbox", "release"])).service, service);
+      assert.deepEqual((await json(env, ["outbox", "release", "--yes"])).service, service);
       await emit("order.paid", "{}");
       await eventually(
         "it is taken again",
@@ -212,8 +212,9 @@ Deno.test(
       assert.match((await pmail(env, "outbox", "status")).stdout, /1 refused\n\n.*order\.refunded/s);
       assert.match((await pmail(env, "outbox", "status")).stdout, /set type = '…' where/);
       const { id } = refused.events[0];
-      assert.deepEqual(await json(env, ["outbox", "drop", id]), { dropped: [id] });
-      assert.match((await pmail(env, "outbox", "drop", id)).stderr, /no such event was refused/);
+      assert.match((await pmail(env, "outbox", "drop", id)).stderr, /without confirmation.*--yes/);
+      assert.deepEqual(await json(env, ["outbox", "drop", id, "--yes"]), { dropped: [id] });
+      assert.match((await pmail(env, "outbox", "drop", id, "--yes")).stderr, /no such event was refused/);
       await eventually("the one behind it goes on", async () => (await sent()).length === 3);
     });
 
@@ -225,7 +226,7 @@ Deno.test(
       });
       assert.match(refused.events[0].message, /same key twice/);
       assert.match((await pmail(env, "outbox", "status")).stdout, /set data = '\{…\}' where/);
-      await json(env, ["outbox", "drop", refused.events[0].id]);
+      await json(env, ["outbox", "drop", refused.events[0].id, "--yes"]);
     });
 
     await t.step("while the service is away events wait", async () => {

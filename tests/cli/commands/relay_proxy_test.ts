@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { openApi } from "../../../cli/api.ts";
 import { RemoteService } from "../../../cli/remote_service.ts";
-import { lineWith } from "../../support/command_line.ts";
+import { asService, lineWith } from "../../support/command_line.ts";
 
 Deno.test("relay: behind a proxy that allows only the batch route, events are still relayed", async () => {
   let status = 502, batches = 0;
@@ -9,7 +9,7 @@ Deno.test("relay: behind a proxy that allows only the batch route, events are st
     { hostname: "127.0.0.1", port: 0, onListen() {} },
     (request) =>
       request.url.endsWith("/v1/events/batch")
-        ? (batches++, Response.json({ data: [{}] }))
+        ? (batches++, asService(Response.json({ data: [{}] })))
         : new Response("<h1>No</h1>", { status }),
   );
   const env = { PM_URL: `http://127.0.0.1:${proxy.addr.port}`, PM_API_KEY: "key" };

@@ -85,7 +85,7 @@ Deno.test(
     await o.expectNoWrite(0, "config apply --prune", empty);
     o.key = platform;
     await o.expectNoWrite(4, "config diff --prune", empty);
-    await o.expect(0, "config apply --prune", empty);
+    await o.expect(0, "config apply --prune --yes", empty);
     assert.deepEqual((await o.expect(0, "config export")).json, { ...empty, policies: GOOD.policies });
     await o.call("GET", `/v1/webhooks/${id}`);
   }),
@@ -104,7 +104,7 @@ Deno.test(
     };
     const file = { endpoints: { [name!]: entry } };
     o.env = { PYLOTA_HOST: "hidden.example.com", PYLOTA_A: "hidden-2\r\n", PYLOTA_B: secretOf("B") };
-    const applied = await o.expect(0, "config apply", file);
+    const applied = await o.expect(0, "config apply --yes", file);
     assert.deepEqual(applied.json.changes[0].fields.map(({ field }: Json) => field), [
       "url",
       "headers.x-key",

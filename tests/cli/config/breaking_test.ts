@@ -59,13 +59,13 @@ Deno.test("a breaking schema change is named with its field and who it breaks", 
 });
 
 Deno.test(
-  "config diff and types push name a breaking change, and the push keeps its exit codes",
+  "config diff and types push name a breaking change, which a push makes with --yes",
   withOperator(async (o) => {
     await o.call("PUT", "/v1/event-types/order.paid", {});
     const types = { "order.paid": { schema: { required: ["total"] } } };
     const named = /data.total becomes required, which can break producers/;
     assert.match((await o.expect(4, "config diff", { types })).text, named);
     assert.match((await o.expect(1, "types push --check", types)).notices.join(), named);
-    assert.equal((await o.expect(0, "types push", types)).json.breaking[0].type, "order.paid");
+    assert.equal((await o.expect(0, "types push --yes", types)).json.breaking[0].type, "order.paid");
   }),
 );

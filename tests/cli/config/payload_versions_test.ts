@@ -25,7 +25,7 @@ Deno.test(
         ],
       ]
     ) assert.match((await o.expectNoWrite(1, "config apply", text)).text, says);
-    await o.expect(0, "config apply", "payload_versions: { versions: [b, 2026-10-01], force: true }");
+    await o.expect(0, "config apply --yes", "payload_versions: { versions: [b, 2026-10-01], force: true }");
     assert.deepEqual((await o.call("GET", "/v1/payload-versions")).endpoints, { b: 1, "2026-10-01": 0 });
     await o.becomePartner();
     assert.match(

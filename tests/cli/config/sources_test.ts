@@ -78,7 +78,8 @@ Deno.test(
     o.env.PYLOTA_GITHUB = '"hunter2-quoted"';
     assert.match(JSON.stringify(await o.expectNoWrite(1, "config apply", edited)), /secrets.0.*is in quotes/);
     o.env.PYLOTA_GITHUB = 'literal:"hunter2-quoted"';
-    const changed = await o.expect(0, "config apply", edited);
+    assert.match((await o.expect(1, "config apply", edited)).text, /github loses its current secrets/);
+    const changed = await o.expect(0, "config apply --yes", edited);
     assert.deepEqual(linesOf(changed), [
       "~ sources.github",
       '    forward_headers: ["X-Acme-*"] -> []',
@@ -89,7 +90,6 @@ Deno.test(
       '    custom.id_field: "id" -> null',
       '    custom.type_field: null -> "t"',
     ]);
-    assert.match(changed.notices.join("\n"), /github loses its current secrets/);
     assert.deepEqual([await push(o, ENV.PYLOTA_GITHUB), await push(o, '"hunter2-quoted"')], [401, 200]);
     assert.deepEqual(await urlsOf(o), urls);
     await o.expectNoWrite(0, "config diff", edited);
@@ -168,12 +168,12 @@ Deno.test(
         "? sources.shop@ours",
       ],
     );
-    assert.deepEqual(linesOf(await o.expect(0, "config apply --prune", { sources: { github } })), [
+    assert.deepEqual(linesOf(await o.expect(0, "config apply --prune --yes", { sources: { github } })), [
       "- sources.live",
       "- sources.live.endpoints.app",
       "- sources.shop@ours",
     ]);
-    assert.deepEqual(linesOf(await o.expect(0, "config apply --prune", file)), [
+    assert.deepEqual(linesOf(await o.expect(0, "config apply --prune --yes", file)), [
       "- sources.github.endpoints.app",
     ]);
     assert.deepEqual((await o.call("GET", "/v1/tenants/pylota:sources/webhooks")).data, []);

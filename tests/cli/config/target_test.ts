@@ -39,7 +39,7 @@ Deno.test(
 );
 
 Deno.test(
-  "config and types push: a breaking change asks a person, and warns a script",
+  "config and types push: a breaking change asks a person, and stops a script",
   withOperator(async (o) => {
     const before = {
       types: { a: {} },
@@ -66,10 +66,10 @@ Deno.test(
     for (const [words, file, risk] of cases) {
       await o.expectNoWrite(1, words, file);
       o.ask = undefined;
-      assert.match(
-        (await o.expect(0, words, file)).notices.find((text) => text.includes("is breaking"))!,
-        risk,
-      );
+      const { text } = await o.expectNoWrite(1, words, file);
+      assert.match(text, risk);
+      assert.match(text, /add --yes/);
+      await o.expect(0, `${words} --yes`, file);
       o.ask = decline;
       await o.expect(0, "config apply --yes", before);
     }
@@ -116,13 +116,13 @@ Deno.test(
     await Deno.writeTextFile(`${o.folder}/file`, "environment: ${PYLOTA_STAGE}\ntypes: {a: {}}");
     await Deno.writeTextFile(
       `${o.folder}/env`,
-      "PYLOTA_URL=http://127.0.0.1:1\nPYLOTA_STAGE=staging\nPYLOTA_T=a",
+      "PYLOTA_STAGE=staging\nPYLOTA_T=a",
     );
     const { code, err } = await runLine(
       { PYLOTA_URL: server.serverUrl, PYLOTA_KEY: o.key, PYLOTA_STAGE: "production", PYLOTA_T: "b" },
       `config apply ${o.folder}/file --env-file ${o.folder}/env`,
     );
     assert.equal(code, 1, err);
-    assert.match(err, /unset PYLOTA_URL, PYLOTA_KEY, PYLOTA_STAGE, PYLOTA_T\.[^]*environment is ambiguous/);
+    assert.match(err, /Cannot use PYLOTA_STAGE: .*line 1 and the shell give it different values/);
   }),
 );

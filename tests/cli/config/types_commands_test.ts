@@ -22,7 +22,7 @@ Deno.test(
   withOperator(async (o) => {
     await o.call("PUT", "/v1/event-types/order.paid", { deprecated: true });
     assert.match(
-      (await o.expect(0, "types push", FILE)).notices.join(),
+      (await o.expect(0, "types push --yes", FILE)).notices.join(),
       /endpoints is a section that only/,
     );
     await o.expect(0, "config diff", { types, endpoints: {} });

@@ -63,9 +63,10 @@ Deno.test("pylota: a variable or an option that is unusable or loses is named", 
     [{}, { PYLOTA_URL: `"${PYLOTA_URL}"` }, /PYLOTA_URL must be the service's URL/],
     [{}, { PYLOTA_KEY: "“key”" }, /PYLOTA_KEY contains invalid characters/],
     [{}, { PYLOTA_TOKEN: "t" }, /PYLOTA_KEY has no effect/],
-    [{ key: "k", token: "t" }, {}, /--key has no effect/],
+    [{ key: "k", token: "t" }, {}, /--key or --token, not both/],
     [{ url: "https://u:p@a.example.com" }, {}, /password in --url are not sent/],
-    [{}, { npm_config_package: "https://b.example.com/cli.tgz" }, /is from https:..b.* calls https:..a/],
+    [{}, { npm_config_package: "https://b.example.com/cli.tgz" }, /is from https:..b.* names https:..a/],
+    [{ url: "https://b.example.com" }, {}, /PYLOTA_KEY belongs to https:..a.* --url names https:..b/],
   ];
   for (const [options, more, words] of cases) {
     assert.throws(() => serviceOf(options, { ...env, ...more }, assert.fail), words);

@@ -105,7 +105,8 @@ for (const isRemote of [false, true]) {
       assert.deepEqual([staging.notes(), data.length], [["early", "late"], 2]);
 
       const released = await pmail({}, "outbox", "release", "--postgres", PRODUCTION);
-      assert.match(released.stderr, /warning: The outbox holds 2 waiting and 1 already relayed events/);
+      assert.match(released.stderr, /The outbox holds 2 waiting and 1 already relayed events.*add --yes/);
+      assert.equal(released.code, 1);
       assert.equal(
         (await json({}, ["outbox", "release", "--discard", "--yes", "--postgres", PRODUCTION])).discarded,
         2,

@@ -17,13 +17,14 @@ for (const ordering of ["none", "owner"]) {
       await e.patch({ paused: true });
       const since = new Date(w.now()).toISOString(), at = `--endpoint ${e.id}`;
       await e.send(1, 500);
+      assert.match((await cli.run(`cancel ${at}`)).err, /--yes is needed/);
       const lines = {
         [`${at} --dry-run`]: "would cancel 7 deliveries",
         [`${at} --dry-run --until ${since}`]: "would cancel 6 deliveries",
         [`${at} --dry-run --count-limit 1`]: "would cancel at least",
         [`${b} ${c} ${at}`]: "cancelled 2 deliveries",
-        [`${at} --types invoice.*`]: "cancelled 2 deliveries",
-        [`${at} --since ${since}`]: "cancelled 1 delivery",
+        [`${at} --types invoice.* --yes`]: "cancelled 2 deliveries",
+        [`${at} --since ${since} --yes`]: "cancelled 1 delivery",
       };
       for (const [line, text] of Object.entries(lines)) {
         const { code, out, err } = await cli.run(`cancel ${line}`);

@@ -38,7 +38,7 @@ Deno.test("names: every command, option, choice and variable of 0.11.0 is accept
   }
 });
 
-Deno.test("names: a key goes only to the URL of its own pair, and the former pair wins", () => {
+Deno.test("names: a key goes only to the URL of its own pair, and two pairs must name one service", () => {
   const PYLOTA_URL = "https://new.example.com",
     PM_URL = "https://old.example.com",
     PYLOTA_KEY = "new",
@@ -46,9 +46,9 @@ Deno.test("names: a key goes only to the URL of its own pair, and the former pai
   const cases: [object, RegExp][] = [
     [{ PYLOTA_URL, PYLOTA_KEY }, /^new to https:..new\S+ null/],
     [{ "\uFEFFPYLOTA_URL": `"${PYLOTA_URL}"\r`, PYLOTA_KEY: "new\r" }, /^new to https:..new/],
-    [{ PYLOTA_URL, PYLOTA_KEY, PM_URL, PM_API_KEY }, /^old to https:..old.* PYLOTA_URL is ignored/],
-    [{ PYLOTA_URL, PM_API_KEY }, /^old to http:..127.* PYLOTA_URL is ignored/],
-    [{ PYLOTA_URL: "${X}", PYLOTA_KEY_FILE: "/absent", PM_URL, PM_API_KEY }, /^old to https:..old/],
+    [{ PYLOTA_URL, PYLOTA_KEY, PM_URL, PM_API_KEY }, /PYLOTA_URL names another service/],
+    [{ PYLOTA_URL, PM_API_KEY }, /PYLOTA_URL names another service/],
+    [{ PYLOTA_URL: PM_URL, PYLOTA_KEY_FILE: "/absent", PM_URL, PM_API_KEY }, /^old to https:..old/],
     [{ PYLOTA_URL: `${PYLOTA_URL}/hooks/v1/`, PYLOTA_KEY }, /com.hooks null/],
     [{ PYLOTA_URL: `${PYLOTA_URL}/console/events?a=1`, PYLOTA_KEY }, /com null/],
     [{ PM_URL: `${PM_URL}/v1`, PM_API_KEY }, /com.v1 null/],

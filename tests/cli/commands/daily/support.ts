@@ -4,6 +4,7 @@ import { denoHost } from "../../../../runtimes/deno/host.ts";
 import type { Site } from "../../../actors/accounts/deletion/support.ts";
 import type { World } from "../../../support/world.ts";
 import type { Json } from "../../../routes/api/support.ts";
+import { asService } from "../../../support/command_line.ts";
 import { within } from "../../../support/within.ts";
 
 export interface Output {
@@ -47,7 +48,10 @@ export interface Terminal extends AsyncDisposable {
 }
 
 export function terminalFor(respond: (request: Request) => Promise<Response>, defaultKey: string): Terminal {
-  const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, (request) => respond(request));
+  const server = Deno.serve(
+    { hostname: "127.0.0.1", port: 0, onListen() {} },
+    async (request) => asService(await respond(request)),
+  );
   const url = `http://127.0.0.1:${server.addr.port}`;
   const run: Terminal["run"] = (text, key = defaultKey) =>
     runLine({ PYLOTA_URL: url, PYLOTA_KEY: key }, text);
