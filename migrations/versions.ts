@@ -51,6 +51,7 @@ export const VERSIONS: readonly StoreVersion[] = [
   // An idempotency key that is a UUIDv7 is stored by its time.
   { version: 10, release: "0.15.0" },
   // The schema row says when the store reached each version.
+  // An endpoint may have several previous secrets.
   { version: 11, release: "0.16.0" },
 ];
 

@@ -34,8 +34,8 @@ export async function checkImport(
       const texts = await untimed(budget).run(PIECE_MS, () => textsOf(type, d.catalogue));
       if (!existing.has(type.name)) await checkNewName(d, whose, type.name, "name");
       if (tenant === null) continue;
-      const { name, description = "" } = type, before = await d.kv.get(eventKeys.eventType(tenant, name));
-      const bytes = typeBytes({ name, description, ...labelsOf(type) }, texts);
+      const { name, description } = type, before = await d.kv.get(eventKeys.eventType(tenant, name));
+      const bytes = typeBytes({ name, description: description ?? "", ...labelsOf(type) }, texts);
       // A type that shrinks may be written last, so it makes no room for the others.
       growth += Math.max(0, bytes - await rowBytes(d.kv, tenant, before.value));
     } catch (error) {

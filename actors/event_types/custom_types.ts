@@ -27,7 +27,7 @@ export const shortened = (text: string, maxChars = SHORT_DESCRIPTION_CHARS): str
 /** `schema`, `example` and `schemas` are plain values, or `JsonText`, whose numbers are kept as written. */
 export interface TypeDefinition extends TypeLabels {
   name: string;
-  description?: string | undefined;
+  description?: string | null | undefined;
   /** Absent: any data. */
   schema?: unknown;
   /** Absent or null: none. */

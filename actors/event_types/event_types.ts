@@ -19,6 +19,7 @@ import { checkData } from "./check_data.ts";
 import { FirstUse, MAX_TYPES_BY_POLICY, policyOf, type Sender } from "./first_use.ts";
 import {
   deleteType,
+  type PatchOptions,
   patchType,
   type PutOptions,
   putType,
@@ -88,7 +89,7 @@ export interface EventTypes extends TypeCheck {
     mayReplace?: PutOptions["mayReplace"],
   ): Promise<Registered>;
   /** See `patchType`. */
-  patch(whose: ScopeName, change: TypeDefinition, audit?: TypeAudit, budget?: Budget): Promise<Registered>;
+  patch(whose: ScopeName, change: TypeDefinition, options?: PatchOptions): Promise<Registered>;
   /** See `deleteType`. */
   delete(whose: ScopeName, name: string, audit?: TypeAudit): Promise<void>;
   get(whose: ScopeName, name: string): Promise<StoredType | null>;
@@ -244,7 +245,7 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
     registered: (tenant, wanted) => seenAmong({ level: "tenant", tenant }, wanted, false),
     archived: (scope, wanted) => seenAmong(scope, wanted, true),
     put: (whose, type, audit, budget, mayReplace) => putType(d, whose, type, { audit, budget, mayReplace }),
-    patch: (whose, change, audit, budget) => patchType(d, whose, change, { audit, budget }),
+    patch: (whose, change, options) => patchType(d, whose, change, options),
     delete: (...args) => deleteType(d, ...args),
     async get(whose, name) {
       const entry = await kv.get(eventKeys.eventType(whose, name));

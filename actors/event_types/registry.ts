@@ -1,7 +1,6 @@
 /** Writes the registered types: register, replace, change, delete. */
 import { type ApiError, type FieldError, invalidRequest, notFound } from "../../lib/errors.ts";
-import { type JsonText, plainOf } from "../../lib/json/json.ts";
-import { readLargeJson } from "../../lib/json/large.ts";
+import { plainOf } from "../../lib/json/json.ts";
 import { type CompiledSchema, compileSchemaInPieces } from "../../lib/json_schema/compile.ts";
 import { PIECE_MS } from "../../lib/limits.ts";
 import { type Budget, UNBOUNDED, untimed } from "../../lib/runtime/budget.ts";
@@ -31,7 +30,6 @@ import {
   type TypeTexts,
 } from "./custom_types.ts";
 import { builtInUse } from "./built_in_names.ts";
-import { erasedFields } from "./erased_fields.ts";
 import { isPublic, labelsOf } from "./labels.ts";
 import { compiledBytes, tooSlow, type TypeCache, unusableVersion } from "./type_cache.ts";
 import { parseId } from "../../lib/ids.ts";
@@ -39,6 +37,7 @@ import { rowBytes, typeBytes, type TypeQuota } from "./type_usage.ts";
 import { auditIdOf } from "../audit/write.ts";
 import { type PlannedVersions, readVersions } from "../../lib/store/events/version_list.ts";
 import { unlistedSchemas } from "../../lib/events/payload_versions.ts";
+import { withStoredTexts } from "./type_change.ts";
 import { versionsOf } from "./documented.ts";
 
 export interface RegistryDeps extends CommitDeps, MemoryDeps {
@@ -51,7 +50,7 @@ export interface RegistryDeps extends CommitDeps, MemoryDeps {
 export interface Registered {
   row: StoredType;
   created: boolean;
-  /** What the schema has that is ignored, and what a replacement has erased. */
+  /** What the schema has that is ignored. */
   warnings: FieldError[];
 }
 
@@ -111,7 +110,7 @@ function checkMemory(d: MemoryDeps, bytes: number): void {
 }
 
 /**
- * Registers or replaces a type.
+ * Registers a type, or replaces the whole of it.
  * @throws ApiError 400 that names every fault; 429 when the tenant has no room for a larger type.
  */
 export async function putType(
@@ -120,7 +119,7 @@ export async function putType(
   definition: TypeDefinition,
   options: PutOptions = {},
 ): Promise<Registered> {
-  const { name, description = "" } = definition;
+  const { name } = definition, description = definition.description ?? "";
   const type = await checkedType(d, definition, options.budget ?? UNBOUNDED);
   return await changeWith(d.committer, lockOf(whose, name), async () => {
     const before = await d.kv.get(eventKeys.eventType(whose, name)), now = d.now();
@@ -128,50 +127,56 @@ export async function putType(
     const created_at = before.value?.created_at ?? now;
     const summary = { name, description, created_at, updated_at: now, ...labelsOf(definition) };
     const old = before.value && await readType(d.kv, whose, before);
-    const erased = await erasedFields(old, definition, type, options.budget ?? UNBOUNDED);
     const row = await commitType(d, whose, summary, type, { ...before, old }, options);
     if (row === null) return CONFLICT;
-    return { row, created: before.value === null, warnings: [...type.compiled.warnings, ...erased] };
+    return { row, created: before.value === null, warnings: type.compiled.warnings };
   });
 }
 
+export interface PatchOptions extends Omit<PutOptions, "mayReplace"> {
+  /** A type that the scope does not have is registered. */
+  creates?: boolean | undefined;
+}
+
 /**
- * Changes the fields of a type that `change` has. An example must still satisfy the schema.
+ * Changes the fields of a type that `change` has, and of its `schemas` the versions that it has. Null removes either.
+ * An example must still satisfy the schema.
  * @throws ApiError 404 unless the type is the scope's own; else as `putType`.
  */
 export async function patchType(
   d: RegistryDeps,
   whose: ScopeName,
   change: TypeDefinition,
-  options: Omit<PutOptions, "mayReplace"> = {},
+  options: PatchOptions = {},
 ): Promise<Registered> {
   const { name } = change, { budget = UNBOUNDED } = options;
-  const read = (text: string): Promise<JsonText> => readLargeJson(text, untimed(budget).run);
   return await changeWith(d.committer, lockOf(whose, name), async () => {
-    const before = await d.kv.get(eventKeys.eventType(whose, name));
+    const before = await d.kv.get(eventKeys.eventType(whose, name)), now = d.now();
     const old = before.value && await readType(d.kv, whose, before);
-    if (old === null) throw notFound("event_type");
-    const { schemaText, exampleText, schemasText, created_at } = old;
+    if (old === null && !options.creates) throw notFound("event_type");
     // Archiving must work whatever the stored schema is, so that is compiled only for a change of the texts.
-    const type = [change.schema, change.example, change.schemas].every((json) => json === undefined)
+    const type = old !== null && [change.schema, change.example, change.schemas].every((json) =>
+        json === undefined
+      )
       ? {
-        schemaText,
-        exampleText,
-        schemasText,
+        schemaText: old.schemaText,
+        exampleText: old.exampleText,
+        schemasText: old.schemasText,
         needsText: before.value!.chunks !== undefined,
         compiled: null,
       }
-      : await checkedType(d, {
-        name,
-        schema: change.schema ?? await read(schemaText),
-        example: change.example === undefined ? await read(exampleText) : change.example,
-        schemas: change.schemas === undefined ? await read(schemasText) : change.schemas,
-      }, budget);
-    const { description = old.description } = change;
-    const summary = { name, description, created_at, updated_at: d.now(), ...labelsOf(change, old) };
+      : await checkedType(d, await withStoredTexts(change, old, budget), budget);
+    const { description = old?.description } = change;
+    const summary = {
+      name,
+      description: description ?? "",
+      created_at: old?.created_at ?? now,
+      updated_at: now,
+      ...labelsOf(change, old ?? {}),
+    };
     const row = await commitType(d, whose, summary, type, { ...before, old }, options);
     if (row === null) return CONFLICT;
-    return { row, created: false, warnings: type.compiled?.warnings ?? [] };
+    return { row, created: old === null, warnings: type.compiled?.warnings ?? [] };
   });
 }
 

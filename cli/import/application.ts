@@ -95,13 +95,14 @@ async function writeTenant(ctx: ImportContext, method: string, path: string, bod
 
 function wantedOf(app: Json, found: Findings): Wanted {
   const uid = optional(applicationIn.shape.uid, app, "uid", found);
-  const { name, external_id, metadata, policy } = tenantPatchOf(required(applicationIn, {
+  const input = required(applicationIn, {
     name: singleLine(app, "name", MAX_TENANT_NAME_CHARS, found) || uid || app.id,
     uid,
     metadata: optional(applicationIn.shape.metadata, app, "metadata", found),
     throttleRate: app.throttleRate,
     rateLimit: app.rateLimit,
-  }, "application"));
+  }, "application");
+  const { name, external_id, policy } = tenantPatchOf(input), { metadata } = input;
   found.noteRate(policy?.endpoint_max_per_second, "here for each endpoint that has none");
   return { name: name!, external_id, metadata, rate: policy?.endpoint_max_per_second ?? null };
 }
@@ -135,7 +136,7 @@ function patchOf(ctx: ImportContext, here: Json, app: Json, wanted: Wanted, foun
       metadata: mergedMetadata(
         here.metadata,
         wanted.metadata,
-        `PATCH /v1/tenants/${here.id} with {"metadata":{}}`,
+        `PATCH /v1/tenants/${here.id} with {"metadata":null}`,
         found,
       ),
     }),

@@ -118,6 +118,18 @@ export function checkRoom(registered: Registered, changes: readonly string[]): v
   );
 }
 
+/** A file states the whole type, and a request changes only what it names. So what the file lacks is named too. */
+function wholeType(definition: Definition, details: Details = {}): Record<string, unknown> {
+  const { schemas = details.schemas } = definition;
+  const dropped = Object.keys(details.schemas ?? {}).map((version) => [version, null]);
+  return {
+    ...TYPE_DEFAULTS,
+    ...details,
+    ...Object.fromEntries(Object.entries(definition).filter(([, value]) => value !== undefined)),
+    schemas: schemas ? { ...Object.fromEntries(dropped), ...schemas } : null,
+  };
+}
+
 /** Registers each type, and reports the service's warnings. @throws Refused that says which are registered by now */
 export async function putTypes(
   api: Api,
@@ -129,13 +141,12 @@ export async function putTypes(
   const done: string[] = [];
   for (const [name, definition] of types) {
     try {
-      const body = { ...registered.get(name)?.details, ...definition };
+      const body = wholeType(definition, registered.get(name)?.details);
       const response = await api.call("PUT", `${path}/${segment(name)}`, body);
       warn(ofType(name, response.warnings ?? []));
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
-      const fix = error.code === "scope_denied" ? "With a tenant's key, give --tenant." : error.fix;
-      throw new Refused(error.code, `${name}: ${error.message} ${progress(done)}`, fix, error.details);
+      throw new Refused(error.code, `${name}: ${error.message} ${progress(done)}`, error.fix, error.details);
     }
     done.push(name);
   }

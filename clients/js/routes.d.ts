@@ -98,7 +98,7 @@ export interface Routes {
       /** Only endpoints on this version. A page may then be short or empty and still have a `next_cursor`. */
       payload_version?: string;
     }): Pages<Webhook>;
-    /** Create an endpoint that receives the events of all customers: of every tenant with a platform key, of all the partner's tenants with a partner key, future ones included. Tenant and identity keys are refused. For one customer's URL use `POST /v1/tenants/{tenant_id}/webhooks`. */
+    /** Create an endpoint that receives all events of the calling key's scope: of its own tenant with a tenant key, of all the partner's tenants with a partner key, and of every tenant with a platform key, future ones included. For one customer's URL with a wider key use `POST /v1/tenants/{tenant_id}/webhooks`. */
     createForAll<Url extends string | undefined = never>(
       body: WebhookCreateBody<Url>,
       options?: CallOptions,
@@ -381,7 +381,7 @@ export interface Routes {
     ): Promise<OwnerSendBatchAnswer>;
   };
   readonly eventTypes: {
-    /** Register or replace an event type for every tenant (platform key) or a partner's (partner key). Its example must satisfy its schema. Send a large schema without indentation, to keep the request within 1 MiB. */
+    /** Register or change an event type for every tenant (platform key), a partner's (partner key) or one (tenant key). Absent fields stay, and null removes one. Its example must satisfy its schema. Send a large schema without indentation, to keep the request within 1 MiB. */
     put(name: Id, body?: EventTypePut): Promise<EventTypePutAnswer>;
     /** Change, archive or restore an event type of the calling key's scope. Absent fields stay. */
     update(name: Id, body?: EventTypePut): Promise<EventTypePutAnswer>;
@@ -398,7 +398,7 @@ export interface Routes {
       /** Also list archived types. */
       include_archived?: "true" | "false" | boolean;
     }): Pages<EventType>;
-    /** Register or replace an event type. Its example must satisfy its schema. */
+    /** Register or change an event type. Absent fields stay, and null removes one. Its example must satisfy its schema. */
     putForTenant(tenant: Id, name: Id, body?: EventTypePut): Promise<EventTypePutAnswer>;
     /** Change, archive or restore an event type of the tenant's own. Absent fields stay. */
     updateForTenant(tenant: Id, name: Id, body?: EventTypePut): Promise<EventTypePutAnswer>;
@@ -479,8 +479,8 @@ export interface Routes {
     deleteForTenant(tenant: Id, recipientId: Id): Promise<void>;
   };
   readonly branding: {
-    /** Set the portal's branding for the platform, or for the calling key's partner. */
-    put(body: BrandingPut): Promise<Branding>;
+    /** Set the portal's branding for the platform, or for the calling key's partner. Absent fields stay, and null removes one. The first request needs `name`. */
+    put(body?: BrandingPut): Promise<Branding>;
     /** Read the portal's branding for the calling key's customers. */
     get(): Promise<Branding>;
     /** Remove the branding. A partner's customers then see the platform's. */
@@ -519,7 +519,7 @@ export interface Routes {
     rotateUrl(sourceId: Id, body?: SourceRotateUrl, options?: CallOptions): Promise<SourceListForTenantItem>;
   };
   readonly portalOptions: {
-    /** Set what the portal does not offer, for the platform or for the calling key's partner. Each request replaces both lists. */
+    /** Set what the portal does not offer, for the platform or for the calling key's partner. A list that is left out stays. */
     put(body?: PortalOptionPut): Promise<PortalOption>;
     /** Read what the portal does not offer to the calling key's customers. */
     get(): Promise<PortalOption>;
@@ -1034,6 +1034,8 @@ export type Webhook = {
     http_status: number | null;
   } | null;
   previous_secret_expires_at: string | null;
+  /** When each secret before the previous one stops signing, the newest secret first. */
+  older_secrets_expire_at: Array<string>;
   backlog: {
     /** Events that are still to be delivered, retries included. */
     waiting: number;
@@ -1430,7 +1432,7 @@ export type EventType = {
   /** The scope that the type belongs to. */
   scope: "tenant" | "partner" | "platform";
   description: string;
-  /** A JSON Schema of the data. Absent or `{}`: any data is accepted. */
+  /** A JSON Schema of the data. With `{}` any data is accepted. */
   schema: Record<string, unknown> | boolean;
   example: unknown;
   /** Lists leave it out, and no endpoint newly subscribes to it. Its events are still accepted. */
@@ -1600,7 +1602,7 @@ export type TenantCreate = {
   svix_token_digest?: string;
   /** Accept its names although an application that was imported from Svix with another key has them. */
   separate?: boolean;
-  metadata?: Record<string, string> | null;
+  metadata?: Record<string, string | null> | null;
   policy?: {
     /** Where the text of a message is cut in mail events. Default: 16384. */
     webhook_text_bytes?: number;
@@ -1962,6 +1964,8 @@ export type WebhookCreateAnswer = {
     http_status: number | null;
   } | null;
   previous_secret_expires_at: string | null;
+  /** When each secret before the previous one stops signing, the newest secret first. */
+  older_secrets_expire_at: Array<string>;
   backlog: {
     /** Events that are still to be delivered, retries included. */
     waiting: number;
@@ -2005,8 +2009,8 @@ export type WebhookCreateAnswer = {
   secret: string;
   /** Present when the secret can be read again. */
   secret_readable?: true;
-  /** Only of a rotation. `rotated`: no overlap was running. During an overlap, the secret that was current (`ended_replaced`), the one before it (`ended_older`) or both have stopped signing. `unchanged`: the given secret was already the current one. */
-  rotation?: "rotated" | "ended_older" | "ended_replaced" | "ended_both" | "unchanged";
+  /** Only of a rotation. `unchanged`: the given secret was already the current one. */
+  rotation?: "rotated" | "unchanged";
 };
 
 export type WebhookCreate = {
@@ -2090,7 +2094,7 @@ export type WebhookCreate = {
   secret?: string;
   /** Your own id of the endpoint, unique among the endpoints of its scope. Null removes it. */
   external_id?: string | null;
-  /** Your own notes, never sent to the receiver. It replaces all of them; null and `{}` remove them. */
+  /** Your own notes, never sent to the receiver. */
   metadata?: Record<string, string> | null;
   /** Its id in the Svix that it is imported from. It names the endpoint as `external_id` does, and never changes. */
   svix_id?: string | null;
@@ -2129,7 +2133,7 @@ export type WebhookCreate = {
   delivery_control?: boolean;
   /** Whether the responses to successful attempts are stored too, like those to failed attempts. Default: false. */
   keep_successful_responses?: boolean;
-  /** Custom headers for every request, by name. They replace all stored ones. Their values are encrypted. In an update, `***` keeps the stored value. A platform key may set `Host` and `X-Forwarded-Proto` for an internal target. */
+  /** Custom headers for every request, by name. Their values are encrypted. A platform key may set `Host` and `X-Forwarded-Proto` for an internal target. */
   headers?: Record<string, string> | null;
   /** `v1` (HMAC) is required and the default. `v2a` and `v1a` add an Ed25519 signature. */
   signature_versions?: Array<"v1" | "v1a" | "v2a">;
@@ -2836,7 +2840,7 @@ export type TenantPut = {
   svix_token_digest?: string;
   /** Accept its names although an application that was imported from Svix with another key has them. */
   separate?: boolean;
-  metadata?: Record<string, string> | null;
+  metadata?: Record<string, string | null> | null;
   policy?: {
     /** Where the text of a message is cut in mail events. Default: 16384. */
     webhook_text_bytes?: number;
@@ -2941,7 +2945,7 @@ export type TenantUpdate = {
   svix_token_digest?: string;
   /** Accept its names although an application that was imported from Svix with another key has them. */
   separate?: boolean;
-  metadata?: Record<string, string> | null;
+  metadata?: Record<string, string | null> | null;
   policy?: {
     /** Where the text of a message is cut in mail events. Default: 16384. */
     webhook_text_bytes?: number;
@@ -3256,6 +3260,8 @@ export type WebhookListForAllItem = {
     http_status: number | null;
   } | null;
   previous_secret_expires_at: string | null;
+  /** When each secret before the previous one stops signing, the newest secret first. */
+  older_secrets_expire_at: Array<string>;
   backlog: {
     /** Events that are still to be delivered, retries included. */
     waiting: number;
@@ -3301,7 +3307,7 @@ export type WebhookListForAllItem = {
 
 export type WebhookUpdate = {
   url?: string;
-  /** With the same `kind`: null changes nothing. A field that is left out stays, and null restores its default. The credentials are replaced together, and must be given again when the destination moves to another host. */
+  /** With the same `kind`: null changes nothing. A field that is left out stays, and null restores its default. The credentials are replaced together, and must be given again when the destination moves to another host, queue, topic, bus or bucket. */
   destination?: {
     kind: "sqs";
     /** The queue's URL. That of a FIFO queue ends in `.fifo`. */
@@ -3369,8 +3375,7 @@ export type WebhookUpdate = {
   events?: Array<string>;
   /** Your own id of the endpoint, unique among the endpoints of its scope. Null removes it. */
   external_id?: string | null;
-  /** Your own notes, never sent to the receiver. It replaces all of them; null and `{}` remove them. */
-  metadata?: Record<string, string> | null;
+  metadata?: Record<string, string | null> | null;
   /** The `version` that Svix's API shows. It has no effect. */
   svix_version?: number;
   /** Limits the endpoint to the events of these mailboxes. */
@@ -3407,10 +3412,8 @@ export type WebhookUpdate = {
   enabled?: boolean;
   /** A paused endpoint gets nothing, loses nothing and uses up no attempts. `false` also ends the wait that its receiver asked for (`throttled_until`). */
   paused?: boolean;
-  /** Custom headers for every request, by name. They replace all stored ones. Their values are encrypted. In an update, `***` keeps the stored value. A platform key may set `Host` and `X-Forwarded-Proto` for an internal target. */
-  headers?: Record<string, string> | null;
-  /** Sets these headers, or removes those that are null. The others stay. */
-  header_changes?: Record<string, string | null>;
+  /** A header that is left out or given as `***` stays. Null removes a header, or all of them. When the endpoint moves to another origin, queue, topic, bus or bucket, each header must be given again or removed. */
+  headers?: Record<string, string | null> | null;
   /** `v1` (HMAC) is required and the default. `v2a` and `v1a` add an Ed25519 signature. */
   signature_versions?: Array<"v1" | "v1a" | "v2a">;
   /** A second signature, in your previous system's format, until all receivers verify `webhook-signature`. */
@@ -3691,6 +3694,8 @@ export type WebhookUpdateAnswer = {
     http_status: number | null;
   } | null;
   previous_secret_expires_at: string | null;
+  /** When each secret before the previous one stops signing, the newest secret first. */
+  older_secrets_expire_at: Array<string>;
   backlog: {
     /** Events that are still to be delivered, retries included. */
     waiting: number;
@@ -3733,12 +3738,10 @@ export type WebhookUpdateAnswer = {
 };
 
 export type WebhookRotateSecret = {
-  /** How long requests are also signed with the old secret. */
+  /** How long requests are also signed with the replaced secret. Earlier ones keep their own expiry, but 0 ends them all. */
   overlap_hours?: number;
   /** A secret that the receiver has already: `whsec_` and 24 to 75 bytes in base64. Without it one is generated. */
   secret?: string;
-  /** Decides which secret stops signing at once if an overlap is still running. True: the newest, and the previous one keeps its expiry. False or absent: the previous one. The same holds for Ed25519 keys. */
-  keep_previous?: boolean;
 };
 
 export type WebhookRotateSecretAnswer = {
@@ -3881,7 +3884,7 @@ export type WebhookRotateSecretAnswer = {
   payload_version?: string;
   /** The name of its source. Absent: it has none. */
   source?: string;
-  /** What a rotation during an overlap did, and certificates of `tls` that expire. Absent when there is none. */
+  /** Certificates of `tls` that have expired, or do within 30 days. Absent when there is none. */
   warnings?: Array<{
     path: string;
     message: string;
@@ -3967,6 +3970,8 @@ export type WebhookRotateSecretAnswer = {
     http_status: number | null;
   } | null;
   previous_secret_expires_at: string | null;
+  /** When each secret before the previous one stops signing, the newest secret first. */
+  older_secrets_expire_at: Array<string>;
   backlog: {
     /** Events that are still to be delivered, retries included. */
     waiting: number;
@@ -4010,8 +4015,8 @@ export type WebhookRotateSecretAnswer = {
   secret: string;
   /** Present when the secret can be read again. */
   secret_readable?: true;
-  /** Only of a rotation. `rotated`: no overlap was running. During an overlap, the secret that was current (`ended_replaced`), the one before it (`ended_older`) or both have stopped signing. `unchanged`: the given secret was already the current one. */
-  rotation?: "rotated" | "ended_older" | "ended_replaced" | "ended_both" | "unchanged";
+  /** Only of a rotation. `unchanged`: the given secret was already the current one. */
+  rotation?: "rotated" | "unchanged";
 };
 
 export type WebhookVerifyAnswer = {
@@ -5114,20 +5119,18 @@ export type OwnerSendBatchAnswer = {
 };
 
 export type EventTypePut = {
-  /** A JSON Schema of the data. Absent or `{}`: any data is accepted. */
-  schema?: Record<string, unknown> | boolean;
+  schema?: Record<string, unknown> | boolean | null;
   /** Must satisfy the schema. Null: none. */
   example?: unknown;
-  description?: string;
+  description?: string | null;
   /** Lists leave it out, and no endpoint newly subscribes to it. Its events are still accepted. */
   archived?: boolean;
   /** The console and the portal mark it as deprecated. Nothing else changes. */
   deprecated?: boolean;
   /** The name of a group of types, shown on its page. */
   group?: string | null;
-  /** If there are any, only customers with one of them are shown the type. Deliveries do not change. */
-  feature_flags?: Array<string>;
-  /** JSON Schemas by version, of any draft. They are shown, and no event is checked against them. */
+  feature_flags?: Array<string> | null;
+  /** JSON Schemas by version. A version that is left out stays. Null removes one, or all of them. */
   schemas?: Record<string, unknown> | null;
 };
 
@@ -5136,7 +5139,7 @@ export type EventTypePutAnswer = {
   /** The scope that the type belongs to. */
   scope: "tenant" | "partner" | "platform";
   description: string;
-  /** A JSON Schema of the data. Absent or `{}`: any data is accepted. */
+  /** A JSON Schema of the data. With `{}` any data is accepted. */
   schema: Record<string, unknown> | boolean;
   example: unknown;
   /** Lists leave it out, and no endpoint newly subscribes to it. Its events are still accepted. */
@@ -5151,7 +5154,7 @@ export type EventTypePutAnswer = {
   schemas: Record<string, unknown> | null;
   created_at: string;
   updated_at: string;
-  /** What may be a mistake, such as an unknown keyword of the schema, or a field that a PUT has erased. */
+  /** What may be a mistake, such as an unknown keyword of the schema. */
   warnings?: Array<{
     path: string;
     message: string;
@@ -5274,7 +5277,7 @@ export type AuditEvent = {
 
 export type BrandingPut = {
   /** Your application's name, as your customers know it. */
-  name: string;
+  name?: string;
   /** A PNG, WebP or SVG image as a data URL. */
   logo?: string | null;
   /** The colour of buttons and links. It is darkened or lightened where contrast requires it. */
@@ -5284,7 +5287,7 @@ export type BrandingPut = {
   /** Your support contact, shown to customers. */
   support?: string | null;
   /** The origins that may embed the portal in an iframe: `https://app.example.com`, or `https://*.example.com` for all subdomains. */
-  embed_origins?: Array<string>;
+  embed_origins?: Array<string> | null;
 };
 
 export type PayloadVersionPut = {
@@ -5430,19 +5433,23 @@ export type SourceRotateUrl = {
 
 export type PortalOptionPut = {
   /** What customers cannot use or change. Endpoints keep their settings. */
-  disabled_features?: Array<
-    | "resend"
-    | "export"
-    | "email_alerts"
-    | "filters"
-    | "transformations"
-    | "authentication"
-    | "headers"
-    | "delivery_settings"
-    | "request_format"
-  >;
+  disabled_features?:
+    | Array<
+      | "resend"
+      | "export"
+      | "email_alerts"
+      | "filters"
+      | "transformations"
+      | "authentication"
+      | "headers"
+      | "delivery_settings"
+      | "request_format"
+    >
+    | null;
   /** The destination kinds that customers cannot add. Existing endpoints keep working. */
-  disabled_kinds?: Array<"webhook" | "slack" | "teams" | "discord" | "sqs" | "sns" | "eventbridge" | "s3">;
+  disabled_kinds?:
+    | Array<"webhook" | "slack" | "teams" | "discord" | "sqs" | "sns" | "eventbridge" | "s3">
+    | null;
 };
 
 export type DoctorRun = {

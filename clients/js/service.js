@@ -137,7 +137,7 @@ export class Service {
     if (json?.secret_replayed === false) {
       warnOnce(
         "The result of a repeated request lacks its secret or url, which the service shows only once. " +
-          "Rotate the secret (an endpoint's with keep_previous), or create another link.",
+          "Rotate the secret, or create another link.",
       );
     }
     if (answer.status >= 200 && answer.status < 300 && (text === "" || json !== undefined)) return json;

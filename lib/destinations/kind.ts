@@ -36,6 +36,8 @@ export interface Configuration<Config = unknown> {
   fields: z.ZodObject;
   /** What is sealed, and never shown. They are replaced together. */
   credentials: z.ZodObject;
+  /** The fields that decide who gets the events. Stored credentials and headers do not follow a change of one. */
+  targetFields: readonly string[];
   /** Fills in the defaults, and checks the fields against each other. Paths are relative to `destination`. */
   resolve(given: Record<string, unknown>): Resolved<Config> | FieldError;
   /** Whether the URL is on the service's own hosts. Only the holder of an account receives events there. */

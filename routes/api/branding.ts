@@ -43,26 +43,32 @@ const fields = {
   name: text(80).meta({ description: "Your application's name, as your customers know it." }),
   logo: z.string().max(MAX_LOGO_CHARS)
     .refine(isImage, "must be a PNG, WebP or SVG image as a data URL: data:image/png;base64,…")
-    .nullable().default(null).meta({ description: "A PNG, WebP or SVG image as a data URL." }),
+    .nullable().meta({ description: "A PNG, WebP or SVG image as a data URL." }),
   color: z.string().max(7).transform((color) => color.toLowerCase())
     .refine((color) => HEX.test(color), "must be like #0f766e")
-    .nullable().default(null)
+    .nullable()
     .meta({
       description: "The colour of buttons and links. It is darkened or lightened where contrast requires it.",
     }),
   back_url: z.string().max(2_000).refine(isPageUrl, "must be an https URL, or http on localhost").nullable()
-    .default(null)
     .meta({ description: "Where “Back to …” leads." }),
   support: z.string().max(2_000)
     .refine((text) => MAIL.test(text) || isHttps(text), "must be a mail address or an https URL")
-    .nullable().default(null).meta({ description: "Your support contact, shown to customers." }),
-  embed_origins: embedOrigins.default([]).meta({
+    .nullable().meta({ description: "Your support contact, shown to customers." }),
+  embed_origins: embedOrigins.nullable().meta({
     description:
       "The origins that may embed the portal in an iframe: `https://app.example.com`, or `https://*.example.com` for all subdomains.",
   }),
 };
 
-export const brandingGiven = z.strictObject(fields);
+const brandingPatch = z.strictObject(fields).partial();
+
+/** A whole branding, as a configuration file states it. */
+export const brandingGiven = brandingPatch.required({ name: true }).transform((given) => ({
+  ...NO_BRANDING,
+  ...given,
+  embed_origins: given.embed_origins ?? [],
+}));
 
 const brandingShown = z.object({
   name: z.string().nullable(),
@@ -111,8 +117,9 @@ export const brandingRoutes: Route<BrandingDeps & Uses<"kv">>[] = [
     ...common,
     method: "PUT",
     permission: "webhooks:manage",
-    summary: "Set the portal's branding for the platform, or for the calling key's partner.",
-    body: brandingGiven,
+    summary: "Set the portal's branding for the platform, or for the calling key's partner. " +
+      "Absent fields stay, and null removes one. The first request needs `name`.",
+    body: brandingPatch,
     response: brandingShown,
     status: 200,
     handler: async ({ body, key, services }) => {

@@ -7,10 +7,10 @@ import { DESTINATION_KINDS } from "../../lib/destinations/kinds.ts";
 import { type Route, route, type Uses } from "../server/table.ts";
 import { partnerOf, setterOf } from "./branding.ts";
 
-const someOf = (names: string[], description: string): z.ZodType<string[]> =>
-  z.array(z.enum(names)).max(names.length).default([]).meta({ description });
+const someOf = (names: string[], description: string): z.ZodType<string[] | null | undefined> =>
+  z.array(z.enum(names)).max(names.length).nullish().meta({ description });
 
-export const optionsGiven = z.strictObject({
+const optionsPatch = z.strictObject({
   disabled_features: someOf(
     FEATURE_NAMES,
     "What customers cannot use or change. Endpoints keep their settings.",
@@ -20,6 +20,12 @@ export const optionsGiven = z.strictObject({
     "The destination kinds that customers cannot add. Existing endpoints keep working.",
   ),
 });
+
+/** Both lists, as a configuration file states them. */
+export const optionsGiven = optionsPatch.transform(({ disabled_features, disabled_kinds }) => ({
+  disabled_features: disabled_features ?? [],
+  disabled_kinds: disabled_kinds ?? [],
+}));
 
 const optionsShown = z.object({
   disabled_features: z.array(z.string()),
@@ -37,8 +43,8 @@ export const portalOptionRoutes: Route<AuditedDeps & Uses<"kv">>[] = [
     method: "PUT",
     permission: "webhooks:manage",
     summary:
-      "Set what the portal does not offer, for the platform or for the calling key's partner. Each request replaces both lists.",
-    body: optionsGiven,
+      "Set what the portal does not offer, for the platform or for the calling key's partner. A list that is left out stays.",
+    body: optionsPatch,
     response: optionsShown,
     status: 200,
     handler: async ({ body, key, services }) => {

@@ -1,6 +1,6 @@
 /** The API's answers as pages read them. Times are RFC 3339 text. */
 import type { FilterWarning } from "../../lib/filter/review/review.ts";
-import type { RotationOutcome } from "../../lib/text/rotation_words.ts";
+import type { Rotation } from "../../actors/accounts/endpoints/credentials/rotation.ts";
 
 export interface List<T> {
   data: T[];
@@ -35,7 +35,7 @@ export interface EndpointCreated {
   /** Absent when the same form was sent before: a secret is shown once. */
   secret?: string;
   /** Only of a rotation. */
-  rotation?: RotationOutcome;
+  rotation?: Rotation["outcome"];
   require_verification: boolean;
   warnings?: FilterWarning[];
 }

@@ -53,7 +53,7 @@ export const notificationRoutes: Route<DeskDeps & PageDeps>[] = [
     tag: "notifications",
     summary: "Set a user's notification preferences: new mail, all of it or what needs a reply.",
     params: { tenant_id, user_id: idOf("user") },
-    body: z.strictObject({ kind, mode, filter: filter.default("all") }),
+    body: z.strictObject({ kind, mode, filter: filter.optional() }),
     response: preferenceShown,
     status: 200,
     events: null,

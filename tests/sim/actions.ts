@@ -12,12 +12,8 @@ import { eventKeys } from "../../lib/store/rows/events.ts";
 import type { PlaceRow } from "../../lib/store/rows/order.ts";
 import { isNobody, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import { loss } from "../../lib/store/rows/recoveries.ts";
-import {
-  createEndpoint,
-  deleteEndpoint,
-  rotateSecret,
-  updateEndpoint,
-} from "../../actors/accounts/endpoints/endpoints.ts";
+import { rotateSecret } from "../../actors/accounts/endpoints/credentials/rotation.ts";
+import { createEndpoint, deleteEndpoint, updateEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import { updatePartner } from "../../actors/accounts/tenants/tenancy.ts";
 import { setTransformation } from "../../actors/accounts/endpoints/transformations.ts";
 import { deleteEvents } from "../../actors/delivery/matching/erased_events.ts";

@@ -26,22 +26,34 @@ export function readsSecret(sealed: string): { secret: Uint8Array<ArrayBuffer>; 
   return { secret: new Uint8Array(Buffer.from(parts[1]!, "base64")), endpoint: parts.at(-1)! };
 }
 
+function previousSecrets(row: EndpointRow): { secret: Uint8Array; until: number }[] {
+  if (row.prev_secret_enc === null) return [];
+  const older: { secret: string }[] = row.prev_older_enc === undefined
+    ? []
+    : JSON.parse(new TextDecoder().decode(readsSecret(row.prev_older_enc)!.secret));
+  return [
+    { secret: readsSecret(row.prev_secret_enc)!.secret, until: row.prev_secret_expires_at! },
+    ...older.map(({ secret }, i) => ({
+      secret: Buffer.from(secret, "base64"),
+      until: row.prev_older_expire_at![i]!,
+    })),
+  ];
+}
+
 /** What is wrong with a request's signatures, or null. `rows`: the endpoint as it lately was. */
 export function signedBy(receipt: Receipt, rows: readonly EndpointRow[], now: number): string | null {
   const signatures = receipt.signature.split(" ");
-  const sign = (sealed: string) =>
-    "v1," + createHmac("sha256", readsSecret(sealed)!.secret)
+  const sign = (secret: Uint8Array) =>
+    "v1," + createHmac("sha256", secret)
       .update(`${receipt.webhookId}.${receipt.timestamp}.`).update(receipt.body).digest("base64");
   for (const row of rows) {
-    if (signatures[0] !== sign(row.secret_enc)) continue;
-    if (signatures.length === 1) {
-      const overlaps = row.prev_secret_enc !== null && row.prev_secret_expires_at! > now;
-      return overlaps ? "one signature during the overlap" : null;
+    if (signatures[0] !== sign(readsSecret(row.secret_enc)!.secret)) continue;
+    const previous = previousSecrets(row).map(({ secret, until }) => ({ signature: sign(secret), until }));
+    if (previous.some(({ signature, until }) => until > now && !signatures.includes(signature))) {
+      return "a signature is missing during its overlap";
     }
-    const old = row.prev_secret_enc;
-    return signatures.length === 2 && old !== null && signatures[1] === sign(old)
-      ? null
-      : "a second signature of no one";
+    const isKnown = (one: string): boolean => previous.some(({ signature }) => signature === one);
+    return signatures.slice(1).every(isKnown) ? null : "a further signature of no one";
   }
   return "not signed with a secret of the endpoint";
 }

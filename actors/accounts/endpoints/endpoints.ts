@@ -1,14 +1,12 @@
 /**
- * Endpoints: create, change, rotate the secret, delete. Every change writes the endpoints' revision, so that no isolate goes on
+ * Endpoints: create, change, delete. Every change writes the endpoints' revision, so that no isolate goes on
  * with a stale copy (D2), and its audit row, in the same commit.
  */
-import { notFound } from "../../../lib/errors.ts";
+import { ApiError, notFound } from "../../../lib/errors.ts";
 import type { EndpointId, Ids, PartnerId } from "../../../lib/ids.ts";
 import { type Check, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
-import type { RotationOutcome } from "../../../lib/text/rotation_words.ts";
 import { endpointKeys, type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { type Scope, scopeName, tenantKeys } from "../../../lib/store/rows/tenants.ts";
-import { HOUR_MS } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/commit/committer.ts";
 import type { GuardedHttp } from "../../../lib/http/guard/guarded_http.ts";
 import { UNBOUNDED } from "../../../lib/runtime/budget.ts";
@@ -22,12 +20,11 @@ import { type ChangeEventDeps, withChangeEvents } from "./change_events.ts";
 import type { Author } from "./chat/first_code.ts";
 import { tokenDeletions } from "../../delivery/endpoints/stored_tokens.ts";
 import { withSealedUrl, withWholeUrl } from "./chat/sealed_url.ts";
-import type { EndpointLimitDeps } from "./limit.ts";
+import { type EndpointLimitDeps, surplusGone } from "./limit.ts";
 import { claimNames } from "./names.ts";
 import { withOrder } from "./order.ts";
-import { withRotatedKey } from "./seals.ts";
 import { alertDeletions, withAlertNotice } from "../../delivery/endpoints/alert_notices.ts";
-import { hasSecret, newSecret, overlapEnd, resealed, rotationOutcome } from "./credentials/signing_secret.ts";
+import { newSecret } from "./credentials/signing_secret.ts";
 import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
 import type { TypeDeps } from "../subscriptions/check_subscriptions.ts";
 import { demandOfferedChanges, demandOfferedEndpoint } from "./portal_rules/enforce.ts";
@@ -77,6 +74,9 @@ export async function createEndpoint(
     ? {}
     : { ...(await policyOfScope(d.kv, scope))?.endpoint_defaults, ...given.defaults };
   for (const [name, value] of Object.entries(defaults)) values[name as keyof typeof values] ??= value;
+  const surplus = await surplusGone(d, scope);
+  // Another request may delete it first.
+  if (surplus !== null) await deleteEndpoint(d, surplus, null).catch(unlessNotFound);
   const id = d.ids.next("endpoint");
   const { secret, sealed } = await newSecret(d, id, input.secret);
   const row = await change(d.committer, scopeName(scope), async () => {
@@ -149,46 +149,8 @@ export async function updateEndpoint(
   });
 }
 
-/**
- * A new secret, and a new Ed25519 key where there is one; the old ones sign beside them for `overlapHours` (0 to 168). The old value is opened and sealed again, because the
- * column is part of its associated data. `given` is a secret of the caller's own: `whsec_…`. The current one changes nothing,
- * except that an overlap of 0 ends the previous secret and key.
- * @param keepPrevious during an overlap, replaces only the newest secret and key. The previous ones keep their expiry.
- * @throws ApiError 503 when the old secret does not open and an overlap is asked for.
- */
-export async function rotateSecret(
-  d: EndpointDeps,
-  id: EndpointId,
-  overlapHours: number,
-  by: By,
-  given?: string,
-  keepPrevious: boolean = false,
-): Promise<{ old: EndpointRow; row: EndpointRow; secret: string; outcome: RotationOutcome }> {
-  const { secret, sealed } = await newSecret(d, id, given);
-  const rows = await change(d.committer, id, async () => {
-    const { value, versionstamp } = await d.kv.get(endpointKeys.endpoint(id));
-    const old = live(value);
-    const isRepeat = given !== undefined && await hasSecret(d, old, secret);
-    if (isRepeat && (overlapHours > 0 || old.prev_secret_enc === null)) {
-      return { unit: null, result: { old, row: old } };
-    }
-    const now = d.now(), { prev_v1a_enc: _, ...withCurrentKey } = old;
-    const isKept = keepPrevious && overlapEnd(old, now) !== null;
-    const row: EndpointRow = {
-      ...isRepeat ? withCurrentKey : await withRotatedKey(d, old, overlapHours > 0),
-      secret_enc: isRepeat ? old.secret_enc : sealed,
-      // A key that was added during the overlap has no predecessor, and has just become the previous key itself.
-      ...isKept ? old.prev_v1a_enc && { prev_v1a_enc: old.prev_v1a_enc } : {
-        prev_secret_enc: overlapHours === 0 ? null : await resealed(d, old),
-        prev_secret_expires_at: overlapHours === 0 ? null : now + Math.round(overlapHours * HOUR_MS),
-      },
-      updated_at: now,
-    };
-    const writes = await changed(d, old, row, { action: "webhook.secret_rotated", by });
-    const checks = [{ key: endpointKeys.endpoint(id), versionstamp }];
-    return { unit: await withChangeEvents(d, old, row, { checks, writes }), result: { old, row } };
-  });
-  return { ...rows, secret, outcome: rotationOutcome(rows.old, rows.row) };
+function unlessNotFound(error: unknown): void {
+  if (!(error instanceof ApiError) || error.status !== 404) throw error;
 }
 
 /** What is pending for it is dropped by the delivery stages; its log stays readable. */

@@ -1,9 +1,16 @@
-/** How many endpoints a scope may have. Only creating one asks, so a lower limit leaves the existing ones alone. */
+/**
+ * How many endpoints a scope may have. Only adding one asks, so a lower limit leaves the existing ones alone.
+ *
+ * An endpoint whose receiver responded with 410 does not count, because that is how REST hooks unsubscribe. The scope
+ * keeps as many of those as its limit, and `createEndpoint` deletes the oldest beyond that.
+ */
 import { ApiError } from "../../../lib/errors.ts";
+import type { EndpointId } from "../../../lib/ids.ts";
 import { MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../../../lib/limits.ts";
 import { type Kv, setRow } from "../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
+import { liveEndpointsOf } from "../tenants/lists.ts";
 import { tenantOf } from "../tenants/tenancy.ts";
 import type { Commit } from "./settings/setting.ts";
 
@@ -19,16 +26,26 @@ export async function endpointLimitOf(d: EndpointLimitDeps, scope: Scope): Promi
   return tenant?.policy.max_endpoints ?? d.endpointsPerTenant ?? MAX_ENDPOINTS_PER_SCOPE_OWNER;
 }
 
+const isGone = (row: EndpointRow): boolean => row.disabled_reason === "gone";
+
+/** The scope's endpoints that are gone, the one that has been gone for longest first. */
+const goneEndpoints = async (d: EndpointLimitDeps, scope: Scope): Promise<EndpointRow[]> =>
+  (await liveEndpointsOf(d, scope)).filter(isGone).sort((a, b) => a.updated_at - b.updated_at);
+
+/** How many of the scope's `all` endpoints count. Below the limit that does not matter, and the rows are not read. */
+const counted = async (d: EndpointLimitDeps, scope: Scope, all: number, limit: number): Promise<number> =>
+  all < limit ? all : all - (await goneEndpoints(d, scope)).length;
+
 /**
- * @param count how many the scope has
+ * @param all how many the scope has
  * @throws ApiError 422 `webhook_limit_reached`
  */
-export async function requireRoom(d: EndpointLimitDeps, scope: Scope, count: number): Promise<void> {
-  const limit = await endpointLimitOf(d, scope);
+async function requireRoom(d: EndpointLimitDeps, scope: Scope, all: number, action: string): Promise<void> {
+  const limit = await endpointLimitOf(d, scope), count = await counted(d, scope, all, limit);
   if (count >= limit) {
     throw new ApiError(
       "webhook_limit_reached",
-      `Cannot create another endpoint: there ${count === 1 ? "is" : "are"} ${count} already` +
+      `Cannot ${action} another endpoint: there ${count === 1 ? "is" : "are"} ${count} already` +
         (count > limit ? `, and the limit is ${limit}.` : "."),
       (count > limit ? `Delete ${count - limit + 1}` : "Delete one") +
         ", or subscribe one to more event types." +
@@ -40,16 +57,20 @@ export async function requireRoom(d: EndpointLimitDeps, scope: Scope, count: num
   }
 }
 
-/** Counts a new endpoint in its commit. @throws as `requireRoom` */
-export async function takeRoom(row: EndpointRow, { d, scope, checks, writes }: Commit): Promise<EndpointRow> {
+/** Counts a new endpoint in its commit, and one that was gone and is not any more. @throws as `requireRoom` */
+export async function takeRoom(
+  row: EndpointRow,
+  { d, scope, old, checks, writes }: Commit,
+): Promise<EndpointRow> {
+  if (old !== undefined && (!isGone(old) || isGone(row))) return row;
   const key = endpointKeys.endpointCount(scope), { value, versionstamp } = await d.kv.get(key);
-  await requireRoom(d, scope, value ?? 0);
+  await requireRoom(d, scope, value ?? 0, old === undefined ? "create" : "enable");
   checks.push({ key, versionstamp });
-  writes.push(setRow(key, (value ?? 0) + 1));
+  writes.push(setRow(key, (value ?? 0) + (old === undefined ? 1 : 0)));
   return row;
 }
 
-/** How many endpoints the scope has, and how many it may have. */
+/** How many endpoints of the scope count, and how many may. */
 export async function endpointUsage(
   d: EndpointLimitDeps,
   scope: Scope,
@@ -58,5 +79,15 @@ export async function endpointUsage(
     endpointLimitOf(d, scope),
     d.kv.get(endpointKeys.endpointCount(scope)),
   ]);
-  return { used: value ?? 0, limit };
+  return { used: await counted(d, scope, value ?? 0, limit), limit };
+}
+
+/** The endpoint that has been gone for longest, if the scope has more of those than it keeps. */
+export async function surplusGone(d: EndpointLimitDeps, scope: Scope): Promise<EndpointId | null> {
+  const [limit, { value }] = await Promise.all([
+    endpointLimitOf(d, scope),
+    d.kv.get(endpointKeys.endpointCount(scope)),
+  ]);
+  const gone = (value ?? 0) > limit ? await goneEndpoints(d, scope) : [];
+  return gone.length > limit ? gone[0]!.id : null;
 }

@@ -7,6 +7,7 @@ import { type ChangeKind, changeKind, type RequestChange } from "../../../lib/st
 import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { urlHashOf } from "../../delivery/attempts/called_urls.ts";
 import { probeWrites } from "../../delivery/catch_up/change_probe.ts";
+import { previousExpiries } from "../../delivery/endpoints/previous_keys.ts";
 import { spellingsIn } from "./audit_fields.ts";
 import { traitsOfField } from "./settings/all.ts";
 
@@ -16,7 +17,7 @@ function kindsOf(old: EndpointRow, row: EndpointRow, fields: readonly FieldChang
   // Saving the same code again changes only its version.
   const changed = fields.filter(({ field }) => field !== "transformation.version");
   const kinds = new Set(changed.map(({ field }) => traitsOfField(field)?.change));
-  const hadOverlap = (old.prev_secret_expires_at ?? 0) > row.updated_at;
+  const hadOverlap = previousExpiries(old, row.updated_at).length > 0;
   if (hadOverlap && row.prev_secret_enc === null) kinds.add("overlap");
   if (!kinds.has("signatures") && spellingsIn(old) !== spellingsIn(row)) kinds.add("headers");
   return changeKind.options.filter((kind) => kinds.has(kind));

@@ -11,7 +11,8 @@ import type { LegacySignature } from "../../../lib/signing/legacy_signing.ts";
 import { type SignatureVersion, v1aKeyPair } from "../../../lib/signing/signing.ts";
 import type { Random } from "../../../lib/runtime/ports.ts";
 import type { Sealer } from "../../../lib/runtime/seal.ts";
-import { secretAad } from "../../delivery/endpoints/secrets.ts";
+import { previousKeys, withPreviousKeys } from "../../delivery/endpoints/previous_keys.ts";
+import { type SealedColumn, secretAad } from "../../delivery/endpoints/secrets.ts";
 
 /** Signatures an endpoint asks for; `v1` is always among them. */
 export type SignatureVersions = readonly SignatureVersion[];
@@ -22,6 +23,16 @@ interface SealDeps {
 }
 
 const SEED_BYTES = 32;
+
+/** Decrypts a column that the row has. */
+export const opener = (d: SealDeps, row: EndpointRow) => (column: SealedColumn): Promise<Uint8Array> =>
+  d.sealer.open(row[column]!, secretAad(column, row.id));
+
+/** Encrypts a value for a column of the row. */
+export const sealer =
+  (d: SealDeps, row: EndpointRow) =>
+  (plain: Uint8Array<ArrayBuffer>, column: SealedColumn): Promise<string> =>
+    d.sealer.seal(plain, secretAad(column, row.id));
 
 /** The row with these headers instead of its own. Null or an empty object removes them. */
 export async function withHeaders(
@@ -79,26 +90,17 @@ export async function withVersions(
   const { ed25519_versions: _, ...keyed } = row,
     { v1a_enc, v1a_public: __, prev_v1a_enc: ___, ...bare } = keyed;
   const ed25519_versions = versions.filter((version) => version !== "v1").sort();
-  if (ed25519_versions.length === 0) return bare;
+  if (ed25519_versions.length === 0) {
+    if (v1a_enc === undefined || row.prev_older_enc === undefined) return bare;
+    const previous = await previousKeys(row, row.updated_at, opener(d, row));
+    return await withPreviousKeys(bare, previous.map(({ ed25519: _, ...key }) => key), sealer(d, row));
+  }
   const signing = v1a_enc === undefined ? { ...bare, ...await newKey(d, row.id) } : keyed;
   if (!versions.includes("v2a")) return signing;
   return { ...signing, ed25519_versions };
 }
 
-/**
- * A row with an Ed25519 key gets a new one. With `overlap` the old one signs beside it. It is sealed again,
- * because a sealed value opens only in its own column.
- */
-export async function withRotatedKey(d: SealDeps, row: EndpointRow, overlap: boolean): Promise<EndpointRow> {
-  if (row.v1a_enc === undefined) return row;
-  const { prev_v1a_enc: _, ...bare } = row;
-  const next = { ...bare, ...await newKey(d, row.id) };
-  if (!overlap) return next;
-  const old = await d.sealer.open(row.v1a_enc, secretAad("v1a_enc", row.id));
-  return { ...next, prev_v1a_enc: await d.sealer.seal(old, secretAad("prev_v1a_enc", row.id)) };
-}
-
-async function newKey(d: SealDeps, id: EndpointId): Promise<{ v1a_enc: string; v1a_public: string }> {
+export async function newKey(d: SealDeps, id: EndpointId): Promise<{ v1a_enc: string; v1a_public: string }> {
   const { key, publicKey } = v1aKeyPair(d.random.bytes(SEED_BYTES));
   return { v1a_enc: await d.sealer.seal(key, secretAad("v1a_enc", id)), v1a_public: publicKey };
 }

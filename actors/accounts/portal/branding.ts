@@ -2,6 +2,7 @@
  * Branding: how the portal looks to an application's customers. The platform has one, and each partner may have its
  * own. A partner without one has the platform's.
  */
+import { invalidRequest } from "../../../lib/errors.ts";
 import type { PartnerId } from "../../../lib/ids.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
@@ -35,22 +36,38 @@ export interface BrandingDeps extends AuditedDeps {
   schema?: StoreFormat;
 }
 
-/** @param given null takes it away */
+/** An absent field stays, and null removes it. */
+export type BrandingChange =
+  & Partial<Omit<BrandingRow, "updated_at" | "embed_origins">>
+  & { embed_origins?: string[] | null };
+
+/** @throws ApiError 400 for a first branding without a name */
+function changed(old: BrandingRow | null, change: BrandingChange): Omit<BrandingRow, "updated_at"> {
+  const { name, logo = null, color = null, back_url = null, support = null, embed_origins } = {
+    ...old,
+    ...change,
+  };
+  if (name === undefined) throw invalidRequest([{ path: "name", message: "is required" }]);
+  return { name, logo, color, back_url, support, embed_origins: embed_origins ?? [] };
+}
+
+/** @param given null takes it away @throws ApiError 400, 409 */
 export async function setBranding(
   d: BrandingDeps,
   partner: PartnerId | null,
-  given: Omit<BrandingRow, "updated_at"> | null,
+  given: BrandingChange | null,
   by: KeyRow,
 ): Promise<void> {
-  if (given?.embed_origins.some(hasWildcard)) {
+  if (given?.embed_origins?.some(hasWildcard)) {
     requireVersion(d.schema, WILDCARD_ORIGIN_VERSION, "a wildcard in embed_origins");
   }
   const key = consoleKeys.branding(partner ?? "platform");
   const action = given === null ? "branding.removed" : "branding.set";
   await change(d.committer, key.join(" "), async () => {
-    const old = await d.kv.get(key), changes = brandingChanges(old.value, given);
+    const old = await d.kv.get(key), next = given && changed(old.value, given);
+    const changes = brandingChanges(old.value, next);
     const writes: Write[] = [
-      given === null ? { op: "delete", key } : setRow(key, { ...given, updated_at: d.now() }),
+      next === null ? { op: "delete", key } : setRow(key, { ...next, updated_at: d.now() }),
       ...auditWrites(d, { action, by, tenant: null, partner, subject: partner ?? "platform", changes }),
     ];
     return { unit: { checks: [old], writes }, result: undefined };

@@ -63,7 +63,7 @@ export const listEndpointIds = ({ kv }: ListDeps, scope: Scope): Listing<true> =
   listRows(kv, endpointKeys.endpointsOfScope(scope));
 
 /** All live endpoints of the scope itself, oldest first. The limit on their number keeps this small. */
-export async function liveEndpointsOf({ kv }: ListDeps, scope: Scope): Promise<EndpointRow[]> {
+export async function liveEndpointsOf({ kv }: Pick<ListDeps, "kv">, scope: Scope): Promise<EndpointRow[]> {
   const index = kv.list({ prefix: endpointKeys.endpointsOfScope(scope) });
   const keys = await Array.fromAsync(index, ({ key }) => endpointKeys.endpoint(key.at(-1) as EndpointId));
   return (await getValues(kv, keys)).flatMap((row) => row?.deleted_at === null ? [row] : []);

@@ -12,7 +12,7 @@ import { type ExternalId, parseId, type PartnerId, type TenantId } from "../../.
 import { type Check, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { type PartnerRow, scopeName, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { type Metadata, sameMetadata, storedMetadata } from "../../../lib/metadata.ts";
+import { changedMetadata, type MetadataChanges, sameMetadata } from "../../../lib/metadata.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { By } from "../../audit/actor.ts";
 import { type AuditedDeps, auditWrites } from "../../audit/write.ts";
@@ -155,7 +155,7 @@ export interface NewTenant {
   svix_token_digest?: string | undefined;
   /** True: it is meant to stand beside an application of its name that was imported with another key. */
   separate?: boolean | undefined;
-  metadata?: Metadata | null | undefined;
+  metadata?: MetadataChanges | null | undefined;
   /** Where the request has that id, for errors. Default: `external_id`. */
   idPath?: string;
   /** That of the calling partner key, or null. */
@@ -179,7 +179,7 @@ export async function createTenant(d: TenancyDeps, input: NewTenant, by: By): Pr
       slug = `${given}-${id.slice(-8).toLowerCase()}`; // nobody chose it, so another one will do
     }
     const slugKey = tenantKeys.tenantSlug(namesakes, slug);
-    const now = d.now(), metadata = storedMetadata(input.metadata);
+    const now = d.now(), metadata = changedMetadata(undefined, input.metadata);
     const row: TenantRow = {
       id,
       partner_id: partner,
@@ -222,6 +222,8 @@ export async function createTenant(d: TenancyDeps, input: NewTenant, by: By): Pr
 export interface TenantPatch extends Omit<NewTenant, "slug" | "partner"> {
   /** Frees its `external_id`. The patch may give it another one. */
   releasesExternalId?: boolean;
+  /** A given `metadata` is the whole set, as in Svix's API. */
+  replaces?: boolean;
 }
 
 /**
@@ -258,7 +260,10 @@ export async function updateTenant(
         "Use a platform or partner key.",
       );
     }
-    if (patch.metadata !== undefined) row.metadata = storedMetadata(patch.metadata);
+    row.metadata = changedMetadata(
+      patch.replaces && patch.metadata ? undefined : old.metadata,
+      patch.metadata,
+    );
     if (row.metadata === undefined) delete row.metadata;
     const called = await claimNames(d.kv, released?.tenant ?? old, patch, patch.idPath);
     if (!patch.separate) await refuseTwin(d.kv, row, old, patch.idPath);

@@ -20,13 +20,14 @@ import { sealAad } from "../../../lib/runtime/seal.ts";
 import { CACHE_BYTES, capacityOf, fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import { type ChallengeKey, v1ChallengeKey, v2aChallengeKey } from "../../../lib/signing/challenge.ts";
 import { isUnexpired } from "../../../lib/runtime/cache.ts";
+import { previousExpiries, previousKeys } from "./previous_keys.ts";
 
 export const SECRET_CACHE_MS = 60 * SECOND_MS;
 const MAX_CACHED = 10_000;
 const SIGNER_BYTES = 500;
 
 export interface OpenSecrets {
-  /** In the header's order: `v1`, then `v1a` and `v2a` where the endpoint wants them; of each the current key, then, during a rotation's overlap, the one before. */
+  /** In the header's order: `v1`, then `v1a` and `v2a` where the endpoint wants them; of each the current key, then the previous ones that have not expired. */
   signers: readonly Signer[];
   /** Each key that a receiver may respond to a challenge with. */
   challengeKeys(): ChallengeKey[];
@@ -61,6 +62,7 @@ export const SEALED_COLUMNS = [
   "headers_enc",
   "v1a_enc",
   "prev_v1a_enc",
+  "prev_older_enc",
   "legacy_enc",
   "auth_enc",
   "tls_enc",
@@ -87,10 +89,10 @@ export function makeSecrets(
   const loading = new Map<string, Promise<OpenSecrets | null>>();
 
   function of(row: EndpointRow, now: number) {
-    const overlap = row.prev_secret_enc !== null && (row.prev_secret_expires_at ?? 0) > now;
+    const expiries = previousExpiries(row, now);
     // Keyed by the sealed values: a rotation is seen with the row that carries it.
     let name = `${row.id} ${row.secret_enc}`;
-    if (overlap) name += ` ${row.prev_secret_enc}`;
+    if (expiries.length > 0) name += ` ${row.prev_secret_enc} ${expiries}`;
     if (row.headers_enc !== undefined) name += ` ${row.headers_enc}`;
     if (row.v1a_enc !== undefined) name += ` ${row.v1a_enc} ${row.ed25519_versions}`;
     if (row.legacy_enc !== undefined) name += ` ${row.legacy_enc}`;
@@ -102,16 +104,15 @@ export function makeSecrets(
     // Not too old. Nor from the future, as it looks when the clock went back.
     if (hit !== undefined && isUnexpired(hit.until, now, SECRET_CACHE_MS)) return hit.secrets;
     // A failure is not shared: it may be transient, and would cost each attempt one of its tries (D4).
-    const shared = loading.get(name)?.then((secrets) => secrets ?? load(row, overlap, name, now));
+    const shared = loading.get(name)?.then((secrets) => secrets ?? load(row, name, now));
     if (shared !== undefined) return shared;
-    const own = load(row, overlap, name, now).finally(() => loading.delete(name));
+    const own = load(row, name, now).finally(() => loading.delete(name));
     loading.set(name, own);
     return own;
   }
 
   async function load(
     row: EndpointRow,
-    overlap: boolean,
     name: string,
     now: number,
   ): Promise<OpenSecrets | null> {
@@ -120,10 +121,10 @@ export function makeSecrets(
       return sealed ? open(sealed, secretAad(column, row.id)) : null;
     };
     try {
-      const [current, previous, headers, legacy, auth, clientKey, url, credentials, ...pairs] = await Promise
+      const [current, previous, headers, legacy, auth, clientKey, url, credentials, pair] = await Promise
         .all([
           open(row.secret_enc, secretAad("secret_enc", row.id)),
-          overlap ? opened("prev_secret_enc") : null,
+          previousKeys(row, now, (column) => opened(column)!),
           opened("headers_enc"),
           opened("legacy_enc"),
           opened("auth_enc"),
@@ -131,13 +132,12 @@ export function makeSecrets(
           opened("url_enc"),
           opened("destination_enc"),
           opened("v1a_enc"),
-          overlap && row.v1a_enc !== undefined ? opened("prev_v1a_enc") : null,
         ]);
       const secrets: OpenSecrets = {
         ...signingWith(
           row,
-          [current, previous].filter((key) => key !== null),
-          pairs.filter((key) => key !== null),
+          [current, ...previous.map(({ secret }) => secret)],
+          pair === null ? [] : [pair, ...previous.flatMap(({ ed25519 }) => ed25519 ? [ed25519] : [])],
         ),
         headers: headers === null ? null : headersToSend(row, headers),
         legacy: legacy === null ? null : legacyOf(legacy),

@@ -10,6 +10,7 @@ import {
   type RequestChange,
 } from "../../../lib/store/rows/request_changes.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
+import { previousExpiries } from "../../delivery/endpoints/previous_keys.ts";
 import { urlHashOf } from "../../delivery/attempts/called_urls.ts";
 import { streakOf } from "../../delivery/endpoints/outage.ts";
 
@@ -59,14 +60,14 @@ export function relevantKinds(health: HealthRow | null, last: Failure | null): r
     : changeKind.options;
 }
 
-/** The endpoint's changes, and the ends of the overlaps that no rotation has replaced before. */
+/** The endpoint's changes, and the ends of the overlaps that no rotation has cut short. */
 export function ownSuspects(row: EndpointRow): Suspect[] {
   const { changes = [] } = row, scope = scopeOfEndpoint(row);
   const rotations = changes.filter(({ kinds }) => kinds.includes("secret") || kinds.includes("overlap"));
   const expiries = rotations.flatMap(({ overlap_until: at }, i) =>
     at && at <= (rotations[i + 1]?.at ?? 0) ? at : []
   );
-  if (row.prev_secret_expires_at) expiries.push(row.prev_secret_expires_at);
+  expiries.push(...previousExpiries(row, 0));
   const isUndone = (change: RequestChange): boolean =>
     change.past_url === urlHashOf(row) && change !== changes.findLast(({ past_url }) => past_url);
   return [

@@ -152,16 +152,17 @@ export async function setPreference(
   d: DeskDeps,
   tenant: TenantRow,
   user: Id<"user">,
-  pref: Omit<NotificationPref, "updated_at">,
+  pref: Pick<NotificationPref, "kind" | "mode"> & Partial<Pick<NotificationPref, "filter">>,
   by: Pick<KeyRow, "id"> | null,
 ): Promise<NotificationPref> {
-  const value: NotificationPref = { ...pref, updated_at: d.now() };
   return await change(d.committer, `notification-preferences ${tenant.id}`, async () => {
     const key = mailKeys.notificationPref(tenant.id, user);
     const prefix = mailKeys.notificationPrefs(tenant.id);
     const rows = await Array.fromAsync(d.kv.list({ prefix }, { limit: MAX_FOLLOWERS + 1 }));
     const mine = await d.kv.get(key);
     if (mine.value === null && rows.length >= MAX_FOLLOWERS) throw tooMany();
+    const filter = pref.filter ?? mine.value?.filter ?? "all";
+    const value: NotificationPref = { ...pref, filter, updated_at: d.now() };
     const writes: Write[] = [
       setRow(key, value),
       ...auditWrites(d, {

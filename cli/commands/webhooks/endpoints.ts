@@ -1,6 +1,6 @@
 /** `pylota-webhooks endpoints create`, `list`, `show`, `update`, `delete`, `rotate` and `secret`: endpoints and their settings. */
 import { MAX_OVERLAP_HOURS } from "../../../lib/limits.ts";
-import { rotationWords } from "../../../lib/text/rotation_words.ts";
+import { previousSecretWords } from "../../../lib/text/rotation_words.ts";
 import { isoOf, type Json, nullIfRefused, openApi } from "../../api.ts";
 import { type Command, CommandLineError, type Line } from "../../command.ts";
 import { confirmLoss } from "../../service_target.ts";
@@ -10,7 +10,7 @@ import { listEndpointsCommand } from "./list.ts";
 import { CHAT_OPTIONS, chatFields, shownUrl } from "./options/chat_options.ts";
 import { collectionPath, endpointPath, IN_TENANT, TENANT } from "./common.ts";
 import { ENDPOINT_OPTIONS, endpointFields, settingLines, UNSET } from "./endpoint_options.ts";
-import { HEADER_CHANGE_OPTIONS, headerChangesOf } from "./options/header_options.ts";
+import { REMOVAL_OPTIONS, withRemovals } from "./options/removal_options.ts";
 import { labelledLines, type ShownLine, switchOf } from "./option_group.ts";
 import { readSecret, secretOptions } from "./secret_option.ts";
 import { isUnverified, signatureVersions } from "./options/receiver_options.ts";
@@ -168,7 +168,7 @@ export const endpointCommands: Command[] = [
     options: {
       ...IN_TENANT,
       ...ENDPOINT_OPTIONS,
-      ...HEADER_CHANGE_OPTIONS,
+      ...REMOVAL_OPTIONS,
       unset: UNSET,
       "no-v2a": { about: "stop signing with v2a" },
       "no-v1a": { about: "stop signing with v1a" },
@@ -180,16 +180,15 @@ export const endpointCommands: Command[] = [
     examples: [
       "pylota-webhooks endpoints update whk_01K… --url https://hooks.example.com/v2 --enable",
       "pylota-webhooks endpoints update whk_01K… --events order.paid --unset filter",
-      "pylota-webhooks endpoints update whk_01K… --set-header 'X-Team: billing' --remove-header X-Old",
+      "pylota-webhooks endpoints update whk_01K… --header 'X-Team: billing' --remove-header X-Old",
       "pylota-webhooks endpoints update whk_01K… --access-key-id ID --secret-access-key-file FILE",
     ],
     async run(line) {
       const current = async (): Promise<string[]> =>
         (await openApi(line).call("GET", await endpointPath(line))).signature_versions;
       const body = {
-        ...await endpointFields(line),
+        ...withRemovals(line, await endpointFields(line)),
         signature_versions: await signatureVersions(line, current),
-        header_changes: headerChangesOf(line),
         enabled: switchOf(line, "enable", "disable"),
         paused: switchOf(line, "pause", "resume"),
       };
@@ -225,26 +224,23 @@ export const endpointCommands: Command[] = [
     args: ["ENDPOINT"],
     options: {
       ...IN_TENANT,
-      "overlap-hours": { value: "N", about: "0 to 168 (default 24)" },
-      "keep-previous": {
-        about: "during an overlap, replace only the newest secret; the previous one keeps its expiry",
-      },
+      "overlap-hours": { value: "N", about: "0 to 168 (default 24); 0 ends all old secrets at once" },
       ...SECRET,
     },
     examples: [
       "pylota-webhooks endpoints rotate whk_01K… --overlap-hours 48",
-      "pylota-webhooks endpoints rotate whk_01K… --keep-previous",
     ],
     async run(line) {
       const webhook = await openApi(line).call("POST", `${await endpointPath(line)}/rotate-secret`, {
         overlap_hours: line.whole("overlap-hours", 0, MAX_OVERLAP_HOURS),
-        keep_previous: line.has("keep-previous") || undefined,
         secret: await readSecret(line, "secret"),
       });
       line.warn(webhook.warnings);
       noteSourceSecret(line, webhook);
-      // A service before 0.15.0 does not report the outcome.
-      const old = rotationWords(webhook.rotation ?? "rotated", webhook.previous_secret_expires_at);
+      const expiries = [webhook.previous_secret_expires_at ?? [], webhook.older_secrets_expire_at ?? []]
+        .flat();
+      const repeated = webhook.rotation === "unchanged" ? "it was already the current secret; " : "";
+      const old = repeated + previousSecretWords(expiries);
       line.answer(
         webhook,
         `secret ${webhook.secret} (${secretNote(webhook)}); ${old}${publicKeyLine(webhook)}`,

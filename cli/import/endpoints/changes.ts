@@ -84,9 +84,9 @@ function headerChanges(comparison: Comparison, found: Findings): object {
   }
   const changed = Object.entries(wanted.headers).filter(([given, value]) => {
     const name = given.toLowerCase();
-    if (!Object.hasOwn(here.headers, name)) return true;
-    return Object.hasOwn(headersHere, name) ? headersHere[name] !== value : isSvixNewer || isMoved;
+    if (isMoved || !Object.hasOwn(here.headers, name)) return true;
+    return Object.hasOwn(headersHere, name) ? headersHere[name] !== value : isSvixNewer;
   });
   const changes = [...changed, ...[...replaced, ...isMoved ? others : []].map((name) => [name, null])];
-  return changes.length === 0 ? {} : { header_changes: Object.fromEntries(changes) };
+  return changes.length === 0 ? {} : { headers: Object.fromEntries(changes) };
 }

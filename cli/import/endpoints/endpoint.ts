@@ -161,7 +161,7 @@ async function update(
   await ctx.types.allowSubscribing(
     (patch.events ?? []).filter((name: string) => !here.events.includes(name)),
   );
-  const fields = Object.keys(patch).map((field) => field === "header_changes" ? "headers" : field);
+  const fields = Object.keys(patch);
   // Before the PATCH, which may enable it. The previous secret signs beside it for a day, as in Svix.
   if (rotates) await write(ctx, "POST", `${path}/rotate-secret`, { secret: wanted.secret });
   if (fields.length > 0) await write(ctx, "PATCH", path, patch);

@@ -92,9 +92,7 @@ function headerGaps({ row, details, wanted, here }: GapInput): Problem[] {
   return [
     ...hidden.filter(isMissing).map((name) => ({
       reason: `Svix does not show the value of its header ${name}.`,
-      fix: `Set it (pylota-webhooks endpoints update ${WEBHOOK_ID} --set-header ${
-        shellWord(`${name}: VALUE`)
-      })`,
+      fix: `Set it (pylota-webhooks endpoints update ${WEBHOOK_ID} --header ${shellWord(`${name}: VALUE`)})`,
     })),
     ...refused.filter(([name]) => isMissing(name)).map(([name, why]) => ({
       reason: `Its header ${name} cannot be sent: ${why}.`,

@@ -102,7 +102,7 @@ class Service:
             if isinstance(value, dict) and value.get("secret_replayed") is False:
                 warn_caller(
                     "The result of a repeated request lacks its secret or url, which the service shows only once. "
-                    "Rotate the secret (an endpoint's with keep_previous), or create another link."
+                    "Rotate the secret, or create another link."
                 )
             return value
         raise self._refusal(answer, value)

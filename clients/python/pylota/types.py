@@ -366,6 +366,8 @@ class _Endpoint(TypedDict):
     # Set while a large share of its latest events fail their first attempt, whatever their type.
     failing_share: Union[EndpointFailingShare, None]
     previous_secret_expires_at: Union[str, None]
+    # When each secret before the previous one stops signing, the newest secret first.
+    older_secrets_expire_at: List[str]
     backlog: EndpointBacklog
     created_at: str
     updated_at: str
@@ -608,7 +610,7 @@ class EventType(TypedDict):
     # The scope that the type belongs to.
     scope: Literal["tenant", "partner", "platform"]
     description: str
-    # A JSON Schema of the data. Absent or `{}`: any data is accepted.
+    # A JSON Schema of the data. With `{}` any data is accepted.
     schema: Union[Dict[str, Any], bool]
     example: Any
     # Lists leave it out, and no endpoint newly subscribes to it. Its events are still accepted.
@@ -875,6 +877,8 @@ class _ListEndpointsForAllItem(TypedDict):
     # Set while a large share of its latest events fail their first attempt, whatever their type.
     failing_share: Union[EndpointFailingShare, None]
     previous_secret_expires_at: Union[str, None]
+    # When each secret before the previous one stops signing, the newest secret first.
+    older_secrets_expire_at: List[str]
     backlog: EndpointBacklog
     created_at: str
     updated_at: str
@@ -1799,6 +1803,8 @@ class _CreateEndpointResult(TypedDict):
     # Set while a large share of its latest events fail their first attempt, whatever their type.
     failing_share: Union[EndpointFailingShare, None]
     previous_secret_expires_at: Union[str, None]
+    # When each secret before the previous one stops signing, the newest secret first.
+    older_secrets_expire_at: List[str]
     backlog: EndpointBacklog
     created_at: str
     updated_at: str
@@ -1817,8 +1823,8 @@ class CreateEndpointResult(_CreateEndpointResult, total=False):
     warnings: List[FieldWarning]
     # Present when the secret can be read again.
     secret_readable: Literal[True]
-    # Only of a rotation. `rotated`: no overlap was running. During an overlap, the secret that was current (`ended_replaced`), the one before it (`ended_older`) or both have stopped signing. `unchanged`: the given secret was already the current one.
-    rotation: Literal["rotated", "ended_older", "ended_replaced", "ended_both", "unchanged"]
+    # Only of a rotation. `unchanged`: the given secret was already the current one.
+    rotation: Literal["rotated", "unchanged"]
 
 
 class VerifyEndpointResult(TypedDict):
@@ -2037,7 +2043,7 @@ class _PutEventTypeResult(TypedDict):
     # The scope that the type belongs to.
     scope: Literal["tenant", "partner", "platform"]
     description: str
-    # A JSON Schema of the data. Absent or `{}`: any data is accepted.
+    # A JSON Schema of the data. With `{}` any data is accepted.
     schema: Union[Dict[str, Any], bool]
     example: Any
     # Lists leave it out, and no endpoint newly subscribes to it. Its events are still accepted.
@@ -2055,7 +2061,7 @@ class _PutEventTypeResult(TypedDict):
 
 
 class PutEventTypeResult(_PutEventTypeResult, total=False):
-    # What may be a mistake, such as an unknown keyword of the schema, or a field that a PUT has erased.
+    # What may be a mistake, such as an unknown keyword of the schema.
     warnings: List[AttemptListWarningsItem]
 
 
@@ -2646,7 +2652,7 @@ class TenantCreate(_TenantCreate, total=False):
     svix_token_digest: inputs.Text
     # Accept its names although an application that was imported from Svix with another key has them.
     separate: bool
-    metadata: Union[Mapping[Any, inputs.Text], inputs.Model, None]
+    metadata: Union[Mapping[Any, Union[inputs.Text, None]], inputs.Model, None]
     policy: Union[PolicyInput, inputs.Model]
 
 
@@ -2658,7 +2664,7 @@ class TenantPut(TypedDict, total=False):
     svix_token_digest: inputs.Text
     # Accept its names although an application that was imported from Svix with another key has them.
     separate: bool
-    metadata: Union[Mapping[Any, inputs.Text], inputs.Model, None]
+    metadata: Union[Mapping[Any, Union[inputs.Text, None]], inputs.Model, None]
     policy: Union[PolicyInput, inputs.Model]
 
 
@@ -2672,7 +2678,7 @@ class TenantUpdate(TypedDict, total=False):
     svix_token_digest: inputs.Text
     # Accept its names although an application that was imported from Svix with another key has them.
     separate: bool
-    metadata: Union[Mapping[Any, inputs.Text], inputs.Model, None]
+    metadata: Union[Mapping[Any, Union[inputs.Text, None]], inputs.Model, None]
     policy: Union[PolicyInput, inputs.Model]
 
 
@@ -2871,7 +2877,7 @@ class EndpointCreate(_EndpointCreate, total=False):
     secret: inputs.Text
     # Your own id of the endpoint, unique among the endpoints of its scope. Null removes it.
     external_id: Union[inputs.Id, None]
-    # Your own notes, never sent to the receiver. It replaces all of them; null and `{}` remove them.
+    # Your own notes, never sent to the receiver.
     metadata: Union[Mapping[Any, inputs.Text], inputs.Model, None]
     # Its id in the Svix that it is imported from. It names the endpoint as `external_id` does, and never changes.
     svix_id: Union[inputs.Text, None]
@@ -2910,7 +2916,7 @@ class EndpointCreate(_EndpointCreate, total=False):
     delivery_control: bool
     # Whether the responses to successful attempts are stored too, like those to failed attempts. Default: false.
     keep_successful_responses: bool
-    # Custom headers for every request, by name. They replace all stored ones. Their values are encrypted. In an update, `***` keeps the stored value. A platform key may set `Host` and `X-Forwarded-Proto` for an internal target.
+    # Custom headers for every request, by name. Their values are encrypted. A platform key may set `Host` and `X-Forwarded-Proto` for an internal target.
     headers: Union[Mapping[Any, inputs.Text], inputs.Model, None]
     # `v1` (HMAC) is required and the default. `v2a` and `v1a` add an Ed25519 signature.
     signature_versions: inputs.Items[Union[Literal["v1", "v1a", "v2a"], inputs.Enum]]
@@ -3046,14 +3052,13 @@ class EndpointUpdateAuthOauth2(_EndpointUpdateAuthOauth2, total=False):
 
 class EndpointUpdate(TypedDict, total=False):
     url: inputs.Text
-    # With the same `kind`: null changes nothing. A field that is left out stays, and null restores its default. The credentials are replaced together, and must be given again when the destination moves to another host.
+    # With the same `kind`: null changes nothing. A field that is left out stays, and null restores its default. The credentials are replaced together, and must be given again when the destination moves to another host, queue, topic, bus or bucket.
     destination: Union[EndpointUpdateDestinationSqs, inputs.Model, EndpointUpdateDestinationSns, EndpointUpdateDestinationEventbridge, EndpointUpdateDestinationS3, None]
     # `*` alone, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later.
     events: inputs.Items[inputs.Text]
     # Your own id of the endpoint, unique among the endpoints of its scope. Null removes it.
     external_id: Union[inputs.Id, None]
-    # Your own notes, never sent to the receiver. It replaces all of them; null and `{}` remove them.
-    metadata: Union[Mapping[Any, inputs.Text], inputs.Model, None]
+    metadata: Union[Mapping[Any, Union[inputs.Text, None]], inputs.Model, None]
     # The `version` that Svix's API shows. It has no effect.
     svix_version: int
     # Limits the endpoint to the events of these mailboxes.
@@ -3090,10 +3095,8 @@ class EndpointUpdate(TypedDict, total=False):
     enabled: bool
     # A paused endpoint gets nothing, loses nothing and uses up no attempts. `false` also ends the wait that its receiver asked for (`throttled_until`).
     paused: bool
-    # Custom headers for every request, by name. They replace all stored ones. Their values are encrypted. In an update, `***` keeps the stored value. A platform key may set `Host` and `X-Forwarded-Proto` for an internal target.
-    headers: Union[Mapping[Any, inputs.Text], inputs.Model, None]
-    # Sets these headers, or removes those that are null. The others stay.
-    header_changes: Union[Mapping[Any, Union[inputs.Text, None]], inputs.Model]
+    # A header that is left out or given as `***` stays. Null removes a header, or all of them. When the endpoint moves to another origin, queue, topic, bus or bucket, each header must be given again or removed.
+    headers: Union[Mapping[Any, Union[inputs.Text, None]], inputs.Model, None]
     # `v1` (HMAC) is required and the default. `v2a` and `v1a` add an Ed25519 signature.
     signature_versions: inputs.Items[Union[Literal["v1", "v1a", "v2a"], inputs.Enum]]
     # A second signature, in your previous system's format, until all receivers verify `webhook-signature`.
@@ -3109,12 +3112,10 @@ class EndpointUpdate(TypedDict, total=False):
 
 
 class RotateEndpointSecretRequest(TypedDict, total=False):
-    # How long requests are also signed with the old secret.
+    # How long requests are also signed with the replaced secret. Earlier ones keep their own expiry, but 0 ends them all.
     overlap_hours: int
     # A secret that the receiver has already: `whsec_` and 24 to 75 bytes in base64. Without it one is generated.
     secret: inputs.Text
-    # Decides which secret stops signing at once if an overlap is still running. True: the newest, and the previous one keeps its expiry. False or absent: the previous one. The same holds for Ed25519 keys.
-    keep_previous: bool
 
 
 class ReplayEventsRequestWithEventIds(TypedDict):
@@ -3249,38 +3250,34 @@ class EraseOwnerPayloadsRequest(_EraseOwnerPayloadsRequest, total=False):
 
 
 class EventTypePut(TypedDict, total=False):
-    # A JSON Schema of the data. Absent or `{}`: any data is accepted.
-    schema: Union[Mapping[Any, Any], inputs.Model, bool]
+    schema: Union[Mapping[Any, Any], inputs.Model, bool, None]
     # Must satisfy the schema. Null: none.
     example: Any
-    description: inputs.Text
+    description: Union[inputs.Text, None]
     # Lists leave it out, and no endpoint newly subscribes to it. Its events are still accepted.
     archived: bool
     # The console and the portal mark it as deprecated. Nothing else changes.
     deprecated: bool
     # The name of a group of types, shown on its page.
     group: Union[inputs.Text, None]
-    # If there are any, only customers with one of them are shown the type. Deliveries do not change.
-    feature_flags: inputs.Items[inputs.Text]
-    # JSON Schemas by version, of any draft. They are shown, and no event is checked against them.
+    feature_flags: Union[inputs.Items[inputs.Text], None]
+    # JSON Schemas by version. A version that is left out stays. Null removes one, or all of them.
     schemas: Union[Mapping[Any, Any], inputs.Model, None]
 
 
 class EventTypeUpdate(TypedDict, total=False):
-    # A JSON Schema of the data. Absent or `{}`: any data is accepted.
-    schema: Union[Mapping[Any, Any], inputs.Model, bool]
+    schema: Union[Mapping[Any, Any], inputs.Model, bool, None]
     # Must satisfy the schema. Null: none.
     example: Any
-    description: inputs.Text
+    description: Union[inputs.Text, None]
     # Lists leave it out, and no endpoint newly subscribes to it. Its events are still accepted.
     archived: bool
     # The console and the portal mark it as deprecated. Nothing else changes.
     deprecated: bool
     # The name of a group of types, shown on its page.
     group: Union[inputs.Text, None]
-    # If there are any, only customers with one of them are shown the type. Deliveries do not change.
-    feature_flags: inputs.Items[inputs.Text]
-    # JSON Schemas by version, of any draft. They are shown, and no event is checked against them.
+    feature_flags: Union[inputs.Items[inputs.Text], None]
+    # JSON Schemas by version. A version that is left out stays. Null removes one, or all of them.
     schemas: Union[Mapping[Any, Any], inputs.Model, None]
 
 
@@ -3473,12 +3470,9 @@ class AlertRecipientCreate(TypedDict):
     addresses: inputs.Items[inputs.Text]
 
 
-class _BrandingPut(TypedDict):
+class BrandingPut(TypedDict, total=False):
     # Your application's name, as your customers know it.
     name: inputs.Text
-
-
-class BrandingPut(_BrandingPut, total=False):
     # A PNG, WebP or SVG image as a data URL.
     logo: Union[inputs.Text, None]
     # The colour of buttons and links. It is darkened or lightened where contrast requires it.
@@ -3488,7 +3482,7 @@ class BrandingPut(_BrandingPut, total=False):
     # Your support contact, shown to customers.
     support: Union[inputs.Text, None]
     # The origins that may embed the portal in an iframe: `https://app.example.com`, or `https://*.example.com` for all subdomains.
-    embed_origins: inputs.Items[inputs.Text]
+    embed_origins: Union[inputs.Items[inputs.Text], None]
 
 
 class _PayloadVersionsPut(TypedDict):
@@ -3581,9 +3575,9 @@ class RotateSourceUrlRequest(TypedDict, total=False):
 
 class PortalOptionsPut(TypedDict, total=False):
     # What customers cannot use or change. Endpoints keep their settings.
-    disabled_features: inputs.Items[Union[Literal["resend", "export", "email_alerts", "filters", "transformations", "authentication", "headers", "delivery_settings", "request_format"], inputs.Enum]]
+    disabled_features: Union[inputs.Items[Union[Literal["resend", "export", "email_alerts", "filters", "transformations", "authentication", "headers", "delivery_settings", "request_format"], inputs.Enum]], None]
     # The destination kinds that customers cannot add. Existing endpoints keep working.
-    disabled_kinds: inputs.Items[Union[Literal["webhook", "slack", "teams", "discord", "sqs", "sns", "eventbridge", "s3"], inputs.Enum]]
+    disabled_kinds: Union[inputs.Items[Union[Literal["webhook", "slack", "teams", "discord", "sqs", "sns", "eventbridge", "s3"], inputs.Enum]], None]
 
 
 class RunDoctorRequestDeep(TypedDict, total=False):

@@ -25,6 +25,8 @@ export interface AwsService<Fields extends z.ZodRawShape, Config extends Locatio
   resource: string;
   /** Beside `region`, `endpoint_url` and the credentials. */
   fields: Fields;
+  /** The field that names the resource. */
+  resourceField: keyof NoInfer<Fields> & string;
   resolve(given: z.output<z.ZodObject<Fields & typeof locationFields>>): Resolved<Config> | FieldError;
   /** Its `endpoint_url` may have a path. */
   allowsPath?: true;
@@ -50,6 +52,7 @@ export function awsKind<Fields extends z.ZodRawShape, Config extends Location>(
         ...aws.allowsPath && { endpoint_url: endpointUrlWithPath },
       }),
       credentials: credentialFields,
+      targetFields: [aws.resourceField, "endpoint_url"],
       resolve: (given) => credentialsFault(given) ?? aws.resolve(given as Parameters<typeof aws.resolve>[0]),
       isServiceUrl,
       attributes: aws.attributes,

@@ -40,6 +40,7 @@ export const eventbridge: DestinationKind = awsKind({
       .nullish()
       .meta({ description: `The \`source\` that rules match. Default: \`${DEFAULT_SOURCE}\`.` }),
   },
+  resourceField: "event_bus_name",
   resolve(given) {
     if (CUSTOM_BUS_HOST.test(given.endpoint_url ?? "")) {
       return { path: "endpoint_url", message: CLASSIC_ONLY };

@@ -139,6 +139,7 @@ export const s3: DestinationKind = awsKind({
         "Whether the bucket is in the path instead of the host name. Default: with `endpoint_url`, or a dot in its name.",
     }),
   },
+  resourceField: "bucket",
   resolve(given) {
     const location = locate(given);
     if ("message" in location) return location;

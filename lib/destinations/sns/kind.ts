@@ -40,6 +40,7 @@ export const sns: DestinationKind = awsKind({
     )
       .meta({ description: "The topic's ARN. That of a FIFO topic ends in `.fifo`." }),
   },
+  resourceField: "topic_arn",
   resolve(given) {
     const { topic_arn } = given, [, region, account, name] = TOPIC_ARN.exec(topic_arn)!;
     const location = locate(given, { region, field: "topic_arn" });

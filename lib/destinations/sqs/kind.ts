@@ -21,6 +21,7 @@ export const sqs: DestinationKind = awsKind({
       "must be the queue's URL, not its name or ARN: https://sqs.eu-west-1.amazonaws.com/123456789012/orders",
     ).meta({ description: "The queue's URL. That of a FIFO queue ends in `.fifo`." }),
   },
+  resourceField: "queue_url",
   resolve(given) {
     const { queue_url } = given, [, origin = "", path = ""] = QUEUE_URL.exec(queue_url)!;
     const region = regionInUrl(origin);

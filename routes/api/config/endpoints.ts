@@ -7,11 +7,7 @@ import {
   DEV_RECEIVER_ID,
 } from "../../../actors/accounts/endpoints/declared/declaration.ts";
 import { exportEndpoint } from "../../../actors/accounts/endpoints/declared/export.ts";
-import {
-  createEndpoint,
-  deleteEndpoint,
-  rotateSecret,
-} from "../../../actors/accounts/endpoints/endpoints.ts";
+import { createEndpoint, deleteEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { endpointExternalId } from "../../../actors/accounts/endpoints/names.ts";
 import type { NewEndpoint } from "../../../actors/accounts/endpoints/settings/all.ts";
 import { firstCodeOf } from "../../../actors/accounts/endpoints/settings/url.ts";
@@ -25,7 +21,8 @@ import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { SourceRow } from "../../../lib/store/rows/sources.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
 import { changeEndpoint } from "../endpoints/change.ts";
-import { rotationWarnings, warningsOf } from "../endpoints/warnings.ts";
+import { rotateSecret } from "../../../actors/accounts/endpoints/credentials/rotation.ts";
+import { warningsOf } from "../endpoints/warnings.ts";
 import {
   checkName,
   type ConfigDeps,
@@ -148,7 +145,6 @@ async function planUpdate(entry: EntryContext, given: NewEndpoint, old: Endpoint
     if (code !== undefined && !row.paused_at) await services.deliveries.unpark(old.id);
   }
   const warnings = await review(entry, row, code ?? undefined, given);
-  if (secret !== undefined) warnings.push(...rotationWarnings(old, services.now()));
   return { action: "update", fields, warnings, write };
 }
 

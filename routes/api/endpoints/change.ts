@@ -13,7 +13,7 @@ import type { Uses } from "../../server/table.ts";
 export type ChangeDeps = EndpointDeps & Uses<"deliveries" | "catchUps">;
 
 /** Pausing, resuming and enabling lose no event and change no setting. Any other field needs `webhooks:manage`. */
-const onlyOperates = ({ paused: _, enabled, ...settings }: EndpointPatch): boolean =>
+const onlyOperates = ({ paused: _, replaces: __, enabled, ...settings }: EndpointPatch): boolean =>
   enabled !== false && Object.values(settings).every((value) => value === undefined);
 
 /** @throws ApiError 400, 403, 404, 409 */

@@ -10,24 +10,13 @@ import { DEFAULT_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.t
 import { MAX_OVERLAP_HOURS } from "../../../lib/limits.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import { scopeOf } from "../../../actors/accounts/model/reach.ts";
-import {
-  createEndpoint,
-  deleteEndpoint,
-  live,
-  rotateSecret,
-} from "../../../actors/accounts/endpoints/endpoints.ts";
+import { createEndpoint, deleteEndpoint, live } from "../../../actors/accounts/endpoints/endpoints.ts";
+import { rotateSecret } from "../../../actors/accounts/endpoints/credentials/rotation.ts";
 import { createBody, updateBody } from "../../../actors/accounts/endpoints/settings/all.ts";
 import { ownSecret } from "../../../actors/accounts/endpoints/settings/credentials.ts";
 import { firstCodeOf, resolveNewUrl } from "../../../actors/accounts/endpoints/settings/url.ts";
 import { endpointCreated, endpointShown, type ShowDeps, shown } from "./shown.ts";
-import {
-  changeWarnings,
-  rotationWarnings,
-  tlsWarningsOf,
-  type WarningDeps,
-  warnings,
-  warningsOf,
-} from "./warnings.ts";
+import { changeWarnings, type WarningDeps, warnings, warningsOf } from "./warnings.ts";
 import { type ChangeDeps, changeEndpoint } from "./change.ts";
 import { allEndpointsQuery, endpointListed, endpointsPage, endpointsQuery } from "./list.ts";
 import { readBackRoutes, secretReadable } from "./read_back.ts";
@@ -97,19 +86,16 @@ const endpointRoutes: Route<Deps & IncidentDeps>[] = [
     permission: "webhooks:manage",
     scope: { by: "caller" },
     summary:
-      "Create an endpoint that receives the events of all customers: of every tenant with a platform key, " +
-      "of all the partner's tenants with a partner key, future ones included. Tenant and identity keys are refused. " +
-      "For one customer's URL use `POST /v1/tenants/{tenant_id}/webhooks`.",
+      "Create an endpoint that receives all events of the calling key's scope: of its own tenant with a tenant key, " +
+      "of all the partner's tenants with a partner key, and of every tenant with a platform key, future ones included. " +
+      "For one customer's URL with a wider key use `POST /v1/tenants/{tenant_id}/webhooks`.",
     body: createBody,
     response: endpointCreated.extend({ warnings }),
     status: 201,
     oneTime: ["secret"],
     handler: (ctx) => {
-      const scope = scopeOf(ctx.key);
-      if (scope.level === "tenant") {
-        throw scopeDenied("a tenant's endpoints are created under /v1/tenants/{tenant_id}");
-      }
-      return create(ctx, scope);
+      if (ctx.key.level === "identity") throw scopeDenied("an endpoint belongs to a whole tenant");
+      return create(ctx, scopeOf(ctx.key));
     },
   }),
   route({
@@ -175,47 +161,24 @@ const endpointRoutes: Route<Deps & IncidentDeps>[] = [
     params: { webhook_id: idOf("endpoint") },
     body: z.strictObject({
       overlap_hours: z.int().min(0).max(MAX_OVERLAP_HOURS).default(DEFAULT_OVERLAP_HOURS).meta({
-        description: "How long requests are also signed with the old secret.",
+        description:
+          "How long requests are also signed with the replaced secret. Earlier ones keep their own expiry, but 0 ends them all.",
       }),
       secret: ownSecret,
-      keep_previous: z.boolean().optional().meta({
-        description:
-          "Decides which secret stops signing at once if an overlap is still running. True: the newest, " +
-          "and the previous one keeps its expiry. False or absent: the previous one. The same holds for Ed25519 keys.",
-      }),
-    }).refine((body) => !body.keep_previous || body.overlap_hours > 0, {
-      path: ["keep_previous"],
-      message: "contradicts overlap_hours 0, which ends every old secret. Leave out one of them",
     }),
-    response: endpointCreated.extend({
-      warnings: warnings.meta({
-        description:
-          "What a rotation during an overlap did, and certificates of `tls` that expire. Absent when there is none.",
-      }),
-    }),
+    response: endpointCreated,
     status: 200,
     oneTime: ["secret"],
-    handler: async ({ body, json, endpoint, key, services }) => {
-      const { overlap_hours, secret: given, keep_previous } = body;
+    handler: async ({ body, endpoint, key, services }) => {
       const readable = await secretReadable(services.kv, endpoint.tenant_id);
-      const { old, row, secret, outcome } = await rotateSecret(
+      const { row, secret, outcome } = await rotateSecret(
         services,
         endpoint.id,
-        overlap_hours,
+        body.overlap_hours,
         key,
-        given,
-        keep_previous,
+        body.secret,
       );
-      const found = outcome === "unchanged" ? [] : rotationWarnings(old, row.updated_at, json?.value ?? {});
-      return {
-        body: {
-          ...await shown(services, row, key),
-          secret,
-          rotation: outcome,
-          ...readable,
-          ...found.length > 0 && { warnings: [...found, ...tlsWarningsOf(services, row)] },
-        },
-      };
+      return { body: { ...await shown(services, row, key), secret, rotation: outcome, ...readable } };
     },
   }),
 ];

@@ -25,7 +25,7 @@ import { idOf, type Uses } from "../../server/table.ts";
 import { backlogShown, showBacklog } from "./backlog.ts";
 import { seesWholeUrls } from "./chat.ts";
 import { showVerification, verificationShown } from "./verification_shown.ts";
-import { ROTATION_OUTCOMES } from "../../../lib/text/rotation_words.ts";
+import { previousExpiries } from "../../../actors/delivery/endpoints/previous_keys.ts";
 import { tlsWarningsOf, warnings } from "./warnings.ts";
 import { readIncidents } from "../../../actors/delivery/degradation/read.ts";
 import { incidentShown, showDelay, showIncident } from "../../../actors/outbox/platform/incident_shown.ts";
@@ -168,7 +168,13 @@ const FIELDS: [name: string, Field][] = Object.entries({
   failing_share: ofIncident("failing_share"),
   previous_secret_expires_at: field(
     instantShown.nullable(),
-    ({ prev_secret_expires_at: at }, { services }) => (at ?? 0) > services.now() ? isoOrNull(at) : null,
+    (row, { services }) => isoOrNull(previousExpiries(row, services.now())[0] ?? null),
+  ),
+  older_secrets_expire_at: field(
+    z.array(instantShown).meta({
+      description: "When each secret before the previous one stops signing, the newest secret first.",
+    }),
+    (row, { services }) => previousExpiries(row, services.now()).slice(1).map(iso),
   ),
   backlog: field(backlogShown, (row, view) => showBacklog(view.services, view.backlog, row, view.health)),
   created_at: field(instantShown, (row) => iso(row.created_at)),
@@ -185,11 +191,8 @@ export const endpointCreated = endpointShown.extend({
   secret_readable: z.literal(true).optional().meta({
     description: "Present when the secret can be read again.",
   }),
-  rotation: z.enum(ROTATION_OUTCOMES).optional().meta({
-    description:
-      "Only of a rotation. `rotated`: no overlap was running. During an overlap, the secret that was current " +
-      "(`ended_replaced`), the one before it (`ended_older`) or both have stopped signing. " +
-      "`unchanged`: the given secret was already the current one.",
+  rotation: z.enum(["rotated", "unchanged"]).optional().meta({
+    description: "Only of a rotation. `unchanged`: the given secret was already the current one.",
   }),
 });
 

@@ -2,7 +2,6 @@
 import * as z from "zod";
 import { type Given, settingWarnings } from "../../../actors/accounts/endpoints/settings/warnings.ts";
 import type { EndpointDeps, EndpointPatch } from "../../../actors/accounts/endpoints/endpoints.ts";
-import { overlapEnd } from "../../../actors/accounts/endpoints/credentials/signing_secret.ts";
 import { tlsWarnings } from "../../../actors/accounts/endpoints/credentials/tls_warnings.ts";
 import type { TypeDeps } from "../../../actors/accounts/subscriptions/check_subscriptions.ts";
 import { filterWarnings } from "../../../actors/accounts/subscriptions/filter_warnings.ts";
@@ -16,7 +15,6 @@ import { describeSpan } from "../../../lib/retries/schedule_text.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
-import { iso } from "../../server/schemas.ts";
 import type { Uses } from "../../server/table.ts";
 import { readyWarnings, urlWarnings } from "./chat.ts";
 
@@ -101,22 +99,4 @@ async function scheduleWarnings({ kv }: WarningDeps, row: EndpointRow): Promise<
     message: `lasts ${describeSpan(span)}, but events are kept for ${describeSpan(days * DAY_S)}: ` +
       "a delivery ends as event_unavailable once its event is gone",
   }];
-}
-
-/** For a rotation during an overlap. @param sent the request's fields, without defaults */
-export function rotationWarnings(
-  old: EndpointRow,
-  now: number,
-  sent: { overlap_hours?: number; keep_previous?: boolean } = {},
-): FieldError[] {
-  const end = overlapEnd(old, now);
-  if (end === null || sent.overlap_hours === 0 || sent.keep_previous === false) return [];
-  if (!sent.keep_previous) {
-    const message =
-      `is rotated during an overlap, so the previous secret stops signing at once, and not at ${iso(end)}. ` +
-      "A rotation with keep_previous replaces only the newest secret";
-    return [{ path: "secret", message }];
-  }
-  const message = `has no effect, because the previous secret keeps its expiry of ${iso(end)}`;
-  return sent.overlap_hours === undefined ? [] : [{ path: "overlap_hours", message }];
 }

@@ -51,7 +51,13 @@ export class TypeChanges {
     const { services, budget } = this.ctx;
     const action = change.archived === undefined ? "updated" : change.archived ? "archived" : "restored";
     const audit = this.#audit(`event_type.${action}`, change.name);
-    return services.eventTypes.patch(this.whose, change, audit, budget);
+    return services.eventTypes.patch(this.whose, change, { audit, budget });
+  }
+
+  /** Changes the given fields, or registers the type. */
+  upsert(change: TypeDefinition): Promise<Registered> {
+    const { services, budget } = this.ctx, audit = this.#audit("event_type.put", change.name);
+    return services.eventTypes.patch(this.whose, change, { audit, budget, creates: true });
   }
 
   delete(name: string): Promise<void> {

@@ -25,16 +25,9 @@ import {
 import { listOf } from "../../server/schemas.ts";
 import { scopeDenied } from "../../server/scope.ts";
 import { type Route, route, type Uses } from "../../server/table.ts";
+import { partnerOf } from "../branding.ts";
 import { type TypeChangeDeps, TypeChanges, type TypeOwner, withExactTexts } from "./changes.ts";
-import {
-  name,
-  showType,
-  typeDefinition,
-  typeListQuery,
-  typePatch,
-  typeShown,
-  typeWritten,
-} from "./schemas.ts";
+import { name, showType, typeListQuery, typePatch, typeShown, typeWritten } from "./schemas.ts";
 
 const params = { tenant_id: tenantRef, name };
 
@@ -49,14 +42,14 @@ interface Change {
   budget: Budget;
 }
 
-function scopeOfKey(key: KeyRow): TypeOwner {
-  if (key.tenant_id === null) return { tenant: null, partner: key.partner_id };
-  throw scopeDenied("a tenant's own types are registered under /v1/tenants/{tenant_id}");
+async function scopeOfKey({ key, services }: { key: KeyRow; services: Needs }): Promise<TypeOwner> {
+  if (key.level === "identity") throw scopeDenied("a type belongs to a whole tenant");
+  return { tenant: key.tenant_id, partner: await partnerOf(services.kv, key) };
 }
 
 const scopeOfTenant = ({ id, partner_id }: TenantRow): TypeOwner => ({ tenant: id, partner: partner_id });
 
-async function write(how: "put" | "patch", ctx: Change, owner: TypeOwner) {
+async function write(how: "upsert" | "patch", ctx: Change, owner: TypeOwner) {
   const { params: { name }, body, json, budget } = ctx, changes = new TypeChanges(ctx, owner);
   const { row, created, warnings } = await changes[how](
     await withExactTexts({ ...body, name }, json, budget),
@@ -111,15 +104,15 @@ export const eventTypeRoutes: Route<Needs>[] = [
     permission: "events:write",
     scope: { by: "caller" },
     summary:
-      "Register or replace an event type for every tenant (platform key) or a partner's (partner key). Its example must satisfy its schema. Send a large schema without indentation, to keep the request within 1 MiB.",
+      "Register or change an event type for every tenant (platform key), a partner's (partner key) or one (tenant key). Absent fields stay, and null removes one. Its example must satisfy its schema. Send a large schema without indentation, to keep the request within 1 MiB.",
     tag: "event-types",
     params: { name },
-    body: typeDefinition,
+    body: typePatch,
     response: typeWritten,
     status: 200,
     otherSuccesses: { 201: { description: "The type is new." } },
     events: null,
-    handler: (ctx) => write("put", ctx, scopeOfKey(ctx.key)),
+    handler: async (ctx) => write("upsert", ctx, await scopeOfKey(ctx)),
   }),
   route({
     method: "PATCH",
@@ -133,7 +126,7 @@ export const eventTypeRoutes: Route<Needs>[] = [
     response: typeWritten,
     status: 200,
     events: null,
-    handler: async (ctx) => ({ body: (await write("patch", ctx, scopeOfKey(ctx.key))).body }),
+    handler: async (ctx) => ({ body: (await write("patch", ctx, await scopeOfKey(ctx))).body }),
   }),
   route({
     method: "DELETE",
@@ -145,7 +138,7 @@ export const eventTypeRoutes: Route<Needs>[] = [
     params: { name },
     status: 204,
     events: null,
-    handler: (ctx) => remove(ctx, scopeOfKey(ctx.key)),
+    handler: async (ctx) => remove(ctx, await scopeOfKey(ctx)),
   }),
   route({
     method: "GET",
@@ -179,15 +172,16 @@ export const eventTypeRoutes: Route<Needs>[] = [
     path: "/v1/tenants/{tenant_id}/event-types/{name}",
     permission: "events:write",
     scope: { by: "tenant", param: "tenant_id" },
-    summary: "Register or replace an event type. Its example must satisfy its schema.",
+    summary:
+      "Register or change an event type. Absent fields stay, and null removes one. Its example must satisfy its schema.",
     tag: "event-types",
     params,
-    body: typeDefinition,
+    body: typePatch,
     response: typeWritten,
     status: 200,
     otherSuccesses: { 201: { description: "The type is new." } },
     events: null,
-    handler: (ctx) => write("put", ctx, scopeOfTenant(ctx.tenant)),
+    handler: (ctx) => write("upsert", ctx, scopeOfTenant(ctx.tenant)),
   }),
   route({
     method: "PATCH",

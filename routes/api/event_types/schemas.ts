@@ -13,7 +13,7 @@ export const description = z.string().max(MAX_DESCRIPTION_CHARS);
 export const label = z.string().max(MAX_LABEL_CHARS).regex(LABEL, "must be letters, digits and . _ -");
 const anySchema = z.union([z.record(z.string(), z.unknown()), z.boolean()]);
 const schema = anySchema.meta({
-  description: "A JSON Schema of the data. Absent or `{}`: any data is accepted.",
+  description: "A JSON Schema of the data. With `{}` any data is accepted.",
 });
 
 const details = z.object({
@@ -49,19 +49,27 @@ export const typeShown = z.object({
 
 export const typeWritten = typeShown.extend({
   warnings: z.array(z.object({ path: z.string(), message: z.string() })).optional().meta({
-    description:
-      "What may be a mistake, such as an unknown keyword of the schema, or a field that a PUT has erased.",
+    description: "What may be a mistake, such as an unknown keyword of the schema.",
   }),
 });
 
-export const typePatch = z.strictObject({
+/** A whole type, as a configuration file states it. */
+export const typeDefinition = z.strictObject({
   schema: schema.optional(),
   example: z.unknown().optional().meta({ description: "Must satisfy the schema. Null: none." }),
-  description: description.optional(),
+  description: description.default(""),
   ...details.partial().shape,
 });
 
-export const typeDefinition = typePatch.extend({ description: description.default("") });
+export const typePatch = typeDefinition.extend({
+  schema: schema.nullish(),
+  description: description.nullish(),
+  feature_flags: details.shape.feature_flags.nullish(),
+  schemas: details.shape.schemas.optional().meta({
+    description:
+      "JSON Schemas by version. A version that is left out stays. Null removes one, or all of them.",
+  }),
+});
 
 export const typeListQuery = {
   ...listQuery,

@@ -13,7 +13,7 @@ import {
   parseExternalId,
   type TenantId,
 } from "../../../lib/ids.ts";
-import { metadataInput } from "../../../lib/metadata.ts";
+import { metadataChanges } from "../../../lib/metadata.ts";
 import { scopeOf } from "../../../actors/accounts/model/reach.ts";
 import type { Usage } from "../../../actors/outbox/storage/storage.ts";
 import { createTenant, type TenancyDeps, updateTenant } from "../../../actors/accounts/tenants/tenancy.ts";
@@ -70,7 +70,7 @@ const settable = {
     description:
       "Accept its names although an application that was imported from Svix with another key has them.",
   }),
-  metadata: metadataInput.nullable().optional(),
+  metadata: metadataChanges.nullable().optional(),
   policy: policyPatch.optional(),
 };
 

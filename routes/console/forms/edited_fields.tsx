@@ -3,6 +3,7 @@
  * so saving a form does not undo what an application changed while it was open.
  */
 import { malformed, readJson } from "../../../lib/json/json.ts";
+import { isObject } from "../../../lib/json_schema/run.ts";
 import { MAX_METADATA_BYTES, type Metadata } from "../../../lib/metadata.ts";
 import { escapeBidi } from "../format.ts";
 import type { Html } from "../table.ts";
@@ -64,10 +65,18 @@ export const metadataText = (metadata: Metadata | undefined): string =>
 /** With escapes and indentation. A longer text is not read (L1). */
 const MAX_METADATA_TEXT_CHARS = 16 * MAX_METADATA_BYTES;
 
-/** The field `metadata` as the API takes it, if it was edited. @throws ApiError 400 */
+/** What was edited in the field `metadata`, as the API takes it. @throws ApiError 400 */
 export function metadataBody(form: URLSearchParams): { metadata?: unknown } {
   const text = editedText(form, "metadata");
   if (text === undefined) return {};
+  const edited = metadataIn(text), shown = metadataIn(normal(form.get(shownName("metadata"))));
+  if (!isObject(edited) || !isObject(shown)) return { metadata: edited };
+  const removed = Object.keys(shown).filter((key) => !Object.hasOwn(edited, key)).map((key) => [key, null]);
+  const changed = Object.entries(edited).filter(([key, value]) => value !== shown[key]);
+  return { metadata: Object.fromEntries([...removed, ...changed]) };
+}
+
+function metadataIn(text: string): unknown {
   if (text.length > MAX_METADATA_TEXT_CHARS) throw malformed("is too long", "metadata");
-  return { metadata: readJson(text || "null", "metadata").value };
+  return readJson(text || "{}", "metadata").value;
 }

@@ -70,6 +70,7 @@ export function tenantPatchOf(input: z.output<typeof applicationPatch>, old?: Te
     name: input.name ?? undefined,
     external_id: input.uid ?? undefined,
     metadata: input.metadata,
+    replaces: true,
     policy: rates.length === 0
       ? {}
       : { endpoint_max_per_second: limits.length === 0 ? null : Math.min(...limits, MAX_PER_SECOND) },

@@ -56,7 +56,11 @@ export const headerRoutes: Route<WriteContext["services"]>[] = [
     status: 204,
     handler: async (ctx) => {
       const old = await endpointOf(ctx), { headers } = ctx.body;
-      await changeEndpoint(passingOn(ctx), old, { headers, ...replacedPassword(headers, old) });
+      await changeEndpoint(passingOn(ctx), old, {
+        headers,
+        replaces: true,
+        ...replacedPassword(headers, old),
+      });
       return {};
     },
   }),
@@ -72,7 +76,7 @@ export const headerRoutes: Route<WriteContext["services"]>[] = [
       const removed = Object.fromEntries((ctx.body.deleteHeaders ?? []).map((name) => [name, null]));
       const old = await endpointOf(ctx);
       await changeEndpoint(passingOn(ctx), old, {
-        header_changes: { ...removed, ...ctx.body.headers },
+        headers: { ...removed, ...ctx.body.headers },
         ...replacedPassword(ctx.body.headers, old),
       });
       return {};

@@ -1,7 +1,8 @@
 /** The rows that read and rotate an endpoint's signing secret. */
 import * as z from "zod";
 import { readSecret } from "../../../actors/accounts/endpoints/credentials/read_back.ts";
-import { type EndpointDeps, rotateSecret } from "../../../actors/accounts/endpoints/endpoints.ts";
+import { rotateSecret } from "../../../actors/accounts/endpoints/credentials/rotation.ts";
+import type { EndpointDeps } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { DEFAULT_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.ts";
 import { HOUR_MS, MAX_OVERLAP_HOURS, SECOND_MS } from "../../../lib/limits.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";

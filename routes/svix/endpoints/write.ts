@@ -90,7 +90,7 @@ export function update(
       effectiveUrl(body.url, body.headers ? Object.keys(body.headers) : old.header_names ?? []);
     const patch: EndpointPatch = {
       ...unchanged,
-      ...url && url !== urlFor(sdkOf(ctx.headers), shown.url) && movedTo(url, old),
+      ...url && url !== urlFor(sdkOf(ctx.headers), shown.url) && movedTo(url, old, body),
       svix_version: body.version ?? (replaces ? 1 : undefined),
       ...uid !== shown.uid && { external_id: uid },
       ...description !== undefined && { description: description || null },
@@ -99,6 +99,7 @@ export function update(
       channels: given(body.channels),
       metadata: given(body.metadata),
       headers: body.headers ?? undefined,
+      replaces: true,
       ...replacedPassword(body.headers, old),
     };
     if (eventTypes !== undefined && !isSame(eventTypes, shown.eventTypes)) {
@@ -118,10 +119,17 @@ const orAll = (eventTypes: string[] | null | undefined): string[] | null =>
  * Svix shows a password as part of the URL, so it survives an edit of that URL. Here it is hidden, and so it stays while
  * the origin does. No credentials follow to another origin.
  */
-function movedTo(url: string, old: EndpointRow): EndpointPatch {
+function movedTo(url: string, old: EndpointRow, body: EndpointFields): EndpointPatch {
   if (isSameOrigin(url, old.url)) return { url };
-  const isBasic = old.auth?.type === "basic";
-  if (storedCredentials(old).some((field) => field !== "auth" || !isBasic)) {
+  const isBasic = old.auth?.type === "basic", stored = storedCredentials(old);
+  if (stored.includes("headers") && !body.headers) {
+    throw invalidRequest([{
+      path: "url",
+      message: "cannot move to another scheme, host or port while the endpoint has headers: " +
+        "remove them first, and set them again after the move",
+    }]);
+  }
+  if (stored.includes("tls") || stored.includes("auth") && !isBasic) {
     throw invalidRequest([{
       path: "url",
       message: "cannot move to another scheme, host or port while the endpoint has credentials: " +

@@ -128,7 +128,9 @@ Deno.test("headers: go out with every attempt, in lower case, and never replace 
       "webhook-signature",
       "webhook-timestamp",
     ]);
-    await w.done(updateEndpoint(w.first.system, id, { headers: { "x-tenant": "other" } }, null));
+    await w.done(
+      updateEndpoint(w.first.system, id, { headers: { "x-tenant": "other", authorization: null } }, null),
+    );
     w.first.system.directory.invalidate();
     await w.append(tenant);
     await w.settle();
@@ -156,7 +158,7 @@ Deno.test("headers: the row holds them sealed; moved to another row they do not 
   }));
 
 Deno.test(
-  "headers: the API shows names and never a value; a patch gives all of them anew, null takes them away",
+  "headers: the API shows names and never a value; a patch changes those that it names, null takes them away",
   withApi(async (api) => {
     const key = (await api.key()).secret;
     const events = ["*"], headers = { Authorization: "Bearer tell-nobody", "x-a": "1" };
@@ -169,7 +171,10 @@ Deno.test(
     for (const answer of [created, read, listed]) assert.ok(!answer.text.includes("tell-nobody"));
     const other = await api.call("PATCH", path, { key, body: { description: "d" } });
     assert.deepEqual(other.body.headers, { authorization: "***", "x-a": "***" });
-    const fewer = await api.call("PATCH", path, { key, body: { headers: { "x-b": "2" } } });
+    const fewer = await api.call("PATCH", path, {
+      key,
+      body: { headers: { "x-b": "2", "x-a": null, authorization: null } },
+    });
     assert.deepEqual(fewer.body.headers, { "x-b": "***" });
     const none = await api.call("PATCH", path, { key, body: { headers: null } });
     assert.deepEqual(none.body.headers, {});

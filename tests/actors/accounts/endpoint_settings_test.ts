@@ -101,7 +101,7 @@ Deno.test(
         if (setting.update) assert.deepEqual((await s.read())[name], value, name);
       }
       if (!setting.update) continue;
-      const listed = name === "header_changes" ? "headers" : name;
+      const listed = name;
       assert.deepEqual(
         changes.find((change) => change.name === listed),
         setting.secret ? { name: listed } : { name, from: setting.show!(old, false), to: value },

@@ -26,7 +26,7 @@ Deno.test(
     assert.match(await doctor(), new RegExp(`${id} has headers that are not sent: x-real-ip"`));
     const pages = {
       "": /Not sent with deliveries: x-real-ip</,
-      "/settings/request": /x-real-ip \(not sent\).*x-remote-token: \*\*\*/,
+      "/settings/request": /x-real-ip.*placeholder="Not sent".*x-remote-token.*placeholder="Unchanged"/s,
     };
     for (const [path, words] of Object.entries(pages)) {
       const { text } = await visitor.get(base + path);

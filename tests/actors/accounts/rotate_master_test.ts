@@ -3,11 +3,11 @@
  * whatever happened on the way.
  */
 import assert from "node:assert/strict";
+import { rotateSecret } from "../../../actors/accounts/endpoints/credentials/rotation.ts";
 import {
   createEndpoint,
   deleteEndpoint,
   type EndpointDeps,
-  rotateSecret,
 } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { rotateMaster } from "../../../actors/accounts/secrets/rotate_master.ts";
 import { makeDirectory } from "../../../actors/delivery/endpoints/directory.ts";
@@ -88,6 +88,7 @@ async function setting(body: (s: Setting) => Promise<void>): Promise<void> {
           );
           const key = endpointKeys.endpoint(row.id);
           await kv.set(key, { ...(await kv.get<EndpointRow>(key)).value, destination_enc });
+          await rotateSecret(endpoints(sealer), row.id, 24, null);
           rows.push((await rotateSecret(endpoints(sealer), row.id, 24, null)).row);
         }
         return rows;

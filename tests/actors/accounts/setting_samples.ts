@@ -40,7 +40,6 @@ const SAMPLES: Record<string, [value: unknown, text?: string]> = {
   enabled: [false],
   paused: [true],
   headers: [{ "X-Key": CANARY }],
-  header_changes: [{ "X-Key": CANARY }],
   signature_versions: [["v1", "v1a"]],
   legacy_signature: [{ header: "X-Signature", value: "{hex}", secret: CANARY }],
   auth: [{ type: "bearer", token: CANARY }],

@@ -169,7 +169,7 @@ Deno.test(
       level: "platform",
       permissions: ["webhooks:manage"],
     });
-    await s.ok("PATCH", s.hook, { header_changes: { "x-b": secret() } }, key.secret);
+    await s.ok("PATCH", s.hook, { headers: { "x-b": secret() } }, key.secret);
 
     const { token } = await s.ok("POST", `/api/v1/auth/app-portal-access/${s.tenant}`, {
       sessionId: secret().padStart(32, "s"),

@@ -1,10 +1,7 @@
 /** Endpoints that are disabled, by their failures or by somebody, and what becomes of their deliveries (D2). */
 import assert from "node:assert/strict";
-import {
-  deleteEndpoint,
-  rotateSecret,
-  updateEndpoint,
-} from "../../../actors/accounts/endpoints/endpoints.ts";
+import { rotateSecret } from "../../../actors/accounts/endpoints/credentials/rotation.ts";
+import { deleteEndpoint, updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";

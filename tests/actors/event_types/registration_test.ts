@@ -45,9 +45,9 @@ Deno.test(
     await api.call("PUT", shared, { key: platform });
     await api.call("PUT", own, { key: p.tenantKey, body: { schema: false } });
     refused(await send(), 400, "invalid_request", ["data"]);
-    refused(await api.call("DELETE", shared, { key: p.tenantKey }), 403, "scope_denied");
     refused(await api.call("DELETE", shared, { key: p.key }), 404, "event_type_not_found");
     assert.equal((await api.call("DELETE", own, { key: p.tenantKey })).status, 204);
+    refused(await api.call("DELETE", shared, { key: p.tenantKey }), 404, "event_type_not_found");
     assert.equal((await send()).status, 201);
     assert.equal((await api.call("DELETE", shared, { key: platform })).status, 204);
     const unknown = await send();

@@ -13,37 +13,30 @@ const CASES: { to: string; flags: string; form: Record<string, string>; signing:
   {
     to: "c",
     flags: "",
-    form: { replace: "old" },
-    signing: "bc",
-    says: /it replaces signs beside it until .*, and the one before that has stopped/,
-  },
-  {
-    to: "c",
-    flags: " --keep-previous",
-    form: { replace: "newest" },
-    signing: "ac",
-    says: /it replaces has stopped signing, and the one before that signs beside it until/,
+    form: {},
+    signing: "abc",
+    says: /old secret also signs until .*, and the one before it until/,
   },
   {
     to: "c",
     flags: " --overlap-hours 0",
-    form: { replace: "old", overlap_hours: "0" },
+    form: { overlap_hours: "0" },
     signing: "c",
-    says: /both earlier secrets have stopped/,
+    says: /^(?!.*also signs)/s,
   },
   {
     to: "b",
     flags: "",
-    form: { replace: "old" },
+    form: {},
     signing: "ab",
-    says: /already the current secret, and the previous one signs beside it until/,
+    says: /already the current secret.*the old secret also signs until/,
   },
   {
     to: "b",
     flags: " --overlap-hours 0",
-    form: { replace: "old", overlap_hours: "0" },
+    form: { overlap_hours: "0" },
     signing: "b",
-    says: /already the current secret, and no other one signs/,
+    says: /already the current secret.*no old secret signs/,
   },
 ];
 
@@ -59,7 +52,7 @@ async function start() {
   return Object.assign(h, { run, visitor });
 }
 
-Deno.test("rotate: a second rotation says which secrets sign and which has stopped", async () => {
+Deno.test("rotate: a second rotation says which secrets sign", async () => {
   await using s = await start();
   const id = await s.endpoint("acme");
   const rotate = (to: string, flags: string): Promise<string> =>
@@ -80,10 +73,9 @@ Deno.test("rotate: a second rotation says which secrets sign and which has stopp
         .text;
     for (const again of [() => rotate(to, flags), inConsole]) {
       await rotate("a", " --overlap-hours 0");
-      assert.match(await rotate("b", ""), /; the old one signs beside it until/);
+      assert.match(await rotate("b", ""), /; the old secret also signs until/);
       const said = await again();
       assert.match(said, says);
-      assert.doesNotMatch(said, /the old (one|secret) (also signs|signs|is gone)/i);
       assert.equal(await signers(), signing);
     }
   }

@@ -29,11 +29,14 @@ Deno.test(
     await assertSettled(scene);
 
     const update = (...options: string[]) => scene.pmail("endpoints", "update", id, ...options);
-    assert.equal(await update("--set-header", "X-A: 2", "--remove-header", "x-a"), 2);
+    assert.equal(await update("--header", "X-A: 2", "--remove-header", "x-a"), 2);
     assert.equal(await update("--remove-header", "X-A: 1"), 2);
-    assert.equal(await update("--set-header", "X-A"), 2);
-    assert.equal(await update("--header", "X-B: 1"), 0);
-    assert.deepEqual(Object.keys((await scene.imported(app, endpoint)).headers), ["x-b"]);
+    assert.equal(await update("--header", "X-A"), 2);
+    assert.equal(await update("--header", "X-B: 1", "--remove-header", "x-a,X-Api-Key"), 0);
+    assert.deepEqual(Object.keys((await scene.imported(app, endpoint)).headers), ["authorization", "x-b"]);
+    assert.equal(await update("--metadata", "a=1", "--metadata", "b=2"), 0);
+    assert.equal(await update("--metadata", "c=3", "--remove-metadata", "a"), 0);
+    assert.deepEqual((await scene.imported(app, endpoint)).metadata, { b: "2", c: "3" });
   }),
 );
 

@@ -118,7 +118,7 @@ Deno.test(
     await scene.v1("PATCH", `/webhooks/${id}`, {
       filter,
       metadata: { own: "1" },
-      header_changes: { Authorization: "mine" },
+      headers: { Authorization: "mine" },
     });
     await assertSettled(scene);
 

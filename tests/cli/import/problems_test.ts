@@ -79,7 +79,7 @@ Deno.test(
     const waived = svix.endpoint(app, {}, { headers: { Cookie: "x" } }), later = svix.endpoint(app);
     const states = () => Promise.all(app.endpoints.map(async (e) => (await scene.imported(app, e)).enabled));
     const { problems } = await scene.run(), { id } = await scene.imported(app, guarded);
-    assert.ok(problems[0].fix.includes(`update ${id} --set-header 'Authorization: VALUE'`));
+    assert.ok(problems[0].fix.includes(`update ${id} --header 'Authorization: VALUE'`));
     assert.deepEqual(await states(), [false, false, false, true]);
 
     await scene.v1("PATCH", `/webhooks/${id}`, { headers: { Authorization: "x" } });

@@ -59,8 +59,9 @@ test("a change keeps what it leaves out, and credentials go to no other host", {
     const { headers } = w.net.received.at(-1)!;
     return [/Credential=(\w+)/.exec(headers["authorization"]!)![1], headers["x-amz-security-token"]];
   };
-  assert.equal((await call("PATCH", path, change({ queue_url: `${QUEUE}-2` }))).url, `${QUEUE}-2`);
+  assert.equal((await call("PATCH", path, change({ queue_url: QUEUE }))).url, QUEUE);
   assert.deepEqual(await signedBy(), [KEY.access_key_id, KEY.session_token]);
+  await call("PATCH", path, change({ queue_url: `${QUEUE}-2`, ...KEY }));
   assert.equal((await call("PATCH", path, change(OTHER_KEY))).url, `${QUEUE}-2`);
   assert.deepEqual(await signedBy(), [OTHER_KEY.access_key_id, undefined]);
 
@@ -84,7 +85,7 @@ test("credentials that no key opens fail the attempt, and can be given again", {
   const key = endpointKeys.endpoint(site.made.id), { value: row } = await site.w.first.system.kv.get(key);
   await site.w.store.set(key, { ...row, destination_enc: "lost" });
   site.w.expected.add("secret");
-  await site.call("PATCH", site.path, { destination: { kind: "sqs", queue_url: `${QUEUE}-2` } });
+  await site.call("PATCH", site.path, { destination: { kind: "sqs", queue_url: QUEUE } });
   assert.equal((await site.call("POST", `${site.path}/test`)).error, "secret_unavailable");
   await site.call("PATCH", site.path, { destination });
   assert.equal((await site.call("POST", `${site.path}/test`)).status, "succeeded");

@@ -39,7 +39,7 @@ for (const [kind, fixture] of Object.entries({ sqs, sns })) {
   const own = { eventType: "größe" }, ofCode = { shopCity: " Zürich\n🎉" };
   const settings = { headers: own, transformation: codeWith(ofCode), ...legacy("X-Old") };
   test(`${kind}: attributes keep their spelling and their Unicode`, fixture, settings, async (site) => {
-    await site.call("PATCH", site.path, { header_changes: { Land: "日本" } });
+    await site.call("PATCH", site.path, { headers: { Land: "日本" } });
     await site.send();
     const { attributes } = site.messages()[0]!;
     assert.partialDeepStrictEqual(attributes, { ...own, ...ofCode, Land: "日本" });
@@ -50,10 +50,8 @@ for (const [kind, fixture] of Object.entries({ sqs, sns })) {
   test(`${kind}: an attribute that would not arrive is named`, fixture, {}, async (site) => {
     const refused = { "aws.team": "a", "Amazon.x": "a", "x..y": "a", "x.": "a", empty: "", bell: "\x07" };
     for (const [name, value] of Object.entries(refused)) {
-      for (const field of ["headers", "header_changes"]) {
-        const error = await site.refusal("PATCH", site.path, { [field]: { [name]: value } });
-        assert.ok(error.startsWith(`headers.${name} must`), error);
-      }
+      const error = await site.refusal("PATCH", site.path, { headers: { [name]: value } });
+      assert.ok(error.startsWith(`headers.${name} must`), error);
     }
     assert.match(await site.refusal("PATCH", site.path, legacy("aws.sig")), /^legacy_signature.header /);
     assert.match(await warned(site, { headers: { Accept: "a" } }), /^headers.Accept .*is not sent/m);
@@ -101,7 +99,10 @@ test("s3: a header that cannot work is refused, and a doubtful one gets a warnin
     [bucketAt("https://orders.s3.eu-west-1.amazonaws.com"), /names the bucket twice/],
     [{ headers: large, ...bucketAt(R2) }, /^headers add 3004 bytes/m],
   ];
-  for (const [patch, warning] of warnings) assert.match(await warned(site, patch), warning);
+  for (const [patch, warning] of warnings) {
+    await site.call("PATCH", site.path, { headers: null });
+    assert.match(await warned(site, patch), warning);
+  }
 });
 
 test("s3: an x-amz- name that S3 does not know is metadata, with a warning", s3, {}, async (site) => {
@@ -167,7 +168,7 @@ test("s3: an endpoint that is refused now is still sent to, edited and exported"
 
   const warnings = await warned(site, {
     destination: { ...destination, ...KEY },
-    header_changes: { a: "1" },
+    headers: { a: "1" },
   });
   assert.match(warnings, /^destination.region must be eu-west-1.*copy-source is not an S3 header.*SSE-C/s);
   assert.match(await pageOf(site, "/settings/request"), /is not an S3 header/);
@@ -207,11 +208,14 @@ test("each attempt shows its headers as they were spelled then", webhook, SPELLE
 });
 
 test("headers that are sent back as they were read keep their values", webhook, SPELLED, async (site) => {
-  const warnings = await warned(site, { headers: { ...site.made.headers, "x-new": "***" } });
-  assert.match(warnings, /^headers.x-new is sent as \*\*\*.*$/);
+  await site.call("PATCH", site.path, { headers: site.made.headers });
+  assert.match(
+    await site.refusal("PATCH", site.path, { headers: { "x-new": "***" } }),
+    /^headers.x-new is \*\*\*/,
+  );
   await site.send();
   assert.equal(site.requests()[0]!.headers["x-api-key"], "a-key");
-  assert.match(await pageOf(site, "/settings/request"), /X-Api-Key: \*\*\*/);
+  assert.match(await pageOf(site, "/settings/request"), /Remove X-Api-Key/);
 });
 
 test("a header that another would replace is named", webhook, SPELLED, async (site) => {

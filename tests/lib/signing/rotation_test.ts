@@ -1,11 +1,16 @@
-/** A second rotation during an overlap, as a receiver that verifies sees it. */
+/** Rotations during an overlap, as a receiver that verifies sees it. */
 import assert from "node:assert/strict";
 import { Webhook } from "standardwebhooks";
+import {
+  MAX_PREVIOUS_SECRETS,
+  rotateSecret,
+} from "../../../actors/accounts/endpoints/credentials/rotation.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import { expecting, type Json } from "../../e2e/process/support/api.ts";
 import { hosted } from "../../support/hosted.ts";
+import { world } from "../../support/world.ts";
 
-Deno.test("keep_previous replaces only the newest secret, and the previous one signs until its promised time", async () => {
+Deno.test("each rotated secret signs until its own expiry, and an overlap of 0 ends them all", async () => {
   await using h = await hosted();
   const path = `/v1/webhooks/${await h.endpoint("acme")}`;
   const rotate = (body: Json, status = 200): Promise<Json> =>
@@ -18,23 +23,37 @@ Deno.test("keep_previous replaces only the newest secret, and the previous one s
       headers["webhook-signature"]!.includes(new Webhook(secret).sign(id, at, body))
     );
   }
-  const inUse = await rotate({ overlap_hours: 0 }),
-    lost = await rotate({ keep_previous: true, overlap_hours: 2 });
+  const first = await rotate({ overlap_hours: 0 }), second = await rotate({ overlap_hours: 4 });
+  const third = await rotate({ overlap_hours: 1 }), fourth = await rotate({ overlap_hours: 2 });
+  assert.deepEqual(
+    fourth.older_secrets_expire_at,
+    [third, second].map((one) => one.previous_secret_expires_at),
+  );
+  assert.equal(fourth.warnings, undefined);
+  const all = [first, second, third, fourth];
+  assert.deepEqual(await signing(...all), [true, true, true, true]);
   h.skippedMs += HOUR_MS;
-  const next = await rotate({ keep_previous: true });
-  assert.equal(next.previous_secret_expires_at, lost.previous_secret_expires_at);
-  assert.deepEqual([lost.warnings, next.warnings], [undefined, undefined]);
-  assert.deepEqual(await signing(inUse, lost, next), [true, false, true]);
-
-  assert.match(JSON.stringify(await rotate({ keep_previous: true, overlap_hours: 0 }, 400)), /contradicts/);
-  const kept = await rotate({ keep_previous: true, overlap_hours: 72 });
-  assert.equal(kept.warnings[0].path, "overlap_hours");
-
+  assert.deepEqual(await signing(...all), [true, false, true, true]);
   h.skippedMs += HOUR_MS;
-  const afterOverlap = await rotate({ keep_previous: true });
-  assert.deepEqual(await signing(inUse, kept, afterOverlap), [false, true, true]);
+  assert.deepEqual(await signing(...all), [true, false, false, true]);
+  assert.equal(
+    (await h.call("GET", path)).body.previous_secret_expires_at,
+    second.previous_secret_expires_at,
+  );
 
-  const byDefault = await rotate({});
-  assert.match(byDefault.warnings[0].message, /previous secret stops signing at once/);
-  assert.deepEqual(await signing(kept, afterOverlap, byDefault), [false, true, true]);
+  for (let previous = 1; previous < MAX_PREVIOUS_SECRETS; previous++) all.push(await rotate({}));
+  assert.match((await rotate({}, 409)).error.message, /10 previous secrets are still signing/);
+  assert.equal((await signing(...all)).filter(Boolean).length, MAX_PREVIOUS_SECRETS + 1);
+  const last = await rotate({ overlap_hours: 0 });
+  assert.deepEqual(await signing(...all, last), [...all.map(() => false), true]);
 });
+
+Deno.test("U1: a third secret waits for format 11, because an earlier release would not end it", () =>
+  world(async (w) => {
+    const { id } = await w.endpoint(await w.tenant(), "https://hooks.example.com/");
+    const rotate = (hours: number) =>
+      w.done(rotateSecret({ ...w.first.system, schema: { version: 10 } }, id, hours, null));
+    await rotate(24);
+    await assert.rejects(rotate(24), { status: 409 });
+    await rotate(0);
+  }));

@@ -1,7 +1,7 @@
 /** The signature header against the `standardwebhooks` package: what it takes, and that it takes nothing else. */
 import assert from "node:assert/strict";
 import { Webhook } from "standardwebhooks";
-import { rotateSecret } from "../../../actors/accounts/endpoints/endpoints.ts";
+import { rotateSecret } from "../../../actors/accounts/endpoints/credentials/rotation.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import {
   formatSecret,

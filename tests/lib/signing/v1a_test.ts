@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { createPublicKey, verify } from "node:crypto";
-import { rotateSecret, updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
+import { rotateSecret } from "../../../actors/accounts/endpoints/credentials/rotation.ts";
+import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import { signedContent, v1aKeyPair, v1aSigner } from "../../../lib/signing/signing.ts";
 import { refused, URL_OK, withApi } from "../../routes/api/support.ts";
@@ -54,22 +55,34 @@ Deno.test("v1a: the header carries v1 first and v1a behind it, afresh at every a
   }));
 
 for (const isAddedLater of [false, true]) {
-  Deno.test(`v1a: replacing the newest key keeps the one from ${isAddedLater ? "during" : "before"} the overlap`, () =>
+  Deno.test(`v1a: a second rotation keeps the key from ${isAddedLater ? "during" : "before"} the overlap`, () =>
     world(async (w) => {
       const tenant = await w.tenant(), { id } = await w.endpoint(tenant, URL), { system } = w.first;
-      const rotate = () => w.done(rotateSecret(system, id, 24, null, undefined, true));
+      const rotate = () => w.done(rotateSecret(system, id, 24, null));
       if (isAddedLater) await rotate();
       const inUse = await w.done(updateEndpoint(system, id, { signature_versions: ["v1", "v1a"] }, null));
       const lost = await rotate(), newest = await rotate();
       await w.append(tenant);
       await w.settle();
-      const request = w.net.to(URL)[0]!, signatures = request.signature.split(" ").slice(2);
+      const request = w.net.to(URL)[0]!,
+        signatures = request.signature.split(" ").filter((one) => one.startsWith("v1a,"));
       assert.deepEqual(
         [inUse, lost.row, newest.row].map((row) =>
           signatures.some((one) => verifies(row.v1a_public!, one, request))
         ),
-        [true, false, true],
+        [true, true, true],
       );
+
+      for (const signature_versions of [["v1" as const], ["v1" as const, "v1a" as const]]) {
+        await w.done(updateEndpoint(system, id, { signature_versions }, null));
+      }
+      await w.append(tenant);
+      await w.settle();
+      const later = w.net.to(URL)[1]!.signature;
+      assert.deepEqual([later.match(/v1,/g)!.length, later.match(/v1a,/g)!.length], [
+        isAddedLater ? 4 : 3,
+        1,
+      ]);
     }));
 }
 

@@ -784,7 +784,6 @@ const FREE = [
   "metrics",
   "filter",
   "metadata",
-  "header_changes",
   "versions",
 ];
 

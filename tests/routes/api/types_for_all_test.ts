@@ -112,7 +112,7 @@ Deno.test(
 );
 
 Deno.test(
-  "types for all: a tenant's endpoint may name them, a tenant's key registers none, and one that came later is found",
+  "types for all: a tenant's endpoint may name them, a tenant's key registers only its own, and one that came later is found",
   withApi(async (api) => {
     const { p, platform } = await world(api), path = `/v1/tenants/${p.tenant}/webhooks`;
     const create = (events: string[]) =>
@@ -126,6 +126,11 @@ Deno.test(
     assert.equal((await create(["order.paid"])).status, 201);
 
     const call = { key: p.tenantKey, body: numbered(1) };
-    refused(await api.call("PUT", "/v1/event-types/order.paid", call), 403, "scope_denied");
+    assert.equal((await api.call("PUT", "/v1/event-types/order.sent", call)).body.scope, "tenant");
+    refused(
+      await api.call("GET", "/v1/event-types/order.sent", { key: platform }),
+      404,
+      "event_type_not_found",
+    );
   }),
 );

@@ -90,6 +90,7 @@ Deno.test(
       status: "new",
       status_reason: "nothing_delivered",
       previous_secret_expires_at: null,
+      older_secrets_expire_at: [],
       headers: {},
       public_key: null,
       require_verification: false,

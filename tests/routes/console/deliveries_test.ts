@@ -49,7 +49,7 @@ Deno.test(
     const moved = "https://new.example.com/in";
     await api.call("PATCH", `/v1/webhooks/${made.id}`, {
       key: loneKey,
-      body: { url: moved },
+      body: { url: moved, headers: { authorization: "Bearer abc" } },
     });
     const { text } = await visitor.get(location);
     assert.match(text, /application probably threw an error/);

@@ -182,7 +182,7 @@ Deno.test(
     await visitor.post(`${base}/settings/request`, { headers: "X-Route: eu\nAuthorization: Bearer abc" });
 
     const page = await visitor.get(`${base}/settings/request`);
-    assert.ok(page.text.includes("Authorization: ***") && !page.text.includes("abc"));
+    assert.ok(page.text.includes("Remove Authorization") && !page.text.includes("abc"));
     const edit = { url: URL_OK, all: "1", description: "", v1a: "1", once: once() };
     for (const path of [`${base}/settings`, `${base}/settings/events`]) {
       assert.equal((await visitor.post(path, edit)).location, `${path}?done=saved`);

@@ -10,7 +10,7 @@
  * All is sealed under the tests' own master key.
  */
 import assert from "node:assert/strict";
-import { rotateSecret } from "../../../actors/accounts/endpoints/endpoints.ts";
+import { rotateSecret } from "../../../actors/accounts/endpoints/credentials/rotation.ts";
 import { createKey } from "../../../actors/accounts/keys/api_keys.ts";
 import { createIdentity } from "../../../actors/mail/mailbox/identity.ts";
 import { receiveMessage } from "../../../actors/mail/mailbox/receive.ts";

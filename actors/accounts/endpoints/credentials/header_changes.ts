@@ -1,6 +1,6 @@
 /** Setting and removing single headers of an endpoint, while the others stay. */
 import { CONFIGURATIONS } from "../../../../lib/destinations/schemas.ts";
-import { ApiError, invalidRequest } from "../../../../lib/errors.ts";
+import { ApiError, type FieldError, invalidRequest } from "../../../../lib/errors.ts";
 import { MASK } from "../../../../lib/http/auth/credentials.ts";
 import {
   checkHeaders,
@@ -21,48 +21,59 @@ export const valueRuleOf = (
   { destination }: { destination?: { kind: string } | null },
 ): ValueRule | undefined => CONFIGURATIONS.get(destination?.kind ?? "")?.attributes.values;
 
+/** The part of a request that changes the headers. */
+export interface HeaderPatch {
+  headers?: HeaderChanges | null | undefined;
+  replaces?: boolean | undefined;
+}
+
+export const valuesIn = (changes: HeaderChanges): EndpointHeaders =>
+  Object.fromEntries(Object.entries(changes).filter((entry): entry is [string, string] => entry[1] !== null));
+
 /**
- * All headers of the row after the changes. Stored ones that are no longer sent are dropped.
- * @throws ApiError 400; 503 when the stored headers cannot be decrypted
+ * The lower-case names of the stored headers that keep their values. One that is given as `***` does, because programs
+ * send back what they read. Stored ones that are no longer sent are dropped.
+ */
+function keptNames(row: EndpointRow, { headers, replaces }: HeaderPatch): string[] {
+  if (headers === null) return [];
+  const given = new Map(Object.entries(headers ?? {}).map(([name, value]) => [name.toLowerCase(), value]));
+  const keepsOthers = headers === undefined || !replaces;
+  return (row.header_names ?? []).filter((name) =>
+    given.has(name) ? given.get(name) === MASK : keepsOthers && isSent(row, name)
+  );
+}
+
+/** An error for each stored header that a change would take along. @param move completes "when …" */
+export const followingHeaders = (old: EndpointRow, patch: HeaderPatch, move: string): FieldError[] =>
+  keptNames(old, patch).map((name) => ({
+    path: `headers.${spelledName(old, name)}`,
+    message: `must be given again, or be null, when ${move}`,
+  }));
+
+/**
+ * All headers of the row after the change.
+ * @throws ApiError 400; 503 when stored headers stay and cannot be decrypted
  */
 export async function changedHeaders(
   sealer: Pick<Sealer, "open">,
   row: EndpointRow,
-  changes: HeaderChanges,
+  patch: HeaderPatch,
 ): Promise<EndpointHeaders> {
-  const changed = new Set(Object.keys(changes).map((name) => name.toLowerCase()));
-  const kept = Object.entries(await storedHeaders(sealer, row))
-    .filter(([name]) => !changed.has(name) && isSent(row, name))
-    .map(([name, value]) => [spelledName(row, name), value]);
-  const headers = Object.fromEntries([
-    ...kept,
-    ...Object.entries(changes).filter(([, value]) => value !== null),
-  ]);
-  return await unmaskedHeaders(sealer, row, checked(row, headers));
-}
-
-/**
- * A stored header that is given as `***` keeps its value, because programs send back what they read. They read its name
- * in lower case, so that keeps the spelling too.
- * @throws ApiError 400, 503
- */
-export async function unmaskedHeaders(
-  sealer: Pick<Sealer, "open">,
-  row: EndpointRow,
-  given: EndpointHeaders,
-): Promise<EndpointHeaders> {
-  const isKept = (name: string): boolean =>
-    given[name] === MASK && (row.header_names ?? []).includes(name.toLowerCase());
-  if (!Object.keys(given).some(isKept)) return given;
-  const stored = await storedHeaders(sealer, row);
-  const entries = Object.entries(given).map(([name, value]) =>
-    isKept(name) ? [spelledName(row, name), stored[name.toLowerCase()]] : [name, value]
+  const kept = keptNames(row, patch), stored = kept.length > 0 ? await storedHeaders(sealer, row) : {};
+  const given = Object.entries(valuesIn(patch.headers ?? {})).filter(([name]) =>
+    !kept.includes(name.toLowerCase())
   );
-  return checked(row, Object.fromEntries(entries));
-}
-
-function checked(row: EndpointRow, headers: EndpointHeaders): EndpointHeaders {
-  const errors = checkHeaders(headers, valueRuleOf(row), undefined, true);
+  const headers = Object.fromEntries([
+    ...kept.map((name) => [spelledName(row, name), stored[name]]),
+    ...given,
+  ]);
+  const errors = [
+    ...checkHeaders(headers, valueRuleOf(row), undefined, true),
+    ...given.filter(([, value]) => value === MASK).map(([name]) => ({
+      path: `headers.${name}`,
+      message: `is ${MASK}, which only stands for a stored value. Give the value itself`,
+    })),
+  ];
   if (errors.length > 0) throw invalidRequest(errors);
   return headers;
 }
@@ -87,6 +98,6 @@ async function storedHeaders(sealer: Pick<Sealer, "open">, row: EndpointRow): Pr
   throw new ApiError(
     "unavailable",
     "Cannot change single headers: no master key of this service decrypts the stored ones.",
-    "Restore the master key, or replace all headers.",
+    "Restore the master key, or give each header a new value or null.",
   );
 }

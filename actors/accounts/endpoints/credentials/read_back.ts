@@ -93,9 +93,7 @@ async function open(
 }
 
 function notReadable(what: Readable, hasTenant: boolean): ApiError {
-  const instead = what === "secret"
-    ? "Rotate the secret to get a new one (with keep_previous if the receiver still uses the previous secret)"
-    : "Set the headers again";
+  const instead = what === "secret" ? "Rotate the secret to get a new one" : "Set the headers again";
   return new ApiError(
     "permission_denied",
     `Cannot read the ${what === "secret" ? "secret" : "header values"}: ` +

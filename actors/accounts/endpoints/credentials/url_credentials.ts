@@ -4,11 +4,13 @@ import { type BasicAuth, MASK } from "../../../../lib/http/auth/credentials.ts";
 import { maskUserinfo, splitUserinfo } from "../../../../lib/http/auth/userinfo.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { type AuthChange, faultsOf } from "./auth_input.ts";
+import { followingHeaders, type HeaderPatch } from "./header_changes.ts";
 
 /** Each field of a request that sets credentials, and whether a row holds some of that kind. */
 const CREDENTIAL_FIELDS = {
   auth: (row: EndpointRow) => row.auth_enc !== undefined,
   tls: (row: EndpointRow) => row.tls_enc !== undefined,
+  headers: (row: EndpointRow) => row.headers_enc !== undefined,
 };
 export type CredentialField = keyof typeof CREDENTIAL_FIELDS;
 
@@ -20,21 +22,25 @@ export const isSameOrigin = (a: string, b: string): boolean =>
 
 /**
  * Whoever may change the URL cannot read the credentials, and must not get them by pointing it at their own server.
- * @throws ApiError 400 when the origin changes and stored credentials are neither given again nor removed
+ * @throws ApiError 400 when the origin changes and stored credentials or headers are neither given again nor removed
  */
 export function checkOriginChange(
   old: EndpointRow,
-  patch: { url?: string | undefined } & { [field in CredentialField]?: unknown },
+  patch: HeaderPatch & { url?: string | undefined; auth?: unknown; tls?: unknown },
 ): void {
   if (patch.url === undefined || isSameOrigin(patch.url, old.url)) return;
-  const errors = storedCredentials(old).filter((field) => patch[field] === undefined).map(
-    (path): FieldError => ({
-      path,
-      message: "must be given again, or be null, when the URL moves to another scheme, host or port",
-    }),
-  );
+  const move = "the URL moves to another scheme, host or port";
+  const errors = storedCredentials(old).flatMap((field): FieldError[] => {
+    if (field === "headers") return followingHeaders(old, patch, move);
+    return patch[field] === undefined
+      ? [{ path: field, message: `must be given again, or be null, when ${move}` }]
+      : [];
+  });
   if (errors.length > 0) {
-    throw invalidRequest(errors, "Send the credentials with the new URL, or null to remove them.");
+    throw invalidRequest(
+      errors,
+      "Send the credentials and headers with the new URL, or null to remove them.",
+    );
   }
 }
 

@@ -88,7 +88,7 @@ function patchOf(old: EndpointRow, given: NewEndpoint & Fields, whole: Fields): 
   }
   // Only an explicit `enabled: true` overrules the service, which disables an endpoint that keeps failing.
   const enabled = given.enabled ?? (old.enabled || old.disabled_reason === "manual");
-  return { ...patch, enabled: enabled === old.enabled ? undefined : enabled };
+  return { ...patch, replaces: true, enabled: enabled === old.enabled ? undefined : enabled };
 }
 
 const cannotChange = (path: string): ApiError =>

@@ -9,7 +9,7 @@ import type { KeyRow } from "../../../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { isSameOrigin } from "../credentials/url_credentials.ts";
 import { type NewEndpoint, type SettingName, SETTINGS } from "../settings/all.ts";
-import { changedSettings } from "../settings/changes.ts";
+import { changedSettings, isSet } from "../settings/changes.ts";
 import type { Edit } from "../settings/setting.ts";
 import { PORTAL_FEATURES, type PortalFeature } from "../../../../lib/portal_features.ts";
 import { notOffered, portalOptionsOfTenant } from "./options.ts";
@@ -64,13 +64,13 @@ export async function demandOfferedEndpoint(
   }
 }
 
-/** Credentials never follow a URL to another origin, so such a move may always remove them. @throws ApiError 403 */
+/** Credentials and headers never follow a URL to another origin, so such a move may always remove them. @throws ApiError 403 */
 export async function demandOfferedChanges(edit: Edit, old: EndpointRow, row: EndpointRow): Promise<void> {
   const options = await optionsOfEdit(edit);
   if (options === null) return;
   const hasMoved = !isSameOrigin(old.url, row.url);
   for (const { name } of changedSettings(old, row)) {
-    if (hasMoved && (name === "auth" || name === "tls") && row[name] === undefined) continue;
+    if (hasMoved && (name === "auth" || name === "tls" || name === "headers") && !isSet(name, row)) continue;
     demandOffered(options, SETTINGS[name].traits.feature);
   }
 }

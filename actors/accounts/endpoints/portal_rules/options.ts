@@ -30,19 +30,29 @@ export async function portalOptionsOfTenant(kv: Kv, tenant: TenantId): Promise<P
   return await portalOptionsOf(kv, value?.partner_id ?? null);
 }
 
+/** An absent list stays, also one that a partner has had from the platform. Null empties it. */
+export type OptionsChange = { [List in keyof PortalOptionsRow]?: PortalOptionsRow[List] | null | undefined };
+
+function changed(old: PortalOptionsRow, change: OptionsChange): PortalOptionsRow {
+  const { disabled_features = old.disabled_features, disabled_kinds = old.disabled_kinds } = change;
+  return { disabled_features: disabled_features ?? [], disabled_kinds: disabled_kinds ?? [] };
+}
+
 /** @param given null removes the options */
 export async function setPortalOptions(
   d: AuditedDeps,
   partner: PartnerId | null,
-  given: PortalOptionsRow | null,
+  given: OptionsChange | null,
   by: KeyRow,
 ): Promise<void> {
   const subject = partner ?? "platform", key = consoleKeys.portalOptions(subject);
   const action = given === null ? "portal_options.removed" : "portal_options.set";
   await change(d.committer, key.join(" "), async () => {
-    const old = await d.kv.get(key), changes = portalOptionChanges(old.value, given);
+    const old = await d.kv.get(key);
+    const next = given && changed(old.value ?? await portalOptionsOf(d.kv, partner), given);
+    const changes = portalOptionChanges(old.value, next);
     const writes: Write[] = [
-      given === null ? { op: "delete", key } : setRow(key, given),
+      next === null ? { op: "delete", key } : setRow(key, next),
       ...auditWrites(d, { action, by, tenant: null, partner, subject, changes }),
     ];
     return { unit: { checks: [old], writes }, result: undefined };

@@ -72,8 +72,8 @@ const STEPS: Record<Operation, Step[]> = {
   ]),
   update: stepsOf("update", [
     [...RETRIES, "delivery_control", "require_verification", "channels", "catch_up"],
-    ["metadata", "external_id", "headers", "header_changes", "body", "svix_headers", "signature_versions"],
-    [...CREDENTIALS, "source", checkWholeRow, withOrder, claimNames],
+    ["metadata", "external_id", "headers", "body", "svix_headers", "signature_versions"],
+    [...CREDENTIALS, "source", checkWholeRow, withOrder, claimNames, takeRoom],
   ]),
 };
 

@@ -10,7 +10,7 @@ import { signatureVersionsOf } from "../../../../lib/store/rows/endpoints.ts";
 import type { CertificateFacts } from "../../../../lib/x509/certificates.ts";
 import { checkAuth, withAuth } from "../credentials/auth.ts";
 import { authChange, authGiven } from "../credentials/auth_input.ts";
-import { changedHeaders, unmaskedHeaders, valueRuleOf } from "../credentials/header_changes.ts";
+import { changedHeaders, valueRuleOf, valuesIn } from "../credentials/header_changes.ts";
 import { legacyGiven } from "../../model/legacy_signature.ts";
 import { checkTls, withTls } from "../credentials/tls.ts";
 import { tlsGiven } from "../credentials/tls_input.ts";
@@ -54,31 +54,25 @@ export const credentialSettings = {
   headers: setting({
     label: "Own headers",
     traits: { audit: "masked", change: "headers", feature: "headers", kinds: "headers", since: null },
-    given: z.record(z.string(), z.string()).nullish().meta({
+    create: z.record(z.string(), z.string()).nullish().meta({
+      description: "Custom headers for every request, by name. Their values are encrypted. " +
+        "A platform key may set `Host` and `X-Forwarded-Proto` for an internal target.",
+    }),
+    update: z.record(z.string(), z.string().nullable()).nullish().meta({
       description:
-        "Custom headers for every request, by name. They replace all stored ones. Their values are encrypted. " +
-        "In an update, `***` keeps the stored value. A platform key may set `Host` and `X-Forwarded-Proto` for an internal target.",
+        "A header that is left out or given as `***` stays. Null removes a header, or all of them. When the endpoint " +
+        "moves to another origin, queue, topic, bus or bucket, each header must be given again or removed.",
     }),
     problems(headers, { d, by, old, input }) {
       const mayRoute = old?.routing_headers || by?.level === "platform" && d.guard.hasInternalTargets;
-      return checkHeaders(headers, valueRuleOf(old ?? input), undefined, mayRoute);
+      return checkHeaders(valuesIn(headers), valueRuleOf(old ?? input), undefined, mayRoute);
     },
-    apply: async (row, headers, { d }) =>
+    apply: async (row, headers, { d, input }) =>
       headers === undefined
         ? row
-        : withHeaders(d, row, headers && await unmaskedHeaders(d.sealer, row, headers)),
+        : withHeaders(d, row, await changedHeaders(d.sealer, row, { headers, replaces: input.replaces })),
     shown: z.record(z.string(), z.string()).meta({ description: "Names only: every value is `***`." }),
     show: maskedHeaders,
-    secret: "headers_enc",
-  }),
-  header_changes: setting({
-    label: "Own headers",
-    traits: { audit: "masked", change: "headers", feature: "headers", kinds: "all", since: null },
-    update: z.record(z.string(), z.string().nullable()).optional().meta({
-      description: "Sets these headers, or removes those that are null. The others stay.",
-    }),
-    apply: async (row, changes, { d }) =>
-      changes === undefined ? row : withHeaders(d, row, await changedHeaders(d.sealer, row, changes)),
     secret: "headers_enc",
   }),
   signature_versions: setting({

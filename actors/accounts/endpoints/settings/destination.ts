@@ -18,7 +18,7 @@ import { type ApiError, type FieldError, invalidRequest, invalidState } from "..
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { requireVersion, S3_REQUEST_VERSION } from "../../../../lib/store/versions/formats.ts";
 import { secretAad } from "../../../delivery/endpoints/secrets.ts";
-import { openHeaders } from "../credentials/header_changes.ts";
+import { followingHeaders, openHeaders } from "../credentials/header_changes.ts";
 import { isSameOrigin } from "../credentials/url_credentials.ts";
 import { type Commit, setting } from "./setting.ts";
 
@@ -97,6 +97,15 @@ const missingCredentials = (given: Destination, message: string): FieldError[] =
     .filter(([name, field]) => given[name] === undefined && !field.safeParse(undefined).success)
     .map(([name]) => ({ path: `destination.${name}`, message }));
 
+/**
+ * Whoever may change the destination cannot read the credentials. They must neither have them sent to their own server,
+ * nor aim them at another queue that those credentials may write to.
+ */
+const isSameTarget = (row: EndpointRow, old: EndpointRow): boolean =>
+  isSameOrigin(row.url, old.url) &&
+  CONFIGURATIONS.get(row.destination!.kind)!.targetFields
+    .every((name) => (row.destination![name] ?? null) === (old.destination![name] ?? null));
+
 const AUDITED = ["kind", ...[...CONFIGURATIONS.values()].flatMap((one) => Object.keys(one.fields.shape))];
 
 export const destination = setting({
@@ -109,22 +118,24 @@ export const destination = setting({
   update: destinationChange.nullish().meta({
     description:
       "With the same `kind`: null changes nothing. A field that is left out stays, and null restores its default. The credentials are " +
-      "replaced together, and must be given again when the destination moves to another host.",
+      "replaced together, and must be given again when the destination moves to another host, queue, topic, bus or bucket.",
   }),
   check: (whole, { old }) => whole && { ...split(whole), seen: old?.destination },
-  async apply(row, given, { d, old }) {
+  async apply(row, given, { d, old, input }) {
     if (!given) return row;
     const { config, credentials, seen } = given;
     if (JSON.stringify(seen) !== JSON.stringify(old?.destination)) {
       throw invalidState("Cannot change the destination: another request has just changed it.", "Try again.");
     }
-    if (credentials === null) {
-      // Whoever may change the destination cannot read the credentials, and must not have them sent to their own server.
-      if (isSameOrigin(row.url, old!.url)) return { ...row, destination: config };
-      throw invalidRequest(
-        missingCredentials(config, "must be given again when the destination moves to another host"),
-      );
+    if (old !== undefined && !isSameTarget({ ...row, destination: config }, old)) {
+      const move = "the destination moves to another host, queue, topic, bus or bucket";
+      const errors = [
+        ...credentials === null ? missingCredentials(config, `must be given again when ${move}`) : [],
+        ...followingHeaders(old, input, move),
+      ];
+      if (errors.length > 0) throw invalidRequest(errors);
     }
+    if (credentials === null) return { ...row, destination: config };
     const plain = new TextEncoder().encode(JSON.stringify(credentials));
     return {
       ...row,

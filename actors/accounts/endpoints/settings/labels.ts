@@ -1,7 +1,7 @@
 /** What an application notes on an endpoint for itself. No delivery depends on these settings. */
 import * as z from "zod";
 import { MAX_ENDPOINT_DESCRIPTION_CHARS } from "../../../../lib/store/rows/endpoints.ts";
-import { metadataInput, sameMetadata, storedMetadata } from "../../../../lib/metadata.ts";
+import { changedMetadata, metadataChanges, metadataInput, sameMetadata } from "../../../../lib/metadata.ts";
 import { multilineText } from "../../../../lib/text/text_schemas.ts";
 import { endpointExternalId, endpointName } from "../names.ts";
 import { nullableColumn, setting, withColumn } from "./setting.ts";
@@ -24,11 +24,14 @@ export const labelSettings = {
   metadata: setting({
     label: "Metadata",
     traits: { ...NOTE, audit: ["*"], isInternal: true },
-    given: metadataInput.nullish().meta({
-      description:
-        "Your own notes, never sent to the receiver. It replaces all of them; null and `{}` remove them.",
-    }),
-    apply: (row, notes = row.metadata) => withColumn(row, "metadata", storedMetadata(notes)),
+    create: metadataInput.nullish().meta({ description: "Your own notes, never sent to the receiver." }),
+    update: metadataChanges.nullish(),
+    apply: (row, changes, { input }) =>
+      withColumn(
+        row,
+        "metadata",
+        changedMetadata(input.replaces && changes ? undefined : row.metadata, changes),
+      ),
     shown: z.record(z.string(), z.string()),
     show: (row) => row.metadata ?? {},
     isSame: sameMetadata,

@@ -6,6 +6,7 @@ import type { Check, Write } from "../../../../lib/store/kv.ts";
 import type { Section, Traits } from "../../../../lib/store/rows/endpoint_flags.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import type { Scope } from "../../../../lib/store/rows/tenants.ts";
+import type { HeaderChanges } from "../credentials/header_changes.ts";
 import type { By, EndpointDeps } from "../endpoints.ts";
 
 /** One create or update. */
@@ -27,6 +28,8 @@ export interface Edit {
     code?: string;
     auth?: unknown;
     tls?: unknown;
+    headers?: HeaderChanges | null;
+    replaces?: boolean;
     destination?: { kind: string } | null;
   };
 }

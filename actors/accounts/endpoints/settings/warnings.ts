@@ -2,7 +2,6 @@
 import { kindNameOf, kindOf } from "../../../../lib/destinations/kinds.ts";
 import { headerFindings } from "../../../../lib/destinations/message_limits.ts";
 import type { FieldError } from "../../../../lib/errors.ts";
-import { MASK } from "../../../../lib/http/auth/credentials.ts";
 import { legacyNames, spelledName } from "../../../../lib/http/endpoint_headers.ts";
 import type { Sealer } from "../../../../lib/runtime/seal.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
@@ -31,13 +30,10 @@ export async function settingWarnings(
     ...destinationWarnings(row, given),
     ...headerFindings(row, headers).map(({ path, message }) => ({ path, message })),
     ...unreadSettings(row, given),
-    ...Object.entries(headers).flatMap(([name, value]) =>
-      warningsFrom({
-        [`headers.${spelledName(row, name)}`]: legacyNames(row).includes(name)
-          ? "is not sent, because legacy_signature sets a header of that name. Remove one of them"
-          : value === MASK && `is sent as ${MASK}, which only stands for a secret. Give the value itself`,
-      })
-    ),
+    ...legacyNames(row).filter((name) => Object.hasOwn(headers, name)).map((name) => ({
+      path: `headers.${spelledName(row, name)}`,
+      message: "is not sent, because legacy_signature sets a header of that name. Remove one of them",
+    })),
     ...warningsFrom({
       ordering: row.source && row.ordering && "has no effect, because a source's events have no order",
       channels: row.source && row.channels && "match nothing, because a source's events have no channels",

@@ -18,11 +18,7 @@ export const basicOptions: OptionGroup = {
     filter: { value: "JSON", about: "only events whose data passes it" },
     "payload-version": { value: "NAME", about: "the payload version (a new endpoint's default: the last)" },
     ...description.options,
-    header: {
-      value: "'N: V'",
-      about: "a header every delivery carries; update replaces all of them",
-      many: true,
-    },
+    header: { value: "'N: V'", about: "a header that every delivery carries; the others stay", many: true },
   },
   unset: {
     source: "source",

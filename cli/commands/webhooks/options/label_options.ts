@@ -12,7 +12,7 @@ function entryOf(text: string): [string, string] {
 export const labelOptions: OptionGroup = {
   options: {
     "external-id": { value: "ID", about: "your own id of it; other commands take it with --tenant" },
-    metadata: { value: "KEY=VALUE", about: "a note of your own; update replaces all of them", many: true },
+    metadata: { value: "KEY=VALUE", about: "a note of your own; the others stay", many: true },
   },
   unset: { "external-id": "external_id", metadata: "metadata" },
   fields(line: Line): Record<string, unknown> {

@@ -219,9 +219,10 @@ class Webhooks(_Group):
         *,
         idempotency_key: Optional[inputs.Id] = None,
     ) -> types.CreateEndpointResult:
-        """Create an endpoint that receives the events of all customers: of every tenant with a platform
-        key, of all the partner's tenants with a partner key, future ones included. Tenant and identity
-        keys are refused. For one customer's URL use `POST /v1/tenants/{tenant_id}/webhooks`."""
+        """Create an endpoint that receives all events of the calling key's scope: of its own tenant with a
+        tenant key, of all the partner's tenants with a partner key, and of every tenant with a platform
+        key, future ones included. For one customer's URL with a wider key use `POST
+        /v1/tenants/{tenant_id}/webhooks`."""
         return self._call("POST", ("v1", "webhooks"), body=body, idempotency_key=idempotency_key)
 
     def list_for_all(
@@ -829,9 +830,9 @@ class EventTypes(_Group):
         name: inputs.Id,
         body: Union[types.EventTypePut, inputs.Model, types.AnyFields, None] = None,
     ) -> types.PutEventTypeResult:
-        """Register or replace an event type for every tenant (platform key) or a partner's (partner key).
-        Its example must satisfy its schema. Send a large schema without indentation, to keep the
-        request within 1 MiB."""
+        """Register or change an event type for every tenant (platform key), a partner's (partner key) or
+        one (tenant key). Absent fields stay, and null removes one. Its example must satisfy its schema.
+        Send a large schema without indentation, to keep the request within 1 MiB."""
         return self._call("PUT", ("v1", "event-types", name), body=body)
 
     def update(
@@ -870,7 +871,8 @@ class EventTypes(_Group):
         name: inputs.Id,
         body: Union[types.EventTypePut, inputs.Model, types.AnyFields, None] = None,
     ) -> types.PutEventTypeResult:
-        """Register or replace an event type. Its example must satisfy its schema."""
+        """Register or change an event type. Absent fields stay, and null removes one. Its example must
+        satisfy its schema."""
         return self._call("PUT", ("v1", "tenants", tenant, "event-types", name), body=body)
 
     def update_for_tenant(
@@ -1077,8 +1079,12 @@ class AlertRecipients(_Group):
 
 
 class Branding(_Group):
-    def put(self, body: Union[types.BrandingPut, inputs.Model, types.AnyFields]) -> types.Branding:
-        """Set the portal's branding for the platform, or for the calling key's partner."""
+    def put(
+        self,
+        body: Union[types.BrandingPut, inputs.Model, types.AnyFields, None] = None,
+    ) -> types.Branding:
+        """Set the portal's branding for the platform, or for the calling key's partner. Absent fields
+        stay, and null removes one. The first request needs `name`."""
         return self._call("PUT", ("v1", "branding"), body=body)
 
     def get(self) -> types.Branding:
@@ -1182,8 +1188,8 @@ class PortalOptions(_Group):
         self,
         body: Union[types.PortalOptionsPut, inputs.Model, types.AnyFields, None] = None,
     ) -> types.PortalOptions:
-        """Set what the portal does not offer, for the platform or for the calling key's partner. Each
-        request replaces both lists."""
+        """Set what the portal does not offer, for the platform or for the calling key's partner. A list
+        that is left out stays."""
         return self._call("PUT", ("v1", "portal-options"), body=body)
 
     def get(self) -> types.PortalOptions:

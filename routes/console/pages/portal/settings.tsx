@@ -24,7 +24,7 @@ export const LABELS = Object.fromEntries(Object.entries(FIELDS).map(([id, [label
 
 export function saveBranding({ api, form }: ConsoleContext): Promise<void> {
   const texts = Object.fromEntries(Object.keys(FIELDS).map((id) => [id, typed(form, id) || null]));
-  const embed_origins = texts.embed_origins?.split(/[\s,]+/, 2 * MAX_EMBED_ORIGINS).filter(Boolean);
+  const embed_origins = texts.embed_origins?.split(/[\s,]+/, 2 * MAX_EMBED_ORIGINS).filter(Boolean) ?? null;
   return api.call("PUT /v1/branding", { body: { ...texts, name: texts.name ?? "", embed_origins } });
 }
 

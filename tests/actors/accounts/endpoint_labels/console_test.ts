@@ -37,9 +37,9 @@ Deno.test(
       assert.ok(page.text.includes(`id="${name}-error"`) && page.text.includes(text), text);
     }
     await admin.post(`${base}/settings`, { ...form, ...edits });
-    assert.deepEqual(await labels(), ["other", { a: "1" }]);
+    assert.deepEqual(await labels(), ["other", { note: "<b>internal</b>", a: "1" }]);
     await admin.post(`${base}/settings`, { ...form, external_id: "", shown_external_id: "other" });
-    assert.deepEqual(await labels(), [null, { a: "1" }]);
+    assert.deepEqual(await labels(), [null, { note: "<b>internal</b>", a: "1" }]);
   }),
 );
 

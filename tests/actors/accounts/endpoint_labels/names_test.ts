@@ -15,13 +15,12 @@ async function found(t: Tenant, name: string): Promise<string[]> {
 }
 
 Deno.test(
-  "metadata: it is replaced whole, survives other changes, and leaves no column when empty",
+  "metadata: it survives other changes, and leaves no column when empty",
   withTenant(async (t) => {
     const metadata = { plan: "pro", "two\nlines": "é😀", empty: "" }, { id } = await t.created({ metadata });
     const patch = async (body: object) => (await t.call("PATCH", `/v1/webhooks/${id}`, body)).body.metadata;
     assert.deepEqual(await patch({ description: "other" }), metadata);
-    assert.deepEqual(await patch({ metadata: { a: "1" } }), { a: "1" });
-    for (const none of [null, {}]) {
+    for (const none of [null, { plan: null, "two\nlines": null, empty: null }]) {
       await patch({ metadata });
       assert.deepEqual(await patch({ metadata: none }), {});
       assert.ok(!("metadata" in (await t.api.services.kv.get(endpointKeys.endpoint(id))).value!));

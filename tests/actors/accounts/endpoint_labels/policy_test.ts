@@ -1,7 +1,7 @@
 /** The policy fields `max_endpoints` and `readable_secrets`. */
 import assert from "node:assert/strict";
 import { readSecret } from "../../../../actors/accounts/endpoints/credentials/read_back.ts";
-import { requireRoom } from "../../../../actors/accounts/endpoints/limit.ts";
+import { endpointLimitOf } from "../../../../actors/accounts/endpoints/limit.ts";
 import { type Json, refused, URL_OK } from "../../../routes/api/support.ts";
 import { withTenant } from "./support.ts";
 
@@ -24,8 +24,8 @@ Deno.test(
 
     const roomy = { kv: t.api.services.kv, endpointsPerTenant: 200 };
     const scope = { level: "tenant", tenant: t.w.p.tenant } as const;
-    await requireRoom(roomy, scope, 20);
-    await assert.rejects(requireRoom(roomy, { level: "platform" }, 20), { status: 422 });
+    assert.equal(await endpointLimitOf(roomy, scope), 200);
+    assert.equal(await endpointLimitOf(roomy, { level: "platform" }), 20);
   }),
 );
 

@@ -100,6 +100,7 @@ test("missing forms: only a form that an endpoint would get is judged, by that e
     ["the name is no version", {}, { unlisted: needing("total") }, {}, []],
   ];
   for (const [why, { enabled, ...settings }, schemas, event, missing] of cases) {
+    await s.ok("PUT", TYPE, { schemas: null });
     await s.ok("PUT", TYPE, { schemas });
     const path = await s.endpoint("e", { payload_version: A, ...settings });
     if (enabled === false) await s.ok("PATCH", path, { enabled });

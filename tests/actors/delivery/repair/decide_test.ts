@@ -1,10 +1,7 @@
 /** S1: a repair sends only what the store shows to have been matched and not ended. */
 import assert from "node:assert/strict";
-import {
-  deleteEndpoint,
-  type EndpointPatch,
-  rotateSecret,
-} from "../../../../actors/accounts/endpoints/endpoints.ts";
+import { rotateSecret } from "../../../../actors/accounts/endpoints/credentials/rotation.ts";
+import { deleteEndpoint, type EndpointPatch } from "../../../../actors/accounts/endpoints/endpoints.ts";
 import { updateTenant } from "../../../../actors/accounts/tenants/tenancy.ts";
 import { setTransformation } from "../../../../actors/accounts/endpoints/transformations.ts";
 import { auditWrites } from "../../../../actors/audit/write.ts";

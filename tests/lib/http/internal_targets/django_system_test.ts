@@ -17,7 +17,7 @@ import { needsToolchain, PINNED_PYTHON, runCommands } from "../../../support/too
 
 const COMMAND = `
 pylota-webhooks endpoints update "$ENDPOINT" \\
-  --set-header "Host: app.example.com" --set-header "X-Forwarded-Proto: https"
+  --header "Host: app.example.com" --header "X-Forwarded-Proto: https"
 `;
 
 const SETTINGS = `

@@ -65,9 +65,7 @@ test("only a platform key sets them, and only for a listed webhook", async (s) =
   const plain = `/v1/webhooks/${(await s.create({ headers: null })).body.id}`;
   for (const key of [s.p.key, s.p.tenantKey]) {
     refused(await s.create({}, key), 400, "invalid_request", PATHS);
-    for (const field of ["headers", "header_changes"]) {
-      refused(await s.ask("PATCH", plain, { [field]: ROUTING }, key), 400, "invalid_request", PATHS);
-    }
+    refused(await s.ask("PATCH", plain, { headers: ROUTING }, key), 400, "invalid_request", PATHS);
   }
   refused(await s.create({ url: URL_OK }), 400, "invalid_request", PATHS);
   const destination = {
@@ -96,7 +94,7 @@ test("a tenant may keep or remove them, but neither change nor move them", async
       { description: "Mine" },
       { url: LISTED, headers: MASKED },
       { headers: { ...ROUTING, "X-Region": "eu" } },
-      { header_changes: { "X-Region": null } },
+      { headers: { "X-Region": null } },
     ]
   ) {
     assert.equal((await patch(body)).status, 200, JSON.stringify(body));
@@ -104,10 +102,12 @@ test("a tenant may keep or remove them, but neither change nor move them", async
   for (
     const [body, paths] of [
       [{ url: "http://app:8000/admin" }, ["url"]],
-      [{ url: URL_OK }, ["url"]],
-      [{ header_changes: { Host: "admin.example.com" } }, PATHS],
-      [{ header_changes: { Host: null } }, [PATHS[1]]],
-      [{ headers: { Host: "app.example.com,x-forwarded-proto,https" } }, [PATHS[0]]],
+      [{ url: URL_OK }, PATHS],
+      [{ headers: { Host: "admin.example.com" } }, PATHS],
+      [{ headers: { Host: null } }, [PATHS[1]]],
+      [{ headers: { Host: "app.example.com,x-forwarded-proto,https", "X-Forwarded-Proto": null } }, [
+        PATHS[0],
+      ]],
     ] as [Json, string[]][]
   ) {
     refused(await patch(body), 400, "invalid_request", paths);
@@ -119,7 +119,7 @@ test("a tenant may keep or remove them, but neither change nor move them", async
 
 test("they follow a platform key's new URL only to an internal target", async (s) => {
   const { id } = (await s.create()).body, path = `/v1/webhooks/${id}`;
-  refused(await s.ask("PATCH", path, { url: URL_OK }), 400, "invalid_request", ["url"]);
+  refused(await s.ask("PATCH", path, { url: URL_OK, headers: ROUTING }), 400, "invalid_request", ["url"]);
   assert.equal((await s.ask("PATCH", path, { url: "http://app:8000/new" })).status, 200);
   assert.deepEqual(await s.sent(id), Object.values(ROUTING));
 });
@@ -164,7 +164,7 @@ test("the console sets them for a platform key, and the portal does not", async 
   assert.deepEqual(await s.sent(id), [undefined, undefined]);
   await (await signedIn(s.api, s.platform)).post(path, { headers });
   assert.equal((await portal.post(path, { headers: "" })).location, `${path}?done=saved`);
-  assert.match((await portal.get(path)).text, /Host: \*\*\*, X-Forwarded-Proto: \*\*\*/);
+  assert.match((await portal.get(path)).text, /Remove Host.*Remove X-Forwarded-Proto/s);
   assert.deepEqual(await s.sent(id), Object.values(ROUTING));
 });
 

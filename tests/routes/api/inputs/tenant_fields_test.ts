@@ -3,22 +3,24 @@ import assert from "node:assert/strict";
 import { type Json, refused, withApi, world } from "../support.ts";
 
 Deno.test(
-  "a tenant's metadata is replaced as a whole, and its change is no change of policy",
+  "a tenant's metadata changes key by key, and its change is no change of policy",
   withApi(async (api) => {
     const { secret: key } = await api.key();
     const call = (method: string, body?: Json) => api.call(method, "/v1/tenants/acme", { key, body });
     const table: [given: Json, shown: Json][] = [
       [{ plan: "pro", "": "", constructor: "ü\n" }, { plan: "pro", "": "", constructor: "ü\n" }],
-      [{ region: "eu" }, { region: "eu" }],
-      [undefined, { region: "eu" }],
+      [{ region: "eu", "": null, constructor: null }, { plan: "pro", region: "eu" }],
+      [undefined, { plan: "pro", region: "eu" }],
+      [{}, { plan: "pro", region: "eu" }],
       [null, {}],
       [{ k: "x".repeat(4_095) }, { k: "x".repeat(4_095) }],
-      [{}, {}],
+      [{ k: null, l: "y".repeat(4_095) }, { l: "y".repeat(4_095) }],
     ];
     for (const [metadata, shown] of table) {
       assert.equal((await call("PUT", { metadata })).body.event, null);
       assert.deepEqual((await call("GET")).body.metadata, shown);
     }
+    refused(await call("PATCH", { metadata: { m: "" } }), 400, "invalid_request", ["metadata"]);
     refused(await call("PATCH", { metadata: { seats: 5 } }), 400, "invalid_request", ["metadata.seats"]);
     refused(await call("PATCH", { metadata: { k: "ü".repeat(2_048) } }), 400, "invalid_request", [
       "metadata",

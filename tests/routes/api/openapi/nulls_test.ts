@@ -53,8 +53,7 @@ Deno.test(
       group: "g",
     });
     const after = await call(200, "PATCH", type, {
-      schema: null,
-      feature_flags: null,
+      deprecated: null,
       archived: null,
       group: null,
       example: null,
@@ -112,7 +111,6 @@ Deno.test(
     const refused: [body: Json, path: string][] = [
       [{ filtre: null, url: null }, "filtre"],
       [{ events: [null] }, "events.0"],
-      [{ metadata: { a: null } }, "metadata.a"],
       [{ auth: { type: null } }, "auth.type"],
     ];
     for (const [body, path] of refused) {

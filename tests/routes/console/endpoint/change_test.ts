@@ -51,7 +51,7 @@ Deno.test(
     p.w.secrets.delete(p.id);
     const cases: [kind: string, method: string, path: string, body: (n: number) => object][] = [
       ["auth", "PATCH", "", (n) => ({ auth: { type: "bearer", token: `t${n}` } })],
-      ["headers", "PATCH", "", (n) => ({ header_changes: { "x-a": `${n}` } })],
+      ["headers", "PATCH", "", (n) => ({ headers: { "x-a": `${n}` } })],
       ["secret", "POST", "/rotate-secret", () => ({ overlap_hours: 0 })],
       ["format", "PATCH", "", (n) => ({ svix_headers: n === 1 })],
       ["timeout", "PATCH", "", (n) => ({ timeout_seconds: n })],

@@ -62,7 +62,10 @@ Deno.test(
     }
     succeeded(await api.call("DELETE", "/v1/branding", { key }), 204);
     assert.deepEqual(await read(p.key), { ...body, set_by: "platform" });
-    assert.equal(succeeded(await api.call("PUT", PATH, { key: p.key, body: {} })).set_by, "partner");
+    assert.equal(
+      succeeded(await api.call("PUT", PATH, { key: p.key, body: { disabled_features: [] } })).set_by,
+      "partner",
+    );
     assert.deepEqual([await exports(lone), await exports(p.tenant)], [false, true]);
     succeeded(await api.call("DELETE", PATH, { key: p.key }), 204);
     assert.equal(await exports(p.tenant), false);
@@ -106,12 +109,15 @@ Deno.test(
     assert.equal(await call(CREATE, { ...ENDPOINT, filter: null, headers: {}, catch_up: true }), "ok");
     assert.equal(await call(PATCH, { description: "Sales" }, chat), "ok");
     assert.equal(await call(PATCH, { url: `${URL_OK}/2`, max_per_second: 5 }, id), "ok");
-    for (const patch of [{ auth: null }, { header_changes: { a: "c" } }, { max_per_second: null }]) {
+    for (const patch of [{ auth: null }, { headers: { a: "c" } }, { max_per_second: null }]) {
       assert.equal(await call(PATCH, patch, id), "scope_denied");
     }
     assert.equal(await call("POST /v1/webhooks/{webhook_id}/test", {}, id), "ok");
     assert.ok(Deno.inspect(api.dialled.at(-1)).includes(`Basic ${btoa("u:p")}`));
-    assert.equal(await call(PATCH, { url: "https://new.example.com/in", auth: null }, id), "ok");
+    assert.equal(
+      await call(PATCH, { url: "https://new.example.com/in", auth: null, headers: null }, id),
+      "ok",
+    );
     assert.equal(succeeded(await api.call("GET", `/v1/webhooks/${id}`, { key })).max_per_second, 5);
   }),
 );

@@ -114,7 +114,7 @@ Deno.test(
 );
 
 Deno.test(
-  "setup: only an explicit choice ends a running overlap",
+  "setup: the dialog names a running overlap, and only an overlap of 0 ends it",
   withApi(async (api) => {
     const { key, ada, id, base } = await scene(api), dialog = `${base}/rotate-secret`;
     const fields = async (): Promise<Record<string, string>> => fieldsOf((await ada.get(dialog)).text);
@@ -124,11 +124,10 @@ Deno.test(
       const end = (await api.call("GET", `/v1/webhooks/${id}`, { key })).body.previous_secret_expires_at;
       return end === null ? 0 : (Date.parse(end) - api.now) / HOUR_MS;
     }
-    const openedEarlier = await fields();
     assert.equal(await hoursLeftAfter(await fields()), 24);
-    assert.equal(await hoursLeftAfter(await fields()), 23);
-    assert.equal(await hoursLeftAfter(openedEarlier), 22);
-    assert.equal(await hoursLeftAfter({ ...await fields(), replace: "old" }), 24);
-    assert.equal(await hoursLeftAfter({ ...await fields(), replace: "old", overlap_hours: "0" }), 0);
+    assert.match((await ada.get(dialog)).text, /From an earlier rotation, the old secret also signs until/);
+    assert.equal(await hoursLeftAfter({ ...await fields(), overlap_hours: "1" }), 1);
+    assert.match((await ada.get(dialog)).text, /and the one before it until/);
+    assert.equal(await hoursLeftAfter({ ...await fields(), overlap_hours: "0" }), 0);
   }),
 );

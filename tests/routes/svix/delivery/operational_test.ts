@@ -128,7 +128,7 @@ Deno.test(
     const bodies = ["first-secret-value", "other-secret-value"].flatMap((secret) => [
       { headers: { "x-a": secret } },
       { headers: { "X-A": secret } },
-      { header_changes: { "x-b": secret } },
+      { headers: { "x-b": secret } },
       { auth: { type: "basic", username: "user", password: secret } },
       { auth: { type: "basic", username: "user", password: `${secret}2` } },
       { auth: { ...oauth2, client_secret: secret } },

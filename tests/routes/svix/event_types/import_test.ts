@@ -101,19 +101,3 @@ Deno.test(
     assert.deepEqual(await listed(api), []);
   }),
 );
-
-Deno.test(
-  "an import and a PUT warn of what they erase",
-  withSvixApi(async (api) => {
-    succeeded(
-      await api.svix("POST", "/event-type", { name: "order.paid", description: "Paid.", schemas: { 2: {} } }),
-      201,
-    );
-    const imported = succeeded(await importing(api, { specRaw: YAML }));
-    assert.match(JSON.stringify(imported.warnings), /"order.paid","message":"schemas.2 is erased/);
-    const put = succeeded(
-      await api.svix("PUT", "/event-type/order.paid", { description: "Paid.", groupName: "orders" }),
-    );
-    assert.deepEqual(put.warnings.map(({ path }: Json) => path), ["schemas.1"]);
-  }),
-);

@@ -29,7 +29,7 @@ export const urlPart: Part = {
       attributes={{ inputmode: "url", maxlength: MAX_URL_BYTES }}
     >
       {f.row && f.refusal && storedCredentials(f.row).length > 0 && (
-        <Checkbox f={f} name={REMOVE_CREDENTIALS} label="Remove the stored credentials" />
+        <Checkbox f={f} name={REMOVE_CREDENTIALS} label="Remove the stored credentials and headers" />
       )}
     </Input>
   ),
@@ -41,10 +41,11 @@ export const urlPart: Part = {
   },
   // Where the form gives no credentials, what the API says of them belongs to the URL.
   locate: ({ path, message }, { c }) =>
-    (path === "auth" || path === "tls") && !c.form.get("auth") && {
+    (path === "auth" || path === "tls" || message.startsWith("must be given again")) && !c.form.get("auth") &&
+    {
       path: "url",
       message: message.startsWith("must be given again")
-        ? "leads to another server, and stored credentials do not follow. Remove them here, then enter them again."
+        ? "leads to another server, and stored credentials and headers do not follow. Remove them here, then enter them again."
         : path === "tls"
         ? "must begin with https while the endpoint has certificates. Remove them first."
         : `has a user name or password, which ${message}`,

@@ -1,7 +1,8 @@
 /** The dialogs that rotate an endpoint's signing secret and delete the endpoint. */
-import { overlapEnd } from "../../../../../actors/accounts/endpoints/credentials/signing_secret.ts";
 import { live } from "../../../../../actors/accounts/endpoints/endpoints.ts";
 import { DEFAULT_OVERLAP_HOURS } from "../../../../../actors/accounts/keys/key_rules.ts";
+import { previousExpiries } from "../../../../../actors/delivery/endpoints/previous_keys.ts";
+import { previousSecretWords } from "../../../../../lib/text/rotation_words.ts";
 import { MAX_OVERLAP_HOURS } from "../../../../../lib/limits.ts";
 import { scopeDenied } from "../../../../server/scope.ts";
 import { plural, zonedMoment } from "../../../format.ts";
@@ -9,7 +10,7 @@ import { typed } from "../../../forms/fields.tsx";
 import { RefusalNote, refusalOf } from "../../../forms/refusal.tsx";
 import type { EndpointCreated } from "../../../shapes.ts";
 import { type ConsoleContext, type Html, page, type PageView, redirect, type View } from "../../../table.ts";
-import { Check, Dialog } from "../../../ui/kit.ts";
+import { Dialog } from "../../../ui/kit.ts";
 import { Input, type InputSpec } from "../form/input.tsx";
 import { OWN_SECRET } from "../form/signatures.tsx";
 import { baseOf } from "../frame.tsx";
@@ -55,54 +56,19 @@ function dialog(
   );
 }
 
-/** Only an explicit choice ends a running overlap, also one that began after the dialog was opened. */
-function overlapFields(form: URLSearchParams): Record<string, unknown> {
-  if (form.get("replace") === "newest") return { keep_previous: true };
+function overlapHours(form: URLSearchParams): number | "" {
   const hours = Number(typed(form, OVERLAP.name) || DEFAULT_OVERLAP_HOURS);
-  return {
-    overlap_hours: Number.isFinite(hours) ? hours : "",
-    keep_previous: hours > 0 && form.get("replace") !== "old",
-  };
-}
-
-/** At most two secrets sign, so during an overlap one of them has to stop. */
-function ReplaceChoice({ f, end }: { f: SettingsForm; end: number }): Html {
-  const until = zonedMoment(end, f.c.now), isOld = f.c.form.get("replace") === "old";
-  return (
-    <>
-      <fieldset class="stack tight" id="replace">
-        <legend class="label">Two secrets sign at present. Which one stops now?</legend>
-        <Check
-          type="radio"
-          name="replace"
-          value="newest"
-          checked={!isOld}
-          hint={`Choose this if your receiver still uses the old secret, which signs until ${until}. The newest stops signing now, and a receiver that already uses it rejects every request.`}
-        >
-          Replace only the newest secret
-        </Check>
-        <Check
-          type="radio"
-          name="replace"
-          value="old"
-          checked={isOld}
-          hint={`Choose this if your receiver already uses the newest secret. The old one stops signing now instead of at ${until}, and a receiver that still uses it rejects every request.`}
-        >
-          End the old secret now
-        </Check>
-      </fieldset>
-      <Input f={f} {...OVERLAP} label="The newest secret expires" stored={String(DEFAULT_OVERLAP_HOURS)} />
-    </>
-  );
+  return Number.isFinite(hours) ? hours : "";
 }
 
 export async function rotateSecret(c: ConsoleContext): Promise<View> {
-  const f = await changeableForm(c), end = overlapEnd(f.row, c.now);
+  const f = await changeableForm(c);
+  const expiries = previousExpiries(f.row, c.now).map((at) => zonedMoment(at, c.now));
   if (c.form.size > 0) {
     try {
       const rotated = await c.api.call<EndpointCreated>("POST /v1/webhooks/{webhook_id}/rotate-secret", {
         params: { webhook_id: f.row.id },
-        body: { ...overlapFields(c.form), secret: typed(c.form, OWN_SECRET.name) || undefined },
+        body: { overlap_hours: overlapHours(c.form), secret: typed(c.form, OWN_SECRET.name) || undefined },
         once: c.form.get("once"),
       });
       return await toSetup(c, rotated, "rotated");
@@ -117,9 +83,10 @@ export async function rotateSecret(c: ConsoleContext): Promise<View> {
   const fields = (
     <>
       <RefusalNote refusal={f.refusal} labels={LABELS} />
-      {end === null
-        ? <Input f={f} {...OVERLAP} stored={String(DEFAULT_OVERLAP_HOURS)} />
-        : <ReplaceChoice f={f} end={end} />}
+      <Input f={f} {...OVERLAP} stored={String(DEFAULT_OVERLAP_HOURS)} />
+      {expiries.length > 0 && (
+        <small>From an earlier rotation, {previousSecretWords(expiries)}. Only “Now” ends that early.</small>
+      )}
       <Input f={f} {...OWN_SECRET} id={SECRET_ID} />
       {f.row.v1a_public && <small>The Ed25519 key is replaced too, and expires with its secret.</small>}
       {f.row.legacy_signature && <small>The secret of the old signature header does not change.</small>}

@@ -7,7 +7,6 @@
 import { withWholeUrl } from "../../../../../actors/accounts/endpoints/chat/sealed_url.ts";
 import { live } from "../../../../../actors/accounts/endpoints/endpoints.ts";
 import { appliesTo } from "../../../../../actors/accounts/endpoints/settings/applicable.ts";
-import { ROTATION_OUTCOMES } from "../../../../../lib/text/rotation_words.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../../../../lib/events/type_names.ts";
 import { isUnverified } from "../../../../../lib/store/rows/endpoints.ts";
 import { warningsOf } from "../../../../api/endpoints/warnings.ts";
@@ -32,8 +31,8 @@ const TITLES = new Map([["added", "Endpoint added"], ["rotated", "Secret rotated
 export async function setupPage(c: ConsoleContext, refusal: Refusal | null = null): Promise<PageView> {
   const f = { ...await settingsForm(c), refusal }, { place } = f, base = baseOf(live(f.row));
   const done = c.query.get("done") ?? "",
-    rotation = ROTATION_OUTCOMES.find((one) => one === c.query.get("rotation"));
-  const title = rotation === "unchanged" ? "Secret unchanged" : TITLES.get(done) ?? "Set up the endpoint";
+    isUnchanged = c.query.get("rotation") === "unchanged";
+  const title = isUnchanged ? "Secret unchanged" : TITLES.get(done) ?? "Set up the endpoint";
   const body = (
     <>
       <Head title={title} lead={f.row.url} back={[listInScope(c, place, "endpoints"), "Endpoints"]}>
@@ -42,7 +41,7 @@ export async function setupPage(c: ConsoleContext, refusal: Refusal | null = nul
       </Head>
       {done === "added" && !f.isReadOnly && <FirstWarnings f={f} />}
       {(appliesTo("secret", f.kind) || done === "rotated") && (
-        <SecretCard f={f} fresh={await newSecretOf(f)} rotation={rotation}>
+        <SecretCard f={f} fresh={await newSecretOf(f)} isUnchanged={isUnchanged}>
           <EgressAddressHint addresses={c.services.config.egressAddresses} />
         </SecretCard>
       )}

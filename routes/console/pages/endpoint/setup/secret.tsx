@@ -3,8 +3,8 @@ import {
   hasReadableSecrets,
   type HeadersRead,
 } from "../../../../../actors/accounts/endpoints/credentials/read_back.ts";
-import { overlapEnd } from "../../../../../actors/accounts/endpoints/credentials/signing_secret.ts";
-import { type RotationOutcome, rotationWords } from "../../../../../lib/text/rotation_words.ts";
+import { previousExpiries } from "../../../../../actors/delivery/endpoints/previous_keys.ts";
+import { previousSecretWords } from "../../../../../lib/text/rotation_words.ts";
 import { zonedMoment } from "../../../format.ts";
 import { HelpLink } from "../../../help/links.tsx";
 import { offers } from "../../../offers.ts";
@@ -19,15 +19,13 @@ const CARD_ID = "signing-secret";
 
 const isSetup = ({ url }: ConsoleContext): boolean => url.pathname.endsWith("/setup");
 
-function accessText({ c, row, place, isReadOnly }: SettingsForm, fresh: NewSecret | null): string {
+function accessText({ c, place, isReadOnly }: SettingsForm, fresh: NewSecret | null): string {
   if (isReadOnly) return "You cannot view or rotate it.";
   if (hasReadableSecrets(place.tenant)) return "It can be revealed at any time, and each reveal is recorded.";
   const shown = fresh
     ? `Copy it now. It is shown only in this browser, until ${zonedMoment(fresh.until, c.now)}.`
     : "It is shown only during setup, to whoever created it.";
-  return overlapEnd(row, c.now) === null
-    ? `${shown} If you lose it, rotate it. The old secret then keeps signing for a time that you choose.`
-    : `${shown} If you lose it before your receiver has it, rotate again and replace only the newest secret.`;
+  return `${shown} If you lose it, rotate it. The old secret then keeps signing for a time that you choose.`;
 }
 
 const RevealButton = ({ c, id }: { c: ConsoleContext; id: string }): Html => (
@@ -45,19 +43,18 @@ const RevealButton = ({ c, id }: { c: ConsoleContext; id: string }): Html => (
 interface SecretCardProps {
   f: SettingsForm;
   fresh?: NewSecret | null;
-  /** Of the rotation that led here, if "the old secret" would be ambiguous after it. */
-  rotation?: RotationOutcome | undefined;
+  /** A rotation to the current secret led here. */
+  isUnchanged?: boolean;
   children?: Html;
 }
 
-export function SecretCard({ f, fresh = null, rotation, children }: SecretCardProps): Html {
-  const { c, row, place, isReadOnly } = f, end = overlapEnd(row, c.now);
-  const until = end === null ? null : zonedMoment(end, c.now);
-  const overlap = rotation
-    ? `${rotation === "unchanged" ? "You gave this secret again" : "The new secret signs"}; ${
-      rotationWords(rotation, until)
-    }.`
-    : until && `The old secret also signs until ${until}.`;
+export function SecretCard({ f, fresh = null, isUnchanged = false, children }: SecretCardProps): Html {
+  const { c, row, place, isReadOnly } = f;
+  const expiries = previousExpiries(row, c.now).map((at) => zonedMoment(at, c.now));
+  const words = previousSecretWords(expiries);
+  const overlap = isUnchanged
+    ? `This was already the current secret, and ${words}.`
+    : expiries.length > 0 && `${words[0]!.toUpperCase()}${words.slice(1)}.`;
   return (
     <Card id={CARD_ID} title="Signing secret" hint={<HelpLink topic="rotation" visitor={c.visitor} />}>
       {row.source && <Note tone="info" title={SOURCE_SIGNATURE}>It does not need this secret.</Note>}
@@ -65,9 +62,8 @@ export function SecretCard({ f, fresh = null, rotation, children }: SecretCardPr
       {row.v1a_public && isSetup(c) && <Facts of={{ "Public key": <code>{row.v1a_public}</code> }} />}
       {overlap && (
         <Note tone="info" title={overlap}>
-          Give your receiver {rotation === "unchanged" ? "this" : "the new"}{" "}
-          secret{row.prev_v1a_enc && " or the new public key"} {until ? "before then" : "now"}.
-          {rotation?.startsWith("ended") && " A receiver that uses a stopped secret rejects every request."}
+          Give your receiver {isUnchanged ? "this" : "the new"}{" "}
+          secret{row.prev_v1a_enc && " or the new public key"} {expiries.length > 0 ? "before then" : "now"}.
         </Note>
       )}
       <div class="row wrap">
