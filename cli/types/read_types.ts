@@ -17,6 +17,7 @@ import { fileName, STDIN } from "../files/read_file.ts";
 import { type Definitions, Findings, ofType } from "./definition.ts";
 import { Place } from "../../actors/event_types/openapi/place.ts";
 import { type BodyKind, readWebhooks } from "./openapi/webhooks.ts";
+import { ReferencedFiles } from "./referenced_files.ts";
 
 const FIX = 'Correct the file. It holds { "order.paid": { "description": …, "schema": …, "example": … } }, ' +
   'or an OpenAPI document with "openapi" and "webhooks".';
@@ -112,9 +113,11 @@ async function typesOf({ path, documents, pitfalls }: ParsedFile, body: BodyKind
     } else if (isOpenApi(value)) {
       await readWebhooks(document, body, findings);
     } else {
+      const files = new ReferencedFiles(document, findings);
       for (const [name, definition] of Object.entries(value)) {
         // Editors add it, to find the schema of the file itself.
-        if (name !== "$schema" || typeof definition !== "string") readEntry(name, definition, findings);
+        if (name === "$schema" && typeof definition === "string") continue;
+        readEntry(name, await files.bundleType(definition, (field) => `${name}: ${field}`), findings);
       }
     }
   }

@@ -1,11 +1,18 @@
-/** Follows the `$ref`s of an OpenAPI document: pointers, anchors, `$id`s and relative files. No URL is fetched. */
+/** Follows the `$ref`s of an OpenAPI document: pointers, anchors, `$id`s and other files. No URL is fetched. */
 import { splitFragment } from "../../../lib/json_schema/references.ts";
 import { percentDecoded } from "../../../lib/text/text.ts";
 import type { Place } from "./place.ts";
 import { CHARS_PER_STEP } from "./step_limit.ts";
 
-/** Gives the document at a path that is relative to `from`. @throws WebhookFault */
-export type LoadFile = (from: Place, path: string, ref: string) => Promise<Place>;
+/** A `$ref` to another document: `address` is its part before the `#`, and `uri` is that as an absolute `$id`. */
+export interface OuterReference {
+  ref: string;
+  address: string;
+  uri: string;
+}
+
+/** Gives the document that a reference at `from` names. @throws WebhookFault */
+export type LoadFile = (from: Place, reference: OuterReference) => Promise<Place>;
 
 /** A webhook cannot be read. The message continues a sentence that begins with its name. */
 export class WebhookFault extends Error {}
@@ -64,10 +71,11 @@ export class Resolver {
     if (this.#loadFile === undefined) {
       throw referenceFault(ref, "leads outside the document, and is not followed");
     }
-    if (/^([a-z][a-z\d+.-]+:|\/\/)/i.test(address)) {
-      throw referenceFault(ref, "is a URL, and none is fetched: save its target beside the document");
-    }
-    return await this.#loadFile(from, percentDecoded(address), ref);
+    return await this.#loadFile(from, {
+      ref,
+      address,
+      uri: URL.parse(address, baseUri(from))?.href ?? address,
+    });
   }
 }
 
@@ -97,7 +105,8 @@ function find(base: Place, fragment: string): Place | undefined {
 
 const STEPS_PER_URL = 4;
 
-const baseUri = (place: Place): string =>
+/** What the `$id`s at and around a place make of its URI. */
+export const baseUri = (place: Place): string =>
   place.ancestry.reduceRight(
     (base, around) => {
       place.limit?.spend(STEPS_PER_URL + base.length / CHARS_PER_STEP);
