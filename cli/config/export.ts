@@ -5,6 +5,7 @@ import type { ConfigShown, SectionName } from "../../routes/api/config/protocol.
 import type { Api } from "../api.ts";
 import { differingFields, fieldsOf, listTypes } from "../types/registry.ts";
 import { entriesOf, FIRST_LINE, isSingle, LAST_LINE } from "./entries.ts";
+import { withLiteralMarks } from "./literal_references.ts";
 import { readService } from "./service.ts";
 import { withReferences } from "./variables.ts";
 
@@ -40,7 +41,7 @@ export async function exportConfig(api: Api, sections: readonly SectionName[]): 
       ? await exportPolicies(api, service, warnings)
       : pick(stored, Object.keys(stored).filter((name) => stored[name] !== null));
     const entries = entriesOf(section, content).sort((a, b) => a.name < b.name ? -1 : 1)
-      .map((entry) => withReferences(entry, variables));
+      .map((entry) => withLiteralMarks(withReferences(entry, variables)));
     document[section] = isSingle(section)
       ? entries[0]?.settings ?? {}
       : Object.fromEntries(entries.map(({ name, settings }) => [name, settings]));

@@ -1,4 +1,5 @@
 /** Reads a configuration file into entries, with its variables replaced. The service judges their settings. */
+import { Place } from "../../actors/event_types/openapi/place.ts";
 import type { FieldError } from "../../lib/errors.ts";
 import { isMapping } from "../../lib/json/exact_numbers.ts";
 import { nearestField } from "../../lib/json/meant_field.ts";
@@ -7,17 +8,17 @@ import { type Line, Refused } from "../command.ts";
 import { type ParsedFile, pitfallWarning } from "../files/read_documents.ts";
 import { fileName } from "../files/read_file.ts";
 import type { Pitfall } from "../files/yaml_pitfalls.ts";
+import { ReferencedFiles } from "../types/referenced_files.ts";
 import {
   entriesOf,
   FIRST_LINE,
-  handlerDepth,
   isSectionKey,
   isSingle,
   LAST_LINE,
   pathOf,
   withLongForms,
 } from "./entries.ts";
-import { literalReferences } from "./literal_references.ts";
+import { withoutLiteralMarks } from "./literal_references.ts";
 import { Variables } from "./variables.ts";
 
 const CODE = "invalid_config";
@@ -54,7 +55,13 @@ export async function readConfig(
   const entriesIn = (name: SectionName): Entry[] =>
     entriesOf(name, document[name] as Record<string, unknown>);
   const sections = present.filter((name) => wanted.includes(name)), written = sections.flatMap(entriesIn);
-  const entries = written.map((entry) => variables.expand(entry));
+  const findings = { faults: [] as FieldError[], warnings: [] as FieldError[] };
+  const files = new ReferencedFiles(new Place(document, path), findings);
+  const entries = await Array.fromAsync(written, async (one) => {
+    const entry = variables.expand(withoutLiteralMarks(one, findings));
+    if (entry.section !== "types") return entry;
+    return { ...entry, settings: await files.bundleType(entry.settings, (field) => pathOf(entry, field)) };
+  });
   const pitfalls = parsed.pitfalls.filter((one) =>
     sections.includes(one.keys[0] as SectionName) && depthOf(one) > 0
   );
@@ -84,6 +91,7 @@ export async function readConfig(
       isMapping(entry.settings) ? [] : { path: pathOf(entry), message: "must be an object" }
     ),
     ...pitfalls.filter(isRefused).map(faultOf),
+    ...findings.faults,
     ...variables.faults,
   ]);
   return {
@@ -92,7 +100,7 @@ export async function readConfig(
     skipped: present.filter((name) => !wanted.includes(name) && entriesIn(name).length > 0),
     environment: document.environment as string | undefined,
     variables,
-    warnings: [...pitfalls.map(pitfallWarning), ...written.flatMap(literalReferences)],
+    warnings: [...pitfalls.map(pitfallWarning), ...findings.warnings],
     refuse,
   };
 }
@@ -100,11 +108,15 @@ export async function readConfig(
 /** 1 for a field of an entry. */
 const depthOf = ({ keys }: Pitfall): number => keys.length - (isSingle(keys[0] as SectionName) ? 1 : 2);
 
-/** `color: #0f766e` would remove the colour, and `channel: #ops` would filter out every event. */
-const isRefused = (one: Pitfall): boolean =>
-  one.isBlank &&
-  (one.isCompared || depthOf(one) === 1 ||
-    depthOf(one) === 1 + handlerDepth(one.keys[0]!, one.keys.slice(2)));
+/**
+ * `color: #0f766e` would remove the colour, and `zip: +49` would filter out every event. A description is only shown, and
+ * an event that a misread schema does not admit is refused to its producer.
+ */
+function isRefused(one: Pitfall): boolean {
+  if (one.keys[0] === "types") return one.isBlank && (one.isCompared || depthOf(one) === 1);
+  if (one.isJsonNumber) return false;
+  return one.isBlank || one.isCompared || one.keys.at(-1) !== "description";
+}
 
 const faultOf = ({ keys, message }: Pitfall): FieldError => ({ path: keys.join("."), message });
 

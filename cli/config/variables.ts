@@ -17,8 +17,6 @@ const PREFIX = "PYLOTA_";
 const ALLOWED_NAME = /^PYLOTA_(?!KEY(_FILE)?$)\w+$/i;
 const VERBATIM = ["transformation", "filter", "description", "metadata"];
 const REFERENCE = /\$\$\{|\$\{(?:(\w+)\})?/g;
-/** The syntax of a shell, which would be sent as the secret itself. */
-const SHELL_REFERENCE = /(\$(env:)?|%)PYLOTA_/;
 /** A shorter value would be found in ordinary words. */
 const MIN_REDACTED_CHARS = 6;
 /** Of the sections that have numbers or booleans. */
@@ -94,9 +92,6 @@ export class Variables {
   }
 
   expandText(text: string, path: string, entry = path): string {
-    if (SHELL_REFERENCE.test(text)) {
-      this.#refuse(path, "names a variable as a shell does: write ${PYLOTA_NAME}");
-    }
     return text.replace(
       REFERENCE,
       (match, name?: string) => match === "$${" ? "${" : this.#valueOf(name, path, entry),

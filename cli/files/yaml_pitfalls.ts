@@ -14,6 +14,8 @@ export interface Pitfall {
   isBlank: boolean;
   /** The value is part of a filter, `enum` or `const`, so it decides which events pass. */
   isCompared: boolean;
+  /** A number such as `19.90`, which JSON reads in the same way, and an export may write. */
+  isJsonNumber: boolean;
 }
 
 const COMPARED = ["enum", "const"];
@@ -28,6 +30,7 @@ const TAG_TYPES: Record<string, string> = {
 };
 /** A phone number, a hexadecimal id, a short hash such as `12e45`, or a version such as `1.10`. */
 const TEXT_LIKE_NUMBER = /^(\+[1-9]|0[xo]|[1-9]\d*e\d+$|(0|[1-9]\d*)\.\d+0$)/i;
+const JSON_NUMBER = /^[1-9]\d*e\d+$|^\d+\.\d+$/i;
 const QUOTE = "put the text in quotes";
 
 /** @param root a document that `parseYaml` has accepted, so the expansion of its aliases is bounded */
@@ -69,7 +72,9 @@ export function findPitfalls(root: ParsedNode, text: string): Pitfall[] {
         (isScalar(node) ? scalarProblem(node, key, isCompared && !isNumeric, text) : null);
       if (message !== null) {
         const { line } = (lines ??= linesOf(text)).linePos(start.range[0]);
-        found.push({ keys, line, message, isBlank: blank !== null, isCompared });
+        const isJsonNumber = isScalar(node) && typeof node.value === "number" &&
+          JSON_NUMBER.test(node.source!);
+        found.push({ keys, line, message, isBlank: blank !== null, isCompared, isJsonNumber });
       }
       walk(node, keys, isCompared, isNumeric);
     }

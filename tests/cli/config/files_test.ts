@@ -50,7 +50,7 @@ Deno.test(
       [withToken("${PYLOTA_EMPTY}"), /PYLOTA_EMPTY, which is not set or empty/],
       [FILE.replace("CRM_SECRET", "UNKNOWN"), /Nothing was changed.*remove its "secret" field/],
       [withToken("${HOME} ${PYLOTA_KEY}"), /cannot use HOME[^]*cannot use PYLOTA_KEY/],
-      [withToken("$PYLOTA_CRM_TOKEN"), /as a shell does/],
+      [withToken("$PYLOTA_CRM_TOKEN"), /seems to name a variable/],
       [withToken("${PYLOTA_CRM_TOKEN:-x}"), /is no reference/],
       [`${FILE}    enabled: no`, /enabled must be true or false/],
       [`${FILE}    filter: { id: 12345678901234567891 }`, /beyond 2\^53/],

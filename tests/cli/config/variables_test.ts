@@ -41,22 +41,20 @@ Deno.test(
 );
 
 Deno.test(
-  "config: a variable that is not replaced gets a warning",
+  "config: a variable that would not be replaced is refused, unless the text is only shown",
   withOperator(async (o) => {
     const text = "${PYLOTA_STAGE}";
-    for (
-      const file of [
-        ...[text, "${STAGE}", "$PYLOTA_STAGE"].map((one) => fileOf({ filter: { stage: { $in: [one] } } })),
-        fileOf({ metadata: { [text]: "x" } }),
-        fileOf({ transformation: { code: `export default () => ({ body: { a: "${text}" } });` } }),
-        { types: { a: { description: text } } },
-        { policies: { [text]: {} } },
-      ]
-    ) {
-      assert.match(
-        (await o.expect(3, "config diff", file)).notices.join(),
-        /STAGE\}?, which is not replaced/,
-      );
+    const refused = [
+      ...[text, "${STAGE}", "$PYLOTA_STAGE"].map((one) => fileOf({ filter: { stage: { $in: [one] } } })),
+      fileOf({ headers: { [text]: "x" } }),
+      fileOf({ transformation: { code: `export default () => ({ body: { a: "${text}" } });` } }),
+      { policies: { [text]: {} } },
+    ];
+    for (const file of refused) {
+      assert.match((await o.expectNoWrite(1, "config apply --yes", file)).text, /write the value itself/);
+    }
+    for (const file of [fileOf({ metadata: { [text]: "x" } }), { types: { a: { description: text } } }]) {
+      assert.match((await o.expect(3, "config diff", file)).notices.join(), /STAGE\}, which is not replaced/);
     }
   }),
 );
@@ -94,28 +92,39 @@ Deno.test(
 );
 
 Deno.test(
-  "config: a variable in another tool's syntax gets a warning, and an ordinary secret none",
+  "config: a variable in another tool's syntax is refused, and an ordinary secret is not",
   withOperator(async (o) => {
     o.env = { PYLOTA_T: "$FROM_VARIABLE" };
-    const isWarned = async (text: string) =>
-      /seems to name a variable/.test(
-        (await o.expect(3, "config diff", fileOf({ headers: { a: `Bearer ${text}` } }))).notices.join(),
-      );
-    for (
-      const text of [
-        "$CRM_TOKEN",
-        "$(PYLOTA_T)",
-        "$(cat t)",
-        "{{ token }}",
-        "{PYLOTA_T}",
-        "%TOKEN%",
-        "PYLOTA_T",
-      ]
-    ) {
-      assert.ok(await isWarned(text), text);
+    const withHeader = (text: string): object => fileOf({ headers: { a: `Bearer ${text}` } });
+    const foreign = [
+      "$CRM_TOKEN",
+      "$PYLOTA_T",
+      "$(PYLOTA_T)",
+      "$(cat t)",
+      "{{ token }}",
+      "{PYLOTA_T}",
+      "%TOKEN%",
+    ];
+    for (const text of [...foreign, "PYLOTA_T"]) {
+      const refusal = (await o.expectNoWrite(1, "config apply --yes", withHeader(text))).text;
+      assert.match(refusal, /headers.a seems to name a variable.*literal:/, text);
     }
     for (const text of ["${PYLOTA_T}", "pa$$WORD", "$2b$10$AB", "/%C3%A4%"]) {
-      assert.ok(!await isWarned(text), text);
+      await o.expect(3, "config diff", withHeader(text));
     }
+  }),
+);
+
+Deno.test(
+  "config: literal: gives such a text as written, and an export writes that mark",
+  withOperator(async (o) => {
+    const meant = { url: `${URL_OK}/$STAGE`, filter: { a: "${A}", b: "literal:${B}", c: "literal:c" } };
+    const filter = { a: "literal:${A}", b: "literal:literal:${B}", c: "literal:c" };
+    await o.expect(0, "config apply", fileOf({ ...meant, url: `literal:${meant.url}`, filter }));
+    const { data: [stored] } = await o.call("GET", "/v1/webhooks");
+    assert.deepEqual([stored.url, stored.filter], [meant.url, meant.filter]);
+    const { json, text } = await o.expect(0, "config export");
+    assert.deepEqual(json.endpoints.a.filter, filter);
+    await o.expect(0, "config diff", text);
   }),
 );

@@ -52,18 +52,19 @@ Deno.test(
 );
 
 Deno.test(
-  "config: a value that YAML cuts off or converts gets a warning that does not repeat it",
+  "config: a value that YAML cuts off or converts is refused, unless nothing is lost, and is never repeated",
   withOperator(async (o) => {
-    const cases: [string, RegExp][] = [
+    const cases: [file: string, message: RegExp, isWarning?: true][] = [
       [endpoint("headers:\n  X-Key: hidden #hidden"), /line 7: endpoints.a.headers.X-Key is cut off/],
-      [endpoint("description: The # of orders"), /is cut off/],
-      ...["+4930123", "1.10", "0x1F", "12e4"].map((
-        text,
-      ): [string, RegExp] => [endpoint(`filter: {a: ${text}}`), /is read as a number/]),
+      [endpoint("description: The # of orders"), /is cut off/, true],
+      [endpoint("filter: {a: +4930123}"), /is read as a number/],
+      [endpoint("filter: {a: 0x1F}"), /is read as a number/],
+      [endpoint("filter: {a: 1.10}"), /is read as a number/, true],
+      [endpoint("filter: {a: 12e4}"), /is read as a number/, true],
       [endpoint("filter: {a: Null}"), /is read as null/],
       [endpoint("filter: {a: ! hidden}"), /tag \(!\) that is ignored/],
       [endpoint("filter: {a: !!binary aGk=}"), /tag \(!\) that is ignored/],
-      [endpoint("description: &hidden more"), /anchor/],
+      [endpoint("description: &hidden more"), /anchor/, true],
       [endpoint("filter:\n  a: >5"), /is empty/],
       [endpoint("filter:\n  a:\n    - x\n      - y"), /align the items/],
       [
@@ -71,17 +72,18 @@ Deno.test(
         /hides the next line/,
       ],
       ["policies:\n a:\n  retention:\n   events_days:", /events_days has no value/],
-      ['types: {a: {schema: {pattern: "\\bx"}}}', /backspace/],
-      ["types: {a: {schema: {type: string, enum: [a, true]}}}", /index 1 .* never accepted/],
+      ['types: {a: {schema: {pattern: "\\bx"}}}', /backspace/, true],
+      ["types: {a: {schema: {type: string, enum: [a, true]}}}", /index 1 .* never accepted/, true],
       [
         `types: {a: {schema: {properties: {paid: {type: boolean}}}}}\n${endpoint("filter: {paid: yes}")}`,
         /filter.paid holds a boolean/,
+        true,
       ],
     ];
-    for (const [file, message] of cases) {
-      const notices = (await o.expect(3, "config diff", file)).notices.join();
-      assert.match(notices, message);
-      assert.doesNotMatch(notices, /hidden/);
+    for (const [file, message, isWarning] of cases) {
+      const { notices, text } = await o.expect(isWarning ? 3 : 1, "config diff", file);
+      assert.match(isWarning ? notices.join() : text, message);
+      assert.doesNotMatch(notices + text, /hidden/);
     }
   }),
 );
