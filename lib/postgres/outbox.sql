@@ -38,9 +38,9 @@ declare
   inherited record;
   is_new_schema constant boolean := to_regnamespace('pylota') is null;
 begin
-  if installed > 6 then
+  if installed > 7 then
     raise object_not_in_prerequisite_state using
-      message = format('Cannot install version 6 of the outbox: the database has the newer version %s.', installed),
+      message = format('Cannot install version 7 of the outbox: the database has the newer version %s.', installed),
       hint = 'Keep that version, or install it again with the release that it came from.';
   end if;
   if is_new_schema then
@@ -401,12 +401,14 @@ begin
 end $$;
 grant execute on function pylota.with_priority(text, json, json, json, text) to public;
 
--- Checks an event's `headers` or `versions`, and returns how many they are. Only the service knows every reserved header
--- and the list of versions.
+-- Checks an event's `headers` or `versions`, and returns how many they are. Only the service knows the list of
+-- versions.
 create or replace function pylota.count_extras(field text, given json)
 returns int language plpgsql set search_path = pg_catalog, pg_temp as $$
 declare
   are_headers constant boolean := field = 'headers';
+  -- The service's own pattern, `reservedPattern` in lib/http/event_headers.ts. A test compares the two.
+  reserved_headers constant text := '^(authorization$|accept$|x[-_.]amz[-_.]|webhook[-_.]|svix[-_.])|^(content|proxy|sec|svix|webhook)-|^(accept[-_.]encoding$|alt[-_.]used$|connection$|content[-_.]digest$|content[-_.]disposition$|content[-_.]encoding$|content[-_.]language$|content[-_.]length$|content[-_.]location$|content[-_.]md5$|content[-_.]range$|content[-_.]transfer[-_.]encoding$|content[-_.]type$|cookie$|cookie2$|date$|expect$|host$|http2[-_.]settings$|keep[-_.]alive$|max[-_.]forwards$|proxy$|proxy[-_.]connection$|sec[-_.]ch[-_.]|sec[-_.]fetch[-_.]|sec[-_.]purpose$|sec[-_.]websocket[-_.]|set[-_.]cookie$|svix[-_.]id$|svix[-_.]signature$|svix[-_.]timestamp$|te$|trailer$|transfer[-_.]encoding$|upgrade$|user[-_.]agent$|via$|webhook[-_.]id$|webhook[-_.]signature$|webhook[-_.]test$|webhook[-_.]timestamp$|if[-_.]match$|if[-_.]modified[-_.]since$|if[-_.]none[-_.]match$|if[-_.]range$|if[-_.]unmodified[-_.]since$|range$|x[-_.]http[-_.]method$|x[-_.]http[-_.]method[-_.]override$|x[-_.]method$|x[-_.]method[-_.]override$|x[-_.]rewrite[-_.]url$|cdn[-_.]loop$|cf[-_.]connecting[-_.]|cf[-_.]ipcountry$|cf[-_.]pseudo[-_.]ipv4$|cf[-_.]visitor$|client[-_.]ip$|early[-_.]data$|fastly[-_.]client[-_.]ip$|forwarded$|forwarded[-_.]|front[-_.]end[-_.]https$|proxy[-_.]addr|proxy[-_.]args$|proxy[-_.]auth|proxy[-_.]cert|proxy[-_.]client|proxy[-_.]email$|proxy[-_.]extra[-_.]|proxy[-_.]for$|proxy[-_.]forwarded|proxy[-_.]group|proxy[-_.]host|proxy[-_.]http[-_.]|proxy[-_.]id$|proxy[-_.]ident$|proxy[-_.]identity$|proxy[-_.]ip|proxy[-_.]login$|proxy[-_.]method$|proxy[-_.]name$|proxy[-_.]path|proxy[-_.]port$|proxy[-_.]prefix$|proxy[-_.]principal|proxy[-_.]proto|proxy[-_.]query|proxy[-_.]real[-_.]ip$|proxy[-_.]remote|proxy[-_.]request[-_.]method$|proxy[-_.]request[-_.]ur|proxy[-_.]role|proxy[-_.]scheme$|proxy[-_.]script[-_.]name$|proxy[-_.]server|proxy[-_.]source[-_.]ip$|proxy[-_.]subject$|proxy[-_.]uid$|proxy[-_.]uri$|proxy[-_.]url$|proxy[-_.]user|remote[-_.]addr|remote[-_.]args$|remote[-_.]auth|remote[-_.]cert|remote[-_.]client|remote[-_.]email$|remote[-_.]extra[-_.]|remote[-_.]for$|remote[-_.]forwarded|remote[-_.]group|remote[-_.]host|remote[-_.]http[-_.]|remote[-_.]id$|remote[-_.]ident$|remote[-_.]identity$|remote[-_.]ip|remote[-_.]login$|remote[-_.]method$|remote[-_.]name$|remote[-_.]path|remote[-_.]port$|remote[-_.]prefix$|remote[-_.]principal|remote[-_.]proto|remote[-_.]query|remote[-_.]real[-_.]ip$|remote[-_.]remote|remote[-_.]request[-_.]method$|remote[-_.]request[-_.]ur|remote[-_.]role|remote[-_.]scheme$|remote[-_.]script[-_.]name$|remote[-_.]server|remote[-_.]source[-_.]ip$|remote[-_.]subject$|remote[-_.]uid$|remote[-_.]uri$|remote[-_.]url$|remote[-_.]user|sec[-_.]addr|sec[-_.]args$|sec[-_.]auth|sec[-_.]cert|sec[-_.]client|sec[-_.]email$|sec[-_.]extra[-_.]|sec[-_.]for$|sec[-_.]forwarded|sec[-_.]group|sec[-_.]host|sec[-_.]http[-_.]|sec[-_.]id$|sec[-_.]ident$|sec[-_.]identity$|sec[-_.]ip|sec[-_.]login$|sec[-_.]method$|sec[-_.]name$|sec[-_.]path|sec[-_.]port$|sec[-_.]prefix$|sec[-_.]principal|sec[-_.]proto|sec[-_.]query|sec[-_.]real[-_.]ip$|sec[-_.]remote|sec[-_.]request[-_.]method$|sec[-_.]request[-_.]ur|sec[-_.]role|sec[-_.]scheme$|sec[-_.]script[-_.]name$|sec[-_.]server|sec[-_.]source[-_.]ip$|sec[-_.]subject$|sec[-_.]uid$|sec[-_.]uri$|sec[-_.]url$|sec[-_.]user|ssl[-_.]client[-_.]|true[-_.]client[-_.]ip$|x[-_.]accel[-_.]|x[-_.]amzn[-_.]mtls[-_.]|x[-_.]amzn[-_.]oidc[-_.]|x[-_.]appengine[-_.]|x[-_.]azure[-_.]clientip$|x[-_.]azure[-_.]socketip$|x[-_.]client[-_.]cert|x[-_.]client[-_.]ip$|x[-_.]cluster[-_.]client[-_.]ip$|x[-_.]envoy[-_.]|x[-_.]forwarded|x[-_.]goog[-_.]authenticated[-_.]|x[-_.]goog[-_.]iap[-_.]|x[-_.]host$|x[-_.]middleware[-_.]cache$|x[-_.]middleware[-_.]invoke$|x[-_.]middleware[-_.]next$|x[-_.]middleware[-_.]override[-_.]|x[-_.]middleware[-_.]prefetch$|x[-_.]middleware[-_.]preflight$|x[-_.]middleware[-_.]redirect$|x[-_.]middleware[-_.]refresh$|x[-_.]middleware[-_.]request[-_.]|x[-_.]middleware[-_.]rewrite$|x[-_.]middleware[-_.]set[-_.]cookie$|x[-_.]middleware[-_.]skip$|x[-_.]middleware[-_.]subrequest|x[-_.]ms[-_.]client[-_.]principal|x[-_.]original[-_.]addr|x[-_.]original[-_.]args$|x[-_.]original[-_.]auth|x[-_.]original[-_.]cert|x[-_.]original[-_.]client|x[-_.]original[-_.]email$|x[-_.]original[-_.]extra[-_.]|x[-_.]original[-_.]for$|x[-_.]original[-_.]forwarded|x[-_.]original[-_.]group|x[-_.]original[-_.]host|x[-_.]original[-_.]http[-_.]|x[-_.]original[-_.]id$|x[-_.]original[-_.]ident$|x[-_.]original[-_.]identity$|x[-_.]original[-_.]ip|x[-_.]original[-_.]login$|x[-_.]original[-_.]method$|x[-_.]original[-_.]name$|x[-_.]original[-_.]path|x[-_.]original[-_.]port$|x[-_.]original[-_.]prefix$|x[-_.]original[-_.]principal|x[-_.]original[-_.]proto|x[-_.]original[-_.]query|x[-_.]original[-_.]real[-_.]ip$|x[-_.]original[-_.]remote|x[-_.]original[-_.]request[-_.]method$|x[-_.]original[-_.]request[-_.]ur|x[-_.]original[-_.]role|x[-_.]original[-_.]scheme$|x[-_.]original[-_.]script[-_.]name$|x[-_.]original[-_.]server|x[-_.]original[-_.]source[-_.]ip$|x[-_.]original[-_.]subject$|x[-_.]original[-_.]uid$|x[-_.]original[-_.]uri$|x[-_.]original[-_.]url$|x[-_.]original[-_.]user|x[-_.]originating[-_.]ip$|x[-_.]real[-_.]ip$|x[-_.]remote[-_.]addr|x[-_.]remote[-_.]args$|x[-_.]remote[-_.]auth|x[-_.]remote[-_.]cert|x[-_.]remote[-_.]client|x[-_.]remote[-_.]email$|x[-_.]remote[-_.]extra[-_.]|x[-_.]remote[-_.]for$|x[-_.]remote[-_.]forwarded|x[-_.]remote[-_.]group|x[-_.]remote[-_.]host|x[-_.]remote[-_.]http[-_.]|x[-_.]remote[-_.]id$|x[-_.]remote[-_.]ident$|x[-_.]remote[-_.]identity$|x[-_.]remote[-_.]ip|x[-_.]remote[-_.]login$|x[-_.]remote[-_.]method$|x[-_.]remote[-_.]name$|x[-_.]remote[-_.]path|x[-_.]remote[-_.]port$|x[-_.]remote[-_.]prefix$|x[-_.]remote[-_.]principal|x[-_.]remote[-_.]proto|x[-_.]remote[-_.]query|x[-_.]remote[-_.]real[-_.]ip$|x[-_.]remote[-_.]remote|x[-_.]remote[-_.]request[-_.]method$|x[-_.]remote[-_.]request[-_.]ur|x[-_.]remote[-_.]role|x[-_.]remote[-_.]scheme$|x[-_.]remote[-_.]script[-_.]name$|x[-_.]remote[-_.]server|x[-_.]remote[-_.]source[-_.]ip$|x[-_.]remote[-_.]subject$|x[-_.]remote[-_.]uid$|x[-_.]remote[-_.]uri$|x[-_.]remote[-_.]url$|x[-_.]remote[-_.]user|x[-_.]scheme$|x[-_.]sendfile[-_.]|x[-_.]ssl[-_.]|x[-_.]url[-_.]scheme$)';
   member record;
   names text[] := '{}';
   chars int := 0;
@@ -427,8 +429,7 @@ begin
           when member.key !~ '^[A-Za-z0-9][A-Za-z0-9_.-]{0,31}$' then 'is not a valid name'
           when member.kind <> 'object' then 'is not a JSON object' end
         when member.name !~ '^[a-z][a-z0-9_.-]{0,63}$' then 'is not a valid name'
-        when member.name ~ '^((accept|authorization|cookie|host|user-agent)$|(content|proxy|sec|svix|webhook|x-amz|x-forwarded)-)'
-          then 'is reserved'
+        when member.name ~ reserved_headers then 'is reserved'
         when member.kind <> 'string' then 'is not a string'
         when member.value !~ '^[!-~]([ -~]*[!-~])?$' then 'is not visible ASCII, or has a space at an end'
         when length(member.value) > 4096 or chars > 8192 then 'is too long' end;
@@ -446,6 +447,43 @@ begin
       else 'Give up to 50 older forms of the data by payload version, such as {"2026-04": {"total": 42.5}}.' end;
 end $$;
 
+-- Raises an error for a type or for JSON that PostgreSQL accepts and the service rejects. `data` is the column's value.
+-- A request may have 64 levels, of which its body, its list and the event take three.
+create or replace function pylota.check_content(type text, data json)
+returns void language plpgsql as $$
+declare
+  written text collate "C" := data::text;
+  parsed jsonb;
+  problem text;
+begin
+  -- jsonb cannot hold every escape or exponent, so a copy is parsed in which they are harmless.
+  if written ~ E'\\\\u|[0-9][eE][-+]?[0-9]+[[:space:]]*[],}]' then
+    written := regexp_replace(replace(written, E'\\\\', E'\\f\\b'), E'([0-9])[eE][-+]?[0-9]+([[:space:]]*[],}])', E'\\1\\2', 'g');
+    if regexp_replace(written, E'\\\\ud[89ab]..\\\\ud[c-f]..', '', 'gi') ~* E'\\\\ud[89a-f]' then
+      problem := 'its JSON has half of a surrogate pair';
+    end if;
+    written := regexp_replace(written, E'\\\\u(?!00(?!22)[2-7])', E'\\\\b\\\\f', 'g');
+  end if;
+  parsed := written::jsonb;
+  problem := case
+    when problem is not null then problem
+    when type collate "C" in ('webhook.test', 'webhook.disabled', 'endpoint.failing', 'endpoint.recovered',
+      'endpoint.disabled', 'endpoint.deliveries_dead') then 'its type is reserved for the service''s own events'
+    -- jsonb keeps one member of each key, so its text then has fewer quotes.
+    when octet_length(written) - octet_length(replace(written, '"', ''))
+      > octet_length(parsed::text) - octet_length(replace(parsed::text collate "C", '"', ''))
+      then 'its JSON has an object with the same key twice'
+    -- The array is [data, headers, versions].
+    when parsed @? (case jsonb_typeof(parsed) when 'array' then 'strict $.**{62} ? (@.type() == "object" || @.type() == "array")'::jsonpath
+      else 'strict $.**{61} ? (@.type() == "object" || @.type() == "array")' end)
+      then 'its JSON is nested deeper than 61 levels' end;
+  if problem is not null then
+    raise invalid_parameter_value using
+      message = format('Cannot emit the event: %s.', problem),
+      hint = 'Give a type of your own, and JSON of up to 61 levels with distinct keys and whole characters.';
+  end if;
+end $$;
+
 -- How many bytes an event takes in a request, at the most. It has the rules of Pylota's API, and raises an error that
 -- says what to do. Bytes are those of UTF-8, whatever the database's encoding.
 create or replace function pylota.size_of(tenant text, owner text, type text, data json, id text)
@@ -458,6 +496,7 @@ declare
   bytes int := octet_length(convert_to(size_of.data::text, 'UTF8'));
   channels_at constant int := strpos(size_of.type collate "C", ' channels:');
   channel_bytes int := 0;
+  whole constant json := size_of.data;
   parts json[];
 begin
   if channels_at > 0 then
@@ -514,6 +553,7 @@ begin
         case when parts is not null then ' with its headers and versions' end),
       hint = 'Give less than 512 KiB: put the content elsewhere and refer to it.';
   end if;
+  perform pylota.check_content(size_of.type, whole);
   -- In JSON a character takes up to six bytes. An event without an id has a UUID.
   return bytes + channel_bytes + 100 + length(size_of.type)
     + 6 * (octet_length(convert_to(concat(size_of.tenant, size_of.owner, size_of.id), 'UTF8')) + 36);
@@ -548,6 +588,8 @@ declare
   lock text;
   done text;
 begin
+  -- Otherwise `size_of` checks it below.
+  if size < 500000 then done := pylota.check_content(emit.type, emit.data); end if;
   -- The fast path: a transaction's first event.
   if size < 500000 and coalesce(current_setting('pylota.batch', true), '') = ''
     and current_setting('transaction_isolation') <> 'serializable'
@@ -586,11 +628,11 @@ begin
       message = 'Cannot emit the event: triggers are off in this session, so it would never be sent.',
       hint = 'Say first: set session_replication_role = origin';
   end if;
-  -- An array without a type arrives here as text. It stays a valid id, so this only warns. `{GUID}` is a usual id.
+  -- An array without a type arrives here as text. All events with these channels would share that id. `{GUID}` is a usual id.
   if emit.id collate "C" ~ '^[{]( *("[A-Za-z0-9_.:+-]+"|[A-Za-z0-9_.:+-]+) *(,|(?=[}])))*[}]$'
     and emit.id collate "C" !~ '^[{][0-9A-Fa-f-]{32,36}[}]$' then
-    raise warning using
-      message = format('The event''s id %s looks like channels. Later events of its owner with this id are not sent.', emit.id),
+    raise invalid_parameter_value using
+      message = format('Cannot emit the event: its id %s is a list of channels.', emit.id),
       hint = 'The fifth argument is the id. Pass channels by name: channels => array[''eu''].';
   end if;
   if batch = '' then
@@ -623,7 +665,7 @@ begin
     values (event, emit.tenant, emit.owner, emit.type, emit.data, emit.id, size, place, batch::bigint);
   return event;
   declare
-    outbox_version constant int := 6;
+    outbox_version constant int := 7;
     -- A relay can serve this outbox if its release installs this version or a later one.
     oldest_relay constant int := 1;
   begin
@@ -832,7 +874,7 @@ revoke execute on function pylota.settle(), pylota.go_on(), pylota.correct() fro
 do $$
 declare
   helpers constant text := 'pylota.named_emitters, pylota.restrict_emit, pylota.is_checked, pylota.repair_places, '
-    'pylota.size_of, pylota.count_extras';
+    'pylota.size_of, pylota.count_extras, pylota.check_content';
 begin
   execute format('grant execute on function %s to %s', helpers, (
     select string_agg(distinct proowner::regrole::text, ', ') from pg_proc where pronamespace = 'pylota'::regnamespace

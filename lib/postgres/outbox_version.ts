@@ -6,9 +6,10 @@ import { NewerOutbox } from "./faults.ts";
  * What this release installs. Version 1 is the SQL of releases 0.4.0 and 0.5.0, which declares none. Version 2, of
  * 0.6.0 and 0.7.0, has no channels. Version 3, of 0.8.0 to 0.11.0, neither retains relayed events nor repairs its
  * sequence. Up to version 4, of 0.12.0, every role that can use the schema can emit, and events have neither headers
- * nor versions. Version 5, of 0.13.0 and 0.14.0, has no priority and does not record its origin.
+ * nor versions. Version 5, of 0.13.0 and 0.14.0, has no priority and does not record its origin. Version 6, of
+ * 0.15.0, takes JSON and headers that the service then rejects.
  */
-export const OUTBOX_VERSION = 6;
+export const OUTBOX_VERSION = 7;
 
 const declared = (name: string): string =>
   `coalesce(max(substring(p.prosrc from '${name} constant int := ([0-9]+)')::int), 1) as ${name}`;

@@ -30,7 +30,7 @@ Deno.test(
       [`'customer_42', 1001, 'order.paid', ${data}, ${UUID}, array['a']`, ["a"]],
       [`${HEAD}, ${data}, channels => null`, undefined],
       [`${HEAD}, ${data}, channels => '{}'`, undefined],
-      [`${HEAD}, ${data}, '{a}'`, undefined], // a fifth literal is an id, as it always was
+      [`${HEAD}, ${data}, 'a'`, undefined], // a fifth literal is an id
       [`${HEAD}, ${data}, null`, undefined],
     ];
     for (const [args] of forms) await app.run(`select pylota.emit(${args})`);
@@ -91,11 +91,10 @@ Deno.test(
 );
 
 Deno.test(
-  "outbox in PostgreSQL: channels in the position of the id are refused, or warned of when they have no type",
+  "outbox in PostgreSQL: channels in the position of the id are refused, with or without a type",
   postgres,
   outbox(async (w) => {
-    const client = new pg.Client(w.server.url()), hints: string[] = [];
-    client.on("notice", ({ hint }: { hint?: string }) => hints.push(hint ?? ""));
+    const client = new pg.Client(w.server.url());
     await client.connect();
     try {
       const call = (last: string, value: unknown) =>
@@ -115,16 +114,13 @@ Deno.test(
       const ids = ["{5F0C1A52-7C1F-4B0E-9D2E-0C6F4F6F9B11}", '{"order":1}', "eu", null];
       for (const id of ids) await call("$5", id);
       await call("channels => $5", ["eu", 7]);
-      assert.equal(hints.length, 0);
       for (const array of [["eu"], ["eu", "us"], [7], [], "{eu}", "{eu, us}"]) {
-        await call("$5", array);
-        assert.match(hints.pop() ?? "", /channels =>/, String(array));
+        await assert.rejects(call("$5", array), { hint: /channels =>/ }, String(array));
       }
       const { rows } = await client.query("select type, event_id from pylota.outbox order by place");
-      assert.deepEqual(rows.slice(0, 6), [
+      assert.deepEqual(rows, [
         ...ids.map((event_id) => ({ type: "order.paid", event_id })),
         { type: "order.paid channels:eu,7", event_id: null },
-        { type: "order.paid", event_id: '{"eu"}' },
       ]);
     } finally {
       await client.end();

@@ -110,14 +110,19 @@ Deno.test(
     await listVersions(w);
     const app = await w.open();
     await app.run(`select pylota.emit('customer_42', 'order-1', 'order.payd', '{}', channels => '{eu}',
-        headers => '{"Via": "a"}', versions => '{"v0": {}}');
+        headers => '{"Via-A": "a"}', versions => '{"v0": {}}');
       update pylota.outbox set data = '{"n": 1}'`);
+    // As an older outbox takes it. The triggers would refuse it.
+    const addReservedHeader = `set session_replication_role = replica;
+      update pylota.outbox set data = replace(data::text, 'Via-A', 'Via')::json;
+      reset session_replication_role`;
     const fixes = {
       "order.payd": "order.paid",
       "headers.Via": '"X-Shop": "7"',
       "versions.v0": `"v1": ${FORM}`,
     };
     for (const [cause, fix] of Object.entries(fixes)) {
+      if (cause === "headers.Via") await app.run(addReservedHeader);
       const relay = w.relay();
       const event = await eventually(
         cause,
