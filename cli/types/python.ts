@@ -12,6 +12,14 @@ import type { Definitions } from "./definition.ts";
 import { typedClients } from "./python_clients.ts";
 import { nameTypes, placeAliases } from "./python_names.ts";
 
+/** The base of each event's class. Python 3.9 has no other way to declare one optional key. */
+const MAYBE_TEST = `class _MaybeTest(TypedDict, total=False):
+    # Present in a test event, whose data is an example.
+    test: Literal[True]
+
+
+`;
+
 export interface PythonOptions {
   /** Numbers with a fraction are `Decimal`, not `float`. */
   decimals?: boolean;
@@ -27,7 +35,7 @@ export function pythonModule(types: Definitions, { decimals, client }: PythonOpt
     const alias = schema.root.model !== undefined && data !== schema.name
       ? `${schema.name} = ${data}\n\n\n`
       : "";
-    return `${parsed.takeDefinitions()}${alias}class ${event}(TypedDict):
+    return `${parsed.takeDefinitions()}${alias}class ${event}(_MaybeTest):
     """${docText(description) || `An event of the type ${type}.`}"""
 
     id: str
@@ -36,13 +44,14 @@ export function pythonModule(types: Definitions, { decimals, client }: PythonOpt
     occurred_at: str
     tenant_id: str
     identity_id: Optional[str]
+    owner: Optional[str]
     sequence: Optional[int]
     data: ${data}
 
 
 `;
   });
-  const main = `${classes.join("")}${placeAliases(ordered, parsed)}EventType = Literal[
+  const main = `${MAYBE_TEST}${classes.join("")}${placeAliases(ordered, parsed)}EventType = Literal[
 ${ordered.map(({ type }) => `    "${type}",\n`).join("")}]
 
 # The body of a webhook. Its \`type\` tells what \`data\` is.

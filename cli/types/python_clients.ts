@@ -94,7 +94,7 @@ ${
   }        ${def} send(self, *args: Any, **kwargs: Any) -> Any:  # pyright: ignore[reportIncompatibleMethodOverride]
             raise NotImplementedError
 
-        ${def} send_batch(self, events: Iterable[Union[${newEvent}, inputs.Model]]) -> List[pylota.BatchResult]:${narrower}
+        ${def} send_batch(self, events: Iterable[Union[${newEvent}, inputs.Model]]) -> List[pylota.Accepted]:${narrower}
             raise NotImplementedError
 `;
 }

@@ -36,7 +36,10 @@ export type WebhookEvent<T extends EventType = EventType> = {
     occurred_at: string;
     tenant_id: string;
     identity_id: string | null;
+    owner: string | null;
     sequence: number | null;
+    /** Present in a test event, whose data is an example. */
+    test?: true;
     data: EventData[Type];
   };
 }[T];

@@ -15,7 +15,7 @@ import { Queue } from "./internal/outbox/queue.js";
 import { Relay } from "./internal/outbox/relay.js";
 import { Tables } from "./internal/outbox/tables.js";
 import { uuidV7 } from "./internal/uuid.js";
-import { warnOfSurplusArguments, warnOfUnknownOptions } from "./internal/warnings.js";
+import { refuseSurplusArguments, refuseUnknownOptions } from "./internal/call_checks.js";
 import { Service } from "./service.js";
 
 const MAX_PAGE_EVENTS = 1_000;
@@ -39,8 +39,8 @@ export class Outbox {
         "Cannot create the outbox: it needs ctx.storage of a SQLite-backed Durable Object as its first argument.",
       );
     }
-    warnOfSurplusArguments("new Outbox()", arguments, 3);
-    warnOfUnknownOptions("new Outbox()", options, ["url", "fetch", "timeoutMs"]);
+    refuseSurplusArguments("new Outbox()", arguments, 3);
+    refuseUnknownOptions("new Outbox()", options, ["url", "fetch", "timeoutMs"]);
     const { url, fetch } = options, timeoutMs = readDuration("timeoutMs", options.timeoutMs, TIMEOUT_MS);
     const service = new Service(key, { url, fetch, timeoutMs, totalMs: timeoutMs, retries: 0 });
     service.assertConfigured();
@@ -55,7 +55,7 @@ export class Outbox {
   }
 
   emit(tenant, type, data, options = {}) {
-    warnOfSurplusArguments("emit()", arguments, 4);
+    refuseSurplusArguments("emit()", arguments, 4);
     if (typeof options !== "object") {
       throw new TypeError(
         'Cannot emit the event: its options are not an object. Give { owner: "order-1001" }.',
@@ -80,12 +80,12 @@ export class Outbox {
   }
 
   getAlarm() {
-    warnOfSurplusArguments("getAlarm()", arguments, 0);
+    refuseSurplusArguments("getAlarm()", arguments, 0);
     return this.#applicationAlarm.get();
   }
 
   setAlarm(time) {
-    warnOfSurplusArguments("setAlarm()", arguments, 1);
+    refuseSurplusArguments("setAlarm()", arguments, 1);
     const at = time instanceof Date ? time.getTime() : time;
     if (typeof at !== "number" || !(at > 0) || Number.isNaN(new Date(at).getTime())) {
       throw new TypeError(
@@ -96,12 +96,12 @@ export class Outbox {
   }
 
   deleteAlarm() {
-    warnOfSurplusArguments("deleteAlarm()", arguments, 0);
+    refuseSurplusArguments("deleteAlarm()", arguments, 0);
     this.#setApplicationAlarm(null);
   }
 
   status() {
-    warnOfSurplusArguments("status()", arguments, 0);
+    refuseSurplusArguments("status()", arguments, 0);
     const counts = this.#queue.counts(), dueAt = this.#relay.dueAt();
     if (counts.pending === 0) return { ...counts, next_attempt_at: null, error: null };
     const error = this.#relay.outage() ?? this.#queue.transientRefusal();
@@ -109,8 +109,8 @@ export class Outbox {
   }
 
   parked(query = {}) {
-    warnOfSurplusArguments("parked()", arguments, 1);
-    warnOfUnknownOptions("parked()", query, ["limit", "cursor"]);
+    refuseSurplusArguments("parked()", arguments, 1);
+    refuseUnknownOptions("parked()", query, ["limit", "cursor"]);
     const { limit = 100, cursor } = query;
     if (!Number.isInteger(limit) || limit < 1 || limit > MAX_PAGE_EVENTS) {
       throw new TypeError(`Cannot list parked events: the limit is not valid. Give 1 to ${MAX_PAGE_EVENTS}.`);
@@ -124,14 +124,14 @@ export class Outbox {
   }
 
   retry(id, correction = {}) {
-    warnOfSurplusArguments("retry()", arguments, 2);
+    refuseSurplusArguments("retry()", arguments, 2);
     const fixed = Object.keys(correction).find((name) => !CORRECTABLE_FIELDS.includes(name));
     if (fixed !== undefined) {
       throw new TypeError(
         `Cannot change "${fixed}" of an event: only type, data, channels, headers, versions and priority can change. Discard it, and emit another.`,
       );
     }
-    warnOfUnknownOptions("retry()", correction, CORRECTABLE_FIELDS);
+    refuseUnknownOptions("retry()", correction, CORRECTABLE_FIELDS);
     const row = this.#queue.findParked(checkedId(id, "retry"));
     if (row === undefined) return false;
     const event = serializeEvent(id, fieldsOf({ ...JSON.parse(row.event), ...correction }));
@@ -140,7 +140,7 @@ export class Outbox {
   }
 
   retryAll() {
-    warnOfSurplusArguments("retryAll()", arguments, 0);
+    refuseSurplusArguments("retryAll()", arguments, 0);
     this.#change((now) => {
       this.#queue.retryAll(now);
       this.#relay.resume();
@@ -148,7 +148,7 @@ export class Outbox {
   }
 
   discard(id) {
-    warnOfSurplusArguments("discard()", arguments, 1);
+    refuseSurplusArguments("discard()", arguments, 1);
     return this.#change((now) => {
       const wasPending = this.#queue.discard(checkedId(id, "discard"), now);
       this.#relay.resetIfEmpty();
@@ -157,7 +157,7 @@ export class Outbox {
   }
 
   async deleteAll() {
-    warnOfSurplusArguments("deleteAll()", arguments, 0);
+    refuseSurplusArguments("deleteAll()", arguments, 0);
     const { pending } = this.#queue.counts();
     if (pending > 0) {
       throw new Error(

@@ -1,12 +1,12 @@
-import type { BareEvent, VerifyOptions, WebhookEvent } from "./verify.js";
+import type { AdapterOptions, BareEvent, WebhookEvent } from "./verify.js";
 
 /**
- * A handler that verifies a webhook and passes its event on. It answers 204, or 400 to what is not signed. What
- * `handle` throws goes to Express, which answers 500, and the webhook comes again. It responds to a challenge of
- * endpoint verification without calling `handle`.
+ * A handler that verifies a webhook and passes its event on. It responds with 204, or with 400 to what is not signed.
+ * It responds to a test event and to a challenge of endpoint verification without calling `handle`.
  *
- * A `Response` that `handle` returns is sent. The result of `fetch` gives 204, or 502 if its status is 400 or higher.
- * Any other value gives 204, with a warning if it looks like a failure.
+ * If `handle` throws, or returns a value that reports a failure, such as `false` or `{ status: 500 }`, the response is
+ * 500 and the webhook comes again. Express's error handlers get what it throws, but cannot change that status.
+ * A `Response` that `handle` returns is sent. The result of `fetch` gives 204, or 502 if it is not `ok`.
  *
  *     app.post("/hook", webhook(process.env.PYLOTA_SECRET, async (event) => { … })); // above express.json()
  *
@@ -18,6 +18,6 @@ import type { BareEvent, VerifyOptions, WebhookEvent } from "./verify.js";
 export function webhook<Event = WebhookEvent>(
   secret: string | undefined,
   handle: (event: Event, bare?: BareEvent) => unknown,
-  options?: VerifyOptions,
+  options?: AdapterOptions,
   // deno-lint-ignore no-explicit-any
 ): (request: any, response: any, next: (error?: unknown) => void) => Promise<void>;

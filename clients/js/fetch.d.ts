@@ -1,4 +1,4 @@
-import type { BareEvent, VerifyOptions, WebhookEvent } from "./verify.js";
+import type { AdapterOptions, BareEvent, WebhookEvent } from "./verify.js";
 
 export interface Handler {
   (context: { req: { raw: Request } }): Promise<Response>;
@@ -6,12 +6,12 @@ export interface Handler {
 }
 
 /**
- * A handler that verifies a webhook and passes its event on. It answers 204, or 400 to what is not signed. What
- * `handle` throws goes to the framework, which answers 500, and the webhook comes again. It responds to a challenge of
- * endpoint verification without calling `handle`.
+ * A handler that verifies a webhook and passes its event on. It responds with 204, or with 400 to what is not signed.
+ * It responds to a test event and to a challenge of endpoint verification without calling `handle`.
  *
- * A `Response` that `handle` returns is sent. The result of `fetch` gives 204, or 502 if its status is 400 or higher.
- * Any other value gives 204, with a warning if it looks like a failure.
+ * If `handle` throws, or returns a value that reports a failure, such as `false` or `{ status: 500 }`, the response is
+ * 500 and the webhook comes again. The failure is logged with `console.error`.
+ * A `Response` that `handle` returns is sent. The result of `fetch` gives 204, or 502 if it is not `ok`.
  *
  *     export const POST = webhook(process.env.PYLOTA_SECRET, async (event) => { … }); // Next.js
  *     app.post("/hook", webhook(secret, async (event) => { … })); // Hono
@@ -23,5 +23,5 @@ export interface Handler {
 export function webhook<Event = WebhookEvent>(
   secret: string | undefined,
   handle: (event: Event, bare?: BareEvent) => unknown,
-  options?: VerifyOptions,
+  options?: AdapterOptions,
 ): Handler;

@@ -1,13 +1,12 @@
 // @ts-self-types="./fetch.d.ts"
 /** Receives webhooks where a handler takes a `Request`: Next.js, Hono, Deno, Bun and workers. */
-import { runHandler } from "./internal/handler.js";
-import { warnOfVerifyOptions } from "./internal/verify_options.js";
-import { warnOfSurplusArguments, warnOnce } from "./internal/warnings.js";
+import { refuseSurplusArguments } from "./internal/call_checks.js";
+import { exceptionResponse, failureResponse, readAdapterOptions, runHandler } from "./internal/handler.js";
 import { challengeResponse, VerificationError, verify } from "./verify.js";
 
 export function webhook(secret, handle, options) {
-  warnOfSurplusArguments("webhook()", arguments, 3);
-  warnOfVerifyOptions(options);
+  refuseSurplusArguments("webhook()", arguments, 3);
+  const { handleTests, verifyOptions } = readAdapterOptions(options);
   return async (given) => {
     const request = given.req?.raw ?? given; // Hono wraps it
     if (typeof request.headers?.get !== "function") {
@@ -20,19 +19,25 @@ export function webhook(secret, handle, options) {
     try {
       const challenge = request.headers.get("webhook-challenge");
       if (challenge) {
-        const headers = { "webhook-challenge-response": await challengeResponse(secret, challenge, options) };
+        const headers = {
+          "webhook-challenge-response": await challengeResponse(secret, challenge, verifyOptions),
+        };
         return new Response(null, { status: 204, headers });
       }
-      event = await verify(secret, request.headers, await rawBody(request), options);
+      event = await verify(secret, request.headers, await rawBody(request), verifyOptions);
     } catch (error) {
       if (!(error instanceof VerificationError)) throw error;
       return new Response(error.message, { status: 400 });
     }
-    const id = request.headers.get("webhook-id"),
-      type = request.headers.get("webhook-event-type");
-    const { response = responseOnContext(given), warning } = await runHandler(handle, event, { id, type });
-    if (warning && (response?.ok ?? true)) warnOnce(warning);
-    return response ?? new Response(null, { status: 204 });
+    try {
+      const result = await runHandler(handle, event, (name) => request.headers.get(name), handleTests);
+      const { response = responseOnContext(given), failure } = result;
+      if (failure && (response?.ok ?? true)) return replaceResponse(given, failureResponse(failure));
+      return replaceResponse(given, response ?? new Response(null, { status: 204 }));
+    } catch (error) {
+      if (given !== request) given.error = error; // Hono's middleware reports errors from there
+      return replaceResponse(given, exceptionResponse(error));
+    }
   };
 }
 
@@ -54,4 +59,14 @@ function responseOnContext(context) {
   if (context.finalized) return context.res;
   const response = context.newResponse?.(null);
   return response?.status >= 300 ? response : undefined;
+}
+
+/**
+ * Hono ignores what a route returns once the handler has set `c.res`.
+ * @param {any} context
+ * @param {Response} response
+ */
+function replaceResponse(context, response) {
+  if (context.finalized && context.res !== response) context.res = response;
+  return response;
 }

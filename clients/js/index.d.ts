@@ -1,5 +1,5 @@
 import type { Event, PortalLink, Routes } from "./routes.js";
-import type { CallOptions, Id, Options } from "./service.js";
+import { type CallOptions, type Id, type Options, PylotaError } from "./service.js";
 
 export * from "./routes.js";
 export * from "./service.js";
@@ -7,7 +7,7 @@ export * from "./verify.js";
 
 /**
  * `JSON.stringify` for the data of `pylota.emit` in PostgreSQL. It writes a `Set` as an array and a `Map` as an object,
- * and warns of values that JSON loses.
+ * and throws a `TypeError` for any other value whose content JSON would lose.
  */
 export function stringify(data: unknown): string;
 
@@ -29,7 +29,7 @@ export type NewEvent<Events = Record<string, unknown>, OwnId extends Id = string
     tenant?: OwnId | null;
     /** Such as `order.paid`. */
     type: Type;
-    /** Any JSON value. A `Set` is sent as an array, and a `Map` as an object. */
+    /** Any JSON value, not its JSON text. A `Set` is sent as an array, and a `Map` as an object. */
     data: Events[Type];
     /** What the event is about, such as an order. Its events are numbered, and arrive in order. */
     owner?: OwnId;
@@ -44,11 +44,12 @@ export type NewEvent<Events = Record<string, unknown>, OwnId extends Id = string
   };
 }[keyof Events & string];
 
-/** A client or transaction of pg, postgres.js, Drizzle, Prisma 7 or Prisma 8, or a function that returns the rows. */
+/** A client or transaction of pg, postgres.js, Drizzle, Knex, Prisma 7 or Prisma 8, or a function that returns the rows. */
 export type Database =
   | { query(sql: string, params: string[]): PromiseLike<unknown> }
   | { unsafe(sql: string, params: never): unknown }
   | { execute(query: never): unknown; select: unknown }
+  | { raw(sql: string): unknown; queryBuilder(): unknown }
   | { $queryRawUnsafe(sql: string): unknown }
   | { raw: { sql: unknown }; query: unknown }
   | ((sql: string, params: string[]) => PromiseLike<readonly unknown[] | { rows: readonly unknown[] }>);
@@ -76,6 +77,15 @@ export interface Refused {
     retryable: boolean;
     details: Readonly<Record<string, unknown>>;
   };
+}
+
+/**
+ * A batch had rejected events. Its `code` is `events_rejected`. It is `retryable` only if every event is, because
+ * sending the whole batch again would repeat the accepted ones.
+ */
+export class BatchError extends PylotaError {
+  /** One for each event, in order. That of a rejected event has an `error`. */
+  readonly results: (Accepted | Refused)[];
 }
 
 export interface Pylota<Events = Record<string, unknown>, Versions = unknown> extends Routes {
@@ -108,11 +118,12 @@ export class Pylota<Events = Record<string, unknown>, Versions = unknown> {
   ): Promise<Accepted>;
 
   /**
-   * Sends any number of events, a thousand in a request. Each gets an answer, in order: one that was refused has an
-   * `error`, and refuses no other. What a tenant sends too fast goes again when it is time.
+   * Sends any number of events, a thousand in a request, and returns their results in order. What a tenant sends too
+   * fast goes again when it is time.
+   * @throws BatchError with all results, if an event was rejected. The other events are still sent.
    * @throws PylotaError if the first request fails as a whole
    */
-  sendBatch(events: readonly NewEvent<Events, Id, Versions>[]): Promise<(Accepted | Refused)[]>;
+  sendBatch(events: readonly NewEvent<Events, Id, Versions>[]): Promise<Accepted[]>;
 
   /** Makes a link that signs a customer in to his own page, where he adds endpoints and sees what they received. */
   portal(

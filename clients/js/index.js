@@ -1,12 +1,14 @@
 // @ts-self-types="./index.d.ts"
 /** Sends events to a Pylota service, and verifies the webhooks that it sends. */
 import { eventOf, fieldsOf, withTextIds } from "./internal/arguments.js";
+import { refuseRejected } from "./internal/batch.js";
 import { checkedRoutesOf } from "./internal/checked_routes.js";
-import { refuseLostExtras } from "./internal/extras.js";
+import { checkForms } from "./internal/extras.js";
 import { jsonOf } from "./internal/json.js";
-import { warnOfSurplusArguments, warnOfUnknownOptions, warnOnce } from "./internal/warnings.js";
+import { refuseSurplusArguments, refuseUnknownOptions } from "./internal/call_checks.js";
 import { Service } from "./service.js";
 
+export { BatchError } from "./internal/batch.js";
 export { stringify } from "./internal/json.js";
 export { emit } from "./internal/postgres/emit.js";
 export { PylotaError } from "./service.js";
@@ -23,32 +25,30 @@ export class Pylota {
   #service;
 
   constructor(key, options) {
-    warnOfSurplusArguments("new Pylota()", arguments, 2);
-    warnOfUnknownOptions("new Pylota()", options, CLIENT_OPTIONS);
+    refuseSurplusArguments("new Pylota()", arguments, 2);
+    refuseUnknownOptions("new Pylota()", options, CLIENT_OPTIONS);
     this.#service = new Service(key, options ?? {});
     Object.assign(this, checkedRoutesOf(this.#service));
   }
 
   async send(tenant, type, data, options) {
-    warnOfSurplusArguments("send()", arguments, 4);
+    refuseSurplusArguments("send()", arguments, 4);
     const event = { ...eventOf("send()", { tenant, type, data }, options), idempotencyKey: undefined };
     const request = { body: eventText(event), idempotencyKey: options?.idempotencyKey };
-    const result = await this.#service.call("POST", ["v1", "events"], request);
-    if (result?.event === undefined) {
-      warnOnce("The response to send() names no event, so the event may be lost. Check the client's url.");
-    }
-    return result;
+    return await this.#service.call("POST", ["v1", "events"], request);
   }
 
   async sendBatch(events) {
-    warnOfSurplusArguments("sendBatch()", arguments, 1);
+    refuseSurplusArguments("sendBatch()", arguments, 1);
     if (typeof events === "string" || (events?.[Symbol.iterator] ?? events?.length) === undefined) {
-      warnOnce("sendBatch() finds no events in its argument. Pass an array of events.");
+      throw new TypeError("Cannot call sendBatch(): its argument is not a list. Pass an array of events.");
     }
     const written = Array.from(events, textOrRefusal);
     const answers = await this.#sendAll(written.filter((one) => typeof one === "string"));
     let next = 0;
-    return written.map((one) => typeof one === "string" ? answers[next++] : one);
+    const results = written.map((one) => typeof one === "string" ? answers[next++] : one);
+    refuseRejected(results);
+    return results;
   }
 
   async #sendAll(all) {
@@ -81,10 +81,10 @@ export class Pylota {
   }
 
   async portal(tenant, options) {
-    warnOfSurplusArguments("portal()", arguments, 2);
+    refuseSurplusArguments("portal()", arguments, 2);
     // If `portal(tenant, "read")` were ignored, the link would allow more than was asked for.
     if (options === "read" || options === "operate") options = { mode: options };
-    warnOfUnknownOptions("portal()", options, PORTAL_OPTIONS);
+    refuseUnknownOptions("portal()", options, PORTAL_OPTIONS);
     const given = PORTAL_OPTIONS.map((name) => [name, options?.[name]]);
     const { mode = "manage", ...fields } = Object.fromEntries(given);
     // A number from an environment variable is text.
@@ -104,7 +104,7 @@ function eventText(event) {
   const { tenant, type, data } = event;
   if (data === undefined) throw new TypeError(`Cannot send ${type}: its data is undefined.`);
   const fields = { tenant, type, data, ...fieldsOf(event) };
-  refuseLostExtras(fields);
+  checkForms(fields);
   return jsonOf(withTextIds({ ...fields, tenant: tenant ?? undefined }));
 }
 

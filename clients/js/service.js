@@ -3,7 +3,7 @@
  * Calls the API: attempts with time-outs, until one is answered. Each call may be made again without harm. All
  * attempts of a POST share an `Idempotency-Key`, so the service acts on it once.
  */
-import { parametersOf, pathOf, queryOf, warnOfAmbiguousId, withTextIds } from "./internal/arguments.js";
+import { parametersOf, pathOf, queryOf, refuseAmbiguousId, withTextIds } from "./internal/arguments.js";
 import { jsonOf } from "./internal/json.js";
 import { readFetch, readKey, readLimits, readUrl } from "./internal/options.js";
 import { brandClass, webCrypto } from "./internal/platform.js";
@@ -14,6 +14,8 @@ const FIRST_WAIT_MS = 500;
 const LONGEST_WAIT_MS = 8_000;
 /** A longer timer would fire at once. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
+/** A proxy may have added its own value to the header. */
+const REQUEST_ID = /\breq_/;
 const AGENT = "pylota-js/0.0.0-release";
 
 export class PylotaError extends Error {
@@ -73,7 +75,7 @@ export class Service {
     }
     // The response to a repeated key would lack the link's url, and a link that nobody received does no harm.
     if (method === "POST" && !isIdempotent && (idempotencyKey !== null || path.at(-1) !== "portal-links")) {
-      warnOfAmbiguousId("idempotencyKey", idempotencyKey);
+      refuseAmbiguousId("idempotencyKey", idempotencyKey);
       headers.set("idempotency-key", idempotencyKey ?? uuidV7(await webCrypto()));
     }
     const end = performance.now() + totalMs;
@@ -81,10 +83,11 @@ export class Service {
       try {
         const result = await this.#attempt(target, init, Math.min(timeoutMs, end - performance.now()));
         if (method === "POST" && ["events", "batch"].includes(path.at(-1))) logEventWarnings(result);
+        if (result?.secret_replayed === false) reportMissingSecret(result, attempt);
         return result;
       } catch (error) {
         // An attempt whose answer was lost has deleted it.
-        if (method === "DELETE" && attempt > 0 && error.status === 404) return undefined;
+        if (method === "DELETE" && attempt > 0 && error.status === 404 && error.requestId) return undefined;
         // A test delivery can outlast `timeoutMs`. Asking for its result uses no retry.
         const polls = retries > 0 && error.code === "request_in_progress" &&
           ["test", "verify"].includes(path.at(-1));
@@ -99,11 +102,12 @@ export class Service {
 
   /** A list: one page when awaited, every item when iterated over. */
   list = (path, query) => {
-    const page = (cursor) => this.call("GET", path, { query: { ...parametersOf(query), cursor } });
+    const parameters = parametersOf(query);
+    const page = (cursor) => this.call("GET", path, { query: { ...parameters, cursor } });
     return {
-      then: (done, failed) => page(query?.cursor).then(done, failed),
+      then: (done, failed) => page(parameters.cursor).then(done, failed),
       async *[Symbol.asyncIterator]() {
-        let cursor = query?.cursor;
+        let cursor = parameters.cursor;
         do {
           const { data, next_cursor } = await page(cursor);
           yield* data;
@@ -134,13 +138,11 @@ export class Service {
       clearTimeout(timer);
     }
     const json = parsed(text);
-    if (json?.secret_replayed === false) {
-      warnOnce(
-        "The result of a repeated request lacks its secret or url, which the service shows only once. " +
-          "Rotate the secret, or create another link.",
-      );
+    // A load balancer's default backend may respond 200 to everything, but it gives no request id of the service.
+    const isOurs = REQUEST_ID.test(answer.headers.get("request-id") ?? "");
+    if (isOurs && answer.status >= 200 && answer.status < 300 && (text === "" || json !== undefined)) {
+      return json;
     }
-    if (answer.status >= 200 && answer.status < 300 && (text === "" || json !== undefined)) return json;
     throw this.#refusal(answer, json?.error, text);
   }
 
@@ -164,10 +166,31 @@ export class Service {
         ? "This is Cloudflare's error 1042. Check the url. To call a Worker of the same zone, pass a service binding as " +
           "fetch, or set the compatibility flag global_fetch_strictly_public."
         : location === null
-        ? "Check the url, and any proxy in front of the service."
+        ? "Check the url, and that any proxy in front of the service passes on the header Request-Id."
         : `It leads to ${location}: use that as the url.`,
     });
   }
+}
+
+/**
+ * The service shows a secret only in the first response to an idempotency key.
+ * @param {object} result
+ * @param {number} attempt 0: the caller has repeated the key, and so had the first response
+ */
+function reportMissingSecret(result, attempt) {
+  const fix = "Rotate the secret, or create another link.";
+  if (attempt === 0) {
+    return warnOnce(
+      `The result of a repeated request lacks its secret or url, which only the first had. ${fix}`,
+    );
+  }
+  throw new PylotaError({
+    code: "secret_lost",
+    message: "Cannot return the secret or url: the request took effect, but its first response was lost.",
+    fix: `${fix} The error's details.result has the other fields.`,
+    details: { result },
+    retryable: false,
+  });
 }
 
 /** `Retry-After` has seconds, or from a proxy a date. */

@@ -32,10 +32,14 @@ export class RecordingPylota<Events = AnyEvents, Versions = unknown> extends Pyl
 
 /** The PostgreSQL outbox of a test database. `events` and `clear` throw if a relay serves that database. */
 export class Outbox<Events = AnyEvents, Versions = unknown> {
-  constructor(db: Database);
+  /** With `types`, each call of `events` starts a throwaway service, which checks the events as production would. */
+  constructor(db: Database, options?: Pick<ServiceOptions, "types" | "command">);
   /** Installs the outbox, unless the database has this version or a newer one. Parallel workers may all call it. */
   install(): Promise<void>;
-  /** The waiting events in the order of their emission, with those of the open transaction of `db`. */
+  /**
+   * The waiting events in the order of their emission, with those of the open transaction of `db`.
+   * @throws BatchError if a service with the option `types` rejects one
+   */
   events(): Promise<RecordedEvent<Events, Versions>[]>;
   clear(): Promise<void>;
 }
@@ -104,7 +108,7 @@ export interface SignedRequest {
 /**
  * Builds the request that the service would send, for a receiver's tests.
  * @param secret the signing secret that the receiver verifies with (`whsec_…`)
- * @param event `type`, `data` and any other field of the envelope. A string is the exact body.
+ * @param event `type`, `data` and any other field of the envelope, such as `test: true`. A string is the exact body.
  * @param options `id` is the `webhook-id`. `timestamp` is a date or Unix seconds, and now by default.
  */
 export function sign<Events = AnyEvents>(

@@ -9,8 +9,12 @@ export interface WebhookEvent<Data = unknown, Type extends string = string> {
   occurred_at: string;
   tenant_id: string | null;
   identity_id: string | null;
+  /** What the event is about, such as an order. Null: the event has no owner. */
+  owner: string | null;
   /** Counts the events of one owner. Null for an event without an owner. */
   sequence: number | null;
+  /** Present in a test event, whose data is an example. Do not act on it. */
+  test?: true;
   data: Data;
 }
 
@@ -20,6 +24,8 @@ export interface BareEvent {
   id: string;
   /** Such as `order.paid`. The signature does not cover it. */
   type: string;
+  /** Present in a test event, which a handler gets only with `handleTests`. */
+  test?: true;
 }
 
 export type VerificationCode =
@@ -54,6 +60,11 @@ export interface VerifyOptions {
   toleranceSeconds?: number | undefined;
 }
 
+export interface AdapterOptions extends VerifyOptions {
+  /** Whether the handler also gets test events, which have `test: true`. Default: they are only acknowledged. */
+  handleTests?: boolean | undefined;
+}
+
 /**
  * Endpoint verification: respond to a request that has the header `webhook-challenge` with 204 and this value in
  * `webhook-challenge-response`, and do not process its body. The adapters do so by themselves.
@@ -70,6 +81,7 @@ export function challengeResponse(
 /**
  * Checks who sent a webhook, and returns its event. At an endpoint with `body: "data"` that is the data alone:
  * give its type as `Event`, and read the event's type from the header `webhook-event-type`.
+ * It also returns test events, so check `test`, or the header `webhook-test` if the body is not the envelope.
  *
  * @param secret the endpoint's signing secret (`whsec_…`, checks `v1`) or its public key (`whpk_…`, checks `v2a` or `v1a`)
  * @param headers with the three `webhook-*` headers, or else the three `svix-*` headers

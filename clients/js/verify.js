@@ -5,8 +5,8 @@
  */
 import { concat, signatureCheck } from "./internal/signatures.js";
 import { VerificationError } from "./internal/verification_error.js";
-import { warnOfVerifyOptions } from "./internal/verify_options.js";
-import { warnOfSurplusArguments } from "./internal/warnings.js";
+import { checkVerifyOptions } from "./internal/verify_options.js";
+import { refuseSurplusArguments } from "./internal/call_checks.js";
 
 export { challengeResponse } from "./internal/signatures.js";
 export { VerificationError } from "./internal/verification_error.js";
@@ -15,8 +15,8 @@ export { VerificationError } from "./internal/verification_error.js";
 const TOLERANCE_S = 300;
 
 export async function verify(secret, headers, rawBody, options) {
-  warnOfSurplusArguments("verify()", arguments, 4);
-  warnOfVerifyOptions(options);
+  refuseSurplusArguments("verify()", arguments, 4);
+  checkVerifyOptions(options);
   const check = await signatureCheck(secret, options?.endpointId);
   const body = bytesOf(await rawBody);
   const [id, time, signatures] = headersOf(headers);
@@ -62,7 +62,6 @@ function headersOf(headers) {
 }
 
 function checkTime(time, toleranceS) {
-  if (!(toleranceS >= 0)) throw new TypeError("toleranceSeconds must be a number of seconds.");
   if (!/^\d{1,12}$/.test(time)) {
     throw new VerificationError("malformed_timestamp", "webhook-timestamp is not Unix seconds.");
   }

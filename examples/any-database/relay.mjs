@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Pylota, PylotaError } from "pylota";
+import { BatchError, Pylota, PylotaError } from "pylota";
 
 const BATCH_ROWS = 200, POLL_MS = 500, OUTAGE_MS = 5_000, MAX_DELAY_S = 3_600;
 
@@ -31,6 +31,7 @@ async function send(hooks, rows) {
       { event_id, tenant, owner: owner ?? undefined, type, data: parse(data) }
     )));
   } catch (error) {
+    if (error instanceof BatchError) return error.results;
     if (error instanceof PylotaError && ![400, 413].includes(error.status)) throw error;
     // One row may have spoilt the whole request, so each gets its own.
     if (rows.length === 1) return [{ error }];

@@ -6,7 +6,7 @@ import sys
 import time
 from urllib.parse import unquote, urlsplit
 
-from pylota import Pylota, PylotaError, RawJSON
+from pylota import BatchError, Pylota, PylotaError, RawJSON
 
 BATCH_ROWS, POLL_S, OUTAGE_S, MAX_DELAY_S = 200, 0.5, 5, 3600
 
@@ -44,6 +44,8 @@ def send(hooks, rows):
     fields = ("event_id", "tenant", "owner", "type")
     try:
         return hooks.send_batch([{**{name: row[name] for name in fields}, "data": RawJSON(row["data"])} for row in rows])
+    except BatchError as error:
+        return error.results
     except (PylotaError, ValueError, RecursionError) as error:
         if isinstance(error, PylotaError) and error.status not in (400, 413):
             raise

@@ -65,7 +65,8 @@ export function makeShop({ kv, tenant, secret }: Shop): (request: Request) => Pr
     try {
       const { id: webhookId } = verify(secret, request.headers, body);
       const event = JSON.parse(body);
-      if (event.type !== "order.paid") return new Response(null, { status: 204 });
+      // A test event has the type's example as its data.
+      if (event.type !== "order.paid" || event.test) return new Response(null, { status: 204 });
       const entry = await kv.get<Order>(orderKey(event.data.order_id));
       if (entry.value === null) return new Response("no such order", { status: 404 });
       const seen = seenKey(webhookId);

@@ -235,7 +235,7 @@ export class Listeners {
     return {
       type: typeSent(event),
       // A test has the version of the endpoint that it was for.
-      headers: event.type === "webhook.test" ? headers : {
+      headers: event.type === "webhook.test" ? { ...headers, "webhook-test": "true" } : {
         ...ownHeadersOf(
           { ...event, version: hasVersion({}, event) ? version?.name : undefined },
           !!forwarded,

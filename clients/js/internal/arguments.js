@@ -1,6 +1,6 @@
 /** Turns a call's arguments into the path, query and fields of its request. */
 import { kindOf } from "./json.js";
-import { warnOfUnknownOptions, warnOnce } from "./warnings.js";
+import { refuseUnknownOptions } from "./call_checks.js";
 
 /** The fields that hold the application's own ids. The API takes strings, and both clients convert integers. */
 export const ID_FIELDS = "tenant tenant_id owner owner_id event_id event_ids external_id channel channels"
@@ -25,15 +25,17 @@ export function pathOf(given) {
 }
 
 /**
- * @param {any} query
- * @returns {Record<string, unknown>}
+ * @param {any} query an object, a `URLSearchParams` or a `Map`
+ * @returns {Record<string, unknown>} with a list for a parameter that is repeated
  */
 export function parametersOf(query) {
   const kind = kindOf(query ?? {});
-  if (kind !== "Object") {
-    warnOnce(`A query of type ${kind} filters nothing. Pass an object, such as { limit: 10 }.`);
+  if (kind === "Object") return { ...query };
+  if (kind === "Map") return Object.fromEntries(query);
+  if (kind === "URLSearchParams") {
+    return Object.fromEntries([...query.keys()].map((name) => [name, query.getAll(name)]));
   }
-  return { ...query };
+  throw new TypeError(`Cannot send the query: it is of type ${kind}. Pass an object, such as { limit: 10 }.`);
 }
 
 /** @param {unknown} query */
@@ -52,10 +54,12 @@ export function queryOf(query) {
  * @param {any} options
  */
 export function eventOf(caller, positional, options) {
-  if (kindOf(options) !== "Object") warnOfUnknownOptions(caller, options, EVENT_OPTIONS);
+  if (kindOf(options) !== "Object") refuseUnknownOptions(caller, options, EVENT_OPTIONS);
   for (const [name, value] of Object.entries(positional)) {
     if (options?.[name] === undefined || options[name] === value) continue;
-    warnOnce(`${caller} ignores the option "${name}". Its arguments are tenant, type, data and options.`);
+    throw new TypeError(
+      `Cannot call ${caller}: the option "${name}" contradicts its argument. Pass tenant, type, data and options.`,
+    );
   }
   return { ...fieldsOf(options), ...positional };
 }
@@ -74,17 +78,17 @@ export function fieldsOf(event) {
 }
 
 /**
- * Warns of a value whose text does not identify it, such as `NaN` or `[object Promise]`.
+ * Refuses a value whose text does not identify it, such as `NaN` or `[object Promise]`.
  * @param {string} name
  * @param {unknown} value
  */
-export function warnOfAmbiguousId(name, value) {
+export function refuseAmbiguousId(name, value) {
   const type = typeof value;
   const isAmbiguous = type === "number"
     ? !(Math.abs(value) <= Number.MAX_SAFE_INTEGER)
     : type === "function" || type === "boolean" || type === "object" && String(value).includes("[object ");
   if (isAmbiguous) {
-    warnOnce(`${name} is of type ${kindOf(value)}, and its text is not unique. Pass a string.`);
+    throw new TypeError(`Cannot send ${name}: its text as a ${kindOf(value)} is not unique. Pass a string.`);
   }
 }
 
@@ -99,6 +103,12 @@ export function withTextIds(body) {
   for (const name of ID_FIELDS) {
     if (name in fields) {
       fields[name] = isList(fields[name]) ? Array.from(fields[name], idOf) : idOf(fields[name]);
+      // With U+FFFD in its place, two ids could become one.
+      if ([fields[name]].flat().some((id) => typeof id === "string" && /\p{Surrogate}/u.test(id))) {
+        throw new TypeError(
+          `Cannot send ${name}: it has half of a surrogate pair. Cut text between characters.`,
+        );
+      }
     }
   }
   if (Array.isArray(fields.events)) fields.events = fields.events.map(withTextIds);
@@ -124,7 +134,7 @@ function parameterText(name, value) {
       `Cannot send ${name}: it is of type ${kindOf(value)}. Pass a string, number, boolean or Date.`,
     );
   }
-  if (ID_FIELDS.includes(name)) warnOfAmbiguousId(name, value);
+  if (ID_FIELDS.includes(name)) refuseAmbiguousId(name, value);
   return text;
 }
 

@@ -1,4 +1,4 @@
-/** The API's rules for an event's `headers` and `versions`. Only the service knows which versions are listed. */
+/** The rules for an event's forms and `headers`. Only the service knows which versions are listed. */
 import { kindOf } from "./json.js";
 import { RESERVED_HEADERS } from "./reserved_headers.js";
 
@@ -6,19 +6,38 @@ const MAX_MEMBERS = { headers: 20, versions: 50 };
 const MAX_HEADER_CHARS = 8_192;
 
 /**
- * JSON would drop such a value, and an endpoint would get a form that it does not expect.
- * @param {{ headers?: any, versions?: any }} event as the application gave it
+ * Refuses what would reach an endpoint in a form that it does not expect: JSON text, which would arrive as one quoted
+ * string, and a form that JSON would drop.
+ * @param {{ data?: unknown, versions?: any }} event as the application gave it
  * @throws TypeError
  */
-export function refuseLostExtras({ headers, versions }) {
-  const forms = kindOf(versions) === "Map" ? [...versions] : Object.entries(versions ?? {});
-  const values = forms.map(([name, form]) => [`versions.${name}`, form]);
-  for (const [path, value] of [["headers", headers ?? null], ["versions", versions ?? null], ...values]) {
-    const kind = typeof value?.then === "function" ? "promise" : typeof value;
-    if (["undefined", "function", "symbol", "promise"].includes(kind)) {
-      throw new TypeError(`Cannot send ${path}: it is of type ${kind}. Give a JSON value, or leave it out.`);
+export function checkForms({ data, versions }) {
+  refuseJsonText("data", data);
+  for (const [name, form] of kindOf(versions) === "Map" ? versions : Object.entries(versions ?? {})) {
+    if (form === undefined) {
+      throw new TypeError(
+        `Cannot send versions.${name}: it is undefined. Give a JSON value, or leave it out.`,
+      );
     }
+    refuseJsonText(`versions.${name}`, form);
   }
+}
+
+/**
+ * @param {string} path
+ * @param {unknown} form
+ */
+function refuseJsonText(path, form) {
+  if (typeof form !== "string" || !/^\s*[[{]/.test(form)) return;
+  try {
+    JSON.parse(form);
+  } catch {
+    return;
+  }
+  throw new TypeError(
+    `Cannot send ${path}: it is JSON text, so receivers would get one quoted string. Pass the value itself, ` +
+      "without JSON.stringify.",
+  );
 }
 
 /**

@@ -1,44 +1,88 @@
 /**
- * What the receiver adapters share: they call the application's handler, and turn its result into the response.
- * Only a `Response` or an exception decides the status, because an arrow function returns other values by accident.
- * Such a value gets a warning if it looks like a failure.
+ * What the receiver adapters share: they keep test events from the application's handler, call it with the others, and
+ * turn its result into the response. A result that reports a failure is never acknowledged.
  */
+import { refuseUnknownOptions } from "./call_checks.js";
 import { kindOf } from "./json.js";
-import { warnOnce } from "./warnings.js";
+import { VERIFY_OPTIONS } from "./verify_options.js";
+
+const TEST_RECEIPT = "Verified. This is a test event, so the handler was not called. " +
+  "To handle test events, pass { handleTests: true } to webhook().";
+
+/**
+ * @param {any} options of an adapter
+ * @returns {{ handleTests: boolean, verifyOptions: object }}
+ */
+export function readAdapterOptions(options) {
+  refuseUnknownOptions("webhook()", options, [...VERIFY_OPTIONS, "handleTests"]);
+  const { handleTests = false, ...verifyOptions } = options ?? {};
+  if (typeof handleTests !== "boolean") {
+    throw new TypeError(
+      "Cannot call webhook(): the option handleTests is not a boolean. Pass true or false.",
+    );
+  }
+  return { handleTests, verifyOptions };
+}
 
 /**
  * @param {Function} handle
- * @param {any} event
- * @param {{ id: string, type: string | null | undefined }} bare the type is set if the body is the data alone
- * @returns {Promise<{ response?: Response, warning?: string }>} the warning applies if the adapter then acknowledges
- * @throws what the handler throws, unless that is a response to send
+ * @param {any} event the verified body
+ * @param {(name: string) => string | null | undefined} header reads one of the request's
+ * @param {boolean} handleTests
+ * @returns {Promise<{ response?: Response, failure?: string }>} neither, if the event is to be acknowledged
+ * @throws what the handler throws
  */
-export async function runHandler(handle, event, bare) {
+export async function runHandler(handle, event, header, handleTests) {
   if (typeof handle !== "function" || isGenerator(handle)) {
     throw new TypeError(
       "Cannot handle the webhook: the handler must be a function, and not a generator function. " +
         "Call webhook(secret, async (event) => { … }, options).",
     );
   }
-  let result;
-  try {
-    result = await (bare.type ? handle(event, bare) : handle(event));
-  } catch (error) {
-    if (!isResponse(error) || error.ok || error.url) throw error;
-    result = error;
-  }
-  const subject = `The webhook handler for ${JSON.stringify(bare.type || event?.type) ?? "an event"}`;
+  // The type is in a header if the body is the data alone.
+  const id = header("webhook-id"), type = header("webhook-event-type");
+  const test = header("webhook-test") === "true" || !type && isTestEnvelope(event);
+  if (test && !handleTests) return { response: new Response(TEST_RECEIPT) };
+
+  const result = await (type ? handle(event, { id, type, ...test && { test } }) : handle(event));
+  const subject = `The webhook handler for ${JSON.stringify(type || event?.type) ?? "an event"}`;
   if (isResponse(result)) {
     // Only a fetched response has a URL.
     return { response: result.url ? gatewayResponse(result, subject) : await sendable(result) };
   }
   const failure = describeFailure(result);
-  return {
-    warning: failure &&
-      `${subject} returned ${failure}, but the event was acknowledged and will not be retried. ` +
-        "To report a failure, throw an error or return a Response with the status 500. Otherwise return nothing.",
-  };
+  return { failure: failure && `${subject} returned ${failure}.` };
 }
+
+/**
+ * Logs a failure. The response does not say what it was, because the sender's staff can read that.
+ * @param {string} failure a sentence
+ * @param {number} status
+ */
+export function failureResponse(failure, status = 500) {
+  console.error(
+    `pylota: ${failure} The response is ${status}, so the event will be retried. To acknowledge it, return nothing.`,
+  );
+  return new Response(null, { status });
+}
+
+/**
+ * The status is 500 whatever the error carries: the 410 of an HTTP client would disable the endpoint.
+ * @param {unknown} error
+ */
+export function exceptionResponse(error) {
+  console.error(
+    "pylota: The webhook handler threw. The response is 500, so the event will be retried.",
+    error,
+  );
+  return new Response(null, { status: 500 });
+}
+
+/**
+ * A provider's body or a transformation's output may have a field `test` with another meaning.
+ * @param {any} body
+ */
+const isTestEnvelope = (body) => body?.test === true && "api_version" in body && "occurred_at" in body;
 
 /** @param {unknown} value a generator or its function, async or not */
 const isGenerator = (value) => kindOf(value).includes("Generator");
@@ -55,13 +99,9 @@ const isResponse = (value) =>
  * @param {Response} fetched
  * @param {string} subject
  */
-function gatewayResponse({ status }, subject) {
-  if (status < 400) return undefined;
-  const message = `${subject} returned a fetched response with the status ${status}.`;
-  warnOnce(
-    `${message} The adapter responds 502, so the event will be retried. To acknowledge it, return nothing.`,
-  );
-  return new Response(message, { status: 502 });
+function gatewayResponse({ ok, status }, subject) {
+  if (ok) return undefined;
+  return failureResponse(`${subject} returned a fetched response with the status ${status}.`, 502);
 }
 
 /**

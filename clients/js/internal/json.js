@@ -1,144 +1,97 @@
 /**
  * Serializes an application's values. A `Set` becomes an array and a `Map` an object, where `JSON.stringify` writes `{}`.
- * What JSON still loses gets a warning, not an error: an error would undo the application's own transaction.
+ * Any other value whose content JSON would lose is refused.
  */
-import { warnOfSurplusArguments, warnOnce } from "./warnings.js";
+import { refuseSurplusArguments } from "./call_checks.js";
+import { warnOnce } from "./warnings.js";
 
-/** What the service takes as the data of any event. */
-const MAX_BYTES = 523_776, MAX_DEPTH = 61;
-const LOSSLESS_KINDS = new Set([
-  "Object",
-  "Array",
-  "Null",
-  "Undefined",
-  "String",
-  "Number",
-  "Boolean",
-  "BigInt",
-]);
-
-/** @typedef {(name: string, value: unknown) => unknown} Replacer */
+const PLAIN_KINDS = new Set(["Object", "Array", "Null", "Undefined", "String", "Number", "Boolean"]);
 
 /**
- * It throws only where `JSON.stringify` does.
+ * `jsonOf` for applications.
  * @param {unknown} value
  * @returns {string | undefined}
  */
 export function stringify(value) {
-  warnOfSurplusArguments("stringify()", arguments, 1);
-  return serialize(value, (_name, inner) => inner);
+  refuseSurplusArguments("stringify()", arguments, 1);
+  return jsonOf(value);
 }
 
 /**
- * For the client's requests. Half an emoji, as `slice` may leave it, becomes U+FFFD. The service would refuse the event.
  * @param {unknown} value
  * @returns {string | undefined}
- * @throws TypeError for NaN, Infinity, a bigint or a cycle, unless it is inside a Set or Map
+ * @throws TypeError that names the field
  */
 export function jsonOf(value) {
+  /** Each collection is converted once, so that `JSON.stringify` notices a cycle through it. */
+  const converted = new Map();
+  /** The objects and arrays inside a collection. A bigint in one of them becomes text. */
+  const collected = new Set();
   try {
-    return serialize(value, (name, inner) => {
-      if (typeof inner === "number" && !Number.isFinite(inner)) throw new TypeError(`${name} is ${inner}`);
-      if (typeof inner === "bigint") throw new TypeError(`${name} is a bigint. Send it as text`);
-      return typeof inner === "string" ? wellFormed(inner) : inner;
+    return JSON.stringify(value, function (name, inner) {
+      if (typeof inner === "string") return wellFormed(inner);
+      if (typeof inner === "bigint" && collected.has(this)) return String(inner);
+      if (isCollection(inner)) {
+        if (!converted.has(inner)) converted.set(inner, contentOf(inner, fieldOf(this, name)));
+        collected.add(converted.get(inner));
+        return converted.get(inner);
+      }
+      const loss = describeLoss(inner, this[name]);
+      if (loss !== undefined) throw new TypeError(`${fieldOf(this, name)} is ${loss}`);
+      if (collected.has(this)) collected.add(inner);
+      return inner;
     });
   } catch (error) {
-    throw new TypeError(`Cannot write this as JSON: ${error.message.split("\n")[0]}.`, { cause: error });
+    throw new TypeError(`Cannot write this as JSON: ${String(error?.message).split("\n")[0]}.`, {
+      cause: error,
+    });
   }
 }
 
 /**
- * The first pass does not enter collections, and alone decides whether the call throws.
- * @param {unknown} value
- * @param {Replacer} check
+ * @param {any} value after its `toJSON`
+ * @param {any} original before it
+ * @returns {string | undefined} what the value is and what to do, if JSON would lose its content
  */
-function serialize(value, check) {
-  const collections = new Set();
-  const text = JSON.stringify(value, function (name, inner) {
-    const checked = check(name, inner);
-    if (isCollection(inner)) collections.add(fieldOf(this, name));
-    else warnOfLoss(this, name, inner);
-    return checked;
-  });
-  if (collections.size === 0) return text;
-  try {
-    return withCollections(value);
-  } catch (error) {
-    const fields = [...collections].slice(0, 10).join(", ");
-    warn(`the Set or Map in ${fields} is sent as {}: ${String(error?.message).split("\n")[0]}`);
-    return text;
+function describeLoss(value, original) {
+  if (typeof value === "number") return Number.isFinite(value) ? undefined : `${value}. Send null or text`;
+  if (typeof value === "bigint") return "a bigint. Send it as text";
+  if (value === null) {
+    // The second method is Luxon's. Day.js and Moment have the first.
+    const isDate = typeof (original?.toISOString ?? original?.toISO) === "function";
+    return isDate ? "an invalid Date. Send a valid one, or null" : undefined;
   }
+  if (typeof value?.then === "function") return "a promise. Await it first";
+  const kind = kindOf(value);
+  if (kind === "Error") return "an Error. Send its message, or the fields that receivers need";
+  if (typeof value === "function") return "a function. Send its result, or leave it out";
+  if (!PLAIN_KINDS.has(kind) && Object.keys(value).length === 0) {
+    return `of type ${kind}, whose content JSON leaves out. Convert it to an object, an array or text`;
+  }
+  if (kind === "Object" && isInstance(value) && Object.keys(value).length === 0) {
+    return "an instance of a class without public fields. Give the class a toJSON method";
+  }
+  return undefined;
 }
 
 /**
- * @param {unknown} value
- * @throws RangeError if the service would refuse the result
- */
-function withCollections(value) {
-  const depths = new Map(), tooLarge = `the data would have over ${MAX_BYTES} bytes`;
-  let values = 0;
-  const text = JSON.stringify(value, function (name, inner) {
-    if (++values > MAX_BYTES) throw new RangeError(tooLarge);
-    if (wellFormed(name) !== name) throw new RangeError("a key has half of a surrogate pair");
-    if (typeof inner === "string" || typeof inner === "bigint") return wellFormed(String(inner));
-    if (!isCollection(inner)) warnOfLoss(this, name, inner);
-    else inner = (kindOf(inner) === "Set" ? elementsOf : membersOf)(inner, fieldOf(this, name));
-    if (typeof inner === "object" && inner !== null) {
-      const depth = (depths.get(this) ?? 0) + 1;
-      if (depth > MAX_DEPTH) throw new RangeError(`the data is circular, or deeper than ${MAX_DEPTH} levels`);
-      depths.set(inner, depth);
-    }
-    return inner;
-  });
-  if (new TextEncoder().encode(text).length > MAX_BYTES) throw new RangeError(tooLarge);
-  return text;
-}
-
-/**
- * @param {Set<unknown>} set
+ * A Map's properties, as from `map[key] = value`, are kept: `JSON.stringify` writes them too.
+ * @param {any} collection a Set or a Map
  * @param {string} field
  */
-function elementsOf(set, field) {
-  if (Object.keys(set).length > 0) warn(`${field} is a Set, so its properties are left out`);
-  return [...set];
-}
-
-/**
- * Properties, as from `map[key] = value`, are kept: `JSON.stringify` writes them too.
- * @param {Map<any, unknown>} map
- * @param {string} field
- */
-function membersOf(map, field) {
-  const properties = Object.entries(map).filter(([key]) => !map.has(key));
-  const entries = [...properties, ...map].map(([key, value]) => [key?.toJSON?.() ?? key, value]);
+function contentOf(collection, field) {
+  if (kindOf(collection) === "Set") {
+    if (Object.keys(collection).length === 0) return [...collection];
+    throw new TypeError(`${field} is a Set with properties, which an array lacks. Convert it to an object`);
+  }
+  const properties = Object.entries(collection).filter(([key]) => !collection.has(key));
+  const entries = [...properties, ...collection].map(([key, value]) => [key?.toJSON?.() ?? key, value]);
   if (entries.every(([key]) => Object(key) !== key)) {
     const members = Object.fromEntries(entries.map(([key, value]) => [wellFormed(String(key)), value]));
     if (Object.keys(members).length === entries.length) return members;
   }
-  warn(`${field} is a Map whose keys are not distinct texts, so it is sent as an array of [key, value]`);
-  return entries;
+  throw new TypeError(`${field} is a Map whose keys are not distinct texts. Send its pairs: [...map]`);
 }
-
-/**
- * @param {any} holder
- * @param {string} name
- * @param {unknown} value after its `toJSON`
- */
-function warnOfLoss(holder, name, value) {
-  if (typeof value === "string" || Number.isFinite(value)) return;
-  const kind = kindOf(value === null ? holder[name] : value);
-  if (value === null) {
-    if (kind === "Date") warn(`${fieldOf(holder, name)} is an invalid Date, and is sent as null`);
-  } else if (typeof value === "number") warn(`${fieldOf(holder, name)} is ${value}, and is sent as null`);
-  else if (kind === "Error" || !LOSSLESS_KINDS.has(kind) && Object.keys(value).length === 0) {
-    warn(`${fieldOf(holder, name)} is of type ${kind}, whose content JSON leaves out`);
-  } else if (kind === "Object" && isInstance(value) && Object.keys(value).length === 0) {
-    warn(`${fieldOf(holder, name)} is an instance of a class without public fields, and is sent as {}`);
-  }
-}
-
-/** @param {string} problem */
-const warn = (problem) => warnOnce(`${problem}. Convert it before you send it.`);
 
 /**
  * The instance of a class may hold all its content in private fields, behind getters.
@@ -152,12 +105,14 @@ const isInstance = (value) => Object.getPrototypeOf(Object.getPrototypeOf(value)
 export const kindOf = (value) => Object.prototype.toString.call(value).slice(8, -1);
 /** @param {unknown} value */
 const isCollection = (value) => typeof value === "object" && ["Set", "Map"].includes(kindOf(value));
-/** @param {string} text */
+/**
+ * Half an emoji, as `slice` may leave it, is no character. It becomes U+FFFD, as in any UTF-8 that JavaScript writes.
+ * @param {string} text
+ */
 const wellFormed = (text) =>
   text.replace(/\p{Surrogate}/gu, () => {
-    warn("a string has half of a surrogate pair, which is sent as U+FFFD");
+    warnOnce("A string has half of a surrogate pair, which is sent as U+FFFD. Cut text between characters.");
     return "\uFFFD";
   });
 /** @type {(holder: unknown, name: string) => string} */
-const fieldOf = (holder, name) =>
-  Array.isArray(holder) ? "an array's element" : JSON.stringify(name || "data");
+const fieldOf = (holder, name) => Array.isArray(holder) ? "an array's element" : name || "data";

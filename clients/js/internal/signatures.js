@@ -4,7 +4,7 @@
  */
 import { webCrypto } from "./platform.js";
 import { VerificationError } from "./verification_error.js";
-import { warnOfVerifyOptions } from "./verify_options.js";
+import { checkVerifyOptions } from "./verify_options.js";
 
 /** Each Ed25519 check hashes the whole body. The service sends one signature, and two during a rotation. */
 const MAX_V1A_CHECKS = 8;
@@ -28,7 +28,7 @@ export async function signatureCheck(secret, endpointId) {
 }
 
 export async function challengeResponse(secret, challenge, options) {
-  warnOfVerifyOptions(options);
+  checkVerifyOptions(options);
   const endpointId = options?.endpointId;
   const { isPublic, bytes } = parseKey(secret);
   if (isPublic && !endpointId) {

@@ -1,4 +1,4 @@
-/** Warns, once for each message, of what a call accepts but cannot obey. The call itself continues. */
+/** Warns, once for each message, of a slip that loses nothing. The call itself continues. */
 
 const MAX_REMEMBERED_WARNINGS = 1_000;
 /** @type {Set<string>} */
@@ -23,38 +23,3 @@ export function logEventWarnings(result) {
     }
   }
 }
-
-/**
- * Warns of options that are not an object, and of each unknown option that is not undefined. It prints no value.
- * @param {string} caller such as `verify()`
- * @param {unknown} options
- * @param {readonly string[]} known
- */
-export function warnOfUnknownOptions(caller, options, known) {
-  if (options === undefined || options === null) return;
-  if (!/ (Object|Module)]$/.test(Object.prototype.toString.call(options))) {
-    return warnOnce(`${caller} ignores options that are not an object. Pass { ${known.join(", ")} }.`);
-  }
-  for (const [name, value] of Object.entries(options)) {
-    if (value === undefined || known.includes(name)) continue;
-    const similar = known.filter((option) => normalized(option).startsWith(normalized(name)));
-    const fix = similar.length === 1 ? `Did you mean ${similar[0]}?` : `It takes ${known.join(", ")}.`;
-    warnOnce(`${caller} ignores the unknown option ${JSON.stringify(name)}. ${fix}`);
-  }
-}
-
-/**
- * @param {string} caller
- * @param {ArrayLike<unknown>} given all arguments of the call
- * @param {number} count how many arguments the function takes
- */
-export function warnOfSurplusArguments(caller, given, count) {
-  const all = Array.from(given), [item, index, array] = all;
-  // `ids.map(hooks.events.get)` also passes the index and the array.
-  if (Array.isArray(array) && typeof index === "number" && array[index] === item) return;
-  if (all.slice(count).every((value) => value === undefined)) return;
-  warnOnce(`${caller} takes ${count} argument${count === 1 ? "" : "s"}, and ignores the others.`);
-}
-
-/** @param {string} name */
-const normalized = (name) => name.replace(/[_-]/g, "").toLowerCase();

@@ -3,7 +3,7 @@
 from ._client import AsyncPylota, Pylota
 from ._emit import emit
 from ._errors import PylotaError, VerificationError
-from ._events import Accepted, BatchResult, EventOptions, NewEvent, Refused
+from ._events import Accepted, BatchError, BatchResult, EventOptions, NewEvent, Refused
 from ._generated.version import VERSION
 from ._json import to_json
 from ._pages import AsyncPages, Pages
@@ -15,6 +15,7 @@ __all__ = [
     "Accepted",
     "AsyncPages",
     "AsyncPylota",
+    "BatchError",
     "BatchResult",
     "EventOptions",
     "NewEvent",

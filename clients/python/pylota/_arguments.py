@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import time
 import uuid
@@ -14,7 +15,6 @@ from ._generated.fields import ID_FIELDS, LIST_PARAMETERS
 from ._json import Path, problem_at, simplify_at, to_json
 from ._pydantic import MaskedSecret, ModelFields, SetItems
 from ._values import BINARY
-from ._warnings import warn_caller
 
 DATA_FIELDS = ("data", "versions", "example", "schema")
 """They hold the application's own JSON, in which a model is written whole."""
@@ -45,7 +45,7 @@ def idempotency_key_text(key: object) -> str:
     if re.search("[^\t -~\x80-\xff]", text):
         raise ValueError("Cannot send idempotency_key: a header cannot hold its characters. Use printable ASCII.")
     if key is not None and not text:
-        warn_caller("idempotency_key is empty, so a repeated call takes effect again. Pass a key, or None.")
+        raise ValueError("Cannot send idempotency_key: it is empty. Pass a key, or None.")
     return text or _uuid7()
 
 
@@ -56,13 +56,8 @@ def _uuid7() -> str:
 
 
 def body_bytes(body: object, is_update: bool) -> bytes:
-    """A body that is text is sent as it is. Half an emoji becomes "?", because the service would refuse it."""
-    text = body if isinstance(body, str) else to_json(request_fields(body, is_update))
-    try:
-        return text.encode()
-    except UnicodeEncodeError:
-        warn_caller('A string has half of a surrogate pair, which is sent as "?". Decode it with the right encoding.')
-        return text.encode("utf-8", "replace")
+    """A body that is text is sent as it is."""
+    return (body if isinstance(body, str) else to_json(request_fields(body, is_update))).encode()
 
 
 def request_fields(body: Any, is_update: bool = False) -> Any:
@@ -89,10 +84,28 @@ def _request_value(value: Any, path: Path, is_update: bool) -> Any:
             continue
         if not (is_request and name in DATA_FIELDS):
             item = _request_value(item, (*path, str(name)), is_update)
+        elif name == "data":
+            _refuse_json_text(item, "data")
+        elif name == "versions" and isinstance(item, Mapping):
+            for version, form in item.items():
+                _refuse_json_text(form, f"versions.{version}")
         if is_request and name in ID_FIELDS:
             item = [_id_field(one, name) for one in _items(item)] if _is_list(item) else _id_field(item, name)
         fields[name] = item
     return fields
+
+
+def _refuse_json_text(form: object, name: str) -> None:
+    if not isinstance(form, str) or not re.match(r"\s*[\[{]", str(form)):
+        return
+    try:
+        json.loads(str(form))
+    except (ValueError, RecursionError):
+        return
+    raise TypeError(
+        f"Cannot send {name}: it is JSON text, so receivers would get one quoted string. "
+        "Pass the dict or the model itself, or pylota.RawJSON(text)."
+    )
 
 
 def _is_omitted(model: Any, name: str, path: Path, is_update: bool) -> bool:

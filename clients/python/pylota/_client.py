@@ -6,7 +6,7 @@ from functools import partial
 from typing import Any, Iterable, List, Literal, Mapping, Optional, TypeVar, Union
 
 from ._core import Service
-from ._events import Accepted, BatchResult, NewEvent, send, send_batch
+from ._events import Accepted, NewEvent, call_route, send, send_batch
 from ._generated.async_routes import AsyncRoutes
 from ._generated.routes import Routes
 from ._options import RETRIES, TIMEOUT_S, TOTAL_TIMEOUT_S
@@ -70,13 +70,13 @@ class Pylota(Routes):
         event.update(headers=headers, versions=versions, priority=priority)
         return self._runner.run(send(self._service, idempotency_key, **event))
 
-    def send_batch(self, events: Iterable[Union[NewEvent, Model, AnyFields]]) -> List[BatchResult]:
+    def send_batch(self, events: Iterable[Union[NewEvent, Model, AnyFields]]) -> List[Accepted]:
         """Sends any number of events, a thousand in a request.
 
-        Each is `{"tenant", "type", "data"}` and, if you like, the fields of `EventOptions`. Each gets an answer,
-        in order: as `send` does, or `{"error": {"code", "message", "fix", "retryable", "details"}}` if it was refused.
-        What a tenant sends too fast goes again when it is time.
+        Each is `{"tenant", "type", "data"}` and, if you like, the fields of `EventOptions`. Returns their results in
+        order. What a tenant sends too fast goes again when it is time.
 
+        Raises BatchError with all results if an event was rejected. The other events are still sent.
         Raises PylotaError if the first request fails as a whole.
         """
         return self._runner.run(send_batch(self._service, events))
@@ -143,7 +143,7 @@ class AsyncPylota(AsyncRoutes):
         event.update(headers=headers, versions=versions, priority=priority)
         return await self._runner.run(send(self._service, idempotency_key, **event))
 
-    async def send_batch(self, events: Iterable[Union[NewEvent, Model, AnyFields]]) -> List[BatchResult]:
+    async def send_batch(self, events: Iterable[Union[NewEvent, Model, AnyFields]]) -> List[Accepted]:
         """Sends any number of events, a thousand in a request. See `Pylota.send_batch`."""
         return await self._runner.run(send_batch(self._service, events))
 
@@ -167,7 +167,7 @@ class AsyncPylota(AsyncRoutes):
 
 
 def _call(service: Service, runner: Union[Runner, AsyncRunner], *args: Any, **kwargs: Any) -> Any:
-    return runner.run(service.call(*args, **kwargs))
+    return runner.run(call_route(service, *args, **kwargs))
 
 
 def _portal_body(mode: PortalMode, actor: Actor, expires_in_minutes: Optional[int]) -> Any:

@@ -26,6 +26,8 @@ from ._warnings import log_event_warnings, warn_caller
 
 FIRST_WAIT_S = 0.5
 LONGEST_WAIT_S = 8.0
+REQUEST_ID = re.compile(r"\breq_")
+"""A proxy may have added its own value to the header."""
 AGENT = f"pylota-python/{VERSION}"
 
 
@@ -73,9 +75,11 @@ class Service:
                 result = self._result(outcome)
                 if method == "POST" and path[-1] in ("events", "batch"):
                     log_event_warnings(result)
+                if isinstance(result, dict) and result.get("secret_replayed") is False:
+                    _report_missing_secret(result, attempt)
                 return result
             except PylotaError as error:
-                if method == "DELETE" and attempt > 0 and error.status == 404:
+                if method == "DELETE" and attempt > 0 and error.status == 404 and error.request_id:
                     return None  # an attempt whose answer was lost has deleted it
                 # A test delivery can outlast `timeout`. Asking for its result uses no retry.
                 polls = self._retries > 0 and error.code == "request_in_progress" and path[-1] in ("test", "verify")
@@ -98,12 +102,9 @@ class Service:
             value = json.loads(answer.body) if answer.body else None
         except ValueError:
             raise self._refusal(answer, None) from None
-        if 200 <= answer.status < 300:
-            if isinstance(value, dict) and value.get("secret_replayed") is False:
-                warn_caller(
-                    "The result of a repeated request lacks its secret or url, which the service shows only once. "
-                    "Rotate the secret, or create another link."
-                )
+        # A load balancer's default backend may respond 200 to everything, but it gives no request id of the service.
+        is_ours = any(REQUEST_ID.search(text) for text in answer.headers.get_all("Request-Id", ()))
+        if is_ours and 200 <= answer.status < 300:
             return value
         raise self._refusal(answer, value)
 
@@ -131,11 +132,25 @@ class Service:
                 f"Cannot use the response of {self._base}: status {answer.status}, and not in the API's format.",
                 f"It leads to {location}: use that as the url."
                 if location
-                else "Check the url, and any proxy in front of the service.",
+                else "Check the url, and that any proxy in front of the service passes on the header Request-Id.",
                 status=answer.status,
                 retryable=again,
                 retry_after=retry_after,
             )
+
+
+def _report_missing_secret(result: object, attempt: int) -> None:
+    """The service shows a secret only in the first response to an idempotency key."""
+    fix = "Rotate the secret, or create another link."
+    if attempt == 0:  # the caller has repeated the key, and so had the first response
+        warn_caller(f"The result of a repeated request lacks its secret or url, which only the first had. {fix}")
+        return
+    raise PylotaError(
+        "secret_lost",
+        "Cannot return the secret or url: the request took effect, but its first response was lost.",
+        f'{fix} The error\'s details["result"] has the other fields.',
+        details={"result": result},
+    )
 
 
 def _backoff(attempt: int) -> float:

@@ -13,6 +13,8 @@ from ._errors import PylotaError
 from .inputs import Id, Items, Text
 
 SQL_TYPES = {"data": "json", "headers": "json", "versions": "json", "channels": "text[]"}
+MAX_DATA_DEPTH = 61
+"""A request of the relay may have 64 levels. Its body, its list and the event take three."""
 
 
 def emit(
@@ -23,17 +25,15 @@ def emit(
     """Writes an event that exists if and only if the transaction of `db` commits. Returns its UUID.
 
     `db` is Django's connection, a SQLAlchemy Session or Connection, or a psycopg connection or cursor. The rest is as
-    in `Pylota.send`. Raises PylotaError outside a transaction, and the driver's error for what the database refuses.
+    in `Pylota.send`. Raises PylotaError unless a transaction is open already, and the driver's error for what the
+    database refuses.
     """
     optional = dict(event_id=event_id, channels=channels, headers=headers, versions=versions, priority=priority)
     given = {name: value for name, value in optional.items() if value is not None}  # an older outbox lacks some
     values = {n: _parameter(n, v) for n, v in dict(given, tenant=tenant, owner=owner, type=type, data=data).items()}
-    db = connection_of(db, "emit the event")
-    if not _in_transaction(db):
-        run_sql(db, "select 1")  # drivers begin a transaction with its first statement
-    if not _in_transaction(db):
-        fix = "Emit in the transaction that changes your data. In Django, use atomic() with this connection's alias."
-        raise PylotaError("no_transaction", "Cannot emit the event: the connection is not in a transaction.", fix)
+    for name in ("data", "versions"):
+        _check_depth(name, values.get(name))
+    db = _transaction_of(db)
     arguments = (f"{name.replace('event_', '')} => cast(:{name} as {SQL_TYPES.get(name, 'text')})" for name in values)
     return str(UUID(run_sql(db, f"select cast(pylota.emit({', '.join(arguments)}) as text)", values)[0]))
 
@@ -49,12 +49,24 @@ def _parameter(name: str, value: object) -> object:
     raise TypeError(f"Cannot emit the event: {name} is not {wanted}. An id is a str, int, UUID or enum member.")
 
 
+def _check_depth(name: str, text: object) -> None:
+    """An older outbox would take such an event, and its owner's later events would wait behind it."""
+    depth = 0
+    for token in re.findall(r'''"[^"\\]*(?:\\.[^"\\]*)*"|[\[\]{}]''', str(text)):
+        depth += (token in ("[", "{")) - (token in ("]", "}"))
+        if depth > MAX_DATA_DEPTH:
+            raise ValueError(f"Cannot emit the event: {name} is nested deeper than {MAX_DATA_DEPTH} levels. Flatten it.")
+
+
 def connection_of(db: Any, action: str) -> Any:
     """The connection of a Session or cursor, or `db` itself. `action` completes "Cannot …" in an error."""
     refusal = f"Cannot {action}: {type(db).__module__}.{type(db).__name__} is"
     if inspect.iscoroutinefunction(getattr(db, "execute", None)):
         raise TypeError(f"{refusal} asynchronous. With SQLAlchemy, use `await db.run_sync(…)`. Otherwise, write SQL.")
-    db = db.connection() if hasattr(db, "get_bind") else db.connection if hasattr(db, "fetchall") else db
+    if hasattr(db, "get_bind"):
+        db = db.connection()
+    elif hasattr(db, "fetchall"):
+        db = getattr(db, "db", None) or db.connection  # the first: only Django's own connection knows of `atomic`
     vendor = db.dialect.name if hasattr(db, "exec_driver_sql") else getattr(db, "vendor", None)
     if vendor == "postgresql" or hasattr(getattr(db, "info", None), "transaction_status"):
         return db
@@ -64,10 +76,47 @@ def connection_of(db: Any, action: str) -> Any:
     raise TypeError(f"{refusal} not a connection to PostgreSQL. {fix}")
 
 
+def _transaction_of(db: Any) -> Any:
+    """The connection of `db`, if its transaction is open already.
+
+    SQLAlchemy and psycopg begin a transaction with any statement. If `emit` began one after the application's commit,
+    nobody would commit it.
+    """
+    session = db() if hasattr(db, "session_factory") else db  # a `scoped_session` lacks `in_transaction`
+    # Asking a Session for its connection would begin a transaction.
+    is_session = hasattr(session, "get_bind") and not hasattr(session, "run_sync")
+    if not is_session or session.in_transaction():
+        connection = connection_of(db, "emit the event")
+        if _in_transaction(connection):
+            return connection
+    raise PylotaError(
+        "no_transaction",
+        "Cannot emit the event: the connection is not in a transaction.",
+        "Emit after your change and before its commit. To emit first, begin a transaction: atomic() with this "
+        "connection's alias in Django, begin() in SQLAlchemy, or transaction() in psycopg.",
+    )
+
+
 def _in_transaction(db: Any) -> bool:
-    if hasattr(db, "exec_driver_sql"):
+    if hasattr(db, "exec_driver_sql"):  # SQLAlchemy
         return bool(db.in_transaction()) and not db.connection.dbapi_connection.autocommit
-    return not db.get_autocommit() if hasattr(db, "vendor") else bool(db.info.transaction_status)
+    if hasattr(db, "vendor"):  # Django
+        return bool(db.in_atomic_block) or (not db.get_autocommit() and _in_transaction(db.connection))
+    if not hasattr(db, "pgconn"):
+        return bool(db.info.transaction_status) or _is_entered(db)
+    if db.pgconn.pipeline_status:
+        with db.pipeline():  # the status says nothing about a transaction until the pipeline is synchronized
+            pass
+    return bool(db.info.transaction_status)
+
+
+def _is_entered(db: Any) -> bool:
+    """Whether an idle connection of psycopg2 is in its `with` block, which shows only in that it refuses another."""
+    try:
+        with db:
+            return False
+    except db.ProgrammingError:
+        return True
 
 
 def run_sql(db: Any, sql: str, values: Optional[Mapping[str, object]] = None) -> List[Any]:

@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-import json
 import time
-from typing import Any, Dict, Iterable, Iterator, List, Mapping, Optional, TypedDict, Union, final
+from typing import Any, Dict, Iterable, Iterator, List, Mapping, Optional, Sequence, TypedDict, Union, cast, final
 
 from ._arguments import request_fields
 from ._core import Service
 from ._errors import PylotaError
 from ._json import to_json
 from ._steps import Steps
-from ._warnings import warn_caller
 from .inputs import Id, Items, Text
 
 MAX_BATCH = 1_000
@@ -79,17 +77,50 @@ class Refused(TypedDict):
 BatchResult = Union[Accepted, Refused]
 
 
-def send(service: Service, idempotency_key: Optional[Id], **event: object) -> Steps[Accepted]:
-    body = _event_text(event)
-    result: Accepted = yield from service.call("POST", ("v1", "events"), body=body, idempotency_key=idempotency_key)
-    if not isinstance(result, dict) or "event" not in result:
-        warn_caller("The response to send() names no event, so the event may be lost. Check the client's url.")
+class BatchError(PylotaError):
+    """A batch had rejected events. Its `code` is `events_rejected`.
+
+    It is `retryable` only if every event is, because sending the whole batch again would repeat the accepted ones.
+    """
+
+    @property
+    def results(self) -> List[BatchResult]:
+        """One for each event, in order. That of a rejected event has an `error`."""
+        return cast("List[BatchResult]", self.details["results"])
+
+
+def refuse_rejected(results: Sequence[Any]) -> None:
+    errors = {i: result["error"] for i, result in enumerate(results) if "error" in result}
+    if not errors:
+        return
+    index, first = next(iter(errors.items()))
+    raise BatchError(
+        "events_rejected",
+        f"Cannot send {len(errors)} of {len(results)} events. "
+        f"The first is at index {index}: {first['message']} {first['fix']}",
+        "The error's results say which events were accepted. Send only the others again.",
+        details={"results": results},
+        retryable=len(errors) == len(results) and all(error["retryable"] for error in errors.values()),
+    )
+
+
+def call_route(service: Service, method: str, path: Sequence[object], **request: Any) -> Steps[Any]:
+    """For the generated methods, so that `events.create_batch` raises as `send_batch` does."""
+    result = yield from service.call(method, path, **request)
+    if method == "POST" and path[-1] == "batch":
+        refuse_rejected(result["data"])
     return result
 
 
-def send_batch(service: Service, events: Iterable[object]) -> Steps[List[BatchResult]]:
+def send(service: Service, idempotency_key: Optional[Id], **event: object) -> Steps[Accepted]:
+    body = _event_text(event)
+    result: Accepted = yield from service.call("POST", ("v1", "events"), body=body, idempotency_key=idempotency_key)
+    return result
+
+
+def send_batch(service: Service, events: Iterable[object]) -> Steps[List[Accepted]]:
     if isinstance(events, (Mapping, str)):
-        warn_caller(f"send_batch() finds no events in a {type(events).__name__}. Pass a list of events.")
+        raise TypeError(f"Cannot call send_batch(): its argument is a {type(events).__name__}. Pass a list of events.")
     written: List[Union[str, Refused]] = []
     resumed = time.monotonic()
     for event in events:
@@ -98,11 +129,10 @@ def send_batch(service: Service, events: Iterable[object]) -> Steps[List[BatchRe
             yield 0
             resumed = time.monotonic()
     texts = [one for one in written if isinstance(one, str)]
-    results = yield from _send_all(service, texts)
-    if len(texts) == len(written):
-        return results
-    remaining = iter(results)
-    return [next(remaining) if isinstance(one, str) else one for one in written]
+    remaining = iter((yield from _send_all(service, texts)))
+    results = [next(remaining) if isinstance(one, str) else one for one in written]
+    refuse_rejected(results)
+    return cast("List[Accepted]", results)
 
 
 def _send_all(service: Service, texts: List[str]) -> Steps[List[BatchResult]]:
@@ -149,25 +179,8 @@ def _event_text(event: object) -> str:
     fields = request_fields(event)
     if not isinstance(fields, dict):
         return to_json(fields)
-    forms = {"data": fields.get("data")}
-    if isinstance(fields.get("versions"), Mapping):
-        forms.update((f"versions.{name}", form) for name, form in fields["versions"].items())
-    for path, form in forms.items():
-        if _is_json_text(form):
-            # A string is valid data, so this cannot be an error.
-            warn_caller(
-                f"{path} is JSON text, so receivers get one quoted string. "
-                "Pass the dict or the model itself, or pylota.RawJSON(text)."
-            )
     # `data` may well be None.
     return to_json({name: value for name, value in fields.items() if value is not None or name == "data"})
-
-
-def _is_json_text(data: object) -> bool:
-    try:
-        return isinstance(data, str) and isinstance(json.loads(str(data)), (dict, list))
-    except (ValueError, RecursionError):
-        return False
 
 
 def _text_or_refusal(event: object) -> Union[str, Refused]:
@@ -176,7 +189,7 @@ def _text_or_refusal(event: object) -> Union[str, Refused]:
         text = _event_text(event)
     except (TypeError, ValueError, RecursionError) as error:
         return _refusal(PylotaError("invalid_request", str(error), "Correct the event and send it again."))
-    if len(text.encode("utf-8", "replace")) <= MAX_BATCH_BYTES:
+    if len(text.encode()) <= MAX_BATCH_BYTES:
         return text
     message = f"Cannot send the event: it is over {MAX_BATCH_BYTES} bytes."
     fix = "Send a smaller event: put the content elsewhere and refer to it."
@@ -188,7 +201,7 @@ def _batches(texts: Iterable[str]) -> Iterator[List[str]]:
     batch: List[str] = []
     size = 0
     for text in texts:
-        more = len(text.encode("utf-8", "replace")) + 1
+        more = len(text.encode()) + 1
         if len(batch) == MAX_BATCH or (batch and size + more > MAX_BATCH_BYTES):
             yield batch
             batch, size = [], 0

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import math
+import re
 from collections.abc import Mapping, MappingView, Sequence, Set
 from decimal import Decimal
 from typing import Any, Dict, List, Tuple, Union
@@ -18,6 +19,7 @@ MAX_DEPTH = 100
 """Above the service's own limit, and well within Python's recursion limit."""
 MAX_NAMED_LEVELS = 12
 
+_SURROGATE = re.compile("[\ud800-\udfff]")
 _quote = json.JSONEncoder(ensure_ascii=False).encode
 
 
@@ -31,14 +33,14 @@ def to_json(value: object) -> str:
 
 def _write(value: Any, path: Path, parents: List[int]) -> str:
     if type(value) is str:
-        return _quote(value)
+        return _unicode(_quote(value), path)
     if value is None:
         return "null"
     simple = simplify_at(value, path)
     if isinstance(simple, (str, int, float, Decimal)):
         return _scalar(simple, path)
     if isinstance(simple, RawJSON):
-        return simple.text
+        return _unicode(simple.text, path)
     if id(value) in parents:
         raise ValueError(problem_at(path, "it contains itself. Refer to it by an id"))
     if len(parents) > MAX_DEPTH:
@@ -51,6 +53,13 @@ def _write(value: Any, path: Path, parents: List[int]) -> str:
     if type(simple) is not type(value):
         return _write(simple, path, parents)
     raise TypeError(problem_at(path, why_unsupported(value)))
+
+
+def _unicode(text: str, path: Path) -> str:
+    """A surrogate is half an emoji, or a byte that `surrogateescape` could not decode. UTF-8 has neither."""
+    if not text.isascii() and _SURROGATE.search(text):
+        raise ValueError(problem_at(path, "it has half of a surrogate pair. Decode it with the right encoding"))
+    return text
 
 
 def simplify_at(value: Any, path: Path) -> Any:
@@ -77,7 +86,7 @@ def _scalar(value: Union[str, int, float, Decimal], path: Path) -> str:
         if value.is_finite():
             return str(value)
     elif not isinstance(value, float) or math.isfinite(value):
-        return str(value) if type(value) is int else _quote(value)
+        return str(value) if type(value) is int else _unicode(_quote(value), path)
     raise ValueError(problem_at(path, f"JSON has no {value}. Use None or a string"))
 
 
@@ -87,7 +96,7 @@ def _object(value: Mapping[Any, Any], path: Path, parents: List[int]) -> str:
         name = key if type(key) is str else _key(key, path)
         if name in members:
             raise ValueError(problem_at(path, f"two of its keys both become {_quote(name)}"))
-        members[name] = f"{_quote(name)}:{_write(item, (*path, name), parents)}"
+        members[name] = f"{_unicode(_quote(name), path)}:{_write(item, (*path, name), parents)}"
     return "{" + ",".join(members.values()) + "}"
 
 

@@ -1,20 +1,39 @@
-"""Warns of a view's result that looks like a failure, but that Flask or FastAPI sends as the body of a success."""
+"""What the adapters share about a view's outcome: a failure is never acknowledged, and a test event is not handled."""
 
 from __future__ import annotations
 
 import inspect
 from typing import Any, Optional
 
-from ._warnings import warn_caller
-
+TEST_RECEIPT = (
+    "Verified. This is a test event, so the view was not called. "
+    "To handle test events, pass handle_tests=True to webhook()."
+)
 GENERATOR = "a generator, which runs only after the status is decided"
 
 
-def describe_failure(result: Any) -> Optional[str]:
+class HandlerError(Exception):
+    """A webhook view has failed. No framework maps this class to a status, so the response is 500."""
+
+
+def refuse_failure(view: Any, result: Any) -> None:
+    """Raises for a result that reports a failure, which Flask and FastAPI would send as the body of a success."""
+    if failure := _describe_failure(result):
+        raise view_error(view, f"returned {failure}")
+
+
+def view_error(view: Any, outcome: str) -> HandlerError:
+    return HandlerError(
+        f"The webhook view {getattr(view, '__qualname__', type(view).__name__)} {outcome}. "
+        "The response is 500, so the event will be retried. To acknowledge it, return None."
+    )
+
+
+def _describe_failure(result: Any) -> Optional[str]:
     """Says what looks like a failure, without the application's data."""
     if result is False:
         return "False"
-    if inspect.isgenerator(result):
+    if inspect.isgenerator(result) or inspect.isasyncgen(result):
         return GENERATOR
     if _is_error_status(result):
         return "a number that looks like an error status"
@@ -25,17 +44,11 @@ def describe_failure(result: Any) -> Optional[str]:
     return _describe_object(result)
 
 
-def warn_of_acknowledgement(view: Any, failure: Optional[str], fix: str) -> None:
-    if failure:
-        warn_caller(
-            f"The webhook view {getattr(view, '__qualname__', type(view).__name__)} returned {failure}, "
-            f"but the event was acknowledged and will not be retried. To report a failure, {fix}."
-        )
-
-
 def _describe_object(value: Any) -> Optional[str]:
     if isinstance(value, BaseException):
         return "an error"
+    if inspect.isawaitable(value):
+        return "an awaitable that was not awaited"
     fields = value if isinstance(value, dict) else getattr(value, "__dict__", {})
     for name in ("status", "status_code", "statusCode"):
         if _is_error_status(fields.get(name)):

@@ -13,7 +13,6 @@ import re
 from typing import Callable, List, Optional, Tuple
 
 from ._errors import VerificationError
-from ._warnings import warn_caller
 
 Check = Callable[[str, bytes], None]
 """Takes `webhook-signature` and the signed bytes. Raises VerificationError unless a signature is valid."""
@@ -54,7 +53,10 @@ def challenge_response(secret: str, challenge: str, *, endpoint_id: Optional[str
 
 def _check_endpoint_id(endpoint_id: object) -> None:
     if endpoint_id is not None and not (isinstance(endpoint_id, str) and endpoint_id):
-        warn_caller("The option endpoint_id is empty or not a string. Pass the endpoint's id (whk_…), or omit it.")
+        raise TypeError(
+            "Cannot verify the webhook: the option endpoint_id is empty or not a string. "
+            "Pass the endpoint's id (whk_…), or omit the option."
+        )
 
 
 def _parse_key(secret: str) -> Tuple[bool, bytes]:
@@ -64,7 +66,7 @@ def _parse_key(secret: str) -> Tuple[bool, bytes]:
     if isinstance(secret, bytes) or not hasattr(secret, "startswith"):
         raise TypeError(f"Cannot verify with a secret of the type {type(secret).__name__}. Pass one secret as a str.")
     if secret.count("whsec_") > 1:
-        warn_caller("The secret holds several secrets. Pass only one: during a rotation either secret verifies.")
+        raise _malformed_secret("there are several secrets. Pass only one: during a rotation either secret verifies.")
     if secret.startswith("whpk_"):
         return True, _parse_public_key(secret[len("whpk_") :].strip())
     if secret.startswith("whsk_"):

@@ -44,6 +44,8 @@ def simplify(value: Any) -> Any:
     if hasattr(cls, "_proxy____cast"):  # Django's gettext_lazy and reverse_lazy
         return simplify(value._proxy____cast())
     if cls.__module__ == "numpy" and hasattr(cls, "tolist"):
+        if value.dtype.kind in "Mm" and (value != value).any():
+            raise ValueError("NaT is not a time. Use None")
         if value.dtype.kind == "M" and value.dtype.name[-2] in "YMWD":  # dates, such as `datetime64[D]`
             return value.tolist()
         # `tolist` would turn nanosecond times into integers.

@@ -9,12 +9,12 @@ from typing import Any, Callable, Dict, Iterable, Optional, Protocol, Tuple, Uni
 
 from ._errors import VerificationError
 from ._signatures import challenge_response, signature_check
-from ._warnings import warn_caller
 
 TOLERANCE_S = 300
 """How far the sender's clock and this one may differ, as Standard Webhooks says."""
 
 _DAY_S = 86_400
+_ENVELOPE_FIELDS = {"api_version", "occurred_at"}
 _NAMES = ("webhook-id", "webhook-timestamp", "webhook-signature")
 _SVIX_NAMES = ("svix-id", "svix-timestamp", "svix-signature")
 
@@ -37,6 +37,7 @@ def verify(
     """Returns the event: a dict with `id`, `type`, `data` and more.
 
     At an endpoint with `body: "data"` it is the data alone, and the header `webhook-event-type` names the type.
+    It also returns test events, so check the field `test`, or the header `webhook-test` of any other body.
 
     `secret` is the endpoint's signing secret (`whsec_…`, checks `v1`) or its public key (`whpk_…`, checks `v1a`).
     With `endpoint_id`, your endpoint's id (`whk_…`), a public key checks `v2a` instead.
@@ -66,6 +67,13 @@ def challenge_headers(secret: str, headers: Headers, endpoint_id: Optional[str])
     if not challenge:
         return {}
     return {"webhook-challenge-response": challenge_response(secret, challenge, endpoint_id=endpoint_id)}
+
+
+def is_test(headers: Headers, body: Any) -> bool:
+    """For the adapters: whether a verified request is a test. Only the envelope's field `test` has that meaning."""
+    given = _by_name(headers)
+    is_envelope = "webhook-event-type" not in given and isinstance(body, dict) and _ENVELOPE_FIELDS <= body.keys()
+    return given.get("webhook-test") == "true" or (is_envelope and body.get("test") is True)
 
 
 def _raw(body: Any) -> bytes:
@@ -106,11 +114,12 @@ def _check_tolerance(seconds: float) -> None:
     except TypeError:
         raise TypeError(f"tolerance_seconds must be a number of seconds, not a {type(seconds).__name__}.") from None
     if isinstance(seconds, bool):
-        warn_caller("The option tolerance_seconds is not a number of seconds. Pass a number such as 300.")
-    elif seconds < 365 * _DAY_S and seconds % 10_000 == 0 and seconds % _DAY_S != 0:
-        warn_caller(
-            f"The option tolerance_seconds is {seconds}, which looks like milliseconds. "
-            f"It admits signatures that are {seconds // 3600} hours old. Did you mean {seconds // 1000}?"
+        raise TypeError("tolerance_seconds must be a number of seconds, not a bool.")
+    if seconds < 365 * _DAY_S and seconds % 10_000 == 0 and seconds % _DAY_S != 0:
+        raise ValueError(
+            f"Cannot verify the webhook: the option tolerance_seconds is {seconds}, which looks like milliseconds. "
+            f"Did you mean {seconds // 1000}? "
+            f"To admit signatures that are {seconds // 3600} hours old, pass {seconds + 1}."
         )
 
 

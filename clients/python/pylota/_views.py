@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import inspect
 from functools import wraps
-from typing import Any, Awaitable, Callable, NamedTuple, Optional, Protocol, Tuple, TypeVar, overload
+from typing import Any, Awaitable, Callable, ContextManager, NamedTuple, Optional, Protocol, Tuple, TypeVar, overload
 
 View = Callable[..., Any]
+Settings = Tuple[str, Optional[str], bool]
+"""The secret, the endpoint's id, and whether the view gets test events."""
 ViewClass = TypeVar("ViewClass", bound=type)
 
 
@@ -22,12 +24,12 @@ class Verified(NamedTuple):
     """Kept on a request, so that it is verified once, however many decorators a class has or inherits."""
 
     event: Any
-    settings: Tuple[str, Optional[str]]
+    settings: Settings
     instance: Any
 
-    def require(self, settings: Tuple[str, Optional[str]]) -> None:
+    def require(self, settings: Settings) -> None:
         if settings != self.settings:
-            raise TypeError("Cannot verify one view with different secrets or endpoint ids. Keep one @webhook(…).")
+            raise TypeError("Cannot verify one view with different secrets or options. Keep one @webhook(…).")
 
 
 def guard_class(cls: Any, guard: Callable[[str, View], View], *names: str) -> Any:
@@ -63,26 +65,35 @@ def _inherited(cls: Any, name: str) -> View:
     return method
 
 
-def wrap_view(view: View, receive: View, respond: Callable[[Any], Any], to_sync: Callable[[Any], Any]) -> View:
+def wrap_view(
+    view: View,
+    receive: View,
+    respond: Callable[[Any], Any],
+    to_sync: Callable[[Any], Any],
+    failing_with_500: Callable[[], ContextManager[None]],
+) -> View:
     """Returns a function that is async if the view is, because that is how a framework decides to await it.
 
     `receive` returns a refusal or whatever the view returns, and `respond` turns that into the response. `to_sync` is
-    the framework's way to run a coroutine function from synchronous code.
+    the framework's way to run a coroutine function from synchronous code. `failing_with_500` makes the framework
+    respond with 500 to any exception, also to one that carries a status.
     """
 
     @wraps(view)
     async def async_view(*args: Any, **kwargs: Any) -> Any:
-        response = receive(*args, **kwargs)
-        if inspect.isawaitable(response):
-            response = await response
-        return respond(response)
+        with failing_with_500():
+            response = receive(*args, **kwargs)
+            if inspect.isawaitable(response):
+                response = await response
+            return respond(response)
 
     @wraps(view)
     def sync_view(*args: Any, **kwargs: Any) -> Any:
-        response = receive(*args, **kwargs)
-        if inspect.isawaitable(response):  # an async view behind a synchronous decorator
-            response = to_sync(_result_of)(response)
-        return respond(response)
+        with failing_with_500():
+            response = receive(*args, **kwargs)
+            if inspect.isawaitable(response):  # an async view behind a synchronous decorator
+                response = to_sync(_result_of)(response)
+            return respond(response)
 
     # Before Python 3.12, asgiref marks a function that returns a coroutine with `_is_coroutine`.
     return async_view if inspect.iscoroutinefunction(view) or "_is_coroutine" in dir(view) else sync_view

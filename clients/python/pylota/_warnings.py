@@ -1,4 +1,4 @@
-"""Warns of what a call accepts but cannot obey. The call itself continues."""
+"""Warns of a slip that loses nothing. The call itself continues."""
 
 import inspect
 import logging

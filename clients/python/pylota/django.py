@@ -10,29 +10,34 @@
 from __future__ import annotations
 
 import inspect
+from contextlib import contextmanager
 from functools import partial, wraps
-from typing import Any, Optional
+from typing import Any, Iterator, Optional
 
 from asgiref.sync import async_to_sync
 from django.http import HttpResponse, HttpResponseNotAllowed
+from django.http.response import HttpResponseBase
 from django.views import View as DjangoView
 
 from ._errors import VerificationError
-from ._verify import challenge_headers, verify
+from ._results import TEST_RECEIPT, HandlerError, view_error
+from ._verify import challenge_headers, is_test, verify
 from ._views import Decorator, Verified, View, guard_class, wrap_view
 
 
-def webhook(secret: str, *, endpoint_id: Optional[str] = None) -> Decorator:
+def webhook(secret: str, *, endpoint_id: Optional[str] = None, handle_tests: bool = False) -> Decorator:
     """Decorates a function or a `View` class, async or not. It accepts only POST, and needs no CSRF token or login.
 
     The function, or the class's `post`, gets the verified event in place of the request. The response is 204, unless
     it returns something else. On `post` alone the decorator cannot lift the CSRF and login checks, so the class then
     needs `csrf_exempt` and `login_not_required`.
+
+    An exception, or a result that is no response, gives 500. The view gets a test event only with `handle_tests`.
     """
-    settings = secret, endpoint_id
+    settings = secret, endpoint_id, handle_tests
 
     def check(request: Any, instance: Any) -> Any:
-        """Returns the response to a challenge or a refused request. Otherwise it stores the event on the request."""
+        """Returns the response to a challenge, a test or a refused request. Otherwise it stores the event."""
         if request.method != "POST":
             return HttpResponseNotAllowed(["POST"])
         try:
@@ -42,6 +47,8 @@ def webhook(secret: str, *, endpoint_id: Optional[str] = None) -> Decorator:
             event = verify(secret, request.headers, request.body, endpoint_id=endpoint_id)
         except VerificationError as error:
             return HttpResponse(str(error), status=400, content_type="text/plain")
+        if not handle_tests and is_test(request.headers, event):
+            return HttpResponse(TEST_RECEIPT, content_type="text/plain")
         request._pylota_verified = Verified(event, settings, instance)
         return None
 
@@ -108,9 +115,22 @@ def _verified_for(instance: Any) -> Optional[Verified]:
 
 def _wrap(view: View, receive: View) -> View:
     def respond(result: Any) -> Any:
+        if result is not None and not isinstance(result, HttpResponseBase):
+            raise view_error(view, f"returned a {type(result).__name__}, which is no response")
         return HttpResponse(status=204) if result is None else result
 
-    return wrap_view(view, receive, respond, async_to_sync)
+    return wrap_view(view, receive, respond, async_to_sync, _failing_with_500)
+
+
+@contextmanager
+def _failing_with_500() -> Iterator[None]:
+    """Django and its REST framework choose the status by the exception's class. Raising lets ATOMIC_REQUESTS roll back."""
+    try:
+        yield
+    except HandlerError:
+        raise
+    except Exception as error:
+        raise HandlerError(f"The webhook view raised {type(error).__name__}: {error}") from error
 
 
 async def _awaitable(response: Any) -> Any:

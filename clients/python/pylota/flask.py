@@ -9,26 +9,28 @@
 from __future__ import annotations
 
 import inspect
-from typing import Any, Dict, Optional, Tuple
+from contextlib import contextmanager
+from typing import Any, Dict, Iterator, Optional, Tuple
 
-from flask import current_app, request
+from flask import after_this_request, current_app, request
 from flask.views import MethodView
 
 from ._errors import VerificationError
-from ._results import describe_failure, warn_of_acknowledgement
-from ._verify import challenge_headers, verify
+from ._results import TEST_RECEIPT, refuse_failure
+from ._verify import challenge_headers, is_test, verify
 from ._views import Decorator, Verified, View, guard_class, wrap_view
 
 
-def webhook(secret: str, *, endpoint_id: Optional[str] = None) -> Decorator:
+def webhook(secret: str, *, endpoint_id: Optional[str] = None, handle_tests: bool = False) -> Decorator:
     """Decorates a function, a view class or its `post`, async or not. Async views need `Flask[async]`.
 
-    The view gets the verified event first. The response is 204, unless the view returns something else.
+    The view gets the verified event first. The response is 204, unless the view returns something else. An exception,
+    or a result that reports a failure, gives 500. The view gets a test event only with `handle_tests`.
     """
-    settings = secret, endpoint_id
+    settings = secret, endpoint_id, handle_tests
 
     def check(instance: Any) -> Any:
-        """Returns the response to a challenge or a refused request. Otherwise it stores the event on the request."""
+        """Returns the response to a challenge, a test or a refused request. Otherwise it stores the event."""
         verified = _verified()
         if verified and verified.settings == settings:
             event = verified.event
@@ -40,6 +42,8 @@ def webhook(secret: str, *, endpoint_id: Optional[str] = None) -> Decorator:
                 event = verify(secret, request.headers, request.get_data(), endpoint_id=endpoint_id)
             except VerificationError as error:
                 return str(error), 400
+            if not handle_tests and is_test(request.headers, event):
+                return TEST_RECEIPT, 200, {"Content-Type": "text/plain"}
         setattr(request, "_pylota_verified", Verified(event, settings, instance))
         return None
 
@@ -94,9 +98,26 @@ def _call(view: View, at: int, args: Tuple[Any, ...], kwargs: Dict[str, Any]) ->
 
 def _wrap(view: View, receive: View) -> View:
     def respond(result: Any) -> Any:
-        # Flask sends these with 200. It obeys or refuses the other types.
-        if isinstance(result, (dict, list)) or inspect.isgenerator(result):
-            warn_of_acknowledgement(view, describe_failure(result), "call abort(500) or return (body, 500)")
+        # Flask sends these with 200, also in a tuple that has headers but no status. It obeys or refuses the others.
+        has_only_headers = isinstance(result, tuple) and len(result) == 2 and not isinstance(result[1], (int, str))
+        body = result[0] if has_only_headers else result
+        if isinstance(body, (dict, list)) or inspect.isgenerator(body):
+            refuse_failure(view, body)
         return ("", 204) if result is None else result
 
-    return wrap_view(view, receive, respond, lambda function: current_app.ensure_sync(function))
+    return wrap_view(view, receive, respond, lambda function: current_app.ensure_sync(function), _failing_with_500)
+
+
+@contextmanager
+def _failing_with_500() -> Iterator[None]:
+    """The application's error handlers still get the exception, but cannot choose the status."""
+    try:
+        yield
+    except Exception:
+        after_this_request(_with_status_500)
+        raise
+
+
+def _with_status_500(response: Any) -> Any:
+    response.status_code = 500
+    return response

@@ -10,7 +10,7 @@ import { realClock, realIds, realNow } from "../../../lib/runtime/ports.ts";
 import { makeOutbox as makeRows } from "../../../actors/outbox/atomic_outbox.ts";
 import { FIRST_USE_ACTION } from "../../../actors/event_types/first_use.ts";
 import { catalogue } from "../../../actors/owner_kinds.ts";
-import { refuseLostExtras } from "../../../clients/js/internal/extras.js";
+import { checkForms } from "../../../clients/js/internal/extras.js";
 import { stringify } from "../../../clients/js/internal/json.js";
 import { GuardedClock } from "../../../lib/store/clock/guarded_clock.ts";
 import { IN_PROCESS } from "../../../lib/store/drivers/driver.ts";
@@ -163,7 +163,7 @@ export function makeOutbox(kv: Deno.Kv, options: OutboxOptions = {}): Outbox {
     now,
     ids,
     catalogue,
-    stringify,
+    stringify: dataText,
     doorbell: options.doorbell ?? false,
     sender: { scope: { level: "platform" }, audit },
     directory: makeDirectory({ kv, now, clock: realClock }),
@@ -215,12 +215,21 @@ function channelsOf(event: OutboxEvent): string[] | null | undefined {
   return refuse(path, message);
 }
 
+function dataText(data: unknown): string | undefined {
+  try {
+    checkForms({ data });
+    return stringify(data);
+  } catch (error) {
+    return refuse("data", `must be JSON (${(error as Error).message})`);
+  }
+}
+
 const hasExtras = z.object(extrasShape);
 
 function extrasOf({ headers, versions }: OutboxEvent): SentExtras {
   let text: string;
   try {
-    refuseLostExtras({ headers, versions });
+    checkForms({ versions });
     text = stringify({
       headers: headers instanceof Headers ? Object.fromEntries(headers) : headers,
       versions,

@@ -3,8 +3,7 @@
  * clock.
  */
 import { Buffer } from "node:buffer";
-import { warnOfVerifyOptions } from "../../../clients/js/internal/verify_options.js";
-import { warnOnce } from "../../../clients/js/internal/warnings.js";
+import { checkVerifyOptions } from "../../../clients/js/internal/verify_options.js";
 import { parseSecret, signV1, signV1a } from "../../../lib/signing/signing.ts";
 import { TOLERANCE_S, type VerifyFault, verifySigned } from "../../../lib/signing/verify.ts";
 import { realNow } from "../../../lib/runtime/ports.ts";
@@ -147,19 +146,19 @@ export function verify(
   body: string | Uint8Array,
   options: VerifyOptions & { endpointId?: string | undefined } = {},
 ): Verified<string> {
-  warnOfVerifyOptions(options, ["now"]);
+  checkVerifyOptions(options, ["now"]);
   // A comparison with NaN would admit a signature of any age.
   const nowMs = options.now?.getTime() ?? realNow(),
     toleranceS = Number(options.toleranceSeconds ?? TOLERANCE_S);
   if (Number.isNaN(nowMs)) {
-    warnOnce("The option now is an invalid Date, so verify() uses the clock.");
+    throw new TypeError("Cannot verify the webhook: the option now is an invalid Date. Leave it out.");
   }
   const all = headers instanceof Headers ? headers : new Headers(headers);
   const verdict = verifySigned(
     [secrets].flat(),
     { header: (name) => all.get(name), body: bytesOf(body), endpointId: options.endpointId },
-    Math.floor((Number.isNaN(nowMs) ? realNow() : nowMs) / 1_000),
-    Number.isNaN(toleranceS) ? TOLERANCE_S : toleranceS,
+    Math.floor(nowMs / 1_000),
+    toleranceS,
   );
   if (!verdict.ok) throw new WebhookVerificationError(verdict.fault, verdict.message);
   return { id: verdict.id, signedAt: new Date(verdict.timestamp * 1_000), scheme: verdict.scheme };

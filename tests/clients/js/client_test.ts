@@ -1,11 +1,18 @@
 /** The JavaScript client against the real API. What fails is the network between them. */
 import assert from "node:assert/strict";
-import { Pylota, PylotaError } from "../../../clients/js/index.js";
+import { BatchError, Pylota, PylotaError } from "../../../clients/js/index.js";
 import { ratesOf } from "../../../lib/settings/rates.ts";
 import { type Api, withApi } from "../../routes/api/support.ts";
 import { eventually } from "../../support/within.ts";
 
 const URL = "http://api.pylota.dev";
+
+/** The results of a batch that must have a rejected event. */
+async function resultsOf(sending: Promise<unknown>): Promise<BatchError["results"]> {
+  const error = await sending.catch((error) => error);
+  assert.ok(error instanceof BatchError && error instanceof PylotaError, "the batch did not throw");
+  return error.results;
+}
 
 /** What happens to a request on its way, or to its answer. */
 type Fault = "no connection" | "answer lost" | "busy" | null;
@@ -69,7 +76,7 @@ Deno.test("client: a test delivery that is still running is waited for beyond th
       ? Response.json({ error: { code: "request_in_progress", message: "Running.", fix: "Wait." } }, {
         status: 409,
       })
-      : Response.json({ status: "succeeded" });
+      : Response.json({ status: "succeeded" }, { headers: { "request-id": "req_1" } });
   const hooks = new Pylota("pmk_test", { url: URL, fetch, retries: 1 });
   assert.equal((await hooks.webhooks.test("whk_1")).status, "succeeded");
 });
@@ -115,7 +122,7 @@ Deno.test(
     const options = { eventId: "paid-1" } as { event_id?: string };
     await assert.rejects(hooks.send("customer_42", "order.paid", 1, options), /eventId/);
     const event = { tenant: "customer_42", type: "order.paid", data: 1, ...options };
-    const [answer] = await hooks.sendBatch([event]);
+    const [answer] = await resultsOf(hooks.sendBatch([event]));
     assert.match("error" in answer! ? answer.error.message : "accepted", /eventId/);
   }),
 );
@@ -133,6 +140,13 @@ Deno.test(
     const rest: string[] = [];
     for await (const { name } of hooks.tenants.list({ cursor: page.next_cursor! })) rest.push(name);
     assert.deepEqual(rest, names.slice(2));
+    const filter = { limit: "2", cursor: page.next_cursor! };
+    for (const query of [new URLSearchParams(filter), new Map(Object.entries(filter))]) {
+      assert.deepEqual(
+        (await hooks.tenants.list(query as never)).data.map(({ name }) => name),
+        rest.slice(0, 2),
+      );
+    }
   }),
 );
 
@@ -144,7 +158,7 @@ Deno.test(
     await hooks.eventTypes.put("order.paid", { description: "Paid.", schema: {}, example: 1 });
     const event = (text: string) => ({ tenant: "customer_42", type: "order.paid", data: text });
     const large = Array.from({ length: 5 }, (_, i) => event(String(i).repeat(400_000)));
-    const answers = await hooks.sendBatch([{ ...event("?"), type: "order.unknown" }, ...large]);
+    const answers = await resultsOf(hooks.sendBatch([{ ...event("?"), type: "order.unknown" }, ...large]));
     assert.equal(requests.length, 4, "two of 400 KB in each, and the second one got lost");
     assert.deepEqual(answers.map((answer) => "error" in answer ? answer.error.code : "accepted"), [
       "invalid_request",
@@ -170,7 +184,7 @@ Deno.test(
     await hooks.eventTypes.put("order.paid", { description: "Paid.", schema: {}, example: 1 });
     const event = (data: unknown) => ({ tenant: "customer_42", type: "order.paid", owner: "o", data });
     const data = ["x".repeat(2_000_000), 1, NaN, undefined, 1n, 2];
-    const answers = await hooks.sendBatch([...data.map(event), null as never, event(3)]);
+    const answers = await resultsOf(hooks.sendBatch([...data.map(event), null as never, event(3)]));
     const bad = "invalid_request";
     assert.deepEqual(
       answers.map((one) => "error" in one ? one.error.code : one.event.sequence),
@@ -244,6 +258,64 @@ Deno.test("client: an attempt ends at its time-out, and a call at its own", asyn
   await assert.rejects(hooks.tenants.get("customer_42"), /no response within 0\.1 s/);
   assert.equal(attempts, 1, "a second one would end too late");
 });
+
+Deno.test("client: a success without the service's request id is no answer", async () => {
+  const foreign = [[200, null], [204, null], [200, '{"status":"ok"}', "9f2c"], [200, '{"data":[]}']] as const;
+  for (const [status, body, id] of foreign) {
+    const fetch = async () => new Response(body, { status, headers: id ? { "request-id": id } : {} });
+    const hooks = new Pylota("pmk_test_x", { url: URL, fetch });
+    const calls = [
+      () => hooks.send("a", "b.c", {}),
+      () => hooks.sendBatch([{ type: "b.c", data: {} }]),
+      () => hooks.webhooks.delete("whk_1"),
+      () => hooks.portal("a"),
+      async () => await hooks.tenants.list(),
+    ];
+    for (const call of calls) await assert.rejects(call, { code: "unexpected_answer", status }, String(call));
+  }
+  const statuses = [502, 404], fetch = async () => new Response("", { status: statuses.shift()! });
+  const deleting = new Pylota("pmk_test_x", { url: URL, fetch }).webhooks.delete("whk_1");
+  await assert.rejects(deleting, { code: "unexpected_answer" }, "a proxy's 404 is no sign of a deletion");
+});
+
+Deno.test(
+  "client: a secret whose only response is lost is an error that names the endpoint",
+  withApi(async (api) => {
+    const { hooks } = await client(api, [null, "answer lost"]);
+    await hooks.tenants.put("a", { name: "Acme" });
+    const error = await hooks.webhooks.create("a", { url: "https://hooks.example.com/in", events: ["*"] })
+      .catch((error) => error);
+    const { data: [endpoint] } = await hooks.webhooks.list("a");
+    assert.deepEqual([error.code, error.retryable, error.details.result.id], [
+      "secret_lost",
+      false,
+      endpoint!.id,
+    ]);
+  }),
+);
+
+Deno.test(
+  "client: a batch with a rejected event throws with all results, and is retryable only if no event was accepted",
+  withApi(async (api) => {
+    const { hooks } = await client(api), good = { tenant: "a", type: "order.paid", data: 1 };
+    await hooks.eventTypes.put("order.paid", {});
+    const events = [good, { ...good, type: "order.payed" }];
+    for (const send of [() => hooks.sendBatch(events), () => hooks.events.createBatch({ events })]) {
+      const message = /^Cannot send 1 of 2 events. The first is at index 1: .*order\.payed/;
+      await assert.rejects(send, { name: "BatchError", code: "events_rejected", message, retryable: false });
+      assert.deepEqual((await resultsOf(send())).map((one) => "error" in one), [false, true]);
+    }
+    const fetch = (url: unknown, init?: RequestInit) => api.fetch(new Request(url as string, init));
+    const hasty = new Pylota((await api.key()).secret, { url: URL, fetch, totalMs: 900, retries: 0 });
+    const flood = Array.from({ length: 30 }, () => good),
+      limited = (await resultsOf(hasty.sendBatch(flood))).at(-1)!;
+    assert.equal("error" in limited && limited.error.code, "rate_limited");
+    const error = { message: "Too fast.", fix: "Wait.", retryable: true }, accepted = {};
+    // deno-lint-ignore no-explicit-any
+    const retryable = (...results: object[]) => new (BatchError as any)(results).retryable;
+    assert.deepEqual([retryable({ error }, { error }), retryable(accepted, { error })], [true, false]);
+  }, { rates: ratesOf({ PM_EVENTS_PER_SECOND: 1 }) }),
+);
 
 Deno.test("client: a page of another server is no answer, and a redirect names where to go", async () => {
   const answers = [

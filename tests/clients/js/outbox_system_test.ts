@@ -73,7 +73,9 @@ test("an invalid event or client is a TypeError that leaves the transaction usab
       [{ ...EVENT, eventId: "1" }, /"eventId" is not an option/],
       [{ ...EVENT, owner: "" }, /"owner" is not valid/],
       [{ ...EVENT, channels: ["a,b"] }, /"channels" is not valid/],
-      [{ ...EVENT, data: Promise.resolve({}) }, /its data is a promise/],
+      [{ ...EVENT, data: Promise.resolve({}) }, /data is a promise/],
+      [{ ...EVENT, data: "{}" }, /data: it is JSON text/],
+      [{ ...EVENT, data: JSON.parse(`{"a":${"[".repeat(61)}${"]".repeat(61)}}`) }, /deeper than 61/],
       [{ ...EVENT, data: { cents: NaN } }, /cents is NaN/],
       [{ ...EVENT, versions: { old: undefined } }, /versions\.old/],
     ] as const
@@ -90,6 +92,19 @@ test("an invalid event or client is a TypeError that leaves the transaction usab
     await assert.rejects(async () => await new Outbox(client as never).events(), { message });
   }
   assert.deepEqual(await outbox.events(), []);
+});
+
+test("with types, events() fails for an event that production would reject", async (db) => {
+  const types = { "order.paid": { schema: { properties: { order_id: { minimum: 1 } } } } };
+  const outbox = new Outbox(db, { types, command: commandOf("pmail") });
+  const valid = [EVENT, { ...EVENT, tenant: "ten_01K6H0Q2V9ZC3M5N7P9R1S3T5V" }];
+  await outbox.install();
+  await db.query("begin");
+  for (const event of valid) await emit(db, event);
+  assert.deepEqual(await outbox.events(), valid);
+  await emit(db, { ...EVENT, data: { order_id: -1 } });
+  await emit(db, { ...EVENT, type: "order.payed" });
+  await assert.rejects(outbox.events(), /2 of 4 events. The first is at index 2: .*order_id/);
 });
 
 test("parallel workers install it, and a newer version stays", async (db, connect) => {

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { Webhook } from "standardwebhooks";
 import { webhook as forExpress } from "../../../clients/js/express.js";
 import { webhook } from "../../../clients/js/fetch.js";
+import { sign } from "../../../clients/js/testing.js";
 import { type VerificationCode, VerificationError, verify } from "../../../clients/js/verify.js";
 
 const SECRET = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
@@ -86,36 +87,45 @@ Deno.test("client verify: takes any JSON as the body, and the svix-* headers alo
   }
 });
 
-Deno.test("client verify: an option that cannot mean what it says gets a warning", async () => {
-  const table: [options: unknown, warning: RegExp][] = [
+Deno.test("client verify: an option that cannot mean what it says is refused", async () => {
+  const check = (options: unknown) => verify(SECRET, signed(), BODY, options as never);
+  const refused: [options: unknown, message: RegExp][] = [
     [600, /not an object/],
     [{ endpoint_id: "whk_1" }, /Did you mean endpointId/],
     [{ endpointId: "" }, /endpointId is empty/],
     [{ toleranceSeconds: new Date() }, /not a number of seconds/],
     [{ toleranceSeconds: 300_000 }, /milliseconds.*Did you mean 300\?/],
-    [{ toleranceSeconds: "600", endpointId: undefined }, /^$/],
-    [{ toleranceSeconds: 25 * 86_400 }, /^$/],
-    [{ toleranceSeconds: Infinity }, /^$/],
-    [null, /^$/],
   ];
-  const { warn } = console;
-  try {
-    for (const [options, warning] of table) {
-      let printed = "";
-      console.warn = (text: string) => printed += text;
-      assert.deepEqual(await verify(SECRET, signed(), BODY, options as never), EVENT);
-      assert.match(printed, warning);
-    }
-  } finally {
-    console.warn = warn;
+  for (const [options, message] of refused) {
+    await assert.rejects(check(options), { name: "TypeError", message });
   }
+  for (const toleranceSeconds of ["600", 25 * 86_400, 300_001, Infinity, undefined]) {
+    assert.deepEqual(await check({ toleranceSeconds, endpointId: undefined }), EVENT);
+  }
+  assert.deepEqual(await check(null), EVENT);
 });
 
-Deno.test("client adapters: the wrong adapter and a handler that cannot run are errors", async () => {
+Deno.test("client adapters: the wrong adapter, a wrong option and a handler that cannot run are errors", async () => {
   const request = () => new Request("http://localhost/", { method: "POST", headers: signed(), body: BODY });
   await assert.rejects(webhook(SECRET, () => {})({ headers: {} } as never), /use pylota\/express/);
   await assert.rejects(forExpress(SECRET, () => {})(request(), {}, assert.ifError), /use pylota\/fetch/);
+  assert.throws(() => webhook(SECRET, () => {}, { tolerance: 60 } as never), /Did you mean toleranceSeconds/);
+  assert.throws(() => webhook(SECRET, () => {}, { handleTests: "false" } as never), /not a boolean/);
+  const { error } = console, logged: unknown[] = [];
+  using _ = { [Symbol.dispose]: () => void (console.error = error) };
+  console.error = (_line, cause) => logged.push(cause);
   for (const handle of [undefined, {}, function* () {}, async function* () {}]) {
-    await assert.rejects(webhook(SECRET, handle as never)(request()), /the handler must be a function/);
+    assert.equal((await webhook(SECRET, handle as never)(request())).status, 500);
+    assert.match(String(logged.pop()), /the handler must be a function/);
   }
+});
+
+Deno.test("client adapters: the kit's signed event reaches the handler, and its test event only on request", async () => {
+  const handled: unknown[] = [];
+  for (const [test, handleTests] of [[undefined, false], [true, false], [true, true]] as const) {
+    const receive = webhook(SECRET, (event) => void handled.push([event.test, handleTests]), { handleTests });
+    const init = await sign(SECRET, { type: "order.paid", data: { test: true }, test });
+    assert.ok((await receive(new Request("http://localhost/", init))).ok);
+  }
+  assert.deepEqual(handled, [[undefined, false], [true, true]]);
 });

@@ -107,7 +107,7 @@ class OnALoop(unittest.IsolatedAsyncioTestCase):
             yield {"type": "b.c", "data": object()}
             self.assertTrue(ran)
 
-        with Service() as service, mock.patch.object(_events, "MAX_BLOCKING_S", 0):
+        with Service() as service, mock.patch.object(_events, "MAX_BLOCKING_S", 0), self.assertRaises(_events.BatchError):
             await AsyncPylota("pmk_test", url=service.url).send_batch(events())
 
 

@@ -19,7 +19,7 @@ from datetime import timedelta
 from decimal import Decimal
 from unittest import mock
 
-from pylota import AsyncPylota, Pylota, PylotaError, VerificationError, _core
+from pylota import AsyncPylota, BatchError, Pylota, PylotaError, VerificationError, _core
 from pylota.types import PortalLinkCreate
 from scripted import SENT, Service, hang_up
 
@@ -38,6 +38,12 @@ class Rules(unittest.TestCase):
         with self.assertRaises(PylotaError) as caught:
             send()
         return caught.exception
+
+    def results_of(self, send):
+        """The results of a batch that must have a rejected event."""
+        error = self.refused(send)
+        self.assertEqual((type(error), error.code), (BatchError, "events_rejected"))
+        return error.results
 
     def test_every_attempt_of_a_post_has_the_same_idempotency_key(self):
         lost = [hang_up, (408, "x"), (429, "rate_limited"), (503, "unavailable")]
@@ -180,17 +186,48 @@ class Rules(unittest.TestCase):
                 self.assertEqual(self.client(service, **options).send("a", "b.c", {}), SENT)
             self.assertRegex("".join(str(one.message) for one in caught if one.category is UserWarning), warning)
 
-    def test_a_call_that_lacks_its_effect_gets_a_warning(self):
-        cases = [
-            (lambda hooks: hooks.send("a", "b.c", {}, idempotency_key=""), SENT, "idempotency_key is empty"),
-            (lambda hooks: hooks.send("a", "b.c", {}), {"ok": True}, "names no event"),
-            (lambda hooks: hooks.send_batch({"type": "b.c", "data": 1}), {"data": []}, "no events in a dict"),
-            (lambda hooks: hooks.keys.rotate("key_1", {}), {"secret_replayed": False}, "lacks its secret"),
+    def test_an_argument_that_would_lack_its_effect_is_refused(self):
+        with Service() as service:
+            hooks = self.client(service)
+            self.assertRaisesRegex(ValueError, "idempotency_key: it is empty", hooks.send, "a", "b", {}, idempotency_key="")
+            self.assertRaisesRegex(TypeError, "is a dict. Pass a list", hooks.send_batch, {"type": "b.c", "data": 1})
+            self.assertEqual(service.seen, [])
+
+    def test_a_secret_whose_only_response_is_lost_is_an_error(self):
+        def replayed(handler):
+            handler.reply(200, b'{"id":"key_1","secret_replayed":false}')
+
+        with Service(hang_up, replayed, replayed) as service:
+            error = self.refused(lambda: self.client(service).keys.rotate("key_1", {}))
+            self.assertEqual((error.code, error.details["result"]["id"]), ("secret_lost", "key_1"))
+            with self.assertWarnsRegex(UserWarning, "lacks its secret"):
+                self.client(service).keys.rotate("key_1", {}, idempotency_key="again")
+
+    def test_a_success_without_the_request_id_of_the_service_is_no_answer(self):
+        def foreign(status, body=b""):
+            return lambda handler: handler.reply(status, body, {"Request-Id": "9f2c"})
+
+        calls = [
+            lambda hooks: hooks.send("a", "b.c", {}),
+            lambda hooks: hooks.send_batch([{"type": "b.c", "data": {}}]),
+            lambda hooks: hooks.webhooks.delete("whk_1"),
         ]
-        for call, response, warning in cases:
-            with Service(lambda handler: handler.reply(200, json.dumps(response).encode())) as service:
-                with self.assertWarnsRegex(UserWarning, warning):
-                    call(self.client(service))
+        for call in calls:
+            for answers in ([foreign(200)], [foreign(200, b'{"status":"ok"}')], [foreign(502), foreign(404)]):
+                with Service(*answers) as service:
+                    self.assertEqual(self.refused(lambda: call(self.client(service))).code, "unexpected_answer")
+
+    def test_a_batch_with_a_rejected_event_raises_with_all_results(self):
+        wrong = {"error": {"code": "event_id_conflict", "message": "Cannot.", "fix": "Do so.", "retryable": False}}
+        busy = {"error": {**wrong["error"], "retryable": True}}
+        events = [{"type": "b.c", "data": n} for n in range(2)]
+        for results, retryable in [([SENT, wrong], False), ([SENT, busy], False), ([busy, busy], True)]:
+            for send in (lambda hooks: hooks.send_batch(events), lambda hooks: hooks.events.create_batch({"events": events})):
+                with Service(lambda handler: handler.reply(200, json.dumps({"data": results}).encode())) as service:
+                    error = self.refused(lambda: send(self.client(service)))
+                self.assertRegex(str(error), "^Cannot send . of 2 events. The first is at index .: Cannot. Do so.")
+                for one in (error, pickle.loads(pickle.dumps(error)), BatchError(*json.loads(json.dumps(error.args)))):
+                    self.assertEqual((one.results, one.retryable), (results, retryable))
 
     def test_a_warning_of_the_service_is_logged_once_and_never_raises(self):
         def warned(version):
@@ -260,17 +297,11 @@ class Rules(unittest.TestCase):
             path = "/v1/tenants/my%2Fid/webhooks?limit=2"
             self.assertEqual([seen[1] for seen in service.seen], [path, f"{path}&cursor=x+y", path])
 
-    def test_half_an_emoji_refuses_no_batch(self):
-        with Service(lambda handler: handler.reply(200, json.dumps({"data": [SENT]}).encode())) as service:
-            event = {"tenant": "a", "type": "b.c", "data": "x\ud83d"}
-            with self.assertWarnsRegex(UserWarning, "surrogate"):
-                self.assertEqual(self.client(service).send_batch([event]), [SENT])
-            self.assertEqual(json.loads(service.seen[0][3])["events"][0]["data"], "x?")
-
     def test_an_event_that_cannot_be_sent_stops_no_other(self):
         with Service(lambda handler: handler.reply(200, json.dumps({"data": [SENT] * 2}).encode())) as service:
-            events = [{"type": "b.c", "data": data} for data in ("x" * 2_000_000, 1, float("nan"), object(), 2)]
-            codes = [answer.get("error", {}).get("code") for answer in self.client(service).send_batch(events)]
+            events = [{"type": "b.c", "data": data} for data in ("x" * 2_000_000, 1, float("nan"), "x\ud83d", 2)]
+            results = self.results_of(lambda: self.client(service).send_batch(events))
+            codes = [result.get("error", {}).get("code") for result in results]
             self.assertEqual(codes, ["payload_too_large", None, "invalid_request", "invalid_request", None])
             self.assertEqual([event["data"] for event in json.loads(service.seen[0][3])["events"]], [1, 2])
 
@@ -286,7 +317,7 @@ class Rules(unittest.TestCase):
             hooks = self.client(service)
             self.assertEqual(hooks.send_batch(events), [SENT] * 1500)
             self.assertEqual(hooks.send_batch(large), [SENT] * 2)
-            answers = hooks.send_batch(events)
+            answers = self.results_of(lambda: hooks.send_batch(events))
             self.assertEqual(answers[:1000], [SENT] * 1000)
             self.assertEqual([answer["error"]["code"] for answer in answers[1000:]], ["permission_denied"] * 500)
             self.assertEqual(self.refused(lambda: hooks.send_batch(events)).code, "permission_denied")
@@ -294,7 +325,7 @@ class Rules(unittest.TestCase):
     def test_events_that_come_too_fast_go_again_when_it_is_time(self):
         early = {"error": {"code": "rate_limited", "details": {"retry_after_seconds": 0.01}}}
         late = {"error": {"code": "rate_limited", "details": {"retry_after_seconds": 3600}}}
-        wrong = {"error": {"code": "invalid_request", "details": {}}}
+        wrong = {"error": {"code": "invalid_request", "message": "Cannot.", "fix": "Do so.", "retryable": False}}
 
         def reply(*answers):
             return lambda handler: handler.reply(200, json.dumps({"data": answers}).encode())
@@ -302,20 +333,23 @@ class Rules(unittest.TestCase):
         events = [{"tenant": "a", "type": "b.c", "data": n} for n in range(3)]
         with Service(reply(early, wrong, early), reply(SENT, late), reply(early, SENT, SENT), (403, "no")) as service:
             hooks = self.client(service)
-            self.assertEqual(hooks.send_batch(events), [SENT, wrong, late])
+            self.assertEqual(self.results_of(lambda: hooks.send_batch(events)), [SENT, wrong, late])
             self.assertEqual([event["data"] for event in json.loads(service.seen[1][3])["events"]], [0, 2])
-            self.assertEqual([answer.get("error", {}).get("code") for answer in hooks.send_batch(events)], ["no", None, None])
+            results = self.results_of(lambda: hooks.send_batch(events))
+            self.assertEqual([result.get("error", {}).get("code") for result in results], ["no", None, None])
 
     def test_a_response_is_read_in_every_framing_and_a_broken_one_is_unreachable(self):
         def raw(response):
             return lambda handler: (handler.wfile.write(response), hang_up(handler))
 
-        ok, chunked = b"HTTP/1.1 200 OK\r\n", b"HTTP/1.1 200 OK\r\ntransfer-encoding: Chunked\r\n\r\n"
+        ours = b"request-id: req_1\r\n"
+        ok = b"HTTP/1.1 200 OK\r\n" + ours
+        chunked = ok + b"transfer-encoding: Chunked\r\n\r\n"
         whole = {
             chunked + b"a;x=y\r\n[1,       \r\n2\r\n2]\r\n0\r\nTrailer: 1\r\n\r\n": [1, 2],
-            b"HTTP/1.0 200\r\n\r\n[3]": [3],
+            b"HTTP/1.0 200\r\n" + ours + b"\r\n[3]": [3],
             b"HTTP/1.1 100 Continue\r\n\r\n" + ok + b"Content-Length: 3\r\n\r\n[4]": [4],
-            b"HTTP/1.1 204 No Content\r\n\r\n": None,
+            b"HTTP/1.1 204 No Content\r\n" + ours + b"\r\n": None,
         }
         with Service(*map(raw, whole)) as service:
             hooks = self.client(service, retries=0)

@@ -57,6 +57,8 @@ class LibraryValues(WithClient):
         self.check_refused(
             (Update(auth=object()), ValueError, r"\.auth "),
             (Update(rate=float("inf")), ValueError, r"\.rate "),
+            (numpy.array(["2026-01-01", "NaT"], "M8[D]"), ValueError, ".*NaT"),
+            (numpy.timedelta64("NaT", "s"), ValueError, ".*NaT"),
             (pydantic.SecretStr("x"), TypeError, ".*SecretStr"),
         )
 

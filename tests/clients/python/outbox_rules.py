@@ -4,6 +4,7 @@ import asyncio
 import contextlib
 import enum
 import itertools
+import json
 import os
 import sqlite3
 import threading
@@ -22,7 +23,7 @@ import sqlalchemy
 from django.conf import settings
 from django.db import connection, connections, transaction
 from psycopg.rows import dict_row, scalar_row
-from pylota import PylotaError, emit
+from pylota import BatchError, PylotaError, emit
 from pylota._generated.outbox_sql import INSTALL_SQL
 from pylota.testing import Outbox, Recorder
 from sqlalchemy.ext.asyncio import AsyncSession, create_async_engine
@@ -64,6 +65,20 @@ def in_psycopg_autocommit():
 @contextlib.contextmanager
 def in_psycopg_pipeline():
     with psycopg.connect() as db, db.pipeline():
+        db.execute("select 1")
+        yield db
+
+
+@contextlib.contextmanager
+def in_psycopg(**options):
+    with psycopg.connect(**options) as db:
+        db.execute("select 1")  # stands for the application's change, which begins the transaction
+        yield db
+
+
+@contextlib.contextmanager
+def in_psycopg_autocommit_pipeline():
+    with psycopg.connect(autocommit=True) as db, db.pipeline(), db.transaction():
         yield db
 
 
@@ -91,16 +106,17 @@ def cursor_of(begin):
     return in_cursor
 
 
-# Each gives a `db` in a transaction that has run no statement yet.
+# Each gives a `db` in a transaction that has written nothing yet.
 TRANSACTIONS = {
     "Django": in_django,
     "Django's cursor": cursor_of(in_django),
-    "psycopg": psycopg.connect,
-    "psycopg's cursor": cursor_of(psycopg.connect),
-    "psycopg with dicts": lambda: psycopg.connect(row_factory=dict_row),
-    "psycopg with scalars": lambda: psycopg.connect(row_factory=scalar_row, cursor_factory=psycopg.ClientCursor),
+    "psycopg": in_psycopg,
+    "psycopg's cursor": cursor_of(in_psycopg),
+    "psycopg with dicts": lambda: in_psycopg(row_factory=dict_row),
+    "psycopg with scalars": lambda: in_psycopg(row_factory=scalar_row, cursor_factory=psycopg.ClientCursor),
     "psycopg in autocommit": in_psycopg_autocommit,
     "psycopg in a pipeline": in_psycopg_pipeline,
+    "psycopg in a pipeline with autocommit": in_psycopg_autocommit_pipeline,
     "psycopg2": in_psycopg2,
     "psycopg2's cursor": cursor_of(in_psycopg2),
     "psycopg2 with dicts": lambda: in_psycopg2(cursor_factory=psycopg2.extras.RealDictCursor),
@@ -160,11 +176,55 @@ class Emit(OnPostgres):
                 emit(db, **EVENT)
         self.assertEqual(self.outbox.events(), [])
 
-    def test_a_connection_that_begins_by_itself_needs_only_a_commit(self):
-        with engine("psycopg").connect() as db:
-            emit(db, **EVENT)
-            db.commit()
+    def test_after_the_commit_it_is_refused_and_begins_no_transaction(self):
+        legacy = self.enterContext(contextlib.closing(psycopg2.connect("")))
+        modern, piped = self.enterContext(psycopg.connect()), self.enterContext(psycopg.connect())
+        self.enterContext(piped.pipeline())
+        connections = [(db, db.cursor().execute) for db in (legacy, modern, piped)]
+        for driver in ("psycopg", "psycopg2"):
+            sessions = sessionmaker(engine(driver))
+            for db in (sessions(), scoped_session(sessions), engine(driver).connect()):
+                self.addCleanup(db.close)
+                connections.append((db, lambda sql, db=db: db.execute(sqlalchemy.text(sql))))
+        for db, execute in connections:
+            with self.subTest(db):
+                self.outbox.clear()
+                execute("select 1")
+                emit(db, **EVENT)
+                db.commit()
+                for _ in range(2):
+                    with self.refused("no_transaction", "before its commit"):
+                        emit(db, **EVENT, owner="late")
+                db.commit()
+                self.assertEqual(self.outbox.events(), [EVENT])
+
+    def test_django_without_autocommit_needs_an_open_transaction_too(self):
+        transaction.set_autocommit(False)
+        self.addCleanup(transaction.set_autocommit, True)
+        self.addCleanup(transaction.rollback)
+        connection.cursor().execute("select 1")
+        emit(connection, **EVENT)
+        transaction.commit()
+        with self.refused("no_transaction", "before its commit"):
+            emit(connection, **EVENT)
         self.assertEqual(self.outbox.events(), [EVENT])
+
+    def test_a_pipeline_in_autocommit_is_no_transaction(self):
+        with psycopg.connect(autocommit=True) as db, db.pipeline():
+            db.execute("select 1")
+            with self.refused("no_transaction", "not in a transaction"):
+                emit(db, **EVENT)
+        self.assertEqual(self.outbox.events(), [])
+
+    def test_data_that_is_too_deep_is_refused_and_the_transaction_goes_on(self):
+        data = {"text": '"' + "[" * 70}
+        for _ in range(60):
+            data = {"a": data}
+        with in_psycopg() as db:
+            self.assertRaisesRegex(ValueError, "data is nested deeper than 61", emit, db, **{**EVENT, "data": {"a": data}})
+            self.assertRaisesRegex(ValueError, "versions is nested", emit, db, **EVENT, versions={"v1": data})
+            emit(db, **{**EVENT, "data": data})
+        self.assertEqual([event["data"] for event in self.outbox.events()], [data])
 
     def test_a_cursor_keeps_its_rows(self):
         with psycopg.connect() as db:
@@ -212,13 +272,14 @@ class Emit(OnPostgres):
             ({"channels": "{eu}"}, "channels is not a list of ids"),
             ({"channels": [["eu"]]}, "channels is not a list of ids"),
             ({"data": {"file": b"x"}}, "Cannot write data.file as JSON"),
+            ({"data": "{}"}, "data: it is JSON text"),
         ]
-        with psycopg.connect() as db:
+        with in_psycopg() as db:
             for slip, text in slips:
                 with self.subTest(slip), self.assertRaisesRegex(TypeError, text):
                     emit(db, **{**EVENT, **slip})
             with self.assertRaisesRegex(psycopg.DataError, "its data is not a JSON object"):
-                emit(db, **{**EVENT, "data": "{}"})
+                emit(db, **{**EVENT, "data": []})
 
     def test_what_is_no_connection_to_postgresql_is_named(self):
         calls = [
@@ -227,7 +288,7 @@ class Emit(OnPostgres):
         ]
         file = self.enterContext(contextlib.closing(sqlite3.connect(":memory:")))
         for call in calls:
-            for db in (connections["laptop"], self.enterContext(Session(sqlalchemy.create_engine("sqlite://")))):
+            for db in (connections["laptop"], self.enterContext(sessionmaker(sqlalchemy.create_engine("sqlite://")).begin())):
                 with self.refused("not_postgresql", "the database is sqlite"):
                     call(db)
             for db in (
@@ -255,11 +316,15 @@ class Emit(OnPostgres):
                 await session.run_sync(lambda db: Outbox(db).install())
                 await session.run_sync(emit, **EVENT, owner=1, channels=[7], priority="low")
                 await session.commit()
+                with self.refused("no_transaction", "before its commit"):
+                    await session.run_sync(emit, **EVENT)
+                await plain.begin()
                 await plain.run_sync(emit, **EVENT)
                 self.assertEqual(len(await plain.run_sync(lambda db: Outbox(db).events())), 2)
                 await plain.run_sync(lambda db: Outbox(db).clear())
                 await plain.rollback()
                 await plain.execution_options(isolation_level="AUTOCOMMIT")
+                await plain.begin()
                 with self.refused("no_transaction", "not in a transaction"):
                     await plain.run_sync(emit, **EVENT)
 
@@ -285,8 +350,18 @@ class Kit(OnPostgres):
                     self.assertEqual(outbox.events(), [EVENT])
                 self.assertEqual(self.outbox.events(), [EVENT])
 
+    def test_with_types_events_fails_for_an_event_that_production_would_reject(self):
+        types = {"order.paid": {"schema": {"properties": {"amount": {"type": "number", "minimum": 0}}}}}
+        tenant = "ten_01K6H0Q2V9ZC3M5N7P9R1S3T5V"
+        with in_psycopg() as db:
+            outbox = Outbox(db, types=types, command=json.loads(os.environ["COMMAND"]), parse_float=str)
+            emit(db, tenant=tenant, type="order.paid", data={"amount": Decimal("42.50")})
+            self.assertEqual(outbox.events(), [{"tenant": tenant, "type": "order.paid", "data": {"amount": "42.50"}}])
+            emit(db, tenant="a", type="order.paid", data={"amount": -1})
+            self.assertRaisesRegex(BatchError, "index 1: .*amount", outbox.events)
+
     def test_clear_leaves_no_row_of_an_event(self):
-        with psycopg.connect() as db:
+        with in_psycopg() as db:
             emit(db, **EVENT)
         self.admin.execute(
             "insert into pylota.relayed (relayed_at, ordinal, service, receipt, tenant_id, id, tenant, type, data, created_at, size)"
@@ -329,18 +404,18 @@ class Kit(OnPostgres):
             with self.subTest(file.name):
                 self.uninstall()
                 self.admin.execute(file.read_text())
-                with psycopg.connect() as db:
+                with in_psycopg() as db:
                     emit(db, **EVENT)
                     Outbox(db).clear()
                     emit(db, **EVENT, event_id=1)
                 self.assertEqual(self.outbox.events(), [{**EVENT, "event_id": "1"}])
                 self.outbox.install()
-                with psycopg.connect() as db:
+                with in_psycopg() as db:
                     emit(db, **EVENT, priority="low")
                 self.assertEqual(self.outbox.events(), [{**EVENT, "event_id": "1"}, {**EVENT, "priority": "low"}])
 
     def test_a_database_that_a_relay_serves_is_left_alone(self):
-        with psycopg.connect() as db:
+        with in_psycopg() as db:
             emit(db, **EVENT)
         self.admin.execute("insert into pylota.service (id) values ('production')")
         for call in (self.outbox.events, self.outbox.clear):
@@ -373,3 +448,7 @@ class Kit(OnPostgres):
             db.execute("set role shop")
             outbox.clear()
             self.assertEqual(outbox.events(), [])
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -4,6 +4,7 @@ import { installSql } from "../../../cli/commands/outbox.ts";
 import { releasedSql, VERSION_2_RELEASE } from "../../actors/outbox/postgres/released_sql.ts";
 import { codeWith, needsPostgresAnd, openShop } from "../../docs/guides/support.ts";
 import { program } from "../../docs/support/blocks.ts";
+import { commandOf } from "../../e2e/process/support/process.ts";
 import { inFolder } from "../../support/folder.ts";
 import { whyNoPostgres } from "../../support/postgres.ts";
 import { ROOT } from "../../support/runtime.ts";
@@ -20,9 +21,9 @@ for (const rules of ["Emit", "Kit"]) {
     await inFolder(async (folder) => {
       await Deno.writeTextFile(`${folder}/1.sql`, await releasedSql());
       await Deno.writeTextFile(`${folder}/2.sql`, await releasedSql(VERSION_2_RELEASE));
-      await runCommands(`python -m unittest outbox_rules.${rules}`, {
-        cwd: `${ROOT}tests/clients/python`,
-        env: { ...envFor(shop.url), RELEASED_OUTBOXES: folder },
+      await runCommands(`python tests/clients/python/outbox_rules.py ${rules}`, {
+        cwd: ROOT,
+        env: { ...envFor(shop.url), RELEASED_OUTBOXES: folder, COMMAND: JSON.stringify(commandOf("pmail")) },
       });
     });
   });

@@ -17,7 +17,7 @@ from enum import Enum
 from queue import Queue
 from wsgiref.simple_server import WSGIRequestHandler, make_server
 
-from pylota import AsyncPylota, Pylota, PylotaError
+from pylota import AsyncPylota, BatchError, Pylota, PylotaError
 
 SETTINGS = {"signature_versions": ["v1", "v2a"], "require_verification": True}
 received = Queue()
@@ -126,9 +126,9 @@ for name in frameworks:
     status, text = forge(ports[name])
     assert status == 400 and "webhook-id" in text, (name, status, text)
 
-good, wrong = hooks.send_batch(
-    [{"tenant": "customer_42", "type": "order.paid", "data": data} for data in ({"amount": 1}, {})]
-)
+with unittest.TestCase().assertRaises(BatchError) as rejected:
+    hooks.send_batch([{"tenant": "customer_42", "type": "order.paid", "data": data} for data in ({"amount": 1}, {})])
+good, wrong = rejected.exception.results
 assert good["event"]["sequence"] is None and wrong["error"]["code"] == "invalid_request", (good, wrong)
 link = hooks.portal("customer_42", actor={"id": 7, "name": "Noor"})
 assert link["url"].startswith("https://hooks.example.com/"), "a link to the portal"

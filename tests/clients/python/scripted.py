@@ -39,12 +39,13 @@ class Service:
                 if callable(told):
                     return told(self)
                 status, code = told[:2]
-                content, headers = refusal(code, *told[2:]) if code else (json.dumps(SENT).encode(), {})
+                success = {"data": [SENT]} if self.path.endswith("/batch") else SENT
+                content, headers = refusal(code, *told[2:]) if code else (json.dumps(success).encode(), {})
                 self.reply(status, content, headers)
 
             def reply(self, status, content, headers={}):
                 self.send_response(status)
-                for name, value in {"Content-Type": "application/json", **headers}.items():
+                for name, value in {"Content-Type": "application/json", "Request-Id": "req_1", **headers}.items():
                     self.send_header(name, value)
                 self.send_header("Content-Length", str(len(content)))
                 self.end_headers()

@@ -57,8 +57,11 @@ def send(hooks: events.Pylota, paid: events.OrderPaid, card: events.Card, id: UU
     hooks.send("a", "order.paid", paid, channels="eu")  # wrong
     print(hooks.send("a", "order.paid", paid)["event"]["idd"])  # wrong
     hooks.send_batch([{"type": "order.payed", "data": paid}])  # wrong
-    for result in hooks.send_batch([{"tenant": 1, "type": "order.paid", "data": {"order_id": id}}]):
-        print(result["error"]["fix"] if "error" in result else result["event"]["id"])
+    try:
+        print(hooks.send_batch([{"tenant": 1, "type": "order.paid", "data": {"order_id": id}}])[0]["event"]["id"])
+    except pylota.BatchError as error:
+        for result in error.results:
+            print(result["error"]["fix"] if "error" in result else result["event"]["id"])
     manage(hooks, at)
 
 

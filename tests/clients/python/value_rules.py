@@ -12,7 +12,7 @@ from pathlib import PurePosixPath
 from urllib.parse import unquote
 from uuid import UUID
 
-from pylota import Pylota, RawJSON, to_json
+from pylota import BatchError, Pylota, RawJSON, to_json
 from scripted import Service
 
 AT, ID = datetime(2026, 1, 2, 3, 4, 5, tzinfo=timezone.utc), UUID(int=1)
@@ -49,7 +49,7 @@ class WithClient(unittest.TestCase):
             with self.subTest(rest):
                 data, message = {"items": [0, {"a b": value}]}, r'data\.items\[1\]\["a b"\]' + rest
                 self.assertRaisesRegex(kind, message, self.hooks.send, None, "a", data)
-                self.assertRegex(self.hooks.send_batch([{"type": "a", "data": data}])[0]["error"]["message"], message)
+                self.assertRaisesRegex(BatchError, message, self.hooks.send_batch, [{"type": "a", "data": data}])
         self.assertEqual(self.service.seen, [])
 
 
@@ -79,6 +79,11 @@ class Values(WithClient):
         self.check_refused(
             (b"x", TypeError, ".*base64"),
             (object(), TypeError, ".*no object"),
+            (KeyError("a"), TypeError, ".*no KeyError"),
+            (len, TypeError, ".*no builtin_function"),
+            ("caf\udce9", ValueError, ".*surrogate"),
+            ({"\ud83d": 1}, ValueError, ".*surrogate"),
+            (RawJSON('"\ud83d"'), ValueError, ".*surrogate"),
             (Change, TypeError, ".*instance"),
             (iter([1]), TypeError, r".*list\(\)"),
             (float("nan"), ValueError, ".*nan"),
@@ -89,10 +94,15 @@ class Values(WithClient):
             ({(1,): 0}, TypeError, ".*key of type tuple"),
         )
 
-    def test_json_text_stays_a_string_with_a_warning_at_the_callers_line(self):
-        with self.assertWarnsRegex(UserWarning, "RawJSON") as caught:
-            self.hooks.send(None, "a", '{"a":1}')
-        self.assertEqual((self.body()["data"], caught.filename), ('{"a":1}', __file__))
+    def test_json_text_is_refused_as_an_event_s_form(self):
+        for call in (
+            lambda: self.hooks.send(None, "a", '{"a":1}'),
+            lambda: self.hooks.send(None, "a", {}, versions={"v1": " [1]"}),
+            lambda: self.hooks.events.create({"type": "a", "data": "{}"}),
+        ):
+            self.assertRaisesRegex(TypeError, "is JSON text.*RawJSON", call)
+        self.assertEqual(self.service.seen, [])
+        self.check_sent(("{name}", '"{name}"'), ("7", '"7"'), ({"data": "{}"}, '{"data":"{}"}'))
 
     def test_raw_json_is_one_value(self):
         for wrong in ('1,"tenant":"other"', "NaN", "", b"\xff"):

@@ -6,7 +6,6 @@ import hmac
 import json
 import time
 import unittest
-import warnings
 from datetime import timedelta
 from decimal import Decimal
 
@@ -36,19 +35,17 @@ class Verify(unittest.TestCase):
         self.assertRaises(VerificationError, verify, SECRET, headers, BODY, tolerance_seconds=1800)
         self.assertRaises(ValueError, verify, SECRET, headers, BODY, tolerance_seconds=float("nan"))
 
-    def test_a_wrong_option_gets_a_warning_or_an_error(self):
+    def test_a_wrong_option_is_refused(self):
         def call(secret=SECRET, **options):
-            with warnings.catch_warnings():
-                warnings.simplefilter("error")
-                return verify(secret, sign(), BODY, **options)
+            return verify(secret, sign(), BODY, **options)
 
         for options, kind, message in [
-            ({"tolerance_seconds": 300_000}, UserWarning, "milliseconds"),
-            ({"tolerance_seconds": True}, UserWarning, "not a number"),
+            ({"tolerance_seconds": 300_000}, ValueError, "milliseconds"),
+            ({"tolerance_seconds": True}, TypeError, "not a bool"),
             ({"tolerance_seconds": timedelta(hours=1)}, TypeError, "seconds, not a timedelta"),
-            ({"endpoint_id": ""}, UserWarning, "empty"),
+            ({"endpoint_id": ""}, TypeError, "empty"),
             ({"parse_float": int}, ValueError, "invalid literal"),
-            ({"secret": f"{SECRET} {SECRET}"}, UserWarning, "several secrets"),
+            ({"secret": f"{SECRET} {SECRET}"}, VerificationError, "several secrets"),
             ({"secret": [SECRET]}, TypeError, "one secret as a str"),
         ]:
             with self.subTest(message):

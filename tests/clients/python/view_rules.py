@@ -122,7 +122,7 @@ class Views(unittest.TestCase):
         self.assertRaisesRegex(TypeError, "view's class", webhook, View.as_view())
         conflict = webhook(subclass(View, post=pylota.django.webhook(OTHER_SECRET)(method))).as_view()
         request = django.test.RequestFactory().post("/", BODY, "application/json", headers=signed(KEY))
-        self.assertRaisesRegex(TypeError, "different secrets", conflict, request, shop="berlin")
+        self.assertRaisesRegex(Exception, "TypeError: .*different secrets", conflict, request, shop="berlin")
 
     def test_flask(self):
         webhook, app = pylota.flask.webhook(SECRET), flask.Flask("receiver")

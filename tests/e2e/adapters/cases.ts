@@ -17,8 +17,8 @@ export interface Expected {
   body?: RegExp;
   /** Null: the header is absent. */
   headers?: Record<string, string | null>;
-  /** Without it, there must be no warning. */
-  warning?: RegExp;
+  /** What the adapter logs. Without it, the adapter must log nothing. */
+  log?: RegExp;
 }
 
 export interface Case extends Expected {
@@ -31,15 +31,15 @@ export interface Case extends Expected {
     | "raw"
     | "no_secret"
     | "numeric_id"
-    | "misspelt"
+    | "tests"
     | "tolerant"
     | "nan"
     | "generator";
-  request?: "changed" | "unsigned" | "old" | "challenge" | "bare" | "largest";
+  request?: "changed" | "unsigned" | "old" | "challenge" | "bare" | "largest" | "test" | "bare_test" | "flag";
   /** The handler must not run. */
   unhandled?: true;
-  /** The warning follows the response. */
-  warnsLate?: true;
+  /** The log line follows the response. */
+  logsLate?: true;
   only?: Tag[];
   except?: Partial<Record<Tag, Expected>>;
 }
@@ -48,12 +48,11 @@ const FAILED: Expected = { status: 500 };
 const BUSY: Expected = { status: 503, body: /busy/, headers: { "retry-after": "7" } };
 const refused = (body: RegExp): Case => ({ status: 400, body, unhandled: true });
 
-/** A value that is no response. Django refuses all of them, and Flask refuses those that are no body. */
-const warned = (warning: RegExp, inFlask: "sent" | "refused" = "refused"): Case => ({
-  status: 204,
-  warning,
-  except: { django: FAILED, flask: inFlask === "sent" ? { status: 200, warning } : FAILED },
-});
+const THREW: Case = { status: 500, log: /^(pylota: The webhook handler threw.*\s*)?$/ };
+const SKIPPED: Case = { status: 200, body: /This is a test event/, unhandled: true };
+
+/** A value that reports a failure. In Python the framework logs the adapter's error. */
+const failed = (log: RegExp): Case => ({ status: 500, log, except: { python: FAILED } });
 
 export const CASES: readonly Case[] = [
   // Requests
@@ -72,12 +71,19 @@ export const CASES: readonly Case[] = [
     body: /^\["a",\{"id":"evt_1","type":"echoes"\}\]$/,
   },
 
+  // Test events
+  { request: "test", ...SKIPPED },
+  { request: "bare_test", ...SKIPPED },
+  { request: "test", route: "no_secret", ...refused(/environment variable/) },
+  { request: "test", route: "tests", status: 204 },
+  { request: "flag", status: 204 },
+  { handler: "echoes", request: "bare_test", route: "tests", only: ["js"], status: 200, body: /"test":true/ },
+
   // Set-ups
   { route: "no_secret", ...refused(/environment variable/) },
-  { route: "numeric_id", status: 204, warning: /endpoint(Id|_id) is empty or not a string/ },
-  { route: "misspelt", only: ["js"], status: 204, warning: /Did you mean toleranceSeconds/ },
+  { route: "numeric_id", ...THREW, unhandled: true },
   { route: "tolerant", request: "old", only: ["js"], status: 204 },
-  { route: "nan", only: ["js"], status: 500, unhandled: true, warning: /not a number of seconds/ },
+  { route: "nan", only: ["js"], ...THREW, unhandled: true },
   { route: "parsed", only: ["node"], ...refused(/above app\.use\(express\.json\(\)\).*bodyParser: false/) },
   { route: "parsed", only: ["fetch"], ...refused(/has read the body/) },
   { route: "raw", only: ["express"], status: 204 },
@@ -87,12 +93,15 @@ export const CASES: readonly Case[] = [
   { handler: "returns_response", ...BUSY },
   { handler: "returns_subclass", ...BUSY },
   { handler: "returns_accepted", status: 202, body: /queued/ },
-  { handler: "throws", ...FAILED },
-  { handler: "throws_http_error", only: ["python", "hono", "express"], status: 404 },
-  { handler: "throws_response", only: ["js"], ...BUSY },
-  { handler: "throws_success", only: ["js"], ...FAILED },
-  { handler: "throws_undefined", only: ["js"], ...FAILED },
-  { handler: "throws_route", only: ["js"], ...FAILED },
+  { handler: "throws", ...THREW },
+  { handler: "throws_http_error", ...THREW },
+  { handler: "throws_gone", only: ["js"], ...THREW },
+  { handler: "throws_response", only: ["js"], ...THREW },
+  { handler: "throws_success", only: ["js"], ...THREW },
+  { handler: "throws_undefined", only: ["js"], ...THREW },
+  { handler: "throws_route", only: ["js"], ...THREW },
+  { handler: "throws_verification_error", ...THREW },
+  { handler: "throws_handled_error", ...THREW },
   { handler: "returns_foreign_response", only: ["js"], ...BUSY },
   { handler: "returns_read_response", only: ["js"], status: 503 },
   { handler: "returns_network_error", only: ["js"], ...FAILED },
@@ -108,35 +117,31 @@ export const CASES: readonly Case[] = [
     route: "wrapped",
     only: ["node"],
     status: 200,
-    warning: /only once/,
-    warnsLate: true,
+    log: /only once/,
+    logsLate: true,
   },
   { handler: "calls_next", route: "wrapped", only: ["express"], ...FAILED },
   { handler: "returns_context_json", route: "wrapped", only: ["hono"], ...BUSY },
   { handler: "assigns_response", route: "wrapped", only: ["hono"], ...BUSY },
+  { handler: "assigns_success_and_fails", route: "wrapped", only: ["hono"], ...failed(/returned false/) },
 
-  // Values that only look like a failure
-  { handler: "returns_error", ...warned(/returned an error/) },
-  { handler: "returns_false", ...warned(/returned false/i) },
-  { handler: "returns_500", ...warned(/looks like an error status/) },
-  { handler: "returns_status_field", ...warned(/the status 500/, "sent") },
-  { handler: "returns_error_field", ...warned(/reports a failure/, "sent") },
-  { handler: "returns_failed_item", ...warned(/with an object that reports/, "sent") },
-  { handler: "returns_generator", ...warned(/a generator/, "sent") },
-  { handler: "returns_function", only: ["js"], ...warned(/never called/) },
-  { handler: "returns_promises", only: ["js"], ...warned(/not awaited/) },
-  {
-    handler: "returns_tuple",
-    only: ["python"],
-    status: 204,
-    warning: /tuple/,
-    except: { django: FAILED, flask: BUSY },
-  },
-  { route: "generator", only: ["fastapi"], status: 200, warning: /remove `yield`/ },
+  // Values that report a failure
+  { handler: "returns_error", ...failed(/returned an error/) },
+  { handler: "returns_false", ...failed(/returned false/i) },
+  { handler: "returns_500", ...failed(/looks like an error status/) },
+  { handler: "returns_status_field", ...failed(/the status 500/) },
+  { handler: "returns_error_field", ...failed(/reports a failure/) },
+  { handler: "returns_failed_item", ...failed(/with an object that reports/) },
+  { handler: "returns_generator", ...failed(/a generator/) },
+  { handler: "returns_function", only: ["js"], ...failed(/never called/) },
+  { handler: "returns_promises", only: ["js"], ...failed(/not awaited/) },
+  { handler: "returns_tuple", only: ["python"], ...FAILED, except: { flask: BUSY } },
+  { handler: "returns_error_with_headers", only: ["python"], ...FAILED },
+  { route: "generator", only: ["fastapi"], ...FAILED, unhandled: true },
 
   // Values that are returned by accident
   { handler: "returns_row", status: 204, except: { django: FAILED, flask: { status: 200 } } },
   { handler: "returns_strict_model", only: ["js"], status: 204 },
   { handler: "fetches_200", only: ["js"], status: 204, headers: { "set-cookie": null } },
-  { handler: "fetches_410", only: ["js"], status: 502, headers: { "set-cookie": null }, warning: /410/ },
+  { handler: "fetches_410", only: ["js"], status: 502, headers: { "set-cookie": null }, log: /410/ },
 ];

@@ -23,7 +23,7 @@ const NEXT_ENV = { NEXT_TELEMETRY_DISABLED: "1", NEXT_IGNORE_INCORRECT_LOCKFILE:
 
 interface App extends AsyncDisposable {
   url: string;
-  /** The file to which the application appends each handler call and warning. */
+  /** The file to which the application appends each handler call and each line that the adapter logs. */
   journal: string;
 }
 
@@ -55,7 +55,11 @@ async function start(
 
 async function post(url: string, { handler: type = "returns_nothing", request }: Partial<Case> = {}) {
   const data = "a".repeat(request === "largest" ? MAX_ENVELOPE_BYTES : 1);
-  const body = JSON.stringify(request === "bare" ? data : { type, data }, null, 1);
+  const isBare = request === "bare" || request === "bare_test";
+  // With `flag` the body is a provider's own, whose field `test` is not the envelope's.
+  const more =
+    { test: { test: true, api_version: "1", occurred_at: "" }, flag: { test: true } }[String(request)];
+  const body = JSON.stringify(isBare ? data : { type, data, ...more }, null, 1);
   const at = new Date(Date.now() - (request === "old" ? 3_600_000 : 0));
   const response = await fetch(url, {
     method: "POST",
@@ -66,7 +70,8 @@ async function post(url: string, { handler: type = "returns_nothing", request }:
       "webhook-timestamp": String(Math.floor(at.getTime() / 1_000)),
       ...request !== "unsigned" &&
         { "webhook-signature": new Webhook(SECRET).sign("evt_1", at, body) },
-      ...request === "bare" && { "webhook-event-type": type },
+      ...isBare && { "webhook-event-type": type },
+      ...request === "bare_test" && { "webhook-test": "true" },
       ...request === "challenge" && { "webhook-challenge": "abc" },
     },
     body: request === "changed" ? `${body} ` : body,
@@ -91,12 +96,12 @@ async function check(app: App, path: string, tags: Tag[], row: Case): Promise<vo
       new Webhook(SECRET).endpointVerificationResponse("abc"),
     );
   }
-  if (row.warnsLate) {
-    await eventually("the warning", async () => await Deno.readTextFile(app.journal) !== "handled\n");
+  if (row.logsLate) {
+    await eventually("the log line", async () => await Deno.readTextFile(app.journal) !== "handled\n");
   }
   const journal = await Deno.readTextFile(app.journal);
   assert.deepEqual(journal.match(/^handled$/gm), row.unhandled ? null : ["handled"]);
-  assert.match(journal.replace("handled\n", ""), expected.warning ?? /^$/);
+  assert.match(journal.replace("handled\n", ""), expected.log ?? /^$/);
 }
 
 /** Reports all rows that fail. */
@@ -145,7 +150,7 @@ Deno.test("adapters: the JavaScript frameworks", (t) =>
     await Deno.writeTextFile(`${cwd}/app/snippet/route.js`, snippet("next"));
     await runCommands(`unset PYLOTA_SECRET PYLOTA_KEY PYLOTA_URL; exec node ${NEXT} build`, { cwd, env });
     await using service = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, ({ headers }) =>
-      Response.json({ url: headers.get("authorization") }));
+      Response.json({ url: headers.get("authorization") }, { headers: { "request-id": "req_1" } }));
     await using app = await start(cwd, ["node", NEXT, "start", "--hostname", "127.0.0.1"], {
       ...env,
       PYLOTA_KEY: "pmk_runtime",

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Literal, TypedDict
 from unittest.mock import patch
 
-from pylota import AsyncPylota, Pylota, PylotaError, VerificationError, verify
+from pylota import AsyncPylota, BatchError, Pylota, PylotaError, VerificationError, verify
 from pylota.testing import Recorder, sign, start_async_service, start_service
 
 HERE = Path(__file__).parent
@@ -31,6 +31,8 @@ def outcome_of(hooks: Pylota, request: dict) -> object:
         else:
             create = hooks.events.create_batch if is_batch else hooks.events.create
             result = create(body, idempotency_key=request.get("key"))
+    except BatchError as error:
+        result = error.results
     except PylotaError as error:
         return error.code, error.status
     text = re.sub(r"(evt|ten)_\w{26}", r"\1", json.dumps(result))

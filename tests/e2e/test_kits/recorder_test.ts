@@ -25,7 +25,7 @@ async function outcomeOf({ owners, events }: Pylota, { owner, body, key }: Json)
   const call = owner
     ? (body.events ? owners.sendBatch : owners.send)("a", owner, body, options)
     : (body.events ? events.createBatch : events.create)(body, options);
-  const text = JSON.stringify(await call.catch(({ code, status }) => [code, status]));
+  const text = JSON.stringify(await call.catch(({ code, status, results }) => results ?? [code, status]));
   return JSON.parse(
     text.replace(/(evt|ten)_\w{26}/g, "$1"),
     (name, value) => name === "error" ? value.code : value,
@@ -92,7 +92,7 @@ Deno.test("recorder: holds headers and older forms, which are written as data is
   await hooks.sendBatch([{ tenant: "a", type: "t", data, headers: { shop: "7" }, versions: { v1: data } }]);
   await assert.rejects(
     hooks.send("a", "t", 1, { versions: { v1: undefined } }),
-    /versions.v1: it is of type undefined/,
+    /versions.v1: it is undefined/,
   );
   await assert.rejects(hooks.send("a", "t", half, { versions: { v1: half } }), /versions: must fit/);
   const expected = { tenant: "a", type: "t", data: [1], headers: { shop: "7" }, versions: { v1: [1] } };

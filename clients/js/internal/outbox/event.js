@@ -2,7 +2,7 @@
  * Validates an event by the API's rules, as far as they need no service, and serializes it as an element of
  * `POST /v1/events/batch`.
  */
-import { extrasBytes, extrasProblem, refuseLostExtras } from "../extras.js";
+import { checkForms, extrasBytes, extrasProblem } from "../extras.js";
 import { jsonOf } from "../json.js";
 
 const MAX_ID_BYTES = 256;
@@ -14,6 +14,8 @@ const MAX_CHANNELS = 10;
 
 const TENANT_ID = /^ten_[0-7][0-9A-HJKMNP-TV-Z]{25}$/;
 export const TYPE = /^(?!\.\.?$)[\w.:/-]{1,256}$/;
+/** The service sends these itself, and no application can register them. */
+const RESERVED_TYPE = /^(webhook\.(test|disabled)|endpoint\.(failing|recovered|disabled|deliveries_dead))$/;
 const CHANNEL = /^[\w.:+-]{1,128}$/;
 const LONE_SURROGATE = /\p{Surrogate}/u;
 
@@ -85,6 +87,10 @@ export function serializeEvent(id, { type, data, headers, versions, ...given }) 
       "Give 1 to 256 letters, digits and . _ - : /, such as order.paid.",
     );
   }
+  if (RESERVED_TYPE.test(type)) {
+    throw invalid("its type is reserved for the service's own events", "Give a type of your own.");
+  }
+  checkForms({ data, versions });
   const dataText = serializeData(data, MAX_CONTENT_BYTES - type.length);
   const extras = (headers ?? versions ?? null) === null
     ? ""
@@ -100,7 +106,6 @@ export function serializeEvent(id, { type, data, headers, versions, ...given }) 
  * @returns {string} their members, after a comma
  */
 function serializeExtras(given, otherBytes) {
-  refuseLostExtras(given);
   const members = Object.entries(given).flatMap(([name, value]) =>
     value === undefined ? [] : `"${name}":${jsonOf(value)}`
   ).join(",");
@@ -118,8 +123,6 @@ function serializeExtras(given, otherBytes) {
 }
 
 function serializeData(data, maxBytes) {
-  // `emit` cannot await it, and JSON would turn it into {}.
-  if (typeof data?.then === "function") throw invalid("its data is a promise", "Await it first.");
   const text = jsonOf(data);
   if (text === undefined) {
     throw invalid(`its data is ${typeof data}`, "Give a JSON value, such as an object.");

@@ -2,7 +2,8 @@
 
 /** True only in the transaction that has called `connect`, because the setting ends with that transaction. */
 export const IN_TRANSACTION = "current_setting('pylota.in_transaction', true) = 'on'";
-const CLIENTS = "Pass pg, postgres.js, Drizzle or Prisma, or a function (sql, params) that returns the rows";
+const CLIENTS =
+  "Pass pg, postgres.js, Drizzle, Knex or Prisma, or a function (sql, params) that returns the rows";
 
 /** The database's own message, which an ORM may wrap in the text of the whole statement. */
 export const causeOf = (error) => error?.cause?.message ? causeOf(error.cause) : error?.message;
@@ -10,6 +11,12 @@ export const causeOf = (error) => error?.cause?.message ? causeOf(error.cause) :
 /** @type {(db: any, action: string) => (sql: string, params: string[]) => any} `action` follows "Cannot". */
 export function runnerOf(db, action) {
   const has = (name) => typeof db?.[name] === "function";
+  if (has("raw") && has("queryBuilder")) { // Knex, whose placeholder is `?`
+    return (sql, params) => {
+      const escaped = sql.replaceAll("?", "\\?");
+      return params.length === 0 ? db.raw(escaped) : db.raw(escaped.replace(/\$\d+/g, "?"), params);
+    };
+  }
   if (has("$queryRawUnsafe")) return (sql, params) => db.$queryRawUnsafe(sql, ...params); // Prisma 7
   if (has("query") && typeof db.raw?.sql === "function") { // Prisma 8
     return (sql, params) => {

@@ -2,11 +2,11 @@
 import { fieldsOf, withTextIds } from "../arguments.js";
 import { jsonOf } from "../json.js";
 import { serializeEvent } from "../outbox/event.js";
-import { warnOfSurplusArguments } from "../warnings.js";
+import { refuseSurplusArguments } from "../call_checks.js";
 import { connect, IN_TRANSACTION } from "./database.js";
 
 export async function emit(db, given) {
-  warnOfSurplusArguments("emit()", arguments, 2);
+  refuseSurplusArguments("emit()", arguments, 2);
   const event = withTextIds(fieldsOf(given)), { tenant, owner, type, data, event_id, channels } = event;
   if (!tenant) throw new TypeError("Cannot emit the event: it has no tenant. Pass { tenant, type, data }.");
   serializeEvent("", event); // An invalid event throws here, before it can abort the transaction.

@@ -1,6 +1,8 @@
-/** The PostgreSQL outbox in an application's tests, on the application's own connection and without a service. */
+/** The PostgreSQL outbox in an application's tests, on the application's own connection and without a relay. */
+import { refuseUnknownOptions } from "../call_checks.js";
 import { causeOf, connect, runnerOf } from "../postgres/database.js";
 import { INSTALL_SQL } from "./outbox_sql.js";
+import { startService } from "./running_service.js";
 
 const VERSION = "outbox_version constant int := ([0-9]+)";
 /** The lock makes parallel test workers take turns. */
@@ -20,10 +22,13 @@ const FIXES = [
 
 export class Outbox {
   #db;
+  #options;
 
-  constructor(db) {
+  constructor(db, options) {
     runnerOf(db, "use the outbox");
+    refuseUnknownOptions("new Outbox()", options, ["types", "command"]);
     this.#db = db;
+    this.#options = { ...options };
   }
 
   async install() {
@@ -31,7 +36,9 @@ export class Outbox {
   }
 
   async events() {
-    return (await this.#run("read the outbox", EVENTS)).map(eventOf);
+    const events = (await this.#run("read the outbox", EVENTS)).map(eventOf);
+    if (this.#options.types !== undefined && events.length > 0) await validate(events, this.#options);
+    return events;
   }
 
   async clear() {
@@ -48,6 +55,24 @@ export class Outbox {
       const problem = causeOf(cause), [, fix = ""] = FIXES.find(([pattern]) => pattern.test(problem)) ?? [];
       throw new Error(`Cannot ${action}: ${problem}. ${fix}`.trim(), { cause });
     }
+  }
+}
+
+/**
+ * Lets a throwaway service judge the events, so that the rules are those of production.
+ * @param {{ tenant: string }[]} events
+ * @param {object} options of `startService`
+ * @throws BatchError
+ */
+async function validate(events, options) {
+  const service = await startService(options);
+  try {
+    // That service has no tenant with a given `ten_…` id, but creates one for any other name.
+    await service.hooks.sendBatch(
+      events.map((event) => ({ ...event, tenant: event.tenant.replace(/^ten_/, "tenant_") })),
+    );
+  } finally {
+    await service.stop();
   }
 }
 

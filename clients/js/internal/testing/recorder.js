@@ -1,6 +1,6 @@
 /** The recording client. It is the real client with another `fetch`, so it serializes exactly as the real one does. */
 import { Pylota } from "../../index.js";
-import { warnOfSurplusArguments } from "../warnings.js";
+import { refuseSurplusArguments } from "../call_checks.js";
 import { checkEvent, invalid, refusal } from "./event_rules.js";
 import { randomId } from "./ids.js";
 
@@ -15,14 +15,15 @@ export class RecordingPylota extends Pylota {
   #log = new EventLog();
 
   constructor() {
-    warnOfSurplusArguments("new RecordingPylota()", arguments, 0);
+    refuseSurplusArguments("new RecordingPylota()", arguments, 0);
     const fetch = async (url, { method, headers, body }) => {
       const reply = this.#log.respond(
         `${method} ${new URL(url).pathname}`,
         headers.get("idempotency-key"),
         body,
       );
-      return new Response(JSON.stringify(reply), { status: STATUSES[reply.error?.code] ?? 200 });
+      const status = STATUSES[reply.error?.code] ?? 200;
+      return new Response(JSON.stringify(reply), { status, headers: { "request-id": randomId("req") } });
     };
     super("pmk_test_recorder", { url: "http://recorder.invalid", retries: 0, fetch });
   }

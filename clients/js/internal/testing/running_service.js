@@ -1,7 +1,6 @@
 /** A throwaway service for tests, and the webhooks that its receiver has verified. */
 import { Pylota } from "../../index.js";
-import { kindOf } from "../json.js";
-import { warnOfSurplusArguments, warnOnce } from "../warnings.js";
+import { refuseSurplusArguments, refuseUnknownOptions } from "../call_checks.js";
 import { load, startDev, within } from "./dev_process.js";
 
 const WAIT_MS = 3_000;
@@ -10,18 +9,15 @@ const MAX_LISTED = 20, MAX_DATA_CHARS = 200;
 const AFTER_CLEAR = "\nThe service ignores a repeated event_id or idempotency key, even after clear().";
 
 export async function startService(options = {}) {
-  refuseUnknown("startService", options, ["types", "env", "command", "timeoutMs"]);
-  if (kindOf(options) === "URL") {
-    warnOnce("startService() ignores a URL in place of its options. Pass { types: url }.");
-  }
+  refuseUnknownOptions("startService()", options, ["types", "env", "command", "timeoutMs"]);
   // Fake timers do not reach the clock of a new context.
   const [vm] = await load("vm"), inbox = new Inbox(vm.runInNewContext("Date.now"));
   const dev = await startDev(options, ({ webhook, tenant }) => inbox.add({ ...webhook, tenant }));
   const { url, key, stop } = dev;
 
   async function waitFor(type, options = {}) {
-    refuseUnknown("waitFor", options, ["tenant", "where", "timeoutMs"]);
-    warnOfSurplusArguments("waitFor()", arguments, 2);
+    refuseUnknownOptions("waitFor()", options, ["tenant", "where", "timeoutMs"]);
+    refuseSurplusArguments("waitFor()", arguments, 2);
     const { tenant, where, timeoutMs = WAIT_MS } = options;
     const matches = (event) =>
       event.type === type &&
@@ -141,10 +137,4 @@ async function rejections(url, key) {
 function section(title, lines) {
   const heading = lines.length > MAX_LISTED ? `${title} (the last ${MAX_LISTED} of ${lines.length})` : title;
   return lines.length === 0 ? "" : [`\n${heading}:`, ...lines.slice(-MAX_LISTED)].join("\n  ");
-}
-
-/** A misspelt filter would let a test pass on the wrong event. */
-function refuseUnknown(call, options, names) {
-  if (typeof options === "object" && Object.keys(options).every((name) => names.includes(name))) return;
-  throw new TypeError(`Cannot call ${call}: its options are { ${names.join(", ")} }.`);
 }

@@ -1,14 +1,14 @@
 /** Signs a request as the service does (Standard Webhooks, `v1`). */
 import { jsonOf } from "../json.js";
 import { hmac, parseKey } from "../signatures.js";
-import { warnOfUnknownOptions } from "../warnings.js";
+import { refuseUnknownOptions } from "../call_checks.js";
 import { randomId } from "./ids.js";
 
 const API_VERSION = "2026-10-01";
 const TENANT_ID = `ten_${"0".repeat(26)}`;
 
 export async function sign(secret, event, options = {}) {
-  warnOfUnknownOptions("sign()", options, ["id", "timestamp"]);
+  refuseUnknownOptions("sign()", options, ["id", "timestamp"]);
   const { timestamp } = options, id = options.id ?? event?.id ?? randomId("evt");
   if (!String(secret).startsWith("whsec_")) {
     throw new TypeError(
@@ -31,6 +31,7 @@ export async function sign(secret, event, options = {}) {
     occurred_at: date.toISOString(),
     tenant_id: TENANT_ID,
     identity_id: null,
+    owner: null,
     sequence: null,
     ...event,
   });
@@ -40,6 +41,7 @@ export async function sign(secret, event, options = {}) {
     "webhook-id": id,
     "webhook-timestamp": seconds,
     "webhook-signature": `v1,${btoa(String.fromCharCode(...mac))}`,
+    ...event.test === true && { "webhook-test": "true" },
   };
   return { method: "POST", headers, body };
 }

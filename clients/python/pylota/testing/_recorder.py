@@ -52,7 +52,9 @@ class Recorder:
         with self._lock:
             reply = self._log.respond(request)
         status = STATUSES.get(reply["error"]["code"], 400) if "error" in reply else 200
-        return Answer(status, Message(), json.dumps(reply).encode())
+        headers = Message()
+        headers["Request-Id"] = random_id("req")
+        return Answer(status, headers, json.dumps(reply).encode())
 
     async def _exchange_async(self, request: Request, deadline: float) -> Answer:
         return self._exchange(request, deadline)

@@ -30,8 +30,8 @@ def sign(
 ) -> SignedRequest:
     """Builds the request that the service would send, for a receiver's tests.
 
-    `event` has `type`, `data` and any other field of the envelope. Text or bytes are the exact body. `id` is the
-    `webhook-id`. `timestamp` is a datetime or Unix seconds, and now by default.
+    `event` has `type`, `data` and any other field of the envelope, such as `test`. Text or bytes are the exact body.
+    `id` is the `webhook-id`. `timestamp` is a datetime or Unix seconds, and now by default.
     """
     if not str(secret).startswith("whsec_"):
         raise ValueError("Cannot sign without a signing secret (whsec_…). Pass the one that the receiver uses.")
@@ -50,6 +50,7 @@ def sign(
             "occurred_at": datetime.fromtimestamp(seconds, timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.000Z"),
             "tenant_id": TENANT_ID,
             "identity_id": None,
+            "owner": None,
             "sequence": None,
         }
         body = to_json({**envelope, **event}).encode()
@@ -62,6 +63,8 @@ def sign(
         "webhook-timestamp": str(seconds),
         "webhook-signature": "v1," + base64.b64encode(mac).decode(),
     }
+    if isinstance(event, Mapping) and event.get("test") is True:
+        headers["webhook-test"] = "true"
     return SignedRequest(headers, body)
 
 

@@ -1,4 +1,4 @@
-/** The Drizzle example by the commands of its README, and the client on pg, postgres.js and Drizzle over both. */
+/** The Drizzle example by the commands of its README, and the client on pg, postgres.js, Drizzle over both, and Knex. */
 import { inExample, needsExample } from "./example.ts";
 
 Deno.test(
@@ -9,7 +9,7 @@ Deno.test(
       await t.step("the event exists if and only if its transaction commits", test);
       await t.step(
         "every driver fits, in ES modules and CommonJS",
-        () => check("drizzle.ts", "commonjs.cts"),
+        () => check("drizzle.ts", "knex.ts", "commonjs.cts"),
       );
     }),
 );

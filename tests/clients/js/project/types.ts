@@ -1,6 +1,14 @@
 import express from "express";
 import { Hono } from "hono";
-import { type Accepted, Pylota, PylotaError, VerificationError, verify, type WebhookEvent } from "pylota";
+import {
+  type Accepted,
+  BatchError,
+  Pylota,
+  PylotaError,
+  VerificationError,
+  verify,
+  type WebhookEvent,
+} from "pylota";
 import { Outbox, type OutboxStorage } from "pylota/durable-object";
 import { webhook as forExpress } from "pylota/express";
 import { webhook } from "pylota/fetch";
@@ -34,8 +42,13 @@ export async function send(): Promise<string | null> {
   // @ts-expect-error: a tenant has no such field
   await hooks.tenants.put("customer_42", { nmae: "Acme" });
   for (const answer of await hooks.sendBatch([{ type: "order.paid", data: null }])) {
-    console.log("error" in answer ? answer.error.fix : answer.event.id, accepted.duplicate, data.length);
+    console.log(answer.event.id, accepted.duplicate, data.length);
   }
+  await hooks.sendBatch([]).catch((error: unknown) => {
+    if (error instanceof BatchError) {
+      return error.results.map((one) => "error" in one ? one.error.fix : one.event.id);
+    }
+  });
   return next_cursor;
 }
 

@@ -1,10 +1,11 @@
 from fastapi import APIRouter, Depends, FastAPI, HTTPException, Response
 
-from handlers import ROUTES, SECRET, handler, serve, throw
+from handlers import ROUTES, SECRET, Handled, handler, serve, throw
 from pylota.fastapi import webhook
 
 app, router = FastAPI(), APIRouter()
 handle = handler(Response, lambda: throw(HTTPException(404)), "status_code")
+app.add_exception_handler(Handled, lambda *_: Response())
 
 for route, options in ROUTES.items():
     verified = Depends(webhook(**options))

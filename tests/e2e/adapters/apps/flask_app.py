@@ -1,10 +1,11 @@
 from flask import Flask, Response, abort
 from flask.views import MethodView
 
-from handlers import ROUTES, handler, serve
+from handlers import ROUTES, Handled, handler, serve
 from pylota.flask import webhook
 
 app, handle = Flask("receiver"), handler(Response, lambda: abort(404))
+app.register_error_handler(Handled, lambda _: {})
 
 
 async def async_function(event):

@@ -1,10 +1,13 @@
 // The handlers and set-ups that ../cases.ts names, for all JavaScript frameworks.
 import { appendFileSync } from "node:fs";
 import { HTTPException } from "hono/http-exception";
+import { VerificationError } from "pylota";
 import { Response as ForeignResponse } from "undici";
 
 const record = (line) => appendFileSync(process.env.JOURNAL, `${line}\n`);
-if (process.env.JOURNAL) console.warn = record;
+if (process.env.JOURNAL) {
+  console.warn = console.error = (line) => String(line).startsWith("pylota") && record(line);
+}
 
 const BUSY = { status: 503, headers: { "retry-after": "7" } };
 const busy = () => Response.json({ error: "busy" }, BUSY);
@@ -20,6 +23,9 @@ const HANDLERS = {
     throw new Error("no database");
   },
   throws_http_error: () => Promise.reject(new HTTPException(404)),
+  throws_gone: () => Promise.reject(Object.assign(new Error("gone"), { status: 410, statusCode: 410 })),
+  throws_verification_error: () => Promise.reject(new VerificationError("too_old", "of another request.")),
+  throws_handled_error: () => Promise.reject(Object.assign(new Error("handled"), { isHandled: true })),
   throws_response: () => Promise.reject(busy()),
   throws_success: () => Promise.reject(new Response("fine")),
   throws_undefined: () => Promise.reject(),
@@ -43,6 +49,10 @@ const HANDLERS = {
   returns_context_json: ({ context }) => context.json({ error: "busy" }, BUSY),
   assigns_response({ context }) {
     context.res = busy();
+  },
+  assigns_success_and_fails({ context }) {
+    context.res = new Response("saved");
+    return false;
   },
   returns_error: () => new Error("no database"),
   returns_false: () => false,
@@ -71,7 +81,7 @@ export const handler = (context, next) => (...args) => {
 
 const OPTIONS = {
   numeric_id: { endpointId: 7 },
-  misspelt: { tolerance: 7_200 },
+  tests: { handleTests: true },
   tolerant: { toleranceSeconds: 7_200 },
   nan: { toleranceSeconds: NaN },
 };

@@ -6,8 +6,15 @@ import warnings
 
 import uvicorn
 
+from pylota import VerificationError
+
 SECRET, PORT = os.environ["PYLOTA_SECRET"], int(os.environ["PORT"])
-ROUTES = {"hook": {"secret": SECRET}, "no_secret": {"secret": None}, "numeric_id": {"secret": SECRET, "endpoint_id": 7}}
+ROUTES = {
+    "hook": {"secret": SECRET},
+    "no_secret": {"secret": None},
+    "numeric_id": {"secret": SECRET, "endpoint_id": 7},
+    "tests": {"secret": SECRET, "handle_tests": True},
+}
 RETRY = {"retry-after": "7"}
 
 
@@ -19,6 +26,10 @@ def record(line, *_):
 warnings.simplefilter("ignore")
 warnings.simplefilter("always", UserWarning)
 warnings.showwarning = record
+
+
+class Handled(Exception):
+    """The application has an error handler for it, which forgets the status."""
 
 
 def throw(error):
@@ -41,6 +52,8 @@ def handler(response_class, abort_404, status="status"):
             "returns_accepted": lambda: response_class("queued", **{status: 202}),
             "throws": lambda: throw(RuntimeError("no database")),
             "throws_http_error": abort_404,
+            "throws_verification_error": lambda: throw(VerificationError("too_old", "of another request.")),
+            "throws_handled_error": lambda: throw(Handled()),
             "sets_status": sets_status,
             "returns_error": lambda: RuntimeError("no database"),
             "returns_false": lambda: False,
@@ -50,6 +63,7 @@ def handler(response_class, abort_404, status="status"):
             "returns_failed_item": lambda: [{"ok": True}, {"ok": False}],
             "returns_generator": lambda: (part for part in "ab"),
             "returns_tuple": lambda: ("busy", 503, RETRY),
+            "returns_error_with_headers": lambda: ({"ok": False}, RETRY),
             "returns_row": lambda: {"id": 500, "status": "paid", "error": None},
         }[event["type"]]
         record("handled")

@@ -5,6 +5,7 @@ import { handler, setUp } from "./handlers.js";
 
 const app = new Hono();
 app.post("/hook", webhook(process.env.PYLOTA_SECRET, handler()));
+app.onError((error, c) => c.json({}, error.isHandled ? 200 : error.status ?? 500));
 app.use("/parsed", (c, next) => c.req.json().then(next));
 app.post("/:route", (c) => webhook(...setUp(c.req.param("route"), c))(c));
 serve(

@@ -31,6 +31,12 @@ Deno.test("standard_webhooks_vectors: the library signs and verifies them, v1 an
   );
 });
 
+Deno.test("verify: an option that would admit a signature of any age is refused", () => {
+  for (const options of [{ toleranceSeconds: NaN }, { now: new Date(NaN) }]) {
+    assert.throws(() => verify(SECRET, { ...sign(SECRET, MESSAGE) }, BODY, options), TypeError);
+  }
+});
+
 Deno.test("verify: each fault has its code", () => {
   const headers = { ...sign(SECRET, MESSAGE) };
   const changed = (change: Record<string, string>) => ({ ...headers, ...change });
@@ -46,8 +52,6 @@ Deno.test("verify: each fault has its code", () => {
     ["too_old", [SECRET, headers, BODY, after(301)], "a replayed request"],
     ["too_new", [SECRET, headers, BODY, after(-301)], "a clock that is wrong"],
     ["too_old", [SECRET, headers, BODY, { ...after(11), toleranceSeconds: 10 }], "a tolerance of its own"],
-    ["too_old", [SECRET, headers, BODY, { ...after(301), toleranceSeconds: NaN }], "NaN keeps the default"],
-    ["too_old", [SECRET, headers, BODY, { now: new Date(NaN) }], "an invalid date keeps the clock"],
     ["malformed_secret", ["MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw", headers, BODY, after(0)], "no prefix"],
     ["malformed_secret", ["whpk_AAAA", headers, BODY, after(0)], "a short public key"],
     ["no_usable_signature", [WHPK, headers, BODY, after(0)], "v1 alone, and a v1a key"],

@@ -52,7 +52,7 @@ Deno.test(
       [[TENANT, TYPE, {}, { channels: ["a b"] }], /"channels" is not valid/],
       [[TENANT, TYPE, {}, { channels: range(11).map(String) }], /"channels" is not valid/],
       [[TENANT, TYPE, {}, { headers: { Host: "a" } }], /headers.Host is reserved/],
-      [[TENANT, TYPE, {}, { versions: { v1: Promise.resolve({}) } }], /versions.v1: it is of type promise/],
+      [[TENANT, TYPE, {}, { versions: { v1: Promise.resolve({}) } }], /v1 is a promise/],
       [[TENANT, TYPE, {}, { versions: { v1: nested(61) } }], /deeper than 61/],
       [[TENANT, TYPE, LARGEST_TEXT, { versions: { v1: 1 } }], /bytes with its headers and versions/],
     ];
