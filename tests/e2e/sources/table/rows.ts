@@ -98,7 +98,7 @@ export const ROWS: Record<string, Row> = {
     verifiesWith: "both",
   },
   standard: { ...STANDARD, package: "standardwebhooks@1.4.2", sender: work.standard },
-  svix: { ...STANDARD, package: "svix@2.11.2", handler: "svix", sender: work.svix },
+  svix: { ...STANDARD, package: "svix@2.12.0", handler: "svix", sender: work.svix },
   github: { ...GITHUB, package: "@octokit/webhooks@14.4.0", sender: work.github },
   github_form: {
     ...GITHUB,

@@ -9,7 +9,7 @@ import { withApp } from "./support.ts";
 const SDKS: [version: string, sdk: Json, types: string, rate: string][] = [
   ["1.45", v145, "filterTypes", "rateLimit"],
   ["1.99", v199, "filterTypes", "throttleRate"],
-  ["2.11", v2, "eventTypes", "throttleRate"],
+  ["2.12", v2, "eventTypes", "throttleRate"],
 ];
 
 Deno.test(

@@ -12,7 +12,7 @@ const create = (api: SvixApi, name: string, more: object = {}, token?: string) =
 const send = (api: SvixApi, eventType: string) => api.svix("POST", "/app/a/msg", { eventType, payload: {} });
 const namesOf = ({ data }: Json): string[] => data.map(({ name }: Json) => name);
 
-for (const [version, Svix] of Object.entries({ "1.45": Svix145, "1.99": Svix199, "2.11": Svix2 })) {
+for (const [version, Svix] of Object.entries({ "1.45": Svix145, "1.99": Svix199, "2.12": Svix2 })) {
   Deno.test(
     `svix ${version}: a type is created, read, replaced, changed, archived, revived and imported`,
     withSvixApi(async (api) => {

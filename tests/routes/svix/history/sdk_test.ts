@@ -7,7 +7,7 @@ import type { Json } from "../../api/support.ts";
 import { listen } from "../support/api.ts";
 import { idsOf, responseWith, scene } from "./scene.ts";
 
-for (const [version, Svix] of Object.entries({ "1.45": Svix145, "1.99": Svix199, "2.11": Svix2 })) {
+for (const [version, Svix] of Object.entries({ "1.45": Svix145, "1.99": Svix199, "2.12": Svix2 })) {
   Deno.test(
     `svix ${version} lists, resends, recovers and expunges`,
     scene(async (s) => {
