@@ -1,6 +1,5 @@
 /** Pages of the events that an application sent for a tenant. The service's own events are left out. */
 import { type EventKey, type TenantId, ulidFloor } from "../../../lib/ids.ts";
-import { takesChannels } from "../../../lib/events/match.ts";
 import { eventsIn, type IndexEntry } from "../../../lib/store/events/event_index.ts";
 import type { StoredRow } from "../../../lib/store/events/event_row.ts";
 import type { Range } from "../../../lib/store/events/blocks.ts";
@@ -15,10 +14,13 @@ import { payloadBytes } from "../../../lib/store/events/payload/extras.ts";
 /** A page of events with their payloads ends once it has this much. */
 export const MAX_PAGE_PAYLOAD_BYTES = 8 * 2 ** 20;
 
+/** Whether an event with these channels is listed. */
+export type ChannelFilter = (channels: readonly string[]) => boolean;
+
 export interface EventFilter extends TimeWindow {
   /** Exact names. */
   types?: ReadonlySet<string> | undefined;
-  channel?: string | undefined;
+  channel?: ChannelFilter | undefined;
 }
 
 export interface ListedEvent {
@@ -31,7 +33,7 @@ export const fitsEvent = (
   event: Pick<StoredRow, "type"> & { channels?: readonly string[] | undefined },
 ): boolean =>
   (types === undefined || types.has(event.type)) &&
-  takesChannels(channel === undefined ? undefined : [channel], event.channels);
+  (channel === undefined || channel(event.channels ?? []));
 
 /** The entries of a tenant's index. */
 export const eventsOfTenant = (kv: Kv, tenant: TenantId) => (range: Range): AsyncIterable<IndexEntry> =>

@@ -91,6 +91,7 @@ export const applicationRoutes: Route<CallerDeps>[] = [
       ...pageQuery,
       exclude_apps_with_no_endpoints: queryFlag(false),
       exclude_apps_with_disabled_endpoints: queryFlag(false),
+      exclude_apps_with_svix_play_endpoints: queryFlag(false),
     },
     response: pageSchema(applicationOut),
     status: 200,

@@ -6,6 +6,7 @@ import { MAX_PER_SECOND } from "../../../lib/store/rows/endpoints.ts";
 import { MAX_TENANT_NAME_CHARS, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { ulidOfSvixId } from "../../../lib/svix/ids.ts";
 import { instantShown, iso } from "../../server/schemas.ts";
+import { echoed } from "../dialect/inputs.ts";
 import { appIdOf, freeText, metadata, uid, uidShown } from "../dialect/schemas.ts";
 
 const MAX_THROTTLE_RATE = 65_535;
@@ -26,6 +27,9 @@ export const applicationIn = z.object({
   metadata: metadata.nullish(),
   throttleRate: rate,
   rateLimit: rate,
+  id: echoed,
+  createdAt: echoed,
+  updatedAt: echoed,
 });
 export type ApplicationIn = z.output<typeof applicationIn>;
 

@@ -78,7 +78,11 @@ function translate(error: ApiError, requestId: string, row: Route | null): { sta
 const fieldErrorsOf = (error: ApiError): FieldError[] | undefined =>
   error.details?.errors as FieldError[] | undefined;
 
+/** Begins the path of a query name that its row does not declare. */
+export const IN_QUERY = "?";
+
 function locationOf(path: string, row: Route | null): string[] {
+  if (path.startsWith(IN_QUERY)) return ["query", path.slice(IN_QUERY.length)];
   const parts = path === "" || path === "body" ? [] : path.split("."), [first = ""] = parts;
   if (path.toLowerCase() === "idempotency-key") return ["header", "idempotency-key"];
   if (row !== null && Object.hasOwn(row.params, first)) return ["path", PATH_NAMES[first] ?? first];

@@ -26,7 +26,15 @@ const refusesUnknownFields = ({ language, major, minor }: Sdk): boolean =>
   major === 1 && minor >= 39 && (language === "go" && minor <= 56 || language === "java" && minor <= 59);
 
 /** What those versions do not know: in any response, and in the responses of a path with this ending. */
-const NEWER_FIELDS = ["throttleRate", "eventTypes", "featureFlags", "statusText", "canceled", "warnings"];
+const NEWER_FIELDS = [
+  "throttleRate",
+  "eventTypes",
+  "featureFlags",
+  "statusText",
+  "canceled",
+  "warnings",
+  "otherSettings",
+];
 const NEWER_FIELDS_AT: readonly [ending: RegExp, field: string][] = [
   [/\/msg\/\{\w+\}\/endpoint$/, "metadata"],
   [/\/(recover|background-task\/\{\w+\})$/, "updatedAt"],

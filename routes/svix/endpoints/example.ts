@@ -1,4 +1,4 @@
-/** The row that sends a type's example to one endpoint, as a test delivery: one attempt, within the request. */
+/** The row that sends a type's example, or a given payload, to one endpoint, as a test delivery: one attempt, within the request. */
 import * as z from "zod";
 import { typeSeen } from "../../../actors/event_types/seen_types.ts";
 import {
@@ -10,11 +10,13 @@ import {
 import { isShownTo } from "../../../actors/event_types/labels.ts";
 import { invalidRequest, notFound } from "../../../lib/errors.ts";
 import { elementsOf, JsonText, membersOf, readJson } from "../../../lib/json/json.ts";
+import { cuttingMs } from "../../../lib/json/large.ts";
 import { PIECE_MS } from "../../../lib/limits.ts";
 import type { StoredType } from "../../../lib/store/events/type_row.ts";
 import { audit, type AuditDeps } from "../../api/deliveries.ts";
 import type { Route, Uses } from "../../server/table.ts";
-import { svixError } from "../dialect/errors.ts";
+import { demandOfCaller } from "../auth/refusals.ts";
+import { renamingFields, svixError } from "../dialect/errors.ts";
 import { svixRoute } from "../dialect/route.ts";
 import { messageShown, showMessage, showPayload } from "../messages/show.ts";
 import { endpointOf, ONE_ENDPOINT, scopeOfApp } from "./find.ts";
@@ -60,12 +62,28 @@ async function exampleData(
   type: string,
   index: number,
   rank: number,
+  given: JsonText | undefined,
 ): Promise<JsonText> {
-  if (type === PING.type) return readJson(PING.data);
+  if (type === PING.type) return given ?? readJson(PING.data);
   const seen = await typeSeen(ctx.services.kv, scopeOfApp(ctx.tenant), type);
   if (seen === null || !isShownTo(ctx.key, seen.row)) throw notFound("event_type");
+  if (given !== undefined) return given;
   const listed = await readVersions(ctx.services.kv);
   return await ctx.budget.run(PIECE_MS, () => exampleAt(seen.row, index, { listed, rank }));
+}
+
+/** The request's `payload` as it was written. @throws ApiError 400, 403 */
+async function givenPayload(
+  { json, key, budget }: Pick<WriteContext, "key" | "budget"> & { json: JsonText | null },
+): Promise<JsonText | undefined> {
+  const payload = await budget.run(cuttingMs(json!.parsedChars), () => membersOf(json!)!.get("payload"));
+  if (payload === undefined || payload.text === "null") return undefined;
+  if (!payload.text.startsWith("{")) {
+    throw invalidRequest([{ path: "payload", message: "must be an object" }]);
+  }
+  // Signing any payload is as powerful as knowing the secret.
+  demandOfCaller(key, "webhooks:manage");
+  return payload;
 }
 
 export const exampleRoutes: Route<AuditDeps & Uses<"deliveries">>[] = [
@@ -74,15 +92,25 @@ export const exampleRoutes: Route<AuditDeps & Uses<"deliveries">>[] = [
     method: "POST",
     path: "/api/v1/app/{tenant_id}/endpoint/{endpoint_id}/send-example",
     permission: "webhooks:operate",
-    summary: "Send an event type's example to the endpoint once.",
-    body: z.object({ eventType: typeName, exampleIndex: z.int().min(0).nullish() }),
+    summary:
+      "Send an event type's example to the endpoint once. A `payload` in its place needs webhooks:manage.",
+    payloads: { level: 1, keys: ["payload"] },
+    body: z.object({
+      eventType: typeName,
+      exampleIndex: z.int().min(0).nullish(),
+      /** `givenPayload` reads it from the request's text. */
+      payload: z.unknown().optional().meta({ type: "object" }),
+    }),
     response: messageShown,
     status: 202,
     handler: async (ctx) => {
       const { services, body: { eventType: type, exampleIndex } } = ctx, endpoint = await endpointOf(ctx);
-      const data = await exampleData(ctx, type, exampleIndex ?? 0, rankAt(endpoint));
+      const data = await exampleData(ctx, type, exampleIndex ?? 0, rankAt(endpoint), await givenPayload(ctx));
       const extra = await audit(services, "webhook.tested", endpoint, ctx.key);
-      const { row } = await services.deliveries.test(endpoint.id, extra, { type, data, asMessage: true });
+      const { row } = await renamingFields(
+        { data: "payload" },
+        () => services.deliveries.test(endpoint.id, extra, { type, data, asMessage: true }),
+      );
       const head = { id: row.event_id, type, at: row.created_at };
       return { body: showMessage(head, null, showPayload(data.text, undefined)) };
     },

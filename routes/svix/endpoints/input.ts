@@ -14,6 +14,7 @@ import {
   MAX_PER_SECOND,
 } from "../../../lib/store/rows/endpoints.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../../lib/events/type_names.ts";
+import { echoed, unsupported } from "../dialect/inputs.ts";
 import { freeText } from "../dialect/schemas.ts";
 import { isUid } from "./find.ts";
 
@@ -46,7 +47,11 @@ const listOf = (item: z.ZodType<string>, max: number) =>
   );
 /** A list that was read may be longer than one that can be stored: it spells out wildcards. */
 const MAX_LISTED_TYPES = 10 * MAX_ENDPOINT_TYPES;
-const eventTypes = listOf(typeName, MAX_LISTED_TYPES).nullish();
+const typeNames = listOf(typeName, MAX_LISTED_TYPES);
+/** An empty list reads as "no message", and would mean every message. */
+const selection = (list: z.ZodType<string[]>): z.ZodOptional<z.ZodNullable<z.ZodType<string[]>>> =>
+  list.refine(({ length }) => length > 0, "must not be empty: null stands for all").nullish();
+const eventTypes = selection(typeNames);
 
 const RATE_RULE = `must be a whole number from 1 to ${MAX_PER_SECOND}, or null for no limit`;
 const rate = z.int(RATE_RULE).min(1, RATE_RULE).max(MAX_PER_SECOND, RATE_RULE).nullish();
@@ -89,7 +94,8 @@ export const endpointPatch = z.object({
   disabled: z.boolean().nullish(),
   eventTypes,
   filterTypes: eventTypes,
-  channels: listOf(channelName, MAX_CHANNELS).nullish(),
+  channels: selection(listOf(channelName, MAX_CHANNELS)),
+  channelsQuery: unsupported("list the endpoint's channels in channels"),
   throttleRate: rate,
   rateLimit: rate,
   metadata: metadataInput.nullish(),
@@ -98,8 +104,14 @@ export const endpointPatch = z.object({
   /** Only stored. With `updatedAt` it tells that the body is an endpoint that was read (`aliases.ts`). */
   version: svixVersion.nullish(),
   updatedAt: z.unknown().optional(),
+  id: echoed,
+  createdAt: echoed,
+  otherSettings: echoed,
 });
 export type EndpointFields = z.output<typeof endpointPatch>;
 
 export const endpointIn = endpointPatch.extend({ url });
 export type EndpointIn = z.output<typeof endpointIn>;
+
+/** svix-react's form for a new endpoint sends `filterTypes: []` for all types. */
+export const newEndpoint = endpointIn.extend({ filterTypes: typeNames.nullish() });

@@ -20,7 +20,7 @@ import { appRef } from "../dialect/schemas.ts";
 import { exampleRoutes } from "./example.ts";
 import { endpointNamed, endpointOf, isUid, ONE_ENDPOINT, scopeOfApp } from "./find.ts";
 import { headerRoutes } from "./headers.ts";
-import { type EndpointIn, endpointIn, endpointPatch } from "./input.ts";
+import { type EndpointIn, endpointIn, endpointPatch, newEndpoint } from "./input.ts";
 import { rotate, secretRoutes } from "./secrets.ts";
 import { endpointOut, showEndpoint, showEndpoints } from "./show.ts";
 import { create, isUidTaken, update, type WriteContext } from "./write.ts";
@@ -71,7 +71,7 @@ export const endpointRoutes: Route<WriteContext["services"]>[] = [
     scope: { by: "tenant", param: "tenant_id" },
     summary: "Create an endpoint.",
     params: { tenant_id: appRef },
-    body: endpointIn,
+    body: newEndpoint,
     response: endpointOut,
     status: 201,
     handler: async (ctx) => ({ body: await showEndpoint(ctx, await create(ctx, ctx.body)) }),

@@ -10,6 +10,7 @@ import { seesWholeUrls } from "../../api/endpoints/chat.ts";
 import { instantShown, iso } from "../../server/schemas.ts";
 import type { Uses } from "../../server/table.ts";
 import { endpointIdOf, isUid } from "./find.ts";
+import { otherSettingsOf } from "./other_settings.ts";
 import { eventTypesOf, subscriptionsOf } from "./subscriptions.ts";
 
 export interface ShowContext {
@@ -33,6 +34,8 @@ export const endpointOut = z.object({
   version: z.int(),
   createdAt: instantShown,
   updatedAt: instantShown,
+  /** Not in Svix. Absent if there are none. */
+  otherSettings: z.array(z.string()).optional(),
 });
 export type EndpointOut = z.infer<typeof endpointOut>;
 
@@ -58,6 +61,7 @@ export function showWithTypes(row: EndpointRow, key: KeyRow, types: readonly str
   const eventTypes = eventTypesOf(subscriptionsOf(row.events, types));
   // Typed SDKs read an integer. Rounded up, it is still a rate that is never exceeded.
   const throttleRate = row.max_per_second ? Math.ceil(row.max_per_second) : null;
+  const otherSettings = otherSettingsOf(row);
   return {
     id: endpointIdOf(row),
     uid: isUid(row.external_id ?? "") ? row.external_id! : null,
@@ -73,6 +77,7 @@ export function showWithTypes(row: EndpointRow, key: KeyRow, types: readonly str
     version: row.svix_version ?? 1,
     createdAt: iso(row.created_at),
     updatedAt: iso(row.updated_at),
+    ...otherSettings.length > 0 && { otherSettings },
   };
 }
 

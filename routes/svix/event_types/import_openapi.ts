@@ -19,6 +19,8 @@ export const importIn = z.object({
   spec: z.record(z.string(), z.unknown()).nullish(),
   specRaw: z.string().nullish(),
   dryRun: z.boolean().nullish(),
+  /** Older SDKs spell it so. */
+  dry_run: z.boolean().nullish(),
   replaceAll: z.boolean().nullish(),
 });
 
@@ -67,7 +69,9 @@ export async function importOpenApi(
   const warnings = webhooks.flatMap(({ name, warnings }) =>
     warnings.map((message) => ({ path: name, message }))
   );
-  if (input.dryRun) return withWarnings({ data: { modified, to_modify: types.map(showPlanned) } }, warnings);
+  if (input.dryRun || input.dry_run) {
+    return withWarnings({ data: { modified, to_modify: types.map(showPlanned) } }, warnings);
+  }
   await inBatches(types, async (type) => {
     const written = await changes.put(type);
     warnings.push(

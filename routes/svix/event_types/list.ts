@@ -1,14 +1,24 @@
 /** `GET /event-type`: the application's types that the key sees, by name. */
+import * as z from "zod";
 import { type ListedType, typesOf } from "../../../actors/event_types/seen_types.ts";
 import { MAX_TYPE_PAGE_BYTES } from "../../../actors/event_types/documented.ts";
 import { isCustomer, isShownTo } from "../../../actors/event_types/labels.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { fitted } from "../../../lib/memory.ts";
 import type { Uses } from "../../server/table.ts";
-import { type Page, pageOf, type PageQuery, type PageSource, unknownIterator } from "../dialect/pages.ts";
-import { uidShown } from "../dialect/schemas.ts";
+import { type Page, pageOf, pageQuery, type PageSource, unknownIterator } from "../dialect/pages.ts";
+import { queryFlag, uidShown } from "../dialect/schemas.ts";
 import { typeSourcesOf } from "./owners.ts";
 import { schemasTextOf, showEventType } from "./schemas.ts";
+
+export const typeQuery = {
+  ...pageQuery,
+  archive_status: z.enum(["active", "archived", "all"]).optional(),
+  /** It counts only without `archive_status`, which replaces it. */
+  include_archived: queryFlag(false),
+  with_content: queryFlag(false),
+};
+type TypeQuery = z.output<z.ZodObject<typeof typeQuery>>;
 
 type Shown = ReturnType<typeof showEventType>;
 
@@ -21,9 +31,10 @@ export const isVisible = (key: KeyRow, { row, whose }: Pick<ListedType, "row" | 
 
 export async function listEventTypes(
   { key, services }: { key: KeyRow; services: Uses<"kv" | "timers" | "memoryBytes"> },
-  query: PageQuery & { include_archived: boolean; with_content: boolean },
+  query: TypeQuery,
 ): Promise<Page<Shown>> {
   const sources = await typeSourcesOf(services.kv, key);
+  const status = query.archive_status ?? (query.include_archived ? "all" : "active");
   const source: PageSource<ListedType> = {
     defaultOrder: "ascending",
     async *scan(after, order) {
@@ -31,7 +42,8 @@ export async function listEventTypes(
       if (name !== undefined && uidShown(name) === null) throw unknownIterator();
       for await (const { value } of typesOf(services, sources, name, order === "ascending")) {
         // Filtered here, so that no iterator names a hidden type. Svix's names have no slash or colon.
-        const { row } = value, isListed = query.include_archived || !row.archived;
+        const { row } = value,
+          isListed = status === "all" || status === (row.archived ? "archived" : "active");
         if (isListed && isVisible(key, value) && uidShown(row.name) !== null) yield value;
       }
     },

@@ -2,7 +2,7 @@
 import type * as z from "zod";
 import type { TypeDefinition } from "../../../actors/event_types/custom_types.ts";
 import { typeAmong } from "../../../actors/event_types/seen_types.ts";
-import { notFound } from "../../../lib/errors.ts";
+import { invalidRequest, notFound } from "../../../lib/errors.ts";
 import { type JsonText, membersOf } from "../../../lib/json/json.ts";
 import { cuttingMs } from "../../../lib/json/large.ts";
 import type { StoredType } from "../../../lib/store/events/type_row.ts";
@@ -11,11 +11,11 @@ import { scopeDenied } from "../../server/scope.ts";
 import { withWarnings } from "../../server/selectors.ts";
 import type { Route, Uses } from "../../server/table.ts";
 import { svixError } from "../dialect/errors.ts";
-import { pageQuery, pageSchema } from "../dialect/pages.ts";
+import { pageSchema } from "../dialect/pages.ts";
 import { svixRoute } from "../dialect/route.ts";
 import { queryFlag, uid } from "../dialect/schemas.ts";
 import { type ImportDeps, importIn, importOpenApi, importOut } from "./import_openapi.ts";
-import { isVisible, listEventTypes } from "./list.ts";
+import { isVisible, listEventTypes, typeQuery } from "./list.ts";
 import { partnerOfType, typeSourcesOf } from "./owners.ts";
 import {
   definitionOf,
@@ -47,10 +47,20 @@ async function written({ json, budget }: WithBody, field: string): Promise<JsonT
     : (await budget.run(cuttingMs(json.text.length), () => membersOf(json)))?.get(field);
 }
 
-const definitionIn = async (
+/** @throws ApiError 400 */
+async function definitionIn(
   ctx: WithBody & { body: z.output<typeof eventTypePatch> },
   name: string,
-): Promise<TypeDefinition> => definitionOf(name, ctx.body, await written(ctx, "schemas"));
+): Promise<TypeDefinition> {
+  // One of them hides the type, and the other shows it to all.
+  if (ctx.body.featureFlag && ctx.body.featureFlags?.length === 0) {
+    throw invalidRequest([{
+      path: "featureFlags",
+      message: "is empty, but featureFlag, which is its older name, has a flag: send only one of them",
+    }]);
+  }
+  return definitionOf(name, ctx.body, await written(ctx, "schemas"));
+}
 
 const shown = (type: StoredType) => showEventType(type, schemasTextOf(type));
 
@@ -82,7 +92,7 @@ export const eventTypeRoutes: Route<Needs>[] = [
     permission: "events:read",
     scope: { by: "caller" },
     summary: "List event types.",
-    query: { ...pageQuery, include_archived: queryFlag(false), with_content: queryFlag(false) },
+    query: typeQuery,
     response: pageSchema(eventTypeOut),
     status: 200,
     handler: async (ctx) => ({ body: await listEventTypes(ctx, ctx.query) }),

@@ -4,8 +4,10 @@ import type { TypeDefinition } from "../../../actors/event_types/custom_types.ts
 import { MAX_FEATURE_FLAGS } from "../../../actors/event_types/labels.ts";
 import { JsonText } from "../../../lib/json/json.ts";
 import type { StoredType, TypeSummary } from "../../../lib/store/events/type_row.ts";
+import { isUnset } from "../../../lib/svix/unset.ts";
 import { description, label } from "../../api/event_types/schemas.ts";
 import { instantShown, iso } from "../../server/schemas.ts";
+import { echoed, unsupported } from "../dialect/inputs.ts";
 import { uid } from "../dialect/schemas.ts";
 
 const schemas = z.record(z.string(), z.unknown());
@@ -18,6 +20,13 @@ export const eventTypePatch = z.object({
   groupName: label.nullish(),
   featureFlag: label.nullish(),
   featureFlags: z.array(label).max(MAX_FEATURE_FLAGS).nullish(),
+  featureFlagsQuery: unsupported("list the flags that show the type in featureFlags"),
+  descriptionTranslations: z.unknown().optional()
+    .refine(isUnset, "is not supported: a type has one description, so leave the translations out"),
+  name: echoed,
+  createdAt: echoed,
+  updatedAt: echoed,
+  warnings: echoed,
 });
 export const eventTypeUpdate = eventTypePatch.extend({ description });
 export const eventTypeIn = eventTypeUpdate.extend({ name: uid });

@@ -2,12 +2,13 @@
 import * as z from "zod";
 import type { EventFilter } from "../../../actors/delivery/history/list_events.ts";
 import type { Page as ScannedPage, PageRequest } from "../../../actors/delivery/history/page.ts";
-import { channelName } from "../../../lib/events/channels.ts";
 import { PREFIX } from "../../../lib/ids.ts";
 import { svixIdOf, ulidOfSvixId } from "../../../lib/svix/ids.ts";
 import { instant } from "../../server/schemas.ts";
+import { unsupported } from "../dialect/inputs.ts";
 import { type Page, pageQuery, unknownIterator } from "../dialect/pages.ts";
 import { queryFlag, queryList } from "../dialect/schemas.ts";
+import { channelFilter } from "./channel_filter.ts";
 
 const oneOf = (numbers: readonly number[]): z.ZodType<number | undefined, string | undefined> =>
   z.string()
@@ -17,8 +18,8 @@ const oneOf = (numbers: readonly number[]): z.ZodType<number | undefined, string
 export const historyQuery = {
   limit: pageQuery.limit,
   iterator: pageQuery.iterator,
-  channel: channelName.optional(),
-  tag: z.string().refine(() => false, "cannot be used as a filter, because tags are not stored").optional(),
+  channel: channelFilter.optional(),
+  tag: unsupported("tags are not stored, so filter by channel or event_types"),
   event_types: queryList,
   before: instant.optional(),
   after: instant.optional(),

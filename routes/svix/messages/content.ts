@@ -19,7 +19,7 @@ const MEDIA_TYPE = /^[\w!#$%&'*+.^`|~-]+\/[\w!#$%&'*+.^`|~-]+(?: *;[\x20-\x7e]*)
 const HEADERS_PATH = "transformationsParams.headers", RAW_PATH = "transformationsParams.rawPayload";
 
 /** Its other members are input for Svix's transformations, which do not exist here. */
-export const transformationsParams = z.object({
+export const transformationsParams = z.looseObject({
   rawPayload: z.string().nullish(),
   headers: z.record(z.string(), z.string().nullable()).nullish(),
 });

@@ -7,6 +7,7 @@ import { DAY_MS, HOUR_MS } from "../../../lib/limits.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { instant } from "../../server/schemas.ts";
 import { applicationIn } from "../applications/schemas.ts";
+import { echoed, ignored } from "../dialect/inputs.ts";
 import { uid } from "../dialect/schemas.ts";
 import { transformationsParams } from "./content.ts";
 
@@ -15,8 +16,9 @@ const MAX_RETENTION_DAYS = 90;
 
 export const messageIn = z.object({
   eventType: uid,
-  /** `contentOf` reads it from the request's text. */
+  /** `contentOf` reads it from the request's text, under either name. */
   payload: z.unknown().optional().meta({ type: "object" }),
+  data: z.unknown().optional().meta({ type: "object" }),
   eventId: (uid as unknown as z.ZodType<GivenId, string>).nullish(),
   channels: eventChannels,
   application: applicationIn.nullish(),
@@ -24,7 +26,9 @@ export const messageIn = z.object({
   deliverAt: instant.nullish(),
   payloadRetentionPeriod: z.int().min(1).max(MAX_RETENTION_DAYS).nullish(),
   payloadRetentionHours: z.int().min(1).max(24 * MAX_RETENTION_DAYS).nullish(),
-  // `tags` only filter Svix's lists. They are not stored, and that filter is refused.
+  tags: ignored("tags only serve the lists' filter `tag`, which is refused"),
+  id: echoed,
+  timestamp: echoed,
 });
 export type MessageIn = z.output<typeof messageIn>;
 

@@ -26,8 +26,7 @@ export function textFieldsOf(row: Route): TextField[] {
   };
   for (const [name, schema] of Object.entries(row.params)) add("path", schema, [name]);
   for (const [name, schema] of Object.entries(row.query)) add("query", schema, [name]);
-  // A dialect's row without a schema ignores its body.
-  if (row.body !== null && !(row.dialect && row.body instanceof z.ZodUnknown)) add("body", row.body, []);
+  if (row.body !== null) add("body", row.body, []);
   return fields;
 }
 

@@ -5,7 +5,7 @@ import { failed, invalidFields, succeeded, type SvixApi, withSvixApi } from "./s
 Deno.test(
   "an application is a tenant with Svix's defaults, found by id or uid in both APIs",
   withSvixApi(async (api) => {
-    const input = { name: "Acme", uid: "acme", metadata: { plan: "pro" }, rateLimit: 5, unknown: 1 };
+    const input = { name: "Acme", uid: "acme", metadata: { plan: "pro" }, rateLimit: 5, unknown: null };
     const app = succeeded(await api.svix("POST", "/app/", input), 201);
     assert.match(app.id, /^app_[A-Za-z0-9]{27}$/);
     assert.deepEqual([app.uid, app.metadata, app.throttleRate, app.rateLimit], [
@@ -21,7 +21,7 @@ Deno.test(
       [true, { body: "data", svix_headers: true }, false, "register"],
     );
     for (const name of [app.id, "acme", tenant.id]) {
-      assert.deepEqual(succeeded(await api.svix("GET", `/app/${name}?unknown=1`)), app);
+      assert.deepEqual(succeeded(await api.svix("GET", `/app/${name}?unknown=`)), app);
     }
     failed(await api.svix("GET", "/app/nobody"), 404, "not_found");
   }),

@@ -16,7 +16,8 @@ const FULL = {
 Deno.test(
   "an endpoint has both names of its fields; PATCH keeps what is absent, and PUT resets it",
   withApp(async (api) => {
-    const made = await api.create({ ...FULL, version: 1, unknown: 1 }), time = new Date(START).toISOString();
+    const made = await api.create({ ...FULL, version: 1, unknown: null }),
+      time = new Date(START).toISOString();
     assert.match(made.id, /^ep_[A-Za-z0-9]{27}$/);
     const fixed = { id: made.id, url: URL_OK, version: 1, createdAt: time, updatedAt: time };
     assert.deepEqual(made, { ...fixed, ...FULL, eventTypes: ["order.paid"], throttleRate: 65_535 });
@@ -49,7 +50,6 @@ Deno.test(
 
     const all = await api.create({
       filterTypes: [],
-      channels: [],
       description: "",
       url: ` ${URL_OK}/a b/ä\n`,
     });

@@ -40,6 +40,10 @@ Deno.test(
       ["event_types=b.x&event_types=c.x", [c, b]],
       ["event_types=a.*", []],
       ["channel=us", [c, a]],
+      ['channel=any("eu","ap")', [a]],
+      ['channel=all("us", "eu")', [a]],
+      ['channel=not("eu")', [c, b]],
+      ['channel=all("us", not(any("eu", "ap")))', [c]],
       ["channel=eu&event_types=c.x", []],
       [`before=${last}`, [b, a]],
       [`after=${last}`, [c]],
@@ -48,6 +52,11 @@ Deno.test(
       [`after=${last}&iterator=${c}`, []],
     ];
     const refused = ["tag=a", "limit=251", "iterator=x", "before=soon", "channel=a%20b", "with_content=1"];
+    for (
+      const filter of ["any()", 'any("a"', 'any("a")x', 'not("a","b")', 'none("a")', "any(a)", 'any("a",)']
+    ) {
+      refused.push(`channel=${filter}`);
+    }
     for (const path of ["/msg", `/endpoint/${id}/msg`]) {
       for (const [query, ids] of obeyed) {
         assert.deepEqual(idsOf((await s.get(`${path}?${query}`)).data), ids, `${path}?${query}`);

@@ -13,7 +13,7 @@ const fieldErrors = z.strictObject({
 });
 const otherError = z.strictObject({ code: z.string().min(1), detail: z.string().min(1) });
 
-export function rowOf({ method, path }: Recorded): Route | undefined {
+export function rowOf({ method, path }: Pick<Recorded, "method" | "path">): Route | undefined {
   const rows = svixRoutes.filter((row) => row.method === method);
   const template = templateOf(rows.map((row) => row.path), path);
   return rows.find((row) => row.path === template);
