@@ -93,8 +93,9 @@ const camelCase = (text: string): string => text.replace(/-([a-z])/g, (_, letter
 export const snakeCase = (text: string): string =>
   text.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 
-/** The libraries have a method for each route under `/v1` except those of `relay` and `config`, and exports, for which they iterate over the list. */
+/** The libraries have a method for each route under `/v1` except those of `relay`, `config` and `import`, and exports, for which they iterate over the list. */
 export const hasClientMethod = (
   { path, spec }: { path: string; spec: { responses: Record<string, { content?: object }> } },
 ): boolean =>
-  /^\/v1\/(?!relay\/|config\b)/.test(path) && !("text/csv" in (spec.responses[200]?.content ?? {}));
+  /^\/v1\/(?!relay\/|config\b|import-records$)/.test(path) &&
+  !("text/csv" in (spec.responses[200]?.content ?? {}));

@@ -38,6 +38,7 @@ import type { Route } from "./server/table.ts";
 import { searchRoutes } from "./api/search/routes.ts";
 import { tenantRoutes } from "./api/tenants/routes.ts";
 import { tenantDeletionRoutes } from "./api/tenants/deletion.ts";
+import { importRecordRoutes } from "./api/tenants/import_records.ts";
 import { sendingRoutes } from "./api/events/send_events.ts";
 import { statusRoute } from "./status/route.ts";
 import { traceRoutes } from "./api/events/trace.ts";
@@ -51,6 +52,7 @@ import { sourceRoutes } from "./api/sources.ts";
 const rows: readonly Route[] = [
   ...tenantRoutes,
   ...tenantDeletionRoutes,
+  ...importRecordRoutes,
   ...partnerRoutes,
   ...keyRoutes,
   ...signInRoutes,

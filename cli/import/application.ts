@@ -5,9 +5,12 @@ import { applicationIn, tenantPatchOf } from "../../routes/svix/applications/sch
 import type { Json } from "../api.ts";
 import { Refused } from "../command.ts";
 import { type ImportContext, write } from "./context.ts";
-import { differences, mergedMetadata, optional, required, singleLine } from "./fields.ts";
+import { differences, optional, required, singleLine } from "./fields.ts";
 import { Findings } from "./findings.ts";
+import { Merge } from "./merge.ts";
+import type { RecordedContext } from "./records.ts";
 import type { Subject } from "./report.ts";
+import { unknownFieldsOf } from "./source/known_fields.ts";
 import { importedWithAnotherKey, type Tenants } from "./tenants.ts";
 
 /** A tenant after its import. */
@@ -16,6 +19,8 @@ export interface ImportedTenant {
   id: string;
   isNew: boolean;
   hasReadableSecrets: boolean;
+  /** Of the application. They may limit what its endpoints get. */
+  unknownFields: string[];
 }
 
 interface Wanted {
@@ -26,9 +31,12 @@ interface Wanted {
   rate: number | null;
 }
 
+/** The side of an application that does not exist here yet. */
+const NO_TENANT = { external_id: null, metadata: {}, policy: {} };
+
 /** @throws Refused */
 export async function importTenant(
-  ctx: ImportContext,
+  ctx: RecordedContext,
   tenants: Tenants,
   app: Json,
   subject: Subject,
@@ -55,6 +63,14 @@ export async function importTenant(
       `The tenant ${other.id} of the partner ${other.partner_id} has the same uid, and gets what that partner's keys send.`,
     );
   }
+  const unknownFields = unknownFieldsOf("application", app);
+  found.addUnknownFields(unknownFields, "Its endpoints are disabled meanwhile.");
+  const merge = here === undefined ? Merge.ofNew() : new Merge({
+    last: ctx.records.of(subject),
+    isUntouched: here.svix_id === null || here.updated_at === here.created_at,
+    overwrites: ctx.records.isOverwritten(subject),
+  });
+  const changes = changesOf(here ?? NO_TENANT, app, wanted, merge, found);
   let tenant: ImportedTenant;
   if (here === undefined) {
     const { rate, ...fields } = wanted, slug = tenants.claimSlug(wanted.external_id ?? wanted.name, app.id);
@@ -67,9 +83,9 @@ export async function importTenant(
       policy,
     });
     ctx.report.count("applications", "created");
-    tenant = { id: created?.id ?? app.id, isNew: true, hasReadableSecrets: true };
+    tenant = { id: created?.id ?? app.id, isNew: true, hasReadableSecrets: true, unknownFields };
   } else {
-    const patch = patchOf(ctx, here, app, wanted, found), { policy = {}, ...others } = patch;
+    const patch = patchOf(ctx, here, app, changes), { policy = {}, ...others } = patch;
     const fields = [...Object.keys(others), ...Object.keys(policy).map((field) => `policy.${field}`)];
     if (fields.length > 0) await writeTenant(ctx, "PATCH", `/v1/tenants/${here.id}`, patch);
     ctx.report.compared("applications", subject, fields);
@@ -77,9 +93,12 @@ export async function importTenant(
       id: here.id,
       isNew: false,
       hasReadableSecrets: { ...here.policy, ...policy }.readable_secrets,
+      unknownFields,
     };
   }
+  merge.addTo(ctx.report, subject);
   found.addTo(ctx.report, subject);
+  await ctx.records.save(subject, merge.digests);
   return tenant;
 }
 
@@ -107,8 +126,36 @@ function wantedOf(app: Json, found: Findings): Wanted {
   return { name: name!, external_id, metadata, rate: policy?.endpoint_max_per_second ?? null };
 }
 
+/** The fields that follow Svix, as the body of a PATCH. */
+function changesOf(here: Json, app: Json, wanted: Wanted, merge: Merge, found: Findings): Json {
+  const metadata = merge.entryChanges(
+    "metadata",
+    here.metadata,
+    wanted.metadata === null ? {} : wanted.metadata,
+  );
+  return {
+    ...merge.changes(here, { name: wanted.name }),
+    ...uidChange(here, app, wanted, merge, found),
+    ...Object.keys(metadata).length > 0 && { metadata },
+    policy: merge.changes(here.policy, { endpoint_max_per_second: wanted.rate }),
+  };
+}
+
+/** `/v1` gives a tenant a uid, and never changes it. */
+function uidChange(here: Json, app: Json, wanted: Wanted, merge: Merge, found: Findings): object {
+  const uid = app.uid ? wanted.external_id : null;
+  if (here.external_id === app.id || !merge.takes("uid", here.external_id, uid)) return {};
+  if (here.external_id === null) return { external_id: uid };
+  merge.postpone("uid");
+  found.problems.push({
+    reason: `Its uid has changed in Svix, and stays ${here.external_id} here.`,
+    fix: `Change it here too: PATCH /api/v1/app/${app.id} with ${JSON.stringify({ uid })}.`,
+  });
+  return {};
+}
+
 /** The policy is set once. What an operator changes in it afterwards stays. @throws Refused */
-function patchOf(ctx: ImportContext, here: Json, app: Json, wanted: Wanted, found: Findings): Json {
+function patchOf(ctx: ImportContext, here: Json, app: Json, { policy: rate, ...changes }: Json): Json {
   const adoption = here.svix_id === null ? differences(here.policy, SVIX_POLICY) : {};
   if (Object.keys(adoption).length > 0 && !ctx.options.adopt) {
     throw new Refused(
@@ -118,28 +165,13 @@ function patchOf(ctx: ImportContext, here: Json, app: Json, wanted: Wanted, foun
         "and its endpoints and the application's get each other's events.",
     );
   }
-  if (here.external_id !== null && here.external_id !== (app.uid ?? null) && here.external_id !== app.id) {
-    const reason = `Its uid has changed in Svix, and stays ${here.external_id} here.`;
-    const fix = `Change it here too: PATCH /api/v1/app/${app.id} with ${JSON.stringify({ uid: app.uid })}.`;
-    if (app.uid) found.problems.push({ reason, fix });
-    else found.notes.push(reason);
-  }
-  const policy = { ...adoption, ...differences(here.policy, { endpoint_max_per_second: wanted.rate }) };
+  const policy = { ...adoption, ...rate };
   const { organization } = ctx.svix;
   return {
     ...organization && organization.id !== here.svix_organization &&
       { svix_token_digest: organization.tokenDigest },
-    ...differences(here, {
-      name: wanted.name,
-      external_id: here.external_id ?? wanted.external_id,
-      svix_id: app.id,
-      metadata: mergedMetadata(
-        here.metadata,
-        wanted.metadata,
-        `PATCH /v1/tenants/${here.id} with {"metadata":null}`,
-        found,
-      ),
-    }),
+    ...changes,
+    ...here.svix_id !== app.id && { svix_id: app.id },
     ...Object.keys(policy).length > 0 && { policy },
   };
 }

@@ -27,6 +27,17 @@ export const importCommand: Command = {
       about: "enable this endpoint (ep_…, or all) although a header, secret or feature of it is missing",
       many: true,
     },
+    overwrite: {
+      value: "ID",
+      about:
+        "replace what was changed or deleted here with Svix's values (app_…, ep_…, a type's name, or all)",
+      many: true,
+    },
+    accept: {
+      value: "NAME",
+      about: "accept a loss that a problem names, such as operational-webhooks",
+      many: true,
+    },
   },
   examples: [
     "pylota-webhooks import svix --url https://svix.example.com --token-file svix-token --dry-run",
@@ -61,8 +72,9 @@ async function contextOf(line: Line): Promise<ImportContext> {
       adopt: line.has("adopt"),
       separate: line.has("separate"),
       enableAnyway: line.all("enable-anyway"),
+      overwrite: line.all("overwrite"),
     },
-    report: new Report(dryRun),
+    report: new Report(dryRun, line.all("accept")),
     notice,
   };
 }

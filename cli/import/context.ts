@@ -13,6 +13,8 @@ export interface ImportOptions {
   separate?: boolean;
   /** Svix's ids of endpoints that are enabled although they lack something, or `all`. */
   enableAnyway: readonly string[];
+  /** Svix's ids of applications and endpoints, and names of types, whose changes here are replaced. Or `all`. */
+  overwrite: readonly string[];
 }
 
 export interface ImportContext {

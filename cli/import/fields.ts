@@ -1,6 +1,5 @@
 /** Validates and compares the fields of one row. Pure. */
 import type * as z from "zod";
-import type { Metadata } from "../../lib/metadata.ts";
 import { cleanLine } from "../../lib/text/text.ts";
 import type { Json } from "../api.ts";
 import { Refused } from "../command.ts";
@@ -35,28 +34,9 @@ export function optional<T>(schema: z.ZodType<T>, row: Json, field: string, foun
 export function singleLine(row: Json, field: string, maxChars: number, found: Findings): string {
   const text = typeof row[field] === "string" ? row[field] : "";
   if (text.length <= maxChars && !/\p{Cc}/u.test(text)) return text;
-  found.notes.push(`Its ${field} is stored as one line of at most ${maxChars} characters.`);
+  if (text.length > maxChars) found.addCutText(field, maxChars);
+  else found.notes.push(`Its ${field} is stored as one line.`);
   return cleanLine(text.replace(/\p{Cc}/gu, " "), maxChars);
-}
-
-/**
- * Svix's keys win. One that exists only here may have been added here, so it stays.
- * @param clear the command or request that removes all of them
- */
-export function mergedMetadata(
-  here: Metadata,
-  svix: Metadata | null | undefined,
-  clear: string,
-  found: Findings,
-): Metadata {
-  const kept = Object.keys(here).filter((key) => !Object.hasOwn(svix ?? {}, key));
-  if (kept.length > 0) {
-    found.notes.push(
-      `Kept metadata that was removed in Svix or added here: ${kept.join(", ")}. ` +
-        `To have only Svix's, clear it (${clear}) and run the import again.`,
-    );
-  }
-  return { ...here, ...svix };
 }
 
 /** Lists of names are sets. */

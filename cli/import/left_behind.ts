@@ -1,12 +1,15 @@
 /**
- * Reports what Svix's cloud has and the import does not copy. What a customer would stop receiving is a problem, and the rest
- * is a note. The open-source server has none of these routes, and no failure here ends an import.
+ * Reports what Svix's cloud has and the import does not copy. Each is a problem until the user accepts it. The
+ * open-source server has none of these routes, and no failure here ends an import.
  */
 import { type Json, segment } from "../api.ts";
 import { Refused } from "../command.ts";
 import type { Report, Subject } from "./report.ts";
 import { deniesRoute, isAbsent, type SvixClient } from "./source/client.ts";
 import { readList } from "./source/lists.ts";
+
+/** Other than endpoints. */
+const DESTINATIONS = "destinations";
 
 const ENVIRONMENT_LISTS: [path: string, what: string, advice: string][] = [
   [
@@ -33,6 +36,9 @@ const SETTINGS: Record<string, string> = {
   ),
 };
 
+/** @param isPassing another run may succeed */
+type OnFailure = (error: Refused, isPassing: boolean) => void;
+
 export class LeftBehind {
   /** What this server lacks or does not show. It is asked for once. */
   readonly #unavailable = new Set<string>();
@@ -44,17 +50,15 @@ export class LeftBehind {
   async checkEnvironment(types: readonly Json[]): Promise<void> {
     const { report } = this;
     for (const [path, what, advice] of ENVIRONMENT_LISTS) {
-      this.#note({}, what, await this.#list(path, what), advice);
+      this.#reportList({}, what, await this.#list(path, what), advice);
     }
     const settings = await this.#get("/management/environment-settings", "environment settings");
-    for (const [name, advice] of Object.entries(SETTINGS)) {
-      if (settings?.[name]) report.note({}, `The setting ${name} is not copied. ${advice}`);
-    }
+    const lost = Object.entries(SETTINGS).filter(([name]) => settings?.[name]);
     if (settings?.disableEndpointOnFailure === false) {
-      report.note(
-        {},
-        "The setting disableEndpointOnFailure is not copied. Here a failing endpoint is disabled.",
-      );
+      lost.push(["disableEndpointOnFailure", "Here a failing endpoint is disabled."]);
+    }
+    for (const [name, fix] of lost) {
+      report.loss({}, name, { reason: `The setting ${name} is not copied.`, fix });
     }
     for (const { name } of types) {
       const own = await this.#get(
@@ -62,29 +66,32 @@ export class LeftBehind {
         "retry schedules of event types",
       );
       if (!Array.isArray(own?.retrySchedule)) continue;
-      report.note(
-        { event_type: name },
-        "Its retry schedule is not copied. Here a schedule is set on the endpoint.",
-      );
+      report.loss({ event_type: name }, "retry-schedules", {
+        reason: "Its retry schedule is not copied.",
+        fix: "Here a schedule is set on the endpoint.",
+      });
     }
   }
 
   async checkApplication(subject: Subject): Promise<void> {
     const { report } = this, app = `/app/${segment(subject.application!)}`;
     // A passing fault must not hide a destination, so each application is asked again.
-    const failed = ({ message }: Refused): void =>
-      report.problem(subject, {
-        reason: `Cannot tell whether it has destinations other than endpoints. ${message}`,
-        fix: "Run the import again.",
+    const failed = ({ message }: Refused, isPassing: boolean): void => {
+      const reason = `Cannot tell whether it has destinations other than endpoints. ${message}`;
+      if (isPassing) return report.problem(subject, { reason, fix: "Run the import again." });
+      report.lossOnce(DESTINATIONS, {
+        reason: "Svix does not show this token whether applications have destinations other than endpoints.",
+        fix: "They would get nothing after the switch, so check them in Svix.",
       });
+    };
     const destinations =
       await this.#list(`${app}/destination`, "destinations other than endpoints", failed) ??
-        await this.#list(`${app}/stream/sink`, "sinks");
+        await this.#list(`${app}/stream/sink`, "sinks", failed);
     for (const row of destinations ?? []) {
       const text = `Its ${row.type} destination ${nameOf(row)} is not copied`;
       if (row.status === "disabled") report.note(subject, `${text}. It is disabled in Svix.`);
       else {
-        report.problem(subject, {
+        report.loss(subject, DESTINATIONS, {
           reason: `${text}, and would get nothing after the switch.`,
           fix:
             "Replace it with an endpoint and disable it in Svix, or keep sending this application's messages to Svix too.",
@@ -92,7 +99,7 @@ export class LeftBehind {
       }
     }
     const integrations = await this.#list(`${app}/integration`, "integrations");
-    this.#note(
+    this.#reportList(
       subject,
       "integrations",
       integrations,
@@ -100,13 +107,15 @@ export class LeftBehind {
     );
   }
 
-  #note(subject: Subject, what: string, rows: Json[] | null, advice: string): void {
-    if (rows?.length) {
-      this.report.note(subject, `These ${what} are not copied: ${rows.map(nameOf).join(", ")}. ${advice}`);
-    }
+  #reportList(subject: Subject, what: string, rows: Json[] | null, advice: string): void {
+    if (!rows?.length) return;
+    this.report.loss(subject, what.replaceAll(" ", "-"), {
+      reason: `These ${what} are not copied: ${rows.map(nameOf).join(", ")}.`,
+      fix: advice,
+    });
   }
 
-  #list(path: string, what: string, failed?: (error: Refused) => void): Promise<Json[] | null> {
+  #list(path: string, what: string, failed?: OnFailure): Promise<Json[] | null> {
     const list = { path, what: `the ${what}`, key: "id" } as const;
     // Most are empty, and cost one request.
     const rows = (page: Json): Json => page.done && page.data?.length === 0 ? [] : readList(this.svix, list);
@@ -118,7 +127,7 @@ export class LeftBehind {
     path: string,
     what: string,
     read = (body: Json): Json => body,
-    failed?: (error: Refused) => void,
+    failed?: OnFailure,
   ): Promise<Json> {
     if (this.#unavailable.has(what) && !this.#available.has(what)) return null;
     try {
@@ -134,11 +143,9 @@ export class LeftBehind {
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
       const isPassing = this.#available.has(what) || ["svix_unavailable", "svix_down"].includes(error.code);
-      if (failed && isPassing) failed(error);
-      else {
-        this.#unavailable.add(what);
-        this.report.noteOnce(`Svix did not show its ${what}, which are not copied. Check them in Svix.`);
-      }
+      if (!failed || !isPassing) this.#unavailable.add(what);
+      if (failed) failed(error, isPassing);
+      else this.report.noteOnce(`Svix did not show its ${what}, which are not copied. Check them in Svix.`);
       return null;
     }
   }

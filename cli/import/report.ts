@@ -1,5 +1,6 @@
 /** What an import did, could not do, and wants its user to know. */
 import { onOneLine } from "../../clients/cli/text.js";
+import { shellWord } from "../shell_word.ts";
 
 export type Kind = "event_types" | "applications" | "endpoints";
 export type Result = "created" | "updated" | "unchanged" | "failed";
@@ -46,6 +47,8 @@ export class Report {
     endpoints: noResults(),
   };
   readonly updates: (Subject & { fields: string[] })[] = [];
+  /** What was changed here since the last import, and stays so. */
+  readonly kept: (Subject & { fields: string[] })[] = [];
   readonly notes: (Subject & { note: string })[] = [];
   readonly problems: (Subject & Problem)[] = [];
   /** How much of Svix's recent traffic a dry run has checked. */
@@ -54,8 +57,10 @@ export class Report {
   readonly endpointIds = new Set<string>();
   /** False until every application has had its turn. */
   isComplete = false;
+  readonly #lossesOfAll = new Set<string>();
 
-  constructor(readonly isDryRun: boolean) {}
+  /** @param accepted the names of the losses that are no problem */
+  constructor(readonly isDryRun: boolean, readonly accepted: readonly string[] = []) {}
 
   count(kind: Kind, result: Result): void {
     this.counts[kind][result]++;
@@ -80,6 +85,23 @@ export class Report {
     this.problems.push({ ...subject, reason, fix });
   }
 
+  /** Something of Svix that will be missing here. It is a problem until the user accepts it by its name. */
+  loss(subject: Subject, name: string, { reason, fix }: Problem): void {
+    if (this.accepts(name)) this.note(subject, reason);
+    else this.problem(subject, { reason, fix: `${fix} To accept this, pass --accept ${shellWord(name)}.` });
+  }
+
+  /** A loss that concerns the whole import. */
+  lossOnce(name: string, problem: Problem): void {
+    if (this.#lossesOfAll.has(problem.reason)) return;
+    this.#lossesOfAll.add(problem.reason);
+    this.loss({}, name, problem);
+  }
+
+  accepts(name: string): boolean {
+    return this.accepted.includes(name);
+  }
+
   get hasChanges(): boolean {
     return this.updates.length > 0 || Object.values(this.counts).some(({ created }) => created > 0);
   }
@@ -92,6 +114,7 @@ export class Report {
       ...this.counts,
       ...this.isDryRun && { sampled: this.sampled, differences: GENERAL_DIFFERENCES },
       updates: sorted(this.updates),
+      kept: sorted(this.kept),
       notes: sorted(this.notes),
       problems: sorted(this.problems),
     };
@@ -105,6 +128,11 @@ export class Report {
     const [created, updated] = this.isDryRun ? ["to create", "to update"] : ["created", "updated"];
     return [
       ...section(this.isDryRun ? "To update" : "Updated", this.updates, ({ fields }) => fields.join(", ")),
+      ...section(
+        "Changed here, and kept (--overwrite ID takes Svix's values)",
+        this.kept,
+        ({ fields }) => fields.join(", "),
+      ),
       ...this.isDryRun ? ["After the switch:", ...GENERAL_DIFFERENCES.map((text) => `  ${text}`), ""] : [],
       ...section("Notes", this.notes, ({ note }) => note),
       ...section("Problems", this.problems, ({ reason, fix }) => `${reason} ${fix}`),
@@ -124,6 +152,7 @@ export class Report {
     return [
       !this.isComplete && "The import stopped early.",
       this.isDryRun ? "Dry run: nothing was changed." : !this.hasChanges && "Nothing changed.",
+      this.kept.length > 0 && "What was changed here is kept, as listed above.",
       length > 0 && `${length} ${length === 1 ? "problem is" : "problems are"} listed above.`,
     ].filter(Boolean).join(" ") || "Done.";
   }

@@ -1,8 +1,8 @@
 /**
  * An import from Svix: event types, then each application with its endpoints.
  *
- * It keeps no state. Every row is found again by its `svix_id`, compared, and written in one request, so a run may be
- * killed at any point and repeated.
+ * Every row is found again by its `svix_id`, merged (`merge.ts`), written in one request and then recorded
+ * (`records.ts`), so a run may be killed at any point and repeated.
  */
 import { SECOND_MS } from "../../lib/limits.ts";
 import { realClock } from "../../lib/runtime/ports.ts";
@@ -16,7 +16,8 @@ import { UrlCheck } from "./endpoints/url_check.ts";
 import { EventTypeImport } from "./event_types.ts";
 import { forecastMessages } from "./forecast/forecast.ts";
 import { LeftBehind } from "./left_behind.ts";
-import type { Report, Subject } from "./report.ts";
+import { ImportRecords } from "./records.ts";
+import type { Subject } from "./report.ts";
 import { EndpointReader } from "./source/endpoint_details.ts";
 import { listApplications, listEndpoints, listEventTypes } from "./source/lists.ts";
 import { importedWithAnotherKey, Tenants } from "./tenants.ts";
@@ -24,11 +25,14 @@ import { importedWithAnotherKey, Tenants } from "./tenants.ts";
 /** Applications at once. */
 const CONCURRENCY = 4;
 const PROGRESS_EVERY_MS = 2 * SECOND_MS;
+/** Its name for `--accept`. */
+const DELETED_APPLICATIONS = "deleted-applications";
 
 /** Fills `ctx.report`. @throws Refused when it cannot go on */
-export async function runImport(ctx: ImportContext): Promise<void> {
+export async function runImport(given: ImportContext): Promise<void> {
   // Both sides are read before anything is written, so a wrong URL, token or key changes nothing.
-  const tenants = await Tenants.read(ctx.api), types = await EventTypeImport.open(ctx);
+  const tenants = await Tenants.read(given.api), ctx = { ...given, records: await ImportRecords.read(given) };
+  const types = await EventTypeImport.open(ctx);
   ctx.notice(`Reading ${ctx.svix.origin} …`);
   const apps = await listApplications(ctx.svix), typeRows = await listEventTypes(ctx.svix);
   if (apps.some(({ id }) => tenants.includes(id))) throw sameService();
@@ -37,7 +41,7 @@ export async function runImport(ctx: ImportContext): Promise<void> {
   tenants.compareWith(apps);
   ctx.notice(`Found in Svix: event types ${typeRows.length}, applications ${apps.length}.`);
 
-  await types.importAll(typeRows);
+  await types.importAll(typeRows, tenants.own.every(({ svix_id }) => svix_id === null));
   const full = { ...ctx, types, reader: new EndpointReader(ctx.svix), urls: new UrlCheck(ctx.api) };
   const leftBehind = new LeftBehind(ctx.svix, ctx.report);
   let done = 0, shownAt = realClock(), lastTurn = Promise.resolve();
@@ -61,7 +65,7 @@ export async function runImport(ctx: ImportContext): Promise<void> {
 
   await leftBehind.checkEnvironment(typeRows);
   ctx.notice("Messages, pending retries and previous secrets in their grace period stay in Svix.");
-  noteMissing(ctx.report, tenants);
+  await reportMissing(ctx, tenants);
   for (const id of ctx.options.enableAnyway.filter((id) => id !== "all" && !ctx.report.endpointIds.has(id))) {
     ctx.notice(
       `warning: --enable-anyway ${id} names no imported endpoint. Give the option once for each of Svix's ids (ep_…).`,
@@ -70,17 +74,22 @@ export async function runImport(ctx: ImportContext): Promise<void> {
   ctx.report.isComplete = true;
 }
 
-function noteMissing(report: Report, { own, missing }: Tenants): void {
+/** The import cannot tell a deleted application from one of another environment, so it changes neither. */
+async function reportMissing({ report, api }: ImportContext, { own, missing }: Tenants): Promise<void> {
   if (missing.length > 0 && missing.length === own.filter(({ svix_id }) => svix_id !== null).length) {
-    return report.note(
-      {},
-      "None of the applications that were imported before is in this Svix. They are kept. Check --url and the " +
-        "token. To keep two environments apart, import each with its own partner key.",
-    );
+    return report.loss({}, DELETED_APPLICATIONS, {
+      reason: "None of the applications that were imported before is in this Svix. They are kept.",
+      fix: "Check --url and the token. To keep two environments apart, import each with its own partner key.",
+    });
   }
   for (const { id, svix_id, external_id } of missing) {
-    const note = `It was deleted in Svix or imported from another one, and is kept here as ${id}.`;
-    report.note(subjectOf(svix_id, external_id), note);
+    const reason = `It was deleted in Svix or imported from another one, and is kept here as ${id}.`;
+    const subject = subjectOf(svix_id, external_id);
+    const endpoints = await api.list(`/v1/tenants/${id}/webhooks`, {}, Infinity);
+    if (endpoints.some(({ enabled }) => enabled)) {
+      const fix = "Its endpoints would still get messages, so delete the tenant or disable them.";
+      report.loss(subject, DELETED_APPLICATIONS, { reason, fix });
+    } else report.note(subject, reason);
   }
 }
 
@@ -109,6 +118,9 @@ async function importApplication(
   turn: Turn,
 ): Promise<void> {
   const { report } = ctx, subject = subjectOf(app.id, app.uid);
+  if (tenants.named(app.id) === undefined && ctx.records.keepsDeleted(subject)) {
+    return report.count("applications", "unchanged");
+  }
   let rows: Json[] | null = null, hasTenant = false;
   try {
     rows = await listEndpoints(ctx.svix, app.id);

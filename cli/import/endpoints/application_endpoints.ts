@@ -8,8 +8,10 @@ import { Refused } from "../../command.ts";
 import type { ImportedTenant } from "../application.ts";
 import { problemOf, write } from "../context.ts";
 import { forecastAttempts } from "../forecast/forecast.ts";
+import { digestOf } from "../merge.ts";
 import type { Subject } from "../report.ts";
 import { type Destination, type EndpointContext, importEndpoint } from "./endpoint.ts";
+import { stop } from "./stop.ts";
 import { urlFixOf } from "./url_check.ts";
 
 /** Of a description. */
@@ -29,15 +31,22 @@ export async function importEndpoints(
   const needed = endpoints.length + rows.filter(({ id }) => !imported.has(id)).length;
   const to: Destination = { ...tenant, endpoints, count: endpoints.length, needed };
   for (const [id, here] of imported) {
-    // A uid that has passed to another endpoint is freed first.
+    const subject = subjectOf(app, { ...here, id, uid: here.external_id }), last = ctx.records.of(subject);
+    // A uid that has passed to another endpoint is freed first, unless it was given here.
     const hasLostUid = here.external_id !== null &&
+      (last === undefined || last.external_id === digestOf(here.external_id) ||
+        ctx.records.isOverwritten(subject)) &&
       rows.some((row) => row.uid === here.external_id && row.id !== id);
-    const patch = hasLostUid ? { external_id: null } : {};
+    if (hasLostUid) await write(ctx, "PATCH", `/v1/webhooks/${here.id}`, { external_id: null });
     if (!rows.some((row) => row.id === id)) {
-      await retire(ctx, subjectOf(app, { ...here, id, uid: here.external_id }), here, patch);
-    } else if (hasLostUid) await write(ctx, "PATCH", `/v1/webhooks/${here.id}`, patch);
+      await retire(ctx, subject, here, hasLostUid ? ["external_id"] : []);
+    }
   }
   for (const row of rows) {
+    if (!imported.has(row.id) && ctx.records.keepsDeleted(subjectOf(app, row))) {
+      ctx.report.count("endpoints", "unchanged");
+      continue;
+    }
     await importOrReport(ctx, to, subjectOf(app, row), row, imported.get(row.id));
     if (ctx.options.dryRun && !row.disabled) await forecastAttempts(ctx, subjectOf(app, row));
   }
@@ -71,21 +80,18 @@ async function importOrReport(
       return;
     }
     if (details.unknownFeatures.some((feature) => feature !== "transformation")) {
-      report.noteOnce(
-        "Svix does not tell this token which endpoints use OAuth, mutual TLS or a private authority. " +
-          "Check that in Svix, and set them here with pylota-webhooks endpoints update.",
-      );
+      report.lossOnce("endpoint-authentication", {
+        reason: "Svix does not tell this token which endpoints use OAuth, mutual TLS or a private authority.",
+        fix: "Check that in Svix, and set them here with pylota-webhooks endpoints update.",
+      });
     }
     await importEndpoint(ctx, to, { subject, row, details, here });
   } catch (error) {
     let { reason, fix } = problemOf(error);
     if (error instanceof Refused) fix = urlFixOf(error) ?? fix;
     const isLasting = ["invalid_request", "already_exists"].includes((error as Refused).code);
-    if (isLasting && here !== undefined) {
-      if (here.enabled) {
-        await write(ctx, "PATCH", `/v1/webhooks/${here.id}`, { enabled: false });
-        report.updates.push({ ...subject, fields: ["enabled"] });
-      }
+    if (isLasting && here !== undefined && await stop(ctx, subject, here, reason)) {
+      if (here.enabled) report.updates.push({ ...subject, fields: ["enabled"] });
       reason = `Disabled here. ${reason}`;
     }
     report.problem(subject, { reason, fix });
@@ -93,12 +99,19 @@ async function importOrReport(
   }
 }
 
-async function retire(ctx: EndpointContext, subject: Subject, here: Json, also: object = {}): Promise<void> {
-  const patch = { ...also, ...here.enabled && { enabled: false } }, fields = Object.keys(patch);
-  if (fields.length > 0) await write(ctx, "PATCH", `/v1/webhooks/${here.id}`, patch);
-  ctx.report.compared("endpoints", subject, fields);
+/** @param changed the fields that this run has written already */
+async function retire(
+  ctx: EndpointContext,
+  subject: Subject,
+  here: Json,
+  changed: string[] = [],
+): Promise<void> {
+  const isStopped = await stop(ctx, subject, here, "deleted in Svix");
+  ctx.report.compared("endpoints", subject, isStopped && here.enabled ? [...changed, "enabled"] : changed);
   ctx.report.note(
     subject,
-    `It is gone in Svix, and disabled here. To delete it: DELETE /v1/webhooks/${here.id}`,
+    `It is gone in Svix${
+      isStopped ? ", and disabled here" : ""
+    }. To delete it: DELETE /v1/webhooks/${here.id}`,
   );
 }

@@ -1,92 +1,127 @@
-/** The PATCH that makes an imported endpoint follow Svix. Settings that Svix does not have are never in it. Pure. */
+/**
+ * The changes that make an imported endpoint follow Svix (`../merge.ts`). Settings that Svix does not have are never
+ * among them, and neither is `enabled`, which depends on the gaps that the changes leave. Pure.
+ */
 import { isSameOrigin } from "../../../actors/accounts/endpoints/credentials/url_credentials.ts";
 import { splitUserinfo } from "../../../lib/http/auth/userinfo.ts";
 import type { EndpointHeaders } from "../../../lib/http/endpoint_headers.ts";
 import { hasAuthorization } from "../../../routes/svix/endpoints/input.ts";
 import type { Json } from "../../api.ts";
-import { differences, mergedMetadata } from "../fields.ts";
 import type { Findings } from "../findings.ts";
-import { shellWord } from "../../shell_word.ts";
-import type { WantedEndpoint } from "./translate.ts";
+import type { Merge } from "../merge.ts";
+import type { EndpointDetails } from "../source/endpoint_details.ts";
+import { headerNamesOf, type WantedEndpoint } from "./translate.ts";
 
 export interface Comparison {
   /** As `/v1` shows it. */
   here: Json;
   /** The header values that the service shows, by lower-case name. */
   headersHere: EndpointHeaders;
+  /** Undefined: the service does not show it. */
+  secretHere: string | null | undefined;
+  row: Json;
+  details: EndpointDetails;
   wanted: WantedEndpoint;
-  /** The names of all its headers in Svix. */
-  headerNames: readonly string[];
-  /** Svix changed it after we did. Only then are values that cannot be read back written again. */
-  isSvixNewer: boolean;
 }
 
-const updateCommand = (here: Json, options: string): string =>
-  `pylota-webhooks endpoints update ${here.id} ${options}`;
+/** The side of an endpoint that does not exist here yet. */
+export const NOTHING_HERE: Pick<Comparison, "here" | "headersHere" | "secretHere"> = {
+  here: { url: null, auth: null, headers: {}, metadata: {} },
+  headersHere: {},
+  secretHere: null,
+};
 
-export function patchOf(comparison: Comparison, found: Findings): Json {
-  const { here, wanted } = comparison, { url: _, secret: __, headers: ___, ...plain } = wanted;
-  const isDisabledByService = !here.enabled && here.disabled_reason !== "manual";
-  if (isDisabledByService && wanted.enabled) {
-    found.notes.push(`It stays disabled: the service disabled it (${here.disabled_reason}).`);
-  }
-  if (keepsBasicAuth(comparison)) {
-    found.notes.push(
-      "It still sends a user name and password that were removed from its URL in Svix or added here. " +
-        `To remove them: ${updateCommand(here, "--unset auth")}`,
-    );
-  }
+export interface Changes {
+  /** The body of a PATCH. */
+  patch: Json;
+  /** Its secret is to be rotated to Svix's. */
+  rotates: boolean;
+  /** Its URL moves to another origin. */
+  isMoved: boolean;
+}
+
+export function changesOf(comparison: Comparison, merge: Merge, found: Findings): Changes {
+  const { here, secretHere, wanted } = comparison;
+  const { url: withPassword, secret, metadata, headers: _, enabled: __, ...plain } = wanted;
+  const url = splitUserinfo(withPassword)?.url ?? withPassword, takesUrl = merge.takes("url", here.url, url);
+  const isAtSvixOrigin = isSameOrigin(here.url, url), isMoved = takesUrl && !isAtSvixOrigin;
+  // Svix's credentials are for Svix's URL, and never go to an origin that was set here.
+  const route = { isMoved, takesCredentials: takesUrl || isAtSvixOrigin };
+  const patch = {
+    ...takesUrl && { url },
+    ...passwordChange(comparison, merge, route),
+    ...merge.changes(here, plain),
+    ...unlessEmpty(
+      "metadata",
+      merge.entryChanges("metadata", here.metadata, metadata === null ? {} : metadata),
+    ),
+    ...unlessEmpty("headers", headerChanges(comparison, merge, route, found)),
+  };
+  const rotates = secretHere !== undefined && merge.takes("secret", bytesOf(secretHere), bytesOf(secret));
+  return { patch, rotates, isMoved };
+}
+
+/** The endpoint as `/v1` will show its credentials after the patch. */
+export function withCredentialsAfter(here: Json, patch: Json): Json {
+  const headers = Object.entries({ ...here.headers, ...lowerCased(patch.headers ?? {}) });
   return {
-    ...urlChange(comparison),
-    ...differences(here, {
-      ...plain,
-      metadata: mergedMetadata(
-        here.metadata,
-        wanted.metadata,
-        updateCommand(here, "--unset metadata"),
-        found,
-      ),
-      enabled: wanted.enabled && !isDisabledByService,
-    }),
-    ...headerChanges(comparison, found),
+    ...here,
+    auth: patch.auth === undefined ? here.auth : patch.auth,
+    headers: Object.fromEntries(headers.filter(([, value]) => value !== null)),
   };
 }
 
-const keepsBasicAuth = ({ here, wanted: { url }, headerNames }: Comparison): boolean =>
-  here.auth?.type === "basic" && splitUserinfo(url) === null && isSameOrigin(url, here.url) &&
-  !hasAuthorization(headerNames);
-
-/** `user:password@` is stored as credentials, and goes with the URL's origin. */
-function urlChange({ here, wanted: { url }, isSvixNewer }: Comparison): object {
-  const split = splitUserinfo(url), isBasic = here.auth?.type === "basic";
-  if (split !== null) return split.url !== here.url || !here.auth || isBasic && isSvixNewer ? { url } : {};
-  if (url === here.url) return {};
-  return isBasic && !isSameOrigin(url, here.url) ? { url, auth: null } : { url };
+interface Route {
+  isMoved: boolean;
+  takesCredentials: boolean;
 }
 
-function headerChanges(comparison: Comparison, found: Findings): object {
-  const { here, headersHere, wanted, headerNames, isSvixNewer } = comparison;
-  const isMoved = !isSameOrigin(here.url, wanted.url);
-  // A value that Svix does not show may be a credential for the previous origin.
-  const inSvix = new Set(
-    (isMoved ? Object.keys(wanted.headers) : headerNames).map((name) => name.toLowerCase()),
+const unlessEmpty = (field: string, changes: object): object =>
+  Object.keys(changes).length > 0 ? { [field]: changes } : {};
+
+const lowerCased = <T>(headers: Record<string, T>): Record<string, T> =>
+  Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
+
+/** Secrets are compared by their bytes: the last character of base64 has spare bits. */
+const bytesOf = (secret: string | null | undefined): unknown => secret && atob(secret.replace("whsec_", ""));
+
+/** `user:password@` is stored as basic credentials, which cannot be read back. */
+function passwordChange({ here, row, details, wanted }: Comparison, merge: Merge, route: Route): object {
+  const split = splitUserinfo(wanted.url), isBasic = here.auth?.type === "basic";
+  const auth = split && { type: "basic", username: split.username, password: split.password };
+  // Credentials here may stand in for a header whose value Svix hides.
+  const standsIn = splitUserinfo(row.url) === null && hasAuthorization(headerNamesOf(details));
+  const valueHere = isBasic ? undefined : auth && here.auth;
+  const takes = merge.takes(
+    "auth",
+    valueHere,
+    standsIn ? undefined : auth,
+    route.takesCredentials || auth === null,
   );
-  // The URL's password counts again when the header that overrode it is removed in Svix.
-  const replaced = splitUserinfo(wanted.url) !== null && here.headers.authorization ? ["authorization"] : [];
-  const others = Object.keys(here.headers).filter((name) => !inSvix.has(name) && !replaced.includes(name));
-  if (others.length > 0) {
-    const remove = updateCommand(here, others.map((name) => `--remove-header ${shellWord(name)}`).join(" "));
-    found.notes.push(
-      isMoved
-        ? `Removed headers of its previous origin: ${others.join(", ")}.`
-        : `It still sends headers that were removed in Svix or added here. To remove them: ${remove}`,
-    );
+  return takes || route.isMoved && isBasic ? { auth } : {};
+}
+
+function headerChanges(comparison: Comparison, merge: Merge, route: Route, found: Findings): object {
+  const { here, headersHere, details, wanted } = comparison, namesHere = Object.keys(here.headers);
+  const unread = (names: string[]) =>
+    Object.fromEntries(names.map((name) => [name.toLowerCase(), undefined]));
+  const shown = new Map(Object.entries(lowerCased(wanted.headers)));
+  const changes = new Map(Object.entries(merge.entryChanges(
+    "headers",
+    { ...unread(namesHere), ...headersHere },
+    details.headers === null
+      ? undefined
+      : { ...unread(headerNamesOf(details)), ...Object.fromEntries(shown) },
+    route.takesCredentials,
+  )));
+  if (route.isMoved) {
+    // A value that Svix does not show may be a credential for the previous origin.
+    for (const name of namesHere) changes.set(name, shown.get(name) ?? null);
+    const removed = namesHere.filter((name) => !shown.has(name));
+    if (removed.length > 0) {
+      found.notes.push(`Removed headers of its previous origin: ${removed.join(", ")}.`);
+    }
   }
-  const changed = Object.entries(wanted.headers).filter(([given, value]) => {
-    const name = given.toLowerCase();
-    if (isMoved || !Object.hasOwn(here.headers, name)) return true;
-    return Object.hasOwn(headersHere, name) ? headersHere[name] !== value : isSvixNewer;
-  });
-  const changes = [...changed, ...[...replaced, ...isMoved ? others : []].map((name) => [name, null])];
-  return changes.length === 0 ? {} : { headers: Object.fromEntries(changes) };
+  const spellings = new Map(Object.keys(wanted.headers).map((name) => [name.toLowerCase(), name]));
+  return Object.fromEntries([...changes].map(([name, value]) => [spellings.get(name) ?? name, value]));
 }

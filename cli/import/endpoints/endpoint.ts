@@ -7,18 +7,22 @@ import type { ImportedTenant } from "../application.ts";
 import { type ImportContext, write } from "../context.ts";
 import type { EventTypeImport } from "../event_types.ts";
 import { Findings } from "../findings.ts";
-import type { Subject } from "../report.ts";
+import { digestOf, Merge } from "../merge.ts";
+import type { RecordedContext } from "../records.ts";
+import type { Problem, Subject } from "../report.ts";
 import type { EndpointDetails, EndpointReader } from "../source/endpoint_details.ts";
-import { patchOf } from "./changes.ts";
+import { unknownFieldsOf } from "../source/known_fields.ts";
+import { type Changes, changesOf, type Comparison, NOTHING_HERE, withCredentialsAfter } from "./changes.ts";
 import { gapsOf, WEBHOOK_ID } from "./gaps.ts";
 import { rotationNote } from "./rotation.ts";
-import { hasOverriddenPassword, headerNamesOf, translate, type WantedEndpoint } from "./translate.ts";
+import { CAUSE, isEnabledDespite } from "./stop.ts";
+import { translate, type WantedEndpoint } from "./translate.ts";
 import type { UrlCheck } from "./url_check.ts";
 
 /** Room above its imported endpoints for a tenant whose limit is raised. */
 const SPARE_ENDPOINTS = 20;
 
-export interface EndpointContext extends ImportContext {
+export interface EndpointContext extends RecordedContext {
   reader: EndpointReader;
   types: EventTypeImport;
   urls: UrlCheck;
@@ -47,28 +51,24 @@ export async function importEndpoint(ctx: EndpointContext, to: Destination, job:
   const { subject, row, details, here } = job,
     found = new Findings(),
     wanted = translate(row, details, found);
+  refuseNamesake(to, wanted);
+  const merge = mergeOf(ctx, job),
+    stored = here === undefined ? NOTHING_HERE : await readBack(ctx, to, job, found);
+  const changes = changesOf({ ...stored, row, details, wanted }, merge, found);
   const hasTransformation = here !== undefined &&
     [...details.features, ...details.unknownFeatures].includes("transformation") &&
     (await ctx.api.call("GET", `/v1/webhooks/${here.id}/transformation`)).version !== null;
-  const gaps = gapsOf({ row, details, wanted, here, hasTransformation, siblings: to.endpoints });
-  const isWaived = [row.id, "all"].some((id) => ctx.options.enableAnyway.includes(id));
-  if (gaps.length > 0 && !isWaived) wanted.enabled = false;
+  recordTransformation(ctx, job, hasTransformation, merge, found);
+  const { gaps, isWaived } = judgeGaps(ctx, to, job, { wanted, changes, hasTransformation }, merge);
+  const enabled = enabledAfter(here, wanted, gaps.length > 0 && !isWaived, merge, found);
+  if (!merge.kept.includes("events")) found.problems.push(...ctx.types.subscriptionProblems(wanted.events));
 
-  found.problems.push(...ctx.types.subscriptionProblems(wanted.events));
-  const namesake = to.endpoints.find((other) =>
-    wanted.external_id && other.svix_id === null && other.external_id === wanted.external_id
+  const id = here === undefined ? await create(ctx, to, job, { ...wanted, enabled }, found) : await update(
+    ctx,
+    job,
+    { ...changes.patch, ...enabled !== here.enabled && { enabled } },
+    changes.rotates && wanted.secret,
   );
-  if (namesake !== undefined) {
-    throw new Refused(
-      "already_exists",
-      `Cannot import the endpoint: ${namesake.id}, which was created here, has its uid.`,
-      "Delete that one or change its uid, then run the import again.",
-    );
-  }
-
-  const id = here === undefined
-    ? await create(ctx, to, job, wanted, found)
-    : await update(ctx, to, job, wanted, found);
   const withId = (text: string): string => text.replaceAll(WEBHOOK_ID, id);
   for (const { reason, fix } of gaps) {
     if (isWaived) found.notes.push(withId(reason));
@@ -81,7 +81,129 @@ export async function importEndpoint(ctx: EndpointContext, to: Destination, job:
   }
   const rotation = rotationNote(row, realNow());
   if (rotation !== null) found.notes.push(withId(rotation));
+  merge.addTo(ctx.report, subject);
   found.addTo(ctx.report, subject);
+  await ctx.records.save(subject, merge.digests);
+}
+
+/** @throws Refused */
+function refuseNamesake({ endpoints }: Destination, { external_id }: WantedEndpoint): void {
+  const namesake = endpoints.find((other) =>
+    external_id && other.svix_id === null && other.external_id === external_id
+  );
+  if (namesake === undefined) return;
+  throw new Refused(
+    "already_exists",
+    `Cannot import the endpoint: ${namesake.id}, which was created here, has its uid.`,
+    "Delete that one or change its uid, then run the import again.",
+  );
+}
+
+const mergeOf = ({ records }: EndpointContext, { subject, row, here }: EndpointJob): Merge =>
+  here === undefined ? Merge.ofNew() : new Merge({
+    last: records.of(subject),
+    isUntouched: here.updated_at === here.created_at,
+    isSvixNewer: Date.parse(row.updatedAt) > Date.parse(here.updated_at),
+    overwrites: records.isOverwritten(subject),
+  });
+
+/** The secret and the headers here, as far as the service shows them. */
+async function readBack(
+  { api }: EndpointContext,
+  to: Destination,
+  { here }: EndpointJob,
+  found: Findings,
+): Promise<Pick<Comparison, "here" | "headersHere" | "secretHere">> {
+  if (!to.hasReadableSecrets) {
+    found.problems.push({
+      reason: "Cannot tell whether its secret has changed: the tenant's secrets are not readable.",
+      fix: `Set policy.readable_secrets of ${to.id}, then run the import again.`,
+    });
+    return { here, headersHere: {}, secretHere: undefined };
+  }
+  const path = `/v1/webhooks/${here.id}`, hasHeaders = Object.keys(here.headers).length > 0;
+  return {
+    here,
+    headersHere: hasHeaders ? (await api.call("GET", `${path}/headers`)).headers : {},
+    secretHere: (await api.call("GET", `${path}/secret`)).secret,
+  };
+}
+
+/** Code that was rewritten here does not follow a change of the code in Svix, which may withhold more. */
+function recordTransformation(
+  { records, report }: EndpointContext,
+  { subject, details: { transformation } }: EndpointJob,
+  isRewritten: boolean,
+  merge: Merge,
+  found: Findings,
+): void {
+  if (transformation === undefined) return;
+  const last = records.of(subject)?.transformation, name = "changed-transformations";
+  const hasChanged = isRewritten && last !== undefined && last !== digestOf(transformation);
+  if (hasChanged) {
+    found.losses.push([name, {
+      reason: "Its transformation has changed in Svix since the last import.",
+      fix: "Make the same change to the code here.",
+    }]);
+  }
+  if (!hasChanged || report.accepts(name)) merge.record("transformation", transformation);
+}
+
+/** Gaps are waived by `--enable-anyway`, and for an endpoint that is enabled while Svix's side of them is as it was. */
+function judgeGaps(
+  ctx: EndpointContext,
+  to: Destination,
+  { subject, row, details, here }: EndpointJob,
+  { wanted, changes, hasTransformation }: {
+    wanted: WantedEndpoint;
+    changes: Changes;
+    hasTransformation: boolean;
+  },
+  merge: Merge,
+): { gaps: Problem[]; isWaived: boolean } {
+  const unknownFields = [
+    ...new Set([...to.unknownFields, ...unknownFieldsOf("endpoint", row), ...details.unknownFields]),
+  ];
+  const inSvix = {
+    row,
+    details,
+    wanted,
+    unknownFields,
+    here: undefined,
+    hasTransformation: false,
+    siblings: [],
+  };
+  const cause = gapsOf(inSvix).map(({ reason }) => reason);
+  merge.record(CAUSE, cause);
+  const gaps = gapsOf({
+    ...inSvix,
+    unknownFields: unknownFields.filter((field) => !ctx.report.accepts(field)),
+    here: here && withCredentialsAfter(here, changes.patch),
+    hasTransformation,
+    siblings: to.endpoints,
+  });
+  const isWaived = [row.id, "all"].some((id) => ctx.options.enableAnyway.includes(id)) ||
+    !changes.isMoved && !merge.rules.overwrites && isEnabledDespite(ctx, subject, here, cause);
+  return { gaps, isWaived };
+}
+
+function enabledAfter(
+  here: Json,
+  wanted: WantedEndpoint,
+  hasOpenGap: boolean,
+  merge: Merge,
+  found: Findings,
+): boolean {
+  if (hasOpenGap) {
+    // One that a person has disabled stays so when the gap closes.
+    if (merge.rules.last === undefined || here.enabled) merge.record("enabled", false);
+    return false;
+  }
+  if (here?.enabled === false && here.disabled_reason !== "manual" && wanted.enabled) {
+    found.notes.push(`It stays disabled: the service disabled it (${here.disabled_reason}).`);
+    return false;
+  }
+  return merge.takes("enabled", here?.enabled ?? null, wanted.enabled) ? wanted.enabled : here.enabled;
 }
 
 /** @returns our id of it */
@@ -131,44 +253,21 @@ async function raiseLimit(
   found.notes.push(`Raised the tenant's policy.max_endpoints to ${max_endpoints}.`);
 }
 
-/** @returns our id of it */
+/** @param secret what to rotate its secret to, if anything @returns our id of it */
 async function update(
   ctx: EndpointContext,
-  to: Destination,
-  { subject, row, details, here }: EndpointJob,
-  wanted: WantedEndpoint,
-  found: Findings,
+  { subject, here }: EndpointJob,
+  patch: Json,
+  secret: string | false | undefined,
 ): Promise<string> {
-  const path = `/v1/webhooks/${here.id}`, { hasReadableSecrets } = to;
-  const comparesHeaders = hasReadableSecrets && Object.keys(wanted.headers).length > 0;
-  const patch = patchOf({
-    here,
-    wanted,
-    headersHere: comparesHeaders ? (await ctx.api.call("GET", `${path}/headers`)).headers : {},
-    headerNames: headerNamesOf(details),
-    isSvixNewer: Date.parse(row.updatedAt) > Date.parse(here.updated_at),
-  }, found);
-  if (hasOverriddenPassword(here, row, wanted)) patch.auth = null;
-  if (!hasReadableSecrets) {
-    found.problems.push({
-      reason: "Cannot tell whether its secret has changed: the tenant's secrets are not readable.",
-      fix: `Set policy.readable_secrets of ${to.id}, then run the import again.`,
-    });
-  }
-  const rotates = hasReadableSecrets && wanted.secret !== undefined &&
-    !isSameSecret(wanted.secret, (await ctx.api.call("GET", `${path}/secret`)).secret);
+  const path = `/v1/webhooks/${here.id}`, fields = Object.keys(patch);
   if (ctx.options.dryRun && patch.url !== undefined) await ctx.urls.require(patch.url);
   await ctx.types.allowSubscribing(
     (patch.events ?? []).filter((name: string) => !here.events.includes(name)),
   );
-  const fields = Object.keys(patch);
   // Before the PATCH, which may enable it. The previous secret signs beside it for a day, as in Svix.
-  if (rotates) await write(ctx, "POST", `${path}/rotate-secret`, { secret: wanted.secret });
+  if (secret) await write(ctx, "POST", `${path}/rotate-secret`, { secret });
   if (fields.length > 0) await write(ctx, "PATCH", path, patch);
-  ctx.report.compared("endpoints", subject, rotates ? [...fields, "secret"] : fields);
+  ctx.report.compared("endpoints", subject, secret ? [...fields, "secret"] : fields);
   return here.id;
 }
-
-/** By their bytes: the last character of base64 has spare bits. */
-const isSameSecret = (a: string, b: string): boolean =>
-  atob(a.replace("whsec_", "")) === atob(b.replace("whsec_", ""));

@@ -2,14 +2,13 @@
  * Gaps: the reasons why an endpoint's receiver would get more, or something else, than it gets from Svix. An endpoint
  * with a gap is kept disabled. A gap closes when the user supplies the missing part here. Pure.
  */
-import { isSameOrigin } from "../../../actors/accounts/endpoints/credentials/url_credentials.ts";
 import { splitUserinfo } from "../../../lib/http/auth/userinfo.ts";
 import { nameFault } from "../../../lib/http/endpoint_headers.ts";
 import type { Json } from "../../api.ts";
 import { shellWord } from "../../shell_word.ts";
 import type { Problem } from "../report.ts";
 import type { EndpointDetails, Feature } from "../source/endpoint_details.ts";
-import { hasOverriddenPassword, splitHeaders, type WantedEndpoint } from "./translate.ts";
+import { hasExpired, splitHeaders, type WantedEndpoint } from "./translate.ts";
 
 /** Stands for our id of the endpoint in a `fix`, until it has one. */
 export const WEBHOOK_ID = "WEBHOOK_ID";
@@ -18,11 +17,13 @@ export interface GapInput {
   row: Json;
   details: EndpointDetails;
   wanted: WantedEndpoint;
-  /** As `/v1` shows it. Undefined before its first import. */
+  /** As `/v1` shows it, with the credentials that this run leaves. Undefined before its first import. */
   here: Json | undefined;
   hasTransformation: boolean;
   /** The tenant's endpoints. */
   siblings: readonly Json[];
+  /** Of the endpoint and of its application (`known_fields.ts`). */
+  unknownFields: readonly string[];
 }
 
 const FEATURES: Record<Exclude<Feature, "oauth">, Problem & { isSupplied(input: GapInput): boolean }> = {
@@ -50,6 +51,7 @@ export const gapsOf = (input: GapInput): Problem[] => [
   ...headerGaps(input),
   ...featureGaps(input),
   ...audienceGaps(input),
+  ...limitGaps(input),
 ];
 
 function secretGaps({ details: { secret }, wanted }: GapInput): Problem[] {
@@ -70,7 +72,7 @@ function secretGaps({ details: { secret }, wanted }: GapInput): Problem[] {
   }];
 }
 
-function headerGaps({ row, details, wanted, here }: GapInput): Problem[] {
+function headerGaps({ details, here }: GapInput): Problem[] {
   if (details.headers === null) {
     return [{
       reason: "Svix does not show its headers to this token.",
@@ -83,12 +85,9 @@ function headerGaps({ row, details, wanted, here }: GapInput): Problem[] {
     if (fault === null) hidden.push(name);
     else refused.push([name, fault]);
   }
-  // What was supplied here does not move to another origin.
-  const supplied = here !== undefined && isSameOrigin(here.url, wanted.url) ? here : undefined;
-  const hasOwnCredentials = Boolean(supplied?.auth) && !hasOverriddenPassword(here, row, wanted);
   const isMissing = (name: string): boolean =>
-    !Object.hasOwn(supplied?.headers ?? {}, name.toLowerCase()) &&
-    !(hasOwnCredentials && name.toLowerCase() === "authorization");
+    !Object.hasOwn(here?.headers ?? {}, name.toLowerCase()) &&
+    !(here?.auth && name.toLowerCase() === "authorization");
   return [
     ...hidden.filter(isMissing).map((name) => ({
       reason: `Svix does not show the value of its header ${name}.`,
@@ -161,6 +160,35 @@ function audienceGaps({ row, wanted, here, siblings }: GapInput): Problem[] {
     gaps.push({
       reason: `The endpoint ${twin.id} has the same URL, so the receiver would get messages twice.`,
       fix: "Delete that one",
+    });
+  }
+  return gaps;
+}
+
+/** Limits in Svix that the service has no setting for, or does not know. */
+function limitGaps({ row, unknownFields }: GapInput): Problem[] {
+  const gaps: Problem[] = unknownFields.map((field) => ({
+    reason: `Svix has the field ${field} for it, which is unknown to this import and may limit what it gets.`,
+    fix: `Look it up in Svix's documentation. If it is harmless, pass --accept ${shellWord(field)}`,
+  }));
+  if (row.channelsQuery) {
+    gaps.push({
+      reason: `Its channelsQuery is not supported, so it would get other channels too: ${row.channelsQuery}.`,
+      fix: "Replace the query with a list of channels in Svix",
+    });
+  }
+  if (row.expiry) {
+    gaps.push({
+      reason: hasExpired(row)
+        ? `It has expired in Svix at ${row.expiry}.`
+        : `It expires in Svix at ${row.expiry}, and an endpoint here does not expire.`,
+      fix: "Delete it in Svix or remove its expiry,",
+    });
+  }
+  if (row.otherSettings?.length > 0) {
+    gaps.push({
+      reason: `It has settings that Svix's API does not show: ${row.otherSettings.join(", ")}.`,
+      fix: `Set them here (pylota-webhooks endpoints update ${WEBHOOK_ID}), enable it,`,
     });
   }
   return gaps;

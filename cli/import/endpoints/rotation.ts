@@ -12,7 +12,7 @@ const DEFAULT_GRACE_MS = DAY_MS, MAX_GRACE_MS = 7 * DAY_MS;
 const CREATION_MS = 1;
 
 /** Null: no previous secret can be valid. */
-export function rotationNote({ createdAt, updatedAt }: Json, now: number): string | null {
+export function rotationNote({ id, createdAt, updatedAt }: Json, now: number): string | null {
   const at = Date.parse(updatedAt);
   if (!(now - at < MAX_GRACE_MS) || at - Date.parse(createdAt) <= CREATION_MS) return null;
   const when = now - at < DEFAULT_GRACE_MS
@@ -22,5 +22,5 @@ export function rotationNote({ createdAt, updatedAt }: Json, now: number): strin
     iso(at)
   }. If its secret was rotated, the receiver may still use the previous ` +
     `secret, which Svix does not show. Switch when the grace period has ended, ${when}. Or set the previous secret ` +
-    `(pylota-webhooks endpoints rotate ${WEBHOOK_ID} --secret-file FILE) and run the import again: then both sign for a day.`;
+    `(pylota-webhooks endpoints rotate ${WEBHOOK_ID} --secret-file FILE) and import with --overwrite ${id}: then both sign for a day.`;
 }

@@ -1,7 +1,8 @@
 /** An endpoint of Svix as the body of `POST /v1/tenants/{tenant_id}/webhooks`, by the rules of `/api/v1`. Pure. */
-import { splitUserinfo } from "../../../lib/http/auth/userinfo.ts";
+import { storedChannels } from "../../../lib/events/channels.ts";
 import { checkHeaders, type EndpointHeaders } from "../../../lib/http/endpoint_headers.ts";
 import type { Metadata } from "../../../lib/metadata.ts";
+import { realNow } from "../../../lib/runtime/ports.ts";
 import { MAX_ENDPOINT_DESCRIPTION_CHARS, MAX_ENDPOINT_TYPES } from "../../../lib/store/rows/endpoints.ts";
 import { effectiveUrl, endpointIn, secret } from "../../../routes/svix/endpoints/input.ts";
 import { eventsOf } from "../../../routes/svix/endpoints/subscriptions.ts";
@@ -17,7 +18,8 @@ export interface WantedEndpoint {
   /** Undefined: refused. */
   external_id: string | null | undefined;
   description: string | null;
-  channels: string[] | null;
+  /** Undefined: Svix selects them by a query. */
+  channels: string[] | null | undefined;
   max_per_second: number | null;
   metadata: Metadata | null | undefined;
   /** Undefined: hidden or refused. */
@@ -33,11 +35,11 @@ export function translate(row: Json, details: EndpointDetails, found: Findings):
   const input = required(endpointIn, {
     url: row.url,
     disabled: row.disabled,
-    eventTypes: row.eventTypes ?? row.filterTypes,
-    channels: row.channels,
+    eventTypes: nullIfEmpty(row.eventTypes ?? row.filterTypes),
+    channels: nullIfEmpty(row.channels),
     throttleRate: (row.throttleRate ?? row.rateLimit) || null,
   }, "endpoint");
-  const events = eventsOf(input.eventTypes?.length ? input.eventTypes : null, null);
+  const events = eventsOf(input.eventTypes ?? null, null);
   if (events.length > MAX_ENDPOINT_TYPES) {
     const message = `Cannot import the endpoint: it lists more than ${MAX_ENDPOINT_TYPES} event types.`;
     throw new Refused("invalid_request", message, FIX_IN_SVIX);
@@ -55,22 +57,22 @@ export function translate(row: Json, details: EndpointDetails, found: Findings):
     events,
     external_id: optional(endpointIn.shape.uid, row, "uid", found),
     description: descriptionOf(row, found) || null,
-    channels: input.channels?.length ? [...new Set(input.channels)] : null,
+    channels: row.channelsQuery ? undefined : storedChannels(input.channels) ?? null,
     max_per_second: input.throttleRate ?? null,
     metadata: optional(endpointIn.shape.metadata, row, "metadata", found),
     secret: secret.safeParse(details.secret).data,
     headers: splitHeaders(details).accepted,
-    enabled: !input.disabled,
+    enabled: !input.disabled && !hasExpired(row),
   };
 }
 
+/** An empty list is a gap (`gaps.ts`), so the endpoint can still be imported. */
+const nullIfEmpty = (list: Json): unknown => list?.length === 0 ? null : list;
+
+export const hasExpired = ({ expiry }: Json): boolean => Date.parse(expiry) <= realNow();
+
 export const headerNamesOf = ({ headers }: EndpointDetails): string[] =>
   headers === null ? [] : [...Object.keys(headers.headers), ...headers.sensitive];
-
-/** Whether basic credentials here stem from the URL in Svix, where an `Authorization` header overrides them. */
-export const hasOverriddenPassword = (here: Json, row: Json, wanted: WantedEndpoint): boolean =>
-  here?.auth?.type === "basic" && splitUserinfo(wanted.url) === null &&
-  splitUserinfo(row.url)?.username === here.auth.username;
 
 const descriptionOf = (row: Json, found: Findings): string =>
   endpointIn.shape.description.safeParse(row.description).data ??

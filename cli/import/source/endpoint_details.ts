@@ -3,6 +3,7 @@ import * as z from "zod";
 import { type Json, segment } from "../../api.ts";
 import { Refused } from "../../command.ts";
 import { deniesRoute, isAbsent, type SvixClient, type SvixResponse } from "./client.ts";
+import { unknownFieldsOf } from "./known_fields.ts";
 
 export type Feature = "transformation" | "oauth" | "mtls" | "ca";
 
@@ -17,6 +18,10 @@ export interface EndpointDetails {
   unknownFeatures: Feature[];
   /** Its OAuth settings, as far as Svix shows them. */
   oauth?: z.output<typeof oauthOut> | undefined;
+  /** The code and the variables of its transformation, if it uses one. */
+  transformation?: object | undefined;
+  /** Of its secret and its headers (`known_fields.ts`). */
+  unknownFields: string[];
 }
 
 const headersOut = z.object({
@@ -55,20 +60,25 @@ export class EndpointReader {
   async read(appId: string, endpointId: string): Promise<EndpointDetails | null> {
     const path = `/app/${segment(appId)}/endpoint/${segment(endpointId)}`;
     const features: Feature[] = [], unknownFeatures: Feature[] = [];
-    let oauth: EndpointDetails["oauth"];
+    let oauth: EndpointDetails["oauth"], transformation: object | undefined;
     for (const feature of Object.keys(PROBES) as Feature[]) {
       const settings = await this.#settingsOf(path, feature);
       if (settings !== false) (settings ? features : unknownFeatures).push(feature);
       if (settings && feature === "oauth") oauth = oauthOut.safeParse(settings.config ?? settings).data;
+      if (settings && feature === "transformation") {
+        transformation = { code: settings.code ?? null, variables: settings.variables ?? null };
+      }
     }
-    const headers = await this.#headers(path);
+    const { headers, unknownFields } = await this.#headers(path);
     // Last, because it shows that no earlier 404 meant a deleted endpoint.
     const response = await this.svix.get(`${path}/secret`), { status, body } = response;
     if (status === 404 && body) return null;
     if (status !== 403 && (status !== 200 || typeof body?.key !== "string")) {
       throw this.svix.unexpected(response, "the secret");
     }
-    return { secret: status === 200 ? body.key : null, headers, features, unknownFeatures, oauth };
+    if (status === 200) unknownFields.push(...unknownFieldsOf("secret", body));
+    const secret = status === 200 ? body.key : null;
+    return { secret, headers, features, unknownFeatures, oauth, transformation, unknownFields };
   }
 
   /** @throws Refused when a route that has worked seems to be missing, as behind a proxy during a deployment */
@@ -83,13 +93,13 @@ export class EndpointReader {
     );
   }
 
-  async #headers(path: string): Promise<EndpointDetails["headers"]> {
+  async #headers(path: string): Promise<Pick<EndpointDetails, "headers" | "unknownFields">> {
     const response = await this.#get(path, "headers");
-    if (response.status === 403) return null;
-    if (isAbsent(response)) return { headers: {}, sensitive: [] };
+    if (response.status === 403) return { headers: null, unknownFields: [] };
+    if (isAbsent(response)) return { headers: { headers: {}, sensitive: [] }, unknownFields: [] };
     const { data } = headersOut.safeParse(response.body);
     if (response.status !== 200 || data === undefined) throw this.svix.unexpected(response, "the headers");
-    return data;
+    return { headers: data, unknownFields: unknownFieldsOf("headers", response.body) };
   }
 
   /** False: the endpoint does not use the feature. Null: unknown. */

@@ -25,7 +25,7 @@ export const listEventTypes = (svix: SvixClient): Promise<Json[]> =>
     path: "/event-type",
     what: "the event types",
     key: "name",
-    query: { include_archived: "true", with_content: "true" },
+    query: { archive_status: "all", include_archived: "true", with_content: "true" },
     exact: true,
   });
 

@@ -190,6 +190,7 @@ const KEPT: Record<string, Shape> = {
   endpoint_named: string,
   source: object({ id: string, tenant_id: string, name: string, provider: string, secrets_enc: string }),
   source_named: string,
+  import_record: object({ sealed: string }),
   endpoint_count: number,
   key: object({ id: string, hash: string, permissions: arrayOf(string) }),
   key_id: string,

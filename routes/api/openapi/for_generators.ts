@@ -8,7 +8,7 @@ import { operationNames, withNames } from "./names.ts";
 const JSON_TYPE = "application/json";
 /** An export is labelled so for a client that asks for it first. */
 const PLAIN_TEXT: Content = { "text/plain": { schema: { type: "string" } } };
-const INCLUDED_PATHS = /^\/(v1\/(?!relay\/|config\b)|health$|ready$)/;
+const INCLUDED_PATHS = /^\/(v1\/(?!relay\/|config\b|import-records$)|health$|ready$)/;
 
 /** Whether the document has this route. */
 export const isWebhookApi = (row: { method: string; path: string }): boolean =>

@@ -100,6 +100,7 @@ const RULES: readonly PartRule[] = [
     tags: ["Service", "DeadLetters", "platform", "metrics"],
   },
   { name: "config", title: "Configuration", guide: "operate/config", tags: ["config"] },
+  { name: "import-records", title: "Import records", guide: "guides/svix-import", tags: ["import-records"] },
   { name: "downloads", title: "Downloads", tags: ["openapi.json", "packages", "docs"] },
   { name: "requests", title: "Erasures and exports", tags: ["erasure-requests", "exports"] },
 ];

@@ -13,6 +13,7 @@ const UNAUDITED: Record<string, RegExp> = {
   "changes a mailbox or a domain, which sends an event": /^(POST|PATCH) .*\/identities|\/domains/,
   "is a dry run": /\/config\/diff$/,
   "is a relay's heartbeat": /^PUT \/v1\/outboxes|\/relay\/check$/,
+  "is an import's note of changes that are audited themselves": /^PUT \/v1\/import-records$/,
   "only tries or checks": /\/transformation\/try$|\/doctor/,
   "ends the caller's own token": /\/auth\/logout$/,
   "is audited only where it has an effect, which it has not here": /\/skip$|\/sign-ins\//,

@@ -67,26 +67,6 @@ Deno.test(
 );
 
 Deno.test(
-  "import: each note about what was removed in Svix names what removes it here",
-  withScene(async (scene) => {
-    const { svix } = scene, app = svix.app("acme", { metadata: { a: "1", b: "2" } });
-    const fields = { url: "https://me:pass@hooks.example.com/", metadata: { a: "1", b: "2" } };
-    const endpoint = svix.endpoint(app, fields, { headers: { "X-A": "1", "X-B": "2", "X-$'": "3" } });
-    await scene.run();
-    app.row.metadata = endpoint.row.metadata = { a: "1" };
-    endpoint.row.url = "https://hooks.example.com/";
-    endpoint.headers = { "X-A": "1" };
-    const { text } = await scene.run(), [, path, body] = /PATCH \/v1(\S+) with (.*?)\)/.exec(text)!;
-    await scene.v1("PATCH", path!, JSON.parse(body!));
-    for (const command of commandsIn(text)) assert.equal(await scene.pmail(...command), 0);
-    assert.deepEqual((await scene.run()).notes, []);
-    const { headers, metadata, auth } = await scene.imported(app, endpoint);
-    assert.deepEqual([Object.keys(headers), metadata, auth], [["x-a"], { a: "1" }, null]);
-    assert.deepEqual((await scene.v1("GET", "/tenants/acme")).metadata, { a: "1" });
-  }),
-);
-
-Deno.test(
   "import: a line names its endpoint, and nobody is told to register a reserved type",
   withScene(async (scene) => {
     const { svix } = scene, app = svix.app("acme"), eventTypes = ["endpoint.disabled"];
@@ -142,7 +122,10 @@ Deno.test(
       await scene.pmail(...commandsIn(notes[0].note)[0].slice(0, 3), "--secret", secretOf("o")),
       0,
     );
-    assert.deepEqual((await scene.run()).updates.map(({ fields }: Json) => fields), [["secret"]]);
+    const overwrite = [/--overwrite (\w+)/.exec(notes[0].note)![1]!];
+    assert.deepEqual((await scene.run({ overwrite })).updates.map(({ fields }: Json) => fields), [[
+      "secret",
+    ]]);
     const { id, previous_secret_expires_at } = await scene.imported(app, rotated);
     assert.equal(Date.parse(previous_secret_expires_at), scene.api.now + DAY_MS);
     assert.equal((await scene.v1("GET", `/webhooks/${id}/secret`)).secret, rotated.secret);
@@ -157,14 +140,14 @@ Deno.test(
     const endpoint = svix.endpoint(app, { version: 2, filterTypes: ["order.paid"] }, {
       headers: { "a.b": "1" },
     });
-    const { problems, text } = await scene.run();
-    assert.deepEqual(problems, []);
-    assert.match(text, /order\.paid: Its description is cut to 8000 characters/);
+    assert.match((await scene.run()).problems[0].reason, /Its description is cut to 8000 characters/);
+    const accept = ["long-text"];
+    assert.deepEqual((await scene.run({ accept })).problems, []);
     assert.equal((await shown(scene, pathOf(app, endpoint))).version, 2);
     app.row.uid = "renamed";
     const [, path, body] = /PATCH \/api\/v1(\S+) with (\{.*\})/.exec((await scene.run()).text)!;
     await scene.api.svix("PATCH", path, JSON.parse(body));
-    assert.deepEqual((await scene.run()).problems, []);
+    assert.deepEqual((await scene.run({ accept })).problems, []);
     await assertSettled(scene);
   }),
 );

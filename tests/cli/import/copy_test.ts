@@ -220,12 +220,12 @@ Deno.test(
 );
 
 Deno.test(
-  "import: a first run costs the service one request a row, and the open server two an endpoint",
+  "import: a first run costs the service two requests a row, and the open server two an endpoint",
   withScene(async (scene) => {
     const { svix } = scene, count = 30;
     for (let i = 0; i < count; i++) svix.endpoint(svix.app(`app-${i}`));
     assert.equal((await scene.run()).endpoints.created, count);
-    assert.equal(scene.requests.length, 3 + 2 * count);
+    assert.equal(scene.requests.length, 4 + 4 * count);
     assert.deepEqual(
       scene.requests.filter((line) => !line.includes(" /v1/")),
       ["GET /health"],
@@ -235,7 +235,7 @@ Deno.test(
     // Four applications at once find nine routes missing, and five are missing in the environment.
     assert.ok(svix.requests.length <= 2 + 3 * count + 4 * 9 + 5, String(svix.requests.length));
     await assertSettled(scene);
-    assert.equal(scene.requests.length, 2 + 2 * count);
+    assert.equal(scene.requests.length, 3 + 2 * count);
   }),
 );
 

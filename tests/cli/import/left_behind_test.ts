@@ -26,7 +26,7 @@ Deno.test(
 );
 
 Deno.test(
-  "import: the cloud's other features, and each rate, get a note",
+  "import: the cloud's other features are problems until they are accepted, and each rate gets a note",
   withScene(async (scene) => {
     const { svix } = scene, app = svix.app("acme", { rateLimit: 3 });
     svix.type("order.paid");
@@ -47,7 +47,10 @@ Deno.test(
       [`/api/v1/app/${app.row.id}/integration`]: [{ id: "integ_1", name: "CRM" }],
       [`/api/v1/app/${plain.row.id}/integration`]: [],
     };
-    const { problems, notes } = await scene.run();
+    const first = await scene.run();
+    const accept = first.problems.map(({ fix }: Json) => /--accept ([\w-]+)/.exec(fix)![1]);
+    assert.deepEqual([accept.length, first.notes.length], [8, 2]);
+    const { problems, notes } = await scene.run({ accept });
     const wanted = [
       "ep_ops",
       "con_1",
@@ -72,7 +75,7 @@ Deno.test(
     for (let i = 0; i < 6; i++) svix.app(`app${i}`);
     assert.deepEqual((await scene.run()).notes, []);
     assert.ok(svix.requests.filter((path) => path.includes("/destination")).length <= 4);
-    for (const [status, notes, problems] of [[401, 1, 0], [403, 1, 0], [500, 0, 6]] as const) {
+    for (const [status, notes, problems] of [[401, 0, 1], [403, 0, 1], [500, 0, 6]] as const) {
       svix.intercept = ({ pathname }) => pathname.endsWith("/destination") ? svixFailure(status) : undefined;
       const report = await scene.run();
       assert.deepEqual([report.complete, report.notes.length, report.problems.length], [

@@ -14,6 +14,10 @@ const CASES: [row: object, more: Partial<MockEndpoint>, outcome: Outcome, reason
   [{ eventTypes: ["order.*"] }, {}, "absent", /eventTypes/],
   [{ channels: ["a b"] }, {}, "absent", /channels/],
   [{ eventTypes: [] }, {}, "disabled", /is empty/],
+  [{ channels: [] }, {}, "disabled", /is empty/],
+  [{ channelsQuery: 'any("a")' }, {}, "disabled", /channelsQuery is not supported/],
+  [{ expiry: "2020-01-01T00:00:00Z" }, {}, "disabled", /has expired/],
+  [{ expiry: "2999-01-01T00:00:00Z" }, {}, "disabled", /does not expire/],
   [{}, { headers: { Authorization: "hidden" } }, "disabled", /value of its header Authorization/],
   [{}, { headers: { "Proxy-Authorization": "hidden" } }, "disabled", /cannot be sent/],
   [{}, { headers: { Cookie: "hidden", "X-Ok": "hidden" } }, "disabled", /Cookie cannot be sent/],
@@ -136,7 +140,8 @@ Deno.test(
       const [, status] = statuses.find(([end]) => pathname.endsWith(end)) ?? [];
       return status === undefined ? undefined : svixFailure(status);
     };
-    const report = await scene.run();
+    assert.match((await scene.run({ dryRun: true })).problems[0].fix, /--accept endpoint-authentication/);
+    const report = await scene.run({ accept: ["endpoint-authentication"] });
     assert.deepEqual(
       report.problems.map(({ endpoint, application }: Json) => endpoint ?? application),
       [broken, failing, secretless, unknown].map((it) => it!.row.id),
@@ -153,7 +158,10 @@ Deno.test(
 
     svix.intercept = ({ pathname }) => pathname.endsWith("/secret") ? svixFailure(503) : undefined;
     await scene.run();
-    assert.deepEqual(writesOf(scene), ["POST /v1/tenants", "POST /v1/tenants"], "a failure disables nothing");
+    assert.deepEqual(writesOf(scene).filter((line) => !line.endsWith("/import-records")), [
+      "POST /v1/tenants",
+      "POST /v1/tenants",
+    ], "a failure disables nothing");
   }),
 );
 
@@ -211,7 +219,7 @@ Deno.test(
 
     for (const uid of ["acme", "late"]) svix.endpoint(svix.app(uid, { id: `app_staging${uid}` }));
     for (const _ of ["first", "repeated"]) {
-      const { problems } = await scene.run();
+      const { problems } = await scene.run({ accept: ["deleted-applications"] });
       assert.match(problems[0].reason, /without its uid/);
       assert.match(problems[1].reason, /may belong to another Svix environment/);
       assert.deepEqual((await shown(scene, "/app/late/endpoint")).data, []);

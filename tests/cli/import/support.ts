@@ -22,7 +22,13 @@ export const instantTimers = (waits: number[] = []): Timers =>
 
 export const JWT_SECRET = "the secret of the old server";
 
-type RunOptions = Partial<ImportOptions> & { url?: string; token?: string; key?: string };
+type RunOptions = Partial<ImportOptions> & {
+  url?: string;
+  token?: string;
+  key?: string;
+  accept?: string[];
+  Client?: typeof SvixClient;
+};
 
 export interface Scene {
   api: SvixApi;
@@ -60,12 +66,15 @@ export function withScene(test: (scene: Scene) => Promise<void>): () => Promise<
       serverUrl: server.serverUrl,
       requests: [],
       requestsLeft: Infinity,
-      async run({ url = svix.url, token = svix.token, key = api.token, ...given } = {}) {
-        const options = { dryRun: false, adopt: false, enableAnyway: [], ...given }, notice = () => {};
-        const report = new Report(options.dryRun);
+      async run(
+        { url = svix.url, token = svix.token, key = api.token, accept, Client = SvixClient, ...given } = {},
+      ) {
+        const options = { dryRun: false, adopt: false, enableAnyway: [], overwrite: [], ...given },
+          notice = () => {};
+        const report = new Report(options.dryRun, accept);
         scene.requests = [];
         await runImport({
-          svix: new SvixClient(url, token, { notice, timers: instantTimers() }),
+          svix: new Client(url, token, { notice, timers: instantTimers() }),
           api: openApi(lineWith({ PM_URL: server.serverUrl, PM_API_KEY: key }, notice), null),
           options,
           report,

@@ -100,6 +100,9 @@ const TABLE: Record<string, Case[]> = {
       "disabled_kinds.0": "must be one of: webhook, slack, teams, discord, sqs, sns, eventbridge, s3",
     }],
   ],
+  "PUT /v1/import-records": [
+    ["too many digests", { digests: { a: "x".repeat(45_000) } }, { digests: "must be at most 45000 bytes" }],
+  ],
   "POST /v1/config/diff": [["no list", { entries: {} }, { entries: "must be a list" }]],
   "POST /v1/config/apply": [["no settings, which must not delete", {
     entries: [{ section: "branding", name: "" }],
@@ -784,6 +787,7 @@ const FREE = [
   "metrics",
   "filter",
   "metadata",
+  "digests",
   "versions",
 ];
 

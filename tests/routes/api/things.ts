@@ -246,6 +246,7 @@ const PARTICULARS: Record<string, Particular> = {
   "POST /v1/tenants": { body: () => ({ slug: "new", name: "New" }) },
   "PUT /v1/tenants/{tenant_id}": { body: () => ({ name: "New" }) },
   "PATCH /v1/tenants/{tenant_id}": { body: () => ({ name: "New" }) },
+  "PUT /v1/import-records": { body: () => ({ name: "application:app_1", digests: { name: "a" } }) },
   "POST /v1/partners": { body: () => ({ name: "New" }) },
   "PATCH /v1/partners/{partner_id}": { body: () => ({ name: "New" }) },
   "POST /v1/keys": {
