@@ -4,6 +4,7 @@
  */
 import { ApiError } from "../lib/errors.ts";
 import type { Run, Task, TaskOptions, Work } from "../lib/runtime/background/task.ts";
+import { discardAbandoned } from "../lib/store/events/payload/staging.ts";
 import { pacedScan } from "../lib/store/paced_scan.ts";
 import { purgeTenants } from "./accounts/deletion/purge.ts";
 import { isTimeForOldRows, registerRetention } from "./delivery/retention/task.ts";
@@ -82,6 +83,7 @@ export function registerChores(d: ChoresDeps, { members, tender, repairer }: Ope
   const troubles = register({
     [REPAIR_TASK]: (run) => repairIndex({ ...d, ...members, kv: pacedScan(d) }, run),
   }, { detached: true });
+  const staged = register({ staged_chunks: () => discardAbandoned(d) }, { detached: true });
   let failovers = 0;
   const wakeups = register({
     async wakeups(run) {
@@ -141,6 +143,7 @@ export function registerChores(d: ChoresDeps, { members, tender, repairer }: Ope
       const checksWakeups = (isWarm || d.kv.onFailover !== undefined) && isTimeForOldRows(d.now());
       wakeClock(checksWakeups);
       if (failovers > 0 || checksWakeups) wakeAll(wakeups);
+      if (isTimeForOldRows(d.now())) wakeAll(staged);
       if (d.incidents.hasOpen || isTimeForOldRows(d.now())) wakeAll(incidents);
       const isNew = !isWarm;
       pump.whenJobsExist(() => {

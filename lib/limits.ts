@@ -37,6 +37,10 @@ export const QUICK_MS = 1;
 export const SIDE_WORK_MS = 5 * SECOND_MS;
 /** An envelope and its index rows are one commit. Large ones are written in chunks. */
 export const MAX_ENVELOPE_BYTES = 512 * 1024;
+/** The body of a provider's request to a source. */
+export const MAX_SOURCE_BODY_BYTES = 5 * 1024 * 1024;
+/** The event that holds such a body, if need be as base64. Its chunks are written before its commit. */
+export const MAX_LARGE_PAYLOAD_BYTES = 7 * 1024 * 1024;
 
 invariant(VISIBILITY_MS > MAX_DEADLINE_MS + COMMIT_SLACK_MS, "J3");
 invariant(GRACEFUL_STOP_MS < STOP_KILL_MS, "J2");

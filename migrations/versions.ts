@@ -52,6 +52,7 @@ export const VERSIONS: readonly StoreVersion[] = [
   { version: 10, release: "0.15.0" },
   // The schema row says when the store reached each version.
   // An endpoint may have several previous secrets.
+  // A source's event may have the types of its batch's items, and a payload of more than one commit.
   { version: 11, release: "0.16.0" },
 ];
 

@@ -40,6 +40,7 @@ import { LinesRevision } from "./order/revision.ts";
 import { releaseClaims } from "./scheduling/release_claims.ts";
 import { Pump } from "./scheduling/pump/pump.ts";
 import { Recorder, type RecorderDeps } from "./pipeline/record.ts";
+import type { TakeRoom } from "./pipeline/job_events.ts";
 import { AdmissionControl } from "./scheduling/admission_control.ts";
 import { AttemptRunner } from "./pipeline/attempt_runner.ts";
 import type { IncidentMonitor } from "./degradation/monitor.ts";
@@ -234,11 +235,22 @@ export class Flow {
   }
 
   /** A claimed job becomes deliveries. Each enters its endpoint's lane, in the room that was promised to the job. */
-  async #open(claimed: Claim, hot: Hot | null, release: () => void): Promise<void> {
-    const claim = openClaim(claimed, this.d.now());
+  async #open(claimed: Claim, hot: Hot | null, releaseJob: () => void): Promise<void> {
+    const claim = openClaim(claimed, this.d.now()), largeRooms: (() => void)[] = [];
+    const takeRoom: TakeRoom = (whose, bytes) => {
+      const room = this.memory.promiseLarge(whose, bytes);
+      if (room !== null) largeRooms.push(room);
+      return room !== null;
+    };
+    const release = (): void => {
+      for (const releaseRoom of largeRooms) releaseRoom();
+      releaseJob();
+    };
     this.#hold(claim);
     this.#opening.add(claim);
-    const parts = await this.#partsOf(claim, hot).catch((error) => this.#threw(claim, claim.job, error));
+    const parts = await this.#partsOf(claim, hot, takeRoom).catch((error) =>
+      this.#threw(claim, claim.job, error)
+    );
     let left = parts.length;
     if (left === 0) this.#goOn(claim, [], release);
     await Promise.all(parts.map(async (part) => {
@@ -247,16 +259,17 @@ export class Flow {
     }));
   }
 
-  async #partsOf(claim: OpenClaim, hot: Hot | null): Promise<Part[]> {
+  async #partsOf(claim: OpenClaim, hot: Hot | null, takeRoom: TakeRoom): Promise<Part[]> {
     const { job } = claim, { observer } = this.d;
     if (job.kind === "deliver") {
       return [{
         job,
-        deliveries: () => openDeliver(claim as OpenClaim<DeliverJob>, this.d),
+        deliveries: () => openDeliver(claim as OpenClaim<DeliverJob>, { ...this.d, takeRoom }),
       }];
     }
     return await fanOut(claim as OpenClaim<FanoutJob>, hot, {
       ...this.d,
+      takeRoom,
       fanned: (event, deliveries) => {
         this.memory.fannedOut(event, deliveries);
         observer.fanned(event, claim.takenAt);

@@ -2,7 +2,7 @@
  * A provider's Redeliver button repeats a request with its id. If the event has failed at an endpoint, that is a person's
  * wish to send it again, so the repeat becomes a resend to that endpoint.
  */
-import { takes } from "../../lib/events/match.ts";
+import { type EventTypes, takesEvent } from "../../lib/events/match.ts";
 import type { EndpointId } from "../../lib/ids.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
@@ -25,12 +25,12 @@ export interface ForwardAgainDeps {
 export async function forwardAgain(
   d: ForwardAgainDeps,
   tenant: TenantRow,
-  { id, key, type }: Appended,
+  { id, key, ...types }: Appended & EventTypes,
   charge: () => Promise<void>,
 ): Promise<boolean> {
   const selection: ResendSelection = { status: "undelivered", event_ids: [id] }, failed: EndpointId[] = [];
   for (const { row } of await d.directory.candidates({ tenant: tenant.id, partner: tenant.partner_id })) {
-    if (!row.enabled || row.deleted_at !== null || !takes(row.events, type)) continue;
+    if (!row.enabled || row.deleted_at !== null || !takesEvent(row.events, types)) continue;
     if ((await readStates(d.kv, row.id, [key]))[0]!.row?.status === "succeeded") continue;
     const { by_status } = await d.resender.preview(row.id, selection);
     if (by_status.failed + by_status.retrying > 0) failed.push(row.id);

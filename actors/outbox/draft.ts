@@ -2,10 +2,9 @@
  * What one command of an owner sees and writes, on top of the commands before it in its turn (`turn.ts`). Here an
  * event gets its number and its bytes.
  */
-import { channelChars, storedChannels } from "../../lib/events/channels.ts";
+import { channelChars } from "../../lib/events/channels.ts";
 import { invariant } from "../../lib/errors.ts";
-import { buildEnvelope, tooLarge } from "../../lib/events/envelope.ts";
-import { type EventKey, type GivenId, idOfKey, type Ids, messageIdOfKey, ulidTime } from "../../lib/ids.ts";
+import { type EventKey, type GivenId, idOfKey, type Ids, ulidTime } from "../../lib/ids.ts";
 import { indexRoom } from "../../lib/store/events/event_index.ts";
 import { eventRowOf } from "../../lib/store/events/event_row.ts";
 import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";
@@ -18,14 +17,8 @@ import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { keyBytes } from "../../lib/store/commit/measure.ts";
 import type { Appended, NewEvent, Tx } from "./owner.ts";
 import type { Turn } from "./turn.ts";
-import {
-  encodeExtras,
-  type NewExtras,
-  payloadBytes,
-  splitPayload,
-} from "../../lib/store/events/payload/extras.ts";
-import { concatBytes } from "../../lib/bytes.ts";
-import { MAX_ENVELOPE_BYTES } from "../../lib/limits.ts";
+import { payloadBytes } from "../../lib/store/events/payload/extras.ts";
+import { aboutOf, storedEventOf } from "./stored_event.ts";
 
 export interface Written {
   write: Write & { op: "set" | "delete" };
@@ -116,36 +109,15 @@ export class Draft implements Tx {
     const before = alias === null || isFirst ? null : await this.appendedAs(alias);
     if (before !== null) return this.lastAppended = before;
     if (full) throw full;
-    const key = this.ids.ulid() as EventKey;
-    const stored: StoredEvent = {
-      key,
-      id: event.id ?? idOfKey(key), // never the producer's (O4)
-      type: event.type,
-      tenant: this.owner.tenant,
-      partner: this.tenant.partner_id,
-      identity: event.identity ?? null,
-      kind: this.owner.kind,
-      owner: this.owner.id,
-      about: null,
-      seq: this.turn.counts ? this.seq + 1 : null,
-      at: ulidTime(key), // so keys are in the order of `occurred_at`, whatever the clock does
-      body: null,
-    };
-    if (event.asMessage || event.channels || event.raw_type !== undefined) this.#extend(stored, event);
-    if (event.priority === "low") stored.low = true;
-    stored.body = buildEnvelope({
-      id: stored.id,
-      type: stored.type,
-      occurredAt: stored.at,
-      tenant: stored.tenant,
-      identity: stored.identity,
-      sequence: stored.seq,
-      data: event.data,
-    });
-    if (event.extras !== undefined) addExtras(stored, event.extras);
+    const place = { owner: this.owner, tenant: this.tenant, seq: this.turn.counts ? this.seq + 1 : null };
+    const { staged } = event,
+      stored = staged?.event ?? storedEventOf(event, this.ids.ulid() as EventKey, place);
+    if (staged !== undefined) {
+      this.check(staged.marker);
+      this.delete(staged.marker.key);
+    }
     this.seq = stored.seq ?? this.seq;
-    const about = { given: event.event_id, message: event.message, fingerprint: event.fingerprint };
-    for (const write of eventWrites(stored, about, this.#layoutFor(alias))) {
+    for (const write of staged?.writes ?? eventWrites(stored, aboutOf(event), this.#layoutFor(alias))) {
       if (write.op === "set" && write.fresh) {
         this.keyBytes += FRESH_KEY_BYTES;
         this.fresh.push(write);
@@ -154,7 +126,8 @@ export class Draft implements Tx {
     const index = indexRoom(stored);
     this.indexRows += index.mutations;
     // Counted uncompressed, so that what fits a command does not depend on its content. That also covers chunk rows.
-    this.bytes += (event.event_id === undefined ? 150 : 300) + payloadBytes(stored) + index.bytes;
+    this.bytes += (event.event_id === undefined ? 150 : 300) + (staged ? 0 : payloadBytes(stored)) +
+      index.bytes + optionalBytes(stored);
     this.events.push(stored);
     this.lastAppended = appended(stored, alias, false);
     if (event.warnings !== undefined) this.lastAppended.warnings = event.warnings;
@@ -165,16 +138,6 @@ export class Draft implements Tx {
     const { payloadLayout = "plain" } = this.turn.deps;
     const hasLongKey = alias !== null && alias.length + this.owner.id.length > SHORT_ALIAS_CHARS;
     return payloadLayout === "paged" && hasLongKey ? "compressed" : payloadLayout;
-  }
-
-  /** Adds the fields that few events have. */
-  #extend(stored: StoredEvent, event: NewEvent): void {
-    if (event.asMessage) stored.id = messageIdOfKey(stored.key);
-    const channels = storedChannels(event.channels), { raw_type } = event;
-    if (channels === undefined && raw_type === undefined) return;
-    if (channels !== undefined) stored.channels = channels;
-    if (raw_type !== undefined) stored.raw_type = raw_type;
-    this.bytes += channelChars(channels) + sizeOf(raw_type ?? "");
   }
 
   /**
@@ -204,17 +167,9 @@ export class Draft implements Tx {
   }
 }
 
-/** @throws ApiError 400: an event is one commit, so its extras share the envelope's limit */
-function addExtras(stored: StoredEvent, extras: NewExtras): void {
-  const payload = concatBytes([stored.body!, encodeExtras(extras)]);
-  if (payload.length > MAX_ENVELOPE_BYTES) {
-    // The note of missing forms is ours, so it must not be what makes an event too large.
-    const { missing, ...sent } = extras;
-    if (missing) return sent.headers || sent.forms.length > 0 ? addExtras(stored, sent) : undefined;
-    throw tooLarge(payload.length, extras.forms.length > 0 ? "versions" : "headers");
-  }
-  Object.assign(stored, splitPayload(payload));
-}
+/** The size of the fields that few events have. */
+const optionalBytes = ({ channels, raw_type, item_types }: StoredEvent): number =>
+  channelChars(channels) + sizeOf(raw_type ?? "") + sizeOf(item_types?.join() ?? "");
 
 function appended(
   event: Pick<StoredEvent, "id" | "key" | "type" | "seq" | "at">,

@@ -26,6 +26,7 @@ import type { CommitDeps } from "../../lib/store/commit/committer.ts";
 import type { PayloadLayout } from "../../lib/store/events/payload/layout.ts";
 import { newLines, ordersOf } from "../../lib/store/orders.ts";
 import { fitted, type MemoryDeps } from "../../lib/memory.ts";
+import type { StagedEvent } from "./large_event.ts";
 import type { Storage } from "./storage/storage.ts";
 import { MAX_READS_OF_OTHERS, Turn, TurnFull } from "./turn.ts";
 import type { Priority } from "../../lib/events/priority.ts";
@@ -57,7 +58,10 @@ export interface NewEvent {
   channels?: readonly string[] | null | undefined;
   /** See `EventRow`. */
   raw_type?: string | undefined;
+  item_types?: string[] | undefined;
   extras?: NewExtras | undefined;
+  /** Set by `runWithLargeEvent`, which has made the event and written its chunks. */
+  staged?: StagedEvent;
   /** For its sender. They come back in `Appended`. */
   warnings?: FieldError[] | undefined;
   priority?: Priority | null | undefined;

@@ -9,7 +9,9 @@ import { eventKeys } from "../../lib/store/rows/events.ts";
 import type { Scope } from "../../lib/store/rows/tenants.ts";
 
 /** What can be known of an event without its row. */
-export type Names = Pick<StoredRow, "type" | "owner" | "identity"> & { channels?: string[] | undefined };
+export type Names = Pick<StoredRow, "type" | "owner" | "identity" | "item_types"> & {
+  channels?: string[] | undefined;
+};
 
 export interface Candidate {
   /** An event's key. With `isMark`, a position: the stream has nothing more at or above it. */

@@ -1,5 +1,5 @@
 /** An endpoint's deliveries, one for each event and newest first: an event search that is narrowed to the endpoint. */
-import { takes } from "../../lib/events/match.ts";
+import { takesEvent } from "../../lib/events/match.ts";
 import { type EventKey, ulidFloor } from "../../lib/ids.ts";
 import { merged } from "../../lib/merged.ts";
 import type { Range } from "../../lib/store/events/blocks.ts";
@@ -113,7 +113,7 @@ async function* pendingEvents(
   const from = [range.from ?? "", ulidFloor(backlog.oldest_waiting_at ?? 0)].sort()[1];
   for await (const event of eventsOfScope(d.kv, scopeOfEndpoint(target.row), { ...range, from })) {
     // The mark is beside the event, which another stream may have.
-    yield takes(target.row.events, event.names!.type)
+    yield takesEvent(target.row.events, event.names!)
       ? event
       : { key: behind(event.key) as EventKey, isMark: true };
   }

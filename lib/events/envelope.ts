@@ -67,12 +67,15 @@ export function envelopeHead(e: EnvelopeHead, version: string): string {
 
 /**
  * The envelope's bytes, with the fields in the order shown above and no white space between them.
- * @throws ApiError 400 at path `data` when the envelope is over 512 KiB.
+ * @throws ApiError 400 at path `data` when the envelope is over `maxBytes`.
  */
-export function buildEnvelope(e: EnvelopeParts): Uint8Array<ArrayBuffer> {
+export function buildEnvelope(
+  e: EnvelopeParts,
+  maxBytes: number = MAX_ENVELOPE_BYTES,
+): Uint8Array<ArrayBuffer> {
   const data = e.data instanceof JsonText ? e.data.text : JSON.stringify(e.data);
   const bytes = encoder.encode(`${envelopeHead(e, API_VERSION)}${data}}`);
-  if (bytes.length > MAX_ENVELOPE_BYTES) throw tooLarge(bytes.length);
+  if (bytes.length > maxBytes) throw tooLarge(bytes.length);
   return bytes;
 }
 

@@ -71,6 +71,8 @@ export interface MatchEvent {
   owner?: string;
   /** Absent: it has none. */
   channels?: readonly string[] | undefined;
+  /** See `EventRow`. */
+  item_types?: readonly string[] | undefined;
 }
 
 /** What matching needs of an endpoint. Both scope ids null: a platform endpoint. */
@@ -124,7 +126,7 @@ export function filtered(event: MatchEvent, endpoint: MatchEndpoint): Mismatch |
   if (endpoint.source !== undefined && !isFromSource(event, endpoint.source.id)) return "source";
   const isSubscribed = endpoint.events[0] === "*"
     ? !isOptIn(event)
-    : takes(endpoint.events, event.type) && !imitatesOptIn(event, endpoint);
+    : takesEvent(endpoint.events, event) && !imitatesOptIn(event, endpoint);
   if (!isSubscribed) return "event_type";
   if (endpoint.identity_ids !== null) {
     if (event.identity === null || !endpoint.identity_ids.includes(event.identity)) return "identity_filter";
@@ -145,6 +147,15 @@ export const takesChannels = (
 /** Whether an endpoint with these `events` takes a type: `*`, the type itself, or a family that it is of. */
 export const takes = (events: readonly string[], type: string): boolean =>
   events[0] === "*" || events.includes(type) || events.some((name) => isFamily(name) && isOf(name, type));
+
+export type EventTypes = Pick<MatchEvent, "type" | "item_types">;
+
+/** `takes` for an event. A provider's batch is taken if any of its items is. */
+export const takesEvent = (events: readonly string[], { type, item_types }: EventTypes): boolean =>
+  takes(events, type) ||
+  (item_types?.some((item) =>
+    takes(events, item) || isFamily(item) && events.some((name) => isOf(item, name))
+  ) ?? false);
 
 /** `takes` for a list of a type's subscribers, where `*` does not include the opt-in types. */
 export const subscribesTo = (events: readonly string[], type: string): boolean =>

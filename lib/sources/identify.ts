@@ -10,7 +10,7 @@ import { fieldsIn } from "./signed_text.ts";
 
 /** The type of a request that names none. */
 const UNTYPED = "event";
-const LIST_ITEM = /\.\d+(\.|$)/;
+export const LIST_ITEM = /\.\d+(\.|$)/;
 /** Of base64. Only deliveries with the same id are compared, so 72 bits suffice. */
 const FINGERPRINT_CHARS = 12;
 

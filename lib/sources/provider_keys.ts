@@ -50,6 +50,7 @@ export class ProviderKeys {
     return {
       cause: `${second.cause}, so ${wrong} is probably wrong, or a proxy changed the body. ` +
         `The secret is ${provider.secretHelp}`,
+      isMismatch: true,
     };
   }
 

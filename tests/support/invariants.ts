@@ -66,8 +66,10 @@ async function o1IndexedOnce(w: World, stored: Rows): Promise<void> {
       }
     }
   }
-  for (const { key, row: { type, identity, owner, channels, tenant, partner } } of stored.events) {
-    const entry = JSON.stringify({ key, type, identity, owner, channels });
+  for (
+    const { key, row: { type, identity, owner, channels, item_types, tenant, partner } } of stored.events
+  ) {
+    const entry = JSON.stringify({ key, type, identity, owner, channels, item_types });
     for (const family of [eventKeys.eventsOfTenant(tenant!), eventKeys.eventsOfPartner(partner!)]) {
       if (family[1] === null) continue;
       assert.ok(named.delete(`${family.join(" ")} ${entry}`), `O1: ${family.join(" ")} misses ${entry}`);

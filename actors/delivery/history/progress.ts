@@ -112,9 +112,12 @@ export class ProgressReader {
       if (open.byEndpoint.get(endpoint.id)!.has(key)) return true;
       if (open.complete && !open.unrouted.has(key)) return false;
     }
-    const { type, tenant, partner, identity, channels, kind, owner } = row;
+    const { type, tenant, partner, identity, channels, kind, owner, item_types } = row;
     if (
-      filtered({ type, tenant, partner, identity, channels, kind, owner, about: null }, endpoint) !== null
+      filtered(
+        { type, tenant, partner, identity, channels, kind, owner, item_types, about: null },
+        endpoint,
+      ) !== null
     ) {
       return false;
     }

@@ -2,7 +2,7 @@
  * The events that have an attempt at an endpoint, newest first. They come from the endpoint's own rows, so an endpoint with
  * rare events in a busy tenant is listed as quickly as any other.
  */
-import { takes } from "../../../lib/events/match.ts";
+import { takesEvent } from "../../../lib/events/match.ts";
 import { type EventKey, PREFIX, ulidTime } from "../../../lib/ids.ts";
 import { merged } from "../../../lib/merged.ts";
 import { BUCKET_CHARS, type Range, rowsIn, TAIL_CHARS } from "../../../lib/store/events/blocks.ts";
@@ -78,9 +78,11 @@ const bucketOf = (ulid: string): string => ulid.slice(0, BUCKET_CHARS);
 /** The newest event below `to` that the endpoint may have received. Null: there is none. */
 async function eventBefore(kv: Kv, endpoint: EndpointRow, to: EventKey): Promise<EventKey | null> {
   let skipped = 0;
-  for await (const { key, type } of entriesOfScope(kv, scopeOfEndpoint(endpoint), { to, reverse: true })) {
+  for await (
+    const { key, type, item_types } of entriesOfScope(kv, scopeOfEndpoint(endpoint), { to, reverse: true })
+  ) {
     const isOther = type !== undefined && endpoint.updated_at < ulidTime(key) &&
-      !takes(endpoint.events, type);
+      !takesEvent(endpoint.events, { type, item_types });
     if (!isOther || ++skipped === MAX_SKIPPED_EVENTS) return key;
   }
   return null;

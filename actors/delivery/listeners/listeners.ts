@@ -21,7 +21,7 @@ import { pause } from "../../../lib/runtime/waits.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 import { formatSecret, type Signer, v1Signer } from "../../../lib/signing/signing.ts";
 import { behind, eventsIn, type IndexEntry } from "../../../lib/store/events/event_index.ts";
-import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
+import { loadLeadingEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { addFormatHeaders, bodyFor, type Format } from "../model/request_format.ts";
@@ -197,10 +197,11 @@ export class Listeners {
     }
     const requests: ListenedRequest[] = [];
     if (wanted.length > 0) {
-      const events = await loadEvents(kv, wanted), deleted = await ofDeletedOwners(kv, events.values());
+      const { events, taken } = await loadLeadingEvents(kv, wanted),
+        deleted = await ofDeletedOwners(kv, events.values());
       let bytes = 0;
-      for (const key of wanted) {
-        if (bytes > MAX_HEARD_BYTES) {
+      for (const [i, key] of wanted.entries()) {
+        if (bytes > MAX_HEARD_BYTES || i === taken) {
           passed = passed.slice(0, passed.indexOf(key));
           all = false;
           break;
@@ -242,9 +243,9 @@ export class Listeners {
         ),
         ...headers,
       },
-      body: new TextDecoder("utf-8", { ignoreBOM: true }).decode(body),
+      body: original?.base64 ? "" : new TextDecoder("utf-8", { ignoreBOM: true }).decode(body),
       ...original?.hash_in_url && { query: forwarded!.url.split(/[?&]/).at(-1)! },
-      ...original?.base64 && { body: "", body_base64: Buffer.from(body).toString("base64") },
+      ...original?.base64 && { body_base64: Buffer.from(body).toString("base64") },
     };
   }
 

@@ -28,7 +28,7 @@ export interface OpenClaim<J extends Job = Job> extends Claim<J> {
   platform: EventKey[];
   /** What threw and goes on alone, each as a job of its own. */
   again: Job[];
-  /** Events whose filters had no turn in time. They are due again when it closes. */
+  /** Events whose filters had no turn in time, or whose large payloads had no room. They are due again when it closes. */
   putOff: Job[];
   /** Events that a line cannot take yet. They get a job when this one closes, for two at once could both send them (Q1). */
   refused: Set<EventKey>;

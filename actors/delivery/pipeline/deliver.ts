@@ -2,10 +2,10 @@
  * Stage 2, deliver: one attempt of one delivery, from what is known before it to its result. Keeps O3 (exactly the stored bytes are sent),
  * D2 (no disabled or deleted endpoint is dialled), D3 (the guard judges in this very attempt) and D4 (a fault of ours is not charged).
  */
-import { takes, takesChannels } from "../../../lib/events/match.ts";
+import { takesChannels, takesEvent } from "../../../lib/events/match.ts";
 import { WITHDRAWN } from "../../../lib/http/guard/guarded_http.ts";
 import { COMMIT_SLACK_MS } from "../../../lib/limits.ts";
-import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
+import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
 import { type DeliverJob, isUrgent, JOB_RETRY_MS } from "../../../lib/store/rows/jobs.ts";
 import { deadlineMsOf } from "../attempts/attempt_rules.ts";
@@ -22,7 +22,7 @@ import { getsTenantHeader, withTenantHeader } from "../model/tenant_header.ts";
 import type { Owners } from "../../outbox/owner.ts";
 import { request, type RequestDeps } from "./request.ts";
 import { applyDeliveryControl } from "../model/delivery_control.ts";
-import { missingEvents } from "./record_losses.ts";
+import { type JobEventsDeps, loadJobEvents } from "./job_events.ts";
 import { eventFor } from "../model/event_request.ts";
 import { rankAt } from "../../../lib/events/payload_versions.ts";
 import type { VersionList } from "../../../lib/store/events/version_list.ts";
@@ -41,15 +41,17 @@ export interface DeliverDeps extends RequestDeps {
 }
 
 /** The deliveries of a Deliver job, with payload and state. None when the endpoint was never there. */
-export async function openDeliver(claim: OpenClaim<DeliverJob>, d: DeliverDeps): Promise<Delivery[]> {
+export async function openDeliver(
+  claim: OpenClaim<DeliverJob>,
+  d: DeliverDeps & JobEventsDeps,
+): Promise<Delivery[]> {
   const { endpoint, items } = claim.job;
   await d.directory.refresh();
   const target = await d.directory.endpoint(endpoint);
   if (target === null) return [];
   const { generation } = target;
-  const keys = items.map((item) => item.event), events = await loadEvents(d.kv, keys);
-  claim.missing = await missingEvents(keys, events, d);
-  const deliveries = items.map((item): Delivery => {
+  const { events, left } = await loadJobEvents(claim, items.map((item) => item.event), d);
+  const deliveries = items.filter((item) => !left.has(item.event)).map((item): Delivery => {
     const event = events.get(item.event) ?? null;
     return {
       claim,
@@ -62,6 +64,8 @@ export async function openDeliver(claim: OpenClaim<DeliverJob>, d: DeliverDeps):
     };
   });
   await Promise.all([fillStates(d.kv, deliveries), leaveOutDeleted(d.kv, deliveries)]);
+  const { by: _, ...job } = claim.job;
+  if (left.size > 0) claim.putOff.push({ ...job, items: items.filter((item) => left.has(item.event)) });
   return deliveries;
 }
 
@@ -97,7 +101,7 @@ async function isCatchUpOff({ target: { row }, item }: Delivery, d: DeliverDeps)
 
 /** Under Svix's rules every attempt needs a subscription. Otherwise only the fan-out does. */
 const hasUnsubscribed = ({ row }: Target, event: StoredEvent): boolean =>
-  row.rules === "svix" && !(takes(row.events, event.type) && takesChannels(row.channels, event.channels));
+  row.rules === "svix" && !(takesEvent(row.events, event) && takesChannels(row.channels, event.channels));
 
 /** The result that is known without a request; null when the attempt has to be made. */
 export async function resultWithoutRequest(

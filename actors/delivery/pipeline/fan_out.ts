@@ -4,7 +4,7 @@
  */
 import type { EventKey } from "../../../lib/ids.ts";
 import { MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../../../lib/limits.ts";
-import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
+import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { getAll, type Kv } from "../../../lib/store/kv.ts";
 import type { FanoutJob, Job } from "../../../lib/store/rows/jobs.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
@@ -18,13 +18,11 @@ import { shareKeyOfEvent } from "../model/share_key.ts";
 import type { Target } from "../model/target.ts";
 import { inLine } from "../order/line.ts";
 import { FanOutSplit } from "./fan_out_split.ts";
-import { missingEvents } from "./record_losses.ts";
+import { type JobEventsDeps, loadJobEvents } from "./job_events.ts";
 import type { GuardedClock } from "../../../lib/store/clock/guarded_clock.ts";
 import { isServiceEvent } from "../../../lib/events/match.ts";
 
-export interface FanOutDeps {
-  kv: Kv;
-  now(): number;
+export interface FanOutDeps extends JobEventsDeps {
   guardedClock?: Pick<GuardedClock, "rewound"> | undefined;
   directory: Directory;
   matcher: Matcher;
@@ -171,9 +169,11 @@ const mayHaveExisted = ({ row: { created_at } }: Target, event: StoredEvent, d: 
   created_at <= event.at || d.guardedClock !== undefined && (d.guardedClock.rewound || created_at > d.now());
 
 async function eventsOf(claim: OpenClaim<FanoutJob>, d: FanOutDeps): Promise<StoredEvent[]> {
-  const found = await loadEvents(d.kv, claim.job.events);
-  claim.missing = await missingEvents(claim.job.events, found, d);
-  return [...found.values()];
+  const { events, left } = await loadJobEvents(claim, claim.job.events, d);
+  for (const [whose, keys] of Map.groupBy(left.keys(), (key) => left.get(key)!)) {
+    claim.putOff.push({ v: 1, kind: "fanout", events: keys, whose });
+  }
+  return [...events.values()];
 }
 
 const keysOf = (some: readonly Offered[]): EventKey[] => some.map(({ event }) => event.key);

@@ -19,6 +19,7 @@ import {
 import { type Claim, dueOf, type Jobs } from "../../../lib/store/jobs/jobs.ts";
 import { type Delivery, type OpenClaim, openClaim } from "../model/delivery.ts";
 import { isFarAhead } from "../attempts/retry_schedule.ts";
+import { MIN_LATER_MS } from "../scheduling/deferrals.ts";
 
 export interface RecordJobsDeps {
   jobs: Jobs;
@@ -112,9 +113,13 @@ export class RecordJobs {
     return { key: row.key, versionstamp: "", until: row.due, life, job: row.job };
   }
 
-  /** The parts of a split job fall due a millisecond apart, so that they are opened in the order of their events. */
+  /**
+   * The parts of a split job fall due a millisecond apart, so that they are opened in the order of their events. Deliveries
+   * that had no memory wait a moment, or the pump would take them again at once.
+   */
   putOff(job: Job): void {
-    const isPart = job.kind === "fanout" && job.deliveries !== undefined;
+    if (job.kind === "deliver") return this.#write(job, this.d.now() + MIN_LATER_MS);
+    const isPart = job.deliveries !== undefined;
     this.#write(job, this.d.now() + (isPart ? this.#parts++ : 0));
   }
 

@@ -1,5 +1,5 @@
 /** The stored events that a resend or a replay may take: those that it names, or those of its window (R1). */
-import { inScope, takes } from "../../../lib/events/match.ts";
+import { type EventTypes, inScope, takesEvent } from "../../../lib/events/match.ts";
 import { type EventKey, ulidFloor } from "../../../lib/ids.ts";
 import { REPLAY_WINDOW_MS } from "../../../lib/limits.ts";
 import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
@@ -26,8 +26,11 @@ export const seenBy = ({ row }: Pick<Target, "row">) => (event: StoredRow): bool
   inScope({ ...event, about: null }, row);
 
 /** Judges an entry of the event index, which may lack the type. */
-export const mayTake = ({ target, selection }: Omit<Search, "limit">, type: string | undefined): boolean =>
-  type === undefined || takes(target.row.events, type) && takesType(selection, type);
+export const mayTake = (
+  { target, selection }: Omit<Search, "limit">,
+  { type, item_types }: Partial<EventTypes>,
+): boolean =>
+  type === undefined || takesEvent(target.row.events, { type, item_types }) && takesType(selection, type);
 
 export async function candidates(
   { target, selection, limit }: Search,
@@ -42,10 +45,10 @@ export async function candidates(
   const to = until === undefined ? until : ulidFloor(Math.max(from, until));
   let entries = Math.min(MAX_SCANNED, limit * ENTRIES_PER_EVENT);
   for await (
-    const { key, type } of entriesOfScope(d.kv, scope, { from: ulidFloor(from), to, reverse: true })
+    const entry of entriesOfScope(d.kv, scope, { from: ulidFloor(from), to, reverse: true })
   ) {
     if (keys.length === limit || entries-- === 0) return { keys, exact: false };
-    if (mayTake({ target, selection }, type)) keys.push(key);
+    if (mayTake({ target, selection }, entry)) keys.push(entry.key);
   }
   return { keys, exact: true };
 }

@@ -112,6 +112,13 @@ export class MemoryBudget {
     return () => this.#change(whose, -count, -bytes);
   }
 
+  /** Promises room to a payload that is larger than `promise` assumes. @returns what gives it back, or null without room */
+  promiseLarge(whose: string, bytes: number): (() => void) | null {
+    if (!this.#bytes.has(whose, OVERSHOOT)) return null;
+    this.#bytes.take(whose, bytes);
+    return () => this.#bytes.take(whose, -bytes);
+  }
+
   /** An event was fanned out to so many deliveries. */
   fannedOut(event: StoredEvent, deliveries: number): void {
     const whose = shareKeyOfEvent(event), width = this.#widths.get(whose);

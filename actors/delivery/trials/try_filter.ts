@@ -2,7 +2,7 @@
 import type { EventKey } from "../../../lib/ids.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { keysOfScope } from "../../../lib/store/events/event_index.ts";
-import { loadEvents } from "../../../lib/store/events/event_store.ts";
+import { loadLeadingEvents } from "../../../lib/store/events/event_store.ts";
 import { type Kv, MAX_GET_MANY_KEYS } from "../../../lib/store/kv.ts";
 import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { ofDeletedOwners } from "../matching/erased_events.ts";
@@ -38,7 +38,9 @@ export async function tryFilter(
   const current = { ...endpoint, payload_pins: endpoint.payload_pins?.map((pin) => ({ ...pin, from: 0 })) };
   let bytesLeft = d.isClockStill ? MAX_METERED_TRY_BYTES : Infinity;
   for (const until = d.clock() + TRY_MS; last.length > 0 && d.clock() < until && bytesLeft > 0;) {
-    const page = [...(await loadEvents(d.kv, last.splice(0, MAX_GET_MANY_KEYS))).values()];
+    const { events, taken } = await loadLeadingEvents(d.kv, last.slice(0, MAX_GET_MANY_KEYS)),
+      page = [...events.values()];
+    last.splice(0, taken);
     for (const event of page) bytesLeft -= payloadBytes(event);
     const deleted = await ofDeletedOwners(d.kv, page);
     for (const event of page.filter(({ key, body }) => body !== null && !deleted.has(key))) {

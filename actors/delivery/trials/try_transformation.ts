@@ -2,7 +2,7 @@
 import { buildEnvelope } from "../../../lib/events/envelope.ts";
 import { notFound } from "../../../lib/errors.ts";
 import type { EndpointId, EventId, EventKey, Ids } from "../../../lib/ids.ts";
-import { takes, takesChannels } from "../../../lib/events/match.ts";
+import { takesChannels, takesEvent } from "../../../lib/events/match.ts";
 import type { Sandbox } from "../../../lib/runtime/ports.ts";
 import { keysOfScope } from "../../../lib/store/events/event_index.ts";
 import { loadEvent, readRows } from "../../../lib/store/events/event_store.ts";
@@ -87,7 +87,7 @@ async function newest(target: Target, d: ReplayDeps): Promise<EventKey[]> {
   const look = async () => {
     const rows = await readRows(d.kv, page);
     const ofType = page.filter((key) =>
-      takes(target.row.events, rows.get(key)?.type ?? "") &&
+      takesEvent(target.row.events, rows.get(key) ?? { type: "" }) &&
       takesChannels(target.row.channels, rows.get(key)?.channels)
     );
     found.push(...(await receivable(target, ofType, d)).map(({ key }) => key).sort().reverse());

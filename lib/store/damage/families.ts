@@ -207,6 +207,7 @@ const KEPT: Record<string, Shape> = {
   ev_partner: eventIndex,
   ev_platform: eventIndex,
   ev_expiry: string,
+  ev_staged: number,
   erasing: (value, key) => number(value, key) || object({ erasure: object(), due: number })(value, key),
 };
 

@@ -81,6 +81,9 @@ function textOf(events: readonly StoredEvent[]): string {
   if (events.some((event) => event.channels !== undefined)) {
     block.channels = column(events, (event) => event.channels?.join() ?? "");
   }
+  if (events.some((event) => event.item_types !== undefined)) {
+    block.item_types = column(events, (event) => event.item_types?.join() ?? "");
+  }
   return JSON.stringify(block);
 }
 
@@ -93,17 +96,20 @@ const BLOCK_BYTES = 160, KEY_BYTES = 80;
 /** Quotes and comma of a text in a column. */
 const MARKS = 3;
 /** The name and brackets of the column, and the marks of one entry. */
-const CHANNELS_COLUMN_CHARS = 14 + MARKS;
+const CHANNELS_COLUMN_CHARS = 14 + MARKS, ITEM_TYPES_COLUMN_CHARS = 16 + MARKS;
 
 /**
  * The most that the index may add to a commit for one event: rows of its own, when no other event is of its
  * tenant and bucket.
  */
-export function indexRoom({ tenant, partner, type, owner, identity, channels }: StoredEvent): Room {
+export function indexRoom(
+  { tenant, partner, type, owner, identity, channels, item_types }: StoredEvent,
+): Room {
   const rows = (tenant === null ? 0 : 1) + (partner === null ? 0 : 1);
   // Only an owner's key may need escapes.
   const texts = type.length + JSON.stringify(owner).length + (identity ?? "null").length + 3 * MARKS +
-    (channels === undefined ? 0 : CHANNELS_COLUMN_CHARS + channelChars(channels));
+    (channels === undefined ? 0 : CHANNELS_COLUMN_CHARS + channelChars(channels)) +
+    (item_types === undefined ? 0 : ITEM_TYPES_COLUMN_CHARS + item_types.join().length);
   const bytes = KEY_BYTES + BLOCK_BYTES + WIDE_BYTES * (TAIL_CHARS + texts);
   return { mutations: rows, bytes: rows * bytes, keyBytes: rows * KEY_BYTES };
 }
@@ -114,6 +120,7 @@ export function indexRoom({ tenant, partner, type, owner, identity, channels }: 
 export interface IndexEntry extends EventIndexRow {
   key: EventKey;
   channels?: string[] | undefined;
+  item_types?: string[] | undefined;
 }
 
 /** The events of an index in the order of their keys. It reads only as far as the caller asks. */
@@ -135,12 +142,12 @@ export async function* keysOfScope(kv: Kv, scope: Scope, range: Range): AsyncGen
   for await (const { key } of entriesOfScope(kv, scope, range)) yield key;
 }
 
-/** The same, with each event's type where the scope has an index. */
+/** The same, with each event's types where the scope has an index. */
 export async function* entriesOfScope(
   kv: Kv,
   scope: Scope,
   range: Range,
-): AsyncGenerator<{ key: EventKey; type?: string }> {
+): AsyncGenerator<Pick<IndexEntry, "key"> & Partial<IndexEntry>> {
   if (scope.level === "platform") {
     for await (const { position } of rowsIn(kv, eventKeys.events(), range)) {
       yield { key: position as EventKey };
@@ -170,7 +177,7 @@ export const behind = (key: string): string => key + "0";
  */
 export function entriesOf(position: EventKey, value: EventIndex): IndexEntry[] {
   if (typeof value !== "string") return [{ key: position, ...value }];
-  const { keys: tails, types, identities, owners, channels } = JSON.parse(value) as EventBlock;
+  const { keys: tails, types, identities, owners, channels, item_types } = JSON.parse(value) as EventBlock;
   const bucket = bucketOf(position);
   return parts(tails, TAIL_CHARS).map((tail, i) => {
     const entry: IndexEntry = {
@@ -181,6 +188,8 @@ export function entriesOf(position: EventKey, value: EventIndex): IndexEntry[] {
     };
     const names = channels && inColumn(channels, i);
     if (names) entry.channels = names.split(",");
+    const itemTypes = item_types && inColumn(item_types, i);
+    if (itemTypes) entry.item_types = itemTypes.split(",");
     return entry;
   });
 }

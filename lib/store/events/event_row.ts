@@ -3,6 +3,7 @@
  *
  *     0   format: 1, or 2 with channels or a raw type, or 3 with a compressed body, so that an earlier release refuses
  *         what it would misread
+ *         + 128: it has item types
  *     1   ids, two bits each from the lowest: id, tenant, identity, partner (0 none, 1 plain, 2 other)
  *     2   kind by its place in `EVENT_SOURCES`
  *         + 8: the owner is the identity and left out
@@ -13,7 +14,7 @@
  *     3   body: 0 erased, 1 in chunk rows or compressed, 2 the envelope
  *         3 + n: its data alone, under the head of API_VERSIONS[n]
  *     4…  the ids that are there, the type, the owner, the sequence (0: none), `at`,
- *         the channels (one text, joined by commas), the raw type,
+ *         the channels (one text, joined by commas), the raw type, the item types (as the channels),
  *         then the number of chunk rows, or the body's bytes to the end
  *
  * A compressed body follows the number of chunk rows, which may be 0: a byte that says 2 or 3 + n as above, the
@@ -40,6 +41,7 @@ import { concatBytes } from "../../bytes.ts";
 import { API_VERSIONS, envelopeHead } from "../../events/envelope.ts";
 import { invariant } from "../../errors.ts";
 import { type EventId, type EventKey, idOfKey, PREFIX, SOURCE_NAMES, ulidTime } from "../../ids.ts";
+import { MAX_LARGE_PAYLOAD_BYTES } from "../../limits.ts";
 import { MAX_CHUNK_BYTES } from "../kv.ts";
 import type { EventRow } from "../rows/events.ts";
 import { compress, decompress, MIN_COMPRESSED_BYTES } from "./payload/compression.ts";
@@ -57,10 +59,16 @@ export interface StoredRow extends EventRow {
 }
 
 const FORMAT = 1, EXTENDED_FORMAT = 2, COMPRESSED_FORMAT = 3;
+const ITEM_TYPES = 128;
 /** Where the fields begin: byte 4. */
 const FIELDS = 4;
 const KIND_BITS = 7, OWNER_IS_IDENTITY = 8, OTHER_TIME = 16, GIVEN_ID = 32, CHANNELS = 64, RAW_TYPE = 128;
 invariant(SOURCE_NAMES.length <= KIND_BITS + 1, "O3 (an event's row has room for the place of its kind)");
+// One chunk more is for what compression adds to bytes that do not compress.
+invariant(
+  MAX_LARGE_PAYLOAD_BYTES / MAX_CHUNK_BYTES + 1 < 128,
+  "O3 (the number of a payload's chunks fits one byte)",
+);
 const NO_ID = 0, PLAIN_ID = 1, OTHER_ID = 2;
 const ERASED = 0, CHUNKS = 1, ENVELOPE = 2, DATA = 3;
 const NEWEST = API_VERSIONS.length - 1;
@@ -94,7 +102,7 @@ export function encodeEvent(
   }
   const frame = compress(stored);
   putFields(key, row, CHUNKS);
-  if (!row.given) scratch[0] = COMPRESSED_FORMAT;
+  if (!row.given) scratch[0] = COMPRESSED_FORMAT | scratch[0]! & ITEM_TYPES;
   const countAt = end++;
   scratch[end++] = form;
   putNumber(body.length);
@@ -128,15 +136,16 @@ function withoutHead(key: EventKey, row: EventRow, body: Uint8Array): { form: nu
 function putFields(key: EventKey, row: EventRow, bodyForm: number): void {
   const { type, tenant, identity, partner, owner, seq, at } = row;
   const id = row.id ?? null, channels = row.channels?.join() ?? null, rawType = row.raw_type ?? null;
+  const itemTypes = row.item_types?.join() ?? null;
   reserve(
     type.length + owner.length + lengthOf(id) + lengthOf(tenant) + lengthOf(identity) + lengthOf(partner) +
-      lengthOf(channels) + lengthOf(rawType),
+      lengthOf(channels) + lengthOf(rawType) + lengthOf(itemTypes),
   );
   const idForm = formOf(id, PREFIX.event), tenantForm = formOf(tenant, PREFIX.tenant);
   const identityForm = formOf(identity, PREFIX.identity), partnerForm = formOf(partner, PREFIX.partner);
   const ownerIsIdentity = owner === identity, otherTime = at !== ulidTime(key);
   const extensions = (channels === null ? 0 : CHANNELS) | (rawType === null ? 0 : RAW_TYPE);
-  scratch[0] = extensions === 0 ? FORMAT : EXTENDED_FORMAT;
+  scratch[0] = (extensions === 0 ? FORMAT : EXTENDED_FORMAT) | (itemTypes === null ? 0 : ITEM_TYPES);
   scratch[1] = idForm | tenantForm << 2 | identityForm << 4 | partnerForm << 6;
   scratch[2] = SOURCE_NAMES.indexOf(row.kind) | (ownerIsIdentity ? OWNER_IS_IDENTITY : 0) |
     (otherTime ? OTHER_TIME : 0) | (row.given ? GIVEN_ID : 0) | extensions;
@@ -153,6 +162,7 @@ function putFields(key: EventKey, row: EventRow, bodyForm: number): void {
   if (otherTime) putNumber(at);
   if (channels !== null) putText(channels);
   if (rawType !== null) putText(rawType);
+  if (itemTypes !== null) putText(itemTypes);
 }
 
 function rowEndingIn(stored: Uint8Array): Uint8Array<ArrayBuffer> {
@@ -251,6 +261,7 @@ class PackedRow implements StoredRow {
   declare readonly given?: true;
   declare readonly channels?: string[];
   declare readonly raw_type?: string;
+  declare readonly item_types?: string[];
   declare readonly low?: true;
   readonly type: string;
   readonly tenant: EventRow["tenant"];
@@ -273,7 +284,8 @@ class PackedRow implements StoredRow {
   #body: Uint8Array<ArrayBuffer> | undefined;
 
   constructor(key: EventKey, bytes: Uint8Array) {
-    invariant(bytes[0]! >= FORMAT && bytes[0]! <= COMPRESSED_FORMAT, KNOWN_FORM);
+    const format = bytes[0]! & ~ITEM_TYPES;
+    invariant(format >= FORMAT && format <= COMPRESSED_FORMAT, KNOWN_FORM);
     const forms = bytes[1]!, flags = bytes[2]!, read = new Reader(bytes);
     const id = read.id(forms & 3, PREFIX.event);
     if (id !== null) this.id = id as EventId;
@@ -290,6 +302,7 @@ class PackedRow implements StoredRow {
     this.at = flags & OTHER_TIME ? read.number() : ulidTime(key);
     if (flags & CHANNELS) this.channels = read.text().split(",");
     if (flags & RAW_TYPE) this.raw_type = read.text();
+    if (bytes[0]! & ITEM_TYPES) this.item_types = read.text().split(",");
     this.erased = bytes[3] === ERASED;
     this.chunks = bytes[3] === CHUNKS ? read.number() : 0;
     const isCompressed = bytes[3] === CHUNKS && read.at < bytes.length;

@@ -14,6 +14,7 @@ import {
   type GivenId,
   idOfKey,
 } from "../../ids.ts";
+import { MAX_ENVELOPE_BYTES } from "../../limits.ts";
 import { after } from "../key.ts";
 import { getAll, type Kv, MAX_GET_MANY_KEYS, setRow, type Write } from "../kv.ts";
 import { type EventIndexRow, eventKeys, type EventRow } from "../rows/events.ts";
@@ -35,6 +36,7 @@ export interface StoredEvent extends MatchEvent {
   channels?: string[] | undefined;
   /** See `EventRow`. */
   raw_type?: string | undefined;
+  item_types?: string[] | undefined;
   low?: true | undefined;
   body: Uint8Array<ArrayBuffer> | null;
   /** Its headers and the older forms of its data. They are erased with `body`. */
@@ -77,6 +79,7 @@ export function eventWrites(
   if (given !== undefined) row.given = true;
   if (event.channels !== undefined) row.channels = event.channels;
   if (event.raw_type !== undefined) row.raw_type = event.raw_type;
+  if (event.item_types !== undefined) row.item_types = event.item_types;
   if (event.low) row.low = true;
   const { value, chunks } = encodeEvent(key, row, layout);
   const writes: Write[] = [setRow(eventKeys.event(key), value, { fresh: true })];
@@ -98,6 +101,8 @@ export function eventWrites(
   return writes;
 }
 
+export type RowFilter = (row: StoredRow, key: EventKey) => boolean;
+
 /**
  * The events that are still stored, by key. Those that retention removed are missing, and so are damaged ones.
  * @param keep which rows the caller may see. Chunks of others are not read, so the time it takes tells
@@ -106,8 +111,36 @@ export function eventWrites(
 export async function loadEvents(
   kv: Kv,
   wanted: readonly EventKey[],
-  keep: (row: StoredRow) => boolean = () => true,
+  keep: RowFilter = () => true,
 ): Promise<Map<EventKey, StoredEvent>> {
+  return await eventsOfRows(kv, await findRows(kv, wanted, keep));
+}
+
+/**
+ * `loadEvents` for the first of `wanted`, up to the second large payload among them, so that a page takes little memory.
+ * `taken` says how many of `wanted` that covers. It is at least one, if any is wanted.
+ */
+export async function loadLeadingEvents(
+  kv: Kv,
+  wanted: readonly EventKey[],
+  keep: RowFilter = () => true,
+): Promise<{ events: Map<EventKey, StoredEvent>; taken: number }> {
+  const rows = await findRows(kv, wanted, keep);
+  const [, second] = wanted.filter((key) => rows.has(key) && isLarge(rows.get(key)!));
+  const taken = second === undefined ? wanted.length : Math.max(1, wanted.indexOf(second));
+  for (const key of wanted.slice(taken)) rows.delete(key);
+  return { events: await eventsOfRows(kv, rows), taken };
+}
+
+/** Whether its payload is more than one commit holds. Only a source's event can be. */
+export const isLarge = (row: StoredRow): boolean =>
+  row.kind === "source" && row.bodyBytes > MAX_ENVELOPE_BYTES;
+
+async function findRows(
+  kv: Kv,
+  wanted: readonly EventKey[],
+  keep: RowFilter,
+): Promise<Map<EventKey, StoredRow>> {
   const rows = new Map<EventKey, StoredRow>();
   const missing = new Set(wanted);
   if (wanted.length > MAX_GET_MANY_KEYS) {
@@ -123,6 +156,18 @@ export async function loadEvents(
   for (const { key, value } of await getAll(kv, [...missing].map(eventKeys.event))) {
     take(key[1] as EventKey, value);
   }
+  return rows;
+
+  function take(key: EventKey, value: unknown): void {
+    const row = eventRowOf(key, value);
+    if (row !== null && keep(row, key)) rows.set(key, row);
+  }
+}
+
+async function eventsOfRows(
+  kv: Kv,
+  rows: ReadonlyMap<EventKey, StoredRow>,
+): Promise<Map<EventKey, StoredEvent>> {
   const found = new Map<EventKey, StoredEvent>(), bodyOf = await prefetchBodies(kv, rows);
   for (const [key, row] of rows) {
     try {
@@ -135,11 +180,6 @@ export async function loadEvents(
     }
   }
   return found;
-
-  function take(key: EventKey, value: unknown): void {
-    const row = eventRowOf(key, value);
-    if (row !== null && keep(row)) rows.set(key, row);
-  }
 }
 
 /** The rows of the events that are still stored, without the chunks of large ones. */
@@ -184,6 +224,7 @@ function eventOf(key: EventKey, row: StoredRow, payload: Body): StoredEvent {
   };
   if (row.channels !== undefined) event.channels = row.channels;
   if (row.raw_type !== undefined) event.raw_type = row.raw_type;
+  if (row.item_types !== undefined) event.item_types = row.item_types;
   if (row.low) event.low = true;
   if (payload?.extras !== undefined) event.extras = payload.extras;
   return event;

@@ -49,6 +49,11 @@ export const eventRow = z.object({
   channels: z.array(z.string()).optional(),
   /** Its data is a string, which an endpoint with `body: "data"` gets as plain text of this media type. */
   raw_type: z.string().optional(),
+  /**
+   * Of a provider's batch: the types that its items have beside the event's own. A family such as `sendgrid.*` stands
+   * for more of them than a row holds. Needs store format 11.
+   */
+  item_types: z.array(z.string()).optional(),
   /** It has `priority: "low"`. */
   low: z.literal(true).optional(),
   body: z.union([z.instanceof(Uint8Array), z.int().positive(), z.null()]),
@@ -91,6 +96,8 @@ export const eventBlock = z.object({
   owners: z.array(z.string()).min(1),
   /** An event's channels, joined by commas. Absent when none of the events has any. */
   channels: z.array(z.string()).min(1).optional(),
+  /** The same for an event's `item_types`. */
+  item_types: z.array(z.string()).min(1).optional(),
   /** What the events take in the store together. Up to 0.3.0 a block did not say it. */
   bytes: z.int().positive().optional(),
 });
@@ -137,6 +144,9 @@ export const eventKeys = {
   event: (key: EventKey): Key<Uint8Array | EventRow> => ["ev", key],
   events: (): Prefix<Uint8Array | EventRow> => ["ev"],
   eventChunk: (key: EventKey, index: number): Key<Uint8Array> => ["ev_chunk", key, index],
+  /** The chunk rows of an event that is not committed yet. The value is their number (`events/payload/staging.ts`). */
+  eventStaged: (key: EventKey): Key<number> => ["ev_staged", key],
+  eventsStaged: (): Prefix<number> => ["ev_staged"],
   /** Of an owner that is being erased. None of its events is sent any more. */
   eventsDeleted: (o: OwnerRef): Key<true> => ["ev_deleted", o.kind, o.tenant, o.id],
   eventsDeletedOf: (kind: OwnerKind, tenant: TenantId): Prefix<true> => ["ev_deleted", kind, tenant],

@@ -36,17 +36,23 @@ export function inboundHandler(
   limiter: RateLimiter,
 ): (routed: Routed) => Promise<AnyResponse> {
   // Unverified bodies are bounded on every machine. A leaked URL takes no memory of the API or of another source.
-  const memories = makeLru<SourceId, BodyMemory>(MAX_ENTRIES);
+  const memories = makeLru<SourceId, BodyMemory>(MAX_ENTRIES), workMemory = new BodyMemory(services);
   return async (routed) => {
     const { request, params, requestId: request_id } = routed, known: Inbound["known"] = {};
     const token = params.token!, caller = `in ${networkOf(routed.client?.address ?? "")}`;
-    let admission: Admission | undefined, room: BodyRoom | undefined, hasEnded = false;
-    const roomAt: Inbound["roomAt"] = (source) => {
+    let admission: Admission | undefined, hasEnded = false;
+    const rooms: BodyRoom[] = [];
+    const roomIn = (memory: BodyMemory, sender: string): BodyRoom => {
       if (hasEnded) throw unavailable(); // nobody would release it (V1)
+      rooms.push(memory.roomOf(sender));
+      return rooms.at(-1)!;
+    };
+    const roomAt: Inbound["roomAt"] = (source) => {
       const memory = memories.get(source) ?? new BodyMemory(services);
       memories.set(source, memory);
-      return room = memory.roomOf(caller);
+      return roomIn(memory, caller);
     };
+    const workRoomOf: Inbound["workRoomOf"] = (tenant) => roomIn(workMemory, tenant);
     const admit: Inbound["admit"] = (principal, bytes) => {
       if (hasEnded) throw unavailable();
       return admission = new Admission(limiter, principal, { events: 1, bytes: () => bytes });
@@ -69,11 +75,11 @@ export function inboundHandler(
       } else limiter.take("failed_auth", caller);
     };
     try {
-      const inbound = { request, token, caller, roomAt, admit, known };
+      const inbound = { request, token, caller, roomAt, workRoomOf, admit, known };
       const response = await services.away.unless("write", () => receive(inbound, services)).finally(() => {
         hasEnded = true;
         admission?.end();
-        room?.release();
+        for (const room of rooms) room.release();
       });
       if (known.appended?.duplicate) record(describeDuplicate(known, known.appended.isResent));
       if (known.isUnsigned) await slowFlood();

@@ -5,16 +5,15 @@
  */
 import type { Principal } from "../../../actors/accounts/model/principal.ts";
 import { keepOfferedSecret } from "../../../actors/accounts/sources/offered_secret.ts";
-import type { OpenSource } from "../../../actors/delivery/endpoints/source_cache.ts";
 import { typeForSource } from "../../../actors/event_types/source_types.ts";
 import { type Accepted, acceptWebhook, principalOfSource } from "../../../actors/ingest/accept_webhook.ts";
 import type { Admission } from "../../../actors/ingest/admission.ts";
 import { ApiError } from "../../../lib/errors.ts";
-import { read } from "../../../lib/json/large.ts";
+import { MAX_ENVELOPE_BYTES, MAX_SOURCE_BODY_BYTES } from "../../../lib/limits.ts";
 import type { PlainRequest, TextResponse } from "../../../lib/listen/plain_messages.ts";
 import { type Budget, untimed } from "../../../lib/runtime/budget.ts";
 import type { BodyRoom } from "../../../lib/runtime/fair/body_memory.ts";
-import { type Content, contentOf, MAX_SOURCE_BODY_BYTES } from "../../../lib/sources/content.ts";
+import { type Content, contentOf, PASSED_BYTES_PER_MS } from "../../../lib/sources/content.ts";
 import { sortHeaders } from "../../../lib/http/provider_headers.ts";
 import {
   findHandshake,
@@ -30,18 +29,18 @@ import {
   forwardable,
   valueAt,
 } from "../../../lib/sources/identify.ts";
-import { type Handshake, type Reply, signsUrl } from "../../../lib/sources/provider.ts";
+import { itemTypesOf } from "../../../lib/sources/item_types.ts";
+import type { Handshake, Reply } from "../../../lib/sources/provider.ts";
 import { readsFields } from "../../../lib/sources/provider_keys.ts";
-import { isLogin, isSameSecret } from "../../../lib/sources/secrets.ts";
+import { isSameSecret } from "../../../lib/sources/secrets.ts";
 import type { HeaderOf, Signed } from "../../../lib/sources/signature_scheme.ts";
 import type { SourceRow } from "../../../lib/store/rows/sources.ts";
-import { allowsVersion, SOURCE_OPTIONS_VERSION } from "../../../lib/store/versions/formats.ts";
 import { readWhole } from "../body.ts";
 import { methodNotAllowed } from "../errors.ts";
-import { HASHED_BYTES_PER_MS } from "../pipeline.ts";
 import type { Services } from "../services.ts";
 import { JSON_HEADERS } from "../stages/render.ts";
-import { demandKeys, demandSecrets, findSource, notReady, signedUrls, unknownUrl } from "./find_source.ts";
+import { demandSecrets, findSource, unknownUrl } from "./find_source.ts";
+import { type Unverified, unverified, verify } from "./verify.ts";
 
 /** What is known of a request so far, for the log of rejections and for the source's status. */
 export interface Known {
@@ -64,16 +63,14 @@ export interface Inbound {
   /** The client's network. */
   caller: string;
   roomAt(source: SourceRow["id"]): BodyRoom;
+  /** For the work on a large body that is verified, which takes several times its size. All sources share it. */
+  workRoomOf(tenant: SourceRow["tenant_id"]): BodyRoom;
   admit(principal: Principal, bytes: number): Admission;
   known: Known;
 }
 
 /** A request whose body has been read. */
-interface Arrived extends Inbound {
-  source: OpenSource;
-  header: HeaderOf;
-  body: Uint8Array;
-}
+type Arrived = Inbound & Unverified;
 
 const COMMON_METHODS = ["GET", "HEAD", "PUT", "PATCH", "DELETE", "OPTIONS"];
 
@@ -82,15 +79,6 @@ const responseOf = ({ text, headers }: Reply = { text: "" }): TextResponse => ({
   headers: { "content-type": "text/plain; charset=utf-8", "x-content-type-options": "nosniff", ...headers },
   text,
 });
-
-const unverified = (cause: string, headers?: Record<string, string>): ApiError =>
-  new ApiError(
-    "unauthenticated",
-    `Cannot verify the request: ${cause}.`,
-    "Correct that cause, and send the request again.",
-    undefined,
-    headers,
-  );
 
 function wrongMethod(method: string): ApiError {
   const { code, fix, details, headers } = methodNotAllowed("POST");
@@ -136,7 +124,8 @@ export async function receive(inbound: Inbound, services: Services): Promise<Tex
   if (unsigned) return await answerUnsigned(unsigned, at, arrived, services);
   if (method !== "POST") throw wrongMethod(method);
 
-  const { signed, key } = await verify(arrived, early, ofCaller, services);
+  const { signed, key } = await verify(arrived, early, ofCaller.run, services);
+  if (body.length > MAX_ENVELOPE_BYTES) await inbound.workRoomOf(row.tenant_id).reserve(body.length);
   const budget = untimed(services.budgetOf(row.tenant_id)), content = early ?? await parse(budget);
   at = placeReader(header, query, content.fields);
   const handshake = findHandshake(provider, method, at, true);
@@ -160,53 +149,29 @@ async function answerUnsigned(
   return responseOf(reply?.(at, new Uint8Array()));
 }
 
-/** @param content the parsed body, if the provider `readsFields` @throws ApiError 401, 503 */
-async function verify(
-  { request, source, header, body }: Arrived,
-  content: Content | undefined,
-  { run }: Budget,
-  services: Services,
-): Promise<{ signed: Signed; key: Uint8Array }> {
-  const keys = demandKeys(source), { provider } = keys;
-  const urls = signsUrl(provider) ? signedUrls(request, services.config) : undefined;
-  const hasItems = provider.signatures.some(({ each }) => each);
-  const document = hasItems ? await read(content!.data.text, 0, run) : content?.fields;
-  const verdict = await run(
-    (urls?.length ?? 1) * body.length / HASHED_BYTES_PER_MS,
-    () => keys.verify(header, body, services.signingTime(), { urls, document }),
-  );
-  if ("cause" in verdict) {
-    // Some clients send a login only after this challenge.
-    const challenge = provider.signatures.some(isLogin)
-      ? { "www-authenticate": 'Basic realm="source"' }
-      : undefined;
-    throw unverified(verdict.cause, challenge);
-  }
-  if (verdict.signed.second_form && !allowsVersion(services.schema, SOURCE_OPTIONS_VERSION)) {
-    throw notReady(
-      "its key is the secret's text, which an earlier release on this store cannot sign with",
-      "Upgrade every instance, and send the request again.",
-    );
-  }
-  return verdict;
-}
-
 async function accept(
   { request, source: { row, provider, secrets }, header, body, known, admit }: Arrived,
-  { data, raw_type, original, fields }: Content,
+  content: Content,
   signed: Signed,
   budget: Budget,
   services: Services,
 ): Promise<Accepted> {
-  const named = valueAt(provider.type, header, fields),
-    ids = deliveryIdsOf(provider, signed.id, { header, fields, body });
+  const { data, raw_type, original, fields } = content, named = valueAt(provider.type, header, fields);
+  const ids = await budget.run(
+    body.length / PASSED_BYTES_PER_MS,
+    () => deliveryIdsOf(provider, signed.id, { header, fields, body }),
+  );
   const { forwarded, unforwarded, id } = sortHeaders(
     provider,
     request.headers.keys(),
     header,
     secrets!.secrets,
   );
-  const type = known.type = typeForSource(eventTypeOf(row.name, named), services.catalogue);
+  const typeOf = (name?: string): string => typeForSource(eventTypeOf(row.name, name), services.catalogue);
+  const type = known.type = typeOf(named), ofItems = await itemTypesOf(provider, header, content, budget.run);
+  const others = ofItems === null
+    ? [`${row.name}.*`]
+    : [...new Set(ofItems.map(typeOf))].filter((one) => one !== type);
   known.event_id = ids?.usual;
   known.unforwarded = unforwarded;
   known.missing = (["id", "type"] as const)
@@ -223,7 +188,8 @@ async function accept(
       ...signed,
     },
   };
-  const admission = admit(principalOfSource(row), body.length), event = { type, ids, data, raw_type, extras };
+  const admission = admit(principalOfSource(row), body.length);
+  const event = { type, item_types: others.length > 0 ? others : undefined, ids, data, raw_type, extras };
   const appended = known.appended = await acceptWebhook(services, row, event, admission, budget);
   known.event_id = appended.event_id ?? undefined;
   return appended;

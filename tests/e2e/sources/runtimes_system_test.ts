@@ -1,8 +1,9 @@
 /** Each runtime reads a source's requests with its own HTTP server, and forwards them with its own client. */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
+import { randomBytes } from "node:crypto";
 import { gzipSync } from "node:zlib";
-import { MAX_SOURCE_BODY_BYTES } from "../../../lib/sources/content.ts";
+import { MAX_SOURCE_BODY_BYTES } from "../../../lib/limits.ts";
 import { hasNode } from "../../../tools/test/nodes.ts";
 import { startOnWorkers } from "../../runtimes/workers/support/service.ts";
 import { eventually, PATIENCE_MS } from "../../support/within.ts";
@@ -15,7 +16,8 @@ import { github } from "./senders/work.ts";
 import { createSource, isSignedAsStripe, STRIPE_SECRET, stripeSignature } from "./support.ts";
 
 const JSON_TYPE = { "content-type": "application/json; charset=utf-8" };
-const sized = (bytes: number): Buffer => Buffer.from(`${'{"text":"'.padEnd(bytes - 2, "x")}"}`);
+const sized = (bytes: number): Buffer =>
+  Buffer.from(`${`{"text":"${randomBytes(bytes).toString("base64")}`.slice(0, bytes - 2)}"}`);
 const BODIES: [name: string, body: Buffer, headers: Record<string, string>][] = [
   ["JSON", Buffer.from('{ "type": "paid", "name": "Zoë", "n": 1.50 }\r\n'), JSON_TYPE],
   ["a form", Buffer.from("b=1+2&a=%c3%ab&b=%20"), { "content-type": "application/x-www-form-urlencoded" }],

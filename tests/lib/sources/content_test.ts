@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { buildEnvelope } from "../../../lib/events/envelope.ts";
 import { readJson } from "../../../lib/json/json.ts";
+import { MAX_LARGE_PAYLOAD_BYTES } from "../../../lib/limits.ts";
 import { UNBOUNDED } from "../../../lib/runtime/budget.ts";
 import { contentOf, originalBody } from "../../../lib/sources/content.ts";
 import { forwardable } from "../../../lib/sources/identify.ts";
@@ -12,7 +13,7 @@ const HEAD = { id: "e", type: "t", occurredAt: 0, tenant: null, identity: null, 
 async function roundTrip(sent, type) {
   const body = typeof sent === "string" ? new TextEncoder().encode(sent) : sent;
   const { data, raw_type, original, fields } = await contentOf(body, type, [".a.id"], UNBOUNDED.run);
-  const envelope = buildEnvelope({ ...HEAD, data });
+  const envelope = buildEnvelope({ ...HEAD, data }, MAX_LARGE_PAYLOAD_BYTES);
   assert.deepEqual(originalBody(envelope, raw_type, original), body);
   return [readJson(new TextDecoder().decode(envelope)).value.data, fields.get(".a.id")];
 }
@@ -41,7 +42,7 @@ Deno.test("source content: JSON and forms become data, and odd JSON still gives 
     const text = `{${odd},"a":{"id":7}}`;
     assert.deepEqual(await roundTrip(text, "application/json"), [text, "7"]);
   }
-  const large = `payload=${encodeURIComponent(JSON.stringify({ ...data, b: "b".repeat(400_000) }))}`;
+  const large = `payload=${encodeURIComponent(JSON.stringify({ ...data, b: "b".repeat(4_000_000) }))}`;
   assert.deepEqual(await roundTrip(large, FORM), [large, "7"]);
   for (const text of ["", "a&".repeat(1_001)]) assert.equal((await roundTrip(text, text && FORM))[0], text);
 });

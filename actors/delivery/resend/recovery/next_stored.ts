@@ -38,13 +38,13 @@ export async function nextStored(
     found.push(...await withoutAttempted(row, await withoutQueued(row.endpoint, selected, d), progress));
   };
   let from = end(row), entries = 0;
-  for await (const { key, type } of entriesLeft(row, target, d)) {
+  for await (const entry of entriesLeft(row, target, d)) {
     if (keys.length === most) await examine();
     if (found.length > 0 || entries++ === MAX_ENTRIES) {
-      from = key;
+      from = entry.key;
       break;
     }
-    if (mayTake(search, type)) keys.push(key);
+    if (mayTake(search, entry)) keys.push(entry.key);
   }
   if (keys.length > 0) await examine();
   const { checks, writes } = await newRuns(target, found, d);

@@ -12,7 +12,7 @@ import { ApiError } from "../../../../lib/errors.ts";
 import type { EventKey } from "../../../../lib/ids.ts";
 import { REPLAY_WINDOW_MS, SECOND_MS } from "../../../../lib/limits.ts";
 import { takes } from "../../../../lib/events/match.ts";
-import { loadEvents, type StoredEvent } from "../../../../lib/store/events/event_store.ts";
+import { loadLeadingEvents, type StoredEvent } from "../../../../lib/store/events/event_store.ts";
 import { type Check, setRow, type Write } from "../../../../lib/store/kv.ts";
 import { catchUpKeys } from "../../../../lib/store/rows/catch_up.ts";
 import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
@@ -210,12 +210,13 @@ async function next(
   for await (const lost of losses(d.kv, row.endpoint, row, row.from, room)) {
     if (page.push(lost) === room) break;
   }
-  const stored = [...(await loadEvents(d.kv, page.map(({ event }) => event))).values()];
+  const { events, taken } = await loadLeadingEvents(d.kv, page.map(({ event }) => event));
+  const stored = [...events.values()], [unread] = page.splice(taken);
   const fitting = new Set((await fit(target, stored, d)).map((event) => event.key));
   const states = new Map((await statesOf(target, stored, d)).map((one) => [one.event.key, one]));
   const queued: Queued[] = [], missing: EventKey[] = [], checked = new Set(otherChecks.map(checkName));
   const due = row.resend && await dueRetries(row.endpoint, [...states.values()], d);
-  let from = page.length < room ? end(row) : behind(page.at(-1)!.event), gone = 0;
+  let from = unread?.event ?? (page.length < room ? end(row) : behind(page.at(-1)!.event)), gone = 0;
   for (const { event, loss } of page) {
     const found = states.get(event), fits = fitting.has(event);
     if (found === undefined) { // nobody knows its type any more

@@ -18,7 +18,7 @@ import { MAX_ATTEMPTS_OF_DELIVERY } from "../../attempts/early_budget.ts";
 import { ofDeletedOwners } from "../../matching/erased_events.ts";
 import type { Matcher } from "../../matching/matcher.ts";
 import { withoutDeletedTenants } from "../../../../lib/store/events/deleted_tenants.ts";
-import { loadEvents, readRows, type StoredEvent } from "../../../../lib/store/events/event_store.ts";
+import { loadLeadingEvents, readRows, type StoredEvent } from "../../../../lib/store/events/event_store.ts";
 import { type MemoryDeps, payloadsPerRead } from "../../../../lib/memory.ts";
 import { hasNoAttempt, MAX_STATE_CHECKS, readStates, stateChecks } from "../../attempts/delivery_state.ts";
 import { type FailureIndexDeps, stageWrites } from "../../attempts/failure_index.ts";
@@ -135,9 +135,10 @@ export async function previewReplay(
 export async function receivable(target: Target, wanted: EventKey[], d: ReplayDeps): Promise<StoredEvent[]> {
   const events: StoredEvent[] = [];
   const size = payloadsPerRead(500, d);
-  for (let i = 0; i < wanted.length; i += size) {
-    const page = await loadEvents(d.kv, wanted.slice(i, i + size), seenBy(target));
-    events.push(...await fit(target, [...page.values()], d));
+  for (let i = 0; i < wanted.length;) {
+    const page = await loadLeadingEvents(d.kv, wanted.slice(i, i + size), seenBy(target));
+    events.push(...await fit(target, [...page.events.values()], d));
+    i += page.taken;
   }
   return events.sort((a, b) => a.key < b.key ? -1 : 1);
 }

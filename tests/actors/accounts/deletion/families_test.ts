@@ -13,7 +13,7 @@ const DECIDED = {
     count_day count_usage incident_begun incident_resolved
     failure undelivered oauth_token incident evidence retention`,
   "stays, or expires by itself":
-    "alert_limit count_journal count_top ev_erased ev_request import_record loss repair_recheck source_body tenant_deletion",
+    "alert_limit count_journal count_top ev_erased ev_request ev_staged import_record loss repair_recheck source_body tenant_deletion",
   "holds only hashes and keys, until its batch is rebuilt": "search search_batch search_state",
   "belongs to no tenant":
     `audit_backfill backlog_sample branding failure_backfill url_backfill trouble_backfill endpoints_revision ev_platform instance lines_revision local_secrets master_rotation

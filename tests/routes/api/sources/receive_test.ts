@@ -124,16 +124,11 @@ Deno.test(
       [401, /signature of GitHub/, () => s.post(url, "{}", github.sign("{}"))],
       [401, /another length/, () => s.post(url, "{}", { "stripe-signature": `t=1,v1=${"a".repeat(40)}` })],
       [401, /replay/, () => s.post(url, "{}", { "stripe-signature": stripeHeader(SECRET, "{}", 1e12) })],
-      [
-        413,
-        /escaped as JSON/,
-        () => s.post(github.url, "\n".repeat(300_000), github.sign("\n".repeat(300_000))),
-      ],
       [503, /no secret yet/, () => s.ok("PATCH", s.path, { secrets: [] }).then(() => s.send("e"))],
       [
         413,
-        /over 512000 bytes/,
-        () => s.post(github.url, "x".repeat(512_001), { "x-github-delivery": "d-9" }),
+        /over 5242880 bytes/,
+        () => s.post(github.url, "x".repeat(5 * 2 ** 20 + 1), { "x-github-delivery": "d-9" }),
       ],
     ];
     for (const [status, cause, send] of cases) {
@@ -276,13 +271,13 @@ Deno.test(
         "192.0.2.9",
       );
     const uploads = Array.from({ length: 30 }, () => post(s.source.url, ReadableStream.from(stalled())));
-    await eventually("8 MB are being read", () => beingRead >= 16);
+    await eventually("two bodies of up to 5 MiB are being read", () => beingRead >= 2);
     const others = [s.send("evt_1", { large }), post(github.url, large, github.sign(large))];
     assert.deepEqual((await within("the others pass", Promise.all(others))).map(({ status }) => status), [
       200,
       200,
     ]);
-    assert.equal(beingRead, 16);
+    assert.equal(beingRead, 2);
     end.resolve();
     for (const { status } of await within("the uploads end", Promise.all(uploads))) assert.equal(status, 401);
   }),

@@ -196,7 +196,7 @@ Deno.test(
       const { text, status } = await s.post(url, `${body} `, { ...vector.headers, ...sign(vector.body) });
       if (status === 401) assert.equal((await s.rejected())[0].reason, JSON.parse(text).error.message);
     }
-    await s.post(s.source.url, "x".repeat(600_000));
+    await s.post(s.source.url, "x".repeat(6_000_000));
     assert.match((await s.ok("GET", s.path)).recovery, /refused each time/);
   }),
 );
