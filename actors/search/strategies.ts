@@ -1,5 +1,6 @@
 /** The ways to find events: all that pass the filters, by an exact id, by a similar owner, and by text. */
 import { type EventKey, idOfKey, type TenantId, ulidOfEventId } from "../../lib/ids.ts";
+import { isLarge } from "../../lib/store/events/event_store.ts";
 import { dataTextOf, jsonTextOf, matchText } from "../../lib/search/match_text.ts";
 import { fold, looseName } from "../../lib/search/fold.ts";
 import type { SearchText } from "../../lib/search/search_text.ts";
@@ -149,6 +150,7 @@ export async function findText(
         return { field: "id", exact: false, snippet: null };
       }
       const { body, extras } = await bodyOf(key, row) ?? {};
+      if (isLarge(row)) await pause(); // to expand it and to decode it each take a while (L1)
       const others = [
         ...extras?.forms.map(({ data }) => jsonTextOf(data)) ?? [],
         ...Object.entries(extras?.headers ?? {}).map((header) => header.join(": ")),

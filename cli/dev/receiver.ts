@@ -5,11 +5,11 @@
 import { Webhook } from "standardwebhooks";
 import { pretty } from "../../lib/json/json.ts";
 import { makeLru } from "../../lib/lru.ts";
+import { MAX_LARGE_PAYLOAD_BYTES } from "../../lib/limits.ts";
 import { CHALLENGE_HEADER, CHALLENGE_RESPONSE_HEADER } from "../../lib/signing/challenge.ts";
 
 export const RECEIVER_PATH = "/dev/receiver";
 const KEPT = 50, REMEMBERED_IDS = 10_000;
-const MAX_BODY_BYTES = 1_048_576;
 
 export interface Received {
   webhook_id: string;
@@ -32,7 +32,7 @@ export function makeReceiver(
 
   async function take(request: Request): Promise<Response> {
     const body = await request.text();
-    if (body.length > MAX_BODY_BYTES) return new Response(null, { status: 413 });
+    if (body.length > MAX_LARGE_PAYLOAD_BYTES) return new Response(null, { status: 413 });
     const headers = Object.fromEntries(request.headers);
     const challenge = headers[CHALLENGE_HEADER], key = await secret();
     if (challenge) {

@@ -3,7 +3,7 @@ import { Buffer } from "node:buffer";
 import { EVENT_TYPE_HEADER } from "../../../lib/events/bare_body.ts";
 import { checkEventHeaders } from "../../../lib/http/event_headers.ts";
 import { realNow } from "../../../lib/runtime/ports.ts";
-import { DEADLINE_MS, MAX_BODY_BYTES } from "../../../lib/limits.ts";
+import { DEADLINE_MS, MAX_LARGE_PAYLOAD_BYTES } from "../../../lib/limits.ts";
 import { verifySigned } from "../../../lib/signing/verify.ts";
 import { type Line, type Option, Refused } from "../../command.ts";
 import { whyFetchFailed } from "../../api.ts";
@@ -88,7 +88,7 @@ async function receive(
   line: Line,
 ): Promise<Response> {
   if (request.method !== "POST") return new Response(null, { status: 405, headers: { allow: "POST" } });
-  if (Number(request.headers.get("content-length") ?? 0) > MAX_BODY_BYTES) {
+  if (Number(request.headers.get("content-length") ?? 0) > MAX_LARGE_PAYLOAD_BYTES) {
     return new Response(null, { status: 413 });
   }
   const body = Buffer.from(await request.arrayBuffer());

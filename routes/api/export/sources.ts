@@ -5,7 +5,7 @@ import { actorText } from "../../../actors/audit/actor_text.ts";
 import { fallbackUrls } from "../../../actors/delivery/attempts/called_urls.ts";
 import { maskQuery } from "../../../lib/http/auth/token_url.ts";
 import { ulidOfEventId } from "../../../lib/ids.ts";
-import { type JsonText, readJson } from "../../../lib/json/json.ts";
+import { JsonText, readJson } from "../../../lib/json/json.ts";
 import { readingMs } from "../../../lib/json/large.ts";
 import { type Budget, untimed } from "../../../lib/runtime/budget.ts";
 import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
@@ -16,7 +16,7 @@ import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
 import { FAILURE_STATUSES } from "../../../lib/store/rows/failures.ts";
 import type { AttemptStatus } from "../../../lib/store/rows/attempts.ts";
-import { LIST_LIMIT_MAX } from "../../../lib/limits.ts";
+import { LIST_LIMIT_MAX, MAX_ENVELOPE_BYTES } from "../../../lib/limits.ts";
 import type { Uses } from "../../server/table.ts";
 import { type AuditEntry, auditNames } from "../audit/names.ts";
 import { type DeliveryListContext, listDeliveries } from "../endpoints/list_deliveries.ts";
@@ -75,7 +75,11 @@ export async function* withPayloads(
       [...events.values()].find(({ owner }) => owner === (row.owner_id ?? "")) ?? {};
     if (body === null) return { ...row, payload: null };
     const read = (json: Uint8Array): Promise<JsonText> =>
-      untimed(budget).run(readingMs(json.length), () => readJson(new TextDecoder().decode(json)));
+      untimed(budget).run(readingMs(json.length), () => {
+        const text = new TextDecoder().decode(json);
+        // Only the text is exported, and a large one cannot be checked in one piece (L1).
+        return json.length > MAX_ENVELOPE_BYTES ? new JsonText(text, undefined) : readJson(text);
+      });
     const versions: Record<string, JsonText> = {};
     for (const { name, data } of extras?.forms ?? []) versions[name] = await read(data);
     return {
@@ -88,7 +92,12 @@ export async function* withPayloads(
   for await (const rows of pages) {
     if (rows.length === 0) yield rows;
     for (let i = 0; i < rows.length; i += EXPORT_PAYLOADS_PER_PAGE) {
-      yield await Promise.all(rows.slice(i, i + EXPORT_PAYLOADS_PER_PAGE).map(withPayload));
+      const some = rows.slice(i, i + EXPORT_PAYLOADS_PER_PAGE);
+      // A source's payload may be as large as ten others, so it gets a step of its own.
+      const steps = some.some(({ owner_kind }) => owner_kind === "source")
+        ? some.map((row) => [row])
+        : [some];
+      for (const step of steps) yield await Promise.all(step.map(withPayload));
     }
   }
 }

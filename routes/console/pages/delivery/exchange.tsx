@@ -11,6 +11,7 @@ import { spelledHeaders } from "../../../../lib/http/request_head.ts";
 import { pretty } from "../../../../lib/json/json.ts";
 import type { AttemptRow } from "../../../../lib/store/rows/attempts.ts";
 import { escapeBidi, plural, span } from "../../format.ts";
+import { isTooLargeToShow, payloadCode } from "../../parts/payload.tsx";
 import { HttpStatus } from "../../parts/attempt_status.tsx";
 import type { Html } from "../../table.ts";
 import { Code, Copy, Facts, Fold, Note } from "../../ui/kit.ts";
@@ -126,7 +127,7 @@ function Explanation({ c, endpoint: { row, health }, attempt, sent: { exchange }
 function RequestBlock({ endpoint: { row }, delivery, attempt, sent }: SentProps): Html {
   const { url, headers, body, version, exchange } = sent, kind = kindOf(row);
   const spelled = spelledHeaders(sent), rules = kind.configuration?.attributes;
-  const curl = body === null || url === null || row.destination
+  const curl = body === null || isTooLargeToShow(body) || url === null || row.destination
     ? null
     : asCurl({ url, headers: spelled, body, isBase64: sent.isBase64 });
   const target = row.destination ? kindTitle(row) : `POST ${url?.replace(/^\w+:\/\/[^/]*/, "") ?? ""}`;
@@ -141,9 +142,8 @@ function RequestBlock({ endpoint: { row }, delivery, attempt, sent }: SentProps)
       id="request"
       label="Request"
       note={<code class="muted clip">{BLOCKED.includes(attempt.error) ? "Not sent" : target}</code>}
-      json={body !== null}
-      text={body === null ? "The payload is erased, or you may not read it." : escapeBidi(pretty(body))}
       action={curl && <Copy of="curl">Copy as curl</Copy>}
+      {...body === null ? { text: "The payload is erased, or you may not read it." } : payloadCode(body)}
     >
       {key && (
         <small>

@@ -4,8 +4,8 @@ import { scheduledAttemptOf } from "../../../../actors/delivery/attempts/early_r
 import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.ts";
 import type { DeliveryHistory } from "../../../../actors/delivery/history/read_delivery.ts";
 import { hasRequest } from "../../../../lib/failures/attempt_errors.ts";
-import { pretty } from "../../../../lib/json/json.ts";
-import { escapeBidi, relative, span } from "../../format.ts";
+import { relative, span } from "../../format.ts";
+import { payloadCode } from "../../parts/payload.tsx";
 import { offers } from "../../offers.ts";
 import { HttpStatus } from "../../parts/attempt_status.tsx";
 import type { Html } from "../../table.ts";
@@ -120,7 +120,5 @@ function NextAttempt({ c, endpoint: { row }, delivery }: DeliveryProps): Html {
 
 async function Payload({ c, endpoint, delivery }: DeliveryProps): Promise<Html> {
   const envelope = await envelopeOf(c, delivery.id, (at) => rankAt(endpoint.row, at));
-  return (
-    <>{envelope !== null && <Code id="payload" label="Event" json text={escapeBidi(pretty(envelope))} />}</>
-  );
+  return <>{envelope !== null && <Code id="payload" label="Event" {...payloadCode(envelope)} />}</>;
 }

@@ -1,7 +1,6 @@
 /** The page of one event: what became of it at every endpoint in reach, and its envelope. */
 import { inBatches } from "../../../../actors/delivery/history/list_attempts.ts";
 import { typeSent } from "../../../../lib/events/bare_body.ts";
-import { pretty } from "../../../../lib/json/json.ts";
 import { isInternalId } from "../../../../lib/search/excerpt.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
@@ -36,6 +35,7 @@ import { STATUS_OF } from "../events/cells.tsx";
 import { TracePicture } from "./trace_picture.tsx";
 import { listInScope } from "../../session/chosen_scope.ts";
 import { chosenForm, type ShownForm } from "./forms.tsx";
+import { isTooLargeToShow, payloadCode } from "../../parts/payload.tsx";
 import { sourceLink } from "../../parts/source.tsx";
 
 const LIVE_MS = 2_000;
@@ -152,16 +152,21 @@ function Payload(
   return (
     <div class="stack tight" id={tabs && "forms"}>
       {tabs}
-      <Code id="pretty" label="Payload" text={escapeBidi(pretty(envelope))} note={size} json>
-        <Fold
-          summary={transformed || bare || forwarded || tabs && matched.length === 0
-            ? "Exact bytes, as stored"
-            : "Exact bytes, as signed and sent"}
-        >
-          <pre class="break"><code id="exact">{envelope}</code></pre>
-          <Copy of="exact">Copy exact bytes</Copy>
-        </Fold>
+      <Code id="pretty" label="Payload" note={size} {...payloadCode(envelope)}>
+        {!isTooLargeToShow(envelope) && (
+          <Fold
+            summary={transformed || bare || forwarded || tabs && matched.length === 0
+              ? "Exact bytes, as stored"
+              : "Exact bytes, as signed and sent"}
+          >
+            <pre class="break"><code id="exact">{envelope}</code></pre>
+            <Copy of="exact">Copy exact bytes</Copy>
+          </Fold>
+        )}
       </Code>
+      {isTooLargeToShow(envelope) && (
+        <small>For the whole payload, export the event with payloads under Events.</small>
+      )}
       {tabs && (
         <small>
           This form is for{" "}

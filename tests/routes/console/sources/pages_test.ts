@@ -210,3 +210,28 @@ Deno.test(
     assert.equal((await read("/v1/status")).incidents[0].source.provider, "later");
   }),
 );
+
+Deno.test(
+  "L1: the pages of a large event show only the start of its payload, and offer no copy of that",
+  withApi(async (api) => {
+    const s = await scene(api);
+    await s.add({ secrets_0: "k", url: URL_OK });
+    const [{ url }] = await s.sources(),
+      body = JSON.stringify({ start: "marigold", items: Array(200_000).fill({}) });
+    const signature = `sha256=${createHmac("sha256", "k").update(body).digest("hex")}`;
+    const request = new Request(new URL(url, "http://api.pylota.dev"), {
+      method: "POST",
+      headers: { "x-hub-signature-256": signature },
+      body,
+    });
+    const { id } = await (await api.fetch(request)).json();
+    for (
+      const path of [`/console/events/${id}`, `/console/endpoints/${(await s.endpoint()).id}?event=${id}`]
+    ) {
+      const text = await s.text(path);
+      assert.match(text, /Only the start[^]*marigold/, path);
+      assert.doesNotMatch(text, /Copy exact bytes|Copy as curl/);
+      assert.ok(text.length < body.length, `${path} has ${text.length} characters`);
+    }
+  }),
+);
