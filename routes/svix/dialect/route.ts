@@ -13,7 +13,7 @@ import { unsupportedRoute } from "./unsupported.ts";
 
 /**
  * Empty values are dropped. SDKs send a list as `a=1,2`, `a=1&a=2`, `a[]=1&a[]=2` or `a[0]=1&a[1]=2`, and each becomes
- * the first.
+ * the first. npm's SDK 1.45 sends `order` letter by letter, as `0=a&1=s&2=c…`.
  * @throws ApiError 400 for an unknown name, unless it is a flag that is off (`inputs.ts`)
  */
 function queryOf({ searchParams }: URL, row: Route): Record<string, string> {
@@ -21,7 +21,9 @@ function queryOf({ searchParams }: URL, row: Route): Record<string, string> {
   for (const [given, value] of searchParams) {
     const name = given.replace(/\[\d*\]$/, "");
     if (value === "") continue;
-    if (Object.hasOwn(row.query, name)) {
+    if (/^\d$/.test(name) && Object.hasOwn(row.query, "order")) {
+      values.order = (values.order ?? "") + value;
+    } else if (Object.hasOwn(row.query, name)) {
       values[name] = Object.hasOwn(values, name) ? `${values[name]},${value}` : value;
     } else if (value.toLowerCase() !== "false") {
       throw invalidRequest([{ path: IN_QUERY + name, message: unknownName(name, Object.keys(row.query)) }]);

@@ -35,6 +35,7 @@ for (const [version, Svix] of Object.entries({ "1.45": Svix145, "1.99": Svix199,
       const spec = { webhooks: { "order.sent": { post: { description: "Sent." } } } };
       const imported = await (types.importOpenapi ?? types.importOpenApi).call(types, { spec });
       assert.deepEqual(imported.data.modified, ["order.sent"]);
+      assert.deepEqual(namesOf(await types.list({ order: "descending" })), ["order.sent", name]);
     }),
   );
 }
