@@ -9,14 +9,13 @@ import type { EventTypeImport } from "../event_types.ts";
 import { Findings } from "../findings.ts";
 import { digestOf, Merge } from "../merge.ts";
 import type { RecordedContext } from "../records.ts";
-import type { Problem, Subject } from "../report.ts";
+import type { Subject } from "../report.ts";
 import type { EndpointDetails, EndpointReader } from "../source/endpoint_details.ts";
-import { unknownFieldsOf } from "../source/known_fields.ts";
-import { type Changes, changesOf, type Comparison, NOTHING_HERE, withCredentialsAfter } from "./changes.ts";
-import { gapsOf, WEBHOOK_ID } from "./gaps.ts";
+import { changesOf, type Comparison, NOTHING_HERE } from "./changes.ts";
+import { enabledAfter, judgeGaps } from "./enabled.ts";
+import { WEBHOOK_ID } from "./gaps.ts";
 import { rotationNote } from "./rotation.ts";
-import { CAUSE, isEnabledDespite } from "./stop.ts";
-import { translate, type WantedEndpoint } from "./translate.ts";
+import { hasExpired, translate, type WantedEndpoint } from "./translate.ts";
 import type { UrlCheck } from "./url_check.ts";
 
 /** Room above its imported endpoints for a tenant whose limit is raised. */
@@ -70,12 +69,13 @@ export async function importEndpoint(ctx: EndpointContext, to: Destination, job:
     changes.rotates && wanted.secret,
   );
   const withId = (text: string): string => text.replaceAll(WEBHOOK_ID, id);
+  const waiver = hasExpired(row) ? "" : `, or pass --enable-anyway ${row.id}`;
   for (const { reason, fix } of gaps) {
     if (isWaived) found.notes.push(withId(reason));
     else {
       found.problems.push({
         reason: `Disabled here. ${withId(reason)}`,
-        fix: `${withId(fix)} and run the import again, or pass --enable-anyway ${row.id}.`,
+        fix: `${withId(fix)} and run the import again${waiver}.`,
       });
     }
   }
@@ -147,63 +147,6 @@ function recordTransformation(
     }]);
   }
   if (!hasChanged || report.accepts(name)) merge.record("transformation", transformation);
-}
-
-/** Gaps are waived by `--enable-anyway`, and for an endpoint that is enabled while Svix's side of them is as it was. */
-function judgeGaps(
-  ctx: EndpointContext,
-  to: Destination,
-  { subject, row, details, here }: EndpointJob,
-  { wanted, changes, hasTransformation }: {
-    wanted: WantedEndpoint;
-    changes: Changes;
-    hasTransformation: boolean;
-  },
-  merge: Merge,
-): { gaps: Problem[]; isWaived: boolean } {
-  const unknownFields = [
-    ...new Set([...to.unknownFields, ...unknownFieldsOf("endpoint", row), ...details.unknownFields]),
-  ];
-  const inSvix = {
-    row,
-    details,
-    wanted,
-    unknownFields,
-    here: undefined,
-    hasTransformation: false,
-    siblings: [],
-  };
-  const cause = gapsOf(inSvix).map(({ reason }) => reason);
-  merge.record(CAUSE, cause);
-  const gaps = gapsOf({
-    ...inSvix,
-    unknownFields: unknownFields.filter((field) => !ctx.report.accepts(field)),
-    here: here && withCredentialsAfter(here, changes.patch),
-    hasTransformation,
-    siblings: to.endpoints,
-  });
-  const isWaived = [row.id, "all"].some((id) => ctx.options.enableAnyway.includes(id)) ||
-    !changes.isMoved && !merge.rules.overwrites && isEnabledDespite(ctx, subject, here, cause);
-  return { gaps, isWaived };
-}
-
-function enabledAfter(
-  here: Json,
-  wanted: WantedEndpoint,
-  hasOpenGap: boolean,
-  merge: Merge,
-  found: Findings,
-): boolean {
-  if (hasOpenGap) {
-    // One that a person has disabled stays so when the gap closes.
-    if (merge.rules.last === undefined || here.enabled) merge.record("enabled", false);
-    return false;
-  }
-  if (here?.enabled === false && here.disabled_reason !== "manual" && wanted.enabled) {
-    found.notes.push(`It stays disabled: the service disabled it (${here.disabled_reason}).`);
-    return false;
-  }
-  return merge.takes("enabled", here?.enabled ?? null, wanted.enabled) ? wanted.enabled : here.enabled;
 }
 
 /** @returns our id of it */

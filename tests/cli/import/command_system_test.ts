@@ -53,10 +53,11 @@ Deno.test("pmail import svix: a dry run waits at the service's rate limit, and s
   await using svix = new MockSvix();
   await using service = new MockSvix();
   svix.app("acme");
+  const headers = { "request-id": "req_1", "retry-after": "1" };
   service.intercept = () =>
     service.requests.length === 1
-      ? Response.json({ error: { code: "rate_limited" } }, { status: 429, headers: { "retry-after": "1" } })
-      : Response.json({ data: [], next_cursor: null });
+      ? Response.json({ error: { code: "rate_limited" } }, { status: 429, headers })
+      : Response.json({ data: [], next_cursor: null }, { headers });
   const env = { PM_URL: service.url, PM_API_KEY: TOKEN };
   const { code, stdout, stderr } = await pmail(
     env,
