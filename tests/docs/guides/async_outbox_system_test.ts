@@ -18,9 +18,11 @@ from sqlalchemy.ext.asyncio import AsyncSession, create_async_engine
 async def main():
     engine = create_async_engine(os.environ["DATABASE_URL"])
     async with AsyncSession(engine) as session:
+        await session.begin()
         for tenant, owner in [("customer_42", 1001), (42, uuid.UUID("${UUID}")), (uuid.UUID("${UUID}"), None)]:
             await order_paid(session, tenant, owner)
         await session.commit()
+        await session.begin()
         await order_paid(session, "customer_42", 1002)
         await session.rollback()
     await engine.dispose()

@@ -62,7 +62,7 @@ class Gateway implements AsyncDisposable {
     else if (kill) void pause(kill.afterMs).then(() => kill.relay.end("SIGKILL"));
     return new Response(answer.text, {
       status: answer.status,
-      headers: { "content-type": "application/json" },
+      headers: { "content-type": "application/json", "request-id": answer.headers.get("request-id")! },
     });
   }
 

@@ -35,7 +35,7 @@ Deno.test("startService: waitFor returns each webhook once, and explains one tha
     "the rejection is listed",
     async () => /Rejected[^]*data\.n is required/.test(await failure()),
   );
-  await assert.rejects(waitFor("order.paid", { tenantId: "a" } as never), /its options are/);
+  await assert.rejects(waitFor("order.paid", { tenantId: "a" } as never), /"tenantId" is not an option/);
   const config = await fetch(`${service.url}/v1/config`, {
     headers: { authorization: `Bearer ${service.key}` },
   });
@@ -72,13 +72,10 @@ Deno.test("startService: applies production's configuration without its endpoint
   assert.equal((await service.hooks.tenants.get("a")).policy.max_endpoints, 3);
   await assert.rejects(service.hooks.send("a", "order.payed", {}), { status: 400 });
   await service.hooks.send("a", "order.paid", {});
-  await Reflect.apply(service.waitFor, null, ["order.paid", { timeoutMs }, 5]);
-  await sign("whsec_c2VjcmV0", "{}", { time: 0 } as never);
-  Reflect.construct(RecordingPylota, [{ types }]);
-  assert.match(
-    warnings.join(),
-    /endpoints are not applied.*branding is not applied.*mandatory.*PM_HOST.*waitFor.*"time".*RecordingPylota/,
-  );
+  await assert.rejects(Reflect.apply(service.waitFor, null, ["order.paid", { timeoutMs }, 5]), /2 arguments/);
+  await assert.rejects(sign("whsec_c2VjcmV0", "{}", { time: 0 } as never), /"time" is not an option/);
+  assert.throws(() => Reflect.construct(RecordingPylota, [{ types }]), /takes 0 arguments/);
+  assert.match(warnings.join(), /endpoints are not applied.*branding is not applied.*mandatory.*PM_HOST/);
 });
 
 Deno.test("startService: a failed start has its reason", async () => {
