@@ -63,13 +63,10 @@ export const TOO_COSTLY = "takes too long to check with its schema: send less da
 
 /** Compiles a schema. `errors` lists what is refused in it, with paths under `schema`. */
 export function compileSchema(schema: unknown): CompiledSchema | { errors: FieldError[] } {
-  const compile = (compiler: Compiler): Compilation => {
-    while (compiler.advance());
-    for (const source of compiler.patterns()) compiler.bind(source, patternOf(source));
-    return compiler.finish();
-  };
-  const standard = compile(new Compiler(schema));
-  return resultOf(standard, standard.hasFormat3Reading ? compile(new Compiler(schema, true)) : null);
+  const compiler = new Compiler(schema);
+  while (compiler.advance());
+  for (const source of compiler.patterns()) compiler.bind(source, patternOf(source));
+  return resultOf(compiler.finish());
 }
 
 /**
@@ -80,16 +77,13 @@ export async function compileSchemaInPieces(
   schema: unknown,
   run: <T>(worstMs: number, work: () => T) => Promise<T>,
 ): Promise<CompiledSchema | { errors: FieldError[] }> {
-  const compile = async (compiler: Compiler): Promise<Compilation> => {
-    while (await run(QUICK_MS, () => compiler.advance()));
-    for (const sources of batchesOf(compiler.patterns())) {
-      const patterns = await run(PIECE_MS, () => sources.map(patternOf));
-      sources.forEach((source, i) => compiler.bind(source, patterns[i]!));
-    }
-    return await run(QUICK_MS, () => compiler.finish());
-  };
-  const standard = await compile(new Compiler(schema));
-  return resultOf(standard, standard.hasFormat3Reading ? await compile(new Compiler(schema, true)) : null);
+  const compiler = new Compiler(schema);
+  while (await run(QUICK_MS, () => compiler.advance()));
+  for (const sources of batchesOf(compiler.patterns())) {
+    const patterns = await run(PIECE_MS, () => sources.map(patternOf));
+    sources.forEach((source, i) => compiler.bind(source, patterns[i]!));
+  }
+  return resultOf(await run(QUICK_MS, () => compiler.finish()));
 }
 
 /** Several short patterns share a piece. */
@@ -116,23 +110,20 @@ function patternOf(source: string): Pattern | string {
   }
 }
 
-/** @param released the same schema with the keywords beside `$ref` counted */
 function resultOf(
   { root, names, errors, warnings, bytes }: Compilation,
-  released: Compilation | null,
 ): CompiledSchema | { errors: FieldError[] } {
   if (errors.length > 0) return { errors };
-  const releasedRoot = released?.isFormat3 && released.errors.length === 0 ? released.root : null;
   return {
     names,
     warnings,
-    bytes: releasedRoot === null ? bytes : 2 * bytes,
+    bytes,
     quickly(value, path, meter) {
-      const { errors, stopped } = judge(root, releasedRoot, value, path, "quick", meter);
+      const { errors, stopped } = judge(root, value, path, "quick", meter);
       return stopped === null ? errors : null;
     },
     within(steps, value, path) {
-      const { errors, stopped } = judge(root, releasedRoot, value, path, "steps", undefined, steps);
+      const { errors, stopped } = judge(root, value, path, "steps", undefined, steps);
       return stopped === null ? errors : null;
     },
     acceptsText(steps, text, meter) {
@@ -148,7 +139,7 @@ function resultOf(
     },
     isShallow: root.leftovers === null && root.checks.length === (root.kinds === ~0 ? 0 : 1),
     validate(value, path, meter) {
-      const { errors, stopped } = judge(root, releasedRoot, value, path, meter ? "steps" : "deadline", meter);
+      const { errors, stopped } = judge(root, value, path, meter ? "steps" : "deadline", meter);
       if (stopped === null || errors.length > 0) return errors;
       return [{ path, message: stopped instanceof TooDeep ? TOO_DEEP : TOO_COSTLY }];
     },
@@ -161,12 +152,11 @@ function newRun(steps: number, bound: Bound, errors: FieldError[] | null, path: 
 
 /**
  * Under `not`, `if` or `oneOf`, a more lenient reading of one keyword makes the whole schema stricter. So a value that
- * fails gets two more chances on the same steps: without the allowances of `oneOf`, as the standard reads it, and as
- * earlier releases read the schema. Errors that were found before a check was stopped are reported.
+ * fails gets a second chance on the same steps: without the allowances of `oneOf`, as the standard reads it.
+ * Errors that were found before a check was stopped are reported.
  */
 function judge(
   root: Node,
-  releasedRoot: Node | null,
   value: unknown,
   path: string,
   bound: Bound,
@@ -175,13 +165,12 @@ function judge(
 ): { errors: FieldError[]; stopped: TooCostly | null } {
   const errors: FieldError[] = [];
   const run = newRun(steps, bound, errors, path);
-  const holdsStrictly = (node: Node): boolean => {
+  const holdsStrictly = (): boolean => {
     run.overlap = "refused";
-    return silently(node, value, run, null);
+    return silently(root, value, run, null);
   };
   try {
-    const holds = evaluate(root, value, run, null) || run.overlap === "used" && holdsStrictly(root) ||
-      releasedRoot !== null && holdsStrictly(releasedRoot);
+    const holds = evaluate(root, value, run, null) || run.overlap === "used" && holdsStrictly();
     return { errors: holds ? [] : errors, stopped: null };
   } catch (error) {
     if (error instanceof TooCostly) return { errors, stopped: error };

@@ -27,16 +27,15 @@ const NODE_BYTES = 550, PATTERN_BYTES = 1_000, PATTERN_CHAR_BYTES = 80;
 const ANYTHING = new Node(), NOTHING = new Node();
 NOTHING.checks.push((_value, run) => fail(run, "is not allowed"));
 
+export const IGNORED_BESIDE_REF = 'is ignored beside "$ref" up to draft 7: put the reference into an "allOf"';
+
 export interface Compilation {
   root: Node;
   names: ReadonlySet<string>;
   errors: FieldError[];
   warnings: FieldError[];
-  isFormat3: boolean;
   /** What its nodes and patterns take in memory, roughly. */
   bytes: number;
-  /** Whether keywords beside a `$ref` were ignored in a schema that releases of store format 3 may have stored. */
-  hasFormat3Reading: boolean;
 }
 
 /** A pattern, and where it first occurs. */
@@ -61,11 +60,8 @@ export class Compiler implements Site {
   #hasDynamicScope = false;
   #unknownDraft: Place | null = null;
   #hasFormat3Keywords = true;
-  #hasFormat3Patterns = true;
-  #ignoredSiblings = false;
 
-  /** @param countsSiblings whether keywords beside `$ref` count in every draft, as in releases of store format 3 */
-  constructor(document: unknown, readonly countsSiblings = false) {
+  constructor(document: unknown) {
     this.#document = document;
     this.references = new References(document);
     this.#root = this.nodeOf(document, "");
@@ -109,12 +105,10 @@ export class Compiler implements Site {
     if (isText(compiled)) return this.#findings.refuse(slot, compiled);
     slot.pattern = compiled;
     slot.schema = null;
-    this.#hasFormat3Patterns &&= compiled.isFormat3;
   }
 
   finish(): Compilation {
     const wasAccepted = this.#hasFormat3Keywords && this.#nodes.size <= FORMAT_3_MAX_SUBSCHEMAS;
-    const compiledBefore = wasAccepted && this.#hasFormat3Patterns;
     if (this.#unknownDraft !== null) {
       // Another meta-schema may give keywords other meanings. What earlier releases accepted stays accepted.
       this.#findings[wasAccepted ? "warn" : "refuse"](
@@ -126,14 +120,7 @@ export class Compiler implements Site {
     const bytes = NODE_BYTES * this.#nodes.size + PATTERN_BYTES * this.#patterns.size +
       PATTERN_CHAR_BYTES * this.#patternChars;
     this.#release();
-    return {
-      root: this.#root,
-      names: this.#names,
-      ...found,
-      bytes,
-      isFormat3: compiledBefore && !this.#ignoredSiblings,
-      hasFormat3Reading: compiledBefore && this.#ignoredSiblings,
-    };
+    return { root: this.#root, names: this.#names, ...found, bytes };
   }
 
   /** Checks are closures, which may keep this compiler alive for as long as the schema is cached. */
@@ -184,7 +171,7 @@ export class Compiler implements Site {
   }
 
   #compileNode(): void {
-    const { schema, node } = this, onlyRef = !this.countsSiblings && this.references.ignoresSiblings(schema);
+    const { schema, node } = this, onlyRef = this.references.ignoresSiblings(schema);
     node.dynamicAnchors = this.#dynamicAnchorsOf(this.references.scopeOf(schema).resource);
     node.hasFormat = isText(schema.format);
     if (schema.$schema !== undefined && draftNamed(schema.$schema) === undefined) {
@@ -212,11 +199,9 @@ export class Compiler implements Site {
   }
 
   #ignoreBesideRef(name: string): void {
-    this.#ignoredSiblings = true;
     // Generators repeat the target's `type` and their own `$id` there, and expect nothing of it.
     if (name === "$id" || name === "type") return;
-    const message = 'is ignored beside "$ref" up to draft 7: put the reference into an "allOf"';
-    this.#findings.warn({ schema: this.schema, at: name }, message);
+    this.#findings.warn({ schema: this.schema, at: name }, IGNORED_BESIDE_REF);
   }
 
   #dynamicAnchorsOf(resource: Resource): Map<string, Node> | null {

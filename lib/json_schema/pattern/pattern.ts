@@ -20,8 +20,6 @@ export interface Pattern {
    * @throws TooCostly when the search needs too much memory
    */
   test(text: string, spend: (steps: number) => void, bound?: Bound): boolean;
-  /** Whether releases before store format 4 can compile it (U1). */
-  readonly isFormat3: boolean;
 }
 
 /** RE2's worst case is the text's length times the pattern's size, 17 ns each. Usually the length alone counts. */
@@ -41,7 +39,6 @@ export function compilePattern(source: string): Pattern {
   const linear = parsed.unicode && parsed.flags === "" ? compileLinear(parsed.ast.raw) : null;
   let excessSteps = 0;
   return {
-    isFormat3: linear !== null && parsed.ast.raw === source,
     test(text, spend, bound = "quick") {
       if (linear === null) {
         const found = backtrack(program, text, spend, Infinity);

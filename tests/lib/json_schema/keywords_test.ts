@@ -71,17 +71,16 @@ Deno.test("oneOf: a string may match several formats, and that never refuses wha
   }
 });
 
-Deno.test("$ref: a draft 7 union that earlier releases told apart by keywords beside it still accepts", async () => {
-  const branch = (kind: string) => ({ $ref: "#/definitions/base", properties: { kind: { const: kind } } });
+Deno.test("$ref: draft 7 ignores the keywords beside it, also where that makes the schema stricter", async () => {
   const schema = {
     $schema: DRAFT_7,
-    definitions: { base: { type: "object" } },
-    oneOf: ["a", "b"].map(branch),
+    definitions: { text: { type: "string" } },
+    properties: { a: { not: { $ref: "#/definitions/text", minLength: 5 } } },
   };
   for (const result of [compiled(schema), await compileSchemaInPieces(schema, UNBOUNDED.run)]) {
     assert.ok("validate" in result);
-    assert.deepEqual(result.quickly({ kind: "a" }, "data"), []);
-    assert.equal(result.validate({ kind: "c" }, "data").length, 1);
+    assert.deepEqual(result.quickly({ a: 1 }, "data"), []);
+    assert.equal(result.validate({ a: "ab" }, "data").length, 1);
   }
 });
 

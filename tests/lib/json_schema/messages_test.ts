@@ -102,17 +102,7 @@ Deno.test("json schema: a refusal names its place in the document", () => {
   for (const [schema, error] of table) assert.match(refusalsOf(schema).join("\n"), error);
 });
 
-/** Only a schema that a release of format 3 may have stored keeps that release's reading. */
-function isFormat3(schema: unknown): boolean {
-  const compiler = new Compiler(JSON.parse(JSON.stringify(schema)));
-  while (compiler.advance());
-  for (const source of compiler.patterns()) compiler.bind(source, compilePattern(source));
-  const compilation = compiler.finish();
-  assert.deepEqual(compilation.errors, []);
-  return compilation.isFormat3;
-}
-
-Deno.test("U1: what earlier releases accepted still compiles, and counts as format 3", () => {
+Deno.test("U1: what earlier releases accepted still compiles", () => {
   const accepted = [
     { $schema: "https://example.com/meta", type: "object" },
     { $defs: { unused: { requird: 1, $ref: "https://example.com/a", $id: 1, $dynamicAnchor: "a" } } },
@@ -122,22 +112,5 @@ Deno.test("U1: what earlier releases accepted still compiles, and counts as form
     { $ref: "#/$defs/a/items", $defs: { a: { $id: "a", items: { $ref: "#/$defs/b" } }, b: true } },
     { $ref: "#/$defs/100%25", $defs: { "100%25": { pattern: "^a+$" } } },
   ];
-  for (const schema of accepted) assert.equal(isFormat3(schema), true, JSON.stringify(schema));
-});
-
-Deno.test("U1: what earlier releases refuse or read differently is not format 3", () => {
-  const newer = [
-    { $id: "a" },
-    { items: { "x-a": 1 } },
-    { unit: 1 },
-    { items: [TEXT] },
-    { exclusiveMinimum: false },
-    { pattern: "(?=a)" },
-    { $ref: "#/$defs/a%20b", $defs: { "a b": true } },
-    { $schema: DRAFT_7, $ref: "#/definitions/a", maxLength: 1, definitions: { a: TEXT } },
-    { allOf: Array(2_000).fill({}) },
-  ];
-  for (const schema of newer) {
-    assert.equal(isFormat3(schema), false, JSON.stringify(schema).slice(0, 80));
-  }
+  for (const schema of accepted) compiled(schema);
 });

@@ -100,27 +100,6 @@ Deno.test("L1: a search ends within its steps, and RE2 settles what backtracking
   assert.equal(within(Infinity, "^(?=a)(?:a?){999999999}b", "a"), "stopped", "its memory is bounded, too");
 });
 
-Deno.test("U1: only patterns that earlier releases compile count as format 3", () => {
-  for (const source of ["^a+$", "\\p{L}{0,390}!", "^\\d{4}(\\.\\d+)?Z$", "[\\ud83d\\ude00]"]) {
-    assert.equal(compilePattern(source).isFormat3, true, source);
-  }
-  for (
-    const source of [
-      "(?=a)",
-      "a\\b",
-      "(a)\\1",
-      "(?<n>a)",
-      "\\_",
-      "(?i)a",
-      "[\\w-.]",
-      "a{1000}",
-      "a".repeat(513),
-    ]
-  ) {
-    assert.equal(compilePattern(source).isFormat3, false, source.slice(0, 40));
-  }
-});
-
 const LEAVES = [
   ...["a", "b", "😀", ".", "[ab]", "[^a]", "\\d", "\\u{61}", "\\x61", "^", "$", "[\\]b]", "\\p{L}", "\\/"],
   ...[
