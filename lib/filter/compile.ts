@@ -1,8 +1,16 @@
 /** A filter from its JSON to clauses, or to the error that says what is wrong with it. Pure. */
 import { invalidRequest } from "../errors.ts";
 import { misspells, nearest } from "../text/nearest.ts";
-import { type Clause, holdsEach, passesAsNumber, passesNot, passesOne, type Source } from "./judge.ts";
-import { isObject, isOrHolds, isPlain, OPERATORS } from "./operators.ts";
+import {
+  type Clause,
+  holdsEach,
+  ifListAnElementPasses,
+  passesAsNumber,
+  passesNot,
+  passesOne,
+  type Source,
+} from "./judge.ts";
+import { isObject, isOrHolds, isPlain, looksAtElements, OPERATORS } from "./operators.ts";
 
 export const MAX_FILTER_CHARS = 4_096;
 
@@ -37,7 +45,25 @@ function clauseOf(source: Source): Clause {
     .map((part) => Object.assign(clauseOf(part), { field: part.name }));
   const all = parts.filter(isOperator).map(operatorOf);
   if (fields.length > 0) all.unshift(clause(source, "fields", fields));
+  // Each of these would search a list by itself, so `[5, 25]` would pass the range from 10 to 20.
+  const ofElements = all.filter(({ test }) => test === "fields" || test !== "all" && looksAtElements(test));
+  if (ofElements.length > 1) {
+    all.push(clause(source, ifListAnElementPasses, clause(source, "all", ofElements)));
+  }
   return all.length === 1 ? all[0]! : clause(source, "all", all);
+}
+
+/** The fields of the data, each as the names that lead to it, where one element of a list must meet several conditions. */
+export function fieldsWithSeveralConditions({ test, operand, source }: Clause): string[][] {
+  if (test === ifListAnElementPasses) return [fieldsTo(source)];
+  const nests = typeof test === "string" || [holdsEach, passesNot, passesOne].includes(test as never);
+  return nests ? [operand as Clause | Clause[]].flat().flatMap(fieldsWithSeveralConditions) : [];
+}
+
+function fieldsTo(source: Source): string[] {
+  const { within, name } = source;
+  if (within === null) return [];
+  return isOperator(source) || Array.isArray(within.json) ? fieldsTo(within) : [...fieldsTo(within), name];
 }
 
 function operatorOf(source: Source): Clause {

@@ -76,6 +76,8 @@ const fieldOf = (object: Record<string, unknown>, name: string) =>
   Object.hasOwn(object, name) ? object[name] : undefined;
 const passes: Test<Clause> = (clause, value, spend) => refusal(clause, value, spend) === null;
 const anElementPasses = orAnElement(passes);
+export const ifListAnElementPasses: Test<Clause> = (clause, value, spend) =>
+  !Array.isArray(value) || anElementPasses(clause, value, spend);
 export const passesNot: Test<Clause> = (clause, value, spend) => !passes(clause, value, spend);
 export const passesOne: Test<Clause[]> = (clauses, value, spend) =>
   clauses.some((one) => passes(one, value, spend));

@@ -22,16 +22,24 @@ export function decimalOf(value: unknown): number | undefined {
   return typeof value === "string" && DECIMAL.test(value) ? Number(value) : undefined;
 }
 
+const ELEMENT_TESTS = new WeakSet<Test<never>>();
+
+/** Whether `orAnElement` has made the test. */
+export const looksAtElements = (test: Test<never>): boolean => ELEMENT_TESTS.has(test);
+
 /** Of a list, one element has to pass. */
 export function orAnElement<T>(test: Test<T>): Test<T> {
-  return function passes(operand, value, spend): boolean {
+  ELEMENT_TESTS.add(passes);
+  return passes;
+
+  function passes(operand: T, value: unknown, spend: Spend): boolean {
     if (!Array.isArray(value)) return test(operand, value, spend);
     for (let i = 0; i < value.length; i++) {
       spend(1);
       if (passes(operand, value[i], spend)) return true;
     }
     return false;
-  };
+  }
 }
 
 function spendOn(compared: unknown, spend: Spend): void {

@@ -25,6 +25,7 @@ import { claimNames } from "./names.ts";
 import { withOrder } from "./order.ts";
 import { alertDeletions, withAlertNotice } from "../../delivery/endpoints/alert_notices.ts";
 import { newSecret } from "./credentials/signing_secret.ts";
+import type { Viewer } from "../../event_types/labels.ts";
 import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
 import type { TypeDeps } from "../subscriptions/check_subscriptions.ts";
 import { demandOfferedChanges, demandOfferedEndpoint } from "./portal_rules/enforce.ts";
@@ -54,6 +55,8 @@ export interface EndpointDeps extends TypeDeps, EndpointLimitDeps, ChangeEventDe
   guard: Pick<GuardedHttp, "check" | "whyNoTls" | "hasInternalTargets" | "isInternalTarget">;
   /** Needed for code. */
   sandbox?: Sandbox;
+  /** The caller, by whose view of the event types a new filter is judged. Absent: the caller has judged it. */
+  filterReviewer?: Viewer;
 }
 
 /**

@@ -1,10 +1,16 @@
 /**
- * Warns of an endpoint's filter that probably cannot match. It gathers the schemas and examples of the endpoint's types
+ * Finds an endpoint's filter that cannot match, or probably cannot. It gathers the schemas and examples of the endpoint's types
  * and its scope's recent events for `lib/filter/review/`. It only reads, and a bounded amount.
  */
 import * as z from "zod";
+import { invalidRequest } from "../../../lib/errors.ts";
 import type { SchemaPart } from "../../../lib/filter/review/data_shape.ts";
-import { type Evidence, type FilterWarning, reviewFilter } from "../../../lib/filter/review/review.ts";
+import {
+  contradictions,
+  type Evidence,
+  type FilterWarning,
+  reviewFilter,
+} from "../../../lib/filter/review/review.ts";
 import type { EventKey } from "../../../lib/ids.ts";
 import { readLargeJson } from "../../../lib/json/large.ts";
 import { References } from "../../../lib/json_schema/references.ts";
@@ -48,14 +54,39 @@ export async function filterWarnings(
   const { filter } = endpoint;
   if (!filter) return [];
   try {
-    const { schemas, samples, complete } = await evidenceOfTypes(d, endpoint, viewer, untimed(budget));
-    const recent = holds(viewer, "events:read") ? await recentData(d, endpoint, untimed(budget)) : [];
-    const evidence = { schemas, samples: [...recent, ...samples], complete };
+    const evidence = await evidenceFor(d, endpoint, viewer, untimed(budget));
     return await budget.run(PIECE_MS, () => reviewFilter(filter, evidence));
   } catch (error) {
     d.log.warn("filter_not_reviewed", { endpoint_id: endpoint.id, error: (error as Error).name });
     return [];
   }
+}
+
+/** @param viewer as for `filterWarnings` @throws ApiError 400 if the schemas of the endpoint's types contradict its filter */
+export async function checkFilterFits(
+  d: TypeDeps,
+  endpoint: Receiver,
+  viewer: Viewer,
+  budget: Budget,
+): Promise<void> {
+  const { filter } = endpoint;
+  if (!filter) return;
+  const evidence = await evidenceFor(d, endpoint, viewer, untimed(budget));
+  const errors = await untimed(budget).run(PIECE_MS, () => contradictions(filter, evidence));
+  if (errors.length > 0) {
+    throw invalidRequest(errors, "Correct the filter. If it is right, update the event type's schema first.");
+  }
+}
+
+async function evidenceFor(
+  d: TypeDeps,
+  endpoint: Receiver,
+  viewer: Viewer,
+  budget: Budget,
+): Promise<Evidence> {
+  const { schemas, samples, complete } = await evidenceOfTypes(d, endpoint, viewer, budget);
+  const recent = holds(viewer, "events:read") ? await recentData(d, endpoint, budget) : [];
+  return { schemas, samples: [...recent, ...samples], complete };
 }
 
 async function evidenceOfTypes(
@@ -98,7 +129,11 @@ async function evidenceOfTypes(
 }
 
 /** The `data` of the newest events that reach the endpoint's filter. */
-async function recentData({ kv }: TypeDeps, endpoint: Receiver, budget: Budget): Promise<unknown[]> {
+export async function recentData(
+  { kv }: Pick<TypeDeps, "kv">,
+  endpoint: Receiver,
+  budget: Budget,
+): Promise<unknown[]> {
   const keys: EventKey[] = [], found: unknown[] = [];
   for await (const key of keysOfScope(kv, scopeOfEndpoint(endpoint), { reverse: true })) {
     if (keys.push(key) === MAX_EVENTS_SEARCHED) break;

@@ -1,6 +1,6 @@
 /**
  * Finds the parts of a valid filter that probably do not mean what their author meant, and writes the filter that was
- * meant. It only advises: a filter is stored and applied as it was given. Pure, and bounded by steps (L1).
+ * meant. Pure, and bounded by steps (L1).
  *
  *   { "buyer.tier": "gold" }   filter.buyer.tier: is read as one field name…   { "buyer": { "tier": "gold" } }
  */
@@ -38,6 +38,36 @@ const NOT_THE_ENVELOPE =
 
 /** @param text a filter as `filterText` returns it */
 export function reviewFilter(text: string, evidence: Evidence): FilterWarning[] {
+  const { found, suggestion } = runReview(text, evidence);
+  return found.map(({ path, message, fixed }) =>
+    fixed && suggestion !== undefined ? { path, message, suggestion } : { path, message }
+  );
+}
+
+/**
+ * The errors that refuse a filter: the schemas contradict it, no sample supports it, and its correction is known.
+ * The first one quotes the correction.
+ */
+export function contradictions(text: string, evidence: Evidence): FieldError[] {
+  if (!evidence.complete) return [];
+  const bySchemas = runReview(text, { ...evidence, samples: [] }).found.filter(({ isGuess }) => !isGuess);
+  if (bySchemas.length === 0) return [];
+  return reviewFilter(text, evidence)
+    .filter(({ path, suggestion }) => suggestion && bySchemas.some((one) => one.fixed && one.path === path))
+    .map(({ path, message, suggestion }, i) => ({
+      path,
+      message: i > 0 ? message : `${message}. Did you mean the filter ${JSON.stringify(suggestion)}?`,
+    }));
+}
+
+interface Finding extends FieldError {
+  /** The suggestion corrects it. */
+  fixed: boolean;
+  /** Nothing is known of the data at this place. */
+  isGuess: boolean;
+}
+
+function runReview(text: string, evidence: Evidence): { found: Finding[]; suggestion: Filter | undefined } {
   const review = new Review(evidence);
   let suggestion: Filter | undefined;
   try {
@@ -47,14 +77,12 @@ export function reviewFilter(text: string, evidence: Evidence): FilterWarning[] 
     // Then the warnings stand without a guess.
     if (error !== OUT_OF_STEPS && !(error instanceof ApiError)) throw error;
   }
-  return review.found.map(({ path, message, fixed }) =>
-    fixed && suggestion !== undefined ? { path, message, suggestion } : { path, message }
-  );
+  return { found: review.found, suggestion };
 }
 
 /** Each method gets a part of the filter and the shape of the data that it meets, and returns the part as meant. */
 class Review {
-  readonly found: (FieldError & { fixed: boolean })[] = [];
+  readonly found: Finding[] = [];
   #steps = 0;
   #root: DataShape | null = null;
 
@@ -72,16 +100,16 @@ class Review {
     const inside = this.#clause({ data }, this.#root, "filter") as Filter;
     const envelope = Object.keys(beside).filter((name) => ENVELOPE_FIELDS.has(name));
     for (const name of envelope) {
-      this.#warn(`filter.${name}`, NOT_THE_ENVELOPE, true);
+      this.#warn(`filter.${name}`, NOT_THE_ENVELOPE, true, this.#root.fieldNames.size === 0);
       delete beside[name];
     }
     return both(inside, this.#clause(beside, this.#root, "filter") as Filter);
   }
 
-  #warn(path: string, message: string, fixed: boolean): void {
+  #warn(path: string, message: string, fixed: boolean, isGuess: boolean = false): void {
     if (this.found.length === MAX_WARNINGS) return;
     if (this.found.some((one) => one.path === path && one.message === message)) return;
-    this.found.push({ path, message, fixed });
+    this.found.push({ path, message, fixed, isGuess });
   }
 
   #clause(json: unknown, shape: DataShape, path: string): unknown {
@@ -121,7 +149,9 @@ class Review {
 
   #comparison(operator: string, operand: unknown, shape: DataShape, path: string): Filter {
     const mistake = mistakeIn(operator, operand, shape);
-    if (mistake !== null) this.#warn(path, mistake.message, mistake.meant !== undefined);
+    if (mistake !== null) {
+      this.#warn(path, mistake.message, mistake.meant !== undefined, shape.comparedKinds.length === 0);
+    }
     return mistake?.meant ?? { [operator]: operand };
   }
 
@@ -130,7 +160,7 @@ class Review {
     if (known.has(name)) return { [name]: this.#clause(json, shape.field(name), path) };
     const guess = this.#guess(name, json, shape);
     if (guess !== null) {
-      this.#warn(path, guess.message, true);
+      this.#warn(path, guess.message, true, known.size === 0 && shape.comparedKinds.length === 0);
       return this.#clause(guess.meant, shape, within) as Filter;
     }
     if (shape.comparedKinds.length > 0 && !shape.kinds.has("object")) {

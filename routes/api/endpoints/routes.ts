@@ -39,7 +39,13 @@ interface Create {
 async function create(ctx: Create, scope: Scope) {
   const { body, key, budget, services } = ctx;
   const readable = await secretReadable(services.kv, scope.level === "tenant" ? scope.tenant : null);
-  const { row, secret } = await createEndpoint(services, scope, body, key, budget);
+  const { row, secret } = await createEndpoint(
+    { ...services, filterReviewer: key },
+    scope,
+    body,
+    key,
+    budget,
+  );
   if (row.ordering) await services.deliveries.orderKnown();
   const endpoint = await shown(services, row, key, { endpoints: new Map(), at: row.created_at });
   const warned = await warningsOf(ctx, row, firstCodeOf(body.transformation), body);
@@ -133,7 +139,11 @@ const endpointRoutes: Route<Deps & IncidentDeps>[] = [
     response: endpointShown.extend({ warnings }),
     status: 200,
     handler: async ({ body, endpoint, key, budget, services }) => {
-      const row = await changeEndpoint({ key, budget, services }, endpoint, body);
+      const row = await changeEndpoint(
+        { key, budget, services: { ...services, filterReviewer: key } },
+        endpoint,
+        body,
+      );
       if (body.payload_version) await services.deliveries.pinBegun(row);
       const warned = await changeWarnings({ key, budget, services }, row, body);
       return { body: { ...await shown(services, row, key), ...warned } };

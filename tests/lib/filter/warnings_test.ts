@@ -49,8 +49,8 @@ Deno.test(
   "filter warnings: the schemas of the endpoint's own types decide, also when its types change",
   withApi(async (api) => {
     const { create, call } = await shop(api, { properties: { amount: { type: "string" } } });
-    const { id, secret, warnings } = await create(LARGE);
-    assert.match(secret, /^whsec_/);
+    const { id } = await create(LARGE, ["user.created"]);
+    const { warnings } = await call("PATCH", `/v1/webhooks/${id}`, { events: ["order.*"] });
     assert.deepEqual(warnings, [
       {
         path: "filter.amount",
@@ -86,7 +86,7 @@ Deno.test(
   withApi(async (api) => {
     const { create, lone } = await shop(api, { properties: { plan: { enum: ["unreleased"] } } });
     const blind = await api.key({ level: "tenant", tenant_id: lone, permissions: ["webhooks:manage"] });
-    assert.deepEqual((await create({ plan: "unrelease" })).warnings[0].suggestion, { plan: "unreleased" });
+    await assert.rejects(create({ plan: "unrelease" }), /Did you mean the filter.*unreleased/);
     assert.equal((await create({ plan: "unrelease" }, ["order.*"], blind.secret)).warnings, undefined);
     assert.match((await create({ "a.b": 1 }, ["order.*"], blind.secret)).warnings[0].message, /path/);
   }),
@@ -105,5 +105,36 @@ Deno.test(
       assert.ok(page.text.includes("{&quot;&lt;b&gt;&quot;:{&quot;tier&quot;:&quot;gold&quot;}}"));
       assert.ok(!page.text.includes("<b>.tier"));
     }
+  }),
+);
+
+Deno.test(
+  "a filter that the schemas contradict is refused with its correction, unless an event supports it",
+  withApi(async (api) => {
+    const schema = {
+      properties: { amount: { type: "number" }, buyer: { properties: { tier: { enum: ["gold"] } } } },
+    };
+    const s = await shop(api, schema), { id } = await s.create(null);
+    const wrong: [filter: Json, meant: Json][] = [
+      [{ data: { amount: 5 } }, { amount: 5 }],
+      [{ "buyer.tier": "gold" }, { buyer: { tier: "gold" } }],
+      [{ amonut: 5 }, { amount: 5 }],
+      [{ amount: { $neq: "5" } }, { amount: { $neq: 5 } }],
+      [{ buyer: { tier: "Gold" } }, { buyer: { tier: "gold" } }],
+    ];
+    for (const [filter, meant] of wrong) {
+      for (
+        const [method, path] of [["POST", `/v1/tenants/${s.lone}/webhooks`], ["PATCH", `/v1/webhooks/${id}`]]
+      ) {
+        const body = { url: URL_OK, events: ["*"], filter };
+        const { status, body: { error } } = await api.call(method!, path!, { key: s.platform, body });
+        assert.equal(status, 400, JSON.stringify(filter));
+        assert.ok(error.message.endsWith(`Did you mean the filter ${JSON.stringify(meant)}?`), error.message);
+      }
+    }
+    assert.equal((await s.create({ colour: "red" })).warnings.length, 1, "no correction is known");
+    assert.equal((await s.create({ data: { amount: 5 } }, ["user.created"])).warnings.length, 1, "no schema");
+    await s.send({ data: { amount: 5 } });
+    await s.create({ data: { amount: 5 } });
   }),
 );

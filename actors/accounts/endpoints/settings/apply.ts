@@ -2,6 +2,7 @@
 import { invalidRequest } from "../../../../lib/errors.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { requireVersion } from "../../../../lib/store/versions/formats.ts";
+import { checkFilterFits } from "../../subscriptions/filter_warnings.ts";
 import { checkOAuth2Client } from "../credentials/auth.ts";
 import { checkRoutingHeaders } from "../credentials/routing_headers.ts";
 import { checkRowSize } from "../credentials/row_size.ts";
@@ -40,10 +41,11 @@ export async function checkSettings(input: Values, edit: Edit): Promise<Values> 
 }
 
 async function checkWholeRow(row: EndpointRow, commit: Commit): Promise<EndpointRow> {
-  const { old } = commit;
+  const { d, old, budget } = commit;
   await checkRoutingHeaders(row, commit);
   checkOAuth2Client(row, old);
   if (row.destination) await checkFitsDestination(row, commit);
+  if (row.filter !== old?.filter && d.filterReviewer) await checkFilterFits(d, row, d.filterReviewer, budget);
   // The reserve covers the reason, so that a full row can still be disabled.
   checkRowSize(old ? { ...row, disabled_reason: old.disabled_reason } : row);
   return row;
