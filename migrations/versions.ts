@@ -53,6 +53,7 @@ export const VERSIONS: readonly StoreVersion[] = [
   // The schema row says when the store reached each version.
   // An endpoint may have several previous secrets.
   // A source's event may have the types of its batch's items, and a payload of more than one commit.
+  // A resend may replace a transformation's output, also with the envelope.
   { version: 11, release: "0.16.0" },
 ];
 

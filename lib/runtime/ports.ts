@@ -154,7 +154,7 @@ export interface CodeOrder {
   maxBytes: number;
   /** An earlier release stored the code, so what worked then must still work. */
   lenient?: boolean;
-  /** The code has failed once. Now no `toLocale…` method throws and `10.0` reads as `10`, as in release 0.4.0. */
+  /** The code has failed once. Now `10.0` reads as `10`, as in any JavaScript. */
   fallback?: boolean;
   /** The code is not run. `rest` describes the fields that its text returns. */
   outline?: boolean;

@@ -1,6 +1,6 @@
 /** Checks code that is being saved: it must load, and its extra fields get warnings. */
 import { type FieldError, invalidRequest } from "../../../lib/errors.ts";
-import type { Sandbox } from "../../../lib/runtime/ports.ts";
+import type { ResultField, Sandbox } from "../../../lib/runtime/ports.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { cleanText } from "../../../lib/text/text.ts";
 import { shareKeyOfEndpoint } from "../model/share_key.ts";
@@ -23,6 +23,17 @@ export async function checkCode(
   if ("error" in loaded) throw invalidRequest([{ path, message: `does not load: ${loaded.error}` }]);
 }
 
+/** The fields that the code's text returns, and that have no effect. A busy sandbox gives none. */
+export async function returnedFields(
+  sandbox: Sandbox,
+  endpoint: EndpointRow,
+  code: string,
+): Promise<ResultField[]> {
+  const order = { code, event: null, maxBytes: 0, outline: true };
+  const result = await sandbox.run(order, shareKeyOfEndpoint(endpoint), "people");
+  return result.kind === "made" ? readFields(result.rest)?.ignored ?? [] : [];
+}
+
 /** Warnings about the fields that the code's text returns. The code is saved already, so a busy sandbox gives none. */
 export async function codeWarnings(
   sandbox: Sandbox,
@@ -31,9 +42,7 @@ export async function codeWarnings(
   path: string,
 ): Promise<FieldError[]> {
   if (!code || Object.values(READY).some((ready) => ready.code === code)) return [];
-  const order = { code, event: null, maxBytes: 0, outline: true };
-  const result = await sandbox.run(order, shareKeyOfEndpoint(endpoint), "people");
-  const ignored = result.kind === "made" ? readFields(result.rest)?.ignored ?? [] : [];
+  const ignored = await returnedFields(sandbox, endpoint, code);
   const slips = ignored.flatMap((field) => slipOf(field) ?? []);
   if (!/body|cancel/.test(code)) {
     slips.push("The code names no body. Return { body: event.data } to send the payload.");

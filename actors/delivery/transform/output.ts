@@ -13,7 +13,6 @@ import { MAX_ENVELOPE_BYTES } from "../../../lib/limits.ts";
 import type { CodeOrder, CodeResult, Sandbox } from "../../../lib/runtime/ports.ts";
 import { MAX_CODE_ERROR_CHARS } from "../../../lib/runtime/sandbox/limits.ts";
 import { quoteNumbers } from "../../../lib/runtime/sandbox/numbers/json_numbers.ts";
-import { usesLocaleMethods } from "../../../lib/runtime/sandbox/sandbox.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { cleanLine, cleanText } from "../../../lib/text/text.ts";
 import { shareKeyOfEndpoint } from "../model/share_key.ts";
@@ -58,12 +57,11 @@ export async function runCode(
     logs: onLogs !== undefined,
   };
   let result = await sandbox.run(order, shareKeyOfEndpoint(endpoint), line);
-  // A second run, and not lax rules in the first, since code may catch the error of a locale to choose another.
   if (mayNeedFallback(order, result)) {
     const second = await sandbox.run({ ...order, fallback: true }, shareKeyOfEndpoint(endpoint), line);
     if (second.kind === "busy") return null;
     if (second.kind === "made" && result.kind === "failed") {
-      run.onWarnings?.([`The code works only with fallback formats. ${result.error}`]);
+      run.onWarnings?.([`The code works only if numbers lose their spelling. ${result.error}`]);
     }
     if (second.kind === "made" || second.kind === "failed") result = second;
   }
@@ -91,12 +89,12 @@ export async function runCodeNow(sandbox: Sandbox, run: Run): Promise<Made> {
 /** A number that JavaScript would print in another way, such as `10.0` or `1e3`. */
 const RESPELT_NUMBER = /(\.\d{0,30}0|\de[+-]?\d{1,3})[\s,\]}]/i;
 
-/** Whether the code threw or gave no body, possibly for a reason that release 0.4.0 did not have. */
-function mayNeedFallback({ code, event }: CodeOrder, result: CodeResult): boolean {
+/** Whether the code threw or gave no body, possibly because a number has kept its spelling. */
+function mayNeedFallback({ event }: CodeOrder, result: CodeResult): boolean {
   const hasFailed = result.kind === "failed"
     ? /^\w*Error: /.test(result.error)
     : result.kind === "made" && result.body === "" && !readFields(result.rest)?.cancel;
-  return hasFailed && (usesLocaleMethods(code) || RESPELT_NUMBER.test(event ?? ""));
+  return hasFailed && RESPELT_NUMBER.test(event ?? "");
 }
 
 function judged(

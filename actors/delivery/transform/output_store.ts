@@ -5,7 +5,7 @@
  *   ["output", "ten_1", "01K6…E", "whk_1", 3, 0]       bytes
  *   ["output", "ten_1", "01K6…E", "whk_1", "sent"]     { version: 3, since: 1 }
  *
- * No row is ever changed (O3), except an error that no longer holds (`runsAfterAll`). They are content, and lie under their event. They are written under a check of the event's row, and
+ * No row is ever changed (O3), except `sent` by a resend, and an error that no longer holds (`runsAfterAll`). They are content, and lie under their event. They are written under a check of the event's row, and
  * deleted after its payload is gone. So none is left behind, and none is missing while the event can be sent.
  */
 import { Buffer } from "node:buffer";
@@ -58,11 +58,12 @@ export async function readOutput(kv: Kv, ref: OutputRef, version: number): Promi
 export async function outputOfAttempt(
   kv: Kv,
   endpoint: EndpointId,
-  { tenant_id: tenant, event, first_attempt }: AttemptRow,
+  { tenant_id: tenant, event, attempt }: AttemptRow,
 ): Promise<Output & { version: number } | null> {
   const ref = { tenant, event, endpoint };
-  const { value: sent } = await kv.get(transformationKeys.outputSent(ref));
-  if (sent === null || first_attempt < sent.since) return null;
+  const { value: latest } = await kv.get(transformationKeys.outputSent(ref));
+  const sent = latest && [...latest.earlier ?? [], latest].findLast(({ since }) => since <= attempt);
+  if (!sent || sent.envelope) return null;
   const { version } = sent, made = await readOutput(kv, ref, version);
   return made === null || !("body" in made) ? null : { ...made, version };
 }

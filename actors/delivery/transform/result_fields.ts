@@ -1,8 +1,8 @@
 /**
  * The fields of what code returns, beside `body` and `headers`. Pure.
  *
- * An extra field is ignored with a warning, because release 0.4.0 delivered such results. The exception is a likely slip
- * whose effect cannot be undone: ignoring `skip` would disclose an event, and an output without its `header` is final (O3).
+ * An extra field is ignored, unless it is a likely slip that would send a wrong request: ignoring `skip` would disclose an
+ * event, and ignoring `url` would send it to another receiver.
  */
 import * as z from "zod";
 import { misspells } from "../../../lib/text/nearest.ts";
@@ -34,9 +34,14 @@ const SYNONYMS: Record<string, RegExp> = {
 };
 const FIXED: ReadonlyMap<string, string> = new Map([
   ["method", "Every request is a POST."],
-  ["url", "Every request goes to the endpoint's URL."],
+  ...["url", "uri", "path", "query"].map((name) =>
+    [name, "Every request goes to the endpoint's URL."] as const
+  ),
   ["contentType", 'It must be a media type, such as "text/plain".'],
 ]);
+
+/** A field with such a value asks for what is sent anyway. */
+const AS_SENT: ReadonlyMap<string, string> = new Map([["method", "POST"], ["contentType", "JSON"]]);
 
 /** Null: the code has changed the built-in prototypes. */
 export function readFields(json = '{"fields":[]}'): ResultFields | null {
@@ -53,20 +58,20 @@ export function readFields(json = '{"fields":[]}'): ResultFields | null {
     if (FIELDS.includes(name) && (!value || value === "false" || type === "unknown")) continue;
     if (name === "cancel" && type === "boolean") result.cancel = true;
     else if (name === "contentType" && String(value).includes("/")) result.contentType = String(value);
-    else if (name !== "method" || String(value).toUpperCase() !== "POST") result.ignored.push(field);
+    else if (String(value).toUpperCase() !== AS_SENT.get(name)) result.ignored.push(field);
   }
   return result;
 }
 
-/** The error for an ignored field that seems meant to skip the event or to set headers. Null: the field is harmless. */
+/** The error for an ignored field that seems meant to skip the event or to change the request. Null: the field is harmless. */
 export function slipOf([name, type, value]: ResultField): string | null {
   if (!value || type === "spread" || type === "copied") return null;
   if (name === "cancel") {
     return `"cancel" must be true or false, not ${type === "object" ? "an" : "a"} ${type}.`;
   }
+  if (FIXED.has(name)) return `The result cannot have this "${name}". ${FIXED.get(name)}`;
   const meant = meantBy(name);
-  const isSlip = type !== "string" && (meant === "cancel" || meant === "headers");
-  return isSlip ? unknownField(name, meant) : null;
+  return meant === undefined || meant === "body" ? null : unknownField(name, meant);
 }
 
 /** The error for a result that has no body. */
@@ -82,21 +87,14 @@ export function missingBody(ignored: readonly ResultField[]): string {
     : "The function must return { body } or { cancel: true }. Its body is undefined; the event's payload is event.data.";
 }
 
-/** Sentences about ignored fields. Those without advice of their own share one. */
+/** A sentence about the ignored fields, if there are any. */
 export function fieldWarnings(ignored: readonly ResultField[]): string[] {
-  const warnings: string[] = [], plain: string[] = [];
-  for (const [name, type] of ignored) {
-    const meant = meantBy(name);
-    if (type === "spread") plain.push(`the other fields of ${name}`);
-    else if (type === "copied") plain.push(`"${name}"`);
-    else if (FIXED.has(name)) warnings.push(`The result's "${name}" is ignored. ${FIXED.get(name)}`);
-    else if (meant === undefined || meant === "body") plain.push(`"${name}"`);
-    else warnings.push(unknownField(name, meant));
-  }
-  if (plain.length === 0) return warnings;
+  if (ignored.length === 0) return [];
+  const names = ignored.map(([name, type]) =>
+    type === "spread" ? `the other fields of ${name}` : `"${name}"`
+  );
   return [
-    ...warnings,
-    `Only body, headers, contentType and cancel have an effect. The service ignores ${plain.join(", ")}.`,
+    `Only body, headers, contentType and cancel have an effect. The service ignores ${names.join(", ")}.`,
   ];
 }
 

@@ -2,7 +2,8 @@
  * What an attempt sends to an endpoint that has code, or had some. Keeps O3:
  *
  * - An event has one output for an endpoint. It is committed before it is sent.
- * - Every retry and replay sends it, whatever becomes of the code.
+ * - Every retry and replay sends it, whatever becomes of the code. The exception is a person's resend of an event that
+ *   has never succeeded: it runs the current code, or else refused bytes could never be corrected.
  * - A skip is no output. Each version of the code decides it once, so a replay under corrected code sends the event.
  * - An event that was tried before the endpoint had code keeps its envelope for its retries. A replay gives it its output.
  *
@@ -15,10 +16,15 @@ import type { Sandbox } from "../../../lib/runtime/ports.ts";
 import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import type { Write } from "../../../lib/store/kv.ts";
+import { setRow, type Write } from "../../../lib/store/kv.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
-import { codeVersionOf, transformationKeys } from "../../../lib/store/rows/transformations.ts";
+import { allowsVersion, FORMAT_11, type StoreFormat } from "../../../lib/store/versions/formats.ts";
+import {
+  codeVersionOf,
+  type OutputSent,
+  transformationKeys,
+} from "../../../lib/store/rows/transformations.ts";
 import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import { type Delivery, expired, type Result } from "../model/delivery.ts";
 import type { Directory } from "../endpoints/directory.ts";
@@ -30,6 +36,7 @@ import { runsAfterAll } from "./waiting_for_code.ts";
 export interface TransformerDeps extends CommitDeps, MemoryDeps {
   sandbox: Sandbox;
   directory: Pick<Directory, "current">;
+  schema?: StoreFormat;
   horizon(): number;
   windowOf(event: StoredEvent): Promise<number>;
 }
@@ -55,6 +62,18 @@ const CODES_CACHED = 500;
 /** Whether there may be an output of the event. Else nothing is read or waited for. */
 export const mayBeTransformed = ({ transformation }: EndpointRow, event: StoredEvent): boolean =>
   transformation !== undefined && event.at < (transformation.removed_at ?? Infinity) + REMOVED_FOR_SURE_MS;
+
+/** How many of the versions that an event was sent under are remembered, to show what each attempt sent. */
+const MAX_EARLIER_OUTPUTS = 50;
+
+/** Whether this attempt begins a resend of an output that no attempt has delivered, and the code has changed since. */
+const isCorrection = ({ target, item, state }: Delivery, sent: OutputSent): boolean =>
+  item.replay && item.attempt === item.first &&
+  state?.row?.succeeded !== true && sent.since < item.attempt &&
+  sent.version !== target.row.transformation!.version;
+
+const historyOf = ({ earlier = [], ...latest }: OutputSent): OutputSent[] =>
+  [...earlier, latest].slice(-MAX_EARLIER_OUTPUTS);
 
 export function makeTransformer(d: TransformerDeps): Transformer {
   const codes = new Cache<string, Pick<Run, "code" | "lenient">>(d.now, HOUR_MS, fitted(CODES_CACHED, d));
@@ -96,30 +115,41 @@ export function makeTransformer(d: TransformerDeps): Transformer {
     ]);
     const [source, sent, ofVersion] = found;
     if (eventRowOf(event.key, source.value)?.erased ?? true) return gone();
-    // A run that has an attempt and no output began with the envelope, or a failover has lost its output.
-    const version = sent.value?.version ??
-      (item.attempt === item.first || await hasHadCodeSince(row, event.at) ? codeVersionOf(row) : null);
-    if (version === null) return null;
+    const checks = found.map(({ key, versionstamp }) => ({ key, versionstamp }));
+    /** @returns false if another instance was first, or the event is erased. The next look finds out which. */
+    const commit = async (writes: Write[]): Promise<boolean> =>
+      (await d.committer.commit({ checks, writes, tenant: row.tenant_id ?? undefined })).ok;
+    const again = (): Result => ({ kind: "later", delivery, due: d.now() });
 
-    const isKept = sent.value !== null ||
-      ofVersion.value !== null && !runsAfterAll(d.sandbox, ofVersion.value);
+    const isCorrected = sent.value !== null && isCorrection(delivery, sent.value) &&
+      allowsVersion(d.schema, FORMAT_11);
+    const kept = isCorrected ? null : sent.value;
+    if (kept?.envelope) return null;
+    const record: OutputSent = {
+      version: row.transformation!.version,
+      since: item.first,
+      ...isCorrected && { earlier: historyOf(sent.value!) },
+    };
+    // A run that has an attempt and no output began with the envelope, or a failover has lost its output.
+    const version = kept?.version ??
+      (item.attempt === item.first || await hasHadCodeSince(row, event.at) ? codeVersionOf(row) : null);
+    if (version === null) {
+      if (!isCorrected) return null;
+      return await commit([setRow(sent.key, { ...record, envelope: true })]) ? null : again();
+    }
+
+    const isKept = kept !== null || ofVersion.value !== null && !runsAfterAll(d.sandbox, ofVersion.value);
     const made = isKept
       ? await readOutput(d.kv, ref, version)
       : await runCode(d.sandbox, await runOf(row, version, event));
     if (made === null) return isKept ? gone() : { kind: "later", delivery, due: d.now() + BUSY_AGAIN_MS };
 
-    if (!isKept) {
-      const writes = outputWrites(ref, { version, since: item.first }, made);
-      const checks = found.map(({ key, versionstamp }) => ({ key, versionstamp }));
-      const { ok } = await d.committer.commit({ checks, writes, tenant: row.tenant_id ?? undefined });
-      // Another instance was first, or the event is erased. The next look finds out which.
-      if (!ok) return { kind: "later", delivery, due: d.now() };
-    }
+    if (!isKept && !await commit(outputWrites(ref, record, made))) return again();
     if ("body" in made) return made;
     if ("skipped" in made) return { kind: "skipped", delivery, at: d.now() };
     // A version that came meanwhile has let go on what was parked before.
     const now = await d.directory.current(delivery.target);
-    if (now === null || codeVersionOf(now.row) !== version) return { kind: "later", delivery, due: d.now() };
+    if (now === null || codeVersionOf(now.row) !== version) return again();
     return d.horizon() > event.at + await d.windowOf(event)
       ? expired(delivery, d.now())
       : { kind: "parked", delivery, code: version }; // R1

@@ -38,8 +38,15 @@ export const outputRow = z.union([
 ]);
 export type OutputRow = z.infer<typeof outputRow>;
 
-/** The version whose output is sent, and from which attempt on. Those before it sent the envelope. */
-export const outputSent = z.object({ version: z.int().positive(), since: z.int().positive() });
+/** The version whose output is sent, and from which attempt on. Those before the first such attempt sent the envelope. */
+const sentVersion = z.object({
+  version: z.int().positive(),
+  since: z.int().positive(),
+  /** That version has removed the code, so the envelope is sent again. From store version 11 on, as is `earlier`. */
+  envelope: z.literal(true).optional(),
+});
+/** `earlier`: what the event was sent as before a person resent it under other code, the oldest first. */
+export const outputSent = sentVersion.extend({ earlier: z.array(sentVersion).optional() });
 export type OutputSent = z.infer<typeof outputSent>;
 
 /** `tenant` is the event's. */

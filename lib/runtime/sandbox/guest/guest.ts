@@ -89,7 +89,7 @@ export class Guest {
     let step = call(
       "prepare",
       context.newString(
-        JSON.stringify({ maxBytes, lenient, fallback, bare, logs, spelled: digits?.values }),
+        JSON.stringify({ maxBytes, lenient, bare, logs, spelled: digits?.values }),
       ),
     );
     if (!step.error) step = context.evalCode(code, "code.js", { type: "module" });

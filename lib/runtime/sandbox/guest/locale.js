@@ -73,24 +73,6 @@ export default function install(shared, methodsByClass) {
   }
   define(globalThis, { Intl });
 
-  /** Replaces built-in methods. In a fallback run, a call that throws drops its locale, then its options, and then uses the built-in. */
-  function replace(prototype, methods) {
-    for (const [name, method] of Object.entries(methods)) {
-      const builtIn = prototype[name], localeAt = name === "localeCompare" ? 1 : 0;
-      define(prototype, {
-        [name](...args) {
-          if (!shared.settings.fallback) return method.apply(this, args);
-          for (const dropped of [-1, localeAt, localeAt + 1]) {
-            try {
-              return method.apply(this, args.map((arg, i) => i === dropped ? undefined : arg));
-            } catch { /* the next call asks for less */ }
-          }
-          return builtIn.apply(this, args);
-        },
-      });
-    }
-  }
-
   const DATE = {
     fields: ["weekday", "year", "month", "day"],
     style: "dateStyle",
@@ -113,7 +95,7 @@ export default function install(shared, methodsByClass) {
       }
       return run("DateTimeFormat", locales, options, "format", [this]);
     };
-  replace(Date.prototype, {
+  define(Date.prototype, {
     toLocaleString: dateMethod(DATE, TIME),
     toLocaleDateString: dateMethod(DATE),
     toLocaleTimeString: dateMethod(TIME),
@@ -125,7 +107,7 @@ export default function install(shared, methodsByClass) {
   function ofList(locales, options) {
     return Array.from(this, (item) => item?.toLocaleString(locales, options) ?? "").join();
   }
-  for (const { prototype } of [Number, BigInt]) replace(prototype, { toLocaleString: ofNumber });
+  for (const { prototype } of [Number, BigInt]) define(prototype, { toLocaleString: ofNumber });
   for (const { prototype } of [Array, Object.getPrototypeOf(Uint8Array)]) {
     define(prototype, { toLocaleString: ofList });
   }
@@ -135,7 +117,7 @@ export default function install(shared, methodsByClass) {
       if (locales !== undefined) return host("changeCase", `${this}`, listOf(locales), upper);
       return upper ? `${this}`.toUpperCase() : `${this}`.toLowerCase();
     };
-  replace(String.prototype, {
+  define(String.prototype, {
     toLocaleUpperCase: caseMethod(true),
     toLocaleLowerCase: caseMethod(false),
     localeCompare(other, locales, options) {

@@ -80,14 +80,11 @@ const checkCaught = (rows: Row[]) =>
     rows.map(([call, error]) => [`(() => { try { ${call} } catch (e) { return String(e) } })()`, error]),
   );
 
-test("code: a locale method whose error is not caught falls back, and Intl does not", () =>
+test("code: a locale method whose error is not caught fails the code", () =>
   checkBodies(DATA, [
     ["d.amount.toLocaleString('de_DE')", "1.234,5"],
-    ["d.amount.toLocaleString('xx', { minimumFractionDigits: 2 })", "1,234.50"],
-    ["d.amount.toLocaleString('de', { style: 'currency' })", "1.234,5"],
-    ["d.amount.toLocaleString('xx', { style: 'currency' })", "1234.5"],
-    ["'a'.localeCompare('B', 'xx')", "-1"],
-    ["'a'.repeat(5000).toLocaleUpperCase('tr').slice(-2)", "AA"],
+    ["d.amount.toLocaleString('xx', { minimumFractionDigits: 2 })", /"xx" is not supported/],
+    ["d.amount.toLocaleString('de', { style: 'currency' })", /Error: /],
     ["new Intl.NumberFormat('xx').format(1).toLocaleUpperCase()", /"xx" is not supported\. \(line 1\)/],
   ]));
 

@@ -30,7 +30,7 @@ test("code: a field does what it says, and a likely slip is an error that names 
 
 test("code: what an earlier release stored and ran rightly still runs; what it ran wrongly does not", async () => {
   await check('{"n":2.0}', [
-    ["{ body: 1, note: 'x', method: 'post', cancel: 0, contentType: 7 }", "1"],
+    ["{ body: 1, note: 'x', method: 'post', cancel: 0 }", "1"],
     ["{ body: 1, url: 'https://example.com/in', method: 'card' }", "1"],
     ["{ body: { a: new Map() }, contentType: 'json' }", '{"a":{}}'],
     ["{ body: { 2: 'two' }[String(d.n)] }", "two"],
