@@ -9,7 +9,9 @@ import { pause } from "../../lib/runtime/waits.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { codeVersionOf, transformationKeys } from "../../lib/store/rows/transformations.ts";
+import { returnedFields } from "../delivery/transform/check_code.ts";
 import { checkCertificates } from "./certificates.ts";
+import { CorrectedRules } from "./corrected_rules.ts";
 import { checkHeaders, SealCheck } from "./endpoints.ts";
 import { DOCTOR_LIMITS, failed, type Finding, warning } from "./finding.ts";
 import { checkDisabled, judgeTarget, targetsOf, withTargetPolicy } from "./targets.ts";
@@ -33,6 +35,11 @@ export async function scanEndpoints(
   maxRows: number = DOCTOR_LIMITS.endpoints,
 ): Promise<Finding[]> {
   const seals = new SealCheck(d.sealer, d.isRotating), sample = new FindingSample();
+  const corrected = await CorrectedRules.of({
+    kv: d.kv,
+    budget: { run: (_, work) => pause(0, d.timers).then(() => work()) },
+    outlineOf: (code, row) => returnedFields(d.sandbox, row, code),
+  });
   let rows = 0;
   for await (
     const { value: row } of d.kv.list({ prefix: endpointKeys.endpoints() }, { batchSize: PAGE_ROWS })
@@ -49,10 +56,12 @@ export async function scanEndpoints(
       ...checkHeaders([row]),
       ...checkCertificates([row], d.now(), d.guard.whyNoTls),
       ...await checkCode(row, d),
+      ...await corrected.checkEndpoint(row),
       ...withTargets ? checkTargets(await withTargetPolicy(d.kv, row, d.rules), d.rules) : [],
     ]);
   }
   for await (const finding of seals.checkSources(d.kv)) sample.add([finding]);
+  for await (const finding of corrected.checkTypes()) sample.add([finding]);
   return [...seals.summary(), ...sample.findings()];
 }
 

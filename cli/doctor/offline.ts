@@ -50,8 +50,26 @@ import { DamagedRowError, keyText } from "../../lib/store/damage/damaged_row.ts"
 import { checkLosses } from "../../actors/doctor/damage.ts";
 import { withTargetPolicy } from "../../actors/doctor/targets.ts";
 import { checkVacuum } from "../../actors/doctor/vacuum.ts";
+import { CorrectedRules } from "../../actors/doctor/corrected_rules.ts";
+import { readFields } from "../../actors/delivery/transform/result_fields.ts";
+import { UNBOUNDED } from "../../lib/runtime/budget.ts";
+import { type CpuGuard, LATE } from "../../lib/runtime/cpu_guard.ts";
+import type { ResultField } from "../../lib/runtime/ports.ts";
+import { outlineOf } from "../../lib/runtime/sandbox/outline.ts";
 
 const OVER_API = " To check the running service, run: pylota-webhooks doctor --api";
+const OUTLINE_MS = 1_000;
+
+/** Some code takes the parser minutes. Such code has no known fields. */
+function returnedFields(cpu: CpuGuard, code: string): ResultField[] {
+  try {
+    const fields = cpu.runWithin(OUTLINE_MS, () => outlineOf(code), () => performance.now());
+    return readFields(JSON.stringify({ fields }))?.ignored ?? [];
+  } catch (error) {
+    if (error !== LATE) throw error;
+    return [];
+  }
+}
 
 /** Runs all checks in order. A check that an earlier fault makes impossible is left out. */
 export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string>): Promise<Finding[]> {
@@ -96,6 +114,13 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
     for (const row of rows) findings.push(...await seals.check(row));
     for await (const finding of seals.checkSources(kv)) findings.push(finding);
     findings.push(...seals.summary(), ...checkHeaders(rows));
+    const corrected = await CorrectedRules.of({
+      kv,
+      budget: UNBOUNDED,
+      outlineOf: (code) => returnedFields(host.cpu, code),
+    });
+    for (const row of rows) findings.push(...await corrected.checkEndpoint(row));
+    findings.push(...await Array.fromAsync(corrected.checkTypes()));
     const whyNoTls = parsed.httpTransport === "fetch" ? USES_FETCH : undefined;
     findings.push(...checkCertificates(rows, host.now(), whyNoTls));
     if (!parsed.pipeline.deliveries) {

@@ -191,6 +191,7 @@ export const eventKeys = {
   eventsOfMessage: (message: string): Prefix<true> => ["ev_message", message],
   eventType: (whose: ScopeName, name: string): Key<EventTypeRow> => ["event_type", whose, name],
   eventTypes: (whose: ScopeName): Prefix<EventTypeRow> => ["event_type", whose],
+  allEventTypes: (): Prefix<EventTypeRow> => ["event_type"],
   eventTypeChunk: (
     whose: ScopeName,
     name: string,

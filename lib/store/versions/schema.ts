@@ -111,6 +111,15 @@ export function writableVersion(row: SchemaRow, now: number): number {
   return now < raised_at + SETTLED_AFTER_MS && now > raised_at - DAY_MS ? version - 1 : version;
 }
 
+/** When the store reached `version`, Unix ms, or else its present one. 0: it never had an earlier version. */
+export function reachedAt(
+  { reached_at: earlier = {}, raised_at: latest = 0 }: SchemaRow,
+  version: number,
+): number {
+  // The keys are integers, so they come in ascending order.
+  return Object.entries(earlier).find(([one]) => Number(one) >= version)?.[1] ?? latest;
+}
+
 export class Schema {
   #row: SchemaRow;
   #versionstamp: string | null;
@@ -176,11 +185,8 @@ export class Schema {
     return writableVersion(this.#row, this.d.now() - SETTLED_AFTER_MS);
   }
 
-  /** When the store reached `version`, Unix ms, or else its present one. 0: it never had an earlier version. */
   reachedAt(version: number): number {
-    const { reached_at: earlier = {}, raised_at: latest = 0 } = this.#row;
-    // The keys are integers, so they come in ascending order.
-    return Object.entries(earlier).find(([one]) => Number(one) >= version)?.[1] ?? latest;
+    return reachedAt(this.#row, version);
   }
 
   /** Whether the store has no row that the migration converts: it has ended, or the store never had an older version. */

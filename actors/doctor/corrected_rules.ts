@@ -1,0 +1,115 @@
+/**
+ * Names the stored endpoints, transformations and schemas on which a corrected rule of format 11 has an effect. Only
+ * those that were saved under the earlier rules are named, so saving one again ends its finding.
+ */
+import { compileFilter, fieldsWithSeveralConditions } from "../../lib/filter/compile.ts";
+import { readLargeJson } from "../../lib/json/large.ts";
+import { compileSchemaInPieces } from "../../lib/json_schema/compile.ts";
+import { IGNORED_BESIDE_REF } from "../../lib/json_schema/compiler.ts";
+import { isObject } from "../../lib/json_schema/run.ts";
+import type { Budget } from "../../lib/runtime/budget.ts";
+import type { ResultField } from "../../lib/runtime/ports.ts";
+import { readType } from "../../lib/store/events/type_row.ts";
+import type { Kv } from "../../lib/store/kv.ts";
+import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import { eventKeys } from "../../lib/store/rows/events.ts";
+import { storeKeys } from "../../lib/store/rows/store.ts";
+import type { ScopeName } from "../../lib/store/rows/tenants.ts";
+import { codeVersionOf, transformationKeys } from "../../lib/store/rows/transformations.ts";
+import { FORMAT_11 } from "../../lib/store/versions/formats.ts";
+import { reachedAt } from "../../lib/store/versions/schema.ts";
+import { recentData } from "../accounts/subscriptions/filter_warnings.ts";
+import { READY } from "../delivery/transform/ready.ts";
+import { slipOf } from "../delivery/transform/result_fields.ts";
+import { type Finding, warning } from "./finding.ts";
+
+export interface CorrectedRulesDeps {
+  kv: Kv;
+  budget: Budget;
+  /** The fields that the code's text returns. */
+  outlineOf(code: string, endpoint: EndpointRow): ResultField[] | Promise<ResultField[]>;
+}
+
+const CHECK = "corrected rules";
+/** A call that is given a locale or options. */
+const FORMATS_BY_LOCALE = /toLocale\w+\(\s*[^\s)]|localeCompare\([^)]*,/;
+/** Under these keywords, a sub-schema that takes more can make the whole schema take less. */
+const NEGATES = /"(not|oneOf|if)":/;
+
+export class CorrectedRules {
+  /** @param since when the corrected rules came to hold on the store, Unix ms */
+  private constructor(readonly d: CorrectedRulesDeps, readonly since: number) {}
+
+  static async of(d: CorrectedRulesDeps): Promise<CorrectedRules> {
+    const { value } = await d.kv.get(storeKeys.schema());
+    if (value === null) return new CorrectedRules(d, 0);
+    return new CorrectedRules(d, value.version < FORMAT_11 ? Infinity : reachedAt(value, FORMAT_11));
+  }
+
+  async checkEndpoint(row: EndpointRow): Promise<Finding[]> {
+    if (this.since === 0) return [];
+    return [
+      ...row.updated_at < this.since ? await this.#checkFilter(row) : [],
+      ...await this.#checkCode(row),
+    ];
+  }
+
+  /** A field is left out if recent events have it, and never as a list. */
+  async #checkFilter(row: EndpointRow): Promise<Finding[]> {
+    const fields = row.filter ? fieldsWithSeveralConditions(compileFilter(row.filter)) : [];
+    const samples = fields.length === 0 ? [] : await recentData(this.d, row, this.d.budget);
+    const mayBeLists = fields.filter((names) => {
+      const values = names.reduce(membersNamed, samples);
+      return values.length === 0 || values.some(Array.isArray);
+    });
+    if (mayBeLists.length === 0) return [];
+    const names = [...new Set(mayBeLists.map((names) => names.join(".") || "the data"))].join(", ");
+    return [warning(
+      CHECK,
+      `${row.id} has several conditions on ${names}. If that is a list, one element must meet them all`,
+      "If different elements may meet them, put the conditions into $and. Otherwise save the endpoint again.",
+    )];
+  }
+
+  async #checkCode(row: EndpointRow): Promise<Finding[]> {
+    const version = codeVersionOf(row);
+    const stored = version && (await this.d.kv.get(transformationKeys.transformation(row.id, version))).value;
+    if (!stored || stored.code === null || stored.created_at >= this.since) return [];
+    const { code } = stored;
+    if (Object.values(READY).some((ready) => ready.code === code)) return [];
+    const faults = (stored.strict ? await this.d.outlineOf(code, row) : []).flatMap((field) =>
+      slipOf(field) ?? []
+    );
+    if (FORMATS_BY_LOCALE.test(code)) faults.push("An invalid locale, time zone or option fails.");
+    if (faults.length === 0) return [];
+    return [warning(
+      CHECK,
+      `${row.id} has a transformation that may fail, so that its events wait. ${faults.join(" ")}`,
+      "Try the code in the endpoint's settings, correct it if it fails, and save it again.",
+    )];
+  }
+
+  async *checkTypes(): AsyncGenerator<Finding> {
+    if (this.since === 0) return;
+    const { kv, budget: { run } } = this.d;
+    for await (const { key, value, versionstamp } of kv.list({ prefix: eventKeys.allEventTypes() })) {
+      if (value.updated_at >= this.since) continue;
+      const whose = key[1] as ScopeName, type = await readType(kv, whose, { value, versionstamp });
+      if (type === null || !type.schemaText.includes('"$ref"') || !NEGATES.test(type.schemaText)) continue;
+      const compiled = await compileSchemaInPieces((await readLargeJson(type.schemaText, run)).value, run);
+      const ignored = "warnings" in compiled &&
+        compiled.warnings.find(({ message }) => message === IGNORED_BESIDE_REF);
+      if (!ignored) continue;
+      yield warning(
+        CHECK,
+        `the type ${type.name} of ${whose} may refuse more events, because ${ignored.path} ${ignored.message}`,
+        "Correct the schema, or save it again if it is right.",
+      );
+    }
+  }
+}
+
+const membersNamed = (values: unknown[], name: string): unknown[] =>
+  values.flat(Infinity).flatMap((value) =>
+    isObject(value) && Object.hasOwn(value, name) ? [value[name]] : []
+  );
