@@ -36,6 +36,7 @@ export function wireAccounts(d: Pipeline, owners: Owners, flushRejections: () =>
     /** Tenants by what the application calls them. */
     tenantNames: makeTenantNames({
       ...tenancy,
+      hashKey: d.hashKey,
       owners,
       memoryBytes,
       eventsDays,
@@ -44,7 +45,11 @@ export function wireAccounts(d: Pipeline, owners: Owners, flushRejections: () =>
     }),
     /** Deletes a tenant, and begins to remove its rows. */
     async deleteTenant(tenant: TenantId, by: By) {
-      const deletion = await deleteTenant({ ...tenancy, tenantCachesExpired, flushRejections }, tenant, by);
+      const deletion = await deleteTenant(
+        { ...tenancy, hashKey: d.hashKey, tenantCachesExpired, flushRejections },
+        tenant,
+        by,
+      );
       d.background.request("tenant_deletions");
       return deletion;
     },

@@ -1,5 +1,6 @@
 /**
- * Deletes a tenant. One commit removes its row and frees its names; `purge.ts` removes all else in the background.
+ * Deletes a tenant. One commit removes its row and frees its names, which only an explicit request can use again.
+ * `purge.ts` removes all else in the background.
  * Until then the missing row is what stops its keys, endpoints and events:
  *
  * - a request reads it, unless it brings events;
@@ -7,7 +8,7 @@
  * - the endpoint directory treats an endpoint without its tenant as deleted (D2).
  */
 import { notFound } from "../../../lib/errors.ts";
-import type { TenantId } from "../../../lib/ids.ts";
+import type { ExternalId, TenantId } from "../../../lib/ids.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
@@ -17,16 +18,18 @@ import {
   deletionKeys,
   type DeletionRow,
   type Scope,
-  scopeNamed,
   tenantKeys,
   type TenantRow,
 } from "../../../lib/store/rows/tenants.ts";
 import type { By } from "../../audit/actor.ts";
 import { auditWrites } from "../../audit/write.ts";
+import { keysOfName, namesakesOf } from "../tenants/claim_names.ts";
+import { deletedNameKey } from "../tenants/first_use.ts";
 import type { TenancyDeps } from "../tenants/tenancy.ts";
 import { isOfTenant, removeRejections } from "./rejections.ts";
 
 export interface DeleteTenantDeps extends TenancyDeps {
+  hashKey: Uint8Array;
   /** Resolves when no other instance uses a tenant that it cached before now. */
   tenantCachesExpired(): Promise<void>;
   /** Writes the rejected events that this instance has in memory. */
@@ -51,6 +54,7 @@ export async function deleteTenant(d: DeleteTenantDeps, id: TenantId, by: By): P
     const writes: Write[] = [
       ...[key, ...indexKeysOf(tenant), ...incidents].map((key): Write => ({ op: "delete", key })),
       setRow(deletionKeys.deletion(id), deletion),
+      ...namesOf(tenant).map((name) => setRow(deletedNameKey(d.hashKey, namesakesOf(partner), name), now)),
       setRow(deletionKeys.purge(id), { stage: "scan", round: 1, due: 0 }),
       setRow(deletionKeys.deletionsUsed(), "known"),
       setRow(endpointKeys.endpointsRevision(), d.ids.ulid()),
@@ -73,12 +77,14 @@ async function announceDeletions(d: DeleteTenantDeps): Promise<void> {
   if (state !== "known") await d.tenantCachesExpired();
 }
 
-function indexKeysOf({ id, partner_id, slug, external_id, svix_id }: TenantRow): KvKey[] {
-  const namesakes = scopeNamed(partner_id ?? "platform");
-  const names = [...new Set([external_id, svix_id])].filter((name) => name !== undefined);
+const namesOf = ({ external_id, svix_id }: TenantRow): ExternalId[] =>
+  [...new Set([external_id, svix_id])].filter((name) => name !== undefined);
+
+function indexKeysOf(tenant: TenantRow): KvKey[] {
+  const { id, partner_id, slug } = tenant;
   return [
-    tenantKeys.tenantSlug(namesakes, slug),
-    ...names.map((name) => tenantKeys.tenantExternal(namesakes, name)),
+    tenantKeys.tenantSlug(namesakesOf(partner_id), slug),
+    ...namesOf(tenant).flatMap((name) => keysOfName(partner_id, name)),
     ...partner_id === null ? [] : [tenantKeys.tenantOfPartner(partner_id, id)],
   ];
 }

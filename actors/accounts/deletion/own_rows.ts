@@ -9,7 +9,6 @@ import {
   type IdentityId,
   OWNER_KIND_NAMES,
   type TenantId,
-  ulidTime,
 } from "../../../lib/ids.ts";
 import { entriesOf } from "../../../lib/store/events/event_index.ts";
 import type { KvKey, Prefix } from "../../../lib/store/key.ts";
@@ -38,10 +37,8 @@ import { delayKeys } from "../../../lib/store/rows/delays.ts";
 import { incidentKeys } from "../../../lib/store/rows/incidents.ts";
 import { retentionKeys } from "../../../lib/store/rows/retention.ts";
 import { troubleKeys } from "../../../lib/store/rows/troubles.ts";
-import { DAY_MS } from "../../../lib/limits.ts";
-import { countKeys, USAGE_KEPT_MS } from "../../../lib/store/rows/counts.ts";
+import { countKeys } from "../../../lib/store/rows/counts.ts";
 import { keysOfResolved, resolvedKeys } from "../../../lib/store/rows/resolved_incidents.ts";
-import { startsOf } from "../../delivery/stats/usage/read.ts";
 import { activityKeys } from "../../../lib/store/rows/source_activity.ts";
 import { sourceKeys } from "../../../lib/store/rows/sources.ts";
 
@@ -82,8 +79,6 @@ export async function* ownRows(d: PurgeDeps, deletion: DeletionRow, isFinal: boo
   for await (const rows of pages(kv, resolvedKeys.resolvedOf(tenant))) {
     yield rows.flatMap(({ value }) => keysOfResolved(value, deletion.partner_id));
   }
-  const days = startsOf(DAY_MS, Math.max(ulidTime(tenant), d.now() - USAGE_KEPT_MS) - DAY_MS, d.now());
-  yield days.map((day) => countKeys.usage(day, deletion.partner_id, tenant));
   yield* allUnder(kv, [
     countKeys.daysOf(tenant),
     transformationKeys.outputsOf(tenant),

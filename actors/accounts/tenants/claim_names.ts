@@ -1,7 +1,8 @@
 /** A tenant's `external_id` and `svix_id`: names in one index, each unique among the tenants of a partner. */
 import { ApiError, invalidState } from "../../../lib/errors.ts";
-import type { ExternalId, PartnerId } from "../../../lib/ids.ts";
+import type { ExternalId, PartnerId, TenantId } from "../../../lib/ids.ts";
 import { refuseLookalike } from "../../../lib/json/lookalike_ids.ts";
+import type { Key } from "../../../lib/store/key.ts";
 import { type Check, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { type Scope, scopeNamed, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 
@@ -19,6 +20,15 @@ export async function tenantNamed(
   const row = id && (await kv.get(tenantKeys.tenant(id))).value;
   return named !== null || row?.external_id === undefined ? row : null;
 }
+
+const lowerCaseKeys = (partner: PartnerId | null, name: string): Key<TenantId>[] =>
+  name === name.toLowerCase() ? [] : [tenantKeys.tenantLowerCase(namesakesOf(partner), name.toLowerCase())];
+
+/** The index rows of one name. */
+export const keysOfName = (partner: PartnerId | null, name: ExternalId): Key<TenantId>[] => [
+  tenantKeys.tenantExternal(namesakesOf(partner), name),
+  ...lowerCaseKeys(partner, name),
+];
 
 const NAME_FIELDS = ["external_id", "svix_id"] as const;
 type Names = { [field in typeof NAME_FIELDS[number]]?: ExternalId | undefined };
@@ -46,6 +56,7 @@ export async function claimNames(
     refuseLookalike(name, field === "external_id" ? path : field);
     checks.push({ key, versionstamp: null });
     writes.push(setRow(key, tenant.id));
+    writes.push(...lowerCaseKeys(tenant.partner_id, name).map((key) => setRow(key, tenant.id)));
   }
   return { checks, writes };
 }
@@ -56,8 +67,8 @@ export function releaseExternalId(
   wanted: Names,
 ): { tenant: TenantRow; writes: Write[] } | null {
   if (name === undefined || name === wanted.external_id) return null;
-  const key = tenantKeys.tenantExternal(namesakesOf(tenant.partner_id), name);
-  return { tenant, writes: name === tenant.svix_id ? [] : [{ op: "delete", key }] };
+  const keys = name === tenant.svix_id ? [] : keysOfName(tenant.partner_id, name);
+  return { tenant, writes: keys.map((key) => ({ op: "delete", key })) };
 }
 
 export const taken = (field: "slug" | keyof Names): ApiError =>

@@ -13,9 +13,10 @@ import { type Scope, tenantKeys, type TenantRow } from "../../../lib/store/rows/
 import { ulidOfSvixId } from "../../../lib/svix/ids.ts";
 import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import type { Owners } from "../../outbox/owner.ts";
+import { type FirstUseDeps, firstUseRefusal } from "./first_use.ts";
 import { importViewOf } from "./imports/import_view.ts";
 import { partnerOf, type Principal } from "../model/principal.ts";
-import { createTenant, type NewTenant, slugOf, type TenancyDeps, tenantOf } from "./tenancy.ts";
+import { createTenant, type NewTenant, type TenancyDeps } from "./tenancy.ts";
 
 type TenantSettings = Pick<
   NewTenant,
@@ -39,7 +40,7 @@ export interface TenantNames {
   cachedIdOf(by: Principal, named: string): Promise<TenantId>;
   /**
    * The same for a name that nobody had a moment ago: the tenant is made. @throws ApiError 404 when the caller may make
-   * none, 400 for another tenant's slug
+   * none, and what `firstUseRefusal` returns
    */
   idOrMade(by: Principal, named: string): Promise<TenantId>;
   /** Makes the tenant. Null: it is there already. @throws ApiError 404 when the caller may make none */
@@ -47,7 +48,7 @@ export interface TenantNames {
 }
 
 export function makeTenantNames(
-  d: TenancyDeps & MemoryDeps & { owners: Pick<Owners, "tenantOf"> },
+  d: TenancyDeps & FirstUseDeps & MemoryDeps & { owners: Pick<Owners, "tenantOf"> },
 ): TenantNames {
   const kept = makeLru<string, TenantId>(fitted(MAX_KEPT, d));
 
@@ -101,25 +102,12 @@ export function makeTenantNames(
     }
   }
 
-  /** Whoever names a tenant by its slug would get a second tenant, whose events reach none of the first one's endpoints. */
-  async function refuseSlug(by: Principal, named: string): Promise<void> {
-    if (!by.mayCreateTenants || parseExternalId(named) === null) return;
-    const { value: id } = await d.kv.get(tenantKeys.tenantSlug(by.scope, named));
-    const other = id && await tenantOf(d.kv, id);
-    if (!other) return;
-    const { external_id } = other;
-    // A slug that we derived proves nothing: `ann.lee` and `ann-lee` may be two customers.
-    if (external_id !== undefined && slugOf(external_id) === named) return;
-    if (await idOf(by, named) !== named) return;
-    const way = external_id === undefined
-      ? `Name that tenant ${id}, or give it your id: PATCH /v1/tenants/${id} with {"external_id":"${named}"}.`
-      : `Name that tenant ${JSON.stringify(external_id)}.`;
-    throw new ApiError(
-      "invalid_request",
-      `Cannot create the tenant "${named}" on first use: that is the slug of the tenant ${id}, and a slug is not an id.`,
-      `${way} If you mean another customer, create them first: PUT /v1/tenants/${named}.`,
-      { errors: [{ path: "tenant", message: `is the slug of ${id}, and not its id` }] },
-    );
+  async function checkFirstUse(by: Principal, named: string): Promise<void> {
+    const external = parseExternalId(named);
+    if (!by.mayCreateTenants || external === null) return;
+    const refusal = await firstUseRefusal(d, by.scope, external);
+    // Another request may have created the tenant meanwhile.
+    if (refusal !== null && await idOf(by, named) === named) throw refusal;
   }
 
   return {
@@ -133,7 +121,7 @@ export function makeTenantNames(
     cachedIdOf: (by, named) => idOf(by, named, true),
     make,
     async idOrMade(by, named) {
-      await refuseSlug(by, named);
+      await checkFirstUse(by, named);
       return (await make(by, named))?.id ?? await idOf(by, named);
     },
   };

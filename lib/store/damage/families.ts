@@ -186,6 +186,8 @@ const KEPT: Record<string, Shape> = {
   seq: number,
   payload_versions: object({ versions: arrayOf(object({ name: string, rank: number })), last_rank: number }),
   tenant_external: string,
+  tenant_lower_case: string,
+  tenant_deleted_name: number,
   tenant_slug: string,
   endpoint_named: string,
   source: object({ id: string, tenant_id: string, name: string, provider: string, secrets_enc: string }),

@@ -163,6 +163,11 @@ export const tenantKeys = {
     scope: Scope,
     external: ExternalId,
   ): Key<TenantId> => ["tenant_external", scopeName(scope), external],
+  /** The id of a tenant whose name has capital letters, under that name in lower case. */
+  tenantLowerCase: (
+    scope: Scope,
+    name: string,
+  ): Key<TenantId> => ["tenant_lower_case", scopeName(scope), name],
   tenantSlugs: (scope: ScopeName): Prefix<TenantId> => ["tenant_slug", scope],
   tenantExternals: (scope: ScopeName): Prefix<TenantId> => ["tenant_external", scope],
   tenantsOfPartners: (): Prefix<true> => ["tenant_of"],
@@ -177,6 +182,11 @@ export const deletionKeys = {
    */
   deletionsUsed: (): Key<"announced" | "known"> => ["tenant_deletions_used"],
   deletion: (tenant: TenantId): Key<DeletionRow> => ["tenant_deletion", tenant],
+  /** When a tenant of some name was deleted, Unix ms. @param digest a keyed hash of the name, which must not stay */
+  deletedName: (
+    scope: Scope,
+    digest: string,
+  ): Key<number> => ["tenant_deleted_name", scopeName(scope), digest],
   purge: (tenant: TenantId): Key<PurgeRow> => ["tenant_purge", tenant],
   deletions: (): Prefix<DeletionRow> => ["tenant_deletion"],
   purges: (): Prefix<PurgeRow> => ["tenant_purge"],

@@ -1,11 +1,20 @@
 /** `GET /v1/usage`: events and deliveries by tenant and UTC day. */
 import * as z from "zod";
+import { readDeletion } from "../../../actors/accounts/deletion/delete_tenant.ts";
+import { scopeOf } from "../../../actors/accounts/model/reach.ts";
 import { readTenants } from "../../../actors/accounts/tenants/lists.ts";
 import { dayOf } from "../../../actors/delivery/stats/charts/slots.ts";
-import { type Coverage, listUsage, readCoverage } from "../../../actors/delivery/stats/usage/read.ts";
+import {
+  type Coverage,
+  listUsage,
+  readCoverage,
+  type UsageOwner,
+} from "../../../actors/delivery/stats/usage/read.ts";
 import { type FieldError, invalidRequest } from "../../../lib/errors.ts";
+import { parseId, ulidTime } from "../../../lib/ids.ts";
 import { tenantRef } from "../../../lib/json/id_schemas.ts";
 import { DAY_MS, MINUTE_MS } from "../../../lib/limits.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { USAGE_KEPT_DAYS, USAGE_KEPT_MS } from "../../../lib/store/rows/counts.ts";
 import { page, type PageDeps } from "../../server/cursor.ts";
 import { instant, instantShown, iso, listOf, listQuery } from "../../server/schemas.ts";
@@ -31,7 +40,9 @@ const usageShown = z.object({
     description: "The UTC day on which the events were accepted, such as `2026-10-01`.",
   }),
   tenant_id: idOf("tenant"),
-  external_id: z.string().nullable().meta({ description: "Your own id of the tenant." }),
+  external_id: z.string().nullable().meta({
+    description: "Your own id of the tenant. A deleted tenant has none.",
+  }),
   partner_id: idOf("partner").nullable(),
   events: z.int().meta({
     description: "Accepted events, without duplicates, tests and the service's own events.",
@@ -88,6 +99,20 @@ function gapWarning({ since }: Coverage, from: number): FieldError | null {
   return { path: "since", message: `is before the counts. ${began}. Earlier usage is unknown, not zero.` };
 }
 
+/** A deleted tenant's usage stays for its last bill, under its `ten_…` id. @throws ApiError 400, 404 */
+async function ownerOf(
+  services: Uses<"kv">,
+  key: KeyRow,
+  query: Parameters<typeof namedScope>[2],
+): Promise<UsageOwner & { created_at?: number | undefined }> {
+  const id = query.partner_id === undefined ? parseId("tenant", query.tenant_id) : null;
+  const deletion = id && await readDeletion(services.kv, id, scopeOf(key));
+  if (deletion) return { tenant: id, partner: deletion.partner_id, created_at: ulidTime(id) };
+  const { scope, tenant } = await namedScope(services, key, query);
+  const partner = scope.level === "partner" ? scope.partner : tenant?.partner_id ?? null;
+  return { tenant: tenant?.id ?? null, partner, created_at: tenant?.created_at };
+}
+
 export const usageRoutes: Route<PageDeps & Uses<"kv" | "usageCounter">>[] = [
   route({
     method: "GET",
@@ -120,26 +145,23 @@ export const usageRoutes: Route<PageDeps & Uses<"kv" | "usageCounter">>[] = [
     handler: async (ctx) => {
       const { query, key, services } = ctx, { kv } = services, now = services.now();
       if (key.level === "identity") throw scopeDenied("usage needs a tenant-level API key or a wider one");
-      const { scope, tenant } = await namedScope(services, key, query), [since, until] = rangeOf(query, now);
+      const owner = await ownerOf(services, key, query), [since, until] = rangeOf(query, now);
       if (query.cursor === undefined) await services.usageCounter?.refresh();
       const coverage = await readCoverage(kv, now); // before the rows, which then have at least that much
-      const partner = scope.level === "partner" ? scope.partner : tenant?.partner_id ?? null;
       const body = await page(ctx, {
-        list: listUsage(kv, { tenant: tenant?.id ?? null, partner }, since, until),
+        list: listUsage(kv, owner, since, until),
         async show(rows) {
           const tenants = await readTenants(kv, rows.map(({ value }) => value.tenant));
-          return rows.map(({ value: { day, tenant: tenant_id, ...volume } }, i) => {
-            const row = tenants[i];
-            return !row ? null : {
-              day: dayText(day),
-              tenant_id,
-              external_id: row.external_id ?? null,
-              partner_id: row.partner_id,
-              ...volume,
-              complete: (coverage.since ?? Infinity) <= Math.max(day, row.created_at) &&
-                day + DAY_MS + ROUTED_MS <= coverage.until,
-            };
-          });
+          return rows.map(({ value: { day, tenant, partner, ...volume } }, i) => ({
+            day: dayText(day),
+            tenant_id: tenant,
+            external_id: tenants[i]?.external_id ?? null,
+            partner_id: partner,
+            ...volume,
+            complete:
+              (coverage.since ?? Infinity) <= Math.max(day, tenants[i]?.created_at ?? ulidTime(tenant)) &&
+              day + DAY_MS + ROUTED_MS <= coverage.until,
+          }));
         },
       });
       const counted = {
@@ -150,7 +172,7 @@ export const usageRoutes: Route<PageDeps & Uses<"kv" | "usageCounter">>[] = [
       };
       return {
         body: withWarnings({ ...body, ...counted }, [
-          gapWarning(coverage, Math.max(since, tenant?.created_at ?? 0)),
+          gapWarning(coverage, Math.max(since, owner.created_at ?? 0)),
         ]),
       };
     },

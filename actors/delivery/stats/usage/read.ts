@@ -66,6 +66,7 @@ export async function readVolume(kv: Kv, scope: ScopeName, from: number, now: nu
 export interface DayUsage extends Volume {
   day: number;
   tenant: TenantId;
+  partner: PartnerId | null;
 }
 
 /** Whose usage is listed: a tenant with its partner, a partner alone, or with neither the platform. */
@@ -81,8 +82,8 @@ export function listUsage(kv: Kv, owner: UsageOwner, since: number, until: numbe
     const end = rest.reduce<Bound<Counts>>(within, countKeys.usageOn(Number(day ?? until)));
     for await (const { key: [, ...position], value } of usageRows(kv, owner, since, end)) {
       if (value === null) continue;
-      const [day, , tenant] = position as [number, string, TenantId];
-      yield { id: position.join(" "), value: { day, tenant, ...volumeOf(value) } };
+      const [day, partner, tenant] = position as [number, PartnerId | "", TenantId];
+      yield { id: position.join(" "), value: { day, tenant, partner: partner || null, ...volumeOf(value) } };
     }
   });
 }

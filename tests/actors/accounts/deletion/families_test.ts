@@ -10,10 +10,10 @@ const DECIDED = {
     last_request line mail_address missed missing_forms notification notify notify_due notify_pref orders output past_url own owner_of owners pair
     parked payload_erasure place portal_link recovering recovery recovery_page rejections replay_run replays req retire_due seq session superseded tenant
     tenant_external tenant_of tenant_purge tenant_purge_endpoint tenant_purge_scan tenant_slug transformation usage
-    count_day count_usage incident_begun incident_resolved
+    count_day tenant_lower_case incident_begun incident_resolved
     failure undelivered oauth_token incident evidence retention`,
   "stays, or expires by itself":
-    "alert_limit count_journal count_top ev_erased ev_request ev_staged import_record loss repair_recheck source_body tenant_deletion",
+    "alert_limit count_journal count_usage tenant_deleted_name count_top ev_erased ev_request ev_staged import_record loss repair_recheck source_body tenant_deletion",
   "holds only hashes and keys, until its batch is rebuilt": "search search_batch search_state",
   "belongs to no tenant":
     `audit_backfill backlog_sample branding failure_backfill url_backfill trouble_backfill endpoints_revision ev_platform instance lines_revision local_secrets master_rotation

@@ -153,6 +153,7 @@ Deno.test("deletion: a tenant created again under its name gets its events, also
       }
     }
     await t.step("a type that only the new tenant has", async () => {
+      await one.ok("PUT", "/v1/tenants/acme", {});
       await SENDERS["an event"]!(stale, one.token);
       await one.ok("DELETE", "/v1/tenants/acme");
       await one.ok("PUT", "/v1/tenants/acme", {});
@@ -186,8 +187,13 @@ Deno.test("deletion: of events that race it, each is the old tenant's from befor
     await Promise.all(Array.from({ length: 8 }, async (_, i) => {
       for (let afterwards = 0; afterwards < 5;) {
         const late = deleted, body = { ...EVENT, tenant: "acme", ...i > 3 && { owner: `o${i % 3}` } };
-        const { tenant_id: tenant, event } = await sites[i % 2]!.ok("POST", "/v1/events", body);
-        accepted.push({ tenant, id: event.id, late });
+        const answer = await sites[i % 2]!.ask("POST", "/v1/events", body);
+        if (answer.status === 201) {
+          accepted.push({ tenant: answer.body.tenant_id, id: answer.body.event.id, late });
+        } else {
+          refused(answer, 404, "tenant_not_found");
+          await sites[i % 2]!.ok("PUT", "/v1/tenants/acme", {});
+        }
         if (accepted.length > 16) {
           deleting ??= sites[0].ok("DELETE", "/v1/tenants/acme").finally(() => deleted = true);
         }

@@ -80,7 +80,8 @@ export function mentioning(rows: Map<string, string>, texts: readonly string[]):
 }
 
 /** What stays of any deleted tenant: its record, and the audit trails of the platform and its partner. */
-export const isRecord = (key: string): boolean => /^(tenant_deletion |audit (platform|ptn_))/.test(key);
+export const isRecord = (key: string): boolean =>
+  /^(tenant_deletion |tenant_deleted_name |count_usage |audit (platform|ptn_))/.test(key);
 
 export interface Filled {
   id: TenantId;

@@ -7,7 +7,7 @@ import { FIRST_KEY } from "../../../../e2e/process/support/process.ts";
 import { hosted } from "../../../../support/hosted.ts";
 import { eventually } from "../../../../support/within.ts";
 
-Deno.test("usage: each way in counts once across a stop, and a deletion removes the tenant's rows", async () => {
+Deno.test("usage: each way in counts once across a stop, and a deletion keeps only the tenant's usage", async () => {
   await using h = await hosted({ PM_SVIX_API: "on" });
   const endpoint = await h.endpoint("acme"), { id: tenant } = await h.get("/v1/tenants/acme");
   await h.pause(await h.endpoint("paused"));
@@ -60,14 +60,18 @@ Deno.test("usage: each way in counts once across a stop, and a deletion removes 
     /id="resolved".*acme.*Failing.*>500</s,
   );
 
+  const usageById = async () => (await h.call("GET", `/v1/usage?tenant_id=${tenant}`)).body.data;
+  const billed = await usageById();
+  assert.ok(billed[0].events > 0);
   await h.call("DELETE", "/v1/tenants/acme");
   await eventually(
     "the rows are gone",
     async () =>
       !JSON.stringify(
-        await Promise.all(["count_day", "count_usage", "incident_resolved"].map((family) => h.rows(family))),
+        await Promise.all(["count_day", "incident_resolved"].map((family) => h.rows(family))),
       ).includes(tenant),
   );
+  assert.deepEqual(await usageById(), billed.map((day: object) => ({ ...day, external_id: null })));
   h.skippedMs = 3_700_000;
   assert.match((await visitor.get("/console/platform")).text, /Attempts per hour/);
 });
