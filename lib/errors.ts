@@ -29,6 +29,8 @@ export const REFUSALS = {
   key_scope_exceeded: { status: 403 },
   method_not_allowed: { status: 405 },
   idempotency_conflict: { status: 409 },
+  already_applied: { status: 409 },
+  event_id_conflict: { status: 409 },
   request_in_progress: { status: 409, retryable: true },
   invalid_state: { status: 409 },
   already_exists: { status: 409 },

@@ -1,14 +1,26 @@
 /** Who acted: the form that is stored, and what each viewer may see of it. Pure. */
 import * as z from "zod";
 import { parseId } from "../../lib/ids.ts";
+import type { Write } from "../../lib/store/kv.ts";
 import { type Actor, actor } from "../../lib/store/rows/audit.ts";
-import { keyLevel, type KeyRow } from "../../lib/store/rows/control.ts";
+import { keyLevel, type KeyRow, type MarkedChange } from "../../lib/store/rows/control.ts";
 import { maskText } from "./mask.ts";
 
-type ActingKey = { id: string } & Partial<Pick<KeyRow, "name" | "level" | "email" | "actor">>;
+/** A key has this while its request runs under an idempotency key. It gives the row that joins the change's commit. */
+export const CHANGE_MARKER: unique symbol = Symbol("change marker");
+
+type ActingKey =
+  & { id: string; [CHANGE_MARKER]?: (change: MarkedChange) => Write }
+  & Partial<Pick<KeyRow, "name" | "level" | "email" | "actor">>;
 
 /** A key, a person or a portal session that acts as one, or a `Principal`. Null: a command on the machine itself. */
 export type By = ActingKey & { key?: ActingKey } | null;
+
+/** Marks the change of a request that runs under an idempotency key, so that a repeat does not make it again. */
+export function markerWrites(by: By, change: MarkedChange): Write[] {
+  const marker = by?.[CHANGE_MARKER];
+  return marker === undefined ? [] : [marker(change)];
+}
 
 const MAX_NAME_CHARS = 256;
 

@@ -8,7 +8,7 @@ import { setRow, type Write } from "../../lib/store/kv.ts";
 import type { Actor, FieldChange } from "../../lib/store/rows/audit.ts";
 import { type AuditRow, controlKeys } from "../../lib/store/rows/control.ts";
 import { scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
-import { actorOf, type By } from "./actor.ts";
+import { actorOf, type By, markerWrites } from "./actor.ts";
 
 /** What a change needs that commits its entry in the audit log. */
 export interface AuditedDeps extends CommitDeps {
@@ -49,7 +49,7 @@ export function auditWrites(d: { now(): number; ids: Ids }, entry: AuditEntry): 
   const key_id = by === "service" ? null : by?.id ?? null;
   const row: AuditRow = { id, at: d.now(), action, key_id, tenant_id: tenant, partner_id: partner, subject };
   const own = scopeOfEndpoint(row), endpoint = endpointOfEntry(row);
-  const writes = [setRow(controlKeys.audit(own, id), { ...row, ...before && { before } })];
+  const writes: Write[] = [setRow(controlKeys.audit(own, id), { ...row, ...before && { before } })];
   if (own.level !== "platform") {
     const lasting = tenant === null ? row : { ...row, actor: withoutCustomer(actor) };
     writes.push(setRow(controlKeys.audit({ level: "platform" }, id), lasting));
@@ -61,6 +61,7 @@ export function auditWrites(d: { now(): number; ids: Ids }, entry: AuditEntry): 
     writes.push(setRow(controlKeys.auditDetail(own, id), { actor, changes }));
   }
   if (endpoint !== null) writes.push(setRow(controlKeys.auditIndex(own, endpoint, id), true));
+  if (by !== "service") writes.push(...markerWrites(by, { action, subject, at: row.at }));
   return writes;
 }
 

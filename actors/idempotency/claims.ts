@@ -3,8 +3,7 @@
  * stores its response. A 4xx or 5xx frees the key. A repeat that finds the lease:
  *
  * - continues at once if the commits so far have recorded their results (`parts.ts`)
- * - runs again once the holder's instance has died, or the lease has ended. A change of something else than an owner
- *   may then be made twice
+ * - runs again once the holder's instance has died, or the lease has ended, unless its change is made (`change_marker.ts`)
  * - gets 409 `request_in_progress` when the holder shows that it lives. In a dialect it waits for the response.
  */
 import { ApiError } from "../../lib/errors.ts";

@@ -12,6 +12,7 @@ import { IDEMPOTENCY_RUNNING_MS } from "../../lib/store/rows/control.ts";
 import type { OwnerRef } from "../../lib/store/rows/owners.ts";
 import type { Owners, Tx } from "../outbox/owner.ts";
 import { storedBytes } from "../../lib/store/commit/measure.ts";
+import { markerOf } from "./change_marker.ts";
 import { inProgress } from "./claims.ts";
 import { type IdempotencyDeps, isClaimRow } from "./lookup.ts";
 import { type Claimed, MAX_RESULT_BYTES, readParts, rowFor, writeParts } from "./rows.ts";
@@ -63,7 +64,11 @@ export function ownersUnder(claim: Claimed, { owners, now }: IdempotencyDeps): O
           } else if (mayUseParts && Array.isArray(result)) {
             writeParts(tx, claim, [...result.keys()], result);
             tx.set(key, { ...row, ran_items: result.length }, IDEMPOTENCY_TTL_MS);
-          } else return { result, kept: false };
+          } else {
+            const marker = markerOf(claim, { action: "events.appended", subject: owner.tenant, at: tx.now });
+            tx.set(marker.key, marker.value, IDEMPOTENCY_TTL_MS);
+            return { result, kept: false };
+          }
           tx.onCommit((versionstamp) => claim.commits.set(versionstamp, key));
           return { result, kept: true };
         });

@@ -5008,7 +5008,7 @@ export type Usage = {
   /** The UTC day on which the events were accepted, such as `2026-10-01`. */
   day: string;
   tenant_id: string;
-  /** Your own id of the tenant. */
+  /** Your own id of the tenant. A deleted tenant has none. */
   external_id: string | null;
   partner_id: string | null;
   /** Accepted events, without duplicates, tests and the service's own events. */

@@ -1,7 +1,7 @@
 // @ts-self-types="./service.d.ts"
 /**
  * Calls the API: attempts with time-outs, until one is answered. Each call may be made again without harm. All
- * attempts of a POST share an `Idempotency-Key`, so the service acts on it once.
+ * attempts of a POST or a DELETE share an `Idempotency-Key`, so the service acts on it once.
  */
 import { parametersOf, pathOf, queryOf, refuseAmbiguousId, withTextIds } from "./internal/arguments.js";
 import { jsonOf } from "./internal/json.js";
@@ -74,7 +74,10 @@ export class Service {
       init.body = typeof body === "string" ? body : jsonOf(withTextIds(body));
     }
     // The response to a repeated key would lack the link's url, and a link that nobody received does no harm.
-    if (method === "POST" && !isIdempotent && (idempotencyKey !== null || path.at(-1) !== "portal-links")) {
+    if (
+      (method === "POST" || method === "DELETE") && !isIdempotent &&
+      (idempotencyKey !== null || path.at(-1) !== "portal-links")
+    ) {
       refuseAmbiguousId("idempotencyKey", idempotencyKey);
       headers.set("idempotency-key", idempotencyKey ?? uuidV7(await webCrypto()));
     }

@@ -36,9 +36,9 @@ export const platformEventRoutes: Route<PlatformEventDeps & TenantDeps>[] = [
       if (!createsTenantOfPath(key)) throw notFound("tenant");
       return (await createNamedTenant(services, admission!, params.tenant_id)).id;
     },
-    handler: async ({ body, json, services, tenant }) => {
+    handler: async ({ body, json, key, services, tenant }) => {
       const data = membersOf(json!)!.get("data"); // goes out as the producer wrote it
-      const event = await appendPlatformEvent(services, tenant.id, { ...body, data });
+      const event = await appendPlatformEvent(services, tenant.id, { ...body, data }, key);
       return {
         status: event.duplicate ? 200 : 201,
         body: { event: showEvent(event), duplicate: event.duplicate },

@@ -85,7 +85,9 @@ async function requestKeyOf(
     body.bytes.length / HASHED_BYTES_PER_MS,
     () => fingerprintOf(services.config.hashKey, row.method, target, type, body.bytes),
   );
-  const id = [key!.id, found.tenant ?? key!.partner_id ?? "platform", idempotencyKey!] as const;
+  // What a DELETE names may be another tenant's by the time of its repeat, which must still find the key.
+  const tenant = row.method === "DELETE" ? key!.tenant_id : found.tenant;
+  const id = [key!.id, tenant ?? key!.partner_id ?? "platform", idempotencyKey!] as const;
   return {
     id,
     fingerprint,

@@ -224,7 +224,7 @@ export interface RouteInput<
   otherSuccesses?: { [Status in Other]: OtherSuccess };
   /** The handler returns `kept`, so a conditional request may get 304. */
   cached?: boolean;
-  /** Whether it takes an `Idempotency-Key`. Default: every POST does. */
+  /** Whether it takes an `Idempotency-Key`. Default: every POST and DELETE does. */
   idempotent?: boolean;
   /**
    * Top-level fields of the answer that are shown once. They are not stored, so a repeat of the
@@ -340,7 +340,7 @@ export function route<
     produces: input.produces ?? [],
     status: input.status,
     successes: successesOf(input),
-    idempotent: input.idempotent ?? input.method === "POST",
+    idempotent: input.idempotent ?? (input.method === "POST" || input.method === "DELETE"),
     oneTime: input.oneTime ?? [],
     isUsable: input.isUsable,
     replay: input.replay,

@@ -22,6 +22,7 @@ import { eventWrites, type StoredEvent } from "../../../lib/store/events/event_s
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import type { Appended, NewEvent, Owners } from "../owner.ts";
+import { type By, markerWrites } from "../../audit/actor.ts";
 import type { Storage } from "../storage/storage.ts";
 import { builtInUseWrites, namesTaken, takenNames } from "../../event_types/built_in_names.ts";
 
@@ -90,6 +91,7 @@ export async function appendPlatformEvent(
   d: PlatformEventDeps,
   tenant: TenantId,
   { type, data, event_id: given }: Pick<NewEvent, "type" | "data" | "event_id">,
+  by: By = null,
 ): Promise<PlatformAppended> {
   const tenantRow = await d.owners.tenantOf(tenant), partner = tenantRow.partner_id;
   const alias = given && eventKeys.eventAlias(given, { kind: "platform", tenant, id: "platform" });
@@ -111,6 +113,10 @@ export async function appendPlatformEvent(
     if (taken.length > 0) throw namesTaken("send the platform event", taken);
     const event = platformEvent(d.ids.next("event"), { type, tenant, partner, data });
     const writes = [...platformEventWrites(event, given), ...markers];
+    // With an `event_id`, a repeat finds the event itself.
+    if (given === undefined) {
+      writes.push(...markerWrites(by, { action: type, subject: event.id, at: event.at }));
+    }
     return {
       unit: { checks: seen ? [current, seen] : [current], writes, carry: [event], tenant },
       result: asAppended(event, given),

@@ -1,7 +1,7 @@
 """Calls the API: attempts with time-outs, until one is answered.
 
-Each call may be made again without harm. All attempts of a POST share an `Idempotency-Key`, so the service acts on
-it once.
+Each call may be made again without harm. All attempts of a POST or a DELETE share an `Idempotency-Key`, so the
+service acts on it once.
 """
 
 from __future__ import annotations
@@ -61,7 +61,7 @@ class Service:
         """
         headers = dict(self._headers)
         # The response to a repeated key would lack the link's url, and a link that nobody received does no harm.
-        if method == "POST" and (idempotency_key is not None or path[-1] != "portal-links"):
+        if method in ("POST", "DELETE") and (idempotency_key is not None or path[-1] != "portal-links"):
             headers["Idempotency-Key"] = idempotency_key_text(idempotency_key)
         if body is not None:
             headers["Content-Type"] = "application/json"

@@ -1327,7 +1327,7 @@ class DailyUsage(TypedDict):
     # The UTC day on which the events were accepted, such as `2026-10-01`.
     day: str
     tenant_id: str
-    # Your own id of the tenant.
+    # Your own id of the tenant. A deleted tenant has none.
     external_id: Union[str, None]
     partner_id: Union[str, None]
     # Accepted events, without duplicates, tests and the service's own events.

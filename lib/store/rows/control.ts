@@ -111,13 +111,18 @@ const UUID_V7 = /^([\da-f]{8})-([\da-f]{4})-7[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]
 /** Whether `controlKeys.request` or `controlKeys.timedRequest` built the key. */
 export const isCompactRequest = ([family]: KvKey): boolean => family === "req";
 
+/** What a request has changed, named as in the audit log (`actors/idempotency/change_marker.ts`). */
+const markedChange = z.object({ action: z.string(), subject: z.string(), at: ms });
+export type MarkedChange = z.infer<typeof markedChange>;
+
 /** What some events of a request came to, whose other events may be in other commits. Written with them. */
 export const idempotencyPart = z.object({
   /** Of the request, as in its `idem` row. */
   fingerprint: z.string(),
   /** Where in the request they are. */
-  places: z.array(z.int().nonnegative()),
+  places: z.array(z.int()),
   result: z.unknown(),
+  change: markedChange.optional(),
 });
 export type IdempotencyPart = z.infer<typeof idempotencyPart>;
 

@@ -7,13 +7,15 @@ import { tenantInReach } from "../../../actors/accounts/tenants/in_reach.ts";
 import { ApiError } from "../../../lib/errors.ts";
 import { type GivenId, idOfKey } from "../../../lib/ids.ts";
 import { decodePointer, encodePointer } from "../../../lib/store/events/event_pointer.ts";
-import { isCompactRequest, type RequestRow } from "../../../lib/store/rows/control.ts";
+import { isCompactRequest, type MarkedChange, type RequestRow } from "../../../lib/store/rows/control.ts";
 import { storeFault } from "../../../lib/store/faults/store_fault.ts";
 import type { Services } from "../services.ts";
 import type { Call, Received } from "../stages/receive.ts";
 import { bodyText } from "../stages/render.ts";
-import type { BaseContext, Reply } from "../table.ts";
+import type { BaseContext, Reply, Route } from "../table.ts";
 import { abandon, begin, type Claiming, finish, whileRunning } from "../../../actors/idempotency/claims.ts";
+import { CHANGE_MARKER } from "../../../actors/audit/actor.ts";
+import { alreadyApplied, earlierChange, markerWrite } from "../../../actors/idempotency/change_marker.ts";
 import { KeyedEvent, oneAtATime, Repeated, type RowOf } from "../../../actors/idempotency/keyed_event.ts";
 import { lookUp, type RequestKey } from "../../../actors/idempotency/lookup.ts";
 import { ownersUnder, Parts } from "../../../actors/idempotency/parts.ts";
@@ -27,7 +29,7 @@ interface KeyedCall {
   received: Received;
   context: Pick<
     BaseContext<unknown, unknown, unknown, unknown, Services>,
-    "services" | "admission" | "parts" | "keyedEvent"
+    "services" | "key" | "admission" | "parts" | "keyedEvent"
   >;
 }
 
@@ -117,6 +119,10 @@ function underLease(keyed: KeyedCall, d: Services): Promise<Reply<number>> {
   return oneAtATime(d, key, () => claimAndRun(keyed, { resumable, isAlone: true, isSafe }, d));
 }
 
+/** Whether the route creates, rotates or deletes one thing. The others do no harm when they run again. */
+const changesOnce = ({ method, status, oneTime }: Route): boolean =>
+  method === "DELETE" || status === 201 || oneTime.length > 0;
+
 async function claimAndRun(keyed: KeyedCall, claiming: Claiming, d: Services): Promise<Reply<number>> {
   const { call: { row, requestId }, key, context } = keyed;
   const begun = await begin(d, key, claiming, (stored) => storedReply(d, key, row, stored));
@@ -127,9 +133,19 @@ async function claimAndRun(keyed: KeyedCall, claiming: Claiming, d: Services): P
     context.parts = new Parts(claim, d);
     context.services = { ...d, owners: ownersUnder(claim, d) };
   }
+  if (!isSafe && changesOnce(row)) {
+    context.key = {
+      ...keyed.call.key!,
+      [CHANGE_MARKER]: (change: MarkedChange) => markerWrite(claim, change),
+    };
+  }
   let reply: Reply<number>;
   try {
-    reply = await row.handler(context);
+    const made = isSafe || claim.ran !== null || claiming.resumable
+      ? null
+      : await earlierChange(d.kv, claim, d.now());
+    if (made !== null && row.status !== 204) throw alreadyApplied(made);
+    reply = made === null ? await row.handler(context) : replayed({});
   } catch (thrown) {
     // Where nobody knows what was written, a repeat must not run now. The first error is the one to report.
     if (!isSafe && storeFault(thrown) !== "broken") await abandon(d, claim).catch(() => {});

@@ -50,7 +50,9 @@ export const svixRoute: typeof route = (input) => inDialect(route(input));
 function inDialect<Needs>(row: Route<Needs>): Route<Needs> {
   // Every SDK reads the same message, so the ingest path skips this step.
   const handler = row.sendsEvents ? row.handler : adaptedToSdk(row);
-  return { ...row, tag: "svix", body: refusingUnknownFields(row.body), dialect: SVIX, handler };
+  // The SDKs send a key only with a POST.
+  const idempotent = row.idempotent && row.method === "POST";
+  return { ...row, idempotent, tag: "svix", body: refusingUnknownFields(row.body), dialect: SVIX, handler };
 }
 
 function adaptedToSdk({ handler, path }: Pick<Route, "handler" | "path">): Route["handler"] {

@@ -3,9 +3,10 @@
  * `Idempotency-Key` is answered alike, and changes nothing.
  */
 import assert from "node:assert/strict";
-import type { IdempotencyRow } from "../../../lib/store/rows/control.ts";
+import { platformTypes } from "../../../actors/outbox/platform/platform_types.ts";
+import { IDEMPOTENCY_RUNNING_MS, type IdempotencyRow } from "../../../lib/store/rows/control.ts";
 import { ADDRESS, ORDER_SCHEMA } from "../../routes/api/requests/fixture.ts";
-import { type Api, type Json, withApi, world } from "../../routes/api/support.ts";
+import { type Api, type Json, URL_OK, withApi, world } from "../../routes/api/support.ts";
 
 const STRANGER = { address: "marta@lindenhof.example" };
 const MAIL = { from: STRANGER, to: [{ address: ADDRESS }], text: "Hello" };
@@ -96,7 +97,7 @@ async function dying<T>({ services }: Api, work: () => Promise<T>): Promise<T> {
     ...committer,
     commit(unit) {
       const [write] = unit.writes;
-      const keeps = write?.op === "set" && write.key[0] === "req" &&
+      const keeps = write?.op === "set" && ["req", "idem"].includes(write.key[0] as string) &&
         (write.value as IdempotencyRow).response !== null;
       return keeps ? Promise.reject(new Error("killed")) : committer.commit(unit);
     },
@@ -124,6 +125,67 @@ for (const [what, path, body] of REQUESTS) {
       const again = await ask();
       assert.deepEqual([again.status, again.text], [first.status, first.text]);
       assert.equal(await events(), sent);
+    }),
+  );
+}
+
+const HOOK = { url: URL_OK, events: ["*"] };
+
+/** Requests that change something else than an owner, with the audit action or the type that a repeat names. */
+const CHANGES: [action: string, path: string, body: Json][] = [
+  ["webhook.created", "/v1/tenants/{tenant}/webhooks", HOOK],
+  ["webhook.created", "/api/v1/app/{tenant}/endpoint", { url: URL_OK }],
+  ["webhook.secret_rotated", "/v1/webhooks/{endpoint}/rotate-secret", {}],
+  ["partner.created", "/v1/partners", { name: "New" }],
+  ["key.created", "/v1/keys", { name: "k", level: "platform", permissions: ["events:read"] }],
+  ["member.removed", "/v1/tenants/{tenant}/platform-events", {
+    type: "member.removed",
+    data: platformTypes.find(({ name }) => name === "member.removed")!.example,
+  }],
+];
+
+for (const [action, path, body] of CHANGES) {
+  Deno.test(
+    `W1: ${path}: a change whose process died before the response is not made twice`,
+    withApi(async (api) => {
+      const { platform: key, lone: tenant } = await world(api);
+      const endpoint =
+        (await api.call("POST", `/v1/tenants/${tenant}/webhooks`, { key, body: HOOK })).body.id;
+      const target = path.replace("{tenant}", tenant).replace("{endpoint}", endpoint);
+      const ask = (name: string) =>
+        api.call("POST", target, { key, body, headers: { "idempotency-key": name } });
+      const rows = async (family: string) =>
+        (await Array.fromAsync(api.kv.list({ prefix: [family] }))).length;
+      const first = await dying(api, () => ask("k")), before = [await rows("audit"), await rows("ev")];
+      assert.ok(first.status < 300, first.text);
+      api.now += IDEMPOTENCY_RUNNING_MS;
+      for (let repeat = 0; repeat < 2; repeat++) {
+        const again = await ask("k");
+        assert.equal(again.status, 409, again.text);
+        assert.match(again.text, new RegExp(`made its change \\(${action} \\w+\\)`));
+      }
+      assert.deepEqual([await rows("audit"), await rows("ev")], before);
+      assert.equal((await ask("other")).status, first.status);
+      assert.equal(await rows("idem_part"), 1, "a stored response takes its marker's place");
+    }, { svixApi: true }),
+  );
+}
+
+for (const dies of [false, true]) {
+  Deno.test(
+    `W1: a repeated DELETE leaves what has the name by then${dies ? ", also if the first one died" : ""}`,
+    withApi(async (api) => {
+      const { platform: key } = await world(api);
+      for (const path of ["/v1/tenants/acme", "/v1/event-types/order.paid"]) {
+        const remove = () => api.call("DELETE", path, { key, headers: { "idempotency-key": path } });
+        await api.call("PUT", path, { key, body: {} });
+        const first = await (dies ? dying(api, remove) : remove());
+        assert.ok(first.status < 300, first.text);
+        assert.equal((await api.call("PUT", path, { key, body: {} })).status, 201);
+        api.now += IDEMPOTENCY_RUNNING_MS;
+        assert.equal((await remove()).status, dies && first.status !== 204 ? 409 : first.status);
+        assert.equal((await api.call("GET", path, { key })).status, 200);
+      }
     }),
   );
 }
