@@ -128,6 +128,8 @@ Deno.test(
       writes: [...eventWrites(late), ...indexWrites([late])],
     });
     const second = await hear(first.after);
+    const marks = [first, second].map(({ requests }) => requests[0].headers["webhook-test"]);
+    assert.deepEqual(marks, [undefined, "true"], "a test event says so, as at an endpoint");
     assert.deepEqual(idsOf(second), [late.id]);
   }),
 );
