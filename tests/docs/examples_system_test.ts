@@ -13,7 +13,8 @@ function startRecorder() {
   const server = Deno.serve({ port: 0, hostname: "127.0.0.1", onListen: () => {} }, async (request) => {
     const { pathname } = new URL(request.url), body = await request.text();
     asked.push(`${request.method} ${pathname} ${body === "" ? "" : JSON.stringify(JSON.parse(body))}`);
-    return Response.json({ data: [], next_cursor: null }, { headers: { "request-id": "req_1" } });
+    const data = pathname.endsWith("/batch") ? JSON.parse(body).events.map(() => ({ event: {} })) : [];
+    return Response.json({ data, next_cursor: null }, { headers: { "request-id": "req_1" } });
   });
   const url = `http://127.0.0.1:${server.addr.port}`;
   return { url, take: () => asked.splice(0), [Symbol.asyncDispose]: () => server.shutdown() };
