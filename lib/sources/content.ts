@@ -127,6 +127,11 @@ export function originalBody(
   if (form !== undefined) return new TextEncoder().encode(form);
   const data = bareBody(envelope, rawType);
   return base64
-    ? new Uint8Array(Buffer.from(new TextDecoder().decode(data.subarray(1, -1)), "base64"))
+    ? new Uint8Array(
+      Buffer.from(
+        Buffer.from(data.buffer, data.byteOffset + 1, data.length - 2).toString("latin1"),
+        "base64",
+      ),
+    )
     : data;
 }

@@ -22,7 +22,8 @@ const LOSSY_NUMBER = /^(?:0\d+|\d{12,}|\d+e\d+)$/i;
 function formatCell(value: Cell): string {
   if (typeof value !== "string") return String(value ?? "");
   const prefix = FORMULA.test(value) || LOSSY_NUMBER.test(value) ? "'" : "";
-  return `"${prefix}${value.replace(INNER_FORMULA, "$&'").replaceAll('"', '""')}"`;
+  // On a payload of megabytes, `replaceAll` takes nearly twice as long (L1).
+  return `"${prefix}${value.replace(INNER_FORMULA, "$&'").split('"').join('""')}"`;
 }
 
 export const csvLine = (cells: readonly Cell[]): string => `${cells.map(formatCell).join(",")}\r\n`;
