@@ -84,7 +84,7 @@ export function deliveryIdsOf(
   signedId: string | undefined,
   { header, fields, body }: { header: HeaderOf; fields: Fields; body: Uint8Array },
 ): DeliveryIds | undefined {
-  const isUnique = provider.uniqueBy !== undefined && fields.has(provider.uniqueBy);
+  const isUnique = provider.uniqueBy?.some((place) => fields.has(place));
   const bodyHash = isUnique ? hash("sha256", body) : undefined;
   const idsOf = (id: string, fingerprint?: string, former?: string): DeliveryIds => ({
     usual: eventIdOf(id),

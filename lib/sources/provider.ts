@@ -86,10 +86,10 @@ export interface Provider {
   /** Different events may have the same id in their body, so it counts only together with the rest of the body. */
   reusesIds?: true;
   /**
-   * A field with a time in ms, which makes a body unique. Requests with the same such body are one delivery, whatever their
+   * Fields that each make a body unique, such as a time in ms or a message's id. Requests with the same such body are one delivery, whatever their
    * unsigned headers say.
    */
-  uniqueBy?: Place;
+  uniqueBy?: readonly Place[];
   /** Tells apart deliveries that have the same body and the same `id` or `formerId`. It must be one of `headers`. */
   deliveryHeader?: string;
   /** Alternatives. The first whose first place has a value counts, with the values of its other places appended. */

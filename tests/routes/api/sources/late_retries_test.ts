@@ -92,3 +92,25 @@ Deno.test(
     assert.ok(waitS > 0 && waitS < 60, String(waitS));
   }),
 );
+
+Deno.test(
+  "sources: the retry of a message is a duplicate where the provider gives its request no id",
+  withScene(async (s: Scene) => {
+    const value = (list: string) => (id: string) => ({
+      entry: [{ changes: [{ value: { [list]: [{ id }] } }] }],
+    });
+    const cases: [provider: string, bodyOf: (id: string) => object][] = [
+      ["meta", value("messages")],
+      ["meta", value("statuses")],
+      ["meta", (mid) => ({ entry: [{ messaging: [{ message: { mid } }] }] })],
+      ["postmark", (MessageID) => ({ MessageID, FromFull: { Email: "ada@example.com" } })],
+    ];
+    for (const [i, [provider, bodyOf]] of cases.entries()) {
+      const { url, sign } = await sourceOf(s, vectorOf(provider), `s${i}`), duplicates: boolean[] = [];
+      for (const body of ["a", "b", "a"].map((id) => JSON.stringify(bodyOf(id)))) {
+        duplicates.push(JSON.parse((await s.post(url, body, sign(body))).text).duplicate);
+      }
+      assert.deepEqual(duplicates, [false, false, true], provider);
+    }
+  }),
+);
