@@ -1526,7 +1526,7 @@ export type Source = {
   handshake_token?: string;
   /** The URL to give the provider. Keep it secret. It is a path until `PM_PUBLIC_URL` is set. Null: the key lacks `webhooks:manage`, or the master key does not decrypt it. */
   url: string | null;
-  /** Null: only the current URL works. */
+  /** When the last of the earlier URLs stops working. Null: only the current URL works. */
   previous_url_expires_at: string | null;
   /** With 0, every request gets 503. */
   secret_count: number;
@@ -2722,7 +2722,7 @@ export type SourceCreateAnswer = {
   handshake_token?: string;
   /** The URL to give the provider. Keep it secret. It is a path until `PM_PUBLIC_URL` is set. Null: the key lacks `webhooks:manage`, or the master key does not decrypt it. */
   url: string | null;
-  /** Null: only the current URL works. */
+  /** When the last of the earlier URLs stops working. Null: only the current URL works. */
   previous_url_expires_at: string | null;
   /** With 0, every request gets 503. */
   secret_count: number;
@@ -5349,7 +5349,7 @@ export type SourceListForTenantItem = {
   handshake_token?: string;
   /** The URL to give the provider. Keep it secret. It is a path until `PM_PUBLIC_URL` is set. Null: the key lacks `webhooks:manage`, or the master key does not decrypt it. */
   url: string | null;
-  /** Null: only the current URL works. */
+  /** When the last of the earlier URLs stops working. Null: only the current URL works. */
   previous_url_expires_at: string | null;
   /** With 0, every request gets 503. */
   secret_count: number;
@@ -5427,7 +5427,7 @@ export type SourceUpdate = {
 };
 
 export type SourceRotateUrl = {
-  /** How long the current URL still works. Any earlier one ends at once. */
+  /** How long the current URL still works. Each earlier one works until its own expiry, and 0 ends them all. */
   overlap_hours?: number;
 };
 

@@ -55,7 +55,9 @@ const sourceShown = z.object({
     description: "The URL to give the provider. Keep it secret. It is a path until `PM_PUBLIC_URL` is set. " +
       "Null: the key lacks `webhooks:manage`, or the master key does not decrypt it.",
   }),
-  previous_url_expires_at: instantShown.nullable().meta({ description: "Null: only the current URL works." }),
+  previous_url_expires_at: instantShown.nullable().meta({
+    description: "When the last of the earlier URLs stops working. Null: only the current URL works.",
+  }),
   secret_count: z.int().meta({ description: "With 0, every request gets 503." }),
   created_at: instantShown,
   updated_at: instantShown,
@@ -90,12 +92,13 @@ export async function showSource(
   row: SourceRow,
   endpointsOf: ReturnType<typeof endpointReader> = endpointReader(services.kv),
 ): Promise<SourceShown> {
-  const { secrets_enc: _, previous_url_expires_at: end, ...shown } = row;
+  const { secrets_enc: _, previous_url_expires_at: previousEnd, ...shown } = row;
   const [opened, activity, endpoints] = await Promise.all([
     openSecrets(services.sealer, row),
     services.sourceActivity.read(row.id),
     endpointsOf(row),
   ]);
+  const end = Math.max(previousEnd ?? 0, ...opened?.older_tokens?.map(({ expires_at }) => expires_at) ?? []);
   const secrets = holds(key, "webhooks:manage") ? opened : null;
   const handshake_token = providerOf(row).handshakes?.some(({ token }) => token)
     ? secrets?.token
@@ -107,7 +110,7 @@ export async function showSource(
     custom: row.custom ?? null,
     ...handshake_token && { handshake_token },
     url: secrets && `${services.config.apiUrl ?? ""}${SOURCE_PATH}${secrets.token}`,
-    previous_url_expires_at: end !== null && end > services.now() ? iso(end) : null,
+    previous_url_expires_at: end > services.now() ? iso(end) : null,
     created_at: iso(row.created_at),
     updated_at: iso(row.updated_at),
     ...showSourceStatus(
@@ -215,7 +218,8 @@ export const sourceRoutes: Route<SourceDeps & PageDeps & Viewer["services"] & Us
     summary: "Give a source a new URL.",
     body: z.strictObject({
       overlap_hours: z.int().min(0).max(MAX_OVERLAP_HOURS).default(DEFAULT_OVERLAP_HOURS).meta({
-        description: "How long the current URL still works. Any earlier one ends at once.",
+        description:
+          "How long the current URL still works. Each earlier one works until its own expiry, and 0 ends them all.",
       }),
     }),
     response: sourceShown,

@@ -25,9 +25,10 @@ import { checkSourceName } from "../../event_types/source_types.ts";
 import { clashingHeader } from "./endpoint_rules.ts";
 import { mergeCustom, type NewSource, type SourcePatch, sourceProblems } from "./input.ts";
 import { endpointsOfSource, readSource, sourceNames } from "./read.ts";
-import { newToken } from "./token.ts";
+import { newToken, pastTokens } from "./token.ts";
 
 export const MAX_SOURCES_PER_TENANT = 100;
+const MAX_PAST_URLS = 10;
 const PUBLIC_FIELDS = ["name", "provider", "custom.*", "forward_headers", "secret_count"];
 
 export interface SourceDeps extends AuditedDeps {
@@ -52,13 +53,19 @@ function requireOptions(d: SourceDeps, source: ProviderChoice): void {
 /** @throws ApiError 400, 409 */
 async function sealed(
   d: SourceDeps,
-  { token, previous_token, secrets, offered, ...row }: Unsealed,
+  { token, previous_token, older_tokens, secrets, offered, ...row }: Unsealed,
 ): Promise<SourceRow> {
   const errors = sourceProblems(row, secrets);
   if (errors.length > 0) throw invalidRequest(errors);
   requireOptions(d, row);
   // An offered secret is shown, so it must go as soon as it verifies requests.
-  const plain = { token, previous_token, secrets, offered: secrets.includes(offered!) ? undefined : offered };
+  const plain = {
+    token,
+    previous_token,
+    older_tokens,
+    secrets,
+    offered: secrets.includes(offered!) ? undefined : offered,
+  };
   return { ...row, secrets_enc: await sealSecrets(d.sealer, row.id, plain), secret_count: secrets.length };
 }
 
@@ -194,19 +201,29 @@ export const updateSource = (d: SourceDeps, id: SourceId, patch: SourcePatch, by
     };
   });
 
-/** The current URL works for `overlapHours` more, and any earlier one ends. @throws ApiError 404, 409 */
+/** The current URL works for `overlapHours` more, and each earlier one until its own expiry. 0 ends them all. @throws ApiError 404, 409 */
 export const rotateSourceUrl = (
   d: SourceDeps,
   id: SourceId,
   overlapHours: number,
   by: By,
 ): Promise<SourceRow> =>
-  editSource(d, id, "source.url_rotated", by, (old) => {
+  editSource(d, id, "source.url_rotated", by, (old, row) => {
     if (old === null && overlapHours > 0) throw undecryptable();
+    const older_tokens = overlapHours === 0
+      ? []
+      : pastTokens(row, old!).filter((past) => past.expires_at > d.now());
+    if (older_tokens.length >= MAX_PAST_URLS) {
+      throw invalidState(
+        `Cannot rotate the URL: ${MAX_PAST_URLS} earlier ones still work.`,
+        "Wait until one has expired, or end them all with overlap_hours 0.",
+      );
+    }
     return {
       secrets: old?.secrets ?? [],
       token: newToken(id, d.random),
       previous_token: old?.token,
+      older_tokens,
       previous_url_expires_at: overlapHours === 0 ? null : d.now() + overlapHours * HOUR_MS,
     };
   });

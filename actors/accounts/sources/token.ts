@@ -7,6 +7,8 @@
 import { Buffer } from "node:buffer";
 import { parseId, PREFIX, type SourceId } from "../../../lib/ids.ts";
 import type { Random } from "../../../lib/runtime/ports.ts";
+import { isSameSecret } from "../../../lib/sources/secrets.ts";
+import type { PastToken, SourceRow, SourceSecrets } from "../../../lib/store/rows/sources.ts";
 
 export const SOURCE_PATH = "/in/";
 const RANDOM_BYTES = 16;
@@ -16,3 +18,20 @@ export const newToken = (id: SourceId, random: Random): string =>
 
 export const sourceIdOf = (token: string): SourceId | null =>
   parseId("source", `${PREFIX.source}_${token.split("_", 1)[0]}`);
+
+/** The tokens that a source had before its current one, the newest first. Some may have expired. */
+export const pastTokens = (
+  row: SourceRow,
+  { previous_token, older_tokens = [] }: SourceSecrets,
+): PastToken[] => [
+  ...previous_token === undefined
+    ? []
+    : [{ token: previous_token, expires_at: row.previous_url_expires_at ?? 0 }],
+  ...older_tokens,
+];
+
+/** Until when a token works, Unix ms. Undefined: it is none of the source's. */
+export const expiryOfToken = (token: string, row: SourceRow, secrets: SourceSecrets): number | undefined =>
+  isSameSecret(token, secrets.token)
+    ? Infinity
+    : pastTokens(row, secrets).find((past) => isSameSecret(token, past.token))?.expires_at;

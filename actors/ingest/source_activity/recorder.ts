@@ -13,7 +13,6 @@ import type { Task } from "../../../lib/runtime/background/task.ts";
 import { MAX_ENTRIES } from "../../../lib/runtime/cache.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 import { inTime } from "../../../lib/runtime/waits.ts";
-import { isSameSecret } from "../../../lib/sources/secrets.ts";
 import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { DamagedRowError } from "../../../lib/store/damage/damaged_row.ts";
 import {
@@ -25,7 +24,7 @@ import {
 } from "../../../lib/store/rows/source_activity.ts";
 import type { SourceRow } from "../../../lib/store/rows/sources.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
-import { sourceIdOf } from "../../accounts/sources/token.ts";
+import { expiryOfToken, sourceIdOf } from "../../accounts/sources/token.ts";
 import type { SourceCache } from "../../delivery/endpoints/source_cache.ts";
 import type { Description } from "../rejections/describe.ts";
 import { isInScope } from "../rejections/read.ts";
@@ -190,9 +189,8 @@ export class SourceActivityRecorder {
   async #check(token: string): Promise<void> {
     const source = await this.d.sources.get(sourceIdOf(token)!), activity = this.#unchecked.get(token);
     this.#unchecked.delete(token);
-    const { token: current = "", previous_token = "" } = source?.secrets ?? {};
-    if (activity && [current, previous_token].some((one) => isSameSecret(token, one))) {
-      this.#add(source!.row.id, activity);
+    if (activity && source?.secrets && expiryOfToken(token, source.row, source.secrets) !== undefined) {
+      this.#add(source.row.id, activity);
     }
   }
 

@@ -77,9 +77,7 @@ export const sourceCommands: Command[] = [createSourceCommand, {
       line,
       source,
       "Replace the URL in the provider's webhook settings.",
-      overlap_hours === 0
-        ? "The old URL no longer works."
-        : "Only the new URL and the one that it replaces work.",
+      overlap_hours === 0 ? "The old URL no longer works." : "Each earlier URL works until its own expiry.",
     );
   },
 }, {

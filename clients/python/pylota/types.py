@@ -712,7 +712,7 @@ class _Source(TypedDict):
     custom: Union[SourceCustom, None]
     # The URL to give the provider. Keep it secret. It is a path until `PM_PUBLIC_URL` is set. Null: the key lacks `webhooks:manage`, or the master key does not decrypt it.
     url: Union[str, None]
-    # Null: only the current URL works.
+    # When the last of the earlier URLs stops working. Null: only the current URL works.
     previous_url_expires_at: Union[str, None]
     # With 0, every request gets 503.
     secret_count: int
@@ -1610,7 +1610,7 @@ class _ListSourcesForTenantItem(TypedDict):
     custom: Union[SourceCustom, None]
     # The URL to give the provider. Keep it secret. It is a path until `PM_PUBLIC_URL` is set. Null: the key lacks `webhooks:manage`, or the master key does not decrypt it.
     url: Union[str, None]
-    # Null: only the current URL works.
+    # When the last of the earlier URLs stops working. Null: only the current URL works.
     previous_url_expires_at: Union[str, None]
     # With 0, every request gets 503.
     secret_count: int
@@ -2141,7 +2141,7 @@ class _CreateSourceResult(TypedDict):
     custom: Union[SourceCustom, None]
     # The URL to give the provider. Keep it secret. It is a path until `PM_PUBLIC_URL` is set. Null: the key lacks `webhooks:manage`, or the master key does not decrypt it.
     url: Union[str, None]
-    # Null: only the current URL works.
+    # When the last of the earlier URLs stops working. Null: only the current URL works.
     previous_url_expires_at: Union[str, None]
     # With 0, every request gets 503.
     secret_count: int
@@ -3569,7 +3569,7 @@ class SourceUpdate(TypedDict, total=False):
 
 
 class RotateSourceUrlRequest(TypedDict, total=False):
-    # How long the current URL still works. Any earlier one ends at once.
+    # How long the current URL still works. Each earlier one works until its own expiry, and 0 ends them all.
     overlap_hours: int
 
 

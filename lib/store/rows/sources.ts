@@ -24,10 +24,18 @@ export const sourceRow = z.object({
 });
 export type SourceRow = z.infer<typeof sourceRow>;
 
+export interface PastToken {
+  token: string;
+  /** Unix ms. */
+  expires_at: number;
+}
+
 export interface SourceSecrets {
   /** The last segment of its URL, and that of the previous URL. */
   token: string;
   previous_token?: string | undefined;
+  /** URLs from before that one which still worked when it was replaced. Earlier releases ignore them. */
+  older_tokens?: PastToken[] | undefined;
   secrets: string[];
   /** See `offered_secret.ts`. */
   offered?: string | undefined;

@@ -1,11 +1,10 @@
 /** Finds the source of a URL, and says why it cannot verify requests. */
-import { SOURCE_PATH, sourceIdOf } from "../../../actors/accounts/sources/token.ts";
+import { expiryOfToken, SOURCE_PATH, sourceIdOf } from "../../../actors/accounts/sources/token.ts";
 import type { OpenSource } from "../../../actors/delivery/endpoints/source_cache.ts";
 import { ApiError } from "../../../lib/errors.ts";
 import type { PlainRequest } from "../../../lib/listen/plain_messages.ts";
 import type { ProviderKeys } from "../../../lib/sources/provider_keys.ts";
 import { isKnownProvider } from "../../../lib/sources/providers.ts";
-import { isSameSecret } from "../../../lib/sources/secrets.ts";
 import type { SourceSecrets } from "../../../lib/store/rows/sources.ts";
 import type { Services } from "../services.ts";
 
@@ -23,14 +22,11 @@ export const notReady = (cause: string, fix: string): ApiError =>
     "retry-after": "60",
   });
 
-/** @returns null unless the token is a source's current or previous one. @throws ApiError 404 for a deleted tenant */
+/** @returns null unless the token is a source's current one or a past one. @throws ApiError 404 for a deleted tenant */
 export async function findSource(token: string, d: Services): Promise<OpenSource | null> {
   const id = sourceIdOf(token), found = id && await d.sources.get(id);
   if (!found) return null;
-  const { secrets } = found;
-  if (secrets && !isSameSecret(token, secrets.token) && !isSameSecret(token, secrets.previous_token ?? "")) {
-    return null;
-  }
+  if (found.secrets && expiryOfToken(token, found.row, found.secrets) === undefined) return null;
   await d.owners.tenantOf(found.row.tenant_id);
   return found;
 }
@@ -40,7 +36,7 @@ export function demandSecrets({ row, secrets }: OpenSource, token: string, now: 
   if (secrets === null) {
     throw notReady("the master key does not decrypt the source's secrets", "Restore the master key.");
   }
-  if (token !== secrets.token && (row.previous_url_expires_at ?? 0) <= now) {
+  if (expiryOfToken(token, row, secrets)! <= now) {
     throw unknownUrl("the sender still uses the URL from before the last rotation");
   }
   if (!isKnownProvider(row.provider)) {

@@ -185,7 +185,8 @@ export const CHANGES: Record<string, (c: ConsoleContext, source: SourceShown) =>
   }),
   "rotate-url": ({ api, params, form }) => ({
     title: "Rotate URL",
-    text: "Give the provider the new URL before the current one expires. Any earlier URL expires now.",
+    text:
+      "Give the provider the new URL before the current one expires. Earlier URLs keep their own expiry, unless this one expires now.",
     inputs: [{ ...OVERLAP, label: "The current URL expires", hint: "", stored: `${DEFAULT_OVERLAP_HOURS}` }],
     submit() {
       const body = { overlap_hours: Number(typed(form, OVERLAP.name) || DEFAULT_OVERLAP_HOURS) };

@@ -52,7 +52,7 @@ export async function sourcePage(c: ConsoleContext): Promise<PageView> {
       <Card title="URL to paste at the provider" hint={action("rotate-url", "Rotate URL")}>
         {url === null ? whyNoUrl : <Secret id="source-url" text={new URL(url, c.url).href} />}
         {url?.startsWith("/") && <p>If the provider needs another scheme or host, set PM_PUBLIC_URL.</p>}
-        {end && <p>The previous URL works until {zonedMoment(Date.parse(end), c.now)}.</p>}
+        {end && <p>An earlier URL works until {zonedMoment(Date.parse(end), c.now)}.</p>}
         {neverRetries && <Note tone="info" title={noRetryNote(provider)} />}
       </Card>
       {source.handshake_token && (

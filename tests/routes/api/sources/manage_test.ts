@@ -273,3 +273,23 @@ Deno.test(
     }
   }),
 );
+
+Deno.test(
+  "sources: each rotated URL works until its own expiry, and an overlap of 0 ends them all",
+  withScene(async (s) => {
+    const urls = [s.source.url];
+    const rotate = async (overlap_hours) =>
+      urls.push((await s.ok("POST", `${s.path}/rotate-url`, { overlap_hours })).url);
+    const statuses = () => Promise.all(urls.map(async (url) => (await s.send("e", { url })).status));
+    const end = new Date(s.w.now() + 3 * HOUR_MS).toISOString();
+    for (const hours of [3, 1, 2]) await rotate(hours);
+    assert.equal((await s.ok("PATCH", s.path, { secrets: [SECRET] })).previous_url_expires_at, end);
+    assert.deepEqual(await statuses(), [200, 200, 200, 200]);
+    await s.w.jump(HOUR_MS);
+    assert.deepEqual(await statuses(), [200, 404, 200, 200]);
+    for (let i = 0; i < 8; i++) await rotate(1);
+    await s.refused(409, /10 earlier ones still work/, "POST", `${s.path}/rotate-url`, {});
+    await rotate(0);
+    assert.deepEqual(await statuses(), [...Array(12).fill(404), 200]);
+  }),
+);
