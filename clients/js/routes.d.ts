@@ -2080,7 +2080,7 @@ export type WebhookCreate = {
     /** Only for a temporary access key. Deliveries fail once it has expired. */
     session_token?: string | null;
   } | null;
-  /** `*` alone, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later. */
+  /** `*` alone, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later. Its `*` does not take the events of sources, so name those, as in `stripe.*`. */
   events: Array<string>;
   /** Events become messages in this chat service. Its code and its rate limit are saved with the endpoint, unless `transformation` or `max_per_second` is given. */
   integration?: "slack" | "teams" | "discord" | null;
@@ -3371,7 +3371,7 @@ export type WebhookUpdate = {
     /** Only for a temporary access key. Deliveries fail once it has expired. */
     session_token?: string | null;
   } | null;
-  /** `*` alone, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later. */
+  /** `*` alone, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later. Its `*` does not take the events of sources, so name those, as in `stripe.*`. */
   events?: Array<string>;
   /** Your own id of the endpoint, unique among the endpoints of its scope. Null removes it. */
   external_id?: string | null;

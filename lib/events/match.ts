@@ -36,7 +36,7 @@ export const isOptIn = ({ kind = "platform", type }: Pick<MatchEvent, "kind" | "
 const OPERATIONAL_NAME = /^svix\.(endpoint|message\.attempt)\./;
 
 /** Whether an application's own event would reach a subscription of a partner or the platform to the opt-in events. */
-const imitatesOptIn = ({ kind = "platform", type }: MatchEvent, endpoint: MatchEndpoint): boolean =>
+const imitatesOptIn = ({ kind = "platform", type }: MatchEvent, endpoint: Subscription): boolean =>
   endpoint.tenant_id === null && kind !== "platform" && OPERATIONAL_NAME.test(type) &&
   (OPT_IN_EVENTS.has(type) || !endpoint.events.includes(type));
 
@@ -90,6 +90,8 @@ export interface MatchEndpoint {
   deleted_at: number | null;
 }
 
+type Subscription = Pick<MatchEndpoint, "tenant_id" | "events">;
+
 /** Why an endpoint does not receive an event. A trace shows these words. */
 export const MISMATCHES = [
   "deleted",
@@ -124,15 +126,18 @@ export function filtered(event: MatchEvent, endpoint: MatchEndpoint): Mismatch |
   if (event.about === endpoint.id) return "about_itself";
   if (endpoint.service_events === false && isServiceEvent(event)) return "tenant_policy";
   if (endpoint.source !== undefined && !isFromSource(event, endpoint.source.id)) return "source";
-  const isSubscribed = endpoint.events[0] === "*"
-    ? !isOptIn(event)
-    : takesEvent(endpoint.events, event) && !imitatesOptIn(event, endpoint);
-  if (!isSubscribed) return "event_type";
+  if (!isSubscribed(event, endpoint)) return "event_type";
   if (endpoint.identity_ids !== null) {
     if (event.identity === null || !endpoint.identity_ids.includes(event.identity)) return "identity_filter";
   }
   return takesChannels(endpoint.channels, event.channels) ? null : "channels";
 }
+
+/** The `*` of a partner or the platform stands for what applications send. A source's events must be named there. */
+export const isSubscribed = (event: MatchEvent, endpoint: Subscription): boolean =>
+  endpoint.events[0] === "*"
+    ? !isOptIn(event) && (event.kind !== "source" || endpoint.tenant_id !== null)
+    : takesEvent(endpoint.events, event) && !imitatesOptIn(event, endpoint);
 
 /**
  * Whether an endpoint, or a list, that asks for `wanted` takes an event with `channels`. One that asks for none

@@ -5,7 +5,7 @@
  */
 import { PREFIX, ulidFloor } from "../../../lib/ids.ts";
 import { DAY_MS, MINUTE_MS } from "../../../lib/limits.ts";
-import { isServiceEvent, takesEvent } from "../../../lib/events/match.ts";
+import { isServiceEvent, isSubscribed } from "../../../lib/events/match.ts";
 import { rowsIn } from "../../../lib/store/events/blocks.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { type AuditRow, controlKeys } from "../../../lib/store/rows/control.ts";
@@ -63,7 +63,9 @@ export class EndpointHistory {
     const edits = later.filter(({ action }) => action === EDITED).map(({ before }) => before);
     if (!edits.every((before) => before !== undefined)) return "rules_changed";
     // The fan-out may have run under any version since the event, so all of them must take it.
-    const took = edits.flatMap(({ events }) => events === undefined ? [] : takesEvent(events, event));
+    const took = edits.flatMap(({ events }) =>
+      events === undefined ? [] : isSubscribed(event, { ...this.row, events })
+    );
     if (took[0] === false) return false;
     if (took.includes(false) || edits.some(({ other_rules }) => other_rules)) return "rules_changed";
     if (isServiceEvent(event) && later.some(({ action }) => action === TENANT_EDITED)) return "rules_changed";

@@ -2860,7 +2860,7 @@ class TlsInput(TypedDict, total=False):
 
 
 class _EndpointCreate(TypedDict):
-    # `*` alone, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later.
+    # `*` alone, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later. Its `*` does not take the events of sources, so name those, as in `stripe.*`.
     events: inputs.Items[inputs.Text]
 
 
@@ -3054,7 +3054,7 @@ class EndpointUpdate(TypedDict, total=False):
     url: inputs.Text
     # With the same `kind`: null changes nothing. A field that is left out stays, and null restores its default. The credentials are replaced together, and must be given again when the destination moves to another host, queue, topic, bus or bucket.
     destination: Union[EndpointUpdateDestinationSqs, inputs.Model, EndpointUpdateDestinationSns, EndpointUpdateDestinationEventbridge, EndpointUpdateDestinationS3, None]
-    # `*` alone, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later.
+    # `*` alone, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later. Its `*` does not take the events of sources, so name those, as in `stripe.*`.
     events: inputs.Items[inputs.Text]
     # Your own id of the endpoint, unique among the endpoints of its scope. Null removes it.
     external_id: Union[inputs.Id, None]

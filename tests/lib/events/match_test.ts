@@ -175,7 +175,8 @@ Deno.test("filters: * takes every type, but is not listed as a subscriber of an 
 });
 
 Deno.test("S2: an endpoint with a source matches by an event's kind and owner", () => {
-  const [event] = events(), [plain] = endpoints(), endpoint = { ...plain, source: { id: "src_1" } };
+  const [first] = events(), [plain] = endpoints(), event = { ...first, tenant: TENANTS[0] };
+  const endpoint = { ...plain, tenant_id: TENANTS[0], source: { id: "src_1" } };
   const senders = [["source", "src_1"], ["source", "src_2"], ["custom", "src_1"], ["platform", ""]];
   assert.deepEqual(
     senders.map(([kind, owner]) => [filtered({ ...event, kind, owner }, endpoint), isExternal({ kind })]),

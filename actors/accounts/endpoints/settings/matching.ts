@@ -23,7 +23,7 @@ const types = z.array(z.string().min(1).max(MAX_TYPE_NAME_CHARS)).min(1).max(MAX
   description:
     "`*` alone, or names of event types and of their families: `order.*` takes every type that begins with " +
     "`order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants " +
-    "register later.",
+    "register later. Its `*` does not take the events of sources, so name those, as in `stripe.*`.",
 });
 
 export const events = setting({
