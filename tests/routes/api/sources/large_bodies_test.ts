@@ -158,21 +158,33 @@ Deno.test(
   }),
 );
 
-Deno.test("sources: a backlog of large events is read a few at a time, and all of it arrives", () =>
-  world(async (w) => {
-    const s = await sceneOf(w), { kv } = w.first, count = 12, pad = "x".repeat(4 * MIB);
-    await s.ok("PATCH", s.hook, { enabled: false });
-    for (let i = 0; i < count; i++) await s.send(`evt_${i}`, { pad });
-    await w.advance(20_000);
-    await s.ok("PATCH", s.hook, { enabled: true });
-    let reads = 0, mostReads = 0;
-    kv.beforeRead = ([family]) => void (family === "ev_chunk" && (mostReads = Math.max(mostReads, ++reads)));
-    kv.afterCommit = () => void (reads = 0);
-    await s.ok("POST", `${s.hook}/recoveries`, {});
-    await w.advance(120_000);
-    assert.equal(new Set(await digestsAt(s)).size, count);
-    assert.ok(mostReads > 0 && mostReads <= 3, `${mostReads} payloads were read between two commits`);
-  }, { memoryBytes: 128_000_000 }));
+Deno.test("sources: a backlog of large events is read a few at a time, and all of it arrives", async () => {
+  const count = 10, pad = "x".repeat(4 * MIB);
+  const backlogs: [begin: object, end: (s: Scene) => Promise<unknown>][] = [
+    [{ enabled: false }, async (s) => {
+      await s.ok("PATCH", s.hook, { enabled: true });
+      await s.ok("POST", `${s.hook}/recoveries`, {});
+    }],
+    [{ paused: true }, (s) => s.ok("PATCH", s.hook, { paused: false })],
+  ];
+  for (const [begin, end] of backlogs) {
+    await world(async (w) => {
+      const s = await sceneOf(w), { kv } = w.first;
+      await s.ok("PATCH", s.hook, begin);
+      for (let i = 0; i < count; i++) await s.send(`evt_${i}`, { pad });
+      await w.advance(20_000);
+      let reads = 0, mostReads = 0;
+      kv.beforeRead = ([family]) =>
+        void (family === "ev_chunk" && (mostReads = Math.max(mostReads, ++reads)));
+      kv.afterCommit = () => void (reads = 0);
+      await end(s);
+      await w.advance(120_000);
+      const digests = await digestsAt(s);
+      assert.deepEqual([digests.length, new Set(digests).size], [count, count]);
+      assert.ok(mostReads > 0 && mostReads <= 3, `${mostReads} payloads were read between two commits`);
+    }, { memoryBytes: 128_000_000 });
+  }
+});
 
 Deno.test("U1: a large body and a batch of several types get 503 while an earlier release may run", () =>
   world(async (w) => {
