@@ -13,11 +13,13 @@ import { readType } from "../../lib/store/events/type_row.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
+import type { SourceRow } from "../../lib/store/rows/sources.ts";
 import { storeKeys } from "../../lib/store/rows/store.ts";
-import type { ScopeName } from "../../lib/store/rows/tenants.ts";
+import type { ScopeName, TenantRow } from "../../lib/store/rows/tenants.ts";
 import { codeVersionOf, transformationKeys } from "../../lib/store/rows/transformations.ts";
 import { FORMAT_11 } from "../../lib/store/versions/formats.ts";
 import { reachedAt } from "../../lib/store/versions/schema.ts";
+import { allSources } from "../accounts/sources/declared.ts";
 import { recentData } from "../accounts/subscriptions/filter_warnings.ts";
 import { READY } from "../delivery/transform/ready.ts";
 import { slipOf } from "../delivery/transform/result_fields.ts";
@@ -31,12 +33,15 @@ export interface CorrectedRulesDeps {
 }
 
 const CHECK = "corrected rules";
+const MAX_NAMED_SOURCES = 5;
 /** A call that is given a locale or options. */
 const FORMATS_BY_LOCALE = /toLocale\w+\(\s*[^\s)]|localeCompare\([^)]*,/;
 /** Under these keywords, a sub-schema that takes more can make the whole schema take less. */
 const NEGATES = /"(not|oneOf|if)":/;
 
 export class CorrectedRules {
+  #sources: Promise<[SourceRow, TenantRow][]> | undefined;
+
   /** @param since when the corrected rules came to hold on the store, Unix ms */
   private constructor(readonly d: CorrectedRulesDeps, readonly since: number) {}
 
@@ -50,8 +55,27 @@ export class CorrectedRules {
     if (this.since === 0) return [];
     return [
       ...row.updated_at < this.since ? await this.#checkFilter(row) : [],
+      ...row.updated_at < this.since ? await this.#checkSources(row) : [],
       ...await this.#checkCode(row),
     ];
+  }
+
+  /** The `*` of a partner or the platform took the events of the sources in its scope. */
+  async #checkSources(row: EndpointRow): Promise<Finding[]> {
+    if (row.tenant_id !== null || row.events[0] !== "*") return [];
+    const names = new Set<string>();
+    for (const [source, tenant] of await (this.#sources ??= Array.fromAsync(allSources(this.d.kv)))) {
+      const isInScope = row.partner_id === null || row.partner_id === tenant.partner_id;
+      if (isInScope && source.created_at < this.since) names.add(`${source.name}.*`);
+    }
+    if (names.size === 0) return [];
+    const named = [...names].slice(0, MAX_NAMED_SOURCES).join(", ") +
+      (names.size > MAX_NAMED_SOURCES ? ", …" : "");
+    return [warning(
+      CHECK,
+      `${row.id} subscribes to *, which does not take the events of sources: ${named}`,
+      "If its receiver needs them, create an endpoint that names those types. Then save this endpoint again.",
+    )];
   }
 
   /** A field is left out if recent events have it, and never as a list. */

@@ -63,3 +63,25 @@ Deno.test(
     assert.deepEqual(await findings(), []);
   }),
 );
+
+Deno.test(
+  "doctor: it names the endpoints of a partner or the platform whose * took a source's events",
+  scene(async ({ w, call }) => {
+    const partner = await w.partner(), tenant = await w.tenant(partner);
+    await call("POST", `/v1/tenants/${tenant.id}/sources`, { name: "github", provider: "github" });
+    const changed = [await w.endpoint(null, URL), await w.endpoint(partner, URL)];
+    await w.endpoint(await w.partner(), URL);
+    await w.endpoint(tenant, URL);
+    await w.endpoint(null, URL, { events: ["github.*"] });
+    await w.store.set(storeKeys.schema(), { version: 10, job_shards: 1 });
+    const sealer = { ...w.first.system.sealer, isCurrent: () => true };
+    const found = await scanEndpoints({ ...w.first.system, sealer, timers: realTimers }, false);
+    const lines = linesOf(found.filter(({ check }) => check === "corrected rules")).split("\n").filter(
+      Boolean,
+    );
+    assert.equal(lines.length, changed.length, lines.join("\n"));
+    changed.forEach(({ id }, i) =>
+      assert.match(lines[i]!, new RegExp(`${id} subscribes to \\*.*github\\.\\*`))
+    );
+  }),
+);
