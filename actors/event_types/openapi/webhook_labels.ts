@@ -11,6 +11,8 @@ export interface WebhookLabels {
   feature_flags?: string[];
 }
 
+const INTERNAL_FLAG = "internal";
+
 export const isLabel = (value: unknown): value is string =>
   isText(value) && value.length <= MAX_LABEL_CHARS && LABEL.test(value);
 
@@ -51,11 +53,12 @@ export function labelsOfWebhook(
   if (deprecated !== undefined && typeof deprecated !== "boolean") {
     warn('has a "deprecated" that is ignored: it is neither true nor false');
   }
-  const hiddenBy = flags.length === 0 && ["x-internal", "x-hidden"].find((key) => stated(key) === true);
-  if (hiddenBy) warn(`has ${hiddenBy}, which does not hide it from customers: use x-svix-feature-flags`);
+  // Only a feature flag hides a type from customers.
+  const isInternal = flags.length === 0 && ["x-internal", "x-hidden"].some((key) => stated(key) === true);
   return {
     ...typeof deprecated === "boolean" && { deprecated },
     ...isLabel(group) && { group },
     ...given !== undefined && { feature_flags: [...new Set(flags)] },
+    ...isInternal && { feature_flags: [INTERNAL_FLAG] },
   };
 }
