@@ -155,12 +155,12 @@ function addAssignments(
       : null;
     const fault = isSetting || isTarget
       ? settingFault(read) ?? contradiction
-      : secretFault(read, new Set(assignments.keys()));
+      : secretFault(read, new Set(assignments.keys())) ?? valueDoubt(read);
     if (isSetting && fault !== null) refuse(`${name} ${fault}`);
     const isRepeated = isChanged && inThisFile.has(name!);
     const warnings = [
       isRepeated && "is set a second time. This later value counts",
-      (!isSetting || read.isCut) && valueDoubt(read),
+      (isSetting || isTarget) && read.isCut && valueDoubt(read),
     ]
       .flatMap((text) => text ? `${place}: ${name} ${text}.` : []);
     if (isSetting) { for (const warning of warnings.splice(0)) warn(warning); }

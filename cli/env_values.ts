@@ -46,7 +46,7 @@ export function secretFault({ value, quote }: WrittenValue, names: ReadonlySet<s
   return namesVariable || CERTAIN_SUBSTITUTION.test(value) ? NOT_EXPANDED : null;
 }
 
-/** What may be meant as it is written, and so gets only a warning. */
+/** What other readers of env files would change. A secret must say with single quotes that it is meant as written. */
 export function valueDoubt({ value, quote, isCut }: WrittenValue): string | null {
   if (isCut) return 'ends before its #. Put the whole value in quotes, or begin the comment with "# "';
   if (quote === "'") return null;
@@ -57,5 +57,5 @@ export function valueDoubt({ value, quote, isCut }: WrittenValue): string | null
     : /\\[$#]/.test(value) || quote === '"' && /\\[n\\]/.test(value)
     ? "backslash"
     : null;
-  return kept && `keeps its ${kept} as written. If that is intended, put the value in single quotes`;
+  return kept && `would keep its ${kept} as written. If that is intended, put the value in single quotes`;
 }

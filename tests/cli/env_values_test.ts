@@ -73,7 +73,7 @@ Deno.test("env file: every use of a variable is checked, and an unused variable 
   assert.match(overridden.err, /line 2 and the shell give it different values/);
 });
 
-Deno.test("env file: a secret keeps its $ and #, and a doubtful one gets a warning", async () => {
+Deno.test("env file: a secret keeps its $ and #, and a doubtful one is refused", async () => {
   const cases: [written: string, value: string, warning?: RegExp][] = [
     ...["pa$$word", "a#b", "#ab", "$2b$10$N9qo", "x$(9k", "k${7", "~/a"].map((
       one,
@@ -82,14 +82,21 @@ Deno.test("env file: a secret keeps its $ and #, and a doubtful one gets a warni
     ["a # a comment", "a"],
     [`"${PEM}"`, PEM],
     ["' a '", "a", /spaces or quotes around the value of PYLOTA_T are removed/],
-    ["$ecret", "$ecret", /keeps its \$/],
-    ['"a\\$b"', "a\\$b", /keeps its backslash/],
-    ["a #hunter2", "a", /line 2: PYLOTA_T ends before its #/],
     ["hunter2\nPYLOTA_T=b", "b", /line 3: PYLOTA_T is set a second time/],
   ];
   for (const [written, value, warning = /^$/] of cases) {
     const { sent, err } = await run(`PYLOTA_T=${written}`);
     assert.equal(sent[0]?.auth.token, value, err);
     assert.match(err, warning, written);
+  }
+  const doubtful: [written: string, fault: RegExp][] = [
+    ["$ecret", /would keep its \$/],
+    ['"a\\$b"', /would keep its backslash/],
+    ["a #hunter2", /line 2: PYLOTA_T ends before its #/],
+  ];
+  for (const [written, fault] of doubtful) {
+    const { code, sent, err } = await run(`PYLOTA_T=${written}`);
+    assert.deepEqual([code, sent], [1, []]);
+    assert.match(err, fault);
   }
 });
