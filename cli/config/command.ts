@@ -1,9 +1,10 @@
 /** `config export`, `config diff` and `config apply`: a service's configuration as a file in version control. */
-import { writeFile } from "node:fs/promises";
+import { readFile, stat, writeFile } from "node:fs/promises";
 import { WITHHELD_SETTINGS } from "../../actors/accounts/endpoints/declared/export.ts";
 import { SECTION_NAMES, type SectionName } from "../../routes/api/config/protocol.ts";
 import { openApi } from "../api.ts";
 import { type Command, CommandLineError, type Line, Refused } from "../command.ts";
+import { confirm } from "../confirm.ts";
 import { readDocuments } from "../files/read_documents.ts";
 import { fileName } from "../files/read_file.ts";
 import { exportConfig, formatConfig } from "./export.ts";
@@ -38,6 +39,7 @@ async function runExport(line: Line): Promise<void> {
   const text = await formatConfig(document, format === "json");
   if (output === "-") line.answer(document, text, { isVerbatim: true });
   else {
+    await confirmOverwrite(line, output, `${text}\n`);
     await writeFile(output, `${text}\n`).catch(({ code }) => {
       throw new Refused("unwritable", `Cannot write ${fileName(output)}: ${code}.`, "Check --output.");
     });
@@ -47,6 +49,13 @@ async function runExport(line: Line): Promise<void> {
   if (variables.length > 0 && !line.json) {
     line.notice(`To apply the file, set these variables: ${variables.join(", ")}`);
   }
+}
+
+/** A file that was edited has comments and variables, which the service does not know. @throws Refused */
+async function confirmOverwrite(line: Line, path: string, text: string): Promise<void> {
+  const found = await stat(path).catch(() => null);
+  if (!found?.isFile() || found.size === 0 || await readFile(path, "utf8").catch(() => null) === text) return;
+  await confirm(line, `${fileName(path)} exists with other content, which the export replaces.`);
 }
 
 /** A diff needs no secret, because nobody can read one back from the service. @throws Refused */
@@ -66,14 +75,20 @@ async function runFile(line: Line, applies: boolean): Promise<Change[]> {
   await checkTarget(line, file, applies);
   checkUnset(file, applies);
   const plan = await planConfig(api, file, line.has("prune")), { changes, warnings } = plan;
+  const risks = changes.flatMap(risksOf);
+  // A viewer's key may compare.
+  if (applies) file.refuse(plan.missingPermissions);
+  else {warnings.push(
+      ...plan.missingPermissions.map((one) => ({ ...one, message: `${one.message} to be applied` })),
+    );}
   line.warn(warnings);
   if (applies) {
-    await confirmBreaking(line, changes.flatMap(risksOf));
+    await confirmBreaking(line, risks);
     const shown = warnings.length;
     await applyPlan(api, file, plan);
     line.warn(warnings.slice(shown));
   }
-  line.answer({ changes, warnings }, report(changes, applies));
+  line.answer({ changes, risks, warnings }, report(changes, applies));
   return changes;
 }
 
@@ -98,13 +113,13 @@ export const configCommands: Command[] = [
     name: "config diff",
     kind: "api",
     summary:
-      `compare a file with the service; exit ${EXIT_DIFFERS} if they differ, ${EXIT_BREAKING} if a change is breaking`,
+      `compare a file with the service; exit ${EXIT_DIFFERS} if they differ, ${EXIT_BREAKING} if apply needs --yes`,
     args: ["FILE"],
     options: { prune: { about: "show what apply --prune would delete" } },
     examples: ["pylota-webhooks config diff webhooks.yaml --env-file production.env"],
     async run(line) {
       const changes = await runFile(line, false);
-      if (changes.some(({ breaking }) => breaking.length > 0)) return EXIT_BREAKING;
+      if (changes.flatMap(risksOf).length > 0) return EXIT_BREAKING;
       return changes.length > 0 ? EXIT_DIFFERS : 0;
     },
   },

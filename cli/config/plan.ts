@@ -2,7 +2,6 @@
 import { MAX_CUSTOM_TYPES } from "../../actors/event_types/custom_types.ts";
 import type { FieldError } from "../../lib/errors.ts";
 import { MASK } from "../../lib/http/auth/credentials.ts";
-import { MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../../lib/limits.ts";
 import type { Entry, EntryResult, SectionName } from "../../routes/api/config/protocol.ts";
 import type { Api } from "../api.ts";
 import { Refused } from "../command.ts";
@@ -16,11 +15,12 @@ import {
   TYPE_DEFAULTS,
 } from "../types/registry.ts";
 import { entriesOf, pathOf } from "./entries.ts";
-import { filterWarnings, isOutdated } from "./filter_warnings.ts";
+import { erasedOfType, erasedSettings } from "./erased.ts";
+import { FilterReview, takesChangedType } from "./filter_review.ts";
+import { QuotaTotals } from "./quotas.ts";
 import type { ConfigFile } from "./read_config.ts";
 import { readService, sendEntries } from "./service.ts";
 import { sourceFaults, unlistedSources } from "./sources.ts";
-import { unsetFault } from "./variables.ts";
 import { changedForms, removedVersions, schemaNameWarnings } from "./version_changes.ts";
 
 /** A difference as it is printed. It holds no secret. */
@@ -28,6 +28,10 @@ export interface Change extends Pick<Entry, "section" | "name">, Pick<EntryResul
   /** `keep`: only the service has the entry, and there is no `--prune`. */
   action: "create" | "update" | "delete" | "keep";
   breaking: BreakingChange[];
+  /** What the service has, and would lose: `description`, `order.paid of events`. */
+  erased: string[];
+  /** A new endpoint gets every tenant's events, and its entry does not say so. */
+  has_unnamed_scope?: true;
 }
 
 export interface Plan {
@@ -36,13 +40,13 @@ export interface Plan {
   /** Deletions come last, so that no event falls between an endpoint and its replacement. */
   writes: Entry[];
   prunes: boolean;
-  /** Each permission that the key lacks for the writes, with a section that needs it. */
-  missingPermissions: Map<string, SectionName>;
+  /** Each permission that the key lacks for the writes, at a section that needs it. */
+  missingPermissions: FieldError[];
 }
 
 type Fields = Record<string, unknown>;
 
-const LIMITS = { types: MAX_CUSTOM_TYPES, endpoints: MAX_ENDPOINTS_PER_SCOPE_OWNER };
+const isFilter = (path: string): boolean => /^filter\b/.test(path);
 
 /** @throws Refused with every fault */
 export async function planConfig(api: Api, file: ConfigFile, prunes: boolean): Promise<Plan> {
@@ -65,7 +69,7 @@ export async function planConfig(api: Api, file: ConfigFile, prunes: boolean): P
       unlisted,
     );
   file.refuse([
-    ...jointFaults([...file.entries, ...extra]),
+    ...tooManyTypes([...file.entries, ...extra]),
     ...sourceFaults(file, service, prunes ? unlisted : []),
   ]);
 
@@ -74,10 +78,13 @@ export async function planConfig(api: Api, file: ConfigFile, prunes: boolean): P
       warnings: [...file.warnings],
       writes: [],
       prunes,
-      missingPermissions: new Map(),
+      missingPermissions: [],
     },
-    faults: FieldError[] = [];
-  const unset = new Map(file.variables.unset.map((one) => [one.path, unsetFault(one)]));
+    faults: FieldError[] = [],
+    totals = new QuotaTotals(),
+    lacking = new Map<string, SectionName>();
+  /** The endpoints whose filter the service cannot judge, and whether that filter is new. */
+  const unreviewed = new Map<Entry, boolean>(), unset = new Set(file.variables.unset.map(({ path }) => path));
   const open = file.entries.filter((entry) =>
     entry.section !== "types" || !isRegisteredAs(entry, own.get(entry.name))
   );
@@ -85,13 +92,15 @@ export async function planConfig(api: Api, file: ConfigFile, prunes: boolean): P
     const [entry, result] of sendEntries(api, file, "diff", prunes ? [...open, ...extra] : open, prunes)
   ) {
     const { section, name } = entry, { action } = result;
-    for (const fault of placed(file, entry, result.errors)) {
-      const lack = unset.get(fault.path)?.message;
-      faults.push(
-        lack ? { ...fault, message: `${lack}: a service before 0.13.0 needs it for a diff, too` } : fault,
+    faults.push(...placed(file, entry, result.errors), ...totals.add(pathOf(entry), result.quotas));
+    const isUnreviewed = result.errors.length === 0 && takesChangedType(entry, open);
+    if (isUnreviewed) {
+      unreviewed.set(
+        entry,
+        action === "create" || result.fields.some(({ field }) => isFilter(field)),
       );
     }
-    const warnings = result.warnings.filter((warning) => !isOutdated(warning, entry, open));
+    const warnings = result.warnings.filter(({ path }) => !(isUnreviewed && isFilter(path)));
     plan.warnings.push(...placed(file, entry, warnings).filter(({ path }) => !unset.has(path)));
     const handlers = (result.endpoints ?? []).map((one): Change => {
       const handler = { ...entry, name: `${name}.endpoints.${one.name}` };
@@ -101,27 +110,33 @@ export async function planConfig(api: Api, file: ConfigFile, prunes: boolean): P
         action: one.action,
         fields: maskedFields(file, handler, one),
         breaking: [],
+        erased: erasedSettings(
+          one.fields,
+          (entry.settings as Record<string, Fields> | null)?.endpoints?.[one.name] as Fields ?? {},
+        ),
       };
     });
-    if (result.missing_permission) plan.missingPermissions.set(result.missing_permission, section);
+    if (result.missing_permission) lacking.set(result.missing_permission, section);
     const details = section === "types"
       ? typeDetails(entry, seen.get(name), stored.payload_versions.versions as string[] | undefined)
-      : {
-        fields: maskedFields(file, entry, result),
-        breaking: section === "payload_versions" ? removedVersions(result) : [],
-      };
+      : settingDetails(file, entry, result);
     const changes = action === "none" ? handlers : [{ section, name, action, ...details }, ...handlers];
     plan.changes.push(...changes);
     if (changes.some((one) => one.action !== "keep")) plan.writes.push(entry);
   }
   file.refuse(faults);
-  addWarnings(plan, filterWarnings(file.entries));
+  for (const [name, path] of lacking) {
+    plan.missingPermissions.push({ path, message: `needs a key with the permission ${name}` });
+  }
+  const review = new FilterReview(file.entries, seen);
+  file.refuse([...unreviewed].flatMap(([entry, isNew]) => isNew ? review.faults(entry) : []));
+  addWarnings(plan, [...unreviewed.keys()].flatMap((entry) => review.warnings(entry)));
   addWarnings(
     plan,
     schemaNameWarnings(file.entries, stored.payload_versions.versions as string[] | undefined),
   );
   for (const { section, name } of prunes ? [] : extra) {
-    plan.changes.push({ section, name, action: "keep", fields: [], breaking: [] });
+    plan.changes.push({ section, name, action: "keep", fields: [], breaking: [], erased: [] });
   }
   return plan;
 }
@@ -136,20 +151,10 @@ function addWarnings({ warnings }: Plan, more: readonly FieldError[]): void {
 
 /**
  * Adds the warnings that the service finds only once the file's types are stored.
- * @throws Refused before the first write for a missing permission, else with how far it came
+ * @throws Refused with how far it came
  */
-export async function applyPlan(
-  api: Api,
-  file: ConfigFile,
-  plan: Plan,
-): Promise<void> {
-  const { writes, missingPermissions } = plan;
-  file.refuse(
-    Array.from(
-      missingPermissions,
-      ([name, path]) => ({ path, message: `needs a key with the permission ${name}` }),
-    ),
-  );
+export async function applyPlan(api: Api, file: ConfigFile, plan: Plan): Promise<void> {
+  const { writes } = plan;
   let done = 0;
   try {
     for await (const [entry, { errors, warnings }] of sendEntries(api, file, "apply", writes, plan.prunes)) {
@@ -172,26 +177,30 @@ export async function applyPlan(
   }
 }
 
-/** The faults of several entries together, which the dry run of each one does not see. */
-function* jointFaults(entries: readonly Entry[]): Generator<FieldError> {
-  for (const [path, limit] of Object.entries(LIMITS)) {
-    const count = entries.filter(({ section }) => section === path).length;
-    if (count <= limit) continue;
-    yield {
-      path,
-      message:
-        `would be ${count} with those of the service, and the limit is ${limit}: delete some before you add others`,
-    };
-  }
-  const endpoints = entries.filter(({ section }) => section === "endpoints");
-  const names = new Set<unknown>(endpoints.map(({ name }) => name));
-  for (const entry of endpoints) {
-    const id = (entry.settings as Fields | null)?.svix_id ?? entry.name;
-    if (id !== entry.name && names.has(id)) {
-      yield { path: pathOf(entry, "svix_id"), message: "also names another endpoint" };
-    }
-    names.add(id);
-  }
+/** Unchanged types are not sent to the service, so they are counted here. */
+function tooManyTypes(entries: readonly Entry[]): FieldError[] {
+  const count = entries.filter(({ section }) => section === "types").length;
+  if (count <= MAX_CUSTOM_TYPES) return [];
+  return [{
+    path: "types",
+    message:
+      `would be ${count} with those of the service, and the limit is ${MAX_CUSTOM_TYPES}: delete some before you add others`,
+  }];
+}
+
+type Details = Omit<Change, "section" | "name" | "action">;
+
+function settingDetails(file: ConfigFile, entry: Entry, result: EntryResult): Details {
+  const { section } = entry, stated = (entry.settings ?? {}) as Fields;
+  // A policy keeps what it omits, and a removed version is a breaking change.
+  const isWhole = section !== "policies" && section !== "payload_versions";
+  const isWide = section === "endpoints" && result.action === "create";
+  return {
+    fields: maskedFields(file, entry, result),
+    breaking: section === "payload_versions" ? removedVersions(result) : [],
+    erased: isWhole ? erasedSettings(result.fields, stated) : [],
+    ...isWide && stated.all_tenants !== true && { has_unnamed_scope: true },
+  };
 }
 
 /** A type with an unknown field is sent to the service, which refuses it. */
@@ -204,10 +213,10 @@ function typeDetails(
   { settings }: Entry,
   old: RegisteredType | undefined,
   versions: readonly string[] = [],
-): Pick<Change, "fields" | "breaking"> {
-  if (old === undefined) return { fields: [], breaking: [] };
+): Details {
+  if (old === undefined) return { fields: [], breaking: [], erased: [] };
   if (settings === null) {
-    return { fields: [], breaking: [{ field: "type", change: "is deleted", breaks: "both" }] };
+    return { fields: [], breaking: [{ field: "type", change: "is deleted", breaks: "both" }], erased: [] };
   }
   const before = fieldsOf(old), after = settings as Fields;
   return {
@@ -220,6 +229,7 @@ function typeDetails(
       ...breakingChanges(old.schema, after.schema ?? {}),
       ...changedForms(versions, before.schemas, after.schemas),
     ],
+    erased: erasedOfType(before, after),
   };
 }
 

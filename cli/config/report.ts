@@ -11,7 +11,15 @@ export function report(changes: readonly Change[], isApplied: boolean): string {
   const counts = ["create", "update", "delete"].map((verb) =>
     `${changes.filter(({ action }) => action === verb).length} ${isApplied ? `${verb}d` : `to ${verb}`}`
   );
-  return [...changes.flatMap(linesOf), "", `${counts.join(", ")}.`].join("\n");
+  const risks = isApplied ? [] : changes.flatMap(risksOf);
+  return [
+    ...changes.flatMap(linesOf),
+    "",
+    `${counts.join(", ")}.`,
+    ...risks.length > 0
+      ? ["", "apply asks first, and needs --yes in a script:", ...risks.map((risk) => `  ${risk}`)]
+      : [],
+  ].join("\n");
 }
 
 function linesOf(change: Change): string[] {
@@ -28,15 +36,19 @@ function linesOf(change: Change): string[] {
   ];
 }
 
-/** What of a change can break a program or lose data. */
+/** What of a change can break a program, or lose or leak data. */
 export function risksOf(change: Change): string[] {
   const path = pathOf(change);
   if (change.action === "delete") return [`${path} is deleted`];
   return [
     ...change.breaking.map((one) => `${path}: ${describeBreaking(one)}`),
+    ...erasureRisks(path, change.erased),
+    ...change.has_unnamed_scope
+      ? [`${path} is new and gets every customer's events (all_tenants: true in its entry confirms that)`]
+      : [],
     ...change.fields.flatMap(({ field, old, new: next }) => {
       if (field === "secret") return `${path} gets a new signing secret`;
-      if (field === "secrets" && old !== null) return `${path} loses its current secrets`;
+      if (field === "secrets" && old !== null && next !== null) return `${path} loses its current secrets`;
       if (field === "payload_version") return `${path} gets its events in another payload version`;
       if (field === "enabled" && next === false) return `${path} is disabled`;
       return field === "retention.events_days" && Number(next) < Number(old)
@@ -45,6 +57,9 @@ export function risksOf(change: Change): string[] {
     }),
   ];
 }
+
+export const erasureRisks = (path: string, erased: readonly string[]): string[] =>
+  erased.length === 0 ? [] : [`${path} loses what the file does not have: ${erased.join(", ")}`];
 
 function describeValues(old: unknown, next: unknown): string {
   const [from, to] = [old, next].map((value) => JSON.stringify(value));

@@ -41,9 +41,12 @@ export async function* sendEntries(
   entries: readonly Entry[],
   prunes: boolean = false,
 ): AsyncGenerator<[Entry, EntryResult]> {
+  const changed = new Set(entries.filter(({ section }) => section === "types").map(({ name }) => name));
   const types = file.entries.flatMap(({ section, name }) =>
     section === "types" && typeNameProblem(name) === null ? [name] : []
   );
+  const changed_types = types.filter((type) => changed.has(type));
+  const endpoints = file.entries.flatMap(({ section, name }) => section === "endpoints" ? [name] : []);
   const listed = file.entries.find(({ section }) => section === "payload_versions")?.settings as {
     versions?: unknown;
   } | undefined;
@@ -52,7 +55,7 @@ export async function* sendEntries(
     const body = {
       entries: batch,
       payload_versions,
-      ...batch[0]!.section === "endpoints" && { types },
+      ...batch[0]!.section === "endpoints" && { types, endpoints, changed_types },
       ...batch[0]!.section === "sources" && sourceOptions(file, batch[0]!, prunes),
     };
     const { results } = await api.call("POST", `/v1/config/${mode}`, body).catch((error) => {

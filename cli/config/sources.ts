@@ -51,6 +51,5 @@ export function sourceOptions(file: ConfigFile, entry: Entry, prune: boolean): o
   const { tenant } = sourceAddress(entry.name, entry.settings);
   const policy = file.entries.find(({ section, name }) => section === "policies" && name === tenant)
     ?.settings;
-  const { internal_targets } = (policy ?? {}) as { internal_targets?: unknown };
-  return { prune, ...typeof internal_targets === "boolean" && { internal_targets } };
+  return { prune, policy };
 }

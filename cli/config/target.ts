@@ -33,5 +33,8 @@ export async function checkTarget(line: Line, file: ConfigFile | undefined, writ
 export async function confirmBreaking(line: Line, risks: readonly string[]): Promise<void> {
   if (risks.length === 0) return;
   const more = risks.length > MAX_RISKS_LISTED ? `; and ${risks.length - MAX_RISKS_LISTED} more` : "";
-  await confirm(line, `This change is breaking: ${risks.slice(0, MAX_RISKS_LISTED).join("; ")}${more}.`);
+  await confirm(
+    line,
+    `This change can break or lose something: ${risks.slice(0, MAX_RISKS_LISTED).join("; ")}${more}.`,
+  );
 }

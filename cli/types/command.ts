@@ -4,9 +4,9 @@ import { openApi, segment } from "../api.ts";
 import { type Command, type Line, Refused } from "../command.ts";
 import { checkTarget, confirmBreaking } from "../config/target.ts";
 import { confirmLoss } from "../service_target.ts";
-import { breakingChanges, describeBreaking } from "./breaking/changes.ts";
 import { type Definitions, ofType, schemaFindings } from "./definition.ts";
 import { BODY_KINDS } from "./openapi/webhooks.ts";
+import { effectsOfPush, risksOfPush } from "./push_effects.ts";
 import { pythonModule } from "./python.ts";
 import { readTypes, type TypesFile } from "./read_types.ts";
 import { checkRoom, isSame, listTypes, putTypes, withDocumentedSchemas } from "./registry.ts";
@@ -36,14 +36,8 @@ async function typesOfFile(line: Line, path: string): Promise<TypesFile> {
 async function typesOfService(line: Line): Promise<Definitions> {
   const api = openApi(line), types = await listTypes(api, collection(line));
   if (![...types.values()].some(({ details }) => details.schemas)) return withDocumentedSchemas(types, []);
-  const { versions } = await api.call("GET", "/v1/payload-versions").catch((error: unknown) => {
-    // A service before 0.13.0 lacks the route, and a key that reads types may lack `webhooks:read`.
-    if (!(error instanceof Refused) || !/not_found$|_denied$/.test(error.code)) throw error;
-    if (error.code.endsWith("_denied")) {
-      line.notice(`warning: the types ignore any payload versions. ${error.message}`);
-    }
-    return { versions: [] };
-  });
+  // Without the list, the generated code would lack the older forms that producers must send.
+  const { versions } = await api.call("GET", "/v1/payload-versions");
   return withDocumentedSchemas(types, versions);
 }
 
@@ -163,14 +157,14 @@ export const typeCommands: Command[] = [
         warnings.push(...ofType(name, schemaFindings(name, type).warnings));
       }
       line.warn(warnings);
-      const breaking = answer.changed.flatMap((type) =>
-        breakingChanges(there.get(type)!.schema, types.get(type)!.schema).map((one) => ({ type, ...one }))
-      );
-      line.warn(breaking.map((one) => ({ path: `${one.type}:`, message: describeBreaking(one) })));
-      if (!line.has("check")) {
-        await confirmBreaking(line, [
-          ...new Set(breaking.map(({ type }) => `the schema of ${type} changes`)),
-        ]);
+      const effects = effectsOfPush(there, differing), { breaking, erased } = effects;
+      if (line.has("check")) {
+        // With `--json` the result has them.
+        for (const risk of line.json ? [] : risksOfPush(effects)) {
+          line.notice(`A push needs confirmation: ${risk}`);
+        }
+      } else {
+        await confirmBreaking(line, risksOfPush(effects));
         await putTypes(api, collection(line), differing, (more) => {
           line.warn(more);
           warnings.push(...more);
@@ -181,6 +175,7 @@ export const typeCommands: Command[] = [
         ...answer,
         ...warnings.length > 0 && { warnings },
         ...breaking.length > 0 && { breaking },
+        ...erased.length > 0 && { erased },
       }, lines.join("\n"));
       return line.has("check") && changes.length > 0 ? 1 : 0;
     },

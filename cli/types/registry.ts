@@ -98,9 +98,15 @@ function comparable(name: string, value: unknown): string {
   return exactCanonical(value ?? TYPE_DEFAULTS[name]);
 }
 
+/** The fields of a registered type after a push. */
+export const pushedFields = ({ details }: RegisteredType, wanted: Definition): Record<string, unknown> => ({
+  ...details,
+  ...wanted,
+});
+
 /** Whether a push would leave the type as it is. It restores an archived one. */
 export const isSame = (registered: RegisteredType, wanted: Definition): boolean =>
-  differingFields(fieldsOf(registered), { ...registered.details, ...wanted }).length === 0;
+  differingFields(fieldsOf(registered), pushedFields(registered, wanted)).length === 0;
 
 /**
  * Refuses a push that would stop halfway at the limit of a scope. The platform's types are not counted, because the

@@ -26,7 +26,7 @@ export async function endpointLimitOf(d: EndpointLimitDeps, scope: Scope): Promi
   return tenant?.policy.max_endpoints ?? d.endpointsPerTenant ?? MAX_ENDPOINTS_PER_SCOPE_OWNER;
 }
 
-const isGone = (row: EndpointRow): boolean => row.disabled_reason === "gone";
+export const isGone = (row: EndpointRow): boolean => row.disabled_reason === "gone";
 
 /** The scope's endpoints that are gone, the one that has been gone for longest first. */
 const goneEndpoints = async (d: EndpointLimitDeps, scope: Scope): Promise<EndpointRow[]> =>

@@ -16,16 +16,16 @@ export async function* allSources(kv: Kv): AsyncGenerator<[SourceRow, TenantRow]
 
 /**
  * Runs `save` as a dry run, and returns the store as it would then be, in which the source's endpoints can be checked.
- * @param internal_targets what the policy of the source's tenant is about to say
+ * @param patch what the policy of the source's tenant is about to say
  */
 export async function previewSource(
   stored: Kv,
   save: (committer: DryRunCommitter) => Promise<SourceRow>,
-  internal_targets: boolean | undefined,
+  patch: Parameters<typeof patchedPolicy>[1],
 ): Promise<{ planned: SourceRow; kv: Kv }> {
   const committer = new DryRunCommitter(), planned = await save(committer), kv = committer.preview(stored);
   const tenant = (await tenantOf(kv, planned.tenant_id))!,
-    policy = patchedPolicy(tenant.policy, { internal_targets });
+    policy = patchedPolicy(tenant.policy, patch);
   committer.writes.push(setRow(tenantKeys.tenant(tenant.id), { ...tenant, policy }));
   return { planned, kv };
 }

@@ -1,4 +1,5 @@
 /** The section `endpoints`: those of the platform or the partner itself. Of tenants' endpoints, a file has only sources' handlers. */
+import { isDeepStrictEqual } from "node:util";
 import { withWholeUrl } from "../../../actors/accounts/endpoints/chat/sealed_url.ts";
 import { compareEndpoint } from "../../../actors/accounts/endpoints/declared/compare.ts";
 import {
@@ -8,6 +9,7 @@ import {
 } from "../../../actors/accounts/endpoints/declared/declaration.ts";
 import { exportEndpoint } from "../../../actors/accounts/endpoints/declared/export.ts";
 import { createEndpoint, deleteEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
+import { endpointLimitOf, isGone } from "../../../actors/accounts/endpoints/limit.ts";
 import { endpointExternalId } from "../../../actors/accounts/endpoints/names.ts";
 import type { NewEndpoint } from "../../../actors/accounts/endpoints/settings/all.ts";
 import { firstCodeOf } from "../../../actors/accounts/endpoints/settings/url.ts";
@@ -16,13 +18,15 @@ import { DEFAULT_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.t
 import { liveEndpointsOf } from "../../../actors/accounts/tenants/lists.ts";
 import { scopeOf } from "../../../actors/accounts/model/reach.ts";
 import { type FieldError, invalidRequest } from "../../../lib/errors.ts";
+import { takes } from "../../../lib/events/match.ts";
 import { DryRunCommitter } from "../../../lib/store/commit/dry_run.ts";
-import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import type { SourceRow } from "../../../lib/store/rows/sources.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
 import { changeEndpoint } from "../endpoints/change.ts";
 import { rotateSecret } from "../../../actors/accounts/endpoints/credentials/rotation.ts";
 import { warningsOf } from "../endpoints/warnings.ts";
+import type { Quota } from "./protocol.ts";
 import {
   checkName,
   type ConfigDeps,
@@ -31,6 +35,7 @@ import {
   type Plan,
   type Section,
   UNCHANGED,
+  uniqueName,
 } from "./section.ts";
 import { refuseUnknownTypes, unknownTypes, withTypes } from "./subscriptions.ts";
 import { planWithheld } from "./withheld.ts";
@@ -63,7 +68,7 @@ export async function planEndpoint(
     return old ? { action: "delete", write: () => deleteEndpoint(services, old.id, key) } : UNCHANGED;
   }
   async function plan(fill = (settings: unknown): unknown => settings): Promise<Plan> {
-    const { allow_unknown_types, ...given } = await parseSettings(
+    const { allow_unknown_types, all_tenants, ...given } = await parseSettings(
       declaration,
       entry,
       (settings) =>
@@ -80,23 +85,36 @@ export async function planEndpoint(
         "cannot be declared in a file: list a handler under its source, in sources.NAME.endpoints";
       throw invalidRequest([{ path: "source", message }]);
     }
-    const typed = withTypes(entry, [...entry.fileTypes, ...allow_unknown_types ? given.events ?? [] : []]);
+    if (all_tenants && source) {
+      throw invalidRequest([{
+        path: "all_tenants",
+        message: "must be left out: a handler gets only its source's events",
+      }]);
+    }
+    const typed = withFilterReview(
+      withTypes(entry, [...entry.fileTypes, ...allow_unknown_types ? given.events ?? [] : []]),
+      given,
+    );
     // A source's types are registered by their first events.
     if (!allow_unknown_types && !source) {
       await refuseUnknownTypes(typed, given.events ?? [], old?.events ?? []);
     }
-    return await (old
-      ? planUpdate(typed, given, old)
-      : planCreate(typed, given, [...stored.values()], source));
+    return await (old ? planUpdate(typed, given, old) : planCreate(typed, given, stored, source));
   }
   const mayWithhold = entry.isDryRun && entry.settings.text.includes('"withheld"');
   return await (mayWithhold ? planWithheld(entry, old, plan) : plan());
 }
 
+/** Only a dry run judges a filter, so that no apply stops at one. It lacks the schemas that the file changes. */
+function withFilterReview(entry: EntryContext, { events = [] }: NewEndpoint): EntryContext {
+  if (!entry.isDryRun || entry.changedTypes.some((name) => takes(events, name))) return entry;
+  return { ...entry, services: { ...entry.services, filterReviewer: entry.key } };
+}
+
 async function planCreate(
   entry: EntryContext,
   given: NewEndpoint,
-  others: readonly EndpointRow[],
+  stored: ReadonlyMap<string, EndpointRow>,
   source: SourceRow | undefined,
 ): Promise<Plan> {
   const { services, key, name, budget } = entry;
@@ -109,13 +127,9 @@ async function planCreate(
       key,
       budget,
     )).row;
-  const planned = await create(new DryRunCommitter()), twin = others.find(({ url }) => url === planned.url);
+  const planned = await create(new DryRunCommitter());
+  refuseRenaming(entry, await withWholeUrl(services, planned), stored);
   const warnings = await review(entry, planned, firstCodeOf(given.transformation), given);
-  if (twin !== undefined) {
-    const message = `is new, and has the URL of the endpoint "${declaredName(twin)}". ` +
-      `To keep that endpoint under this name, set its external id first`;
-    warnings.push({ path: "", message });
-  }
   if (given.secret === undefined && !given.integration && !given.destination && !source) {
     warnings.push({
       path: "secret",
@@ -130,13 +144,49 @@ async function planCreate(
       await changeEndpoint(entry, row, { max_per_second: null });
     }
   }
-  return { action: "create", warnings, write };
+  return { action: "create", warnings, quotas: await quotasOf(entry, planned), write };
+}
+
+/**
+ * A changed name would create a second endpoint. The receiver would get each event twice, and `--prune` would drop what
+ * waits for the first.
+ * @throws ApiError 400
+ */
+function refuseRenaming(
+  { listedEndpoints }: EntryContext,
+  planned: EndpointRow,
+  stored: ReadonlyMap<string, EndpointRow>,
+): void {
+  for (const [name, row] of stored) {
+    const isTwin = row.url === planned.url && isDeepStrictEqual(row.destination, planned.destination);
+    if (!isTwin || listedEndpoints.includes(name)) continue;
+    throw invalidRequest([{
+      path: "",
+      message: `is new, but has the URL of the endpoint "${name}", which the file does not list. ` +
+        `If you want both, list both. To rename that one, first run: ` +
+        `pylota-webhooks endpoints update ${row.id} --external-id ${JSON.stringify(planned.external_id)}`,
+    }]);
+  }
+}
+
+/** What the endpoint takes that the file's other endpoints cannot have too. @param old undefined: it is new */
+async function quotasOf({ services }: EntryContext, row: EndpointRow, old?: EndpointRow): Promise<Quota[]> {
+  const member = `${row.source?.name}/${declaredName(row)}`, scope = scopeOfEndpoint(row);
+  const quotas = [row.external_id, row.svix_id].flatMap((name) =>
+    name === undefined ? [] : uniqueName(`endpoints with the id ${JSON.stringify(name)}`, member)
+  );
+  if (old !== undefined && (!isGone(old) || isGone(row))) return quotas;
+  const used = (await liveEndpointsOf(services, scope)).filter((one) => !isGone(one)).length;
+  return [...quotas, { subject: "endpoints", used, limit: await endpointLimitOf(services, scope), member }];
 }
 
 async function planUpdate(entry: EntryContext, given: NewEndpoint, old: EndpointRow): Promise<Plan> {
   const { services, key, budget } = entry;
   const { row, fields, patch, code, secret } = await compareEndpoint(services, old, given, key, budget);
   if (fields.length === 0) return UNCHANGED;
+  const dryRun = { ...services, committer: new DryRunCommitter() };
+  if (secret !== undefined) await rotateSecret(dryRun, old.id, DEFAULT_OVERLAP_HOURS, key, secret);
+  if (code === null) await setTransformation(dryRun, old.id, code, key);
   async function write(): Promise<void> {
     // The patch is last, because it may enable the endpoint or point it at a receiver that expects the rest.
     if (secret !== undefined) await rotateSecret(services, old.id, DEFAULT_OVERLAP_HOURS, key, secret);
@@ -145,7 +195,7 @@ async function planUpdate(entry: EntryContext, given: NewEndpoint, old: Endpoint
     if (code !== undefined && !row.paused_at) await services.deliveries.unpark(old.id);
   }
   const warnings = await review(entry, row, code ?? undefined, given);
-  return { action: "update", fields, warnings, write };
+  return { action: "update", fields, warnings, quotas: await quotasOf(entry, row, old), write };
 }
 
 async function review(
@@ -165,6 +215,7 @@ export async function exportEndpoints(services: ConfigDeps, scope: Scope): Promi
     if (row.external_id === DEV_RECEIVER_ID) continue;
     const hasUnknown = (await unknownTypes(services, scope, row.events)).length > 0;
     exported.set(declaredName(row), {
+      all_tenants: true,
       ...await exportEndpoint(services, row),
       ...hasUnknown && { allow_unknown_types: true },
     });

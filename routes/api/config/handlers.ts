@@ -11,7 +11,7 @@ import { endpointsOfScope, handlerId, planEndpoint } from "./endpoints.ts";
 import { sourceAddress } from "./protocol.ts";
 import { type ConfigDeps, type EntryContext, faultsOf, type Plan } from "./section.ts";
 
-type HandlersPlan = Required<Pick<Plan, "endpoints" | "warnings">> & Pick<Plan, "write">;
+type HandlersPlan = Required<Pick<Plan, "endpoints" | "warnings" | "quotas">> & Pick<Plan, "write">;
 
 /** Each costs a DNS lookup, so one request has a limited number. */
 const MAX_DECLARED_HANDLERS = 100;
@@ -36,18 +36,19 @@ export async function planHandlers(entry: EntryContext, source: SourceRow): Prom
       const text = membersOf(settings)!.get("endpoints");
       return text && membersOf(text)!;
     });
-  if (declared === undefined) return { endpoints: [], warnings: [] };
+  if (declared === undefined) return { endpoints: [], warnings: [], quotas: [] };
   if (declared.size > MAX_DECLARED_HANDLERS) {
     throw invalidRequest([{
       path: "endpoints",
       message: `must have at most ${MAX_DECLARED_HANDLERS} entries`,
     }]);
   }
-  const stored = await handlersOf(services, source), result: HandlersPlan = { endpoints: [], warnings: [] };
+  const stored = await handlersOf(services, source),
+    result: HandlersPlan = { endpoints: [], warnings: [], quotas: [] };
   const faults: FieldError[] = [], writes: NonNullable<Plan["write"]>[] = [];
-  const policy = `policies: { ${
-    JSON.stringify(sourceAddress(entry.name, settings?.value).tenant)
-  }: { internal_targets: true } }`;
+  const tenant = JSON.stringify(sourceAddress(entry.name, settings?.value).tenant);
+  const policy = `policies: { ${tenant}: { internal_targets: true } }`,
+    listedEndpoints = [...declared.keys()];
   // Deletions come last, so that no event falls between a handler and its replacement.
   for (const name of new Set([...declared.keys(), ...stored.keys()])) {
     if (!declared.has(name) && settings !== null && !entry.prunes) {
@@ -63,10 +64,23 @@ export async function planHandlers(entry: EntryContext, source: SourceRow): Prom
     // Each has its own round of the event loop and its own budget (L1).
     await pause(0, services.timers);
     try {
-      const one = { ...entry, name, settings: declared.get(name) ?? null, budget: services.budgetOf(key.id) };
-      const { action, fields = [], warnings = [], write } = await planEndpoint(one, stored, source);
+      const one = {
+        ...entry,
+        name,
+        listedEndpoints,
+        settings: declared.get(name) ?? null,
+        budget: services.budgetOf(key.id),
+      };
+      const { action, fields = [], warnings = [], quotas = [], write } = await planEndpoint(
+        one,
+        stored,
+        source,
+      );
       if (action !== "none") result.endpoints.push({ name, action, fields });
       if (write) writes.push(write);
+      result.quotas.push(
+        ...quotas.map((quota) => ({ ...quota, subject: `${quota.subject} in the tenant ${tenant}` })),
+      );
       result.warnings.push(...warnings.map(placed));
     } catch (error) {
       faults.push(...faultsOf(error).map(placed));

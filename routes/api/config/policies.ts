@@ -13,7 +13,7 @@ import { isObject } from "../../../lib/json_schema/run.ts";
 import { DryRunCommitter } from "../../../lib/store/commit/dry_run.ts";
 import { policyPatch } from "../../../lib/settings/tenant_policy.ts";
 import { checkMaySet, LIMIT_FIELDS, showPolicy } from "../tenants/policy.ts";
-import { checkName, type EntryContext, parseSettings, type Section } from "./section.ts";
+import { checkName, claimTenantName, type EntryContext, parseSettings, type Section } from "./section.ts";
 import { checkInternalTargets } from "../../../actors/accounts/tenants/internal_targets.ts";
 
 type Fields = Record<string, unknown>;
@@ -50,7 +50,11 @@ export const policies: Section = {
     if (old === null) {
       const tenant = { external_id: name, partner, policy };
       await createTenant({ ...services, committer: new DryRunCommitter() }, tenant, key);
-      return { action: "create", write: () => createTenant(services, tenant, key) };
+      return {
+        action: "create",
+        quotas: [await claimTenantName(entry, name)],
+        write: () => createTenant(services, tenant, key),
+      };
     }
     const patched = patchedPolicy(old.policy, policy);
     checkInternalTargets(services.schema, old.policy, patched, key);
@@ -60,12 +64,6 @@ export const policies: Section = {
       path,
       message: "is set on the service and not in the file, so it stays as it is",
     }));
-    if (after.retention.events_days < before.retention.events_days) {
-      warnings.push({
-        path: "retention.events_days",
-        message: "gets shorter, so older events will be deleted",
-      });
-    }
     const fields = changesOf(before, after, ["*"]);
     if (fields.length === 0) return { action: "none", warnings };
     return {

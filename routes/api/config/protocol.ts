@@ -18,6 +18,8 @@ export const SECTION_NAMES = [
 export type SectionName = typeof SECTION_NAMES[number];
 
 export const MAX_ENTRIES_PER_REQUEST = 50;
+/** More than a scope can have. */
+const MAX_LISTED_ENDPOINTS = 1_000;
 
 /** A request has at most one entry of these sections, because checking it takes DNS lookups. */
 export const travelsAlone = (section: SectionName): boolean =>
@@ -52,12 +54,20 @@ export const entriesGiven = z.strictObject({
   types: z.array(z.string().max(MAX_TYPE_NAME_CHARS)).max(MAX_CUSTOM_TYPES).default([]).meta({
     description: "The event types of the same file. An endpoint is checked as if they were registered.",
   }),
+  changed_types: z.array(z.string().max(MAX_TYPE_NAME_CHARS)).max(MAX_CUSTOM_TYPES).default([]).meta({
+    description:
+      "Those of `types` that are new or differ. A diff leaves the filter of an endpoint with such a type to the caller.",
+  }),
   payload_versions: z.array(versionName).max(MAX_PAYLOAD_VERSIONS).optional().meta({
     description: "Those of the same file. A diff checks the entries as if they were listed.",
   }),
-  internal_targets: z.boolean().optional().meta({
+  policy: z.unknown().optional().meta({
     description:
       "What the same file sets in the policy of a source's tenant. A diff checks its endpoints as if it were set.",
+  }),
+  endpoints: z.array(z.string()).max(MAX_LISTED_ENDPOINTS).default([]).meta({
+    description:
+      "The names in the same file's section `endpoints`. A new entry with the URL of any other is refused.",
   }),
   prune: z.boolean().optional().meta({
     description: "Delete those of a source's endpoints that its `endpoints` omits.",
@@ -71,6 +81,14 @@ const fields = z.array(
 )
   .meta({ description: "What an update changes, masked as in the audit log. Empty for a type." });
 
+const quota = z.object({
+  subject: z.string().meta({ description: 'What is counted, such as `endpoints of the tenant "acme"`.' }),
+  used: z.int(),
+  limit: z.int(),
+  member: z.string().meta({ description: "What the entry adds. Entries that add the same count once." }),
+});
+export type Quota = z.output<typeof quota>;
+
 const result = z.object({
   action: z.enum(["create", "update", "delete", "none"]),
   fields,
@@ -78,6 +96,7 @@ const result = z.object({
     z.object({ name: z.string(), action: z.enum(["create", "update", "delete", "keep"]), fields }),
   )
     .optional().meta({ description: "Those of a source that differ. `keep`: only `prune` would delete it." }),
+  quotas: z.array(quota).meta({ description: "The limits that the entry shares with the file's others." }),
   errors: findings,
   warnings: findings,
   missing_permission: z.string().nullable().meta({ description: "What the key lacks to apply the entry." }),
@@ -88,6 +107,7 @@ export const resultsShown = z.object({ results: z.array(result) });
 
 export const configShown = z.object({
   scope: z.enum(["platform", "partner"]),
+  partner_id: z.string().nullable(),
   branding: settings,
   portal_options: settings,
   payload_versions: settings.optional(),

@@ -65,7 +65,9 @@ async function runEntries(
       ...shared,
       isDryRun: mode === "diff",
       prunes: body.prune ?? false,
-      internalTargets: mode === "diff" ? body.internal_targets : undefined,
+      policy: mode === "diff" ? body.policy : undefined,
+      listedEndpoints: body.endpoints,
+      changedTypes: body.changed_types,
       name,
       settings: settings === null ? null : texts[i]!,
       budget: services.budgetOf(key.id),
@@ -83,12 +85,13 @@ async function runEntry(mode: Mode, section: Section, entry: EntryContext): Prom
   const result: EntryResult = {
     action: "none",
     fields: [],
+    quotas: [],
     errors: [],
     warnings: [],
     missing_permission: null,
   };
   try {
-    const { write, action, fields = [], warnings = [], endpoints } = await section.plan(entry);
+    const { write, action, fields = [], warnings = [], quotas = [], endpoints } = await section.plan(entry);
     if (mode === "apply") await write?.();
     const needed = write ? [section.permissions.apply, "webhooks:manage" as const] : [];
     return {
@@ -96,6 +99,7 @@ async function runEntry(mode: Mode, section: Section, entry: EntryContext): Prom
       action,
       fields: shownFields(fields),
       ...endpoints && { endpoints: endpoints.map((one) => ({ ...one, fields: shownFields(one.fields) })) },
+      quotas,
       warnings,
       missing_permission: needed.find((one) => !holds(entry.key, one)) ?? null,
     };
@@ -129,6 +133,7 @@ export const configRoutes: Route<ConfigDeps>[] = [
       const versions = listed.map(({ name }) => name);
       const body = {
         scope: scope.level,
+        partner_id: partner,
         branding: await ownBranding(services.kv, partner) ?? {},
         portal_options: await ownPortalOptions(services.kv, partner) ?? {},
         ...versions.length > 0 && { payload_versions: { versions, ...missing_forms && { missing_forms } } },

@@ -1,9 +1,11 @@
 /** What each section of a configuration provides: it plans the change of one entry, and writes only when asked. */
 import type * as z from "zod";
+import { scopeOf } from "../../../actors/accounts/model/reach.ts";
+import { firstUseRefusal } from "../../../actors/accounts/tenants/first_use.ts";
 import type { SourceDeps } from "../../../actors/accounts/sources/sources.ts";
 import type { TenancyDeps } from "../../../actors/accounts/tenants/tenancy.ts";
 import { ApiError, type FieldError, invalidRequest } from "../../../lib/errors.ts";
-import type { PartnerId } from "../../../lib/ids.ts";
+import type { ExternalId, PartnerId } from "../../../lib/ids.ts";
 import type { JsonText } from "../../../lib/json/json.ts";
 import { readingMs } from "../../../lib/json/large.ts";
 import { nearestField } from "../../../lib/json/meant_field.ts";
@@ -13,7 +15,7 @@ import type { KeyRow, Permission } from "../../../lib/store/rows/control.ts";
 import type { Uses } from "../../server/table.ts";
 import type { ChangeDeps } from "../endpoints/change.ts";
 import type { WarningDeps } from "../endpoints/warnings.ts";
-import type { EntryResult } from "./protocol.ts";
+import type { EntryResult, Quota } from "./protocol.ts";
 
 export type ConfigDeps =
   & ChangeDeps
@@ -32,14 +34,20 @@ export interface EntryContext {
   /** Null: the entry is to be deleted. */
   settings: JsonText | null;
   fileTypes: readonly string[];
+  /** Those of `fileTypes` that the store does not have in that form. */
+  changedTypes: readonly string[];
   isDryRun: boolean;
-  /** The request's `prune` and, in a dry run, its `internal_targets`. Both concern a source's endpoints. */
+  /** The request's `prune` and, in a dry run, its `policy`. Both concern a source's endpoints. */
   prunes: boolean;
-  internalTargets: boolean | undefined;
+  policy: unknown;
+  /** The names of the endpoints that the file lists beside this one: in its section, or under its source. */
+  listedEndpoints: readonly string[];
 }
 
 export interface Plan
-  extends Pick<EntryResult, "action">, Partial<Pick<EntryResult, "fields" | "warnings" | "endpoints">> {
+  extends
+    Pick<EntryResult, "action">,
+    Partial<Pick<EntryResult, "fields" | "warnings" | "endpoints" | "quotas">> {
   write?(): Promise<unknown>;
 }
 
@@ -50,6 +58,29 @@ export interface Section {
 }
 
 export const UNCHANGED: Plan = { action: "none" };
+
+/** A name that only one entry of a file may take. @param subject such as `tenants named "acme"` */
+export const uniqueName = (subject: string, member: string): Quota => ({
+  subject,
+  used: 0,
+  limit: 1,
+  member,
+});
+
+/**
+ * An entry creates its tenant on first use, as an event does. So a file that still lists a deleted customer does not bring
+ * them back.
+ * @throws ApiError if the name most likely means another tenant
+ */
+export async function claimTenantName({ services, key }: EntryContext, name: ExternalId): Promise<Quota> {
+  const refusal = await firstUseRefusal(
+    { kv: services.kv, hashKey: services.config.hashKey },
+    scopeOf(key),
+    name,
+  );
+  if (refusal !== null) throw refusal;
+  return uniqueName(`tenants named ${JSON.stringify(name.toLowerCase())}, in any letter case`, name);
+}
 
 /** @throws ApiError 400 with every fault */
 export const parseSettings = <S extends z.ZodType>(

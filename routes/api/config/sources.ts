@@ -9,7 +9,12 @@ import { allSources, previewSource } from "../../../actors/accounts/sources/decl
 import { SOURCES_TENANT } from "../../../actors/accounts/sources/default_tenant.ts";
 import { type NewSource, newSource, secretMeant } from "../../../actors/accounts/sources/input.ts";
 import { sourcesOfTenant } from "../../../actors/accounts/sources/read.ts";
-import { createSource, deleteSource, updateSource } from "../../../actors/accounts/sources/sources.ts";
+import {
+  createSource,
+  deleteSource,
+  MAX_SOURCES_PER_TENANT,
+  updateSource,
+} from "../../../actors/accounts/sources/sources.ts";
 import { sourceWarnings } from "../../../actors/accounts/sources/warnings.ts";
 import { tenantNamed } from "../../../actors/accounts/tenants/claim_names.ts";
 import { createTenant, tenantOf } from "../../../actors/accounts/tenants/tenancy.ts";
@@ -18,6 +23,7 @@ import { openSecrets } from "../../../actors/delivery/endpoints/source_cache.ts"
 import { type ApiError, invalidRequest } from "../../../lib/errors.ts";
 import { EXTERNAL_ID_RULE, type ExternalId, parseExternalId, parseId } from "../../../lib/ids.ts";
 import { isObject } from "../../../lib/json_schema/run.ts";
+import { policyPatch } from "../../../lib/settings/tenant_policy.ts";
 import { PROVIDER_NAMES } from "../../../lib/sources/providers.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { SourceRow } from "../../../lib/store/rows/sources.ts";
@@ -26,6 +32,7 @@ import { exportHandlers, planHandlers } from "./handlers.ts";
 import { sourceAddress } from "./protocol.ts";
 import {
   checkName,
+  claimTenantName,
   type ConfigDeps,
   type EntryContext,
   parseSettings,
@@ -131,7 +138,8 @@ export const sources: Section = {
     }
     checkName(newSource.shape.name.safeParse(name).error?.issues[0]?.message);
     const found = await findTenant(entry, tenantName);
-    const old = (found ? await sourcesOfTenant(services.kv, found.id) : []).find((row) => row.name === name);
+    const siblings = found ? await sourcesOfTenant(services.kv, found.id) : [];
+    const old = siblings.find((row) => row.name === name);
     if (settings === null) return old ? await planDeletion(entry, old) : UNCHANGED;
 
     const declared = await parseSource(entry, name), { given } = declared;
@@ -154,7 +162,7 @@ export const sources: Section = {
     const { planned, kv } = await previewSource(
       services.kv,
       (committer) => save({ ...services, committer }),
-      entry.internalTargets,
+      policyPatch.safeParse(entry.policy).data, // its own entry reports a fault
     );
     const handlers = await planHandlers({ ...entry, services: { ...services, kv } }, planned);
 
@@ -173,12 +181,21 @@ export const sources: Section = {
     if ((declared.secrets?.length ?? planned.secret_count) === 0) {
       warnings.push({ path: "secrets", message: "has no secret yet, so the provider's requests get 503" });
     }
+    const subject = `sources of the tenant ${JSON.stringify(tenantName)}`;
+    const quotas = [
+      ...found || tenantName === SOURCES_TENANT
+        ? []
+        : [await claimTenantName(entry, tenantName as ExternalId)],
+      ...old ? [] : [{ subject, used: siblings.length, limit: MAX_SOURCES_PER_TENANT, member: name }],
+      ...handlers.quotas,
+    ];
     const write = async (): Promise<unknown> =>
       await (await planHandlers(entry, await save(services))).write?.();
     return {
       action,
       fields,
       warnings,
+      quotas,
       endpoints: handlers.endpoints,
       ...(action !== "none" || handlers.write) && { write },
     };

@@ -1,5 +1,4 @@
 /** The section `types`. The command compares the types itself, and sends only those that differ. */
-import { erasedFields } from "../../../actors/event_types/erased_fields.ts";
 import { checkedType, checkNewName } from "../../../actors/event_types/registry.ts";
 import { typeNameProblem } from "../../../lib/events/type_names.ts";
 import { TypeChanges, withExactTexts } from "../event_types/changes.ts";
@@ -12,15 +11,14 @@ export const types: Section = {
     const { services, partner, name, settings, budget } = entry;
     checkName(typeNameProblem(name));
     const changes = new TypeChanges(entry, { tenant: null, partner });
-    const old = await services.eventTypes.get(changes.whose, name), isNew = old === null;
+    const isNew = await services.eventTypes.get(changes.whose, name) === null;
     if (settings === null) return isNew ? UNCHANGED : { action: "delete", write: () => changes.delete(name) };
     const given = await withExactTexts(
       { ...await parseSettings(typeDefinition, entry), name },
       settings,
       budget,
     );
-    const type = await checkedType(services, given, budget);
-    const warnings = [...type.compiled.warnings, ...await erasedFields(old, given, type, budget)];
+    const warnings = [...(await checkedType(services, given, budget)).compiled.warnings];
     if (isNew) await checkNewName(services, changes.whose, name, "");
     return { action: isNew ? "create" : "update", warnings, write: () => changes.put(given) };
   },

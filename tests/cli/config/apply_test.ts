@@ -11,7 +11,7 @@ const GOOD = {
   branding: { name: "Shop" },
   portal_options: { disabled_kinds: ["s3"] },
   policies: { acme: { keep_answers: false } },
-  endpoints: { first: { ...HOOK, svix_id: "ep_1" } },
+  endpoints: { first: { ...HOOK, url: `${URL_OK}/first`, all_tenants: true, svix_id: "ep_1" } },
 };
 const many = (count: number, settings: object): object =>
   Object.fromEntries(Array.from({ length: count }, (_, i) => [`n.n${i}`, settings]));
@@ -19,7 +19,7 @@ const many = (count: number, settings: object): object =>
 Deno.test(
   "config: a fault in the last entry changes nothing, and is named with its place",
   withOperator(async (o) => {
-    await o.call("POST", "/v1/webhooks", { ...HOOK, external_id: "stored" });
+    await o.call("POST", "/v1/webhooks", { ...HOOK, url: `${URL_OK}/stored`, external_id: "stored" });
     const ofEndpoint: [object, RegExp][] = [
       [{ url: "https://127.0.0.1/in" }, /\.url /],
       [{ filter: { total: { $big: 1 } } }, /\.filter/],
@@ -27,11 +27,11 @@ Deno.test(
       [{ events: ["order.payed"] }, /events.0 .*"order.paid"/],
       [{ timout_seconds: 5 }, /timout_seconds is not a known field; the nearest is "timeout_seconds"/],
       [{ auth: { type: "bearer", tokn: "x" } }, /auth.tokn .* "token"/],
-      [{ svix_id: "ep_1" }, /svix_id also names another/],
+      [{ svix_id: "ep_1" }, /2 endpoints with the id "ep_1"|svix_id cannot change/],
     ];
     const cases: [keyof typeof GOOD, object, RegExp][] = [
       ["endpoints", { stored: { ...HOOK, integration: "slack" } }, /integration cannot change/],
-      ["endpoints", many(19, HOOK), /would be 21/],
+      ["endpoints", many(19, HOOK), /would make 21 endpoints/],
       ["types", { last: { schema: { type: "text" } } }, /types.last.schema.type/],
       ["types", { last: { schema: { type: "string" }, example: 1 } }, /types.last.example/],
       ["policies", { last: { retention: { event_days: 1 } } }, /"events_days"/],

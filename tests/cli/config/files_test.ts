@@ -46,7 +46,7 @@ Deno.test(
       ["endpoints: []", /a name for each entry/],
       ["endpionts: {}", /the nearest is "endpoints"/],
       [FILE.replace('"#0f766e"', "#0f766e"), /line 7: branding.color has no value/],
-      [withToken("1.10"), /line 19: .*Authorization must be a string: put it in quotes/],
+      [withToken("1.10"), /line 20: .*Authorization must be a string: put it in quotes/],
       [withToken("${PYLOTA_EMPTY}"), /PYLOTA_EMPTY, which is not set or empty/],
       [FILE.replace("CRM_SECRET", "UNKNOWN"), /Nothing was changed.*remove its "secret" field/],
       [withToken("${HOME} ${PYLOTA_KEY}"), /cannot use HOME[^]*cannot use PYLOTA_KEY/],

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { URL_OK } from "../../routes/api/support.ts";
 import { withOperator } from "./support.ts";
 
-const crm = { url: URL_OK, events: ["*"] };
+const crm = { url: URL_OK, events: ["*"], all_tenants: true };
 
 Deno.test(
   "config: one file lists versions and pins an endpoint, which no later file moves by accident",

@@ -133,7 +133,7 @@ Deno.test(
     const auth = { type: "oauth2", token_url: URL_OK, client_id: "id", client_secret: "hidden-5" };
     const exported = async (full: object): Promise<Json> => {
       assert.doesNotMatch(
-        JSON.stringify(await o.expect(0, "config apply", { endpoints: { full } })),
+        JSON.stringify(await o.expect(0, "config apply --yes", { endpoints: { full } })),
         /hidden-/,
       );
       return (await o.expect(0, "config export")).json.endpoints.full;
@@ -142,6 +142,6 @@ Deno.test(
     assert.deepEqual([fewer.auth.scopes, fewer.auth.extra_params, Object.keys(fewer.tls)], [[], undefined, [
       "ca",
     ]]);
-    assert.deepEqual(await exported(bare), { ...bare, secret: "${PYLOTA_FULL_SECRET}" });
+    assert.deepEqual(await exported(bare), { ...bare, all_tenants: true, secret: "${PYLOTA_FULL_SECRET}" });
   }),
 );

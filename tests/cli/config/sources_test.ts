@@ -139,7 +139,7 @@ Deno.test("config sources: an export changes nothing, and recreates namesakes on
     o.env = env;
     await o.expectNoWrite(0, "config apply --prune", text);
     o.env = { PYLOTA_GITHUB_SECRETS_1: "hunter2-a" };
-    assert.match((await o.expectNoWrite(3, "config diff", text)).text, /secrets: changed/);
+    assert.match((await o.expectNoWrite(4, "config diff", text)).text, /secrets: changed/);
   })();
   await withOperator(async (o) => {
     await o.expectNoWrite(3, "config diff", exported);

@@ -8,7 +8,7 @@ import { runLine } from "../commands/daily/support.ts";
 import { listen } from "../../routes/svix/support/api.ts";
 import { secretOf, withOperator } from "./support.ts";
 
-const HOOK = { url: URL_OK, events: ["*"] };
+const HOOK = { url: URL_OK, events: ["*"], all_tenants: true };
 
 Deno.test(
   "config.md: a file that states its environment is refused elsewhere",
@@ -48,7 +48,7 @@ Deno.test(
     };
     const stricter = { a: { schema: { required: ["n"] } } };
     const cases: [string, object, RegExp][] = [
-      ["types push", stricter, /schema of a changes/],
+      ["types push", stricter, /a: data.n/],
       ["config apply", { types: stricter }, /data.n/],
       ["config apply --prune", { endpoints: {} }, /endpoints.e is deleted/],
       ["config apply", { endpoints: { e: { ...HOOK, secret: secretOf("B") } } }, /new signing secret/],

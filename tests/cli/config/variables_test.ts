@@ -3,7 +3,9 @@ import assert from "node:assert/strict";
 import { URL_OK } from "../../routes/api/support.ts";
 import { withOperator } from "./support.ts";
 
-const fileOf = (fields: object): object => ({ endpoints: { a: { url: URL_OK, events: ["*"], ...fields } } });
+const fileOf = (fields: object): object => ({
+  endpoints: { a: { url: URL_OK, events: ["*"], all_tenants: true, ...fields } },
+});
 
 Deno.test(
   "config: a variable becomes a number or a boolean only where the field needs one",

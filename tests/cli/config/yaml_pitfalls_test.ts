@@ -7,7 +7,7 @@ import { secretOf, withOperator } from "./support.ts";
 const endpoint = (fields: string): string =>
   `endpoints:\n  a:\n    url: ${URL_OK}\n    events: ["*"]\n    secret: ${secretOf("A")}\n${
     fields.replace(/^/gm, "    ")
-  }\n`;
+  }\n    all_tenants: true\n`;
 const COLORS = "paint:\n  schema:\n    enum:\n      - red\n      - #fff\n";
 
 Deno.test(

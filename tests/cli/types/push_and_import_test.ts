@@ -14,7 +14,7 @@ async function push(api: SvixApi, file: object): Promise<Json> {
   await inFolder(async (folder) => {
     await Deno.writeTextFile(`${folder}/types.json`, JSON.stringify(file));
     const output = { warn() {}, answer: (json: Json) => void (result = json) };
-    const line = Object.assign(new Line({}, [`${folder}/types.json`], host), output);
+    const line = Object.assign(new Line({ yes: true }, [`${folder}/types.json`], host), output);
     await typeCommands.find(({ name }) => name === "types push")!.run(line);
   });
   return result;
@@ -85,10 +85,10 @@ for (const [way, register] of [["types push", push], ["the import route", import
         /^newOrder .* ORDER_CREATED/,
         /^cart-left .* cart\.left/,
         /^secret .*deprecated/,
-        /^secret has x-internal/,
       ];
       assert.equal(warnings.length, wanted.length, warnings.join("\n"));
       wanted.forEach((pattern, i) => assert.match(warnings[i]!, pattern));
+      assert.deepEqual((await listed(api)).find(([name]) => name === "secret")[3], ["internal"]);
     }),
   );
 

@@ -15,7 +15,11 @@ import { rankAt, versionOfRank } from "../../../../lib/events/payload_versions.t
 
 export type Fields = Record<string, unknown>;
 
-export const declaration = createBody.safeExtend({ allow_unknown_types: z.boolean().optional() });
+export const declaration = createBody.safeExtend({
+  allow_unknown_types: z.boolean().optional(),
+  /** Says that a new endpoint is meant to get every tenant's events. The command asks if it is missing. */
+  all_tenants: z.literal(true).optional(),
+});
 
 /** The settings that can be given and read back. `external_id` is the declaration's name. */
 export const declaredSettings = settingList.filter(([name, { create, show }]) =>

@@ -61,8 +61,8 @@ Deno.test(
         /type Paid = unknown;.*PaidV1/s,
       );
       const reader = await cli.run(generate, (await api.key({ permissions: ["events:read"] })).secret);
-      assert.equal(reader.code, 0);
-      assert.match(reader.err, /ignore any payload versions.*webhooks:read/);
+      assert.deepEqual([reader.code, reader.out], [1, ""]);
+      assert.match(reader.err, /webhooks:read/);
     })
   ),
 );
