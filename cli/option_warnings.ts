@@ -10,7 +10,6 @@ export function warnIneffective(line: Line, names: readonly string[], why: strin
 
 /** The entries of a repeated option as an object. Undefined without any. @throws CommandLineError */
 export function entriesOf(
-  _line: Line,
   option: string,
   entries: readonly [string, string][],
 ): Record<string, string> | undefined {

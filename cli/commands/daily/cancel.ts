@@ -4,7 +4,7 @@ import type { Traced } from "../../../routes/api/events/trace.ts";
 import { isoOf, type Json, openApi, segment } from "../../api.ts";
 import { type Command, CommandLineError, type Line, Refused } from "../../command.ts";
 import { confirmLoss } from "../../service_target.ts";
-import { endpointPath, IN_TENANT } from "../webhooks/common.ts";
+import { endpointPath, IN_SCOPE } from "../webhooks/common.ts";
 
 export const cancelCommand: Command = {
   name: "cancel",
@@ -13,7 +13,7 @@ export const cancelCommand: Command = {
   args: ["[EVENT_ID]..."],
   options: {
     endpoint: { value: "ENDPOINT", about: "at this endpoint (default: wherever EVENT_ID waits)" },
-    ...IN_TENANT,
+    ...IN_SCOPE,
     since: { value: "TIME", about: "events from this time on, or this age (2h)" },
     until: { value: "TIME", about: "events before this time" },
     types: { value: "A,B", about: "only these event types, such as order.*" },

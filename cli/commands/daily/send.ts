@@ -43,7 +43,7 @@ export const sendCommand: Command = {
       event_id: line.text("id"),
       owner: line.text("owner"),
       channels: line.list("channels"),
-      headers: entriesOf(line, "header", headersOf(line, "header")),
+      headers: entriesOf("header", headersOf(line, "header")),
       priority: line.text("priority"),
     };
     const body = bodyWithData(fields, data, await readOlderForms(line));

@@ -4,7 +4,7 @@ import type { FieldChange } from "../../../lib/store/rows/audit.ts";
 import { cleanLine } from "../../../lib/text/text.ts";
 import { type Json, openApi } from "../../api.ts";
 import { type Command, type Line, table } from "../../command.ts";
-import { endpointPath, IN_TENANT, TENANT } from "../webhooks/common.ts";
+import { endpointToRead, IN_TENANT, TENANT } from "../webhooks/common.ts";
 import {
   DEFAULT_LIMIT,
   formatOf,
@@ -64,7 +64,7 @@ export const listCommands: Command[] = [
     ],
     async run(line) {
       const format = formatOf(line), query = { ...attemptQuery(line), status: line.text("status") };
-      const path = `${await endpointPath(line)}/deliveries`;
+      const path = `${await endpointToRead(line)}/deliveries`;
       if (format !== undefined) return await writeExport(line, `${path}/export`, query, format);
       const data = await openApi(line).list(path, query, limitOf(line) ?? DEFAULT_LIMIT);
       const head = ["TIME", "EVENT", "TYPE", "OWNER", "ATTEMPT", "STATUS", "RESPONSE"];

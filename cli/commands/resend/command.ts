@@ -9,7 +9,7 @@ import { parseId } from "../../../lib/ids.ts";
 import type { Traced } from "../../../routes/api/events/trace.ts";
 import { isoOf, type Json, nullIfRefused, openApi, segment } from "../../api.ts";
 import { type Command, CommandLineError, type Line, Refused } from "../../command.ts";
-import { endpointPath, IN_TENANT } from "../webhooks/common.ts";
+import { endpointPath, IN_SCOPE } from "../webhooks/common.ts";
 import { resendSince } from "../../option_warnings.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { realClock } from "../../../lib/runtime/ports.ts";
@@ -25,7 +25,7 @@ export const resendCommand: Command = {
   args: ["[EVENT_ID]"],
   options: {
     endpoint: { value: "ENDPOINT", about: "to this endpoint; with EVENT_ID, even if it was delivered" },
-    ...IN_TENANT,
+    ...IN_SCOPE,
     since: { value: "TIME", about: "events from this time on, or this age (2h)" },
     until: { value: "TIME", about: "events before this time" },
     types: { value: "A,B", about: "only these event types, such as order.*" },

@@ -3,7 +3,7 @@ import { parseAddress, splitAddresses } from "../../../lib/email_address.ts";
 import type { RecipientList } from "../../../routes/api/alert_recipients.ts";
 import { openApi, segment } from "../../api.ts";
 import { type Command, CommandLineError, type Line, type Option, Refused, table } from "../../command.ts";
-import { endpointPath } from "./common.ts";
+import { endpointPath, endpointToRead, IN_SCOPE } from "./common.ts";
 
 const options: Record<string, Option> = {
   endpoint: {
@@ -14,10 +14,12 @@ const options: Record<string, Option> = {
   tenant: { value: "ID", about: "of this tenant, for all its endpoints: your id or ten_…" },
 };
 
-async function listPath(line: Line): Promise<string> {
+const changeOptions: Record<string, Option> = { ...IN_SCOPE, ...options };
+
+async function listPath(line: Line, pathOf = endpointPath): Promise<string> {
   const endpoint = line.text("endpoint"), tenant = line.text("tenant");
   if (endpoint !== undefined) {
-    return `${await endpointPath(line, endpoint)}/alert-recipients`;
+    return `${await pathOf(line, endpoint)}/alert-recipients`;
   }
   if (tenant === undefined) throw new CommandLineError("--endpoint or --tenant is needed");
   return `/v1/tenants/${segment(tenant)}/alert-recipients`;
@@ -53,14 +55,14 @@ export const alertCommands: Command[] = [
     summary: "list who gets an e-mail when an endpoint fails, recovers or is disabled",
     options,
     examples: ["pylota-webhooks alerts list --tenant acme"],
-    run: async (line) => show(line, await openApi(line).call("GET", await listPath(line))),
+    run: async (line) => show(line, await openApi(line).call("GET", await listPath(line, endpointToRead))),
   },
   {
     name: "alerts add",
     kind: "api",
     summary: "add addresses for e-mail alerts; each must confirm by e-mail first",
     args: ["ADDRESSES"],
-    options,
+    options: changeOptions,
     examples: ["pylota-webhooks alerts add ops@example.com,dev@example.com --endpoint whk_01K…"],
     run: async (line) =>
       show(line, await openApi(line).call("POST", await listPath(line), { addresses: line.args })),
@@ -70,7 +72,7 @@ export const alertCommands: Command[] = [
     kind: "api",
     summary: "send an address another confirmation e-mail",
     args: ["ADDRESS"],
-    options,
+    options: changeOptions,
     examples: ["pylota-webhooks alerts resend ops@example.com --tenant acme"],
     run: async (line) => show(line, await openApi(line).call("POST", `${await recipientPath(line)}/resend`)),
   },
@@ -79,7 +81,7 @@ export const alertCommands: Command[] = [
     kind: "api",
     summary: "remove an address from e-mail alerts",
     args: ["ADDRESS"],
-    options,
+    options: changeOptions,
     examples: ["pylota-webhooks alerts remove ops@example.com --tenant acme"],
     async run(line) {
       const path = await recipientPath(line), id = path.split("/").at(-1);

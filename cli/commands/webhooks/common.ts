@@ -1,7 +1,7 @@
 /** Options and API paths that the `endpoints` and `dlq` commands share. */
 import { parseId } from "../../../lib/ids.ts";
 import { openApi, segment } from "../../api.ts";
-import { type Line, type Option, Refused } from "../../command.ts";
+import { CommandLineError, type Line, type Option, Refused } from "../../command.ts";
 
 export const TENANT: Option = {
   value: "ID",
@@ -14,6 +14,11 @@ export const IN_TENANT: Record<string, Option> = {
     about: "the tenant in which ENDPOINT is an external id (default: your key's own scope)",
   },
 };
+/** The same for commands that do more than read. */
+export const IN_SCOPE: Record<string, Option> = {
+  tenant: { value: "ID", about: "the tenant in which ENDPOINT is an external id" },
+  "all-tenants": { about: "ENDPOINT is the external id of an endpoint for all your tenants" },
+};
 export const LIMIT: Option = { value: "N", about: "at most this many, newest first (default 100)" };
 
 export const limitOf = (line: Line): number => line.whole("limit", 1, 100_000) ?? 100;
@@ -23,13 +28,38 @@ export function collectionPath(line: Line, tenant: string | undefined = line.tex
   return tenant === undefined ? "/v1/webhooks" : `/v1/tenants/${segment(tenant)}/webhooks`;
 }
 
-/** The path of the endpoint that is named by its id, `external_id` or `svix_id`. @throws Refused */
+/**
+ * The path of the endpoint that is named by its id, `external_id` or `svix_id`. Customers may use the same name as you,
+ * so a forgotten `--tenant` must not lead to your endpoint for all of them.
+ * @throws CommandLineError, Refused
+ */
 export async function endpointPath(line: Line, name: string = line.args[0]!): Promise<string> {
+  if (line.has("all-tenants") && line.text("tenant") !== undefined) {
+    throw new CommandLineError("give --tenant or --all-tenants, not both");
+  }
+  const { id, tenant_id } = await findEndpoint(line, name);
+  if (tenant_id === null && !line.has("all-tenants")) {
+    throw new CommandLineError(
+      `${
+        JSON.stringify(name)
+      } is your endpoint for all tenants, ${id}. If you mean it, give that id or add ` +
+        "--all-tenants. For a customer's endpoint, add --tenant",
+    );
+  }
+  return `/v1/webhooks/${id}`;
+}
+
+/** The same for a command that only reads, and shows no secret. @throws Refused */
+export const endpointToRead = async (line: Line, name: string = line.args[0]!): Promise<string> =>
+  `/v1/webhooks/${(await findEndpoint(line, name)).id}`;
+
+/** An id is not looked up, so its tenant stays unknown. */
+async function findEndpoint(line: Line, name: string): Promise<{ id: string; tenant_id?: string | null }> {
   const tenant = line.text("tenant");
-  if (parseId("endpoint", name) !== null && tenant === undefined) return `/v1/webhooks/${segment(name)}`;
+  if (parseId("endpoint", name) !== null && tenant === undefined) return { id: name };
   const query = new URLSearchParams({ external_id: name });
   const { data: [found] } = await openApi(line).call("GET", `${collectionPath(line)}?${query}`);
-  if (found !== undefined) return `/v1/webhooks/${found.id}`;
+  if (found !== undefined) return found;
   if (tenant !== undefined) {
     throw new Refused(
       "webhook_not_found",

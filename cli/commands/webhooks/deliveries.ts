@@ -2,7 +2,7 @@
 import { realNow } from "../../../lib/runtime/ports.ts";
 import { isoOf, type Json, nullIfRefused, openApi } from "../../api.ts";
 import { type Command, CommandLineError, type Line } from "../../command.ts";
-import { endpointPath, IN_TENANT } from "./common.ts";
+import { endpointPath, IN_SCOPE } from "./common.ts";
 import { resendSince } from "../../option_warnings.ts";
 import { bodyWithData, readData } from "../../files/event_data.ts";
 import { resultLine } from "../trace/attempts.ts";
@@ -28,7 +28,7 @@ export const deliveryCommands: Command[] = [
     summary: "send one test event now; exit 1 when it does not succeed",
     args: ["ENDPOINT"],
     options: {
-      ...IN_TENANT,
+      ...IN_SCOPE,
       type: {
         value: "TYPE",
         about: "an event of this type, with its example as data (default webhook.test)",
@@ -80,7 +80,7 @@ export const deliveryCommands: Command[] = [
     kind: "api",
     summary: "send a verification challenge now; exit 1 when the receiver does not pass",
     args: ["ENDPOINT"],
-    options: IN_TENANT,
+    options: IN_SCOPE,
     examples: ["pylota-webhooks endpoints verify whk_01K…"],
     async run(line) {
       const result = await openApi(line).call("POST", `${await endpointPath(line)}/verify`),
@@ -97,7 +97,7 @@ export const deliveryCommands: Command[] = [
       "You rarely need this command. resend also sends the events that have failed, and can wait for the result:\n" +
       "  pylota-webhooks resend --endpoint whk_01K… --wait",
     args: ["ENDPOINT"],
-    options: IN_TENANT,
+    options: IN_SCOPE,
     examples: ["pylota-webhooks endpoints retry whk_01K…"],
     async run(line) {
       const answer = await openApi(line).call("POST", `${await endpointPath(line)}/retry-now`);
@@ -117,7 +117,7 @@ export const deliveryCommands: Command[] = [
       "  pylota-webhooks resend --endpoint whk_01K… --since 2h --status all --dry-run",
     args: ["ENDPOINT"],
     options: {
-      ...IN_TENANT,
+      ...IN_SCOPE,
       event: { value: "ID", about: "the event of this id, on the wire or its producer's", many: true },
       since: { value: "TIME", about: "from this time on, or this age (2h)" },
       until: { value: "TIME", about: "before this time (default now)" },
@@ -149,7 +149,7 @@ export const deliveryCommands: Command[] = [
     kind: "api",
     summary: "skip one event at an ordered endpoint, which unblocks its owner",
     args: ["ENDPOINT", "EVENT_ID"],
-    options: IN_TENANT,
+    options: IN_SCOPE,
     examples: ["pylota-webhooks endpoints skip whk_01K… evt_01K…"],
     async run(line) {
       const event = await openApi(line).call("POST", `${await endpointPath(line)}/skip`, {

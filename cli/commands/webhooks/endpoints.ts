@@ -4,14 +4,14 @@ import { previousSecretWords } from "../../../lib/text/rotation_words.ts";
 import { isoOf, type Json, nullIfRefused, openApi } from "../../api.ts";
 import { type Command, CommandLineError, type Line } from "../../command.ts";
 import { confirmLoss } from "../../service_target.ts";
-import { findSource } from "../sources/find_source.ts";
 import { backlogLines } from "./backlog_lines.ts";
 import { listEndpointsCommand } from "./list.ts";
 import { CHAT_OPTIONS, chatFields, shownUrl } from "./options/chat_options.ts";
-import { collectionPath, endpointPath, IN_TENANT, TENANT } from "./common.ts";
+import { endpointPath, endpointToRead, IN_SCOPE, IN_TENANT } from "./common.ts";
 import { ENDPOINT_OPTIONS, endpointFields, settingLines, UNSET } from "./endpoint_options.ts";
 import { REMOVAL_OPTIONS, withRemovals } from "./options/removal_options.ts";
 import { labelledLines, type ShownLine, switchOf } from "./option_group.ts";
+import { creationPath, SCOPE_OPTIONS } from "./scope.ts";
 import { readSecret, secretOptions } from "./secret_option.ts";
 import { isUnverified, signatureVersions } from "./options/receiver_options.ts";
 import { audienceOf, stateOf } from "./state.ts";
@@ -98,36 +98,30 @@ export const endpointCommands: Command[] = [
     kind: "api",
     summary: "create an endpoint and print its secret",
     options: {
-      tenant: { ...TENANT, about: "the customer, by your id or ten_… (default: all customers of your key)" },
+      ...SCOPE_OPTIONS,
       ...ENDPOINT_OPTIONS,
       ...CHAT_OPTIONS,
       ...SECRET,
     },
     examples: [
       "pylota-webhooks endpoints create --tenant customer_42 --url https://hooks.example.com/in",
-      "pylota-webhooks endpoints create --url https://hooks.example.com/all --events order.paid,order.shipped --v2a",
-      "pylota-webhooks endpoints create --integration slack --url https://hooks.slack.com/services/…",
-      "pylota-webhooks endpoints create --destination sqs --queue-url URL --access-key-id ID --secret-access-key-file FILE",
+      "pylota-webhooks endpoints create --all-tenants --url https://hooks.example.com/all --events order.paid,order.shipped --v2a",
+      "pylota-webhooks endpoints create --tenant customer_42 --integration slack --url https://hooks.slack.com/services/…",
+      "pylota-webhooks endpoints create --tenant customer_42 --destination sqs --queue-url URL --access-key-id ID --secret-access-key-file FILE",
     ],
     async run(line) {
-      const api = openApi(line), fields = await endpointFields(line);
-      const source = fields["source"] as string | undefined;
-      const tenant = line.text("tenant") ?? (source ? (await findSource(api, source)).tenant_id : undefined);
-      const webhook = await api.call("POST", collectionPath(line, tenant), {
+      const fields = await endpointFields(line);
+      const body = {
         url: fields["destination"] ? undefined : line.need("url"),
         events: ["*"],
         ...fields,
         ...await chatFields(line),
         signature_versions: await signatureVersions(line),
         secret: await readSecret(line, "secret"),
-      });
+      };
+      const path = await creationPath(line, fields["source"] as string | undefined);
+      const webhook = await openApi(line).call("POST", path, body);
       printWarnings(line, webhook);
-      const audience = audienceOf(webhook);
-      if (audience !== null) {
-        line.notice(
-          `warning: this endpoint receives the events of ${audience}. For one customer, use --tenant.`,
-        );
-      }
       if (isUnverified(webhook)) {
         line.notice(
           `Its events wait. Set up the receiver, then run: pylota-webhooks endpoints verify ${webhook.id}`,
@@ -153,7 +147,7 @@ export const endpointCommands: Command[] = [
       "pylota-webhooks endpoints show billing --tenant customer_42",
     ],
     async run(line) {
-      const api = openApi(line), path = await endpointPath(line), webhook = await api.call("GET", path);
+      const api = openApi(line), path = await endpointToRead(line), webhook = await api.call("GET", path);
       // A service before 0.13.0 lacks this route.
       Object.assign(webhook, await api.call("GET", `${path}/incident`).catch(nullIfRefused));
       line.warn(webhook.warnings);
@@ -166,7 +160,7 @@ export const endpointCommands: Command[] = [
     summary: "change an endpoint; settings that are not named stay",
     args: ["ENDPOINT"],
     options: {
-      ...IN_TENANT,
+      ...IN_SCOPE,
       ...ENDPOINT_OPTIONS,
       ...REMOVAL_OPTIONS,
       unset: UNSET,
@@ -205,7 +199,7 @@ export const endpointCommands: Command[] = [
     kind: "api",
     summary: "delete an endpoint, and drop what waits for it",
     args: ["ENDPOINT"],
-    options: IN_TENANT,
+    options: IN_SCOPE,
     examples: ["pylota-webhooks endpoints delete whk_01K… --yes"],
     async run(line) {
       await confirmLoss(
@@ -223,7 +217,7 @@ export const endpointCommands: Command[] = [
     summary: "rotate the signing secret; the old one also signs during the overlap",
     args: ["ENDPOINT"],
     options: {
-      ...IN_TENANT,
+      ...IN_SCOPE,
       "overlap-hours": { value: "N", about: "0 to 168 (default 24); 0 ends all old secrets at once" },
       ...SECRET,
     },
@@ -252,7 +246,7 @@ export const endpointCommands: Command[] = [
     kind: "api",
     summary: "print the secret, if the tenant's policy has readable_secrets; each read is audited",
     args: ["ENDPOINT"],
-    options: { ...IN_TENANT, headers: { about: "print the header values instead" } },
+    options: { ...IN_SCOPE, headers: { about: "print the header values instead" } },
     examples: [
       "pylota-webhooks endpoints secret whk_01K…",
       "pylota-webhooks endpoints secret billing --tenant customer_42",

@@ -224,15 +224,6 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
     assert.ok(!(await pmail(env, "tenants", "list")).stdout.includes(id));
   });
 
-  await t.step(
-    "endpoints create without --tenant says that the endpoint receives all customers' events",
-    async () => {
-      const made = await pmail(env, "webhooks", "create", "--url", receiver.url("/all"));
-      assert.match(made.stderr, /receives the events of all customers\. For one customer, use --tenant/);
-      await expecting(204, api("DELETE", `/v1/webhooks/${made.stdout.split(" ")[0]}`));
-    },
-  );
-
   await t.step("events erase and erase-owner need --yes, and erasure follows the owner's", async () => {
     await expecting(201, api("PUT", "/v1/tenants/forgetful", {}));
     await expecting(

@@ -7,8 +7,8 @@ Deno.test("audit list: --endpoint and its former name --webhook select one endpo
   await using h = await hosted({ PM_ALLOWED_TARGETS: "127.0.0.1:9" });
   const shell = { PYLOTA_URL: `http://127.0.0.1:${h.env.PM_PORT}`, PYLOTA_KEY: FIRST_KEY };
   const json = async (text) => JSON.parse((await runLine(shell, `${text} --json`)).out);
-  const { id } = await json("endpoints create --url http://127.0.0.1:9/a");
-  await json("endpoints create --url http://127.0.0.1:9/b");
+  const { id } = await json("endpoints create --all-tenants --url http://127.0.0.1:9/a");
+  await json("endpoints create --all-tenants --url http://127.0.0.1:9/b");
   for (const option of ["--endpoint", "--webhook"]) {
     assert.deepEqual((await json(`audit list ${option} ${id}`)).data.map(({ subject }) => subject), [id]);
   }

@@ -231,7 +231,7 @@ Deno.test("sources: a file's other sections neither change nor declare their end
   const target = s.receiver.url("/in"), file = `${s.folder}/config.json`;
   const { url, webhook } = await s.json(`${CREATE} --url ${target} --secret one`);
   assert.equal(await s.push(url, "one"), 200);
-  const { secret } = await s.json(`endpoints create --url ${target} --events github.push`);
+  const { secret } = await s.json(`endpoints create --all-tenants --url ${target} --events github.push`);
   await s.run(`config export --only types,policies,endpoints --output ${file}`);
   for (const [name] of (await Deno.readTextFile(file)).matchAll(/PYLOTA_\w+/g)) s.shell[name] = secret;
   assert.deepEqual((await s.json(`config apply ${file} --prune --yes`)).changes, []);

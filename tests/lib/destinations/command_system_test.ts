@@ -19,7 +19,16 @@ Deno.test("commands: a destination is created, shown and changed, and no output 
   await Deno.writeTextFile(file, `\ufeff${KEY.secret_access_key}\r\n`);
   const sqs = ["--destination", "sqs"],
     key = ["--access-key-id", KEY.access_key_id, "--secret-access-key-file", file];
-  const create = ["webhooks", "create", ...sqs, "--queue-url", queue, "--region", "eu-west-1"];
+  const create = [
+    "webhooks",
+    "create",
+    "--all-tenants",
+    ...sqs,
+    "--queue-url",
+    queue,
+    "--region",
+    "eu-west-1",
+  ];
   const made = await json(env, [...create, ...key, "--session-token-env", "PMAIL_TOKEN"]);
   assert.deepEqual(made.destination, {
     kind: "sqs",

@@ -37,7 +37,7 @@ export const basicOptions: OptionGroup = {
       filter: jsonOption(line, "filter", '{"amount":{"$gte":100}}'),
       payload_version: line.text("payload-version"),
       ...description.fields(line),
-      headers: entriesOf(line, "header", headersOf(line, "header")),
+      headers: entriesOf("header", headersOf(line, "header")),
     };
   },
   show: (webhook) => [

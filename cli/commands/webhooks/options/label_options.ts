@@ -24,7 +24,7 @@ export const labelOptions: OptionGroup = {
     }
     return {
       external_id: line.text("external-id"),
-      metadata: entriesOf(line, "metadata", entries),
+      metadata: entriesOf("metadata", entries),
     };
   },
   show: ({ external_id, svix_id, metadata = {} }) => [
