@@ -81,7 +81,7 @@ inBrowser(
       await look("offered secret");
       await page.locator("#secrets_1").fill('"quoted"');
       await page.getByRole("button", { name: "Set secrets" }).click();
-      await page.getByText("is in quotes").waitFor();
+      await page.locator("#secrets_1-error").waitFor();
       await look("quoted secret");
       await page.locator("#secrets_0").fill("first");
       await page.locator("#secrets_1").fill("second");
