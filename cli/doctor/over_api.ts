@@ -11,8 +11,6 @@ import type { ServiceVariables } from "../names.ts";
 
 const report = z.object({ version: z.string(), findings: z.array(findingSchema) });
 
-const otherServer = ({ url }: ServiceVariables): Finding =>
-  failed("service", "the response is not that of Pylota webhooks", `Check ${url}.`);
 const KEY_REFUSALS = ["unauthenticated", "key_revoked", "key_expired", "permission_denied", "scope_denied"];
 
 export async function examineOverApi(
@@ -22,8 +20,7 @@ export async function examineOverApi(
   const api = openApi(line), names = serviceVariables(line.env);
   try {
     refuseMisspeltNames(line.env);
-    const { data } = report.safeParse(await api.call("POST", "/v1/platform/doctor", { skip: [...skip] }));
-    if (data === undefined) return [otherServer(names)];
+    const data = report.parse(await api.call("POST", "/v1/platform/doctor", { skip: [...skip] }));
     return [ok("service", `release ${data.version} responds`), ...data.findings];
   } catch (error) {
     if (error instanceof ConfigError) {
@@ -32,7 +29,6 @@ export async function examineOverApi(
     if (error instanceof EnvFileError) {
       return [failed("configuration", error.message, "Correct it on this machine.")];
     }
-    if (error instanceof SyntaxError) return [otherServer(names)];
     if (!(error instanceof Refused)) throw error;
     return [await findingOf(error, api, names)];
   }
@@ -43,7 +39,7 @@ async function findingOf(
   api: Api,
   names: ServiceVariables,
 ): Promise<Finding> {
-  if (code === "client_settings") return failed("configuration", message, fix);
+  if (["client_settings", "conflicting_targets"].includes(code)) return failed("configuration", message, fix);
   if (KEY_REFUSALS.includes(code)) {
     return failed(
       "API key",
@@ -51,8 +47,6 @@ async function findingOf(
       `Set ${names.key} to a platform key of this service that has the permission platform:ops.`,
     );
   }
-  // Another server's JSON may have an `error` without our fields.
-  if (typeof fix !== "string") return otherServer(names);
   if (code !== "route_not_found") return failed("service", message, fix);
   const health = await api.call("GET", "/health").catch(() => null);
   return typeof health?.version === "string"

@@ -39,11 +39,10 @@ export async function endpointPath(line: Line, name: string = line.args[0]!): Pr
   }
   const { id, tenant_id } = await findEndpoint(line, name);
   if (tenant_id === null && !line.has("all-tenants")) {
-    throw new CommandLineError(
-      `${
-        JSON.stringify(name)
-      } is your endpoint for all tenants, ${id}. If you mean it, give that id or add ` +
-        "--all-tenants. For a customer's endpoint, add --tenant",
+    throw new Refused(
+      "scope_needed",
+      `Cannot use ${JSON.stringify(name)} without a scope: it is your endpoint for all tenants, ${id}.`,
+      "If you mean that one, give its id or add --all-tenants. For a customer's endpoint, add --tenant ID.",
     );
   }
   return `/v1/webhooks/${id}`;

@@ -48,8 +48,10 @@ export async function creationPath(line: Line, source: string | undefined): Prom
   }
   if (named !== undefined && wide === null) throw wrongKey(named, "a platform or partner key");
   if (named === undefined && wide !== null) {
-    throw new CommandLineError(
-      "--tenant is needed for a customer's endpoint. If this one should get every customer's events, add --all-tenants",
+    throw new Refused(
+      "scope_needed",
+      "Cannot create the endpoint: your key reaches several tenants, and none is named.",
+      "For a customer's URL, add --tenant ID. If it should get every customer's events, add --all-tenants.",
     );
   }
   return collectionPath(line);

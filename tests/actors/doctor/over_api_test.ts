@@ -44,7 +44,7 @@ Deno.test("doctor --api: another server at PM_URL", async () => {
     Response.json({ error: "no" }, { status: 404 }),
   ];
   for (const response of responses) {
-    assert.match(await against(() => response), /^failed service: .* \| Check PM_URL\.$/);
+    assert.match(await against(() => response), /^failed service: .* \| Check the URL in PM_URL\.$/);
   }
 });
 

@@ -3,13 +3,14 @@ import assert from "node:assert/strict";
 import { Line } from "../../../cli/command.ts";
 import { readLine } from "../../../cli/read_line.ts";
 import { eventListCommands } from "../../../cli/commands/lists/events.ts";
+import { asService } from "../../support/command_line.ts";
 
 Deno.test("pmail events search: it joins unquoted words, and advises when they find nothing", async () => {
   const asked: (string | null)[] = [], notices: string[] = [];
   await using server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, ({ url }) => {
     asked.push(new URL(url).searchParams.get("q"));
     const search = { method: "text", complete: true, scanned: 3, searched_back_to: null };
-    return Response.json({ data: [], next_cursor: null, search });
+    return asService(Response.json({ data: [], next_cursor: null, search }));
   });
   const command = eventListCommands.find(({ name }) => name === "events search")!;
   const { values, args } = readLine(command, ["order", "--limit", "5", "1001"]);

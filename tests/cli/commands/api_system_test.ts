@@ -100,8 +100,8 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
   await t.step("endpoints rotate makes a new secret", async () => {
     const rotated = await json(env, ["webhooks", "rotate", hook, "--overlap-hours", "1"]);
     assert.notEqual(rotated.secret, receiver.secrets.get("/in"));
-    const replaced = await json(env, ["endpoints", "rotate", hook, "--keep-previous"]);
-    assert.equal(replaced.previous_secret_expires_at, rotated.previous_secret_expires_at);
+    const replaced = await json(env, ["endpoints", "rotate", hook]);
+    assert.deepEqual(replaced.older_secrets_expire_at, [rotated.previous_secret_expires_at]);
     receiver.secrets.set("/in", replaced.secret);
     assert.equal((await json(env, ["webhooks", "test", hook])).status, "succeeded");
     assert.equal(receiver.accepted("/in").at(-1)!.error, null);
@@ -287,7 +287,7 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
         url,
         "--external-id",
         "whk_123",
-        ...scope,
+        ...scope.length > 0 ? scope : ["--all-tenants"],
       ]);
       assert.equal((await json(env, ["webhooks", "show", "whk_123", ...scope])).id, id);
     }

@@ -22,8 +22,8 @@ Deno.test(
     const tenant_id = await api.tenant(platform, "acme");
     const tenant = (await api.key({ level: "tenant", tenant_id, permissions: ["webhooks:manage"] })).secret;
     const cases: [key: string, options: string, outcome: string][] = [
-      [platform, "", "command_line"],
-      [partner, "", "command_line"],
+      [platform, "", "scope_needed"],
+      [partner, "", "scope_needed"],
       [platform, ` --tenant ${tenant_id} --all-tenants`, "command_line"],
       [platform, " --source stripe --all-tenants", "command_line"],
       [platform, ` --partner ${own}`, "scope_denied"],

@@ -126,7 +126,7 @@ Deno.test("types push: a file's types are registered, and what is wrong is said 
       assert.match(await output("generate", "--lang", "ts"), /of_version_1/);
       await output("archive", "order.payed");
       await write({ "order.payed": {} });
-      assert.deepEqual((await json(env, ["types", "push", file])).changed, ["order.payed"]);
+      assert.deepEqual((await json(env, ["types", "push", file, "--yes"])).changed, ["order.payed"]);
       const { archived, feature_flags } = await expecting(200, api("GET", path));
       assert.deepEqual([archived, feature_flags], [false, ["beta"]]);
       assert.match((await pmail(env, "types", "delete", "order.payed")).stderr, /--yes is needed/);
@@ -164,18 +164,12 @@ webhooks:
     assert.match(stderr, /^warning: orders\/create gets no example/m);
   });
 
-  await t.step("a tenant's key needs --tenant, and is told so", async () => {
+  await t.step("a tenant's key pushes to its own tenant", async () => {
     await write({ "order.own": { schema: true, example: 1 } });
     const own = { ...env, PM_API_KEY: await makeTenantKey(api, id) };
-    const { code, stderr } = await pmail(own, "types", "push", file);
-    assert.deepEqual(
-      [code, /order\.own: .* Nothing was changed\. .*--tenant/.test(stderr)],
-      [1, true],
-      stderr,
-    );
-    assert.deepEqual((await json(own, ["types", "push", file, "--tenant", "customer_42"])).new, [
-      "order.own",
-    ]);
+    assert.deepEqual((await json(own, ["types", "push", file])).new, ["order.own"]);
+    const again = await json(own, ["types", "push", file, "--tenant", "customer_42"]);
+    assert.deepEqual(again.unchanged, ["order.own"]);
   });
 
   await t.step("a file with faults changes nothing, and every fault is named", async () => {

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import net from "node:net";
 import { cachedBundle, NODE_MAIN } from "../../../tools/test/bundle_cache.ts";
 import { requireNode } from "../../../tools/test/nodes.ts";
+import { asService } from "../../support/command_line.ts";
 import { freePort } from "../../support/free_port.ts";
 import { type Ran, runProgram } from "../../support/within.ts";
 import { ON_NODE } from "./support.ts";
@@ -54,7 +55,7 @@ Deno.test(
       [response("502 Bad Gateway", "<html>"), /status 502/],
       [response("307 Moved\r\nlocation: /elsewhere"), /unexpected redirect/],
       ["", /other side closed/],
-      ["HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\n{", /other side closed/],
+      ["HTTP/1.1 200 OK\r\nrequest-id: req_1\r\ncontent-length: 9\r\n\r\n{", /other side closed/],
       ["SSH-2.0\r\n", /does not match the HTTP/],
     ];
     for (const [text, expected] of cases) {
@@ -77,7 +78,7 @@ Deno.test(
     await Deno.writeTextFile(trusted, authority.cert);
     await using server = Deno.serve(
       { hostname: "127.0.0.1", port: 0, cert, key, onListen() {} },
-      () => new Response(PAGE),
+      () => asService(new Response(PAGE)),
     );
     const address = `localhost:${server.addr.port}`, trusting = { NODE_EXTRA_CA_CERTS: trusted };
     await assertAsFetch(`https://${address}`, /certificate/);

@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { cachedBundle, NODE_MAIN } from "../../../tools/test/bundle_cache.ts";
 import { requireNode } from "../../../tools/test/nodes.ts";
+import { asService } from "../../support/command_line.ts";
 import { runLine } from "../../cli/commands/daily/support.ts";
 import { makePlace, startService } from "../../e2e/process/support/process.ts";
 import { ON_NODE } from "../../runtimes/node/support.ts";
@@ -36,7 +37,10 @@ function assertLight(line: string, ran: Ran): void {
 }
 
 function apiWith(body: unknown): AsyncDisposable & { env: Record<string, string> } {
-  const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, () => Response.json(body));
+  const server = Deno.serve(
+    { hostname: "127.0.0.1", port: 0, onListen() {} },
+    () => asService(Response.json(body)),
+  );
   const env = { PYLOTA_URL: `http://127.0.0.1:${server.addr.port}`, PYLOTA_KEY: "key" };
   return { env, [Symbol.asyncDispose]: () => server.shutdown() };
 }

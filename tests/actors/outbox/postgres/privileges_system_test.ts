@@ -8,7 +8,7 @@ import type { Connection, PgError } from "../../../../lib/postgres/connection.ts
 import sql from "../../../../lib/postgres/outbox.sql" with { type: "text" };
 import { readOutboxAccess } from "../../../../lib/postgres/outbox_access.ts";
 import { postgresPorts } from "../../../../runtimes/deno/sockets.ts";
-import { json } from "../../../cli/support.ts";
+import { json, pmail } from "../../../cli/support.ts";
 import { PSQL } from "../../../support/postgres.ts";
 import { runProgram } from "../../../support/within.ts";
 import { outbox, postgres, type World } from "./outbox_world.ts";
@@ -110,7 +110,13 @@ Deno.test(
       `${await releasedSql(RELEASES["0.12.0"])}${USAGE}, relay; grant select on pylota.outbox to shop`,
     );
     assert.match(await diagnose(w), /^failed: etl, reports can emit/);
-    const printed = await json({ PM_OUTBOX: w.server.url() }, ["outbox", "install"]);
+    const env = { PM_OUTBOX: w.server.url() };
+    assert.match(
+      (await pmail(env, "outbox", "install")).stderr,
+      /could no longer emit.*: etl, reports.*--yes/,
+    );
+    assert.match(await diagnose(w), /^failed: etl, reports can emit/, "nothing was changed");
+    const printed = await json(env, ["outbox", "install", "--yes"]);
     assert.deepEqual([printed.emitters, printed.denied], [kept, ["etl", "reports"]]);
     assert.deepEqual(await emitters(w), kept);
     assert.match(await diagnose(w), /^warning: etl can send events by writing/);

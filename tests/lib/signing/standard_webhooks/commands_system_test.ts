@@ -31,6 +31,7 @@ Deno.test("commands: pylota-webhooks listen passes verification and checks v2a w
   const { id, public_key } = await json(env, [
     "webhooks",
     "create",
+    "--all-tenants",
     "--url",
     url,
     "--v1a",
