@@ -117,7 +117,12 @@ Deno.test("target: every command refuses two stores or two databases, unless an 
   inFolder(async (folder) => {
     await using unused = terminalFor(() => assert.fail("nothing connects"), "");
     const database = `${new URL(unused.url).host}/shop`;
-    const env = { PM_STORE: `${folder}/a.db`, PM_OUTBOX: `postgres://u:hunter2@${database}` };
+    const env = {
+      PM_PORT: "0",
+      PM_HOST: "127.0.0.1",
+      PM_STORE: `${folder}/a.db`,
+      PM_OUTBOX: `postgres://u:hunter2@${database}`,
+    };
     await Deno.writeTextFile(`${folder}/env`, `PM_STORE=${folder}/b.db\nPM_OUTBOX=${env.PM_OUTBOX}2`);
     const option = `--env-file ${folder}/env`;
     const rests: Record<string, string> = {

@@ -29,7 +29,9 @@ async function assertAsFetch(url: string, expected: RegExp, env: Env = {}): Prom
 }
 
 const response = (head: string, body = ""): string =>
-  `HTTP/1.1 ${head}\r\nconnection: close\r\ncontent-length: ${new Blob([body]).size}\r\n\r\n${body}`;
+  `HTTP/1.1 ${head}\r\nrequest-id: req_1\r\nconnection: close\r\ncontent-length: ${
+    new Blob([body]).size
+  }\r\n\r\n${body}`;
 
 /** Responds to each request with `text`, also within a tunnel, and closes the connection. */
 async function serve(text: string): Promise<AsyncDisposable & { url: string; requests: string[] }> {
