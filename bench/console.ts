@@ -246,7 +246,15 @@ async function fill(
 function eventOf(tenant: TenantId, at: number, i: number): StoredEvent {
   const key = ulidFrom(at, realRandom.bytes(10)) as EventKey, id = `evt_${key}` as EventId;
   const scope = { tenant, partner: null, identity: null, about: null };
-  const envelope = { id, type: typeOf(i), occurredAt: at, tenant, identity: null, sequence: i + 1 };
+  const envelope = {
+    id,
+    type: typeOf(i),
+    occurredAt: at,
+    tenant,
+    identity: null,
+    owner: ownerOf(i),
+    sequence: i + 1,
+  };
   const body = buildEnvelope({ ...envelope, data: invoice(i) });
   return {
     key,

@@ -89,6 +89,9 @@ export class ApiError extends Error {
   }
 }
 
+/** The code of an event that can never be accepted as it is, while its `event_id` is in the store. It holds back no other. */
+export const ID_CONFLICT = "event_id_conflict";
+
 export const SEND_AGAIN = "Correct the listed fields and retry.";
 
 /** 400 with `details.errors[] = {path, message}`. */

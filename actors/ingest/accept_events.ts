@@ -22,6 +22,7 @@ import {
   type AppendDeps,
   appendEvents,
   BlockedOwners,
+  blocks,
   type IngestResult,
   refusal,
   type SentEvent,
@@ -140,7 +141,7 @@ async function acceptRest(
   }
 
   const blocked = request.inOrder ? new BlockedOwners(events.map(ownerNamedIn)) : undefined;
-  for (const [index, result] of results) if (result instanceof ApiError) blocked?.refuse(index);
+  for (const [index, result] of results) if (blocks(result)) blocked?.refuse(index);
   const { owners } = d, runner = checkpoints ?? keyedEvent ?? owners;
   const run: AppendDeps["run"] = (...command) => runner.run(...command);
   const appended = await appendEvents({ owners, types, newBudget, run, blocked }, admitted);

@@ -2,7 +2,7 @@
  * Appends validated events of any tenants and owners. Each is accepted or refused by itself, and those of one owner
  * stay in order. Up to a hundred of them form one command, and commands share commits.
  */
-import { ApiError, type FieldError } from "../../lib/errors.ts";
+import { ApiError, type FieldError, ID_CONFLICT } from "../../lib/errors.ts";
 import type { EventId, GivenId, TenantId } from "../../lib/ids.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import { isNobody, nobody, type OwnerRef } from "../../lib/store/rows/owners.ts";
@@ -65,6 +65,9 @@ export class BlockedOwners {
     return owner !== undefined && (this.#refused.get(owner) ?? index) < index;
   }
 }
+
+export const blocks = (result: IngestResult | undefined): boolean =>
+  result instanceof ApiError && result.code !== ID_CONFLICT;
 
 const heldBack = () =>
   new ApiError(
@@ -139,7 +142,7 @@ async function append(
   }
   for (const [i, index] of group.indexes.entries()) {
     results.set(index, outcomes[i]!);
-    if (outcomes[i] instanceof ApiError) d.blocked?.refuse(index);
+    if (blocks(outcomes[i])) d.blocked?.refuse(index);
   }
 }
 
@@ -148,7 +151,7 @@ async function appendEach(tx: Tx, events: readonly CustomEvent[], inOrder: boole
   const outcomes: IngestResult[] = [];
   for (const event of events) {
     try {
-      if (inOrder && outcomes.at(-1) instanceof ApiError) throw heldBack();
+      if (inOrder && blocks(outcomes.at(-1))) throw heldBack();
       const made = await tx.append(newEvent(event));
       const { id, duplicate, sequence } = made;
       outcomes.push({

@@ -34,7 +34,8 @@ import type { Appended, Tx } from "./owner.ts";
 import { Turn } from "./turn.ts";
 import { Cache, isUnexpired } from "../../lib/runtime/cache.ts";
 import type { SentExtras } from "../event_types/check_extras.ts";
-import { EXTRAS_VERSION } from "../../lib/store/versions/formats.ts";
+import { requireRepeat } from "./repeats.ts";
+import { EXTRAS_VERSION, type StoreFormat } from "../../lib/store/versions/formats.ts";
 import type { AudienceDeps, Receivers } from "../event_types/check_missing_forms.ts";
 import { ENDPOINT_CACHE_MS } from "../../lib/store/rows/endpoints.ts";
 
@@ -81,7 +82,7 @@ const OPEN_TYPES_VERSION = 4, CHANNELS_VERSION = 6;
 interface Carried {
   seqs: Map<string, { seq: number; versionstamp: string | null }>;
   /** Events appended here under ids of the caller's. No read of the store can see them yet. */
-  seen: Map<string, Appended>;
+  seen: Map<string, { made: Appended; data: string }>;
   /** Types that the operation registers. */
   types: Set<string>;
   /** An event on the operation. Its row tells later whether the operation was written. */
@@ -121,7 +122,8 @@ export function makeOutbox(deps: OutboxDeps) {
    * When that commit fails, another writer took the sequence number, or a tenant was deleted.
    * Then the operation is built again from the start.
    * @throws ApiError 400 for an unknown type, data its schema refuses or a bad owner key
-   * @throws ApiError 404 for an unknown tenant.
+   * @throws ApiError 404 for an unknown tenant
+   * @throws ApiError 409 for an `event_id` that another event has.
    */
   function append(operation: Atomic, event: OutboxEvent): Promise<Appended> {
     const carried: Carried = operations.get(operation) ??
@@ -131,20 +133,24 @@ export function makeOutbox(deps: OutboxDeps) {
       const { tenant, owner, type, event_id, channels, headers, versions, priority } = event;
       const name = `${tenant} ${owner} ${event_id}`;
       const seen = event_id === undefined ? undefined : carried.seen.get(name);
-      if (seen !== undefined) return { ...seen, duplicate: true };
+      // The data as JSON has it: dates are text, undefined members are gone.
+      const data = readJson(stringify(event.data) ?? "", "data");
+      if (seen !== undefined) {
+        requireRepeat({ ...seen.made, data: seen.data }, { type, data });
+        return { ...seen.made, duplicate: true };
+      }
       const [{ value: row }, deletions, { value: schema }] = await kv.getMany([
         tenantKeys.tenant(tenant),
         deletionKeys.deletionsUsed(),
         storeKeys.schema(),
       ]);
       if (row === null) throw notFound("tenant"); // else the error would be about the type
-      // The data as JSON has it: dates are text, undefined members are gone.
-      const data = readJson(stringify(event.data) ?? "", "data");
-      const run = <T>(owner: OwnerRef, command: (tx: Tx) => Promise<T> | T) =>
-        turnOnto(operation, carried, owner, row, command);
-      const registers = (row.policy?.unknown_types ?? deps.unknownTypes) === "register";
       // The library is no instance of the service, so it reads for itself which forms the store takes (U1).
-      if (schema !== null) requireReadable(writableVersion(schema, now()), event, catalogue);
+      const format = schema === null ? undefined : { version: writableVersion(schema, now()) };
+      const run = <T>(owner: OwnerRef, command: (tx: Tx) => Promise<T> | T) =>
+        turnOnto(operation, carried, { owner, tenant: row, format }, command);
+      const registers = (row.policy?.unknown_types ?? deps.unknownTypes) === "register";
+      if (format !== undefined) requireReadable(format.version, event, catalogue);
       const request = sender && registers ? eventTypes.sentBy(sender) : undefined,
         types = request ?? eventTypes;
       const made = await appendCustom({ owners: { run }, types }, customOwner(tenant, owner), {
@@ -166,7 +172,7 @@ export function makeOutbox(deps: OutboxDeps) {
         operation.check({ key: deletions.key, versionstamp: deletions.versionstamp });
         carried.guarded = true;
       }
-      if (event_id !== undefined) carried.seen.set(name, made);
+      if (event_id !== undefined) carried.seen.set(name, { made, data: data.text });
       return made;
     });
     carried.tail = appended.catch(() => {});
@@ -177,8 +183,7 @@ export function makeOutbox(deps: OutboxDeps) {
   async function turnOnto<T>(
     operation: Atomic,
     carried: Carried,
-    owner: OwnerRef,
-    tenant: TenantRow,
+    { owner, tenant, format }: { owner: OwnerRef; tenant: TenantRow; format: StoreFormat },
     command: (tx: Tx) => Promise<T> | T,
   ): Promise<T> {
     const name = `${owner.tenant} ${owner.id}`;
@@ -186,7 +191,7 @@ export function makeOutbox(deps: OutboxDeps) {
     const before = carried.seqs.get(name) ?? { seq: meta.value ?? 0, versionstamp: meta.versionstamp };
     const orders = ordering.value && !carried.seqs.has(name) ? await ordersOf(kv, tenant) : null;
     const turn = new Turn(
-      deps,
+      { ...deps, schema: format },
       owner,
       tenant,
       before,

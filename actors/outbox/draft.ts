@@ -7,7 +7,7 @@ import { invariant } from "../../lib/errors.ts";
 import { type EventKey, type GivenId, idOfKey, type Ids, ulidTime } from "../../lib/ids.ts";
 import { indexRoom } from "../../lib/store/events/event_index.ts";
 import { eventRowOf } from "../../lib/store/events/event_row.ts";
-import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";
+import { eventWrites, type StoredEvent, unpack } from "../../lib/store/events/event_store.ts";
 import type { PayloadLayout } from "../../lib/store/events/payload/layout.ts";
 import type { Key, KvKey } from "../../lib/store/key.ts";
 import { type Check, setRow, type Write } from "../../lib/store/kv.ts";
@@ -18,11 +18,20 @@ import { keyBytes } from "../../lib/store/commit/measure.ts";
 import type { Appended, NewEvent, Tx } from "./owner.ts";
 import type { Turn } from "./turn.ts";
 import { payloadBytes } from "../../lib/store/events/payload/extras.ts";
+import { allowsVersion, FORMAT_11 } from "../../lib/store/versions/formats.ts";
+import { dataOfEnvelope, requireRepeat } from "./repeats.ts";
 import { aboutOf, storedEventOf } from "./stored_event.ts";
 
 export interface Written {
   write: Write & { op: "set" | "delete" };
   bytes: number;
+}
+
+/** The event that an owner has under an id. */
+interface First {
+  appended: Appended;
+  checksum: EventAlias["checksum"];
+  body(): StoredEvent["body"] | Promise<StoredEvent["body"]>;
 }
 
 /** At most what the key of a new event's row takes: a family and a ULID. */
@@ -106,8 +115,14 @@ export class Draft implements Tx {
     const full = event.always ? null : this.turn.deps.storage?.refusal(this.tenant);
     // An owner's first event is no duplicate, and its commit checks that the owner still has no meta row.
     const isFirst = !full && this.turn.counts && this.seq === 0 && this.turn.meta.versionstamp === null;
-    const before = alias === null || isFirst ? null : await this.appendedAs(alias);
-    if (before !== null) return this.lastAppended = before;
+    const before = alias === null || isFirst ? null : await this.#firstUnder(alias);
+    if (before !== null) {
+      if (this.#mustMatch(event, before.appended)) {
+        const { appended, checksum } = before;
+        requireRepeat({ ...appended, checksum, data: dataOfEnvelope(await before.body()) }, event);
+      }
+      return this.lastAppended = before.appended;
+    }
     if (full) throw full;
     const place = { owner: this.owner, tenant: this.tenant, seq: this.turn.counts ? this.seq + 1 : null };
     const { staged } = event,
@@ -117,7 +132,9 @@ export class Draft implements Tx {
       this.delete(staged.marker.key);
     }
     this.seq = stored.seq ?? this.seq;
-    for (const write of staged?.writes ?? eventWrites(stored, aboutOf(event), this.#layoutFor(alias))) {
+    const omitsHead = allowsVersion(this.turn.deps.schema, FORMAT_11);
+    const writes = staged?.writes ?? eventWrites(stored, aboutOf(event), this.#layoutFor(alias), omitsHead);
+    for (const write of writes) {
       if (write.op === "set" && write.fresh) {
         this.keyBytes += FRESH_KEY_BYTES;
         this.fresh.push(write);
@@ -132,6 +149,15 @@ export class Draft implements Tx {
     this.lastAppended = appended(stored, alias, false);
     if (event.warnings !== undefined) this.lastAppended.warnings = event.warnings;
     return this.lastAppended;
+  }
+
+  /**
+   * Svix's API and the sources have rules of their own for a used id. A computed id that is the first event's stands
+   * for the same content.
+   */
+  #mustMatch(event: NewEvent, first: Appended): boolean {
+    return event.event_id !== undefined && !event.asMessage && this.owner.kind !== "source" &&
+      event.id !== first.id;
   }
 
   #layoutFor(alias: GivenId | null): PayloadLayout {
@@ -154,16 +180,24 @@ export class Draft implements Tx {
   }
 
   async appendedAs(alias: GivenId): Promise<Appended | null> {
+    return (await this.#firstUnder(alias))?.appended ?? null;
+  }
+
+  async #firstUnder(alias: GivenId): Promise<First | null> {
     const seen = await this.#aliasOf(alias);
     if (seen === null) return null;
-    const { key } = seen;
+    const { key, checksum } = seen;
     const here = this.events.find((event) => event.key === key) ?? this.turn.eventOf(key);
-    if (here !== undefined) return appended(here, alias, true);
+    if (here !== undefined) return { appended: appended(here, alias, true), checksum, body: () => here.body };
     const { kv } = this.turn.deps, row = eventRowOf(key, (await kv.get(eventKeys.event(key))).value);
     // A failover between the two reads may have lost the event together with its alias.
     if (!row && (await kv.get(eventKeys.eventAlias(alias, this.owner))).value?.key !== key) return null;
     const gone = { type: "", seq: 0, at: ulidTime(key) }; // pruned by retention; the alias still holds the id
-    return appended({ id: idOfKey(key), ...(row ?? gone), key }, alias, true);
+    return {
+      appended: appended({ id: idOfKey(key), ...(row ?? gone), key }, alias, true),
+      checksum,
+      body: async () => row && (await unpack(kv, key, row)).body,
+    };
   }
 }
 

@@ -24,6 +24,7 @@ import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { Cache, isUnexpired, MAX_ENTRIES } from "../../lib/runtime/cache.ts";
 import type { CommitDeps } from "../../lib/store/commit/committer.ts";
 import type { PayloadLayout } from "../../lib/store/events/payload/layout.ts";
+import type { StoreFormat } from "../../lib/store/versions/formats.ts";
 import { newLines, ordersOf } from "../../lib/store/orders.ts";
 import { fitted, type MemoryDeps } from "../../lib/memory.ts";
 import type { StagedEvent } from "./large_event.ts";
@@ -42,8 +43,8 @@ export interface NewEvent {
   /** Set for mailbox events and `identity.deleted`. */
   identity?: IdentityId | null;
   /**
-   * The producer's own id. If this owner has seen it before, nothing is appended and no number is spent. No
-   * receiver sees it: another owner may give the same one (O4).
+   * The producer's own id. If this owner has seen it before, nothing is appended and no number is spent, and
+   * another type or other data is refused. No receiver sees it: another owner may give the same one (O4).
    */
   event_id?: GivenId | undefined;
   /** The caller has just found no event under `event_id`. The commit checks that, in place of another read. */
@@ -109,6 +110,7 @@ export interface Tx {
   onCommit(listener: (versionstamp: string) => void): void;
   /** Called when a check of the commit has failed, before any command of the turn runs again. */
   onConflict(listener: () => void): void;
+  /** @throws ApiError 409 `event_id_conflict` */
   append(event: NewEvent): Promise<Appended>;
   /** What this command's last `append` returned. */
   readonly lastAppended: Appended | null;
@@ -142,6 +144,7 @@ export interface OwnerDeps extends CommitDeps, MemoryDeps {
   ids: Ids;
   /** Default: plain. */
   payloadLayout?: PayloadLayout;
+  schema?: StoreFormat;
   /** See `Owners`. */
   maxReads?: number;
   /** Who may store more. Absent where nobody is refused. */

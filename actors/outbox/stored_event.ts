@@ -50,6 +50,7 @@ export function storedEventOf(
     occurredAt: stored.at,
     tenant: stored.tenant,
     identity: stored.identity,
+    owner: stored.owner,
     sequence: stored.seq,
     data: event.data,
   }, maxBytes);

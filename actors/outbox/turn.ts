@@ -25,7 +25,7 @@ import { measure } from "../../lib/store/commit/measure.ts";
 import { Draft, nameOf, type Written } from "./draft.ts";
 import type { OwnerDeps, Tx } from "./owner.ts";
 
-type TurnDeps = Pick<OwnerDeps, "kv" | "now" | "ids" | "storage" | "maxReads" | "payloadLayout">;
+type TurnDeps = Pick<OwnerDeps, "kv" | "now" | "ids" | "storage" | "maxReads" | "payloadLayout" | "schema">;
 
 /**
  * Rows of others that a command of an owner may read. Its commit checks each, and the owner's counter

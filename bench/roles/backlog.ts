@@ -70,6 +70,7 @@ export function eventOf(i: number, ids: Ids, type = EVENT_TYPE, data = invoice(i
     occurredAt: at,
     tenant: TENANT,
     identity: null,
+    owner,
     sequence,
     data,
   });

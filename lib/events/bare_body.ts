@@ -9,7 +9,7 @@ import { invariant } from "../errors.ts";
 /** Names the event's type, which a bare body lacks. The signature does not cover it. */
 export const EVENT_TYPE_HEADER = "webhook-event-type";
 
-/** No value of the head holds a quote, so the first match is the field. */
+/** No value of the head holds a quote that is not escaped, so the first match is the field. */
 const DATA_FIELD = Buffer.from(',"data":'), TYPE_FIELD = Buffer.from(',"type":"');
 const QUOTE = 0x22;
 

@@ -2,7 +2,7 @@
  * The event envelope: made once, as the bytes that every attempt signs and sends (O3).
  *
  *   {"id":"evt_01K6…","type":"order.paid","api_version":"2026-10-01","occurred_at":"2026-10-02T08:15:02.417Z",
- *    "tenant_id":"ten_01K6…","identity_id":null,"sequence":7,"data":{"amount":42.50}}
+ *    "tenant_id":"ten_01K6…","identity_id":null,"owner":"order-1001","sequence":7,"data":{"amount":42.50}}
  */
 import { createHmac } from "node:crypto";
 import { type ApiError, invalidRequest } from "../errors.ts";
@@ -10,13 +10,7 @@ import { type EndpointId, type EventId, PREFIX, ulidFrom } from "../ids.ts";
 import { JsonText } from "../json/json.ts";
 import { MAX_ENVELOPE_BYTES } from "../limits.ts";
 
-/**
- * Every version of the envelope, the one in use last. Stored rows name the version of their head by its place
- * here (lib/store/events/event_row.ts). So add a version at the end, and never change what an old one's head
- * looks like (O3).
- */
-export const API_VERSIONS = ["2026-10-01"] as const;
-export const API_VERSION = API_VERSIONS[API_VERSIONS.length - 1]!;
+export const API_VERSION = "2026-10-01";
 
 /** What stands before an envelope's data. */
 export interface EnvelopeHead {
@@ -26,8 +20,12 @@ export interface EnvelopeHead {
   occurredAt: number;
   tenant: string | null;
   identity: string | null;
+  /** Whose events `sequence` counts. It is null in the envelope if `sequence` is. */
+  owner?: string | undefined;
   /** Null for events without an owner. */
   sequence: number | null;
+  /** A test event says so under its signature. */
+  test?: true | undefined;
 }
 
 export interface EnvelopeParts extends EnvelopeHead {
@@ -58,12 +56,29 @@ export function rfc3339(ms: number): string {
   return text;
 }
 
-/** An envelope's text up to the value of `data`. Only that value and a closing brace follow. */
-export function envelopeHead(e: EnvelopeHead, version: string): string {
-  return `{"id":"${e.id}","type":"${e.type}","api_version":"${version}","occurred_at":"${
+const opening = (e: EnvelopeHead): string =>
+  `{"id":"${e.id}","type":"${e.type}","api_version":"${API_VERSION}","occurred_at":"${
     rfc3339(e.occurredAt)
-  }","tenant_id":${quoted(e.tenant)},"identity_id":${quoted(e.identity)},"sequence":${e.sequence},"data":`;
-}
+  }","tenant_id":${quoted(e.tenant)},"identity_id":${quoted(e.identity)}`;
+
+/** An envelope's text up to the value of `data`. Only that value and a closing brace follow. */
+export const envelopeHead = (e: EnvelopeHead): string =>
+  `${opening(e)},"owner":${
+    e.sequence === null ? null : JSON.stringify(e.owner ?? null)
+  },"sequence":${e.sequence}${e.test ? ',"test":true' : ""},"data":`;
+
+/**
+ * Every head that an event was signed with, the one in use last. A stored row names its head by its place here
+ * (`lib/store/events/event_row.ts`). So add a head at the end, and never change what an earlier one writes (O3).
+ */
+export const ENVELOPE_HEADS: readonly ((e: EnvelopeHead) => string)[] = [
+  (e) => `${opening(e)},"sequence":${e.sequence},"data":`,
+  envelopeHead,
+];
+
+/** The `data` of `EnvelopeParts` as it goes out. */
+export const dataText = (data: unknown): string =>
+  data instanceof JsonText ? data.text : JSON.stringify(data);
 
 /**
  * The envelope's bytes, with the fields in the order shown above and no white space between them.
@@ -73,8 +88,7 @@ export function buildEnvelope(
   e: EnvelopeParts,
   maxBytes: number = MAX_ENVELOPE_BYTES,
 ): Uint8Array<ArrayBuffer> {
-  const data = e.data instanceof JsonText ? e.data.text : JSON.stringify(e.data);
-  const bytes = encoder.encode(`${envelopeHead(e, API_VERSION)}${data}}`);
+  const bytes = encoder.encode(`${envelopeHead(e)}${dataText(e.data)}}`);
   if (bytes.length > maxBytes) throw tooLarge(bytes.length);
   return bytes;
 }

@@ -547,7 +547,8 @@ begin
         else '' end;
   end if;
   -- An event has at most 512 KiB, with what stands around its data.
-  if bytes + length(size_of.type) > 524086 then
+  if bytes + length(size_of.type)
+    + coalesce(octet_length(convert_to(to_json(size_of.owner)::text, 'UTF8')), 7) > 524077 then
     raise invalid_parameter_value using
       message = format('Cannot emit the event: its data has %s bytes%s, which is too much.', bytes,
         case when parts is not null then ' with its headers and versions' end),

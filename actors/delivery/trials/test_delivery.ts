@@ -84,7 +84,7 @@ export async function testDelivery(
   });
   if (example.asMessage) event.id = messageIdOfKey(event.key);
   const head = { id: event.id, occurredAt: event.at, tenant: tenant_id, identity: null, sequence: null };
-  event.body = buildEnvelope({ ...head, ...example });
+  event.body = buildEnvelope({ ...head, ...example, test: true });
   const output = await d.transformer.outputForTest(target.row, event);
   const started = d.now();
   const first = {

@@ -18,7 +18,8 @@ import {
 import { change } from "../../../lib/store/commit/change.ts";
 import type { Committer } from "../../../lib/store/commit/committer.ts";
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";
-import { eventWrites, type StoredEvent } from "../../../lib/store/events/event_store.ts";
+import { dataOfEnvelope, requireRepeat } from "../repeats.ts";
+import { eventWrites, type StoredEvent, unpack } from "../../../lib/store/events/event_store.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import type { Appended, NewEvent, Owners } from "../owner.ts";
@@ -85,7 +86,8 @@ export interface PlatformEventDeps {
 /**
  * Appends an event of a tenant. Its `event_id` is unique among the tenant's platform events. If it was seen
  * before, nothing is appended, and the first event is answered.
- * @throws ApiError 429 `storage_full`; 409 when the tenant sees an application's type of this name
+ * @throws ApiError 429 `storage_full`; 409 when the tenant sees an application's type of this name, or the first
+ * event is another one
  */
 export async function appendPlatformEvent(
   d: PlatformEventDeps,
@@ -103,7 +105,14 @@ export async function appendPlatformEvent(
     if (current.value === null) throw notFound("tenant"); // deleted, and still cached here
     const first = seen?.value?.key;
     const row = first && eventRowOf(first, (await d.kv.get(eventKeys.event(first))).value);
-    if (row) return { unit: null, result: asAppended({ key: first, type: row.type }, given, true) };
+    if (row) {
+      const { id, at, body } = await unpack(d.kv, first, row), { checksum } = seen.value!;
+      requireRepeat({ id, type: row.type, occurred_at: at, checksum, data: dataOfEnvelope(body) }, {
+        type,
+        data,
+      });
+      return { unit: null, result: asAppended({ key: first, type }, given, true) };
+    }
     const full = d.storage.refusal({ id: tenant });
     if (full !== null) throw full;
     const [taken, markers] = await Promise.all([

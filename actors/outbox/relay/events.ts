@@ -1,5 +1,5 @@
 /** The events of a relay's turn, and what becomes of those that the service refuses. */
-import { SEND_AGAIN } from "../../../lib/errors.ts";
+import { ID_CONFLICT, SEND_AGAIN } from "../../../lib/errors.ts";
 import { elementsOf, JsonText } from "../../../lib/json/json.ts";
 import { MAX_BODY_BYTES, MAX_ENVELOPE_BYTES, MAX_SENT_EVENTS } from "../../../lib/limits.ts";
 import { splitTypeColumn } from "./type_column.ts";
@@ -19,7 +19,11 @@ export interface Refusal {
 export const refusalThere = ({ code, message, fix }: Refusal): Refusal => ({
   code,
   message,
-  fix: fix === SEND_AGAIN ? "Correct the event in the outbox, or drop it." : fix,
+  fix: code === ID_CONFLICT
+    ? "Give the event another event_id in the outbox, or drop it."
+    : fix === SEND_AGAIN
+    ? "Correct the event in the outbox, or drop it."
+    : fix,
 });
 
 /** The same, or null for an event of a deleted tenant. That one leaves the outbox like an accepted one. */
@@ -74,13 +78,15 @@ export const jsonOf = ({ id, tenant, owner, type, event_id, data }: Waiting): st
   return `${head.slice(0, -1)},${extras},"data":${current}}`;
 };
 
-/** What stays, in order. Behind an event that was refused the later ones of its owner wait. */
+/** What stays, in order. Behind an event that was refused the later ones of its owner wait, unless its id was the cause. */
 export function keptOf(events: readonly Waiting[], refusals: ReadonlyMap<Waiting, Refusal | null>): Kept[] {
   const kept: Kept[] = [], owners = new Set<string>();
   for (const event of events) {
     const refusal = refusals.get(event);
     if (refusal === null) continue; // the service has it
-    const owner = event.owner === null ? null : JSON.stringify([event.tenant, event.owner]);
+    const owner = event.owner === null || refusal?.code === ID_CONFLICT
+      ? null
+      : JSON.stringify([event.tenant, event.owner]);
     const isFirst = owner === null || !owners.has(owner);
     kept.push({ event, refusal: isFirst && refusal !== undefined ? refusal : null });
     if (owner !== null) owners.add(owner);

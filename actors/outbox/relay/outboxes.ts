@@ -166,6 +166,8 @@ export function correction(
   const problem = invisibleProblem(tenant);
   const change = problem !== null && message.includes(problem)
     ? `tenant = ${sqlText(withoutInvisible(tenant))}`
+    : message.includes("its event_id belongs to")
+    ? "event_id = '…'"
     : isForUnknownType(message) || /(^|: )type: /.test(message)
     ? "type = '…'"
     : /(^|: )headers[.:]/.test(message)

@@ -10,6 +10,7 @@
  * before, for as long as any transaction might still see it. A commit becomes visible some time after it got its
  * position. So the floor rises only to a position below which no transaction is still to commit.
  */
+import { ID_CONFLICT } from "../../../lib/errors.ts";
 import { type Connection, NO_TIME_LIMIT, PgError } from "../../../lib/postgres/connection.ts";
 import { isDirect } from "../../../lib/postgres/pooler.ts";
 import { type OriginSource, SessionClaim } from "./claim/session_claim.ts";
@@ -27,6 +28,7 @@ import {
   DUE,
   EVICT,
   EXCLUSIVE_USE,
+  GO_ON,
   KEEP,
   keysOf,
   LOCKS,
@@ -179,6 +181,7 @@ export class Queue implements OutboxSession {
       `${batch} ${place}`,
       refusal === null ? { position } : { position, refusal: stored(refusal), soon: isPassing(refusal) },
     ]);
+    const conflicts = kept.filter(({ refusal }) => refusal?.code === ID_CONFLICT).map(({ event }) => event);
     await Promise.all([
       receipt !== undefined && this.#retained?.add(keys, receipt),
       sent.length > 0 && this.#rows(DELETE, keys),
@@ -187,6 +190,7 @@ export class Queue implements OutboxSession {
         ...keysOf(kept.map(({ event }) => event)),
         JSON.stringify(Object.fromEntries(rows)),
       ]),
+      conflicts.length > 0 && this.#rows(GO_ON, keysOf(conflicts)),
       next !== null && !this.#repairsItself && deleteFinishedCommits(this.#rows, next),
       // Behind a pooler, a statement after the commit would have neither the turn's session nor its settings.
       next !== null && !this.isDirect && this.#passed(next),

@@ -1,4 +1,5 @@
 /** The SQL of a relay's turn (`queue.ts`). It works on every version of the outbox. */
+import { ID_CONFLICT } from "../../../lib/errors.ts";
 import { MAX_SENT_EVENTS, SECOND_MS } from "../../../lib/limits.ts";
 import { SERVER_START } from "../../../lib/postgres/pooler.ts";
 import { MAX_TURN_BYTES, type Waiting } from "./events.ts";
@@ -51,8 +52,11 @@ export const BEGIN = "begin isolation level read committed;";
 /** Of the event `e`. It is part of the event's id, so it must not depend on how a server's version rounds. */
 export const EMITTED_AT =
   "greatest(0, (extract(epoch from date_trunc('milliseconds', e.created_at)) * 1000)::bigint) as emitted_at";
+/** Whether a row is in its owner's line. One that stays because of its id is beside the line, and holds back nothing. */
+const inLine = (row: string): string =>
+  `${row}.position is not null and ${row}.refusal ->> 'code' is distinct from '${ID_CONFLICT}'`;
 export const HELD = `exists (
-    select from pylota.outbox b where b.tenant = e.tenant and b.owner = e.owner and b.position is not null
+    select from pylota.outbox b where b.tenant = e.tenant and b.owner = e.owner and ${inLine("b")}
   )`;
 
 /**
@@ -85,10 +89,10 @@ export const DUE = `select * from (
       select * from pylota.outbox where retry_at is not null and retry_at not between now() and clock_timestamp() + ${MAX_RETRY_DELAY}
         order by retry_at limit ${MAX_OWNERS} for update skip locked
     ) first cross join lateral (
-      select first.* where first.owner is null
+      select first.* where first.owner is null or not (${inLine("first")})
       union all (
         select * from pylota.outbox o
-          where o.tenant = first.tenant and o.owner = first.owner and o.position is not null
+          where o.tenant = first.tenant and o.owner = first.owner and ${inLine("o")} and ${inLine("first")}
           order by o.position, o.place limit ${MAX_OF_OWNER}
       )
     ) e
@@ -119,6 +123,17 @@ export const KEEP = `update pylota.outbox o set (position, refusal, refused_at, 
       end
     from jsonb_to_record($3::jsonb -> concat(o.batch, ' ', o.place)) kept (position bigint, refusal text, soon bool)
   ) where ${LISTED}`;
+
+/**
+ * Makes the lines of the listed rows' owners go on. The outbox's trigger makes an owner's oldest row due, which may be
+ * beside the line.
+ */
+export const GO_ON = `update pylota.outbox set retry_at = now() where retry_at is null and ctid = any(array(
+    select head.ctid from (select distinct tenant, owner from pylota.outbox where ${LISTED}) e cross join lateral (
+      select ctid from pylota.outbox b where b.tenant = e.tenant and b.owner = e.owner and ${inLine("b")}
+        order by position, place limit 1
+    ) head
+  ))`;
 
 /** Transactions that may have a position and are still to commit. One without a process is prepared. */
 export const COMMITTING = `select virtualtransaction as name, pid from pg_locks

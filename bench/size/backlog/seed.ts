@@ -61,7 +61,7 @@ export function seedPending(file: string, shape: Shape, shards: number, count: n
     const insert = db.prepare("insert into kv (k, v, v_encoding, version) values (?, ?, ?, 1)");
     for (let i = 0; i < count; i++) {
       const event = eventOf(i, shape, tail, ids), job = jobWrite(event, i % shape.tenants, i % shards, ids);
-      for (const write of [...eventWrites(event), ...indexWrites([event]), job]) {
+      for (const write of [...eventWrites(event, {}, "plain", true), ...indexWrites([event]), job]) {
         const { key, value } = write as SetWrite, { bytes, encoding } = encodeValue(value);
         insert.run(Buffer.from(encodeKey(key), "latin1"), bytes, encoding);
       }
@@ -84,10 +84,11 @@ const linesOf = ({ eventKb }: Shape): object[] =>
 function eventOf(i: number, { tenants }: Shape, tail: Buffer, ids: Ids): StoredEvent {
   const key = ids.ulid() as EventKey, id = `evt_${key}` as EventId, type = EVENT_TYPE;
   const tenant = tenantId(i % tenants), at = Date.now(), data = { ...invoice(i), lines: undefined };
-  const head = buildEnvelope({ id, type, occurredAt: at, tenant, identity: null, sequence: 1, data });
+  const owner = `order-${key}`;
+  const head = buildEnvelope({ id, type, occurredAt: at, tenant, identity: null, owner, sequence: 1, data });
   const body = Buffer.concat([head.subarray(0, -"}}".length), tail]);
   const scope = { tenant, partner: null, identity: null, about: null };
-  return { key, id, type, ...scope, kind: "custom", owner: `order-${key}`, seq: 1, at, body };
+  return { key, id, type, ...scope, kind: "custom", owner, seq: 1, at, body };
 }
 
 function jobWrite({ key, id, type, at }: StoredEvent, endpoint: number, shard: number, ids: Ids): Write {

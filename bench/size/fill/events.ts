@@ -92,7 +92,7 @@ function shopOf(number: number, endpoint: EndpointRow, caller: string): Shop {
     caller,
     fingerprint: fingerprintOf(HASH_KEY, "POST", "/v1/events", "application/json", request),
     sample,
-    row: (eventWrites(sample, {}, "compressed")[0] as SetWrite).value as Uint8Array,
+    row: (eventWrites(sample, {}, "compressed", true)[0] as SetWrite).value as Uint8Array,
   };
 }
 

@@ -31,7 +31,16 @@ const MAX_WARNINGS = 5;
 const MAX_STEPS = 300_000;
 const OUT_OF_STEPS = Symbol("the review took its steps");
 /** Of our envelope and of Outpost's. */
-const ENVELOPE_FIELDS = new Set(["type", "topic", "tenant", "tenant_id", "occurred_at", "time", "sequence"]);
+const ENVELOPE_FIELDS = new Set([
+  "type",
+  "topic",
+  "tenant",
+  "tenant_id",
+  "occurred_at",
+  "time",
+  "owner",
+  "sequence",
+]);
 const NOT_THE_ENVELOPE =
   "is not a known field of the event's data, and a filter does not see the envelope. " +
   "Choose types with the endpoint's events";

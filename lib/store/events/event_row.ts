@@ -12,7 +12,7 @@
  *         + 64: it has channels
  *         + 128: it has a raw type
  *     3   body: 0 erased, 1 in chunk rows or compressed, 2 the envelope
- *         3 + n: its data alone, under the head of API_VERSIONS[n]
+ *         3 + n: its data alone, under the head ENVELOPE_HEADS[n]
  *     4…  the ids that are there, the type, the owner, the sequence (0: none), `at`,
  *         the channels (one text, joined by commas), the raw type, the item types (as the channels),
  *         then the number of chunk rows, or the body's bytes to the end
@@ -38,7 +38,7 @@
  */
 import { Buffer } from "node:buffer";
 import { concatBytes } from "../../bytes.ts";
-import { API_VERSIONS, envelopeHead } from "../../events/envelope.ts";
+import { ENVELOPE_HEADS } from "../../events/envelope.ts";
 import { invariant } from "../../errors.ts";
 import { type EventId, type EventKey, idOfKey, PREFIX, SOURCE_NAMES, ulidTime } from "../../ids.ts";
 import { MAX_LARGE_PAYLOAD_BYTES } from "../../limits.ts";
@@ -71,7 +71,7 @@ invariant(
 );
 const NO_ID = 0, PLAIN_ID = 1, OTHER_ID = 2;
 const ERASED = 0, CHUNKS = 1, ENVELOPE = 2, DATA = 3;
-const NEWEST = API_VERSIONS.length - 1;
+const NEWEST = ENVELOPE_HEADS.length - 1;
 /** Characters of a prefix with its underscore, and of an id. */
 const PREFIX_LENGTH = 4, ID_LENGTH = 30;
 const CLOSING_BRACE = 0x7d;
@@ -84,18 +84,22 @@ const WIDE = /[^\x00-\xff]/;
 let scratch = new Uint8Array(1_024);
 let end = 0;
 
-/** The values to store under an event's key and under those of its chunks. */
+/**
+ * The values to store under an event's key and under those of its chunks.
+ * @param omitsHead false while a release may be running that does not know the newest head (U1)
+ */
 export function encodeEvent(
   key: EventKey,
   row: EventRow & { body: Uint8Array },
   layout: PayloadLayout,
+  omitsHead: boolean = true,
 ): { value: Uint8Array<ArrayBuffer>; chunks: Uint8Array[] } {
   const { body } = row, isLarge = body.length > MAX_CHUNK_BYTES;
   if (layout === "plain" && isLarge) {
     const chunks = cutIntoChunks(body);
     return { value: encodeEventRow(key, { ...row, body: chunks.length }), chunks };
   }
-  const { form, stored } = withoutHead(key, row, body);
+  const { form, stored } = omitsHead ? withoutHead(key, row, body) : { form: ENVELOPE, stored: body };
   if (layout === "plain" || stored.length < MIN_COMPRESSED_BYTES) {
     putFields(key, row, form);
     return { value: rowEndingIn(stored), chunks: [] };
@@ -216,19 +220,20 @@ function padNumber(): void {
   scratch[end++] = 0;
 }
 
-const headOf = (key: EventKey, row: Omit<EventRow, "body">, version: string): string =>
-  envelopeHead({
+const headOf = (key: EventKey, row: Omit<EventRow, "body">, place: number): string =>
+  ENVELOPE_HEADS[place]!({
     id: row.id ?? idOfKey(key),
     type: row.type,
     occurredAt: row.at,
     tenant: row.tenant,
     identity: row.identity,
+    owner: row.owner,
     sequence: row.seq,
-  }, version);
+  });
 
 /** How many bytes of the envelope need not be stored. 0 if it does not begin as its fields say. */
 function headLength(key: EventKey, row: EventRow, body: Uint8Array): number {
-  const head = headOf(key, row, API_VERSIONS[NEWEST]!), { length } = head;
+  const head = headOf(key, row, NEWEST), { length } = head;
   if (body.length <= length || body[body.length - 1] !== CLOSING_BRACE) return 0;
   // Compared as texts of one byte a character, not as UTF-8: then equal texts are equal bytes, whatever they
   // hold.
@@ -327,7 +332,7 @@ class PackedRow implements StoredRow {
 
   join(chunks: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
     if (this.#form === CHUNKS) return concatBytes(chunks);
-    const head = this.#form < DATA ? null : headOf(this.#key, this, API_VERSIONS[this.#form - DATA]!);
+    const head = this.#form < DATA ? null : headOf(this.#key, this, this.#form - DATA);
     let stored = this.#bytes.subarray(this.#from);
     if (this.#expandsTo !== null) {
       const frame = chunks.length === 0 ? stored : concatBytes([stored, ...chunks]);

@@ -4,6 +4,7 @@
  * `eventWrites` makes the rows, which go into the commit of the owner's state (O1). `loadEvents` reads them
  * back, with the same bytes (O3). The index by tenant and partner is in `event_index.ts`.
  */
+import { crc32 } from "node:zlib";
 import { invariant } from "../../errors.ts";
 import { encodeEvent, eventRowOf, type StoredRow } from "./event_row.ts";
 import {
@@ -17,7 +18,8 @@ import {
 import { MAX_ENVELOPE_BYTES } from "../../limits.ts";
 import { after } from "../key.ts";
 import { getAll, type Kv, MAX_GET_MANY_KEYS, setRow, type Write } from "../kv.ts";
-import { type EventIndexRow, eventKeys, type EventRow } from "../rows/events.ts";
+import { type EventAlias, type EventIndexRow, eventKeys, type EventRow } from "../rows/events.ts";
+import { bareBody } from "../../events/bare_body.ts";
 import { ENDPOINT_EVENTS, type MatchEvent } from "../../events/match.ts";
 import type { PayloadLayout } from "./payload/layout.ts";
 import { type Body, prefetchBodies, readBody } from "./payload/read_bodies.ts";
@@ -56,11 +58,13 @@ export interface EventAbout {
 /**
  * The rows of a new event, without those of the index: `indexWrites` makes them for all events of a commit.
  * An id that was given or computed also gets an alias row. The caller checks that it was absent.
+ * @param omitsHead see `encodeEvent`. It needs store format 11.
  */
 export function eventWrites(
   event: StoredEvent,
   { given, message, fingerprint }: EventAbout = {},
   layout: PayloadLayout = "plain",
+  omitsHead: boolean = false,
 ): Write[] {
   const { key } = event, body = event.extras?.payload ?? event.body;
   invariant(body !== null, "O3");
@@ -81,7 +85,7 @@ export function eventWrites(
   if (event.raw_type !== undefined) row.raw_type = event.raw_type;
   if (event.item_types !== undefined) row.item_types = event.item_types;
   if (event.low) row.low = true;
-  const { value, chunks } = encodeEvent(key, row, layout);
+  const { value, chunks } = encodeEvent(key, row, layout, omitsHead);
   const writes: Write[] = [setRow(eventKeys.event(key), value, { fresh: true })];
   chunks.forEach((chunk, i) => writes.push(setRow(eventKeys.eventChunk(key, i), chunk, { fresh: true })));
   if (event.tenant === null) {
@@ -96,10 +100,16 @@ export function eventWrites(
   const alias = given ?? (row.id === undefined || followsFromKey(row.id, key) ? undefined : row.id);
   if (alias !== undefined && event.tenant !== null) {
     const producer = { kind: event.kind, tenant: event.tenant, id: event.owner };
-    writes.push(setRow(eventKeys.eventAlias(alias, producer), fingerprint ? { key, fingerprint } : { key }));
+    const value: EventAlias = { key };
+    if (fingerprint) value.fingerprint = fingerprint;
+    else if (given !== undefined) value.checksum = dataChecksum(bareBody(event.body!));
+    writes.push(setRow(eventKeys.eventAlias(alias, producer), value));
   }
   return writes;
 }
+
+/** See `EventAlias`. */
+export const dataChecksum = (data: string | Uint8Array): number => crc32(data);
 
 export type RowFilter = (row: StoredRow, key: EventKey) => boolean;
 

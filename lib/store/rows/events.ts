@@ -65,6 +65,8 @@ export const eventAlias = z.object({
   key: id<EventKey>(),
   /** Tells a source's delivery from others with the same id, also after its payload is erased. */
   fingerprint: z.string().optional(),
+  /** Of the data's bytes. It tells a repeat from another event once the payload is erased. */
+  checksum: z.int().optional(),
 });
 export type EventAlias = z.infer<typeof eventAlias>;
 

@@ -66,7 +66,9 @@ export function webhook(type: EventType): Json {
                 occurred_at: { type: "string", format: "date-time" },
                 tenant_id: { ...id("ten"), type: ["string", "null"] },
                 identity_id: mailbox ? id("idn") : { type: "null" },
+                owner: { type: type.owner === "platform" ? "null" : "string" },
                 sequence: type.owner === "platform" ? { type: "null" } : { type: "integer", minimum: 1 },
+                test: { const: true, description: "Present in a test event, whose data is an example." },
                 data: {
                   ...schemaOf(type.data, "output"),
                   examples: [type.example],

@@ -115,14 +115,19 @@ export class Queue {
     const blocked = new Set(), changed = new Set();
     for (const row of batch) {
       const refusal = results.get(row);
-      if (refusal === null) {
+      const isConflict = refusal?.code === "event_id_conflict";
+      if (isConflict) {
+        // It gets a line of its own, so that it holds back nothing.
+        this.#run(`update pylota_outbox set line = id where ${THIS_ROW}`, row.position, row.id);
+        this.#refuse(row, refusal, now);
+      } else if (refusal === null) {
         this.#run(`delete from pylota_outbox where ${THIS_ROW}`, row.position, row.id);
       } else if (refusal !== undefined && !blocked.has(row.line)) {
         this.#refuse(row, refusal, now);
       } else if (!row.is_held) {
         this.#run(`update pylota_outbox set is_held = 1 where ${THIS_ROW}`, row.position, row.id);
       }
-      if (refusal !== null) blocked.add(row.line);
+      if (refusal !== null && !isConflict) blocked.add(row.line);
       if (refusal !== null || row.is_held) changed.add(row.line);
     }
     for (const line of changed) this.#scheduleLine(line, now);

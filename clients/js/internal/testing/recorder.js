@@ -8,8 +8,18 @@ const SENDING_ROUTE = /^POST \/v1(?:\/tenants\/([^/]+)\/owners\/([^/]+))?\/event
 const STATUSES = {
   invalid_request: 400,
   idempotency_conflict: 409,
+  event_id_conflict: 409,
   needs_service: 400,
 };
+
+const sortedJson = (value) =>
+  JSON.stringify(
+    value,
+    (_, part) =>
+      part?.constructor === Object
+        ? Object.fromEntries(Object.keys(part).sort().map((name) => [name, part[name]]))
+        : part,
+  );
 
 export class RecordingPylota extends Pylota {
   #log = new EventLog();
@@ -82,7 +92,9 @@ class EventLog {
     // An owner's batch is accepted as a whole or not at all.
     const ids = { tenant: decodeURIComponent(tenant), owner: decodeURIComponent(owner) };
     const owned = events.map((event) => ({ ...event, ...ids })),
-      refused = owned.map(checkEvent).find(Boolean);
+      refused = owned.map((event, i) => checkEvent(event) ?? this.#conflict(event, owned.slice(0, i))).find(
+        Boolean,
+      );
     if (refused) return refused;
     const data = owned.map((event) => this.#append(event));
     const sequence = Math.max(...data.map(({ event }) => event.sequence));
@@ -98,7 +110,9 @@ class EventLog {
       const owner = JSON.stringify([event?.tenant, event?.owner]), refused = checkEvent(event);
       if (refused && inOrder && event?.owner) blocked.add(owner);
       if (refused) return refused;
-      if (!blocked.has(owner)) return { tenant_id: this.#tenantId(event.tenant), ...this.#append(event) };
+      if (!blocked.has(owner)) {
+        return this.#conflict(event) ?? { tenant_id: this.#tenantId(event.tenant), ...this.#append(event) };
+      }
       return refusal(
         "held_back",
         "Cannot accept the event: an earlier one of its owner was refused.",
@@ -107,13 +121,31 @@ class EventLog {
     });
   }
 
+  /** @param {object[]} [pending] the events before it in a batch that is not recorded yet */
+  #conflict({ tenant, owner, event_id, type, data }, pending = []) {
+    if (!event_id) return null;
+    const first =
+      this.#owners.get(JSON.stringify([this.#tenantId(tenant), owner]))?.byId.get(event_id)?.sent ??
+        pending.find((other) => other.event_id === event_id);
+    if (first === undefined || first.type === type && sortedJson(first.data) === sortedJson(data)) {
+      return null;
+    }
+    return refusal(
+      "event_id_conflict",
+      `Cannot accept the event: its event_id belongs to an event with ${
+        first.type === type ? "other data" : `the type ${first.type}`
+      }.`,
+      "Give each event an event_id of its own, and repeat an event with the same type and data.",
+    );
+  }
+
   #append(sent) {
     const { type, event_id = null } = sent, name = JSON.stringify([this.#tenantId(sent.tenant), sent.owner]);
     if (!this.#owners.has(name)) this.#owners.set(name, { sequence: 0, byId: new Map() });
     const owner = this.#owners.get(name);
-    if (owner.byId.has(event_id)) return { event: owner.byId.get(event_id), duplicate: true };
+    if (owner.byId.has(event_id)) return { event: owner.byId.get(event_id).event, duplicate: true };
     const event = { id: randomId("evt"), event_id, type, sequence: sent.owner ? ++owner.sequence : null };
-    if (event_id !== null) owner.byId.set(event_id, event);
+    if (event_id !== null) owner.byId.set(event_id, { event, sent });
     this.events.push(
       Object.fromEntries(Object.entries(sent).filter(([name, value]) => value !== null || name === "data")),
     );

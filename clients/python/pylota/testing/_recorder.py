@@ -17,7 +17,7 @@ from ._sign import random_id
 Client = TypeVar("Client", bound=Union[Pylota, AsyncPylota])
 
 SENDING_ROUTE = re.compile("POST /v1(?:/tenants/([^/]+)/owners/([^/]+))?/events(/batch)?")
-STATUSES = {"idempotency_conflict": 409}
+STATUSES = {"idempotency_conflict": 409, "event_id_conflict": 409}
 
 
 class Recorder:
@@ -71,7 +71,7 @@ class _EventLog:
         self.parse_float = parse_float
         self.events: List[Json] = []
         self._by_key: Dict[str, Tuple[Request, Json]] = {}
-        self._by_event_id: Dict[object, Json] = {}
+        self._by_event_id: Dict[object, Tuple[Json, Json]] = {}
         self._sequences: Dict[object, int] = {}
         self._tenant_ids: Dict[str, str] = {}
 
@@ -105,8 +105,9 @@ class _EventLog:
         # An owner's batch is accepted as a whole or not at all.
         ids = {"tenant": unquote(tenant), "owner": unquote(owner)}
         owned: List[Any] = [{**event, **ids} if isinstance(event, dict) else event for event in events]
-        for refused in filter(None, map(check_event, owned)):
-            return refused
+        for index, event in enumerate(owned):
+            if refused := check_event(event) or self._conflict(event, owned[:index]):
+                return refused
         data = [self._append(event) for event in owned]
         sequence = max(one["event"]["sequence"] for one in data)
         shown = {"tenant_id": self._tenant_id(ids), "key": ids["owner"], "sequence": sequence}
@@ -123,19 +124,32 @@ class _EventLog:
             elif owner in blocked:
                 message = "Cannot accept the event: an earlier one of its owner was refused."
                 refused = refusal("held_back", message, "Send both again.")
+            refused = refused or self._conflict(event, [])
             results.append(refused or {"tenant_id": self._tenant_id(event), **self._append(event)})
         return results
+
+    def _conflict(self, event: Json, pending: List[Json]) -> Optional[Json]:
+        """`pending` holds the events before it in a batch that is not recorded yet."""
+        event_id = event.get("event_id")
+        recorded = self._by_event_id.get(((self._tenant_id(event), event.get("owner")), event_id))
+        first = recorded[1] if recorded else next((one for one in pending if one.get("event_id") == event_id), None)
+        if event_id is None or first is None or (first["type"], first["data"]) == (event["type"], event["data"]):
+            return None
+        differs = "other data" if first["type"] == event["type"] else f"the type {first['type']}"
+        message = f"Cannot accept the event: its event_id belongs to an event with {differs}."
+        fix = "Give each event an event_id of its own, and repeat an event with the same type and data."
+        return refusal("event_id_conflict", message, fix)
 
     def _append(self, sent: Json) -> Json:
         sent = {name: value for name, value in sent.items() if value is not None or name == "data"}
         owner, event_id = (self._tenant_id(sent), sent.get("owner")), sent.get("event_id")
         if (owner, event_id) in self._by_event_id:
-            return {"event": self._by_event_id[owner, event_id], "duplicate": True}
+            return {"event": self._by_event_id[owner, event_id][0], "duplicate": True}
         if "owner" in sent:
             self._sequences[owner] = self._sequences.get(owner, 0) + 1
         event = dict(id=random_id("evt"), event_id=event_id, type=sent["type"], sequence=self._sequences.get(owner))
         if event_id is not None:
-            self._by_event_id[owner, event_id] = event
+            self._by_event_id[owner, event_id] = event, sent
         self.events.append(sent)
         return {"event": event, "duplicate": False}
 

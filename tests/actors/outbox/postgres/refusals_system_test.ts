@@ -43,3 +43,31 @@ Deno.test(
     assert.equal((await w.all(1))[0]!.type, type);
   }),
 );
+
+Deno.test(
+  "O4: an outbox's event under a used event_id stays with its reason, and its owner's line goes on",
+  postgres,
+  outbox(async (w) => {
+    const app = await w.open();
+    await emit(app, "order-1", { n: 0 }, { id: "paid" });
+    await emit(app, "order-1", { n: -1 }, { id: "paid" });
+    await emit(app, "order-1", { n: 1 });
+    w.relay();
+    assert.deepEqual((await w.all(2)).map(({ data }) => data.n), [0, 1]);
+    const refused = await eventually("people are told", () => w.told()?.refused.events[0]);
+    assert.equal(refused.code, "event_id_conflict");
+
+    // A line of more than one turn waits behind another refusal, and the trigger makes only the oldest row due.
+    await emit(app, "order-1", { n: 2 }, { type: "order.unknown" });
+    for (let n = 3; n < 230; n++) await emit(app, "order-1", { n });
+    await eventually("the line waits", async () => {
+      const [row] = await app.rows("select count(*) from pylota.outbox where position is not null");
+      return row!.count === "229";
+    });
+    await app.run("update pylota.outbox set type = 'order.paid' where type = 'order.unknown'");
+    assert.deepEqual((await w.all(230)).map(({ data }) => data.n), [...Array(230).keys()]);
+
+    await app.run(correction(refused).replace("…", "paid-again"));
+    assert.equal((await w.all(231)).at(-1)!.data.n, -1);
+  }),
+);

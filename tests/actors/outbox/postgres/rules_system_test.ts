@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { typeNameProblem } from "../../../../lib/events/type_names.ts";
 import { customOwner } from "../../../../actors/outbox/custom_owner.ts";
-import { API_VERSION, envelopeHead } from "../../../../lib/events/envelope.ts";
+import { envelopeHead } from "../../../../lib/events/envelope.ts";
 import { ApiError } from "../../../../lib/errors.ts";
 import type { TenantId } from "../../../../lib/ids.ts";
 import { givenId, tenantRef } from "../../../../lib/json/id_schemas.ts";
@@ -129,9 +129,10 @@ Deno.test(
       occurredAt: 0,
       tenant: `ten_${ULID}`,
       identity: null,
+      owner: "order-1",
       sequence: 1,
     };
-    const most = MAX_ENVELOPE_BYTES - envelopeHead(head, API_VERSION).length - "}".length;
+    const most = MAX_ENVELOPE_BYTES - envelopeHead(head).length - "}".length;
     const data = (bytes: number) => `{"é":"${"x".repeat(bytes - '{"é":""}'.length - 1)}"}`;
     await emit(app, "order-1", data(most));
     await assert.rejects(emit(app, "order-1", data(most + 1)), /too much/);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { MAX_OWNER_KEY_BYTES } from "../../../../actors/outbox/custom_owner.ts";
 import { encodeEventRow, eventRowOf } from "../../../../lib/store/events/event_row.ts";
-import { API_VERSIONS, buildEnvelope } from "../../../../lib/events/envelope.ts";
+import { buildEnvelope, ENVELOPE_HEADS } from "../../../../lib/events/envelope.ts";
 import { InvariantError } from "../../../../lib/errors.ts";
 import {
   type EventId,
@@ -206,5 +206,5 @@ Deno.test("upgrade: an object row of an earlier release reads as it is; none sta
   assert.equal(eventRowOf(KEY, null), null);
   const bytes = encodeEventRow(KEY, { ...ROW, body });
   assert.throws(() => eventRowOf(KEY, bytes.with(0, 4)), InvariantError);
-  assert.throws(() => eventRowOf(KEY, bytes.with(3, 3 + API_VERSIONS.length)), InvariantError);
+  assert.throws(() => eventRowOf(KEY, bytes.with(3, 3 + ENVELOPE_HEADS.length)), InvariantError);
 });

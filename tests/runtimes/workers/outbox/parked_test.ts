@@ -123,3 +123,23 @@ Deno.test(
     assert.match(rig.logged.join(), new RegExp(`dropped event ${id}`));
   }),
 );
+
+Deno.test(
+  "outbox: an event under a used event_id is parked, and holds up nothing",
+  withRig(async (rig) => {
+    for (const data of ["first", "second"]) {
+      rig.outbox.emit(TENANT, TYPE, data, { owner: "a", event_id: "paid" });
+    }
+    rig.emit("a", "same batch");
+    await rig.advance(1);
+    rig.emit("a", "later");
+    await rig.advance(1);
+    assert.deepEqual(rig.accepted, ["first", "same batch", "later"]);
+    const [parked] = rig.outbox.parked().data;
+    assert.deepEqual([parked!.error.code, parked!.event.data, parked!.held], [
+      "event_id_conflict",
+      "second",
+      0,
+    ]);
+  }),
+);
