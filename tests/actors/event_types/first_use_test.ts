@@ -39,7 +39,7 @@ Deno.test(
 );
 
 Deno.test(
-  "an event that is refused, or is a duplicate, registers nothing",
+  "an event that is refused registers nothing",
   registering(async (api) => {
     const { platform, p, q } = await world(api), key = p.key, good = { tenant: p.tenant, data: {} };
     await api.call("PUT", "/v1/event-types/strict.type", { key, body: { schema: false } });
@@ -53,7 +53,7 @@ Deno.test(
       ["another partner's tenant", { ...good, type, tenant: q.tenant }, 404],
       ["too large", { ...good, type, data: "x".repeat(MAX_ENVELOPE_BYTES) }, 400],
       ["a bad owner", { ...good, type, owner: "ä".repeat(200) }, 400],
-      ["a duplicate", { ...good, type, event_id: "once" }, 200],
+      ["a used id", { ...good, type, event_id: "once" }, 409],
       ["no name of a type", { ...good, type: "order paid" }, 400],
       ["a reserved name", { ...good, type: "webhook.test" }, 400],
       ["a built-in type in use", { ...good, type: "message.sent", tenant: q.tenant }, 400, q.key],

@@ -17,7 +17,7 @@ async function relayTo(api: Api, pathOf: (path: string) => string = String): Pro
   await api.call("PUT", "/v1/event-types/order.paid", { key, body: { schema: true, example: 1 } });
   const call = async (method: string, path: string, text: unknown): Promise<Json> => {
     const response = await api.call(method, pathOf(path), { key, body: JSON.parse(text as string) });
-    if (response.status !== 200) throw refusal(response.status, response.text, "");
+    if (response.status !== 200) throw refusal(response, response.text, "");
     return response.body;
   };
   const remote = new RemoteService({ call }, () => 0);

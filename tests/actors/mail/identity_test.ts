@@ -253,7 +253,7 @@ Deno.test(
 );
 
 Deno.test(
-  "O1: a deterministic event id seen before emits nothing and changes nothing, whatever it says now",
+  "O1: an event id seen before emits nothing and changes nothing, and refuses another event",
   withBox(async (box) => {
     const identity_id = box.owner.id;
     const event_id = "key-1" as GivenId;
@@ -262,17 +262,13 @@ Deno.test(
       data: { identity_id, kid: "k1" },
       event_id,
     });
-    const second = await emit(box, {
-      type: "identity.key_created",
-      data: { identity_id, kid: "k2" },
-      event_id,
-    });
-    assert.deepEqual([second.event?.id, second.event?.duplicate, second.state.emitted], [
-      first.event?.id,
-      true,
-      false,
-    ]);
-    assert.equal(second.event?.sequence, first.event?.sequence);
+    assert.equal(first.state.emitted, true);
+    await refuses(
+      box,
+      "event_id_conflict",
+      () => emit(box, { type: "identity.key_created", data: { identity_id, kid: "k2" }, event_id }),
+      "another key under the id",
+    );
     await refuses(
       box,
       "invalid_state",

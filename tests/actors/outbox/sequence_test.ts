@@ -93,8 +93,8 @@ Deno.test("O2: a deterministic id seen before spends no number and answers the f
   world(async (w) => {
     const tenant = await w.tenant();
     const event_id = w.first.ids.next("event") as EventId;
-    const [one] = await w.append(tenant, [{ event_id }]);
-    const [two, three] = await w.append(tenant, [{ event_id, data: { other: 1 } }, {}]);
+    const [one] = await w.append(tenant, [{ id: event_id }]);
+    const [two, three] = await w.append(tenant, [{ id: event_id, data: { other: 1 } }, {}]);
     assert.deepEqual([two!.duplicate, two!.key, two!.sequence], [true, one!.key, 1]);
     assert.equal(three!.sequence, 2);
     await w.settle();
@@ -107,8 +107,8 @@ Deno.test("O2: a batch of 100 events with ids of their own is one commit", () =>
     const tenant = await w.tenant();
     const event_ids = Array.from({ length: 100 }, () => w.first.ids.next("event") as EventId);
     const running = [
-      ...event_ids.slice(0, 30).map((event_id) => w.append(tenant, [{ event_id }])),
-      w.append(tenant, event_ids.map((event_id) => ({ event_id }))),
+      ...event_ids.slice(0, 30).map((event_id) => w.append(tenant, [{ event_id, data: {} }])),
+      w.append(tenant, event_ids.map((event_id) => ({ event_id, data: {} }))),
     ];
     const all = await w.done(Promise.all(running));
     assert.deepEqual(

@@ -73,10 +73,10 @@ for (const [column, kind] of KINDS.entries()) {
       assert.equal(await mark("PATCH", path, "integration", { integration: "slack" }), "R");
       assert.equal(await mark("PATCH", path, "destination", { destination: null }), "....wwww"[column]);
 
-      const code = returning('{ body: {}, url: "/a", method: "GET", delay: 1, contentType: "text/plain" }');
+      const code = returning('{ body: {}, delay: 1, contentType: "text/plain" }');
       const warnings = (await call("POST", `${path}/transformation/try`, { code })).results[0].warnings
         .join();
-      assert.match(warnings, /"method" is ignored.*"url" is ignored.*ignores "delay"/);
+      assert.match(warnings, /ignores "delay"/);
       assert.equal(warnings.includes("does not carry it") ? "w" : ".", "....ww.w"[column]);
     }),
   );

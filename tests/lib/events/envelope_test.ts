@@ -15,6 +15,7 @@ const PARTS = {
   occurredAt: 1_790_812_800_123,
   tenant: "ten_01JD0000000000000000000002",
   identity: null,
+  owner: "cart-1",
   sequence: 7,
 };
 
@@ -23,11 +24,11 @@ Deno.test("envelope: its fields have one order, with nothing between them", () =
     text(buildEnvelope({ ...PARTS, data: readJson('{"amount":1.50,"2":0,"1":-0}') })),
     '{"id":"evt_01JD0000000000000000000001","type":"order.paid","api_version":"2026-10-01",' +
       '"occurred_at":"2026-10-01T00:00:00.123Z","tenant_id":"ten_01JD0000000000000000000002","identity_id":null,' +
-      '"sequence":7,"data":{"amount":1.50,"2":0,"1":-0}}',
+      '"owner":"cart-1","sequence":7,"data":{"amount":1.50,"2":0,"1":-0}}',
   );
   assert.match(
     text(buildEnvelope({ ...PARTS, tenant: null, sequence: null, data: {} })),
-    /"tenant_id":null,.*"sequence":null,/,
+    /"tenant_id":null,.*"owner":null,"sequence":null,/,
   );
 });
 
@@ -41,6 +42,7 @@ Deno.test("envelope: any data reads back as it was given", async () => {
       occurred_at: "2026-10-01T00:00:00.123Z",
       tenant_id: PARTS.tenant,
       identity_id: null,
+      owner: "cart-1",
       sequence,
       data: JSON.parse(JSON.stringify(data)),
     });

@@ -311,7 +311,7 @@ Deno.test(
       `{"id":"${
         event!.id
       }","type":"order.paid","api_version":"2026-10-01","occurred_at":"2026-10-09T12:00:01.000Z",` +
-        `"tenant_id":"${lone}","identity_id":null,"sequence":1,"data":{"n":0}}`,
+        `"tenant_id":"${lone}","identity_id":null,"owner":"a","sequence":1,"data":{"n":0}}`,
     );
     assert.equal(answer.headers.get("content-type"), "application/json; charset=utf-8");
 

@@ -45,7 +45,7 @@ Deno.test(
     });
     const read = await api.call("GET", `/v1/events/${id}`, { key: loneKey });
     assert.ok(read.text.endsWith(`"sequence":null,"data":${written}}`), read.text);
-    const again = await send(paid({ event_id: "paid-1" }), loneKey); // a tenant's key need not name it
+    const again = await send(`{"type":"order.paid","event_id":"paid-1","data":${written}}`, loneKey); // a tenant's key need not name it
     assert.deepEqual([again.status, again.body], [200, { ...first.body, duplicate: true }]);
     for (const sequence of [1, 2]) {
       const event = await send(paid({ owner: "order-7", event_id: `n-${sequence}` }), loneKey);
@@ -286,7 +286,11 @@ Deno.test("send: a customer that is new is looked for once, however many events 
     kv.beforeRead = ([first]) => void (first === family && reads++);
     const events = Array.from({ length: 60 }, (_, i) => paid({ tenant: `new-${i % 20}` }));
     assert.ok(codesOf((await sendBatch(events)).body.data).every((code) => code === null));
-    assert.equal(reads, 3 * 20, "once each to find the tenant, to rule out a twin, and to create it");
+    assert.equal(
+      reads,
+      4 * 20,
+      "once each to find the tenant, for a twin, for one in another case, and to create it",
+    );
   }, { wrap: (store) => kv = watch(store) })();
 });
 

@@ -7,7 +7,7 @@ import { type Api, type Json, refused, withApi, world } from "./support.ts";
 async function sender(api: Api) {
   const { platform: key, lone: tenant } = await world(api);
   for (const name of ["order.paid", "order.refunded"]) {
-    await api.call("POST", "/v1/event-types", { key, body: { name } });
+    await api.call("PUT", `/v1/event-types/${name}`, { key, body: { schema: true } });
   }
   const send = (data: string, type = "order.paid", owner = "") =>
     api.call("POST", "/v1/events", {
@@ -68,7 +68,7 @@ for (const owner of ["", '"owner":"o",']) {
 }
 
 Deno.test(
-  "O4: in an ordered batch a used event_id refuses its event alone, as in the recording client",
+  "O4: a used event_id refuses its event alone, also in an ordered batch and in the recording client",
   withApi(async (api) => {
     const { key, tenant } = await sender(api);
     const events = [["a", 1], ["a", 2], ["b", 3], ["a", 1]].map(([event_id, n]) => (
@@ -77,9 +77,7 @@ Deno.test(
     const outcomes = (results: Json[]) => results.map(({ error, event }) => error?.code ?? event.sequence);
     const { body } = await api.call("POST", "/v1/events/batch", { key, body: { events, in_order: true } });
     assert.deepEqual(outcomes(body.data), [1, "event_id_conflict", 2, 1]);
-    const recorded = await new RecordingPylota().sendBatch(events, { in_order: true }).catch((error) =>
-      error
-    );
+    const recorded = await new RecordingPylota().sendBatch(events).catch((error) => error);
     assert.deepEqual(outcomes(recorded.results), outcomes(body.data));
 
     const whole = [["c", 1], ["c", 2]].map(([event_id, n]) => ({

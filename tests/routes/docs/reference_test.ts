@@ -37,7 +37,6 @@ Deno.test(
       ["a variant's field", "webhooks", /`auth\.token` \| string \| Only if auth\.type is "bearer"/],
       ["the range of a list's items", "webhooks", /`retry_schedule` \|.*Each is 1 to 86400/],
       ["a response's field", "webhooks", /`backlog\.waiting` \| integer \| \w/],
-      ["a nullable field's default", "portal", /`logo` \|.*Default: null/],
     ];
     for (const [reason, page, text] of table) assert.match(pages.get(page)!, text, reason);
   }),

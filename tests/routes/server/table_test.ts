@@ -49,7 +49,11 @@ Deno.test(
         assert.ok(inBody ? row.body !== null : Object.hasOwn(row.params, row.scope.param), what);
       }
       // A try-out changes nothing, and its answer must not be kept.
-      assert.equal(row.idempotent, row.method === "POST" && !row.path.endsWith("/try"), what);
+      assert.equal(
+        row.idempotent,
+        ["POST", "DELETE"].includes(row.method) && !row.path.endsWith("/try"),
+        what,
+      );
       if (row.permission === "public") assert.equal(row.scope, "any", what);
     }
     return Promise.resolve();

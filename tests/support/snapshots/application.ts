@@ -95,6 +95,7 @@ async function deletions(w: World, site: Site): Promise<ApplicationFacts["delete
     else {await deleteTenant(
         {
           ...site.services,
+          hashKey: site.services.config.hashKey,
           flushRejections: () => Promise.resolve(),
           tenantCachesExpired: () => Promise.resolve(),
         },

@@ -75,7 +75,10 @@ Deno.test(
     ];
     for (const page of pages) assertOnlyInFields(page, "s3cret");
     assert.match(pages[3]!.text, /has a user name or password, which sets the Authorization header/);
-    await visitor.post(`${base}/settings/request`, { no_headers: "1" });
+    await visitor.post(`${base}/settings/request`, {
+      header_remove_Authorization: "1",
+      header_remove_authorization: "1",
+    });
     const again = await visitor.post(`${base}/settings`, {
       ...form,
       url: "https://***@hooks.example.com/in",

@@ -49,7 +49,9 @@ Deno.test("sso: a provider's stalled body meets the deadline after a garbage col
 });
 
 Deno.test("export: a stalled download meets the deadline after a garbage collection too", async () => {
-  await using rx = await receiver((socket) => socket.write("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nid"));
+  await using rx = await receiver((socket) =>
+    socket.write("HTTP/1.1 200 OK\r\nRequest-Id: req_1\r\nContent-Length: 9\r\n\r\nid")
+  );
   const env = { PM_URL: `http://127.0.0.1:${rx.port}`, PM_API_KEY: FIRST_KEY };
   const parts = openApi(lineWith(env, assert.fail)).download("/export", {});
   // The request starts synchronously, so no other code sees the replacement.

@@ -18,7 +18,7 @@ const tenant = "ten_01JD0000000000000000000002" as TenantId;
 function eventOf(data: unknown, n: number = 0): StoredEvent & { body: Uint8Array } {
   const at = 1_790_812_800_123 + n, key = ulidFrom(at, new Uint8Array(10)) as EventKey;
   const head = { id: idOfKey(key), type: "order.paid", tenant, identity: null };
-  const body = buildEnvelope({ ...head, occurredAt: at, sequence: 7, data });
+  const body = buildEnvelope({ ...head, occurredAt: at, owner: "cart-1", sequence: 7, data });
   return { ...head, key, at, partner: null, about: null, kind: "custom", owner: "cart-1", seq: 7, body };
 }
 
@@ -26,7 +26,7 @@ async function store(kv: Kv, count: number, data: unknown): Promise<Map<EventKey
   const events = Array.from({ length: count }, (_, n) => eventOf(data, n));
   for (let i = 0; i < count; i += 50) {
     const commit = kv.atomic();
-    writeAll(commit, events.slice(i, i + 50).flatMap((event) => eventWrites(event, {}, "paged")));
+    writeAll(commit, events.slice(i, i + 50).flatMap((event) => eventWrites(event, {}, "paged", true)));
     await commit.commit();
   }
   return new Map(events.map((event) => [event.key, event]));
@@ -59,7 +59,8 @@ Deno.test("O3: a compressed row that format 8 wrote stays readable, and a trunca
     "0304030130314a4430303030303030303030303030303030303030303032146f726465722e706169640c636172742d3107" +
       "0003ae0628b52ffd605a015d00002022616222010053aadc10",
   );
-  assert.deepEqual(eventRowOf(key, stored)!.body, body);
+  const withoutOwner = new TextDecoder().decode(body).replace('"owner":"cart-1",', "");
+  assert.deepEqual(eventRowOf(key, stored)!.body, new TextEncoder().encode(withoutOwner));
   assert.throws(() => eventRowOf(key, stored.slice(0, -2))!.body);
 });
 

@@ -1,7 +1,7 @@
 /** The stored form of an event: small, read back as it was written (O3), and readable in later releases. */
 import assert from "node:assert/strict";
 import { MAX_OWNER_KEY_BYTES } from "../../../../actors/outbox/custom_owner.ts";
-import { encodeEventRow, eventRowOf } from "../../../../lib/store/events/event_row.ts";
+import { encodeEvent, encodeEventRow, eventRowOf } from "../../../../lib/store/events/event_row.ts";
 import { buildEnvelope, ENVELOPE_HEADS } from "../../../../lib/events/envelope.ts";
 import { InvariantError } from "../../../../lib/errors.ts";
 import {
@@ -40,6 +40,7 @@ const bodyOf = (key: EventKey, row: EventRow, data: unknown) =>
     occurredAt: row.at,
     tenant: row.tenant,
     identity: row.identity,
+    owner: row.owner,
     sequence: row.seq,
     data,
   });
@@ -189,7 +190,11 @@ Deno.test("a row shares no memory with the next", () => {
 Deno.test("O3, upgrade: bytes of format 1 read the same for good", () => {
   const stored = "0104030330314a44303030303030303030303030303030303030303030321" +
     "46f726465722e706169640c636172742d31077b226e223a317d";
-  assert.equal(encodeEventRow(KEY, { ...ROW, body: bodyOf(KEY, ROW, { n: 1 }) }).toHex(), stored);
+  const body = bodyOf(KEY, ROW, { n: 1 }), withOwner = stored.replace("01040303", "01040304");
+  assert.equal(encodeEventRow(KEY, { ...ROW, body }).toHex(), withOwner);
+  assert.deepEqual(eventRowOf(KEY, Uint8Array.fromHex(withOwner))!.body, body);
+  // Release 0.15.0 does not know that head, and reads a whole envelope.
+  assert.equal(encodeEvent(KEY, { ...ROW, body }, "plain", false).value[3], 2);
   const read = eventRowOf(KEY, Uint8Array.fromHex(stored))!;
   assert.equal(
     new TextDecoder().decode(read.body as Uint8Array),

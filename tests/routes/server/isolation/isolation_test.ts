@@ -151,11 +151,11 @@ Deno.test(
     refused(await api.call("PATCH", path, { key: w.identityKey, body: {} }), 403, "scope_denied");
     const tenants = async (key: string) => (await api.call("GET", "/v1/tenants", { key })).body.data.length;
     assert.deepEqual([await tenants(w.platform), await tenants(w.p.key), await tenants(w.q.key)], [3, 1, 1]);
-    refused(
-      await api.call("POST", "/v1/webhooks", { key: w.p.tenantKey, body: { url: URL_OK, events: ["*"] } }),
-      403,
-      "scope_denied",
-    );
+    const own = await api.call("POST", "/v1/webhooks", {
+      key: w.p.tenantKey,
+      body: { url: URL_OK, events: ["*"] },
+    });
+    assert.deepEqual([own.body.scope, own.body.tenant_id], ["tenant", w.p.tenant]);
     refused(
       await api.call("POST", "/v1/tenants", { key: w.p.tenantKey, body: { slug: "x", name: "x" } }),
       403,

@@ -82,7 +82,7 @@ fullSizeTest(
 Deno.test(
   "outbox: an event_id of the application's own is accepted once",
   withRig(async (rig) => {
-    for (const n of range(2)) rig.outbox.emit(TENANT, TYPE, n, { owner: "a", event_id: "paid-1" });
+    for (const _ of range(2)) rig.outbox.emit(TENANT, TYPE, 0, { owner: "a", event_id: "paid-1" });
     await rig.advance(1);
     assert.deepEqual([rig.accepted, rig.outbox.status().pending], [[0], 0]);
   }),
