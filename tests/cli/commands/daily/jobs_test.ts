@@ -35,6 +35,8 @@ Deno.test(
       assert.deepEqual([traced.event_id, traced.owner_id, traced.channels], ["one", "o1", ["eu", "vip"]]);
       assert.match((await cli.run(`events trace ${event.id}`)).out, /^its priority: low$/m);
       assert.match((await cli.run(line, key)).out, /nothing was sent/);
+      const other = await cli.run(line.replace(given, '{"id":2}'), key);
+      assert.deepEqual([other.code, other.out, other.err.includes(event.id)], [1, "", true], other.err);
     }
     assert.match((await cli.run("send acem order.paid {}")).err, /no endpoint of acem receives it/);
     assert.equal((await cli.json("send acme order.paid {}", loneKey)).error.code, "tenant_not_found");
