@@ -55,6 +55,7 @@ export const VERSIONS: readonly StoreVersion[] = [
   // A source's event may have the types of its batch's items, and a payload of more than one commit.
   // A resend may replace a transformation's output, also with the envelope.
   // An event's row may leave out a head that names the owner.
+  // An attempt may have the error `missing_form`.
   { version: 11, release: "0.16.0" },
 ];
 

@@ -46,6 +46,7 @@ import { AttemptRunner } from "./pipeline/attempt_runner.ts";
 import type { IncidentMonitor } from "./degradation/monitor.ts";
 
 export interface FlowDeps extends Omit<DeliverDeps, "directory"> {
+  schema: RecorderDeps["schema"] & DeliverDeps["schema"];
   exchanges: RecorderDeps["exchanges"] & DeliverDeps["exchanges"];
   clockDoubt: RecorderDeps["clockDoubt"];
   outages: RecorderDeps["outages"];

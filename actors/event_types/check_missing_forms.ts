@@ -1,10 +1,10 @@
 /**
- * Finds the forms that an event lacks: an endpoint would get a later form, and that form fails the schema of the
- * endpoint's version. Only the events of types with `schemas` come here, and in the usual case all that it needs is cached.
+ * Finds the forms that an event lacks: a version has none, and the next later form fails that version's schema. Versions
+ * without an endpoint are checked too, because a resend or a new endpoint may come later. Only the events of types with `schemas` come here, and in the usual case all that it needs is cached.
  */
-import { ApiError, type FieldError, invalidRequest } from "../../lib/errors.ts";
+import { ApiError, type FieldError } from "../../lib/errors.ts";
 import { type MatchEndpoint, type MatchEvent, mismatch } from "../../lib/events/match.ts";
-import { appliesToRank, type MissingForm, missingFormFault } from "../../lib/events/missing_forms.ts";
+import { appliesToRank, type MissingForm, missingFormFaults } from "../../lib/events/missing_forms.ts";
 import { type PayloadVersion, type Pinned, rankAt } from "../../lib/events/payload_versions.ts";
 import { rawJsonOf } from "../../lib/events/raw_json.ts";
 import type { TenantId } from "../../lib/ids.ts";
@@ -20,7 +20,6 @@ import { maskedPath } from "./masked_path.ts";
 /** What the check needs of the endpoint directory. */
 export interface Receivers {
   readonly generation: number;
-  refresh(): Promise<void>;
   candidates(
     event: Pick<MatchEvent, "tenant" | "partner">,
   ): Promise<readonly { row: MatchEndpoint & Pinned }[]>;
@@ -39,7 +38,7 @@ export interface FormedEvent extends CheckedExtras {
   raw_type?: string | undefined;
 }
 
-type Gap = Omit<MissingForm, "error">;
+type Gap = Omit<MissingForm, "error" | "unused">;
 type Deps = ExtrasDeps & { audience: AudienceDeps };
 
 const MAX_ERROR_CHARS = 200;
@@ -47,7 +46,6 @@ const MAX_ERROR_CHARS = 200;
 /**
  * @param described the names in the type's `schemas`
  * @returns the event's extras and warnings, with what it lacks
- * @throws ApiError 400 if the list refuses such events
  */
 export async function checkMissingForms(
   d: Deps,
@@ -58,24 +56,17 @@ export async function checkMissingForms(
   const { type, extras } = event, directory = d.audience.directory(), forms = extras?.forms ?? [];
   const list = await d.versionList.inGeneration(directory.generation);
   const gaps = gapsOf(list.versions, described, forms), warnings = [...event.warnings ?? []];
-  let missing: MissingForm[] = [];
-  for (const gap of await withEndpoints(d.audience, whose, event, gaps)) {
-    const verdict = await checkSubstitute(d, whose, event, gap, budget);
-    if (verdict instanceof ApiError) missing.push({ ...gap, error: summaryOf(verdict) });
-    else if (verdict === "unchecked") warnings.push(uncheckedForm(`${path}versions.${gap.version}`, type));
+  const needed = new Set(await withEndpoints(d.audience, whose, event, gaps)), missing: MissingForm[] = [];
+  // The needed ones get the budget first.
+  for (const gap of needed.union(new Set(gaps))) {
+    const verdict = await checkSubstitute(d, whose, event, gap, budget), isNeeded = needed.has(gap);
+    if (verdict instanceof ApiError) {
+      missing.push({ ...gap, error: summaryOf(verdict), ...!isNeeded && { unused: true } });
+    } else if (verdict === "unchecked" && isNeeded) {
+      warnings.push(uncheckedForm(`${path}versions.${gap.version}`, type));
+    }
   }
-  if (missing.length > 0) {
-    await directory.refresh(); // Another instance may just have upgraded the last of those endpoints.
-    missing = await withEndpoints(d.audience, whose, event, missing);
-  }
-  const faults = missing.map((one) => missingFormFault(type, one, path));
-  if (faults.length > 0 && (await d.versionList.inGeneration(directory.generation)).missing_forms) {
-    throw invalidRequest(
-      faults,
-      "Add that form to the event's versions, or upgrade the endpoints of that version.",
-    );
-  }
-  warnings.push(...faults);
+  warnings.push(...missingFormFaults(type, missing, path));
   return {
     extras: missing.length === 0 ? extras : { headers: extras?.headers, forms, missing },
     warnings: warnings.length > 0 ? warnings : undefined,
@@ -99,13 +90,13 @@ function gapsOf(
   return gaps;
 }
 
-/** Filters do not count: one that was written for the missing form would drop the event without a trace of the cause. */
-async function withEndpoints<T extends Gap>(
+/** Filters do not count, because they cannot judge a form that is missing. */
+async function withEndpoints(
   { directory, tenantOf }: AudienceDeps,
   whose: ScopeName,
   { type, channels }: FormedEvent,
-  gaps: T[],
-): Promise<T[]> {
+  gaps: Gap[],
+): Promise<Gap[]> {
   if (gaps.length === 0) return gaps;
   const scope = scopeNamed(whose), tenant = scope.level === "tenant" ? scope.tenant : null;
   const partner = scope.level === "partner" ? scope.partner : tenant && (await tenantOf(tenant)).partner_id;

@@ -1,5 +1,4 @@
 /** Keeps a fault of the service apart from a customer's receiver that is down. Pure. */
-import { formAtFault } from "../../lib/events/missing_forms.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { outageSince } from "../delivery/endpoints/outage.ts";
 import type { Surveyed, Trouble } from "./trouble.ts";
@@ -20,8 +19,10 @@ const OF_FAILURES: readonly Trouble["cause"][] = [
 
 /** The form that the sender has left out, if that is why the endpoint's events fail. */
 export function missingFormOf({ cause, last, degraded }: Trouble): { type: string; version: string } | null {
-  const version = last && OF_FAILURES.includes(cause) ? formAtFault(last) : null;
-  if (version === null || degraded?.types.some(({ type }) => type !== last!.event_type)) return null;
+  const version = last?.error === "missing_form" && OF_FAILURES.includes(cause)
+    ? last.missing_form
+    : undefined;
+  if (version === undefined || degraded?.types.some(({ type }) => type !== last!.event_type)) return null;
   return { type: last!.event_type, version };
 }
 

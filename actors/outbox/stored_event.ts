@@ -68,10 +68,10 @@ export const aboutOf = ({ event_id, message, fingerprint }: NewEvent): EventAbou
 function addExtras(stored: StoredEvent, extras: NewExtras, maxBytes: number): void {
   const payload = concatBytes([stored.body!, encodeExtras(extras)]);
   if (payload.length > maxBytes) {
-    // The note of missing forms is ours, so it must not be what makes an event too large.
-    const { missing, ...sent } = extras;
-    if (missing) return sent.headers || sent.forms.length > 0 ? addExtras(stored, sent, maxBytes) : undefined;
-    throw tooLarge(payload.length, extras.forms.length > 0 ? "versions" : "headers");
+    // The note of missing forms is ours, so it does not count.
+    const hasOwn = extras.headers !== undefined || extras.forms.length > 0;
+    const sent = stored.body!.length + (hasOwn ? encodeExtras({ ...extras, missing: undefined }).length : 0);
+    if (sent > maxBytes) throw tooLarge(sent, extras.forms.length > 0 ? "versions" : "headers");
   }
   Object.assign(stored, splitPayload(payload));
 }

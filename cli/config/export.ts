@@ -28,7 +28,7 @@ export async function exportConfig(api: Api, sections: readonly SectionName[]): 
     if (section === "payload_versions") {
       const list = service[section];
       if (list || sections.length === 1) {
-        document[section] = list?.missing_forms ? list : list?.versions ?? [];
+        document[section] = list?.versions ?? [];
       }
       continue;
     }

@@ -1008,6 +1008,7 @@ export type Webhook = {
       | "event_unavailable"
       | "endpoint_disabled"
       | "filter_too_costly"
+      | "missing_form"
       | "cancelled";
     http_status: number | null;
   }>;
@@ -1030,6 +1031,7 @@ export type Webhook = {
       | "event_unavailable"
       | "endpoint_disabled"
       | "filter_too_costly"
+      | "missing_form"
       | "cancelled";
     http_status: number | null;
   } | null;
@@ -1115,6 +1117,7 @@ export type Delivery = {
     | "event_unavailable"
     | "endpoint_disabled"
     | "filter_too_costly"
+    | "missing_form"
     | "cancelled"
     | null;
   /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `internal_target_refused`, `internal_address_refused`, `routing_headers_refused`, `dns_no_address`, `dns_server_failure`, `dns_timeout`, `dns_search_domain`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `stale_connection`, `malformed_response`, `response_not_strict`, `response_too_long`, `redirect_to_https`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `unsubscribed`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`, `sns_access_denied`, `sns_not_found`, `eventbridge_access_denied`, `eventbridge_not_found`, `eventbridge_detail_rejected`, `s3_access_denied`, `s3_not_found`. */
@@ -1466,8 +1469,6 @@ export type PayloadVersion = {
   versions: Array<string>;
   /** By version: how many of the endpoints that the key can access are on it. */
   endpoints: Record<string, number>;
-  /** Absent: `warn`. */
-  missing_forms?: "refuse";
   /** After a PUT: names in the `schemas` of the platform's types that the list lacks. */
   warnings?: Array<{
     type: string;
@@ -1938,6 +1939,7 @@ export type WebhookCreateAnswer = {
       | "event_unavailable"
       | "endpoint_disabled"
       | "filter_too_costly"
+      | "missing_form"
       | "cancelled";
     http_status: number | null;
   }>;
@@ -1960,6 +1962,7 @@ export type WebhookCreateAnswer = {
       | "event_unavailable"
       | "endpoint_disabled"
       | "filter_too_costly"
+      | "missing_form"
       | "cancelled";
     http_status: number | null;
   } | null;
@@ -3234,6 +3237,7 @@ export type WebhookListForAllItem = {
       | "event_unavailable"
       | "endpoint_disabled"
       | "filter_too_costly"
+      | "missing_form"
       | "cancelled";
     http_status: number | null;
   }>;
@@ -3256,6 +3260,7 @@ export type WebhookListForAllItem = {
       | "event_unavailable"
       | "endpoint_disabled"
       | "filter_too_costly"
+      | "missing_form"
       | "cancelled";
     http_status: number | null;
   } | null;
@@ -3668,6 +3673,7 @@ export type WebhookUpdateAnswer = {
       | "event_unavailable"
       | "endpoint_disabled"
       | "filter_too_costly"
+      | "missing_form"
       | "cancelled";
     http_status: number | null;
   }>;
@@ -3690,6 +3696,7 @@ export type WebhookUpdateAnswer = {
       | "event_unavailable"
       | "endpoint_disabled"
       | "filter_too_costly"
+      | "missing_form"
       | "cancelled";
     http_status: number | null;
   } | null;
@@ -3944,6 +3951,7 @@ export type WebhookRotateSecretAnswer = {
       | "event_unavailable"
       | "endpoint_disabled"
       | "filter_too_costly"
+      | "missing_form"
       | "cancelled";
     http_status: number | null;
   }>;
@@ -3966,6 +3974,7 @@ export type WebhookRotateSecretAnswer = {
       | "event_unavailable"
       | "endpoint_disabled"
       | "filter_too_costly"
+      | "missing_form"
       | "cancelled";
     http_status: number | null;
   } | null;
@@ -4292,6 +4301,7 @@ export type WebhookTestAnswer = {
     | "event_unavailable"
     | "endpoint_disabled"
     | "filter_too_costly"
+    | "missing_form"
     | "cancelled"
     | null;
   /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `internal_target_refused`, `internal_address_refused`, `routing_headers_refused`, `dns_no_address`, `dns_server_failure`, `dns_timeout`, `dns_search_domain`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `stale_connection`, `malformed_response`, `response_not_strict`, `response_too_long`, `redirect_to_https`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `unsubscribed`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`, `sns_access_denied`, `sns_not_found`, `eventbridge_access_denied`, `eventbridge_not_found`, `eventbridge_detail_rejected`, `s3_access_denied`, `s3_not_found`. */
@@ -4506,6 +4516,7 @@ export type DeliveryListItem = {
     | "event_unavailable"
     | "endpoint_disabled"
     | "filter_too_costly"
+    | "missing_form"
     | "cancelled"
     | null;
   /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `internal_target_refused`, `internal_address_refused`, `routing_headers_refused`, `dns_no_address`, `dns_server_failure`, `dns_timeout`, `dns_search_domain`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `stale_connection`, `malformed_response`, `response_not_strict`, `response_too_long`, `redirect_to_https`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `unsubscribed`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`, `sns_access_denied`, `sns_not_found`, `eventbridge_access_denied`, `eventbridge_not_found`, `eventbridge_detail_rejected`, `s3_access_denied`, `s3_not_found`. */
@@ -4634,6 +4645,7 @@ export type EventSearchItem = {
           | "event_unavailable"
           | "endpoint_disabled"
           | "filter_too_costly"
+          | "missing_form"
           | "cancelled"
           | null;
         created_at: string;
@@ -4755,6 +4767,7 @@ export type EventListItem = {
           | "event_unavailable"
           | "endpoint_disabled"
           | "filter_too_costly"
+          | "missing_form"
           | "cancelled"
           | null;
         created_at: string;
@@ -4911,6 +4924,7 @@ export type EventTraceAnswer = {
         | "event_unavailable"
         | "endpoint_disabled"
         | "filter_too_costly"
+        | "missing_form"
         | "cancelled"
         | null;
       /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `internal_target_refused`, `internal_address_refused`, `routing_headers_refused`, `dns_no_address`, `dns_server_failure`, `dns_timeout`, `dns_search_domain`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `stale_connection`, `malformed_response`, `response_not_strict`, `response_too_long`, `redirect_to_https`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `unsubscribed`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`, `sns_access_denied`, `sns_not_found`, `eventbridge_access_denied`, `eventbridge_not_found`, `eventbridge_detail_rejected`, `s3_access_denied`, `s3_not_found`. */
@@ -4943,6 +4957,7 @@ export type EventTraceAnswer = {
         | "event_unavailable"
         | "endpoint_disabled"
         | "filter_too_costly"
+        | "missing_form"
         | "cancelled"
         | null;
     } | null;
@@ -5295,8 +5310,6 @@ export type PayloadVersionPut = {
   versions: Array<string>;
   /** Removes versions that are in use. Their endpoints move to the next later version. */
   force?: boolean;
-  /** What happens to an event that would give an endpoint a form that fails its version's schema. `warn` accepts it with `warnings`, and `refuse` responds with 400. Absent: as before, at first `warn`. */
-  missing_forms?: "warn" | "refuse";
 };
 
 export type SourceListForTenantItem = {

@@ -10,7 +10,7 @@ import { causeText } from "./causes.ts";
 import { ATTEMPT_ERRORS, type AttemptError } from "../failures/attempt_errors.ts";
 import { SECOND_MS } from "../limits.ts";
 import { SOURCE_SIGNATURE, UNSIGNED_TEST } from "../sources/handler_advice.ts";
-import { blameSender, formAtFault, SENDER_MUST_FIX } from "../events/missing_forms.ts";
+import { blameSender } from "../events/missing_forms.ts";
 
 /** Statuses that say more than their class: the reason phrase, then likely causes and what to check. */
 const STATUSES: Record<number, [phrase: string, help: string]> = {
@@ -139,9 +139,8 @@ export function explain(attempt: Attempted, endpoint: Receiver = {}): string | n
   if (error === null) return null;
   const text = causeText(cause)?.text;
   if (text !== undefined) return text;
+  if (error === "missing_form" && attempt.missing_form) return blameSender(attempt.missing_form);
   if (http_status !== null) {
-    const version = formAtFault(attempt);
-    if (version !== null) return statusText(http_status, error, `${blameSender(version)} ${SENDER_MUST_FIX}`);
     const help = endpoint.source && SIGNATURE_STATUSES.includes(http_status)
       ? sourceHelp(attempt)
       : undefined;

@@ -30,6 +30,8 @@ export const ATTEMPT_ERRORS = {
     "The endpoint was disabled when this delivery was due. It can be resent while the endpoint is enabled.",
   filter_too_costly:
     "The endpoint's filter takes too many steps for this event. Simplify the filter and resend.",
+  missing_form:
+    "The sender left out the event's form for the endpoint's payload version, so nothing was sent. The sender has to send a new event with that form.",
   cancelled: "This delivery was cancelled while it was waiting. It can be resent.",
 } as const;
 
@@ -39,8 +41,12 @@ export const isAttemptError = (code: string): code is AttemptError => Object.has
 
 /** The errors of rows that end a delivery without a request. */
 export const UNSENT: ReadonlySet<string | null> = new Set<AttemptError>(
-  ["cancelled", "endpoint_disabled", "event_unavailable", "filter_too_costly"],
+  ["cancelled", "endpoint_disabled", "event_unavailable", "filter_too_costly", "missing_form"],
 );
+
+/** Those of them that count as a failure whose retries are used up. */
+export const isGivenUpUnsent = (error: AttemptError | null): boolean =>
+  error === "filter_too_costly" || error === "missing_form";
 
 export const hasRequest = ({ status, error }: { status: string; error: AttemptError | null }): boolean =>
   status !== "skipped" && !UNSENT.has(error);

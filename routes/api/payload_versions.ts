@@ -8,7 +8,6 @@ import type { KeyRow } from "../../lib/store/rows/control.ts";
 import type { VersionListRow } from "../../lib/store/rows/payload_versions.ts";
 import { type Route, route } from "../server/table.ts";
 import { endpointsByVersion } from "../../actors/accounts/payload_versions/usage.ts";
-import { MISSING_FORM_RULES } from "../../lib/events/missing_forms.ts";
 import { unlistedSchemasOfPlatform } from "../../actors/event_types/unlisted_schemas.ts";
 import type { ListDeps } from "../../actors/event_types/seen_types.ts";
 
@@ -26,11 +25,6 @@ export const versionsGiven = z.strictObject({
   force: z.boolean().optional().meta({
     description: "Removes versions that are in use. Their endpoints move to the next later version.",
   }),
-  missing_forms: z.enum(MISSING_FORM_RULES).optional().meta({
-    description:
-      "What happens to an event that would give an endpoint a form that fails its version's schema. " +
-      "`warn` accepts it with `warnings`, and `refuse` responds with 400. Absent: as before, at first `warn`.",
-  }),
 });
 
 const versionsShown = z.object({
@@ -38,7 +32,6 @@ const versionsShown = z.object({
   endpoints: z.record(z.string(), z.int()).meta({
     description: "By version: how many of the endpoints that the key can access are on it.",
   }),
-  missing_forms: z.literal("refuse").optional().meta({ description: "Absent: `warn`." }),
   warnings: z.array(z.object({ type: z.string(), path: z.string(), message: z.string() })).optional().meta({
     description: "After a PUT: names in the `schemas` of the platform's types that the list lacks.",
   }),
@@ -46,14 +39,13 @@ const versionsShown = z.object({
 
 const shown = async (
   d: VersionDeps,
-  { versions: listed, missing_forms }: VersionListRow,
+  { versions: listed }: VersionListRow,
   key: KeyRow,
 ): Promise<z.output<typeof versionsShown>> => ({
   versions: listed.map(({ name }) => name),
   endpoints: Object.fromEntries(
     Array.from(await endpointsByVersion(d, listed, scopeOf(key)), ([name, ids]) => [name, ids.length]),
   ),
-  ...missing_forms && { missing_forms },
 });
 
 const common = { path: "/v1/payload-versions", response: versionsShown, status: 200 } as const;

@@ -1,22 +1,16 @@
 /** Replaces the list of payload versions, unless that would move endpoints by accident. */
-import { ApiError, invalidRequest } from "../../../lib/errors.ts";
+import { ApiError } from "../../../lib/errors.ts";
 import { versionOfRank } from "../../../lib/events/payload_versions.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { NO_VERSIONS } from "../../../lib/store/events/version_list.ts";
 import { setRow } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { versionKeys, type VersionListRow } from "../../../lib/store/rows/payload_versions.ts";
-import {
-  EXTRAS_VERSION,
-  MISSING_FORMS_VERSION,
-  requireVersion,
-  type StoreFormat,
-} from "../../../lib/store/versions/formats.ts";
+import { EXTRAS_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { changesOf } from "../../audit/changes.ts";
 import { type AuditedDeps, auditWrites } from "../../audit/write.ts";
 import { withNames } from "./ranks.ts";
 import { readRanks, type UsageDeps } from "./usage.ts";
-import type { MissingFormRule } from "../../../lib/events/missing_forms.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 
 export interface VersionDeps extends AuditedDeps, UsageDeps {
@@ -28,17 +22,10 @@ export interface NewVersions {
   versions: readonly string[];
   /** Endpoints may move to another version. */
   force?: boolean | undefined;
-  /** Absent: the rule stays as it is. */
-  missing_forms?: MissingFormRule | undefined;
 }
 
-/** Emptying the list also ends its rule. */
-export const ruleAfter = (old: VersionListRow, given: NewVersions): MissingFormRule =>
-  given.missing_forms ?? (given.versions.length > 0 ? old.missing_forms : undefined) ?? "warn";
-
-const fieldsOf = ({ versions, missing_forms }: VersionListRow): Record<string, unknown> => ({
+const fieldsOf = ({ versions }: VersionListRow): Record<string, unknown> => ({
   versions: versions.map(({ name }) => name),
-  missing_forms: missing_forms ?? "warn",
 });
 
 /** The row that would replace `old`. @throws ApiError 400; 409 if endpoints would change their version */
@@ -48,17 +35,7 @@ export async function checkedVersions(
   given: NewVersions,
 ): Promise<VersionListRow> {
   const { versions, force } = given, next = withNames(old, versions);
-  if (versions.length === 0 && given.missing_forms === "refuse") {
-    throw invalidRequest([{
-      path: "missing_forms",
-      message: "cannot be refuse while there are no versions",
-    }]);
-  }
   if (versions.length > 0) requireVersion(d.schema, EXTRAS_VERSION, "payload versions");
-  if (ruleAfter(old, given) === "refuse") {
-    requireVersion(d.schema, MISSING_FORMS_VERSION, "the refusal of missing forms");
-    next.missing_forms = "refuse";
-  }
   if (old.versions.every(({ name }, i) => name === versions[i])) return next;
   const moved = new Map<string, number>();
   let lacksSuccessor = false;
@@ -92,7 +69,7 @@ export function setVersions(d: VersionDeps, given: NewVersions, by: KeyRow): Pro
   return change(d.committer, key.join(), async () => {
     const entry = await d.kv.get(key), old = entry.value ?? NO_VERSIONS;
     const next = await checkedVersions(d, old, given);
-    const changes = changesOf(fieldsOf(old), fieldsOf(next), ["versions", "missing_forms"]);
+    const changes = changesOf(fieldsOf(old), fieldsOf(next), ["versions"]);
     // With the endpoints' revision every instance learns of the change (`VersionList.inGeneration`).
     const revision = setRow(endpointKeys.endpointsRevision(), d.ids.ulid());
     const audit = {

@@ -6,8 +6,7 @@ import type { Recorded } from "../model/delivery.ts";
 import { formatOf } from "../model/request_format.ts";
 import { urlHashOf } from "./called_urls.ts";
 import { isEarly } from "./early_retries.ts";
-import { missingFormAt } from "../../../lib/events/missing_forms.ts";
-import { rankAt } from "../../../lib/events/payload_versions.ts";
+import { missingFormOf } from "../model/event_request.ts";
 
 /** @param next when the next attempt comes, Unix ms; null: never. A failure without one is dead. */
 export function attemptRow(result: Recorded, id: AttemptId, next: number | null): AttemptRow {
@@ -15,8 +14,7 @@ export function attemptRow(result: Recorded, id: AttemptId, next: number | null)
   const dead = kind === "dead" || (kind === "failed" && next === null);
   const isSent = kind === "succeeded" || kind === "failed", early = isSent && isEarly(item, at);
   const early_attempts = (item.early_attempts ?? 0) + (early ? 1 : 0);
-  const missing = kind === "failed" && event &&
-    missingFormAt(event, item.rank ?? rankAt(target.row, event.at));
+  const missing = kind === "dead" && result.error === "missing_form" && missingFormOf(result.delivery);
   return {
     id,
     event: item.event,

@@ -31,6 +31,7 @@ import { advance, parsePlace, type Place, placeNow, placeText } from "./place.ts
 import { type Duplicate, duplicatesAfter } from "./duplicates.ts";
 import { findPastEvent } from "./past_event.ts";
 import { Waits } from "./waits.ts";
+import { missingFormAt } from "../../../lib/events/missing_forms.ts";
 import { inVersion } from "../../../lib/events/payload_versions.ts";
 import { hasVersion, ownHeadersOf } from "../model/event_request.ts";
 import type { PayloadVersion } from "../../../lib/store/rows/payload_versions.ts";
@@ -210,6 +211,7 @@ export class Listeners {
         if (!event?.body || deleted.has(key)) continue; // erased
         if (listener.serviceEvents === false && isServiceEvent(event)) continue;
         if (listener.source && !originalOf(event, listener.source)) continue;
+        if (missingFormAt(event, listener.version?.rank ?? Infinity)) continue;
         requests.push(this.#requestOf(event, listener, sign));
         bytes += payloadBytes(event);
       }

@@ -19,6 +19,7 @@ import { HANDOVER_AFTER_MS } from "../../../lib/store/rows/jobs.ts";
 import { shareKeyOfEvent } from "../model/share_key.ts";
 import { filterInputOf } from "../../../lib/events/raw_json.ts";
 import { formOfRank, inVersion, rankAt } from "../../../lib/events/payload_versions.ts";
+import { missingFormAt } from "../../../lib/events/missing_forms.ts";
 import { payloadBytes } from "../../../lib/store/events/payload/extras.ts";
 
 /** What says no. Null: the endpoint receives the event. No filter says no to an event whose payload is gone. */
@@ -63,11 +64,13 @@ export class Matcher {
   async verdicts(event: StoredEvent, targets: Targets): Promise<Verdict[]> {
     if (!needsData(event, targets)) return targets.map(({ row }) => byRules(event, row));
     const run = this.#runnerFor(event);
-    if (!event.extras?.forms.length) return await this.#judge(event, await dataOf(event, run), targets, run);
+    if (!event.extras?.forms.length && !event.extras?.missing) {
+      return await this.#judge(event, await dataOf(event, run), targets, run);
+    }
     const verdicts = targets.map(({ row }) => byRules(event, row));
     for (const [rank, places] of placesByForm(event, targets)) {
       const some = places.map((i) => targets[i]!);
-      if (!needsData(event, some)) continue;
+      if (rank === null || !needsData(event, some)) continue;
       const judged = await this.#judge(event, await dataOf(inVersion(event, rank), run), some, run);
       places.forEach((place, i) => verdicts[place] = judged[i] ?? null);
     }
@@ -82,7 +85,7 @@ export class Matcher {
     event: StoredEvent,
     all: readonly T[],
   ): Promise<{ targets: readonly T[]; verdicts: Verdict[] }> {
-    if (all.length < MIN_INDEXED || !needsData(event, all)) {
+    if (all.length < MIN_INDEXED || !needsData(event, all) || all.some(({ row }) => lacksForm(event, row))) {
       return { targets: all, verdicts: await this.verdicts(event, all) };
     }
     const run = this.#runnerFor(event),
@@ -187,9 +190,16 @@ export class Matcher {
 const needsData = (event: StoredEvent, targets: Targets): boolean =>
   event.body !== null && targets.some(({ row }) => row.filter && filtered(event, row) === null);
 
-/** The positions of endpoints by the rank of the form that they get. That of `data` is Infinity. */
-const placesByForm = (event: StoredEvent, targets: Targets): Map<number, number[]> =>
-  Map.groupBy(targets.keys(), (i) => formOfRank(event, rankAt(targets[i]!.row, event.at))?.rank ?? Infinity);
+/** A filter cannot judge a form that is missing. The delivery fails, so that somebody learns of it. */
+const lacksForm = (event: StoredEvent, row: Receiver): boolean =>
+  event.extras?.missing !== undefined && missingFormAt(event, rankAt(row, event.at)) !== undefined;
+
+/** The positions of endpoints by the rank of the form that they get. That of `data` is Infinity, and null is none. */
+const placesByForm = (event: StoredEvent, targets: Targets): Map<number | null, number[]> =>
+  Map.groupBy(targets.keys(), (i) => {
+    const { row } = targets[i]!;
+    return lacksForm(event, row) ? null : formOfRank(event, rankAt(row, event.at))?.rank ?? Infinity;
+  });
 
 function dataOf(event: StoredEvent, run: Run): Promise<unknown> {
   const { raw_type } = event, stored = storedDataOf(event, run);

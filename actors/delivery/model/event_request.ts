@@ -15,6 +15,8 @@ import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { VersionList } from "../../../lib/store/events/version_list.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { skipDamaged } from "../../../lib/store/damage/damaged_row.ts";
+import { type MissingForm, missingFormAt } from "../../../lib/events/missing_forms.ts";
+import type { Delivery } from "./delivery.ts";
 
 const TENANT_HEADER = "webhook-tenant";
 
@@ -41,6 +43,10 @@ export async function eventFor(
   if (!hasVersion(row, event)) return event;
   return { ...inVersion(event, rank), version: versionSent(await listFor(d, row, rank), event, rank) };
 }
+
+/** The form that the delivery needs and its event lacks. */
+export const missingFormOf = ({ event, item, target }: Delivery): MissingForm | undefined =>
+  event?.extras?.missing && missingFormAt(event, item.rank ?? rankAt(target.row, event.at));
 
 /** A source forwards a provider's payloads, which the installation's versions do not describe. */
 export const hasVersion = (row: Pick<EndpointRow, "source">, event: Pick<StoredEvent, "kind">): boolean =>

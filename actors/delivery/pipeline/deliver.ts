@@ -23,14 +23,16 @@ import type { Owners } from "../../outbox/owner.ts";
 import { request, type RequestDeps } from "./request.ts";
 import { applyDeliveryControl } from "../model/delivery_control.ts";
 import { type JobEventsDeps, loadJobEvents } from "./job_events.ts";
-import { eventFor } from "../model/event_request.ts";
+import { eventFor, missingFormOf } from "../model/event_request.ts";
 import { rankAt } from "../../../lib/events/payload_versions.ts";
+import { allowsVersion, FORMAT_11, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 import type { VersionList } from "../../../lib/store/events/version_list.ts";
 
 export interface DeliverDeps extends RequestDeps {
   tenantOf: Owners["tenantOf"];
   now(): number;
   horizon(): number;
+  schema: StoreFormat;
   /** Counts how often others may have taken this instance for dead (`Heartbeat.life`). */
   life(): number;
   transformer: Transformer;
@@ -121,6 +123,10 @@ export async function resultWithoutRequest(
   }
   if (hasUnsubscribed(target, event)) {
     return { kind: "dead", delivery, error: "cancelled", cause: "unsubscribed", at: d.now() };
+  }
+  if (missingFormOf(delivery) !== undefined) {
+    const error = allowsVersion(d.schema, FORMAT_11) ? "missing_form" : "event_unavailable";
+    return { kind: "dead", delivery, error, at: d.now() };
   }
   if (heldBy(target) !== null) {
     const past = d.horizon() > event.at + await d.windowOf(event); // R1

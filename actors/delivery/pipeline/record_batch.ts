@@ -2,6 +2,7 @@
  * Which claims and results share one record commit. A commit takes few checks, and each delivery, endpoint and claim may need one. So
  * a batch counts the checks as it takes results, and leaves the rest to the next one.
  */
+import { isGivenUpUnsent } from "../../../lib/failures/attempt_errors.ts";
 import { invariant } from "../../../lib/errors.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
@@ -167,7 +168,9 @@ export class RecordBatch {
         names.push(`endpoint ${endpoint}`);
       }
     }
-    if (delivery.unsent === "filter_too_costly" || asksToDisable(result)) names.push(`endpoint ${endpoint}`);
+    if (result.kind === "dead" && isGivenUpUnsent(result.error) || asksToDisable(result)) {
+      names.push(`endpoint ${endpoint}`);
+    }
     return names;
   }
 

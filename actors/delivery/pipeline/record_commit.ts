@@ -1,4 +1,5 @@
 /** Builds one commit of the recorder: the rows that each result becomes, and the checks that they need. */
+import { isGivenUpUnsent } from "../../../lib/failures/attempt_errors.ts";
 import { invariant, unreachable } from "../../../lib/errors.ts";
 import { type EndpointId, firstAttemptId, idAt, ulidTime } from "../../../lib/ids.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
@@ -277,7 +278,7 @@ export class RecordCommit {
     else if (mayBeCalledMissed(delivery)) {
       this.#writes.push({ op: "delete", key: recoveryKeys.missed(endpoint, item.event) });
     }
-    const gaveUp = row.status === "dead" && (result.kind === "failed" || row.error === "filter_too_costly");
+    const gaveUp = row.status === "dead" && (result.kind === "failed" || isGivenUpUnsent(row.error));
     if (result.kind === "dead") this.losses.addEnded(result);
     this.recorded.push({ result, gaveUp, row });
     if (gaveUp && delivery.event?.kind !== "platform") this.exhausted.push({ target, attempt: row });

@@ -63,7 +63,7 @@ export class MissingFormRecorder {
       // This is the usual case, so it costs one read a minute at the most.
       this.#task.wakeAfter(FIXED_AFTER_MS);
     }
-    for (const missing of extras.missing ?? []) this.#add(event, missing);
+    for (const missing of extras.missing ?? []) if (!missing.unused) this.#add(event, missing);
   }
 
   #add(event: StoredEvent, missing: MissingForm): void {

@@ -229,14 +229,14 @@ class EndpointFailingType(TypedDict):
     type: str
     since: str
     failed_events: int
-    error: Literal["timeout", "dns", "tls", "connect", "redirect", "status_4xx", "status_410", "status_5xx", "ssrf_blocked", "invalid_url", "secret_unavailable", "event_unavailable", "endpoint_disabled", "filter_too_costly", "cancelled"]
+    error: Literal["timeout", "dns", "tls", "connect", "redirect", "status_4xx", "status_410", "status_5xx", "ssrf_blocked", "invalid_url", "secret_unavailable", "event_unavailable", "endpoint_disabled", "filter_too_costly", "missing_form", "cancelled"]
     http_status: Union[int, None]
 
 
 class EndpointFailingShare(TypedDict):
     failed_events: int
     events: int
-    error: Literal["timeout", "dns", "tls", "connect", "redirect", "status_4xx", "status_410", "status_5xx", "ssrf_blocked", "invalid_url", "secret_unavailable", "event_unavailable", "endpoint_disabled", "filter_too_costly", "cancelled"]
+    error: Literal["timeout", "dns", "tls", "connect", "redirect", "status_4xx", "status_410", "status_5xx", "ssrf_blocked", "invalid_url", "secret_unavailable", "event_unavailable", "endpoint_disabled", "filter_too_costly", "missing_form", "cancelled"]
     http_status: Union[int, None]
 
 
@@ -517,7 +517,7 @@ class _Attempt(TypedDict):
     scheduled_attempts: int
     status: Literal["succeeded", "failed", "dead", "skipped"]
     http_status: Union[int, None]
-    error: Union[Literal["timeout", "dns", "tls", "connect", "redirect", "status_4xx", "status_410", "status_5xx", "ssrf_blocked", "invalid_url", "secret_unavailable", "event_unavailable", "endpoint_disabled", "filter_too_costly", "cancelled"], None]
+    error: Union[Literal["timeout", "dns", "tls", "connect", "redirect", "status_4xx", "status_410", "status_5xx", "ssrf_blocked", "invalid_url", "secret_unavailable", "event_unavailable", "endpoint_disabled", "filter_too_costly", "missing_form", "cancelled"], None]
     # More precise than `error`. Null: nothing more is known. Later releases may add to these: `internal_target_refused`, `internal_address_refused`, `routing_headers_refused`, `dns_no_address`, `dns_server_failure`, `dns_timeout`, `dns_search_domain`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `stale_connection`, `malformed_response`, `response_not_strict`, `response_too_long`, `redirect_to_https`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `unsubscribed`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`, `sns_access_denied`, `sns_not_found`, `eventbridge_access_denied`, `eventbridge_not_found`, `eventbridge_detail_rejected`, `s3_access_denied`, `s3_not_found`.
     cause: Union[str, None]
     # For people: why the attempt failed, and what usually helps. Null: it did not fail.
@@ -653,8 +653,6 @@ class _PayloadVersionList(TypedDict):
 
 
 class PayloadVersionList(_PayloadVersionList, total=False):
-    # Absent: `warn`.
-    missing_forms: Literal["refuse"]
     # After a PUT: names in the `schemas` of the platform's types that the list lacks.
     warnings: List[PayloadVersionListWarningsItem]
 
@@ -1094,7 +1092,7 @@ class ListAttemptsItem(TypedDict):
     scheduled_attempts: int
     status: Literal["succeeded", "failed", "dead", "skipped"]
     http_status: Union[int, None]
-    error: Union[Literal["timeout", "dns", "tls", "connect", "redirect", "status_4xx", "status_410", "status_5xx", "ssrf_blocked", "invalid_url", "secret_unavailable", "event_unavailable", "endpoint_disabled", "filter_too_costly", "cancelled"], None]
+    error: Union[Literal["timeout", "dns", "tls", "connect", "redirect", "status_4xx", "status_410", "status_5xx", "ssrf_blocked", "invalid_url", "secret_unavailable", "event_unavailable", "endpoint_disabled", "filter_too_costly", "missing_form", "cancelled"], None]
     # More precise than `error`. Null: nothing more is known. Later releases may add to these: `internal_target_refused`, `internal_address_refused`, `routing_headers_refused`, `dns_no_address`, `dns_server_failure`, `dns_timeout`, `dns_search_domain`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `stale_connection`, `malformed_response`, `response_not_strict`, `response_too_long`, `redirect_to_https`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `unsubscribed`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`, `sns_access_denied`, `sns_not_found`, `eventbridge_access_denied`, `eventbridge_not_found`, `eventbridge_detail_rejected`, `s3_access_denied`, `s3_not_found`.
     cause: Union[str, None]
     # For people: why the attempt failed, and what usually helps. Null: it did not fail.
@@ -1182,7 +1180,7 @@ class EventDeliveryEndpointLastAttempt(TypedDict):
     id: str
     attempt: int
     http_status: Union[int, None]
-    error: Union[Literal["timeout", "dns", "tls", "connect", "redirect", "status_4xx", "status_410", "status_5xx", "ssrf_blocked", "invalid_url", "secret_unavailable", "event_unavailable", "endpoint_disabled", "filter_too_costly", "cancelled"], None]
+    error: Union[Literal["timeout", "dns", "tls", "connect", "redirect", "status_4xx", "status_410", "status_5xx", "ssrf_blocked", "invalid_url", "secret_unavailable", "event_unavailable", "endpoint_disabled", "filter_too_costly", "missing_form", "cancelled"], None]
     created_at: str
 
 
@@ -1419,7 +1417,7 @@ class EventTraceEndpointNext(TypedDict):
     # Null: with the partner's reactivation, or at any moment.
     at: Union[str, None]
     # If nothing changes, the delivery ends dead with this error.
-    error: Union[Literal["timeout", "dns", "tls", "connect", "redirect", "status_4xx", "status_410", "status_5xx", "ssrf_blocked", "invalid_url", "secret_unavailable", "event_unavailable", "endpoint_disabled", "filter_too_costly", "cancelled"], None]
+    error: Union[Literal["timeout", "dns", "tls", "connect", "redirect", "status_4xx", "status_410", "status_5xx", "ssrf_blocked", "invalid_url", "secret_unavailable", "event_unavailable", "endpoint_disabled", "filter_too_costly", "missing_form", "cancelled"], None]
 
 
 class EventTraceEndpointWaitsFor(TypedDict):
@@ -1879,7 +1877,7 @@ class _TestEndpointResult(TypedDict):
     scheduled_attempts: int
     status: Literal["succeeded", "failed", "dead", "skipped"]
     http_status: Union[int, None]
-    error: Union[Literal["timeout", "dns", "tls", "connect", "redirect", "status_4xx", "status_410", "status_5xx", "ssrf_blocked", "invalid_url", "secret_unavailable", "event_unavailable", "endpoint_disabled", "filter_too_costly", "cancelled"], None]
+    error: Union[Literal["timeout", "dns", "tls", "connect", "redirect", "status_4xx", "status_410", "status_5xx", "ssrf_blocked", "invalid_url", "secret_unavailable", "event_unavailable", "endpoint_disabled", "filter_too_costly", "missing_form", "cancelled"], None]
     # More precise than `error`. Null: nothing more is known. Later releases may add to these: `internal_target_refused`, `internal_address_refused`, `routing_headers_refused`, `dns_no_address`, `dns_server_failure`, `dns_timeout`, `dns_search_domain`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `stale_connection`, `malformed_response`, `response_not_strict`, `response_too_long`, `redirect_to_https`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `unsubscribed`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`, `sns_access_denied`, `sns_not_found`, `eventbridge_access_denied`, `eventbridge_not_found`, `eventbridge_detail_rejected`, `s3_access_denied`, `s3_not_found`.
     cause: Union[str, None]
     # For people: why the attempt failed, and what usually helps. Null: it did not fail.
@@ -3493,8 +3491,6 @@ class _PayloadVersionsPut(TypedDict):
 class PayloadVersionsPut(_PayloadVersionsPut, total=False):
     # Removes versions that are in use. Their endpoints move to the next later version.
     force: bool
-    # What happens to an event that would give an endpoint a form that fails its version's schema. `warn` accepts it with `warnings`, and `refuse` responds with 400. Absent: as before, at first `warn`.
-    missing_forms: Union[Literal["warn", "refuse"], inputs.Enum]
 
 
 class _CustomProviderInput(TypedDict):

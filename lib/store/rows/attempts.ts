@@ -89,7 +89,7 @@ export const attemptRow = z.object({
   error: attemptError.nullable(),
   /** An `AttemptCause`, or one of a later release. */
   cause: z.string().optional(),
-  /** Of a failure: the payload version whose form the sender left out. */
+  /** With the error `missing_form`: the payload version whose form the sender left out. */
   missing_form: z.string().optional(),
   duration_ms: z.int().nonnegative(),
   next_attempt_at: ms.nullable(),

@@ -22,8 +22,6 @@ export const versionListRow = z.object({
   last_rank: z.number(),
   /** The latest versions that were removed, so that a removal can be undone. */
   removed: z.array(payloadVersion).optional(),
-  /** Absent: an event that lacks a form is accepted with a warning. Needs store format 10. */
-  missing_forms: z.literal("refuse").optional(),
 });
 export type VersionListRow = z.infer<typeof versionListRow>;
 

@@ -24,8 +24,6 @@ export const PROBE_VERSION = 9;
 export const EXTRAS_VERSION = 9;
 /** The store version that allows sources, their events, and endpoints with `source`. */
 export const SOURCES_VERSION = 9;
-/** The store version that allows the list of payload versions to refuse events that lack a form. */
-export const MISSING_FORMS_VERSION = 10;
 /** The store version in which every instance maintains the index of troubled endpoints. */
 const TROUBLE_INDEX_VERSION = 9;
 

@@ -3,7 +3,6 @@ import { withNames } from "../../../actors/accounts/payload_versions/ranks.ts";
 import {
   checkedVersions,
   type NewVersions,
-  ruleAfter,
   setVersions,
 } from "../../../actors/accounts/payload_versions/versions.ts";
 import { ApiError, invalidRequest } from "../../../lib/errors.ts";
@@ -17,18 +16,14 @@ export const payload_versions: Section = {
     const { services, partner, key } = entry, row = await readVersionRow(services.kv);
     const given: NewVersions = entry.settings ? await parseSettings(versionsGiven, entry) : { versions: [] };
     const old = row.versions.map(({ name }) => name);
-    const fields = [
-      { field: "versions", old, new: given.versions },
-      { field: "missing_forms", old: row.missing_forms ?? "warn", new: ruleAfter(row, given) },
-    ].filter((one) => String(one.old) !== String(one.new));
-    if (fields.length === 0) return UNCHANGED;
+    if (String(old) === String(given.versions)) return UNCHANGED;
     if (partner !== null) {
       throw invalidRequest([{ path: "", message: "can be changed only with a platform key" }]);
     }
     await checkedVersions(services, row, given);
     return {
       action: old.length === 0 ? "create" : given.versions.length === 0 ? "delete" : "update",
-      fields,
+      fields: [{ field: "versions", old, new: given.versions }],
       write: () => setVersions(services, given, key),
     };
   },

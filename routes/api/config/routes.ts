@@ -127,16 +127,14 @@ export const configRoutes: Route<ConfigDeps>[] = [
     response: configShown,
     handler: async ({ key, services }) => {
       const partner = ownerOf(key), scope = scopeOf(key);
-      const { versions: listed, missing_forms } = partner === null
-        ? await readVersionRow(services.kv)
-        : NO_VERSIONS;
+      const { versions: listed } = partner === null ? await readVersionRow(services.kv) : NO_VERSIONS;
       const versions = listed.map(({ name }) => name);
       const body = {
         scope: scope.level,
         partner_id: partner,
         branding: await ownBranding(services.kv, partner) ?? {},
         portal_options: await ownPortalOptions(services.kv, partner) ?? {},
-        ...versions.length > 0 && { payload_versions: { versions, ...missing_forms && { missing_forms } } },
+        ...versions.length > 0 && { payload_versions: { versions } },
         default_policy: defaultPolicy({ services, key }),
         endpoints: await exportEndpoints(services, scope),
         ...partner === null && { sources: await exportSources(services) },

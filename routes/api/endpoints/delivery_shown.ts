@@ -25,7 +25,7 @@ import { idOf, type Uses } from "../../server/table.ts";
 import { bothIds } from "../events/event_named.ts";
 import { spellingsShown, transformedShown } from "../transformations.ts";
 import { MISSING_REASONS, type MissingReason } from "../../../actors/delivery/attempts/responses/missing.ts";
-import { explainMissingForm, type MissingForm } from "../../../lib/events/missing_forms.ts";
+import { blameSender, type MissingForm } from "../../../lib/events/missing_forms.ts";
 
 export const deliveryShown = z.object({
   id: idOf("delivery"),
@@ -120,7 +120,12 @@ export const missingFormShown = z.object({
 });
 
 export const showMissingForm = (missing: MissingForm | undefined): z.infer<typeof missingFormShown> =>
-  missing && { version: missing.version, error: missing.error, explanation: explainMissingForm(missing) };
+  missing &&
+  {
+    version: missing.version,
+    error: missing.error,
+    explanation: blameSender(missing.version, missing.error),
+  };
 
 const headers = z.record(z.string(), z.string());
 const sharedResponse = z.object({ delivery_id: idOf("delivery").nullable() }).optional().meta({

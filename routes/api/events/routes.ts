@@ -1,6 +1,6 @@
 /** Events as they were sent, and the list of a tenant's events. */
 import * as z from "zod";
-import { invalidRequest, notFound } from "../../../lib/errors.ts";
+import { invalidRequest, invalidState, notFound } from "../../../lib/errors.ts";
 import { type EventKey, type TenantId, ulidFloor } from "../../../lib/ids.ts";
 import { givenId, tenantRef } from "../../../lib/json/id_schemas.ts";
 import { isOptIn, takes, takesChannels } from "../../../lib/events/match.ts";
@@ -16,6 +16,7 @@ import { idOf, type Reply, type Route, route } from "../../server/table.ts";
 import { eventNamed, eventShown, showEventRow } from "./event_named.ts";
 import { foundFields, searchProgress, searchQuery } from "../search/schemas.ts";
 import { type SearchDeps, searchPage } from "../search/search_page.ts";
+import { missingFormAt } from "../../../lib/events/missing_forms.ts";
 import { inVersion, versionName, versionNamed } from "../../../lib/events/payload_versions.ts";
 import { readVersions } from "../../../lib/store/events/version_list.ts";
 
@@ -67,7 +68,14 @@ export const eventRoutes: Route<SearchDeps>[] = [
       const { event } = await eventNamed(kv, params.event_id, key);
       if (event.body === null) throw notFound("event");
       const known = [...event.extras?.forms ?? [], ...await readVersions(kv)];
-      return { bytes: inVersion(event, versionNamed(known, params.payload_version).rank).body! };
+      const { rank } = versionNamed(known, params.payload_version), missing = missingFormAt(event, rank);
+      if (missing !== undefined) {
+        throw invalidState(
+          `Cannot show the event in that version: its sender left out the form for ${missing.version}.`,
+          "Read the event without a version.",
+        );
+      }
+      return { bytes: inVersion(event, rank).body! };
     },
   }),
   route({

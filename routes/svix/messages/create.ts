@@ -19,7 +19,7 @@ import { appRef, queryFlag } from "../dialect/schemas.ts";
 import { type Content, contentOf, MESSAGE_PAYLOAD } from "./content.ts";
 import { type MessageIn, messageIn, payloadKeptMs, refuseScheduled } from "./schemas.ts";
 import { messageShown, payloadOf, showMessage, showPayload } from "./show.ts";
-import { missingFormFault } from "../../../lib/events/missing_forms.ts";
+import { missingFormFaults } from "../../../lib/events/missing_forms.ts";
 import { eventWarnings } from "../../api/owners.ts";
 import { withWarnings } from "../../server/selectors.ts";
 
@@ -90,6 +90,6 @@ async function repeated({ kv }: Uses<"kv">, key: EventKey, withContent: boolean)
   if (event === null) throw changeLost();
   const given = await givenIds(kv, [{ key, id: event.id, given: true }]);
   const message = showMessage(event, given.get(key), withContent ? payloadOf(event) : undefined);
-  const warnings = event.extras?.missing?.map((missing) => missingFormFault(event.type, missing)) ?? [];
+  const warnings = missingFormFaults(event.type, event.extras?.missing ?? []);
   return { body: withWarnings(message, warnings) };
 }

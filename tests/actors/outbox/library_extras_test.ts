@@ -43,7 +43,7 @@ Deno.test(
 );
 
 Deno.test(
-  "library: a missing form is a warning in the result and the log, or with the option an error",
+  "library: a missing form is a warning in the result and the log",
   withApi(async (api) => {
     const { platform: key, p: { tenant } } = await world(api),
       type = "order.forgotten",
@@ -64,11 +64,5 @@ Deno.test(
     await outbox.commit(operation);
     const { endpoints } = await call("GET", `/v1/events/${appended.id}/trace`);
     assert.equal(endpoints.find(({ webhook_id }: Json) => webhook_id === id).missing_form.version, "v1");
-
-    await call("PUT", "/v1/payload-versions", { versions, missing_forms: "refuse" });
-    await assert.rejects(outbox.append(api.kv.atomic(), event), {
-      name: "OutboxError",
-      message: /is missing/,
-    });
   }),
 );

@@ -64,24 +64,6 @@ Deno.test(
 );
 
 Deno.test(
-  "config: missing_forms is applied, compared and exported, and a plain list keeps it",
-  withOperator(async (o) => {
-    const versions = ["a", "b"], refusing = { versions, missing_forms: "refuse" };
-    await o.expect(0, "config apply", { payload_versions: versions });
-    assert.match(
-      (await o.expectNoWrite(3, "config diff", { payload_versions: refusing })).text,
-      /missing_forms/,
-    );
-    await o.expect(0, "config apply", { payload_versions: refusing });
-    const { json, text } = await o.expect(0, "config export");
-    assert.deepEqual(json.payload_versions, refusing);
-    for (const file of [text, { payload_versions: versions }]) await o.expectNoWrite(0, "config diff", file);
-    await o.expect(0, "config apply", { payload_versions: { versions, missing_forms: "warn" } });
-    assert.deepEqual((await o.expect(0, "config export")).json.payload_versions, versions);
-  }),
-);
-
-Deno.test(
   "config: a name in schemas that is no version gets one warning, also where its type is unchanged",
   withOperator(async (o) => {
     const warned = async (file: object) =>

@@ -1,6 +1,6 @@
 /**
  * A snapshot's rows in the forms of store format 10: a source of a further provider under a built-in type's name, a list
- * of payload versions that refuses missing forms, and an event of low priority under a UUIDv7 idempotency key.
+ * of payload versions, and an event of low priority under a UUIDv7 idempotency key.
  */
 import { uuidV7 } from "../../../clients/js/internal/uuid.js";
 import { siteOf } from "../../actors/accounts/deletion/support.ts";
@@ -31,7 +31,7 @@ export async function format10(w) {
   });
   await site.ok("POST", `${base}/webhooks`, { url: GITLAB_HANDLER_URL, source: "billing" });
   await site.ok("PUT", `${base}/event-types/${TYPE}`, {});
-  await site.ok("PUT", "/v1/payload-versions", { versions: ["v1"], missing_forms: "refuse" });
+  await site.ok("PUT", "/v1/payload-versions", { versions: ["v1"] });
   const endpoint = await site.ok("POST", `${base}/webhooks`, { url: IMPORT_URL, events: [TYPE] });
   await sendPush(site, url, "push-1");
   const requestKey = uuidV7({ randomUUID: () => "00000000-0000-4000-8000-000000000001" }, w.now());

@@ -106,7 +106,7 @@ export function explain(
     return [
       endpoints[0] ? statusOfTrouble(endpoints[0]) : "degraded",
       `The sender left out version ${missing.version} of ${missing.type}`,
-      `${typesText([missing.type])}: ${form?.error.replaceAll("`", "'") ?? "retries have the same payload"}`,
+      `${typesText([missing.type])}: ${form?.error.replaceAll("`", "'") ?? "nothing was sent"}`,
     ];
   }
   if (endpoints.length === 0) {

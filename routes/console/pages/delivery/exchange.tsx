@@ -6,7 +6,7 @@ import { afterSuccess, chatDiagnosis } from "../../../../lib/destinations/chat/d
 import { diagnose } from "../../../../lib/destinations/diagnosis.ts";
 import { kindOf, kindTitle } from "../../../../lib/destinations/kinds.ts";
 import { EVENT_TYPE_HEADER } from "../../../../lib/events/bare_body.ts";
-import { hasRequest } from "../../../../lib/failures/attempt_errors.ts";
+import { hasRequest, isGivenUpUnsent } from "../../../../lib/failures/attempt_errors.ts";
 import { spelledHeaders } from "../../../../lib/http/request_head.ts";
 import { pretty } from "../../../../lib/json/json.ts";
 import type { AttemptRow } from "../../../../lib/store/rows/attempts.ts";
@@ -20,7 +20,6 @@ import { asCurl } from "./curl.ts";
 import { evidenceOf } from "./evidence.ts";
 import type { DeliveryProps } from "./pane.tsx";
 import { readSent, type SentRequest } from "./sent.ts";
-import { explainMissingForm } from "../../../../lib/events/missing_forms.ts";
 
 export interface AttemptProps extends DeliveryProps {
   attempt: AttemptRow;
@@ -37,11 +36,6 @@ export async function AttemptDetails(p: AttemptProps): Promise<Html> {
   const sent = await readSent(p);
   return (
     <>
-      {sent.missingForm && (
-        <Note tone="warn" title="The sender sent the wrong payload.">
-          {explainMissingForm(sent.missingForm)}
-        </Note>
-      )}
       <ResponseBlock {...p} sent={sent} id="response" />
       <RequestBlock {...p} sent={sent} />
     </>
@@ -52,7 +46,7 @@ export function NotSent(p: AttemptProps): Html {
   const found = diagnose(p.attempt), { error } = p.attempt;
   return (
     <Note tone="idle" title={found?.what ?? "Skipped by the transformation, which returned cancel: true."}>
-      {error === "event_unavailable" || error === "filter_too_costly" ? found!.help : unsentAdvice(p)}
+      {error === "event_unavailable" || isGivenUpUnsent(error) ? found!.help : unsentAdvice(p)}
     </Note>
   );
 }
@@ -159,7 +153,6 @@ function RequestBlock({ endpoint: { row }, delivery, attempt, sent }: SentProps)
       {sent.payloadVersion && (
         <small>
           Payload version {sent.payloadVersion}
-          {sent.missingForm && ", whose form the sender left out"}
         </small>
       )}
       {version !== undefined && <small>Created by version {version} of the transformation.</small>}

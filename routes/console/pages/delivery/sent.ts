@@ -17,7 +17,6 @@ import { eventNamed } from "../../../api/events/event_named.ts";
 import { readSentEvent } from "../../../api/endpoints/sent_event.ts";
 import { originalOf } from "../../../../actors/delivery/model/forwarded_request.ts";
 import { originalBody } from "../../../../lib/sources/content.ts";
-import type { MissingForm } from "../../../../lib/events/missing_forms.ts";
 
 export interface SentRequest {
   /** Null: the endpoint has changed since, and the attempt did not keep its URL. */
@@ -31,7 +30,6 @@ export interface SentRequest {
   /** Of the transformation that created the body. */
   version?: number;
   payloadVersion: string | undefined;
-  missingForm: MissingForm | undefined;
   exchange: Exchange | null;
   /** Null: `exchange` has a response. */
   missing: MissingResponse | null;
@@ -80,7 +78,6 @@ export async function readSent(p: AttemptProps): Promise<SentRequest> {
     exchange,
     missing,
     payloadVersion: event?.version ?? headers[VERSION_HEADER],
-    missingForm: event?.missingForm,
   };
 }
 

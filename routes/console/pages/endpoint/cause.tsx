@@ -3,7 +3,6 @@ import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.t
 import type { EndpointState } from "../../../../actors/incidents/endpoint_state.ts";
 import { chatDiagnosis } from "../../../../lib/destinations/chat/diagnosis.ts";
 import { CHAT_SERVICES, serviceOf } from "../../../../lib/destinations/chat/services.ts";
-import { blameSender, formAtFault, SENDER_MUST_FIX } from "../../../../lib/events/missing_forms.ts";
 import { diagnose } from "../../../../lib/destinations/diagnosis.ts";
 import { DISABLED_REASONS } from "../../../../lib/failures/disabled_reasons.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
@@ -40,8 +39,6 @@ export const LATE_MS = 10 * SECOND_MS;
 export function incidentCause(p: StateProps): IncidentCause | null {
   const { reason } = endpointStatus(p.endpoint, p.c.now), { untried, retrying, row } = p.state;
   const cause = holdOf(p, reason) ?? failureOf(p, reason) ?? lateOf(p, reason) ?? delayOf(p);
-  const version = cause?.hasResponse && p.state.last && formAtFault(p.state.last);
-  if (version) return { ...cause, hint: `${blameSender(version)} ${SENDER_MUST_FIX}` };
   if (untried === null || cause === null || !["failing", "degraded", "retrying"].includes(cause.name)) {
     return cause;
   }

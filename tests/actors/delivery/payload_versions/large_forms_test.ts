@@ -51,7 +51,6 @@ test("payload versions: a form of 500 KB is sent and checked, and one too costly
 
   const costly = { allOf: Array.from({ length: 100 }, (_, i) => ({ items: { not: { const: -1 - i } } })) };
   await s.ok("PUT", TYPE, { schemas: { [A]: { properties: { v: costly } } } });
-  await s.ok("PUT", "/v1/payload-versions", { versions: [A, B], missing_forms: "refuse" });
   for (const more of [{ versions: { [A]: { v: numbers(50_000) } } }, { data: { v: numbers(50_000) } }]) {
     const [{ path, message }] = (await send(more)).warnings;
     assert.match(`${path} ${message}`, /^versions.2026-01 is not checked/);

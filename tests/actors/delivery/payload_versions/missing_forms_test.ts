@@ -1,20 +1,16 @@
-/** An event that lacks an older form: its sender is told, and is named wherever the delivery is shown. */
+/** An event that lacks an older form: it is not sent in that version, and its sender is told and named. */
 import assert from "node:assert/strict";
 import { makeRelayedEvents } from "../../../../actors/ingest/relayed_events.ts";
 import { RemoteService } from "../../../../cli/remote_service.ts";
 import { MAX_ENVELOPE_BYTES } from "../../../../lib/limits.ts";
-import { Schema } from "../../../../lib/store/versions/schema.ts";
-import { VERSIONS } from "../../../../migrations/versions.ts";
 import { Visitor } from "../../../routes/console/support.ts";
-import { siteOf } from "../../accounts/deletion/support.ts";
 import { limiterOf } from "../../../../routes/app.ts";
 import { A, B, C, needing, type Scene, test, TYPE, urlOf, withOldEndpoint } from "./support.ts";
 
-const LIST = "/v1/payload-versions";
 const WARNING = {
   path: `versions.${A}`,
   message:
-    "is missing, and the form that endpoints get in its place fails that version's schema of order.paid: " +
+    "is missing, so endpoints of that version do not get the event. A later form fails their schema of order.paid: " +
     "data.total is required",
 };
 
@@ -34,6 +30,7 @@ function waysIn(s: Scene): [path: string, body: object][] {
 
 test("missing forms: every route accepts the event with a warning, and so does a repeat of the request", async (s) => {
   await withOldEndpoint(s);
+  await s.endpoint("new");
   for (const [i, [path, body]] of waysIn(s).entries()) {
     const send = () => s.ok("POST", path, body, undefined, { "idempotency-key": `key-${i}` });
     const first = await send(), prefix = path.endsWith("o/events/batch") ? "events.0." : "";
@@ -44,41 +41,29 @@ test("missing forms: every route accepts the event with a warning, and so does a
     );
     assert.deepEqual(await send(), first, path);
   }
-  assert.equal(s.got("old").length, waysIn(s).length);
+  assert.deepEqual([s.got("old").length, s.got("new").length], [0, waysIn(s).length]);
 });
 
-test("missing forms: with the option every route refuses the event, until the option is turned off", async (s) => {
-  await withOldEndpoint(s);
-  await s.ok("PUT", LIST, { versions: [A, B], missing_forms: "refuse" });
-  assert.equal((await s.list([A, B, C])).missing_forms, "refuse", "a later list keeps it");
-  for (const [path, body] of waysIn(s)) {
-    const { text, status, body: answer } = await s.site.ask("POST", path, body);
-    assert.ok(status >= 400 || answer.data[0].error, path);
-    assert.match(text, /is missing.*data.total is required/, path);
+test("missing forms: no filter, resend or later endpoint gets the wrong form", async (s) => {
+  const disabled = await withOldEndpoint(s);
+  await s.ok("PATCH", disabled, { enabled: false });
+  const { event: { id }, warnings } = await s.ok("POST", "/v1/events", s.event());
+  assert.equal(warnings, undefined);
+  await s.ok("PATCH", disabled, { enabled: true });
+  const later = await s.endpoint("later", { payload_version: A });
+  const filtered = await s.endpoint("filtered", { payload_version: A, filter: { total: 1 } });
+  for (const path of [disabled, later]) await s.ok("POST", `${path}/replay`, { event_ids: [id] });
+  await s.ok("POST", "/v1/events", s.event());
+  await s.w.advance(5_000);
+  for (const [path, count] of [[disabled, 2], [later, 2], [filtered, 1]]) {
+    const { data } = await s.ok("GET", `${path}/deliveries`);
+    assert.deepEqual(
+      data.map(({ status, error }) => `${status} ${error}`),
+      Array(count).fill("dead missing_form"),
+    );
   }
-  await s.w.advance(3_000);
-  assert.deepEqual(s.got("old"), []);
-  assert.equal((await s.ok("GET", "/v1/rejected-events")).data.at(-1).field, `versions.${A}`);
-  await s.send([], { versions: { [A]: { total: 1 } } });
-
-  await s.w.endpoint(null, urlOf("platform"), { payload_version: A });
-  await s.refused(400, "POST", "/v1/events", s.event({ tenant: "new" }));
-  assert.equal((await s.site.ask("GET", "/v1/tenants/new")).status, 404, "a refused event creates no tenant");
-
-  assert.equal(
-    (await s.ok("PUT", LIST, { versions: [A, B, C], missing_forms: "warn" })).missing_forms,
-    undefined,
-  );
-  await s.send([]);
-  await s.refused(400, "PUT", LIST, { versions: [], missing_forms: "refuse", force: true });
-});
-
-test("U1: the option waits until no earlier release runs, which would ignore it", async ({ w }) => {
-  const versions = VERSIONS.slice(0, 9);
-  const schema = await Schema.open({ kv: w.store, now: w.now, release: "0.14.0", jobShards: 1, versions });
-  const site = await siteOf(w, await w.isolate({ schema }));
-  await site.ok("PUT", LIST, { versions: [A] });
-  assert.equal((await site.ask("PUT", LIST, { versions: [A], missing_forms: "refuse" })).status, 409);
+  assert.deepEqual(s.w.net.received, []);
+  await s.refused(409, "GET", `/v1/events/${id}/versions/${A}`);
 });
 
 test("missing forms: only a form that an endpoint would get is judged, by that endpoint's schema", async (s) => {
@@ -110,16 +95,6 @@ test("missing forms: only a form that an endpoint would get is judged, by that e
   }
 });
 
-test("missing forms: another instance refuses at once, and not after the last endpoint has upgraded", async (s) => {
-  const path = await withOldEndpoint(s), other = await siteOf(s.w, await s.w.isolate(), s.site.token);
-  const status = async () => (await other.ask("POST", "/v1/events", s.event())).status;
-  assert.equal(await status(), 201);
-  await s.ok("PUT", LIST, { versions: [A, B], missing_forms: "refuse" });
-  assert.equal(await status(), 400);
-  await s.pin(path, B);
-  assert.equal(await status(), 201);
-});
-
 test("missing forms: the delivery, its trace and its page name the sender, and only at that endpoint", async (s) => {
   const path = await withOldEndpoint(s), current = await s.endpoint("new");
   for (const name of ["old", "new"]) s.w.net.at(urlOf(name), 500);
@@ -128,7 +103,7 @@ test("missing forms: the delivery, its trace and its page name the sender, and o
     endpoints.find(({ webhook_id }) => at.endsWith(webhook_id))
   );
   assert.deepEqual([old.missing_form.version, old.missing_form.error], [A, "data.total is required"]);
-  assert.match(old.attempts[0].explanation, /500.*The sender left out.*2026-01/);
+  assert.match(old.attempts[0].explanation, /^The sender left out.*2026-01/);
   assert.doesNotMatch(old.attempts[0].explanation, /logs/);
   assert.equal(fresh.missing_form, undefined);
   assert.match(fresh.attempts[0].explanation, /receiver's logs/);
@@ -139,7 +114,7 @@ test("missing forms: the delivery, its trace and its page name the sender, and o
   const visitor = new Visitor(s.site);
   await visitor.signIn(s.site.token);
   const { text } = await s.w.done(visitor.get(path.replace("/v1/webhooks", "/console/endpoints")));
-  assert.match(text, /The sender left out.*data.total is required/s);
+  assert.match(text, /The sender left out/);
   assert.doesNotMatch(text, /Check the receiver/);
 });
 
@@ -150,10 +125,12 @@ test("P1: the stored error has no key of the payload, and its note never makes a
   assert.match(warnings[0].message, /: data\.\*\.total is required$/);
 
   await s.ok("PUT", TYPE, { schemas: { [A]: needing("total") } });
+  await s.endpoint("new");
   await s.send([], { data: { v: "" } });
   const v = "x".repeat(MAX_ENVELOPE_BYTES - s.w.net.received.at(-1).body.length);
   assert.deepEqual((await s.ok("POST", "/v1/events", s.event({ data: { v } }))).warnings, [WARNING]);
   await s.refused(400, "POST", "/v1/events", s.event({ data: { v: `${v}x` } }));
+  assert.deepEqual(s.got("old"), []);
 });
 
 test("missing forms: both relays pass the warning on", async (s) => {

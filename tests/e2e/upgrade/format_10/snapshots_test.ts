@@ -23,7 +23,7 @@ for (const release of releasesFrom("0.15.0")) {
 
       assert.equal((await sendImported(site, requestKey)).event.id, event);
       assert.equal((await site.ok("GET", `/v1/events/${event}/trace`)).event.priority, "low");
-      assert.equal((await site.ok("GET", "/v1/payload-versions")).missing_forms, "refuse");
+      assert.deepEqual((await site.ok("GET", "/v1/payload-versions")).versions, ["v1"]);
       assert.equal((await sendPush(site, url, "push-1")).duplicate, true);
       assert.equal((await sendPush(site, url, "push-2")).duplicate, false);
       await site.ok("POST", `/v1/webhooks/${endpoint}/replay`, { event_ids: [event] });
