@@ -104,14 +104,15 @@ export class Outbox<Events = Record<string, unknown>, Versions = unknown> {
   parked(query?: { limit?: number; cursor?: string | null }): Page<ParkedEvent>;
 
   /**
-   * Sends a parked event again now, corrected if you like. It keeps its place in its owner's order.
+   * Sends a parked event again now, corrected if you like. It keeps its place in its owner's order, unless it was
+   * parked for `event_id_conflict`.
    * @returns false if no parked event has this id
    * @throws TypeError for an invalid correction
    */
   retry(
     id: string,
     correction?: Partial<
-      Pick<NewEvent<Events>, "type" | "data" | "channels" | "headers" | "versions" | "priority">
+      Pick<NewEvent<Events>, "type" | "data" | "event_id" | "channels" | "headers" | "versions" | "priority">
     >,
   ): boolean;
 

@@ -20,7 +20,7 @@ import { Service } from "./service.js";
 
 const MAX_PAGE_EVENTS = 1_000;
 const TIMEOUT_MS = 15_000;
-const CORRECTABLE_FIELDS = ["type", "data", "channels", "headers", "versions", "priority"];
+const CORRECTABLE_FIELDS = ["type", "data", "event_id", "channels", "headers", "versions", "priority"];
 
 const logAlarmFault = (error) => console.error("Pylota outbox: cannot set the object's alarm.", error);
 
@@ -128,7 +128,7 @@ export class Outbox {
     const fixed = Object.keys(correction).find((name) => !CORRECTABLE_FIELDS.includes(name));
     if (fixed !== undefined) {
       throw new TypeError(
-        `Cannot change "${fixed}" of an event: only type, data, channels, headers, versions and priority can change. Discard it, and emit another.`,
+        `Cannot change "${fixed}" of an event: only type, data, event_id, channels, headers, versions and priority can change. Discard it, and emit another.`,
       );
     }
     refuseUnknownOptions("retry()", correction, CORRECTABLE_FIELDS);

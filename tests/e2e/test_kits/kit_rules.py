@@ -46,7 +46,8 @@ class Kit(unittest.TestCase):
             for request in json.loads((HERE / "requests.json").read_text()):
                 expected = outcome_of(service.hooks, request)
                 self.assertEqual(outcome_of(recorder.hooks, request), expected, request["why"])
-            self.assertEqual([event["data"] for event in recorder.sent], [1, 2, 4, 5, None, 6, 7, 8, 9, 10])
+            sent = [event["data"] for event in recorder.sent]
+            self.assertEqual(sent, [1, 2, {"a": 1, "b": [0]}, 4, 5, None, 6, 7, 8, 9, 10])
             self.assertEqual(service.wait_for("t", tenant=7, timeout=PATIENCE_S)["data"], 5)
             self.assertEqual(service.wait_for("t", where=lambda e: e["data"] == 9, timeout=PATIENCE_S)["sequence"], 4)
             with self.assertRaisesRegex(AssertionError, r"t for 7: 5 \(already returned\)"):
@@ -108,7 +109,7 @@ class Kit(unittest.TestCase):
     def test_sign_builds_the_envelope_of_the_service(self) -> None:
         secret = "whsec_c2VjcmV0"
         real = json.loads((HERE / "../../golden/platform/webhook.test.json").read_text())["of a tenant's"]
-        given = {name: real[name] for name in ("id", "type", "data", "occurred_at", "tenant_id")}
+        given = {name: real[name] for name in ("id", "type", "data", "occurred_at", "tenant_id", "test")}
         self.assertEqual(verify(secret, *sign(secret, given)), real)
         self.assertEqual(verify(secret, *sign(secret, '"é"')), "é")
         with self.assertRaisesRegex(VerificationError, "ago"):

@@ -40,7 +40,19 @@ Deno.test(
     for (const request of [...requests, large]) {
       assert.deepEqual(await outcomeOf(recorder, request), await outcomeOf(real, request), request.why);
     }
-    assert.deepEqual(recorder.sent.map(({ data }) => data), [1, 2, 4, 5, null, 6, 7, 8, 9, 10]);
+    assert.deepEqual(recorder.sent.map(({ data }) => data), [
+      1,
+      2,
+      { a: 1, b: [0] },
+      4,
+      5,
+      null,
+      6,
+      7,
+      8,
+      9,
+      10,
+    ]);
   }, { unknownTypes: "register" }),
 );
 
@@ -59,7 +71,8 @@ Deno.test("recorder: holds what JSON makes of an event, until it is cleared", as
 
 Deno.test("sign: builds the service's envelope, which the reference library verifies", async () => {
   const real = golden["of a tenant's"], { id, type, data, occurred_at, tenant_id } = real;
-  const { headers, body } = await sign(SECRET, { data, type, id, occurred_at, tenant_id });
+  const { headers, body } = await sign(SECRET, { data, test: true, type, id, occurred_at, tenant_id });
+  assert.equal(headers["webhook-test"], "true");
   assert.deepEqual([body, headers["webhook-id"]], [JSON.stringify(real), id]);
   assert.deepEqual(new Webhook(SECRET).verify(body, headers), real);
   const old = await sign(SECRET, '"é"', { timestamp: 1 });

@@ -33,6 +33,7 @@ export async function sign(secret, event, options = {}) {
     identity_id: null,
     owner: null,
     sequence: null,
+    test: undefined, // its place, if the event has it
     ...event,
   });
   const mac = await hmac(parseKey(secret).bytes, new TextEncoder().encode(`${id}.${seconds}.${body}`));

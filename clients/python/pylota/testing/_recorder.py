@@ -64,6 +64,19 @@ def new_client(kind: Callable[..., Client], key: str, url: str) -> Client:
     return kind(key, url=url)
 
 
+def _content_of(event: Json) -> object:
+    return event["type"], _comparable(event["data"])
+
+
+def _comparable(value: object) -> object:
+    """In Python `True == 1`, but in JSON they differ."""
+    if isinstance(value, dict):
+        return {name: _comparable(member) for name, member in value.items()}
+    if isinstance(value, list):
+        return [_comparable(item) for item in value]
+    return (bool, value) if isinstance(value, bool) else value
+
+
 class _EventLog:
     """Responds to the routes that send events, with the service's deduplication and sequence numbers."""
 
@@ -132,8 +145,9 @@ class _EventLog:
         """`pending` holds the events before it in a batch that is not recorded yet."""
         event_id = event.get("event_id")
         recorded = self._by_event_id.get(((self._tenant_id(event), event.get("owner")), event_id))
-        first = recorded[1] if recorded else next((one for one in pending if one.get("event_id") == event_id), None)
-        if event_id is None or first is None or (first["type"], first["data"]) == (event["type"], event["data"]):
+        earlier = [recorded[1]] if recorded else [one for one in pending if one.get("event_id") == event_id]
+        first = earlier[0] if earlier else None
+        if event_id is None or first is None or _content_of(first) == _content_of(event):
             return None
         differs = "other data" if first["type"] == event["type"] else f"the type {first['type']}"
         message = f"Cannot accept the event: its event_id belongs to an event with {differs}."

@@ -141,5 +141,8 @@ Deno.test(
       "second",
       0,
     ]);
+    rig.outbox.retry(parked!.id, { event_id: "paid-2" });
+    await rig.advance(1);
+    assert.deepEqual([rig.accepted.at(-1), rig.outbox.status().pending], ["second", 0]);
   }),
 );
