@@ -1278,7 +1278,11 @@ export type Event = {
   occurred_at: string;
   tenant_id: string | null;
   identity_id: string | null;
+  /** Whose events `sequence` counts. Absent: an earlier release stored the event. */
+  owner?: string | null;
   sequence: number | null;
+  /** True in a test event, and otherwise absent. */
+  test?: boolean;
   data: unknown;
 };
 

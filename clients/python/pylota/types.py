@@ -594,7 +594,7 @@ class Transformation(TypedDict):
     versions: List[TransformationVersion]
 
 
-class Event(TypedDict):
+class _Event(TypedDict):
     id: str
     type: str
     api_version: str
@@ -603,6 +603,13 @@ class Event(TypedDict):
     identity_id: Union[str, None]
     sequence: Union[int, None]
     data: Any
+
+
+class Event(_Event, total=False):
+    # Whose events `sequence` counts. Absent: an earlier release stored the event.
+    owner: Union[str, None]
+    # True in a test event, and otherwise absent.
+    test: bool
 
 
 class EventType(TypedDict):

@@ -27,7 +27,11 @@ const envelope = z.object({
   occurred_at: instantShown,
   tenant_id: idOf("tenant").nullable(),
   identity_id: idOf("identity").nullable(),
+  owner: z.string().nullable().optional().meta({
+    description: "Whose events `sequence` counts. Absent: an earlier release stored the event.",
+  }),
   sequence: z.int().nullable(),
+  test: z.boolean().optional().meta({ description: "True in a test event, and otherwise absent." }),
   data: z.unknown(),
 });
 

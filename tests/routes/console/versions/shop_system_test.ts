@@ -72,7 +72,7 @@ Deno.test({
 
     // Before the change.
     await call("PUT", "/event-types/order.created", types["order.created"]);
-    await call("PUT", "/event-types/order.paid", { schema: types["order.paid"].schemas[OLD] });
+    await call("PUT", "/event-types/order.paid", { schema: types["order.paid"].schemas[OLD], example: null });
     await call("PUT", "/tenants/acme", { name: "Acme" });
     const { id, secret } = await call("POST", "/tenants/acme/webhooks", {
       url: `http://${target}/in`,
