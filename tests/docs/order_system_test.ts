@@ -12,9 +12,9 @@ Deno.test("docs: the guide to ordered delivery finds a blocking event, and relea
     (await blocksOf("docs/guides/order.md")).map(({ code }) => code);
   assert.deepEqual(more, [], "this test covers every block");
 
-  let refusedSequence = 0;
+  let refusedSequence = 0, refusal = 422;
   const sequenceOf = ({ body }: { body: string }): number => JSON.parse(body).sequence;
-  await using receiver = startReceiver((arrival) => sequenceOf(arrival) === refusedSequence ? 422 : 204);
+  await using receiver = startReceiver((arrival) => sequenceOf(arrival) === refusedSequence ? refusal : 204);
   await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target });
   await using _service = await startService(place.env);
   const call = makeApi(place.env.PM_PORT!, FIRST_KEY);
@@ -64,8 +64,13 @@ Deno.test("docs: the guide to ordered delivery finds a blocking event, and relea
     await assertAccepted([1, 2]);
   });
   await t.step("enable a disabled endpoint", async () => {
-    await expecting(200, call("PATCH", `/v1/webhooks/${id}`, { enabled: false }));
+    [refusedSequence, refusal] = [3, 410];
     await type(sendTwo!);
+    await eventually(
+      "it is disabled",
+      async () => !(await expecting(200, call("GET", `/v1/webhooks/${id}`))).enabled,
+    );
+    [refusedSequence, refusal] = [0, 422];
     await type(enable!);
     await assertAccepted([1, 2, 3, 4]);
   });

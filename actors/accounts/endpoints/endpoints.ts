@@ -19,6 +19,7 @@ import { endpointChanges, hasChanged } from "./audit_fields.ts";
 import { type ChangeEventDeps, withChangeEvents } from "./change_events.ts";
 import type { Author } from "./chat/first_code.ts";
 import { tokenDeletions } from "../../delivery/endpoints/stored_tokens.ts";
+import { withResume } from "../../delivery/resend/recovery/resume.ts";
 import { withSealedUrl, withWholeUrl } from "./chat/sealed_url.ts";
 import { type EndpointLimitDeps, surplusGone } from "./limit.ts";
 import { claimNames } from "./names.ts";
@@ -138,12 +139,14 @@ export async function updateEndpoint(
       writes,
     });
     await demandOfferedChanges(edit, old, next);
-    const { row, writes: notices } = await withAlertNotice(d, old, next, null);
+    const resumed = await withResume(d, old, next);
+    const { row, writes: notices } = await withAlertNotice(d, old, resumed.row, null);
     const before = matchingBefore(old, changedSettings(old, row));
     writes.push(
       ...tokenDeletions(old, row),
       ...await pastUrlWrites(d.kv, old, row),
       ...notices,
+      ...resumed.writes,
       ...await changed(d, old, row, { action: "webhook.updated", by, before }),
     );
     // A save that changes nothing is not reported, so that a mirror which writes back causes no loop.

@@ -96,7 +96,13 @@ export class EndpointChanges {
     const now = this.d.now();
     let after = row;
     if (reason !== null) {
-      after = { ...row, enabled: false, disabled_reason: reason, updated_at: now };
+      after = {
+        ...row,
+        enabled: false,
+        disabled_reason: reason,
+        failed_since: health.failing_since ?? now,
+        updated_at: now,
+      };
       this.disabled.push({ endpoint: id, reason });
       this.#otherWrites.push(...auditWrites(this.d, {
         action: "webhook.disabled",

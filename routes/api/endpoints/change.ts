@@ -4,13 +4,14 @@ import {
   type EndpointPatch,
   updateEndpoint,
 } from "../../../actors/accounts/endpoints/endpoints.ts";
+import { RESUME_AFTER_MS, resumesWhenEnabled } from "../../../actors/delivery/resend/recovery/resume.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { demand } from "../../server/auth.ts";
 import type { Uses } from "../../server/table.ts";
 
-export type ChangeDeps = EndpointDeps & Uses<"deliveries" | "catchUps">;
+export type ChangeDeps = EndpointDeps & Uses<"deliveries" | "catchUps" | "recoveries">;
 
 /** Pausing, resuming and enabling lose no event and change no setting. Any other field needs `webhooks:manage`. */
 const onlyOperates = ({ paused: _, replaces: __, enabled, ...settings }: EndpointPatch): boolean =>
@@ -32,6 +33,7 @@ export async function changeEndpoint(
   }
   if (isResumed || row.catch_up !== old.catch_up) services.catchUps.resume(row.id);
   if (old.ordering && (!row.ordering || row.on_dead !== old.on_dead)) deliveries.tend(row.id);
+  if (resumesWhenEnabled(old) && row.enabled) await services.recoveries.goOnAt(row.id, RESUME_AFTER_MS);
   if (row.order !== old.order) await deliveries.orderKnown();
   return row;
 }

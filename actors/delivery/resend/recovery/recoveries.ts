@@ -19,35 +19,19 @@ import { change } from "../../../../lib/store/commit/change.ts";
 import type { Unit } from "../../../../lib/store/commit/committer.ts";
 import type { Write } from "../../../../lib/store/kv.ts";
 import { type Listing, listRows } from "../../../../lib/store/listing.ts";
-import {
-  type Loss,
-  recoveryKeys,
-  type RecoveryRow,
-  type RecoveryState,
-} from "../../../../lib/store/rows/recoveries.ts";
+import { recoveryKeys, type RecoveryRow, type RecoveryState } from "../../../../lib/store/rows/recoveries.ts";
 import { orderOf } from "../../../../lib/store/orders.ts";
 import type { LogContext } from "../../model/log_context.ts";
 import type { Target } from "../../model/target.ts";
 import { withHold } from "../../order/holds.ts";
 import { begin, losses } from "./losses.ts";
+import { newRecovery, type RecoverySelection } from "./new_recovery.ts";
 import { counted, KEPT_MS, recoveryWrites, type Step, step } from "./recovery_step.ts";
 import { receivable, type ReplayDeps } from "../replay/replay.ts";
 
 export interface RecoveriesDeps extends ReplayDeps {
   background: BackgroundRunner;
   failed(what: string, error: unknown, about?: LogContext): void;
-}
-
-/** Times of occurrence, Unix ms, half-open. Without `until`: up to now. */
-export interface RecoverySelection {
-  what: readonly Loss[];
-  types?: readonly string[] | null | undefined;
-  since?: number | null | undefined;
-  until?: number | null | undefined;
-  /** See `RecoveryRow`. */
-  by_attempts?: true;
-  resend?: true;
-  stored?: RecoveryRow["stored"];
 }
 
 /** What becomes of a recovery, and of which ones. */
@@ -101,7 +85,7 @@ export class Recoveries {
       throw invalidState("Cannot deliver what it missed: the endpoint is disabled.", "Enable it first.");
     }
     await this.#demandRoom(endpoint);
-    const row = this.#row(endpoint, selection);
+    const row = newRecovery(this.d, endpoint, selection);
     row.count = await this.#count(target, row);
     await change(
       this.d.committer,
@@ -116,7 +100,7 @@ export class Recoveries {
   /** How many events it would deliver now. Changes nothing. Also for a disabled endpoint. @throws ApiError 404 */
   async preview(endpoint: EndpointId, selection: RecoverySelection): Promise<{ count: number }> {
     const target = await this.#target(endpoint);
-    return { count: await this.#count(target, this.#row(endpoint, selection)) };
+    return { count: await this.#count(target, newRecovery(this.d, endpoint, selection)) };
   }
 
   /** @throws ApiError 404; 409 when its state does not allow it. */
@@ -198,6 +182,13 @@ export class Recoveries {
     }
   }
 
+  /** Goes on with those of one endpoint, after a delay. */
+  async goOnAt(endpoint: EndpointId, afterMs: number): Promise<void> {
+    for await (const { key } of this.d.kv.list({ prefix: recoveryKeys.runningOf(endpoint) })) {
+      this.#task.wakeAfter(afterMs, `${endpoint} ${key[2] as Id<"recovery">}`);
+    }
+  }
+
   /** The unit with the recovery's rows. One that begins to run at an ordered endpoint gets its `pages`, and holds the lines. */
   async #unit(target: Target, row: RecoveryRow, { checks, writes }: Unit): Promise<Unit> {
     const holds = row.state === "running" && orderOf(target.row) !== null;
@@ -240,32 +231,6 @@ export class Recoveries {
     const target = await this.d.directory.endpoint(endpoint);
     if (target === null || target.row.deleted_at !== null) throw notFound("webhook");
     return target;
-  }
-
-  #row(
-    endpoint: EndpointId,
-    { what, types, since, until, by_attempts, resend, stored }: RecoverySelection,
-  ): RecoveryRow {
-    const now = this.d.now();
-    const row: RecoveryRow = {
-      id: this.d.ids.next("recovery"),
-      endpoint,
-      what: [...what],
-      types: types ? [...types] : null,
-      since: since ?? null,
-      until: until ?? now + 1,
-      ...by_attempts && { by_attempts },
-      ...resend && { resend },
-      ...stored && { stored },
-      state: "running",
-      stopped_by: null,
-      ...{ count: 0, queued: 0, delivered: 0, failed: 0, gone: 0, failures: 0 },
-      from: "",
-      open: [],
-      created_at: now,
-      updated_at: now,
-    };
-    return { ...row, from: begin(row) };
   }
 
   /** What is lost, row by row, so that others have their turn in between. Events are read only where their type matters. */

@@ -1,0 +1,41 @@
+/**
+ * An ordered endpoint that the service has disabled resumes with what it missed. The commit that enables it also starts
+ * a recovery and holds its lines, so no new event overtakes the missed ones (Q1).
+ */
+import { MINUTE_MS, SECOND_MS } from "../../../../lib/limits.ts";
+import type { Kv, Write } from "../../../../lib/store/kv.ts";
+import { orderOf } from "../../../../lib/store/orders.ts";
+import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
+import { losses } from "./losses.ts";
+import { newRecovery, type NewRecoveryDeps } from "./new_recovery.ts";
+import { KEPT_MS, recoveryWrites } from "./recovery_step.ts";
+
+/** A fan-out that still saw the endpoint disabled has recorded its result after this time. */
+export const RESUME_AFTER_MS = SECOND_MS;
+/** An event from before the first failure may have been fanned out only after the endpoint was disabled. */
+const FAN_OUT_LAG_MS = 10 * MINUTE_MS;
+
+export const resumesWhenEnabled = (row: EndpointRow): boolean =>
+  !row.enabled && (row.disabled_reason ?? "manual") !== "manual" && orderOf(row) !== null;
+
+/** @returns the changed row with the hold, and the recovery's rows. They are unchanged and empty if nothing resumes. */
+export async function withResume(
+  d: NewRecoveryDeps & { kv: Kv },
+  old: EndpointRow,
+  changed: EndpointRow,
+): Promise<{ row: EndpointRow; writes: Write[] }> {
+  if (changed.disabled_reason === old.disabled_reason) return { row: changed, writes: [] };
+  const { failed_since, ...row } = changed;
+  if (!row.enabled || !resumesWhenEnabled(old) || orderOf(row) === null) return { row, writes: [] };
+  const recovery = newRecovery(d, row.id, {
+    what: ["missed", "dead"],
+    since: failed_since === undefined ? null : failed_since - FAN_OUT_LAG_MS,
+    until: d.now() + RESUME_AFTER_MS,
+    by_attempts: true,
+    resend: true,
+  });
+  recovery.pages = { written: 0, read: 0 };
+  for await (const _ of losses(d.kv, row.id, recovery)) recovery.count++;
+  const holds = { ...row.holds, [recovery.id]: d.now() + KEPT_MS };
+  return { row: { ...row, holds }, writes: recoveryWrites(recovery) };
+}
