@@ -28,7 +28,7 @@ export async function withResume(
   const { failed_since, ...row } = changed;
   if (!row.enabled || !resumesWhenEnabled(old) || orderOf(row) === null) return { row, writes: [] };
   const recovery = newRecovery(d, row.id, {
-    what: ["missed", "dead"],
+    what: ["missed", "dead", "failing"],
     since: failed_since === undefined ? null : failed_since - FAN_OUT_LAG_MS,
     until: d.now() + RESUME_AFTER_MS,
     by_attempts: true,
