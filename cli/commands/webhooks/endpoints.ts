@@ -234,7 +234,7 @@ export const endpointCommands: Command[] = [
       const expiries = [webhook.previous_secret_expires_at ?? [], webhook.older_secrets_expire_at ?? []]
         .flat();
       const repeated = webhook.rotation === "unchanged" ? "it was already the current secret; " : "";
-      const old = repeated + previousSecretWords(expiries);
+      const old = repeated + previousSecretWords(expiries, "the old one signs beside it");
       line.answer(
         webhook,
         `secret ${webhook.secret} (${secretNote(webhook)}); ${old}${publicKeyLine(webhook)}`,

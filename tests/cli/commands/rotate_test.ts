@@ -15,21 +15,21 @@ const CASES: { to: string; flags: string; form: Record<string, string>; signing:
     flags: "",
     form: {},
     signing: "abc",
-    says: /old secret also signs until .*, and the one before it until/,
+    says: /(also signs|signs beside it) until .*, and the one before it until/,
   },
   {
     to: "c",
     flags: " --overlap-hours 0",
     form: { overlap_hours: "0" },
     signing: "c",
-    says: /^(?!.*also signs)/s,
+    says: /^(?!.*(also signs|signs beside it until))/s,
   },
   {
     to: "b",
     flags: "",
     form: {},
     signing: "ab",
-    says: /already the current secret.*the old secret also signs until/,
+    says: /already the current secret.*(also signs|signs beside it) until/,
   },
   {
     to: "b",
@@ -73,7 +73,7 @@ Deno.test("rotate: a second rotation says which secrets sign", async () => {
         .text;
     for (const again of [() => rotate(to, flags), inConsole]) {
       await rotate("a", " --overlap-hours 0");
-      assert.match(await rotate("b", ""), /; the old secret also signs until/);
+      assert.match(await rotate("b", ""), /; the old one signs beside it until/);
       const said = await again();
       assert.match(said, says);
       assert.equal(await signers(), signing);
