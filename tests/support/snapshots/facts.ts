@@ -50,6 +50,16 @@ export interface Facts {
   extras?: { key: string; url: string; delivered: Record<string, string> };
   /** From 0.15.0: a platform key, a source's URL, and an event of low priority with its idempotency key and endpoint. */
   format10?: { key: string; url: string; requestKey: string; event: string; endpoint: string };
+  /** From 0.16.0: a platform key, an event with its envelope and endpoints, and a source's batch. */
+  format11?: {
+    key: string;
+    event: string;
+    envelope: string;
+    /** Those of the endpoint `rotated`, the newest first. The second expires after a day, and the third after a week. */
+    secrets: string[];
+    endpoints: Record<"rotated" | "pinned" | "corrected" | "plain", string>;
+    batch: { event: string; handler: string };
+  };
 }
 
 /** An endpoint that is back after an outage. `waiting`: its events whose scheduled retry is hours away. */

@@ -6,7 +6,7 @@
  * The store is that of a service killed at a bad moment. One event is not fanned out yet, one is in flight,
  * one is to be retried, some are parked for a suspended partner, and one is a dead letter. One endpoint is
  * amid a rotation. `receiver_settings.ts` adds the forms of format 5, `application.ts` those of format 6,
- * `outages.ts` those of format 7, `extras.ts` those of format 9, and `format_10.ts` those of format 10.
+ * `outages.ts` those of format 7, `extras.ts` those of format 9, and each `format_N.ts` those of a later one.
  * All is sealed under the tests' own master key.
  */
 import assert from "node:assert/strict";
@@ -37,6 +37,7 @@ import { application } from "./application.ts";
 import { dump } from "./dump.ts";
 import { digestOf, type Facts } from "./facts.ts";
 import { format10 } from "./format_10.ts";
+import { format11 } from "./format_11.ts";
 import { outages } from "./outages.ts";
 import { receiverSettings } from "./receiver_settings.ts";
 import { extras } from "./extras.ts";
@@ -114,7 +115,7 @@ async function fill(w: World, mailbox: Mailbox): Promise<Facts> {
   const letter = await giveUpOn(w, endpoints[OPS]!, first!);
   const app = await application(w);
   const receivers = await receiverSettings(w);
-  const withExtras = await extras(w), inFormat10 = await format10(w);
+  const withExtras = await extras(w), inFormat10 = await format10(w), inFormat11 = await format11(w);
 
   // The last thing: killed while one attempt is open, and before another event has been told to anybody.
   w.net.at(FINE, "hang");
@@ -141,6 +142,7 @@ async function fill(w: World, mailbox: Mailbox): Promise<Facts> {
     outages: earlier,
     extras: withExtras,
     format10: inFormat10,
+    format11: inFormat11,
     deadLetter: { id: letter, url: OPS, event: first!.id },
     bodies: Object.fromEntries(
       w.net.received.filter(({ url }) => url in endpoints)
