@@ -4,14 +4,16 @@ import type { Difference } from "../differential/compare/outcome.ts";
 export interface Break {
   /** The last release with the old behaviour. */
   release: string;
-  /** The comparison that finds it: `differential/` or `programs/`. */
-  seenIn: "behaviour" | "types";
+  /** The comparison that finds it: `differential/`, or the types or a program's run in `programs/`. */
+  seenIn: "behaviour" | "types" | "program";
   call: RegExp;
   what: RegExp;
   /** What users gain by it. */
   gain: string;
   /** A sentence of its upgrade step, as the changelog has it. */
   upgradeStep: string;
+  /** For a break of a program: that step, as a replacement in the file that `call` matches. */
+  edit?: { from: string; to: string };
 }
 
 /** One line for each difference that no break explains, and for each break that explains none. */

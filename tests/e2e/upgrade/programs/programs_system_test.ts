@@ -16,7 +16,14 @@ import { sampled } from "../../../support/sizes.ts";
 import { needsToolchain, OLDEST_PYTHON } from "../../../support/toolchains.ts";
 import { type Break, unexplained } from "../breaks/accept.ts";
 import { BREAKS } from "../breaks/list.ts";
-import { derivedProgram, type Export, namesUsedBy, programsOf, VERSIONS } from "./support/programs.ts";
+import {
+  derivedProgram,
+  type Export,
+  namesUsedBy,
+  programsOf,
+  PROJECT,
+  VERSIONS,
+} from "./support/programs.ts";
 import { seededTypes } from "./support/seeded_types.ts";
 import { type Checkout, checkOut, type Comparison, unpackClients, Workspace } from "./support/workspace.ts";
 
@@ -118,16 +125,44 @@ async function checkClient(t: Deno.TestContext, trial: Trial, language: Language
         `events.${language}`,
         await workspace.generate(generator, "event-types.yaml", optionsOf(release, language)),
       );
+      if (clients !== generator) await assertBroken(trial, language);
+      writePrograms(workspace, clients.version);
       // With a release's own client, the type checker reads only files that never change.
       const checksTypes = sampled(clients === head || release.version === head.version, true);
       if (language === "ts") {
         if (checksTypes) await workspace.run("node", [...TSC, program, derived]);
-        await workspace.run("node", ["--import", `./${derived}`, program]);
-      } else {
-        if (checksTypes) await workspace.run("mypy", ["--strict", program, derived]);
-        await workspace.run("python", ["-c", `import derived, ${program.replace(".py", "")}`]);
-      }
+      } else if (checksTypes) await workspace.run("mypy", ["--strict", program, derived]);
+      await runProgram(trial, language);
     });
+  }
+}
+
+function runProgram({ workspace, release }: Trial, language: Language): Promise<string> {
+  const program = programsOf(release.version)[language];
+  return language === "ts"
+    ? workspace.run("node", ["--import", "./derived.ts", program])
+    : workspace.run("python", ["-c", `import derived, ${program.replace(".py", "")}`]);
+}
+
+/** Writes the committed programs with the upgrade steps that the clients of `version` need, but for that of `skipped`. */
+function writePrograms(workspace: Workspace, version: string, skipped?: Break): void {
+  for (const file of readdirSync(PROJECT)) {
+    const edits = BREAKS.flatMap((one) =>
+      one !== skipped && one.edit && one.call.test(file) && isBefore(one.release, version) ? one.edit : []
+    );
+    const code = readFileSync(`${PROJECT}/${file}`, "utf8");
+    workspace.write(file, edits.reduce((text, { from, to }) => text.replaceAll(from, to), code));
+  }
+}
+
+/** Each listed break of the release's program must show while its upgrade step is not taken. */
+async function assertBroken(trial: Trial, language: Language): Promise<void> {
+  const { workspace, release, head } = trial, program = programsOf(release.version)[language];
+  for (const one of BREAKS) {
+    if (one.seenIn !== "program" || one.release !== release.version || !one.call.test(program)) continue;
+    if (!isBefore(one.release, head.version)) continue;
+    writePrograms(workspace, head.version, one);
+    await assert.rejects(runProgram(trial, language), one.what);
   }
 }
 

@@ -68,7 +68,7 @@ export async function configurationFile(s: Session): Promise<void> {
   Object.assign(s.env, { PYLOTA_RECEIVER: s.env.RECEIVER, PYLOTA_SECRET: s.env.SECRET });
   const env = { PYLOTA_TOKEN_A: "a".repeat(40) };
   s.write("whole.yaml", WHOLE);
-  await s.run("config apply whole.yaml", { env });
+  await s.run("config apply whole.yaml --yes", { env });
   await s.run("config export", { stdout: "yaml" });
   // A job in CI finds a forgotten secret by this failure.
   await s.run("config diff whole.yaml", { kind: "check" });
@@ -78,7 +78,7 @@ export async function configurationFile(s: Session): Promise<void> {
 
   for (const [name, content, kind] of FILES) {
     s.write(name, content);
-    const { failed } = await s.run(`config apply ${name}`, { env, kind });
+    const { failed } = await s.run(`config apply ${name} --yes`, { env, kind });
     if (!failed) await deliverAndDelete(s, kind === "invalid" ? null : `/${name.split(".")[0]}`);
   }
 }

@@ -22,7 +22,8 @@ async function types(s: Session): Promise<void> {
   s.write("stricter.json", { "order.old": { schema: { ...schema, required: ["total"] } } });
   await s.run("types push types.json");
   await s.run("types push stricter.json --check", CHECK);
-  await s.run("types push stricter.json", CHECK);
+  await s.run("types push stricter.json --yes");
+  await s.run("types push types.json", CHECK);
   await s.run("types archive order.old");
   await s.run("types list --archived", { grows: true });
   await s.run("types restore order.old");

@@ -28,7 +28,7 @@ async function keys(s: Session): Promise<void> {
   });
   await s.run("keys list --tenant acme");
   await s.run("keys rotate $KEY --overlap-hours 1");
-  await s.run("keys revoke $KEY");
+  await s.run("keys revoke $KEY --yes");
 }
 
 async function configuration(s: Session): Promise<void> {
@@ -37,7 +37,7 @@ async function configuration(s: Session): Promise<void> {
     endpoints: { crm: { url: `${s.env.RECEIVER}/crm`, events: ["order.*"] } },
   });
   await s.run("config diff webhooks.yaml", { kind: "check" });
-  await s.run("config apply webhooks.yaml");
+  await s.run("config apply webhooks.yaml --yes");
   await s.run("config export", { stdout: "yaml" });
 }
 
@@ -59,7 +59,7 @@ async function deadLetters(s: Session): Promise<void> {
   await s.run("dlq redrive $LETTER");
   const damage = { key: ["job", "gone"], state: "removed" };
   await kv.set(jobKeys.deadLetter(ids[1]!), { ...letter, id: ids[1], error: "row_damaged", damage });
-  await s.run("dlq discard $DAMAGED");
+  await s.run("dlq discard $DAMAGED --yes");
 }
 
 async function store(s: Session): Promise<void> {

@@ -33,7 +33,7 @@ export async function outboxCommands(s: Session): Promise<void> {
   s.set({ REFUSED: await psql(s.env.DATABASE!, "select pylota.emit('acme', null, 'order.unknown', '{}')") });
   await relay(s, 1);
   await s.run("outbox status --postgres $DATABASE");
-  await s.run("outbox drop $REFUSED --postgres $DATABASE");
+  await s.run("outbox drop $REFUSED --postgres $DATABASE --yes");
   await s.run("outbox release --postgres $DATABASE");
 }
 

@@ -8,7 +8,9 @@ const ARGUMENTS = { body: {}, query: {}, options: { idempotencyKey: "once" } }, 
 
 async function fetch(url, { method, body, headers }) {
   requests.push([method, String(url), body, new Headers(headers).get("idempotency-key") === "once"]);
-  return Response.json({ data: [], next_cursor: null });
+  return Response.json({ data: [], next_cursor: null }, {
+    headers: { "request-id": `req_${"0".repeat(26)}` },
+  });
 }
 
 /** @param generated the same member without decorators, whose source names the parameters */

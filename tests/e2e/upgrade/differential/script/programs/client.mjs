@@ -23,11 +23,22 @@ const send = (data, options) => hooks.send("js", "order.paid", data, options);
 const { event } = await record("send", () => send({ total: 1 }, { owner: 7, event_id: "a" }));
 await record("send a duplicate", () => send({ total: 1 }, { owner: 7, event_id: "a" }));
 await record(
+  "send other data under a used id",
+  () => send({ total: 9 }, { owner: 7, event_id: "a" }),
+  "check",
+);
+await record(
   "send rich values",
   () => send({ total: 2, at: new Date(0), tags: new Set(["é"]), no: undefined }),
 );
 await record("send with a key", () => send({ total: 3 }, { idempotencyKey: "k" }));
-await record("sendBatch", () => hooks.sendBatch([paid(4), { ...paid(0), type: "order.unknown" }, paid(5)]));
+const unknown = { ...paid(0), type: "order.unknown" };
+await record("sendBatch", () => hooks.sendBatch([paid(4)]));
+await record("a batch with a rejected event", () => hooks.sendBatch([unknown]), "check");
+await record(
+  "the results of such a batch",
+  () => hooks.sendBatch([unknown, paid(5)]).catch(({ results }) => results),
+);
 await record("events.get", () => hooks.events.get(event.id));
 await record("pages", async () => {
   const events = await Array.fromAsync(hooks.events.list("js", { type: "order.paid", limit: 2 }));
@@ -60,11 +71,19 @@ for (const status of [400, 429, 502]) {
   const failing = new Pylota(key, { url: `${RECEIVER}/${status}`, retries: 0 });
   await record(`a proxy's ${status}`, () => failing.tenants.get("js"), "check");
 }
+await record(
+  "a proxy's 200",
+  () => new Pylota(key, { url, fetch: async () => Response.json({}) }).events.create(paid(0)),
+  "check",
+);
 await record("retries", async () => {
   const keys = [], statuses = [503, 200];
   const fetch = async (_, { headers }) => {
     keys.push(new Headers(headers).get("idempotency-key"));
-    return Response.json({}, { status: statuses.shift(), headers: { "retry-after": "0" } });
+    return Response.json({}, {
+      status: statuses.shift(),
+      headers: { "retry-after": "0", "request-id": `req_${"0".repeat(26)}` },
+    });
   };
   await new Pylota(key, { url, fetch }).events.create(paid(0));
   return { calls: keys.length, keys: new Set(keys).size };

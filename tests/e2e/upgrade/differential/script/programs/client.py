@@ -9,7 +9,7 @@ import pickle
 import uuid
 from decimal import Decimal
 
-from pylota import AsyncPylota, Pylota, challenge_response, to_json, verify
+from pylota import AsyncPylota, Pylota, PylotaError, challenge_response, to_json, verify
 from pylota.testing import Recorder, sign, start_service
 from record import describe, record
 
@@ -23,6 +23,13 @@ def send(data, **options):
 
 def paid(total, type="order.paid"):
     return {"tenant": "py", "type": type, "data": {"total": total}}
+
+
+def results_of(events):
+    try:
+        return hooks.send_batch(events)
+    except PylotaError as error:
+        return error.results
 
 
 def get_tenant(key, **options):
@@ -45,7 +52,9 @@ record("send a duplicate", lambda: send({"total": 1}, owner=7, event_id="a"))
 rich = {"total": Decimal("2.50"), "day": datetime.date(2027, 1, 1), "id": uuid.UUID(int=1), "tags": ("é",)}
 record("send rich values", lambda: send(rich))
 record("send with a key", lambda: send({"total": 3}, idempotency_key="python"))
-record("send_batch", lambda: hooks.send_batch([paid(4), paid(0, "order.unknown"), paid(5)]))
+record("send_batch", lambda: hooks.send_batch([paid(4)]))
+record("a batch with a rejected event", lambda: hooks.send_batch([paid(0, "order.unknown")]), "check")
+record("the results of such a batch", lambda: results_of([paid(0, "order.unknown"), paid(5)]))
 record("AsyncPylota", lambda: asyncio.run(send_async()))
 record("events.get", lambda: hooks.events.get(sent["event"]["id"]))
 record("pages", lambda: [event["type"] for event in hooks.events.list("py", type="order.paid", limit=2)])
