@@ -100,7 +100,7 @@ export async function revokeKey(
 /**
  * A new key like the old one, which stays good for `overlapHours` (0 to 168).
  * @returns the new key, and the old one's look-up part, for the caches.
- * @throws ApiError 403 when the old key is wider than the caller, 404, 409 `invalid_state` when it was revoked.
+ * @throws ApiError 403 when the old key is wider than the caller, 404, 409 `invalid_state` when it was revoked or rotated.
  */
 export async function rotateKey(
   d: KeyDeps,
@@ -119,11 +119,19 @@ export async function rotateKey(
       );
     }
     if (by !== null) refuseWider("rotate", old, by);
+    // A second new key would inherit the end of the first overlap as its expiry.
+    if (old.replaced_by !== undefined) {
+      throw new ApiError(
+        "invalid_state",
+        `Cannot rotate this key: ${old.replaced_by} has replaced it already.`,
+        "Rotate that key instead. To end this one now, revoke it.",
+      );
+    }
     const { row, secret, writes, lookup: fresh } = minted(d, old, by);
     const until = now + overlapHours * HOUR_MS;
     const ended: KeyRow = overlapHours === 0
       ? { ...old, revoked_at: now }
-      : { ...old, expires_at: Math.min(old.expires_at ?? until, until) };
+      : { ...old, replaced_by: row.id, expires_at: Math.min(old.expires_at ?? until, until) };
     writes.push(
       setRow(controlKeys.apiKey(lookup), ended),
       ...auditOf(d, "key.rotated", old, by, tenant, keyChanges(old, { ...ended, replaced_by: row.id })),

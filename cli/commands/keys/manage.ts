@@ -67,8 +67,7 @@ export const keyCommands: Command[] = [
       const key = await openApi(line).call("POST", `/v1/keys/${segment(line.args[0]!)}/rotate`, body);
       if (key.expires_at) {
         line.notice(
-          `warning: the new key inherits the old one's expiry, so neither works after ${key.expires_at}. ` +
-            "If the old key was rotated before, rotate the key that replaced it instead.",
+          `warning: the new key inherits the old one's expiry, so neither works after ${key.expires_at}.`,
         );
       }
       printKey(line, key);

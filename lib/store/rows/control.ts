@@ -66,6 +66,8 @@ export const keyRow = z.object({
   actor: actor.optional(),
   /** Only on the key that a signed-in person acts as. */
   email: z.string().optional(),
+  /** The key that a rotation made in its place. */
+  replaced_by: id<Id<"key">>().optional(),
   /** Who created it, or rotated its predecessor. Absent up to release 0.11.0. */
   created_by: actor.optional(),
   created_at: ms,

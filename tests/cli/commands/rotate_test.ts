@@ -81,14 +81,11 @@ Deno.test("rotate: a second rotation says which secrets sign", async () => {
   }
 });
 
-Deno.test("rotate: a second rotation of an API key says that both keys end with the first overlap", async () => {
+Deno.test("rotate: a second rotation of an API key is refused, and names the key that replaced it", async () => {
   await using s = await start();
   const { id } = JSON.parse(await s.run("keys create --api --level platform --json"));
-  const dialog = async (): Promise<string> => (await s.visitor.get(`/console/keys/${id}/rotate`)).text;
-  assert.doesNotMatch(
-    await dialog() + await s.run(`keys rotate ${id} --overlap-hours 1`),
-    /Both keys|inherits/,
-  );
-  assert.match(await dialog(), /Both keys stop working at/);
-  assert.match(await s.run(`keys rotate ${id} --overlap-hours 100`), /warning: the new key inherits/);
+  const second = JSON.parse(await s.run(`keys rotate ${id} --overlap-hours 1 --json`));
+  const again = await s.visitor.post(`/console/keys/${id}/rotate`, { overlap_hours: "24" });
+  assert.match(again.text, new RegExp(`${second.id} has replaced it already`));
+  assert.equal(JSON.parse(await s.run(`keys rotate ${second.id} --json`)).expires_at, null);
 });

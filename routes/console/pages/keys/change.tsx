@@ -141,7 +141,6 @@ export async function rotateKeyPage(c: ConsoleContext): Promise<View> {
       </select>
     </Field>
   );
-  // A rotation only shortens a key's life, and after an earlier one the key expires with that overlap.
   const { expires_at: expiry } = target.shown;
   const notes = [
     ownNote("This session ends when it stops working. Copy the new key from the next page."),
@@ -150,7 +149,7 @@ export async function rotateKeyPage(c: ConsoleContext): Promise<View> {
         tone="warn"
         title={`Both keys stop working at ${zonedMoment(Date.parse(expiry), c.now)} at the latest.`}
       >
-        If this key was rotated before, rotate the key that replaced it instead.
+        For a later expiry, create a new key instead.
       </Note>
     ),
   ];
