@@ -81,7 +81,6 @@ Deno.test("env file: a secret keeps its $ and #, and a doubtful one is refused",
     ["'${A} #b'", "${A} #b"],
     ["a # a comment", "a"],
     [`"${PEM}"`, PEM],
-    ["' a '", "a", /spaces or quotes around the value of PYLOTA_T are removed/],
     ["hunter2\nPYLOTA_T=b", "b", /line 3: PYLOTA_T is set a second time/],
   ];
   for (const [written, value, warning = /^$/] of cases) {
@@ -91,6 +90,8 @@ Deno.test("env file: a secret keeps its $ and #, and a doubtful one is refused",
   }
   const doubtful: [written: string, fault: RegExp][] = [
     ["$ecret", /would keep its \$/],
+    ["' a '", /PYLOTA_T has quotes or white space around it/],
+    [`'"a"'`, /PYLOTA_T has quotes or white space around it/],
     ['"a\\$b"', /would keep its backslash/],
     ["a #hunter2", /line 2: PYLOTA_T ends before its #/],
   ];

@@ -73,7 +73,11 @@ function fromVariable(line: Line, name: string, variable: string): string {
   }
   const given = line.env[variable] ?? "", text = cleanValue(given);
   if (text !== given.replace(/[\r\n]+$/, "")) {
-    line.remark(`warning: the spaces or quotes around the value of ${variable} are removed.`);
+    throw new Refused(
+      "unclean_secret",
+      `Cannot read --${name}-env: the value of ${variable} has quotes or white space around it.`,
+      `Remove them. Docker's --env-file keeps quotes. If they belong to the secret, give it with --${name}.`,
+    );
   }
   if (text !== "") return text;
   throw new Refused(
