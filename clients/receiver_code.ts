@@ -1,6 +1,6 @@
 /**
  * Code that receives an application's events, by framework. Each verifies the signature over the raw body,
- * refuses what is older than five minutes, and answers 204. It is the shortest correct code: what only some receivers
+ * refuses what is older than five minutes, acts on no test event, and answers 204. It is the shortest correct code: what only some receivers
  * need is a second sample (`exactIntegers`).
  *
  * JavaScript uses `standardwebhooks` from npm. The other languages have HMAC, so their code needs no package.
@@ -60,6 +60,15 @@ const quoted = (field: string | null, bare = false): string =>
   `event${bare ? "" : '["data"]'}${field === null ? "" : `["${field}"]`}`;
 
 const HEADER = `"${EVENT_TYPE_HEADER}"`;
+const TEST_HEADER = '"webhook-test"';
+const TEST_NOTE = "A test event holds example data.";
+/** In JavaScript. @param header the function that reads a request's header */
+const jsIsReal = (type: string, header: string, bare = false): string =>
+  bare
+    ? `${header}(${HEADER}) === "${type}" && !${header}(${TEST_HEADER})`
+    : `event.type === "${type}" && !event.test`;
+const pythonIsTest = (bare = false): string =>
+  bare ? `request.headers.get(${TEST_HEADER})` : 'event.get("test")';
 /** In Python and Ruby. */
 const indexedType = (bare = false): string => bare ? `request.headers[${HEADER}]` : 'event["type"]';
 
@@ -85,14 +94,15 @@ const webhook = new Webhook(process.env.${secretName});
 const app = express();
 
 // The signature is over the raw body, so no JSON parser may come before this.
-app.post("/hook", express.raw({ type: "*/*", limit: "2mb" }), (req, res) => {
+app.post("/hook", express.raw({ type: "*/*", limit: "32mb" }), (req, res) => {
   try {
     webhook.verify(req.body, req.headers);
   } catch {
     return res.sendStatus(400);
   }
   const event = ${parser(exactIntegers)}(req.body.toString());
-  if (${bare ? `req.get(${HEADER})` : "event.type"} === "${type}") console.log(${dotted(field, bare)});
+  // ${TEST_NOTE}
+  if (${jsIsReal(type, "req.get", bare)}) console.log(${dotted(field, bare)});
   res.sendStatus(204);
 });
 
@@ -112,9 +122,8 @@ export async function POST(request) {
     return new Response(null, { status: 400 });
   }
   const event = ${parser(exactIntegers)}(body);
-  if (${bare ? `request.headers.get(${HEADER})` : "event.type"} === "${type}") console.log(${
-    dotted(field, bare)
-  });
+  // ${TEST_NOTE}
+  if (${jsIsReal(type, "request.headers.get", bare)}) console.log(${dotted(field, bare)});
   return new Response(null, { status: 204 });
 }
 ${exactIntegers ? parseExactly() : ""}`;
@@ -135,7 +144,8 @@ app.post("/hook", async (c) => {
     return c.body(null, 400);
   }
   const event = ${parser(exactIntegers)}(body);
-  if (${bare ? `c.req.header(${HEADER})` : "event.type"} === "${type}") console.log(${dotted(field, bare)});
+  // ${TEST_NOTE}
+  if (${jsIsReal(type, "c.req.header", bare)}) console.log(${dotted(field, bare)});
   return c.body(null, 204);
 });
 
@@ -182,13 +192,15 @@ async def hook(request: Request) -> Response:
     event = verify(request.headers, await request.body())
     if event is None:
         return Response(status_code=400)
-    if ${indexedType(bare)} == "${type}":
+    # ${TEST_NOTE}
+    if ${indexedType(bare)} == "${type}" and not ${pythonIsTest(bare)}:
         print(${quoted(field, bare)})
     return Response(status_code=204)
 `;
 
 const django: Framework["code"] = ({ secretName, type, field, bare }) =>
   `# views.py, and in urls.py: path("hook", views.hook)
+# settings.py, for large events: DATA_UPLOAD_MAX_MEMORY_SIZE = 32 * 1024 * 1024
 ${PYTHON_IMPORTS}
 from django.http import HttpRequest, HttpResponse
 from django.views.decorators.csrf import csrf_exempt
@@ -202,7 +214,8 @@ def hook(request: HttpRequest) -> HttpResponse:
     event = verify(request.headers, request.body)
     if event is None:
         return HttpResponse(status=400)
-    if ${indexedType(bare)} == "${type}":
+    # ${TEST_NOTE}
+    if ${indexedType(bare)} == "${type}" and not ${pythonIsTest(bare)}:
         print(${quoted(field, bare)})
     return HttpResponse(status=204)
 
@@ -225,7 +238,8 @@ def hook() -> tuple[str, int]:
     event = verify(request.headers, request.get_data())
     if event is None:
         return "", 400
-    if ${indexedType(bare)} == "${type}":
+    # ${TEST_NOTE}
+    if ${indexedType(bare)} == "${type}" and not ${pythonIsTest(bare)}:
         print(${quoted(field, bare)})
     return "", 204
 `;
@@ -233,14 +247,16 @@ def hook() -> tuple[str, int]:
 /** The data stays raw JSON: the receiver decodes it into a struct of its own, and no number is rounded before. */
 const goHandler = (type: string, bare = false): string =>
   bare
-    ? `if r.Header.Get(${HEADER}) == "${type}" {
+    ? `// ${TEST_NOTE}
+		if r.Header.Get(${HEADER}) == "${type}" && r.Header.Get(${TEST_HEADER}) == "" {
 			log.Print(string(body))
 		}`
     : `var event struct {
 			Type string
+			Test bool // ${TEST_NOTE}
 			Data json.RawMessage
 		}
-		if json.Unmarshal(body, &event) == nil && event.Type == "${type}" {
+		if json.Unmarshal(body, &event) == nil && event.Type == "${type}" && !event.Test {
 			log.Print(string(event.Data))
 		}`;
 
@@ -284,7 +300,7 @@ func verified(header http.Header, body []byte) bool {
 
 func main() {
 	http.HandleFunc("/hook", func(w http.ResponseWriter, r *http.Request) {
-		body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, 1<<20))
+		body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, 32<<20))
 		if err != nil || !verified(r.Header, body) {
 			w.WriteHeader(http.StatusBadRequest)
 			return
@@ -305,7 +321,8 @@ class HooksController < ActionController::API
     return head :bad_request unless verified?
 
     event = JSON.parse(request.raw_post)
-    puts ${quoted(field, bare)} if ${indexedType(bare)} == "${type}"
+    test = ${bare ? `request.headers[${TEST_HEADER}]` : 'event["test"]'} # ${TEST_NOTE}
+    puts ${quoted(field, bare)} if ${indexedType(bare)} == "${type}" && !test
     head :no_content
   end
 
@@ -348,7 +365,8 @@ Route::post('/hook', function (Request $request) {
     $event = json_decode($request->getContent(), true${
     exactIntegers ? ", flags: JSON_BIGINT_AS_STRING" : ""
   });
-    if (${bare ? `$request->header('${EVENT_TYPE_HEADER}')` : "$event['type']"} === '${type}') {
+    $test = ${bare ? "$request->hasHeader('webhook-test')" : "$event['test'] ?? false"}; // ${TEST_NOTE}
+    if (${bare ? `$request->header('${EVENT_TYPE_HEADER}')` : "$event['type']"} === '${type}' && !$test) {
         logger()->info('${type}', (array) ${laravelData(field, bare)});
     }
     return response()->noContent();
@@ -402,7 +420,8 @@ public class Receiver {
             boolean good = verified(headers.getFirst("webhook-id"), headers.getFirst("webhook-timestamp"),
                 headers.getFirst("webhook-signature"), body);
             // JSON, for the library that you use: ${javaSample(type, field, bare)}
-            if (good) System.out.println(new String(body, UTF_8));
+            boolean test = headers.containsKey(${TEST_HEADER}); // ${TEST_NOTE}
+            if (good && !test) System.out.println(new String(body, UTF_8));
             exchange.sendResponseHeaders(good ? 204 : 400, -1);
             exchange.close();
         });

@@ -1,7 +1,6 @@
 /** The code that receivers copy, run in its framework: it takes what is signed, and nothing else. */
 import assert from "node:assert/strict";
 import { FRAMEWORKS } from "../../clients/receiver_code.ts";
-import { MAX_ENVELOPE_BYTES } from "../../lib/limits.ts";
 import { formatSecret, signV1 } from "../../lib/signing/signing.ts";
 import { eventually } from "../support/within.ts";
 import { programOf, startReceiver } from "./support/receivers.ts";
@@ -9,6 +8,9 @@ import { programOf, startReceiver } from "./support/receivers.ts";
 const KEY = new Uint8Array(32).map((_, i) => 251 * i), OTHER = new Uint8Array(32).fill(7);
 const SECRET = formatSecret(KEY);
 const DATA = '{"order_id":"ord_Käse"}', ENVELOPE = `{"id":"evt_1","type":"order.paid","data":${DATA}}`;
+
+/** About a source's largest request in base64. */
+const LARGE_EVENT_BYTES = 7 * 1024 * 1024;
 
 /** One framework of each language is also run with the data alone. */
 const ALSO_BARE = new Set(["hono", "flask", "go", "rails", "laravel"]);
@@ -18,7 +20,9 @@ const CASES = FRAMEWORKS.flatMap((framework) => [
   ...framework.roundsIntegers ? [{ framework, bare: false, exactIntegers: true }] : [],
 ]);
 
-type Variation = Partial<{ key: typeof KEY; at: number; signed: string; body: string; also: string }>;
+type Variation = Partial<
+  { key: typeof KEY; at: number; signed: string; body: string; also: string; isTest: boolean }
+>;
 
 for (const { framework, bare, exactIntegers } of CASES) {
   const BODY = bare ? DATA : ENVELOPE;
@@ -40,11 +44,12 @@ for (const { framework, bare, exactIntegers } of CASES) {
       await using receiver = await startReceiver(framework, program!, code, { SHOP_WEBHOOK_SECRET: SECRET });
       const now = Math.floor(Date.now() / 1000);
       const send = async (
-        { key = KEY, at = now, signed = BODY, body = signed, also = "" }: Variation = {},
+        { key = KEY, at = now, signed = BODY, body = signed, also = "", isTest = false }: Variation = {},
       ) => {
         const headers = {
           "content-type": "application/json",
           ...bare && { "webhook-event-type": "order.paid" },
+          ...isTest && { "webhook-test": "true" },
           "webhook-id": "evt_1",
           "webhook-timestamp": String(at),
           "webhook-signature": also + signV1(key, "evt_1", at, new TextEncoder().encode(signed)),
@@ -57,10 +62,13 @@ for (const { framework, bare, exactIntegers } of CASES) {
       assert.equal(await send({ key: OTHER }), 400, "another secret");
       assert.equal(await send({ at: now - 600 }), 400, "signed ten minutes ago");
       assert.doesNotMatch(receiver.printed(), /ord_/, "nothing of what is refused is used");
+      const example = BODY.replace("ord_Käse", "ord_example").replace('"data"', '"test":true,"data"');
+      assert.equal(await send({ signed: example, isTest: true }), 204);
       assert.equal(await send(), 204, receiver.printed());
       assert.equal(await send({ also: "v1,AAAA v1a,BBBB " }), 204, "one of several signatures is enough");
       await eventually("it prints the field", () => receiver.printed().includes("ord_K"));
-      const largest = BODY.replace('"ord_Käse"', `1,"note":"${"x".repeat(MAX_ENVELOPE_BYTES)}"`);
+      assert.doesNotMatch(receiver.printed(), /ord_example/, "a test event is not acted on");
+      const largest = BODY.replace('"ord_Käse"', `1,"note":"${"x".repeat(LARGE_EVENT_BYTES)}"`);
       assert.equal(await send({ signed: largest }), 204, "the largest event");
       if (framework.id === "go") {
         assert.equal(await send({ signed: BODY.replace(DATA, "[1]") }), 204);

@@ -60,7 +60,8 @@ const WAYS: Record<string, Way> = {
     around: {
       "urls.py": 'from django.urls import path\nimport views\n\nurlpatterns = [path("hook", views.hook)]\n',
       "settings.py": 'SECRET_KEY = "x"\nROOT_URLCONF = "urls"\nALLOWED_HOSTS = ["*"]\n' +
-        'MIDDLEWARE = ["django.middleware.csrf.CsrfViewMiddleware"]\n',
+        'MIDDLEWARE = ["django.middleware.csrf.CsrfViewMiddleware"]\n' +
+        "DATA_UPLOAD_MAX_MEMORY_SIZE = 32 * 1024 * 1024\n",
     },
     has: PYTHONS("django"),
     run: (port, python) => [
