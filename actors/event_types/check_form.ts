@@ -19,7 +19,8 @@ export async function checkForm(
     await checkData(schema, data, path, budget.spare?.() ?? budget, () => tooSlow(path, "its version"));
     return "valid";
   } catch (error) {
-    if (!(error instanceof ApiError)) throw error;
+    // A batch that has used up its time puts the event off, and its repeat is checked.
+    if (!(error instanceof ApiError) || error.retryable) throw error;
     if (error.declaredNames === undefined) return "unchecked";
     // The version's name is no part of the payload, so the list of rejected events may show it (P1).
     error.declaredNames = new Set([...error.declaredNames, ...path.split(".")]);

@@ -60,11 +60,14 @@ export async function checkMissingForms(
   // The needed ones get the budget first.
   for (const gap of needed.union(new Set(gaps))) {
     const verdict = await checkSubstitute(d, whose, event, gap, budget), isNeeded = needed.has(gap);
-    if (verdict instanceof ApiError) {
-      missing.push({ ...gap, error: summaryOf(verdict), ...!isNeeded && { unused: true } });
-    } else if (verdict === "unchecked" && isNeeded) {
-      warnings.push(uncheckedForm(`${path}versions.${gap.version}`, type));
+    if (verdict === "valid") continue;
+    if (verdict === "no_schema") {
+      if (isNeeded) warnings.push(uncheckedForm(`${path}versions.${gap.version}`, type));
+      continue;
     }
+    // A form that is not known to fit is not sent either.
+    const error = verdict === "unchecked" ? "its check takes too long" : summaryOf(verdict);
+    missing.push({ ...gap, error, ...!isNeeded && { unused: true } });
   }
   warnings.push(...missingFormFaults(type, missing, path));
   return {
@@ -123,12 +126,12 @@ async function checkSubstitute(
   { type, data, raw_type, extras }: FormedEvent,
   gap: Gap,
   budget: Budget,
-): ReturnType<typeof checkForm> {
+): Promise<Awaited<ReturnType<typeof checkForm>> | "no_schema"> {
   const known = await cache.findVersion(whose, type, gap.version, budget).catch((error: unknown) => {
     if (error instanceof ApiError && !error.retryable) return null; // The schema is older than the list, and invalid.
     throw error;
   });
-  if (known === null) return "unchecked";
+  if (known === null) return "no_schema";
   const form = extras?.forms.find(({ rank }) => rank > gap.rank);
   if (form !== undefined) return await checkForm(known.schema, form.data, `versions.${form.name}`, budget);
   const verdict = await checkForm(known.schema, data, "data", budget);

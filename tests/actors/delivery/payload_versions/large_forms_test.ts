@@ -36,7 +36,7 @@ Deno.test("L1: a request is read without parsing its forms, and each can be pars
   }
 });
 
-test("payload versions: a form of 500 KB is sent and checked, and one too costly to check gets a warning", async (s) => {
+test("payload versions: a form of 500 KB is sent and checked, and a substitute that is too costly to check is not sent", async (s) => {
   await s.list([A, B]);
   await s.endpoint("e", { payload_version: A });
   const v = numbers(250_000), send = (more: object) => s.w.done(s.ok("POST", "/v1/events", s.event(more)));
@@ -51,10 +51,12 @@ test("payload versions: a form of 500 KB is sent and checked, and one too costly
 
   const costly = { allOf: Array.from({ length: 100 }, (_, i) => ({ items: { not: { const: -1 - i } } })) };
   await s.ok("PUT", TYPE, { schemas: { [A]: { properties: { v: costly } } } });
-  for (const more of [{ versions: { [A]: { v: numbers(50_000) } } }, { data: { v: numbers(50_000) } }]) {
-    const [{ path, message }] = (await send(more)).warnings;
-    assert.match(`${path} ${message}`, /^versions.2026-01 is not checked/);
-  }
+  const large = { v: numbers(50_000) }, [unchecked] = (await send({ versions: { [A]: large } })).warnings;
+  assert.match(`${unchecked.path} ${unchecked.message}`, /^versions.2026-01 is not checked/);
+  assert.equal(s.got("e").length, 2);
+  const [missing] = (await send({ data: large })).warnings;
+  assert.match(missing.message, /^is missing, .*its check takes too long/);
+  assert.equal(s.got("e").length, 2, "the later form is not sent in its place");
 });
 
 Deno.test("L1: forms use up a budget of their own, and leave the request's to its data", async () => {
@@ -70,4 +72,16 @@ Deno.test("L1: forms use up a budget of their own, and leave the request's to it
   const budget = budgetOf("two");
   await checkForm(greedy, {}, "versions.a", budget);
   assert.equal(await checkForm(greedy, {}, "versions.b", budget), "unchecked");
+});
+
+Deno.test("payload versions: a batch that has used up its time puts an event off instead of skipping its check", async () => {
+  const budgetOf = makeBudgets({ timers: realTimers, clock: () => 0, cpu: { isClockStill: true } });
+  const slow = {
+    quickly: () => null,
+    validate: (_value, _path, meter) => (meter.count(REQUEST_BUDGET_MS * 10_000), []),
+  };
+  const next = eventBudgets(() => budgetOf("batch", true), () => 0);
+  await assert.rejects(async () => {
+    for (let i = 0; i < 1_000; i++) assert.equal(await checkForm(slow, {}, "data", next()), "valid");
+  }, { code: "unavailable" });
 });
