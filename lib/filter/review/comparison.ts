@@ -8,6 +8,8 @@ export interface Mistake {
   message: string;
   /** The operator with its operand as it was probably meant. Absent: there is no guess. */
   meant?: Record<string, unknown>;
+  /** The field holds another kind of value than it is compared with. */
+  isImpossible?: true;
 }
 
 const RANKING = new Set(["$gt", "$gte", "$lt", "$lte"]);
@@ -46,11 +48,15 @@ export function mistakeIn(operator: string, operand: unknown, shape: DataShape):
     const kind = kindOf(compared[0]);
     const message = `holds ${kindsHeld(shape)}, which never matches ${withArticle(kind)}`;
     if (kind === "number" && kinds.includes("string")) {
-      return holdsDecimals ? { message, meant: { $number: { [operator]: operand } } } : { message };
+      return holdsDecimals
+        ? { message, meant: { $number: { [operator]: operand } } }
+        : { message, isImpossible: true };
     }
     const convertible = !EDGES.has(operator) &&
       compared.every((value) => converted(value, kinds) !== undefined);
-    return convertible ? { message, meant: rewritten((value) => converted(value, kinds)) } : { message };
+    return convertible
+      ? { message, meant: rewritten((value) => converted(value, kinds)) }
+      : { message, isImpossible: true };
   }
   if (RANKING.has(operator)) {
     const number = typeof operand === "string" ? decimalOf(operand) : undefined;

@@ -54,19 +54,26 @@ export function reviewFilter(text: string, evidence: Evidence): FilterWarning[] 
 }
 
 /**
- * The errors that refuse a filter: the schemas contradict it, no sample supports it, and its correction is known.
- * The first one quotes the correction.
+ * The errors that refuse a filter: the schemas contradict it, no sample supports it, and either its correction is known
+ * or no value can pass. The first correctable one quotes the correction.
  */
 export function contradictions(text: string, evidence: Evidence): FieldError[] {
-  if (!evidence.complete) return [];
-  const bySchemas = runReview(text, { ...evidence, samples: [] }).found.filter(({ isGuess }) => !isGuess);
+  const schemas = evidence.complete ? evidence.schemas : [];
+  const bySchemas = runReview(text, { ...evidence, schemas, samples: [] }).found.filter(({ isGuess }) =>
+    !isGuess
+  );
   if (bySchemas.length === 0) return [];
-  return reviewFilter(text, evidence)
+  const all = reviewFilter(text, evidence);
+  const correctable = all
     .filter(({ path, suggestion }) => suggestion && bySchemas.some((one) => one.fixed && one.path === path))
     .map(({ path, message, suggestion }, i) => ({
       path,
       message: i > 0 ? message : `${message}. Did you mean the filter ${JSON.stringify(suggestion)}?`,
     }));
+  if (correctable.length > 0) return correctable;
+  return all.filter(({ path, message }) =>
+    bySchemas.some((one) => one.isImpossible && one.path === path && one.message === message)
+  );
 }
 
 interface Finding extends FieldError {
@@ -74,6 +81,8 @@ interface Finding extends FieldError {
   fixed: boolean;
   /** Nothing is known of the data at this place. */
   isGuess: boolean;
+  /** No value that the place is known to hold can pass. */
+  isImpossible?: true;
 }
 
 function runReview(text: string, evidence: Evidence): { found: Finding[]; suggestion: Filter | undefined } {
@@ -121,6 +130,12 @@ class Review {
     this.found.push({ path, message, fixed, isGuess });
   }
 
+  #rejectAll(path: string, message: string): void {
+    const count = this.found.length;
+    this.#warn(path, message, false);
+    if (this.found.length > count) this.found[count]!.isImpossible = true;
+  }
+
   #clause(json: unknown, shape: DataShape, path: string): unknown {
     if (isPlain(json)) {
       const meant = this.#comparison("$eq", json, shape, path);
@@ -138,8 +153,8 @@ class Review {
       return this.#clause(json.every(isPlain) ? { $in: json } : { $or: json }, shape, path);
     }
     const { $gt, $gte = $gt, $lt, $lte = $lt } = json as Filter;
-    if (typeof $gte === "number" && typeof $lte === "number" && $gte > $lte && !shape.kinds.has("array")) {
-      this.#warn(path, `cannot be both above ${$gte} and below ${$lte}. For either of them use $or`, false);
+    if (typeof $gte === "number" && typeof $lte === "number" && $gte > $lte) {
+      this.#rejectAll(path, `cannot be both above ${$gte} and below ${$lte}. For either of them use $or`);
     }
     return Object.entries(json as Filter)
       .map(([name, part]) =>
@@ -158,7 +173,8 @@ class Review {
 
   #comparison(operator: string, operand: unknown, shape: DataShape, path: string): Filter {
     const mistake = mistakeIn(operator, operand, shape);
-    if (mistake !== null) {
+    if (mistake?.isImpossible) this.#rejectAll(path, mistake.message);
+    else if (mistake !== null) {
       this.#warn(path, mistake.message, mistake.meant !== undefined, shape.comparedKinds.length === 0);
     }
     return mistake?.meant ?? { [operator]: operand };
@@ -173,11 +189,11 @@ class Review {
       return this.#clause(guess.meant, shape, within) as Filter;
     }
     if (shape.comparedKinds.length > 0 && !shape.kinds.has("object")) {
-      this.#warn(within, `holds ${kindsHeld(shape)}, which has no fields`, false);
+      this.#rejectAll(within, `holds ${kindsHeld(shape)}, which has no fields`);
       return { [name]: json };
     }
     if (known.size > 0 && shape === this.#root && ENVELOPE_FIELDS.has(name)) {
-      this.#warn(path, NOT_THE_ENVELOPE, false);
+      this.#rejectAll(path, NOT_THE_ENVELOPE);
     } else if (known.size > 0 && !shape.isMap && this.evidence.complete && !asksForAbsence(json)) {
       this.#warn(path, "is in no schema or recent event of the endpoint's types", false);
     }

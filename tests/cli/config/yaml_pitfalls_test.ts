@@ -77,7 +77,6 @@ Deno.test(
       [
         `types: {a: {schema: {properties: {paid: {type: boolean}}}}}\n${endpoint("filter: {paid: yes}")}`,
         /filter.paid holds a boolean/,
-        true,
       ],
     ];
     for (const [file, message, isWarning] of cases) {

@@ -68,6 +68,23 @@ Deno.test(
 );
 
 Deno.test(
+  "a filter that no value can pass is refused, even if no correction is known",
+  withApi(async (api) => {
+    const { create, send } = await shop(api, {
+      properties: { state: { type: "string" }, buyer: { type: "object" } },
+    });
+    const range = { count: { $gte: 100, $lt: 10 } };
+    await assert.rejects(create(range, ["user.created"]), /cannot be both above 100 and below 10/);
+    await assert.rejects(create({ state: { name: "paid" } }), /holds a string, which has no fields/);
+    await assert.rejects(create({ buyer: "gold" }), /holds an object, which never matches a string/);
+    await assert.rejects(create({ type: "order.paid" }), /does not see the envelope/);
+    assert.match((await create({ weight: 1 })).warnings[0].message, /in no schema/);
+    await send({ type: "order.paid" });
+    assert.equal((await create({ type: "order.paid" })).warnings, undefined);
+  }),
+);
+
+Deno.test(
   "S1: a warning draws only on events that the endpoint would get and the key may read",
   withApi(async (api) => {
     const { create, send, lone, other } = await shop(api);
