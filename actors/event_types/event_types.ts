@@ -21,7 +21,6 @@ import {
   deleteType,
   type PatchOptions,
   patchType,
-  type PutOptions,
   putType,
   type Registered,
   type RegistryDeps,
@@ -86,7 +85,6 @@ export interface EventTypes extends TypeCheck {
     definition: TypeDefinition,
     audit?: TypeAudit,
     budget?: Budget,
-    mayReplace?: PutOptions["mayReplace"],
   ): Promise<Registered>;
   /** See `patchType`. */
   patch(whose: ScopeName, change: TypeDefinition, options?: PatchOptions): Promise<Registered>;
@@ -244,7 +242,7 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
     publicNames,
     registered: (tenant, wanted) => seenAmong({ level: "tenant", tenant }, wanted, false),
     archived: (scope, wanted) => seenAmong(scope, wanted, true),
-    put: (whose, type, audit, budget, mayReplace) => putType(d, whose, type, { audit, budget, mayReplace }),
+    put: (whose, type, audit, budget) => putType(d, whose, type, { audit, budget }),
     patch: (whose, change, options) => patchType(d, whose, change, options),
     delete: (...args) => deleteType(d, ...args),
     async get(whose, name) {

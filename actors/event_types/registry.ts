@@ -60,8 +60,6 @@ export type TypeAudit = (old: StoredType | null, next: StoredType | null) => Wri
 export interface PutOptions {
   audit?: TypeAudit | undefined;
   budget?: Budget | undefined;
-  /** Is shown the row that would be replaced, and throws to keep it. */
-  mayReplace?: ((before: EventTypeRow) => void) | undefined;
 }
 
 /** A definition that has passed every check that needs no store. */
@@ -123,7 +121,6 @@ export async function putType(
   const type = await checkedType(d, definition, options.budget ?? UNBOUNDED);
   return await changeWith(d.committer, lockOf(whose, name), async () => {
     const before = await d.kv.get(eventKeys.eventType(whose, name)), now = d.now();
-    if (before.value !== null) options.mayReplace?.(before.value);
     const created_at = before.value?.created_at ?? now;
     const summary = { name, description, created_at, updated_at: now, ...labelsOf(definition) };
     const old = before.value && await readType(d.kv, whose, before);
@@ -133,9 +130,11 @@ export async function putType(
   });
 }
 
-export interface PatchOptions extends Omit<PutOptions, "mayReplace"> {
+export interface PatchOptions extends PutOptions {
   /** A type that the scope does not have is registered. */
   creates?: boolean | undefined;
+  /** Gives the change for a type that exists, or throws to keep that type. */
+  changeOf?: ((old: StoredType) => Promise<TypeDefinition>) | undefined;
 }
 
 /**
@@ -146,14 +145,15 @@ export interface PatchOptions extends Omit<PutOptions, "mayReplace"> {
 export async function patchType(
   d: RegistryDeps,
   whose: ScopeName,
-  change: TypeDefinition,
+  given: TypeDefinition,
   options: PatchOptions = {},
 ): Promise<Registered> {
-  const { name } = change, { budget = UNBOUNDED } = options;
+  const { name } = given, { budget = UNBOUNDED } = options;
   return await changeWith(d.committer, lockOf(whose, name), async () => {
     const before = await d.kv.get(eventKeys.eventType(whose, name)), now = d.now();
     const old = before.value && await readType(d.kv, whose, before);
     if (old === null && !options.creates) throw notFound("event_type");
+    const change = old && await options.changeOf?.(old) || given;
     // Archiving must work whatever the stored schema is, so that is compiled only for a change of the texts.
     const type = old !== null && [change.schema, change.example, change.schemas].every((json) =>
         json === undefined

@@ -26,7 +26,7 @@ import { checkNames, joinedLineFaults, withValues } from "./variable_names.ts";
 import type { Kv } from "../store/kv.ts";
 import type { Random } from "../runtime/ports.ts";
 import { ConfigError } from "./config_error.ts";
-import { internalTargetFaults, svixNetworkWarnings } from "./internal_targets.ts";
+import { internalTargetFaults } from "./internal_targets.ts";
 
 export { Secret } from "./config_vars.ts";
 
@@ -159,7 +159,7 @@ export function parseSettings(given: Readonly<Record<string, string>>, hosting: 
   const settings = settingsOf(parsed.data, defaults, {
     store,
     egress,
-    warnings: [...names.warnings, ...ofStore.warnings, ...svixNetworkWarnings(set)],
+    warnings: [...names.warnings, ...ofStore.warnings],
   });
   return withLogins(settings, clean, hosting.storage);
 }

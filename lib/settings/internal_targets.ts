@@ -55,13 +55,3 @@ export function internalTargetFaults(env: Record<string, string>, ownPort: numbe
       : [];
   });
 }
-
-/** Applications that were written for Svix pass on their customers' URLs with a token that acts as a platform key. */
-export const svixNetworkWarnings = (env: Record<string, string>): string[] =>
-  env.PM_SVIX_API === "on" && env.PM_ALLOWED_NETWORKS !== undefined
-    ? [
-      "PM_ALLOWED_NETWORKS is set while PM_SVIX_API is on: a customer's URL that your application passes on with a " +
-      "platform key or an organization's token can reach those networks. List your receivers in " +
-      "PM_INTERNAL_TARGETS instead.",
-    ]
-    : [];

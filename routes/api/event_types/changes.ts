@@ -2,7 +2,7 @@
 import { typeChanges } from "../../../actors/accounts/model/audit_fields.ts";
 import { auditWrites } from "../../../actors/audit/write.ts";
 import type { TypeDefinition } from "../../../actors/event_types/custom_types.ts";
-import type { PutOptions, Registered, TypeAudit } from "../../../actors/event_types/registry.ts";
+import type { PatchOptions, Registered, TypeAudit } from "../../../actors/event_types/registry.ts";
 import type { PartnerId, TenantId } from "../../../lib/ids.ts";
 import { type JsonText, membersOf } from "../../../lib/json/json.ts";
 import { cuttingMs } from "../../../lib/json/large.ts";
@@ -42,22 +42,22 @@ export class TypeChanges {
     this.whose = owner.tenant ?? owner.partner ?? "platform";
   }
 
-  put(definition: TypeDefinition, mayReplace?: PutOptions["mayReplace"]): Promise<Registered> {
+  put(definition: TypeDefinition): Promise<Registered> {
     const { services, budget } = this.ctx, audit = this.#audit("event_type.put", definition.name);
-    return services.eventTypes.put(this.whose, definition, audit, budget, mayReplace);
+    return services.eventTypes.put(this.whose, definition, audit, budget);
   }
 
-  patch(change: TypeDefinition): Promise<Registered> {
+  patch(change: TypeDefinition, changeOf?: PatchOptions["changeOf"]): Promise<Registered> {
     const { services, budget } = this.ctx;
     const action = change.archived === undefined ? "updated" : change.archived ? "archived" : "restored";
     const audit = this.#audit(`event_type.${action}`, change.name);
-    return services.eventTypes.patch(this.whose, change, { audit, budget });
+    return services.eventTypes.patch(this.whose, change, { audit, budget, changeOf });
   }
 
   /** Changes the given fields, or registers the type. */
-  upsert(change: TypeDefinition): Promise<Registered> {
+  upsert(change: TypeDefinition, changeOf?: PatchOptions["changeOf"]): Promise<Registered> {
     const { services, budget } = this.ctx, audit = this.#audit("event_type.put", change.name);
-    return services.eventTypes.patch(this.whose, change, { audit, budget, creates: true });
+    return services.eventTypes.patch(this.whose, change, { audit, budget, changeOf, creates: true });
   }
 
   delete(name: string): Promise<void> {

@@ -73,7 +73,13 @@ export async function importOpenApi(
     return withWarnings({ data: { modified, to_modify: types.map(showPlanned) } }, warnings);
   }
   await inBatches(types, async (type) => {
-    const written = await changes.put(type);
+    // A document states version 1 at most, so the other schemas and the example stay.
+    const written = await changes.upsert({
+      ...type,
+      archived: false,
+      deprecated: type.deprecated ?? false,
+      schemas: type.schemas ?? undefined,
+    });
     warnings.push(
       ...written.warnings.map(({ path, message }) => ({ path: type.name, message: `${path} ${message}` })),
     );

@@ -17,6 +17,7 @@ import { queryFlag, uid } from "../dialect/schemas.ts";
 import { type ImportDeps, importIn, importOpenApi, importOut } from "./import_openapi.ts";
 import { isVisible, listEventTypes, typeQuery } from "./list.ts";
 import { partnerOfType, typeSourcesOf } from "./owners.ts";
+import { replacingSchemas, withDefaults } from "./replace.ts";
 import {
   definitionOf,
   eventTypeIn,
@@ -79,8 +80,9 @@ export const eventTypeRoutes: Route<Needs>[] = [
     status: 201,
     handler: async (ctx) => {
       const { name } = ctx.body, changes = await changesOf(ctx, name);
-      const { row } = await changes.put(await definitionIn(ctx, name), ({ archived, first_use }) => {
-        if (archived || first_use) return;
+      const given = withDefaults(await definitionIn(ctx, name));
+      const { row } = await changes.upsert(given, (old) => {
+        if (old.archived || old.first_use) return replacingSchemas(ctx.services.kv, given, old, ctx.budget);
         throw svixError(409, "event_type_exists", `Cannot create the event type: "${name}" exists already.`);
       });
       return { body: shown(row) };
@@ -139,12 +141,11 @@ export const eventTypeRoutes: Route<Needs>[] = [
     handler: async (ctx) => {
       const changes = await changesOf(ctx, ctx.params.name);
       let wasDefined = false;
-      const { row, warnings } = await changes.put(
-        await definitionIn(ctx, ctx.params.name),
-        ({ first_use }) => {
-          wasDefined = !first_use;
-        },
-      );
+      const given = withDefaults(await definitionIn(ctx, ctx.params.name));
+      const { row, warnings } = await changes.upsert(given, (old) => {
+        wasDefined = !old.first_use;
+        return replacingSchemas(ctx.services.kv, given, old, ctx.budget);
+      });
       return { status: wasDefined ? 200 : 201, body: withWarnings(shown(row), warnings) };
     },
   }),
@@ -159,8 +160,10 @@ export const eventTypeRoutes: Route<Needs>[] = [
     response: eventTypeOut,
     status: 200,
     handler: async (ctx) => {
-      const { row } = await (await changesOf(ctx, ctx.params.name)).patch(
-        await definitionIn(ctx, ctx.params.name),
+      const changes = await changesOf(ctx, ctx.params.name), given = await definitionIn(ctx, ctx.params.name);
+      const { row } = await changes.patch(
+        given,
+        (old) => replacingSchemas(ctx.services.kv, given, old, ctx.budget),
       );
       return { body: shown(row) };
     },

@@ -46,7 +46,7 @@ export const eventTypeOut = z.object({
 
 /**
  * A field that the input lacks is undefined.
- * @param schemas as written. They replace an enforced schema too, because that is shown as their version 1.
+ * @param schemas as written
  */
 export function definitionOf(
   name: string,
@@ -61,7 +61,7 @@ export function definitionOf(
     deprecated: input.deprecated ?? undefined,
     group: input.groupName,
     feature_flags: featureFlags ?? (featureFlag ? [featureFlag] : featureFlag === null ? null : featureFlags),
-    ...schemas && { schemas, schema: {} },
+    schemas,
   };
 }
 

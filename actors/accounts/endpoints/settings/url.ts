@@ -34,9 +34,9 @@ export const resolveChangedUrl = (patch: EndpointPatch, old: EndpointRow): Endpo
     ? resolveDestination(patch, old)
     : withChatUrl(moveUserinfo(patch, old), old);
 
-/** Whether a platform key set the URL. Who sets the URL that is there changes nothing, for forms send all fields. */
+/** Whether a platform key set the URL as its own choice. Who sets the URL that is there changes nothing, for forms send all fields. */
 const isTrusted = (url: string, { by, old }: Edit): boolean =>
-  url === old?.url ? isTrustedUrl(old) : by?.level === "platform";
+  url === old?.url ? isTrustedUrl(old) : by?.level === "platform" && !by.passesOnInput;
 
 export const mayUseInternalTargets = async ({ d, scope }: Pick<Edit, "d" | "scope">): Promise<boolean> =>
   scope.level === "platform" || (await policyOfScope(d.kv, scope))?.internal_targets === true;

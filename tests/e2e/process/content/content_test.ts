@@ -183,7 +183,7 @@ async function breakIt(s: Service): Promise<void> {
   const { guard, eventTypes, owners } = s.services, boom = () => Promise.reject(new Error(plant("thrown")));
   const broken: [object, string, string, string, unknown][] = [
     [guard, "check", "POST", `${at}/webhooks`, { url: s.url("/x"), events: ["*"] }],
-    [eventTypes, "put", "PUT", `${at}/event-types/a.b`, {
+    [eventTypes, "patch", "PUT", `${at}/event-types/a.b`, {
       schema: {},
       example: 1,
       description: plant("lost"),

@@ -94,9 +94,3 @@ Deno.test("internal targets: a short name follows the search domains and ndots",
   assert.deepEqual(searchList("a", parseResolvConf("search lan")), ["a.lan", "a"]);
   assert.deepEqual(searchList("a", parseResolvConf("search .")), ["a"]);
 });
-
-Deno.test("allowed networks: with Svix's API on, a warning names the safe setting", () => {
-  const networks = { PM_ALLOWED_NETWORKS: "10.0.0.0/8" }, svix = { PM_SVIX_API: "on" };
-  assert.match(parseConfig({ ...networks, ...svix }).warnings.join(), /PM_INTERNAL_TARGETS instead/);
-  assert.deepEqual([...parseConfig(networks).warnings, ...parseConfig(svix).warnings], []);
-});
