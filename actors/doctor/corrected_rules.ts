@@ -2,6 +2,7 @@
  * Names the stored endpoints, transformations and schemas on which a corrected rule of format 11 has an effect. Only
  * those that were saved under the earlier rules are named, so saving one again ends its finding.
  */
+import { kindOf } from "../../lib/destinations/kinds.ts";
 import { compileFilter, fieldsWithSeveralConditions } from "../../lib/filter/compile.ts";
 import { readLargeJson } from "../../lib/json/large.ts";
 import { compileSchemaInPieces } from "../../lib/json_schema/compile.ts";
@@ -19,6 +20,7 @@ import type { ScopeName, TenantRow } from "../../lib/store/rows/tenants.ts";
 import { codeVersionOf, transformationKeys } from "../../lib/store/rows/transformations.ts";
 import { FORMAT_11 } from "../../lib/store/versions/formats.ts";
 import { reachedAt } from "../../lib/store/versions/schema.ts";
+import { settingConflicts } from "../accounts/endpoints/settings/conflicts.ts";
 import { allSources } from "../accounts/sources/declared.ts";
 import { recentData } from "../accounts/subscriptions/filter_warnings.ts";
 import { READY } from "../delivery/transform/ready.ts";
@@ -57,6 +59,9 @@ export class CorrectedRules {
       ...row.updated_at < this.since ? await this.#checkFilter(row) : [],
       ...row.updated_at < this.since ? await this.#checkSources(row) : [],
       ...await this.#checkCode(row),
+      ...settingConflicts(row).map(({ path, message }) =>
+        warning(CHECK, `${row.id}: ${path} ${message}`, "Change the endpoint's settings.")
+      ),
     ];
   }
 
@@ -104,6 +109,7 @@ export class CorrectedRules {
     const faults = (stored.strict ? await this.d.outlineOf(code, row) : []).flatMap((field) =>
       slipOf(field) ?? []
     );
+    faults.push(...headerFaults(row, code));
     if (FORMATS_BY_LOCALE.test(code)) faults.push("An invalid locale, time zone or option fails.");
     if (faults.length === 0) return [];
     return [warning(
@@ -131,6 +137,17 @@ export class CorrectedRules {
       );
     }
   }
+}
+
+/** Any word of the code may be the name of a header that it returns. */
+function headerFaults(row: EndpointRow, code: string): string[] {
+  const words = new Set(code.toLowerCase().match(/[\w-]+/g)), rules = kindOf(row).configuration?.attributes;
+  if (!words.has("headers")) return [];
+  const isRefused = (name: string): boolean =>
+    rules?.isOption?.(name) === false &&
+    rules.review!({ [name]: null }, row.destination).some((one) => one.isError && !one.isHarmless);
+  return [...words].filter(isRefused)
+    .map((name) => `It cannot return the header ${name}.`);
 }
 
 const membersNamed = (values: unknown[], name: string): unknown[] =>

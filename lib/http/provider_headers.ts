@@ -14,6 +14,7 @@ export const STANDARD_HEADER = /^(webhook|svix)-/i;
 const SIGNATURE = /^(webhook|svix)-(id|timestamp|signature)$/;
 const CREDENTIAL =
   /(^|-)((?<!(idempotency|page)-)token|secret|password|credentials?|auth|authorization|(api|access|private)-?key|jwt|cookie)(-|$)/;
+export const isCredentialName = (name: string): boolean => CREDENTIAL.test(canonicalName(name));
 /** Every request has some of these. They describe its transport, or are forwarded in any case. */
 const ORDINARY =
   /^(accept(-encoding)?|connection|content-(length|type|encoding)|host|keep-alive|te|transfer-encoding|user-agent)$/;
@@ -27,7 +28,7 @@ const matches = (pattern: string, name: string): boolean =>
 
 /** Why a header may never be forwarded as it came. Null: it may. @param name in lower case */
 export function whyWithheld(provider: Provider, name: string): string | null {
-  if (CREDENTIAL.test(canonicalName(name))) return "holds a credential, which is never stored with an event";
+  if (isCredentialName(name)) return "holds a credential, which is never stored with an event";
   if (SIGNATURE.test(name) || signatureHeadersOf(provider).some((one) => matches(one, name))) {
     return "belongs to a signature, which is made anew";
   }

@@ -22,7 +22,6 @@ import { codeVersionOf, type TransformationRow } from "../../lib/store/rows/tran
 import { demand } from "../server/auth.ts";
 import { instantShown, iso } from "../server/schemas.ts";
 import { idOf, type Route, route, type Uses } from "../server/table.ts";
-import { readyWarnings } from "./endpoints/chat.ts";
 import { settingNames } from "../../lib/http/endpoint_headers.ts";
 
 const codeGiven = z.strictObject({
@@ -187,10 +186,7 @@ export const transformationRoutes: Route<EndpointDeps & Uses<"backlog" | "delive
       );
       if (!endpoint.paused_at) await services.deliveries.unpark(endpoint.id);
       const field = Object.keys(body)[0]!;
-      const warnings = [
-        ...readyWarnings(endpoint, made!.code, field),
-        ...await codeWarnings(services.sandbox, endpoint, made!.code, field),
-      ];
+      const warnings = await codeWarnings(services.sandbox, endpoint, made!.code, field);
       return { body: { ...showVersion(made!, key), ...warnings.length > 0 && { warnings } } };
     },
   }),

@@ -19,6 +19,7 @@ import { demandCodeRemovable } from "./chat/integration.ts";
 import { changed, type EndpointDeps, live } from "./endpoints.ts";
 import { eventsWaiting } from "../../delivery/transform/waiting_for_code.ts";
 import { resolvedWrites } from "../../delivery/endpoints/resolved_incidents.ts";
+import { checkChatCode } from "./chat/check_fit.ts";
 import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
 
 /**
@@ -36,7 +37,9 @@ export async function setTransformation(
   const key = endpointKeys.endpoint(id);
   const lenient = code !== null && await isLenientCode(d.kv, id, code);
   if (code !== null) {
-    await checkCode(d.sandbox, { endpoint: live((await d.kv.get(key)).value), code, lenient }, "code");
+    const endpoint = live((await d.kv.get(key)).value);
+    checkChatCode(endpoint, code, "code");
+    await checkCode(d.sandbox, { endpoint, code, lenient }, "code");
   }
   return await change(d.committer, id, async () => {
     const { value, versionstamp } = await d.kv.get(key);

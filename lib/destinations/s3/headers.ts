@@ -99,14 +99,14 @@ const REFUSED: readonly { names: RegExp; reason: string; isHarmless: boolean }[]
         "(security|session|s3session|access|auth).?token (access|api|customer|private|secret).?key",
     ),
     reason: "every reader of the object would see the credential",
-    isHarmless: true,
+    isHarmless: false,
   },
   {
     names: anyWord(
       "acl ^x-amz-grant object.?lock[a-z]* legal.?hold retain.?until[a-z]* bucket.?owner bypass.?governance",
     ),
     reason: "the object would not be protected as the name says",
-    isHarmless: true,
+    isHarmless: false,
   },
   {
     names: new RegExp(
@@ -143,7 +143,10 @@ function reviewHeader(name: string, headers: KnownHeaders): HeaderFinding[] {
     const message = `is not an S3 header that an endpoint can set. As metadata, ${refused.reason}. ${advice}`;
     return [{ name, message, isError: true, isHarmless: refused.isHarmless }];
   }
-  if (meant) return found(`is stored as metadata, and S3 does not act on it. Did you mean ${meant}?`, false);
+  if (meant) {
+    const protects = REFUSED.some(({ names, isHarmless }) => !isHarmless && names.test(meant));
+    return found(`is only metadata, on which S3 does not act. Did you mean ${meant}?`, protects);
+  }
   const { values, isOpen, needsKms, needs } = OPTIONS.get(name) ?? {}, value = headers[name];
   if (values && value && !values.includes(value)) {
     return found(

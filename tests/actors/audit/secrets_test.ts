@@ -133,7 +133,7 @@ Deno.test(
         legacy_signature: { header: "x-sig", value: "{hex}", signs: `${secret()}{body}`, secret: secret() },
       }),
       () => ({ url: `https://hooks.slack.com/services/T01/B02/${secret()}` }),
-      () => ({ url: `https://discord.com/api/webhooks/1/${secret()}` }),
+      () => ({ url: `https://discord.com/api/webhooks/1/${secret()}?wait=true` }),
       () => ({
         destination: {
           kind: "s3",

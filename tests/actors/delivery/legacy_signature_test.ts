@@ -19,7 +19,6 @@ Deno.test("legacy signature: attempts, retries, replays and tests carry one of t
   world(async (w) => {
     const tenant = await w.tenant(), { deliveries } = w.first.system;
     const { id } = await w.endpoint(tenant, URL, {
-      headers: { "stripe-signature": "not this" },
       legacy_signature: stripe,
     });
     await w.endpoint(tenant, "https://new.example.com/in");

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { scanEndpoints } from "../../../actors/doctor/endpoint_scan.ts";
 import { realTimers } from "../../../lib/runtime/ports.ts";
+import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { returning, scene, URL } from "../delivery/transform/support.ts";
 import { linesOf } from "./support.ts";
@@ -83,5 +84,23 @@ Deno.test(
     changed.forEach(({ id }, i) =>
       assert.match(lines[i]!, new RegExp(`${id} subscribes to \\*.*github\\.\\*`))
     );
+  }),
+);
+
+Deno.test(
+  "doctor: it names stored settings that conflict, which a new endpoint cannot have",
+  scene(async ({ w, api, key, tenant, call }) => {
+    const list = `/v1/tenants/${tenant.id}/webhooks`, handler = { url: URL, source: "github" };
+    await call("POST", `/v1/tenants/${tenant.id}/sources`, { name: "github", provider: "github" });
+    const refusal = await api.call("POST", list, { key, body: { ...handler, channels: ["eu"] } });
+    assert.match(refusal.text, /"channels".*match nothing/);
+    const stored = await call("POST", list, handler), rowKey = endpointKeys.endpoint(stored.id);
+    await w.store.set(rowKey, { ...(await w.first.system.kv.get(rowKey)).value!, channels: ["eu"] });
+    await call("PATCH", `/v1/webhooks/${stored.id}`, { description: "It stays editable" });
+
+    await w.store.set(storeKeys.schema(), { version: 10, job_shards: 1 });
+    const sealer = { ...w.first.system.sealer, isCurrent: () => true };
+    const lines = linesOf(await scanEndpoints({ ...w.first.system, sealer, timers: realTimers }, false));
+    assert.match(lines, new RegExp(`${stored.id}: channels match nothing`));
   }),
 );

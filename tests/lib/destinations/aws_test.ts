@@ -140,14 +140,14 @@ test(
 );
 
 test(
-  "headers, and a FIFO queue without order, are saved with a warning",
+  "a FIFO queue without order is saved with a warning",
   {},
   async ({ call, path, made }) => {
     const warned = async (body: Json) =>
       (await call("PATCH", path, body)).warnings?.map(({ path }: Json) => path);
     assert.equal(made.warnings, undefined);
     assert.deepEqual(await warned({ destination: FIFO.destination }), ["ordering"]);
-    assert.deepEqual(await warned({ ordering: "owner", headers: { "x-key": "a" } }), ["headers"]);
+    assert.equal(await warned({ ordering: "owner", headers: { "x-team": "a" } }), undefined);
   },
 );
 

@@ -2,7 +2,10 @@
 import assert from "node:assert/strict";
 import { exportEndpoint } from "../../../actors/accounts/endpoints/declared/export.ts";
 import { withHeaders } from "../../../actors/accounts/endpoints/seals.ts";
+import { scanEndpoints } from "../../../actors/doctor/endpoint_scan.ts";
+import { realTimers } from "../../../lib/runtime/ports.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
+import { storeKeys } from "../../../lib/store/rows/store.ts";
 import type { Json } from "../../routes/api/support.ts";
 import { responding } from "./chat/support.ts";
 import { followed } from "../../routes/console/endpoint/support.ts";
@@ -49,6 +52,7 @@ for (const [kind, fixture] of Object.entries({ sqs, sns })) {
 
   test(`${kind}: an attribute that would not arrive is named`, fixture, {}, async (site) => {
     const refused = { "aws.team": "a", "Amazon.x": "a", "x..y": "a", "x.": "a", empty: "", bell: "\x07" };
+    assert.match(await site.refusal("PATCH", site.path, { headers: { Authorization: "a" } }), /a credential/);
     for (const [name, value] of Object.entries(refused)) {
       const error = await site.refusal("PATCH", site.path, { headers: { [name]: value } });
       assert.ok(error.startsWith(`headers.${name} must`), error);
@@ -86,12 +90,15 @@ test("s3: a header that cannot work is refused, and a doubtful one gets a warnin
     [{ "X-Amz-Date": "a" }, /^headers.X-Amz-Date is not an S3 header/],
     [{ "Content-Disposition": "inline" }, /is reserved/],
     [large, /^headers add 3004 bytes/],
+    [{ ServerSideEncryption: "aws:kms" }, /Did you mean x-amz-server-side-encryption\?/],
+    [{ ACL: "private" }, /Did you mean x-amz-acl\?/],
+    [{ "X-Api-Key": "a" }, /^headers.X-Api-Key is named like a credential/],
   ];
   for (const [headers, error] of errors) {
     assert.match(await site.refusal("PATCH", site.path, { headers }), error);
   }
   const warnings: [Json, RegExp][] = [
-    [{ headers: { ServerSideEncryption: "aws:kms" } }, /Did you mean x-amz-server-side-encryption\?/],
+    [{ headers: { StorageClass: "GLACIER" } }, /Did you mean x-amz-storage-class\?/],
     [{ destination: { kind: "s3", prefix: "{tenant}/", ...KEY } }, /prefix is used as written/],
     [{ headers: { shopId: "a" } }, /^headers.shopId is stored in lower case/m],
     [{ headers: { "x-amz-storage-class": "COLD" } }, /may be refused/],
@@ -135,6 +142,18 @@ test("s3: an x-amz- name that would mislead or expose as metadata is refused", s
       assert.ok(error.includes(reason) && !error.includes("x-amz-meta-"), error);
     }
   }
+});
+
+test("s3: code fails if its header would expose a credential or protect nothing", s3, {}, async (site) => {
+  for (const name of ["x-amz-security-token", "x-amz-grant-write", "ServerSideEncryption"]) {
+    const { results } = await site.call("POST", `${site.path}/transformation/try`, codeWith({ [name]: "a" }));
+    assert.match(results[0].error, new RegExp(`^headers.${name}: `));
+  }
+  const { w } = site, sealer = { ...w.first.system.sealer, isCurrent: () => true };
+  await site.call("PUT", `${site.path}/transformation`, codeWith({ "x-amz-security-token": "a" }));
+  await w.store.set(storeKeys.schema(), { version: 10, job_shards: 1 });
+  const found = await scanEndpoints({ ...w.first.system, sealer, timers: realTimers }, false);
+  assert.match(JSON.stringify(found), /may fail.*cannot return the header x-amz-security-token/);
 });
 
 test("s3: a request is signed for the region in endpoint_url", s3, {}, async ({ call, path, w }) => {
@@ -219,7 +238,7 @@ test("headers that are sent back as they were read keep their values", webhook, 
 });
 
 test("a header that another would replace is named", webhook, SPELLED, async (site) => {
-  assert.match(await warned(site, legacy("x-api-key")), /^headers.X-Api-Key is not sent/);
+  assert.match(await site.refusal("PATCH", site.path, legacy("x-api-key")), /^headers.X-Api-Key is not sent/);
   const { results: [tried] } = await site.call(
     "POST",
     `${site.path}/transformation/try`,

@@ -12,7 +12,7 @@ const KINDS = ["webhook", "slack", "discord", "teams", "sqs", "sns", "s3", "even
 
 /** One mark for each of `KINDS`: `.` is taken, `w` gets a warning, `R` is refused. */
 const MATRIX: [marks: string, setting: SettingName, value: unknown][] = [
-  [".ww.wwwR", "headers", { a: "1" }],
+  [".ww....R", "headers", { a: "1" }],
   [".ww.RRRR", "auth", { type: "bearer", token: "a" }],
   [".www...w", "secret", `whsec_${"a".repeat(32)}`],
   [".www...w", "signature_versions", ["v1", "v2a"]],
@@ -71,7 +71,7 @@ for (const [column, kind] of KINDS.entries()) {
         "R",
       );
       assert.equal(await mark("PATCH", path, "integration", { integration: "slack" }), "R");
-      assert.equal(await mark("PATCH", path, "destination", { destination: null }), "....wwww"[column]);
+      assert.equal(await mark("PATCH", path, "destination", { destination: null }), "....RRRR"[column]);
 
       const code = returning('{ body: {}, delay: 1, contentType: "text/plain" }');
       const warnings = (await call("POST", `${path}/transformation/try`, { code })).results[0].warnings

@@ -7,6 +7,7 @@ import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { transformationKeys } from "../../../../lib/store/rows/transformations.ts";
 import { checkCode } from "../../../delivery/transform/check_code.ts";
 import { READY } from "../../../delivery/transform/ready.ts";
+import { checkChatCode } from "./check_fit.ts";
 
 /** `passesOnInput`: the request may be a customer's, whatever the key's level. */
 export type Author = Pick<KeyRow, "id" | "level"> & { name?: string; passesOnInput?: true };
@@ -22,6 +23,7 @@ export async function withFirstCode(
   by: Author | null,
 ): Promise<{ row: EndpointRow; writes: Write[] }> {
   if (code === undefined) return { row, writes: [] };
+  checkChatCode(row, code, "transformation");
   if (!Object.values(READY).some((ready) => ready.code === code)) {
     invariant(d.sandbox !== undefined, "whoever gives code has a sandbox");
     await checkCode(d.sandbox, { endpoint: row, code }, "transformation.code");

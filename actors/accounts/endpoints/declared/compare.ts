@@ -13,6 +13,7 @@ import type { FieldChange } from "../../../../lib/store/rows/audit.ts";
 import type { CertificatesRow } from "../../../../lib/store/rows/endpoint_auth.ts";
 import { endpointKeys, type EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { withoutValues } from "../../../audit/changes.ts";
+import { checkChatCode } from "../chat/check_fit.ts";
 import { checkCode } from "../../../delivery/transform/check_code.ts";
 import { isLenientCode } from "../../../delivery/transform/lenient_code.ts";
 import { endpointChanges, hasChanged } from "../audit_fields.ts";
@@ -63,6 +64,7 @@ export async function compareEndpoint(
   if (code !== oldCode) note("transformation", oldCode, code);
   if (code !== oldCode && code !== null) {
     const lenient = await isLenientCode(d.kv, old.id, code);
+    checkChatCode(row, code, "transformation");
     await checkCode(d.sandbox, { endpoint: row, code, lenient }, "transformation.code");
   }
   const isRotated = given.secret !== undefined &&

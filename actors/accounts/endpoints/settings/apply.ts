@@ -1,8 +1,10 @@
 /** Runs the list of settings for a create or an update: their checks before the commit, then their changes to the row. */
 import { invalidRequest } from "../../../../lib/errors.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
+import { codeVersionOf } from "../../../../lib/store/rows/transformations.ts";
 import { requireVersion } from "../../../../lib/store/versions/formats.ts";
 import { checkFilterFits } from "../../subscriptions/filter_warnings.ts";
+import { checkChatUrl } from "../chat/check_fit.ts";
 import { checkOAuth2Client } from "../credentials/auth.ts";
 import { checkRoutingHeaders } from "../credentials/routing_headers.ts";
 import { checkRowSize } from "../credentials/row_size.ts";
@@ -11,6 +13,7 @@ import { claimNames } from "../names.ts";
 import { withOrder } from "../order.ts";
 import { namesThrough, type Operation, settingList, type SettingName, SETTINGS } from "./all.ts";
 import { isSet } from "./changes.ts";
+import { checkConflicts } from "./conflicts.ts";
 import { checkFitsDestination } from "./destination.ts";
 import type { Commit, Edit, Setting } from "./setting.ts";
 
@@ -45,6 +48,8 @@ async function checkWholeRow(row: EndpointRow, commit: Commit): Promise<Endpoint
   await checkRoutingHeaders(row, commit);
   checkOAuth2Client(row, old);
   if (row.destination) await checkFitsDestination(row, commit);
+  checkConflicts(row, old);
+  if (row.url !== old?.url && codeVersionOf(row) !== null) checkChatUrl(row);
   if (row.filter !== old?.filter && d.filterReviewer) await checkFilterFits(d, row, d.filterReviewer, budget);
   // The reserve covers the reason, so that a full row can still be disabled.
   checkRowSize(old ? { ...row, disabled_reason: old.disabled_reason } : row);

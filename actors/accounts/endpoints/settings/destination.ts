@@ -44,6 +44,12 @@ export function resolveDestination<T extends Input>(
 ): T & { urlPath?: string } {
   const { destination: given, url } = input, isNewUrl = url !== undefined && url !== old?.url;
   if (!given) {
+    if (old?.destination && given === null) {
+      throw refusal(
+        "destination",
+        "cannot be removed, because a kind cannot change: create another endpoint",
+      );
+    }
     if (old?.destination && isNewUrl) {
       throw refusal("url", "follows from the endpoint's destination: change that instead");
     }
@@ -117,7 +123,7 @@ export const destination = setting({
   }),
   update: destinationChange.nullish().meta({
     description:
-      "With the same `kind`: null changes nothing. A field that is left out stays, and null restores its default. The credentials are " +
+      "With the same `kind`. A field that is left out stays, and null restores its default. The credentials are " +
       "replaced together, and must be given again when the destination moves to another host, queue, topic, bus or bucket.",
   }),
   check: (whole, { old }) => whole && { ...split(whole), seen: old?.destination },

@@ -2,13 +2,13 @@
 import { kindNameOf, kindOf } from "../../../../lib/destinations/kinds.ts";
 import { headerFindings } from "../../../../lib/destinations/message_limits.ts";
 import type { FieldError } from "../../../../lib/errors.ts";
-import { legacyNames, spelledName } from "../../../../lib/http/endpoint_headers.ts";
 import type { Sealer } from "../../../../lib/runtime/seal.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { openHeaders } from "../credentials/header_changes.ts";
 import { namesThrough, type SettingName } from "./all.ts";
 import { appliesTo } from "./applicable.ts";
 import { isSet } from "./changes.ts";
+import { settingConflicts } from "./conflicts.ts";
 
 /** The fields of a request that leave no trace in the row. */
 export interface Given {
@@ -27,34 +27,26 @@ export async function settingWarnings(
 ): Promise<FieldError[]> {
   const headers = await openHeaders(sealer, row) ?? {};
   return [
-    ...destinationWarnings(row, given),
+    ...destinationWarnings(row),
     ...headerFindings(row, headers).map(({ path, message }) => ({ path, message })),
     ...unreadSettings(row, given),
-    ...legacyNames(row).filter((name) => Object.hasOwn(headers, name)).map((name) => ({
-      path: `headers.${spelledName(row, name)}`,
-      message: "is not sent, because legacy_signature sets a header of that name. Remove one of them",
-    })),
+    ...settingConflicts(row), // only an earlier release can have stored one
     ...warningsFrom({
       ordering: row.source && row.ordering && "has no effect, because a source's events have no order",
-      channels: row.source && row.channels && "match nothing, because a source's events have no channels",
       on_dead: row.on_dead === "stop" && !row.ordering && 'has no effect until ordering is "owner"',
     }),
   ];
 }
 
-function destinationWarnings(row: EndpointRow, given: Given): FieldError[] {
+function destinationWarnings(row: EndpointRow): FieldError[] {
   const { title, configuration } = kindOf(row);
   if (configuration === undefined) return [];
-  const { attributes, maxTypeChars = Infinity } = configuration,
+  const { maxTypeChars = Infinity } = configuration,
     resolved = configuration.resolve(row.destination!);
   // An earlier release may have stored fields that are refused now.
   const ofField = "message" in resolved ? resolved : resolved.warning;
   return warningsFrom({
     ...ofField && { [`destination.${ofField.path}`]: ofField.message },
-    destination: given.destination === null &&
-      `is null, which changes nothing: events still go to ${title}. For another kind, create another endpoint`,
-    headers: row.header_names?.some((name) => !attributes.isOption?.(name)) &&
-      `become attributes, which everybody who reads the events from ${title} can see`,
     ordering: "isOrdered" in resolved && resolved.isOrdered && !row.ordering &&
       'is off, so an owner\'s events may reach this FIFO destination out of order. Set it to "owner"',
     events: row.events.some((type) => type.length > maxTypeChars) &&

@@ -46,14 +46,18 @@ for (const integration of INTEGRATIONS) {
 }
 
 Deno.test(
-  "chat: another service's ready code is saved with a warning",
-  scene(async ({ tenant, call }) => {
-    const body = { integration: "slack", url: URLS.slack, events: ["*"], transformation: { ready: "teams" } };
-    const made = await call("POST", `/v1/tenants/${tenant.id}/webhooks`, body);
-    assert.match(made.warnings[0].message, /for Teams, but the endpoint posts to Slack/);
-    const save = (ready: string) => call("PUT", `/v1/webhooks/${made.id}/transformation`, { ready });
-    assert.partialDeepStrictEqual((await save("discord")).warnings, [{ path: "ready" }]);
-    assert.equal((await save("slack")).warnings, undefined);
+  "chat: another service's ready code or URL is refused, and so is code for a URL that hides failures",
+  scene(async ({ api, key, call }) => {
+    const refuses = async (method: string, path: string, body: Json, field: string): Promise<void> =>
+      void refused(await api.call(method, path, { key, body }), 400, "invalid_request", [field]);
+    const teams = { integration: "teams", url: URLS.teams, events }, list = "/v1/webhooks";
+    await refuses("POST", list, { ...teams, transformation: { ready: "slack" } }, "transformation");
+    await refuses("POST", list, { ...teams, integration: "slack" }, "url");
+    await refuses("POST", list, { url: URLS.discord, events, transformation: { ready: "discord" } }, "url");
+    const path = `${list}/${(await call("POST", list, teams)).id}`;
+    await refuses("PUT", `${path}/transformation`, { ready: "discord" }, "code");
+    await refuses("PATCH", path, { url: URLS.slack }, "url");
+    assert.equal((await call("PUT", `${path}/transformation`, { ready: "teams" })).warnings, undefined);
   }),
 );
 
@@ -86,9 +90,7 @@ Deno.test(
   scene(async ({ call }) => {
     const table: [body: Json, warning: RegExp][] = [
       [{ url: URLS.slack }, /cannot read an event's envelope.*"integration": "slack"/],
-      [{ url: URLS.discord, transformation: { ready: "discord" } }, /lacks wait=true/],
       [{ url: "https://proxy.example.com/a", integration: "teams" }, /not at a host of Teams/],
-      [{ url: URLS.discord, integration: "slack" }, /is of Discord/],
       [{ url: "https://discord.com/channels/1/2", integration: "discord" }, /not a webhook's URL/],
       [{ url: "https://hooks.slack.com/triggers/T1/2/a", integration: "slack" }, /workflow/],
       [{ url: "https://acme.webhook.office.com/webhookb2/a", integration: "teams" }, /retired/],

@@ -3,10 +3,10 @@ import { demandOffered } from "../../../../../../actors/accounts/endpoints/porta
 import { holds } from "../../../../../../actors/accounts/model/reach.ts";
 import { MAX_CODE_CHARS } from "../../../../../../lib/runtime/sandbox/limits.ts";
 import { HelpLink } from "../../../../help/links.tsx";
+import { templateFault } from "../../../../../../actors/accounts/endpoints/chat/check_fit.ts";
 import { codeWarnings } from "../../../../../../actors/delivery/transform/check_code.ts";
 import { READY, READY_NAMES } from "../../../../../../actors/delivery/transform/ready.ts";
 import { ApiError, type FieldError } from "../../../../../../lib/errors.ts";
-import { readyWarnings } from "../../../../../api/endpoints/chat.ts";
 import type { TransformationShown } from "../../../../../api/transformations.ts";
 import { refusalAt } from "../../../../forms/refusal.tsx";
 import { offers } from "../../../../offers.ts";
@@ -75,14 +75,13 @@ export async function transformationPage(c: ConsoleContext, draft: Draft = {}): 
   const isJustSaved = manage && c.query.get("done") === "save";
   const warnings = isJustSaved ? await codeWarnings(c.services.sandbox, f.row, inUse, "code") : [];
   const state = inUse === null ? "Events are sent as they are" : `Version ${shown.version} is in use`;
+  const misfit = templateFault(f.row, code);
   const body = (
     <>
       {done === undefined ? null : <Note tone="ok" title={done} />}
       {warnings.map(({ message }) => <Note tone="warn" title={message} />)}
       {manage ? <TemplatesOnly c={c} /> : null}
-      {readyWarnings(f.row, code, "code").map(({ message }) => (
-        <Note tone="warn" title={`This code ${message}.`} />
-      ))}
+      {misfit && <Note tone="warn" title={`This code ${misfit}.`} />}
       {shown.waiting === 0 ? null : (
         <Note
           tone="bad"
