@@ -3316,7 +3316,7 @@ export type WebhookListForAllItem = {
 
 export type WebhookUpdate = {
   url?: string;
-  /** With the same `kind`: null changes nothing. A field that is left out stays, and null restores its default. The credentials are replaced together, and must be given again when the destination moves to another host, queue, topic, bus or bucket. */
+  /** With the same `kind`. A field that is left out stays, and null restores its default. The credentials are replaced together, and must be given again when the destination moves to another host, queue, topic, bus or bucket. */
   destination?: {
     kind: "sqs";
     /** The queue's URL. That of a FIFO queue ends in `.fifo`. */
