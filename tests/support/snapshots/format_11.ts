@@ -20,17 +20,15 @@ const BASE = "/v1/tenants/eleven", TYPE = "order.packed", TOKEN = "the-batch-tok
 
 export async function format11(w: World): Promise<NonNullable<Facts["format11"]>> {
   const site = await siteOf(w);
-  const batch = await largeBatch(site);
-  await site.ok("PUT", `${BASE}/event-types/${TYPE}`, { schemas: { v1: { required: ["total"] } } });
-  await site.ok("PUT", "/v1/payload-versions", { versions: ["v1", "v2"] });
-  const create = (url: string, more?: object): Promise<{ id: string; secret: string }> =>
-    site.ok("POST", `${BASE}/webhooks`, { url, events: [TYPE], ...more });
+  const batch = await largeBatch(site), pinned = await lackingForm(site);
+  await site.ok("PUT", `${BASE}/event-types/${TYPE}`, {});
+  const create = (url: string): Promise<{ id: string; secret: string }> =>
+    site.ok("POST", `${BASE}/webhooks`, { url, events: [TYPE] });
   const rotated = await create(ROTATED_URL), secrets = [rotated.secret];
   for (const overlap_hours of [168, 24]) {
     const { secret } = await site.ok("POST", `/v1/webhooks/${rotated.id}/rotate-secret`, { overlap_hours });
     secrets.unshift(secret);
   }
-  const pinned = await create("https://lacking.example.com/in", { payload_version: "v1" });
   const corrected = await create(CORRECTED_URL), plain = await create(PLAIN_URL);
   const codeOf = ({ id }: { id: string }): string => `/v1/webhooks/${id}/transformation`;
   for (const one of [corrected, plain]) {
@@ -57,9 +55,22 @@ export async function format11(w: World): Promise<NonNullable<Facts["format11"]>
     event: event.id,
     envelope: w.net.to(ROTATED_URL)[0]!.body,
     secrets,
-    endpoints: { rotated: rotated.id, pinned: pinned.id, corrected: corrected.id, plain: plain.id },
+    endpoints: { rotated: rotated.id, pinned, corrected: corrected.id, plain: plain.id },
     batch,
   };
+}
+
+/** @returns the endpoint that gets no request. `format_10.ts` has listed its version. */
+async function lackingForm(site: Site): Promise<string> {
+  const type = "order.weighed";
+  await site.ok("PUT", `${BASE}/event-types/${type}`, { schemas: { v1: { required: ["grams"] } } });
+  const { id } = await site.ok("POST", `${BASE}/webhooks`, {
+    url: "https://lacking.example.com/in",
+    events: [type],
+    payload_version: "v1",
+  });
+  await site.ok("POST", "/v1/events", { tenant: "eleven", type, data: {} });
+  return id;
 }
 
 /** The handler subscribes only to the type of the second item. */

@@ -19,6 +19,7 @@ import { updatePartner } from "../../../actors/accounts/tenants/tenancy.ts";
 import { appendPlatformEvent } from "../../../actors/outbox/platform/platform_event.ts";
 import type { Appended } from "../../../actors/outbox/owner.ts";
 import type { EventId, IdentityId } from "../../../lib/ids.ts";
+import { loadEvent } from "../../../lib/store/events/event_store.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { type DeadLetter, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
@@ -155,10 +156,11 @@ async function fill(w: World, mailbox: Mailbox): Promise<Facts> {
 async function whoHasWhat(w: World, endpoints: Record<string, EndpointRow>, held: string[]) {
   const facts: Pick<Facts, "owed" | "held" | "had" | "retried"> = { owed: {}, held, had: {}, retried: [] };
   for (const { key: at, row } of await events(w.store)) {
-    const id = row.id ?? `evt_${at}`;
+    const id = row.id ?? `evt_${at}`, about = (await loadEvent(w.store, at))?.about ?? null;
     for (const [url, endpoint] of Object.entries(endpoints)) {
-      if (row.at < endpoint.created_at || filtered({ ...row, about: null }, endpoint) !== null) continue;
+      if (row.at < endpoint.created_at || filtered({ ...row, about }, endpoint) !== null) continue;
       const { row: state } = await readState(w.store, endpoint.id, at);
+      if (state?.status === "dead") continue;
       ((state?.succeeded ? facts.had : facts.owed)[url] ??= []).push(id);
       if (state?.status === "failed") facts.retried.push({ url, event: id, attempt: state.attempt + 1 });
     }

@@ -12,7 +12,7 @@ import { answerAsReceivers, opened, releasesFrom } from "../../../support/snapsh
 import { World } from "../../../support/world.ts";
 
 for (const release of releasesFrom("0.15.0")) {
-  Deno.test(`upgrade from ${release}: a further provider, a timed key and a refusing version list keep working`, () =>
+  Deno.test(`upgrade from ${release}: a further provider, a timed key and a version list keep working`, () =>
     opened(release, async (kv, facts) => {
       const w = new World(kv, 1), { key, url, requestKey, event, endpoint } = facts.format10;
       w.time.now = facts.now;
