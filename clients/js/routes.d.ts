@@ -4,7 +4,7 @@ import type { CallOptions, Id, Pages } from "./service.js";
 export interface Routes {
   readonly tenants: {
     /** Create a tenant. A partner key's tenants belong to its partner permanently. */
-    create(body: TenantCreate, options?: CallOptions): Promise<Tenant>;
+    create(body: TenantCreate, options?: CallOptions): Promise<TenantCreateAnswer>;
     /** List the tenants that the key can access, newest first. */
     list(query?: {
       /** The page size. Default: 25. */
@@ -1593,6 +1593,58 @@ export type PortalOption = {
   set_by: "platform" | "partner" | null;
 };
 
+export type TenantCreateAnswer = {
+  id: string;
+  /** Your own id of the tenant. */
+  external_id: string | null;
+  partner_id: string | null;
+  /** A short name of 1 to 63 lower-case letters, digits or inner hyphens. It is not an id. */
+  slug: string;
+  name: string;
+  /** Its id in the Svix that it was imported from. */
+  svix_id: string | null;
+  /** The Svix organization that its import named, if any. */
+  svix_organization?: string;
+  metadata: Record<string, string>;
+  policy: {
+    webhook_text_bytes: number;
+    retention: {
+      events_days: number;
+    };
+    events_per_second: number | null;
+    event_bytes_per_second: number | null;
+    storage_quota_bytes: number | null;
+    max_endpoints: number | null;
+    keep_answers: boolean;
+    readable_secrets: boolean;
+    require_verification: boolean;
+    internal_targets: boolean;
+    endpoint_defaults: {
+      body: "envelope" | "data";
+      svix_headers: boolean;
+    };
+    endpoint_events: boolean;
+    endpoint_max_per_second: number | null;
+    delivery_rules: "standard" | "svix";
+    unknown_types: "refuse" | "register" | null;
+  };
+  storage: {
+    /** The storage that the tenant's events and event types use. It may be a few minutes old. */
+    bytes: number;
+    /** Null: none. */
+    quota_bytes: number | null;
+    /** New events are refused now, with `storage_full`. */
+    full: boolean;
+  };
+  created_at: string;
+  updated_at: string;
+  /** Present if the request sets a retention period that retries can outlast. */
+  warnings?: Array<{
+    path: string;
+    message: string;
+  }>;
+};
+
 export type TenantCreate = {
   /** A short name of 1 to 63 lower-case letters, digits or inner hyphens. It is not an id. */
   slug: string;
@@ -1612,7 +1664,7 @@ export type TenantCreate = {
     /** Where the text of a message is cut in mail events. Default: 16384. */
     webhook_text_bytes?: number;
     retention?: {
-      /** How many days the tenant's events are retained. */
+      /** How many days the tenant's events are retained. An event whose retry still waits stays until that ends. */
       events_days?: number;
     };
     /** A rate limit for its events. 0: no limit. Null: the service's default. */
@@ -1883,7 +1935,7 @@ export type WebhookCreateAnswer = {
   payload_version?: string;
   /** The name of its source. Absent: it has none. */
   source?: string;
-  /** Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, settings without effect or with a surprising one, and a `retry_schedule` that outlasts the tenant's events. All are saved as given. Also certificates of `tls` that expire. Absent when there is none. */
+  /** Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, and settings without effect or with a surprising one. All are saved as given. Also certificates of `tls` that expire. Absent when there is none. */
   warnings?: Array<{
     path: string;
     message: string;
@@ -2087,7 +2139,7 @@ export type WebhookCreate = {
     /** Only for a temporary access key. Deliveries fail once it has expired. */
     session_token?: string | null;
   } | null;
-  /** `*` alone, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later. Its `*` does not take the events of sources, so name those, as in `stripe.*`. */
+  /** `*`, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later. Its `*` does not take the events of sources, so name those, as in `stripe.*`. An entry that another one covers is left out. */
   events: Array<string>;
   /** Events become messages in this chat service. Its code and its rate limit are saved with the endpoint, unless `transformation` or `max_per_second` is given. */
   integration?: "slack" | "teams" | "discord" | null;
@@ -2852,7 +2904,7 @@ export type TenantPut = {
     /** Where the text of a message is cut in mail events. Default: 16384. */
     webhook_text_bytes?: number;
     retention?: {
-      /** How many days the tenant's events are retained. */
+      /** How many days the tenant's events are retained. An event whose retry still waits stays until that ends. */
       events_days?: number;
     };
     /** A rate limit for its events. 0: no limit. Null: the service's default. */
@@ -2932,6 +2984,11 @@ export type TenantPutAnswer = {
   };
   created_at: string;
   updated_at: string;
+  /** Present if the request sets a retention period that retries can outlast. */
+  warnings?: Array<{
+    path: string;
+    message: string;
+  }>;
   event: {
     /** The event's id, which receivers get as `webhook-id`. */
     id: string;
@@ -2957,7 +3014,7 @@ export type TenantUpdate = {
     /** Where the text of a message is cut in mail events. Default: 16384. */
     webhook_text_bytes?: number;
     retention?: {
-      /** How many days the tenant's events are retained. */
+      /** How many days the tenant's events are retained. An event whose retry still waits stays until that ends. */
       events_days?: number;
     };
     /** A rate limit for its events. 0: no limit. Null: the service's default. */
@@ -3380,7 +3437,7 @@ export type WebhookUpdate = {
     /** Only for a temporary access key. Deliveries fail once it has expired. */
     session_token?: string | null;
   } | null;
-  /** `*` alone, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later. Its `*` does not take the events of sources, so name those, as in `stripe.*`. */
+  /** `*`, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later. Its `*` does not take the events of sources, so name those, as in `stripe.*`. An entry that another one covers is left out. */
   events?: Array<string>;
   /** Your own id of the endpoint, unique among the endpoints of its scope. Null removes it. */
   external_id?: string | null;
@@ -3617,7 +3674,7 @@ export type WebhookUpdateAnswer = {
   payload_version?: string;
   /** The name of its source. Absent: it has none. */
   source?: string;
-  /** Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, settings without effect or with a surprising one, and a `retry_schedule` that outlasts the tenant's events. All are saved as given. Also certificates of `tls` that expire. Absent when there is none. */
+  /** Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, and settings without effect or with a surprising one. All are saved as given. Also certificates of `tls` that expire. Absent when there is none. */
   warnings?: Array<{
     path: string;
     message: string;

@@ -23,7 +23,8 @@ export const policyPatch = z.strictObject({
   }),
   retention: z.strictObject({
     events_days: z.int().min(1).max(MAX_EVENTS_DAYS).optional().meta({
-      description: "How many days the tenant's events are retained.",
+      description:
+        "How many days the tenant's events are retained. An event whose retry still waits stays until that ends.",
     }),
   }).optional(),
   events_per_second: limit,

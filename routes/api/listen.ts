@@ -7,7 +7,10 @@ import { invalidRequest } from "../../lib/errors.ts";
 import { MAX_GIVEN_ID_BYTES, parseId, type TenantId } from "../../lib/ids.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { MAX_URL_BYTES } from "../../lib/limits.ts";
-import { checkSubscriptions } from "../../actors/accounts/subscriptions/check_subscriptions.ts";
+import {
+  checkSubscriptions,
+  withoutRedundant,
+} from "../../actors/accounts/subscriptions/check_subscriptions.ts";
 import { isOfPortal } from "../../actors/accounts/model/reach.ts";
 import { requestFormat } from "../../actors/accounts/endpoints/settings/request_format.ts";
 import type { Listener } from "../../actors/delivery/listeners/listeners.ts";
@@ -141,7 +144,7 @@ export const listenRoutes: Route<TypeDeps & Uses<"guard" | "listeners" | "tenant
       const listener: Listener = {
         tenant: tenant.id,
         name: isOfPortal(key) ? "portal" : key.id,
-        events,
+        events: withoutRedundant(events),
         channels: query.channels?.split(","),
         identity: key.identity_id,
         format: {

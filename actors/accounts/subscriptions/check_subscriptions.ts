@@ -1,5 +1,5 @@
 /**
- * Validates the event types that an endpoint subscribes to: `["*"]`, or names and wildcards.
+ * Validates the event types that an endpoint subscribes to: `*`, names and wildcards.
  *
  * A tenant's endpoint names types that exist for that tenant, unless unknown types are registered on first use.
  * An endpoint of a partner or the platform often exists before its tenants do, so it may name any type, except
@@ -8,7 +8,7 @@
 import type { FieldError } from "../../../lib/errors.ts";
 import type { TenantId } from "../../../lib/ids.ts";
 import { PIECE_MS, QUICK_MS } from "../../../lib/limits.ts";
-import { isOf } from "../../../lib/events/match.ts";
+import { isOf, OPT_IN_EVENTS, takes } from "../../../lib/events/match.ts";
 import { misspells } from "../../../lib/text/nearest.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import { rangeOf } from "./sorted_types.ts";
@@ -53,14 +53,13 @@ export async function checkSubscriptions(
     unknownOf(d, scope, added, budget),
     d.eventTypes.archived(scope, added.filter((name) => !isFamily(name))),
   ]);
-  const errors: FieldError[] = [], seen = new Set<string>(), families = valid.filter(isFamily);
+  const beyondAll = new Set(events.includes("*") ? await notTakenByAll(d, scope, valid) : []);
+  const errors: FieldError[] = [];
   let searched = false;
   for (const [i, name] of events.entries()) {
+    if (name === "*") continue;
     const path = `events.${i}`, problem = typePatternProblem(name);
-    const wider = families.find((family) => isOf(family, name));
-    if (name === "*") errors.push({ path, message: '"*" stands alone' });
-    else if (seen.has(name)) errors.push({ path, message: "is listed twice" });
-    else if (problem !== null && name.includes("*")) errors.push({ path, message: problem });
+    if (problem !== null && name.includes("*")) errors.push({ path, message: problem });
     else if (archived.has(name)) {
       errors.push({ path, message: `"${name}" is archived, and takes no new subscription` });
     } else if (problem !== null || unknown.has(name)) {
@@ -68,10 +67,31 @@ export async function checkSubscriptions(
       const message = searched ? unknownType(name) : await withNearest(d, scope, name, budget);
       errors.push({ path, message: problem === null ? message : `${message}. A name ${problem}` });
       searched = true;
-    } else if (wider !== undefined) errors.push({ path, message: `is already in "${wider}"` });
-    seen.add(name);
+    } else if (beyondAll.has(name)) {
+      errors.push({
+        path,
+        message: 'names events that "*" may not take. Give them an endpoint of their own',
+      });
+    }
   }
   return errors;
+}
+
+/** The list without the entries that another one covers. */
+export function withoutRedundant(events: readonly string[]): string[] {
+  if (events.includes("*")) return ["*"];
+  const families = events.filter(isFamily);
+  return [...new Set(events)].filter((name) => !families.some((family) => isOf(family, name)));
+}
+
+/** The patterns of opt-in events and, above a tenant, those that may mean a source because they match no type. */
+async function notTakenByAll(d: TypeDeps, scope: Scope, patterns: readonly string[]): Promise<string[]> {
+  const optIn = patterns.filter((pattern) => OPT_IN_EVENTS.values().some((type) => takes([pattern], type)));
+  if (scope.level === "tenant") return optIn;
+  return [
+    ...optIn,
+    ...unmatched(patterns, [...d.catalogue.keys(), ...await d.eventTypes.names(scopeName(scope))]),
+  ];
 }
 
 /** The names and wildcards that the scope cannot subscribe to. */

@@ -4,10 +4,10 @@ import { type EndpointId, type EventKey, PREFIX, ulidFloor, ulidTime } from "../
 import { DAY_MS, HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { MAX_SCHEDULE_S } from "../../../lib/retries/schedule.ts";
 import { BUCKET_MS } from "../../../lib/store/events/blocks.ts";
-import { after, type KvKey, type Prefix, within } from "../../../lib/store/key.ts";
+import { after, type Key, type KvKey, type Prefix, within } from "../../../lib/store/key.ts";
 import { getAll, type Kv, type KvListSelector } from "../../../lib/store/kv.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
-import { attemptKeys } from "../../../lib/store/rows/attempts.ts";
+import { attemptKeys, type DeliveryState } from "../../../lib/store/rows/attempts.ts";
 import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
 import { endpointKeys, type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { orderKeys } from "../../../lib/store/rows/order.ts";
@@ -48,7 +48,7 @@ export const ENDPOINT_RANGES: Record<string, PageReader<RetainedEndpoint>> = {
 /** States and attempts outlive their event by this, so that a stale copy of a job still finds what was done. */
 const STATE_GRACE_MS = DAY_MS;
 /** An open delivery waits for its last attempt, which no schedule puts off for longer. */
-const OPEN_DELIVERY_MS = 20 * DAY_MS;
+export const OPEN_DELIVERY_MS: number = 20 * DAY_MS;
 invariant(
   1.1 * MAX_SCHEDULE_S * SECOND_MS < OPEN_DELIVERY_MS,
   "D1 (a state outlasts any schedule and its jitter)",
@@ -135,25 +135,27 @@ async function attempts(
     old.push({ key, events });
     return events.length;
   });
-  const kept = await eventsWithState(d.kv, id, old.flatMap(({ events }) => events).sort());
+  const kept = await statesOf(d.kv, id, old.flatMap(({ events }) => events).sort());
   const rows = old.filter(({ events }) => !events.some((event) => kept.has(event))).map(({ key }) => key);
   return { ...page, rows };
 }
 
 /** Few deliveries have a state row, so one range read usually covers all of the events. */
-async function eventsWithState(
+export async function statesOf(
   kv: Kv,
   endpoint: EndpointId,
   sorted: readonly EventKey[],
-): Promise<Set<EventKey>> {
-  if (sorted.length === 0) return new Set();
-  const keyOf = (event: EventKey): KvKey => attemptKeys.deliveryState(endpoint, event);
+): Promise<Map<EventKey, DeliveryState>> {
+  if (sorted.length === 0) return new Map();
+  const keyOf = (event: EventKey): Key<DeliveryState> => attemptKeys.deliveryState(endpoint, event);
   const eventOf = ({ key }: { key: KvKey }): EventKey => key.at(-1) as EventKey;
   const range = { start: keyOf(sorted[0]!), end: after(keyOf(sorted.at(-1)!)) };
-  const found = await Array.fromAsync(kv.list(range, { limit: STATES_PER_READ }), eventOf);
-  const unread = found.length < STATES_PER_READ ? [] : sorted.filter((event) => event > found.at(-1)!);
+  const found = await Array.fromAsync(kv.list<DeliveryState>(range, { limit: STATES_PER_READ }));
+  const unread = found.length < STATES_PER_READ
+    ? []
+    : sorted.filter((event) => event > eventOf(found.at(-1)!));
   const others = (await getAll(kv, unread.map(keyOf))).filter(({ value }) => value !== null);
-  return new Set([...found, ...others.map(eventOf)]);
+  return new Map([...found, ...others].map((row) => [eventOf(row), row.value!]));
 }
 
 /** All rows of an endpoint that was deleted a retention period ago. Its own row goes last. */

@@ -6,9 +6,11 @@ import { type KvKey, type Prefix, within } from "../../../lib/store/key.ts";
 import type { Kv, KvEntry, KvListSelector } from "../../../lib/store/kv.ts";
 import type { RetentionCursor } from "../../../lib/store/rows/retention.ts";
 import { EVENTS_DAYS_DEFAULT, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
+import type { Directory } from "../endpoints/directory.ts";
 import type { GuardedClock } from "../../../lib/store/clock/guarded_clock.ts";
 
 export interface RangeDeps extends CommitDeps {
+  directory: Pick<Directory, "refresh" | "candidates">;
   /** Absent where `now` is never wrong. */
   guardedClock?: Pick<GuardedClock, "horizon"> | undefined;
   /** Erases the stored responses to an event whose payload has expired. */

@@ -6,7 +6,7 @@
  * rows joins the backlog, which is served round-robin. The pass and the backlog share the work equally, so neither a
  * large tenant nor many idle ones hold up the others (F1).
  *
- * An event may leave while a delivery of it is open. The next attempt then ends dead with `event_unavailable`.
+ * An event stays while its retry waits (`retried_events.ts`). Any other open delivery ends dead with `event_unavailable`.
  */
 import { HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { Unit } from "../../../lib/store/commit/committer.ts";

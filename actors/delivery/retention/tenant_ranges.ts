@@ -3,11 +3,13 @@ import { type EventKey, type TenantId, ulidFloor, ulidTime } from "../../../lib/
 import { BUCKET_MS } from "../../../lib/store/events/blocks.ts";
 import { erasePayloads, scrubPayloads } from "../../../lib/store/events/payload/erase_payload.ts";
 import { entriesOf } from "../../../lib/store/events/event_index.ts";
-import { type Prefix, within } from "../../../lib/store/key.ts";
+import { type KvKey, type Prefix, within } from "../../../lib/store/key.ts";
 import { type Kv, LEAST_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
 import { type EventBlock, type EventIndex, eventKeys } from "../../../lib/store/rows/events.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { transformationKeys } from "../../../lib/store/rows/transformations.ts";
+import { behind } from "../resend/recovery/losses.ts";
+import { retriedEvents } from "./retried_events.ts";
 import { type Indexed, rowsOfEvents } from "./event_rows.ts";
 import {
   EMPTY_PAGE,
@@ -41,7 +43,7 @@ export async function oldestOfTenant(kv: Kv, tenant: TenantId, hasOutputs: boole
   return Math.min(...await Promise.all(families.map((family) => oldestIn(kv, family))));
 }
 
-/** Events leave by whole index rows, so an event may stay until the last one of its block is old. */
+/** Events leave by whole index rows, so an event may stay until the last one of its block is old and needs no retry. */
 async function events(d: RangeDeps, tenant: TenantRow | null, from: string): Promise<Page> {
   const family: Prefix<EventIndex> = tenant === null
     ? eventKeys.platformEvents()
@@ -54,14 +56,28 @@ async function events(d: RangeDeps, tenant: TenantRow | null, from: string): Pro
     const bytes = typeof value === "string" ? (JSON.parse(value) as EventBlock).bytes : undefined;
     return Math.max(entries.length, (bytes ?? entries.length * ASSUMED_EVENT_BYTES) / USUAL_EVENT_BYTES);
   });
-  return { ...page, rows: await rowsOfEvents(d.kv, family, old) };
+  const retried = await retriedEvents(d, tenant, old.map(({ key }) => key).sort());
+  const keptBlocks = new Set(old.filter(({ key }) => retried.has(key)).map(({ first }) => first));
+  return {
+    ...page,
+    rows: await rowsOfEvents(d.kv, family, old.filter(({ first }) => !keptBlocks.has(first))),
+  };
 }
 
 /** The last bucket stays, because its events may still be stored. */
-function outputs(d: RangeDeps, tenant: TenantRow | null): Promise<Page> {
+async function outputs(d: RangeDeps, tenant: TenantRow | null, from: string): Promise<Page> {
   const prefix = transformationKeys.outputsOf(tenant?.id ?? null), windowMs = windowOf(tenant);
-  const end = within(prefix, ulidFloor(horizonOf(d) - windowMs - BUCKET_MS));
-  return pageOfAll(d.kv, [{ prefix, end }], (key) => ulidTime(key[prefix.length] as string) + windowMs);
+  const to = ulidFloor(horizonOf(d) - windowMs - BUCKET_MS);
+  if (from >= to) return EMPTY_PAGE;
+  const eventOf = (key: KvKey): EventKey => key[prefix.length] as EventKey;
+  const range = { start: within(prefix, from), end: within(prefix, to) };
+  const page = await pageOfAll(d.kv, [range], (key) => ulidTime(eventOf(key)) + windowMs);
+  const events = [...new Set(page.rows.map(eventOf))], retried = await retriedEvents(d, tenant, events);
+  if (page.next !== null && (retried.size > 0 || from !== "")) {
+    const last = events.at(-1)!;
+    page.next.from = retried.has(last) ? behind(last) : last;
+  }
+  return { ...page, rows: page.rows.filter((key) => !retried.has(eventOf(key))) };
 }
 
 /** Erases payloads whose producer gave them a shorter life. One family holds those of all tenants. */

@@ -1676,6 +1676,30 @@ class DeadLetterList(TypedDict):
     next_cursor: Union[str, None]
 
 
+class _CreateTenantResult(TypedDict):
+    id: str
+    # Your own id of the tenant.
+    external_id: Union[str, None]
+    partner_id: Union[str, None]
+    # A short name of 1 to 63 lower-case letters, digits or inner hyphens. It is not an id.
+    slug: str
+    name: str
+    # Its id in the Svix that it was imported from.
+    svix_id: Union[str, None]
+    metadata: Dict[str, str]
+    policy: TenantPolicy
+    storage: TenantStorage
+    created_at: str
+    updated_at: str
+
+
+class CreateTenantResult(_CreateTenantResult, total=False):
+    # The Svix organization that its import named, if any.
+    svix_organization: str
+    # Present if the request sets a retention period that retries can outlast.
+    warnings: List[AttemptListWarningsItem]
+
+
 class EventReference(TypedDict):
     # The event's id, which receivers get as `webhook-id`.
     id: str
@@ -1706,6 +1730,8 @@ class _PutTenantResult(TypedDict):
 class PutTenantResult(_PutTenantResult, total=False):
     # The Svix organization that its import named, if any.
     svix_organization: str
+    # Present if the request sets a retention period that retries can outlast.
+    warnings: List[AttemptListWarningsItem]
 
 
 class CreateApiKeyResult(TypedDict):
@@ -1824,7 +1850,7 @@ class CreateEndpointResult(_CreateEndpointResult, total=False):
     payload_version: str
     # The name of its source. Absent: it has none.
     source: str
-    # Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, settings without effect or with a surprising one, and a `retry_schedule` that outlasts the tenant's events. All are saved as given. Also certificates of `tls` that expire. Absent when there is none.
+    # Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, and settings without effect or with a surprising one. All are saved as given. Also certificates of `tls` that expire. Absent when there is none.
     warnings: List[FieldWarning]
     # Present when the secret can be read again.
     secret_readable: Literal[True]
@@ -2599,7 +2625,7 @@ class CreateExportResult(TypedDict):
 
 
 class PolicyInputRetention(TypedDict, total=False):
-    # How many days the tenant's events are retained.
+    # How many days the tenant's events are retained. An event whose retry still waits stays until that ends.
     events_days: int
 
 
@@ -2865,7 +2891,7 @@ class TlsInput(TypedDict, total=False):
 
 
 class _EndpointCreate(TypedDict):
-    # `*` alone, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later. Its `*` does not take the events of sources, so name those, as in `stripe.*`.
+    # `*`, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later. Its `*` does not take the events of sources, so name those, as in `stripe.*`. An entry that another one covers is left out.
     events: inputs.Items[inputs.Text]
 
 
@@ -3059,7 +3085,7 @@ class EndpointUpdate(TypedDict, total=False):
     url: inputs.Text
     # With the same `kind`. A field that is left out stays, and null restores its default. The credentials are replaced together, and must be given again when the destination moves to another host, queue, topic, bus or bucket.
     destination: Union[EndpointUpdateDestinationSqs, inputs.Model, EndpointUpdateDestinationSns, EndpointUpdateDestinationEventbridge, EndpointUpdateDestinationS3, None]
-    # `*` alone, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later. Its `*` does not take the events of sources, so name those, as in `stripe.*`.
+    # `*`, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later. Its `*` does not take the events of sources, so name those, as in `stripe.*`. An entry that another one covers is left out.
     events: inputs.Items[inputs.Text]
     # Your own id of the endpoint, unique among the endpoints of its scope. Null removes it.
     external_id: Union[inputs.Id, None]

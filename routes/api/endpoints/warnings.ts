@@ -10,8 +10,6 @@ import { policyOfScope } from "../../../actors/accounts/tenants/scope_policy.ts"
 import { codeWarnings } from "../../../actors/delivery/transform/check_code.ts";
 import type { FieldError } from "../../../lib/errors.ts";
 import type { FilterWarning } from "../../../lib/filter/review/review.ts";
-import { DAY_S, spanOf } from "../../../lib/retries/schedule.ts";
-import { describeSpan } from "../../../lib/retries/schedule_text.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
@@ -29,8 +27,7 @@ export const warnings = z.array(z.object({
 })).optional().meta({
   description:
     "Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's " +
-    "`url` that probably will not post, settings without effect or with a surprising one, and a " +
-    "`retry_schedule` that outlasts the tenant's events. All are saved as given. " +
+    "`url` that probably will not post, and settings without effect or with a surprising one. All are saved as given. " +
     "Also certificates of `tls` that expire. Absent when there is none.",
 });
 
@@ -48,7 +45,6 @@ export async function warningsOf(
     ...await typeWarnings(services, row, budget),
     ...await filterWarnings(services, row, key, budget),
     ...tlsWarningsOf(services, row),
-    ...await scheduleWarnings(services, row),
     ...await storageWarnings(services, row),
   ];
   return found.length > 0 ? { warnings: found } : {};
@@ -63,7 +59,7 @@ export async function changeWarnings(
   const { paused: _, enabled: __, ...settings } = patch, { services } = context;
   if (Object.keys(settings).length === 0) return {};
   if (
-    patch.filter !== undefined || patch.events || patch.retry_schedule || patch.url || patch.payload_version
+    patch.filter !== undefined || patch.events || patch.url || patch.payload_version
   ) {
     return await warningsOf(context, row, undefined, patch);
   }
@@ -85,18 +81,5 @@ export async function storageWarnings({ kv }: Uses<"kv">, row: EndpointRow): Pro
   return [{
     path: "keep_successful_responses",
     message: "has no effect, because the account's policy (keep_answers) turns stored responses off",
-  }];
-}
-
-/** Warns of an own schedule that lasts longer than the tenant keeps its events. */
-async function scheduleWarnings({ kv }: WarningDeps, row: EndpointRow): Promise<FieldError[]> {
-  if (!row.retry_schedule) return [];
-  const days = (await policyOfScope(kv, scopeOfEndpoint(row)))?.retention.events_days;
-  const span = spanOf(row.retry_schedule);
-  if (days === undefined || span <= days * DAY_S) return [];
-  return [{
-    path: "retry_schedule",
-    message: `lasts ${describeSpan(span)}, but events are kept for ${describeSpan(days * DAY_S)}: ` +
-      "a delivery ends as event_unavailable once its event is gone",
   }];
 }

@@ -1,5 +1,9 @@
 /** A tenant's policy in responses, and which keys may set which of its fields. */
 import * as z from "zod";
+import type { FieldError } from "../../../lib/errors.ts";
+import { DAY_S, spanOf } from "../../../lib/retries/schedule.ts";
+import { describeSpan } from "../../../lib/retries/schedule_text.ts";
+import type { Uses } from "../../server/table.ts";
 import { WHEN_ABSENT } from "../../../actors/accounts/tenants/policy.ts";
 import { endpointDefaults, type policyPatch, unknownTypes } from "../../../lib/settings/tenant_policy.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
@@ -49,4 +53,21 @@ export function checkMaySet(key: KeyRow, policy: z.output<typeof policyPatch> = 
   if (policy.readable_secrets && key.level !== "platform" && key.level !== "partner") {
     throw scopeDenied("readable_secrets needs a platform or partner key");
   }
+}
+
+export const policyWarnings = z.array(z.object({ path: z.string(), message: z.string() })).optional().meta({
+  description: "Present if the request sets a retention period that retries can outlast.",
+});
+
+/** Somebody may shorten the period to keep a promise of deletion, and must know what that does not cover. */
+export function warningsOfPolicy(
+  { scheduleOf }: Uses<"scheduleOf">,
+  patch: z.output<typeof policyPatch> | undefined,
+): { warnings?: FieldError[] } {
+  const span = spanOf(scheduleOf());
+  if (span <= (patch?.retention?.events_days ?? Infinity) * DAY_S) return {};
+  const message = `is shorter than the ${
+    describeSpan(span)
+  } of retries, so an event stays until its last retry`;
+  return { warnings: [{ path: "policy.retention.events_days", message }] };
 }

@@ -21,7 +21,7 @@ import { claimedOrganization } from "../../../lib/svix/tokens.ts";
 import { page, type PageDeps } from "../../server/cursor.ts";
 import { showEventOrNull } from "../owners.ts";
 import { policyPatch } from "../../../lib/settings/tenant_policy.ts";
-import { checkMaySet, policyShown, showPolicy } from "./policy.ts";
+import { checkMaySet, policyShown, policyWarnings, showPolicy, warningsOfPolicy } from "./policy.ts";
 import { platformEventCaused } from "../platform_events.ts";
 import { instantShown, iso, listOf, listQuery, text } from "../../server/schemas.ts";
 import { resolveScope, scopeDenied } from "../../server/scope.ts";
@@ -97,7 +97,7 @@ export const tenantShown = z.object({
   updated_at: instantShown,
 });
 
-type Needs = TenancyDeps & PageDeps & Uses<"storage" | "tenantNames">;
+type Needs = TenancyDeps & PageDeps & Uses<"storage" | "tenantNames" | "scheduleOf">;
 
 /** Tenants as answers show them, with what they store. */
 async function shown(storage: Needs["storage"], rows: readonly (TenantRow | null)[]) {
@@ -121,7 +121,8 @@ const showTenant = (row: TenantRow, { bytes, quota, refusal }: Usage) => ({
   updated_at: iso(row.updated_at),
 });
 
-const tenantChanged = tenantShown.extend({ event: platformEventCaused.nullable() });
+const tenantSaved = tenantShown.extend({ warnings: policyWarnings });
+const tenantChanged = tenantSaved.extend({ event: platformEventCaused.nullable() });
 
 /** Changes a tenant that the key reaches, and answers with the event that it caused. */
 async function changed(
@@ -132,7 +133,7 @@ async function changed(
 ) {
   const { row, event } = await updateTenant(services, id, patch, key);
   const [tenant] = await shown(services.storage, [row]);
-  return { ...tenant, event: showEventOrNull(event) };
+  return { ...tenant, event: showEventOrNull(event), ...warningsOfPolicy(services, patch.policy) };
 }
 
 export const tenantRoutes: Route<Needs>[] = [
@@ -153,7 +154,7 @@ export const tenantRoutes: Route<Needs>[] = [
       }),
       ...settable,
     }),
-    response: tenantShown,
+    response: tenantSaved,
     status: 201,
     handler: async ({ body, key, services }) => {
       if (key.level !== "platform" && key.level !== "partner") {
@@ -164,7 +165,9 @@ export const tenantRoutes: Route<Needs>[] = [
         ? key.partner_id
         : (await partnerInReach(services.kv, body.partner_id, key)).id;
       const row = await createTenant(services, { ...body, partner }, key);
-      return { body: (await shown(services.storage, [row]))[0] };
+      return {
+        body: { ...(await shown(services.storage, [row]))[0], ...warningsOfPolicy(services, body.policy) },
+      };
     },
   }),
   route({
@@ -213,7 +216,8 @@ export const tenantRoutes: Route<Needs>[] = [
       if (body.svix_id ?? body.svix_token_digest) mayName(key);
       const made = await services.tenantNames.make(principalOf(key), params.tenant_id, body);
       if (made !== null) {
-        return { status: 201, body: { ...(await shown(services.storage, [made]))[0], event: null } };
+        const [tenant] = await shown(services.storage, [made]);
+        return { status: 201, body: { ...tenant, event: null, ...warningsOfPolicy(services, body.policy) } };
       }
       const tenant_id = await services.tenantNames.idOf(principalOf(key), params.tenant_id);
       await resolveScope(services.kv, { by: "tenant", param: "tenant_id" }, { tenant_id }, key);

@@ -94,7 +94,6 @@ Deno.test(
       const message = await subscribe(api, platform, [name], path);
       assert.ok(message?.includes(wanted), `${name}: ${message}`);
     }
-    assert.match((await subscribe(api, platform, ["jira:*", "jira:issue_*"], own))!, /already in "jira:\*"/);
     const tooMany = Array.from({ length: 200 }, (_, i) => `${i}`.padEnd(256, "x"));
     assert.match((await subscribe(api, platform, tooMany))!, /at most 25600 characters in all/);
   }),

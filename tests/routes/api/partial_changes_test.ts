@@ -181,3 +181,27 @@ test("a PUT of the branding or the portal's options keeps what it leaves out", a
     [],
   );
 });
+
+Deno.test(
+  "an endpoint's list of types may overlap, and is stored without what is redundant",
+  withApi(async (api) => {
+    const { platform: key, lone } = await world(api);
+    for (const type of ["z.p", "z.a.b", "y"]) {
+      await api.call("PUT", `/v1/event-types/${type}`, { key, body: {} });
+    }
+    for (const path of ["/v1/webhooks", `/v1/tenants/${lone}/webhooks`]) {
+      for (
+        const [events, stored] of [
+          [["z.p", "y", "z.p"], ["z.p", "y"]],
+          [["z.p", "z.a.*", "z.*", "y", "z.*"], ["z.*", "y"]],
+          [["z.p", "*"], ["*"]],
+        ]
+      ) {
+        assert.deepEqual(
+          (await api.call("POST", path, { key, body: { url: URL_OK, events } })).body.events,
+          stored,
+        );
+      }
+    }
+  }),
+);

@@ -212,8 +212,6 @@ const TABLE: Record<string, Case[]> = {
     ["a misspelt type", { events: ["message.recieved"] }, {
       "events.0": 'unknown event type "message.recieved"; the nearest is "message.received"',
     }],
-    ["a star among others", { events: ["*", "message.sent"] }, { "events.0": '"*" stands alone' }],
-    ["a type twice", { events: ["message.sent", "message.sent"] }, { "events.1": "is listed twice" }],
     ["no type", { events: [] }, { events: "must not be empty" }],
     ["an identity that is not there", { identity_ids: [NOBODY] }, {
       "identity_ids.0": "is not an identity this endpoint can see",

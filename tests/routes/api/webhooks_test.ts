@@ -301,17 +301,9 @@ Deno.test(
       [["order*"], all, /events\.0.*may have "\*" as its last word only/],
       [["order.*.*"], all, /events\.0.*may have "\*" as its last word only/],
       [[".*"], all, /events\.0.*unknown event type/],
-      [
-        ["order.item.sent", "order.*"],
-        own,
-        /events\.0.*is already in "order\.\*"/,
-      ],
-      [
-        ["order.*", "order.item.*"],
-        own,
-        /events\.1.*is already in "order\.\*"/,
-      ],
-      [["order.*", "order.*"], own, /events\.1.*is listed twice/],
+      [["*", "svix.*"], own, /events\.1.*may not take/],
+      [["stripe.*", "*"], all, /events\.0.*may not take/],
+      [["*", "order.sentt"], own, /events\.1.*unknown event type/],
     ];
     for (const [events, { path, key }, wanted] of table) {
       const answer = await api.call("POST", path, {

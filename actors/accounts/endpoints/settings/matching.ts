@@ -11,7 +11,7 @@ import { MAX_ENDPOINT_TYPES } from "../../../../lib/store/rows/endpoints.ts";
 import { ownerKeys } from "../../../../lib/store/rows/owners.ts";
 import type { Scope } from "../../../../lib/store/rows/tenants.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../../../lib/events/type_names.ts";
-import { checkSubscriptions } from "../../subscriptions/check_subscriptions.ts";
+import { checkSubscriptions, withoutRedundant } from "../../subscriptions/check_subscriptions.ts";
 import { tenantOf } from "../../tenants/tenancy.ts";
 import { nullableColumn, setting, withColumn } from "./setting.ts";
 import { foreignTypes } from "../../sources/endpoint_rules.ts";
@@ -21,9 +21,9 @@ const isSameSet = (a: string[] | null, b: string[] | null): boolean =>
 
 const types = z.array(z.string().min(1).max(MAX_TYPE_NAME_CHARS)).min(1).max(MAX_ENDPOINT_TYPES).meta({
   description:
-    "`*` alone, or names of event types and of their families: `order.*` takes every type that begins with " +
+    "`*`, or names of event types and of their families: `order.*` takes every type that begins with " +
     "`order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants " +
-    "register later. Its `*` does not take the events of sources, so name those, as in `stripe.*`.",
+    "register later. Its `*` does not take the events of sources, so name those, as in `stripe.*`. An entry that another one covers is left out.",
 });
 
 export const events = setting({
@@ -37,7 +37,10 @@ export const events = setting({
     return foreign.length > 0 ? foreign : checkSubscriptions(d, scope, events, old?.events ?? [], budget);
   },
   // Only an endpoint with a source may be created without them.
-  apply: (row, events, { old }) => ({ ...row, events: events ?? old?.events ?? ["*"] }),
+  apply: (row, events, { old }) => ({
+    ...row,
+    events: events ? withoutRedundant(events) : old?.events ?? ["*"],
+  }),
   show: (row) => row.events,
   shown: z.array(z.string()),
 });

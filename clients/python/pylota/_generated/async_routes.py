@@ -21,7 +21,7 @@ class AsyncTenants(_Group):
         body: Union[types.TenantCreate, inputs.Model, types.AnyFields],
         *,
         idempotency_key: Optional[inputs.Id] = None,
-    ) -> types.Tenant:
+    ) -> types.CreateTenantResult:
         """Create a tenant. A partner key's tenants belong to its partner permanently."""
         return await self._call("POST", ("v1", "tenants"), body=body, idempotency_key=idempotency_key)
 

@@ -39,9 +39,10 @@ Deno.test(
     assert.ok(api.dialled.at(-1)!.timeoutMs > 15_000, "a test has the endpoint's timeout");
     assert.deepEqual(read((await patch(NONE)).body), [null, api.services.scheduleOf(), 15]);
 
-    await call("PATCH", `/v1/tenants/${tenant}`, { policy: { retention: { events_days: 1 } } });
-    const { warnings } = (await patch({ retry_schedule: [86_400, 86_400] })).body;
-    assert.match(warnings[0].message, /^lasts 2 days, but events are kept for 1 day/);
+    const keep = (events_days: number) =>
+      call("PATCH", `/v1/tenants/${tenant}`, { policy: { retention: { events_days } } });
+    assert.match((await keep(1)).body.warnings[0].message, /an event stays until its last retry/);
+    assert.equal((await keep(7)).body.warnings, undefined);
   }),
 );
 

@@ -10,8 +10,7 @@ import { MAX_CHANNEL_CHARS, MAX_CHANNELS } from "../../../../../lib/events/chann
 import { malformed } from "../../../../../lib/json/json.ts";
 import { SECOND_MS } from "../../../../../lib/limits.ts";
 import { rateWords } from "../../../../../lib/text/rate_words.ts";
-import { DAY_S, spanOf } from "../../../../../lib/retries/schedule.ts";
-import { describeSpan, formatSchedule, summarizeSchedule } from "../../../../../lib/retries/schedule_text.ts";
+import { formatSchedule, summarizeSchedule } from "../../../../../lib/retries/schedule_text.ts";
 import type { Section } from "../../../../../lib/store/rows/endpoint_flags.ts";
 import { deliveryRulesOf } from "../../../../../lib/store/rows/tenants.ts";
 import { typed } from "../../../forms/fields.tsx";
@@ -35,15 +34,11 @@ const OVERRIDES: { [Name in SettingName]?: (f: EndpointForm, help: string) => Pa
   timeout_seconds: (f) => ({ placeholder: String(defaultTimeoutSeconds(f)) }),
   require_verification: ({ place }) =>
     place.tenant?.policy.require_verification ? { choices: { "": "Required for every new URL" } } : {},
-  retry_schedule({ c, place, row }, help) {
+  retry_schedule({ c, row }, help) {
     const schedule = c.services.scheduleOf(row ?? undefined);
-    const keptS = (place.tenant?.policy.retention.events_days ?? Infinity) * DAY_S;
-    const cut = spanOf(schedule) > keptS
-      ? ` Events are kept for ${describeSpan(keptS)}, so retries end then.`
-      : "";
     return {
       placeholder: formatSchedule(c.services.scheduleOf()),
-      hint: `${help} In use: ${summarizeSchedule(schedule)}.${cut}`,
+      hint: `${help} In use: ${summarizeSchedule(schedule)}.`,
     };
   },
 };
