@@ -297,6 +297,7 @@ export class RecordCommit {
       if (result.partial && result.kind === "succeeded" && !result.disables) return null;
       if (result.partial) health = withoutStreak(health); // it neither reports nor disables the endpoint
     } else if (!gaveUp) return null;
+    else if (health.consecutive_failures === 0) this.#troubles.set(endpoint, troubleEntryOf(health, row));
     const now = this.d.now(),
       reason = result.kind === "dead" ? null : judge(health, result, this.#disablesAt(result));
     if (reason !== null && result.kind !== "failed") this.#troubles.set(endpoint, UNEXPLAINED);

@@ -1,14 +1,15 @@
-/** A forgotten payload form is one incident of the sender, whether or not receivers fail on it. */
+/** A forgotten payload form is one incident of the sender, with the endpoints that did not get the events. */
 import assert from "node:assert/strict";
 import { REVIEW_EVERY_MS } from "../../../actors/delivery/degradation/monitor.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import { incidentsOn } from "../../routes/console/incidents.ts";
 import { signedIn, Visitor } from "../../routes/console/support.ts";
-import { A, test, urlOf, withOldEndpoint } from "../delivery/payload_versions/support.ts";
+import { A, test, withOldEndpoint } from "../delivery/payload_versions/support.ts";
 
 const SUMMARY = `The sender left out version ${A} of order.paid`;
 
 async function incidents({ w, site }) {
+  await w.done(site.services.stats.flush());
   await w.advance(3 * REVIEW_EVERY_MS);
   const { incidents } = await w.done(site.ok("GET", "/v1/status"));
   return incidents.map(({ fault, summary, events, endpoints }) => [fault, summary, events, endpoints.length]);
@@ -36,13 +37,11 @@ test("missing forms: the first such event is an incident of the sender, which it
   assert.doesNotMatch(await portalPage(s, `/console/${s.tenant.id}/endpoints`), /data-incident/);
 });
 
-test("missing forms: receivers that fail on it join that incident, also after the sender's fix", async (s) => {
+test("missing forms: the endpoints that lack the events join that incident, also after the sender's fix", async (s) => {
   const path = await withOldEndpoint(s),
     second = await s.w.tenant(),
     elsewhere = "https://other.example.org/in";
   await s.w.endpoint(second, elsewhere, { events: ["order.paid"], payload_version: A });
-  s.w.net.at(urlOf("old"), 500);
-  s.w.net.at(elsewhere, 422);
   for (let i = 0; i < 5; i++) for (const { id } of [s.tenant, second]) await s.send([], { tenant: id });
   assert.deepEqual(await incidents(s), [["sender", SUMMARY, 10, 2]]);
   assert.match(

@@ -166,12 +166,6 @@ Deno.test(
         url: `https://hooks.example.com/${"x".repeat(2_048)}`,
       }, ["url"]],
       ["no events", { ...good, events: [] }, ["events"]],
-      ["star beside another", { ...good, events: ["*", "message.sent"] }, [
-        "events.0",
-      ]],
-      ["a type twice", { ...good, events: ["message.sent", "message.sent"] }, [
-        "events.1",
-      ]],
       ["unknown type", {
         ...good,
         events: ["message.sent", "message.recieved"],

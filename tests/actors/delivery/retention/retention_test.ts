@@ -189,7 +189,7 @@ for (const n of [1, 3]) { // a row of its own, or a block
     }));
 }
 
-Deno.test("retention: a delivery still open when its event leaves ends dead with event_unavailable", () =>
+Deno.test("retention: a paused delivery whose event leaves ends dead with event_unavailable", () =>
   world(async (w) => {
     const tenant = await w.tenant(null, days(1));
     const { id } = await w.endpoint(tenant, URL);
@@ -198,7 +198,9 @@ Deno.test("retention: a delivery still open when its event leaves ends dead with
     for (let i = 0; i < 9; i++) await w.jump(13 * HOUR_MS);
     const tried = (await attempts(w, id)).length;
     assert.ok(tried > 5 && tried < 13);
+    await w.change(id, { paused: true });
     await sweep(w);
+    await w.change(id, { paused: false });
     assert.equal((await families(w)).ev, undefined);
     const open = await stateOf(w, id, event!.key);
     assert.equal(open?.status, "failed", "an open delivery waits for its last attempt");
@@ -272,8 +274,8 @@ Deno.test("retention: two instances never run the same pass: the later one stops
     for (let i = 0; i < 3; i++) await w.append(tenant, 300);
     await w.jump(2 * DAY_MS);
     const other = await w.isolate();
-    const both = [w.first, other].map(({ kv, system: { committer } }) =>
-      retain({ kv, committer, now: w.now })
+    const both = [w.first, other].map(({ kv, system: { committer, directory } }) =>
+      retain({ kv, committer, directory, now: w.now })
     );
     const [one, two] = (await w.done(Promise.all(both))).map(({ deleted }) => deleted);
     assert.ok(Math.min(one!, two!) === 0 && Math.max(one!, two!) === 903, `${one} and ${two}`);

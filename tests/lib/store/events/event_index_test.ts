@@ -234,7 +234,7 @@ Deno.test("retention: a block leaves whole once its last event is old, with its 
     const partner = await w.partner();
     const short = await w.tenant(partner, { retention: { events_days: 1 } });
     const long = await w.tenant(partner, { retention: { events_days: 60 } });
-    const d = { kv: w.first.kv, committer: w.first.system.committer, now: w.now };
+    const d = w.first.system;
     const both = [w.append(short, 3), w.append(long, 3)];
     const [gone, kept] = await w.done(Promise.all(both));
     await w.jump(DAY_MS + 1);
@@ -259,7 +259,7 @@ Deno.test("retention: an event waits for the last one of its block", () =>
       w.time.now += 1;
       await tx.append(event);
     }));
-    const d = { kv: w.first.kv, committer: w.first.system.committer, now: w.now };
+    const d = w.first.system;
     await w.jump(until - w.time.now);
     await w.done(retain(d));
     assert.equal((await read(w.store, eventKeys.eventsOfTenant(tenant.id))).length, 2);
@@ -282,7 +282,7 @@ Deno.test("retention: a pass that breaks off within a block leaves nothing behin
       commit: (unit) =>
         ++commits > 1 ? Promise.reject(new Error("the process is gone")) : committer.commit(unit),
     };
-    const d = { kv: w.first.kv, committer, now: w.now };
+    const d = w.first.system;
     await assert.rejects(w.done(retain({ ...d, committer: dies })), /gone/);
     const rows = async () => {
       const found = [];
