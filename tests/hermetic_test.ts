@@ -18,11 +18,11 @@ const RESERVED = /(^|\.)(example\.(com|net|org)|example|test|invalid|localhost|l
 const LABELS = /(^|\.)pylota\.(dev|net)$|^(www\.w3|json-schema|spec\.openapis)\.org$/i;
 /** Its URL is part of the golden files. Its resolver and dialer are fakes. */
 const GOLDEN = "tests/actors/event_types/built_in/causes/platform.ts";
-/** They recognise the chat services by their hosts. In this tier the resolver and the dialer are fakes. */
+/** They recognise the chat services and Svix Play by their hosts. In this tier the resolver and the dialer are fakes. */
 const CHAT =
-  /\/(chat\/(support|urls_test|integration_test)|svix\/\w+\/(own_settings|attempts)_test|alerts\/incidents_test|audit\/secrets_test)\.ts$/;
+  /\/(chat\/(support|urls_test|integration_test)|svix\/\w+\/(own_settings|attempts)_test|alerts\/incidents_test|audit\/secrets_test|config\/whole_plan_test|svix\/narrowing_test)\.ts$/;
 /** They check the URLs that are built for AWS, with the same fakes. */
-const AWS = /^tests\/lib\/destinations\/(kinds\/\w+|aws_test|headers_test)\.ts$/;
+const AWS = /^tests\/(lib\/destinations\/(kinds\/\w+|aws_test|headers_test)|routes\/api\/partial_changes_test)\.ts$/;
 
 Deno.test("hermetic: URLs in tests and benchmarks have reserved names", () => {
   const found = SOURCES.filter(({ path }) => path !== GOLDEN && !CHAT.test(path) && !AWS.test(path)).flatMap((

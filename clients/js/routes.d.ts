@@ -1037,7 +1037,7 @@ export type Webhook = {
   } | null;
   previous_secret_expires_at: string | null;
   /** When each secret before the previous one stops signing, the newest secret first. */
-  older_secrets_expire_at: Array<string>;
+  older_secret_expiries: Array<string>;
   backlog: {
     /** Events that are still to be delivered, retries included. */
     waiting: number;
@@ -2024,7 +2024,7 @@ export type WebhookCreateAnswer = {
   } | null;
   previous_secret_expires_at: string | null;
   /** When each secret before the previous one stops signing, the newest secret first. */
-  older_secrets_expire_at: Array<string>;
+  older_secret_expiries: Array<string>;
   backlog: {
     /** Events that are still to be delivered, retries included. */
     waiting: number;
@@ -3327,7 +3327,7 @@ export type WebhookListForAllItem = {
   } | null;
   previous_secret_expires_at: string | null;
   /** When each secret before the previous one stops signing, the newest secret first. */
-  older_secrets_expire_at: Array<string>;
+  older_secret_expiries: Array<string>;
   backlog: {
     /** Events that are still to be delivered, retries included. */
     waiting: number;
@@ -3763,7 +3763,7 @@ export type WebhookUpdateAnswer = {
   } | null;
   previous_secret_expires_at: string | null;
   /** When each secret before the previous one stops signing, the newest secret first. */
-  older_secrets_expire_at: Array<string>;
+  older_secret_expiries: Array<string>;
   backlog: {
     /** Events that are still to be delivered, retries included. */
     waiting: number;
@@ -4041,7 +4041,7 @@ export type WebhookRotateSecretAnswer = {
   } | null;
   previous_secret_expires_at: string | null;
   /** When each secret before the previous one stops signing, the newest secret first. */
-  older_secrets_expire_at: Array<string>;
+  older_secret_expiries: Array<string>;
   backlog: {
     /** Events that are still to be delivered, retries included. */
     waiting: number;

@@ -1,5 +1,5 @@
 /** Compares JSON texts as values: white space, escapes, the order of members and a number's spelling do not count. */
-import { isDeepStrictEqual } from "node:util";
+import { canonical } from "../json_schema/run.ts";
 import { numbersSurviveParsing } from "./layout.ts";
 
 const NUMBER = /^(-?)(\d+)(?:\.(\d+))?(?:e([+-]?\d+))?$/i;
@@ -24,7 +24,7 @@ const withExactNumbers = (text: string): unknown =>
 /** Both texts must be valid. Numbers that differ beyond a double's precision, such as long ids, are different. */
 export function isSameValue(a: string, b: string): boolean {
   if (a === b) return true;
-  if (!isDeepStrictEqual(JSON.parse(a), JSON.parse(b))) return false;
+  if (canonical(JSON.parse(a)) !== canonical(JSON.parse(b))) return false;
   return numbersSurviveParsing(a) && numbersSurviveParsing(b) ||
-    isDeepStrictEqual(withExactNumbers(a), withExactNumbers(b));
+    canonical(withExactNumbers(a)) === canonical(withExactNumbers(b));
 }

@@ -231,7 +231,7 @@ export const endpointCommands: Command[] = [
       });
       line.warn(webhook.warnings);
       noteSourceSecret(line, webhook);
-      const expiries = [webhook.previous_secret_expires_at ?? [], webhook.older_secrets_expire_at ?? []]
+      const expiries = [webhook.previous_secret_expires_at ?? [], webhook.older_secret_expiries ?? []]
         .flat();
       const repeated = webhook.rotation === "unchanged" ? "it was already the current secret; " : "";
       const old = repeated + previousSecretWords(expiries, "the old one signs beside it");

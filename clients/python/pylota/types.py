@@ -367,7 +367,7 @@ class _Endpoint(TypedDict):
     failing_share: Union[EndpointFailingShare, None]
     previous_secret_expires_at: Union[str, None]
     # When each secret before the previous one stops signing, the newest secret first.
-    older_secrets_expire_at: List[str]
+    older_secret_expiries: List[str]
     backlog: EndpointBacklog
     created_at: str
     updated_at: str
@@ -883,7 +883,7 @@ class _ListEndpointsForAllItem(TypedDict):
     failing_share: Union[EndpointFailingShare, None]
     previous_secret_expires_at: Union[str, None]
     # When each secret before the previous one stops signing, the newest secret first.
-    older_secrets_expire_at: List[str]
+    older_secret_expiries: List[str]
     backlog: EndpointBacklog
     created_at: str
     updated_at: str
@@ -1835,7 +1835,7 @@ class _CreateEndpointResult(TypedDict):
     failing_share: Union[EndpointFailingShare, None]
     previous_secret_expires_at: Union[str, None]
     # When each secret before the previous one stops signing, the newest secret first.
-    older_secrets_expire_at: List[str]
+    older_secret_expiries: List[str]
     backlog: EndpointBacklog
     created_at: str
     updated_at: str

@@ -170,7 +170,7 @@ const FIELDS: [name: string, Field][] = Object.entries({
     instantShown.nullable(),
     (row, { services }) => isoOrNull(previousExpiries(row, services.now())[0] ?? null),
   ),
-  older_secrets_expire_at: field(
+  older_secret_expiries: field(
     z.array(instantShown).meta({
       description: "When each secret before the previous one stops signing, the newest secret first.",
     }),

@@ -1,6 +1,7 @@
 /** A forgotten payload form is one incident of the sender, with the endpoints that did not get the events. */
 import assert from "node:assert/strict";
 import { REVIEW_EVERY_MS } from "../../../actors/delivery/degradation/monitor.ts";
+import { Stats } from "../../../actors/delivery/stats/stats.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import { incidentsOn } from "../../routes/console/incidents.ts";
 import { signedIn, Visitor } from "../../routes/console/support.ts";
@@ -9,7 +10,6 @@ import { A, test, withOldEndpoint } from "../delivery/payload_versions/support.t
 const SUMMARY = `The sender left out version ${A} of order.paid`;
 
 async function incidents({ w, site }) {
-  await w.done(site.services.stats.flush());
   await w.advance(3 * REVIEW_EVERY_MS);
   const { incidents } = await w.done(site.ok("GET", "/v1/status"));
   return incidents.map(({ fault, summary, events, endpoints }) => [fault, summary, events, endpoints.length]);
@@ -38,11 +38,14 @@ test("missing forms: the first such event is an incident of the sender, which it
 });
 
 test("missing forms: the endpoints that lack the events join that incident, also after the sender's fix", async (s) => {
+  const { system } = s.w.first, stats = new Stats({ ...system, instance: "a" });
+  system.flow.recorder.d.recorded = stats.recorded;
   const path = await withOldEndpoint(s),
     second = await s.w.tenant(),
     elsewhere = "https://other.example.org/in";
   await s.w.endpoint(second, elsewhere, { events: ["order.paid"], payload_version: A });
   for (let i = 0; i < 5; i++) for (const { id } of [s.tenant, second]) await s.send([], { tenant: id });
+  await s.w.done(stats.flush());
   assert.deepEqual(await incidents(s), [["sender", SUMMARY, 10, 2]]);
   assert.match(
     await portalPage(s, path.replace("/v1/webhooks", "/console/endpoints")),

@@ -101,7 +101,7 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
     const rotated = await json(env, ["webhooks", "rotate", hook, "--overlap-hours", "1"]);
     assert.notEqual(rotated.secret, receiver.secrets.get("/in"));
     const replaced = await json(env, ["endpoints", "rotate", hook]);
-    assert.deepEqual(replaced.older_secrets_expire_at, [rotated.previous_secret_expires_at]);
+    assert.deepEqual(replaced.older_secret_expiries, [rotated.previous_secret_expires_at]);
     receiver.secrets.set("/in", replaced.secret);
     assert.equal((await json(env, ["webhooks", "test", hook])).status, "succeeded");
     assert.equal(receiver.accepted("/in").at(-1)!.error, null);

@@ -26,7 +26,7 @@ Deno.test("each rotated secret signs until its own expiry, and an overlap of 0 e
   const first = await rotate({ overlap_hours: 0 }), second = await rotate({ overlap_hours: 4 });
   const third = await rotate({ overlap_hours: 1 }), fourth = await rotate({ overlap_hours: 2 });
   assert.deepEqual(
-    fourth.older_secrets_expire_at,
+    fourth.older_secret_expiries,
     [third, second].map((one) => one.previous_secret_expires_at),
   );
   assert.equal(fourth.warnings, undefined);

@@ -90,7 +90,7 @@ Deno.test(
       status: "new",
       status_reason: "nothing_delivered",
       previous_secret_expires_at: null,
-      older_secrets_expire_at: [],
+      older_secret_expiries: [],
       headers: {},
       public_key: null,
       require_verification: false,

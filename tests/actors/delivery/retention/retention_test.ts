@@ -14,6 +14,7 @@ import { issue } from "../../../lib/http/mutual_tls/certificates.ts";
 import { noise } from "../../../support/payloads.ts";
 import { allAttempts, attempts, stateOf } from "../../../support/rows.ts";
 import { type World, world } from "../../../support/world.ts";
+import { siteOf } from "../../accounts/deletion/support.ts";
 import { fullSizeTest } from "../../../support/sizes.ts";
 
 const URL = "https://hooks.example.com/in";
@@ -198,9 +199,10 @@ Deno.test("retention: a paused delivery whose event leaves ends dead with event_
     for (let i = 0; i < 9; i++) await w.jump(13 * HOUR_MS);
     const tried = (await attempts(w, id)).length;
     assert.ok(tried > 5 && tried < 13);
-    await w.change(id, { paused: true });
+    const site = await siteOf(w), pause = (paused: boolean) => site.ok("PATCH", `/v1/webhooks/${id}`, { paused });
+    await pause(true);
     await sweep(w);
-    await w.change(id, { paused: false });
+    await pause(false);
     assert.equal((await families(w)).ev, undefined);
     const open = await stateOf(w, id, event!.key);
     assert.equal(open?.status, "failed", "an open delivery waits for its last attempt");

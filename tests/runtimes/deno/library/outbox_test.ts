@@ -99,14 +99,14 @@ Deno.test("O1: the rows are those an owner's own turn writes", async () => {
       const id = "evt_01K0000000000000000000000B" as GivenId;
       await outboxOf(w).append(operation, {
         tenant: tenant.id,
-        owner: "other",
+        owner: "else",
         type: "order.paid",
         data,
         event_id: id,
       });
       await operation.commit();
     });
-    assert.deepEqual(other.map((row) => row.replaceAll("other", "same")), own);
+    assert.deepEqual(other.map((row) => row.replaceAll("else", "same")), own);
     assert.equal(own.length, 7, "event, by tenant, by partner, its producer's id both ways, sequence, job");
   }, { hotHandOff: false, jobShards: 1, maxInFlight: 0 });
 });
