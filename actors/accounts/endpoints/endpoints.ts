@@ -21,7 +21,7 @@ import type { Author } from "./chat/first_code.ts";
 import { tokenDeletions } from "../../delivery/endpoints/stored_tokens.ts";
 import { withResume } from "../../delivery/resend/recovery/resume.ts";
 import { withSealedUrl, withWholeUrl } from "./chat/sealed_url.ts";
-import { type EndpointLimitDeps, surplusGone } from "./limit.ts";
+import type { EndpointLimitDeps } from "./limit.ts";
 import { claimNames } from "./names.ts";
 import { withOrder } from "./order.ts";
 import { alertDeletions, withAlertNotice } from "../../delivery/endpoints/alert_notices.ts";
@@ -78,9 +78,7 @@ export async function createEndpoint(
     ? {}
     : { ...(await policyOfScope(d.kv, scope))?.endpoint_defaults, ...given.defaults };
   for (const [name, value] of Object.entries(defaults)) values[name as keyof typeof values] ??= value;
-  const surplus = await surplusGone(d, scope);
-  // Another request may delete it first.
-  if (surplus !== null) await deleteEndpoint(d, surplus, null).catch(unlessNotFound);
+  const surplus = new Set<EndpointId>();
   const id = d.ids.next("endpoint");
   const { secret, sealed } = await newSecret(d, id, input.secret);
   const row = await change(d.committer, scopeName(scope), async () => {
@@ -109,11 +107,13 @@ export async function createEndpoint(
       deleted_at: null,
     };
     const writes: Write[] = [setRow(endpointKeys.endpointOfScope(scope, id), true)];
-    const row = await applySettings(bare, values, { ...edit, checks, writes });
+    const row = await applySettings(bare, values, { ...edit, checks, writes, surplus });
     await demandOfferedEndpoint(edit, { given, defaults, bare }, row);
     writes.push(...await changed(d, bare, row, { action: CREATED, by }));
     return { unit: await withChangeEvents(d, null, row, { checks, writes }), result: row };
   });
+  // Another request may delete one first.
+  for (const gone of surplus) await deleteEndpoint(d, gone, null).catch(unlessNotFound);
   return { row, secret };
 }
 

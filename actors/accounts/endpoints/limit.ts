@@ -28,20 +28,33 @@ export async function endpointLimitOf(d: EndpointLimitDeps, scope: Scope): Promi
 
 export const isGone = (row: EndpointRow): boolean => row.disabled_reason === "gone";
 
-/** The scope's endpoints that are gone, the one that has been gone for longest first. */
-const goneEndpoints = async (d: EndpointLimitDeps, scope: Scope): Promise<EndpointRow[]> =>
-  (await liveEndpointsOf(d, scope)).filter(isGone).sort((a, b) => a.updated_at - b.updated_at);
-
-/** How many of the scope's `all` endpoints count. Below the limit that does not matter, and the rows are not read. */
-const counted = async (d: EndpointLimitDeps, scope: Scope, all: number, limit: number): Promise<number> =>
-  all < limit ? all : all - (await goneEndpoints(d, scope)).length;
+/**
+ * Those of the scope's `all` endpoints that are gone, the one that has been gone for longest first. Below the limit they
+ * do not matter, and the rows are not read.
+ */
+const uncounted = async (
+  d: EndpointLimitDeps,
+  scope: Scope,
+  all: number,
+  limit: number,
+): Promise<EndpointRow[]> =>
+  all < limit
+    ? []
+    : (await liveEndpointsOf(d, scope)).filter(isGone).sort((a, b) => a.updated_at - b.updated_at);
 
 /**
  * @param all how many the scope has
+ * @returns the endpoint that has been gone for longest, if the scope has more of those than it keeps
  * @throws ApiError 422 `webhook_limit_reached`
  */
-async function requireRoom(d: EndpointLimitDeps, scope: Scope, all: number, action: string): Promise<void> {
-  const limit = await endpointLimitOf(d, scope), count = await counted(d, scope, all, limit);
+async function requireRoom(
+  d: EndpointLimitDeps,
+  scope: Scope,
+  all: number,
+  action: string,
+): Promise<EndpointId | null> {
+  const limit = await endpointLimitOf(d, scope), gone = await uncounted(d, scope, all, limit);
+  const count = all - gone.length;
   if (count >= limit) {
     throw new ApiError(
       "webhook_limit_reached",
@@ -55,16 +68,18 @@ async function requireRoom(d: EndpointLimitDeps, scope: Scope, all: number, acti
       { limit },
     );
   }
+  return gone.length > limit ? gone[0]!.id : null;
 }
 
 /** Counts a new endpoint in its commit, and one that was gone and is not any more. @throws as `requireRoom` */
 export async function takeRoom(
   row: EndpointRow,
-  { d, scope, old, checks, writes }: Commit,
+  { d, scope, old, checks, writes, surplus }: Commit,
 ): Promise<EndpointRow> {
   if (old !== undefined && (!isGone(old) || isGone(row))) return row;
   const key = endpointKeys.endpointCount(scope), { value, versionstamp } = await d.kv.get(key);
-  await requireRoom(d, scope, value ?? 0, old === undefined ? "create" : "enable");
+  const oldest = await requireRoom(d, scope, value ?? 0, old === undefined ? "create" : "enable");
+  if (oldest !== null) surplus?.add(oldest);
   checks.push({ key, versionstamp });
   writes.push(setRow(key, (value ?? 0) + (old === undefined ? 1 : 0)));
   return row;
@@ -79,15 +94,6 @@ export async function endpointUsage(
     endpointLimitOf(d, scope),
     d.kv.get(endpointKeys.endpointCount(scope)),
   ]);
-  return { used: await counted(d, scope, value ?? 0, limit), limit };
-}
-
-/** The endpoint that has been gone for longest, if the scope has more of those than it keeps. */
-export async function surplusGone(d: EndpointLimitDeps, scope: Scope): Promise<EndpointId | null> {
-  const [limit, { value }] = await Promise.all([
-    endpointLimitOf(d, scope),
-    d.kv.get(endpointKeys.endpointCount(scope)),
-  ]);
-  const gone = (value ?? 0) > limit ? await goneEndpoints(d, scope) : [];
-  return gone.length > limit ? gone[0]!.id : null;
+  const all = value ?? 0;
+  return { used: all - (await uncounted(d, scope, all, limit)).length, limit };
 }

@@ -57,9 +57,11 @@ export async function checkSubscriptions(
   const errors: FieldError[] = [];
   let searched = false;
   for (const [i, name] of events.entries()) {
-    if (name === "*") continue;
     const path = `events.${i}`, problem = typePatternProblem(name);
-    if (problem !== null && name.includes("*")) errors.push({ path, message: problem });
+    if (name === "*") {
+      // `import svix` of the previous release tries URLs with `*` twice. Such an endpoint would get every tenant's events.
+      if (events.indexOf(name) < i) errors.push({ path, message: "is listed twice" });
+    } else if (problem !== null && name.includes("*")) errors.push({ path, message: problem });
     else if (archived.has(name)) {
       errors.push({ path, message: `"${name}" is archived, and takes no new subscription` });
     } else if (problem !== null || unknown.has(name)) {

@@ -55,10 +55,10 @@ export class UrlCheck {
     return this.#faultOfOrigin.get(origin)!;
   }
 
-  /** The service lists all faults of a request at once. `*` twice is always one, so nothing is created. */
+  /** The service lists all faults of a request at once. No type has a space in its name, so nothing is created. */
   async #ask(origin: string): Promise<string | undefined> {
     try {
-      await this.api.call("POST", "/v1/webhooks", { url: origin, events: ["*", "*"] });
+      await this.api.call("POST", "/v1/webhooks", { url: origin, events: ["no type"] });
       return undefined;
     } catch (error) {
       if (!(error instanceof Refused) || error.code !== "invalid_request") throw error;

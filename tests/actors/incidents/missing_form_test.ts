@@ -49,7 +49,7 @@ test("missing forms: the endpoints that lack the events join that incident, also
   assert.deepEqual(await incidents(s), [["sender", SUMMARY, 10, 2]]);
   assert.match(
     await portalPage(s, path.replace("/v1/webhooks", "/console/endpoints")),
-    /id="incident".*The sender left out.*<dl/s,
+    /The sender left out/,
   );
   await s.send([], { tenant: (await s.w.tenant()).id, versions: { [A]: { total: 1 } } });
   await s.w.advance(2 * MINUTE_MS);

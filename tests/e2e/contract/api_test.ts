@@ -78,7 +78,11 @@ Deno.test("contract: each refusal has its status and its code, and says which re
   const { call, port, receiver } = at, tenant = await makeTenant(call, "refusals");
   const { identity } = await made(call, `/v1/tenants/${tenant}/identities`, { display_name: "Ada" });
   const hook = await listen(at, call, tenant, "/refusals");
-  const ofTenant = { level: "tenant", tenant_id: tenant, permissions: ["webhooks:manage", "keys:manage"] };
+  const ofTenant = {
+    level: "tenant",
+    tenant_id: tenant,
+    permissions: ["webhooks:manage", "keys:manage", "tenants:manage"],
+  };
   const reader = await ofKey(ofTenant), revoked = await ofKey(ofTenant);
   await expecting(204, call("DELETE", `/v1/keys/${revoked.id}`));
   const wider = { name: "k", level: "platform", permissions: ["webhooks:read"] };
@@ -92,7 +96,7 @@ Deno.test("contract: each refusal has its status and its code, and says which re
     [401, "unauthenticated", makeApi(port, null)("GET", "/v1/tenants")],
     [401, "key_revoked", revoked.call("GET", "/v1/webhooks")],
     [403, "permission_denied", reader.call("GET", `/v1/tenants/${tenant}/events`)],
-    [403, "scope_denied", reader.call("POST", "/v1/webhooks", endpoint)],
+    [403, "scope_denied", reader.call("POST", "/v1/tenants", { slug: "x", name: "x" })],
     [403, "key_scope_exceeded", reader.call("POST", "/v1/keys", wider)],
     [404, "webhook_not_found", missing("/v1/webhooks", "whk")],
     [404, "tenant_not_found", missing("/v1/tenants", "ten")],

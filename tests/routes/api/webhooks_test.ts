@@ -296,6 +296,7 @@ Deno.test(
       [["order.*.*"], all, /events\.0.*may have "\*" as its last word only/],
       [[".*"], all, /events\.0.*unknown event type/],
       [["*", "svix.*"], own, /events\.1.*may not take/],
+      [["*", "*"], all, /events\.1.*is listed twice/],
       [["stripe.*", "*"], all, /events\.0.*may not take/],
       [["*", "order.sentt"], own, /events\.1.*unknown event type/],
     ];

@@ -38,6 +38,8 @@ export interface Edit {
 export interface Commit extends Edit {
   checks: Check[];
   writes: Write[];
+  /** Collects the gone endpoints that are to be deleted after the commit (`limit.ts`). */
+  surplus?: Set<EndpointRow["id"]>;
 }
 
 /** Why a text is no value of its setting. */
