@@ -22,7 +22,8 @@ const GOLDEN = "tests/actors/event_types/built_in/causes/platform.ts";
 const CHAT =
   /\/(chat\/(support|urls_test|integration_test)|svix\/\w+\/(own_settings|attempts)_test|alerts\/incidents_test|audit\/secrets_test|config\/whole_plan_test|svix\/narrowing_test)\.ts$/;
 /** They check the URLs that are built for AWS, with the same fakes. */
-const AWS = /^tests\/(lib\/destinations\/(kinds\/\w+|aws_test|headers_test)|routes\/api\/partial_changes_test)\.ts$/;
+const AWS =
+  /^tests\/(lib\/destinations\/(kinds\/\w+|aws_test|headers_test)|routes\/api\/partial_changes_test)\.ts$/;
 
 Deno.test("hermetic: URLs in tests and benchmarks have reserved names", () => {
   const found = SOURCES.filter(({ path }) => path !== GOLDEN && !CHAT.test(path) && !AWS.test(path)).flatMap((

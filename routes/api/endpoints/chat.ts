@@ -1,5 +1,4 @@
 /** Chat services in the endpoint routes: who sees a URL, and warnings about one. */
-import { templateFault } from "../../../actors/accounts/endpoints/chat/check_fit.ts";
 import { holds } from "../../../actors/accounts/model/reach.ts";
 import type { FieldError } from "../../../lib/errors.ts";
 import { CHAT_SERVICES } from "../../../lib/destinations/chat/services.ts";
@@ -9,12 +8,6 @@ import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 
 export const seesWholeUrls = (key: KeyRow): boolean =>
   key.level !== "identity" && holds(key, "webhooks:manage");
-
-/** For another service's ready code, which this endpoint's service cannot read. */
-export function readyWarnings(row: EndpointRow, code: string | null | undefined, path: string): FieldError[] {
-  const message = templateFault(row, code);
-  return message === null ? [] : [{ path, message }];
-}
 
 export function urlWarnings(row: EndpointRow): FieldError[] {
   const problem = urlProblemOf(row);

@@ -14,7 +14,7 @@ import type { Budget } from "../../../lib/runtime/budget.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import type { Uses } from "../../server/table.ts";
-import { readyWarnings, urlWarnings } from "./chat.ts";
+import { urlWarnings } from "./chat.ts";
 
 export type WarningDeps = TypeDeps & Pick<EndpointDeps, "sealer"> & Uses<"now" | "guard" | "sandbox" | "log">;
 
@@ -40,7 +40,6 @@ export async function warningsOf(
   const found = [
     ...urlWarnings(row),
     ...await settingWarnings(services.sealer, row, given),
-    ...readyWarnings(row, firstCode, "transformation"),
     ...await codeWarnings(services.sandbox, row, firstCode, "transformation.code"),
     ...await typeWarnings(services, row, budget),
     ...await filterWarnings(services, row, key, budget),
@@ -61,10 +60,10 @@ export async function changeWarnings(
   if (
     patch.filter !== undefined || patch.events || patch.url || patch.payload_version
   ) {
-    return await warningsOf(context, row, undefined, patch);
+    return await warningsOf(context, row);
   }
   const found = [
-    ...await settingWarnings(services.sealer, row, patch),
+    ...await settingWarnings(services.sealer, row),
     ...tlsWarningsOf(services, row),
     ...await storageWarnings(services, row),
   ];

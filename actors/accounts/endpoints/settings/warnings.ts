@@ -13,7 +13,6 @@ import { settingConflicts } from "./conflicts.ts";
 /** The fields of a request that leave no trace in the row. */
 export interface Given {
   secret?: string | undefined;
-  destination?: unknown;
 }
 
 /** Path → message, where there is one. */

@@ -199,7 +199,8 @@ Deno.test("retention: a paused delivery whose event leaves ends dead with event_
     for (let i = 0; i < 9; i++) await w.jump(13 * HOUR_MS);
     const tried = (await attempts(w, id)).length;
     assert.ok(tried > 5 && tried < 13);
-    const site = await siteOf(w), pause = (paused: boolean) => site.ok("PATCH", `/v1/webhooks/${id}`, { paused });
+    const site = await siteOf(w),
+      pause = (paused: boolean) => site.ok("PATCH", `/v1/webhooks/${id}`, { paused });
     await pause(true);
     await sweep(w);
     await pause(false);
