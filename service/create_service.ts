@@ -114,7 +114,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
   });
   const routes = allRoutes(services.config, dialects);
   const limiter = limiterOf(services), app = createApp(routes, services, limiter);
-  const relays = !deliveries ? [] : wireRelays(foundation, services, limiter);
+  const relays = !deliveries ? [] : await wireRelays(foundation, services, limiter);
   const answer = async (request: Request, client?: Client): Promise<Response> =>
     await options.before?.(request) ?? await app.fetch(request, client);
   const start = async (): Promise<Listening> => {

@@ -6,7 +6,7 @@ import type { RateLimiter } from "../actors/ingest/rate_limiter.ts";
 import { checkReceipt } from "../actors/ingest/receipts.ts";
 import { makeRelayedEvents } from "../actors/ingest/relayed_events.ts";
 import { TURN_DEADLINE_MS } from "../actors/outbox/relay/deadlines.ts";
-import { Relay } from "../actors/outbox/relay/relay.ts";
+import type { Relay } from "../actors/outbox/relay/relay.ts";
 import { keyModeOf, parseKey } from "../lib/api_key_text.ts";
 import type { ProxyHealth } from "../lib/http/proxy/health.ts";
 import { BODY_DEADLINE_MS } from "../lib/listen/limits.ts";
@@ -133,8 +133,14 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
 }
 
 /** One for each database of `PM_OUTBOX`. None is started yet. */
-export function wireRelays(foundation: Foundation, services: Services, limiter: RateLimiter): Relay[] {
+export async function wireRelays(
+  foundation: Foundation,
+  services: Services,
+  limiter: RateLimiter,
+): Promise<Relay[]> {
   const { host: { timers, clock, sockets }, config, telemetry: { log } } = foundation;
+  if (config.outboxes.length === 0) return [];
+  const { Relay } = await import("../actors/outbox/relay/relay.ts");
   // The service stops its relays together with its requests, before the other background work.
   const watching = {
     stuckAfterMs: TURN_DEADLINE_MS,

@@ -1,5 +1,5 @@
 /**
- * Shrinks a bundled file, whose whole text V8 keeps in memory. Comments and indentation are removed, and the text
+ * Shrinks a bundled file, whose whole text V8 keeps in memory. Comments and most spaces are removed, and the text
  * becomes ASCII, because one other character can double its size. Names, line breaks and the comment that names each
  * source file stay, so a stack trace needs no source map.
  */
@@ -10,6 +10,8 @@ const SOURCE_COMMENT = /^\/\/ (.+\.(?:[cm]?js|tsx?|json))$/gm;
 /** Where the building machine keeps packages. */
 const NPM_CACHE = /^.*\/npm\/[^/]+\//;
 const BUILTIN_IMPORT = /import (?:(?:\* as )?([\w$]+),? )?(?:(\{[^}]*\}) )?from ("node:[\w/]+");/y;
+/** No space is needed beside these, because they join no other token into a new one. */
+const TIGHT = ",;:=(){}[]";
 const NON_ASCII = /[\u0080-\uffff]/g;
 
 export interface CompactOptions {
@@ -29,9 +31,10 @@ export function compact(text: string, { getsBuiltins }: CompactOptions): string 
   };
   for (const token of tokenizer(text, { ecmaVersion: "latest", sourceType: "module" })) {
     if (token.start < lastEnd) continue; // within a replaced import
-    if (token.start - lastEnd > 1) {
+    if (token.start > lastEnd) {
       const gap = text.slice(lastEnd, token.start);
-      replace(lastEnd, token.start, gap.includes("\n") ? "\n" : " ");
+      const isTight = TIGHT.includes(text[lastEnd - 1]!) || TIGHT.includes(text[token.start]!);
+      replace(lastEnd, token.start, gap.includes("\n") ? "\n" : isTight ? "" : " ");
       for (const [, source] of gap.includes("// ") ? gap.matchAll(SOURCE_COMMENT) : []) {
         parts.push(`// ${escaped(source!.replace(NPM_CACHE, "npm:"))}\n`);
       }
