@@ -49,7 +49,7 @@ test("missing forms: the endpoints that lack the events join that incident, also
   assert.deepEqual(await incidents(s), [["sender", SUMMARY, 10, 2]]);
   assert.match(
     await portalPage(s, path.replace("/v1/webhooks", "/console/endpoints")),
-    /The sender left out/,
+    /id="incident".*The sender left out.*<dl/s,
   );
   await s.send([], { tenant: (await s.w.tenant()).id, versions: { [A]: { total: 1 } } });
   await s.w.advance(2 * MINUTE_MS);

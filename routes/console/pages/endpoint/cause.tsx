@@ -3,7 +3,7 @@ import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.t
 import type { EndpointState } from "../../../../actors/incidents/endpoint_state.ts";
 import { chatDiagnosis } from "../../../../lib/destinations/chat/diagnosis.ts";
 import { CHAT_SERVICES, serviceOf } from "../../../../lib/destinations/chat/services.ts";
-import { diagnose } from "../../../../lib/destinations/diagnosis.ts";
+import { diagnose, explain } from "../../../../lib/destinations/diagnosis.ts";
 import { DISABLED_REASONS } from "../../../../lib/failures/disabled_reasons.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
 import { plural, relative, share, zonedMoment } from "../../format.ts";
@@ -233,7 +233,9 @@ function delayOf({ c, endpoint: { health, onlySkips }, state }: StateProps): Inc
       name: "failed",
       tone: "warn",
       title: `${plural(failed, "event")} failed`,
-      hint: "Failed events are sent only by a resend.",
+      hint: state.last?.error === "missing_form"
+        ? explain(state.last)!
+        : "Failed events are sent only by a resend.",
     };
   }
   if (since !== null && since < c.now - LATE_MS) {
