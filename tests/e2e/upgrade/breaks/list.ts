@@ -65,6 +65,18 @@ export const BREAKS: readonly Break[] = [
   ...after(
     "0.15.0",
     {
+      gain:
+        "A credential is refused, where a warning about every header let it reach the readers of a queue.",
+      upgradeStep: "Remove or rename the header.",
+    },
+    behaviour(
+      /: config apply (archive|amz-header)\.yaml/,
+      /\.warnings lost .*become attributes, which everybody/,
+    ),
+  ),
+  ...after(
+    "0.15.0",
+    {
       gain: "An endpoint never gets another version's form.",
       upgradeStep: "Remove `missing_forms` from calls and files",
     },
