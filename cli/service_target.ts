@@ -4,7 +4,7 @@ import { parseKey } from "../lib/api_key_text.ts";
 import { SECOND_MS } from "../lib/limits.ts";
 import { CommandLineError, type Line } from "./command.ts";
 import { confirm } from "./confirm.ts";
-import { agreedConnection } from "./target_conflict.ts";
+import { agreedConnection, refuseOtherEnvironment } from "./target_conflict.ts";
 import type { TextFetch } from "./text_fetch.ts";
 
 const HEALTH_MS = 10 * SECOND_MS;
@@ -43,6 +43,7 @@ export function announceService(line: Line): Promise<ServiceTarget> {
 async function announce(line: Line): Promise<ServiceTarget> {
   const connection = agreedConnection(line),
     target = await identifyService(connection.prefix, line.context.fetch);
+  refuseOtherEnvironment(line, target.url, target.environment);
   line.remark(describeService(target, connection.key));
   return target;
 }

@@ -4,6 +4,7 @@
  */
 import { resolve } from "node:path";
 import { baseOf } from "../clients/cli/settings.js";
+import { isLoopback } from "../lib/http/ssrf/url.ts";
 import { STORE_NAMES } from "../lib/settings/clean_text.ts";
 import { type Line, Refused } from "./command.ts";
 import { type Connection, connectionOf, serviceVariables } from "./connection.ts";
@@ -71,6 +72,44 @@ export function agreedConnection(line: Line): Connection {
     );
   }
   const connection = connectionOf(line.env);
+  if (fileUrl === undefined) refuseOtherService(line, connection.prefix, inShell.url);
   if (connection.warning !== null) line.remark(`warning: ${connection.warning}`);
   return connection;
+}
+
+/** A file without the command's URL may still describe a service, by that service's own settings or by an empty URL. */
+function refuseOtherService({ sources: { file, shell } }: Line, prefix: string, urlName: string): void {
+  const called = new URL(prefix), isLocal = isLoopback(called), publicUrl = file.read("PM_PUBLIC_URL");
+  const announced = URL.parse(publicUrl ?? ""),
+    isAnnouncedLocal = announced !== null && isLoopback(announced);
+  // On its own machine a service is called by its port, whatever its public URL is.
+  const ports = [file.read("PM_PORT"), isAnnouncedLocal ? announced.port : undefined].filter(Boolean);
+  const name = file.variables[urlName] === "" && shell.read(urlName) !== undefined
+    ? urlName
+    : isLocal
+    ? ports.length > 0 && !ports.includes(called.port) && (file.read("PM_PORT") ? "PM_PORT" : "PM_PUBLIC_URL")
+    : announced !== null && announced.origin !== called.origin && "PM_PUBLIC_URL";
+  if (name === false) return;
+  throw conflict(
+    "service",
+    `${file.placeOf(name)} does not name ${called.origin}, which this command would call`,
+    `Write the service's ${urlName} into the file, or leave out --env-file.`,
+  );
+}
+
+/** @param environment what the service says of itself @throws Refused if the env file is another environment's */
+export function refuseOtherEnvironment(
+  { sources: { file } }: Line,
+  url: string,
+  environment: string | null,
+): void {
+  const stated = file.read("PM_ENV_NAME");
+  if (stated === undefined || environment === null || stated.toLowerCase() === environment.toLowerCase()) {
+    return;
+  }
+  throw conflict(
+    "service",
+    `${file.placeOf("PM_ENV_NAME")} says "${stated}", but the service at ${url} is "${environment}"`,
+    "Write that environment's PYLOTA_URL and PYLOTA_KEY into the file, or leave out --env-file.",
+  );
 }

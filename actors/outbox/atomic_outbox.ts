@@ -82,7 +82,8 @@ const OPEN_TYPES_VERSION = 4, CHANNELS_VERSION = 6;
 interface Carried {
   seqs: Map<string, { seq: number; versionstamp: string | null }>;
   /** Events appended here under ids of the caller's. No read of the store can see them yet. */
-  seen: Map<string, { made: Appended; data: string }>;
+  seen: Map<string, Appended>;
+  events: Map<EventKey, StoredEvent>;
   /** Types that the operation registers. */
   types: Set<string>;
   /** An event on the operation. Its row tells later whether the operation was written. */
@@ -127,7 +128,14 @@ export function makeOutbox(deps: OutboxDeps) {
    */
   function append(operation: Atomic, event: OutboxEvent): Promise<Appended> {
     const carried: Carried = operations.get(operation) ??
-      { seqs: new Map(), seen: new Map(), types: new Set(), witness: null, tail: Promise.resolve() };
+      {
+        seqs: new Map(),
+        seen: new Map(),
+        events: new Map(),
+        types: new Set(),
+        witness: null,
+        tail: Promise.resolve(),
+      };
     operations.set(operation, carried);
     const appended = carried.tail.then(async () => {
       const { tenant, owner, type, event_id, channels, headers, versions, priority } = event;
@@ -136,8 +144,12 @@ export function makeOutbox(deps: OutboxDeps) {
       // The data as JSON has it: dates are text, undefined members are gone.
       const data = readJson(stringify(event.data) ?? "", "data");
       if (seen !== undefined) {
-        requireRepeat({ ...seen.made, data: seen.data }, { type, data });
-        return { ...seen.made, duplicate: true };
+        requireRepeat({ ...seen, isPending: true, stored: carried.events.get(seen.key)! }, {
+          type,
+          data,
+          channels,
+        });
+        return { ...seen, duplicate: true };
       }
       const [{ value: row }, deletions, { value: schema }] = await kv.getMany([
         tenantKeys.tenant(tenant),
@@ -172,7 +184,7 @@ export function makeOutbox(deps: OutboxDeps) {
         operation.check({ key: deletions.key, versionstamp: deletions.versionstamp });
         carried.guarded = true;
       }
-      if (event_id !== undefined) carried.seen.set(name, { made, data: data.text });
+      if (event_id !== undefined && !made.duplicate) carried.seen.set(name, made);
       return made;
     });
     carried.tail = appended.catch(() => {});
@@ -205,6 +217,7 @@ export function makeOutbox(deps: OutboxDeps) {
     if (!carried.seqs.has(name)) operation.check(...unit.checks);
     writeAll(operation, unit.writes);
     const events = unit.carry as StoredEvent[];
+    for (const event of events) carried.events.set(event.key, event);
     carried.witness ??= events[0]!.key;
     writeAll(operation, indexWrites(events));
     writeAll(operation, handOver(jobs, events));

@@ -19,7 +19,7 @@ import type { Appended, NewEvent, Tx } from "./owner.ts";
 import type { Turn } from "./turn.ts";
 import { payloadBytes } from "../../lib/store/events/payload/extras.ts";
 import { allowsVersion, FORMAT_11 } from "../../lib/store/versions/formats.ts";
-import { dataOfEnvelope, requireRepeat } from "./repeats.ts";
+import { requireRepeat } from "./repeats.ts";
 import { aboutOf, storedEventOf } from "./stored_event.ts";
 
 export interface Written {
@@ -31,7 +31,8 @@ export interface Written {
 interface First {
   appended: Appended;
   checksum: EventAlias["checksum"];
-  body(): StoredEvent["body"] | Promise<StoredEvent["body"]>;
+  /** Null: retention has removed it. */
+  read(): StoredEvent | Promise<StoredEvent | null>;
 }
 
 /** At most what the key of a new event's row takes: a family and a ULID. */
@@ -118,8 +119,9 @@ export class Draft implements Tx {
     const before = alias === null || isFirst ? null : await this.#firstUnder(alias);
     if (before !== null) {
       if (this.#mustMatch(event, before.appended)) {
-        const { appended, checksum } = before;
-        requireRepeat({ ...appended, checksum, data: dataOfEnvelope(await before.body()) }, event);
+        const { appended, checksum } = before,
+          isPending = this.events.some(({ key }) => key === appended.key);
+        requireRepeat({ ...appended, checksum, isPending, stored: await before.read() }, event);
       }
       return this.lastAppended = before.appended;
     }
@@ -188,7 +190,7 @@ export class Draft implements Tx {
     if (seen === null) return null;
     const { key, checksum } = seen;
     const here = this.events.find((event) => event.key === key) ?? this.turn.eventOf(key);
-    if (here !== undefined) return { appended: appended(here, alias, true), checksum, body: () => here.body };
+    if (here !== undefined) return { appended: appended(here, alias, true), checksum, read: () => here };
     const { kv } = this.turn.deps, row = eventRowOf(key, (await kv.get(eventKeys.event(key))).value);
     // A failover between the two reads may have lost the event together with its alias.
     if (!row && (await kv.get(eventKeys.eventAlias(alias, this.owner))).value?.key !== key) return null;
@@ -196,7 +198,7 @@ export class Draft implements Tx {
     return {
       appended: appended({ id: idOfKey(key), ...(row ?? gone), key }, alias, true),
       checksum,
-      body: async () => row && (await unpack(kv, key, row)).body,
+      read: async () => row && await unpack(kv, key, row),
     };
   }
 }

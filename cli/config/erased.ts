@@ -25,7 +25,8 @@ const lostParts = (field: string, old: unknown, next: unknown): string[] =>
 /** @param fields the changes that the service has found @param stated the entry in the file */
 export const erasedSettings = (fields: EntryResult["fields"], stated: Fields): string[] =>
   fields.flatMap(({ field, old, new: next }) => {
-    if (isEmpty(old)) return [];
+    // No file states a pause, which verification may begin.
+    if (isEmpty(old) || field === "paused") return [];
     // A URL that is left out follows from the destination.
     const isOmitted = field !== "url" && stated[field.split(".")[0]!] === undefined;
     return isOmitted || isEmpty(next) ? [field] : lostParts(field, old, next);

@@ -50,6 +50,8 @@ export function risksOf(change: Change): string[] {
       if (field === "secret") return `${path} gets a new signing secret`;
       if (field === "secrets" && old !== null && next !== null) return `${path} loses its current secrets`;
       if (field === "payload_version") return `${path} gets its events in another payload version`;
+      if (field === "body" && change.action === "update") return `${path} gets another request body`;
+      if (field === "paused" && next === true) return `${path} is paused until its URL is verified`;
       if (field === "enabled" && next === false) return `${path} is disabled`;
       return field === "retention.events_days" && Number(next) < Number(old)
         ? `${path} gets a shorter retention`

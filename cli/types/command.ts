@@ -157,7 +157,10 @@ export const typeCommands: Command[] = [
         warnings.push(...ofType(name, schemaFindings(name, type).warnings));
       }
       line.warn(warnings);
-      const effects = effectsOfPush(there, differing), { breaking, erased } = effects;
+      const inherited = line.text("tenant") !== undefined && answer.new.length > 0
+        ? await listTypes(api, "/v1/event-types")
+        : new Map();
+      const effects = effectsOfPush(there, differing, inherited), { breaking, erased } = effects;
       if (line.has("check")) {
         // With `--json` the result has them.
         for (const risk of line.json ? [] : risksOfPush(effects)) {

@@ -11,11 +11,21 @@ export interface PushEffects {
   erased: { type: string; fields: string[] }[];
 }
 
-export function effectsOfPush(registered: Registered, pushed: Definitions): PushEffects {
+/** @param inherited the types that a tenant has from above, which a type of its own replaces */
+export function effectsOfPush(
+  registered: Registered,
+  pushed: Definitions,
+  inherited: Registered,
+): PushEffects {
   const effects: PushEffects = { breaking: [], erased: [] };
   for (const [type, definition] of pushed) {
     const old = registered.get(type);
-    if (old === undefined) continue;
+    if (old === undefined) {
+      const above = inherited.get(type),
+        breaking = above ? breakingChanges(above.schema, definition.schema) : [];
+      effects.breaking.push(...breaking.map((one) => ({ type, ...one })));
+      continue;
+    }
     const next = pushedFields(old, definition), { schemas } = old.details;
     const breaking = [
       ...breakingChanges(old.schema, definition.schema),

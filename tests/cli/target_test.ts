@@ -64,6 +64,15 @@ Deno.test("target: different services in env file and shell are refused, even wi
       [`PYLOTA_URL=${a}\nPYLOTA_URL=${b}`, { PYLOTA_KEY: "k" }, /line 2: PYLOTA_URL has another value in/],
       [`PYLOTA_URL=${a}/v1/\nPYLOTA_KEY=hunter2a`, shell, "a"],
       [`PYLOTA_URL=${b}`, { PYLOTA_KEY: "k" }, "b"],
+      ["PYLOTA_URL=\nPYLOTA_KEY=", shell, /line 1 does not name http/],
+      ["PM_STORE=b.db\nPM_PORT=9", shell, /line 2 does not name http/],
+      ["PM_PUBLIC_URL=http://localhost:9", shell, /line 1 does not name http/],
+      [
+        "PM_PUBLIC_URL=https://b.invalid",
+        { ...shell, PYLOTA_URL: "https://a.invalid" },
+        /does not name https/,
+      ],
+      [`PM_PUBLIC_URL=https://a.invalid\nPM_PORT=${new URL(a).port}\nPYLOTA_KEY=`, shell, "a"],
       ["PYLOTA_KEY=k\nPM_STORE=b.db", { PYLOTA_URL: a, PM_STORE: "a.db" }, "a"],
     ];
     for (const [file, env, outcome] of cases) {
@@ -148,4 +157,16 @@ Deno.test("target: every command refuses two stores or two databases, unless an 
     const created = await runLine({ PM_STORE: env.PM_STORE }, "keys create --level platform");
     assert.match(created.err, /^Store: .*a\.db\n$/);
     assert.equal((await runLine(env, `store thaw --store ${env.PM_STORE} ${option}`, decline)).code, 0);
+  }));
+
+Deno.test("target: the env file of another environment changes nothing", () =>
+  inFolder(async (folder) => {
+    await using h = await hosted({ PM_ENV_NAME: "Production" });
+    await h.endpoint("acme");
+    const env = { PYLOTA_URL: `http://127.0.0.1:${h.env.PM_PORT}`, PYLOTA_KEY: FIRST_KEY };
+    for (const [name, code, status] of [["staging", 1, 200], ["production", 0, 404]] as const) {
+      await Deno.writeTextFile(`${folder}/env`, `PM_ENV_NAME=${name}`);
+      const ran = await runLine(env, `tenants delete acme --yes --env-file ${folder}/env`);
+      assert.deepEqual([ran.code, (await h.call("GET", "/v1/tenants/acme")).status], [code, status], ran.err);
+    }
   }));

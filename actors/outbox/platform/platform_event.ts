@@ -18,7 +18,7 @@ import {
 import { change } from "../../../lib/store/commit/change.ts";
 import type { Committer } from "../../../lib/store/commit/committer.ts";
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";
-import { dataOfEnvelope, requireRepeat } from "../repeats.ts";
+import { requireRepeat } from "../repeats.ts";
 import { eventWrites, type StoredEvent, unpack } from "../../../lib/store/events/event_store.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
@@ -106,11 +106,8 @@ export async function appendPlatformEvent(
     const first = seen?.value?.key;
     const row = first && eventRowOf(first, (await d.kv.get(eventKeys.event(first))).value);
     if (row) {
-      const { id, at, body } = await unpack(d.kv, first, row), { checksum } = seen.value!;
-      requireRepeat({ id, type: row.type, occurred_at: at, checksum, data: dataOfEnvelope(body) }, {
-        type,
-        data,
-      });
+      const stored = await unpack(d.kv, first, row), { checksum } = seen.value!;
+      requireRepeat({ id: stored.id, type: row.type, occurred_at: row.at, checksum, stored }, { type, data });
       return { unit: null, result: asAppended({ key: first, type }, given, true) };
     }
     const full = d.storage.refusal({ id: tenant });

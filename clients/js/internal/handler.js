@@ -118,6 +118,7 @@ async function sendable(response) {
 }
 
 /** @param {unknown} value */
+const FAILED_STATUS = /^(error|fail(ed|ure)?|rejected|[45]\d\d)$/i;
 const isErrorStatus = (value) => Number.isInteger(value) && value >= 400 && value < 600;
 
 /**
@@ -148,7 +149,7 @@ function describeFailedObject(value) {
   const status = [value.status, value.statusCode].find(isErrorStatus);
   if (status) return `an object with the status ${status}`;
   const hasFailed = value.ok === false || value.success === false ||
-    value.error ||
-    ["error", "failed", "rejected"].includes(value.status);
+    value.error || value.errors?.length > 0 ||
+    typeof value.status === "string" && FAILED_STATUS.test(value.status);
   return hasFailed ? "an object that reports a failure" : undefined;
 }

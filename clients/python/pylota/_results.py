@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import inspect
+import re
 from typing import Any, Optional
 
 TEST_RECEIPT = (
@@ -58,7 +59,8 @@ def _describe_object(value: Any) -> Optional[str]:
             fields.get("ok") is False
             or fields.get("success") is False
             or bool(fields.get("error"))
-            or fields.get("status") in ("error", "failed", "rejected")
+            or bool(fields.get("errors"))
+            or re.fullmatch("error|fail(ed|ure)?|rejected|[45][0-9][0-9]", str(fields.get("status")).lower())
         )
     except (TypeError, ValueError):  # a NumPy array has no truth value
         return None

@@ -52,6 +52,9 @@ Deno.test(
       ["config apply", { types: stricter }, /data.n/],
       ["config apply --prune", { endpoints: {} }, /endpoints.e is deleted/],
       ["config apply", { endpoints: { e: { ...HOOK, secret: secretOf("B") } } }, /new signing secret/],
+      ["types push --tenant t", stricter, /a: data.n/],
+      ["config apply", { endpoints: { e: { ...HOOK, body: "data" } } }, /another request body/],
+      ["config apply", { endpoints: { e: { ...HOOK, require_verification: true } } }, /is paused until/],
       ["config apply", { endpoints: { e: { ...HOOK, enabled: false } } }, /is disabled/],
       [
         "config apply",

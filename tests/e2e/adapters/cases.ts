@@ -130,6 +130,8 @@ export const CASES: readonly Case[] = [
   { handler: "returns_false", ...failed(/returned false/i) },
   { handler: "returns_500", ...failed(/looks like an error status/) },
   { handler: "returns_status_field", ...failed(/the status 500/) },
+  { handler: "returns_errors", ...failed(/reports a failure/) },
+  { handler: "returns_status_text", ...failed(/reports a failure/) },
   { handler: "returns_error_field", ...failed(/reports a failure/) },
   { handler: "returns_failed_item", ...failed(/with an object that reports/) },
   { handler: "returns_generator", ...failed(/a generator/) },

@@ -92,6 +92,31 @@ Deno.test(
 );
 
 Deno.test(
+  "O4: a repeat may differ in headers, but cannot add a channel or a form",
+  withApi(async (api) => {
+    const { key, tenant } = await sender(api);
+    await api.call("PUT", "/v1/payload-versions", { key, body: { versions: ["v1", "v2", "v3"] } });
+    const first = {
+      tenant,
+      type: "order.paid",
+      event_id: "e",
+      data: 1,
+      channels: ["eu"],
+      versions: { v2: [1] },
+    };
+    const outcome = async (more: object) => {
+      const { body } = await api.call("POST", "/v1/events", { key, body: { ...first, ...more } });
+      return body.error?.details.differs ?? body.duplicate;
+    };
+    assert.equal(await outcome({}), false);
+    assert.equal(await outcome({ headers: { "X-Trace": "2" }, priority: "low" }), true);
+    assert.equal(await outcome({ channels: ["eu", "us"] }), "channels");
+    assert.equal(await outcome({ versions: { v2: [2] } }), "versions");
+    assert.equal(await outcome({ versions: { v1: [1], v2: [1] } }), "versions");
+  }),
+);
+
+Deno.test(
   "an envelope names its owner as the text that was given, and null without one",
   withApi(async (api) => {
     const { key, tenant } = await sender(api);

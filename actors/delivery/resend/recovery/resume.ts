@@ -15,8 +15,12 @@ export const RESUME_AFTER_MS = SECOND_MS;
 /** An event from before the first failure may have been fanned out only after the endpoint was disabled. */
 const FAN_OUT_LAG_MS = 10 * MINUTE_MS;
 
+/** Somebody may disable it once more, which only changes the reason that it shows. */
+const wasDisabledByService = (row: EndpointRow): boolean =>
+  row.failed_since !== undefined || (row.disabled_reason ?? "manual") !== "manual";
+
 export const resumesWhenEnabled = (row: EndpointRow): boolean =>
-  !row.enabled && (row.disabled_reason ?? "manual") !== "manual" && orderOf(row) !== null;
+  wasDisabledByService(row) && orderOf(row) !== null;
 
 /** @returns the changed row with the hold, and the recovery's rows. They are unchanged and empty if nothing resumes. */
 export async function withResume(
@@ -24,12 +28,13 @@ export async function withResume(
   old: EndpointRow,
   changed: EndpointRow,
 ): Promise<{ row: EndpointRow; writes: Write[] }> {
-  if (changed.disabled_reason === old.disabled_reason) return { row: changed, writes: [] };
-  const { failed_since, ...row } = changed;
-  if (!row.enabled || !resumesWhenEnabled(old) || orderOf(row) === null) return { row, writes: [] };
+  if (!wasDisabledByService(old)) return { row: changed, writes: [] };
+  const { failed_since = 0, ...row } = changed;
+  if (!row.enabled) return { row: { ...row, failed_since }, writes: [] };
+  if (!resumesWhenEnabled(old) || orderOf(row) === null) return { row, writes: [] };
   const recovery = newRecovery(d, row.id, {
     what: ["missed", "dead", "failing"],
-    since: failed_since === undefined ? null : failed_since - FAN_OUT_LAG_MS,
+    since: Math.max(0, failed_since - FAN_OUT_LAG_MS),
     until: d.now() + RESUME_AFTER_MS,
     by_attempts: true,
     resend: true,

@@ -28,7 +28,7 @@ for (const [how, expected] of [["gone", [1, 2, 3, 4]], ["failing", [1, 2, 3, 4]]
     await disable(s, path, how);
     for (const v of [2, 3]) await send(s, v);
     await s.w.advance(HOUR_MS);
-    await s.ok("PATCH", path, { description: "repaired" });
+    await s.ok("PATCH", path, { description: "repaired", ...how === "gone" && { enabled: false } });
     s.w.net.at(urlOf("e"), 200);
     const before = s.got("e").length;
     await s.ok("PATCH", path, { enabled: true });

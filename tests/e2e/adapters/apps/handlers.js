@@ -58,6 +58,8 @@ const HANDLERS = {
   returns_false: () => false,
   returns_500: () => 500,
   returns_status_field: () => ({ status: 500 }),
+  returns_errors: () => ({ errors: ["no database"] }),
+  returns_status_text: () => ({ status: "FAILURE" }),
   returns_error_field: () => ({ data: null, error: { code: "23505" } }),
   returns_failed_item: () => Promise.allSettled([1, Promise.reject(new Error("no database"))]),
   async *returns_generator() {},

@@ -59,6 +59,8 @@ def handler(response_class, abort_404, status="status"):
             "returns_false": lambda: False,
             "returns_500": lambda: 500,
             "returns_status_field": lambda: {"status": 500},
+            "returns_errors": lambda: {"errors": ["no database"]},
+            "returns_status_text": lambda: {"status": "500"},
             "returns_error_field": lambda: {"error": "no database"},
             "returns_failed_item": lambda: [{"ok": True}, {"ok": False}],
             "returns_generator": lambda: (part for part in "ab"),
