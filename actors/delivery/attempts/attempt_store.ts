@@ -43,6 +43,7 @@ export const stateAfter = (
   succeeded: status === "succeeded" || (before?.succeeded ?? false),
   dead: status === "dead" || (before?.dead ?? false),
   ...((status === "skipped" || error === "cancelled" || error === "event_unavailable" ||
+    error === "missing_form" ||
     event_type === "webhook.test") &&
     { final: true }),
   ids: [...before?.ids ?? [], id],

@@ -173,7 +173,7 @@ export const deliveryState = z.object({
   succeeded: z.boolean(),
   /** Some attempt, of any run, is dead. */
   dead: z.boolean(),
-  /** It was cancelled or skipped, its event is gone, or it was a test: no recovery sends it. */
+  /** It was cancelled or skipped, its event is gone or lacks its form, or it was a test: no recovery sends it. */
   final: z.literal(true).optional(),
   ids: z.array(id<AttemptId>()),
 });

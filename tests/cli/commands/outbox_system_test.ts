@@ -219,7 +219,7 @@ Deno.test(
     });
 
     await t.step("what only PostgreSQL takes as JSON is refused, and no request fails for it", async () => {
-      await emit("order.paid", '{"amount": 1, "amount": 2}');
+      await emit("order.paid", String.raw`{"é": 1, "\u00e9": 2}`);
       const { refused } = await eventually("its status says so", async () => {
         const status = await json(env, ["outbox", "status"]);
         return status.refused.count > 0 && status;

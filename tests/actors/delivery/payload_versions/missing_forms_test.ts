@@ -63,6 +63,7 @@ test("missing forms: no filter, resend or later endpoint gets the wrong form", a
     );
   }
   assert.deepEqual(s.w.net.received, []);
+  assert.equal((await s.ok("POST", `${filtered}/resend`, { dry_run: true })).count, 0);
   await s.refused(409, "GET", `/v1/events/${id}/versions/${A}`);
 });
 
