@@ -106,6 +106,7 @@ test("black_box: tenant, endpoint, type, append, and the delivery verifies and i
       "occurred_at",
       "tenant_id",
       "identity_id",
+      "owner",
       "sequence",
     ]);
     assert.equal(head.tenant_id, tenant);

@@ -8,13 +8,14 @@ import { PATIENCE_MS } from "../../support/within.ts";
 /** It holds back all webhooks until the event `last`, and responds with the request's `Connection` header. */
 const SLOW_SERVICE = `
   const held = [], print = (line) => console.log(JSON.stringify(line));
+  const init = { headers: { "request-id": "req_1" } };
   const onListen = ({ port }) => print({ event: "ready", url: "http://127.0.0.1:" + port, key: "k" });
   Deno.serve({ hostname: "127.0.0.1", port: 0, onListen }, async (request) => {
-    if (request.method === "GET") return Response.json({ data: [], next_cursor: null });
+    if (request.method === "GET") return Response.json({ data: [], next_cursor: null }, init);
     const { type, data } = await request.json();
     held.push({ id: type, type, data, tenant_id: "a", occurred_at: new Date() });
     if (type === "last") for (const webhook of held) print({ event: "webhook", tenant: "a", webhook });
-    return Response.json({ connection: request.headers.get("connection") });
+    return Response.json({ connection: request.headers.get("connection") }, init);
   });
   await Deno.stdin.read(new Uint8Array(1));
   Deno.exit();`;

@@ -55,6 +55,9 @@ inBrowser(
         '{ "data.country": "DE", "amount": "7" }',
       );
       await page.getByRole("button", { name: "Save", exact: true }).click();
+      await page.locator("#filter[aria-invalid]").waitFor();
+      assert.deepEqual(await saved(), filter);
+      await page.getByRole("button", { name: "Test filter" }).click();
       await shows("The filter may not match.", "warned");
       await page.getByRole("button", { name: "Save with this filter" }).click();
       await page.getByText("The filter may not match.").waitFor({ state: "detached" });

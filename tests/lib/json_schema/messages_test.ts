@@ -1,7 +1,5 @@
 /** What a schema's author and an event's sender are told, and which schemas earlier releases can read (U1). */
 import assert from "node:assert/strict";
-import { Compiler } from "../../../lib/json_schema/compiler.ts";
-import { compilePattern } from "../../../lib/json_schema/pattern/pattern.ts";
 import { compiled, DRAFT_7, errorsOf, lines, NUMBER, refusalsOf, TEXT } from "./support.ts";
 
 const method = (kind: string, field: string) => ({

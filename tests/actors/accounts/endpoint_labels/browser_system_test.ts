@@ -32,7 +32,10 @@ inBrowser(
       assert.deepEqual(await faults(page, "labels form", LOOKS), []);
       await page.getByRole("button", { name: "Save", exact: true }).click();
       await page.waitForURL(/done=saved/);
-      assert.deepEqual((await expecting(200, call("GET", `/v1/webhooks/${row.id}`))).metadata, metadata);
+      assert.deepEqual((await expecting(200, call("GET", `/v1/webhooks/${row.id}`))).metadata, {
+        ...metadata,
+        note: "two\nlines",
+      });
 
       await page.goto(`${served.origin}/console/endpoints/${row.id}/settings/signing`);
       assert.deepEqual(await faults(page, "labels settings", LOOKS), []);

@@ -1,6 +1,6 @@
 /** Code that would send a wrong request fails, and corrected code repairs what the receiver has refused. */
 import assert from "node:assert/strict";
-import { type Json } from "../../../routes/api/support.ts";
+import type { Json } from "../../../routes/api/support.ts";
 import { returning, scene, URL } from "./support.ts";
 
 const WRONG = [

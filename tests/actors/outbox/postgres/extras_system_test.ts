@@ -89,7 +89,8 @@ Deno.test(
       await assert.rejects(emit([{}, SHOP, null], headers, null), /its data is not a JSON object/);
     }
     const headers = { ...many(19, "1"), long }, versions = many(50, {});
-    const room = 524_086 - "order.paid".length - JSON.stringify([{ a: "" }, headers, versions]).length - 532;
+    const room = 524_086 - '"owner":"order-1",order.paid'.length -
+      JSON.stringify([{ a: "" }, headers, versions]).length - 532;
     await assert.rejects(
       emit({ a: "x".repeat(room + 1) }, headers, versions),
       /with its headers and versions/,

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import pg from "pg";
 import { RELEASES } from "../../../../bench/suite/releases.ts";
 import { installSql } from "../../../../cli/commands/outbox.ts";
-import { eventKeys } from "../../../../lib/store/rows/events.ts";
+import { encodeEvent } from "../../../../lib/store/events/event_row.ts";
 import { checkoutOf } from "../../../support/checkouts.ts";
 import { events } from "../../../support/rows.ts";
 import { outbox, postgres } from "./outbox_world.ts";
@@ -70,7 +70,9 @@ Deno.test(
     await w.all(1);
     const { eventRowOf } = await import(`file://${root}lib/store/events/event_row.ts`);
     const { key, row } = (await events(w.api.kv)).find(({ row }) => row.low)!;
-    const { seq, body } = eventRowOf(key, (await w.api.kv.get(eventKeys.event(key))).value);
+    // In the form that is written while such a release runs.
+    const { value } = encodeEvent(key, { ...row, body: row.body as Uint8Array }, "plain", false);
+    const { seq, body } = eventRowOf(key, value);
     assert.deepEqual([seq, body], [1, row.body]);
   }),
 );

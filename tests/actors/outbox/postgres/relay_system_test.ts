@@ -47,7 +47,7 @@ Deno.test(
     await emit(app, "order-1", { n: 1 }, { type: "order.sent", tenant: "new_customer" });
     await emit(app, "order-1", { n: 2 }, { tenant: "new_customer" });
     await emit(app, "order-2", { n: 3 }, { tenant: "new_customer" });
-    await emit(app, "order-3", '{"twice": 1, "twice": 2}');
+    await emit(app, "order-3", String.raw`{"é": 1, "\u00e9": 2}`);
     await emit(app, "order-3", { n: 4 });
     w.relay();
     assert.deepEqual((await w.all(1)).map(({ data }) => data.n), [3]);

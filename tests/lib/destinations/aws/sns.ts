@@ -52,7 +52,10 @@ export default async function (stage: Stage): Promise<void> {
   await step("wrong credentials name their cause", () => checkCredentials(moto, endpoint, "sns:Publish"));
 
   await step("a missing topic fails", async () => {
-    assert.equal((await endpoint.testWith({ topic_arn: `${topic.arn}-missing` })).cause, "sns_not_found");
+    assert.equal(
+      (await endpoint.testWith({ ...key, topic_arn: `${topic.arn}-missing` })).cause,
+      "sns_not_found",
+    );
   });
 
   await step("a FIFO topic gets events in order, and a replay again", async () => {

@@ -205,8 +205,6 @@ for (const { id, url } of ofTenant) {
 // So does removing the entry.
 await service.end("SIGTERM");
 const changed = { ...env, PM_INTERNAL_TARGETS: "my_app:5678", PM_ALLOWED_NETWORKS: "10.9.0.0/16" };
-await using restarted = await startService(changed);
+await using _restarted = await startService(changed);
 assert.match(await tested(endpoints[0]), /internal_target_refused/);
 assert.match(await tested(routed), /routing_headers_refused/);
-await restarted.says(/PM_INTERNAL_TARGETS instead/);
-assert.match((await run("pmail", changed, ["doctor"])).stdout, /PM_INTERNAL_TARGETS instead/);

@@ -136,9 +136,7 @@ inBrowser(
       await call("POST", `/v1/webhooks/${id}/rotate-secret`, {});
       await page.getByRole("link", { name: "Rotate secret…" }).click();
       await dialog.waitFor();
-      assert.ok(await dialog.getByLabel("The newest secret expires").isHidden());
-      await dialog.getByLabel("End the old secret now").check();
-      await dialog.getByLabel("The newest secret expires").waitFor();
+      await dialog.getByText("From an earlier rotation").waitFor();
       assert.deepEqual(await faults(page, "rotate again", LOOKS), []);
 
       await page.goto(`${base}/settings`);

@@ -176,12 +176,12 @@ inBrowser(
         await frame.getByRole("link", { name: "Orders" }).press("Enter");
         await press("button", "More actions");
         await press("link", "Setup");
-        await sees(isLost ? ":text('If you lose it, rotate it')" : ":text('replace only the newest secret')");
+        await sees(":text('If you lose it, rotate it')");
         await press("link", "Rotate secret…");
         await press("button", "Rotate secret");
         const fresh = await secret();
         await sees(
-          isLost ? ":text('The old secret also signs until')" : ":text('it replaces has stopped signing')",
+          isLost ? ":text('The old secret also signs until')" : ":text('and the one before it until')",
         );
         await delivers();
         if (!isLost) {

@@ -129,14 +129,14 @@ Deno.test({
 
     // The shop forgets the old form for a customer who has gone back.
     await call("PATCH", `/webhooks/${id}`, { payload_version: OLD });
-    status = 500;
     const data = types["order.paid"].example;
     const { warnings } = await call("POST", "/events", { tenant: "acme", type: "order.paid", data });
     assert.equal(warnings[0].path, `versions.${OLD}`);
     await eventually(
       "the attempt is on record",
-      async () => (await call("GET", `/webhooks/${id}/deliveries`, undefined)).data[0].http_status === 500,
+      async () =>
+        (await call("GET", `/webhooks/${id}/deliveries`, undefined)).data[0].error === "missing_form",
     );
     await page.goto(new URL(`/console/endpoints/${id}`, page.url()).href);
-    await shows("The sender sent the wrong payload", "missing form");
+    await shows("The sender left out", "missing form");
   }));
