@@ -28,7 +28,9 @@ export async function withResume(
   old: EndpointRow,
   changed: EndpointRow,
 ): Promise<{ row: EndpointRow; writes: Write[] }> {
-  if (!wasDisabledByService(old)) return { row: changed, writes: [] };
+  if (changed.disabled_reason === old.disabled_reason || !wasDisabledByService(old)) {
+    return { row: changed, writes: [] };
+  }
   const { failed_since = 0, ...row } = changed;
   if (!row.enabled) return { row: { ...row, failed_since }, writes: [] };
   if (!resumesWhenEnabled(old) || orderOf(row) === null) return { row, writes: [] };

@@ -6,7 +6,7 @@ import { checkForms, extrasBytes, extrasProblem } from "../extras.js";
 import { jsonOf } from "../json.js";
 
 const MAX_ID_BYTES = 256;
-/** Of data and type together: 512 KiB, less the envelope's other fields. */
+/** Of data, type and owner together: 512 KiB, less the envelope's other fields. */
 export const MAX_CONTENT_BYTES = 524_086;
 /** A request may have 64 levels. Its body, its list and the event take three. */
 const MAX_DATA_DEPTH = 61;
@@ -62,6 +62,9 @@ const invalid = (problem, fix) => new TypeError(`Cannot emit the event: ${proble
  * @property {number} bytes Of `text` in UTF-8.
  */
 
+/** What the owner adds to the envelope. Without one the sequence is `null`, which is longer than a first number. */
+export const ownerBytes = (owner) => bytesOf(`"owner":${JSON.stringify(owner ?? null)},`) + (owner ? 0 : 3);
+
 /**
  * @param {string} id the event's id in the outbox, and its `event_id` unless it has one
  * @returns {SerializedEvent}
@@ -91,10 +94,11 @@ export function serializeEvent(id, { type, data, headers, versions, ...given }) 
     throw invalid("its type is reserved for the service's own events", "Give a type of your own.");
   }
   checkForms({ data, versions });
-  const dataText = serializeData(data, MAX_CONTENT_BYTES - type.length);
+  const headBytes = type.length + ownerBytes(fields.owner);
+  const dataText = serializeData(data, MAX_CONTENT_BYTES - headBytes);
   const extras = (headers ?? versions ?? null) === null
     ? ""
-    : serializeExtras({ headers, versions }, bytesOf(type + dataText));
+    : serializeExtras({ headers, versions }, headBytes + bytesOf(dataText));
   const text = `${JSON.stringify({ ...fields, type }).slice(0, -1)}${extras},"data":${dataText}}`;
   const line = fields.owner === undefined ? id : JSON.stringify([fields.tenant, fields.owner]);
   return { line, text, bytes: bytesOf(text) };

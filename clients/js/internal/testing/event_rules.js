@@ -1,7 +1,7 @@
 /** The service's rules for an event's fields, as far as they do not depend on what it has stored. */
 import { extrasBytes, extrasProblem } from "../extras.js";
 import { kindOf } from "../json.js";
-import { bytesOf, matches, MAX_CONTENT_BYTES, OPTIONAL_FIELDS, TYPE } from "../outbox/event.js";
+import { bytesOf, matches, MAX_CONTENT_BYTES, OPTIONAL_FIELDS, ownerBytes, TYPE } from "../outbox/event.js";
 
 /**
  * The body of an error response.
@@ -37,11 +37,11 @@ export function checkEvent(event) {
     if (value !== null && !isValid(value)) return invalid(name, "is not valid", fix);
   }
   const problem = extrasProblem({ headers, versions }),
-    room = MAX_CONTENT_BYTES - bytesOf(type + JSON.stringify(data));
+    room = MAX_CONTENT_BYTES - ownerBytes(event.owner) - bytesOf(type + JSON.stringify(data));
   if (problem !== undefined) return invalid(...problem);
   if (extrasBytes(event) <= room) return undefined;
   if (room >= 0) {
     return invalid(versions ? "versions" : "headers", `must fit into the ${room} bytes that the data leaves`);
   }
-  return invalid("data", `must be at most ${MAX_CONTENT_BYTES} bytes, together with the type`);
+  return invalid("data", `must be at most ${MAX_CONTENT_BYTES} bytes, together with the type and the owner`);
 }

@@ -73,10 +73,11 @@ def check_event(event: object) -> Optional[Json]:
         is_valid, rule = FIELDS[name]
         if (value is not None or name == "type") and not is_valid(value):
             return invalid(name, rule)
-    room = MAX_CONTENT_BYTES - len((event["type"] + to_json(event["data"])).encode(errors="replace"))
+    counted = f'{event["type"]}"owner":{to_json(event.get("owner"))},{to_json(event["data"])}'
+    room = MAX_CONTENT_BYTES - len(counted.encode(errors="replace"))
     if room >= 0:
         return _check_extras(event.get("headers") or {}, event.get("versions") or {}, room)
-    return invalid("data", f"must be at most {MAX_CONTENT_BYTES} bytes, together with the type")
+    return invalid("data", f"must be at most {MAX_CONTENT_BYTES} bytes, together with the type and the owner")
 
 
 def _check_extras(headers: Json, versions: Json, room: int) -> Optional[Json]:

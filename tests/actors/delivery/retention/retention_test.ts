@@ -260,7 +260,8 @@ fullSizeTest(
       let most = 0;
       w.first.kv.beforeCommit = (touched) => void (most = Math.max(most, touched.length));
       const oneStep = { pace: async () => Infinity, checkpoint: () => false };
-      const d = { kv: w.first.kv, committer: w.first.system.committer, now: w.now };
+      const { committer, directory } = w.first.system,
+        d = { kv: w.first.kv, committer, directory, now: w.now };
       const deleted: number[] = [];
       for (let count = -1; count !== 0;) deleted.push(count = (await w.done(retain(d, oneStep))).deleted);
       w.first.kv.beforeCommit = null;
@@ -291,7 +292,7 @@ Deno.test("retention: a sweep between two passes reads one row, and a pass that 
     await w.endpoint(tenant, URL);
     for (let i = 0; i < 5; i++) await w.append(tenant, 60);
     await w.advance(5 * SECOND_MS);
-    const d = { kv: w.first.kv, committer: w.first.system.committer, now: w.now };
+    const { committer, directory } = w.first.system, d = { kv: w.first.kv, committer, directory, now: w.now };
     const reads = async () => {
       const before = w.first.kv.reads;
       await w.done(retain(d));

@@ -8,7 +8,8 @@ import { fullSizeTest } from "../../../support/sizes.ts";
 
 const nested = (levels: number): unknown => range(levels).reduce<unknown>((inner) => [inner], 1);
 /** With its quotes and the type, it is as much as an event may have. */
-const LARGEST_TEXT = "x".repeat(524_086 - TYPE.length - 2);
+/** Without an owner. One of 256 bytes leaves 251 fewer. */
+const LARGEST_TEXT = "x".repeat(524_070 - TYPE.length - 2);
 
 Deno.test(
   "O1: a rollback leaves no event, table or alarm, and the next commit is sent",
@@ -42,7 +43,7 @@ Deno.test(
       [[TENANT, TYPE, { n: 1n }], /n is a bigint/],
       [[TENANT, TYPE, { "\ud83d": 1 }], /surrogate/],
       [[TENANT, TYPE, nested(62)], /deeper than 61/],
-      [[TENANT, TYPE, `${LARGEST_TEXT.slice(1)}é`], /524077 bytes, and 524076 are allowed/],
+      [[TENANT, TYPE, `${LARGEST_TEXT.slice(1)}é`], /524061 bytes, and 524060 are allowed/],
       [[TENANT, TYPE, {}, 1001], /options are not an object/],
       [[TENANT, TYPE, {}, { owner: "" }], /"owner" is not valid/],
       [[TENANT, TYPE, {}, { owner: "é".repeat(129) }], /"owner" is not valid/],
@@ -69,7 +70,8 @@ fullSizeTest(
   "outbox: the service accepts events at each limit of emit, in requests within its own",
   withRig(async (rig) => {
     const longest = "é".repeat(128), channels = range(10).map((n) => `${n}`.repeat(128));
-    const all = [nested(61), LARGEST_TEXT, LARGEST_TEXT, "é".repeat(200_000), "é".repeat(200_000), null];
+    const largest = LARGEST_TEXT.slice(251);
+    const all = [nested(61), largest, largest, "é".repeat(200_000), "é".repeat(200_000), null];
     for (const data of all) rig.outbox.emit(longest, TYPE, data, { owner: longest, channels });
     for (const n of range(1_001)) rig.emit("a", n);
     await rig.advance(10);
