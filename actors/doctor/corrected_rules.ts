@@ -23,7 +23,7 @@ import { reachedAt } from "../../lib/store/versions/schema.ts";
 import { settingConflicts } from "../accounts/endpoints/settings/conflicts.ts";
 import { allSources } from "../accounts/sources/declared.ts";
 import { recentData } from "../accounts/subscriptions/filter_warnings.ts";
-import { READY } from "../delivery/transform/ready.ts";
+import { isReadyCode } from "../delivery/transform/ready.ts";
 import { slipOf } from "../delivery/transform/result_fields.ts";
 import { type Finding, warning } from "./finding.ts";
 
@@ -105,7 +105,7 @@ export class CorrectedRules {
     const stored = version && (await this.d.kv.get(transformationKeys.transformation(row.id, version))).value;
     if (!stored || stored.code === null || stored.created_at >= this.since) return [];
     const { code } = stored;
-    if (Object.values(READY).some((ready) => ready.code === code)) return [];
+    if (isReadyCode(code)) return [];
     const faults = (stored.strict ? await this.d.outlineOf(code, row) : []).flatMap((field) =>
       slipOf(field) ?? []
     );

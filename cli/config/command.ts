@@ -78,9 +78,9 @@ async function runFile(line: Line, applies: boolean): Promise<Change[]> {
   const risks = changes.flatMap(risksOf);
   // A viewer's key may compare.
   if (applies) file.refuse(plan.missingPermissions);
-  else {warnings.push(
-      ...plan.missingPermissions.map((one) => ({ ...one, message: `${one.message} to be applied` })),
-    );}
+  for (const { path, message } of plan.missingPermissions) {
+    warnings.push({ path, message: `${message} to be applied` });
+  }
   line.warn(warnings);
   if (applies) {
     await confirmBreaking(line, risks);

@@ -3,7 +3,7 @@
  * or time. It ends none that may do more. `by` is the calling key. When it is null, the caller is a command on the machine itself,
  * which has no such bounds.
  */
-import { ApiError, invalidRequest, notFound } from "../../../lib/errors.ts";
+import { invalidRequest, invalidState, notFound } from "../../../lib/errors.ts";
 import type { Id, IdentityId, PartnerId, TenantId } from "../../../lib/ids.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import type { FieldChange } from "../../../lib/store/rows/audit.ts";
@@ -112,8 +112,7 @@ export async function rotateKey(
     const { row: old, lookup, versionstamp, tenant } = await readKey(d.kv, id, by);
     const now = d.now();
     if (old.revoked_at !== null || old.expires_at !== null && old.expires_at <= now) {
-      throw new ApiError(
-        "invalid_state",
+      throw invalidState(
         "Cannot rotate this key: it is no longer valid.",
         "Create a new key.",
       );
@@ -121,8 +120,7 @@ export async function rotateKey(
     if (by !== null) refuseWider("rotate", old, by);
     // A second new key would inherit the end of the first overlap as its expiry.
     if (old.replaced_by !== undefined) {
-      throw new ApiError(
-        "invalid_state",
+      throw invalidState(
         `Cannot rotate this key: ${old.replaced_by} has replaced it already.`,
         "Rotate that key instead. To end this one now, revoke it.",
       );

@@ -6,7 +6,7 @@ import { cleanText } from "../../../lib/text/text.ts";
 import { shareKeyOfEndpoint } from "../model/share_key.ts";
 import { type Run, runCodeNow } from "./output.ts";
 import { ownCodeRefused } from "./own_code.ts";
-import { READY } from "./ready.ts";
+import { isReadyCode } from "./ready.ts";
 import { fieldWarnings, readFields, slipOf } from "./result_fields.ts";
 
 /**
@@ -41,7 +41,7 @@ export async function codeWarnings(
   code: string | null | undefined,
   path: string,
 ): Promise<FieldError[]> {
-  if (!code || Object.values(READY).some((ready) => ready.code === code)) return [];
+  if (!code || isReadyCode(code)) return [];
   const ignored = await returnedFields(sandbox, endpoint, code);
   const slips = ignored.flatMap((field) => slipOf(field) ?? []);
   if (!/body|cancel/.test(code)) {

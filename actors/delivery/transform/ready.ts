@@ -8,3 +8,6 @@ export const READY = Object.fromEntries(
     name,
   ) => [name, { title: CHAT_SERVICES[name].title, code: CHAT_SERVICES[name].template }]),
 ) as Record<ReadyName, { title: string; code: string }>;
+
+export const isReadyCode = (code: string): boolean =>
+  Object.values(READY).some((ready) => ready.code === code);

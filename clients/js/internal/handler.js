@@ -117,8 +117,8 @@ async function sendable(response) {
   return new Response(body.length > 0 ? body : null, { status: response.status, headers });
 }
 
-/** @param {unknown} value */
 const FAILED_STATUS = /^(error|fail(ed|ure)?|rejected|[45]\d\d)$/i;
+/** @param {unknown} value */
 const isErrorStatus = (value) => Number.isInteger(value) && value >= 400 && value < 600;
 
 /**

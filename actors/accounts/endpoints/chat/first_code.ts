@@ -6,7 +6,7 @@ import type { KeyRow } from "../../../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { transformationKeys } from "../../../../lib/store/rows/transformations.ts";
 import { checkCode } from "../../../delivery/transform/check_code.ts";
-import { READY } from "../../../delivery/transform/ready.ts";
+import { isReadyCode } from "../../../delivery/transform/ready.ts";
 import { checkChatCode } from "./check_fit.ts";
 
 /** `passesOnInput`: the request may be a customer's, whatever the key's level. */
@@ -24,7 +24,7 @@ export async function withFirstCode(
 ): Promise<{ row: EndpointRow; writes: Write[] }> {
   if (code === undefined) return { row, writes: [] };
   checkChatCode(row, code, "transformation");
-  if (!Object.values(READY).some((ready) => ready.code === code)) {
+  if (!isReadyCode(code)) {
     invariant(d.sandbox !== undefined, "whoever gives code has a sandbox");
     await checkCode(d.sandbox, { endpoint: row, code }, "transformation.code");
   }
