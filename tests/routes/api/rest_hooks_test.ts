@@ -27,6 +27,9 @@ Deno.test(
     assert.deepEqual((await listed()).toReversed(), [...gone.slice(1), ...active], "the oldest is deleted");
     refused(await subscribe(), 422, "webhook_limit_reached");
 
+    const disabled = await api.call("PATCH", `/v1/webhooks/${gone[1]}`, { key, body: { enabled: false } });
+    assert.deepEqual([disabled.status, disabled.body.disabled_reason], [200, "gone"], "it needs no room");
+
     const enable = () => api.call("PATCH", `/v1/webhooks/${gone[1]}`, { key, body: { enabled: true } });
     refused(await enable(), 422, "webhook_limit_reached");
     await api.call("DELETE", `/v1/webhooks/${active[0]}`, { key });

@@ -5,6 +5,7 @@ import { setRow } from "../../../../lib/store/kv.ts";
 import { endpointKeys, endpointRow, perSecond } from "../../../../lib/store/rows/endpoints.ts";
 import { withoutStreak } from "../../../delivery/endpoints/health.ts";
 import { withThrottleLifted } from "../../../delivery/endpoints/throttle.ts";
+import { isGone } from "../limit.ts";
 import { nullableColumn, setting } from "./setting.ts";
 
 export const pacingSettings = {
@@ -72,7 +73,8 @@ export const stateSettings = {
     create: z.boolean().optional().meta({ description: "False creates it disabled. Default: true." }),
     update: z.boolean().optional(),
     async apply(row, enabled, { d, old, checks, writes }) {
-      if (enabled === undefined) return row;
+      // One that is gone stays so. With another reason it would need room under the limit.
+      if (enabled === undefined || !enabled && isGone(row)) return row;
       const health = enabled && old ? await d.kv.get(endpointKeys.health(row.id)) : null;
       if (health?.value && health.value.consecutive_failures > 0) {
         checks.push({ key: health.key, versionstamp: health.versionstamp });
