@@ -43,6 +43,7 @@ function differenceOf(
   sent: Sent,
 ): "type" | "channels" | "data" | "versions" | null {
   if (stored !== null && type !== sent.type) return "type";
+  // A repeat with fewer channels is meant for no endpoint that the first event did not reach.
   if (stored !== null && !new Set(sent.channels).isSubsetOf(new Set(stored.channels))) return "channels";
   const data = dataText(sent.data);
   if (!stored?.body) return checksum === undefined || checksum === dataChecksum(data) ? null : "data";

@@ -6,7 +6,7 @@ import { createHmac } from "node:crypto";
 import { rfc3339 } from "../../../lib/events/envelope.ts";
 import type { Ids } from "../../../lib/ids.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
-import { invariant } from "../../../lib/errors.ts";
+import { ID_CONFLICT, invariant } from "../../../lib/errors.ts";
 import { invisibleProblem, withoutInvisible } from "../../../lib/json/invisible.ts";
 import { PG_FAULTS, type PgFault } from "../../../lib/postgres/faults.ts";
 import type { Committer } from "../../../lib/store/commit/committer.ts";
@@ -161,12 +161,12 @@ export function makeOutboxes(
 
 /** SQL that corrects an event where it waits. It is tried again at once. */
 export function correction(
-  { id, tenant, message }: Record<"id" | "tenant" | "message", string>,
+  { id, tenant, code, message }: Record<"id" | "tenant" | "code" | "message", string>,
 ): string {
   const problem = invisibleProblem(tenant);
   const change = problem !== null && message.includes(problem)
     ? `tenant = ${sqlText(withoutInvisible(tenant))}`
-    : message.includes("its event_id belongs to")
+    : code === ID_CONFLICT
     ? "event_id = '…'"
     : isForUnknownType(message) || /(^|: )type: /.test(message)
     ? "type = '…'"

@@ -33,7 +33,7 @@ export async function withResume(
   }
   const { failed_since = 0, ...row } = changed;
   if (!row.enabled) return { row: { ...row, failed_since }, writes: [] };
-  if (!resumesWhenEnabled(old) || orderOf(row) === null) return { row, writes: [] };
+  if (orderOf(old) === null || orderOf(row) === null) return { row, writes: [] };
   const recovery = newRecovery(d, row.id, {
     what: ["missed", "dead", "failing"],
     since: Math.max(0, failed_since - FAN_OUT_LAG_MS),
