@@ -9,7 +9,7 @@ import type { VersionList } from "../../lib/store/events/version_list.ts";
 import type { ScopeName } from "../../lib/store/rows/tenants.ts";
 import { EXTRAS_VERSION, requireVersion, type StoreFormat } from "../../lib/store/versions/formats.ts";
 import { shortened } from "./custom_types.ts";
-import { checkForm, uncheckedForm } from "./check_form.ts";
+import { checkForm } from "./check_form.ts";
 import type { TypeCache } from "./type_cache.ts";
 
 /** As a producer sent them. */
@@ -54,7 +54,12 @@ export async function checkExtras(
     if (known === null) continue;
     const verdict = await checkForm(known.schema, data, at, budget);
     if (verdict instanceof ApiError) throw verdict;
-    if (verdict === "unchecked") warnings.push(uncheckedForm(at, type));
+    if (verdict === "unchecked") {
+      warnings.push({
+        path: at,
+        message: `is not checked, because that version's schema of ${type} takes too long`,
+      });
+    }
   }
   requireVersion(schema, EXTRAS_VERSION, "the headers of events");
   const extras = { headers, forms: forms.sort((a, b) => a.rank - b.rank) };

@@ -2,7 +2,7 @@
  * Checks one form of an event against the schema of a payload version. A form is never refused for the time that this
  * takes: the check has the request's spare budget, which keeps L1, and a check that runs out of it is given up.
  */
-import { ApiError, type FieldError } from "../../lib/errors.ts";
+import { ApiError } from "../../lib/errors.ts";
 import type { CompiledSchema } from "../../lib/json_schema/compile.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import { checkData } from "./check_data.ts";
@@ -27,8 +27,3 @@ export async function checkForm(
     return error;
   }
 }
-
-export const uncheckedForm = (path: string, type: string): FieldError => ({
-  path,
-  message: `is not checked, because that version's schema of ${type} takes too long or cannot be used`,
-});

@@ -13,7 +13,7 @@ import { type Budget, untimed } from "../../lib/runtime/budget.ts";
 import type { NewExtras } from "../../lib/store/events/payload/extras.ts";
 import { type ScopeName, scopeNamed, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import type { CheckedExtras, ExtrasDeps } from "./check_extras.ts";
-import { checkForm, uncheckedForm } from "./check_form.ts";
+import { checkForm } from "./check_form.ts";
 import { shortened } from "./custom_types.ts";
 import { maskedPath } from "./masked_path.ts";
 
@@ -42,6 +42,10 @@ type Gap = Omit<MissingForm, "error" | "unused">;
 type Deps = ExtrasDeps & { audience: AudienceDeps };
 
 const MAX_ERROR_CHARS = 200;
+const NOT_KNOWN_TO_FIT = {
+  unchecked: "its check takes too long",
+  unusable: "that schema is invalid, so no form can be checked",
+};
 
 /**
  * @param described the names in the type's `schemas`
@@ -61,12 +65,8 @@ export async function checkMissingForms(
   for (const gap of needed.union(new Set(gaps))) {
     const verdict = await checkSubstitute(d, whose, event, gap, budget), isNeeded = needed.has(gap);
     if (verdict === "valid") continue;
-    if (verdict === "no_schema") {
-      if (isNeeded) warnings.push(uncheckedForm(`${path}versions.${gap.version}`, type));
-      continue;
-    }
     // A form that is not known to fit is not sent either.
-    const error = verdict === "unchecked" ? "its check takes too long" : summaryOf(verdict);
+    const error = verdict instanceof ApiError ? summaryOf(verdict) : NOT_KNOWN_TO_FIT[verdict];
     missing.push({ ...gap, error, ...!isNeeded && { unused: true } });
   }
   warnings.push(...missingFormFaults(type, missing, path));
@@ -126,12 +126,14 @@ async function checkSubstitute(
   { type, data, raw_type, extras }: FormedEvent,
   gap: Gap,
   budget: Budget,
-): Promise<Awaited<ReturnType<typeof checkForm>> | "no_schema"> {
+): Promise<Awaited<ReturnType<typeof checkForm>> | "unusable"> {
   const known = await cache.findVersion(whose, type, gap.version, budget).catch((error: unknown) => {
-    if (error instanceof ApiError && !error.retryable) return null; // The schema is older than the list, and invalid.
+    // The schema is older than the list, and invalid.
+    if (error instanceof ApiError && !error.retryable) return "unusable" as const;
     throw error;
   });
-  if (known === null) return "no_schema";
+  if (known === "unusable") return known;
+  if (known === null) return "valid"; // The type has just been deleted, and its schemas with it.
   const form = extras?.forms.find(({ rank }) => rank > gap.rank);
   if (form !== undefined) return await checkForm(known.schema, form.data, `versions.${form.name}`, budget);
   const verdict = await checkForm(known.schema, data, "data", budget);

@@ -4,6 +4,7 @@
  */
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
+import type { KvKey } from "../../lib/store/key.ts";
 import { getAll, type Kv, type KvListSelector } from "../../lib/store/kv.ts";
 import {
   readType,
@@ -44,7 +45,7 @@ export async function* typeRows(
   { kv, timers }: ListDeps,
   selector: KvListSelector<EventTypeRow>,
   reverse = false,
-): AsyncGenerator<TypeEntry, undefined> {
+): AsyncGenerator<TypeEntry & { key: KvKey }, undefined> {
   let count = 0;
   for await (const entry of kv.list(selector, { reverse, batchSize: TYPES_PER_READ })) {
     yield entry;

@@ -264,9 +264,14 @@ export const tooSlow = (path: string, type: string): ApiError =>
 const unusable = (name: string): ApiError =>
   new ApiError("internal_error", `Cannot use the schema of ${name}.`, "Register the type again.");
 
-/** @param errors of the compiler, whose paths begin with `schema` */
+/** @param error of the compiler, whose path begins with `schema` */
+export const inSchemas = (version: string, { path, message }: FieldError): FieldError => ({
+  path: path.replace(/^schema/, `schemas.${version}`),
+  message,
+});
+
 export const unusableVersion = (type: string, version: string, errors: FieldError[]): ApiError =>
   invalidRequest(
-    errors.map(({ path, message }) => ({ path: path.replace(/^schema/, `schemas.${version}`), message })),
+    errors.map((error) => inSchemas(version, error)),
     `Correct the schema that the type ${type} has for the payload version ${version}.`,
   );

@@ -56,6 +56,7 @@ export async function* sendEntries(
       entries: batch,
       payload_versions,
       ...batch[0]!.section === "endpoints" && { types, endpoints, changed_types },
+      ...batch[0]!.section === "payload_versions" && { changed_types },
       ...batch[0]!.section === "sources" && sourceOptions(file, batch[0]!, prunes),
     };
     const { results } = await api.call("POST", `/v1/config/${mode}`, body).catch((error) => {

@@ -9,6 +9,7 @@ import type { VersionListRow } from "../../lib/store/rows/payload_versions.ts";
 import { type Route, route } from "../server/table.ts";
 import { endpointsByVersion } from "../../actors/accounts/payload_versions/usage.ts";
 import { unlistedSchemasOfPlatform } from "../../actors/event_types/unlisted_schemas.ts";
+import { requireUsableSchemas } from "../../actors/event_types/unusable_schemas.ts";
 import type { ListDeps } from "../../actors/event_types/seen_types.ts";
 
 const versionNames = z.array(versionName).max(MAX_PAYLOAD_VERSIONS, { abort: true }).superRefine(
@@ -60,6 +61,7 @@ export const payloadVersionRoutes: Route<VersionDeps & ListDeps>[] = [
       "Replace the list of payload versions. A change that would move endpoints to another version gets 409.",
     body: versionsGiven,
     handler: async ({ body, key, services, budget }) => {
+      await requireUsableSchemas(services, body.versions, budget);
       const row = await setVersions(services, body, key);
       const warnings = await unlistedSchemasOfPlatform(services, body.versions, budget);
       return { body: { ...await shown(services, row, key), ...warnings.length > 0 && { warnings } } };

@@ -5,6 +5,7 @@ import {
   type NewVersions,
   setVersions,
 } from "../../../actors/accounts/payload_versions/versions.ts";
+import { requireUsableSchemas } from "../../../actors/event_types/unusable_schemas.ts";
 import { ApiError, invalidRequest } from "../../../lib/errors.ts";
 import { readVersionRow } from "../../../lib/store/events/version_list.ts";
 import { versionsGiven } from "../payload_versions.ts";
@@ -21,6 +22,12 @@ export const payload_versions: Section = {
       throw invalidRequest([{ path: "", message: "can be changed only with a platform key" }]);
     }
     await checkedVersions(services, row, given);
+    await requireUsableSchemas(
+      services,
+      given.versions,
+      entry.budget,
+      entry.isDryRun ? entry.changedTypes : [],
+    );
     return {
       action: old.length === 0 ? "create" : given.versions.length === 0 ? "delete" : "update",
       fields: [{ field: "versions", old, new: given.versions }],
