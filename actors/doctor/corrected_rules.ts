@@ -2,6 +2,7 @@
  * Names the stored endpoints, transformations and schemas on which a corrected rule of format 11 has an effect. Only
  * those that were saved under the earlier rules are named, so saving one again ends its finding.
  */
+import { sendsEnvelopeToWorkflow, urlProblemOf } from "../../lib/destinations/chat/url_problem.ts";
 import { kindOf } from "../../lib/destinations/kinds.ts";
 import { compileFilter, fieldsWithSeveralConditions } from "../../lib/filter/compile.ts";
 import { readLargeJson } from "../../lib/json/large.ts";
@@ -11,6 +12,7 @@ import { isObject } from "../../lib/json_schema/run.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import type { ResultField } from "../../lib/runtime/ports.ts";
 import { readType } from "../../lib/store/events/type_row.ts";
+import { readVersions } from "../../lib/store/events/version_list.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
@@ -20,12 +22,14 @@ import type { ScopeName, TenantRow } from "../../lib/store/rows/tenants.ts";
 import { codeVersionOf, transformationKeys } from "../../lib/store/rows/transformations.ts";
 import { FORMAT_11 } from "../../lib/store/versions/formats.ts";
 import { reachedAt } from "../../lib/store/versions/schema.ts";
+import { UNKNOWN_WORKFLOW } from "../accounts/endpoints/chat/check_fit.ts";
 import { settingConflicts } from "../accounts/endpoints/settings/conflicts.ts";
 import { allSources } from "../accounts/sources/declared.ts";
 import { recentData } from "../accounts/subscriptions/filter_warnings.ts";
 import { isReadyCode } from "../delivery/transform/ready.ts";
 import { slipOf } from "../delivery/transform/result_fields.ts";
-import { type Finding, warning } from "./finding.ts";
+import { unusableSchemas } from "../event_types/unusable_schemas.ts";
+import { failed, type Finding, warning } from "./finding.ts";
 
 export interface CorrectedRulesDeps {
   kv: Kv;
@@ -58,6 +62,7 @@ export class CorrectedRules {
     return [
       ...row.updated_at < this.since ? await this.#checkFilter(row) : [],
       ...row.updated_at < this.since ? await this.#checkSources(row) : [],
+      ...row.updated_at < this.since ? checkChat(row) : [],
       ...await this.#checkCode(row),
       ...settingConflicts(row).map(({ path, message }) =>
         warning(CHECK, `${row.id}: ${path} ${message}`, "Change the endpoint's settings.")
@@ -121,7 +126,15 @@ export class CorrectedRules {
 
   async *checkTypes(): AsyncGenerator<Finding> {
     if (this.since === 0) return;
-    const { kv, budget: { run } } = this.d;
+    const { kv, budget: { run } } = this.d, versions = (await readVersions(kv)).map(({ name }) => name);
+    for await (const { whose, type, version, error } of unusableSchemas(this.d, versions, this.d.budget)) {
+      yield failed(
+        CHECK,
+        `endpoints of the payload version ${version} get no events of the type ${type} of ${whose}, ` +
+          `because ${error.path} ${error.message}`,
+        "Correct or remove that schema.",
+      );
+    }
     for await (const { key, value, versionstamp } of kv.list({ prefix: eventKeys.allEventTypes() })) {
       if (value.updated_at >= this.since) continue;
       const whose = key[1] as ScopeName, type = await readType(kv, whose, { value, versionstamp });
@@ -137,6 +150,18 @@ export class CorrectedRules {
       );
     }
   }
+}
+
+/** Such an endpoint delivers as it did, but a new one would be refused. */
+function checkChat(row: EndpointRow): Finding[] {
+  const problem = urlProblemOf(row);
+  if (problem !== null && !problem.isDoubt) {
+    const mend = "Correct the URL, or replace the endpoint with one that has the chat's integration.";
+    return [warning(CHECK, `${row.id}: url ${problem.message}`, mend)];
+  }
+  if (!sendsEnvelopeToWorkflow(row)) return [];
+  const mend = "For Teams, replace the endpoint with one that has that integration. Otherwise save it again.";
+  return [warning(CHECK, `${row.id}: url ${UNKNOWN_WORKFLOW}`, mend)];
 }
 
 /** Any word of the code may be the name of a header that it returns. */

@@ -15,11 +15,10 @@ import { changesOf } from "../../audit/changes.ts";
 import { checkCode } from "../../delivery/transform/check_code.ts";
 import { isLenientCode } from "../../delivery/transform/lenient_code.ts";
 import { withChangeEvents } from "./change_events.ts";
-import { demandCodeRemovable } from "./chat/integration.ts";
 import { changed, type EndpointDeps, live } from "./endpoints.ts";
 import { eventsWaiting } from "../../delivery/transform/waiting_for_code.ts";
 import { resolvedWrites } from "../../delivery/endpoints/resolved_incidents.ts";
-import { checkChatCode } from "./chat/check_fit.ts";
+import { checkChatCode, demandCodeRemovable } from "./chat/check_fit.ts";
 import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
 
 /**

@@ -6,6 +6,7 @@ import type { UrlTraits } from "../../store/rows/endpoints.ts";
 import type { DestinationKind } from "../kind.ts";
 import { webhook } from "../webhook/kind.ts";
 import fields from "./fields.js" with { type: "text" };
+import type { UrlProblem } from "./url_problem.ts";
 
 export interface ChatService extends DestinationKind {
   /** A module that imports `fields.js` in its first line. `chatKind` joins the two. */
@@ -26,12 +27,14 @@ export interface ChatService extends DestinationKind {
   publicPath?: RegExp;
   /** A copied URL as it is to be used. */
   normalizeUrl?(copied: string): string;
-  /** Why a URL will probably post nothing. Each completes "The URL …". */
+  /** Its URLs also start workflows that have nothing to do with the chat, and that may read an envelope. */
+  sharesUrlsWithWorkflows?: true;
+  /** Why a URL will post nothing. Each message completes "The URL …". */
   problems: {
     ofAny?(url: URL): string | null;
-    ofIntegration?(traits: UrlTraits): string | null;
+    ofIntegration?(traits: UrlTraits): Pick<UrlProblem, "message" | "isDoubt"> | null;
     /** Of a plain webhook with this service's URL. An integration solves it. */
-    ofWebhook(traits: UrlTraits, hasCode: boolean): string | null;
+    ofWebhook?(traits: UrlTraits, sendsEnvelope: boolean): string | null;
   };
   /** For pages: how to get the URL, what it looks like, the rate limit, and what a success does not prove. */
   words: { steps: readonly string[]; placeholder: string; limit: string; afterSuccess?: string };

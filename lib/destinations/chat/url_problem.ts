@@ -1,4 +1,4 @@
-/** Why an endpoint will probably post nothing to its chat. Such an endpoint is saved all the same. Pure. */
+/** Why an endpoint will post nothing to its chat. Pure. */
 import type { EndpointRow, UrlTraits } from "../../store/rows/endpoints.ts";
 import { codeVersionOf } from "../../store/rows/transformations.ts";
 import { CHAT_SERVICES, type Integration, serviceOf, traitsOfUrl } from "./services.ts";
@@ -8,30 +8,49 @@ export interface UrlProblem {
   /** Completes "The URL …". It never repeats the URL. */
   message: string;
   /** Creating the endpoint as an integration solves it. */
-  needsIntegration: boolean;
+  needsIntegration?: true;
+  /** The URL may be right, and if it is not, its deliveries fail where everybody sees it. */
+  isDoubt?: true;
 }
 
-export function urlProblemOf(row: EndpointRow): UrlProblem | null {
+/** @param hasCode whether the endpoint has a transformation, or gets one */
+export function urlProblemOf(row: EndpointRow, hasCode = codeVersionOf(row) !== null): UrlProblem | null {
   const service = serviceOf(row);
   if (service === null) return null;
   const url = new URL(row.url), { problems } = CHAT_SERVICES[service];
   const traits = row.url_traits ?? traitsOfUrl(row.url);
-  const problem = (message: string | null, needsIntegration = false): UrlProblem | null =>
-    message === null ? null : { service, message, needsIntegration };
-  return problem(problems.ofAny?.(url) ?? null) ??
-    (row.integration === undefined
-      ? problem(problems.ofWebhook(traits, codeVersionOf(row) !== null), true)
-      : problem(mismatch(service, url, traits)));
+  const ofAny = problems.ofAny?.(url);
+  if (ofAny) return { service, message: ofAny };
+  if (row.integration !== undefined) return mismatch(service, url, traits);
+  const message = problems.ofWebhook?.(traits, sendsEnvelope(row, hasCode));
+  return message ? { service, message, needsIntegration: true } : null;
 }
 
-function mismatch(integration: Integration, url: URL, traits: UrlTraits): string | null {
-  const { title, hosts, problems } = CHAT_SERVICES[integration], found = traits.service as Integration | null;
-  if (found !== null && found !== integration) {
-    return `is of ${CHAT_SERVICES[found].title}, but the messages are made for ${title}`;
+/**
+ * Whether the endpoint sends envelopes to a workflow that may be a chat's. That one acknowledges an envelope and drops
+ * it, and only the endpoint's author knows what the workflow does.
+ */
+export function sendsEnvelopeToWorkflow(row: EndpointRow, hasCode = codeVersionOf(row) !== null): boolean {
+  const service = serviceOf(row);
+  return service !== null && CHAT_SERVICES[service].sharesUrlsWithWorkflows === true &&
+    row.integration === undefined && sendsEnvelope(row, hasCode);
+}
+
+const sendsEnvelope = (row: EndpointRow, hasCode: boolean): boolean => !hasCode && row.body !== "data";
+
+function mismatch(service: Integration, url: URL, traits: UrlTraits): UrlProblem | null {
+  const { title, hosts, problems } = CHAT_SERVICES[service], found = traits.service as Integration | null;
+  if (found !== null && found !== service) {
+    const message = `belongs to ${CHAT_SERVICES[found].title}, but the messages are made for ${title}`;
+    return { service: found, message, needsIntegration: true };
   }
   if (!hosts.test(url.hostname)) {
-    return `is not at a host of ${title}. That is right only for a proxy or a test`;
+    const message = `is not at a host of ${title}. That is right only for a proxy or a test`;
+    return { service, message, isDoubt: true };
   }
-  if (found === null) return `is not a webhook's URL, though it is at a host of ${title}`;
-  return problems.ofIntegration?.(traits) ?? null;
+  if (found === null) {
+    return { service, message: `is not a webhook's URL, though it is at a host of ${title}` };
+  }
+  const problem = problems.ofIntegration?.(traits);
+  return problem ? { service, ...problem } : null;
 }

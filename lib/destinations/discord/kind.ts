@@ -17,8 +17,8 @@ export const discord: ChatService = chatKind({
     headers: { ...headers, "user-agent": discordUserAgent(headers["user-agent"]!) },
   }),
   problems: {
-    ofWebhook({ waits }, hasCode) {
-      if (!hasCode) return "is Discord's, which cannot read an event's envelope";
+    ofWebhook({ waits }, sendsEnvelope) {
+      if (sendsEnvelope) return "belongs to Discord, which cannot read an event's envelope";
       return waits
         ? null
         : "lacks wait=true, so Discord also responds with success for a message that it drops";

@@ -13,12 +13,13 @@ export const slack: ChatService = chatKind({
   publicPath: /^\/services\/T\w+\/B\w+\/(?=.)/,
   problems: {
     ofIntegration: ({ incoming }) =>
-      incoming
-        ? null
-        : "is not an incoming webhook's. A Slack workflow takes only its own variables: change the code to send those",
+      incoming ? null : {
+        message: "belongs to a Slack workflow, which takes only its own variables. " +
+          "Use an incoming webhook, or send those variables from a plain endpoint with a transformation",
+      },
     // A workflow takes any JSON.
-    ofWebhook: ({ incoming }, hasCode) =>
-      incoming && !hasCode ? "is Slack's, which cannot read an event's envelope" : null,
+    ofWebhook: ({ incoming }, sendsEnvelope) =>
+      incoming && sendsEnvelope ? "belongs to Slack, which cannot read an event's envelope" : null,
   },
   words: {
     steps: [

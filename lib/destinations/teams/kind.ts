@@ -15,15 +15,18 @@ export const teams: ChatService = chatKind({
     /\.(logic\.azure\.(com|us)|api\.(\w+\.)?powerplatform\.(com|microsoft\.us))$|(^|\.)(webhook|outlook)\.office(365)?\.(com|us)$/,
   paths: /\/workflows\/|^\/webhook/,
   shape: /\/triggers\/manual\/paths\/invoke\/?\?(.*&)?sig=/,
+  sharesUrlsWithWorkflows: true,
   problems: {
     ofAny: ({ hostname }) =>
       /\.office(365)?\.(com|us)$/.test(hostname)
-        ? "is of a Microsoft 365 connector. Microsoft has retired those: use a workflow's URL"
+        ? "belongs to a Microsoft 365 connector, and Microsoft has retired those. Use a workflow's URL"
         : null,
+    // The endpoint may have credentials instead.
     ofIntegration: ({ signed }) =>
-      signed ? null : 'has no sig parameter. Copy all of it, and let "Anyone" trigger the workflow',
-    ofWebhook: (_, hasCode) =>
-      hasCode ? null : "is a workflow's. One that posts to Teams cannot read an event's envelope",
+      signed ? null : {
+        message: 'has no sig parameter. Copy all of it, and let "Anyone" trigger the workflow',
+        isDoubt: true,
+      },
   },
   words: {
     steps: [

@@ -1,7 +1,6 @@
 /** Chat services in the endpoint routes: who sees a URL, and warnings about one. */
 import { holds } from "../../../actors/accounts/model/reach.ts";
 import type { FieldError } from "../../../lib/errors.ts";
-import { CHAT_SERVICES } from "../../../lib/destinations/chat/services.ts";
 import { urlProblemOf } from "../../../lib/destinations/chat/url_problem.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
@@ -11,9 +10,5 @@ export const seesWholeUrls = (key: KeyRow): boolean =>
 
 export function urlWarnings(row: EndpointRow): FieldError[] {
   const problem = urlProblemOf(row);
-  if (problem === null) return [];
-  const { service, message, needsIntegration } = problem;
-  const way = `. Create the endpoint with "integration": "${service}" instead ` +
-    `(--integration ${service}, or "Add ${CHAT_SERVICES[service].title}" in the console)`;
-  return [{ path: "url", message: needsIntegration ? message + way : message }];
+  return problem === null ? [] : [{ path: "url", message: problem.message }];
 }

@@ -1,5 +1,5 @@
 /** An endpoint that is made for a chat service: its URL, its rate limit and its code follow from the service. */
-import { ApiError, invalidRequest } from "../../../../lib/errors.ts";
+import { invalidRequest } from "../../../../lib/errors.ts";
 import { hasMask, maskedUrl } from "../../../../lib/destinations/chat/masking.ts";
 import {
   CHAT_SERVICES,
@@ -7,7 +7,6 @@ import {
   type Integration,
   serviceOf,
 } from "../../../../lib/destinations/chat/services.ts";
-import { kindOf } from "../../../../lib/destinations/kinds.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 
 export interface IntegrationInput extends ChatTarget {
@@ -44,16 +43,6 @@ export function withChatUrl<T extends { url?: string | undefined }>(patch: T, ol
   const next = { url: patch.url, integration: old.integration };
   if (serviceOf(old) !== null || serviceOf(next) !== null) refuseMask(next.url);
   return { ...patch, url: serviceUrl(next) };
-}
-
-/** @throws ApiError 409 for an integration, which would be sent envelopes without its code */
-export function demandCodeRemovable(row: EndpointRow): void {
-  if (row.integration === undefined) return;
-  throw new ApiError(
-    "invalid_state",
-    `Cannot remove the transformation: ${kindOf(row).title} cannot read an event's envelope.`,
-    "Save other code, or pause or delete the endpoint.",
-  );
 }
 
 const serviceUrl = ({ url, integration }: ChatTarget): string =>

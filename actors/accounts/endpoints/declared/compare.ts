@@ -13,6 +13,7 @@ import type { FieldChange } from "../../../../lib/store/rows/audit.ts";
 import type { CertificatesRow } from "../../../../lib/store/rows/endpoint_auth.ts";
 import { endpointKeys, type EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { withoutValues } from "../../../audit/changes.ts";
+import { requestFormatOf } from "../settings/request_format.ts";
 import { checkChatCode } from "../chat/check_fit.ts";
 import { checkCode } from "../../../delivery/transform/check_code.ts";
 import { isLenientCode } from "../../../delivery/transform/lenient_code.ts";
@@ -80,7 +81,7 @@ export async function compareEndpoint(
 }
 
 /** An update that replaces every setting. */
-function patchOf(old: EndpointRow, given: NewEndpoint & Fields, whole: Fields): EndpointPatch {
+function patchOf(old: EndpointRow, given: NewEndpoint & Fields, whole: NewEndpoint & Fields): EndpointPatch {
   if (old.destination?.kind !== given.destination?.kind) throw cannotChange("destination.kind");
   const patch: Fields = {};
   for (const [name, { update, show }] of declaredSettings) {
@@ -88,9 +89,16 @@ function patchOf(old: EndpointRow, given: NewEndpoint & Fields, whole: Fields): 
     if (update) patch[name] = withNulls(update, value);
     else if (value !== show!(old, true)) throw cannotChange(name);
   }
+  // A default is not the author's word on what a workflow reads.
+  if (given.body === undefined && patch.body === requestFormatOf(old).body) delete patch.body;
   // Only an explicit `enabled: true` overrules the service, which disables an endpoint that keeps failing.
   const enabled = given.enabled ?? (old.enabled || old.disabled_reason === "manual");
-  return { ...patch, replaces: true, enabled: enabled === old.enabled ? undefined : enabled };
+  return {
+    ...patch,
+    replaces: true,
+    code: whole.code ?? null,
+    enabled: enabled === old.enabled ? undefined : enabled,
+  };
 }
 
 const cannotChange = (path: string): ApiError =>

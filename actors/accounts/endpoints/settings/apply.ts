@@ -1,7 +1,6 @@
 /** Runs the list of settings for a create or an update: their checks before the commit, then their changes to the row. */
 import { invalidRequest } from "../../../../lib/errors.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
-import { codeVersionOf } from "../../../../lib/store/rows/transformations.ts";
 import { requireVersion } from "../../../../lib/store/versions/formats.ts";
 import { checkFilterFits } from "../../subscriptions/filter_warnings.ts";
 import { checkChatUrl } from "../chat/check_fit.ts";
@@ -49,7 +48,7 @@ async function checkWholeRow(row: EndpointRow, commit: Commit): Promise<Endpoint
   checkOAuth2Client(row, old);
   if (row.destination) await checkFitsDestination(row, commit);
   checkConflicts(row, old);
-  if (row.url !== old?.url && codeVersionOf(row) !== null) checkChatUrl(row);
+  checkChatUrl(row, commit);
   if (row.filter !== old?.filter && d.filterReviewer) await checkFilterFits(d, row, d.filterReviewer, budget);
   // The reserve covers the reason, so that a full row can still be disabled.
   checkRowSize(old ? { ...row, disabled_reason: old.disabled_reason } : row);

@@ -25,7 +25,7 @@ export interface Edit {
     source?: string | null;
     body?: string;
     paused?: boolean;
-    code?: string;
+    code?: string | null;
     auth?: unknown;
     tls?: unknown;
     headers?: HeaderChanges | null;

@@ -108,7 +108,7 @@ export const transformation = setting({
     description: "The endpoint's code from its first event on. It is never sent an envelope.",
   }),
   async apply(row, _, { d, input, by, writes }) {
-    const coded = await withFirstCode(d, row, input.code, by);
+    const coded = await withFirstCode(d, row, input.code ?? undefined, by);
     writes.push(...coded.writes);
     return coded.row;
   },

@@ -86,24 +86,6 @@ Deno.test(
 );
 
 Deno.test(
-  "chat: a URL that will not post is saved with a warning that says why",
-  scene(async ({ call }) => {
-    const table: [body: Json, warning: RegExp][] = [
-      [{ url: URLS.slack }, /cannot read an event's envelope.*"integration": "slack"/],
-      [{ url: "https://proxy.example.com/a", integration: "teams" }, /not at a host of Teams/],
-      [{ url: "https://discord.com/channels/1/2", integration: "discord" }, /not a webhook's URL/],
-      [{ url: "https://hooks.slack.com/triggers/T1/2/a", integration: "slack" }, /workflow/],
-      [{ url: "https://acme.webhook.office.com/webhookb2/a", integration: "teams" }, /retired/],
-      [{ url: URLS.teams.split("&sp=")[0], integration: "teams" }, /no sig/],
-    ];
-    for (const [body, warning] of table) {
-      const { warnings } = await call("POST", "/v1/webhooks", { events, ...body });
-      assert.match(warnings.find(({ path }: Json) => path === "url").message, warning);
-    }
-  }),
-);
-
-Deno.test(
   "chat: a masked URL never replaces the real one, and a new one of Discord gets its version",
   scene(async ({ api, key, call }) => {
     const { id } = await call("POST", "/v1/webhooks", { integration: "discord", url: URLS.discord, events });
@@ -152,7 +134,9 @@ Deno.test(
     ];
     const ids: string[] = [];
     for (const [i, [integration, status, body]] of table.entries()) {
-      const { id, url } = await w.endpoint(tenant, URLS[integration ?? "discord"] + i, { integration });
+      const { id, url } = integration === null
+        ? await w.endpoint(tenant, `${URLS.discord}${i}?wait=true`, { body: "data" })
+        : await w.endpoint(tenant, URLS[integration] + i, { integration });
       w.net.at(url, responding(status, body));
       ids.push(id);
     }

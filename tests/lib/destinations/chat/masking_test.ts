@@ -14,7 +14,7 @@ Deno.test(
   scene(async ({ w, api, key, tenant, call }) => {
     const list = `/v1/tenants/${tenant.id}/webhooks`, home = `/console/${tenant.id}`;
     const made: Json[] = [];
-    for (const body of [{ url: URLS.teams }, { url: PROXY, integration: "slack" }]) {
+    for (const body of [{ url: URLS.teams, body: "envelope" }, { url: PROXY, integration: "slack" }]) {
       made.push(await call("POST", list, { ...body, events: ["*"] }));
       w.net.at(body.url, responding(410, `Cannot POST ${body.url}`, { location: body.url }));
     }

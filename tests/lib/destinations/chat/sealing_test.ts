@@ -37,7 +37,7 @@ for (const [name, url] of Object.entries({ ...DIALLED, proxied: PROXIED })) {
   Deno.test(`a ${name} URL is in no row from its creation to its deletion`, () =>
     world(async (w) => {
       const site = await siteOf(w), tenant = await w.tenant(), list = `/v1/tenants/${tenant.id}/webhooks`;
-      const create = (): Promise<Json> => once(site, "create", list, { url, events: ["*"] });
+      const create = (): Promise<Json> => once(site, "create", list, { url, events: ["*"], body: "data" });
       const { id, warnings } = await create(), path = `/v1/webhooks/${id}`, svix = `/api/v1/app/${tenant.id}`;
       const rotate = (): Promise<Json> => once(site, "rotate", `${path}/rotate-secret`);
       w.net.at(url, responding(429, `Too much for ${url}`, { "retry-after": "600" }));
@@ -70,7 +70,7 @@ for (const [name, url] of Object.entries({ ...DIALLED, proxied: PROXIED })) {
 Deno.test("a new URL replaces a sealed one, also one with the same mask or that cannot be decrypted", () =>
   world(async (w) => {
     const site = await siteOf(w),
-      { id } = await w.endpoint(await w.tenant(), URLS.slack),
+      { id } = await w.endpoint(await w.tenant(), URLS.slack, { body: "data" }),
       path = `/v1/webhooks/${id}`;
     await w.store.set(endpointKeys.endpoint(id), { ...await rowOf(w, id), url_enc: "lost" });
     assert.match((await site.ok("PATCH", path, { description: "x" })).url, /\*\*\*$/);
@@ -110,7 +110,7 @@ Deno.test("U1: the URLs of format 7 are sealed once every instance has version 8
   const w = new World(store, 1), schema = await openSchema({ kv: store, now: w.now, jobShards: 1 });
   const site = await siteOf(w, await w.isolate({ schema })), { system } = site.isolate;
   const create = (key: string, more: Json = {}): Promise<Json> =>
-    once(site, key, "/v1/webhooks", { url: URLS.slack, events: ["*"], ...more });
+    once(site, key, "/v1/webhooks", { url: URLS.slack, events: ["*"], body: "data", ...more });
   const large = { events: Array.from({ length: 100 }, (_, i) => `t${i}.`.padEnd(250, "x")) };
   for (const type of large.events) {
     await site.ok("PUT", `/v1/event-types/${type}`, { schema: true, example: 1 });

@@ -26,3 +26,9 @@ export const responding = (
   headers,
   body: new TextEncoder().encode(body),
 });
+/** At a chat's own host, and yet no URL that takes its messages. */
+export const OTHER_URLS = {
+  connector: "https://acme.webhook.office.com/webhookb2/a",
+  slackWorkflow: "https://hooks.slack.com/triggers/T1/2/a",
+  discordChannel: "https://discord.com/channels/1/2",
+};

@@ -199,7 +199,10 @@ Deno.test(
     assert.notEqual((await patch({ url: OTHER })).paused_at, null);
     assert.equal(await statusOf("PATCH", "", { require_verification: false }), 400);
     assert.equal((await create()).require_verification, true);
-    assert.equal((await patch({ url: `https://hooks.slack.com${SLACK_PATH}` })).paused_at, null);
+    assert.equal(
+      (await patch({ url: `https://hooks.slack.com${SLACK_PATH}`, body: "data" })).paused_at,
+      null,
+    );
     assert.equal(await statusOf("PATCH", "", { require_verification: true }), 400);
 
     const { secret: key } = await api.key({ level: "tenant", tenant_id: tenant.id });
@@ -216,7 +219,7 @@ Deno.test(
   "verification: a URL that imitates a chat's needs it, again when only its masked part changes",
   scene(async (s) => {
     const url = `https://hooks.example.com${SLACK_PATH}`,
-      { made, verify, patch } = await endpointOf(s, { url });
+      { made, verify, patch } = await endpointOf(s, { url, body: "data" });
     assert.equal(made.require_verification, true);
     s.w.net.at(url, holding(made.secret));
     await verify();

@@ -100,7 +100,7 @@ Deno.test(
   "a key that may not change endpoints sees no chat URL, and one that may not read events no response",
   scene(async (s) => {
     const url = "https://hooks.slack.com/services/T01/B02/verysecretpart";
-    const endpoint = await s.w.endpoint(s.tenant, url);
+    const endpoint = await s.w.endpoint(s.tenant, url, { body: "data" });
     s.w.net.at(url, (_, nth) => nth === 1 ? responseWith(500, "said") : 200);
     const [id] = await s.send(), path = `/attempt/endpoint/${endpoint.id}`;
     await s.send();

@@ -1,5 +1,6 @@
 /** Where an endpoint's events go: its URL, or the fields that its destination kind declares. */
 import type * as z from "zod";
+import { UNKNOWN_WORKFLOW } from "../../../../../actors/accounts/endpoints/chat/check_fit.ts";
 import { storedCredentials } from "../../../../../actors/accounts/endpoints/credentials/url_credentials.ts";
 import { hasMask } from "../../../../../lib/destinations/chat/masking.ts";
 import type { KindName } from "../../../../../lib/destinations/kinds.ts";
@@ -13,6 +14,7 @@ import { Checkbox, Input, type InputSpec, labelsFor, When } from "./input.tsx";
 import type { Part } from "./part.ts";
 
 const REMOVE_CREDENTIALS = "no_credentials";
+const READS_ENVELOPE = "reads_envelope";
 
 export const urlPart: Part = {
   setting: "url",
@@ -31,13 +33,17 @@ export const urlPart: Part = {
       {f.row && f.refusal && storedCredentials(f.row).length > 0 && (
         <Checkbox f={f} name={REMOVE_CREDENTIALS} label="Remove the stored credentials and headers" />
       )}
+      {(f.refusal?.errors.get("url")?.includes(UNKNOWN_WORKFLOW) || f.c.form.has(READS_ENVELOPE)) && (
+        <Checkbox f={f} name={READS_ENVELOPE} label="This workflow reads the event itself" />
+      )}
     </Input>
   ),
-  read({ c: { form }, row }) {
+  read({ c: { form }, row, kind }) {
     const removed = row !== null && form.has(REMOVE_CREDENTIALS) ? storedCredentials(row) : [];
     const url = typed(form, "url");
     if (url === "") throw malformed("is required", "url");
-    return { url, ...Object.fromEntries(removed.map((field) => [field, null])) };
+    const body = kind === "webhook" && form.has(READS_ENVELOPE) && { body: "envelope" };
+    return { url, ...body, ...Object.fromEntries(removed.map((field) => [field, null])) };
   },
   // Where the form gives no credentials, what the API says of them belongs to the URL.
   locate: ({ path, message }, { c }) =>
