@@ -84,8 +84,9 @@ export async function checkedType(
   );
   // The schema of a payload version is enforced, so it must compile.
   const schemas = new Map(Object.entries(plainOf(definition.schemas) ?? {}));
-  const listed = schemas.size === 0 ? [] : d.plannedVersions ?? await readVersions(d.kv);
-  for (const { name: version } of listed) {
+  const stored = schemas.size === 0 ? [] : await readVersions(d.kv), listed = d.plannedVersions ?? stored;
+  // A configuration's types are applied before its list, so they are under both lists.
+  for (const version of new Set([...stored, ...listed].map(({ name }) => name))) {
     const ofVersion = await compileSchemaInPieces(schemas.get(version) ?? {}, run);
     if ("errors" in ofVersion) throw unusableVersion(name, version, ofVersion.errors);
   }

@@ -50,7 +50,7 @@ function type(argument: unknown, { schema, node }: Site): Check | string {
     if ([argument].flat().includes(null)) {
       return 'has null in place of the name of a type: write "null" in quotes';
     }
-    return javascriptTypeProblem(argument) ?? `must be of ${[...KINDS.keys()].join(", ")}`;
+    return javascriptTypeProblem(argument) ?? `must be one of ${[...KINDS.keys()].join(", ")}`;
   }
   let kinds = 0;
   for (const name of names) kinds |= KINDS.get(name)!;

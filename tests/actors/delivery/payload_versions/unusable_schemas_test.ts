@@ -49,5 +49,7 @@ Deno.test(
     const file = { payload_versions: [A, B] };
     assert.match((await o.expectNoWrite(1, "config apply --yes", file)).text, /invalid schema/);
     await o.expect(0, "config apply --yes", { ...file, types: { "order.paid": { schemas: { [A]: {} } } } });
+    const removal = { payload_versions: [A], types: { "order.paid": { schemas: { [B]: INVALID } } } };
+    await o.expectNoWrite(1, "config diff", removal);
   }),
 );
