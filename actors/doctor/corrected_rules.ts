@@ -2,7 +2,7 @@
  * Names the stored endpoints, transformations and schemas on which a corrected rule of format 11 has an effect. Only
  * those that were saved under the earlier rules are named, so saving one again ends its finding.
  */
-import { sendsEnvelopeToWorkflow, urlProblemOf } from "../../lib/destinations/chat/url_problem.ts";
+import { sendsEventsToWorkflow, urlProblemOf } from "../../lib/destinations/chat/url_problem.ts";
 import { kindOf } from "../../lib/destinations/kinds.ts";
 import { compileFilter, fieldsWithSeveralConditions } from "../../lib/filter/compile.ts";
 import { readLargeJson } from "../../lib/json/large.ts";
@@ -159,7 +159,7 @@ function checkChat(row: EndpointRow): Finding[] {
     const mend = "Correct the URL, or replace the endpoint with one that has the chat's integration.";
     return [warning(CHECK, `${row.id}: url ${problem.message}`, mend)];
   }
-  if (!sendsEnvelopeToWorkflow(row)) return [];
+  if (!sendsEventsToWorkflow(row)) return [];
   const mend = "For Teams, replace the endpoint with one that has that integration. Otherwise save it again.";
   return [warning(CHECK, `${row.id}: url ${UNKNOWN_WORKFLOW}`, mend)];
 }

@@ -24,6 +24,7 @@ import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
 /**
  * The caller then lets go on what waits for the endpoint. Else the next sweep does.
  * @param code null takes it away
+ * @param isFitChecked the caller has judged the code together with a change of the endpoint that follows
  * @returns the new version; null when there was no code to take away
  * @throws ApiError 400 for code that does not load, 404, 503
  */
@@ -32,19 +33,20 @@ export async function setTransformation(
   id: EndpointId,
   code: string | null,
   by: Pick<KeyRow, "id" | "name" | "level"> | null,
+  { isFitChecked = false }: { isFitChecked?: boolean } = {},
 ): Promise<TransformationRow | null> {
   const key = endpointKeys.endpoint(id);
   const lenient = code !== null && await isLenientCode(d.kv, id, code);
   if (code !== null) {
     const endpoint = live((await d.kv.get(key)).value);
-    checkChatCode(endpoint, code, "code");
+    if (!isFitChecked) checkChatCode(endpoint, code, "code");
     await checkCode(d.sandbox, { endpoint, code, lenient }, "code");
   }
   return await change(d.committer, id, async () => {
     const { value, versionstamp } = await d.kv.get(key);
     const old = live(value), now = d.now(), version = (old.transformation?.version ?? 0) + 1;
     if (code === null && codeVersionOf(old) === null) return { unit: null, result: null };
-    if (code === null) demandCodeRemovable(old);
+    if (code === null && !isFitChecked) demandCodeRemovable(old);
     const author = by && { id: by.id, name: by.name, level: by.level };
     const made: TransformationRow = {
       version,

@@ -22,21 +22,19 @@ export function urlProblemOf(row: EndpointRow, hasCode = codeVersionOf(row) !== 
   const ofAny = problems.ofAny?.(url);
   if (ofAny) return { service, message: ofAny };
   if (row.integration !== undefined) return mismatch(service, url, traits);
-  const message = problems.ofWebhook?.(traits, sendsEnvelope(row, hasCode));
+  const message = problems.ofWebhook?.(traits, !hasCode && row.body !== "data");
   return message ? { service, message, needsIntegration: true } : null;
 }
 
 /**
- * Whether the endpoint sends envelopes to a workflow that may be a chat's. That one acknowledges an envelope and drops
- * it, and only the endpoint's author knows what the workflow does.
+ * Whether the endpoint sends events as they are to a workflow that may be a chat's. That one acknowledges an event and
+ * drops it, and only the endpoint's author knows what the workflow does. A source's handler exists to get its requests.
  */
-export function sendsEnvelopeToWorkflow(row: EndpointRow, hasCode = codeVersionOf(row) !== null): boolean {
+export function sendsEventsToWorkflow(row: EndpointRow, hasCode = codeVersionOf(row) !== null): boolean {
   const service = serviceOf(row);
   return service !== null && CHAT_SERVICES[service].sharesUrlsWithWorkflows === true &&
-    row.integration === undefined && sendsEnvelope(row, hasCode);
+    row.integration === undefined && row.source === undefined && !hasCode;
 }
-
-const sendsEnvelope = (row: EndpointRow, hasCode: boolean): boolean => !hasCode && row.body !== "data";
 
 function mismatch(service: Integration, url: URL, traits: UrlTraits): UrlProblem | null {
   const { title, hosts, problems } = CHAT_SERVICES[service], found = traits.service as Integration | null;

@@ -21,7 +21,7 @@ export const discord: ChatService = chatKind({
       if (sendsEnvelope) return "belongs to Discord, which cannot read an event's envelope";
       return waits
         ? null
-        : "lacks wait=true, so Discord also responds with success for a message that it drops";
+        : "needs wait=true in its query, or Discord also responds with success for a message that it drops";
     },
   },
   words: {

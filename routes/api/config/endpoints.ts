@@ -186,11 +186,11 @@ async function planUpdate(entry: EntryContext, given: NewEndpoint, old: Endpoint
   if (fields.length === 0) return UNCHANGED;
   const dryRun = { ...services, committer: new DryRunCommitter() };
   if (secret !== undefined) await rotateSecret(dryRun, old.id, DEFAULT_OVERLAP_HOURS, key, secret);
-  if (code === null) await setTransformation(dryRun, old.id, code, key);
+  if (code === null) await setTransformation(dryRun, old.id, code, key, { isFitChecked: true });
   async function write(): Promise<void> {
     // The patch is last, because it may enable the endpoint or point it at a receiver that expects the rest.
     if (secret !== undefined) await rotateSecret(services, old.id, DEFAULT_OVERLAP_HOURS, key, secret);
-    if (code !== undefined) await setTransformation(services, old.id, code, key);
+    if (code !== undefined) await setTransformation(services, old.id, code, key, { isFitChecked: true });
     if (patch !== undefined) await changeEndpoint(entry, old, patch);
     if (code !== undefined && !row.paused_at) await services.deliveries.unpark(old.id);
   }

@@ -10,5 +10,5 @@ export const seesWholeUrls = (key: KeyRow): boolean =>
 
 export function urlWarnings(row: EndpointRow): FieldError[] {
   const problem = urlProblemOf(row);
-  return problem === null ? [] : [{ path: "url", message: problem.message }];
+  return problem?.isDoubt ? [{ path: "url", message: problem.message }] : [];
 }

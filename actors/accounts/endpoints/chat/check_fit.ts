@@ -1,7 +1,7 @@
 /** Refuses a chat endpoint whose messages cannot arrive. A chat service may acknowledge such a message and drop it. Pure. */
 import { CHAT_SERVICES, serviceOf } from "../../../../lib/destinations/chat/services.ts";
 import {
-  sendsEnvelopeToWorkflow,
+  sendsEventsToWorkflow,
   type UrlProblem,
   urlProblemOf,
 } from "../../../../lib/destinations/chat/url_problem.ts";
@@ -14,6 +14,8 @@ import type { Edit } from "../settings/setting.ts";
 /** Completes "The URL …". */
 export const UNKNOWN_WORKFLOW =
   "belongs to a Power Automate workflow. If that workflow posts to Teams, it acknowledges each event and drops it";
+const WAYS_TO_WORKFLOW =
+  'For Teams, create an endpoint with the integration "teams". For another workflow, confirm the request body';
 
 /** Completes "This code …" for another service's ready code. Null: the code is not of that kind. */
 export function templateFault(row: EndpointRow, code: string | null | undefined): string | null {
@@ -25,24 +27,39 @@ export function templateFault(row: EndpointRow, code: string | null | undefined)
     `Use the ready code for ${title}`;
 }
 
-function refusalOf({ service, message, needsIntegration }: UrlProblem): ApiError {
-  const fix = needsIntegration
-    ? `Correct the URL, or create the endpoint with "integration": "${service}" (--integration ${service}).`
-    : "Correct the URL.";
-  return invalidRequest([{ path: "url", message }], fix);
+/** The way out is part of the message, because a form and a configuration file show nothing else. */
+const refusal = (message: string): ApiError => invalidRequest([{ path: "url", message }]);
+
+function refusalOf(row: EndpointRow, { service, message, needsIntegration }: UrlProblem): ApiError {
+  const canBeIntegration = needsIntegration && row.source === undefined;
+  return refusal(
+    canBeIntegration ? `${message}. Create an endpoint with the integration "${service}"` : message,
+  );
 }
 
-/** Judges a new URL or a new form of the body, so that a stored endpoint stays editable. @throws ApiError 400 */
-export function checkChatUrl(row: EndpointRow, { old, input }: Pick<Edit, "old" | "input">): void {
-  if (row.url === old?.url && row.body === old.body) return;
-  const hasCode = input.code === undefined ? codeVersionOf(row) !== null : input.code !== null;
-  const problem = urlProblemOf(row, hasCode);
-  if (problem !== null && !problem.isDoubt) throw refusalOf(problem);
-  if (input.body !== undefined || !sendsEnvelopeToWorkflow(row, hasCode)) return;
+/** Judges only a change of what is sent where, so that a stored endpoint stays editable. @throws ApiError 400 */
+export function checkChatUrl(row: EndpointRow, { old, input, by }: Pick<Edit, "old" | "input" | "by">): void {
+  const hadCode = codeVersionOf(row) !== null,
+    hasCode = input.code === undefined ? hadCode : input.code !== null;
+  if (row.url === old?.url && row.body === old.body && (hasCode || !hadCode)) return;
+  const problem = urlProblemOf(row, hasCode), service = serviceOf(row);
+  if (problem !== null && !problem.isDoubt) throw refusalOf(row, problem);
+  if (old !== undefined && hasCode && service !== null && service !== serviceOf(old)) {
+    // A retry sends the body of its first attempt (O3), so other code would not help the events that wait.
+    throw refusal(
+      `belongs to ${
+        CHAT_SERVICES[service].title
+      }, but this endpoint's code and retries are made for another ` +
+        "receiver. Create a new endpoint for this URL",
+    );
+  }
+  // Svix's API has no field for the form of the body, and its senders write each body themselves.
+  const isBodyNamed = input.body !== undefined && !input.isBodyDefault ||
+    by?.passesOnInput && row.body === "data";
+  if (isBodyNamed || !sendsEventsToWorkflow(row, hasCode)) return;
   throw invalidRequest(
-    [{ path: "url", message: UNKNOWN_WORKFLOW }],
-    'For Teams, create the endpoint with "integration": "teams" (--integration teams). ' +
-      'If the workflow reads the event itself, say so with "body": "envelope" (--body envelope).',
+    [{ path: "url", message: `${UNKNOWN_WORKFLOW}. ${WAYS_TO_WORKFLOW}` }],
+    'In /v1 or a configuration, give "integration": "teams" or "body": "envelope". The command has both as options.',
   );
 }
 
@@ -51,19 +68,20 @@ export function checkChatCode(row: EndpointRow, code: string, path: string): voi
   const message = templateFault(row, code);
   if (message !== null) throw invalidRequest([{ path, message }]);
   const problem = urlProblemOf(row, true);
-  if (problem?.needsIntegration) throw refusalOf(problem);
+  if (problem?.needsIntegration) throw refusalOf(row, problem);
 }
 
 /** @throws ApiError 409 for an endpoint that would send envelopes to a chat without its code */
 export function demandCodeRemovable(row: EndpointRow): void {
-  const service = serviceOf(row);
-  if (service === null) return;
-  const needsCode = row.integration !== undefined || sendsEnvelopeToWorkflow(row, false) ||
-    row.body !== "data" && urlProblemOf(row, false)?.needsIntegration;
-  if (!needsCode) return;
+  const service = serviceOf(row), isPlain = row.integration === undefined;
+  if (service === null || isPlain && row.body === "data") return;
+  if (isPlain && !sendsEventsToWorkflow(row, false) && !urlProblemOf(row, false)?.needsIntegration) return;
   throw new ApiError(
     "invalid_state",
-    `Cannot remove the transformation: ${CHAT_SERVICES[service].title} cannot read an event's envelope.`,
-    "Save other code, or replace the endpoint with a new one.",
+    `Cannot remove the transformation: the URL may lead to ${CHAT_SERVICES[service].title}, ` +
+      "which cannot read an event's envelope.",
+    isPlain
+      ? 'Save other code. If the receiver reads events itself, first set the endpoint\'s body to "data".'
+      : "Save other code, or pause or delete the endpoint.",
   );
 }

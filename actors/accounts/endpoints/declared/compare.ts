@@ -13,7 +13,6 @@ import type { FieldChange } from "../../../../lib/store/rows/audit.ts";
 import type { CertificatesRow } from "../../../../lib/store/rows/endpoint_auth.ts";
 import { endpointKeys, type EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { withoutValues } from "../../../audit/changes.ts";
-import { requestFormatOf } from "../settings/request_format.ts";
 import { checkChatCode } from "../chat/check_fit.ts";
 import { checkCode } from "../../../delivery/transform/check_code.ts";
 import { isLenientCode } from "../../../delivery/transform/lenient_code.ts";
@@ -89,13 +88,12 @@ function patchOf(old: EndpointRow, given: NewEndpoint & Fields, whole: NewEndpoi
     if (update) patch[name] = withNulls(update, value);
     else if (value !== show!(old, true)) throw cannotChange(name);
   }
-  // A default is not the author's word on what a workflow reads.
-  if (given.body === undefined && patch.body === requestFormatOf(old).body) delete patch.body;
   // Only an explicit `enabled: true` overrules the service, which disables an endpoint that keeps failing.
   const enabled = given.enabled ?? (old.enabled || old.disabled_reason === "manual");
   return {
     ...patch,
     replaces: true,
+    isBodyDefault: given.body === undefined,
     code: whole.code ?? null,
     enabled: enabled === old.enabled ? undefined : enabled,
   };

@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { serviceOf } from "../../../../lib/destinations/chat/services.ts";
-import { sendsEnvelopeToWorkflow } from "../../../../lib/destinations/chat/url_problem.ts";
+import { sendsEventsToWorkflow } from "../../../../lib/destinations/chat/url_problem.ts";
 import type { KindName } from "../../../../lib/destinations/kinds.ts";
 import { isSent, spelledName } from "../../../../lib/http/endpoint_headers.ts";
 import { isObject } from "../../../../lib/json_schema/run.ts";
@@ -57,7 +57,7 @@ export async function exportEndpoint(
   return {
     ...fields,
     ...spelledHeaders(row, fields),
-    ...sendsEnvelopeToWorkflow(row) && { body: "envelope" },
+    ...sendsEventsToWorkflow(row) && { body: row.body ?? "envelope" },
     ...row.tls && { tls: await exportTls(d, row, mask) },
     url: destination
       ? undefined

@@ -24,6 +24,7 @@ export interface Edit {
     events?: string[];
     source?: string | null;
     body?: string;
+    isBodyDefault?: boolean;
     paused?: boolean;
     code?: string | null;
     auth?: unknown;

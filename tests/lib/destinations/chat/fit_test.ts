@@ -17,11 +17,11 @@ Deno.test(
   "chat: a URL that will not post is refused, for a new endpoint and as a change",
   scene(async ({ api, key, call }) => {
     const table: [body: Json, why: RegExp][] = [
-      [{ url: URLS.slack }, /cannot read an event's envelope.*--integration slack/],
+      [{ url: URLS.slack }, /cannot read an event's envelope.*integration \\"slack/],
       [{ url: URLS.slack, body: "envelope" }, /cannot read an event's envelope/],
-      [{ url: `${URLS.discord}?wait=true` }, /cannot read an event's envelope.*--integration discord/],
-      [{ url: URLS.discord, body: "data" }, /lacks wait=true/],
-      [{ url: URLS.teams }, /Power Automate.*--integration teams.*--body envelope/],
+      [{ url: `${URLS.discord}?wait=true` }, /cannot read an event's envelope.*integration \\"discord/],
+      [{ url: URLS.discord, body: "data" }, /needs wait=true/],
+      [{ url: URLS.teams }, /Power Automate.*"teams.*"envelope/],
       [{ url: OTHER_URLS.connector, transformation }, /retired/],
       [{ url: OTHER_URLS.connector, integration: "teams" }, /retired/],
       [{ url: OTHER_URLS.discordChannel, integration: "discord" }, /not a webhook's URL/],
@@ -78,6 +78,47 @@ Deno.test(
 );
 
 Deno.test(
+  "chat: an endpoint with code does not move to another chat, which its code and its retries are not made for",
+  scene(async ({ api, key, call }) => {
+    for (const [url, ready] of [[URLS.slack, "slack"], [URL, "teams"]]) {
+      const path = `/v1/webhooks/${
+        (await call("POST", "/v1/webhooks", { events, url, transformation: { ready } })).id
+      }`;
+      const moved = await api.call("PATCH", path, { key, body: { url: URLS.teams } });
+      refused(moved, 400, "invalid_request", ["url"]);
+      await call("PATCH", path, { url: `${url}2` });
+      await call("PATCH", path, { url: URL });
+    }
+  }),
+);
+
+Deno.test(
+  "chat: a tenant's default body says nothing of a workflow, and the console's confirmation keeps it",
+  withApi(async (api) => {
+    const { p } = await world(api), { key } = p, base = `/v1/tenants/${p.tenant}`;
+    await api.call("PATCH", base, { key, body: { policy: { endpoint_defaults: { body: "data" } } } });
+    const body = { url: URLS.teams, events: ["*"] };
+    refused(await api.call("POST", `${base}/webhooks`, { key, body }), 400, "invalid_request", ["url"]);
+    const visitor = await signedIn(api, key);
+    await visitor.post(`/console/${p.tenant}/endpoints/new`, {
+      url: URLS.teams,
+      all: "1",
+      own_workflow: "1",
+    });
+    const svix = await api.call("POST", `/api/v1/app/${p.tenant}/endpoint`, {
+      key,
+      body: { url: URLS.teams },
+    });
+    assert.equal(svix.status, 201, svix.text);
+    const { data } = (await api.call("GET", `${base}/webhooks`, { key })).body;
+    assert.deepEqual(data.filter(({ url }: Json) => url === URLS.teams).map(({ body }: Json) => body), [
+      "data",
+      "data",
+    ]);
+  }, { svixApi: true }),
+);
+
+Deno.test(
   "chat: a stored endpoint with such a URL delivers and stays editable, and the doctor names it",
   scene(async ({ w, tenant, call }) => {
     const stored = new Map<string, string>();
@@ -122,7 +163,18 @@ Deno.test(
     );
     await o.expect(0, "config apply --yes", fileOf({ url: URLS.teams, body: "envelope" }));
     assert.match(JSON.stringify(await o.call("GET", "/v1/config")), /"body":"envelope"/);
-    await o.expect(0, "config apply --yes", fileOf({ url: URLS.slack, transformation }));
+    await o.expect(0, "config apply --yes", fileOf({ url: URLS.teams, body: "data" }));
+    await o.expectNoWrite(1, "config apply --yes", fileOf({ url: URLS.teams }));
+    await o.expect(0, "config apply --yes", fileOf({ url: URLS.teams, transformation }));
+    await o.expectNoWrite(1, "config apply --yes", fileOf({ url: URLS.teams }));
+    await o.expectNoWrite(
+      1,
+      "config apply --yes",
+      fileOf({ url: URLS.slack, transformation: { ready: "slack" } }),
+    );
+    await o.expect(0, "config apply --yes", fileOf({ url: URLS.teams, body: "envelope" }));
+    await o.expect(0, "config apply --yes", fileOf({ url: URLS.teams, transformation }));
+    await o.expect(0, "config apply --yes", fileOf({}));
   }),
 );
 
@@ -131,11 +183,15 @@ Deno.test(
   withApi(async (api) => {
     const { p } = await world(api), visitor = await signedIn(api, p.key);
     const path = `/console/${p.tenant}/endpoints/new`, form = { url: URLS.teams, all: "1" };
-    assert.doesNotMatch((await visitor.get(path)).text, /reads_envelope/);
+    assert.doesNotMatch((await visitor.get(path)).text, /own_workflow/);
     const asked = await visitor.post(path, form);
     assert.equal(asked.status, 400);
-    assert.match(asked.text, /Power Automate.*name="reads_envelope"/s);
-    await visitor.post(path, { ...form, reads_envelope: "on" });
+    assert.match(asked.text, /Power Automate.*kind=teams.*name="own_workflow"/s);
+    assert.match(
+      (await visitor.post(path, { ...form, url: URLS.slack })).text,
+      /Add a Slack endpoint instead/,
+    );
+    await visitor.post(path, { ...form, own_workflow: "on" });
     const { data } = (await api.call("GET", `/v1/tenants/${p.tenant}/webhooks`, { key: p.key })).body;
     assert.equal(data.filter(({ url }: Json) => url === URLS.teams).length, 1);
   }),

@@ -1,6 +1,5 @@
 /** Where an endpoint's events go: its URL, or the fields that its destination kind declares. */
 import type * as z from "zod";
-import { UNKNOWN_WORKFLOW } from "../../../../../actors/accounts/endpoints/chat/check_fit.ts";
 import { storedCredentials } from "../../../../../actors/accounts/endpoints/credentials/url_credentials.ts";
 import { hasMask } from "../../../../../lib/destinations/chat/masking.ts";
 import type { KindName } from "../../../../../lib/destinations/kinds.ts";
@@ -10,40 +9,40 @@ import { MAX_URL_BYTES } from "../../../../../lib/limits.ts";
 import { typed } from "../../../forms/fields.tsx";
 import { offersKind } from "../../../offers.ts";
 import { Prose } from "../../../ui/kit.ts";
+import { ChatChoices, confirmedBody } from "./chat_choices.tsx";
 import { Checkbox, Input, type InputSpec, labelsFor, When } from "./input.tsx";
 import type { Part } from "./part.ts";
 
 const REMOVE_CREDENTIALS = "no_credentials";
-const READS_ENVELOPE = "reads_envelope";
 
 export const urlPart: Part = {
   setting: "url",
   labels: { url: "URL" },
   render: (f) => (
-    <Input
-      f={f}
-      name="url"
-      label="URL"
-      stored={f.formerUrl ?? f.row?.url}
-      placeholder="https://"
-      hint={f.row && hasMask(f.row.url) &&
-        "*** stands for its secret part. Leave it, or paste a whole new URL."}
-      attributes={{ inputmode: "url", maxlength: MAX_URL_BYTES }}
-    >
-      {f.row && f.refusal && storedCredentials(f.row).length > 0 && (
-        <Checkbox f={f} name={REMOVE_CREDENTIALS} label="Remove the stored credentials and headers" />
-      )}
-      {(f.refusal?.errors.get("url")?.includes(UNKNOWN_WORKFLOW) || f.c.form.has(READS_ENVELOPE)) && (
-        <Checkbox f={f} name={READS_ENVELOPE} label="This workflow reads the event itself" />
-      )}
-    </Input>
+    <>
+      <Input
+        f={f}
+        name="url"
+        label="URL"
+        stored={f.formerUrl ?? f.row?.url}
+        placeholder="https://"
+        hint={f.row && hasMask(f.row.url) &&
+          "*** stands for its secret part. Leave it, or paste a whole new URL."}
+        attributes={{ inputmode: "url", maxlength: MAX_URL_BYTES }}
+      >
+        {f.row && f.refusal && storedCredentials(f.row).length > 0 && (
+          <Checkbox f={f} name={REMOVE_CREDENTIALS} label="Remove the stored credentials and headers" />
+        )}
+      </Input>
+      <ChatChoices f={f} />
+    </>
   ),
-  read({ c: { form }, row, kind }) {
+  read(f) {
+    const { c: { form }, row } = f;
     const removed = row !== null && form.has(REMOVE_CREDENTIALS) ? storedCredentials(row) : [];
     const url = typed(form, "url");
     if (url === "") throw malformed("is required", "url");
-    const body = kind === "webhook" && form.has(READS_ENVELOPE) && { body: "envelope" };
-    return { url, ...body, ...Object.fromEntries(removed.map((field) => [field, null])) };
+    return { url, ...confirmedBody(f), ...Object.fromEntries(removed.map((field) => [field, null])) };
   },
   // Where the form gives no credentials, what the API says of them belongs to the URL.
   locate: ({ path, message }, { c }) =>
