@@ -46,10 +46,9 @@ export function checkChatUrl(row: EndpointRow, { old, input, by }: Pick<Edit, "o
   if (problem !== null && !problem.isDoubt) throw refusalOf(row, problem);
   if (old !== undefined && hasCode && service !== null && service !== serviceOf(old)) {
     // A retry sends the body of its first attempt (O3), so other code would not help the events that wait.
+    const { title } = CHAT_SERVICES[service];
     throw refusal(
-      `belongs to ${
-        CHAT_SERVICES[service].title
-      }, but this endpoint's code and retries are made for another ` +
+      `belongs to ${title}, but this endpoint's code and retries are made for another ` +
         "receiver. Create a new endpoint for this URL",
     );
   }
