@@ -16,7 +16,9 @@ export function ChatChoices({ f }: { f: EndpointForm }): Html {
   return (
     <div class="field">
       {offersKind(c, service) && (
-        <a href={`/console/${place.path}/endpoints/new?kind=${service}`}>Add a {title} endpoint instead</a>
+        <a class="link" href={`/console/${place.path}/endpoints/new?kind=${service}`}>
+          Add a {title} endpoint instead
+        </a>
       )}
       {sharesUrlsWithWorkflows && (
         <Checkbox
