@@ -4,6 +4,7 @@ import { Components } from "./components.ts";
 import type { Content, OpenApi, Operation } from "./document.ts";
 import { type Json, mapValues, type Schema } from "./json_schema.ts";
 import { operationNames, withNames } from "./names.ts";
+import { generatedParameters } from "./published.ts";
 
 const JSON_TYPE = "application/json";
 /** An export is labelled so for a client that asks for it first. */
@@ -27,7 +28,7 @@ export async function documentForGenerators(full: OpenApi, turn: () => Promise<v
         ...operation,
         operationId: id,
         tags: [tag],
-        ...requestOf(operation, components),
+        ...requestOf(method, operation, components),
         responses: {
           ...successesOf(operation, result, components),
           default: { description: "An error, with its cause and how to fix it.", content: json(error) },
@@ -48,10 +49,10 @@ export async function documentForGenerators(full: OpenApi, turn: () => Promise<v
 
 const json = (schema: Schema): Content => ({ [JSON_TYPE]: { schema } });
 
-function requestOf({ parameters, requestBody }: Operation, components: Components): Json {
-  const body = requestBody?.content[JSON_TYPE]?.schema;
+function requestOf(method: string, operation: Operation, components: Components): Json {
+  const { requestBody } = operation, body = requestBody?.content[JSON_TYPE]?.schema;
   return {
-    parameters: parameters.map((parameter) => {
+    parameters: generatedParameters(method, operation).map((parameter) => {
       const { description, ...schema } = components.convert([parameter.schema], "input");
       return { ...parameter, description, schema };
     }),

@@ -1,18 +1,32 @@
 /** `/openapi.json`: the full document, with what keeps a generated client from sending the fields that its caller left unset. */
 import { ANY_IN_GO } from "./components.ts";
-import type { Content, OpenApi } from "./document.ts";
+import type { Content, OpenApi, Operation } from "./document.ts";
 import { alternatives, mapChildren, mapValues, type Schema } from "./json_schema.ts";
 
 export function publishedDocument(full: OpenApi): OpenApi {
-  const paths = mapValues(full.paths, (methods) =>
-    mapValues(methods, (operation) => {
-      const body = operation.requestBody;
-      return body
-        ? { ...operation, requestBody: { ...body, content: requestContent(body.content) } }
-        : operation;
-    }));
+  const paths = mapValues(
+    full.paths,
+    (methods) =>
+      Object.fromEntries(
+        Object.entries(methods).map(([method, operation]) => {
+          const body = operation.requestBody;
+          return [method, {
+            ...operation,
+            parameters: generatedParameters(method, operation),
+            ...body && { requestBody: { ...body, content: requestContent(body.content) } },
+          }];
+        }),
+      ),
+  );
   return { ...full, paths };
 }
+
+/**
+ * Go and Java make even an optional header an argument of every call. The `Idempotency-Key` of a DELETE is not worth
+ * that, because it only serves a client that repeats requests by itself.
+ */
+export const generatedParameters = (method: string, { parameters }: Operation): Operation["parameters"] =>
+  parameters.filter((parameter) => method !== "delete" || parameter.in !== "header");
 
 const requestContent = (content: Content): Content =>
   mapValues(content, ({ schema }) => ({ schema: schema && requestSchema(schema) }));

@@ -49,7 +49,7 @@ and the built-in events.
   An empty list never means absent.
 - **Pagination.** Lists take \`limit\` and \`cursor\`. While there are more items, the response has a \`next_cursor\`:
   pass it as \`cursor\`.
-- **Idempotency.** Every \`POST\` takes an \`Idempotency-Key\`, which makes it safe to retry. The same key and body
+- **Idempotency.** Every \`POST\` and \`DELETE\` takes an \`Idempotency-Key\`, which makes it safe to retry. The same key and body
   return the first response, for 30 days. If you generate keys, use a UUIDv7, which costs the store least.
 - **Request ids.** Every response has a \`Request-Id\` header. Quote it when you ask for help.
 

@@ -40,6 +40,12 @@ Deno.test("openapi: the documents", (t) =>
     const requests = within(operations.flatMap(({ requestBody }) => bodyOf(requestBody)));
     const responses = within(operations.flatMap(({ responses }) => Object.values(responses).flatMap(bodyOf)));
 
+    await t.step("a DELETE has no header, which Go and Java would make an argument of each call", () => {
+      const withHeaders = [...operations, ...operationsOf(full.paths)]
+        .filter(({ parameters }) => parameters.some((parameter: Json) => parameter.in === "header"));
+      assert.deepEqual(new Set(withHeaders.map(({ method }) => method)), new Set(["post"]));
+    });
+
     await t.step(
       "operations and classes keep their names: after adding one, run with UPDATE_GOLDEN=1",
       async () => {

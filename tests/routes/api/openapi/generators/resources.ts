@@ -41,7 +41,7 @@ export async function loadedResources(call: Call, url: string) {
       external_id: "loaded",
       metadata,
       channels: ["eu"],
-      filter: { data: { a: 1 } },
+      filter: { a: 1 },
       max_per_second: 2.5,
       ordering: "owner",
       retry_schedule: [60, 120],
