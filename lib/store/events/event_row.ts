@@ -12,7 +12,7 @@
  *         + 64: it has channels
  *         + 128: it has a raw type
  *     3   body: 0 erased, 1 in chunk rows or compressed, 2 the envelope
- *         3 + n: its data alone, under the head ENVELOPE_HEADS[n]
+ *         3 + n: its data alone, under the head ENVELOPE_HEADS[n], or [n + 1] if the type's length is padded
  *     4…  the ids that are there, the type, the owner, the sequence (0: none), `at`,
  *         the channels (one text, joined by commas), the raw type, the item types (as the channels),
  *         then the number of chunk rows, or the body's bytes to the end
@@ -31,7 +31,8 @@
  * its kind's prefix and 26 more characters. Only those are stored.
  *
  * An event of low priority has a padded sequence, which ends in a further group of zero: 1 is `129 0`. No flag is free,
- * and earlier releases and the SQL views read the same number from it (U1).
+ * and earlier releases and the SQL views read the same number from it (U1). The type's length is padded in the same way
+ * for the heads that name the owner, because an application's older `mod.ts` refuses a row with a higher byte 3.
  *
  * O3: the head is left out only if it is, byte for byte, what `envelopeHead` makes of the other fields. Else
  * the whole envelope is stored. Either way what is read is what was written.
@@ -105,7 +106,7 @@ export function encodeEvent(
     return { value: rowEndingIn(stored), chunks: [] };
   }
   const frame = compress(stored);
-  putFields(key, row, CHUNKS);
+  putFields(key, row, CHUNKS, form >= DATA);
   if (!row.given) scratch[0] = COMPRESSED_FORMAT | scratch[0]! & ITEM_TYPES;
   const countAt = end++;
   scratch[end++] = form;
@@ -131,13 +132,15 @@ export function encodeEventRow(key: EventKey, row: EventRow): Uint8Array<ArrayBu
 }
 
 function withoutHead(key: EventKey, row: EventRow, body: Uint8Array): { form: number; stored: Uint8Array } {
+  // The padding of the type's length adds one to the form.
   const head = headLength(key, row, body);
   return head === 0
     ? { form: ENVELOPE, stored: body }
-    : { form: DATA + NEWEST, stored: body.subarray(head, -1) };
+    : { form: DATA + NEWEST - 1, stored: body.subarray(head, -1) };
 }
 
-function putFields(key: EventKey, row: EventRow, bodyForm: number): void {
+/** @param padsType the body is stored without its head */
+function putFields(key: EventKey, row: EventRow, bodyForm: number, padsType = bodyForm >= DATA): void {
   const { type, tenant, identity, partner, owner, seq, at } = row;
   const id = row.id ?? null, channels = row.channels?.join() ?? null, rawType = row.raw_type ?? null;
   const itemTypes = row.item_types?.join() ?? null;
@@ -159,7 +162,7 @@ function putFields(key: EventKey, row: EventRow, bodyForm: number): void {
   putId(tenant, tenantForm);
   putId(identity, identityForm);
   putId(partner, partnerForm);
-  putText(type);
+  putText(type, padsType);
   if (!ownerIsIdentity) putText(owner);
   putNumber(seq ?? 0);
   if (row.low) padNumber();
@@ -195,9 +198,10 @@ function putId(id: string | null, form: number): void {
   else if (form === OTHER_ID) putText(id!);
 }
 
-function putText(text: string): void {
+function putText(text: string, isPadded = false): void {
   const wide = WIDE.test(text);
   putNumber(2 * text.length + (wide ? 1 : 0));
+  if (isPadded) padNumber();
   if (!wide) return putNarrow(text, 0);
   for (let i = 0; i < text.length; i++) {
     const code = text.charCodeAt(i);
@@ -298,12 +302,12 @@ class PackedRow implements StoredRow {
     this.tenant = read.id(forms >> 2 & 3, PREFIX.tenant) as EventRow["tenant"];
     this.identity = read.id(forms >> 4 & 3, PREFIX.identity) as EventRow["identity"];
     this.partner = read.id(forms >> 6, PREFIX.partner) as EventRow["partner"];
+    const hasLaterHead = read.isPadded();
     this.type = read.text();
     this.kind = SOURCE_NAMES[flags & KIND_BITS]!;
     this.owner = flags & OWNER_IS_IDENTITY ? this.identity! : read.text();
-    const seqAt = read.at;
+    if (read.isPadded()) this.low = true;
     this.seq = read.number() || null;
-    if (read.at > seqAt + 1 && bytes[read.at - 1] === 0) this.low = true;
     this.at = flags & OTHER_TIME ? read.number() : ulidTime(key);
     if (flags & CHANNELS) this.channels = read.text().split(",");
     if (flags & RAW_TYPE) this.raw_type = read.text();
@@ -311,7 +315,7 @@ class PackedRow implements StoredRow {
     this.erased = bytes[3] === ERASED;
     this.chunks = bytes[3] === CHUNKS ? read.number() : 0;
     const isCompressed = bytes[3] === CHUNKS && read.at < bytes.length;
-    this.#form = isCompressed ? read.number() : bytes[3]!;
+    this.#form = (isCompressed ? read.number() : bytes[3]!) + (hasLaterHead ? 1 : 0);
     invariant(this.#form <= DATA + NEWEST, KNOWN_FORM);
     this.#expandsTo = isCompressed ? read.number() : null;
     invariant(read.at <= bytes.length, WHOLE_ROW);
@@ -370,6 +374,13 @@ class Reader {
   text(): string {
     const size = this.number(), length = size >> 1;
     return size & 1 ? this.#characters("utf16le", 2 * length) : this.#characters("latin1", length);
+  }
+
+  /** Whether the next number ends in a further group of zero. */
+  isPadded(): boolean {
+    let last = this.at;
+    while (this.#bytes[last]! >= 128) last++;
+    return last > this.at && this.#bytes[last] === 0;
   }
 
   number(): number {

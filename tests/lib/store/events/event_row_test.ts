@@ -168,9 +168,13 @@ Deno.test("what the key and the other fields say is not stored twice", () => {
   assert.equal(size({ kind: "mailbox", identity, owner: identity }), least + 26 - 1 - ROW.owner.length);
   assert.equal(size({ id: "evt_01JD0000000000000000000004" as EventId }), least + 26);
   assert.equal(size({ at: AT + 1 }), least + 6);
-  assert.equal(size({ body: bodyOf(KEY, ROW, { n: 1 }) }), least + '{"n":1}'.length);
+  assert.equal(
+    size({ body: bodyOf(KEY, ROW, { n: 1 }) }),
+    least + 1 + '{"n":1}'.length,
+    "one byte names the head",
+  );
   const early = { ...ROW, at: AT - 1 }; // a platform event has its cause's time, not its key's
-  assert.equal(size({ ...early, body: bodyOf(KEY, early, { n: 1 }) }), least + 6 + '{"n":1}'.length);
+  assert.equal(size({ ...early, body: bodyOf(KEY, early, { n: 1 }) }), least + 6 + 1 + '{"n":1}'.length);
 });
 
 Deno.test("the largest body that is not in chunk rows, with the longest owner, is a value the store takes", () => {
@@ -190,10 +194,10 @@ Deno.test("a row shares no memory with the next", () => {
 Deno.test("O3, upgrade: bytes of format 1 read the same for good", () => {
   const stored = "0104030330314a44303030303030303030303030303030303030303030321" +
     "46f726465722e706169640c636172742d31077b226e223a317d";
-  const body = bodyOf(KEY, ROW, { n: 1 }), withOwner = stored.replace("01040303", "01040304");
+  const body = bodyOf(KEY, ROW, { n: 1 }), withOwner = stored.replace("146f72", "94006f72");
   assert.equal(encodeEventRow(KEY, { ...ROW, body }).toHex(), withOwner);
   assert.deepEqual(eventRowOf(KEY, Uint8Array.fromHex(withOwner))!.body, body);
-  // Release 0.15.0 does not know that head, and reads a whole envelope.
+  // The service of 0.15.0 does not know that head, and reads a whole envelope.
   assert.equal(encodeEvent(KEY, { ...ROW, body }, "plain", false).value[3], 2);
   const read = eventRowOf(KEY, Uint8Array.fromHex(stored))!;
   assert.equal(
@@ -211,5 +215,5 @@ Deno.test("upgrade: an object row of an earlier release reads as it is; none sta
   assert.equal(eventRowOf(KEY, null), null);
   const bytes = encodeEventRow(KEY, { ...ROW, body });
   assert.throws(() => eventRowOf(KEY, bytes.with(0, 4)), InvariantError);
-  assert.throws(() => eventRowOf(KEY, bytes.with(3, 3 + ENVELOPE_HEADS.length)), InvariantError);
+  assert.throws(() => eventRowOf(KEY, bytes.with(3, 2 + ENVELOPE_HEADS.length)), InvariantError);
 });
