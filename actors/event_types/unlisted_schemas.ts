@@ -1,12 +1,10 @@
 /** Finds the schemas that a list of payload versions leaves without effect. */
 import type { FieldError } from "../../lib/errors.ts";
 import { unlistedSchemas } from "../../lib/events/payload_versions.ts";
-import { readingMs } from "../../lib/json/large.ts";
-import { type Budget, untimed } from "../../lib/runtime/budget.ts";
-import { readType } from "../../lib/store/events/type_row.ts";
+import type { Budget } from "../../lib/runtime/budget.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
-import { versionsOf } from "./documented.ts";
-import { type ListDeps, typeRows } from "./seen_types.ts";
+import type { ListDeps } from "./seen_types.ts";
+import { storedSchemas } from "./stored_schemas.ts";
 
 type TypeWarning = FieldError & { type: string };
 
@@ -21,12 +19,11 @@ export async function unlistedSchemasOfPlatform(
 ): Promise<TypeWarning[]> {
   const found: TypeWarning[] = [];
   if (listed.length === 0) return found;
-  for await (const entry of typeRows(d, { prefix: eventKeys.eventTypes("platform") })) {
-    const type = entry.value.chunks?.schemas ? await readType(d.kv, "platform", entry) : null;
-    if (type === null) continue;
-    const schemas = await untimed(budget).run(readingMs(type.schemasText.length), () => versionsOf(type));
+  for await (
+    const { type, schemas } of storedSchemas(d, { prefix: eventKeys.eventTypes("platform") }, budget)
+  ) {
     for (const { path, message } of unlistedSchemas(schemas.map(([name]) => name), listed)) {
-      found.push({ type: type.name, path: `types.${type.name}.${path}`, message });
+      found.push({ type, path: `types.${type}.${path}`, message });
     }
     if (found.length >= MAX_WARNINGS) break;
   }

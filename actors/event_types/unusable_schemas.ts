@@ -6,12 +6,11 @@ import { type FieldError, invalidRequest } from "../../lib/errors.ts";
 import { readingMs } from "../../lib/json/large.ts";
 import { compileSchemaInPieces } from "../../lib/json_schema/compile.ts";
 import { type Budget, untimed } from "../../lib/runtime/budget.ts";
-import { readType } from "../../lib/store/events/type_row.ts";
 import { readVersions } from "../../lib/store/events/version_list.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import type { ScopeName } from "../../lib/store/rows/tenants.ts";
-import { versionsOf } from "./documented.ts";
-import { type ListDeps, typeRows } from "./seen_types.ts";
+import type { ListDeps } from "./seen_types.ts";
+import { storedSchemas } from "./stored_schemas.ts";
 import { inSchemas } from "./type_cache.ts";
 
 export interface UnusableSchema {
@@ -30,18 +29,17 @@ export async function* unusableSchemas(
 ): AsyncGenerator<UnusableSchema> {
   if (versions.length === 0) return;
   const { run } = untimed(budget);
-  for await (const entry of typeRows(d, { prefix: eventKeys.allEventTypes() })) {
-    const whose = entry.key[1] as ScopeName;
-    const type = entry.value.chunks?.schemas ? await readType(d.kv, whose, entry) : null;
-    if (type === null) continue;
-    for (const [version, text] of await run(readingMs(type.schemasText.length), () => versionsOf(type))) {
+  for await (
+    const { whose, type, schemas } of storedSchemas(d, { prefix: eventKeys.allEventTypes() }, budget)
+  ) {
+    for (const [version, text] of schemas) {
       if (!versions.includes(version)) continue;
       const compiled = await compileSchemaInPieces(
         await run(readingMs(text.length), () => JSON.parse(text)),
         run,
       );
       if (!("errors" in compiled)) continue;
-      yield { whose, type: type.name, version, error: inSchemas(version, compiled.errors[0]!) };
+      yield { whose, type, version, error: inSchemas(version, compiled.errors[0]!) };
     }
   }
 }

@@ -4,21 +4,17 @@ import type { Content, OpenApi, Operation } from "./document.ts";
 import { alternatives, mapChildren, mapValues, type Schema } from "./json_schema.ts";
 
 export function publishedDocument(full: OpenApi): OpenApi {
-  const paths = mapValues(
-    full.paths,
-    (methods) =>
-      Object.fromEntries(
-        Object.entries(methods).map(([method, operation]) => {
-          const body = operation.requestBody;
-          return [method, {
-            ...operation,
-            parameters: generatedParameters(method, operation),
-            ...body && { requestBody: { ...body, content: requestContent(body.content) } },
-          }];
-        }),
-      ),
-  );
+  const paths = mapValues(full.paths, (methods) => mapValues(methods, publishedOperation));
   return { ...full, paths };
+}
+
+function publishedOperation(operation: Operation, method: string): Operation {
+  const body = operation.requestBody;
+  return {
+    ...operation,
+    parameters: generatedParameters(method, operation),
+    ...body && { requestBody: { ...body, content: requestContent(body.content) } },
+  };
 }
 
 /**

@@ -5,7 +5,7 @@ import {
   type UrlProblem,
   urlProblemOf,
 } from "../../../../lib/destinations/chat/url_problem.ts";
-import { ApiError, invalidRequest } from "../../../../lib/errors.ts";
+import { type ApiError, invalidRequest, invalidState } from "../../../../lib/errors.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { codeVersionOf } from "../../../../lib/store/rows/transformations.ts";
 import { READY, READY_NAMES } from "../../../delivery/transform/ready.ts";
@@ -75,8 +75,7 @@ export function demandCodeRemovable(row: EndpointRow): void {
   const service = serviceOf(row), isPlain = row.integration === undefined;
   if (service === null || isPlain && row.body === "data") return;
   if (isPlain && !sendsEventsToWorkflow(row, false) && !urlProblemOf(row, false)?.needsIntegration) return;
-  throw new ApiError(
-    "invalid_state",
+  throw invalidState(
     `Cannot remove the transformation: the URL may lead to ${CHAT_SERVICES[service].title}, ` +
       "which cannot read an event's envelope.",
     isPlain

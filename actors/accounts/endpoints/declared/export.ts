@@ -5,6 +5,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { serviceOf } from "../../../../lib/destinations/chat/services.ts";
 import { sendsEventsToWorkflow } from "../../../../lib/destinations/chat/url_problem.ts";
+import { requestFormatOf } from "../settings/request_format.ts";
 import type { KindName } from "../../../../lib/destinations/kinds.ts";
 import { isSent, spelledName } from "../../../../lib/http/endpoint_headers.ts";
 import { isObject } from "../../../../lib/json_schema/run.ts";
@@ -57,7 +58,7 @@ export async function exportEndpoint(
   return {
     ...fields,
     ...spelledHeaders(row, fields),
-    ...sendsEventsToWorkflow(row) && { body: row.body ?? "envelope" },
+    ...sendsEventsToWorkflow(row) && { body: requestFormatOf(row).body },
     ...row.tls && { tls: await exportTls(d, row, mask) },
     url: destination
       ? undefined
