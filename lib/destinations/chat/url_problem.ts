@@ -28,12 +28,12 @@ export function urlProblemOf(row: EndpointRow, hasCode = codeVersionOf(row) !== 
 
 /**
  * Whether the endpoint sends events as they are to a workflow that may be a chat's. That one acknowledges an event and
- * drops it, and only the endpoint's author knows what the workflow does. A source's handler exists to get its requests.
+ * drops it, and only the endpoint's author knows what the workflow does.
  */
 export function sendsEventsToWorkflow(row: EndpointRow, hasCode = codeVersionOf(row) !== null): boolean {
   const service = serviceOf(row);
   return service !== null && CHAT_SERVICES[service].sharesUrlsWithWorkflows === true &&
-    row.integration === undefined && row.source === undefined && !hasCode;
+    row.integration === undefined && !hasCode;
 }
 
 function mismatch(service: Integration, url: URL, traits: UrlTraits): UrlProblem | null {

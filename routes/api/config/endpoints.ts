@@ -71,8 +71,7 @@ export async function planEndpoint(
     const { allow_unknown_types, all_tenants, ...given } = await parseSettings(
       declaration,
       entry,
-      (settings) =>
-        fill(source ? { source: source.name, events: ["*"], body: "data", ...settings as object } : settings),
+      (settings) => fill(source ? { source: source.name, events: ["*"], ...settings as object } : settings),
     );
     if ((given.external_id ?? name) !== name) {
       throw invalidRequest([{

@@ -6,6 +6,7 @@ import { membersOf } from "../../../lib/json/json.ts";
 import { cuttingMs } from "../../../lib/json/large.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { sendsEventsToWorkflow } from "../../../lib/destinations/chat/url_problem.ts";
 import type { SourceRow } from "../../../lib/store/rows/sources.ts";
 import { endpointsOfScope, handlerId, planEndpoint } from "./endpoints.ts";
 import { sourceAddress } from "./protocol.ts";
@@ -103,7 +104,7 @@ export async function exportHandlers(d: ConfigDeps, source: SourceRow): Promise<
       ...row.events[0] === "*" && { events: undefined },
       source: undefined,
       secret: undefined,
-      body: undefined,
+      ...!sendsEventsToWorkflow(row) && { body: undefined },
       payload_version: undefined,
     });
   }

@@ -9,6 +9,7 @@ import { type ApiError, invalidRequest, invalidState } from "../../../../lib/err
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { codeVersionOf } from "../../../../lib/store/rows/transformations.ts";
 import { READY, READY_NAMES } from "../../../delivery/transform/ready.ts";
+import { requestFormatOf } from "../settings/request_format.ts";
 import type { Edit } from "../settings/setting.ts";
 
 /** Completes "The URL …". */
@@ -58,7 +59,8 @@ export function checkChatUrl(row: EndpointRow, { old, input, by }: Pick<Edit, "o
   if (isBodyNamed || !sendsEventsToWorkflow(row, hasCode)) return;
   throw invalidRequest(
     [{ path: "url", message: `${UNKNOWN_WORKFLOW}. ${WAYS_TO_WORKFLOW}` }],
-    'In /v1 or a configuration, give "integration": "teams" or "body": "envelope". The command has both as options.',
+    `In /v1 or a configuration, give "integration": "teams" or "body": "${requestFormatOf(row).body}". ` +
+      "The commands endpoints create and endpoints update have these as options.",
   );
 }
 

@@ -38,6 +38,7 @@ export function declaredName({ id, external_id, integration, destination }: Endp
 /** The settings of a new endpoint, with the defaults of its kind, and its `code`. @throws ApiError 400 */
 export const withDefaults = (given: NewEndpoint, stored: EndpointRow): NewEndpoint & Fields => ({
   ...Object.fromEntries(declaredSettings.map(([name, { show }]) => [name, show!({} as EndpointRow, true)])),
+  ...given.source && { body: "data" },
   ...resolveNewUrl(given, stored),
 });
 

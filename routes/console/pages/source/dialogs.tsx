@@ -2,6 +2,7 @@
 import { holds } from "../../../../actors/accounts/model/reach.ts";
 import { DEFAULT_OVERLAP_HOURS } from "../../../../actors/accounts/keys/key_rules.ts";
 import { SOURCES_TENANT } from "../../../../actors/accounts/sources/default_tenant.ts";
+import { CHAT_SERVICES, serviceOfUrl } from "../../../../lib/destinations/chat/services.ts";
 import type { FieldError } from "../../../../lib/errors.ts";
 import { malformed } from "../../../../lib/json/json.ts";
 import { offersSecret } from "../../../../lib/sources/handshake_step.ts";
@@ -33,6 +34,11 @@ interface SourceForm {
 const ONE = "/v1/sources/{source_id}", OF_TENANT = "/v1/tenants/{tenant_id}";
 const SECRET: InputSpec = { name: "secrets_0", label: "Secret", secret: true };
 const HANDLER: InputSpec = { name: "url", label: "Handler URL", placeholder: "https://" };
+const WORKFLOW: InputSpec = {
+  name: "body",
+  label: "Request body",
+  choices: { "": "Not confirmed", data: "The workflow reads the provider's requests itself" },
+};
 const HEADERS: InputSpec = {
   name: "forward_headers",
   label: "Other headers to forward",
@@ -59,6 +65,12 @@ const CUSTOM: InputSpec[] = [
 
 const secretsIn = (c: ConsoleContext): string[] => [0, 1].flatMap((i) => c.form.get(`secrets_${i}`) || []);
 
+/** A workflow's URL is refused until its author has confirmed the body. */
+function confirmationFor({ form }: ConsoleContext): InputSpec[] {
+  const service = serviceOfUrl(typed(form, HANDLER.name));
+  return service !== null && CHAT_SERVICES[service].sharesUrlsWithWorkflows ? [WORKFLOW] : [];
+}
+
 /** Gives an error or a warning the name of its input, and says what the API leaves to its caller. */
 function located({ path, message }: FieldError, { form }: ConsoleContext, tenant: string): FieldError {
   const [, index] = /^forward_headers\.(\d+)$/.exec(path) ?? [];
@@ -74,7 +86,7 @@ function located({ path, message }: FieldError, { form }: ConsoleContext, tenant
 }
 
 function addEndpoint({ api, form }: ConsoleContext, { id, tenant_id }: SourceShown): Promise<Saved> {
-  const body = { source: id, url: typed(form, "url") };
+  const body = { source: id, url: typed(form, "url"), body: form.get(WORKFLOW.name) || undefined };
   return api.call(`POST ${OF_TENANT}/webhooks`, { params: { tenant_id }, body, once: form.get("once") });
 }
 
@@ -126,6 +138,7 @@ export async function addSource(c: ConsoleContext): Promise<View> {
       },
       { ...SECRET, optional: true, hint: "Set it later if the provider asks for the URL first." },
       { ...HANDLER, optional: true, hint: "It becomes an endpoint that gets the source's events." },
+      ...confirmationFor(c),
       HEADERS,
     ],
     submit: () => create(c, tenantId),
@@ -180,7 +193,7 @@ export const CHANGES: Record<string, (c: ConsoleContext, source: SourceShown) =>
   "add-endpoint": (c, source) => ({
     title: "Add endpoint",
     text: "Your handler gets each new event with the provider's own body, headers and signature format.",
-    inputs: [HANDLER],
+    inputs: [HANDLER, ...confirmationFor(c)],
     submit: () => addEndpoint(c, source),
   }),
   "rotate-url": ({ api, params, form }) => ({

@@ -196,3 +196,24 @@ Deno.test(
     assert.equal(data.filter(({ url }: Json) => url === URLS.teams).length, 1);
   }),
 );
+
+Deno.test(
+  "chat: a source's handler names what a workflow reads too, in a configuration and in the console",
+  withOperator(async (o) => {
+    const fileOf = (flow: Json) => ({
+      sources: { github: { provider: "github", tenant: "ours", endpoints: { flow } } },
+    });
+    const unconfirmed = fileOf({ url: URLS.teams });
+    assert.match((await o.expectNoWrite(1, "config apply", unconfirmed)).text, /Power Automate/);
+    await o.expect(0, "config apply", fileOf({ url: URL }));
+    await o.expectNoWrite(1, "config apply --yes", unconfirmed);
+    await o.expect(0, "config apply --yes", fileOf({ url: URLS.teams, body: "data" }));
+    assert.equal((await o.call("GET", "/v1/config")).sources.github.endpoints.flow.body, "data");
+
+    const { data: [{ id }] } = await o.call("GET", "/v1/tenants/ours/sources");
+    const visitor = await signedIn(o.api, o.key), path = `/console/sources/${id}/add-endpoint`;
+    assert.match((await visitor.post(path, { url: URLS.teams })).text, /Power Automate.*name="body"/s);
+    await visitor.post(path, { url: URLS.teams, body: "data" });
+    assert.equal((await o.call("GET", "/v1/tenants/ours/webhooks")).data.length, 2);
+  }),
+);
