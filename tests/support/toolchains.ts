@@ -18,7 +18,7 @@ const cached = (path: string): string => join(cacheFolder(), path);
 export const PINNED_PYTHON: string = cached("python/bin/python");
 /** Python 3.9, the oldest that the client supports, without packages. */
 export const OLDEST_PYTHON: string = cached("python/oldest/bin/python");
-/** Node 20, on which the clients still run, and the package's command hands over to Deno. */
+/** Node 22, the oldest that the clients support. */
 export const OLD_NODE: string = cached("old-node/bin/node");
 export const OPENAPI_GENERATOR_JAR: string = cached("java/openapi-generator-cli.jar");
 
