@@ -1,4 +1,4 @@
-/** Installs each client from a service as the guide says, and sends the guide's event with it. */
+/** Installs each client from a service as the guide says, and sends the first page's event with it. */
 import assert from "node:assert/strict";
 import { expecting, makeApi } from "../../e2e/process/support/api.ts";
 import { makePlace, platformKey, startService } from "../../e2e/process/support/process.ts";
@@ -8,6 +8,7 @@ import { program } from "../support/blocks.ts";
 import { codeWith } from "./support.ts";
 
 const block = (text: string): Promise<string> => codeWith("docs/guides/clients.md", text);
+const example = (text: string): Promise<string> => codeWith("docs/README.md", text);
 
 Deno.test("docs: each client installs from the service, and sends an event", async (t) => {
   await using place = await makePlace();
@@ -23,7 +24,7 @@ Deno.test("docs: each client installs from the service, and sends an event", asy
     assert.equal(ran!.code, 0, ran!.text);
   }
 
-  const script = await block("new Pylota");
+  const script = await example("new Pylota");
   await t.step("Node", async () => {
     await follow("send.mjs", script, `echo {} > package.json\n${await block("npm install")}node send.mjs`);
   });
@@ -39,7 +40,7 @@ Deno.test("docs: each client installs from the service, and sends an event", asy
     ...needsPython("Python", "ensurepip"),
     async fn() {
       const install = `'${PYTHON}' -m venv .venv\n. .venv/bin/activate\n${await block("pip install")}`;
-      await follow("send.py", await block("import os"), `${install}python send.py`);
+      await follow("send.py", await example("import os"), `${install}python send.py`);
     },
   });
 });
