@@ -1,5 +1,5 @@
 /**
- * Cuts a release: a tagged commit with its archived clients and store snapshot, and a commit that opens the next version.
+ * Cuts a release: a tagged commit with its store snapshot, and a commit that opens the next version.
  * The work is done in a temporary git worktree, so a failure leaves the maintainer's branch, files and tags unchanged.
  */
 import { spawnSync } from "node:child_process";
@@ -8,7 +8,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isBefore } from "../../lib/store/versions/older_instances.ts";
 import {
-  addMissingPrograms,
   changesOf,
   closeChangelog,
   openChangelog,
@@ -36,7 +35,6 @@ const BUILD: readonly string[] = [
 const QUICK_CHECKS: readonly string[] = [
   "bash .ci/install history node python",
   "deno task test tests/tools/release tests/migrations tests/e2e/upgrade",
-  "deno task test:system tests/e2e/upgrade/programs",
 ];
 const FULL_CHECKS: readonly string[] = ["bash .ci/install", "bash .ci/run", "deno task test:long"];
 
@@ -92,7 +90,6 @@ function findObstacle(root: string, version: string): string | null {
 
 function commitRelease(tree: string, plan: ReleasePlan): string {
   setVersion(tree, plan.version);
-  addMissingPrograms(tree, plan.version, releasedVersions(tree)[0]!);
   closeChangelog(tree, plan.version, plan.date);
   run(tree, [...REGENERATE, ...BUILD, "deno fmt --quiet"], plan);
   return commitAll(tree, `Release ${plan.version}`);

@@ -1,9 +1,7 @@
 /** The edits that a release makes to a checkout's files: versions, the changelog, and the list of releases. */
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { filesIn } from "../test/project_files.ts";
-
-const PROGRAMS = "tests/e2e/upgrade/programs/project";
 
 const read = (root: string, file: string): string => readFileSync(join(root, file), "utf8");
 
@@ -50,19 +48,4 @@ export function openChangelog(root: string): void {
 /** Lists a release among those that later ones are tested beside and measured against. */
 export function recordRelease(root: string, version: string, commit: string): void {
   replaceIn(root, "bench/suite/releases.ts", /^(?=\};)/m, `  "${version}": "${commit}",\n`);
-}
-
-/**
- * Gives the release the compatibility programs that nobody has written for it. Each one runs the previous release's
- * program, which is enough unless the release has new exports. The programs' test names those.
- */
-export function addMissingPrograms(root: string, version: string, previous: string): void {
-  const from = previous.replaceAll(".", "_"), to = version.replaceAll(".", "_");
-  for (const file of readdirSync(join(root, PROGRAMS)).filter((name) => name.includes(`_${from}.`))) {
-    const path = join(root, PROGRAMS, file.replace(from, to)), [module, language] = file.split(".");
-    const code = language === "py"
-      ? `import ${module}\n\n__all__ = ["${module}"]\n`
-      : `import "./${file}";\n`;
-    if (!existsSync(path)) writeFileSync(path, code);
-  }
 }

@@ -8,12 +8,10 @@ import { inFolder } from "../../support/folder.ts";
 import { ROOT } from "../../support/runtime.ts";
 import { PATIENCE_MS } from "../../support/within.ts";
 
-const PROGRAMS = "tests/e2e/upgrade/programs/project";
 const tasks = {
   clients: "cp package.json generated.txt",
   release: "mkdir -p dist/release && cp generated.txt dist/release/package.tgz",
   test: "echo",
-  "test:system": "echo",
   "test:long": "echo",
 };
 const PROJECT = {
@@ -27,9 +25,6 @@ const PROJECT = {
   "migrations/versions.ts": 'export default [{ release: "1.9.0" }, { release: "1.10.0" }];\n',
   "bench/suite/releases.ts": readFileSync(`${ROOT}bench/suite/releases.ts`, "utf8"),
   "tests/support/snapshots/make.ts": 'Deno.writeTextFileSync("snapshot.txt", "rows");\n',
-  [`${PROGRAMS}/client_1_9_0.py`]: "",
-  [`${PROGRAMS}/client_1_9_0.ts`]: "",
-  [`${PROGRAMS}/client_1_9_1.ts`]: "// written\n",
 };
 
 const inProject = (files, body) =>
@@ -77,8 +72,6 @@ Deno.test("release: one command tags the release, records its commit and opens t
       assert.match(show("CHANGELOG.md"), /## 1\.9\.1 - 2027-02-03\n\n- New/);
       assert.equal(show("CHANGELOG.md").includes("## Unreleased"), commit === "HEAD");
       assert.equal(show("snapshot.txt"), "rows");
-      assert.match(show(`${PROGRAMS}/client_1_9_1.py`), /^import client_1_9_0$/m);
-      assert.equal(show(`${PROGRAMS}/client_1_9_1.ts`), "// written");
     }
     const { RELEASES } = await import(`file://${root}/bench/suite/releases.ts`);
     assert.equal(RELEASES["1.9.1"], git("rev-parse", "v1.9.1^{commit}"));

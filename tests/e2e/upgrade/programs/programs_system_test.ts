@@ -1,42 +1,30 @@
 /**
- * Programs that were written against a release compile and run against the working tree, or against the commit in
- * `PROGRAMS_AGAINST`. A release's exports come from its archived clients, and its generated names from its own command.
+ * The programs in the previous release's commit compile and run against the working tree, or against the commit in
+ * `PROGRAMS_AGAINST`. So do the programs of that tree itself, which the next release will have to run.
  */
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
-import { RELEASES } from "../../../../bench/suite/releases.ts";
-import { isBefore } from "../../../../lib/store/versions/older_instances.ts";
+import { lastRelease } from "../../../../bench/suite/releases.ts";
 import { makeApi, makeTenant } from "../../process/support/api.ts";
 import { FIRST_KEY, makePlace, startService } from "../../process/support/process.ts";
 import { freePort } from "../../../support/free_port.ts";
 import { PgServer, whyNoPostgres } from "../../../support/postgres.ts";
-import { ROOT } from "../../../support/runtime.ts";
-import { sampled } from "../../../support/sizes.ts";
 import { needsToolchain, OLDEST_PYTHON } from "../../../support/toolchains.ts";
 import { type Break, unexplained } from "../breaks/accept.ts";
 import { BREAKS } from "../breaks/list.ts";
-import {
-  derivedProgram,
-  type Export,
-  namesUsedBy,
-  programsOf,
-  PROJECT,
-  VERSIONS,
-} from "./support/programs.ts";
+import { buildOf } from "../differential/run/build.ts";
+import { derivedProgram, type Export, namesUsedBy, programOf, projectOf } from "./support/programs.ts";
 import { seededTypes } from "./support/seeded_types.ts";
 import { type Checkout, checkOut, type Comparison, unpackClients, Workspace } from "./support/workspace.ts";
 
-/** Where no type serves both 0.11.0 and 0.12.0. `docs/decisions/compatible-types.md` gives the reasons. */
-const CONFLICTS: Record<string, RegExp> = {
-  "0.11.0": /^Pylota\.(send|send_batch|portal)\(\) may now be (Accepted|Refused|PortalLink)$/,
-  "0.12.0": /^KeyCreate\.permissions no longer accepts undefined$/,
-};
 const TSC =
   ("node_modules/typescript/bin/tsc --strict --noEmit --target esnext --module nodenext --types node " +
     "--allowImportingTsExtensions --skipLibCheck").split(" ");
 
 type Language = "ts" | "py";
+
+const OPTIONS: Record<Language, string[]> = { ts: ["--lang", "ts"], py: ["--lang", "python", "--client"] };
 
 interface Trial {
   workspace: Workspace;
@@ -44,7 +32,10 @@ interface Trial {
   head: Checkout;
 }
 
-const { name, ignore } = needsToolchain("programs: those of each release still compile and run", "python");
+const { name, ignore } = needsToolchain(
+  "programs: those of the previous release and of this one compile and run",
+  "python",
+);
 
 Deno.test({ name, ignore: ignore || whyNoPostgres !== null }, async (t) => {
   await using database = await PgServer.start();
@@ -70,37 +61,35 @@ Deno.test({ name, ignore: ignore || whyNoPostgres !== null }, async (t) => {
     `${workspace.folder}/event-types.yaml`,
   ]);
 
-  // The newest release's programs import those of the releases in between.
-  const versions = VERSIONS.filter((version) => !isBefore(head.version, version));
-  for (const version of sampled(new Set([versions[0]!, versions.at(-1)!]), versions)) {
-    const release = await checkOut(RELEASES[version], `${place.folder}/${version}`),
-      trial = { workspace, release, head };
-    assert.equal(release.version, version, `Add ${version} to RELEASES in bench/suite/releases.ts.`);
-    await unpackClients(release, pathToFileURL(`${ROOT}clients/released/${version}`).href);
-    workspace.install(release, "released");
-    await t.step(`${version}, TypeScript`, (t) => checkClient(t, trial, "ts"));
-    await t.step(`${version}, Python`, (t) => checkClient(t, trial, "py"));
-    await t.step(`${version}, mod.ts`, () => checkLibrary(trial));
-  }
+  const commit = lastRelease([]), release = await checkOut(commit, `${place.folder}/release`);
+  await unpackClients(
+    release,
+    pathToFileURL(`${(await buildOf(commit)).root}dist/bundle/assets/clients`).href,
+  );
+  workspace.install(head, "pylota");
+  const trial = { workspace, release, head };
+  await t.step("TypeScript", (t) => checkClient(t, trial, "ts"));
+  await t.step("Python", (t) => checkClient(t, trial, "py"));
+  await t.step("mod.ts", () => checkLibrary(trial));
 });
 
 async function checkClient(t: Deno.TestContext, trial: Trial, language: Language): Promise<void> {
-  const { workspace, release, head } = trial, program = programsOf(release.version)[language];
-  workspace.install(head, "pylota");
-  const client = await workspace.compare(language, "additive", entryPointsOf(release, language));
-  const generated = await compareGenerated(trial, language, "event-types.yaml");
-  const derived = `derived.${language}`;
-  workspace.write(derived, derivedProgram(language, [...client.exports, ...generated.exports]));
+  const { workspace, release, head } = trial;
+  const compareWith = (other: Checkout): Promise<Comparison> => {
+    workspace.install(other, "released");
+    return workspace.compare(language, "additive", entryPointsOf(other, language));
+  };
+  const generateWith = async (generator: Checkout): Promise<void> =>
+    workspace.write(
+      `events.${language}`,
+      await workspace.generate(generator, "event-types.yaml", OPTIONS[language]),
+    );
 
-  await t.step("the program uses every export", () => assertUsed(program, client.exports));
+  const client = await compareWith(release);
+  const generated = await compareGenerated(trial, language, "event-types.yaml");
   await t.step(
     "the exported types are compatible",
-    () =>
-      assertListed(
-        trial,
-        `exports (${language})`,
-        client.breaks.filter((one) => !CONFLICTS[release.version]?.test(one)),
-      ),
+    () => assertListed(trial, `exports (${language})`, client.breaks),
   );
   await t.step("generated names keep their meaning", async () => {
     const seeded = await compareGenerated(trial, language, "seeded.json");
@@ -113,76 +102,76 @@ async function checkClient(t: Deno.TestContext, trial: Trial, language: Language
     );
   }
 
-  const stages = [
-    ["with its own client and generated types", release, release],
-    ["with the new client", head, release],
-    ["with the new client and generated types", head, head],
-  ] as const;
-  for (const [name, clients, generator] of stages) {
-    await t.step(`the program works ${name}`, async () => {
-      workspace.install(clients, "pylota");
-      workspace.write(
-        `events.${language}`,
-        await workspace.generate(generator, "event-types.yaml", optionsOf(release, language)),
-      );
-      if (clients !== generator) await assertBroken(trial, language);
-      writePrograms(workspace, clients.version);
-      // With a release's own client, the type checker reads only files that never change.
-      const checksTypes = sampled(clients === head || release.version === head.version, true);
-      if (language === "ts") {
-        if (checksTypes) await workspace.run("node", [...TSC, program, derived]);
-      } else if (checksTypes) await workspace.run("mypy", ["--strict", program, derived]);
-      await runProgram(trial, language);
+  workspace.write(`derived.${language}`, derivedProgram(language, [client, generated].flatMap(keptExports)));
+  const edited = BREAKS.filter(({ seenIn, release: version, call }) =>
+    seenIn === "program" && version === release.version && call.source.endsWith(`${language}$`)
+  );
+  await t.step("each listed break of the release's program shows without its upgrade step", async () => {
+    await generateWith(release);
+    for (const one of edited) {
+      const others = edited.filter((other) => other !== one);
+      await assert.rejects(checkProgram(workspace, release, language, others), one.what);
+    }
+  });
+  for (const [name, generator] of [["its own", release], ["the new", head]] as const) {
+    await t.step(`the release's program works with ${name} generated types`, async () => {
+      await generateWith(generator);
+      await checkProgram(workspace, release, language, edited);
     });
   }
+  await t.step("this release's program uses every export, and works", async () => {
+    assertUsed(head, "client", language, (await compareWith(head)).exports);
+    await checkProgram(workspace, head, language, []);
+  });
 }
 
-function runProgram({ workspace, release }: Trial, language: Language): Promise<string> {
-  const program = programsOf(release.version)[language];
-  return language === "ts"
-    ? workspace.run("node", ["--import", "./derived.ts", program])
-    : workspace.run("python", ["-c", `import derived, ${program.replace(".py", "")}`]);
-}
+/** An export that is gone is a listed break, so the derived program does not import it. */
+const keptExports = ({ exports, breaks }: Comparison): Export[] =>
+  exports.filter(({ name }) => !breaks.includes(`${name} is gone`));
 
-/** Writes the committed programs with the upgrade steps that the clients of `version` need, but for that of `skipped`. */
-function writePrograms(workspace: Workspace, version: string, skipped?: Break): void {
-  for (const file of readdirSync(PROJECT)) {
-    const edits = BREAKS.flatMap((one) =>
-      one !== skipped && one.edit && one.call.test(file) && isBefore(one.release, version) ? one.edit : []
-    );
-    const code = readFileSync(`${PROJECT}/${file}`, "utf8");
-    workspace.write(file, edits.reduce((text, { from, to }) => text.replaceAll(from, to), code));
+/** Runs a commit's program with the new client, and checks its types. @param taken the upgrade steps to apply first */
+async function checkProgram(
+  workspace: Workspace,
+  { root }: Checkout,
+  language: Language,
+  taken: readonly Break[],
+): Promise<void> {
+  writePrograms(workspace, root, taken);
+  const program = programOf(root, "client", language);
+  if (language === "ts") {
+    await workspace.run("node", [...TSC, program, "derived.ts"]);
+    await workspace.run("node", ["--import", "./derived.ts", program]);
+  } else {
+    await workspace.run("python", ["-c", `import derived, ${program.replace(".py", "")}`]);
+    await workspace.run("mypy", ["--strict", program, "derived.py"]);
   }
 }
 
-/** Each listed break of the release's program must show while its upgrade step is not taken. */
-async function assertBroken(trial: Trial, language: Language): Promise<void> {
-  const { workspace, release, head } = trial, program = programsOf(release.version)[language];
-  for (const one of BREAKS) {
-    if (one.seenIn !== "program" || one.release !== release.version || !one.call.test(program)) continue;
-    if (!isBefore(one.release, head.version)) continue;
-    writePrograms(workspace, head.version, one);
-    await assert.rejects(runProgram(trial, language), one.what);
+function writePrograms(workspace: Workspace, root: string, taken: readonly Break[]): void {
+  for (const file of readdirSync(projectOf(root))) {
+    const edits = taken.flatMap(({ call, edit }) => call.test(file) ? edit! : []);
+    const code = readFileSync(`${projectOf(root)}/${file}`, "utf8");
+    workspace.write(file, edits.reduce((text, { from, to }) => text.replaceAll(from, to), code));
   }
 }
 
 async function checkLibrary(trial: Trial): Promise<void> {
   const { workspace, release, head } = trial;
-  const program = programsOf(release.version).library;
-  const { exports, breaks } = await workspace.compare("ts", "additive", {
-    "./mod.ts": [`${release.root}mod.ts`, `${head.root}mod.ts`],
-  });
-  assertUsed(program, exports);
-  assertListed(trial, "mod.ts", breaks);
-  workspace.write("derived.ts", `import "./${program}";\n${derivedProgram("ts", exports)}`);
-  // The type check is slow, so it runs for a release only while that release is the head.
-  for (const [{ root }, check] of [[release, "--no-check"], [head, "--check"]] as const) {
-    workspace.write("mod.ts", `export * from "${pathToFileURL(`${root}mod.ts`)}";`);
+  const compareWith = ({ root }: Checkout): Promise<Comparison> =>
+    workspace.compare("ts", "additive", { "./mod.ts": [`${root}mod.ts`, `${head.root}mod.ts`] });
+  const library = await compareWith(release);
+  assertListed(trial, "mod.ts", library.breaks);
+  assertUsed(head, "library", "ts", (await compareWith(head)).exports);
+  workspace.write("mod.ts", `export * from "${pathToFileURL(`${head.root}mod.ts`)}";`);
+  for (const { root } of [release, head]) {
+    writePrograms(workspace, root, []);
+    const program = programOf(root, "library", "ts");
+    workspace.write("derived.ts", `import "./${program}";\n${derivedProgram("ts", keptExports(library))}`);
     await workspace.run(Deno.execPath(), [
       "run",
-      check,
+      "--check",
       "-RWE",
-      `--config=${root}deno.json`,
+      `--config=${head.root}deno.json`,
       "derived.ts",
     ]);
   }
@@ -211,27 +200,13 @@ function entryPointsOf({ folder }: Checkout, language: Language): Record<string,
   );
 }
 
-const optionsOf = ({ version }: Checkout, language: Language): string[] =>
-  language === "ts" ? ["--lang", "ts"] : ["--lang", "python", ...version === "0.11.0" ? [] : ["--client"]];
-
 async function compareGenerated(
   { workspace, release, head }: Trial,
   language: Language,
   file: string,
 ): Promise<Comparison> {
-  let before = await workspace.generate(release, file, optionsOf(release, language));
-  let after = await workspace.generate(head, file, optionsOf(release, language));
-  // Where two releases gave one name to different types, the module names a replacement, which is compared instead.
-  for (
-    const [, name, instead] of after.matchAll(
-      new RegExp(`release ${release.version} named (\\w+) is (\\w+)`, "g"),
-    )
-  ) {
-    before = before.replace(new RegExp(`\\b${name}\\b`, "g"), `${name}_Replaced`);
-    after += `${language === "ts" ? "export type " : ""}${name}_Replaced = ${instead}\n`;
-  }
-  workspace.write(`released_events.${language}`, before);
-  workspace.write(`events.${language}`, after);
+  workspace.write(`released_events.${language}`, await workspace.generate(release, file, OPTIONS[language]));
+  workspace.write(`events.${language}`, await workspace.generate(head, file, OPTIONS[language]));
   if (language === "ts") {
     return workspace.compare("ts", "exact", { "./events.ts": ["released_events.ts", "events.ts"] });
   }
@@ -240,19 +215,23 @@ async function compareGenerated(
 }
 
 /** The derived program uses the types, so the committed one has to use the functions and classes. */
-function assertUsed(program: string, exports: readonly Export[]): void {
-  const used = namesUsedBy(program);
+function assertUsed(
+  { root }: Checkout,
+  name: "client" | "library",
+  language: Language,
+  exports: readonly Export[],
+): void {
+  const program = `${projectOf(root)}/${programOf(root, name, language)}`;
+  const used = namesUsedBy(readFileSync(program, "utf8"), language);
   const unused = exports.filter(({ kind, module, name }) =>
     kind === "value" && !used.includes(`${module} ${name}`)
   );
   assertNone(unused.map(({ module, name }) => `${program} does not use ${name} of ${module}`));
 }
 
-/** A break of one release also breaks the programs of those before it. Only its own release has to show it. */
 function assertListed({ release: { version } }: Trial, call: string, found: readonly string[]): void {
   const applies = (one: Break): boolean =>
-    one.seenIn === "types" && one.call.test(call) && !isBefore(one.release, version) &&
-    (one.release === version || found.some((what) => one.what.test(what)));
+    one.seenIn === "types" && one.call.test(call) && one.release === version;
   assertNone(unexplained(found.map((what) => ({ call, what })), BREAKS.filter(applies)));
 }
 

@@ -1,4 +1,4 @@
-# The programs' event types. A program of a release depends on them, so only add to this file.
+# The programs' event types. The previous release's programs use them too, so only add to this file.
 parcel.sent:
   schema:
     type: object

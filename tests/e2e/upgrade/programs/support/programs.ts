@@ -1,21 +1,11 @@
-/** The committed programs of each release, and the part of them that is derived from the release's exports. */
-import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { RELEASES } from "../../../../../bench/suite/releases.ts";
-import { isBefore } from "../../../../../lib/store/versions/older_instances.ts";
-import { ROOT } from "../../../../support/runtime.ts";
+/** The programs that a commit holds, and the part of them that is derived from its exports. */
+import { readdirSync } from "node:fs";
 
-export const PROJECT = `${ROOT}tests/e2e/upgrade/programs/project`;
+export const projectOf = (root: string): string => `${root}tests/e2e/upgrade/programs/project`;
 
-/** A release counts as soon as its clients are archived, which is before its commit is known. */
-export const VERSIONS: string[] = [
-  ...new Set([...Object.keys(RELEASES), ...readdirSync(`${ROOT}clients/released`)]),
-]
-  .filter((name) => /^\d/.test(name) && !isBefore(name, "0.11.0"));
-
-export function programsOf(version: string): Record<"ts" | "py" | "library", string> {
-  const suffix = version.replaceAll(".", "_");
-  return { ts: `client_${suffix}.ts`, py: `client_${suffix}.py`, library: `library_${suffix}.ts` };
-}
+/** The file that starts a commit's program. Where several files have such a name, the last one imports the others. */
+export const programOf = (root: string, name: "client" | "library", language: "ts" | "py"): string =>
+  readdirSync(projectOf(root)).sort().findLast((file) => file.startsWith(name) && file.endsWith(language))!;
 
 export interface Export {
   /** As a program imports it. */
@@ -26,24 +16,16 @@ export interface Export {
   typeArguments: number;
 }
 
-/** What a program and the programs that it imports both import and use, such as `pylota/fetch webhook`. */
-export function namesUsedBy(program: string): string[] {
-  if (!existsSync(`${PROJECT}/${program}`)) return [];
-  const code = readFileSync(`${PROJECT}/${program}`, "utf8"), isPython = program.endsWith(".py");
-  const imports = isPython
-    ? /^(?:from|import) (?<module>\S+)(?: import (?<names>.*))?/gm
-    : /^import (?:\{(?<names>[^}]*)\} from )?"(?<module>.*)";/gm;
+/** What a program both imports and uses, such as `pylota/fetch webhook`. */
+export function namesUsedBy(code: string, language: "ts" | "py"): string[] {
+  const imports = language === "py"
+    ? /^from (?<module>\S+) import (?<names>.*)/gm
+    : /^import \{(?<names>[^}]*)\} from "(?<module>.*)";/gm;
   const words = new Set(code.replace(imports, "").match(/\w+/g));
-  return [...code.matchAll(imports)].flatMap(({ groups }) => {
-    const { module, names = "" } = groups!;
-    const used = names.split(",").map((one) => one.trim().split(" as ")).filter((one) =>
-      words.has(one.at(-1)!)
-    );
-    return [
-      ...used.map(([name]) => `${module} ${name}`),
-      ...namesUsedBy(isPython ? `${module}.py` : module!),
-    ];
-  });
+  return [...code.matchAll(imports)].flatMap(({ groups }) =>
+    groups!.names!.split(",").map((one) => one.trim().split(" as ")).filter((one) => words.has(one.at(-1)!))
+      .map(([name]) => `${groups!.module} ${name}`)
+  );
 }
 
 /** A program that imports every export. It extends each object type in TypeScript, and constructs it in Python. */

@@ -9,7 +9,7 @@ import { requireNode } from "../../../../../tools/test/nodes.ts";
 import { commandOf, type Env } from "../../../process/support/process.ts";
 import { ROOT } from "../../../../support/runtime.ts";
 import { runCommands, runTool } from "../../../../support/toolchains.ts";
-import { type Export, PROJECT } from "./programs.ts";
+import { type Export, projectOf } from "./programs.ts";
 
 export const EXPRESS = "express@5.3.0";
 /** TypeScript 7 compiles the programs. `compare_types.mjs` needs the JavaScript API of version 5. */
@@ -55,7 +55,7 @@ export class Workspace {
 
   static async create(folder: string, env: Env): Promise<Workspace> {
     const workspace = new Workspace(folder, { ...env, PYTHONPATH: `${folder}/site` });
-    cpSync(PROJECT, folder, { recursive: true });
+    cpSync(projectOf(ROOT), folder, { recursive: true });
     for (const name of ["compare_types.mjs", "compare_types.py", "requests.mjs"]) {
       workspace.copy(fileURLToPath(new URL(name, import.meta.url)), name);
     }

@@ -1,5 +1,14 @@
+/** Uses each function and class of `mod.ts` as the manual teaches. The next release must run it. */
 import assert from "node:assert/strict";
-import { makeOutbox, OutboxError, sharedFile, sign, verify, WebhookVerificationError } from "./mod.ts";
+import {
+  makeOutbox,
+  OutboxError,
+  sharedFile,
+  sign,
+  type Verified,
+  verify,
+  WebhookVerificationError,
+} from "./mod.ts";
 
 const kv = sharedFile(await Deno.openKv(Deno.env.get("STORE"))), outbox = makeOutbox(kv, { doorbell: false });
 const event = { tenant: Deno.env.get("TENANT")!, owner: crypto.randomUUID(), type: "parcel.sent" };
@@ -16,3 +25,7 @@ const secret = `whsec_${btoa("s".repeat(32))}`, headers = { ...sign(secret, { id
 const scheme: "v1" | "v1a" = verify(secret, headers, "{}", { toleranceSeconds: 600 }).scheme;
 assert.equal(scheme, "v1");
 assert.throws(() => verify(secret, headers, "[]"), WebhookVerificationError);
+const verified: Verified<"v1" | "v2a"> = verify(secret, headers, "{}", {
+  endpointId: `whk_${"0".repeat(26)}`,
+});
+assert.equal(verified.id, "evt_1");

@@ -1,1 +1,0 @@
-import "./client_0_12_0.ts";

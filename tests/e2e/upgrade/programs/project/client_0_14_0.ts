@@ -1,1 +1,0 @@
-import "./client_0_13_0.ts";

@@ -1,1 +1,0 @@
-import "./library_0_12_0.ts";

@@ -1,1 +1,0 @@
-import "./library_0_13_0.ts";

@@ -1,1 +1,0 @@
-import "./library_0_14_0.ts";
