@@ -1,6 +1,6 @@
 /**
- * The clients' packages in a checkout: the released ones, and those built from the sources. The same sources and version
- * give the same bytes, in a service that runs from source, in a build and in `deno task release`.
+ * Builds the clients' packages from a checkout. The same sources and version give the same bytes, in a service that
+ * runs from source, in a build and in `deno task release`.
  */
 import { readdir, readFile } from "node:fs/promises";
 import { setImmediate } from "node:timers/promises";
@@ -8,7 +8,6 @@ import { toCommonJs } from "./commonjs.ts";
 import { type Files, tgz, tgzInSteps, wheel } from "./pack.ts";
 import type { ClientPackage } from "./packages.ts";
 import { about, versionModule } from "./python/about.ts";
-import { compareNumerically } from "../lib/text/numeric_order.ts";
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
@@ -17,14 +16,6 @@ const PLACEHOLDER = "0.0.0-release";
 
 const urlOf = (path: string): URL => new URL(path, import.meta.url);
 const textOf = (path: string): Promise<string> => readFile(urlOf(path), "utf8");
-
-/** The versions in `released/`, newest first. */
-export const archivedVersions = async (): Promise<string[]> =>
-  (await readdir(urlOf("released/"))).filter((name) => /^\d/.test(name))
-    .sort((a, b) => compareNumerically(b, a));
-
-export const archivedPackage = (client: ClientPackage, version: string): Promise<Bytes> =>
-  readFile(urlOf(`released/${version}/${client.fileName(version)}`)) as Promise<Bytes>;
 
 export const buildPackage = (client: ClientPackage, version: string): Promise<Bytes> =>
   BUILDERS[client.folder](version);

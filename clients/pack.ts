@@ -4,7 +4,7 @@
  */
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
-import { gunzipSync, Gzip, gzipSync, zipSync } from "fflate";
+import { Gzip, gzipSync, zipSync } from "fflate";
 
 /** Paths such as `index.js`, with their text. */
 export type Files = Readonly<Record<string, string>>;
@@ -45,18 +45,6 @@ function tarOf(files: Files): Uint8Array {
   }
   parts.push(new Uint8Array(2 * TAR_BLOCK)); // the end of the archive
   return Buffer.concat(parts);
-}
-
-/** The files of a package that `tgz` created. It reads no other tar. */
-export function untgz(bytes: Uint8Array): Files {
-  const tar = Buffer.from(gunzipSync(bytes)), files: Record<string, string> = {};
-  for (let at = 0; tar[at];) {
-    const path = tar.toString("utf8", at + "package/".length, at + 100).replace(/\0+$/, "");
-    const size = parseInt(tar.toString("ascii", at + 124, at + 135), 8), start = at + TAR_BLOCK;
-    files[path] = tar.toString("utf8", start, start + size);
-    at = start + Math.ceil(size / TAR_BLOCK) * TAR_BLOCK;
-  }
-  return files;
 }
 
 /** The block in front of a file (POSIX ustar): numbers are octal text. */

@@ -38,8 +38,5 @@ export const CLI_PACKAGE: ClientPackage = {
 
 export const CLIENT_PACKAGES: readonly ClientPackage[] = [JAVASCRIPT_PACKAGE, PYTHON_PACKAGE, CLI_PACKAGE];
 
-/** The asset that lists the released versions, newest first. */
-export const RELEASES_ASSET = "clients/releases.json";
-
 export const packageAsset = (client: ClientPackage, version: string): string =>
   `clients/${client.fileName(version)}`;

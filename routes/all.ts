@@ -1,9 +1,9 @@
 /**
  * Everything the API answers over HTTP, as one list of rows. In comes the configuration. Out goes one row for
  * each method and path. The server (`app.ts`), the OpenAPI document and the isolation tests are made from
- * this list. The console has rows of its own (`console/rows.ts`), and so have the clients of earlier releases.
+ * this list. The console has rows of its own (`console/rows.ts`).
  */
-import { loadCode, LoadError, loadOnce } from "../lib/runtime/loading.ts";
+import { loadCode, loadOnce } from "../lib/runtime/loading.ts";
 import { alertRecipientRoutes } from "./api/alert_recipients.ts";
 import { auditRoutes } from "./api/audit/routes.ts";
 import { brandingRoutes } from "./api/branding.ts";
@@ -26,7 +26,7 @@ import { outboxRoutes } from "./api/outboxes/routes.ts";
 import { rejectedEventRoutes } from "./api/events/rejected.ts";
 import { relayRoutes } from "./api/outboxes/relay.ts";
 import { ownerRoutes } from "./api/owners.ts";
-import { earlierPackageRoutes, packageRoutes } from "./packages/packages.ts";
+import { packageRoutes } from "./packages/packages.ts";
 import { partnerRoutes } from "./api/partners.ts";
 import { platformRoutes } from "./api/platform.ts";
 import { platformEventRoutes } from "./api/platform_events.ts";
@@ -93,16 +93,9 @@ export const dialectRoutes = async ({ svixApi }: Pick<RouteConfig, "svixApi">): 
 
 /** The configuration decides whether `/metrics` needs a key. @param dialects the result of `dialectRoutes` */
 export function allRoutes(config: RouteConfig, dialects: readonly Route[] = []): Route[] {
-  const document: Document = loadOnce(async ({ assets, log, timers }) => {
+  const document: Document = loadOnce(async ({ timers }) => {
     const { makeDocument } = await loadCode("code/openapi", import("./api/openapi/document.ts"));
-    // Without its assets the service still has an API to describe.
-    const earlier = await earlierPackageRoutes(config, assets).catch((error) => {
-      if (!(error instanceof LoadError)) throw error;
-      log.error("load_failed", error.fields);
-      return [];
-    });
     const described = all.filter((row) => !row.dialect);
-    described.splice(described.findLastIndex(({ tag }) => tag === "packages") + 1, 0, ...earlier);
     return await makeDocument(described, config.version, config.publicUrl?.href ?? "/", timers);
   });
   const all: Route[] = [

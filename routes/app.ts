@@ -10,7 +10,7 @@ import { loadOnce } from "../lib/runtime/loading.ts";
 import { loadConsole } from "./console/load.ts";
 import { FORMER_FOLDERS, movedPathOf } from "./docs/redirects.ts";
 import { errorAnswer, methodNotAllowed } from "./server/errors.ts";
-import { earlierPackageRoutes, isPackagePath, unknownPackage } from "./packages/packages.ts";
+import { unknownPackage } from "./packages/packages.ts";
 import { makeRateLimiter, type RateLimiter } from "../actors/ingest/rate_limiter.ts";
 import type { Services } from "./server/services.ts";
 import type { Route } from "./server/table.ts";
@@ -93,15 +93,6 @@ export function createApp(
   app.get("/", (c) => {
     note(c.var, c.req.method, "/", 302, "ok", services, null);
     return c.redirect("/docs");
-  });
-  const earlierPackages = loadOnce(() => earlierPackageRoutes(services.config, services.assets));
-  app.all("/:file", async (c, next) => {
-    const { path, method } = c.req;
-    const row = isPackagePath(path) && (await earlierPackages()).find((row) => row.path === path);
-    if (!row) return await next();
-    return ["GET", "HEAD"].includes(method)
-      ? await answerInRouter(c, row, services, limiter)
-      : answerOtherMethod(c, [row], services);
   });
   app.notFound((c) => {
     const error = unknownPackage(c.req.path, services.config.version, basePath) ?? notFound("route");

@@ -9,7 +9,7 @@ const ROOT: string = fileURLToPath(new URL("../", import.meta.url));
 const USAGE = `Usage:
   deno task release VERSION           builds, tests, commits and tags a release, and opens the next version
   deno task release VERSION --quick   does the same, but leaves most tests to the tag's workflow
-  deno task release                   builds the current version into dist/release/, and archives its clients`;
+  deno task release                   builds the current version into dist/release/`;
 
 /** @returns what to print */
 async function release(args: string[]): Promise<string> {

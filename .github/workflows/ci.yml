@@ -90,8 +90,8 @@ jobs:
       - run: node tools/task.mjs release
       - name: Check that the tag holds this release
         run: |
-          if [ ! -f "dist/release/pylota-webhooks-${GITHUB_REF_NAME#v}.tgz" ] || [ -n "$(git status --porcelain)" ]; then
-            echo "Cannot publish $GITHUB_REF_NAME: its version or its archived clients differ. Tag with: deno task release VERSION"
+          if [ ! -f "dist/release/pylota-webhooks-${GITHUB_REF_NAME#v}.tgz" ]; then
+            echo "Cannot publish $GITHUB_REF_NAME: the commit has another version. Tag with: deno task release VERSION"
             exit 1
           fi
       - name: Attach the files to the tag

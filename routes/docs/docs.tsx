@@ -21,7 +21,7 @@ import { Results } from "./search/results.tsx";
 import { searchAll, searchReceivers } from "./search/search.ts";
 import { builderSite, type Page, type Site } from "./site.ts";
 
-export type Needs = Uses<"assets" | "log" | "kv" | "now" | "timers" | "mail" | "scheduleOf">;
+export type Needs = Uses<"assets" | "kv" | "now" | "timers" | "mail" | "scheduleOf">;
 
 export interface Docs {
   /** A page, or with `.md` behind its path its Markdown. */
@@ -36,11 +36,11 @@ export function makeDocs(document: Document, basePath: string): Docs {
   const keepMarkdown = (text: string): Promise<Kept> =>
     keep(MARKDOWN, rebaseMarkdown(text, basePath), PUBLIC);
   const guidesOf = loadOnce(readGuides);
-  const builderSites = loadOnce(async ({ assets, log, timers }: Needs) => {
+  const builderSites = loadOnce(async ({ assets, timers }: Needs) => {
     const guides = await guidesOf(assets);
     const plain = await builderSite(
       guides,
-      await document({ assets, log, timers }),
+      await document({ timers }),
       forCustomers(guides),
       timers,
     );

@@ -10,7 +10,7 @@ export async function writeAssets(parent: string): Promise<void> {
   const { checkoutAssets } = await import("../../runtimes/shared/assets/checkout.ts");
   const folder = join(parent, "assets");
   await rm(folder, { recursive: true, force: true });
-  for (const [name, read] of await checkoutAssets()) {
+  for (const [name, read] of checkoutAssets()) {
     const path = join(folder, name);
     await mkdir(dirname(path), { recursive: true });
     await writeFile(path, await read());

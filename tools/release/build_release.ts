@@ -1,14 +1,15 @@
 /** Builds a release's files into `dist/release/`: the service's package, the clients' packages and their checksums. */
 import { spawnSync } from "node:child_process";
 import { hash } from "node:crypto";
-import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { archiveClients, buildClients } from "./archive_clients.ts";
+import { buildPackage } from "../../clients/archives.ts";
+import { CLIENT_PACKAGES } from "../../clients/packages.ts";
 
 /**
  * @param root the project's folder
  * @returns the text of `SHA256SUMS`, which is written last and which `sha256sum --check` reads
- * @throws Error if two versions differ, if a released client has changed, or if `npm pack` fails
+ * @throws Error if two versions differ, or if `npm pack` fails
  */
 export async function buildRelease(root: string, version: string): Promise<string> {
   if (!/^\d+\.\d+\.\d+$/.test(version)) {
@@ -24,20 +25,18 @@ export async function buildRelease(root: string, version: string): Promise<strin
       `Cannot release ${version}: package.json has version ${manifest.version}. Give it the version of deno.json.`,
     );
   }
-  const archive = join(root, "clients", "released"), folder = join(root, "dist", "release");
-  const files = await buildClients(archive, version);
-  await archiveClients(archive, version, files); // first, because the service's package includes the archive
-
+  const folder = join(root, "dist", "release");
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
   npmPack(root, folder);
-  for (const [name, bytes] of files) await writeFile(join(folder, name), bytes);
-  const service = `${manifest.name}-${version}.tgz`;
-  files.set(service, await readFile(join(folder, service)));
+  for (const client of CLIENT_PACKAGES) {
+    await writeFile(join(folder, client.fileName(version)), await buildPackage(client, version));
+  }
 
-  const sums = [...files.keys()].sort().map((name) => `${hash("sha256", files.get(name)!)}  ${name}\n`).join(
-    "",
-  );
+  let sums = "";
+  for (const name of (await readdir(folder)).sort()) {
+    sums += `${hash("sha256", await readFile(join(folder, name)))}  ${name}\n`;
+  }
   await writeFile(join(folder, "SHA256SUMS"), sums);
   return sums;
 }

@@ -3,7 +3,7 @@
  * part of the module, and is evaluated at its first use.
  */
 import { dirname, resolve } from "node:path";
-import { RELEASES_ASSET } from "../../clients/packages.ts";
+import { GUIDES_ASSET } from "../../routes/docs/guides.ts";
 import { writeAssets } from "../build/assets.ts";
 import { deno, ROOT } from "../build/bundle.ts";
 
@@ -20,6 +20,6 @@ export async function bundleWorker(entry: string, file: string): Promise<void> {
   // The log names an error by its class and its place.
   const minify = ["--minify", "--keep-names", "--sourcemap=external"];
   await deno("bundle", "--platform=browser", ...external, ...minify, "--output", file, resolve(ROOT, entry));
-  const holdsService = (await Deno.readTextFile(file)).includes(RELEASES_ASSET);
+  const holdsService = (await Deno.readTextFile(file)).includes(GUIDES_ASSET);
   if (holdsService) await writeAssets(dirname(file));
 }

@@ -39,7 +39,7 @@ export interface OpenApi extends Json {
   components: Json & { schemas: Record<string, Schema> };
 }
 
-export type DocumentNeeds = Uses<"assets" | "log" | "timers">;
+export type DocumentNeeds = Uses<"timers">;
 
 /** The document, made when it is first asked for. */
 export type Document = (services: DocumentNeeds) => Promise<OpenApi>;

@@ -7,8 +7,8 @@ import inter from "@fontsource-variable/inter/files/inter-latin-wght-normal.woff
 import mono from "@fontsource-variable/jetbrains-mono/files/jetbrains-mono-latin-wght-normal.woff2" with {
   type: "bytes",
 };
-import { archivedPackage, archivedVersions, buildPackage } from "../../../clients/archives.ts";
-import { CLIENT_PACKAGES, packageAsset, RELEASES_ASSET } from "../../../clients/packages.ts";
+import { buildPackage } from "../../../clients/archives.ts";
+import { CLIENT_PACKAGES, packageAsset } from "../../../clients/packages.ts";
 import { invariant } from "../../../lib/errors.ts";
 import { RELEASE } from "../../../lib/release.ts";
 import { fileOf, guideNames, GUIDES_ASSET } from "../../../routes/docs/guides.ts";
@@ -28,16 +28,11 @@ async function guides(): Promise<Bytes> {
   return json(sources);
 }
 
-export async function checkoutAssets(): Promise<Map<string, () => Promise<Bytes>>> {
-  const releases = await archivedVersions();
-  const packages = [...new Set([RELEASE, ...releases])].flatMap((version) => {
-    const read = releases.includes(version) ? archivedPackage : buildPackage;
-    return CLIENT_PACKAGES.map((
-      client,
-    ): Source => [packageAsset(client, version), () => read(client, version)]);
-  });
+export function checkoutAssets(): Map<string, () => Promise<Bytes>> {
+  const packages = CLIENT_PACKAGES.map((
+    client,
+  ): Source => [packageAsset(client, RELEASE), () => buildPackage(client, RELEASE)]);
   return new Map([
-    [RELEASES_ASSET, async () => json(releases)],
     ...packages,
     ["fonts/inter.woff2", async () => inter],
     ["fonts/mono.woff2", async () => mono],
@@ -47,7 +42,7 @@ export async function checkoutAssets(): Promise<Map<string, () => Promise<Bytes>
 }
 
 export async function readFromCheckout(name: string): Promise<Bytes> {
-  const read = (await checkoutAssets()).get(name);
+  const read = checkoutAssets().get(name);
   invariant(read !== undefined, `the checkout has the asset ${name}`);
   return await read();
 }

@@ -1,16 +1,13 @@
 /** What the service loads late: its assets, and the code of the console and the docs. */
 import assert from "node:assert/strict";
-import { cp, readFile, rename } from "node:fs/promises";
+import { cp, rename } from "node:fs/promises";
 import { basename, dirname } from "node:path";
-import { archiveClients, buildClients } from "../../../tools/release/archive_clients.ts";
+import { RELEASE } from "../../../lib/release.ts";
 import { cachedBundle, NODE_MAIN } from "../../../tools/test/bundle_cache.ts";
 import { hasNode, requireNode } from "../../../tools/test/nodes.ts";
-import { cloneInto } from "../../support/clone.ts";
-import { inFolder } from "../../support/folder.ts";
 import { startKvConnect } from "../../support/kv_connect/server.ts";
 import { Platform } from "../../support/platform/platform.ts";
 import { staticImports } from "../../support/static_imports.ts";
-import { runProgram } from "../../support/within.ts";
 import { expecting, makeApi } from "./support/api.ts";
 import { makePlace, portOf, Process, spawnUnread, startService } from "./support/process.ts";
 import { SECRETS } from "./support/remote_place.ts";
@@ -60,30 +57,12 @@ Deno.test("assets: while the package's files are away, a load fails with its cau
   });
   await failsWithout(`${installed}/assets`, {
     "/docs": "docs/guides.json",
-    "/client.tgz": "clients/releases.json",
+    [`/pylota-${RELEASE}.tgz`]: `clients/pylota-${RELEASE}.tgz`,
     "/console/assets/inter.woff2": "fonts/inter.woff2",
   });
   await assertServesAssets(`http://127.0.0.1:${port}`);
   await expecting(200, call("GET", "/openapi.json"));
 });
-
-Deno.test("assets: a release's clients add no byte to the code", () =>
-  inFolder(async (folder) => {
-    const clone = `${folder}/clone`, archive = `${clone}/clients/released`;
-    await cloneInto(clone);
-    /** The Worker holds all the code of the service in one file. */
-    async function build(): Promise<string> {
-      const { code, stderr } = await runProgram(Deno.execPath(), ["task", "build:workers"], { cwd: clone });
-      assert.equal(code, 0, stderr);
-      return await readFile(`${clone}/dist/workers/worker.js`, "utf8");
-    }
-    const before = await build(), files = await buildClients(archive, "0.3.9");
-    await archiveClients(archive, "0.3.9", files);
-    assert.equal((await build()).length, before.length);
-    for (const [name, bytes] of files) {
-      assert.ok((await readFile(`${clone}/dist/workers/assets/clients/${name}`)).equals(bytes), name);
-    }
-  }));
 
 Deno.test("assets: the service's start imports no page, no packer, no OpenAPI builder and no row of Svix's API", async () => {
   const late =

@@ -1,13 +1,7 @@
 /** The packages as the service serves them. */
 import assert from "node:assert/strict";
-import { hash } from "node:crypto";
-import { globSync, readFileSync } from "node:fs";
-import { basename } from "node:path";
 import { RELEASE } from "../../../lib/release.ts";
-import { ROOT } from "../../support/runtime.ts";
 import { refused, withApi } from "../api/support.ts";
-import { SERVED_BY_0_4_0 } from "../../tools/release/served_by_0_4_0.ts";
-import { withDocs } from "../docs/with_docs.ts";
 
 Deno.test(
   "packages: the JavaScript package is an archive that caches may keep, and is not compressed twice",
@@ -28,42 +22,13 @@ Deno.test(
 );
 
 Deno.test(
-  "packages: the service serves every release's files with their bytes",
+  "packages: the response for another version says what to use",
   withApi(async (api) => {
-    const get = async (path: string) =>
-      await (await api.fetch(new Request(`http://localhost${path}`))).bytes();
-    for (const file of globSync("clients/released/*/*", { cwd: ROOT })) {
-      const name = basename(file), bytes = readFileSync(ROOT + file);
-      assert.equal(hash("sha256", await get(`/${name}`)), hash("sha256", bytes), name);
-    }
-    assert.equal(
-      `sha512-${hash("sha512", await get("/client.tgz"), "base64")}`,
-      SERVED_BY_0_4_0["/client.tgz"],
-    );
-  }),
-);
-
-Deno.test(
-  "packages: the response for an unknown version names the current one",
-  withApi(async (api) => {
-    for (const path of ["/pylota-9.9.9-py3-none-any.whl", "/pylota-9.9.9.tgz", "/pylota-cli-9.9.9.tgz"]) {
-      const answer = await api.call("GET", path);
+    for (const path of ["/pylota-0.15.0-py3-none-any.whl", "/pylota-0.15.0.tgz", "/pylota-cli-0.15.0.tgz"]) {
+      const answer = await api.call("GET", path), { fix } = answer.body.error;
       refused(answer, 404, "route_not_found");
-      assert.equal(answer.body.error.fix, `Install ${path.replace("9.9.9", RELEASE)} of the same host.`);
+      assert.ok(fix.startsWith(`Use ${path.replace("0.15.0", RELEASE)} of the same host.`), fix);
+      assert.ok(answer.headers.get("npm-notice").endsWith(fix));
     }
-  }),
-);
-
-Deno.test(
-  "packages: an earlier release's path has the methods and the OpenAPI entry of any other",
-  withDocs(async (api) => {
-    const path = "/pylota-0.5.0.tgz";
-    for (const [method, status] of [["HEAD", 200], ["OPTIONS", 204], ["POST", 405]] as const) {
-      assert.equal((await api.call(method, path)).status, status, method);
-    }
-    assert.match(
-      (await api.call("GET", "/openapi.json")).body.paths[path].get.summary,
-      /kept for lock files/,
-    );
   }),
 );

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { RELEASE } from "../../../lib/release.ts";
 import { cachedWorker } from "../../../tools/test/bundle_cache.ts";
 import current from "../../../wrangler.json" with { type: "json" };
 import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../../e2e/process/support/api.ts";
@@ -32,7 +33,7 @@ Deno.test("workers: without the assets binding, the service delivers and says wh
 
   const advised = (text: string): unknown => JSON.parse(/"assets": (\{.*?\})/.exec(text)![1]!);
   assert.deepEqual(advised((await expecting(200, call("GET", "/health"))).notes.join()), assets);
-  for (const path of ["/docs", "/pylota-0.12.0.tgz"]) {
+  for (const path of ["/docs", `/pylota-${RELEASE}.tgz`]) {
     assert.deepEqual(advised((await expecting(503, call("GET", path))).error.fix), assets);
   }
 });

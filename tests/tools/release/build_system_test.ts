@@ -37,18 +37,12 @@ Deno.test(
       for (const name of CLIENTS) {
         const served = await (await api.fetch(new Request(`http://localhost/${name}`))).bytes();
         assert.ok(readFileSync(`${folder}/${name}`).equals(served), name);
-        assert.ok(readFileSync(`${root}/clients/released/${VERSION}/${name}`).equals(served), name);
       }
       assert.equal(await buildRelease(root, VERSION), sums);
 
       manifest({ scripts: { prepare: "exit 1" } });
       await assert.rejects(buildRelease(root, VERSION), /npm pack failed/);
       assert.ok(!existsSync(`${folder}/SHA256SUMS`), "no checksums of an earlier build are left");
-
-      const archived = `${root}/clients/released/${VERSION}/${CLIENTS[1]}`;
-      writeFileSync(archived, "released earlier");
-      await assert.rejects(buildRelease(root, VERSION), /sources changed after [\d.]+ was released/);
-      assert.equal(readFileSync(archived, "utf8"), "released earlier");
     } finally {
       await Deno.remove(root, { recursive: true });
     }

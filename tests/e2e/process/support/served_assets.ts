@@ -5,15 +5,14 @@ import mono from "@fontsource-variable/jetbrains-mono/files/jetbrains-mono-latin
 };
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { globSync, readFileSync } from "node:fs";
-import { basename } from "node:path";
+import { readFileSync } from "node:fs";
 import { buildPackage } from "../../../../clients/archives.ts";
 import { CLIENT_PACKAGES } from "../../../../clients/packages.ts";
 import { RELEASE } from "../../../../lib/release.ts";
 import { ROOT } from "../../../support/runtime.ts";
 import { within } from "../../../support/within.ts";
 
-/** Checks the console with its fonts, the docs with their pictures, and the clients of every release, byte for byte. */
+/** Checks the console with its fonts, the docs with their pictures, and the clients, byte for byte. */
 export async function assertServesAssets(origin: string): Promise<void> {
   async function get(path: string, type: string): Promise<Buffer> {
     const response = await within(`${path} is served`, fetch(origin + path));
@@ -35,9 +34,6 @@ export async function assertServesAssets(origin: string): Promise<void> {
   await serves(`/${picture}`, "image/webp", readFileSync(ROOT + picture));
   assert.match(String(await get("/docs/reference/changelog.md", "text/markdown")), /^## 0\.4\.0/m);
 
-  const released = globSync("clients/released/*/*", { cwd: ROOT });
-  assert.ok(released.length > 0);
-  for (const file of released) await serves(`/${basename(file)}`, "application/", readFileSync(ROOT + file));
   for (const client of CLIENT_PACKAGES) {
     await serves(`/${client.fileName(RELEASE)}`, client.mediaType, await buildPackage(client, RELEASE));
   }

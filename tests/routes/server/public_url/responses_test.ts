@@ -64,7 +64,7 @@ Deno.test("public URL: OpenAPI, the listen command and the advice for a package 
   await using site = await startSite();
   const visitor = site.visitor(), { id } = await site.call("PUT", "/v1/tenants/acme", { name: "Acme" });
   assert.equal(JSON.parse((await visitor.get("/hooks/openapi.json")).text).servers[0].url, BASE);
-  assert.match((await visitor.get("/hooks/pylota-0.0.1.tgz")).text, /Install \/hooks\/pylota-/);
+  assert.match((await visitor.get("/hooks/pylota-0.0.1.tgz")).text, /Use \/hooks\/pylota-/);
   await visitor.signIn(KEY);
   const { text } = await visitor.post(`/hooks/console/${id}/verify`, { listen: "1" });
   assert.ok(text.includes(`${BASE}/pylota-cli-`), text);
