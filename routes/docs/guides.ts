@@ -17,9 +17,7 @@ const GROUPS: readonly GuideGroup[] = [
     heading: "Start",
     guides: [
       "README",
-      "start/node",
-      "start/python",
-      "start/deno",
+      "start/quick-start",
       "start/first-webhook",
       "start/concepts",
       "start/production",

@@ -1,5 +1,5 @@
 /**
- * From a clone with an empty cache to a verified webhook: by the README, and by each quick start. All begin with the
+ * From a clone with an empty cache to a verified webhook: by the README, and by the quick start. Both begin with the
  * same command, so they share one service. `bench/quick_start.ts` measures how long they take.
  */
 import assert from "node:assert/strict";
@@ -7,13 +7,14 @@ import { makePlace } from "../e2e/process/support/process.ts";
 import { needsPython } from "../support/python.ts";
 import { eventually } from "../support/within.ts";
 import { program } from "./support/blocks.ts";
-import { QUICK_STARTS, sendOwnEvent, startLineOf } from "./support/quick_start.ts";
+import { LANGUAGES, sendOwnEvent, startLine } from "./support/quick_start.ts";
 import { commandsOf } from "./support/readme.ts";
 import { type Running, startClone } from "./support/terminal.ts";
 
-Deno.test("docs: the README and each quick start lead from a clone to a verified webhook", async (t) => {
+Deno.test("docs: the README and the quick start lead from a clone to a verified webhook", async (t) => {
   const [dev, test] = await commandsOf("Try it");
   assert.deepEqual([dev, test], ["npm run dev", "npm test"]);
+  assert.equal(await startLine(), dev, "the quick start begins as the README does");
   await using place = await makePlace();
   await using service = await startClone(place, dev!);
 
@@ -22,13 +23,9 @@ Deno.test("docs: the README and each quick start lead from a clone to a verified
     () => /^✓ verified {2}order\.paid .*42\.50/m.test(service.output()),
   );
   await t.step("README.md", () => runPrintedCurl(service));
-  for (const guide of QUICK_STARTS) {
-    const fn = async () => {
-      const line = await startLineOf(guide);
-      assert.ok([dev, "deno task dev"].includes(line), `it starts as the README does: ${line}`);
-      await sendOwnEvent(guide, service, place.folder);
-    };
-    await t.step({ ...guide.includes("python") ? needsPython(guide, "ensurepip") : { name: guide }, fn });
+  for (const language of LANGUAGES) {
+    const fn = () => sendOwnEvent(language, service, place.folder);
+    await t.step({ ...language === "Python" ? needsPython(language, "ensurepip") : { name: language }, fn });
   }
 });
 

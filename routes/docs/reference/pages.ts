@@ -94,8 +94,8 @@ const contents = (depth: "##" | "###") => ({ path, title, entries }: ReferencePa
 const code = (text: string): string => text.startsWith("`") ? text : `\`${text}\``;
 
 const ABOUT_EXAMPLES =
-  "In the examples `hooks` is the client of the quick start in [Node](/docs/start/node) or\n" +
-  "[Python](/docs/start/python), which also explains `PYLOTA_URL` and `PYLOTA_KEY`.";
+  "In the examples `hooks` is the client of [the quick start](/docs/start/quick-start),\n" +
+  "which also explains `PYLOTA_URL` and `PYLOTA_KEY`.";
 
 function routesPage({ name, title, guide, operations }: Part): ReferencePage {
   const about = guide === undefined ? "" : `[The guide](/docs/${guide}) explains this topic. `;
