@@ -164,11 +164,12 @@ export async function wireRelays(
       check: (receipt, tenants) =>
         services.away.unless("read", () => checkReceipt(services.kv, receipt, tenants)),
       tell: (state) => services.outboxes.tell(state),
-      failed: (what, error, reason) =>
-        log.error(what, { ...faultOf(error), ...reason && { reason }, host, port, database }),
+      failed(what, error, reason) {
+        const fix = reason === "older_outbox" ? "run_outbox_install" : undefined;
+        log.error(what, { ...faultOf(error), reason, fix, host, port, database });
+      },
       works: (again) => log.info(again ? "outbox_recovered" : "outbox_connected", { host, port, database }),
       requeued: (count) => log.warn("outbox_events_requeued", { count, host, port, database }),
-      cannotRetain: () => log.warn("outbox_outdated", { reason: "grants_missing", host, port, database }),
       outdated: (version) =>
         log.warn("outbox_outdated", { reason: "install_again", version, host, port, database }),
     });

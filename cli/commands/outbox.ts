@@ -4,9 +4,9 @@ import { readState } from "../../actors/outbox/relay/state.ts";
 import { correction, showOutbox } from "../../actors/outbox/relay/outboxes.ts";
 import { shownAddress } from "../../lib/postgres/address.ts";
 import { type Connection, PgError } from "../../lib/postgres/connection.ts";
-import outbox from "../../lib/postgres/outbox.sql" with { type: "text" };
 import { describeAccess, type OutboxAccess, readOutboxAccess } from "../../lib/postgres/outbox_access.ts";
 import { outdatedOutbox } from "../../lib/postgres/outbox_version.ts";
+import { OUTBOX_SQL } from "../../migrations/outbox/sql.ts";
 import { type Command, CommandLineError, type Line, Refused, table } from "../command.ts";
 import { confirm } from "../confirm.ts";
 import { POSTGRES, postgresUrl, withPostgres } from "../postgres.ts";
@@ -58,8 +58,9 @@ export function installSql(
       `grant insert on pylota.outbox to ${relay};`,
     );
   }
-  const start = outbox.indexOf("\n\n") + 2; // behind the file's opening comment
-  return outbox.slice(0, start) + asOneStatement([outbox.slice(start), ...grants].join("\n").trimEnd());
+  const start = OUTBOX_SQL.indexOf("\n\n") + 2; // behind the file's opening comment
+  return OUTBOX_SQL.slice(0, start) +
+    asOneStatement([OUTBOX_SQL.slice(start), ...grants].join("\n").trimEnd());
 }
 
 /** Drivers that prepare every statement, such as asyncpg, refuse several in one call. */
@@ -124,12 +125,13 @@ export const outboxCommands: Command[] = [
     async run(line) {
       const url = postgresUrl(line), name = shownAddress(url);
       const { service, access, inspection, ...found } = await withPostgres(line, url, async (connection) => {
+        const state = await readState(connection);
         const [owner] = await connection.rows<{ id: string }>("select id from pylota.service");
         return {
           service: owner?.id ?? null,
           access: await readOutboxAccess(connection),
           inspection: await inspectOutbox(connection, name),
-          ...await readState(connection),
+          ...state,
         };
       }, { onlyReads: true });
       const { refused, ...shown } = showOutbox({ name, fault: null, ...found });

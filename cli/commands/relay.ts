@@ -2,11 +2,12 @@
 import { isPassing, type OutboxState, type Refusal, Relay } from "../../actors/outbox/relay/relay.ts";
 import type { Relayer } from "../../actors/outbox/relay/claim/origin.ts";
 import { TurnOverrun } from "../../actors/outbox/relay/deadlines.ts";
-import { readState } from "../../actors/outbox/relay/state.ts";
+import { readState, UNREAD } from "../../actors/outbox/relay/state.ts";
 import { showOutbox, wordsOf } from "../../actors/outbox/relay/outboxes.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
 import { shownAddress } from "../../lib/postgres/address.ts";
-import { PG_FAULTS } from "../../lib/postgres/faults.ts";
+import type { Connection } from "../../lib/postgres/connection.ts";
+import { OlderOutbox } from "../../lib/postgres/faults.ts";
 import { outdatedOutbox } from "../../lib/postgres/outbox_version.ts";
 import { realNow, realTimers } from "../../lib/runtime/ports.ts";
 import { inTime } from "../../lib/runtime/waits.ts";
@@ -50,7 +51,7 @@ export const relayCommand: Command = {
       return answer.service as string;
     };
     // A wrong URL, password or key is said before anything begins.
-    const service = await tell({ name, fault: null, ...await withPostgres(line, url, readState) });
+    const service = await tell({ name, ...await withPostgres(line, url, firstState) });
     const relay = new Relay({
       url,
       service,
@@ -64,10 +65,6 @@ export const relayCommand: Command = {
       },
       requeued: (events) =>
         log.say("requeued", `the service's store has lost events; sending ${events} again`, { events }),
-      cannotRetain() {
-        const { fix } = PG_FAULTS.permission_denied;
-        log.say("outdated", `the outbox works, but the role may not retain relayed events. ${fix}`, { fix });
-      },
       tell: async (state) => void await tell(state),
       failed: (_, error) => log.failed(error),
       works: () => log.well("database"),
@@ -86,6 +83,16 @@ export const relayCommand: Command = {
     });
   },
 };
+
+/** An outbox that is too old does not end the command: the relay waits for its upgrade. */
+async function firstState(connection: Connection): Promise<Omit<OutboxState, "name">> {
+  try {
+    return { ...await readState(connection), fault: null };
+  } catch (error) {
+    if (!(error instanceof OlderOutbox)) throw error;
+    return { ...UNREAD, fault: "older_outbox" };
+  }
+}
 
 /** Tells of each fault once, and when it is over. */
 class Log {

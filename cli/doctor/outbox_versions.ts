@@ -66,7 +66,7 @@ async function askDatabase(
     return findings;
   } catch (error) {
     const fault = pgFaultOf(error), { what, fix } = PG_FAULTS[fault];
-    if (fault === "newer_outbox") {
+    if (fault === "newer_outbox" || fault === "older_outbox") {
       return failed(check, `the database ${what}: ${(error as Error).message}`, fix);
     }
     if (fault === "not_installed") return failed(check, `the database ${what}`, fix);

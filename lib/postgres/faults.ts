@@ -65,8 +65,13 @@ export const PG_FAULTS = {
     fix: "As the sequence's owner run: grant usage, update on sequence pylota_store.versions to ROLE;",
   },
   not_installed: {
-    what: "has no outbox, or an older one",
+    what: "has no outbox, or only a part of one",
     fix: "Install it: pylota-webhooks outbox install --postgres URL --application ROLE --relay ROLE",
+  },
+  older_outbox: {
+    what: "has an outbox that must be upgraded",
+    fix: "As the role that installed it, run: pylota-webhooks outbox install --postgres URL. " +
+      "Applications can keep emitting. Their events wait until then, and the relay resumes by itself.",
   },
   newer_outbox: {
     what: "has the outbox of a newer release",
@@ -135,6 +140,14 @@ export class NewerOutbox extends Error {
   }
 }
 
+/** The outbox in the database is older than that of the previous release. */
+export class OlderOutbox extends Error {
+  override name = "OlderOutbox";
+  constructor(version: number, oldest: number) {
+    super(`its SQL is version ${version}, and this release needs version ${oldest} or later`);
+  }
+}
+
 /** By SQLSTATE, or by its class: the first two characters. */
 const OF_STATE: Record<string, PgFault> = {
   "28": "log_in_refused",
@@ -159,6 +172,7 @@ export function pgFaultOf(error: unknown): PgFault {
   if (error instanceof OtherService) return "other_service";
   if (error instanceof CopiedOutbox) return "looks_like_copy";
   if (error instanceof NewerOutbox) return "newer_outbox";
+  if (error instanceof OlderOutbox) return "older_outbox";
   if (error instanceof NotStandby) return "not_standby";
   if (error instanceof PgError) {
     const fault = proxyFaultOf(error) ?? OF_STATE[error.code] ?? OF_STATE[error.code.slice(0, 2)];

@@ -119,38 +119,6 @@ begin
   revoke execute on function pylota.emit(text, text, text, json, text) from public;
 end $$;
 
--- Up to version 4, usage of the schema was enough to emit. An upgrade keeps every role that was granted usage. A grant to
--- `public` keeps the roles that exist now, except those that read all data and cannot write to the outbox.
-do $$
-declare
-  emit constant oid := to_regprocedure('pylota.emit(text, text, text, json, text)');
-  could_emit constant oid[] := array(
-    select oid from pg_roles where rolname !~ '^pg_' and not rolsuper
-      and has_schema_privilege(oid, 'pylota', 'usage') and has_function_privilege(oid, emit, 'execute')
-  );
-  kept text;
-  denied text;
-begin
-  if (select prosrc ~ 'require_emitter|not fully installed' from pg_proc where oid = emit) then return; end if;
-  perform pylota.restrict_emit(array(
-    select a.grantee from pg_namespace n, aclexplode(coalesce(n.nspacl, acldefault('n', n.nspowner))) a
-      where n.nspname = 'pylota' and a.grantee <> 0 and a.privilege_type = 'USAGE'
-    union select emitter from unnest(could_emit) emitter
-      where has_schema_privilege('public', 'pylota', 'usage') and (
-        pg_has_role(emitter, to_regrole('pg_read_all_data'), 'usage') is not true
-        or has_table_privilege(emitter, to_regclass('pylota.outbox'), 'insert')
-      )
-  ));
-  select string_agg(emitter::regrole::text, ', ') filter (where has_function_privilege(emitter, emit, 'execute')),
-      string_agg(emitter::regrole::text, ', ') filter (where not has_function_privilege(emitter, emit, 'execute'))
-    into kept, denied from unnest(could_emit) emitter;
-  raise notice 'Roles that may emit, besides superusers: %.', coalesce(kept, 'none');
-  if denied is not null then
-    raise warning 'Roles that can no longer emit, because no grant names them: %.', denied using
-      hint = 'If one of them is an application: grant execute on function pylota.emit(text, text, text, json, text) to ROLE';
-  end if;
-end $$;
-
 -- Counts events and commits.
 create sequence if not exists pylota.places;
 -- Counts nothing. It holds the last place of a serializable transaction, plus an offset that identifies the server.
@@ -161,12 +129,10 @@ create table if not exists pylota.outbox (
   tenant text not null,
   -- Null: the event has none, and so no order.
   owner text,
-  -- Its channels follow the name: `order.paid channels:project_7,eu`. A relay that knows no channels sends all of that
-  -- as the type, which every service refuses. So the event waits; with a column of their own it would go out without them.
+  -- Its channels follow the name: `order.paid channels:project_7,eu`.
   type text not null,
-  -- Sent as it was written. With headers or versions it is the array [data, headers, versions], and for the same reason
-  -- the type says so: `order.paid +extras channels:eu`. A low priority is a fourth element, which the relays of releases
-  -- 0.13.0 and 0.14.0 leave out.
+  -- Sent as it was written. With headers or versions it is the array [data, headers, versions], and the type
+  -- says so: `order.paid +extras channels:eu`. A low priority is a fourth element.
   data json not null,
   -- An id of the application's own. Without it `id` is the event's id.
   event_id text,
@@ -233,7 +199,7 @@ begin
   ));
 end $$;
 
--- The relay of an earlier version gets the grants that this version adds.
+-- A relay's role gets the grants that it lacks.
 do $$
 declare
   relay regrole;
@@ -249,27 +215,29 @@ begin
   end loop;
 end $$;
 
--- The service that takes the events: the first whose relay works here. Another one takes none.
+-- The service that takes the events: the first whose relay works here. Another one takes none. The relay records its
+-- store, its environment and this database as JSON in `origin`, and in `ids` how many rows `pylota.ids` has. By those it
+-- recognises a copy of the database.
 create table if not exists pylota.service (
   id text not null,
-  is_only boolean primary key default true check (is_only)
+  is_only boolean primary key default true check (is_only),
+  origin text,
+  ids int
 );
 
 -- Identifies the outbox after its database has moved. Logical replication adds the source's id to the target's.
 -- It has no key, so that every dump that is loaded adds a row, even one that was loaded before.
 create table if not exists pylota.ids (id uuid not null);
 
--- The relay records its store, its environment and this database as JSON in `origin`, and in `ids` how many rows
--- `pylota.ids` has. By those it recognises a copy of the database. Only where the columns are missing, for the change
--- waits for a relay's turn.
+-- Only where it is missing, for the change waits for a relay's turn.
 do $$
 begin
-  if not exists (select from pg_attribute where attrelid = 'pylota.service'::regclass and attname = 'origin') then
-    alter table pylota.service add origin text, add ids int;
+  if (select relreplident <> 'f' from pg_class where oid = 'pylota.ids'::regclass) then
     alter table pylota.ids replica identity full;
   end if;
-  if to_regclass('pylota.ids_pkey') is not null then alter table pylota.ids drop constraint ids_pkey; end if;
 end $$;
+
+-- include migrations/outbox/upgrade.sql
 
 -- A schema that was loaded without its rows gets its id here, which is no sign of a copy.
 with added as (insert into pylota.ids select gen_random_uuid() where not exists (select from pylota.ids) returning id)
@@ -340,12 +308,6 @@ begin
 end $$;
 grant execute on function pylota.advance_places(bigint) to public;
 
--- Under an earlier version the relay deletes the newest commit, too. Refused events then have the highest numbers.
-insert into pylota.commits
-  select max(position), 0 from pylota.outbox where position > 0
-    having max(position) > (select coalesce(max(position), 0) from pylota.commits)
-  on conflict do nothing;
-
 -- The `type` column of an event with these channels. Null and an empty array are none.
 create or replace function pylota.with_channels(type text, channels text[])
 returns text language plpgsql stable set search_path = pg_catalog, pg_temp as $$
@@ -383,11 +345,6 @@ create or replace function pylota.with_priority(inout type text, inout data json
 language plpgsql stable set search_path = pg_catalog, pg_temp as $$
 begin
   perform pylota.require_emitter(current_user);
-  -- Up to version 5, untyped headers could be the fifth argument beside versions. Such a call now arrives here.
-  if headers is null and priority collate "C" ~ '^[[:space:]]*[{]' then
-    headers := priority;
-    priority := null;
-  end if;
   if coalesce(priority, 'normal') collate "C" = 'normal' then
     select e.type, e.data into type, data from pylota.with_extras(type, data, headers, versions) e;
   elsif priority collate "C" = 'low' then
@@ -567,8 +524,8 @@ end $$;
 -- call has a fast path with few expressions. The fast path accepts only what the general path accepts, and leaves every
 -- error to it. `done` takes the results that nobody needs, because an assignment is cheaper than `perform`.
 --
--- Relays read the two version numbers from this function's source. That needs no grant, and the numbers disappear when
--- the SQL of a release without versions replaces the function. They follow the last `return`, so no call evaluates them.
+-- Relays read the two version numbers from this function's source. That needs no grant. They follow the last `return`,
+-- so no call evaluates them.
 create or replace function pylota.emit(tenant text, owner text, type text, data json, id text default null)
 returns uuid language plpgsql security definer set search_path = pg_catalog, pg_temp set enable_seqscan = off as $$
 declare

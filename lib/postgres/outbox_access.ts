@@ -5,8 +5,6 @@ import type { Connection } from "./connection.ts";
 export interface OutboxAccess {
   /** Roles that can call `emit`. */
   emitters: string[];
-  /** Those emitters that no grant names, directly or through a group. Only an outbox up to version 4 has any. */
-  unnamed: string[];
   /** Roles that can write to the tables although no grant names them, such as members of `pg_write_all_data`. */
   writers: string[];
   /** The groups that give `writers` that privilege, of which they are direct members. */
@@ -39,13 +37,11 @@ const ROLES = `select r.rolname as name, named.execute or named.usage as is_name
   where n.nspname = 'pylota' order by r.rolname`;
 
 export async function readOutboxAccess(connection: Connection): Promise<OutboxAccess> {
-  const access: OutboxAccess = { emitters: [], unnamed: [], writers: [], writerGroups: [], otherWriters: [] };
+  const access: OutboxAccess = { emitters: [], writers: [], writerGroups: [], otherWriters: [] };
   for (const { name, is_named, emits, writes, groups } of await connection.rows(ROLES)) {
     if (emits === "t") access.emitters.push(name!);
     else if (writes === "t") access.otherWriters.push(name!);
-    if (is_named === "t") continue;
-    if (emits === "t") access.unnamed.push(name!);
-    if (writes !== "t") continue;
+    if (is_named === "t" || writes !== "t") continue;
     access.writers.push(name!);
     access.writerGroups = [...new Set([...access.writerGroups, ...JSON.parse(groups ?? "[]")])];
   }

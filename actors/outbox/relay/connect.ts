@@ -9,8 +9,6 @@ import type { Relayer } from "./claim/origin.ts";
 import { answered, callService } from "./deadlines.ts";
 import { Queue } from "./queue.ts";
 import { RetainedAges } from "./retained/ages.ts";
-import { RetainedMemory, withMemory } from "./retained/memory.ts";
-import { canRetain, RETAINING_VERSION } from "./retained/table.ts";
 import type { OpenOutbox } from "./session.ts";
 
 const CHANNEL = "pylota";
@@ -25,8 +23,6 @@ export interface ConnectDeps {
   /** The service's store and environment (`Outboxes.storeId`). Without them, no copy of the database is recognised. */
   relayer?(): Promise<Relayer | null>;
   ports: ConnectionPorts & Pick<Ports, "clock" | "now">;
-  /** The role lacks the grants to retain relayed events in the database. Called once. */
-  cannotRetain?(): void;
 }
 
 /** Only the first call waits for the service. Later ones return the last result, and refresh it in the background. */
@@ -42,17 +38,11 @@ function cachedRelayer({ relayer, ports: { clock, timers } }: ConnectDeps): () =
 }
 
 export function postgresOutbox(d: ConnectDeps): OpenOutbox {
-  const memory = new RetainedMemory(d.ports.clock);
   const clocks = { ages: new RetainedAges(d.ports.clock), now: d.ports.now };
   const source = { address: shownAddress(d.url), relayer: cachedRelayer(d) };
-  let hasWarned = false;
 
   async function setUp(connection: Connection): Promise<Queue> {
-    const version = await readOutboxVersion(connection); // no event is taken from an outbox that is too new
-    if (!hasWarned && version >= RETAINING_VERSION && !await canRetain(connection)) {
-      hasWarned = true;
-      d.cannotRetain?.();
-    }
+    await readOutboxVersion(connection); // an outbox that is too old or too new stays untouched
     const queue = await Queue.over(connection, d.service, clocks, source);
     if (queue.isDirect) await connection.run(`listen ${CHANNEL}`);
     return queue;
@@ -62,7 +52,7 @@ export function postgresOutbox(d: ConnectDeps): OpenOutbox {
     const connection = await openWithBackoff(d.url, d.ports, { notified });
     connection.ended.then(notified);
     try {
-      return withMemory(await answered(setUp(connection), d.ports.timers), memory);
+      return await answered(setUp(connection), d.ports.timers);
     } catch (error) {
       connection.close();
       throw error;

@@ -12,12 +12,12 @@
  */
 import { ID_CONFLICT } from "../../../lib/errors.ts";
 import { type Connection, NO_TIME_LIMIT, PgError } from "../../../lib/postgres/connection.ts";
+import { readOutboxVersion } from "../../../lib/postgres/outbox_version.ts";
 import { isDirect } from "../../../lib/postgres/pooler.ts";
 import { type OriginSource, SessionClaim } from "./claim/session_claim.ts";
 import { isPassing, type Kept, type Refusal, type Waiting } from "./events.ts";
 import { TurnExtension } from "./extension.ts";
-import { deleteFinishedCommits, needsRepair, repairSequence } from "./sequence_repair.ts";
-import { canRetain, RetainedTable, type RetentionClocks } from "./retained/table.ts";
+import { RetainedTable, type RetentionClocks } from "./retained/table.ts";
 import type { OutboxSession, Receipt, Selection } from "./session.ts";
 import { readState } from "./state.ts";
 import {
@@ -33,6 +33,7 @@ import {
   keysOf,
   LOCKS,
   NEXT,
+  OUT_OF_STEP,
   type Query,
   SETTINGS,
   SLEEPING,
@@ -48,10 +49,7 @@ const stored = ({ code, message, fix }: Refusal): string => asciiJson({ code, me
 
 export class Queue implements OutboxSession {
   lastReceipt: string | null = null;
-  /** Null: the outbox is older than version 4, or the role has no grant on `pylota.relayed`. */
-  #retained: RetainedTable | null = null;
-  /** Whether `emit` repairs a sequence that is behind. */
-  #repairsItself = true;
+  readonly #retained: RetainedTable;
   /** Nothing up to here is to be sent. */
   #floor = 0;
   /** The last event that was taken. */
@@ -76,8 +74,10 @@ export class Queue implements OutboxSession {
     readonly connection: Connection,
     readonly claim: SessionClaim,
     readonly isDirect: boolean,
-    readonly clocks: RetentionClocks,
-  ) {}
+    clocks: RetentionClocks,
+  ) {
+    this.#retained = new RetainedTable(this.#rows, claim.service, clocks);
+  }
 
   /** @param service the id of the one that gets the events @param source without it, no copy is recognised */
   static async over(
@@ -98,11 +98,6 @@ export class Queue implements OutboxSession {
 
   readonly #rows: Query = (sql, values = []) => this.connection.rows(sql, values, this.isDirect);
 
-  /** Whether the database retains relayed events, as of the last turn. */
-  get retains(): boolean {
-    return this.#retained !== null;
-  }
-
   async take(which: Selection): Promise<Waiting[] | null> {
     const { connection, claim } = this, { position, place } = this.#last;
     await claim.identifyRelayer();
@@ -115,7 +110,7 @@ export class Queue implements OutboxSession {
         : which === "due"
         ? this.#rows<Waiting>(DUE)
         : [],
-      this.#retained?.lastReceipt() ?? null,
+      this.#retained.lastReceipt(),
     ]);
     this.lastReceipt = receipt;
     const { mine, file, sequence } = turn!;
@@ -138,19 +133,22 @@ export class Queue implements OutboxSession {
 
   /** Ends the first turn on tables that are new to this session. The next turn reads from the start. */
   async #begin(): Promise<void> {
-    this.#repairsItself = await repairSequence(this.connection);
-    this.#retained = await canRetain(this.connection)
-      ? new RetainedTable(this.#rows, this.claim.service, this.clocks)
-      : null;
+    await readOutboxVersion(this.connection);
+    if (await this.#isOutOfStep(0)) await this.connection.run("select pylota.advance_places()");
     await this.connection.run("commit");
     this.#floor = this.#settled = 0;
     this.#last = { position: "0", place: "0" };
     this.#watched = { upTo: 0, committing: new Set() };
+    this.#retained.resetFloor();
     this.#extension?.reset();
   }
 
+  async #isOutOfStep(floor: number): Promise<boolean> {
+    return (await this.connection.rows(OUT_OF_STEP, [`${floor}`])).length > 0;
+  }
+
   get canExtend(): boolean {
-    return this.#repairsItself && this.retains && (this.#extension?.canStart(this.#floor) ?? false);
+    return this.#extension?.canStart(this.#floor) ?? false;
   }
 
   extend(): Promise<void> {
@@ -183,7 +181,7 @@ export class Queue implements OutboxSession {
     ]);
     const conflicts = kept.filter(({ refusal }) => refusal?.code === ID_CONFLICT).map(({ event }) => event);
     await Promise.all([
-      receipt !== undefined && this.#retained?.add(keys, receipt),
+      receipt !== undefined && this.#retained.add(keys, receipt),
       sent.length > 0 && this.#rows(DELETE, keys),
       rows.length > 0 &&
       this.#rows(KEEP, [
@@ -191,7 +189,6 @@ export class Queue implements OutboxSession {
         JSON.stringify(Object.fromEntries(rows)),
       ]),
       conflicts.length > 0 && this.#rows(GO_ON, keysOf(conflicts)),
-      next !== null && !this.#repairsItself && deleteFinishedCommits(this.#rows, next),
       // Behind a pooler, a statement after the commit would have neither the turn's session nor its settings.
       next !== null && !this.isDirect && this.#passed(next),
       connection.run("commit"),
@@ -224,18 +221,18 @@ export class Queue implements OutboxSession {
     this.#watched = { upTo: Number(sequence!.last_value), committing: there };
   }
 
-  async tenantsAfter(surviving: readonly string[]): Promise<string[]> {
-    return await this.#retained?.tenantsAfter(surviving) ?? [];
+  tenantsAfter(surviving: readonly string[]): Promise<string[]> {
+    return this.#retained.tenantsAfter(surviving);
   }
 
   async requeue(surviving: readonly string[], deletedTenants: readonly string[]): Promise<number> {
-    const count = await this.#retained?.requeue(surviving, deletedTenants) ?? 0;
+    const count = await this.#retained.requeue(surviving, deletedTenants);
     await this.connection.run("commit");
     return count;
   }
 
   async expire(ageMs: number): Promise<boolean> {
-    const hasMore = await this.#retained?.expire(ageMs) ?? false;
+    const hasMore = await this.#retained.expire(ageMs);
     await this.connection.run("commit");
     return hasMore;
   }
@@ -249,13 +246,11 @@ export class Queue implements OutboxSession {
     }
   }
 
-  /** Also notices what changes without a new file: a grant, and a sequence or a clock that was set back. */
+  /** Also notices what changes without a new file: a sequence or a clock that was set back. */
   async state(): ReturnType<OutboxSession["state"]> {
-    const { connection } = this, state = await readState(connection);
-    if (await canRetain(connection) !== this.retains || await needsRepair(connection, this.#floor)) {
-      this.#file = null;
-    }
-    this.#retained?.resetFloor();
+    const state = await readState(this.connection);
+    if (await this.#isOutOfStep(this.#floor)) this.#file = null;
+    this.#retained.resetFloor();
     return state;
   }
 

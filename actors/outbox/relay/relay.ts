@@ -20,6 +20,7 @@ import type { OutboxState } from "./outboxes.ts";
 import { type ConnectDeps, postgresOutbox } from "./connect.ts";
 import type { RelayService } from "./service.ts";
 import type { OpenOutbox, OutboxSession } from "./session.ts";
+import { UNREAD } from "./state.ts";
 import { type Found, LOOK_SHARE, Turns } from "./turns.ts";
 import { answered, ServiceFailure, TURN_DEADLINE_MS, TurnOverrun } from "./deadlines.ts";
 
@@ -37,7 +38,7 @@ export interface RelayDeps extends RelayService, ConnectDeps {
   failed(what: string, error: unknown, fault?: PgFault): void;
   /** The database can be worked with. @param again it could not before */
   works(again: boolean): void;
-  /** The outbox has the SQL of an earlier release, which still works. Called once for each version found. */
+  /** The outbox has the SQL of the previous release, which still works. Called once for each version found. */
   outdated?(version: number): void;
   /** The store has lost so many relayed events, which are now sent again. */
   requeued?(count: number): void;
@@ -83,8 +84,7 @@ export class Relay {
   #inTheWayAt = -Infinity;
 
   constructor(readonly d: RelayDeps) {
-    const nothing = { waiting: 0, oldest_at: null, refused: { count: 0, events: [] }, fault: null };
-    this.#state = { name: shownAddress(d.url), ...nothing };
+    this.#state = { name: shownAddress(d.url), ...UNREAD, fault: null };
     this.#open = d.open ?? postgresOutbox(d);
     this.#turns = new Turns({
       service: d,

@@ -17,7 +17,7 @@ const REFUSED = `select id, tenant, owner, type, round(extract(epoch from refuse
 const INSTANCE =
   `select concat_ws(' ', extract(epoch from pg_postmaster_start_time()), 'pylota.outbox'::regclass::oid,
     hashtext(current_database())) as instance,
-  has_table_privilege(to_regclass('pylota.ids'), 'select') as has_ids`;
+  has_table_privilege('pylota.ids', 'select') as has_ids`;
 
 async function readIdentity(connection: Connection): Promise<OutboxIdentity> {
   const [row] = await connection.rows(INSTANCE);
@@ -27,7 +27,14 @@ async function readIdentity(connection: Connection): Promise<OutboxIdentity> {
   return { ids: ids.map(({ id }) => id!), instance: row!.instance! };
 }
 
-/** Goes through all that waits. @throws NewerOutbox */
+/** The state of an outbox that was not read. */
+export const UNREAD: Pick<OutboxState, "waiting" | "oldest_at" | "refused"> = {
+  waiting: 0,
+  oldest_at: null,
+  refused: { count: 0, events: [] },
+};
+
+/** Goes through all that waits. @throws OlderOutbox, NewerOutbox */
 export async function readState(connection: Connection): Promise<Omit<OutboxState, "name" | "fault">> {
   // Not pipelined: a pooler may release its server after any of them.
   const sql_version = await readOutboxVersion(connection);

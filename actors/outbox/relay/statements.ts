@@ -1,4 +1,4 @@
-/** The SQL of a relay's turn (`queue.ts`). It works on every version of the outbox. */
+/** The SQL of a relay's turn (`queue.ts`). */
 import { ID_CONFLICT } from "../../../lib/errors.ts";
 import { MAX_SENT_EVENTS, SECOND_MS } from "../../../lib/limits.ts";
 import { SERVER_START } from "../../../lib/postgres/pooler.ts";
@@ -140,7 +140,7 @@ export const COMMITTING = `select virtualtransaction as name, pid from pg_locks
   where locktype = 'advisory' and classid = ${LOCKS} and objsubid = 2 and objid <= ${LAST_OWNER}
     and database = (select oid from pg_database where datname = current_database())`;
 
-/** The row of `pylota.service` as JSON, because its columns depend on the outbox's version. */
+/** The row of `pylota.service` as JSON. */
 export const CLAIM = "(select to_json(s) from pylota.service s)";
 
 export const TAKE_TURN = `select pg_try_advisory_xact_lock(${LOCKS}, ${TURN}) as mine,
@@ -152,7 +152,7 @@ export const TAKE_TURN = `select pg_try_advisory_xact_lock(${LOCKS}, ${TURN}) as
 /** A row of `TAKE_TURN`. */
 export type TurnRow = Record<string, string | null>;
 
-/** For an outbox that records its origin. */
+/** For a role that can read `pylota.ids`. */
 export const COUNT_IDS = "(select count(*) from pylota.ids)";
 export const TAKE_TURN_WITH_IDS = `${TAKE_TURN}, ${COUNT_IDS} as ids`;
 
@@ -169,13 +169,20 @@ const EVICT_AFTER_MS = TURN_LEASE_MS + SECOND_MS;
 
 /**
  * Ends the session that holds the turn, if it has waited for its client for longer than the lease. No timeout covers a
- * relay that froze in the middle of a message, and releases up to 0.11.0 have a lease of a minute.
+ * relay that froze in the middle of a message.
  */
 export const EVICT = `select pg_catalog.pg_terminate_backend(l.pid)
   from pg_catalog.pg_locks l join pg_catalog.pg_stat_activity a using (pid)
   where l.locktype = 'advisory' and l.classid = ${LOCKS} and l.objid = ${TURN} and l.objsubid = 2 and l.granted
     and a.datname = pg_catalog.current_database() and a.usename = current_user and a.wait_event_type = 'Client'
     and a.state_change < pg_catalog.clock_timestamp() - interval '${EVICT_AFTER_MS} ms'`;
+
+const DRAWN = "(select last_value - (not is_called)::int from pylota.places)";
+
+/** Finds a row if commits have appeared up to the floor $1, or the sequence is behind, as after logical replication. */
+export const OUT_OF_STEP = `select where exists (select from pylota.commits where position <= $1)
+  or exists (select from pylota.commits where position > ${DRAWN})
+  or exists (select from pylota.outbox where position > ${DRAWN})`;
 
 /** An unused number below all others. As batch and position, it puts events ahead of all that wait. */
 export const FRONT = "(select least((select batch from pylota.outbox order by batch limit 1), 0) - 1)";

@@ -6,20 +6,20 @@ import type { DatabaseIdentity, Origin } from "./origin.ts";
 
 export interface Claim {
   service: string;
-  /** Null: no relay has recorded it. Undefined: the outbox is older than version 6, and has no place for it. */
-  origin: Origin | null | undefined;
+  /** Null: no relay has recorded it. */
+  origin: Origin | null;
 }
 
 /** A provider may have revoked the function, and a restore without privileges leaves the table unreadable. */
 const READABLE =
   `select pg_catalog.has_function_privilege('pg_catalog.pg_control_system()', 'execute') as cluster,
-  pg_catalog.has_table_privilege(to_regclass('pylota.ids'), 'select') as ids`;
+  pg_catalog.has_table_privilege('pylota.ids', 'select') as ids`;
 
 /** @param row the result of `CLAIM` */
 export function parseClaim(row: string | null): Claim | null {
   if (row === null) return null;
-  const { id, origin, ids } = JSON.parse(row) as { id: string; origin?: string | null; ids?: number | null };
-  return { service: id, origin: typeof origin === "string" ? { ...JSON.parse(origin), ids } : origin };
+  const { id, origin, ids } = JSON.parse(row) as { id: string; origin: string | null; ids: number | null };
+  return { service: id, origin: origin === null ? null : { ...JSON.parse(origin), ids } };
 }
 
 export async function readClaim(connection: Connection): Promise<Claim | null> {

@@ -1,6 +1,6 @@
-/** Ends a service's claim on an outbox, with or without the events that wait in it. It works on every version. */
+/** Ends a service's claim on an outbox, with or without the events that wait in it. */
 import type { Connection } from "../../../../lib/postgres/connection.ts";
-import { canRetain } from "../retained/table.ts";
+import { readOutboxVersion } from "../../../../lib/postgres/outbox_version.ts";
 import { LOCKS, TURN } from "../statements.ts";
 import { readClaim, readDatabaseIdentity } from "./claim.ts";
 import { hasForeignRows, isSameDatabase, type Origin } from "./origin.ts";
@@ -42,13 +42,15 @@ const DISCARD = `with own as (${OWN_BATCHES}), events as (
   ) select count(*) as events from events`;
 
 async function countContents(connection: Connection): Promise<Contents> {
-  const relayed = await canRetain(connection) ? "(select count(*) from pylota.relayed)" : "0";
-  const [row] = await connection.rows(`select count(*) as waiting, ${relayed} as relayed from pylota.outbox`);
+  const [row] = await connection.rows(
+    "select count(*) as waiting, (select count(*) from pylota.relayed) as relayed from pylota.outbox",
+  );
   return { waiting: Number(row!.waiting), relayed: Number(row!.relayed) };
 }
 
-/** @param address of the database, as `connection` has reached it */
+/** @param address of the database, as `connection` has reached it @throws OlderOutbox, NewerOutbox */
 export async function inspectOutbox(connection: Connection, address: string): Promise<Inspection> {
+  await readOutboxVersion(connection);
   const origin = (await readClaim(connection))?.origin ?? null, contents = await countContents(connection);
   if (origin === null) return { ...contents, origin, isCopy: false, isRecreated: false };
   const here = await readDatabaseIdentity(connection, address);
@@ -69,7 +71,7 @@ export async function releaseOutbox(
   if (discard) {
     await connection.run(`select pg_catalog.pg_advisory_xact_lock(${LOCKS}, ${TURN})`);
     discarded = Number((await connection.rows(DISCARD, [`${isRecreated}`]))[0]!.events);
-    if (await canRetain(connection)) await connection.run("delete from pylota.relayed");
+    await connection.run("delete from pylota.relayed");
   }
   const [claim] = await connection.rows<{ id: string }>("delete from pylota.service returning id");
   const left = await countContents(connection);

@@ -68,10 +68,10 @@ export class SessionClaim {
     return false;
   }
 
-  /** @returns the present origin. Null: the outbox or the service is too old to have one. */
+  /** @returns the present origin. Null: the relay does not know its service's store. */
   async #judge({ service, origin }: Claim): Promise<Origin | null> {
     const relayer = this.#relayer;
-    const now = origin === undefined || relayer === null
+    const now = relayer === null
       ? null
       : { ...relayer, ...await readDatabaseIdentity(this.connection, this.source!.address) };
     const reason = origin && now && whyCopy(origin, now, now);

@@ -1,20 +1,13 @@
 /** The table `pylota.relayed`, which retains relayed events. Every method runs in a turn; `session.ts` describes them. */
 import { ulidFloor } from "../../../../lib/ids.ts";
-import type { Connection } from "../../../../lib/postgres/connection.ts";
 import { MAX_RETAINED_MS, type Receipt } from "../session.ts";
 import { arrayOf, FRONT, type Query } from "../statements.ts";
 import type { RetainedAges } from "./ages.ts";
 
-/** The first version of the outbox that has the table. */
-export const RETAINING_VERSION = 4;
 /** One statement deletes or moves about so many events, and never a part of a turn. */
 const EVENTS_AT_ONCE = 10_000;
 
 const EVENT = "id, tenant, owner, type, data, event_id, created_at, size";
-
-const CAN_RETAIN = `select bool_and(has_table_privilege(to_regclass('pylota.relayed'), privilege))
-    and has_table_privilege('pylota.outbox', 'insert') as can
-  from unnest(array['select', 'insert', 'delete']) privilege`;
 
 const LAST_RECEIPT =
   `select receipt from pylota.relayed where relayed_at > $1 order by relayed_at desc limit 1`;
@@ -38,7 +31,7 @@ const TENANTS = `select distinct tenant_id from pylota.relayed where relayed_at 
 
 /**
  * Moves the newest lost events to the front of the outbox. Like refused events, they hold back the later ones of their
- * owners, under the relay of any release. Events that went to another service stay with that service.
+ * owners. Events that went to another service stay with that service.
  *
  * If no receipt survives, the receipts may just have expired. Events are dropped for that only if two clocks agree on
  * their age: the database's, and the one in their receipt, which is compared with the ULID $4.
@@ -82,12 +75,6 @@ const EXPIRE = `with expired as (
         where relayed_at > $1 order by relayed_at desc limit 1
     ) as newest
   from expired`;
-
-/** Whether the outbox has the table, and the role its grants. */
-export async function canRetain(connection: Connection): Promise<boolean> {
-  const [row] = await connection.rows(CAN_RETAIN);
-  return row!.can === "t";
-}
 
 export interface RetentionClocks {
   ages: RetainedAges;

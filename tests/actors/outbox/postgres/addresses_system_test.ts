@@ -5,7 +5,6 @@ import { readState } from "../../../../actors/outbox/relay/state.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../../lib/limits.ts";
 import sql from "../../../../lib/postgres/outbox.sql" with { type: "text" };
 import { outbox, postgres } from "./outbox_world.ts";
-import { releasedSql } from "./released_sql.ts";
 
 /** Each phase lists the addresses that report for five minutes, with `!` for a fault. `b` and `c` are copies of `a`. */
 const CASES: [what: string, phases: string[], stopped: string[]][] = [
@@ -17,7 +16,7 @@ const CASES: [what: string, phases: string[], stopped: string[]][] = [
   ["an original that stops beside its clone", ["old/a", "old/a new/b", "new/b"], ["old/a"]],
   ["a clone that stops before another is created", ["old/a old/b", "old/a old/c"], ["old/b"]],
   ["an unrelated outbox", ["old/a", "new/postgres"], ["old/a"]],
-  ["a second address of an outbox without an id", ["old/older new/older", "new/older"], []],
+  ["a second address of an outbox without an id", ["old/hidden new/hidden", "new/hidden"], []],
 ];
 
 Deno.test(
@@ -27,7 +26,14 @@ Deno.test(
     const admin = await w.open(),
       { outboxes } = w.api.services,
       states = new Map([["postgres", await readState(admin)]]);
-    for (const [name, install] of Object.entries({ a: sql, b: null, c: null, older: await releasedSql() })) {
+    for (
+      const [name, install] of Object.entries({
+        a: sql,
+        b: null,
+        c: null,
+        hidden: `${sql} delete from pylota.ids`,
+      })
+    ) {
       await admin.run(`create database ${name} ${install === null ? "template a" : ""}`);
       const session = await w.open(w.server.url(name));
       if (install !== null) await session.run(install);

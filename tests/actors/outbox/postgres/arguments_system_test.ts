@@ -163,7 +163,7 @@ Deno.test(
     await busy.run("begin");
     await emit(busy, "order-2", { n: 3 });
 
-    await admin.run(sql);
+    await admin.run(installSql({}));
     await app.call("emit", ["a", "order-1", '{"n":2}']);
     await busy.run("commit");
     await app.run(`select pylota.emit(1, 2, 'order.paid', '{"n":4}'::jsonb)`);

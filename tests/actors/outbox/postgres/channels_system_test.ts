@@ -2,10 +2,7 @@
 import assert from "node:assert/strict";
 import pg from "pg";
 import { eventChannels } from "../../../../lib/events/channels.ts";
-import sql from "../../../../lib/postgres/outbox.sql" with { type: "text" };
-import { eventually } from "../../../support/within.ts";
 import { emit, outbox, postgres } from "./outbox_world.ts";
-import { releasedSql, VERSION_2_RELEASE } from "./released_sql.ts";
 
 const HEAD = `'customer_42', 'order-1', 'order.paid'`;
 const UUID = "'5f0c1a52-7c1f-4b0e-9d2e-0c6f4f6f9b11'::uuid";
@@ -146,43 +143,3 @@ Deno.test(
     assert.deepEqual({ type, channels }, { type: "order.paid", channels: ["a", "b"] });
   }),
 );
-
-for (const [version, release] of [[1, undefined], [2, VERSION_2_RELEASE]] as const) {
-  Deno.test(
-    `U1: version ${version} of the outbox is relayed, and installing over it keeps its rows and grants`,
-    postgres,
-    outbox(async (w) => {
-      const admin = await w.open(), app = await w.open(), role = `shop_${version}`;
-      await admin.run(`drop schema pylota cascade; create role ${role};
-        alter default privileges revoke execute on functions from public`);
-      await admin.run(await releasedSql(release));
-      await admin.run(`grant usage on schema pylota to ${role};
-        grant execute on function pylota.emit(text, text, text, json, text) to ${role}`);
-      await app.run(`set role ${role}`);
-      await emit(app, "order-1");
-      const relay = w.relay();
-      await w.all(1);
-      await eventually(
-        "the row is gone",
-        async () => (await admin.rows("select from pylota.outbox")).length === 0,
-      );
-      await relay.stop();
-
-      await emit(app, "order-1");
-      await app.run("begin");
-      await emit(app, "order-1");
-      await admin.run(`set lock_timeout = '20s'; ${sql}`); // does not wait for the open transaction
-      await app.run(`commit; select pylota.emit(${HEAD}, '{}', channels => '{a}')`);
-      w.relay();
-      assert.deepEqual((await w.all(4)).map(({ channels }) => channels), [undefined, undefined, undefined, [
-        "a",
-      ]]);
-
-      await admin.run(`revoke execute on function pylota.emit(text, text, text, json, text) from ${role}`);
-      await assert.rejects(
-        app.run(`select pylota.emit(${HEAD}, '{}', channels => '{a}')`),
-        /permission denied/,
-      );
-    }),
-  );
-}

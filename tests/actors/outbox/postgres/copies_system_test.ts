@@ -238,27 +238,6 @@ Deno.test(
 );
 
 Deno.test(
-  "U1: an outbox of 0.14.0 records its origin after an install, without a restart of its relay",
-  postgres,
-  outbox(async (w) => {
-    await psql(w.server.url(), "create database shop");
-    const shop = w.server.url("shop"), app = await w.open(shop), { service } = w.api.services.outboxes;
-    await app.run(await releasedSql(RELEASES["0.14.0"]!));
-    w.relay({ url: shop, relayer: async () => PRODUCTION });
-    await emit(app, "order-1", { n: 1 });
-    await drained(app);
-    const before = await restored(w.server, "before", await dump(shop));
-    assert.equal((await discard(w, before)).relayed, 0);
-    await app.run(installSql({}));
-    await emit(app, "order-1", { n: 2 });
-    await drained(app);
-    const after = await restored(w.server, "after", await dump(shop));
-    assert.equal(await firstTurn(w, after, { ...STAGING, service }), "looks_like_copy");
-    assert.deepEqual(w.failures, []);
-  }),
-);
-
-Deno.test(
   "outbox copies: a move without privileges resumes with the documented grants, also where the cluster's id is hidden",
   postgres,
   outbox(async (w) => {

@@ -1,12 +1,10 @@
 /** Emitted events survive a store that loses its last commits. The store is set back by rewriting its rows. */
 import assert from "node:assert/strict";
 import type { RelayDeps } from "../../../../actors/outbox/relay/relay.ts";
-import { installSql } from "../../../../cli/commands/outbox.ts";
 import type { Connection } from "../../../../lib/postgres/connection.ts";
 import { restorePoint } from "../../ingest/restore_point.ts";
 import { eventually } from "../../../support/within.ts";
 import { drained, emit, numbersOf, outbox, postgres, type World } from "./outbox_world.ts";
-import { installVersion3 } from "./released_sql.ts";
 
 /** Relays what waits with a new relay, which then stops. @returns the numbers of the events that it sent */
 async function relayAll(w: World, app: Connection, changes: Partial<RelayDeps> = {}): Promise<number[]> {
@@ -26,24 +24,23 @@ async function relayAll(w: World, app: Connection, changes: Partial<RelayDeps> =
 }
 
 Deno.test(
-  "outbox in PostgreSQL: after an upgrade in place, a new relay sends only the lost events again, before newer ones",
+  "outbox in PostgreSQL: a new relay sends only the lost events again, before newer ones",
   postgres,
   outbox(async (w) => {
-    const app = await w.open(), url = await installVersion3(w);
+    const app = await w.open();
     await emit(app, "order-1", { n: 1 });
-    await app.run(installSql({}));
-    assert.deepEqual(await relayAll(w, app, { url }), [1]);
+    assert.deepEqual(await relayAll(w, app), [1]);
     const restore = await restorePoint(w.api.kv);
     for (const n of [2, 3]) {
       await emit(app, "order-1", `{"n": ${n}, "amount":  42.50}`);
-      assert.deepEqual(await relayAll(w, app, { url }), [n]);
+      assert.deepEqual(await relayAll(w, app), [n]);
     }
     assert.equal(w.told()!.waiting, 0, "retained events do not wait");
     await restore();
     await emit(app, "order-1", { n: 4 });
-    assert.deepEqual(await relayAll(w, app, { url }), [2, 3, 4]);
+    assert.deepEqual(await relayAll(w, app), [2, 3, 4]);
     await restore();
-    assert.deepEqual(await relayAll(w, app, { url }), [2, 3, 4], "a second loss, and no new event");
+    assert.deepEqual(await relayAll(w, app), [2, 3, 4], "a second loss, and no new event");
     assert.deepEqual(await numbersOf(w, "order-1"), [1, 2, 3, 4]);
     assert.match((await w.arrived())[1]!.text, /"amount": {2}42\.50/);
     assert.deepEqual(w.failures, []);
@@ -94,55 +91,34 @@ Deno.test(
 );
 
 Deno.test(
-  "U1: for version 3 of the outbox, a running relay sends lost events again from its memory",
+  "O4: a lost event keeps its id, with or without a receipt",
   postgres,
   outbox(async (w) => {
     const app = await w.open();
-    w.relay({ url: await installVersion3(w) });
-    const relayed = (n: number): Promise<void> => emit(app, "order-1", { n }).then(() => drained(app));
-    await relayed(1);
+    const ids = async (): Promise<string[]> =>
+      (await w.arrived()).map(({ text }) => JSON.parse(text).id).sort();
+    await w.api.call("PUT", "/v1/tenants/customer_42", {
+      key: (await w.api.key()).secret,
+      body: { name: "42" },
+    });
     const restore = await restorePoint(w.api.kv);
-    await relayed(2);
-    await relayed(3);
+    await emit(app, "order-1");
+    await emit(app, null, {}, { id: "paid" });
+    let first: string[] | undefined;
+    w.relay({
+      async send(...request) {
+        const results = await w.send(...request);
+        if (first !== undefined) return results;
+        first = await ids();
+        await restore();
+        throw new Error("the store failed over before the response");
+      },
+    });
+    await drained(app);
+    assert.deepEqual(await ids(), first);
     await restore();
-    await relayed(4);
-    assert.deepEqual(await numbersOf(w, "order-1"), [1, 2, 3, 4]);
-    assert.deepEqual(w.failures, []);
+    await emit(app, "order-1");
+    await w.all(3);
+    assert.deepEqual((await ids()).slice(0, 2), first);
   }),
 );
-
-for (const version of [3, "current"]) {
-  Deno.test(
-    `O4: a lost event keeps its id, with or without a receipt (outbox version: ${version})`,
-    postgres,
-    outbox(async (w) => {
-      const app = await w.open(), url = version === 3 ? await installVersion3(w) : w.server.url();
-      const ids = async (): Promise<string[]> =>
-        (await w.arrived()).map(({ text }) => JSON.parse(text).id).sort();
-      await w.api.call("PUT", "/v1/tenants/customer_42", {
-        key: (await w.api.key()).secret,
-        body: { name: "42" },
-      });
-      const restore = await restorePoint(w.api.kv);
-      await emit(app, "order-1");
-      await emit(app, null, {}, { id: "paid" });
-      let first: string[] | undefined;
-      w.relay({
-        url,
-        async send(...request) {
-          const results = await w.send(...request);
-          if (first !== undefined) return results;
-          first = await ids();
-          await restore();
-          throw new Error("the store failed over before the response");
-        },
-      });
-      await drained(app);
-      assert.deepEqual(await ids(), first);
-      await restore();
-      await emit(app, "order-1");
-      await w.all(3);
-      assert.deepEqual((await ids()).slice(0, 2), first);
-    }),
-  );
-}

@@ -4,7 +4,6 @@ import type { Connection } from "../../../../lib/postgres/connection.ts";
 import sql from "../../../../lib/postgres/outbox.sql" with { type: "text" };
 import { eventually, within } from "../../../support/within.ts";
 import { drained, emit, numbersOf, outbox, postgres } from "./outbox_world.ts";
-import { installVersion3 } from "./released_sql.ts";
 
 const RESTART = "alter sequence pylota.places restart";
 const upTo = (last: number): number[] => Array.from({ length: last }, (_, i) => i + 1);
@@ -76,24 +75,3 @@ for (
     }),
   );
 }
-
-Deno.test(
-  "U1: in version 3 of the outbox, the relay moves rows out of the way of a sequence that is behind",
-  postgres,
-  outbox(async (w) => {
-    const app = await w.open(), url = await installVersion3(w);
-    await app.run("select setval('pylota.places', 20)");
-    await emitRange(app, 1, 3);
-    await app.run(RESTART);
-    await emitRange(app, 4, 5);
-    w.relay({ url });
-    for (const first of [6, 36]) {
-      await drained(app);
-      await app.run(RESTART);
-      await emitRange(app, first, first + 29);
-    }
-    await drained(app);
-    assert.deepEqual(await numbersOf(w, "order-1"), upTo(65));
-    assert.deepEqual(w.failures, []);
-  }),
-);

@@ -1,13 +1,7 @@
-/** `pylota.emit` with a priority: its call forms, corrections, and release 0.14.0 beside it (U1). */
+/** `pylota.emit` with a priority: its call forms and corrections. */
 import assert from "node:assert/strict";
 import pg from "pg";
-import { RELEASES } from "../../../../bench/suite/releases.ts";
-import { installSql } from "../../../../cli/commands/outbox.ts";
-import { encodeEvent } from "../../../../lib/store/events/event_row.ts";
-import { checkoutOf } from "../../../support/checkouts.ts";
-import { events } from "../../../support/rows.ts";
 import { outbox, postgres } from "./outbox_world.ts";
-import { releasedSql } from "./released_sql.ts";
 
 const HEAD = `'customer_42', 'order-1', 'order.paid'`, LOW = "priority => 'low'";
 const SHOP = { "X-Shop": "7" }, HEADERS = `headers => '${JSON.stringify(SHOP)}'`;
@@ -24,7 +18,6 @@ Deno.test(
       [`${HEAD}, '{}', priority => 'normal', ${HEADERS}`, undefined, SHOP],
       [`${HEAD}, '{}', priority => null`],
       [`${HEAD}, '{}', 'low'`],
-      [`${HEAD}, '{}', '${JSON.stringify(SHOP)}', '{eu}', 'b', '{}'`, undefined, SHOP, ["eu"]],
       [`${HEAD}, '{}'::jsonb, 'normal'::varchar, '{eu}'`, undefined, undefined, ["eu"]],
     ];
     for (const [args] of calls) await app.run(`select pylota.emit(${args})`);
@@ -49,30 +42,5 @@ Deno.test(
       assert.deepEqual([low, headers, channels], [expected[0], expected[1], expected[2]], args);
     }
     assert.deepEqual(arrived[1]!.data, { n: 1 });
-  }),
-);
-
-Deno.test(
-  "U1: the SQL of 0.14.0 refuses a priority, and its relay and store read a low event as a normal one",
-  postgres,
-  outbox(async (w) => {
-    const app = await w.open(), commit = RELEASES["0.14.0"]!, root = await checkoutOf(commit);
-    const emit = `select pylota.emit(${HEAD}, '{"n": 1}', ${LOW})`;
-    await app.run(`drop schema pylota cascade; ${await releasedSql(commit)}`);
-    await assert.rejects(app.run(emit), /priority => unknown\) does not exist/);
-    await app.run(`${installSql({})}; ${emit}`);
-
-    const { jsonOf } = await import(`file://${root}actors/outbox/relay/events.ts`);
-    const sent = JSON.parse(jsonOf((await app.rows("select * from pylota.outbox"))[0]));
-    assert.deepEqual([sent.type, sent.data, sent.priority], ["order.paid", { n: 1 }, undefined]);
-
-    w.relay();
-    await w.all(1);
-    const { eventRowOf } = await import(`file://${root}lib/store/events/event_row.ts`);
-    const { key, row } = (await events(w.api.kv)).find(({ row }) => row.low)!;
-    // In the form that is written while such a release runs.
-    const { value } = encodeEvent(key, { ...row, body: row.body as Uint8Array }, "plain", false);
-    const { seq, body } = eventRowOf(key, value);
-    assert.deepEqual([seq, body], [1, row.body]);
   }),
 );

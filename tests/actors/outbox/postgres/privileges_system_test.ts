@@ -102,20 +102,19 @@ Deno.test(
 );
 
 Deno.test(
-  "outbox privileges: an upgrade keeps and prints the roles with usage, and the doctor names the others",
+  "outbox privileges: an upgrade keeps and prints the roles with usage, and asks before it denies the others",
   postgres,
   outbox(async (w) => {
     const admin = await setUp(w), kept = ["relay", "shop", "worker"];
     await admin.run(
       `${await releasedSql(RELEASES["0.12.0"])}${USAGE}, relay; grant select on pylota.outbox to shop`,
     );
-    assert.match(await diagnose(w), /^failed: etl, reports can emit/);
     const env = { PM_OUTBOX: w.server.url() };
     assert.match(
       (await pmail(env, "outbox", "install")).stderr,
       /could no longer emit.*: etl, reports.*--yes/,
     );
-    assert.match(await diagnose(w), /^failed: etl, reports can emit/, "nothing was changed");
+    assert.ok((await readOutboxAccess(admin)).emitters.includes("etl"), "nothing was changed");
     const printed = await json(env, ["outbox", "install", "--yes"]);
     assert.deepEqual([printed.emitters, printed.denied], [kept, ["etl", "reports"]]);
     assert.deepEqual(await emitters(w), kept);

@@ -102,7 +102,8 @@ Deno.test(
     grant usage on schema pylota to relay;
     grant select, update, delete on pylota.outbox, pylota.commits to relay;
     grant select on sequence pylota.places to relay;
-    grant select, insert, delete on pylota.service to relay`);
+    grant select, insert, delete on pylota.service, pylota.relayed to relay;
+    grant insert on pylota.outbox to relay`);
     const app = await w.open(w.server.url("postgres", "application"));
     w.relay({ url: w.server.url("postgres", "relay") });
     await emit(app, "order-1", {}, { type: "order.sent" });

@@ -4,7 +4,6 @@ import sql from "../../../../lib/postgres/outbox.sql" with { type: "text" };
 import { OUTBOX_VERSION } from "../../../../lib/postgres/outbox_version.ts";
 import { ROOT } from "../../../support/runtime.ts";
 import { runProgram } from "../../../support/within.ts";
-import type { World } from "./outbox_world.ts";
 
 const RELEASE = "3ef2f7e5ad5dd7a71de6e89e074ba4efba4e0972";
 /** Release 0.7.0. */
@@ -27,17 +26,3 @@ export async function releasedSql(release = RELEASE): Promise<string> {
 export const nextSql = (oldestRelay: number): string =>
   sql.replace(/(outbox_version constant int := |installed > )\d+/g, `$1${OUTBOX_VERSION + 1}`)
     .replace(/(oldest_relay constant int := )\d+/, `$1${oldestRelay}`);
-
-/** Release 0.11.0. */
-const VERSION_3_RELEASE = "ccf39fb0e6e339a4b253fc0fbd02ec7229542199";
-
-/** Replaces the outbox by version 3. @returns the URL of a role with the grants that a relay got then */
-export async function installVersion3(w: World): Promise<string> {
-  await (await w.open()).run(`drop schema pylota cascade; ${await releasedSql(VERSION_3_RELEASE)};
-    create role relay login;
-    grant usage on schema pylota to relay;
-    grant select, update, delete on pylota.outbox, pylota.commits to relay;
-    grant select on sequence pylota.places to relay;
-    grant select, insert, delete on pylota.service to relay`);
-  return w.server.url("postgres", "relay");
-}

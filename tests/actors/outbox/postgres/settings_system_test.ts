@@ -105,7 +105,8 @@ Deno.test(
       grant usage on schema pylota, odd to relay;
       grant select, update, delete on pylota.outbox, pylota.commits to relay;
       grant select on sequence pylota.places to relay;
-      grant select, insert, delete on pylota.service to relay;
+      grant select, insert, delete on pylota.service, pylota.relayed to relay;
+    grant insert on pylota.outbox to relay;
       alter role relay set search_path = odd, pg_catalog;
       alter role relay set default_transaction_isolation = 'serializable';
       alter role relay set statement_timeout = '2s'`);

@@ -1,9 +1,17 @@
 /** The outbox SQL has a version. The relay and the doctor check it, and the installer never goes back. */
 import assert from "node:assert/strict";
+import { checkOutboxes } from "../../../../actors/doctor/outboxes.ts";
+import { lastRelease } from "../../../../bench/suite/releases.ts";
+import { installSql } from "../../../../cli/commands/outbox.ts";
 import { checkOutboxVersions } from "../../../../cli/doctor/outbox_versions.ts";
 import sql from "../../../../lib/postgres/outbox.sql" with { type: "text" };
-import { OUTBOX_VERSION, readOutboxVersion } from "../../../../lib/postgres/outbox_version.ts";
+import {
+  OLDEST_SERVED_VERSION,
+  OUTBOX_VERSION,
+  readOutboxVersion,
+} from "../../../../lib/postgres/outbox_version.ts";
 import { postgresPorts } from "../../../../runtimes/deno/sockets.ts";
+import { pmail } from "../../../cli/support.ts";
 import { eventually } from "../../../support/within.ts";
 import { emit, outbox, postgres, type World } from "./outbox_world.ts";
 import { nextSql, releasedSql } from "./released_sql.ts";
@@ -17,28 +25,45 @@ async function diagnose(w: World, urls = [w.server.url()]): Promise<string[]> {
 }
 
 Deno.test(
-  "outbox in PostgreSQL: the SQL without a version still works and is reported, also when installed over a newer one",
+  "U1: the previous release's outbox is served, and reported as outdated",
   postgres,
   outbox(async (w) => {
     const admin = await w.open(), outdated: number[] = [];
     assert.equal(await readOutboxVersion(admin), OUTBOX_VERSION);
-    await admin.run(await releasedSql());
+    await admin.run(`drop schema pylota cascade; ${await releasedSql(lastRelease([]))}`);
     await emit(admin, "order-1");
-    await admin.run("select pylota.emit(1, 2, 'order.paid', '{}'::jsonb)");
     const relay = w.relay({ outdated: (version) => outdated.push(version) });
-    await w.all(2);
+    await w.all(1);
     await w.api.services.outboxes.tell(await eventually("it reports", w.told));
     await relay.stop();
-    assert.deepEqual(outdated, [1]);
+    assert.deepEqual(outdated, [OLDEST_SERVED_VERSION]);
     for (const urls of [[w.server.url()], []]) {
       assert.match(
         (await diagnose(w, urls)).join("\n"),
-        /^warning: its SQL is version 1, .*pylota-webhooks outbox install.*$/,
+        /^warning: its SQL is version \d, .*pylota-webhooks outbox install.*$/,
       );
     }
 
-    await admin.run(sql);
+    await admin.run(installSql({}));
     assert.deepEqual(await diagnose(w), [`ok: version ${OUTBOX_VERSION}. null`]);
+  }),
+);
+
+Deno.test(
+  "outbox in PostgreSQL: the doctor, the commands and the relay say that an older outbox needs an install",
+  postgres,
+  outbox(async (w) => {
+    const admin = await w.open(), env = { PM_OUTBOX: w.server.url() };
+    const fix = /must be upgraded.*pylota-webhooks outbox install/s;
+    await admin.run(`drop schema pylota cascade; ${await releasedSql()}`);
+    w.relay();
+    await w.api.services.outboxes.tell(await eventually("it reports", w.told));
+    const [reported] = checkOutboxes(await w.api.services.outboxes.list(), w.api.now);
+    assert.match(`${reported!.status}: ${reported!.found} ${reported!.mend}`, fix);
+    assert.match((await diagnose(w))[0]!, new RegExp(`^failed: .*${fix.source}`));
+    for (const command of ["status", "release"]) {
+      assert.match((await pmail(env, "outbox", command)).stderr, fix);
+    }
   }),
 );
 
