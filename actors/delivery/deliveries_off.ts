@@ -21,6 +21,7 @@ export const TASKS_WITHOUT_DELIVERIES: ReadonlySet<string> = new Set([
   "write_probe",
   "rejections",
   "source_activity",
+  "source_tokens",
   "usage_rollup",
   "payload_erasures",
   "tenant_deletions",

@@ -11,20 +11,23 @@ const MAX_SHARED = 300, MAX_BUFFERED = 400;
 export class RejectionBuffer {
   readonly #bySignature = new Map<string, Rejection[]>();
   readonly #sizeByKey = new Map<string, number>();
-  size = 0;
+  #size = 0;
+  /** The ids that a write has stored before it failed for other rows. */
+  readonly written = new Set<string>();
   /** The time of the latest rejection that found no room, or 0. */
   droppedAt = 0;
 
-  add(entry: Rejection): void {
+  add(entry: Rejection): this {
     const signature = signatureOf(entry), repeats = this.#bySignature.get(signature) ?? [];
     const ofKey = this.#sizeByKey.get(entry.key_id) ?? 0;
-    const hasRoom = ofKey < MAX_BUFFERED_PER_KEY && this.size < (ofKey === 0 ? MAX_BUFFERED : MAX_SHARED);
+    const hasRoom = ofKey < MAX_BUFFERED_PER_KEY && this.#size < (ofKey === 0 ? MAX_BUFFERED : MAX_SHARED);
     if (hasRoom && repeats.length < MAX_BUFFERED_REPEATS) {
       this.#bySignature.set(signature, [...repeats, entry]);
       this.#sizeByKey.set(entry.key_id, ofKey + 1);
-      this.size++;
+      this.#size++;
     } else if (repeats.length > 0) repeats.push(merged(repeats.pop()!, entry));
     else this.droppedAt = entry.at;
+    return this;
   }
 
   entries(): Rejection[] {

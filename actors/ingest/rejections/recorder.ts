@@ -1,15 +1,11 @@
 /**
- * Records rejected events with a write-behind buffer. `record` only touches memory, so no response waits for the store
- * or fails with it. A background task resolves the tenants and merges the buffer into the rows. The log is best effort:
- * a crash or a failed write loses the buffer.
+ * Records rejected events with a write-behind buffer. Its write resolves the tenants, and merges the entries into the rows.
  */
 import { createHash } from "node:crypto";
 import { ApiError } from "../../../lib/errors.ts";
 import type { Ids, TenantId } from "../../../lib/ids.ts";
 import { DAY_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { makeLru } from "../../../lib/lru.ts";
-import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
-import type { Task } from "../../../lib/runtime/background/task.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { setRow } from "../../../lib/store/kv.ts";
@@ -21,6 +17,7 @@ import {
 } from "../../../lib/store/rows/rejections.ts";
 import { scopeName, scopeNamed } from "../../../lib/store/rows/tenants.ts";
 import { partnerOf, type Principal } from "../../accounts/model/principal.ts";
+import { WriteBehind, type WriteBehindDeps } from "../../core/write_behind.ts";
 import { refusal } from "../append_events.ts";
 import { findTenant, type TenantDeps } from "../resolve_tenants.ts";
 import { RejectionBuffer } from "./buffer.ts";
@@ -31,10 +28,8 @@ import { evictToFit, signatureOf } from "./eviction.ts";
 export const REJECTIONS_FLUSH_MS = 2 * SECOND_MS;
 const MAX_REMEMBERED_RELAYED = 10_000;
 
-export interface RecorderDeps extends CommitDeps, DuplicateDeps, TenantDeps {
+export interface RecorderDeps extends CommitDeps, DuplicateDeps, TenantDeps, WriteBehindDeps {
   ids: Ids;
-  background: BackgroundRunner;
-  failed(what: string, error: unknown): void;
 }
 
 /** How an event arrived. */
@@ -50,15 +45,15 @@ const shardOf = (entry: Rejection): number =>
   parseInt(digestOf(signatureOf(entry)).slice(0, 6), 16) % REJECTION_SHARDS;
 
 export class RejectionRecorder {
-  #buffer = new RejectionBuffer();
-  #writing: Promise<void> = Promise.resolve();
+  readonly #buffer: WriteBehind<Rejection, RejectionBuffer>;
   readonly #relayedAt = makeLru<string, number>(MAX_REMEMBERED_RELAYED);
-  readonly #task: Task;
 
   constructor(readonly d: RecorderDeps) {
-    const expectsWork = (): boolean => this.#buffer.size > 0;
-    this.#task = d.background.task("rejections", () => this.flush(), { expectsWork });
-    d.background.onStop(() => this.flush());
+    this.#buffer = new WriteBehind(d, {
+      name: "rejections",
+      merge: (buffer = new RejectionBuffer(), entry) => buffer.add(entry),
+      write: (batch) => writeBatch(d, batch),
+    });
   }
 
   /** @returns false for a relayed event that is on record already */
@@ -81,41 +76,39 @@ export class RejectionRecorder {
       tenant_id: null,
       partner_id: partnerOf(principal),
       ...description,
-    });
-    this.#task.wakeAfter(REJECTIONS_FLUSH_MS);
+    }, REJECTIONS_FLUSH_MS);
     return true;
   }
 
   /** Writes the buffer now, so that a reader sees what this instance has just rejected. Never rejects. */
   flush(): Promise<void> {
-    if (this.#buffer.size === 0) return this.#writing;
-    // The buffer is taken when its turn comes, so a slow store never has more than one in the queue.
-    return this.#writing = this.#writing.then(() => {
-      const buffer = this.#buffer;
-      this.#buffer = new RejectionBuffer();
-      return writeBuffer(this.d, buffer);
-    }).catch((error) => this.d.failed("rejections", error));
+    return this.#buffer.flush();
   }
 }
 
-async function writeBuffer(d: RecorderDeps, buffer: RejectionBuffer): Promise<void> {
+async function writeBatch(d: RecorderDeps, batch: RejectionBuffer): Promise<void> {
   const resolved: Rejection[] = [];
   for (
-    const entries of Map.groupBy(buffer.entries(), ({ sender, tenant }) => `${sender} ${tenant ?? ""}`)
+    const entries of Map.groupBy(batch.entries(), ({ sender, tenant }) => `${sender} ${tenant ?? ""}`)
       .values()
   ) {
     resolved.push(...await withTenant(d, entries));
   }
-  for (const [shard, added] of Map.groupBy(resolved, shardOf)) {
+  for (const [shard, added] of Map.groupBy(resolved.filter(({ id }) => !batch.written.has(id)), shardOf)) {
     await change(d.committer, "rejections", async () => {
       const key = rejectionKeys.shard(shard), { value, versionstamp } = await d.kv.get(key), now = d.now();
       const kept = value?.entries.filter(({ at }) => at > now - REJECTIONS_KEPT_MS) ?? [];
+      // A commit that threw may have been applied.
+      if (kept.some(({ id }) => added.some((entry) => entry.id === id))) {
+        return { unit: null, result: undefined };
+      }
       const { entries, droppedAt } = evictToFit([...kept, ...added].sort((a, b) => a.id < b.id ? -1 : 1));
-      const dropped_at = Math.max(droppedAt, buffer.droppedAt, value?.dropped_at ?? 0);
+      const dropped_at = Math.max(droppedAt, batch.droppedAt, value?.dropped_at ?? 0);
       const row = { entries, dropped_at, expires_at: now + REJECTIONS_KEPT_MS };
       const writes = [setRow(key, row, { expireIn: REJECTIONS_KEPT_MS })];
       return { unit: { checks: [{ key, versionstamp }], writes }, result: undefined };
     });
+    for (const { id } of added) batch.written.add(id);
   }
   await writeDuplicates(d, resolved);
 }

@@ -1,5 +1,6 @@
 /** The record of missing forms, from which an incident names the sender. */
 import assert from "node:assert/strict";
+import { RETRY_MS } from "../../../actors/core/write_behind.ts";
 import { fittedToRow, FIXED_AFTER_MS } from "../../../actors/ingest/missing_forms/entries.ts";
 import { missingFormsIn } from "../../../actors/ingest/missing_forms/read.ts";
 import { MISSING_FORMS_FLUSH_MS } from "../../../actors/ingest/missing_forms/recorder.ts";
@@ -57,6 +58,24 @@ test("missing forms: a report ends once any instance sees the form again, but no
   await s.w.advance(FIXED_AFTER_MS);
   assert.deepEqual(await reports(s), []);
 });
+
+for (const hook of ["beforeCommit", "afterCommit"] as const) {
+  test(`missing forms: a write that fails in ${hook} is repeated, and counts once`, async (s) => {
+    await withOldEndpoint(s);
+    const { kv } = s.w.first;
+    s.w.expected.add("missing_forms");
+    kv[hook] = (...given) => {
+      if (given.at(-1).some(([family]) => family === "missing_forms")) throw new Error("no result");
+    };
+    for (let i = 0; i < 3; i++) {
+      await s.send([]);
+      await s.w.advance(RETRY_MS);
+    }
+    kv[hook] = null;
+    await s.w.advance(RETRY_MS);
+    assert.deepEqual((await reports(s)).map(({ count }) => count), [3]);
+  });
+}
 
 test("missing forms: an earlier form fixes nothing, and a report ends after a quiet day", async (s) => {
   await withOldEndpoint(s);

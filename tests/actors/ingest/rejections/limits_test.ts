@@ -1,5 +1,6 @@
 /** The log of rejected events is bounded, written in the background, and cleared of deleted tenants. */
 import assert from "node:assert/strict";
+import { RETRY_MS } from "../../../../actors/core/write_behind.ts";
 import { MAX_BUFFERED_PER_KEY } from "../../../../actors/ingest/rejections/buffer.ts";
 import { countOf, readRejections } from "../../../../actors/ingest/rejections/read.ts";
 import { REJECTIONS_FLUSH_MS } from "../../../../actors/ingest/rejections/recorder.ts";
@@ -70,21 +71,21 @@ Deno.test(
 );
 
 Deno.test(
-  "rejections: a write that hangs and then fails delays no response, and later ones are recorded",
+  "rejections: a write that hangs and then fails delays no response, and loses nothing",
   withApi(async (api) => {
     const { send, list, loneKey } = await scene(api), { rejections } = api.services;
     const { committer } = rejections.d,
       hanging = Promise.withResolvers<never>(),
       reached = Promise.withResolvers<void>();
     rejections.d.committer = { ...committer, commit: () => (reached.resolve(), hanging.promise) };
-    await send(BAD, loneKey);
+    await send({ ...BAD, owner: "first" }, loneKey);
     const flushed = rejections.flush();
     await within("the write begins", reached.promise);
     assert.equal((await within("the response", send({ ...BAD, owner: "later" }, loneKey))).status, 400);
     hanging.reject(new Error("The disk is full"));
     await flushed;
     rejections.d.committer = committer;
-    assert.deepEqual((await list()).map(({ owner }) => owner), ["later"]);
+    assert.deepEqual((await list()).map(({ owner }) => owner), ["first", "later"]);
   }),
 );
 
@@ -101,6 +102,25 @@ Deno.test("rejections: instances write to one row after their responses, and at 
     await w.done(other.isolate.system.stop(0));
     assert.deepEqual(await storedOwners(w), ["a", "b", "c"]);
   }));
+
+for (const hook of ["beforeCommit", "afterCommit"] as const) {
+  Deno.test(`rejections: a write that fails in ${hook} is repeated, and counts once`, () =>
+    world(async (w) => {
+      const [one] = await twoSites(w), { kv } = one.isolate, owners = ["a", "b", "c", "d"];
+      let commits = 0;
+      w.expected.add("rejections");
+      kv[hook] = (...given) => {
+        const isOurs = given.at(-1).some(([family]) => family === "rejections");
+        if (isOurs && ++commits > 1) throw new Error("no result");
+      };
+      for (const owner of owners) await one.ask("POST", "/v1/events", unknownType(`tenant_${owner}`, owner));
+      await w.advance(REJECTIONS_FLUSH_MS);
+      assert.ok(commits > 1, "the entries go to several rows");
+      kv[hook] = null;
+      await w.advance(RETRY_MS);
+      assert.deepEqual(await storedOwners(w), owners);
+    }));
+}
 
 Deno.test("rejections: they go with their tenant, also those from before it existed and those in flight", () =>
   world(async (w) => {

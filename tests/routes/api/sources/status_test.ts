@@ -1,12 +1,12 @@
 /** A source's status and its incident. */
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
+import { RETRY_MS } from "../../../../actors/core/write_behind.ts";
 import { MAX_HEADER_NAMES, MAX_PERIODS } from "../../../../actors/ingest/source_activity/merge.ts";
 import {
   ACTIVITY_FLUSH_MS,
   MAX_LISTED_SOURCES,
   MAX_UNSEEN_TOKENS,
-  RETRY_MS,
   STEADY_FLUSH_MS,
 } from "../../../../actors/ingest/source_activity/recorder.ts";
 import { DAY_MS } from "../../../../lib/limits.ts";
@@ -162,7 +162,7 @@ Deno.test(
       assert.ok((await s.send(`e${i}`, { at: i % 2 ? cold : s.site })).status >= 500);
       if (i % 20 === 0) await s.w.advance(RETRY_MS);
     }
-    assert.ok(s.w.first.failures.filter(({ what }) => what === "source_activity").length < MAX_UNSEEN_TOKENS);
+    assert.ok(s.w.first.failures.filter(({ what }) => what.startsWith("source_")).length < MAX_UNSEEN_TOKENS);
     await s.w.advance(10);
     for (const end of ends) end();
     assert.equal((await s.send("after")).status, 200);
