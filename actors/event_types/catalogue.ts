@@ -26,7 +26,7 @@ export const catalogueOf = (types: readonly EventType[]): Catalogue =>
 
 /** Whether a name is one that no application may register. Delivery knows these events by their names. */
 export const isReserved = (name: string, catalogue: Catalogue): boolean =>
-  name !== "endpoint.degraded" && // applications could register it up to release 0.11.0
+  name !== "endpoint.degraded" && // an application's own type of this name replaces the service's
   catalogue.has(name) && (name.startsWith("webhook.") || name.startsWith("endpoint."));
 
 /**

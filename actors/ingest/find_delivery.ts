@@ -28,10 +28,10 @@ export async function findDelivery(
   kv: Kv,
   source: SourceRow,
   type: string,
-  { usual, former, alternative, fingerprint, bodyHash }: DeliveryIds,
+  { usual, alternative, fingerprint, bodyHash }: DeliveryIds,
 ): Promise<FoundDelivery> {
-  const find = async (id: GivenId | undefined): Promise<EventAlias | null> =>
-    id === undefined ? null : (await kv.get(eventKeys.eventAlias(id, ownerOfSource(source)))).value;
+  const find = async (id: GivenId): Promise<EventAlias | null> =>
+    (await kv.get(eventKeys.eventAlias(id, ownerOfSource(source)))).value;
 
   // Where the stored event no longer tells, it counts as the same delivery, so that a repeat does not bring erased data back.
   async function isSame({ key, fingerprint: kept }: EventAlias): Promise<boolean> {
@@ -40,9 +40,8 @@ export async function findDelivery(
       (await storedFingerprint(kv, source, key) ?? kept ?? fingerprint) === fingerprint;
   }
 
-  const [seen, seenFormerly, seenBody] = await Promise.all([
+  const [seen, seenBody] = await Promise.all([
     find(usual),
-    find(former),
     bodyHash === undefined
       ? null
       : kv.get(sourceKeys.seenBody(source.id, bodyHash)).then(({ value }) => value),
@@ -50,12 +49,14 @@ export async function findDelivery(
   if (seenBody !== null && await find(seenBody.event_id) !== null) {
     return { event_id: seenBody.event_id, isSeen: true };
   }
-  if (seenFormerly !== null && await isSame(seenFormerly)) return { event_id: former!, isSeen: true };
   if (seen === null || await isSame(seen)) return { event_id: usual, isSeen: seen !== null };
   return { event_id: alternative, isSeen: await find(alternative) !== null };
 }
 
-/** An earlier release may have kept no fingerprint, or one by other rules. Undefined: the event was erased. */
+/**
+ * The previous release keeps no fingerprint for a provider with `reusesIds`, and leaves less of a body out of one. So it is
+ * computed from the stored event (U1). Undefined: the event was erased.
+ */
 async function storedFingerprint(kv: Kv, source: SourceRow, key: EventKey): Promise<string | undefined> {
   const { body, raw_type, extras } = await loadEvent(kv, key) ?? {};
   if (!body || !extras?.original) return undefined;

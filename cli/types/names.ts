@@ -1,7 +1,8 @@
 /** Identifiers for generated code. */
 import { pascalCase } from "../../lib/json_schema/types/names.ts";
-import { isFormat3Name } from "../../lib/events/type_names.ts";
 import type { Definition, Definitions } from "./definition.ts";
+
+const DOTTED_LOWER_CASE = /^(?=.{1,128}$)[a-z0-9_]+(\.[a-z0-9_]+)+$/;
 
 /** `order.paid`, `orderPaid` and `ORDER_PAID` all become `OrderPaid`. */
 export const identifierOf = (type: string): string =>
@@ -13,8 +14,11 @@ export const identifierOf = (type: string): string =>
  * give the same result.
  */
 export function inNamingOrder(types: Definitions): [string, Definition][] {
-  const all = [...types], others = all.filter(([type]) => !isFormat3Name(type));
-  return [...all.filter(([type]) => isFormat3Name(type)), ...others.sort(([a], [b]) => a < b ? -1 : 1)];
+  const all = [...types], others = all.filter(([type]) => !DOTTED_LOWER_CASE.test(type));
+  return [
+    ...all.filter(([type]) => DOTTED_LOWER_CASE.test(type)),
+    ...others.sort(([a], [b]) => a < b ? -1 : 1),
+  ];
 }
 
 /** `OrderPaid` in the payload version `2026-04` is `OrderPaidV2026_04`. */

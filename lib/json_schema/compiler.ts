@@ -10,16 +10,14 @@ import { Findings, type Place } from "./findings.ts";
 import { elements } from "./keywords/arrays.ts";
 import type { Matcher, Site } from "./keywords/keyword.ts";
 import { members } from "./keywords/objects.ts";
-import { FORMAT_3_KEYWORDS, isAnnotation, KEYWORDS } from "./keywords/vocabulary.ts";
+import { isAnnotation, KEYWORDS } from "./keywords/vocabulary.ts";
 import type { Pattern } from "./pattern/pattern.ts";
-import { pointed } from "./pointed.ts";
 import { References, type Resource } from "./references.ts";
 import { fail, isObject, isText, Node, type Schema, spend } from "./run.ts";
 
 export const MAX_SUBSCHEMAS = 20_000;
 /** Of all distinct patterns. Compiling takes up to 5 µs for each. */
 const MAX_TOTAL_PATTERN_CHARS = 100_000;
-const FORMAT_3_MAX_SUBSCHEMAS = 2_000;
 /** Sub-schemas that one `advance` reads. That takes 1 to 3 ms. */
 const SUBSCHEMAS_PER_PIECE = 500;
 const NODE_BYTES = 550, PATTERN_BYTES = 1_000, PATTERN_CHAR_BYTES = 80;
@@ -59,7 +57,6 @@ export class Compiler implements Site {
   #dynamicAnchors = new Map<Resource, Map<string, Node>>();
   #hasDynamicScope = false;
   #unknownDraft: Place | null = null;
-  #hasFormat3Keywords = true;
 
   constructor(document: unknown) {
     this.#document = document;
@@ -108,10 +105,8 @@ export class Compiler implements Site {
   }
 
   finish(): Compilation {
-    const wasAccepted = this.#hasFormat3Keywords && this.#nodes.size <= FORMAT_3_MAX_SUBSCHEMAS;
     if (this.#unknownDraft !== null) {
-      // Another meta-schema may give keywords other meanings. What earlier releases accepted stays accepted.
-      this.#findings[wasAccepted ? "warn" : "refuse"](
+      this.#findings.warn(
         this.#unknownDraft,
         "names an unknown meta-schema, which is never fetched: name draft 4, 6, 7, 2019-09 or 2020-12, or leave it out",
       );
@@ -133,9 +128,6 @@ export class Compiler implements Site {
   }
 
   nodeOf(sub: unknown, keyword: string, key?: string | number): Node {
-    if (keyword === "$ref") {
-      this.#hasFormat3Keywords &&= pointed(this.#document, this.schema.$ref as string) === sub;
-    }
     if (typeof sub === "boolean") return sub ? ANYTHING : NOTHING;
     if (!isObject(sub)) {
       const place = { schema: this.schema, at: key === undefined ? keyword : `${keyword}.${key}` };
@@ -160,10 +152,6 @@ export class Compiler implements Site {
     this.#findings.warn(place, message, place);
   }
 
-  needsFormat4(): void {
-    this.#hasFormat3Keywords = false;
-  }
-
   needsDynamicScope(): void {
     if (this.#hasDynamicScope) return;
     this.#hasDynamicScope = true;
@@ -180,7 +168,6 @@ export class Compiler implements Site {
     for (const name of Object.keys(schema)) {
       // An application's own object may have such a key. Its JSON does not.
       if (schema[name] === undefined) continue;
-      if (!FORMAT_3_KEYWORDS.has(name)) this.needsFormat4();
       const keyword = KEYWORDS.get(name);
       if (keyword === undefined) {
         if (!isAnnotation(name)) this.#findings.addUnknown(schema, name);

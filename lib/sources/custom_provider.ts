@@ -21,8 +21,6 @@ export function customFields(custom: CustomProvider): Partial<Provider> {
   return {
     signatures: [signature],
     id: placesOf(id_header, id_field),
-    // An earlier release took the header alone where it did not find the field, as in a list.
-    ...id_header !== null && id_field !== null && { formerId: [[id_header]] },
     type: placesOf(type_header, type_field),
     headers: [id_header ?? [], type_header ?? [], forward_headers].flat(),
   };

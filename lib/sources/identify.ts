@@ -65,8 +65,6 @@ export function fingerprintOf(
 /** The `event_id`s under which a delivery may be stored, and what tells it from other deliveries. */
 export interface DeliveryIds {
   usual: GivenId;
-  /** See `Provider.formerId`. */
-  former: GivenId | undefined;
   /** The delivery gets this id if another delivery has the usual one. */
   alternative: GivenId;
   /** Absent: the id and the event's type identify the delivery, and a retry may change the rest. */
@@ -86,9 +84,8 @@ export function deliveryIdsOf(
 ): DeliveryIds | undefined {
   const isUnique = provider.uniqueBy?.some((place) => fields.has(place));
   const bodyHash = isUnique ? hash("sha256", body) : undefined;
-  const idsOf = (id: string, fingerprint?: string, former?: string): DeliveryIds => ({
+  const idsOf = (id: string, fingerprint?: string): DeliveryIds => ({
     usual: eventIdOf(id),
-    former: former === undefined ? undefined : eventIdOf(former),
     alternative: eventIdOf([id, fingerprint ?? valueAt(provider.type, header, fields) ?? UNTYPED]),
     fingerprint,
     bodyHash,
@@ -101,7 +98,6 @@ export function deliveryIdsOf(
   return idsOf(
     valuesAt(places, header, fields).join("."),
     isCoarse ? fingerprintOf(provider, header, body) : undefined,
-    valueAt(provider.formerId ?? [], header),
   );
 }
 

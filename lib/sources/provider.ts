@@ -81,8 +81,6 @@ export interface Provider {
   variant?: { header: string; pattern: RegExp };
   /** Alternatives. The first that has a value in each of its places counts, with those values joined. */
   id: readonly Place[][];
-  /** A stored event of a release before 0.15.0 may have this id instead. It is read like `type`. */
-  formerId?: readonly Place[][];
   /** Different events may have the same id in their body, so it counts only together with the rest of the body. */
   reusesIds?: true;
   /**
@@ -90,7 +88,7 @@ export interface Provider {
    * unsigned headers say.
    */
   uniqueBy?: readonly Place[];
-  /** Tells apart deliveries that have the same body and the same `id` or `formerId`. It must be one of `headers`. */
+  /** Tells apart deliveries that have the same body and the same `id`. It must be one of `headers`. */
   deliveryHeader?: string;
   /** Alternatives. The first whose first place has a value counts, with the values of its other places appended. */
   type: readonly Place[][];

@@ -25,7 +25,6 @@ export function elements(site: Site): Check | null {
   const { schema } = site;
   if (schema.items === undefined && schema.prefixItems === undefined) return null;
   const isOldTuple = Array.isArray(schema.items);
-  if (isOldTuple) site.needsFormat4();
   const [head, tail] = isOldTuple ? ["items", "additionalItems"] : ["prefixItems", "items"];
   const tuple = schema[head];
   const first = Array.isArray(tuple) ? tuple.map((sub, i) => site.nodeOf(sub, head, i)) : [];

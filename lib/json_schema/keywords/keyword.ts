@@ -16,8 +16,6 @@ export interface Site {
   matcherOf(source: string, at: string): Matcher;
   /** Reports a keyword of this sub-schema that is accepted, but cannot be what its author meant. */
   warn(keyword: string, message: string): void;
-  /** Notes that a keyword has a form or a meaning that releases of store format 3 do not know. */
-  needsFormat4(): void;
   /** Has the targets of all `$dynamicAnchor`s compiled. */
   needsDynamicScope(): void;
 }

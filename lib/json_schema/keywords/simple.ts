@@ -100,11 +100,7 @@ function bound(words: string, holds: (n: number, limit: number) => boolean): Key
 
 /** In draft 4 and OpenAPI 3.0 the keyword is a flag, which `minimum` or `maximum` reads. */
 function exclusive(withNumber: Keyword): Keyword {
-  return (argument, site) => {
-    if (typeof argument !== "boolean") return withNumber(argument, site);
-    site.needsFormat4();
-    return null;
-  };
+  return (argument, site) => typeof argument === "boolean" ? null : withNumber(argument, site);
 }
 
 function multipleOf(argument: unknown): Check | string {

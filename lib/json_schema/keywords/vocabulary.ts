@@ -28,24 +28,14 @@ export const KEYWORDS: ReadonlyMap<string, Keyword> = new Map(Object.entries({
   $dynamicAnchor: identifier,
 }));
 
-const FORMAT_3_ANNOTATIONS =
-  "$schema $comment title description default examples deprecated readOnly writeOnly " +
-  "format contentMediaType contentEncoding $defs definitions";
-
 const ANNOTATIONS = words(
-  `${FORMAT_3_ANNOTATIONS} id $vocabulary $recursiveAnchor contentSchema ` +
+  "$schema $comment title description default examples deprecated readOnly writeOnly " +
+    "format contentMediaType contentEncoding $defs definitions id $vocabulary $recursiveAnchor contentSchema " +
     "example discriminator xml externalDocs components",
 );
 
 /** Keywords that assert nothing: those of the standard and of OpenAPI, and extensions. */
 export const isAnnotation = (keyword: string): boolean => ANNOTATIONS.has(keyword) || /^x-/i.test(keyword);
-
-/** Releases of store format 3 refuse every other keyword. */
-export const FORMAT_3_KEYWORDS: ReadonlySet<string> = words(
-  `${FORMAT_3_ANNOTATIONS} type const enum minimum maximum exclusiveMinimum exclusiveMaximum multipleOf ` +
-    "minLength maxLength minItems maxItems minProperties maxProperties uniqueItems required dependentRequired " +
-    "pattern properties additionalProperties propertyNames prefixItems items allOf anyOf oneOf not if then else $ref",
-);
 
 /** `Max_Length` is `maxlength`. A prefix stays, because `$type` and `_type` are other tools' own keywords. */
 const folded = (keyword: string): string => keyword.trim().toLowerCase().replace(/(?<=[a-z])[ _-]/g, "");

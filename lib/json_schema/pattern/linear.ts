@@ -1,6 +1,6 @@
 /**
  * Matches a pattern in linear time, with RE2. That takes ECMAScript with the u flag, without look-around,
- * back-references, word boundaries and named groups. Releases before store format 4 accept exactly these patterns (U1).
+ * back-references, word boundaries and named groups.
  *
  * RE2 reads some things differently (`.`, `\s`, tables of Unicode). So a pattern is rewritten for it, with every set of
  * characters as ranges of code points.

@@ -94,10 +94,16 @@ Deno.test("json schema: a refusal names its place in the document", () => {
     [{ allOf: [{}, { dependencies: { a: 1 } }] }, /^schema\.allOf\.1\.dependencies\.a: must be a schema/],
     [{ prefixItems: [], items: [] }, /^schema\.items: must be one schema/],
     [{ nullable: "true" }, /^schema\.nullable: must be a boolean/],
-    [{ $schema: "https://example.com/meta", $id: "a" }, /^schema\.\$schema: names an unknown meta-schema/],
     [{ allOf: Array(20_000).fill({}) }, /^schema: has over 20000 sub-schemas$/],
   ];
   for (const [schema, error] of table) assert.match(refusalsOf(schema).join("\n"), error);
+});
+
+Deno.test("schema: an unknown meta-schema gets a warning, whichever keywords the schema has", () => {
+  for (const keywords of [{ type: "object" }, { $id: "a", contains: TEXT }]) {
+    const [warning] = compiled({ $schema: "https://example.com/meta", ...keywords }).warnings;
+    assert.match(warning!.message, /^names an unknown meta-schema/);
+  }
 });
 
 Deno.test("U1: what earlier releases accepted still compiles", () => {

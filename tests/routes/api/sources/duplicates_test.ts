@@ -34,11 +34,6 @@ async function senderTo(s: Scene, name: string, provider: ProviderName, places?:
 
 const eventIds = async (s: Scene): Promise<string[]> =>
   (await s.events()).map(({ event_id }: Headers) => event_id).sort();
-const shopify = (webhook: string): Headers => ({
-  "x-shopify-topic": "products/update",
-  "x-shopify-event-id": "e1",
-  "x-shopify-webhook-id": webhook,
-});
 
 /** One part of an id as it is written, and what it identifies. Null: the part is absent. */
 type Part = [written: string | undefined, meaning: string | null];
@@ -136,31 +131,6 @@ Deno.test(
     for (const send of deliveries) assert.equal(await send(), true);
     const ids = (await eventIds(s)).map((id) => id.replace(/^sha256:\w+$/, "hash"));
     assert.deepEqual(ids, ["a.b.c", "d1", "hash", "hash", "hash"]);
-  }),
-);
-
-Deno.test(
-  "sources: an event under Shopify's former id has its repeats dropped, and no other delivery",
-  withScene(async (s: Scene) => {
-    const send = await senderTo(s, "shop", "shopify"),
-      [{ id, tenant_id }] = (await s.ok("GET", "/v1/sources")).data;
-    await send("{}", shopify("w1"));
-    // As release 0.14.0 stored it: under another id, and without a fingerprint.
-    const { kv } = s.site.services,
-      alias = (name) => eventKeys.eventAlias(name, { kind: "source", tenant: tenant_id, id });
-    const { key } = (await kv.get(alias("w1"))).value;
-    await s.site.services.committer.commit({
-      checks: [],
-      writes: [
-        { op: "delete", key: alias("w1") },
-        setRow(alias("e1.products/update"), { key }),
-        setRow(eventKeys.eventGiven(key), "e1.products/update"),
-      ],
-    });
-    const duplicates: boolean[] = [];
-    for (const webhook of ["w1", "w2", "w2", "w1"]) duplicates.push(await send("{}", shopify(webhook)));
-    assert.deepEqual(duplicates, [true, false, true, true]);
-    assert.deepEqual(await eventIds(s), ["e1.products/update", "w2"]);
   }),
 );
 
