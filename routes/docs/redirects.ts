@@ -54,9 +54,6 @@ const MOVED: ReadonlyMap<string, string> = new Map([
 
 /** Pages that became a section of another page, by their last place below `/docs/`. */
 const JOINED: ReadonlyMap<string, string> = new Map([
-  ["start/deno", "start/quick-start"],
-  ["start/node", "start/quick-start"],
-  ["start/python", "start/quick-start"],
   ["guides/generated-clients", "guides/clients#generate-a-client"],
   ["guides/rejected-events", "operate/troubleshoot#an-event-was-rejected"],
   ["guides/type-files", "guides/event-types#keep-types-in-a-file"],

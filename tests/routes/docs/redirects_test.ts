@@ -16,7 +16,7 @@ const FORMER_NAMES = `
 
 /** The pages that 0.14.0 served beside those. */
 const PAGES_OF_0_14 = {
-  start: `concepts deno node production python`,
+  start: `concepts production`,
   guides: `payload-versions sources`,
   operate:
     `audit backups clocks command config console damage deno-deploy deploy-deno deploy export health logs
