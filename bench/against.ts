@@ -14,7 +14,7 @@ import { reportChanges, say } from "./report.ts";
 import type { Found } from "./roles/role.ts";
 import { RUNTIME_NAMES, type Runtimes } from "./sides.ts";
 import { countOf, runtimesOf } from "./flags.ts";
-import { commitHas, findCommit, listTags } from "./snapshots.ts";
+import { findCommit, listTags } from "./snapshots.ts";
 import { interleave } from "./suite/bursts.ts";
 import { prepareCopies } from "./suite/copies.ts";
 import { type Flags, GROUPS } from "./suite/plan.ts";
@@ -42,11 +42,6 @@ export async function against(commit: string, flags: Flags): Promise<number> {
     throw new Error(`Cannot compare "${unknown}": the phases are ${known.join(", ")}.`);
   }
   const id = await findCommit(commit || lastRelease(await listTags())), short = id.slice(0, 7);
-  const takesEvents = await commitHas(id, "routes/api/events/send_events.ts") ||
-    await commitHas(id, "routes/api/send_events.ts"); // its path in earlier commits
-  const possible = takesEvents ? known : [...PHASES];
-  const absent = only?.find((phase) => !possible.includes(phase));
-  if (absent !== undefined) throw new Error(`Cannot compare "${absent}": ${short} has no POST /v1/events.`);
   const plan: Plan = {
     ...runtimesOf(flags),
     rounds: countOf("rounds", flags.rounds, sizes.rounds),
@@ -54,13 +49,12 @@ export async function against(commit: string, flags: Flags): Promise<number> {
     seconds: countOf("seconds", flags.seconds, sizes.seconds),
     bursts: countOf("bursts", flags.bursts, 1),
     quietMs: sizes.quietMs,
-    phases: only ?? possible.filter((phase) => LOADS[phase]?.measures !== "bytes"),
+    phases: only ?? known.filter((phase) => LOADS[phase]?.measures !== "bytes"),
   };
   const rounds = await inFolder((dir, signal) => measure(id, plan, dir, signal));
   const failed = plan.runtimes.flatMap((runtime) => {
-    const paired = pairedOn(runtime, rounds);
-    const before = `${short} on ${RUNTIME_NAMES[paired.before]}`;
-    return reportChanges(compare(paired.rounds), before, `this tree on ${RUNTIME_NAMES[runtime]}`);
+    const on = RUNTIME_NAMES[runtime];
+    return reportChanges(compare(pairedOn(runtime, rounds)), `${short} on ${on}`, `this tree on ${on}`);
   });
   return failed.length > 0 ? 1 : 0;
 }
@@ -112,7 +106,7 @@ async function measure(id: string, plan: Plan, dir: string, signal: AbortSignal)
   };
   await measureRounds(plan.phases);
   // One look is too few to call a thing worse: among so many measures, chance alone makes one look so.
-  const changes = plan.runtimes.flatMap((runtime) => compare(pairedOn(runtime, measured).rounds));
+  const changes = plan.runtimes.flatMap((runtime) => compare(pairedOn(runtime, measured)));
   const again = [...new Set(changes.filter(({ held }) => held === "NO").map(({ phase }) => phase))];
   if (again.length > 0) {
     say({ again });

@@ -45,24 +45,14 @@ const COMPARED = [
   }),
 ];
 
-/**
- * From rounds with sides such as `now/node`, those that `compare` takes: the tree on `runtime`, and the commit on the
- * same one or, if it did not run there, on Deno.
- */
-export function pairedOn(runtime: Runtime, rounds: readonly Round[]): { before: Runtime; rounds: Round[] } {
-  const ran = rounds.some(({ phases }) =>
-    Object.keys(phases).some((at) => at.endsWith(` before/${runtime}`))
-  );
-  const before = ran ? runtime : "deno";
+/** From rounds with sides such as `now/node`, those that `compare` takes: the tree and the commit on `runtime`. */
+export function pairedOn(runtime: Runtime, rounds: readonly Round[]): Round[] {
   const renamed = (at: string): string =>
-    at.replace(` now/${runtime}`, " now").replace(` before/${before}`, " before");
-  return {
-    before,
-    rounds: rounds.map(({ bare, phases }) => ({
-      bare,
-      phases: Object.fromEntries(Object.entries(phases).map(([at, found]) => [renamed(at), found])),
-    })),
-  };
+    at.replace(` now/${runtime}`, " now").replace(` before/${runtime}`, " before");
+  return rounds.map(({ bare, phases }) => ({
+    bare,
+    phases: Object.fromEntries(Object.entries(phases).map(([at, found]) => [renamed(at), found])),
+  }));
 }
 
 /** Every measure that the rounds have of both sides. */

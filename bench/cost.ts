@@ -154,7 +154,7 @@ function steady(events: number, perSecond: number) {
 }
 
 /**
- * For one attempt, in the order of the loads. They allow 15 % more mutations and bytes than release 0.14.0 needs, and
+ * For one attempt, in the order of the loads. They allow 15 % more mutations and bytes than were measured, and
  * twice the commits and keys, because the machine's speed decides how many events share a commit.
  */
 const LIMITS = {

@@ -21,7 +21,6 @@ import { conditions, figuresTable } from "./http/figures.ts";
 import { measureHttp } from "./http/run.ts";
 import { httpMeasures } from "./http/targets.ts";
 import { judge, type Line, MEASURES } from "./measures.ts";
-import { successorOf } from "./former_names.ts";
 import { runNamed, STANDARD } from "./named.ts";
 import { report } from "./report.ts";
 import { measureEngine } from "./suite/engine_rounds.ts";
@@ -42,12 +41,9 @@ async function bench(flags: Flags): Promise<number> {
 }
 
 try {
-  const { notice, command } = successorOf(Deno.args);
-  if (notice !== undefined) console.error(notice);
-  if (command === null) Deno.exit(0);
-  const [name = STANDARD, ...args] = command;
+  const [name = STANDARD, ...args] = Deno.args;
   if (name !== STANDARD && !name.startsWith("-")) Deno.exit(await runNamed(name, args));
-  const flags = parseFlags(command);
+  const flags = parseFlags(Deno.args);
   Deno.exit(flags.against === undefined ? await bench(flags) : await against(flags.against, flags));
 } catch (error) {
   console.error((error as Error).message);

@@ -1,8 +1,7 @@
 /** The two runtimes as the benchmark starts them. */
-import { existsSync } from "node:fs";
 import { pathToFileURL } from "node:url";
-import { type bundle, ROOT } from "../tools/build/bundle.ts";
-import { findNodes, type NodeBinary, requireNode } from "../tools/test/nodes.ts";
+import { type Bundle, type bundle, ROOT } from "../tools/build/bundle.ts";
+import { inspectNode, type NodeBinary, requireNode, SUPPORTED_NODE } from "../tools/test/nodes.ts";
 import { deno, type Spawn, spawn, type StartEngine } from "./children.ts";
 
 export const RUNTIMES = ["deno", "node"] as const;
@@ -23,16 +22,12 @@ export interface Side {
   serve: Pick<Spawn, "command" | "args" | "cwd" | "env">;
 }
 
-/** @param path of a binary; by default the newest one that the tests would use. @throws when there is none */
+/** @param path of a binary; by default the one that the tests would use. @throws when there is none */
 export function findNode(path: string | undefined): NodeBinary {
   if (!path) return requireNode();
-  try {
-    return findNodes({ TEST_NODE: path, cache: "" })[0]!;
-  } catch (cause) {
-    throw new Error(`Cannot use --node: ${path} is not Node 24.15 or later. Give the binary's path.`, {
-      cause,
-    });
-  }
+  const node = inspectNode(path);
+  if (node !== null) return node;
+  throw new Error(`Cannot use --node: ${path} is not ${SUPPORTED_NODE}. Give the binary's path.`);
 }
 
 /** The chosen runtimes, Deno first. */
@@ -59,16 +54,17 @@ export function denoSide(root: string = ROOT): Side {
   };
 }
 
-/** The path of Node's engine in the copy in `root`, if it has one. It is the second up to release 0.14.0. */
-export const nodeEngineIn = (root: string): string | undefined =>
-  ["bench/node_engine.ts", "bench/runtimes/node_engine.ts"].find((path) => existsSync(root + path));
+/** Bundles a program of the copy in `root` with the tools of that copy. */
+export async function bundleIn(root: string, entry: string, folder: string): Promise<Bundle> {
+  const tools: { bundle: typeof bundle } = await import(pathToFileURL(`${root}tools/build/bundle.ts`).href);
+  return await tools.bundle(entry, folder);
+}
 
 /** Builds with the tools of the copy in `root`: its package in its `dist/`, and its engine in `dir`. */
 export async function buildNodeSide(node: NodeBinary, dir: string, root: string = ROOT): Promise<Side> {
-  const tools: { bundle: typeof bundle } = await import(pathToFileURL(`${root}tools/build/bundle.ts`).href);
   const [build, { main }] = await Promise.all([
     deno("tools/build.ts", [], {}, root).output(),
-    tools.bundle(nodeEngineIn(root)!, `${dir}/engine`),
+    bundleIn(root, "bench/node_engine.ts", `${dir}/engine`),
   ]);
   if (!build.success) throw new Error("Cannot measure: deno task build failed.");
   return {

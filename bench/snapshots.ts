@@ -12,16 +12,13 @@ export async function findCommit(name: string): Promise<string> {
     throw new Error(`Cannot measure against "${name}": no commit of this repository has that name.`);
   }
   const id = found.trim();
-  if (!await commitHas(id, ENGINE)) {
+  if (await git("cat-file", "-e", `${id}:${ENGINE}`) === null) {
     throw new Error(
       `Cannot measure against "${name}": that commit has no ${ENGINE}, which is what is run there.`,
     );
   }
   return id;
 }
-
-export const commitHas = async (id: string, path: string): Promise<boolean> =>
-  await git("cat-file", "-e", `${id}:${path}`) !== null;
 
 export const listTags = async (): Promise<string[]> => (await git("tag", "--list", "v*"))?.split("\n") ?? [];
 

@@ -1,31 +1,33 @@
 #!/usr/bin/env node
-// The package's command. From Node 24.15 on it runs in this process; on an older Node the launcher runs it on Deno.
+// The package's command. It is CommonJS, so that a Node that is too old for the bundle can still say so.
 "use strict";
 const { existsSync, statSync } = require("fs");
 const { join } = require("path");
 const process = require("process");
 const { pathToFileURL } = require("url");
 
-const [major, minor] = process.versions.node.split(".").map(Number);
-const supported = major > 24 || (major === 24 && minor >= 15);
+const MIN_MAJOR = 26;
 const dist = join(__dirname, "..", "dist");
-const entry = join(dist, "bundle", supported ? "node" : "launcher", "main.js");
+const entry = join(dist, "bundle", "node", "main.js");
 /** The service has loaded its code by then. Node itself writes the cache only when the process exits. */
 const FLUSH_CACHE_MS = 3000;
 
 if (process.versions.bun !== undefined) {
   refuse(
-    "Bun is not supported, because it cannot read the store's format. Run the command with Node 26 or later.",
+    `Bun is not supported, because it cannot read the store's format. Run the command with Node ${MIN_MAJOR} or later.`,
   );
-} else if (major < 18) {
-  refuse(`Node ${process.versions.node} is too old. Install Node 26 or later.`);
+} else if (parseInt(process.versions.node) < MIN_MAJOR) {
+  refuse(
+    `Node ${process.versions.node} is too old. Put Node ${MIN_MAJOR} or later first on the PATH, ` +
+      `or start the command with it: /path/to/node ${__filename}`,
+  );
 } else if (!existsSync(entry)) {
   refuse(
     "the package was not built. In a clone, run: npm run prepare. " +
       "From a git URL, install it again with scripts allowed, or install the tarball.",
   );
 } else {
-  if (supported && ["serve", "dev"].includes(process.argv[2])) useCompileCache();
+  if (["serve", "dev"].includes(process.argv[2])) useCompileCache();
   import(pathToFileURL(entry).href);
 }
 

@@ -7,7 +7,6 @@
  *
  * The runtimes' own parsers differ from each other, skip a line that they cannot read, and cut a value at any `#`.
  * Here a file means the same everywhere, and what would be misread is refused with its line. Nothing is expanded.
- * The launcher uses this on old versions of Node, so it imports next to nothing.
  */
 import { readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";

@@ -22,8 +22,8 @@ import { PROGRAM, withCurrentGroup } from "./names.ts";
 import type { Environment } from "./env_sources.ts";
 
 /** What the command needs of the runtime that started it. */
-export interface Runtime extends LineContext {
-  /** `Node 24.16.0` */
+export interface Runtime extends Omit<LineContext, "assignments"> {
+  /** `Node 26.15.1` */
   version: string;
   /** @param variables of `--env-file`. Each counts unless the environment sets it. */
   environment(variables: Variables): Environment;
@@ -65,7 +65,7 @@ export async function runCommand(typed: readonly string[], runtime: Runtime): Pr
       ask: runtime.ask,
       invocation,
       fetch: needsHost ? undefined : runtime.fetch,
-      assignments: runtime.assignments ?? assignments,
+      assignments,
     };
     const host = needsHost ? await runtime.host(variables, command) : runtime.environment(variables);
     line = new Line(values, positionals, host, context);

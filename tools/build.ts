@@ -5,8 +5,7 @@
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { writeAssets } from "./build/assets.ts";
-import { type Bundle, bundle, ROOT } from "./build/bundle.ts";
+import { bundle, ROOT } from "./build/bundle.ts";
 import { isTemporaryClone, unlinkTemporaryClone } from "./build/global_git_install.ts";
 import { noticesOf } from "./build/notices.ts";
 
@@ -15,18 +14,11 @@ const FOLDER = join(ROOT, "dist", "bundle");
 const COMPILE_CACHE = join(ROOT, "dist", "cache");
 /** It is written last. */
 const NOTICES = join(FOLDER, "THIRD_PARTY_NOTICES.txt");
-/** Each has its entry in `runtimes/NAME/main.ts`. `bin/pylota-webhooks.cjs` chooses. */
-const PROGRAMS = ["launcher", "node", "deno"];
 
 async function build(): Promise<void> {
   for (const old of [FOLDER, COMPILE_CACHE]) await rm(old, { recursive: true, force: true });
-  const bundleProgram = (name: string): Promise<Bundle> =>
-    bundle(`runtimes/${name}/main.ts`, join(FOLDER, name), true);
-  const [first, ...others] = PROGRAMS; // the smallest alone, for Deno may still have to download its bundler
-  const bundles = [await bundleProgram(first!), ...await Promise.all(others.map(bundleProgram))];
-  await writeAssets(FOLDER);
-  const notices = await noticesOf(bundles.flatMap(({ packages }) => packages));
-  await Deno.writeTextFile(NOTICES, notices);
+  const { packages } = await bundle("runtimes/node/main.ts", join(FOLDER, "node"));
+  await Deno.writeTextFile(NOTICES, await noticesOf(packages));
 }
 
 // In its own clone, which nobody edits, npm runs the build twice: once to install and once to pack.

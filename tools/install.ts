@@ -5,8 +5,8 @@
 import { rm } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
-import { denoFlags } from "../runtimes/launcher/deno_flags.ts";
 import { bundle } from "./build/bundle.ts";
+import { denoFlags } from "./build/deno_flags.ts";
 
 const root = resolve(Deno.env.get("DENO_INSTALL_ROOT") || join(homedir(), ".deno"));
 const folder = join(root, "lib", "pylota-webhooks");

@@ -2,4 +2,4 @@
 import { runOnDeno } from "../runtimes/deno/command.ts";
 
 export const runInClone = (args: readonly string[]): Promise<void> =>
-  runOnDeno(args, { invocation: Deno.env.get("PYLOTA_INVOCATION") || "deno task pylota-webhooks" });
+  runOnDeno(args, Deno.env.get("PYLOTA_INVOCATION") || "deno task pylota-webhooks");

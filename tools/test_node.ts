@@ -1,7 +1,7 @@
 /**
- * Runs tests against Node: `tools/test_node.ts [PATH…] [--full] [--filter TEXT] [--junit-path FILE]`.
+ * Runs tests against Node: `tools/test_node.ts [PATH…] [--filter TEXT] [--junit-path FILE]`.
  *
- * `test/node_list.ts` says which files, and `test/nodes.ts` on which binaries. A file's output is printed if it fails,
+ * `test/node_list.ts` says which files, and `test/nodes.ts` on which binary. A file's output is printed if it fails,
  * or if paths were given.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -12,15 +12,14 @@ import { parseArgs } from "node:util";
 import { cachedBundle, NODE_MAIN } from "./test/bundle_cache.ts";
 import { formatReport, type TestCase } from "./test/junit.ts";
 import { bundleTests, runJob, titleOf } from "./test/node_job.ts";
-import { IN_PROCESS, ON_EVERY_NODE, ON_NEWEST_NODE } from "./test/node_list.ts";
+import { ON_NODE } from "./test/node_list.ts";
 import { type NodeJob, planNode } from "./test/node_plan.ts";
-import { NO_NODE, nodeBinaries } from "./test/nodes.ts";
+import { requireNode } from "./test/nodes.ts";
 import { mostlyWaits } from "./test/plan.ts";
 import { ROOT, testFiles } from "./test/project_files.ts";
 
 const MAX_CORES = 6;
 const OPTIONS = {
-  "full": { type: "boolean" },
   "filter": { type: "string" },
   "junit-path": { type: "string" },
 } as const;
@@ -67,18 +66,15 @@ async function runAll(
 
 async function main(args: string[]): Promise<number> {
   const { positionals: paths, values } = parseArgs({ args, options: OPTIONS, allowPositionals: true });
-  const nodes = nodeBinaries();
-  if (nodes.length === 0) throw new Error(`Cannot run the tests on Node: ${NO_NODE}`);
+  const node = requireNode();
   const planned = planNode(paths, {
     root: ROOT,
     files: testFiles(),
-    nodes,
-    lists: { inProcess: IN_PROCESS, onEveryNode: ON_EVERY_NODE, onNewestNode: ON_NEWEST_NODE },
-    isSampled: !values.full && paths.length === 0,
+    listed: ON_NODE,
     usesDenoTest: (file) => !readFileSync(ROOT + file, "utf8").includes('from "node:test"'),
   });
   if (planned.kind === "refused") throw new Error(planned.reason);
-  console.log(`Node ${nodes.map(({ version }) => version).join(" and ")}`);
+  console.log(`Node ${node.version}`);
   const folder = mkdtempSync(join(tmpdir(), "pm-node-tests-"));
   try {
     const cases = await runAll(planned.jobs, folder, paths.length > 0, values.filter);

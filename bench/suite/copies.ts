@@ -1,7 +1,7 @@
 /** The sides of `--against`: the working tree and a commit, each in a folder of its own, on each runtime. */
 import { SIDES } from "../changes.ts";
 import { makeOurs, type Ours } from "../ours.ts";
-import { buildNodeSide, denoSide, nodeEngineIn, type Runtimes, type Side } from "../sides.ts";
+import { buildNodeSide, denoSide, type Runtimes, type Side } from "../sides.ts";
 import { copyWorkingTree, makeCacheIn, unpackCommit } from "../snapshots.ts";
 
 export interface Copy {
@@ -11,7 +11,6 @@ export interface Copy {
   ours: Ours;
 }
 
-/** A commit from before Node was supported runs on Deno in any case. */
 export async function prepareCopies(
   id: string,
   { runtimes, node }: Runtimes,
@@ -23,11 +22,8 @@ export async function prepareCopies(
   for (const runtime of runtimes) {
     for (const tree of SIDES) {
       signal.throwIfAborted();
-      const root = `${dir}/${tree}/`, engine = nodeEngineIn(root), onNode = runtime === "node" && engine;
-      const name = `${tree}/${onNode ? "node" : "deno"}`;
-      if (copies.some((copy) => copy.name === name)) continue;
-      if (onNode) await completeNodeEngine(root + engine);
-      const side = onNode ? await buildNodeSide(node!, `${root}dist`, root) : denoSide(root);
+      const root = `${dir}/${tree}/`, name = `${tree}/${runtime}`;
+      const side = runtime === "node" ? await buildNodeSide(node!, `${root}dist`, root) : denoSide(root);
       // The stores of all come to lie in one folder, and so on the same part of the disk.
       const ours = makeOurs(dir, origin, root);
       signal.throwIfAborted();
@@ -37,9 +33,4 @@ export async function prepareCopies(
     }
   }
   return copies;
-}
-
-async function completeNodeEngine(file: string): Promise<void> {
-  if (/\b(fan|PORTABLE_ROLES)\b/.test(await Deno.readTextFile(file))) return;
-  await Deno.copyFile(new URL("./older_node_engine.ts", import.meta.url), file);
 }

@@ -1,7 +1,7 @@
 /** The settings of a Deno process: the defaults on a machine and on Deno Deploy. */
 import { type Hosting, type ParsedConfig, parseSettings } from "../../lib/settings/config.ts";
 import { storage } from "./store/storage.ts";
-import { DEPLOY_APP_NAME, DEPLOY_NAME, DEPLOY_ORG_NAME, envPermission, readEnv } from "./environment.ts";
+import { DEPLOY_APP_NAME, DEPLOY_NAME, DEPLOY_ORG_NAME, readEnv } from "./environment.ts";
 
 type Env = Readonly<Record<string, string>>;
 
@@ -13,8 +13,6 @@ export const isOnDeploy = (env: Env): boolean => Boolean(env[DEPLOY_NAME]);
 
 export const hosting: Hosting = {
   storage,
-  // Up to 0.5.0 a narrow permission hid unknown names, so another program's must not stop such a start now.
-  toleratesName: () => envPermission() !== "granted",
   defaults(env) {
     const { [DEPLOY_APP_NAME]: app, [DEPLOY_ORG_NAME]: org } = env;
     const apiHost = app && org ? `${app}.${org}.deno.net` : null;

@@ -5,12 +5,7 @@ import { isOnDeploy } from "./config.ts";
 import { denoHost } from "./host.ts";
 import { setVariables } from "./set_variables.ts";
 
-/** @param names `PM_*` variables that the package's launcher found */
-export function hostWith(variables: Variables, names: readonly string[] = []): ProcessHost {
-  const { env, added } = setVariables(variables);
-  const host = denoHost({ onDeploy: isOnDeploy(env) });
-  // An unknown name in a file, or under the package's launcher, is refused as on Node.
-  const strict = new Set([...added, ...names]);
-  const toleratesName = (name: string): boolean => !strict.has(name) && host.toleratesName!(name);
-  return { ...host, env: () => env, toleratesName };
+export function hostWith(variables: Variables): ProcessHost {
+  const env = setVariables(variables);
+  return { ...denoHost({ onDeploy: isOnDeploy(env) }), env: () => env };
 }

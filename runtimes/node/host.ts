@@ -1,4 +1,4 @@
-/** Node 24.15 or later as a host of the service. */
+/** Node as a host of the service. */
 import process from "node:process";
 import { realClock, realNow, realRandom, realTimers } from "../../lib/runtime/ports.ts";
 import { GRACEFUL_STOP, type ProcessHost } from "../../service/host.ts";

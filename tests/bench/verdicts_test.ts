@@ -59,15 +59,12 @@ Deno.test("bench: the default baseline is the last release, and a release's comm
   ]);
 });
 
-Deno.test("against: a runtime is compared with itself, or with Deno where the commit has no other", () => {
-  const slots = { "http now/deno": 1, "http before/deno": 2, "http now/node": 4 };
-  const sides = (runtime: "deno" | "node", more = {}) => {
-    const { before, rounds } = pairedOn(runtime, [round("cpuUs", { ...slots, ...more })]);
-    return [before, ...compare(rounds).flatMap((change) => [change.now.median, change.before.median])];
-  };
-  assert.deepEqual(sides("node"), ["deno", 4, 2]);
-  assert.deepEqual(sides("node", { "http before/node": 8 }), ["node", 4, 8]);
-  assert.deepEqual(sides("deno", { "http before/node": 8 }), ["deno", 1, 2]);
+Deno.test("against: a runtime is compared with itself", () => {
+  const slots = { "http now/deno": 1, "http before/deno": 2, "http now/node": 4, "http before/node": 8 };
+  const sides = (runtime: "deno" | "node") =>
+    compare(pairedOn(runtime, [round("cpuUs", slots)])).map(({ now, before }) => [now.median, before.median]);
+  assert.deepEqual(sides("node"), [[4, 8]]);
+  assert.deepEqual(sides("deno"), [[1, 2]]);
 });
 
 Deno.test("against: the last release is the highest version among tags and listed releases", () => {

@@ -29,11 +29,8 @@ interface Graph {
   npmPackages: Record<string, { localPath: string; dependencies: string[] }>;
 }
 
-/**
- * @param entry a TypeScript file, absolute or relative to the project's root
- * @param sharesAssets the caller writes the assets beside `folder`, for several bundles
- */
-export async function bundle(entry: string, folder: string, sharesAssets = false): Promise<Bundle> {
+/** @param entry a TypeScript file, absolute or relative to the project's root */
+export async function bundle(entry: string, folder: string): Promise<Bundle> {
   const files = new Set([resolve(ROOT, entry)]), packages = new Set<string>();
   let readsAssets = false, program: Graph | undefined;
   for (const file of files) { // grows by the threads that are found
@@ -70,7 +67,7 @@ export async function bundle(entry: string, folder: string, sharesAssets = false
   }
   await Deno.writeTextFile(join(folder, "package.json"), '{ "type": "module" }\n');
   for (const name of written) if (PRECOMPUTED.test(name)) await precompute(join(folder, name));
-  if (readsAssets && !sharesAssets) await writeAssets(folder);
+  if (readsAssets) await writeAssets(folder);
   return { main: join(folder, basename(entry).replace(/\.tsx?$/, ".js")), packages: [...packages] };
 }
 

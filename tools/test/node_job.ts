@@ -1,4 +1,4 @@
-/** Runs one test file against one Node version, in a process of its own. */
+/** Runs one test file against Node, in a process of its own. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
@@ -8,6 +8,7 @@ import { bundle } from "../build/bundle.ts";
 import { envWithoutSettings } from "./environment.ts";
 import { parseDenoReport, parseNodeReport, type TestCase } from "./junit.ts";
 import type { NodeJob } from "./node_plan.ts";
+import { requireNode } from "./nodes.ts";
 import { V8_FLAGS } from "./plan.ts";
 import { ROOT } from "./project_files.ts";
 
@@ -55,7 +56,7 @@ export async function runJob(job: NodeJob, options: JobOptions): Promise<JobResu
     env: {
       ...envWithoutSettings(),
       TEST_RUNTIME: "node",
-      TEST_NODE: job.node.path,
+      TEST_NODE: requireNode().path,
       TEST_DENO: Deno.execPath(),
       DENO_NO_UPDATE_CHECK: "1",
     },
@@ -78,10 +79,10 @@ export async function runJob(job: NodeJob, options: JobOptions): Promise<JobResu
   return { cases: cases.map((test) => ({ ...test, file: titleOf(job) })), output };
 }
 
-export const titleOf = ({ file, node }: NodeJob): string => `${file} on Node ${node.major}`;
+export const titleOf = ({ file }: NodeJob): string => `${file} on Node`;
 
 function commandOf(
-  { file, kind, node }: NodeJob,
+  { file, kind }: NodeJob,
   { launcher, report, filter }: JobOptions,
 ): [string, ...string[]] {
   if (kind === "process") {
@@ -90,7 +91,7 @@ function commandOf(
     return [Deno.execPath(), "test", ...flags, ...only, file];
   }
   return [
-    node.path,
+    requireNode().path,
     "--test-force-exit", // as on Deno, a file ends with its last test
     ...["--test-reporter=spec", "--test-reporter-destination=stdout"],
     ...["--test-reporter=junit", `--test-reporter-destination=${report}`],

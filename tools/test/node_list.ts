@@ -1,10 +1,11 @@
 /**
  * What `deno task test:node` runs besides the `x_node_test.ts` files. These files also run on Deno, in their own tier.
  * An entry is a test file, or a folder with a closing slash for its files that are not in the long tier.
+ *
+ * A file that imports `node:test` runs inside Node, so neither it nor its imports may use a `Deno` API. Any other file
+ * runs in Deno, and starts the service on Node (`TEST_RUNTIME=node`).
  */
-
-/** They run inside each Node version. They use `node:test` and no `Deno` API, and so does what they import. */
-export const IN_PROCESS: readonly string[] = [
+export const ON_NODE: readonly string[] = [
   // Guard, DNS, dialer, TLS
   "tests/lib/http/answers_test.ts",
   "tests/lib/http/dialer_test.ts",
@@ -58,21 +59,17 @@ export const IN_PROCESS: readonly string[] = [
   "tests/lib/postgres/hostile_test.ts",
   "tests/lib/postgres/connection_system_test.ts",
   "tests/lib/postgres/faults_system_test.ts",
-];
 
-/** They run in Deno and start the service on each Node version (`TEST_RUNTIME=node`). */
-export const ON_EVERY_NODE: readonly string[] = [
+  // The contract
   "tests/e2e/contract/",
-  "tests/e2e/process/failover/kill_test.ts",
-];
 
-/** On the newest Node version alone: inside it if they use `node:test`, else as above. */
-export const ON_NEWEST_NODE: readonly string[] = [
+  // E-mail alerts and PostgreSQL URLs
   "tests/actors/alerts/smtp_test.ts",
   "tests/actors/alerts/crash_system_test.ts",
   "tests/lib/postgres/urls/beside_psql_system_test.ts",
 
   // Faults
+  "tests/e2e/process/failover/kill_test.ts",
   "tests/e2e/process/failover/kill_system_test.ts",
   "tests/e2e/process/disk/",
   "tests/lib/store/damage/file_system_test.ts",

@@ -1,10 +1,8 @@
-/** Turns the arguments of `deno task test:node` into jobs, each one test file on one Node version. Pure. */
-import type { NodeBinary } from "./nodes.ts";
+/** Turns the arguments of `deno task test:node` into jobs, one for each test file. Pure. */
 import { filesAt, tierOf } from "./plan.ts";
 
 export interface NodeJob {
   file: string;
-  node: NodeBinary;
   /** `in-process`: Node runs the file. `process`: Deno runs it, and it starts the service on Node. */
   kind: "in-process" | "process";
 }
@@ -12,12 +10,8 @@ export interface NodeJob {
 export interface NodeProject {
   root: string;
   files: readonly string[];
-  /** Newest first. */
-  nodes: readonly NodeBinary[];
-  lists: { inProcess: readonly string[]; onEveryNode: readonly string[]; onNewestNode: readonly string[] };
-  /** A file of several versions runs on one: inside the newest, or with the service on the oldest. */
-  isSampled?: boolean;
-  /** Decides the kind of a file that runs on the newest version alone. */
+  /** The entries of `node_list.ts`. */
+  listed: readonly string[];
   usesDenoTest(file: string): boolean;
 }
 
@@ -28,32 +22,25 @@ const covers = (entry: string, file: string): boolean =>
 
 /** A folder stands for the listed files in it, and no path for all of them. A named file runs, listed or not. */
 export function planNode(paths: readonly string[], project: NodeProject): NodePlan {
-  const { root, files, nodes, lists, isSampled } = project;
-  const stale = Object.values(lists).flat().find((entry) => !files.some((file) => covers(entry, file)));
+  const { root, files, listed } = project;
+  const stale = listed.find((entry) => !files.some((file) => covers(entry, file)));
   if (stale !== undefined) {
     return {
       kind: "refused",
       reason: `Cannot run ${stale}: it has no test. Correct tools/test/node_list.ts.`,
     };
   }
-  const jobs = new Map<string, NodeJob[]>();
+  const jobs = new Map<string, NodeJob>();
   for (const typed of paths.length > 0 ? paths : ["."]) {
     const { path, below } = filesAt(typed, root, files);
-    let count = 0;
-    for (const file of below) {
-      const isIn = (list: readonly string[]) => list.some((entry) => covers(entry, file));
-      const on = (kind: NodeJob["kind"], versions: readonly NodeBinary[]) => {
-        jobs.set(file, versions.map((node) => ({ file, node, kind })));
-        count++;
-      };
-      if (tierOf(file) === "node" || isIn(lists.inProcess)) {
-        on("in-process", isSampled ? nodes.slice(0, 1) : nodes);
-      } else if (isIn(lists.onEveryNode)) on("process", isSampled ? nodes.slice(-1) : nodes);
-      else if (isIn(lists.onNewestNode) || file === path) {
-        on(project.usesDenoTest(file) ? "process" : "in-process", nodes.slice(0, 1));
-      }
+    const chosen = below.filter((file) =>
+      file === path || tierOf(file) === "node" || listed.some((entry) => covers(entry, file))
+    );
+    for (const file of chosen) {
+      const isInside = tierOf(file) === "node" || !project.usesDenoTest(file);
+      jobs.set(file, { file, kind: isInside ? "in-process" : "process" });
     }
-    if (count === 0) {
+    if (chosen.length === 0) {
       const cause = below.length === 0
         ? "there is no test file."
         : "none of its tests is in tools/test/node_list.ts. Name a file to run it all the same.";
@@ -63,5 +50,5 @@ export function planNode(paths: readonly string[], project: NodeProject): NodePl
   // System tests take longest, so they start first.
   const rank = ({ file, kind }: NodeJob) =>
     (tierOf(file) === "system" ? 0 : 2) + (kind === "process" ? 0 : 1);
-  return { kind: "run", jobs: [...jobs.values()].flat().sort((a, b) => rank(a) - rank(b)) };
+  return { kind: "run", jobs: [...jobs.values()].sort((a, b) => rank(a) - rank(b)) };
 }

@@ -92,7 +92,7 @@ export const V8_FLAGS: string[] = [
 const BEFORE_A_RELEASE = [
   ["task", "test", FULL],
   ["task", "test:system", FULL],
-  ["task", "test:node", FULL],
+  ["task", "test:node"],
   ["task", "sim", "--seeds", "2000"],
   ["task", "mutate"],
   ["task", "promises"],

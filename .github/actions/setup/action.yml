@@ -22,6 +22,6 @@ runs:
           !~/.cache/pylota-webhooks/checkouts
           !~/.cache/pylota-webhooks/postgres
     - if: inputs.tier == 'system' || inputs.tier == 'node' || inputs.tier == 'long'
-      uses: mamba-org/setup-micromamba@v2 # .ci/install takes earlier versions of Node and other tools from conda-forge
+      uses: mamba-org/setup-micromamba@v2 # .ci/install takes Node 22 and other tools from conda-forge
       with:
         init-shell: none

@@ -2,8 +2,8 @@
 import { existsSync } from "node:fs";
 import { mintKey } from "../../../lib/api_key_text.ts";
 import { realRandom } from "../../../lib/runtime/ports.ts";
-import { denoFlags } from "../../../runtimes/launcher/deno_flags.ts";
 import { expecting, makeApi } from "../../../tests/e2e/process/support/api.ts";
+import { denoFlags } from "../../../tools/build/deno_flags.ts";
 import { stop } from "../../children.ts";
 import { createDatabase, inDatabase } from "../../databases.ts";
 import { NO_LIMITS } from "../../http/session.ts";

@@ -68,7 +68,7 @@ function configureGlibc(): Glibc | null {
     functions.malloc_trim(0n);
     return functions;
   } catch {
-    return null; // Node 24, another C library, `--no-experimental-ffi`, or `--permission` without `--allow-ffi`.
+    return null; // Another C library, `--no-experimental-ffi`, or `--permission` without `--allow-ffi`.
   } finally {
     process.emitWarning = emitWarning;
   }

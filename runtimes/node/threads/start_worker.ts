@@ -9,8 +9,8 @@ export interface WorkerOptions {
 }
 
 /**
- * The worker has no environment, and may read only the folder of its own code. It cannot write files or start processes,
- * workers or addons. Node 26 also denies it the network; Node 24 has no such permission.
+ * The worker has no environment, and may read only the folder of its own code. It cannot use the network, write
+ * files, or start processes, workers or addons.
  */
 export function startWorker(module: URL, { heapMb, workerData }: WorkerOptions): Worker {
   return new Worker(module, {

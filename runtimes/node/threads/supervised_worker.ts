@@ -90,7 +90,7 @@ export class SupervisedWorker<Order, Answer> implements Thread<Order> {
   }
 }
 
-/** Since Node 24.6, and missing from Deno's types. It interrupts the worker, so it also resolves during a loop. */
+/** Deno's types lack this method. It interrupts the worker, so it also resolves during a loop. */
 interface Measurable {
   cpuUsage(): Promise<{ user: number; system: number }>;
 }

@@ -1,5 +1,4 @@
 /** The asset port on a runtime with files. A build has a folder of assets, and the sources have their checkout. */
-import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { type Assets, assetUrl } from "../../../lib/runtime/assets.ts";
 import { LoadError, reasonOf } from "../../../lib/runtime/loading.ts";
@@ -8,10 +7,7 @@ import { LoadError, reasonOf } from "../../../lib/runtime/loading.ts";
 function builtFolder(): URL | null {
   const isCompiled = typeof Deno !== "undefined" && Deno.build.standalone;
   if (isCompiled) return new URL("../../../dist/assets/", import.meta.url);
-  if (import.meta.url.endsWith(".ts")) return null;
-  // The bundles of the package share one folder beside them. Any other bundle holds its own.
-  const own = new URL("./assets/", import.meta.url);
-  return existsSync(own) ? own : new URL("../assets/", import.meta.url);
+  return import.meta.url.endsWith(".ts") ? null : new URL("./assets/", import.meta.url);
 }
 
 export const fileAssets: Assets = {

@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { cachedBundle, NODE_MAIN } from "../../../tools/test/bundle_cache.ts";
-import { nodeBinaries, requireNode } from "../../../tools/test/nodes.ts";
+import { requireNode } from "../../../tools/test/nodes.ts";
 import { ON_NODE } from "../../runtimes/node/support.ts";
 import { inFolder } from "../../support/folder.ts";
 import { ROOT } from "../../support/runtime.ts";
@@ -94,47 +94,45 @@ async function serve(program: string[], env: Record<string, string>, pages: stri
 
 const PAGES = ["/console", "/docs", "/openapi.json"];
 
-for (const node of nodeBinaries()) {
-  Deno.test(`compile cache: V8 rejects nothing that the service or a command wrote, on Node ${node.major}`, async () => {
-    await using place = await makePlace();
-    const cache = join(place.folder, "cache"), program = [node.path, cachedBundle(NODE_MAIN)];
-    const env = { ...place.env, NODE_COMPILE_CACHE: cache, NODE_DEBUG_NATIVE: "COMPILE_CACHE" };
-    const command = async (...args: string[]): Promise<string> => {
-      await using process = new Process(spawnUnread([...program, ...args], env));
-      const { code, stderr } = await process.done();
-      assert.equal(code, 0, stderr);
-      return stderr;
-    };
-    const createKey = ["keys", "create", "--level", "platform"];
-    const cold = [
-      await command("send", "--help"),
-      await serve(program, env, PAGES),
-      await command(...createKey),
-    ];
-    const written = readdirSync(cache, { recursive: true });
-    const warm = [
-      await serve(program, env, PAGES.toReversed()),
-      await command(...createKey),
-      await command("send", "--help"),
-    ];
-    for (const log of [...cold, ...warm]) assert.deepEqual(log.match(/\S+ was rejected/g), null);
-    for (const log of warm) assert.match(log, /chunk-\w+\.js was accepted/);
-    // Threads log nothing, so this shows that they keep no cache of their own.
-    const logged = new Set([...cold, ...warm].join().match(/\S+(?= was (accepted|not initialized))/g));
-    assert.equal(written.length, 1 + logged.size);
-  });
+Deno.test("compile cache: V8 rejects nothing that the service or a command wrote", ON_NODE, async () => {
+  await using place = await makePlace();
+  const cache = join(place.folder, "cache"), program = [requireNode().path, cachedBundle(NODE_MAIN)];
+  const env = { ...place.env, NODE_COMPILE_CACHE: cache, NODE_DEBUG_NATIVE: "COMPILE_CACHE" };
+  const command = async (...args: string[]): Promise<string> => {
+    await using process = new Process(spawnUnread([...program, ...args], env));
+    const { code, stderr } = await process.done();
+    assert.equal(code, 0, stderr);
+    return stderr;
+  };
+  const createKey = ["keys", "create", "--level", "platform"];
+  const cold = [
+    await command("send", "--help"),
+    await serve(program, env, PAGES),
+    await command(...createKey),
+  ];
+  const written = readdirSync(cache, { recursive: true });
+  const warm = [
+    await serve(program, env, PAGES.toReversed()),
+    await command(...createKey),
+    await command("send", "--help"),
+  ];
+  for (const log of [...cold, ...warm]) assert.deepEqual(log.match(/\S+ was rejected/g), null);
+  for (const log of warm) assert.match(log, /chunk-\w+\.js was accepted/);
+  // Threads log nothing, so this shows that they keep no cache of their own.
+  const logged = new Set([...cold, ...warm].join().match(/\S+(?= was (accepted|not initialized))/g));
+  assert.equal(written.length, 1 + logged.size);
+});
 
-  Deno.test(`compile cache: V8 rejects nothing in the package's own cache, on Node ${node.major}`, async () => {
-    await using place = await makePlace();
-    const preload = join(place.folder, "enable.cjs");
-    const program = [node.path, "--require", preload, cachedBundle(NODE_MAIN)];
-    const env = { ...place.env, NODE_COMPILE_CACHE: "", NODE_DEBUG_NATIVE: "COMPILE_CACHE" };
-    writeFileSync(preload, 'require("module").enableCompileCache(`${__dirname}/cache`);');
-    await serve(program, env, PAGES);
-    // The second service sees no collections, so its limits are sure to differ from the first one's.
-    appendFileSync(preload, "PerformanceObserver.prototype.observe = () => {};");
-    const log = await serve(program, env, PAGES);
-    assert.deepEqual(log.match(/\S+ was rejected/g), null);
-    assert.match(log, /chunk-\w+\.js was accepted/);
-  });
-}
+Deno.test("compile cache: V8 rejects nothing in the package's own cache", ON_NODE, async () => {
+  await using place = await makePlace();
+  const preload = join(place.folder, "enable.cjs");
+  const program = [requireNode().path, "--require", preload, cachedBundle(NODE_MAIN)];
+  const env = { ...place.env, NODE_COMPILE_CACHE: "", NODE_DEBUG_NATIVE: "COMPILE_CACHE" };
+  writeFileSync(preload, 'require("module").enableCompileCache(`${__dirname}/cache`);');
+  await serve(program, env, PAGES);
+  // The second service sees no collections, so its limits are sure to differ from the first one's.
+  appendFileSync(preload, "PerformanceObserver.prototype.observe = () => {};");
+  const log = await serve(program, env, PAGES);
+  assert.deepEqual(log.match(/\S+ was rejected/g), null);
+  assert.match(log, /chunk-\w+\.js was accepted/);
+});

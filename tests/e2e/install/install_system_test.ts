@@ -1,13 +1,12 @@
 /**
- * From a fresh clone to a running service, as a user installs it: from the tarball and from git. That happens on this
- * machine's own Node, on the oldest one that runs the service itself, with npm 12, and on Node 20, which hands over to
- * Deno. The clone is gone before the command first runs.
+ * From a fresh clone to a running service, as a user installs it: from the tarball and from git. That happens with
+ * this machine's npm, and with npm 12. The clone is gone before the command first runs.
  */
 import assert from "node:assert/strict";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import manifest from "../../../package.json" with { type: "json" };
-import { nodeBinaries } from "../../../tools/test/nodes.ts";
+import { hasNode, requireNode } from "../../../tools/test/nodes.ts";
 import { HAS_CHROMIUM, launch } from "../../routes/console/browser/support.ts";
 import { commandsOf } from "../../docs/support/readme.ts";
 import { makeApi } from "../process/support/api.ts";
@@ -16,44 +15,40 @@ import { cloneInto } from "../../support/clone.ts";
 import { inFolder } from "../../support/folder.ts";
 import { sampled } from "../../support/sizes.ts";
 import { needsToolchain, OLD_NODE } from "../../support/toolchains.ts";
+import type { Ran } from "../../support/within.ts";
 import { firstUse } from "./first_use.ts";
-import { checkLauncher } from "./launcher_checks.ts";
-import { makeMachine, which } from "./machine.ts";
+import { makeMachine } from "./machine.ts";
 import { gitInstall, installNpm } from "./npm_versions.ts";
 
-const SUPPORTED = nodeBinaries().at(-1)?.path;
+const KIT = new URL("../../../clients/js/testing.js", import.meta.url).href;
 
 Deno.test(
-  "install: the tarball and a git URL give a working service, on this machine's Node and on older ones",
+  "install: the tarball and a git URL give a working service",
   {
-    ignore: SUPPORTED === undefined || needsToolchain("install", "old-node").ignore || !HAS_CHROMIUM,
+    ignore: !hasNode() || needsToolchain("install", "old-node").ignore || !HAS_CHROMIUM,
     sanitizeOps: false, // Playwright keeps pipes and timers
     sanitizeResources: false,
   },
   (t) =>
     inFolder(async (folder) => {
-      const clone = join(folder, "clone"), own = which("node")!;
+      const clone = join(folder, "clone"), node = requireNode().path;
       await cloneInto(clone);
       const machineOf = (name: string, programs: Record<string, string>) =>
         makeMachine(join(folder, name), programs);
-      const withNpm12 = { node: SUPPORTED!, ...await installNpm(folder) };
+      const withNpm12 = { node, ...await installNpm(folder) };
       const fromGit = {
-        "this machine's Node": await machineOf("a", { node: own }),
+        "this machine's npm": await machineOf("a", { node }),
         // Each install from git is a build.
-        ...sampled({}, {
-          "Node 24": await machineOf("b", withNpm12),
-          "Node 20": await machineOf("f", { node: OLD_NODE }),
-        }),
+        ...sampled({}, { "npm 12": await machineOf("b", withNpm12) }),
       };
       const fromTarball = {
-        "this machine's Node": await machineOf("g", { node: own }),
-        "Node 24": await machineOf("d", withNpm12),
-        "Node 20": await machineOf("c", { node: OLD_NODE, deno: Deno.execPath() }),
+        "this machine's npm": await machineOf("c", { node }),
+        "npm 12": await machineOf("d", withNpm12),
       };
 
       // The README's own lines, in the clone.
       const prefix = join(folder, "global"), lines = await commandsOf("Install");
-      await fromGit["this machine's Node"].expect("sh", ["-euc", ['cd "$0"', ...lines].join("\n"), clone], {
+      await fromGit["this machine's npm"].expect("sh", ["-euc", ['cd "$0"', ...lines].join("\n"), clone], {
         npm_config_prefix: prefix,
       });
       const tarball = join(folder, "package.tgz");
@@ -71,27 +66,22 @@ Deno.test(
 
       await using browser = await launch();
       for (const [source, machines] of sources) {
-        for (const [node, machine] of Object.entries(machines)) {
-          await t.step(`from ${source}, on ${node}`, async () => {
+        for (const [npm, machine] of Object.entries(machines)) {
+          await t.step(`from ${source}, with ${npm}`, async () => {
             const bin = join(machine.home, "node_modules", ".bin");
             const stderr = await firstUse(machine, join(bin, "pylota-webhooks"), browser);
-            const { version, runtime } = JSON.parse(
+            const { version } = JSON.parse(
               (await machine.expect(join(bin, "pmail"), ["--version", "--json"])).stdout,
             );
             assert.equal(version, manifest.version);
-            assert.match(runtime, node === "Node 20" ? /^Deno / : /^Node /);
-            const from = source === "git" ? "npm" : "the PATH";
-            const notice = new RegExp(
-              `^pylota-webhooks: Node \\S+ is older than 24\\.15, so this runs on ${runtime} from ${from}\\.\n$`,
-            );
-            assert.match(stderr, runtime.startsWith("Node") ? /^$/ : notice);
+            assert.equal(stderr, "");
           });
         }
       }
 
       await t.step("the README's commands of 'Run' create a key and start the service", async () => {
         const machine = await machineOf("e", {
-          node: SUPPORTED!,
+          node,
           "pylota-webhooks": join(prefix, "bin", "pylota-webhooks"),
         });
         const [dev, create, serve, ...more] = await commandsOf("Run");
@@ -125,10 +115,25 @@ Deno.test(
         );
       });
 
-      await checkLauncher(
-        t,
-        join(installed, "dist", "bundle", "launcher", "main.js"),
-        (name, programs) => machineOf(name, { node: OLD_NODE, ...programs }),
+      await t.step(
+        "an application on an older Node is told how its test kit can start the service",
+        async () => {
+          const command = join(prefix, "bin", "pylota-webhooks"),
+            script = join(installed, manifest.bin["pylota-webhooks"]);
+          const machine = await machineOf("f", { node: OLD_NODE, "pylota-webhooks": command });
+          const startKit = (options: object): Promise<Ran> =>
+            machine.run("node", [
+              "--input-type=module",
+              "--eval",
+              `const { startService } = await import("${KIT}");
+            await (await startService(${JSON.stringify(options)})).stop();`,
+            ]);
+          const refused = await startKit({});
+          assert.match(refused.stderr, /Cannot start: Node 22\S+ is too old\. Put Node 26 or later first/);
+          assert.ok(refused.stderr.includes(`/path/to/node ${script}\n`), refused.stderr);
+          const started = await startKit({ command: [node, script] });
+          assert.equal(started.code, 0, started.stderr);
+        },
       );
     }),
 );

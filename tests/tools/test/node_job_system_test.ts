@@ -26,16 +26,16 @@ Deno.test(
   { ignore },
   () =>
     inFolder(async (folder) => {
-      const node = requireNode(), pathOf = (name: string) => `${folder}/${name}.js`;
+      const pathOf = (name: string) => `${folder}/${name}.js`;
       for (const [name, code] of Object.entries(FILES)) {
         writeFileSync(pathOf(name), `import { test } from "node:test";\n${code}`);
       }
       const launcher = await bundleTests(Object.keys(FILES).map(pathOf), folder);
       const verdictOf = async (name: string) => {
-        const job = { file: pathOf(name), node, kind: "in-process" } as const;
+        const job = { file: pathOf(name), kind: "in-process" } as const;
         const { cases } = await runJob(job, { launcher, report: `${folder}/${name}.xml` });
         const { passed, failures } = judge([{ name, report: formatReport(cases), exitCode: 0 }], []);
-        return [passed, ...failures.map((line) => line.replace(`${job.file} on Node ${node.major}: `, ""))];
+        return [passed, ...failures.map((line) => line.replace(`${job.file} on Node: `, ""))];
       };
       assert.deepEqual(await verdictOf("passes"), [2]);
       assert.deepEqual(await verdictOf("fails"), [0, "a"]);
@@ -48,7 +48,7 @@ Deno.test(
 );
 
 Deno.test(
-  "Node runner: a process test's command runs on the job's Node",
+  "Node runner: a process test's command runs on Node",
   { ignore },
   () =>
     inFolder(async (folder) => {
@@ -62,7 +62,7 @@ Deno.test(
         }
       });`,
       );
-      const { output } = await runJob({ file, node, kind: "process" }, {
+      const { output } = await runJob({ file, kind: "process" }, {
         launcher: "",
         report: `${folder}/r.xml`,
       });

@@ -166,7 +166,7 @@ Deno.test("test runner: the whole long tier also runs the other tiers in full, 2
   assert.deepEqual(planned("long").after.map((args) => args.join(" ")), [
     "task test --full",
     "task test:system --full",
-    "task test:node --full",
+    "task test:node",
     "task sim --seeds 2000",
     "task mutate",
     "task promises",

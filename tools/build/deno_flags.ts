@@ -1,7 +1,7 @@
-/** How Deno runs the package's bundle: with the features and permissions of `deno task start`. */
+/** How Deno runs the command's bundle: with the features and permissions of `deno task start`. */
 import config from "../../deno.json" with { type: "json" };
 
-/** Without them V8 lets a busy service's heap grow to four times what is live, as on Node (`../node/memory/heap.ts`). */
+/** Without them V8 lets a busy service's heap grow to four times what is live, as on Node (`runtimes/node/memory/heap.ts`). */
 const HEAP_FLAGS: string[] = config.tasks.start.split(" ").filter((flag) => flag.startsWith("--v8-flags="));
 
 /** No configuration file is read: the one in the working directory is the user's. */
