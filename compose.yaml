@@ -14,7 +14,6 @@ services:
       PM_HOST: 0.0.0.0
       PM_PORT: "8000"
       PM_STORE: "postgres://pylota:${POSTGRES_PASSWORD:?set it in .env, as docs/operate/deploy.md says}@postgres:5432/pylota"
-      PM_KV_PATH: ""
       PM_ALLOWED_TARGETS: ""
     ports:
       - "127.0.0.1:${PM_PORT:-8000}:8000"

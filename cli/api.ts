@@ -4,7 +4,7 @@ import { SECOND_MS } from "../lib/limits.ts";
 import type { Credential } from "../lib/runtime/credential.ts";
 import { MAX_EXPORT_MS } from "../routes/api/export/limits.ts";
 import { type Line, Refused } from "./command.ts";
-import { type Connection, serviceVariables } from "./connection.ts";
+import type { Connection } from "./connection.ts";
 import { RateLimitWaiter } from "./rate_limit_waiter.ts";
 import { abortableBody } from "../lib/http/response/abortable_body.ts";
 import { announceService } from "./service_target.ts";
@@ -95,23 +95,22 @@ export function openApi(
       text = response.ok ? "" : await response.text();
     } catch (error) {
       if (NOT_TLS.test(whyFetchFailed(error))) {
-        const fix = `If it serves plain HTTP, begin ${serviceVariables(line.env).url} with http://.`;
+        const fix = "If it serves plain HTTP, begin PYLOTA_URL with http://.";
         throw new Refused("unreachable", `Cannot reach ${origin}: it does not speak TLS.`, fix);
       }
       throw new Refused(
         "unreachable",
         `Cannot reach ${origin}: ${whyFetchFailed(error).replaceAll(prefix, origin)}.`, // the URL may hold a password
-        `Start the service, or set ${serviceVariables(line.env).url} to its URL.`,
+        "Start the service, or set PYLOTA_URL to its URL.",
       );
     }
     if (response.status === 401 && credential?.reload(key)) return await request(sent, read, waitedMs);
-    const names = serviceVariables(line.env);
-    let refused = refusal(response, text, origin, `the URL in ${names.url}`);
+    let refused = refusal(response, text, origin, "the URL in PYLOTA_URL");
     if (refused.code === "unauthenticated") {
       refused = new Refused(
         refused.code,
         refused.message,
-        `Set ${names.key} to a valid key of ${origin}.`,
+        `Set PYLOTA_KEY to a valid key of ${origin}.`,
         refused.details,
       );
     }

@@ -39,8 +39,6 @@ export interface Option {
   many?: boolean;
   /** All values it may have, for the check and for completion. */
   choices?: readonly string[];
-  /** A former name, which is accepted and not shown. */
-  formerName?: string;
 }
 
 export interface Command {

@@ -1,18 +1,10 @@
-/**
- * Finds the service's URL and API key in the environment. Both come from one pair of variables, so a key never goes
- * to the other pair's URL. The former pair wins, if both name the same service.
- */
+/** Finds the service's URL and API key in the environment. */
 import { baseOf, ignoredLogin } from "../clients/cli/settings.js";
 import { misspells } from "../lib/text/nearest.ts";
 import { artifactIn } from "../lib/settings/clean_text.ts";
 import { fileVariableOf } from "../lib/settings/setting_files.ts";
 import { type Line, Refused } from "./command.ts";
 import { unchecked } from "./env_sources.ts";
-import {
-  FORMER_SERVICE_VARIABLES as FORMER,
-  SERVICE_VARIABLES as CURRENT,
-  type ServiceVariables,
-} from "./names.ts";
 
 type Env = Line["env"];
 
@@ -29,55 +21,34 @@ export interface Connection {
   warning: string | null;
 }
 
-const writtenIn = (env: Env, name: string): string | undefined =>
-  unchecked(env)[fileVariableOf(name)] || unchecked(env)[name];
-
-/** Reads no file, so the files of the unused pair need not exist. */
-const isSet = (env: Env, name: string): boolean => Boolean(writtenIn(env, name));
+/** Reads no file. */
+const isSet = (env: Env, name: string): boolean =>
+  Boolean(unchecked(env)[fileVariableOf(name)] || unchecked(env)[name]);
 
 const refused = (problem: string, fix: string): Refused =>
   new Refused("client_settings", `Cannot call the service: ${problem}.`, fix);
 
-/** The pair that counts, and that messages name. */
-export const serviceVariables = (env: Env): ServiceVariables =>
-  isSet(env, FORMER.key) || (isSet(env, FORMER.url) && !isSet(env, CURRENT.key)) ? FORMER : CURRENT;
-
 /** @throws Refused when the key is missing, the URL is invalid, or a variable that is not read names another service */
 export function connectionOf(env: Env): Connection {
-  const names = serviceVariables(env), prefix = urlIn(env, names.url), key = valueOf(env, names.key);
+  const url = urlIn(env), prefix = baseOf(url)!, key = valueOf(env, "PYLOTA_KEY");
   if (key === "") {
-    const guessed = similarVariable(env, names.key);
+    const guessed = similarVariable(env, "PYLOTA_KEY");
     throw refused(
-      `${names.key} is not set`,
+      "PYLOTA_KEY is not set",
       guessed === undefined
         ? "Set it to an API key, such as one from pylota-webhooks keys create."
-        : `${guessed} is not read; did you mean ${names.key}?`,
+        : `${guessed} is not read; did you mean PYLOTA_KEY?`,
     );
   }
-  const other = otherUrlVariables(env, names.url).find((name) =>
-    baseOf(env[name]?.trim()) !== baseOf(prefix)
-  );
-  if (other !== undefined) {
-    const isGuessed = other !== FORMER.url && other !== CURRENT.url;
+  const other = similarVariable(env, "PYLOTA_URL");
+  if (other !== undefined && baseOf(env[other]?.trim()) !== prefix) {
     throw new Refused(
       "conflicting_targets",
-      `Cannot choose the service: ${names.key} belongs to ${names.url}, but ${other} names another service.`,
-      isGuessed
-        ? `${other} is not read; did you mean ${names.url}?`
-        : `Set ${names.url} to the service of this key, and unset ${other}.`,
+      `Cannot choose the service: PYLOTA_KEY belongs to PYLOTA_URL, but ${other} names another service.`,
+      `${other} is not read; did you mean PYLOTA_URL?`,
     );
   }
-  const { origin } = new URL(prefix);
-  // As in `listen`, the URL may end in `/v1` or be a page of the console. The former variable is used as written.
-  return names === CURRENT
-    ? { origin, prefix: baseOf(prefix)!, key, warning: ignoredLogin(names.url, prefix) }
-    : { origin, prefix, key, warning: null };
-}
-
-/** The variables beside `used` with which the user may have meant to name the service. */
-function otherUrlVariables(env: Env, used: string): string[] {
-  const other = used === CURRENT.url ? FORMER.url : CURRENT.url, guessed = similarVariable(env, used);
-  return [...isSet(env, other) ? [other] : [], ...guessed === undefined ? [] : [guessed]];
+  return { origin: new URL(url).origin, prefix, key, warning: ignoredLogin("PYLOTA_URL", url) };
 }
 
 function valueOf(env: Env, name: string): string {
@@ -86,10 +57,11 @@ function valueOf(env: Env, name: string): string {
   return value;
 }
 
-function urlIn(env: Env, name: string): string {
-  const url = URL.parse(valueOf(env, name) || DEFAULT_URL);
+/** As in `listen`, the URL may end in `/v1` or be a page of the console. */
+function urlIn(env: Env): string {
+  const url = URL.parse(valueOf(env, "PYLOTA_URL") || DEFAULT_URL);
   if (url !== null && /^https?:$/.test(url.protocol)) return url.href.replace(/\/$/, "");
-  throw refused(`${name} is not an http or https URL`, `Correct it, or unset it for ${DEFAULT_URL}.`);
+  throw refused("PYLOTA_URL is not an http or https URL", `Correct it, or unset it for ${DEFAULT_URL}.`);
 }
 
 /** Applications have `PYLOTA_*` variables of their own, so a similar name matters only while `name` is not set. */

@@ -14,7 +14,7 @@ export const POSTGRES = {
 
 /** @throws CommandLineError unless there is one, and it is a URL. Refused if there are two. */
 export function postgresUrl(line: Line): string {
-  if (!("postgres" in line.values)) refuseSettingConflict(line, ["PM_OUTBOX"], "database");
+  if (!("postgres" in line.values)) refuseSettingConflict(line, "PM_OUTBOX", "database");
   const given = line.text("postgres"), text = cleanValue(given ?? line.env.PM_OUTBOX ?? "");
   const url = given === undefined ? withoutFinalComma(text) : text;
   const name = given === undefined ? "PM_OUTBOX" : "--postgres";

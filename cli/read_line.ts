@@ -22,7 +22,7 @@ const isList = ({ value, many }: Option): boolean => !many && value?.includes(",
 const mayBeEmpty = ({ about }: Option): boolean => about.includes("''");
 
 /**
- * The one value of each option that is not `many`, under its current name. No message repeats a value.
+ * The one value of each option that is not `many`. No message repeats a value.
  * @param given each option as it was typed
  * @throws CommandLineError for a value that would be dropped, or that an unset shell variable has left empty
  */
@@ -32,8 +32,7 @@ function singleValues(
 ): Record<string, string> {
   const single: Record<string, string> = {}, readers: string[] = [];
   for (const [name, option] of Object.entries(options)) {
-    const values = given.filter((one) => one.name === name || one.name === option.formerName)
-      .flatMap(({ value }) => value ?? []);
+    const values = given.filter((one) => one.name === name).flatMap(({ value }) => value ?? []);
     const items = isList(option) ? values.flatMap((value) => value.split(",")) : values;
     if (items.some((item) => item.trim() === "") && !mayBeEmpty(option)) {
       throw new CommandLineError(
@@ -61,13 +60,8 @@ export function readLine(
   command: Command,
   rest: string[],
 ): Pick<Line, "values" | "args"> {
-  const known = Object.entries(optionsOf(command)).flatMap(([current, option]) =>
-    [current, option.formerName ?? []].flat().map((name) =>
-      [name, {
-        type: option.value === undefined ? "boolean" : "string",
-        multiple: option.many === true,
-      }] as const
-    )
+  const known = Object.entries(optionsOf(command)).map(([name, { value, many }]) =>
+    [name, { type: value === undefined ? "boolean" : "string", multiple: many === true }] as const
   );
   const config = { args: rest, options: Object.fromEntries(known), allowPositionals: true };
   const names = known.map(([name]) => name);

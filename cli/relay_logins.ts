@@ -4,7 +4,6 @@ import type { Credential } from "../lib/runtime/credential.ts";
 import type { LogFields } from "../lib/runtime/log.ts";
 import { LoginFiles, type LoginFormat, POSTGRES_URLS, TOKEN } from "../lib/settings/login_files.ts";
 import type { Line } from "./command.ts";
-import { serviceVariables } from "./connection.ts";
 
 const API_KEY: LoginFormat<string> = {
   ...TOKEN,
@@ -20,7 +19,7 @@ export function relayLogins(
   log: { say(what: string, text: string, more: LogFields): void },
 ): Partial<Record<"database" | "key", Credential<string> | undefined>> {
   if (line.host.storage.files === null) return {};
-  const files = new LoginFiles(line.env, line.host.storage.files), { key } = serviceVariables(line.env);
+  const files = new LoginFiles(line.env, line.host.storage.files);
   files.log = {
     info: (what, fields = {}) => log.say(what, `${fields.variable} has a new login`, fields),
     error: (what, fields = {}) =>
@@ -30,6 +29,6 @@ export function relayLogins(
     database: line.text("postgres") === undefined
       ? files.credentialOf("PM_OUTBOX", url, POSTGRES_URLS)
       : undefined,
-    key: files.credentialOf(key, line.env[key] ?? "", API_KEY),
+    key: files.credentialOf("PYLOTA_KEY", line.env.PYLOTA_KEY ?? "", API_KEY),
   };
 }

@@ -18,7 +18,7 @@ import { readLine } from "./read_line.ts";
 import { loadCommand } from "./commands/load.ts";
 import { readEnvFiles, takeEnvFiles, type Variables } from "./env_file.ts";
 import { withInvocation } from "./invocation.ts";
-import { PROGRAM, withCurrentGroup } from "./names.ts";
+import { PROGRAM } from "./names.ts";
 import type { Environment } from "./env_sources.ts";
 
 /** What the command needs of the runtime that started it. */
@@ -48,7 +48,7 @@ export async function runCommand(typed: readonly string[], runtime: Runtime): Pr
   try {
     if (command === undefined) {
       const { withoutCommand } = await import("./without_command.ts");
-      console.log(withInvocation(await withoutCommand(withCurrentGroup(args), complain), invocation));
+      console.log(withInvocation(await withoutCommand(args, complain), invocation));
       return runtime.end(0);
     }
     const { values, args: positionals } = readLine(
@@ -71,7 +71,7 @@ export async function runCommand(typed: readonly string[], runtime: Runtime): Pr
     line = new Line(values, positionals, host, context);
     for (const warning of warnings) line.remark(`warning: ${warning}`);
     // The service and the doctor report these with all other faults.
-    if (!["service", "local"].includes(command.kind) && command.name !== "doctor") {
+    if (command.kind !== "service" && command.name !== "doctor") {
       refuseMisspeltNames(line.env);
     }
     const code = await command.run(line);

@@ -1,14 +1,12 @@
 /** Stores and backup files that a command line names. They are checked like `PM_STORE`. */
 import { locateStore } from "../lib/settings/store_location.ts";
-import { storeSetting } from "../lib/settings/store_setting.ts";
 import { CommandLineError, type Line } from "./command.ts";
 import { refuseStoreConflict } from "./target_conflict.ts";
 
 /** @param name what the user knows it by: `--to`, `FILE` @throws CommandLineError */
 export function storeArgument(line: Line, name: string, given: string): string {
-  const { store, fault, warning } = locateStore(given, line.host.storage);
+  const { store, fault } = locateStore(given, line.host.storage);
   if (fault !== undefined) throw new CommandLineError(`${name} ${fault}`);
-  if (warning !== undefined) console.error(`${name} ${warning}`);
   return store;
 }
 
@@ -17,6 +15,6 @@ export function storeOption(line: Line, option: string): string | undefined {
   const given = line.text(option);
   if (given !== undefined) return storeArgument(line, `--${option}`, given);
   refuseStoreConflict(line);
-  const { name, value } = storeSetting(line.env);
-  return value === undefined ? undefined : storeArgument(line, name, value);
+  const { PM_STORE } = line.env;
+  return PM_STORE ? storeArgument(line, "PM_STORE", PM_STORE) : undefined;
 }

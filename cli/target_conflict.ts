@@ -5,9 +5,8 @@
 import { resolve } from "node:path";
 import { baseOf } from "../clients/cli/settings.js";
 import { isLoopback } from "../lib/http/ssrf/url.ts";
-import { STORE_NAMES } from "../lib/settings/clean_text.ts";
 import { type Line, Refused } from "./command.ts";
-import { type Connection, connectionOf, serviceVariables } from "./connection.ts";
+import { type Connection, connectionOf } from "./connection.ts";
 
 const conflict = (noun: string, problem: string, fix: string): Refused =>
   new Refused("conflicting_targets", `Cannot choose the ${noun}: ${problem}.`, fix);
@@ -20,22 +19,16 @@ const placeIn = (value: string): string => baseOf(value.trim()) ?? resolve(value
 
 /**
  * No message has a value, which may hold a password.
- * @param names the setting, and then its former names
  * @throws Refused if the env file and the shell give the setting different values
  */
-export function refuseSettingConflict(line: Line, names: readonly string[], noun: string): void {
-  const { file, shell } = line.sources, inFile = names.find((name) => file.read(name) !== undefined);
-  const inShell = inFile && names.find((name) => shell.read(name) !== undefined);
-  if (!inFile || !inShell || placeIn(file.read(inFile)!) === placeIn(shell.read(inShell)!)) return;
-  throw conflict(
-    noun,
-    `${file.placeOf(inFile)} names another ${noun} than the shell's ${inShell}`,
-    unset(inShell),
-  );
+export function refuseSettingConflict(line: Line, name: string, noun: string): void {
+  const { file, shell } = line.sources, inFile = file.read(name), inShell = inFile && shell.read(name);
+  if (!inFile || !inShell || placeIn(inFile) === placeIn(inShell)) return;
+  throw conflict(noun, `${file.placeOf(name)} names another ${noun} than the shell's ${name}`, unset(name));
 }
 
 /** @throws Refused */
-export const refuseStoreConflict = (line: Line): void => refuseSettingConflict(line, STORE_NAMES, "store");
+export const refuseStoreConflict = (line: Line): void => refuseSettingConflict(line, "PM_STORE", "store");
 
 /** The `PYLOTA_*` variables of the env file to which the shell gives another value. */
 const overriddenVariables = ({ sources: { file, shell } }: Line): string[] =>
@@ -50,42 +43,41 @@ const overriddenVariables = ({ sources: { file, shell } }: Line): string[] =>
  */
 export function agreedConnection(line: Line): Connection {
   const { file, shell } = line.sources;
-  const inFile = serviceVariables(file.variables), inShell = serviceVariables(shell.variables);
   const fix = (...first: string[]): string => unset(...first, ...overriddenVariables(line));
-  const [fileUrl, shellUrl] = [file.read(inFile.url), shell.read(inShell.url)];
+  const [fileUrl, shellUrl] = [file.read("PYLOTA_URL"), shell.read("PYLOTA_URL")];
   if (fileUrl !== undefined && shellUrl !== undefined && baseOf(fileUrl) !== baseOf(shellUrl)) {
     const shown = (url: string): string => baseOf(url) ?? "another service";
     throw conflict(
       "service",
-      `${file.placeOf(inFile.url)} names ${shown(fileUrl)}, but the shell's ${inShell.url} names ${
+      `${file.placeOf("PYLOTA_URL")} names ${shown(fileUrl)}, but the shell's PYLOTA_URL names ${
         shown(shellUrl)
       }`,
-      fix(inShell.url, inShell.key),
+      fix("PYLOTA_URL", "PYLOTA_KEY"),
     );
   }
-  const [fileKey, shellKey] = [file.read(inFile.key), shell.read(inShell.key)];
+  const [fileKey, shellKey] = [file.read("PYLOTA_KEY"), shell.read("PYLOTA_KEY")];
   if (fileKey !== undefined && shellKey !== undefined && fileKey !== shellKey) {
     throw conflict(
       "API key",
-      `${file.placeOf(inFile.key)} has another API key than the shell's ${inShell.key}`,
-      fix(inShell.key),
+      `${file.placeOf("PYLOTA_KEY")} has another API key than the shell's PYLOTA_KEY`,
+      fix("PYLOTA_KEY"),
     );
   }
   const connection = connectionOf(line.env);
-  if (fileUrl === undefined) refuseOtherService(line, connection.prefix, inShell.url);
+  if (fileUrl === undefined) refuseOtherService(line, connection.prefix);
   if (connection.warning !== null) line.remark(`warning: ${connection.warning}`);
   return connection;
 }
 
 /** A file without the command's URL may still describe a service, by that service's own settings or by an empty URL. */
-function refuseOtherService({ sources: { file, shell } }: Line, prefix: string, urlName: string): void {
+function refuseOtherService({ sources: { file, shell } }: Line, prefix: string): void {
   const called = new URL(prefix), isLocal = isLoopback(called), publicUrl = file.read("PM_PUBLIC_URL");
   const announced = URL.parse(publicUrl ?? ""),
     isAnnouncedLocal = announced !== null && isLoopback(announced);
   // On its own machine a service is called by its port, whatever its public URL is.
   const ports = [file.read("PM_PORT"), isAnnouncedLocal ? announced.port : undefined].filter(Boolean);
-  const name = file.variables[urlName] === "" && shell.read(urlName) !== undefined
-    ? urlName
+  const name = file.variables.PYLOTA_URL === "" && shell.read("PYLOTA_URL") !== undefined
+    ? "PYLOTA_URL"
     : isLocal
     ? ports.length > 0 && !ports.includes(called.port) && (file.read("PM_PORT") ? "PM_PORT" : "PM_PUBLIC_URL")
     : announced !== null && announced.origin !== called.origin && "PM_PUBLIC_URL";
@@ -93,7 +85,7 @@ function refuseOtherService({ sources: { file, shell } }: Line, prefix: string, 
   throw conflict(
     "service",
     `${file.placeOf(name)} does not name ${called.origin}, which this command would call`,
-    `Write the service's ${urlName} into the file, or leave out --env-file.`,
+    "Write the service's PYLOTA_URL into the file, or leave out --env-file.",
   );
 }
 

@@ -38,7 +38,7 @@ export async function withoutCommand(args: readonly string[], warn: (text: strin
     );
   }
   const words = quotable(args.filter((word) => !word.startsWith("-")).slice(0, 2));
-  const meant = words.replace(/^webhook\b/, "endpoints");
+  const meant = words.replace(/^webhooks?\b/, "endpoints");
   const near = SYNONYMS.get(first) ?? nearest(meant, DESCRIPTIONS.map(({ name }) => name));
   throw new CommandLineError(
     `there is no command "${words}"${near === null ? "" : `; the nearest is "${near}"`}`,

@@ -56,7 +56,7 @@ function referenceOf(group: Group): string {
 }
 
 function exampleOf(group: Group): string {
-  const entries = settingsOf(group).filter(({ deprecated }) => !deprecated).map((setting) =>
+  const entries = settingsOf(group).map((setting) =>
     [setting.about, `Values: ${setting.values}.`, `Default: ${setting.unset}.`].map(commentOf).join("") +
     `#${setting.name}=${setting.default ?? setting.example ?? ""}\n`
   );

@@ -1,6 +1,6 @@
 /** `pylota-webhooks completion`: tells a shell what may follow each word. Made from the commands' descriptions. */
 import { type Command, CommandLineError, type Description, optionsOf } from "../command.ts";
-import { FORMER_GROUPS, FORMER_PROGRAM, PROGRAM } from "../names.ts";
+import { PROGRAM, SHORT_PROGRAM } from "../names.ts";
 
 const SHELLS = ["bash", "zsh", "fish"] as const;
 
@@ -58,7 +58,6 @@ function bash(commands: readonly Description[]): string {
   const values = choices(commands).map(([command, option, words]) =>
     `    "${command} ${option}") words="${words.join(" ")}" ;;`
   );
-  const renames = [...FORMER_GROUPS].map(([former, group]) => `  begin="\${begin/#${former}/${group}}"`);
   return `_pylota_webhooks() {
   local word="\${COMP_WORDS[COMP_CWORD]}" previous="\${COMP_WORDS[COMP_CWORD-1]}" begin="" words=""
   local i
@@ -66,7 +65,6 @@ function bash(commands: readonly Description[]): string {
     case "\${COMP_WORDS[i]}" in -*) break ;; esac
     begin="\${begin:+$begin }\${COMP_WORDS[i]}"
   done
-${renames.join("\n")}
   case "$begin" in
 ${cases.join("\n")}
     *) begin="\${begin%% *}"
@@ -85,7 +83,7 @@ ${values.join("\n")}
   # A file where no word fits.
   [ \${#COMPREPLY[@]} -gt 0 ] || COMPREPLY=($(compgen -f -- "$word"))
 }
-complete -F _pylota_webhooks ${PROGRAM} ${FORMER_PROGRAM}`;
+complete -F _pylota_webhooks ${PROGRAM} ${SHORT_PROGRAM}`;
 }
 
 const SCRIPTS: Record<typeof SHELLS[number], (commands: readonly Description[]) => string> = {
@@ -93,14 +91,13 @@ const SCRIPTS: Record<typeof SHELLS[number], (commands: readonly Description[]) 
   zsh: (commands) =>
     `autoload -U +X compinit && compinit -u\nautoload -U +X bashcompinit && bashcompinit\n${bash(commands)}`,
   fish: (commands) => {
-    const lines = [`complete -c ${PROGRAM} -f`, `complete -c ${FORMER_PROGRAM} -w ${PROGRAM}`];
+    const lines = [`complete -c ${PROGRAM} -f`, `complete -c ${SHORT_PROGRAM} -w ${PROGRAM}`];
     const quoted = (text: string) => `'${text.replaceAll("\\", "\\\\").replaceAll("'", "\\'")}'`;
     const groups = [...new Set(commands.map((command) => command.name.split(" ")[0]!))];
     lines.push(`complete -c ${PROGRAM} -n __fish_use_subcommand -a ${quoted(groups.join(" "))}`);
     for (const command of commands) {
       const [group, action] = command.name.split(" ");
-      const former = [...FORMER_GROUPS.keys()].filter((name) => FORMER_GROUPS.get(name) === group);
-      const seen = `__fish_seen_subcommand_from ${[group, ...former].join(" ")}`;
+      const seen = `__fish_seen_subcommand_from ${group}`;
       const here = action === undefined ? seen : `${seen}; and __fish_seen_subcommand_from ${action}`;
       if (action !== undefined) {
         lines.push(`complete -c ${PROGRAM} -n ${quoted(seen)} -a ${action} -d ${quoted(command.summary)}`);

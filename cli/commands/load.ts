@@ -1,6 +1,5 @@
 /** Loads the code of the one command that a line names. */
 import type { Command, Description } from "../command.ts";
-import { withCurrentGroup } from "../names.ts";
 
 type Load = () => Promise<Command | readonly Command[]>;
 
@@ -41,12 +40,8 @@ export interface LoadedCommand {
   needsHost: boolean;
 }
 
-/** The command that a line begins with, by its current or former name. */
-export async function loadCommand(args: readonly string[]): Promise<LoadedCommand | undefined> {
-  if (args[0] === "webhooks" && args[1] === "list") {
-    return { command: (await import("./webhooks/list.ts")).formerListCommand, needsHost: false };
-  }
-  const words = withCurrentGroup(args);
+/** The command that a line begins with. */
+export async function loadCommand(words: readonly string[]): Promise<LoadedCommand | undefined> {
   const isMeant = ({ name }: Description): boolean => name.split(" ").every((word, i) => words[i] === word);
   const [, loadClient] = CLIENT_MODULES.find(([start]) => start.test(`${words[0]} ${words[1]} `)) ?? [];
   const client = [await loadClient?.() ?? []].flat().find(isMeant);

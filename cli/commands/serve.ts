@@ -74,7 +74,7 @@ export const serviceCommands: Command[] = [
 function hostFor(line: Line): ProcessHost {
   const env = { ...line.host.env() }, port = line.whole("port", 0, 65_535), address = line.text("host");
   refuseStoreConflict(line);
-  if (!line.has("no-deliveries")) refuseSettingConflict(line, ["PM_OUTBOX"], "database");
+  if (!line.has("no-deliveries")) refuseSettingConflict(line, "PM_OUTBOX", "database");
   if (port !== undefined) env.PM_PORT = String(port);
   if (address !== undefined) env.PM_HOST = address;
   if (line.has("no-deliveries")) env.PM_DELIVERIES = "off";

@@ -1,7 +1,6 @@
 /** What `config` and `types push` check before a file reaches a service. */
 import type { Line } from "../command.ts";
 import { confirm } from "../confirm.ts";
-import { serviceVariables } from "../connection.ts";
 import { announceService, identifyService } from "../service_target.ts";
 import { agreedConnection } from "../target_conflict.ts";
 import type { ConfigFile } from "./read_config.ts";
@@ -22,10 +21,9 @@ export async function checkTarget(line: Line, file: ConfigFile | undefined, writ
   file.refuse([...variables.faults, ...variables.unset.filter((one) => one.path === path).map(unsetFault)]);
   const { url, environment } = announced ?? await identifyService(agreedConnection(line).prefix);
   if (environment?.toLowerCase() === stated.toLowerCase()) return;
-  const fix = `check ${serviceVariables(line.env).url}`;
   const problem = environment === null
-    ? `${url}/health names no environment: ${fix}, and that release 0.13.0 or later runs there`
-    : `the service at ${url} is "${environment}": ${fix}, or the service's PM_ENV_NAME`;
+    ? `${url}/health names no environment: check PYLOTA_URL, and that release 0.13.0 or later runs there`
+    : `the service at ${url} is "${environment}": check PYLOTA_URL, or the service's PM_ENV_NAME`;
   file.refuse([{ path, message: `is "${stated}", but ${problem}` }]);
 }
 

@@ -26,7 +26,6 @@ import { makeSealer } from "../../lib/runtime/seal.ts";
 import { completeConfig, type ParsedConfig, parseSettings } from "../../lib/settings/config.ts";
 import { ConfigError } from "../../lib/settings/config_error.ts";
 import { LocalSecretsError, secretsPath } from "../../lib/settings/local_secrets.ts";
-import { storeSetting } from "../../lib/settings/store_setting.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
 import { liveHeartbeats } from "../../lib/store/versions/live_instances.ts";
 import type { Files } from "../../lib/store/storage.ts";
@@ -35,7 +34,6 @@ import { VERSIONS } from "../../migrations/versions.ts";
 import { exists } from "../../runtimes/shared/files.ts";
 import type { ProcessHost } from "../../service/host.ts";
 import { openStore } from "../open_store.ts";
-import { serviceVariables } from "../connection.ts";
 import { checkDns } from "./dns.ts";
 import { checkEgress } from "./egress.ts";
 import { tlsReader } from "./endpoint_tls.ts";
@@ -199,9 +197,7 @@ async function configured(host: ProcessHost, findings: Finding[]): Promise<Parse
         failed(
           "store",
           `${store} is not there`,
-          `Start the service once, or correct ${storeSetting(env).name}.${
-            env[serviceVariables(env).url] ? OVER_API : ""
-          }`,
+          `Start the service once, or correct PM_STORE.${env.PYLOTA_URL ? OVER_API : ""}`,
         ),
       );
       return null;

@@ -5,9 +5,7 @@ import { refuseMisspeltNames } from "../../lib/settings/variable_names.ts";
 import { ConfigError } from "../../lib/settings/config_error.ts";
 import { type Api, openApi } from "../api.ts";
 import { type Line, Refused } from "../command.ts";
-import { serviceVariables } from "../connection.ts";
 import { EnvFileError } from "../env_file.ts";
-import type { ServiceVariables } from "../names.ts";
 
 const report = z.object({ version: z.string(), findings: z.array(findingSchema) });
 
@@ -17,7 +15,7 @@ export async function examineOverApi(
   line: Line,
   skip: ReadonlySet<string>,
 ): Promise<Finding[]> {
-  const api = openApi(line), names = serviceVariables(line.env);
+  const api = openApi(line);
   try {
     refuseMisspeltNames(line.env);
     const data = report.parse(await api.call("POST", "/v1/platform/doctor", { skip: [...skip] }));
@@ -30,21 +28,17 @@ export async function examineOverApi(
       return [failed("configuration", error.message, "Correct it on this machine.")];
     }
     if (!(error instanceof Refused)) throw error;
-    return [await findingOf(error, api, names)];
+    return [await findingOf(error, api)];
   }
 }
 
-async function findingOf(
-  { code, message, fix }: Refused,
-  api: Api,
-  names: ServiceVariables,
-): Promise<Finding> {
+async function findingOf({ code, message, fix }: Refused, api: Api): Promise<Finding> {
   if (["client_settings", "conflicting_targets"].includes(code)) return failed("configuration", message, fix);
   if (KEY_REFUSALS.includes(code)) {
     return failed(
       "API key",
       message,
-      `Set ${names.key} to a platform key of this service that has the permission platform:ops.`,
+      "Set PYLOTA_KEY to a platform key of this service that has the permission platform:ops.",
     );
   }
   if (code !== "route_not_found") return failed("service", message, fix);
@@ -57,7 +51,7 @@ async function findingOf(
     )
     : failed(
       "service",
-      `${names.url} has a path that the service does not know`,
-      `Remove the path from ${names.url}.`,
+      "PYLOTA_URL has a path that the service does not know",
+      "Remove the path from PYLOTA_URL.",
     );
 }

@@ -2,7 +2,6 @@
 import { openApi } from "../api.ts";
 import { type Command, CommandLineError, type Line } from "../command.ts";
 import { readSecret, secretOptions } from "../commands/webhooks/secret_option.ts";
-import { serviceVariables } from "../connection.ts";
 import { RateLimitWaiter } from "../rate_limit_waiter.ts";
 import { announceService } from "../service_target.ts";
 import type { ImportContext } from "./context.ts";
@@ -60,7 +59,7 @@ export const importCommand: Command = {
 async function contextOf(line: Line): Promise<ImportContext> {
   const serverUrl = serverUrlOf(line.need("url")), token = await readSecret(line, "token");
   if (token === undefined) throw new CommandLineError("--token, --token-file or --token-env is needed");
-  if (URL.parse(line.env[serviceVariables(line.env).url] ?? "")?.href.replace(/\/+$/, "") === serverUrl) {
+  if (URL.parse(line.env.PYLOTA_URL ?? "")?.href.replace(/\/+$/, "") === serverUrl) {
     throw sameService();
   }
   const notice = (text: string): void => line.notice(text), dryRun = line.has("dry-run");

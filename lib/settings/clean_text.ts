@@ -5,9 +5,6 @@
 
 type Env = Readonly<Record<string, string>>;
 
-/** A release may have created a file under the unclean name, so `store_location.ts` gets these as they are. */
-export const STORE_NAMES = ["PM_STORE", "PM_KV_PATH"] as const;
-
 /** The runtimes' own `--env-file` leaves a byte order mark in the first name. */
 const MARKED_NAME = /^\uFEFF\s*(?:export\s+)?(?=PM_|PYLOTA_)/;
 const OWN_NAME = /^(PM_|PYLOTA_(URL|KEY)(_FILE)?$)/;
@@ -19,13 +16,16 @@ export function cleanValue(text: string): string {
   return quoted === null ? trimmed : (quoted[1] ?? quoted[2]!).trim();
 }
 
-/** The environment with clean names and values of ours. The store's value and other programs' variables stay. */
+/**
+ * The environment with clean names and values of ours. Other programs' variables stay as they are. So does the store's
+ * value, because a file may exist under the unclean name (`store_location.ts`).
+ */
 export function cleanEnvironment(env: Env): Record<string, string> {
   const clean = new Map<string, string>();
   for (const [written, text] of Object.entries(env)) {
     const name = written.replace(MARKED_NAME, "");
     if (name !== written && env[name]) continue; // the environment wins over a file
-    const isKept = !OWN_NAME.test(name) || STORE_NAMES.some((store) => store === name);
+    const isKept = !OWN_NAME.test(name) || name === "PM_STORE";
     if (!clean.get(name)) clean.set(name, isKept ? text : cleanValue(text));
   }
   return Object.fromEntries(clean);

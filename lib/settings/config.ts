@@ -21,7 +21,7 @@ import { consoleUrlOf, type PublicUrl, publicUrlFaults } from "./public_url.ts";
 import { type Rates, ratesOf } from "./rates.ts";
 import { readSettingFiles, SERVICE_FILE_SETTINGS } from "./setting_files.ts";
 import { type Smtp, smtpFaults, smtpOf } from "./smtp.ts";
-import { checkStore, isNewFile } from "./store_setting.ts";
+import { checkStore } from "./store_setting.ts";
 import { checkNames, joinedLineFaults, withValues } from "./variable_names.ts";
 import type { Kv } from "../store/kv.ts";
 import type { Random } from "../runtime/ports.ts";
@@ -116,8 +116,6 @@ export interface Hosting {
   storage: Storage;
   /** What holds without `PM_STORE`, without `PM_HOST` outside production, and without `PM_API_HOST`. */
   defaults(env: Readonly<Record<string, string>>): Pick<Settings, "store" | "host" | "apiHost">;
-  /** Whether an unknown `PM_*` name that resembles none of ours only gets a warning. Absent: it is refused. */
-  toleratesName?(name: string): boolean;
 }
 
 /** Settings from the environment's text. An empty value counts as not set. @throws ConfigError */
@@ -132,8 +130,7 @@ export function parseSettings(given: Readonly<Record<string, string>>, hosting: 
   const set = withValues(env);
   const defaults = hosting.defaults(set);
   const fallback = set.PM_ENV === "test" ? ":memory:" : defaults.store;
-  const tolerates = (name: string): boolean => hosting.toleratesName?.(name) ?? false;
-  const names = checkNames(set, tolerates, isNewFile(fallback, hosting.storage));
+  const names = checkNames(set);
   const { store, ...ofStore } = checkStore(env, fallback, hosting.storage);
   const parsed = VARIABLES.safeParse(names.own, { jitless: true }); // Compiling costs more than one parse.
   const ofValues = (parsed.error?.issues ?? []).map(({ path, message }) => {

@@ -7,7 +7,6 @@ import { findDriver, type Storage } from "../store/storage.ts";
 import { artifactIn } from "./clean_text.ts";
 import { NO_TLS_CHECK_NAME, PROXY_NAMES } from "./known_variables.ts";
 import { secretsPath } from "./local_secrets.ts";
-import { storeSetting } from "./store_setting.ts";
 
 /** Every fault, one line each. `env` holds the variables that are set. `store` is undefined if it is malformed. */
 export const faultsBetween = (
@@ -110,11 +109,10 @@ function productionFaults(env: Record<string, string>, storage: Storage): string
       "PM_RETRY_SCALE must not be set in production: it shortens the retry schedule. Unset it. PM_RETRY_SCHEDULE sets other delays.",
     );
   }
-  const store = storeSetting(env),
-    driver = store.value === undefined ? null : findDriver(storage, store.value.trim());
+  const driver = env.PM_STORE ? findDriver(storage, env.PM_STORE.trim()) : null;
   if (driver?.can.lasting === false) {
     faults.push(
-      `${store.name} must not be ${driver.form} in production: a restart would lose everything. Name a file.`,
+      `PM_STORE must not be ${driver.form} in production: a restart would lose everything. Name a file.`,
     );
   }
   return faults;

@@ -171,8 +171,6 @@ const SCHEMAS = {
     .optional(),
   PM_PORT: whole(0, 65_535).optional(),
   PM_STORE: z.string().optional(),
-  /** What `PM_STORE` was called up to 0.3.0. It goes on working. */
-  PM_KV_PATH: z.string().optional(),
   PM_OUTBOX: databases.optional(),
   PM_MASTER_KEY: secret.optional(),
   PM_MASTER_KEY_NEXT: secret.optional(),
@@ -230,8 +228,6 @@ const SCHEMAS = {
   // environment.
   PYLOTA_URL: z.string().optional(),
   PYLOTA_KEY: z.string().optional(),
-  PM_URL: z.string().optional(),
-  PM_API_KEY: z.string().optional(),
 };
 
 /** A name that only one of `SCHEMAS` and `VARIABLE_NAMES` has does not compile. */

@@ -6,7 +6,6 @@ export const VARIABLE_NAMES = [
   "PM_HOST",
   "PM_PORT",
   "PM_STORE",
-  "PM_KV_PATH",
   "PM_OUTBOX",
   "PM_MASTER_KEY",
   "PM_MASTER_KEY_NEXT",
@@ -66,8 +65,6 @@ export const VARIABLE_NAMES = [
   "PM_LOG_SUCCESSES",
   "PYLOTA_URL",
   "PYLOTA_KEY",
-  "PM_URL",
-  "PM_API_KEY",
 ] as const;
 
 /** Proxy variables that `fetch` would follow. The delivery would not go where the guard looked (D3). */

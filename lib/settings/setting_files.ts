@@ -33,8 +33,6 @@ export const FILE_SETTINGS: readonly (keyof Variables)[] = [
   ...SERVICE_FILE_SETTINGS,
   "PYLOTA_URL",
   "PYLOTA_KEY",
-  "PM_URL",
-  "PM_API_KEY",
 ];
 
 export const fileVariableOf = (name: string): string => `${name}_FILE`;

@@ -1,22 +1,20 @@
 /**
  * Checks the text that names a store, in a variable or on a command line. Any text is a valid file name, so a
  * mistyped URL would otherwise start the service on a new, empty file.
- *
- * Releases up to 0.5.0 did just that. A file that exists under such a name is therefore still used, with a warning,
- * unless the name may hold a password. No message repeats such a name.
  */
-import { resolve, sep } from "node:path";
+import { sep } from "node:path";
 import { isPsqlCommand } from "../postgres/url/syntax.ts";
 import { findDriver, type Storage, storeForms } from "../store/storage.ts";
-import { artifactIn, cleanValue, mayHoldSecret } from "./clean_text.ts";
+import { artifactIn } from "./clean_text.ts";
 import { foreignSyntaxIn, placeholderIn } from "./placeholders.ts";
 
-/** `fault` and `warning` stand behind the name of the variable or option. */
-export type StoreLocation =
-  | { store: string; warning?: string; fault?: undefined }
-  | { fault: string; store?: undefined; warning?: undefined };
+/** `fault` stands behind the name of the variable or option. It never repeats the text, which may hold a password. */
+export type StoreLocation = { store: string; fault?: undefined } | { fault: string; store?: undefined };
 
-const COMPANIONS = "with its -wal, -shm and .secrets.json files";
+/** Without this advice, the corrected value would name a new, empty store. */
+const MOVE_FIRST =
+  "A store file exists under this very name. To keep its data, first move it with its -wal, -shm " +
+  "and .secrets.json files to an ordinary path";
 
 /** @param given the text as it was set @param separator of this system's paths */
 export function locateStore(given: string, storage: Storage, separator: string = sep): StoreLocation {
@@ -24,7 +22,7 @@ export function locateStore(given: string, storage: Storage, separator: string =
   const trimmed = given.trim(), driver = findDriver(storage, trimmed);
   if (driver === undefined) return { fault: storeForms(storage) };
   const mistake = findDriver(storage, given)?.can.file ? mistakeIn(given, storage, separator) : null;
-  if (mistake !== null && isFile(given)) return existingFile(given, mistake, storage);
+  if (mistake !== null && isFile(given)) return { fault: `${mistake}. ${MOVE_FIRST}.` };
   if (!driver.can.file) {
     const fault = driver.fault(trimmed);
     return fault === null ? { store: trimmed } : { fault };
@@ -33,30 +31,6 @@ export function locateStore(given: string, storage: Storage, separator: string =
   return mistakeIn(trimmed, storage, separator) === null && isFile(trimmed)
     ? { store: trimmed }
     : { fault: `${mistake}.` };
-}
-
-function existingFile(path: string, mistake: string, storage: Storage): StoreLocation {
-  // The "@" and "=" of a placeholder or of a Windows path are not those of credentials.
-  if (mayHoldSecret(path) && malformationIn(path, storage) !== null) {
-    const start = /^[^:=@?\r\n]*[:=@?]?/.exec(path)![0];
-    return {
-      fault: `${mistake}. An earlier start took this value for a path, and created a store file under ` +
-        `${
-          JSON.stringify(`${resolve(start)}…`)
-        }. To keep its data, move it ${COMPANIONS} to an ordinary path, ` +
-        "and name that path, or copy it to a database with: pylota-webhooks store copy",
-    };
-  }
-  const meant = cleanValue(path);
-  return {
-    store: path,
-    warning:
-      `${mistake}. The store file ${JSON.stringify(resolve(path))} exists under this very name, so it is ` +
-      `used${
-        meant === path ? "" : `, and not ${JSON.stringify(meant)}`
-      }. Before you correct the value, stop the ` +
-      `service and move the file ${COMPANIONS}.`,
-  };
 }
 
 /** `12:30:05` and `+01:00`, as in the name of a backup. */

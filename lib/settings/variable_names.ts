@@ -1,11 +1,9 @@
 /**
  * Judges the names in an environment that are not ours but look so. A misspelt name is refused, because its setting
- * would silently have its default. Kubernetes, PM2 and applications set such names, too, and these must not stop a
- * start.
+ * would silently have its default. Kubernetes and PM2 set such names, too, and these must not stop a start.
  */
 import { distance } from "fastest-levenshtein";
 import { misspells, nearest } from "../text/nearest.ts";
-import { STORE_NAMES } from "./clean_text.ts";
 import { VARIABLE_NAMES } from "./known_variables.ts";
 import { FILE_SETTINGS, fileVariableOf } from "./setting_files.ts";
 import { ConfigError } from "./config_error.ts";
@@ -24,8 +22,15 @@ const SERVICE_LINK = /_SERVICE_(HOST|PORT(_\w+)?)$|_PORT_\d+_(TCP|UDP|SCTP)(_(PR
 const isServiceLink = (name: string, text: string): boolean =>
   SERVICE_LINK.test(name) || (name.endsWith("_PORT") && /^(tcp|udp|sctp):\/\//.test(text));
 
-/** Guesses at the name of `PM_STORE`. Beside that variable they are another program's. */
-const STORE_GUESS = /^PM_(STORE|STORAGE|KV)(_(URL|URI|PATH|FILE))?$/;
+/**
+ * Names that resemble none of ours, but that mean a store or a service. Commands refuse them too, because they would
+ * otherwise work on the default store or call the default URL.
+ */
+const TARGET_GUESSES: readonly (readonly [RegExp, string])[] = [
+  [/^PM_(STORE|STORAGE|KV)(_(URL|URI|PATH|FILE))?$/, "PM_STORE"],
+  [/^PM_URL(_FILE)?$/, "PYLOTA_URL$1"],
+  [/^PM_API_?KEY(_FILE)?$/, "PYLOTA_KEY$1"],
+];
 const POSTGRES_URL = /postgres(ql)?(\+\w+)?:\/\//i;
 /** From this many letters on, a name with two wrong ones is still a misspelling. */
 const LONG_NAME_CHARS = 10;
@@ -40,16 +45,14 @@ const BY_LETTERS = new Map<string, string>(KNOWN_NAMES.map((name) => [lettersOf(
 
 /**
  * @param set the variables that have a value
- * @param tolerates whether an unknown `PM_*` name that resembles none of ours gets a warning instead of a refusal
- * @param isDefaultNew whether the default store is a file that does not exist yet
+ * @param allowsForeign whether a `PM_*` name that resembles none of ours may be another program's
  */
 export function checkNames(
   set: Env,
-  tolerates: (name: string) => boolean,
-  isDefaultNew = false,
+  { allowsForeign = false }: { allowsForeign?: boolean } = {},
 ): CheckedNames {
   const checked: CheckedNames = { own: {}, faults: [], warnings: [] };
-  const hasStore = STORE_NAMES.some((name) => name in set) || "PM_STORE_FILE" in set;
+  const hasStore = "PM_STORE" in set || "PM_STORE_FILE" in set;
   for (const [name, text] of Object.entries(set)) {
     const same = BY_LETTERS.get(lettersOf(name));
     const unknown = (meant: string): string =>
@@ -58,25 +61,29 @@ export function checkNames(
     if (FILE_VARIABLES.includes(name)) continue;
     if (name === same) checked.own[name] = text;
     else if (name.startsWith("PM_")) {
-      const meant = !hasStore && STORE_GUESS.test(name) ? "PM_STORE" : misspeltName(name);
-      const isLostDatabase = meant === null && !hasStore && POSTGRES_URL.test(text);
-      if (isLostDatabase && (isDefaultNew || !tolerates(name))) {
-        checked.faults.push(unknown(name.includes("OUTBOX") ? "PM_OUTBOX" : "PM_STORE"));
-      } else if (meant === null && tolerates(name)) {
-        checked.warnings.push(`${name} is ignored: it is not a variable of this service.`);
-      } else checked.faults.push(unknown(meant ?? nearestName(name)));
+      const meant = guessedName(name) ?? misspeltName(name);
+      if (meant === null && allowsForeign) continue;
+      const ofDatabase = name.includes("OUTBOX") ? "PM_OUTBOX" : "PM_STORE";
+      checked.faults.push(
+        unknown(meant ?? (!hasStore && POSTGRES_URL.test(text) ? ofDatabase : nearestName(name))),
+      );
     } else if (same !== undefined && !(same in set)) {
       // `pm_port` may be another program's. Only the wrong store does harm enough to refuse.
-      const isStore = !hasStore && STORE_NAMES.some((store) => store === same);
+      const isStore = !hasStore && same === "PM_STORE";
       checked[isStore ? "faults" : "warnings"].push(unknown(same));
     }
   }
   return checked;
 }
 
+function guessedName(name: string): string | null {
+  const guess = TARGET_GUESSES.find(([pattern]) => pattern.test(name));
+  return guess === undefined ? null : name.replace(...guess);
+}
+
 function misspeltName(name: string): string | null {
   const letters = lettersOf(name), asFile = name.replace(FILE_SUFFIX, "_FILE");
-  if (FILE_VARIABLES.includes(asFile) && !STORE_GUESS.test(name)) return asFile;
+  if (FILE_VARIABLES.includes(asFile)) return asFile;
   const isNear = (known: string): boolean =>
     misspells(letters, [known]) || (known.length >= LONG_NAME_CHARS && distance(letters, known) <= 2);
   return BY_LETTERS.get(letters) ?? [...BY_LETTERS].find(([known]) => isNear(known))?.[1] ?? null;
@@ -90,7 +97,8 @@ const ASSIGNMENT = new RegExp(`.(${KNOWN_NAMES.join("|")})\\s*=`, "s");
 /** Shells and the runtimes' own `--env-file` read a file whose lines end in CR alone as one line. */
 export const joinedLineFaults = (env: Env): string[] =>
   Object.entries(env).flatMap(([name, text]) => {
-    const next = name.startsWith("PM_") ? ASSIGNMENT.exec(text)?.[1] : undefined;
+    const isOurs = name.startsWith("PM_") || KNOWN_NAMES.includes(name);
+    const next = isOurs ? ASSIGNMENT.exec(text)?.[1] : undefined;
     return next === undefined
       ? []
       : `${name} has the setting ${next} in its value, because a line break was ` +
@@ -102,6 +110,6 @@ export const withValues = (env: Readonly<Record<string, string>>): Record<string
 
 /** For a command that reads single variables of a clean environment. @throws ConfigError */
 export function refuseMisspeltNames(env: Readonly<Record<string, string>>): void {
-  const faults = [...joinedLineFaults(env), ...checkNames(withValues(env), () => true).faults];
+  const faults = [...joinedLineFaults(env), ...checkNames(withValues(env), { allowsForeign: true }).faults];
   if (faults.length > 0) throw new ConfigError(faults);
 }

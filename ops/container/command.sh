@@ -2,26 +2,14 @@
 # The image's `pylota-webhooks`: its entry point, and what `docker exec` finds, so both see the same settings.
 set -eu
 
-# Up to 0.4.0 the image ran `deno task start` and `deno task pmail …`. This script is its `deno`, too.
 case "${1:-}" in
   sh | bash | /*) exec "$@" ;;
-  deno | pmail | pylota-webhooks) shift ;;
+  pmail | pylota-webhooks) shift ;;
 esac
-case "${1:-} ${2:-}" in
-  "task start") shift 2 && set -- serve "$@" ;;
-  "task pylota-webhooks" | "task pmail") shift 2 ;;
-esac
-if [ -n "${DENO_CERT:-}" ]; then
-  export NODE_EXTRA_CA_CERTS="${NODE_EXTRA_CA_CERTS:-$DENO_CERT}"
-fi
 
-# A copy of .env.example up to 0.4.0 sets these three, which make a development service that no published port
-# reaches. A volume with development secrets shows that they are meant.
-if [ "${PM_ENV:-} ${PM_HOST:-} ${PM_ALLOWED_TARGETS:-}" = "local 127.0.0.1 127.0.0.1:9000" ] &&
-  [ ! -e /data/pm.db.secrets.json ]; then
-  echo "Ignoring PM_ENV=local, PM_HOST=127.0.0.1 and PM_ALLOWED_TARGETS=127.0.0.1:9000," \
-    "the values of an old .env.example. Remove these lines from your settings." >&2
-  unset PM_ENV PM_HOST PM_ALLOWED_TARGETS
+if [ -n "${DENO_CERT:-}" ] && [ -z "${NODE_EXTRA_CA_CERTS:-}" ]; then
+  echo "Cannot use DENO_CERT: this image runs on Node. Set NODE_EXTRA_CA_CERTS instead." >&2
+  exit 1
 fi
 
 # An empty value overrides the image's ENV, but counts as not set.

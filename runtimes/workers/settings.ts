@@ -16,7 +16,6 @@ const OWN_STORAGE =
 /** Why a setting cannot be kept, and the one value that it may have. */
 const REFUSED: Record<string, { why: string; unless?: string }> = {
   PM_STORE: { why: OWN_STORAGE, unless: OBJECT_STORE },
-  PM_KV_PATH: { why: OWN_STORAGE },
   PM_OUTBOX: {
     why:
       "the PostgreSQL relay needs a process. Unset it, and run `pylota-webhooks relay` beside your database.",

@@ -19,7 +19,7 @@ function serve(
   const waits: number[] = [], notices: string[] = [], notice = (text: string) => void notices.push(text);
   const timers = { after: (ms: number, run: () => void) => (waits.push(ms), run()) } as unknown as Timers;
   const now = () => waits.reduce((sum, ms) => sum + ms, 0);
-  const env = { PM_URL: `http://127.0.0.1:${server.addr.port}`, PM_API_KEY: "pmk_test_x" };
+  const env = { PYLOTA_URL: `http://127.0.0.1:${server.addr.port}`, PYLOTA_KEY: "pmk_test_x" };
   const api = openApi(lineWith(env, notice), new RateLimitWaiter(notice, { now, timers }));
   return { api, waits, notices, [Symbol.asyncDispose]: () => server.shutdown() };
 }

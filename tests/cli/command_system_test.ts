@@ -15,12 +15,12 @@ import {
 import { ended, eventually } from "../support/within.ts";
 
 Deno.test("command: --version prints the release, and with --json the runtime", async () => {
-  assert.deepEqual(await run("pmail", {}, ["--version"]), {
+  assert.deepEqual(await run("pylota-webhooks", {}, ["--version"]), {
     code: 0,
     stdout: `${config.version}\n`,
     stderr: "",
   });
-  const { runtime } = JSON.parse((await run("pmail", {}, ["--version", "--json"])).stdout);
+  const { runtime } = JSON.parse((await run("pylota-webhooks", {}, ["--version", "--json"])).stdout);
   assert.match(runtime, TEST_RUNTIME === "node" ? /^Node 2\d\./ : /^Deno 2\./);
 });
 
@@ -30,7 +30,7 @@ Deno.test("command: keys create and serve read --env-file; options win over the 
   const settings =
     `\uFEFFPM_STORE="${place.env.PM_STORE}"\r\nPM_LOG=off\r\nPM_PORT=1\r\nOTHER_APP=1\r\nNODE_EXTRA_CA_CERTS=a.pem\r\n`;
   await Deno.writeTextFile(file, settings);
-  const created = await run("pmail", {}, [
+  const created = await run("pylota-webhooks", {}, [
     "--env-file",
     file,
     "keys",
@@ -45,7 +45,7 @@ Deno.test("command: keys create and serve read --env-file; options win over the 
   );
   await Deno.stat(place.env.PM_STORE!);
 
-  await using service = spawn("pmail", { PM_LOG: "info", PM_PORT: "2" }, [
+  await using service = spawn("pylota-webhooks", { PM_LOG: "info", PM_PORT: "2" }, [
     "serve",
     `--env-file=${file}`,
     "--port",
@@ -66,7 +66,7 @@ Deno.test("command: a misspelt name or a broken line in --env-file stops the sta
   ]] as const;
   for (const [line, words] of faults) {
     await Deno.writeTextFile(file, line);
-    const { code, stderr } = await run("pmail", place.env, ["serve", "--env-file", file]);
+    const { code, stderr } = await run("pylota-webhooks", place.env, ["serve", "--env-file", file]);
     assert.equal(code, 1);
     assert.match(stderr, words);
   }
@@ -75,9 +75,12 @@ Deno.test("command: a misspelt name or a broken line in --env-file stops the sta
 
 Deno.test("command: keys create names its store, and backup a folder that is missing", async () => {
   await using place = await makePlace();
-  const created = await run("pmail", place.env, ["keys", "create", "--level", "platform"]);
+  const created = await run("pylota-webhooks", place.env, ["keys", "create", "--level", "platform"]);
   assert.ok(created.stdout.endsWith(`It is in the store ${place.env.PM_STORE}\n`), created.stdout);
-  const { code, stderr } = await run("pmail", place.env, ["backup", `${place.folder}/none/copy.db`]);
+  const { code, stderr } = await run("pylota-webhooks", place.env, [
+    "backup",
+    `${place.folder}/none/copy.db`,
+  ]);
   assert.equal(code, 1);
   assert.match(stderr, /its folder does not exist/);
 });

@@ -30,7 +30,7 @@ async function run(
     );
     const words = text.replace("CONFIG", `${folder}/c.yaml`).replace("URL", service.url);
     output = await runLine(
-      { PM_URL: service.url, PM_API_KEY: "k", ...shell },
+      { PYLOTA_URL: service.url, PYLOTA_KEY: "k", ...shell },
       `${words} --env-file ${folder}/a.env`,
     );
   });
@@ -57,14 +57,14 @@ Deno.test("env file: a used secret that would be misread is refused with its lin
 });
 
 Deno.test("env file: every use of a variable is checked, and an unused variable is not", async () => {
-  const file = "PYLOTA_T=${A}\nPMAIL_T=${A}\nPYLOTA_TOKEN=${A}\nPYLOTA_KEY=a\nPYLOTA_KEY=${A}\nAPP=“a” #b";
+  const file = "PYLOTA_T=${A}\nPYLOTA_TOKEN=${A}\nAPP=“a” #b";
   const uses = [
     "config apply CONFIG",
-    "import svix --url URL/svix --token-env PMAIL_T",
+    "import svix --url URL/svix --token-env PYLOTA_T",
     "listen URL --url URL",
   ];
   for (const text of uses) assert.match((await run(file, text)).err, /line \d: \w+ holds a \$ sub/, text);
-  const unused = await run(`${file}\nPM_API_KEY=k`, `${UPDATE} --pause`);
+  const unused = await run(file, `${UPDATE} --pause`);
   assert.deepEqual([unused.code, unused.err], [0, ""]);
   const { err } = await run("PM_LOG=warn #quiet", `${UPDATE} --json`);
   assert.match(JSON.parse(err).notices[0], /PM_LOG ends before its #/);

@@ -75,7 +75,7 @@ Deno.test("listen: verifies what comes, hands on what verifies, answers as the a
     return new Response("private words", { status: 202 });
   });
   try {
-    await using listener = spawn("pmail", {}, [
+    await using listener = spawn("pylota-webhooks", {}, [
       ...["listen", "--secret", SECRET, "--port", "0", "--count", "4", "--json"],
       ...["--forward", `http://127.0.0.1:${application.addr.port}/hook`],
     ]);
@@ -122,7 +122,7 @@ Deno.test("no control characters: what a stranger sends reaches the terminal as 
   const body = JSON.stringify({ type: hostile }) + hostile;
   const parsed = JSON.stringify({ type: hostile, data: "\x9b" });
   for (const form of [[], ["--json"]]) {
-    await using listener = spawn("pmail", {}, [
+    await using listener = spawn("pylota-webhooks", {}, [
       "listen",
       ...["--secret", SECRET, "--port", "0", "--count", "2", ...form],
     ]);
@@ -206,7 +206,7 @@ Deno.test("completion: bash offers commands, their options and an option's value
   const cases: [string[], string, string[]][] = [
     [["pylota-webhooks", "end"], "", ["endpoints"]],
     [["pmail", "import", ""], "", ["svix"]],
-    [["pmail", "webhooks", ""], "", [
+    [["pmail", "endpoints", ""], "", [
       "create",
       "list",
       "show",
@@ -222,8 +222,8 @@ Deno.test("completion: bash offers commands, their options and an option's value
       "deliveries",
       "failures",
     ]],
-    [["pmail", "webhooks", "rotate", "--o"], "", ["--overlap-hours"]],
-    [["pmail", "webhooks", "rotate", "whk_1", "--o"], "", ["--overlap-hours"]],
+    [["pmail", "endpoints", "rotate", "--o"], "", ["--overlap-hours"]],
+    [["pmail", "endpoints", "rotate", "whk_1", "--o"], "", ["--overlap-hours"]],
     [["pmail", "backup", "file.db", "--js"], "", ["--json"]],
     [["pmail", "keys", "create", "--level", "p"], "", ["platform", "partner"]],
     [["pmail", "completion", ""], "", ["bash", "zsh", "fish", "--json", "--env-file", "--yes", "--help"]],

@@ -33,7 +33,7 @@ Deno.test("options: what would be dropped is refused, and what only lacks its ef
   const id = await h.endpoint("acme"), [event] = await h.send("acme"), update = `endpoints update ${id}`;
   const env = { PYLOTA_URL: `http://127.0.0.1:${h.env.PM_PORT}`, PYLOTA_KEY: FIRST_KEY };
   const cases: [text: string, said: RegExp, code?: number][] = [
-    [`alerts list --endpoint ${id} --webhook b`, /--endpoint is given 2 times/, 2],
+    [`alerts list --endpoint ${id} --endpoint b`, /--endpoint is given 2 times/, 2],
     ["send acme order.paid {} --channels=", /--channels is empty/, 2],
     ["send acme order.paid {} --id=", /--id is empty/, 2],
     ["send acme order.paid {} --channels a,,b", /--channels has an empty item/, 2],

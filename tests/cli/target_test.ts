@@ -58,8 +58,6 @@ Deno.test("target: different services in env file and shell are refused, even wi
       [`PYLOTA_URL=${b}\nPYLOTA_KEY=hunter2b`, shell, /line 1 names http.*\/b, .* names http.*\/a\./],
       ["PYLOTA_KEY=hunter2b", shell, /has another API key/],
       [`PYLOTA_URL=${b}\nPYLOTA_KEY=hunter2b`, { PYLOTA_KEY: "hunter2a" }, /has another API key/],
-      [`PYLOTA_URL=${b}\nPYLOTA_KEY=hunter2b`, { PM_URL: a, PM_API_KEY: "hunter2a" }, /unset PM_URL/],
-      [`PM_URL=${b}\nPM_API_KEY=hunter2b`, shell, /shell's PYLOTA_URL names http.*\/a\./],
       [`PYLOTA_URL_FILE=${folder}/b`, { PYLOTA_URL_FILE: `${folder}/a`, PYLOTA_KEY: "k" }, /names http.*\/b/],
       [`PYLOTA_URL=${a}\nPYLOTA_URL=${b}`, { PYLOTA_KEY: "k" }, /line 2: PYLOTA_URL has another value in/],
       [`PYLOTA_URL=${a}/v1/\nPYLOTA_KEY=hunter2a`, shell, "a"],

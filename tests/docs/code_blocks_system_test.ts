@@ -65,8 +65,6 @@ Deno.test("docs: the blocks marked run do what they say", async (t) => {
     ...place.env,
     PYLOTA_URL: url,
     PYLOTA_KEY: key,
-    PM_URL: url,
-    PM_API_KEY: key,
     PATH: await pathWithCommand(place.folder),
     BACKUPS: backups,
     ENDPOINT: webhook.id,

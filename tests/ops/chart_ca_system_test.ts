@@ -60,10 +60,10 @@ Deno.test("chart: with ca, the store, an outbox and SMTP are trusted, and no URL
   const env = { ...withoutCa, NODE_EXTRA_CA_CERTS: cluster.files + file };
 
   assert.match((await run("start", withoutCa, [], ON_NODE)).stderr, /not trusted.*ca\.secretName/);
-  const installed = await run("pmail", env, ["outbox", "install"], ON_NODE);
+  const installed = await run("pylota-webhooks", env, ["outbox", "install"], ON_NODE);
   assert.equal(installed.code, 0, installed.stderr);
   await using service = await startService(env, ON_NODE);
   await service.says(/"outbox_connected"/);
-  const { stdout } = await run("pmail", env, ["doctor", "--skip", "dns,endpoints"], ON_NODE);
+  const { stdout } = await run("pylota-webhooks", env, ["doctor", "--skip", "dns,endpoints"], ON_NODE);
   assert.ok(smtp.logins > 0, stdout);
 });

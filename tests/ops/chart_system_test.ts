@@ -44,7 +44,6 @@ Deno.test(
       PM_HOST: "0.0.0.0",
       PM_PORT: "8000",
       PM_STORE: "/data/pm.db",
-      PM_KV_PATH: "",
       PM_ALLOWED_TARGETS: "",
       PM_EVENT_BYTES_PER_SECOND: "20000000",
     });

@@ -96,15 +96,14 @@ const responses = await shell(`KEY=${apiKey}\n`, ...blocksUnder("The first deliv
 const { headers, body } = await eventually("the delivery", () => receiver.arrivals[0]);
 assert.equal(verify(/whsec_[^"]+/.exec(responses)![0], headers, body).id, /evt_\w+/.exec(responses)![0]);
 
-// A command is outside the unit, which drops the old example's development values.
-if (!/^PM_ALLOWED_TARGETS=./m.test(created)) await shell(...afterwards);
+await shell(...afterwards);
 
 const environment = await Deno.readTextFile(`/proc/${standIns.service!.child.pid}/environ`);
 assert.ok(environment.split("\0").includes(largerHeap), "the advice for a larger heap reaches Node");
 
 const exposed = await statusOf(`http://${ADDRESS}:8000/health`) === 200;
 if (recipe === "Docker container") {
-  assert.match(await standIns.exec(["deno", "task", "pmail", "--version"]), /\d+\.\d+/);
+  assert.match(await standIns.exec(["pmail", "--version"]), /\d+\.\d+/);
 }
 const { code, stdout } = await standIns.service!.end("SIGTERM");
 const { env, store } = JSON.parse(stdout.split("\n").find((line) => line.includes('"started"'))!);

@@ -77,9 +77,9 @@ function targetIn(line: Line): string | undefined {
 function serviceIn(line: Line): ReturnType<typeof serviceOf> {
   const { values, env } = line;
   if (values.url ?? values.key ?? values.token ?? env.PYLOTA_TOKEN) {
-    if (!values.url) refuseSettingConflict(line, ["PYLOTA_URL"], "service");
+    if (!values.url) refuseSettingConflict(line, "PYLOTA_URL", "service");
     if (!(values.key ?? values.token ?? env.PYLOTA_TOKEN)) {
-      refuseSettingConflict(line, ["PYLOTA_KEY"], "API key");
+      refuseSettingConflict(line, "PYLOTA_KEY", "API key");
     }
     return serviceOf(values, env, (text) => line.remark(`warning: ${text}`));
   }

@@ -95,7 +95,7 @@ export const listCommands: Command[] = [
       tenant: TENANT,
       action: { value: "ACTION", about: "only this action, such as webhook.created" },
       actor: { value: "WHO", about: "only this person, key or portal user: an id, address or name" },
-      endpoint: { value: "ID", about: "only this endpoint", formerName: "webhook" },
+      endpoint: { value: "ID", about: "only this endpoint" },
       ...LIST_OPTIONS,
     },
     examples: [

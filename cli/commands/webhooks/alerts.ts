@@ -6,11 +6,7 @@ import { type Command, CommandLineError, type Line, type Option, Refused, table 
 import { endpointPath, endpointToRead, IN_SCOPE } from "./common.ts";
 
 const options: Record<string, Option> = {
-  endpoint: {
-    value: "ID",
-    formerName: "webhook",
-    about: "of this endpoint: whk_…, or its external id with --tenant",
-  },
+  endpoint: { value: "ID", about: "of this endpoint: whk_…, or its external id with --tenant" },
   tenant: { value: "ID", about: "of this tenant, for all its endpoints: your id or ten_…" },
 };
 

@@ -1,5 +1,5 @@
-/** `endpoints list`, across tenants, and the list of one scope that scripts call by its former name. */
-import { type Json, nullIfRefused, openApi } from "../../api.ts";
+/** `endpoints list`: the endpoints of all tenants, or of one scope. */
+import { type Json, openApi } from "../../api.ts";
 import { type Command, CommandLineError, table } from "../../command.ts";
 import { collectionPath, LIMIT, limitOf, TENANT } from "./common.ts";
 import { shownUrl } from "./options/chat_options.ts";
@@ -21,7 +21,6 @@ const STATUSES = [
   "paused",
   "disabled",
 ] satisfies EndpointStatus[];
-const ALL_TENANTS_HINT = "To list the endpoints of all tenants, run: pylota-webhooks endpoints list";
 
 /** A service before 0.13.0 sends no `status`. */
 const statusOf = (endpoint: Json): string => endpoint.enabled && endpoint.status || stateOf(endpoint);
@@ -80,27 +79,5 @@ export const listEndpointsCommand: Command = {
     const none = query.incident ? "No endpoint has an incident." : "No endpoint is failing.";
     const isPlain = onlyFailing !== line.has("incidents") && !query.status && !query.payload_version;
     line.answer({ data }, isPlain && data.length === 0 ? none : text);
-  },
-};
-
-/** It keeps its scope and columns, so a script that changes each listed endpoint never gets a customer's. */
-export const formerListCommand: Command = {
-  name: "webhooks list",
-  kind: "api",
-  summary: 'list the endpoints of one scope; "endpoints list" lists those of all tenants, and has --failing',
-  options: { tenant: TENANT, limit: LIMIT },
-  examples: listEndpointsCommand.examples,
-  async run(line) {
-    const api = openApi(line), data = await api.list(collectionPath(line), {}, limitOf(line));
-    const text = endpointTable(data, [["STATE", stateOf]]);
-    if (line.json || line.text("tenant") !== undefined) return line.answer({ data }, text);
-    if (data.length > 0) {
-      const audience = audienceOf(data[0]);
-      if (audience !== null) line.notice(`These receive the events of ${audience}. ${ALL_TENANTS_HINT}`);
-      return line.answer({ data }, text);
-    }
-    const all = await api.call("GET", "/v1/webhooks?include_tenants=true&limit=1").catch(nullIfRefused);
-    const mayHaveMore = all !== null && (all.data.length > 0 || all.next_cursor !== null);
-    line.answer({ data }, mayHaveMore ? `none in your key's own scope. ${ALL_TENANTS_HINT}` : text);
   },
 };

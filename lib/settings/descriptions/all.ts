@@ -24,9 +24,7 @@ const ALL = [
 ] as const;
 
 type NamesOf<G> = G extends Group ? keyof G["settings"] : never;
-/** docs/reference/command-line.md lists these former names. */
-type Former = "PM_URL" | "PM_API_KEY";
-type Undescribed = Exclude<keyof Variables, Former | NamesOf<typeof ALL[number]>>;
+type Undescribed = Exclude<keyof Variables, NamesOf<typeof ALL[number]>>;
 
 /** A variable without a description does not compile: the error names it as a missing property. */
 export const GROUPS: readonly Group[] & Record<Undescribed, "needs a description"> = ALL;

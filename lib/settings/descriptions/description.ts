@@ -12,8 +12,6 @@ export interface Description {
   unset?: string;
   /** Its value in `.env.example`, for a variable without a default. */
   example?: string;
-  /** A former name, which `.env.example` does not offer. */
-  deprecated?: true;
 }
 
 export interface Group {

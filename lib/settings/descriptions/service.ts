@@ -73,11 +73,6 @@ export const STORE = {
       default: "./data/pm.db",
       unset: "`./data/pm.db`; `platform` on Deno Deploy; `:memory:` with `PM_ENV=test`",
     },
-    PM_KV_PATH: {
-      about: "The former name of `PM_STORE`. It still works. If both are set, they must be equal.",
-      values: "as for `PM_STORE`",
-      deprecated: true,
-    },
     PM_OUTBOX: {
       about: "The application databases whose [outbox](../guides/postgres.md) the service relays. " +
         "For `pylota-webhooks relay` and `pylota-webhooks outbox` it is the default of `--postgres`.",

@@ -2,7 +2,7 @@
 {{- if and $onFile (gt (int .Values.replicas) 1) }}
 {{- fail "Cannot run several replicas on a file. Set postgres.secretName, or replicas=1." }}
 {{- end }}
-{{- $fixed := dict "PM_ENV" "production" "PM_HOST" "0.0.0.0" "PM_PORT" "8000" "PM_ALLOWED_TARGETS" "" "PM_KV_PATH" "" }}
+{{- $fixed := dict "PM_ENV" "production" "PM_HOST" "0.0.0.0" "PM_PORT" "8000" "PM_ALLOWED_TARGETS" "" }}
 {{- /* An upgrade with --reuse-values has no defaults for values that its last chart lacked. */}}
 {{- $ca := .Values.ca | default dict }}
 {{- $hasCa := or $ca.secretName $ca.configMapName }}

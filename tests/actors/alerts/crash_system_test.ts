@@ -27,11 +27,15 @@ Deno.test("an alert that was being sent at kill -9 arrives once, and before its 
   const tenant = await makeTenant(call, "acme"),
     { id } = await makeEndpoint(call, tenant, receiver.url("/in"));
   const pmail = (...args: string[]) =>
-    run("pmail", { ...env, PM_URL: `http://127.0.0.1:${env.PM_PORT}`, PM_API_KEY: FIRST_KEY }, args);
+    run(
+      "pylota-webhooks",
+      { ...env, PYLOTA_URL: `http://127.0.0.1:${env.PM_PORT}`, PYLOTA_KEY: FIRST_KEY },
+      args,
+    );
   const emit = () => expecting(201, call("POST", "/v1/events", { tenant, type: TYPE, data: { n: "1" } }));
 
   assert.match(
-    (await pmail("alerts", "add", "Ops <OPS@example.com>", "--webhook", id)).stdout,
+    (await pmail("alerts", "add", "Ops <OPS@example.com>", "--endpoint", id)).stdout,
     /ops@example\.com +pending/,
   );
   const { text } = await eventually("the confirmation arrives", () => smtp.received[0]);
@@ -53,7 +57,7 @@ Deno.test("an alert that was being sent at kill -9 arrives once, and before its 
     "Webhook endpoint is failing",
     "Webhook endpoint has recovered",
   ]);
-  assert.equal((await pmail("alerts", "remove", "OPS@example.com", "--webhook", id)).code, 0);
+  assert.equal((await pmail("alerts", "remove", "OPS@example.com", "--endpoint", id)).code, 0);
   assert.equal((await second.end("SIGTERM")).code, 0);
   for (const secret of [PASSWORD, "ops@"]) assert.ok(!(first.output + second.output).includes(secret));
 });

@@ -10,7 +10,7 @@ import { lineWith } from "../../support/command_line.ts";
 type Env = Record<string, string>;
 
 const examine = async (env: Env): Promise<string> =>
-  linesOf(await examineOverApi(lineWith({ PM_API_KEY: "pmk_test_x", ...env }), new Set()));
+  linesOf(await examineOverApi(lineWith({ PYLOTA_KEY: "pmk_test_x", ...env }), new Set()));
 
 async function against(
   respond: (request: Request) => Response | Promise<Response>,
@@ -21,14 +21,17 @@ async function against(
     { hostname: "127.0.0.1", port: 0, onListen() {} },
     (request) => respond(request),
   );
-  return await examine({ PM_URL: `http://127.0.0.1:${server.addr.port}${path}`, ...env });
+  return await examine({ PYLOTA_URL: `http://127.0.0.1:${server.addr.port}${path}`, ...env });
 }
 
 Deno.test("doctor --api: settings of this machine, and a service that is away or refuses to start", async () => {
-  const PM_URL = `http://127.0.0.1:${freePort()}`;
-  assert.match(await examine({ PM_URL }), /^failed service: Cannot reach http:\/\/127.* set PM_URL/);
-  assert.match(await examine({ PM_URL, PM_API_KEY: "" }), /^failed configuration: .*PM_API_KEY is not set/);
-  assert.match(await examine({ PM_URL, PM_APIKEY: "x" }), /^failed configuration: PM_APIKEY/);
+  const PYLOTA_URL = `http://127.0.0.1:${freePort()}`;
+  assert.match(await examine({ PYLOTA_URL }), /^failed service: Cannot reach http:\/\/127.* set PYLOTA_URL/);
+  assert.match(
+    await examine({ PYLOTA_URL, PYLOTA_KEY: "" }),
+    /^failed configuration: .*PYLOTA_KEY is not set/,
+  );
+  assert.match(await examine({ PYLOTA_URL, PM_APIKEY: "x" }), /^failed configuration: PM_APIKEY/);
   const refusing = () => unavailable("Cannot start: PM_OUTBOX must not be set.", "Correct it.");
   assert.equal(
     await against(refusing),
@@ -36,7 +39,7 @@ Deno.test("doctor --api: settings of this machine, and a service that is away or
   );
 });
 
-Deno.test("doctor --api: another server at PM_URL", async () => {
+Deno.test("doctor --api: another server at PYLOTA_URL", async () => {
   const responses = [
     new Response("<html>"),
     Response.json({ findings: 1 }),
@@ -44,26 +47,29 @@ Deno.test("doctor --api: another server at PM_URL", async () => {
     Response.json({ error: "no" }, { status: 404 }),
   ];
   for (const response of responses) {
-    assert.match(await against(() => response), /^failed service: .* \| Check the URL in PM_URL\.$/);
+    assert.match(await against(() => response), /^failed service: .* \| Check the URL in PYLOTA_URL\.$/);
   }
 });
 
 Deno.test(
   "doctor --api: keys that may not, a wrong path, and a release without the route",
   withApi(async (api) => {
-    const { secret: PM_API_KEY } = await api.key(), tenant_id = await api.tenant(PM_API_KEY, "acme");
+    const { secret: PYLOTA_KEY } = await api.key(), tenant_id = await api.tenant(PYLOTA_KEY, "acme");
     const keys: [string, RegExp][] = [
-      ["pmk_test_x", /^failed API key: .*no valid API key.* \| Set PM_API_KEY to a platform key/],
+      ["pmk_test_x", /^failed API key: .*no valid API key.* \| Set PYLOTA_KEY to a platform key/],
       [(await api.key({ permissions: ["events:read"] })).secret, /^failed API key: .*lacks platform:ops/],
       [(await api.key({ level: "tenant", tenant_id })).secret, /^failed API key: /],
-      [PM_API_KEY, /^ok service: release [\d.]+ responds[^]*^warning concurrency: .* Set PM_PUBLIC_URL/m],
+      [PYLOTA_KEY, /^ok service: release [\d.]+ responds[^]*^warning concurrency: .* Set PM_PUBLIC_URL/m],
     ];
-    for (const [key, expected] of keys) assert.match(await against(api.fetch, { PM_API_KEY: key }), expected);
-    assert.match(await against(api.fetch, { PM_API_KEY }, "/v1"), /^failed service: PM_URL has a path/);
+    for (const [key, expected] of keys) assert.match(await against(api.fetch, { PYLOTA_KEY: key }), expected);
+    assert.match(
+      await against(api.fetch, { PYLOTA_KEY }, "/hooks"),
+      /^failed service: PYLOTA_URL has a path/,
+    );
     const older = (request: Request) =>
       api.fetch(new Request(request.url.replace("doctor", "none"), { method: request.method }));
     assert.match(
-      await against(older, { PM_API_KEY }),
+      await against(older, { PYLOTA_KEY }),
       /^failed service: release [\d.]+ cannot .* Upgrade it/,
     );
   }),

@@ -14,7 +14,7 @@ Deno.test("pmail events search: it joins unquoted words, and advises when they f
   });
   const command = eventListCommands.find(({ name }) => name === "events search")!;
   const { values, args } = readLine(command, ["order", "--limit", "5", "1001"]);
-  const env = { PM_URL: `http://127.0.0.1:${server.addr.port}`, PM_API_KEY: "pmk_test_x" };
+  const env = { PYLOTA_URL: `http://127.0.0.1:${server.addr.port}`, PYLOTA_KEY: "pmk_test_x" };
   const line = new Line(values, args, { env: () => env } as never);
   await command.run(Object.assign(line, { answer() {}, notice: (text: string) => void notices.push(text) }));
   assert.deepEqual(asked, ["order 1001"]);

@@ -30,7 +30,7 @@ Deno.test("store copy: after kill -9 of the command and of the target, the same 
   const args = ["store", "copy", "--from", file, "--to", url];
   try {
     await using _target = await startService(place.env);
-    await using _command = spawn("pmail", world.env, args);
+    await using _command = spawn("pylota-webhooks", world.env, args);
     await within("two pages are written", secondPage.promise);
   } finally {
     killed.resolve();

@@ -22,7 +22,7 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
   await using receiver = startReceiver(() => status);
   await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target });
   await using _service = await startService(place.env);
-  const env = { ...place.env, PM_URL: `http://127.0.0.1:${place.env.PM_PORT}`, PM_API_KEY: FIRST_KEY };
+  const env = { ...place.env, PYLOTA_URL: `http://127.0.0.1:${place.env.PM_PORT}`, PYLOTA_KEY: FIRST_KEY };
   const api = makeApi(place.env.PM_PORT!, FIRST_KEY);
   const tenant = await makeTenant(api, "acme");
   const append = async (n: string): Promise<string> =>
@@ -32,7 +32,7 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
 
   await t.step("endpoints create shows the secret once, list never", async () => {
     const made = await json(env, [
-      "webhooks",
+      "endpoints",
       "create",
       "--tenant",
       tenant,
@@ -44,16 +44,16 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
     assert.deepEqual([made.events, made.signature_versions], [["*"], ["v1", "v1a"]]);
     receiver.secrets.set("/in", made.secret);
     hook = made.id;
-    const listed = await pmail(env, "webhooks", "list", "--tenant", tenant);
+    const listed = await pmail(env, "endpoints", "list", "--tenant", tenant);
     assert.match(listed.stdout, new RegExp(`${hook} +enabled +0 +\\* +http`));
     assert.ok(!listed.stdout.includes("whsec_"));
   });
 
   await t.step("endpoints test answers the attempt, and exits 1 when it does not succeed", async () => {
-    assert.equal((await json(env, ["webhooks", "test", hook])).status, "succeeded");
+    assert.equal((await json(env, ["endpoints", "test", hook])).status, "succeeded");
     assert.equal(receiver.accepted("/in").at(-1)!.error, null);
     status = 500;
-    assert.equal((await json(env, ["webhooks", "test", hook], 1)).error, "status_5xx");
+    assert.equal((await json(env, ["endpoints", "test", hook], 1)).error, "status_5xx");
     status = 204;
   });
 
@@ -69,7 +69,7 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
   });
 
   await t.step("events tail prints new events as they come", async () => {
-    await using tail = spawn("pmail", env, [
+    await using tail = spawn("pylota-webhooks", env, [
       ...["events", "tail", "--tenant", tenant, "--type", TYPE, "--since", "1h", "--count", "3", "--json"],
     ]);
     await eventually("it has begun", () => tail.output.includes(event));
@@ -82,38 +82,38 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
 
   await t.step("endpoints replay delivers again, by ids and by a window", async () => {
     const times = () => receiver.accepted("/in").filter(({ id }) => id === event).length;
-    assert.deepEqual(await json(env, ["webhooks", "replay", hook, "--event", event]), { queued: 1 });
+    assert.deepEqual(await json(env, ["endpoints", "replay", hook, "--event", event]), { queued: 1 });
     await eventually("again", () => times() === 2);
     assert.equal(
-      (await json(env, ["webhooks", "replay", hook, "--since", "1h", "--status", "succeeded"])).queued,
+      (await json(env, ["endpoints", "replay", hook, "--since", "1h", "--status", "succeeded"])).queued,
       3,
     );
     await eventually("and again", () => times() === 3);
-    assert.equal((await pmail(env, "webhooks", "replay", hook)).code, 2, "neither");
+    assert.equal((await pmail(env, "endpoints", "replay", hook)).code, 2, "neither");
     assert.equal(
-      (await pmail(env, "webhooks", "replay", hook, "--event", event, "--since", "1h")).code,
+      (await pmail(env, "endpoints", "replay", hook, "--event", event, "--since", "1h")).code,
       2,
       "both",
     );
   });
 
   await t.step("endpoints rotate makes a new secret", async () => {
-    const rotated = await json(env, ["webhooks", "rotate", hook, "--overlap-hours", "1"]);
+    const rotated = await json(env, ["endpoints", "rotate", hook, "--overlap-hours", "1"]);
     assert.notEqual(rotated.secret, receiver.secrets.get("/in"));
     const replaced = await json(env, ["endpoints", "rotate", hook]);
     assert.deepEqual(replaced.older_secret_expiries, [rotated.previous_secret_expires_at]);
     receiver.secrets.set("/in", replaced.secret);
-    assert.equal((await json(env, ["webhooks", "test", hook])).status, "succeeded");
+    assert.equal((await json(env, ["endpoints", "test", hook])).status, "succeeded");
     assert.equal(receiver.accepted("/in").at(-1)!.error, null);
   });
 
   await t.step("channels are set, shown and unset, filter a list, and explain a trace", async () => {
     const printed = async (...args: string[]) => (await pmail(env, ...args)).stdout;
-    assert.deepEqual((await json(env, ["webhooks", "update", hook, "--channels", "eu, us"])).channels, [
+    assert.deepEqual((await json(env, ["endpoints", "update", hook, "--channels", "eu, us"])).channels, [
       "eu",
       "us",
     ]);
-    assert.match(await printed("webhooks", "show", hook), /channels +eu, us/);
+    assert.match(await printed("endpoints", "show", hook), /channels +eu, us/);
     const body = { tenant, type: TYPE, data: { n: "asia" }, channels: ["asia", "jp"] };
     const { id } = (await expecting(201, api("POST", "/v1/events", body))).event;
     assert.match(await printed("events", "trace", id), /its channels: asia, jp\n.* not_matched: channels \(/);
@@ -126,31 +126,31 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
       (await json(env, ["events", "list", "--tenant", tenant, "--delivery-status", "skipped"])).data,
       [],
     );
-    assert.equal((await json(env, ["webhooks", "update", hook, "--unset", "channels"])).channels, null);
+    assert.equal((await json(env, ["endpoints", "update", hook, "--unset", "channels"])).channels, null);
   });
 
   await t.step("endpoints update changes only what it is given, and show prints it", async () => {
-    const update = (...options: string[]) => json(env, ["webhooks", "update", hook, ...options]);
+    const update = (...options: string[]) => json(env, ["endpoints", "update", hook, ...options]);
     const changed = await update("--description", "two words", "--header", "X-Team: hidden", "--pause");
     assert.deepEqual([changed.url, changed.signature_versions], [receiver.url("/in"), ["v1", "v1a"]]);
-    const { stdout } = await pmail(env, "webhooks", "show", hook);
+    const { stdout } = await pmail(env, "endpoints", "show", hook);
     assert.match(stdout, /^state +paused\nurl .+\ndescription +two words\nevents +\*\nheaders +x-team\n/im);
     const cleared = await update("--unset", "description,header", "--resume");
     assert.deepEqual([cleared.description, cleared.headers, cleared.paused_at], [null, {}, null]);
     for (const wrong of [[], ["--unset", "url"], ["--description", "x", "--unset", "description"]]) {
-      assert.equal((await pmail(env, "webhooks", "update", hook, ...wrong)).code, 2, wrong.join(" "));
+      assert.equal((await pmail(env, "endpoints", "update", hook, ...wrong)).code, 2, wrong.join(" "));
     }
   });
 
   await t.step("a secret comes from a file or a variable", async () => {
     const secret = (letter: string) => `whsec_${letter.repeat(32)}`, file = `${place.folder}/secret.txt`;
     await Deno.writeTextFile(file, `\uFEFF${secret("a")}\r\n`);
-    const rotate = ["webhooks", "rotate", hook];
+    const rotate = ["endpoints", "rotate", hook];
     assert.equal((await json(env, [...rotate, "--secret-file", file])).secret, secret("a"));
-    const rotated = await json({ ...env, PMAIL_SECRET: secret("b") }, [
+    const rotated = await json({ ...env, PYLOTA_SECRET: secret("b") }, [
       ...rotate,
       "--secret-env",
-      "PMAIL_SECRET",
+      "PYLOTA_SECRET",
     ]);
     assert.equal(rotated.secret, secret("b"));
     receiver.secrets.set("/in", rotated.secret);
@@ -161,9 +161,9 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
       ...["keys", "create", "--api", "--level", "tenant", "--tenant", tenant],
       ...["--permissions", "events:read", "--name", "reader", "--expires-in-days", "3"],
     ]);
-    const reader = { ...env, PM_API_KEY: made.secret };
+    const reader = { ...env, PYLOTA_KEY: made.secret };
     assert.equal((await json(reader, ["events", "list", "--tenant", tenant, "--type", TYPE])).data.length, 4);
-    const denied = await pmail(reader, "webhooks", "test", hook);
+    const denied = await pmail(reader, "endpoints", "test", hook);
     assert.deepEqual([denied.code, /webhooks:manage/.test(denied.stderr)], [1, true], denied.stderr);
     const next = await json(env, ["keys", "rotate", made.id, "--overlap-hours", "0"]);
     assert.equal((await pmail(reader, "events", "list", "--tenant", tenant)).code, 1, "the old one is over");
@@ -175,9 +175,9 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
   await t.step("--tenant takes the application's own id of a customer", async () => {
     await expecting(201, api("PUT", "/v1/tenants/customer_42", {}));
     const own = ["--tenant", "customer_42"];
-    const made = await json(env, ["webhooks", "create", ...own, "--url", receiver.url("/own")]);
+    const made = await json(env, ["endpoints", "create", ...own, "--url", receiver.url("/own")]);
     assert.deepEqual(
-      (await json(env, ["webhooks", "list", ...own])).data.map(({ id }: { id: string }) => id),
+      (await json(env, ["endpoints", "list", ...own])).data.map(({ id }: { id: string }) => id),
       [
         made.id,
       ],
@@ -198,7 +198,7 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
 
   await t.step("doctor beside it: well, and what is not is named with its mend", async () => {
     const before = receiver.arrivals.length;
-    const [run, ...rest] = wordsOf("pmail");
+    const [run, ...rest] = wordsOf("pylota-webhooks");
     await using doctor = spawnDeno([run!, "--preload", RESOLVER, ...rest, "doctor", "--json"], env);
     const { code, stdout } = await doctor.done();
     assert.equal(code, 0, doctor.output);
@@ -247,16 +247,16 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
   });
 
   await t.step("a service that cannot be reached, and a key that is none", async () => {
-    const away = await pmail({ ...env, PM_URL: "http://127.0.0.1:1" }, "webhooks", "list");
+    const away = await pmail({ ...env, PYLOTA_URL: "http://127.0.0.1:1" }, "endpoints", "list");
     assert.deepEqual(
       [away.code, /Cannot reach http:\/\/127.0.0.1:1/.test(away.stderr)],
       [1, true],
       away.stderr,
     );
-    const wrong = await pmail({ ...env, PM_API_KEY: "pmk_test_nonsense" }, "webhooks", "list");
+    const wrong = await pmail({ ...env, PYLOTA_KEY: "pmk_test_nonsense" }, "endpoints", "list");
     assert.deepEqual([wrong.code, wrong.stderr.includes("nonsense")], [1, false], "and it is not repeated");
-    const none = await pmail({ ...env, PM_API_KEY: "" }, "webhooks", "list");
-    assert.deepEqual([none.code, /PM_API_KEY is not set/.test(none.stderr)], [1, true]);
+    const none = await pmail({ ...env, PYLOTA_KEY: "" }, "endpoints", "list");
+    assert.deepEqual([none.code, /PYLOTA_KEY is not set/.test(none.stderr)], [1, true]);
   });
 
   await t.step("webhooks commands take an external id, and secret follows the tenant's policy", async () => {
@@ -270,18 +270,18 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
       "--external-id",
       ...named,
     ];
-    const made = await json(env, ["webhooks", "create", ...options]);
+    const made = await json(env, ["endpoints", "create", ...options]);
     assert.deepEqual(made.metadata, { query: "a=b" });
-    assert.match((await pmail(env, "webhooks", "show", "billing")).stderr, /external id with --tenant/);
-    assert.match((await pmail(env, "webhooks", "secret", made.id)).stderr, /readable_secrets/);
+    assert.match((await pmail(env, "endpoints", "show", "billing")).stderr, /external id with --tenant/);
+    assert.match((await pmail(env, "endpoints", "secret", made.id)).stderr, /readable_secrets/);
     await expecting(200, api("PATCH", "/v1/tenants/labelled", { policy: { readable_secrets: true } }));
-    assert.equal((await pmail(env, "webhooks", "secret", ...named)).stdout, `${made.secret}\n`);
-    const typo = await pmail(env, "webhooks", "show", "biling", "--tenant", "labelled");
+    assert.equal((await pmail(env, "endpoints", "secret", ...named)).stdout, `${made.secret}\n`);
+    const typo = await pmail(env, "endpoints", "show", "biling", "--tenant", "labelled");
     assert.match(typo.stderr, /the tenant "labelled" has none/);
     for (const scope of [["--tenant", "labelled"], []]) {
       const url = receiver.url("/prefixed");
       const { id } = await json(env, [
-        "webhooks",
+        "endpoints",
         "create",
         "--url",
         url,
@@ -289,7 +289,7 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
         "whk_123",
         ...scope.length > 0 ? scope : ["--all-tenants"],
       ]);
-      assert.equal((await json(env, ["webhooks", "show", "whk_123", ...scope])).id, id);
+      assert.equal((await json(env, ["endpoints", "show", "whk_123", ...scope])).id, id);
     }
   });
 });

@@ -151,18 +151,18 @@ Deno.test(
     const port = place.env.PM_PORT!;
     const key = FIRST_KEY, api = makeApi(port, key);
     const url = server.url("postgres", "carrier");
-    const env = { PM_URL: `http://127.0.0.1:${port}`, PM_API_KEY: key, PM_OUTBOX: url };
+    const env = { PYLOTA_URL: `http://127.0.0.1:${port}`, PYLOTA_KEY: key, PM_OUTBOX: url };
 
     await t.step("a wrong key or URL is said at once", async () => {
-      const wrong = await pmail({ ...env, PM_API_KEY: key.slice(0, -1) }, "relay", "--json");
+      const wrong = await pmail({ ...env, PYLOTA_KEY: key.slice(0, -1) }, "relay", "--json");
       assert.deepEqual([wrong.code, JSON.parse(wrong.stderr).error.code], [1, "unauthenticated"]);
-      const nowhere = await pmail({ ...env, PM_URL: "http://127.0.0.1:1" }, "relay", "--json");
+      const nowhere = await pmail({ ...env, PYLOTA_URL: "http://127.0.0.1:1" }, "relay", "--json");
       assert.deepEqual([nowhere.code, JSON.parse(nowhere.stderr).error.code], [1, "unreachable"]);
     });
 
     const definition = { schema: true, example: 1 };
     await expecting(201, api("PUT", "/v1/event-types/order.paid", definition));
-    await using relay = spawn("pmail", env, ["relay"]);
+    await using relay = spawn("pylota-webhooks", env, ["relay"]);
     const sent = async () => {
       const { status, body } = await api("GET", "/v1/tenants/customer_42/events");
       return status === 200 ? body.data as { id: string; sequence: number }[] : [];

@@ -12,7 +12,7 @@ Deno.test("relay: behind a proxy that allows only the batch route, events are st
         ? (batches++, asService(Response.json({ data: [{}] })))
         : new Response("<h1>No</h1>", { status }),
   );
-  const env = { PM_URL: `http://127.0.0.1:${proxy.addr.port}`, PM_API_KEY: "key" };
+  const env = { PYLOTA_URL: `http://127.0.0.1:${proxy.addr.port}`, PYLOTA_KEY: "key" };
   const remote = new RemoteService(openApi(lineWith(env), null), () => 0);
   const send = () => remote.send(["{}"], { after: null, issued: () => assert.fail("a receipt") });
   await assert.rejects(send, /status 502/, "an outage is no reason to go without receipts");

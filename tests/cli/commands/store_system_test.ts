@@ -81,7 +81,7 @@ Deno.test("rotate_master: killed half-way beside a running service, run again, a
   );
   {
     await using _service = await startService(during);
-    await using killed = spawn("pmail", during, ["secrets", "rotate-master"]);
+    await using killed = spawn("pylota-webhooks", during, ["secrets", "rotate-master"]);
     await killed.says(/endpoints, \d+ values/);
     await killed.end("SIGKILL");
     await test();

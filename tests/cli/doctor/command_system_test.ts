@@ -4,9 +4,9 @@ import { json, pmail } from "../support.ts";
 import { FIRST_KEY, makePlace, startService } from "../../e2e/process/support/process.ts";
 import { linesOf } from "../../actors/doctor/support.ts";
 
-Deno.test("doctor --api: the service checks itself; without the flag PM_URL changes only a hint", async () => {
+Deno.test("doctor --api: the service checks itself; without the flag PYLOTA_URL changes only a hint", async () => {
   await using place = await makePlace();
-  const own = `127.0.0.1:${place.env.PM_PORT}`, env = { PM_URL: `http://${own}`, PM_API_KEY: FIRST_KEY };
+  const own = `127.0.0.1:${place.env.PM_PORT}`, env = { PYLOTA_URL: `http://${own}`, PYLOTA_KEY: FIRST_KEY };
   const offline = await json({ ...env, ...place.env }, ["doctor"], 1);
   assert.match(
     linesOf(offline.findings),

@@ -20,8 +20,8 @@ Deno.test("pmail import svix: an old receiver verifies what the SDK sends to the
 
   await using place = await makePlace({ PM_ALLOWED_TARGETS: target });
   const serverUrl = `http://127.0.0.1:${place.env.PM_PORT}`;
-  const env = { PM_URL: serverUrl, PM_API_KEY: FIRST_KEY, PMAIL_SVIX_TOKEN: TOKEN };
-  const args = ["import", "svix", "--url", `${svix.url}/`, "--token-env", "PMAIL_SVIX_TOKEN"];
+  const env = { PYLOTA_URL: serverUrl, PYLOTA_KEY: FIRST_KEY, PYLOTA_SVIX_TOKEN: TOKEN };
+  const args = ["import", "svix", "--url", `${svix.url}/`, "--token-env", "PYLOTA_SVIX_TOKEN"];
   await using _service = await startService({ ...place.env, PM_SVIX_API: "on" });
   const first = await pmail(env, ...args);
   assert.equal(first.code, 0, first.stderr);
@@ -58,7 +58,7 @@ Deno.test("pmail import svix: a dry run waits at the service's rate limit, and s
     service.requests.length === 1
       ? Response.json({ error: { code: "rate_limited" } }, { status: 429, headers })
       : Response.json({ data: [], next_cursor: null }, { headers });
-  const env = { PM_URL: service.url, PM_API_KEY: TOKEN };
+  const env = { PYLOTA_URL: service.url, PYLOTA_KEY: TOKEN };
   const { code, stdout, stderr } = await pmail(
     env,
     "import",

@@ -8,7 +8,7 @@ import { MockSvix, TOKEN } from "./mock_svix.ts";
 
 Deno.test("pmail import svix: no default URL or token, no import into itself, no token in an error", async () => {
   await using svix = new MockSvix();
-  const host = { env: () => ({ PM_URL: svix.url, PM_API_KEY: TOKEN }) } as unknown as ProcessHost;
+  const host = { env: () => ({ PYLOTA_URL: svix.url, PYLOTA_KEY: TOKEN }) } as unknown as ProcessHost;
   const token = `testsk_${"hidden".repeat(6)}.eu`;
   const cases: [words: string[], message: RegExp][] = [
     [["--token", token], /--url is needed/],

@@ -75,7 +75,7 @@ export function withScene(test: (scene: Scene) => Promise<void>): () => Promise<
         scene.requests = [];
         await runImport({
           svix: new Client(url, token, { notice, timers: instantTimers() }),
-          api: openApi(lineWith({ PM_URL: server.serverUrl, PM_API_KEY: key }, notice), null),
+          api: openApi(lineWith({ PYLOTA_URL: server.serverUrl, PYLOTA_KEY: key }, notice), null),
           options,
           report,
           notice,
@@ -84,7 +84,7 @@ export function withScene(test: (scene: Scene) => Promise<void>): () => Promise<
       },
       async pmail(...words) {
         const command = endpointCommands.find(({ name }) => name === words.slice(0, 2).join(" "))!;
-        const host = { env: () => ({ PM_URL: server.serverUrl, PM_API_KEY: api.token }) };
+        const host = { env: () => ({ PYLOTA_URL: server.serverUrl, PYLOTA_KEY: api.token }) };
         try {
           const { values, args } = readLine(command, words.slice(2));
           const line = new Line(values, args, host as unknown as ProcessHost);

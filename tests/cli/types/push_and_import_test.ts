@@ -9,7 +9,9 @@ import { listen, succeeded, type SvixApi, withSvixApi } from "../../routes/svix/
 
 async function push(api: SvixApi, file: object): Promise<Json> {
   await using server = listen(api);
-  const host = { env: () => ({ PM_URL: server.serverUrl, PM_API_KEY: api.token }) } as unknown as ProcessHost;
+  const host = {
+    env: () => ({ PYLOTA_URL: server.serverUrl, PYLOTA_KEY: api.token }),
+  } as unknown as ProcessHost;
   let result: Json;
   await inFolder(async (folder) => {
     await Deno.writeTextFile(`${folder}/types.json`, JSON.stringify(file));

@@ -90,7 +90,7 @@ def receive(event: WebhookEvent) -> None:
 Deno.test("types push: a file's types are registered, and what is wrong is said before anything changes", async (t) => {
   await using place = await makePlace();
   await using _service = await startService(place.env);
-  const env = { ...place.env, PM_URL: `http://127.0.0.1:${place.env.PM_PORT}`, PM_API_KEY: FIRST_KEY };
+  const env = { ...place.env, PYLOTA_URL: `http://127.0.0.1:${place.env.PM_PORT}`, PYLOTA_KEY: FIRST_KEY };
   const api = makeApi(place.env.PM_PORT!, FIRST_KEY), file = `${place.folder}/types.json`;
   const write = (types: unknown) => Deno.writeTextFile(file, JSON.stringify(types));
   const { id } = await expecting(201, api("PUT", "/v1/tenants/customer_42", { name: "Customer" }));
@@ -166,7 +166,7 @@ webhooks:
 
   await t.step("a tenant's key pushes to its own tenant", async () => {
     await write({ "order.own": { schema: true, example: 1 } });
-    const own = { ...env, PM_API_KEY: await makeTenantKey(api, id) };
+    const own = { ...env, PYLOTA_KEY: await makeTenantKey(api, id) };
     assert.deepEqual((await json(own, ["types", "push", file])).new, ["order.own"]);
     const again = await json(own, ["types", "push", file, "--tenant", "customer_42"]);
     assert.deepEqual(again.unchanged, ["order.own"]);

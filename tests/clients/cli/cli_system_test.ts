@@ -181,7 +181,7 @@ Deno.test("cli: both commands listen in a payload version, and forward an event'
     `listen 127.0.0.1:${receiver.addr.port} --url ${origin} --key ${key} --tenant customer_42 --payload-version v1`
       .split(" ");
   await using customers = start(Deno.execPath(), ["run", "-A", COMMAND, ...args], place.folder).process;
-  await using operators = spawn("pmail", {}, args);
+  await using operators = spawn("pylota-webhooks", {}, args);
   await Promise.all([customers, operators].map(listens));
   const extras = { headers: { "X-Shop": "7" }, versions: { v1: "old" } };
   await call("POST", "/v1/events", { tenant: "customer_42", type: "order.paid", data: "new", ...extras });
@@ -209,7 +209,7 @@ Deno.test("cli: --source forwards the provider's bytes and headers, and a resend
   const bodies = [Buffer.from('\ufeff{ "a": 1.50 }\r\n'), Buffer.from([0xff, 0, 0xe9])];
   const sign = (secret: string, time: string, body: Buffer): string =>
     createHmac("sha256", secret).update(`${time}.`).update(body).digest("hex");
-  for (const program of [["node", COMMAND], commandOf("pmail")]) {
+  for (const program of [["node", COMMAND], commandOf("pylota-webhooks")]) {
     const got: { headers: Record<string, string>; body: Buffer }[] = [];
     await using handler = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {
       got.push({ headers: Object.fromEntries(request.headers), body: Buffer.from(await request.bytes()) });
@@ -260,7 +260,7 @@ Deno.test("cli: --replay sends past events and keeps listening, and a dropped re
   };
   const first = await post("a,1");
   await post("b");
-  for (const [i, program] of [["node", COMMAND], commandOf("pmail")].entries()) {
+  for (const [i, program] of [["node", COMMAND], commandOf("pylota-webhooks")].entries()) {
     const got: string[] = [], tokens = new Set<string | null>();
     await using handler = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {
       tokens.add(request.headers.get("x-token"));

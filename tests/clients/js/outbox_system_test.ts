@@ -96,7 +96,7 @@ test("an invalid event or client is a TypeError that leaves the transaction usab
 
 test("with types, events() fails for an event that production would reject", async (db) => {
   const types = { "order.paid": { schema: { properties: { order_id: { minimum: 1 } } } } };
-  const outbox = new Outbox(db, { types, command: commandOf("pmail") });
+  const outbox = new Outbox(db, { types, command: commandOf("pylota-webhooks") });
   const valid = [EVENT, { ...EVENT, tenant: "ten_01K6H0Q2V9ZC3M5N7P9R1S3T5V" }];
   await outbox.install();
   await db.query("begin");
@@ -150,7 +150,10 @@ test("a service delivers the event, and the kit then leaves that database alone"
   await emit(db, { ...EVENT, data: { tags: new Set(["new"]) } });
   await db.query("commit");
   {
-    await using service = await startService({ command: commandOf("pmail"), env: { PM_OUTBOX: url } });
+    await using service = await startService({
+      command: commandOf("pylota-webhooks"),
+      env: { PM_OUTBOX: url },
+    });
     assert.deepEqual((await service.waitFor("order.paid", { timeoutMs: 30_000 })).data, { tags: ["new"] });
     await eventually("the relay keeps its copy", copies);
   }

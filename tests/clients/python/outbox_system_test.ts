@@ -23,7 +23,11 @@ for (const rules of ["Emit", "Kit"]) {
       await Deno.writeTextFile(`${folder}/2.sql`, await releasedSql(VERSION_2_RELEASE));
       await runCommands(`python tests/clients/python/outbox_rules.py ${rules}`, {
         cwd: ROOT,
-        env: { ...envFor(shop.url), RELEASED_OUTBOXES: folder, COMMAND: JSON.stringify(commandOf("pmail")) },
+        env: {
+          ...envFor(shop.url),
+          RELEASED_OUTBOXES: folder,
+          COMMAND: JSON.stringify(commandOf("pylota-webhooks")),
+        },
       });
     });
   });

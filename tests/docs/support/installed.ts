@@ -6,7 +6,7 @@ import { commandOf } from "../../e2e/process/support/process.ts";
 export async function pathWithCommand(folder: string): Promise<string> {
   const bin = join(folder, "bin");
   await Deno.mkdir(bin);
-  const words = commandOf("pmail").map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(" ");
+  const words = commandOf("pylota-webhooks").map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(" ");
   for (const name of ["pylota-webhooks", "pmail"]) {
     await Deno.writeTextFile(
       join(bin, name),

@@ -11,7 +11,7 @@ export async function findRepairs(instances: readonly Instance[]): Promise<strin
   const { env, runtime } = instances[0]!;
   try {
     const args = ["doctor", "--deep", "--dry-run", "--json", "--skip", "dns,endpoints,smtp"];
-    const { stdout, stderr } = await run("pmail", env, args, { runtime });
+    const { stdout, stderr } = await run("pylota-webhooks", env, args, { runtime });
     const { deep } = JSON.parse(stdout || "{}");
     if (deep?.dropped !== 0) problems.push(`doctor --deep says: ${JSON.stringify(deep) ?? stdout + stderr}`);
   } catch (error) {

@@ -40,7 +40,7 @@ test("black_box: a key made before the first start opens it, one made beside it 
 
 test("black_box: pylota-webhooks prints one JSON object alone, and exits 2 for a wrong command line", async (makePlace) => {
   await using place = await makePlace();
-  const { code, stdout, stderr } = await run("pmail", place.env, [
+  const { code, stdout, stderr } = await run("pylota-webhooks", place.env, [
     "keys",
     "create",
     "--level",
@@ -61,7 +61,7 @@ test("black_box: pylota-webhooks prints one JSON object alone, and exits 2 for a
       "red",
     ]]
   ) {
-    assert.equal((await run("pmail", place.env, args)).code, 2, args.join(" "));
+    assert.equal((await run("pylota-webhooks", place.env, args)).code, 2, args.join(" "));
   }
 });
 

@@ -24,8 +24,10 @@ async function startSite(stack: AsyncDisposableStack, secrets: Env, database: st
   const call = makeApi(env.PM_PORT!, FIRST_KEY);
   await expecting(201, call("PUT", "/v1/event-types/order.paid", {}));
   await expecting(201, call("POST", "/v1/webhooks", { url: receiver.url("/"), events: ["order.paid"] }));
-  const client = { PM_URL: `http://127.0.0.1:${env.PM_PORT}`, PM_API_KEY: FIRST_KEY };
-  const relay = isRemote ? stack.use(spawn("pmail", { ...client, PM_OUTBOX: database }, ["relay"])) : service;
+  const client = { PYLOTA_URL: `http://127.0.0.1:${env.PM_PORT}`, PYLOTA_KEY: FIRST_KEY };
+  const relay = isRemote
+    ? stack.use(spawn("pylota-webhooks", { ...client, PM_OUTBOX: database }, ["relay"]))
+    : service;
   const notes = (): string[] => receiver.arrivals.map(({ body }) => JSON.parse(body).data.note).sort();
   return { env, folder, client, relay, notes };
 }

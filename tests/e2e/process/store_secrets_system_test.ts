@@ -47,7 +47,7 @@ Deno.test("store secrets: pylota-webhooks without the secrets of a production st
   const env = onPlatform(place), secret = () => Buffer.from(realRandom.bytes(32)).toString("base64");
   const secrets = { PM_MASTER_KEY: secret(), PM_KEY_PEPPER: secret(), PM_HASH_KEY: secret() };
   await platformKey({ ...env, ...secrets, PM_ENV: "production" });
-  const { code, stderr } = await run("pmail", env, ["keys", "create", "--level", "platform"]);
+  const { code, stderr } = await run("pylota-webhooks", env, ["keys", "create", "--level", "platform"]);
   assert.equal(code, 1);
   assert.match(
     stderr,

@@ -11,7 +11,7 @@ import { eventually, PATIENCE_MS, runProgram } from "../../support/within.ts";
 const KIT = new URL("../../../clients/js/testing.js", import.meta.url).href;
 /** Each would stop the start if the service inherited it. */
 const DEVELOPERS_OWN = { PM_ENV: "production", PM_STORE: "/dev/null/pm.db", PM_MASTER_KEY: "short" };
-const command = commandOf("pmail"), timeoutMs = PATIENCE_MS;
+const command = commandOf("pylota-webhooks"), timeoutMs = PATIENCE_MS;
 
 const isClosed = (url: string): Promise<boolean> =>
   fetch(url, { method: "HEAD" }).then(() => false, () => true);

@@ -60,14 +60,14 @@ async function keepVersion(path: string, release: string): Promise<void> {
 async function checkRefused(env: Env, release: string): Promise<void> {
   const refusal = new RegExp(`release ${release} is running on it.*Stop every instance`);
   for (const args of [["serve"], ["keys", "create", "--level", "platform", "--name", "second"]]) {
-    const { code, stderr } = await run("pmail", { ...env, PM_PORT: String(freePort()) }, args, {
+    const { code, stderr } = await run("pylota-webhooks", { ...env, PM_PORT: String(freePort()) }, args, {
       runtime: "node",
     });
     assert.match(stderr, refusal);
     assert.equal(code, 1);
   }
   const dryRun = ["doctor", "--deep", "--dry-run", "--skip", "dns,endpoints,smtp"];
-  const { stdout } = await run("pmail", env, dryRun, { runtime: "node" });
+  const { stdout } = await run("pylota-webhooks", env, dryRun, { runtime: "node" });
   assert.match(stdout, /dropped deliveries: none found/);
 }
 

@@ -6,9 +6,14 @@ import { mintKey } from "../../../lib/api_key_text.ts";
 import { notesOf } from "../../../lib/settings/config.ts";
 import { ConfigError } from "../../../lib/settings/config_error.ts";
 import { consoleUrlOf } from "../../../lib/settings/public_url.ts";
-import { VARIABLE_NAMES } from "../../../lib/settings/known_variables.ts";
+import { NO_TLS_CHECK_NAME, PROXY_NAMES, VARIABLE_NAMES } from "../../../lib/settings/known_variables.ts";
 import { realRandom } from "../../../lib/runtime/ports.ts";
-import { ENV_NAMES } from "../../../runtimes/deno/environment.ts";
+import {
+  DEPLOY_APP_NAME,
+  DEPLOY_NAME,
+  DEPLOY_ORG_NAME,
+  TOKEN_NAMES,
+} from "../../../runtimes/deno/environment.ts";
 import { storage } from "../../../runtimes/deno/store/storage.ts";
 import { parseConfig } from "../../support/settings.ts";
 
@@ -167,21 +172,6 @@ Deno.test("config: what is malformed is refused with the variable's name and wha
   assert.deepEqual(faultsOf({ HTTPS_PROXY: "http://p" }), [], "undici follows no proxy variable");
 });
 
-Deno.test("config: the store's former name goes on working, and messages name the variable that is set", () => {
-  assert.equal(parseConfig({ PM_KV_PATH: "./a.db" }).store, "./a.db");
-  assert.equal(parseConfig({ PM_STORE: "./a.db", PM_KV_PATH: "./a.db" }).store, "./a.db");
-  assert.equal(parseConfig({ PM_STORE: "./a.db", PM_KV_PATH: "" }).store, "./a.db");
-  assert.match(faultsOf({ PM_KV_PATH: "https://" }).join(), /^PM_KV_PATH must be a URL/);
-  assert.match(
-    faultsOf({ ...PRODUCTION, PM_KV_PATH: ":memory:" }).join(),
-    /^PM_KV_PATH must not be :memory:/,
-  );
-  assert.match(
-    faultsOf({ PM_STORE: "./a.db", PM_KV_PATH: "./b.db" }).join(),
-    /^PM_KV_PATH must not name another store than PM_STORE.*unset PM_KV_PATH\.$/,
-  );
-});
-
 Deno.test("config: production refuses what opens the guard or loses data, with the way out", () => {
   const cases: [Record<string, string>, RegExp][] = [
     [{ PM_ALLOWED_TARGETS: "127.0.0.1:9000" }, /^PM_ALLOWED_TARGETS must not be set in production.*Unset it/],
@@ -239,21 +229,22 @@ Deno.test("config: .env.example lists exactly the known variables, each with a l
     assert.match(lines[i - 1]!, /^# .{10,}/, name);
     env[name] = value!;
   });
-  const names = VARIABLE_NAMES.filter((name) => !["PM_KV_PATH", "PM_URL", "PM_API_KEY"].includes(name)); // former names
-  assert.deepEqual(Object.keys(env).sort(), names.sort());
+  assert.deepEqual(Object.keys(env).sort(), VARIABLE_NAMES.toSorted());
   assert.deepEqual(faultsOf(env), []);
-  for (const name of VARIABLE_NAMES) assert.ok(ENV_NAMES.includes(name));
 });
 
 Deno.test("config: each task that reads the settings may read exactly the variables that are read", () => {
-  const wanted = new Set(ENV_NAMES.map((name) => name.replace(/^(PM|PYLOTA_).*/, "$1*")));
+  const tokens = TOKEN_NAMES.flatMap((name) => [name, `${name}_FILE`]);
+  const ofDeploy = [DEPLOY_NAME, DEPLOY_APP_NAME, DEPLOY_ORG_NAME];
+  const read = [...VARIABLE_NAMES, ...tokens, ...ofDeploy, NO_TLS_CHECK_NAME, ...PROXY_NAMES];
+  const wanted = new Set(read.map((name) => name.replace(/^(PM|PYLOTA_).*/, "$1*")));
   wanted.add("pm*").add("\uFEFF*"); // near misses, and a name behind a byte order mark
   // pg asks for two of its own.
   const ofPackages = ["USER", "USERNAME"];
   const { env, ...rest } = project.permissions.service;
   assert.deepEqual(env.allow.filter((name) => !ofPackages.includes(name)).sort(), [...wanted].sort());
   assert.deepEqual(rest, { net: true, read: true, write: true, sys: ["statfs", "networkInterfaces"] });
-  for (const task of ["start", "dev", "pylota-webhooks", "pmail", "compile"] as const) {
+  for (const task of ["start", "dev", "pylota-webhooks", "compile"] as const) {
     assert.match(project.tasks[task], / -P=service /, task);
     assert.doesNotMatch(project.tasks[task], /--allow-| -A /, task);
   }

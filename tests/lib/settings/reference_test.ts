@@ -11,7 +11,7 @@ const SETTINGS = GROUPS.flatMap(settingsOf);
 Deno.test("settings reference: every variable is described once", () => {
   assert.deepEqual(
     SETTINGS.map(({ name }) => name).sort(),
-    VARIABLE_NAMES.filter((name) => !["PM_URL", "PM_API_KEY"].includes(name)).sort(),
+    VARIABLE_NAMES.toSorted(),
   );
 });
 

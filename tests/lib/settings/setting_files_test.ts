@@ -107,9 +107,9 @@ Deno.test("NAME_FILE: a fault is named, without the secret and without advice to
 Deno.test("NAME_FILE: a command and the service each read only the files that they use", async () => {
   await using place = await makePlace();
   const absent = `${place.folder}/absent`;
-  const env = { PM_API_KEY_FILE: fileWith(place, "pmk_x\n"), PM_MASTER_KEY_FILE: absent };
+  const env = { PYLOTA_KEY_FILE: fileWith(place, "pmk_x\n"), PM_MASTER_KEY_FILE: absent };
   const line = new Line({}, [], { ...denoHost(), env: () => env });
-  assert.equal(line.env.PM_API_KEY, "pmk_x");
+  assert.equal(line.env.PYLOTA_KEY, "pmk_x");
   assert.throws(() => line.env.PM_MASTER_KEY, /does not exist/);
-  assert.deepEqual(parseConfig({ PM_API_KEY_FILE: absent }).warnings, []);
+  assert.deepEqual(parseConfig({ PYLOTA_KEY_FILE: absent }).warnings, []);
 });

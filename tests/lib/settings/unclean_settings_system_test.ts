@@ -10,7 +10,7 @@ Deno.test("the tasks refuse a misspelt name, also behind a byte order mark in De
     assert.equal(started.code, 1);
     assert.match(started.stderr, /PM_STOER is not a variable of this service; did you mean PM_STORE\?/);
     await writeFile(`${folder}/.env`, "\uFEFFPM_LOGS=off\r\n");
-    const [command, ...words] = wordsOf("pmail");
+    const [command, ...words] = wordsOf("pylota-webhooks");
     await using doctor = spawnDeno([command!, `--env-file=${folder}/.env`, ...words, "doctor"], {
       PM_STORE: `${folder}/pm.db`,
     });
@@ -20,20 +20,25 @@ Deno.test("the tasks refuse a misspelt name, also behind a byte order mark in De
       `${folder}/.env`,
     ]);
     assert.match(withFile.stderr, /did you mean PM_LOG\?/);
-    assert.match((await run("pmail", { PM_ULR: "x" }, ["webhooks", "list"])).stderr, /did you mean PM_URL\?/);
+    assert.match(
+      (await run("pylota-webhooks", { PM_URL: "x" }, ["endpoints", "list"])).stderr,
+      /did you mean PYLOTA_URL\?/,
+    );
     assert.deepEqual(await readdir(folder), [".env"]);
   }));
 
-Deno.test("a task starts beside another program's name, and on a store that has a CR in its name", () =>
+Deno.test("the service starts on no store while a name is unknown, or Deno's permissions could hide one", () =>
   inFolder(async (folder) => {
-    const PM_STORE = `${folder}/pm.db\r`;
-    await writeFile(PM_STORE, "");
-    await using service = spawn("start", { PM_STORE, PM_PORT: "0\r", PM_TEAM: "x" }, [], { runtime: "deno" });
-    await portOf(service);
-    const { stderr } = await service.end("SIGTERM");
-    assert.match(stderr, /PM_TEAM is ignored/);
-    assert.match(stderr, /PM_STORE has a carriage return.*pm\.db\\r" exists/);
-    assert.ok(!(await readdir(folder)).includes("pm.db"));
+    const env = { PM_STORE: `${folder}/pm.db`, PM_PORT: "0" };
+    const unknown = await run("start", { ...env, PM_TEAM: "x" }, [], { runtime: "deno" });
+    assert.equal(unknown.code, 1);
+    assert.match(unknown.stderr, /PM_TEAM is not a variable of this service/);
+    const narrow = ["--allow-net", "--allow-read", "--allow-write", "--allow-env=PM_*"];
+    await using hidden = spawnDeno(["run", ...narrow, "main.ts"], env);
+    const { code, stderr } = await hidden.done();
+    assert.equal(code, 1);
+    assert.match(stderr, /do not allow listing the environment.*--ignore-env/);
+    assert.deepEqual(await readdir(folder), []);
   }));
 
 Deno.test("the start that creates the store's file logs its absolute path, and no later one", () =>
@@ -54,10 +59,13 @@ Deno.test("a command refuses a misread store, path or key by its cause, creates 
       [["restore", file, "--to", `${folder}/$DATA/pm.db`], /--to has a variable that was not expanded/],
       [["backup", url], /FILE has the unknown scheme/],
       [["store", "copy", url], /takes no argument/],
-      [["webhooks", "list"], /PM_API_KEY has a # comment/],
+      [["endpoints", "list"], /PYLOTA_KEY has a # comment/],
     ];
     for (const [args, cause] of table) {
-      const { code, stderr } = await run("pmail", { PM_STORE: file, PM_API_KEY: "hunter2 # ours\r" }, args);
+      const { code, stderr } = await run("pylota-webhooks", {
+        PM_STORE: file,
+        PYLOTA_KEY: "hunter2 # ours\r",
+      }, args);
       assert.notEqual(code, 0);
       assert.match(stderr, cause);
       assert.doesNotMatch(stderr, /hunter2/);

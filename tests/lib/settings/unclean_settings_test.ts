@@ -5,18 +5,18 @@ import { Buffer } from "node:buffer";
 import { type Hosting, parseSettings } from "../../../lib/settings/config.ts";
 import { ConfigError } from "../../../lib/settings/config_error.ts";
 import { locateStore } from "../../../lib/settings/store_location.ts";
+import { refuseMisspeltNames } from "../../../lib/settings/variable_names.ts";
 import { hosting } from "../../../runtimes/deno/config.ts";
 
 type Env = Record<string, string>;
 
 /** A host on which exactly these files exist. */
-const hostWith = (existing: readonly string[], tolerant = false): Hosting => ({
+const hostWith = (existing: readonly string[]): Hosting => ({
   ...hosting,
   storage: {
     ...hosting.storage,
     files: { ...hosting.storage.files!, isFile: (path) => existing.includes(path) },
   },
-  toleratesName: () => tolerant,
 });
 
 const parse = (env: Env, ...existing: string[]) => parseSettings(env, hostWith(existing));
@@ -51,7 +51,7 @@ Deno.test("store: a value that is no ordinary path is refused with its cause, an
     [/ends with "[;,]"/, ["/dir/pm.db;", "pm.db,"]],
     [/carriage return/, ["./pm.db\r"]],
     [/line feed/, ["./pm.db\n"]],
-    [/line break/, ["./pm.db\nPM_API_KEY=hunter2"]],
+    [/line break/, ["./pm.db\nPYLOTA_KEY=hunter2"]],
     [/byte order mark/, ["\uFEFF./pm.db"]],
     [/a space/, [" ./pm.db", "./pm.db ", "./pm.db\u00A0", "./pm.db\t"]],
     [/invisible/, ["./pm\u200B.db"]],
@@ -71,13 +71,11 @@ Deno.test("store: a value that is no ordinary path is refused with its cause, an
     [/names a folder/, ["./data/"]],
     [/only white space or a CR/, ["\r", " "]],
   ];
-  for (const name of ["PM_STORE", "PM_KV_PATH"]) {
-    for (const [cause, values] of table) {
-      for (const value of values) {
-        const message = refusal({ [name]: value });
-        assert.ok(message.startsWith(`${name} `), message);
-        assert.match(message, cause, JSON.stringify(value));
-      }
+  for (const [cause, values] of table) {
+    for (const value of values) {
+      const message = refusal({ PM_STORE: value });
+      assert.ok(message.startsWith("PM_STORE "), message);
+      assert.match(message, cause, JSON.stringify(value));
     }
   }
 });
@@ -101,7 +99,7 @@ Deno.test("store: ordinary paths are taken as they are", () => {
   }
 });
 
-Deno.test("store: a Windows path is taken on Windows, and elsewhere only if that file exists", () => {
+Deno.test("store: a Windows path is taken only on Windows", () => {
   const paths = [
     "C:\\Users\\PROGRA~1\\O'Neil\\pm.db",
     "C:/data/pm.db",
@@ -112,25 +110,18 @@ Deno.test("store: a Windows path is taken on Windows, and elsewhere only if that
   for (const path of paths) {
     assert.deepEqual(locateStore(path, hostWith([]).storage, "\\"), { store: path });
     assert.match(locateStore(path, hostWith([]).storage, "/").fault!, /Windows path/);
-    assert.equal(locateStore(path, hostWith([path]).storage, "/").store, path);
   }
 });
 
 Deno.test("names: an unknown one with a PostgreSQL URL is refused instead of starting on a new file", () => {
   for (const name of ["PM_DATABASE_URL", "PM_DB"]) {
-    const env = { [name]: DATABASE };
-    for (const tolerant of [true, false]) {
-      assert.match(refusal(env, hostWith([], tolerant)), /did you mean PM_STORE\?$/);
-    }
-    assert.match(parseSettings(env, hostWith(["./data/pm.db"], true)).warnings.join(), /is ignored/);
-    assert.equal(parseSettings({ ...env, PM_STORE: "a.db" }, hostWith([], true)).store, "a.db");
+    assert.match(refusal({ [name]: DATABASE }), /did you mean PM_STORE\?$/);
   }
 });
 
 Deno.test("store: white space around a URL or an existing file is dropped", () => {
   assert.equal(parse({ PM_STORE: ` ${DATABASE}\r` }).store, DATABASE);
   assert.equal(parse({ PM_STORE: "./pm.db\r" }, "./pm.db").store, "./pm.db");
-  assert.equal(parse({ PM_STORE: "\r", PM_KV_PATH: "./old.db" }).store, "./old.db");
 });
 
 Deno.test("store: an empty value means the default, with a warning if that is new", () => {
@@ -140,19 +131,15 @@ Deno.test("store: an empty value means the default, with a warning if that is ne
   assert.deepEqual(warnings, ["PM_STORE is empty, so the store is a new file at ./data/pm.db."]);
 });
 
-Deno.test("store: a file that a release created under a misread name is not abandoned", () => {
+Deno.test("store: the refusal of a misread name says if a file exists under it, so that its data is not abandoned", () => {
   for (
     const path of ["./pm.db\r", '"./pm.db"', "~/pm.db", "sqlite:///pm.db", "\r", KEY_VAULT, "DB_URL", "a.db;"]
   ) {
-    const { store, warnings } = parse({ PM_STORE: path }, path, "./pm.db");
-    assert.equal(store, path);
-    assert.match(warnings.join(), /^PM_STORE .* The store file ".+" exists .* move the file/);
+    const message = refusal({ PM_STORE: path }, hostWith([path, "./pm.db"]));
+    assert.match(message, /^PM_STORE .* A store file exists under this very name\. .* move it/);
   }
   const quoted = `"${DATABASE}"`;
-  assert.match(
-    refusal({ PM_STORE: quoted }, hostWith([quoted])),
-    /has quotes.* under ".*postgres:…".* move it/,
-  );
+  assert.match(refusal({ PM_STORE: quoted }, hostWith([quoted])), /has quotes.* exists under this very name/);
 });
 
 Deno.test("values: a CR, a byte order mark, quotes and spaces change nothing, and no secret", () => {
@@ -222,7 +209,12 @@ Deno.test("names: what a runtime's own --env-file makes of a byte order mark is 
 });
 
 Deno.test("values: lines that were read as one are refused, and no later secret is shown", () => {
-  const first = { PM_STORE: "./pm.db", PM_OUTBOX: DATABASE, PM_URL: "http://a", PM_ALLOWED_TARGETS: "a:1" };
+  const first = {
+    PM_STORE: "./pm.db",
+    PM_OUTBOX: DATABASE,
+    PYLOTA_URL: "http://a",
+    PM_ALLOWED_TARGETS: "a:1",
+  };
   for (const [name, value] of Object.entries(first)) {
     // A shell keeps each CR. The runtimes drop it.
     for (const end of ["\r", ""]) {
@@ -232,11 +224,11 @@ Deno.test("values: lines that were read as one are refused, and no later secret 
   }
 });
 
-Deno.test("names: a misspelt one is refused on every host, and another program's stops no start that worked", () => {
-  const tolerant = hostWith([], true);
+Deno.test("names: a misspelt one is always refused, an unknown one by the service, and Kubernetes' and PM2's never", () => {
   const misspelt = {
     PM_STOER: "PM_STORE",
     PM_STORE_URL: "PM_STORE",
+    PM_KV_PATH: "PM_STORE",
     PM_store: "PM_STORE",
     pm_store: "PM_STORE",
     PMSTORE: "PM_STORE",
@@ -244,10 +236,8 @@ Deno.test("names: a misspelt one is refused on every host, and another program's
     PM_TRUSTED_PROXYS: "PM_TRUSTED_PROXIES",
   };
   for (const [name, meant] of Object.entries(misspelt)) {
-    assert.match(
-      refusal({ [name]: "hunter2" }, tolerant),
-      new RegExp(`^${name} .* did you mean ${meant}\\?$`),
-    );
+    assert.match(refusal({ [name]: "hunter2" }), new RegExp(`^${name} .* did you mean ${meant}\\?$`));
+    assert.throws(() => refuseMisspeltNames({ [name]: "x" }), ConfigError);
   }
   const ofOthers = {
     PM_SERVICE_HOST: "10.0.0.1",
@@ -260,10 +250,11 @@ Deno.test("names: a misspelt one is refused on every host, and another program's
     pm_cwd: "/x",
   };
   assert.deepEqual(parse(ofOthers), parse({}));
-  assert.deepEqual(parseSettings({ PM_HOME: "/x", pm_port: "1" }, tolerant).warnings, [
-    "PM_HOME is ignored: it is not a variable of this service.",
+  assert.deepEqual(parse({ pm_port: "1" }).warnings, [
     "pm_port is not a variable of this service; did you mean PM_PORT?",
   ]);
-  assert.equal(parseSettings({ PM_STORE: "a.db", PM_STORAGE_URL: "x" }, tolerant).store, "a.db");
+  // The systemd unit sets PM_STORE by itself.
+  assert.match(refusal({ PM_STORE: "a.db", PM_KV_PATH: "b.db" }), /^PM_KV_PATH .* did you mean PM_STORE/);
+  assert.doesNotThrow(() => refuseMisspeltNames({ PM_HOME: "/x" }));
   assert.match(refusal({ PM_HOME: "/x" }), /^PM_HOME is not a variable/);
 });

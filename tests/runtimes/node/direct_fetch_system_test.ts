@@ -85,11 +85,6 @@ Deno.test(
     const address = `localhost:${server.addr.port}`, trusting = { NODE_EXTRA_CA_CERTS: trusted };
     await assertAsFetch(`https://${address}`, /certificate/);
     await assertAsFetch(`https://${address}`, /Zoë/, trusting);
-    await assertAsFetch("", /credentials/, {
-      ...trusting,
-      PM_URL: `https://a:b@${address}`,
-      PM_API_KEY: "key",
-    });
   },
 );
 

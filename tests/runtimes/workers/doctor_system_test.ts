@@ -9,7 +9,7 @@ import { onWorkers, platform, spawnOnWorkers, startOnWorkers } from "./support/s
 import { lineWith } from "../../support/command_line.ts";
 
 async function examine({ PM_PORT }: Env, ...skip: string[]): Promise<string> {
-  const env = { PM_URL: `http://127.0.0.1:${PM_PORT}`, PM_API_KEY: FIRST_KEY };
+  const env = { PYLOTA_URL: `http://127.0.0.1:${PM_PORT}`, PYLOTA_KEY: FIRST_KEY };
   return linesOf(await examineOverApi(lineWith(env), new Set(skip)));
 }
 

@@ -10,7 +10,6 @@ const settingsOf = (env) =>
 Deno.test("workers: each setting that cannot be kept is refused by its name, with the other faults", () => {
   const REFUSED = {
     PM_STORE: "postgres://app:hunter2@db.example.com/pylota",
-    PM_KV_PATH: "./data/pm.db",
     PM_OUTBOX: "postgres://app:hunter2@db.example.com/shop",
     PM_ALLOWED_NETWORKS: "10.0.0.0/8",
     PM_INTERNAL_TARGETS: "n8n:5678",
@@ -23,6 +22,7 @@ Deno.test("workers: each setting that cannot be kept is refused by its name, wit
   });
   assert.throws(() => settingsOf({ PM_SMTP_URL: "smtp://mail.example.com:25" }), /PM_SMTP_URL .* port 25/);
   assert.throws(() => settingsOf({ PM_SMTP_URL: "smtp://mail.example.com?ca=ca.pem" }), /PM_SMTP_URL .* ca /);
+  assert.throws(() => settingsOf({ PM_KV_PATH: "./data/pm.db" }), /PM_KV_PATH is not a variable/);
   assert.throws(() => settingsOf({ PM_ENV: "production" }), /PM_MASTER_KEY must be set/);
 });
 

@@ -58,7 +58,7 @@ Deno.test(
         `import { run } from "${import.meta.resolve("../../e2e/process/support/process.ts")}";
       Deno.test("version", async () => {
         for (const launch of [{}, { runtime: "deno" }]) {
-          Deno.writeTextFileSync("${folder}/said", (await run("pmail", {}, ["--version", "--json"], launch)).stdout, { append: true });
+          Deno.writeTextFileSync("${folder}/said", (await run("pylota-webhooks", {}, ["--version", "--json"], launch)).stdout, { append: true });
         }
       });`,
       );

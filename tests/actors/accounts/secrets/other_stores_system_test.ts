@@ -18,7 +18,7 @@ async function checkTrial(store: Env): Promise<void> {
   const { code, stderr } = await run("start", { ...env, ...SECRETS }, []);
   assert.equal(code, 1);
   assert.match(stderr, /The store itself has the right values.*pylota-webhooks secrets export/);
-  const exported = JSON.parse((await run("pmail", env, ["secrets", "export", "--json"])).stdout);
+  const exported = JSON.parse((await run("pylota-webhooks", env, ["secrets", "export", "--json"])).stdout);
   assert.match(await platformKey({ ...env, ...exported, PM_ENV: "production" }), /^pmk_live_/);
 }
 

@@ -11,10 +11,10 @@ Deno.test("pmail: with catch-up off the backlog waits, show says so, and endpoin
   await using receiver = startReceiver(() => status);
   await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target, PM_RETRY_SCHEDULE: "1h" });
   await using _service = await startService({ ...place.env, PM_RETRY_SCALE: "1" });
-  const env = { ...place.env, PM_URL: `http://127.0.0.1:${place.env.PM_PORT}`, PM_API_KEY: FIRST_KEY };
+  const env = { ...place.env, PYLOTA_URL: `http://127.0.0.1:${place.env.PM_PORT}`, PYLOTA_KEY: FIRST_KEY };
   const api = makeApi(place.env.PM_PORT!, FIRST_KEY), tenant = await makeTenant(api, "acme");
   const create = [
-    "webhooks",
+    "endpoints",
     "create",
     "--tenant",
     tenant,
@@ -34,11 +34,11 @@ Deno.test("pmail: with catch-up off the backlog waits, show says so, and endpoin
   await send();
   await eventually("it has recovered", async () => (await read()).consecutive_failures === 0);
   assert.match(
-    (await pmail(env, "webhooks", "show", id)).stdout,
+    (await pmail(env, "endpoints", "show", id)).stdout,
     /catch-up +off\n.*waiting +5\nin backoff +5\ndue +0\nnext attempt +20.*time left +unknown\n.*counted at +20/s,
   );
 
-  assert.match((await pmail(env, "webhooks", "retry", id)).stdout, /^retrying 5 /);
+  assert.match((await pmail(env, "endpoints", "retry", id)).stdout, /^retrying 5 /);
   await eventually("nothing waits", async () => (await read()).backlog.waiting === 0);
   assert.equal(receiver.accepted("/in").length, 6);
 });

@@ -19,7 +19,7 @@ Deno.test("commands: a Svix receiver gets the payload's bytes through pylota-web
     return new Response(null, { status: 204 });
   });
   const local = `http://127.0.0.1:${receiver.addr.port}`;
-  await using listener = spawn("pmail", {}, [
+  await using listener = spawn("pylota-webhooks", {}, [
     "listen",
     "--secret",
     SECRET,
@@ -32,13 +32,13 @@ Deno.test("commands: a Svix receiver gets the payload's bytes through pylota-web
   await using place = await makePlace({ PM_ALLOWED_TARGETS: target });
   await using _service = await startService(place.env);
   const origin = `http://127.0.0.1:${place.env.PM_PORT}`,
-    env = { ...place.env, PM_URL: origin, PM_API_KEY: FIRST_KEY };
+    env = { ...place.env, PYLOTA_URL: origin, PYLOTA_KEY: FIRST_KEY };
   const api = makeApi(place.env.PM_PORT!, FIRST_KEY), tenant = await makeTenant(api, "acme");
   await expecting(200, api("PATCH", `/v1/tenants/${tenant}`, { policy: { endpoint_max_per_second: 50 } }));
 
   const format = ["--tenant", tenant, "--body", "data", "--svix-headers", "on"];
   const { id } = await json(env, [
-    "webhooks",
+    "endpoints",
     "create",
     ...format,
     "--url",
@@ -80,6 +80,6 @@ Deno.test("commands: a Svix receiver gets the payload's bytes through pylota-web
     new Webhook(secret).verify(body, headers);
     await eventually("the command names the type", () => command.output.includes(TYPE));
   }
-  const { stdout } = await pmail(env, "webhooks", "show", id);
+  const { stdout } = await pmail(env, "endpoints", "show", id);
   assert.match(stdout, /body +data\n.*svix headers +on\n.*rate limit +50 a second \(the tenant's\)/s);
 });

@@ -75,7 +75,7 @@ Deno.test(
 );
 
 Deno.test(
-  "endpoints list: all pages of all tenants in the key's reach, while the former command keeps its scope",
+  "endpoints list: all pages of all tenants in the key's reach, or only the key's own scope",
   withApi(async (api) => {
     const { platform, p, q, lone } = await accounts(api);
     await using cli = terminalFor(api.fetch, platform);
@@ -84,14 +84,14 @@ Deno.test(
         key,
         body: { url: URL_OK, events: ["*"] },
       })).body.id;
-    assert.equal((await cli.run("webhooks list")).out, "none\n");
+    assert.equal((await cli.run("endpoints list")).out, "none\n");
     const ofTenant = await create(p.tenant), ofPartner = await create(null, p.key);
     const all = [ofTenant, ofPartner, await create(q.tenant), await create(null, q.key)];
     for (let i = 0; i < 100; i++) {
       if (i < 5) await cli.run(`tenants create c${i}`);
       all.push(await create(`c${i % 5}`));
     }
-    assert.match((await cli.run("webhooks list")).out, /^none in .* endpoints list\n$/);
+    assert.equal((await cli.run("endpoints list --own")).out, "none\n");
     const own = await create(null), deleted = await create(q.tenant);
     await create(lone);
     assert.equal((await cli.run(`tenants delete ${lone} --yes`)).code, 0);
@@ -105,9 +105,7 @@ Deno.test(
     assert.deepEqual(idsOf(await cli.json("endpoints list")), [...all, own].reverse());
     assert.deepEqual(idsOf(await cli.json("endpoints list", p.key)), [ofPartner, ofTenant]);
     assert.deepEqual(idsOf(await cli.json("endpoints list", p.tenantKey)), [ofTenant]);
-    for (const line of ["webhooks list", "endpoints list --own"]) {
-      assert.deepEqual(idsOf(await cli.json(line)), [own]);
-    }
+    assert.deepEqual(idsOf(await cli.json("endpoints list --own")), [own]);
     assert.match(
       (await cli.run("endpoints list --limit 2")).out,
       /\(all customers\) .*\nwhk_\w+ +c4 +new/,

@@ -1,60 +1,19 @@
-/** The command has one name and one pair of variables, and accepts everything that release 0.11.0 did. */
+/** The variables that name the service, and the help's first screen. */
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
 import { Line } from "../../../../cli/command.ts";
-import { readLine } from "../../../../cli/read_line.ts";
-import { loadCommand } from "../../../../cli/commands/load.ts";
-import { readSecret } from "../../../../cli/commands/webhooks/secret_option.ts";
 import { connectionOf } from "../../../../cli/connection.ts";
-import { ENV_NAMES } from "../../../../runtimes/deno/environment.ts";
-import { ROOT } from "../../../support/runtime.ts";
+import { inFolder } from "../../../support/folder.ts";
 import { runLine } from "./support.ts";
 
-const lineWith = (env: object, values: Line["values"] = {}): Line =>
-  new Line(values, [], { env: () => env } as never);
+const lineWith = (env: object): Line => new Line({}, [], { env: () => env } as never);
 
-Deno.test("names: every command, option, choice and variable of 0.11.0 is accepted", async () => {
-  // One command a line, where `...` marks what may be repeated. The last line has the variables.
-  const lines = readFileSync(new URL("interface_0.11.0.txt", import.meta.url), "utf8").trim().split("\n");
-  assert.deepEqual(lines.pop()!.split(" ").filter((name) => !ENV_NAMES.includes(name)), []);
-  for (const line of lines) {
-    const [usage, ...options] = line.split(" --"),
-      words = usage!.split(" "),
-      command = (await loadCommand(words))?.command;
-    assert.ok(command, usage);
-    const args = words.slice(command.name.split(" ").length);
-    for (const option of ["json", ...options]) {
-      const [name, value = true] = option.split("="),
-        { values } = readLine(command, [...args, `--${option}`]);
-      assert.deepEqual(values[name!], option.endsWith("...") ? [value] : value, `${usage} --${option}`);
-    }
-  }
-  assert.equal(
-    readLine((await loadCommand(["alerts", "list"]))!.command, ["--webhook", "a"]).values.endpoint,
-    "a",
-  );
-  for (const name of ["PMAIL_X", "PYLOTA_X"]) {
-    assert.equal(await readSecret(lineWith({ [name]: "s" }, { "token-env": name }), "token"), "s");
-  }
-});
-
-Deno.test("names: a key goes only to the URL of its own pair, and two pairs must name one service", () => {
-  const PYLOTA_URL = "https://new.example.com",
-    PM_URL = "https://old.example.com",
-    PYLOTA_KEY = "new",
-    PM_API_KEY = "old";
+Deno.test("names: the URL and the key are cleaned, and a guessed name is not ignored", () => {
+  const PYLOTA_URL = "https://new.example.com", PYLOTA_KEY = "new";
   const cases: [object, RegExp][] = [
     [{ PYLOTA_URL, PYLOTA_KEY }, /^new to https:..new\S+ null/],
     [{ "\uFEFFPYLOTA_URL": `"${PYLOTA_URL}"\r`, PYLOTA_KEY: "new\r" }, /^new to https:..new/],
-    [{ PYLOTA_URL, PYLOTA_KEY, PM_URL, PM_API_KEY }, /PYLOTA_URL names another service/],
-    [{ PYLOTA_URL, PM_API_KEY }, /PYLOTA_URL names another service/],
-    [{ PYLOTA_URL: PM_URL, PYLOTA_KEY_FILE: "/absent", PM_URL, PM_API_KEY }, /^old to https:..old/],
     [{ PYLOTA_URL: `${PYLOTA_URL}/hooks/v1/`, PYLOTA_KEY }, /com.hooks null/],
     [{ PYLOTA_URL: `${PYLOTA_URL}/console/events?a=1`, PYLOTA_KEY }, /com null/],
-    [{ PM_URL: `${PM_URL}/v1`, PM_API_KEY }, /com.v1 null/],
-    [{ PYLOTA_KEY, PM_URL }, /PM_URL names another service/],
-    [{ PYLOTA_URL, PYLOTA_KEY, PM_URL, PM_API_KEY: "" }, /PM_URL names another service/],
-    [{ PYLOTA_URL, PYLOTA_KEY, PM_URL: `${PYLOTA_URL}/` }, /^new to https:..new/],
     [{ PYLOTA_API_KEY: "x" }, /PYLOTA_KEY is not set.*PYLOTA_API_KEY is not read/],
     [{ PYLOTA_ULR: PYLOTA_URL, PYLOTA_KEY }, /did you mean PYLOTA_URL/],
   ];
@@ -69,39 +28,39 @@ Deno.test("names: a key goes only to the URL of its own pair, and two pairs must
   for (const [env, expected] of cases) assert.match(outcomeOf(env), expected);
 });
 
-/** A test's path and a prefix in a regular expression are not texts for users. */
-const FORMER_NAME =
-  /\bpmail\b|\bPMAIL_(?!\|)|\bPM_(URL|API_KEY)\b|(`|pylota-webhooks (-- )?)webhooks [a-z]|--webhook\b/;
-/** The files that keep the former names working. */
-const IMPLEMENTING =
-  /^(cli\/names.ts|lib\/settings\/(config_vars|known_variables|setting_files|descriptions\/all).ts|ops\/(Containerfile|container\/command.sh))$/;
+Deno.test("names: a command refuses another name for its service or store, from the shell and from a file", () =>
+  inFolder(async (folder) => {
+    let requests = 0;
+    await using service = Deno.serve(
+      { hostname: "127.0.0.1", port: 0, onListen() {} },
+      () => new Response(String(++requests)),
+    );
+    const PYLOTA_URL = `http://127.0.0.1:${service.addr.port}`, shell = { PYLOTA_URL, PYLOTA_KEY: "k" };
+    const meant = {
+      PM_URL: "PYLOTA_URL",
+      PM_API_KEY: "PYLOTA_KEY",
+      PM_API_KEY_FILE: "PYLOTA_KEY_FILE",
+      PM_KV_PATH: "PM_STORE",
+    };
+    for (const [name, current] of Object.entries(meant)) {
+      await Deno.writeTextFile(`${folder}/.env`, `${name}=x`);
+      for (const command of ["tenants list", `listen ${PYLOTA_URL} --key k`, "doctor --api"]) {
+        const ran = [
+          await runLine({ ...shell, [name]: "x" }, command),
+          await runLine(shell, `${command} --env-file ${folder}/.env`),
+        ];
+        for (const { code, out, err } of ran) {
+          assert.equal(code, 1);
+          assert.match(out + err, new RegExp(`${name} is not a variable .* did you mean ${current}\\?`));
+        }
+      }
+    }
+    assert.equal(requests, 0);
+  }));
 
-function* textFiles(folder: string): Generator<string> {
-  for (const entry of readdirSync(ROOT + folder, { withFileTypes: true })) {
-    if (/^(node_modules|released|__pycache__|\..*)$|\.(webp|png|woff2)$/.test(entry.name)) continue;
-    if (entry.isDirectory()) yield* textFiles(`${folder}/${entry.name}`);
-    else yield `${folder}/${entry.name}`;
-  }
-}
-
-Deno.test("names: no text has a former name, except the list in docs/reference/command-line.md", () => {
-  const folders = "actors bin cli clients docs examples lib ops routes runtimes service".split(" ");
-  const paths = [
-    "README.md",
-    "SECURITY.md",
-    ".env.example",
-    "compose.yaml",
-    ...folders.flatMap((one) => [...textFiles(one)]),
-  ];
-  const found = paths.filter((path) => {
-    const text = readFileSync(ROOT + path, "utf8");
-    return !IMPLEMENTING.test(path) &&
-      FORMER_NAME.test(path === "docs/reference/command-line.md" ? text.split("## Former names")[0]! : text);
-  });
-  assert.deepEqual(found, []);
-});
-
-Deno.test("help: the daily jobs come first, and a former group shows its current commands", async () => {
+Deno.test("help: the daily jobs come first, and the API's word for endpoints leads to their commands", async () => {
   assert.match((await runLine({}, "--help")).out, /^.*\n\nDaily jobs.*\n {2}send TENANT TYPE \[DATA\]/);
-  assert.match((await runLine({}, "webhooks --help")).out, /endpoints create/);
+  const { code, err } = await runLine({}, "webhooks rotate whk_1");
+  assert.equal(code, 2);
+  assert.match(err, /the nearest is "endpoints rotate"/);
 });

@@ -50,7 +50,7 @@ export function inExample(name: string, work: (example: Example) => Promise<void
     await cp(`${ROOT}examples/postgres/${name}`, folder, { recursive: true });
     const client = await buildPackage(JAVASCRIPT_PACKAGE, RELEASE);
     await Deno.writeFile(`${folder}/${JAVASCRIPT_PACKAGE.fileName(RELEASE)}`, client);
-    const command = commandOf("pmail").map((word) => `'${word}'`).join(" ");
+    const command = commandOf("pylota-webhooks").map((word) => `'${word}'`).join(" ");
     await Deno.writeTextFile(`${parent}/pylota-webhooks`, `#!/bin/sh\ncd "${ROOT}"; exec ${command} "$@"\n`, {
       mode: 0o755,
     });

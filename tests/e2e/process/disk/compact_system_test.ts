@@ -73,7 +73,7 @@ Deno.test("compact: after kill -9 while it writes the store, the store is whole 
     store = env.PM_STORE!,
     content = await makeSparseStore(store, 5_000),
     before = sizeOf(store);
-  await using command = spawn("pmail", env, COMPACT);
+  await using command = spawn("pylota-webhooks", env, COMPACT);
   await eventually(
     "it writes the store",
     () => sizeOf(`${store}-wal`) > 0 || command.ended,

@@ -92,7 +92,7 @@ Deno.test(
     await admin.run(FILL_DISK);
     const says = /has no space left\.?\s+Free space on its disk/;
     const [doctor, start] = await Promise.all([
-      run("pmail", env, ["doctor"]),
+      run("pylota-webhooks", env, ["doctor"]),
       run("start", { ...env, PM_PORT: String(freePort()) }),
     ]);
     assert.deepEqual([doctor.code, start.code], [1, 1]);
@@ -105,7 +105,7 @@ Deno.test(
       "create or replace function full_disk() returns trigger language plpgsql as $$ begin " +
         "raise insufficient_privilege using message = 'permission denied'; end $$",
     );
-    const { stdout } = await run("pmail", env, ["doctor"]);
+    const { stdout } = await run("pylota-webhooks", env, ["doctor"]);
     assert.match(stdout, /refuses calls: permission denied\s+Check .* privileges/);
     await admin.run("drop function full_disk cascade");
     admin.close();

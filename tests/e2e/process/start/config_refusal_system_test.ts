@@ -55,7 +55,7 @@ for (const { env, says, reason } of REFUSED) {
 
 Deno.test("config_refusal: pylota-webhooks refuses as the service does", async () => {
   await using place = await makePlace({ PM_PORT: "eighty" });
-  const { code, stderr } = await run("pmail", place.env, ["keys", "create", "--level", "platform"]);
+  const { code, stderr } = await run("pylota-webhooks", place.env, ["keys", "create", "--level", "platform"]);
   assert.equal(code, 1);
   assert.match(stderr, /PM_PORT must be a whole number/);
 });

@@ -48,7 +48,7 @@ Deno.test("D4: deliveries go through tinyproxy, and use no attempt while it is a
   const down = await makeEndpoint(call, await makeTenant(call, "down"), `http://${closed}/`);
   assert.equal((await expecting(200, call("POST", `/v1/webhooks/${down.id}/test`))).error, "connect");
 
-  const doctor = await run("pmail", place.env, ["doctor", "--skip", "dns"]);
+  const doctor = await run("pylota-webhooks", place.env, ["doctor", "--skip", "dns"]);
   assert.match(doctor.stdout, /! proxy: HTTPS_PROXY is set, and deliveries ignore it/);
   assert.match(doctor.stdout, /✓ proxy: 127\.0\.0\.1 port \d+ responds/);
   assert.match(doctor.stdout, new RegExp(`✗ endpoint: ${down.id}.*egress proxy cannot connect`));

@@ -90,7 +90,7 @@ Deno.test("start: a port in use is not waited for, and a command waits for no st
   using _taken = Deno.listen({ hostname: "127.0.0.1", port: Number(place.env.PM_PORT) });
   const [start, command] = await Promise.all([
     run("start", place.env),
-    run("pmail", place.env, ["keys", "create", "--level", "platform"]),
+    run("pylota-webhooks", place.env, ["keys", "create", "--level", "platform"]),
   ]);
   assert.deepEqual([start.code, command.code], [1, 1]);
   assert.match(start.stderr, /^Cannot listen on 127\.0\.0\.1:\d+[^]*PM_PORT/);

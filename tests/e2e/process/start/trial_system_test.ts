@@ -22,7 +22,11 @@ Deno.test("trial to production: every refusal names the secrets file, and the gu
     [newSecrets(), "doctor --skip dns,endpoints"],
   ];
   for (const [secrets, command] of mistakes) {
-    const { code, stdout, stderr } = await run("pmail", { ...production, ...secrets }, command.split(" "));
+    const { code, stdout, stderr } = await run(
+      "pylota-webhooks",
+      { ...production, ...secrets },
+      command.split(" "),
+    );
     assert.equal(code, 1, command);
     assert.ok((stdout + stderr).includes(file), stdout + stderr);
     assert.doesNotMatch(stdout + stderr, /openssl/);
@@ -36,9 +40,9 @@ Deno.test("trial to production: every refusal names the secrets file, and the gu
           word === ".env" ? envFile : word
         )
       );
-  await Deno.writeTextFile(envFile, (await run("pmail", production, exporting!)).stdout);
-  const created = await run("pmail", production, [...creating!, "--json"]);
-  await using service = spawn("pmail", production, [...serving!, "--no-deliveries"]);
+  await Deno.writeTextFile(envFile, (await run("pylota-webhooks", production, exporting!)).stdout);
+  const created = await run("pylota-webhooks", production, [...creating!, "--json"]);
+  await using service = spawn("pylota-webhooks", production, [...serving!, "--no-deliveries"]);
   for (const one of [key, JSON.parse(created.stdout).secret]) {
     await expecting(200, makeApi(await portOf(service), one)("GET", "/v1/tenants"));
   }

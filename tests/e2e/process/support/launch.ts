@@ -34,7 +34,6 @@ const NODE_ARGUMENTS: Partial<Record<Task, string[]>> = {
   start: ["serve"],
   dev: ["dev"],
   "pylota-webhooks": [],
-  pmail: [],
 };
 
 function parseRuntime(name: string): Runtime {

@@ -177,7 +177,7 @@ export async function makePlace(more: Env = {}): Promise<Place> {
 
 /** A platform key, made by the `pylota-webhooks` command, which also creates the store. Most tests take `FIRST_KEY`. */
 export async function platformKey(env: Env, launch: Launch = {}): Promise<string> {
-  const { code, stdout, stderr } = await run("pmail", env, [
+  const { code, stdout, stderr } = await run("pylota-webhooks", env, [
     "keys",
     "create",
     "--level",

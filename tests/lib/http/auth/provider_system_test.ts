@@ -50,11 +50,11 @@ Deno.test("oauth2 with oidc-provider: set by pmail, one token for many events, r
     await provider.isValid(headers.authorization!.replace("Bearer ", "")) ? 204 : 401
   );
   await using s = await start(provider.target, receiver.target);
-  const env = { ...s.env, PM_URL: s.origin, PM_API_KEY: FIRST_KEY },
+  const env = { ...s.env, PYLOTA_URL: s.origin, PYLOTA_KEY: FIRST_KEY },
     token_url = `http://${provider.target}/token`;
   await Deno.writeTextFile(`${s.folder}/secret.txt`, `\ufeff${CLIENT_SECRET}\r\n`);
   const { id, secret } = await json(env, [
-    ...["webhooks", "create", "--tenant", s.tenant, "--url", receiver.url("/in"), "--token-url", token_url],
+    ...["endpoints", "create", "--tenant", s.tenant, "--url", receiver.url("/in"), "--token-url", token_url],
     ...[
       "--client-id",
       "urn:basic",
@@ -100,7 +100,7 @@ Deno.test("oauth2 with oidc-provider: set by pmail, one token for many events, r
   }
   const basic = await pmail(
     env,
-    "webhooks",
+    "endpoints",
     "update",
     id,
     "--basic-user",
@@ -109,11 +109,11 @@ Deno.test("oauth2 with oidc-provider: set by pmail, one token for many events, r
     "s3cret",
   );
   assert.match(basic.stdout, /^(?![^]*s3cret)[^]*\nauth +basic\nuser name +ann\n/);
-  const mixed = await pmail(env, "webhooks", "update", id, "--bearer-token", "s3cret", "--client-id", "a");
+  const mixed = await pmail(env, "endpoints", "update", id, "--bearer-token", "s3cret", "--client-id", "a");
   assert.match(mixed.stderr, /^(?![^]*s3cret)[^]*different kinds of authentication/);
   const slips = [["--bearer-token", "Bearer", "s3cret"], ["--bearer-token-file", "s3cret"]];
   for (
-    const { stderr } of await Promise.all(slips.map((slip) => pmail(env, "webhooks", "update", id, ...slip)))
+    const { stderr } of await Promise.all(slips.map((slip) => pmail(env, "endpoints", "update", id, ...slip)))
   ) {
     assert.match(stderr, /^(?![^]*s3cret)[^]*(put it in quotes|not the secret itself)/);
   }
@@ -133,8 +133,8 @@ Deno.test("oauth2 with oidc-provider: a certificate, completed from ca, replaces
   await using s = await start(provider.target, `127.0.0.1:${receiver.port}`);
   await Deno.writeTextFile(`${s.folder}/client.pem`, client.cert + client.key);
   await Deno.writeTextFile(`${s.folder}/ca.pem`, root.cert + middle.cert);
-  const { id } = await json({ ...s.env, PM_URL: s.origin, PM_API_KEY: FIRST_KEY }, [
-    ...["webhooks", "create", "--tenant", s.tenant, "--url", `https://127.0.0.1:${receiver.port}/in`],
+  const { id } = await json({ ...s.env, PYLOTA_URL: s.origin, PYLOTA_KEY: FIRST_KEY }, [
+    ...["endpoints", "create", "--tenant", s.tenant, "--url", `https://127.0.0.1:${receiver.port}/in`],
     ...["--client-certificate", `${s.folder}/client.pem`, "--ca", `${s.folder}/ca.pem`],
     ...["--token-url", `https://${provider.target}/token`, "--client-id", "certificate"],
     ...["--no-client-secret", "--token-param", "resource=urn:hooks"],

@@ -182,7 +182,7 @@ const second = await send();
 for (const [name] of ways) await arrival(`http://n8n:5678/${name}`, second);
 const { data: ofTenant } = await expecting(200, call("GET", "/v1/tenants/acme/webhooks"));
 assert.match(
-  (await run("pmail", env, ["doctor", "--json"])).stdout,
+  (await run("pylota-webhooks", env, ["doctor", "--json"])).stdout,
   new RegExp(`${ofTenant[0].id} at n8n:5678 accepts connections`),
 );
 

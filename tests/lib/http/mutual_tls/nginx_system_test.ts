@@ -74,18 +74,18 @@ Deno.test("nginx takes deliveries with the client certificate, and each refusal 
   const plain = { url: `http://localhost:${ports["TLSv1.2"]}/`, events: ["*"], tls: { ca: root.cert } };
   assert.match((await call("POST", `/v1/tenants/${tenant}/webhooks`, plain)).text, /tls: needs an https URL/);
 
-  const env = { ...place.env, PM_URL: `http://127.0.0.1:${place.env.PM_PORT}`, PM_API_KEY: FIRST_KEY };
+  const env = { ...place.env, PYLOTA_URL: `http://127.0.0.1:${place.env.PM_PORT}`, PYLOTA_KEY: FIRST_KEY };
   const file = `${place.folder}/client.pem`,
-    update = ["webhooks", "update", ids[0]!, "--client-certificate", file];
+    update = ["endpoints", "update", ids[0]!, "--client-certificate", file];
   await Deno.writeFile(file, new X509Certificate(anna.cert).raw);
-  assert.match((await run("pmail", env, update)).stderr, /is binary \(DER or PKCS#12\)/);
+  assert.match((await run("pylota-webhooks", env, update)).stderr, /is binary \(DER or PKCS#12\)/);
   const asNotepadSaves = `\ufeff${(anna.key + anna.cert + middle.cert).replaceAll("\n", "\r\n")}`;
   await Deno.writeFile(file, Buffer.from(asNotepadSaves, "utf16le"));
-  await run("pmail", env, update);
-  const shown = await run("pmail", env, ["webhooks", "show", ids[0]!]);
+  await run("pylota-webhooks", env, update);
+  const shown = await run("pylota-webhooks", env, ["endpoints", "show", ids[0]!]);
   assert.match(shown.stdout, /client certificate +CN=anna\n +issuer +CN=middle\n/);
   assert.match(shown.stderr, /warning: tls.client_certificate "CN=anna" expires in 10 days/);
-  const doctor = await run("pmail", place.env, ["doctor", "--skip", "dns"]);
+  const doctor = await run("pylota-webhooks", place.env, ["doctor", "--skip", "dns"]);
   assert.match(doctor.stdout, /! certificates: .*"CN=anna" expires in 10 days/);
   assert.equal(doctor.stdout.match(/✓ endpoint: /g)?.length, 2, doctor.stdout);
 

@@ -33,7 +33,7 @@ const until = (what: string, look: () => Promise<boolean>) =>
   eventually(what, look, 20_000, () => pause(200));
 const delivers = (what: string) => until(what, async () => (await test()).body.status === "succeeded");
 const doctor = async (): Promise<string> =>
-  (await run("pmail", place.env, ["doctor", "--skip", "endpoints"])).stdout;
+  (await run("pylota-webhooks", place.env, ["doctor", "--skip", "endpoints"])).stdout;
 
 async function fails(reason: string, words: RegExp, readyStatus: number): Promise<void> {
   await until(reason, async () => (await test()).status === 503 && words.test(await notes()));

@@ -52,7 +52,7 @@ Deno.test("export: a stalled download meets the deadline after a garbage collect
   await using rx = await receiver((socket) =>
     socket.write("HTTP/1.1 200 OK\r\nRequest-Id: req_1\r\nContent-Length: 9\r\n\r\nid")
   );
-  const env = { PM_URL: `http://127.0.0.1:${rx.port}`, PM_API_KEY: FIRST_KEY };
+  const env = { PYLOTA_URL: `http://127.0.0.1:${rx.port}`, PYLOTA_KEY: FIRST_KEY };
   const parts = openApi(lineWith(env, assert.fail)).download("/export", {});
   // The request starts synchronously, so no other code sees the replacement.
   const deadline = new AbortController(), { timeout } = AbortSignal;

@@ -27,9 +27,9 @@ Deno.test("commands: pylota-webhooks listen passes verification and checks v2a w
   const port = String(freePort()), url = `http://127.0.0.1:${port}/`;
   await using place = await makePlace({ PM_ALLOWED_TARGETS: `127.0.0.1:${port}` });
   await using _service = await startService(place.env);
-  const env = { ...place.env, PM_URL: `http://127.0.0.1:${place.env.PM_PORT}`, PM_API_KEY: FIRST_KEY };
+  const env = { ...place.env, PYLOTA_URL: `http://127.0.0.1:${place.env.PM_PORT}`, PYLOTA_KEY: FIRST_KEY };
   const { id, public_key } = await json(env, [
-    "webhooks",
+    "endpoints",
     "create",
     "--all-tenants",
     "--url",
@@ -38,16 +38,16 @@ Deno.test("commands: pylota-webhooks listen passes verification and checks v2a w
     "--require-verification",
     "on",
   ]);
-  const failed = await pmail(env, "webhooks", "verify", id);
+  const failed = await pmail(env, "endpoints", "verify", id);
   assert.equal(failed.code, 1);
   assert.match(failed.stdout, /^failed: connect\n.*refused/);
-  const { stdout } = await pmail(env, "webhooks", "update", id, "--v2a", "--delivery-control", "on");
+  const { stdout } = await pmail(env, "endpoints", "update", id, "--v2a", "--delivery-control", "on");
   assert.match(
     stdout,
     /state +unverified\n.*signatures +v1, v1a, v2a\n.*last challenge .*delivery control +on/s,
   );
 
-  await using listener = spawn("pmail", {}, [
+  await using listener = spawn("pylota-webhooks", {}, [
     "listen",
     "--secret",
     public_key,
@@ -57,21 +57,29 @@ Deno.test("commands: pylota-webhooks listen passes verification and checks v2a w
     port,
   ]);
   await eventually("it listens", () => listener.output.includes("listening"));
-  assert.equal((await json(env, ["webhooks", "verify", id])).passed, true);
-  assert.deepEqual((await json(env, ["webhooks", "update", id, "--no-v1a"])).signature_versions, [
+  assert.equal((await json(env, ["endpoints", "verify", id])).passed, true);
+  assert.deepEqual((await json(env, ["endpoints", "update", id, "--no-v1a"])).signature_versions, [
     "v1",
     "v2a",
   ]);
-  assert.equal((await json(env, ["webhooks", "test", id])).status, "succeeded");
+  assert.equal((await json(env, ["endpoints", "test", id])).status, "succeeded");
 
-  const rotated = await pmail(env, "webhooks", "rotate", id);
-  const current = (await json(env, ["webhooks", "show", id])).public_key;
+  const rotated = await pmail(env, "endpoints", "rotate", id);
+  const current = (await json(env, ["endpoints", "show", id])).public_key;
   assert.notEqual(current, public_key);
   assert.equal(rotated.stdout.split("\n")[1], `public key ${current}`, "rotate prints the new public key");
 });
 
 Deno.test("commands: pylota-webhooks listen responds to a challenge with the secret that signed it", async () => {
-  await using listener = spawn("pmail", {}, ["listen", "--secret", OTHER, "--secret", SECRET, "--port", "0"]);
+  await using listener = spawn("pylota-webhooks", {}, [
+    "listen",
+    "--secret",
+    OTHER,
+    "--secret",
+    SECRET,
+    "--port",
+    "0",
+  ]);
   const challenge = btoa("c".repeat(32));
   for (const secret of [OTHER, SECRET]) {
     const { headers } = await post(listener, secret, "{}", { "webhook-challenge": challenge });
@@ -88,7 +96,14 @@ Deno.test("commands: pylota-webhooks listen --forward passes on webhook-delivery
     return new Response(null, { status: 422, headers: control ? { "webhook-delivery": control } : {} });
   });
   const forward = ["--forward", `http://127.0.0.1:${application.addr.port}/`];
-  await using listener = spawn("pmail", {}, ["listen", "--secret", SECRET, "--port", "0", ...forward]);
+  await using listener = spawn("pylota-webhooks", {}, [
+    "listen",
+    "--secret",
+    SECRET,
+    "--port",
+    "0",
+    ...forward,
+  ]);
   for (const control of ["abort-message", "disable", null]) {
     const { status, headers } = await post(listener, SECRET, JSON.stringify({ control }));
     assert.deepEqual([status, headers.get("webhook-delivery")], [422, control]);

@@ -31,7 +31,7 @@ test("the store and both kinds of relay take new logins from their files", async
     s.call("POST", "/v1/keys", { name: "relay", level: "platform", role: "admin" }),
   );
   using key = secretFile(secret);
-  await using relay = spawn("pmail", {
+  await using relay = spawn("pylota-webhooks", {
     PYLOTA_URL: `http://127.0.0.1:${s.port}`,
     PYLOTA_KEY_FILE: key.path,
     PM_OUTBOX_FILE: shop.path,

@@ -25,7 +25,7 @@ Deno.test({
     await using receiver = startReceiver(() => 502);
     await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target });
     await using _service = await startService(place.env);
-    const env = { ...place.env, PM_URL: `http://127.0.0.1:${place.env.PM_PORT}`, PM_API_KEY: FIRST_KEY };
+    const env = { ...place.env, PYLOTA_URL: `http://127.0.0.1:${place.env.PM_PORT}`, PYLOTA_KEY: FIRST_KEY };
     const api = makeApi(place.env.PM_PORT!, FIRST_KEY), tenant = await makeTenant(api, "acme");
     await api("PUT", `/v1/tenants/${tenant}/event-types/sale.closed`, { schema: true });
     const endpoint = await expecting(
@@ -33,7 +33,7 @@ Deno.test({
       api("POST", `/v1/tenants/${tenant}/webhooks`, { url: receiver.url("/in"), events: ["sale.closed"] }),
     );
     for (const owner of OWNERS) {
-      const response = await fetch(`${env.PM_URL}/v1/events`, {
+      const response = await fetch(`${env.PYLOTA_URL}/v1/events`, {
         method: "POST",
         headers: { authorization: `Bearer ${FIRST_KEY}`, "content-type": "application/json" },
         body: `{"tenant":"${tenant}","type":"sale.closed","owner":${JSON.stringify(owner)},"data":${DATA}}`,
@@ -51,7 +51,7 @@ Deno.test({
     const byId = await json(env, ["events", "search", "order-1001", "--tenant", tenant]);
     assert.deepEqual([byId.data.length, byId.search.method], [1, "id"]);
     assert.match(
-      (await pmail(env, "webhooks", "deliveries", endpoint.id)).stdout,
+      (await pmail(env, "endpoints", "deliveries", endpoint.id)).stdout,
       /order-1001 +1 +failed +502/,
     );
 
@@ -89,7 +89,7 @@ Deno.test({
     const byOwner = await pmail(env, "events", "list", "--event-id", "order-1001", "--format", "csv");
     assert.deepEqual([byOwner.code, byOwner.stdout], [2, ""]);
 
-    const cut = await pmail(env, "webhooks", "failures", "--limit", "1");
+    const cut = await pmail(env, "endpoints", "failures", "--limit", "1");
     assert.deepEqual([cut.code, cut.stdout.trimEnd().split("\r\n").length], [0, 3]);
     assert.match(cut.stderr, /the limit of 1 is reached/);
   },

@@ -28,7 +28,7 @@ Deno.test(
       { hostname: "127.0.0.1", port: 0, onListen() {} },
       (request) => api.fetch(request),
     );
-    const env = { PM_URL: `http://127.0.0.1:${server.addr.port}`, PM_API_KEY: key };
+    const env = { PYLOTA_URL: `http://127.0.0.1:${server.addr.port}`, PYLOTA_KEY: key };
     async function outputOf(text: string): Promise<string> {
       const command = COMMANDS.find(({ name }) => text.startsWith(`${name} `))!, { write } = stdout;
       const { values, args } = readLine(command, text.slice(command.name.length + 1).split(" "));

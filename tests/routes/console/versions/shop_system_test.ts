@@ -40,7 +40,7 @@ Deno.test({
       }),
     );
     const url = stack.use(await PgServer.start()).url(),
-      command = commandOf("pmail"),
+      command = commandOf("pylota-webhooks"),
       target = `127.0.0.1:${receiver.addr.port}`;
     const db = stack.adopt(new pg.Pool({ connectionString: url }), (pool) => pool.end());
     await db.query(

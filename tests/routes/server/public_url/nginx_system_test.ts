@@ -108,7 +108,7 @@ Deno.test("nginx: clients and commands take a URL with a path", {
 }, async (t) => {
   await using site = await behindNginx({ strips: false });
   const { base, call, folder, receiver } = site,
-    env = { ...site.env, PM_URL: `${base}/`, PM_API_KEY: FIRST_KEY };
+    env = { ...site.env, PYLOTA_URL: `${base}/`, PYLOTA_KEY: FIRST_KEY };
   const tenant = await makeTenant(call, "acme");
   await makeEndpoint(call, tenant, receiver.url("/in"));
   const arrives = (n: string, path = "/in"): Promise<unknown> =>

@@ -45,7 +45,6 @@ async function deliveries(s: Session): Promise<void> {
     { saves: { ORDERS: ENDPOINT } },
   );
   await s.run("endpoints list --tenant acme");
-  await s.run("webhooks list --tenant acme");
   await s.run(`send acme order.paid '{"total":42.50}' --owner order-1 --id paid-1`, {
     saves: { PAID: EVENT },
   });
