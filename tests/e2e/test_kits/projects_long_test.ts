@@ -9,6 +9,7 @@ import { RELEASE } from "../../../lib/release.ts";
 import { requireNode } from "../../../tools/test/nodes.ts";
 import { showing } from "../../routes/console/browser/page.ts";
 import { HAS_CHROMIUM, launch, newPage } from "../../routes/console/browser/support.ts";
+import { codeWith } from "../../docs/guides/support.ts";
 import { blocksOf, ROOT } from "../../docs/support/blocks.ts";
 import { end, shell } from "../../docs/support/terminal.ts";
 import { cloneInto } from "../../support/clone.ts";
@@ -62,7 +63,7 @@ async function runGuide(project: Project, downloads: string): Promise<void> {
   const write = (name: string, text: string) => Deno.writeTextFile(`${project.cwd}/${name}`, text);
   for (const [name, text] of Object.entries(APPLICATION)) await write(name, text);
   const blocks = await blocksOf("docs/guides/testing.md");
-  for (const { at, code } of blocks.filter(({ language }) => language !== "text" && language !== "sh")) {
+  for (const { at, code } of blocks.filter(({ language }) => language !== "text")) {
     const name = /^(?:\/\/|#) (\S+)\n/.exec(code)?.[1];
     assert.ok(name, `${at} does not name its file`);
     assert.ok(!name.includes("test") || code.trimEnd().split("\n").length <= MAX_TEST_LINES, at);
@@ -75,12 +76,12 @@ async function runGuide(project: Project, downloads: string): Promise<void> {
     await Deno.readTextFile(`${ROOT}examples/shop/package.json`),
   );
   // The pinned Python has pytest and psycopg, and must not keep the client.
-  const install = blocks.filter(({ language }) => language === "sh").map(({ code }) => code).join("")
-    .replace("vitest", `vitest@${vitest}`).replace(
-      /pip install (\S+) pytest/,
-      "pip install --target site $1",
-    );
-  await run(`PYLOTA_URL=${downloads}\n${install}npm install ./pylota-webhooks-*.tgz pg@${pg}`);
+  const installing = (text: string) => codeWith("docs/guides/clients.md", text);
+  const install = await installing("npm install") +
+    (await installing("pip install")).replace("pip install", "pip install --target site");
+  await run(
+    `PYLOTA_URL=${downloads}\n${install}npm install ./pylota-webhooks-*.tgz pg@${pg} vitest@${vitest}`,
+  );
   assert.match(await run("npx vitest run"), /Tests +4 passed/);
   assert.match(await run("PYTHONPATH=site pytest"), /3 passed/);
   assert.match(await run("node never_stops.cjs"), /^http:/);
