@@ -8,7 +8,6 @@ import { ApiError, invalidRequest, notFound } from "../lib/errors.ts";
 import { Entrance } from "../lib/runtime/fair/entrance.ts";
 import { loadOnce } from "../lib/runtime/loading.ts";
 import { loadConsole } from "./console/load.ts";
-import { FORMER_FOLDERS, movedPathOf } from "./docs/redirects.ts";
 import { errorAnswer, methodNotAllowed } from "./server/errors.ts";
 import { unknownPackage } from "./packages/packages.ts";
 import { makeRateLimiter, type RateLimiter } from "../actors/ingest/rate_limiter.ts";
@@ -56,14 +55,6 @@ export function createApp(
   });
   const basePath = services.config.publicUrl?.basePath ?? "";
   if (basePath !== "") app.use("*", rebaseResponses(basePath));
-  for (const [folder, param] of Object.entries(FORMER_FOLDERS)) {
-    app.get(`/docs/${folder}/:page`, (c, next) => {
-      const moved = movedPathOf(folder, c.req.param("page"));
-      if (moved === null) return next();
-      note(c.var, c.req.method, `/docs/${folder}/{${param}}`, 301, "ok", services, null);
-      return c.redirect(moved, 301);
-    });
-  }
 
   const byPath = new Map<string, Route[]>();
   for (const row of routes.filter((row) => !row.dialect)) {

@@ -105,8 +105,6 @@ export interface ConsoleRow {
   readonly feature?: PortalFeature;
   /** The size limit of its form, where that is over `MAX_FORM_BYTES`. */
   readonly maxFormBytes?: number;
-  /** The row only redirects there, and reads nothing. */
-  readonly movedTo?: string;
   readonly handler: (c: ConsoleContext) => Promise<View> | View;
 }
 
@@ -183,18 +181,3 @@ const rowFor =
 export const get = rowFor("GET"), post = rowFor("POST");
 
 export const ENDPOINT = "/endpoints/{webhook_id}";
-
-/**
- * Redirects a URL of an earlier release, which e-mails and bookmarks hold. The request's query is kept, and the target
- * checks permission and reach.
- * @param to `/{scope}/events?status=failed`, with the parameters of `path`
- */
-export const moved = (path: string, to: string): ConsoleRow => ({
-  ...get(path, "session", ({ params, query, url }) => {
-    const target = new URL(`/console${to.replace(/\{(\w+)\}/g, (_, name) => params[name]!)}`, url);
-    for (const name of query.keys()) target.searchParams.delete(name);
-    for (const [name, value] of query) target.searchParams.append(name, value);
-    return redirect(target.pathname + target.search + target.hash);
-  }),
-  movedTo: to,
-});

@@ -1,5 +1,4 @@
 /** The asset port over Cloudflare's static assets. The Worker runs first, so only the engine reads them. */
-import { Buffer } from "node:buffer";
 import { type Assets, assetUrl } from "../../lib/runtime/assets.ts";
 import { LoadError, reasonOf } from "../../lib/runtime/loading.ts";
 import type { Env } from "./platform.ts";
@@ -14,16 +13,7 @@ const NO_BINDING =
 const DEPLOY_AGAIN =
   "Retry. If it persists, the operator should deploy again, with dist/workers/assets as the directory of assets.";
 
-/** The global in which a build without static assets leaves their base64 texts (`tools/workers/build.ts`). */
-export const EMBEDDED_ASSETS = "pylotaEmbeddedAssets";
-
-export function workerAssets(binding: Env["ASSETS"]): Assets {
-  const embedded: Record<string, string> | undefined = Reflect.get(globalThis, EMBEDDED_ASSETS);
-  if (embedded === undefined) return staticAssets(binding);
-  return { read: async (name) => new Uint8Array(Buffer.from(embedded[name]!, "base64")) };
-}
-
-const staticAssets = (binding: Env["ASSETS"]): Assets => ({
+export const workerAssets = (binding: Env["ASSETS"]): Assets => ({
   notes: binding === undefined ? [`${NO_BINDING} ${ADD_BINDING}`] : [],
   async read(name) {
     if (binding === undefined) throw new LoadError(name, "no_assets_binding", ADD_BINDING);

@@ -43,7 +43,7 @@ export interface ObjectBinding extends ObjectNamespace {
 export interface Env {
   readonly ENGINE: ObjectBinding;
   readonly SENDER: ObjectBinding;
-  /** Absent with the `wrangler.json` of 0.12.0 or earlier. */
+  /** An operator's own Wrangler configuration may lack it. */
   readonly ASSETS?: { fetch(url: string): Promise<Response> };
   readonly [name: string]: unknown;
 }

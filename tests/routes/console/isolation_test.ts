@@ -68,8 +68,7 @@ Deno.test(
     });
     let compared = 0;
     for (const visitor of await Promise.all([...visitors, portal])) {
-      for (const { method, path, needs, movedTo } of consoleRows) {
-        if (movedTo !== undefined) continue; // reads nothing, and its target is a row too
+      for (const { method, path, needs } of consoleRows) {
         if (!/\{(scope|webhook_id|event_id)\}/.test(path)) continue;
         const ask = (values: Record<string, string>) =>
           method === "GET"

@@ -37,11 +37,9 @@ function addresses(
     delivery_id: attempts[0]!.id,
     event_id: events[0]!.id,
     name: "message.received",
-    run: "7ZZZZZZZZZZZZZZZZZZZZZZZZZ",
   };
   return consoleRows.filter(({ method }) => method === "GET")
-    .map(({ path }) => path.replace("{scope}/branding", "platform/branding"))
-    .map((path) => path.replace(/(event-types\/\w+)\/\{name\}/, "$1/order.paid"))
+    .map(({ path }) => path.replace(/(event-types\/\w+)\/\{name\}/, "$1/order.paid"))
     .map((path) => path.replace(/\{([a-z_]+)\}/g, (_, name) => values[name]!));
 }
 

@@ -21,7 +21,6 @@ for (const mode of ["manage", "read"]) {
     withApi(async (api) => {
       const { visitor, key, lone, path } = await customer(api, mode);
       await api.call("POST", `/v1/tenants/${lone}/webhooks`, { key, body: { url: URL_OK, events: ["*"] } });
-      assert.equal((await visitor.get(`/console/${lone}/start`)).location, path);
       const code = async (query = "") => (await visitor.get(path + query)).text.replace(/<[^>]*>/g, "");
       assert.match(
         await code(),

@@ -110,8 +110,8 @@ inBrowser(
     await page.goto(`${origin}/docs/guides/endpoints#retry-schedule`, { waitUntil: "commit" });
     await page.waitForURL("**/docs/guides/retries#retry-schedule");
 
-    // The redirect keeps the fragment, and that page has no link with it.
-    await page.goto(`${origin}/docs/guides/operate#retry-schedule`);
+    // That page has no link with the fragment.
+    await page.goto(`${origin}/docs/operate/deploy#retry-schedule`);
     await page.getByRole("link", { name: "Search for it" }).click();
     await page.locator(".hits a").first().click();
     await page.waitForURL("**/docs/guides/retries#retry-schedule");

@@ -5,11 +5,9 @@ import current from "../../../wrangler.json" with { type: "json" };
 import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../../e2e/process/support/api.ts";
 import { FIRST_KEY, makePlace } from "../../e2e/process/support/process.ts";
 import { startReceiver } from "../../e2e/process/support/receiver.ts";
-import { BUILD_PATIENCE_MS, eventually, runProgram } from "../../support/within.ts";
+import { eventually } from "../../support/within.ts";
 import { LIMITED_WORKER } from "./support/service.ts";
 import { spawnWorkerd } from "./support/workerd.ts";
-import { assertServesAssets } from "../../e2e/process/support/served_assets.ts";
-import { cloneInto } from "../../support/clone.ts";
 
 Deno.test("workers: without the assets binding, the service delivers and says what to add", async () => {
   await using receiver = startReceiver();
@@ -36,17 +34,4 @@ Deno.test("workers: without the assets binding, the service delivers and says wh
   for (const path of ["/docs", `/pylota-${RELEASE}.tgz`]) {
     assert.deepEqual(advised((await expecting(503, call("GET", path))).error.fix), assets);
   }
-});
-
-Deno.test("workers: with the Wrangler configuration of 0.12.0, the service still serves every asset", async () => {
-  await using place = await makePlace({ PM_FIRST_KEY: FIRST_KEY });
-  const { assets: _, ...wrangler } = current, { PM_STORE: folder, ...env } = place.env, port = env.PM_PORT!;
-  const cwd = `${place.folder}/clone`,
-    options = { cwd, env: { WRANGLER_COMMAND: "deploy" }, patienceMs: BUILD_PATIENCE_MS };
-  await cloneInto(cwd);
-  const { code, stderr } = await runProgram(Deno.execPath(), ["task", "build:workers"], options);
-  assert.equal(code, 0, stderr);
-  await using _workerd = spawnWorkerd({ script: `${cwd}/${wrangler.main}`, wrangler, port, folder, env });
-  await eventually("it responds", () => makeApi(port, FIRST_KEY)("GET", "/health").catch(() => undefined));
-  await assertServesAssets(`http://127.0.0.1:${port}`);
 });

@@ -2,7 +2,7 @@
 import { endpointActivity, placeActivity } from "../attempts/interval.tsx";
 import { verifyPage } from "../../help/verify.tsx";
 import { homeOf } from "../../reach.ts";
-import { type ConsoleRow, ENDPOINT, get, moved, post, redirect } from "../../table.ts";
+import { type ConsoleRow, ENDPOINT, get, post, redirect } from "../../table.ts";
 import { endpointList } from "../endpoint/list.tsx";
 import { dashboard } from "./page.tsx";
 import { resolvedIncidents } from "./resolved.tsx";
@@ -20,5 +20,4 @@ export const dashboardRows: readonly ConsoleRow[] = [
   get("/{scope}/incidents/resolved", "webhooks:read", resolvedIncidents),
   get("/{scope}/verify", "webhooks:read", verifyPage),
   post("/{scope}/verify", "webhooks:manage", verifyPage),
-  moved("/{scope}/start", "/{scope}/verify"),
 ];

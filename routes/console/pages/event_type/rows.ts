@@ -1,6 +1,6 @@
 /** The routes of event types. */
 import { MAX_BODY_BYTES } from "../../../../lib/limits.ts";
-import { type ConsoleRow, get, moved, post } from "../../table.ts";
+import { type ConsoleRow, get, post } from "../../table.ts";
 import { changeType } from "./actions.tsx";
 import { deleteTypePage } from "./delete.tsx";
 import { createTypePage, editTypePage } from "./form.tsx";
@@ -13,8 +13,6 @@ export const eventTypeRows: readonly ConsoleRow[] = [
   get("/{scope}/event-types", "events:read", typesPage),
   get("/{scope}/event-types/view/{name}", "events:read", typesPage),
   post("/{scope}/event-types/view/{name}", "events:write", changeType),
-  moved("/{scope}/catalogue", "/{scope}/event-types"),
-  moved("/{scope}/catalogue/{name}", "/{scope}/event-types/view/{name}"),
   ...[get, post].flatMap((row) => [
     row("/{scope}/event-types/new", "events:write", createTypePage),
     row("/{scope}/event-types/edit/{name}", "events:write", editTypePage),

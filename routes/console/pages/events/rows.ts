@@ -1,5 +1,5 @@
 /** The routes of events: lists, search, details and erasure. */
-import { type ConsoleRow, get, moved, post } from "../../table.ts";
+import { type ConsoleRow, get, post } from "../../table.ts";
 import { placeFailures } from "../attempts/failed.tsx";
 import { eraseEventPage, eraseOwnerPage, erasurePage } from "../erasure/pages.tsx";
 import { eventPage } from "../event/page.tsx";
@@ -22,5 +22,4 @@ export const eventRows: readonly ConsoleRow[] = [
   get("/{scope}/attempts/export", "webhooks:read", exportFailedAttempts),
   get("/{scope}/events", "events:read", eventList),
   get("/{scope}/events/export", "events:read", exportEvents),
-  moved("/{scope}/live", "/{scope}/events"),
 ];

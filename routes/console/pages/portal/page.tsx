@@ -9,7 +9,7 @@ import { ownsPortal } from "../../frame/nav.ts";
 import { HelpLink } from "../../help/links.tsx";
 import { nameFor, type Place, placeOf } from "../../reach.ts";
 import type { ConsoleContext, ConsoleRow, View } from "../../table.ts";
-import { get, moved, page, post, redirect } from "../../table.ts";
+import { get, page, post, redirect } from "../../table.ts";
 import { Card, Check, Code, Empty, Head } from "../../ui/kit.ts";
 import { ChooseTenantCard, createLink, type Link, LinkCard } from "./links.tsx";
 import { BrandingCard, LABELS, OptionsCard, saveBranding, saveOptions } from "./settings.tsx";
@@ -88,5 +88,4 @@ export const portalSetupRows: readonly ConsoleRow[] = [
     if (!(await portalPlace(c)).tenant) throw notFound("route");
     return await portalPage(c, { status: 201, link: await createLink(c) });
   }),
-  ...["branding", "portal-options", "access"].map((form) => moved(`/{scope}/${form}`, "/{scope}/portal")),
 ];

@@ -13,29 +13,16 @@ export const RANGES: ReadonlyMap<string, { text: string; ms: number }> = new Map
   ["7d", { text: "Last 7 days", ms: 7 * DAY_MS }],
 ]);
 
-/** Links of earlier releases hold a replay's `status`, or a recovery's `what`. */
-const EARLIER_STATUSES: ReadonlyMap<string | null, string> = new Map(Object.entries({
-  "": "all",
-  succeeded: "delivered",
-  failed: "retrying",
-  failing: "retrying",
-  dead: "dead",
-  missed: "missed",
-  "dead,missed": "failed",
-}));
-
 export function choiceOf(fields: URLSearchParams): Choice {
   const field = (name: string): string => fields.get(name)?.trim() ?? "";
   const since = field("since"), until = field("until"), types = field("types");
-  const event_ids = field("event_ids") || field("event_id"), isReplay = field("from") === "replay";
-  const earlier = isReplay ? fields.get("status") : fields.getAll("what").sort().join() || null;
+  const event_ids = field("event_ids");
   const isLinkToOneType = !fields.has("type") && listed(types)?.length === 1;
   return {
-    status: EARLIER_STATUSES.get(earlier) ?? (field("status") || (event_ids ? "all" : "undelivered")),
+    status: field("status") || (event_ids ? "all" : "undelivered"),
     range: fields.get("range") ?? (since || until ? "custom" : ""),
     ...{ since, until, event_ids },
     ...isLinkToOneType ? { type: types, types: "" } : { type: field("type"), types },
-    ...isReplay && event_ids && { status: "all", range: "" },
   };
 }
 

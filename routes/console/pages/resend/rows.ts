@@ -1,6 +1,6 @@
 /** The routes of resending and cancelling many deliveries. */
 import { ofFeature } from "../../offers.ts";
-import { type ConsoleRow, ENDPOINT, get, moved, post } from "../../table.ts";
+import { type ConsoleRow, ENDPOINT, get, post } from "../../table.ts";
 import { cancelDialog, resendDialog } from "./dialogs.tsx";
 import { incidentDialog } from "./incident.tsx";
 import { changeResend } from "./progress.tsx";
@@ -14,7 +14,4 @@ export const resendRows: readonly ConsoleRow[] = [
     post(`${ENDPOINT}/recoveries/{recovery_id}`, "webhooks:operate", changeResend),
   ]),
   ...[get, post].map((row) => row(`${ENDPOINT}/cancel`, "webhooks:manage", cancelDialog)),
-  moved(`${ENDPOINT}/recover`, `${ENDPOINT}/resend?what=dead&what=missed`),
-  moved(`${ENDPOINT}/replay`, `${ENDPOINT}/resend?from=replay`),
-  moved(`${ENDPOINT}/replays/{run}`, ENDPOINT),
 ];

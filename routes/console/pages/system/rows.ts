@@ -1,15 +1,13 @@
 /** The routes of dead letters and outboxes. */
-import { type ConsoleRow, get, moved, post } from "../../table.ts";
+import { type ConsoleRow, get, post } from "../../table.ts";
 import { redrive, redriveAll } from "./dead_letters.tsx";
 import { forgetOutbox, registerType } from "./outboxes.tsx";
 import { systemPage } from "./page.tsx";
 
 export const systemRows: readonly ConsoleRow[] = [
   get("/system", "platform:read", systemPage),
-  moved("/dead-letters", "/system#dead-letters"),
   post("/dead-letters/redrive", "platform:ops", redriveAll),
   post("/dead-letters/{dead_letter_id}/redrive", "platform:ops", redrive),
-  moved("/outboxes", "/system#outboxes"),
   post("/outboxes/register", "platform:ops", registerType),
   post("/outboxes/forget", "platform:ops", forgetOutbox),
 ];

@@ -1,5 +1,5 @@
 /** The routes of tenants and partners. */
-import { type ConsoleRow, get, moved, post } from "../../table.ts";
+import { type ConsoleRow, get, post } from "../../table.ts";
 import { tenantsPage } from "./list.tsx";
 import { createTenantPage } from "./create.tsx";
 import { deleteTenantPage, tenantDeletionPage } from "./delete.tsx";
@@ -7,7 +7,6 @@ import { tenantSettingsPage } from "./settings.tsx";
 
 export const tenantRows: readonly ConsoleRow[] = [
   get("/tenants", "session", tenantsPage),
-  moved("/scopes", "/tenants"),
   get("/tenant-deletions/{deleted_tenant_id}", "tenants:read", tenantDeletionPage),
   get("/{scope}/settings", "tenants:read", tenantSettingsPage),
   post("/{scope}/settings", "tenants:manage", tenantSettingsPage),

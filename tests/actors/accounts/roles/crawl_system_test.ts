@@ -8,7 +8,7 @@ import { type World, world } from "../../../support/world.ts";
 import { troubledSite } from "./scene.ts";
 import { ENTRANCES, isAllowed, nameOf } from "./support.ts";
 
-const PATTERNS = consoleRows.filter(({ movedTo }) => !movedTo).map((row) => ({
+const PATTERNS = consoleRows.map((row) => ({
   ...row,
   pattern: patternOf(row.path),
 }));

@@ -12,7 +12,6 @@ import { svixRequest } from "../../../routes/svix/support/requests.ts";
 import { ENTRANCES, isAllowed, keyOf, nameOf, WEAKEST_ROLE, withoutEffect } from "./support.ts";
 import { sized } from "../../../support/sizes.ts";
 
-const PAGES = consoleRows.filter(({ movedTo }) => movedTo === undefined);
 /** A change that support may make. `limits_test.ts` tries the other fields. */
 const OPERATING: Record<string, unknown> = {
   "PATCH /v1/webhooks/{webhook_id}": { paused: false },
@@ -72,7 +71,7 @@ Deno.test(
     const guarded = api.rows.filter(({ path, permission }) =>
       path.includes("/v1/") || permission !== "public"
     );
-    const names = new Set([...guarded, ...PAGES].map(nameOf));
+    const names = new Set([...guarded, ...consoleRows].map(nameOf));
     assert.deepEqual([...names.symmetricDifference(WEAKEST_ROLE)], []);
     return Promise.resolve();
   }, SVIX_ON),
@@ -137,7 +136,7 @@ for (const [nth, role] of ROLE_NAMES.entries()) {
       `role matrix: ${role} on every page and form, by ${entrance}`,
       withWatchedApi(async (api) => {
         const { ids, secrets } = await withSecrets(api), visitor = await enter(api, role, ids.tenant_id!);
-        const cases = PAGES.map((row): Case => {
+        const cases = consoleRows.map((row): Case => {
           const name = nameOf(row),
             scope = /branding|portal-options/.test(name) ? "platform" : ids.tenant_id!;
           const path = row.path.replace(

@@ -106,7 +106,7 @@ inBrowser(
     let url = "";
     await withPage(browser, {}, async (page) => {
       await signIn(page, origin, served.key);
-      await page.goto(`${origin}/console/${acme.id}/access`);
+      await page.goto(`${origin}/console/${acme.id}/portal`);
       await page.getByRole("button", { name: "Get link" }).click();
       url = (await page.locator("#link").textContent())!;
       await shoot(page, "access-made-light");

@@ -16,7 +16,7 @@ function paths({ seeded: { acme, partner, endpoints, events } }: Served): string
   };
   const healthy = `/endpoints/${endpoints.healthy.id}`;
   return [
-    ...consoleRows.filter(({ method, movedTo }) => method === "GET" && movedTo === undefined)
+    ...consoleRows.filter(({ method }) => method === "GET")
       .map(({ path }) => path.replace(/\{(\w+)\}/g, (whole, name) => ids[name] ?? whole))
       .filter((path) => !/\{|\/(export|replay|recover|deliveries)$/.test(path)),
     ...[

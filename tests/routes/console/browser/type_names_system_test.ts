@@ -59,10 +59,9 @@ inBrowser(
         start: `/console/${tenant}/verify?endpoint=${id}`,
         audit: "/console/platform/audit",
         endpoint,
-        edit: `${endpoint}/edit`,
         settings: `${endpoint}/settings`,
         delivery: `${endpoint}/deliveries/${attempt.id}`,
-        transformation: `${endpoint}/transformation`,
+        transformation: `${endpoint}/settings/transformation`,
         docs: "/docs/event-types",
       };
       const tooWide: string[] = [];

@@ -223,22 +223,6 @@ Deno.test(
 );
 
 Deno.test(
-  "the earlier URLs of the forms redirect with their query",
-  withApi(async (api) => {
-    const { add, operator, create } = await setUp(api), base = await create({ url: URL_OK });
-    const moves = {
-      [`${base}/edit`]: `${base}/settings`,
-      [`${base}/authentication`]: `${base}/settings/authentication`,
-      [`${base}/transformation?ready=slack`]: `${base}/settings/transformation?ready=slack`,
-      [`${add}/teams?all_customers=1`]: `${add}?kind=teams&all_customers=1`,
-    };
-    for (const [from, to] of Object.entries(moves)) {
-      assert.deepEqual([(await operator.get(from)).location, (await operator.get(to)).status], [to, 200]);
-    }
-  }),
-);
-
-Deno.test(
   "portal: a form that was open when its feature was withdrawn is refused, and keeps what was typed",
   withApi(async (api) => {
     const { add, call, portal, create, newest } = await setUp(api), base = await create(EVERYTHING);

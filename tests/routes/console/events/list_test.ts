@@ -128,14 +128,6 @@ Deno.test("events page: a chip removes only its filter, paging keeps them all, a
     }
   }));
 
-Deno.test("events page: the URL of the live tail leads to it", () =>
-  world(async (w) => {
-    const { tenant, visitor } = await scene(w);
-    for (const base of ["/console/platform", `/console/${tenant.id}`]) {
-      assert.equal((await visitor.get(`${base}/live`)).location, `${base}/events`);
-    }
-  }));
-
 Deno.test("event page: Resend reaches an endpoint that was added later, and is not offered for a disabled one", () =>
   world(async (w) => {
     const { site, tenant, id, visitor, read } = await scene(w);

@@ -25,15 +25,6 @@ Deno.test(
 );
 
 Deno.test(
-  "Portal page: the URLs of the pages that it replaces lead to it",
-  withApi(async (api) => {
-    const { platform, lone } = await world(api), operator = await signedIn(api, platform);
-    assert.equal((await operator.get("/console/platform/branding")).location, "/console/platform/portal");
-    assert.equal((await operator.get(`/console/${lone}/access`)).location, `/console/${lone}/portal`);
-  }),
-);
-
-Deno.test(
   "Portal page: the preview changes nothing, and needs the right to create that tenant's link",
   withApi(async (api) => {
     const { platform, identityKey, p, q } = await world(api), operator = await signedIn(api, p.key);

@@ -38,31 +38,6 @@ Deno.test(
 );
 
 Deno.test(
-  "resend dialog: links to the replay and recovery pages keep their selection",
-  inPortal(async ({ w, visitor, id }) => {
-    const base = `/console/endpoints/${id}`, get = (path: string) => w.done(visitor.get(path));
-    const links = {
-      "recover": { status: "failed", range: "" },
-      "recover?what=missed&what=dead&types=a.*+b": { status: "failed", types: "a.* b" },
-      "replay?status=failed&since=2026-10-01T08:00": {
-        status: "retrying",
-        range: "custom",
-        since: "2026-10-01T08:00",
-      },
-      "replay?status=": { status: "all" },
-      "replay?status=dead&since=2026-10-01&event_id=e1": { status: "all", range: "", event_ids: "e1" },
-    };
-    for (const [link, fields] of Object.entries(links)) {
-      assert.partialDeepStrictEqual(
-        formOf(await get((await get(`${base}/${link}`)).location!)).fields,
-        fields,
-      );
-    }
-    assert.equal((await get(`${base}/replays/7ZZZZZZZZZZZZZZZZZZZZZZZZZ`)).location, base);
-  }),
-);
-
-Deno.test(
   "cancel dialog: neither an uncounted selection nor a later event is cancelled",
   inPortal(async ({ w, visitor, id, send }) => {
     const open = (query = "") => w.done(visitor.get(`/console/endpoints/${id}/cancel${query}`));

@@ -16,7 +16,7 @@ import { behindNginx, type Proxied } from "./behind_nginx.ts";
 
 async function useConsole(page: Page, { base, call }: Proxied): Promise<void> {
   await makeTenant(call, "previewed");
-  await page.goto(`${base}/console/platform/branding`);
+  await page.goto(`${base}/console/platform/portal`);
   await page.getByLabel("API key").fill(FIRST_KEY);
   await page.getByRole("button", { name: "Sign in" }).click();
   await page.waitForURL(`${base}/console/platform/portal`);

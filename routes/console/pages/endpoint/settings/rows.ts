@@ -1,8 +1,7 @@
 /** The routes of adding an endpoint, and of its settings. */
-import { INTEGRATIONS } from "../../../../../lib/destinations/chat/services.ts";
 import { MAX_ENVELOPE_BYTES } from "../../../../../lib/limits.ts";
 import { ofFeature } from "../../../offers.ts";
-import { type ConsoleRow, ENDPOINT, get, moved, post } from "../../../table.ts";
+import { type ConsoleRow, ENDPOINT, get, post } from "../../../table.ts";
 import { addEndpoint } from "../add/handler.tsx";
 import { setupPage, submitSetup } from "../setup/page.tsx";
 import { showAdvanced } from "./advanced.tsx";
@@ -36,8 +35,4 @@ export const endpointFormRows: readonly ConsoleRow[] = [
     row(`${ENDPOINT}/rotate-secret`, "webhooks:manage", rotateSecret),
     row(`${ENDPOINT}/delete`, "webhooks:manage", deleteEndpoint),
   ]),
-  moved(`${ENDPOINT}/edit`, `${ENDPOINT}/settings`),
-  moved(`${ENDPOINT}/authentication`, `${ENDPOINT}/settings/authentication`),
-  moved(`${ENDPOINT}/transformation`, `${ENDPOINT}/settings/transformation`),
-  ...INTEGRATIONS.map((kind) => moved(`${ADD}/${kind}`, `${ADD}?kind=${kind}`)),
 ];

@@ -34,7 +34,7 @@ export interface Comparison {
 export async function checkOut(commit: string | undefined, folder: string): Promise<Checkout> {
   const root = commit === undefined ? ROOT : await checkoutOf(await findCommit(commit));
   mkdirSync(folder);
-  const words = commandOf("pmail", { root });
+  const words = commandOf("pylota-webhooks", { root });
   const script = `#!/bin/sh\ncd '${root}' && exec '${words.join("' '")}' "$@"\n`;
   writeFileSync(`${folder}/pylota-webhooks`, script, { mode: 0o755 });
   return { root, folder, version: JSON.parse(readFileSync(`${root}deno.json`, "utf8")).version };
