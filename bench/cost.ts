@@ -1,5 +1,5 @@
 /**
- * What deliveries cost, as docs/reference/sizing.md lists it: commits, reads, mutations, CPU seconds and stored bytes, per million. Runs the
+ * What deliveries cost: commits, reads, mutations, CPU seconds and stored bytes, per million. Runs the
  * system on a file against the bench's receiver and counts at the store's own methods. Not a race: the columns are counts.
  * Exits with 1 when one is beyond its limit.
  *

@@ -1,4 +1,4 @@
-/** The table of `docs/reference/performance.md`: the medians of the HTTP phases in Markdown, with what they were measured on. */
+/** The figures for `docs/reference/performance.md`: the medians of the HTTP phases in Markdown, with what they were measured on. */
 import { cpus } from "node:os";
 import { judge, type Round } from "../measures.ts";
 import { figure } from "../report.ts";

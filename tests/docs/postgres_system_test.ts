@@ -169,7 +169,6 @@ follow("a service moves to PostgreSQL, is backed up and comes back", async () =>
   const store = server.url("webhooks", "webhooks"), restored = server.url("restored", "webhooks");
   const addresses = {
     "postgres://webhooks:secret@db.example.com/webhooks": store,
-    "./data/pm.db": file!,
     "webhooks.dump": `${folder}/webhooks.dump`,
   };
   const works = async (service: Process, key: string, count: number) => {
@@ -193,7 +192,9 @@ follow("a service moves to PostgreSQL, is backed up and comes back", async () =>
   await works(start(begin!, old), key, 1);
   // The first key is there already, so this store is in use.
   await run("drop schema pylota_store cascade;", { sql: store });
-  await run(await block("store copy", addresses), { env: { ...env, PM_STORE: store } });
+  await run('pylota-webhooks store copy --from "$OLD" --to "$NEW"', {
+    env: { ...env, OLD: file!, NEW: store },
+  });
   await works(start(`${settings}\n${begin}`, env), key, 2);
 
   await run(await block("pg_dump ", addresses), { env: { PM_STORE: store } });

@@ -58,7 +58,7 @@ Deno.test(`docs: a file moves to PostgreSQL${whyNoPostgres === null ? "" : ` (${
   const tools = { PATH: await pathWithCommand(folder) }, store = server.url("webhooks", "webhooks");
   const copy = (await codeWith(MOVE_GUIDE, "NEW_STORE=")).replace("./data/pm.db", env.PM_STORE!)
     .replace("postgres://webhooks:secret@db.example.com/webhooks", `'${store}'`);
-  const SQL = await codeWith(MOVE_GUIDE, "create database");
+  const SQL = await codeWith("docs/operate/postgres-store.md", "create database");
   await run(`echo "$SQL" | psql -Xv ON_ERROR_STOP=1 '${server.url()}'`, { ...tools, SQL });
 
   await using before = await startService(env);

@@ -79,7 +79,7 @@ const mounts =
 const mounted = await runProgram("sh", ["-c", mounts, image.root]);
 assert.equal(mounted.code, 0, mounted.stderr);
 
-const [settings] = blocksUnder("Settings"), [start, ...afterwards] = blocksUnder(recipe);
+const [settings] = blocksUnder("Settings"), [start] = blocksUnder(recipe);
 await shell(settings!);
 const created = await Deno.readTextFile(`${cwd}/.env`);
 await shell(settings!);
@@ -96,7 +96,7 @@ const responses = await shell(`KEY=${apiKey}\n`, ...blocksUnder("The first deliv
 const { headers, body } = await eventually("the delivery", () => receiver.arrivals[0]);
 assert.equal(verify(/whsec_[^"]+/.exec(responses)![0], headers, body).id, /evt_\w+/.exec(responses)![0]);
 
-await shell(...afterwards);
+if (recipe === "systemd") await shell(...blocksUnder("Commands that open the store"));
 
 const environment = await Deno.readTextFile(`/proc/${standIns.service!.child.pid}/environ`);
 assert.ok(environment.split("\0").includes(largerHeap), "the advice for a larger heap reaches Node");

@@ -1,4 +1,4 @@
-/** The result of a drill as the Markdown table of docs/reference/performance.md. Pure. */
+/** The result of a drill as a Markdown table. Pure. */
 import { FAULT_KINDS, type FaultKind, FAULTS } from "./faults.ts";
 import type { Interval, Ledger, SentEvent } from "./ledger.ts";
 import type { Recovery } from "./recovery.ts";
