@@ -70,9 +70,9 @@ export function readLine(
   );
   for (const token of given) {
     if (names.includes(token.name)) continue;
-    throw new CommandLineError(
-      `there is no option ${token.rawName}; the nearest is --${nearest(token.name, names)}`,
-    );
+    // The API calls an endpoint a webhook.
+    const near = nearest(token.name.replace(/^webhook/, "endpoint"), names);
+    throw new CommandLineError(`there is no option ${token.rawName}; the nearest is --${near}`);
   }
   let parsed;
   try {

@@ -77,7 +77,7 @@ Deno.test("listen: verifies what comes, hands on what verifies, answers as the a
   try {
     await using listener = spawn("pylota-webhooks", {}, [
       ...["listen", "--secret", SECRET, "--port", "0", "--count", "4", "--json"],
-      ...["--forward", `http://127.0.0.1:${application.addr.port}/hook`],
+      `http://127.0.0.1:${application.addr.port}/hook`,
     ]);
     const url = await eventually("it listens", () => /http:\/\/127\.0\.0\.1:\d+/.exec(listener.output)?.[0]);
     const post = async (headers: Record<string, string>, body = BODY) => {

@@ -33,7 +33,6 @@ export const listenCommand: Command = {
   args: ["[TARGET]"],
   options: {
     ...FROM_SERVICE_OPTIONS,
-    forward: { value: "URL", about: "the same as TARGET" },
     count: { value: "N", about: "stop after this many webhooks" },
     ...FROM_ENDPOINT_OPTIONS,
   },
@@ -51,10 +50,10 @@ export const listenCommand: Command = {
       throw new CommandLineError(`--${stray} ${hasSecret ? "cannot be combined with" : "needs"} --secret`);
     }
     try {
-      const target = targetIn(line);
-      if (hasSecret) return await listenToEndpoint(line, target, count);
+      const [given] = line.args, target = given === undefined ? undefined : targetOf(given);
+      if (hasSecret) return await listenToEndpoint(line, target?.href, count);
       if (target === undefined) throw new CommandLineError("TARGET is needed, such as localhost:3000/hook");
-      await listenToService(line, targetOf(target), count);
+      await listenToService(line, target, count);
     } catch (error) {
       const { message } = error as Error;
       if (error instanceof Mistake) throw new CommandLineError(message);
@@ -65,14 +64,6 @@ export const listenCommand: Command = {
     }
   },
 };
-
-function targetIn(line: Line): string | undefined {
-  const [target] = line.args, forward = line.text("forward");
-  if (forward === undefined) return target === undefined ? undefined : targetOf(target).href;
-  if (target !== undefined) throw new CommandLineError("give TARGET or --forward, not both");
-  if (/^https?:\/\//.test(URL.parse(forward)?.href ?? "")) return forward;
-  throw new CommandLineError("--forward must be an http or https URL");
-}
 
 function serviceIn(line: Line): ReturnType<typeof serviceOf> {
   const { values, env } = line;

@@ -25,7 +25,6 @@ Deno.test("commands: a Svix receiver gets the payload's bytes through pylota-web
     SECRET,
     "--port",
     "0",
-    "--forward",
     `${local}/pmail`,
   ]);
   const target = await eventually("it listens", () => /127\.0\.0\.1:\d+/.exec(listener.output)?.[0]);

@@ -58,9 +58,10 @@ Deno.test("names: a command refuses another name for its service or store, from 
     assert.equal(requests, 0);
   }));
 
-Deno.test("help: the daily jobs come first, and the API's word for endpoints leads to their commands", async () => {
+Deno.test("help: the daily jobs come first, and the API's word for endpoints leads to their commands and options", async () => {
   assert.match((await runLine({}, "--help")).out, /^.*\n\nDaily jobs.*\n {2}send TENANT TYPE \[DATA\]/);
   const { code, err } = await runLine({}, "webhooks rotate whk_1");
   assert.equal(code, 2);
   assert.match(err, /the nearest is "endpoints rotate"/);
+  assert.match((await runLine({}, "alerts list --webhook whk_1")).err, /the nearest is --endpoint/);
 });

@@ -90,12 +90,12 @@ Deno.test("commands: pylota-webhooks listen responds to a challenge with the sec
   }
 });
 
-Deno.test("commands: pylota-webhooks listen --forward passes on webhook-delivery", async () => {
+Deno.test("commands: pylota-webhooks listen passes on webhook-delivery", async () => {
   await using application = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {
     const { control } = await request.json();
     return new Response(null, { status: 422, headers: control ? { "webhook-delivery": control } : {} });
   });
-  const forward = ["--forward", `http://127.0.0.1:${application.addr.port}/`];
+  const forward = [`http://127.0.0.1:${application.addr.port}/`];
   await using listener = spawn("pylota-webhooks", {}, [
     "listen",
     "--secret",
