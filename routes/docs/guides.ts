@@ -98,7 +98,6 @@ const GROUPS: readonly GuideGroup[] = [
       "operate/deploy",
       "operate/reverse-proxy",
       "operate/config",
-      "operate/deploy-deno",
       "operate/deno-deploy",
       "operate/workers",
     ],
@@ -143,7 +142,6 @@ const GROUPS: readonly GuideGroup[] = [
     guides: [
       "operate/postgres-store",
       "operate/postgres-relay",
-      "operate/postgres-hosting",
     ],
   },
   {

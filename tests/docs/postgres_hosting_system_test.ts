@@ -1,4 +1,4 @@
-/** Follows the move in docs/operate/postgres-hosting.md, between two real servers. */
+/** Follows the move by logical replication in docs/operate/move-store.md, between two real servers. */
 import assert from "node:assert/strict";
 import { openStore } from "../../runtimes/deno/store/storage.ts";
 import { expecting, makeApi } from "../e2e/process/support/api.ts";
@@ -9,7 +9,7 @@ import { psql } from "../support/psql.ts";
 import { eventually } from "../support/within.ts";
 import { blocksOf, program } from "./support/blocks.ts";
 
-const PAGE = "docs/operate/postgres-hosting.md";
+const PAGE = "docs/operate/move-store.md";
 
 Deno.test(`${PAGE}: a service moves by logical replication`, { ignore: whyNoPostgres !== null }, async () => {
   await using source = await PgServer.start({ settings: { wal_level: "logical" } });
@@ -24,7 +24,8 @@ Deno.test(`${PAGE}: a service moves by logical replication`, { ignore: whyNoPost
     });
     assert.equal(ran!.code, 0, ran!.text);
   };
-  const [begin, copy, finish] = (await blocksOf(PAGE)).map(({ code }) => code);
+  const [begin, copy, finish] = (await blocksOf(PAGE)).filter(({ mark }) => mark.includes("postgres_hosting"))
+    .map(({ code }) => code);
   const [dumpSchema, ...subscribe] = begin!.split("\n");
   const call = makeApi(place.env.PM_PORT!, await platformKey(place.env));
   const deliver = async (count: number): Promise<void> => {
