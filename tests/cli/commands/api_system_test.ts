@@ -45,7 +45,7 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
     receiver.secrets.set("/in", made.secret);
     hook = made.id;
     const listed = await pmail(env, "endpoints", "list", "--tenant", tenant);
-    assert.match(listed.stdout, new RegExp(`${hook} +enabled +0 +\\* +http`));
+    assert.match(listed.stdout, new RegExp(`${hook} +new +0 +0 +\\* +http`));
     assert.ok(!listed.stdout.includes("whsec_"));
   });
 
