@@ -7,7 +7,7 @@ import { type Line, Refused } from "./command.ts";
 import type { Connection } from "./connection.ts";
 import { RateLimitWaiter } from "./rate_limit_waiter.ts";
 import { abortableBody } from "../lib/http/response/abortable_body.ts";
-import { announceService } from "./service_target.ts";
+import { announceService, supportedService } from "./service_target.ts";
 import { agreedConnection } from "./target_conflict.ts";
 import type { TextFetch, TextResponse } from "./text_fetch.ts";
 
@@ -46,7 +46,7 @@ export interface Api {
 
 /**
  * Reads the settings only with the first call. So a mistake on the command line is reported first.
- * The first request that can change the service is preceded by `announceService`.
+ * The first request is preceded by `supportedService`, and the first that can change the service by `announceService`.
  * @param waiter waits at a 429, after which the request is sent again. Null: the caller has its own retries.
  * @param credential the key, for a command that runs long enough to see it rotated
  */
@@ -77,6 +77,7 @@ export function openApi(
     if (method !== "GET" && !READING_POSTS.includes(path) && !line.has("dry-run")) {
       await announceService(line);
     }
+    await supportedService(line);
     connection ??= agreedConnection(line);
     const { origin, prefix } = connection;
     const key = credential?.current ?? connection.key;
@@ -171,7 +172,7 @@ export function openApi(
   };
 }
 
-/** For a request that only adds a hint, and that the key or an earlier release may refuse. */
+/** For a request that only adds a hint, and that the key may refuse. */
 export function nullIfRefused(error: unknown): null {
   if (error instanceof Refused) return null;
   throw error;

@@ -1,8 +1,14 @@
-/** Names the service that a command is about to change. `openApi` calls this before a request, so no command has to. */
+/**
+ * Refuses a service that is too old for the command, and names the one that it is about to change. `openApi` calls this
+ * before a request, so no command has to.
+ */
 import { isFromService } from "../clients/cli/service.js";
 import { parseKey } from "../lib/api_key_text.ts";
 import { SECOND_MS } from "../lib/limits.ts";
-import { CommandLineError, type Line } from "./command.ts";
+import { RELEASE } from "../lib/release.ts";
+import { compareNumerically } from "../lib/text/numeric_order.ts";
+import { PREVIOUS_RELEASE } from "../migrations/previous_release.ts";
+import { CommandLineError, type Line, Refused } from "./command.ts";
 import { confirm } from "./confirm.ts";
 import { agreedConnection, refuseOtherEnvironment } from "./target_conflict.ts";
 import type { TextFetch } from "./text_fetch.ts";
@@ -12,10 +18,13 @@ const HEALTH_MS = 10 * SECOND_MS;
 export interface ServiceTarget {
   /** Without credentials. */
   url: string;
-  /** `PM_ENV_NAME`, or else `PM_ENV`. Null: the release is older than 0.13.0, or `/health` cannot be read. */
+  /** `PM_ENV_NAME`, or else `PM_ENV`. Null: `/health` cannot be read. */
   environment: string | null;
+  /** The service's release. Null: `/health` cannot be read. */
+  version: string | null;
 }
 
+const targets = new WeakMap<Line, Promise<ServiceTarget>>();
 const announcements = new WeakMap<Line, Promise<ServiceTarget>>();
 
 /** Asks the public `/health`, so it needs no permission. It never fails: the command's own request reports a fault. */
@@ -25,7 +34,21 @@ export async function identifyService(prefix: string, get: TextFetch = fetch): P
     .then((response) => isFromService(response) ? response.text() : "null").then(JSON.parse).catch(() =>
       null
     );
-  return { url, environment: typeof health?.environment === "string" ? health.environment : null };
+  return { url, environment: health?.environment ?? null, version: health?.version ?? null };
+}
+
+/** Asks once for each command. An older service lacks fields, so its responses would give wrong results. @throws Refused */
+export async function supportedService(line: Line): Promise<ServiceTarget> {
+  if (!targets.has(line)) {
+    targets.set(line, identifyService(agreedConnection(line).prefix, line.context.fetch));
+  }
+  const target = await targets.get(line)!, { url, version } = target;
+  if (version === null || compareNumerically(version, PREVIOUS_RELEASE) >= 0) return target;
+  throw new Refused(
+    "service_too_old",
+    `Cannot use ${url}: it runs release ${version}, and the command of ${RELEASE} needs ${PREVIOUS_RELEASE} or later.`,
+    `Upgrade the service first, or use the command of release ${version}.`,
+  );
 }
 
 /** @param key an API key, whose prefix shows the mode of a service that does not state its environment */
@@ -41,10 +64,9 @@ export function announceService(line: Line): Promise<ServiceTarget> {
 }
 
 async function announce(line: Line): Promise<ServiceTarget> {
-  const connection = agreedConnection(line),
-    target = await identifyService(connection.prefix, line.context.fetch);
+  const target = await supportedService(line);
   refuseOtherEnvironment(line, target.url, target.environment);
-  line.remark(describeService(target, connection.key));
+  line.remark(describeService(target, agreedConnection(line).key));
   return target;
 }
 

@@ -20,8 +20,6 @@ import type { FieldError } from "../../lib/errors.ts";
 
 /** What is being sent may take so long when the process is told to end. Whatever is sent again is a duplicate. */
 const STOP_MS = 8 * SECOND_MS;
-/** A service that installs this version of the outbox, or a later one, takes an outbox's identity. */
-const IDENTITY_VERSION = 5;
 
 export const relayCommand: Command = {
   name: "relay",
@@ -35,18 +33,12 @@ export const relayCommand: Command = {
     const url = postgresUrl(line), name = shownAddress(url), log = new Log(line, url);
     const logins = relayLogins(line, url, log), ports = { ...line.host, credential: logins.database };
     const api = openApi(line, null, logins.key),
-      remote = new RemoteService(api, line.host.clock, (warning) => log.warned(warning));
-    // An older service refuses a report with fields that it does not know (U1). Its response shows which it knows.
-    let serviceVersion = 0, relayer: Relayer | null = null;
-    const tell = async ({ sql_version, identity, ...state }: OutboxState) => {
-      const report = {
-        ...showOutbox(serviceVersion > 0 ? { ...state, sql_version } : state),
-        ...serviceVersion >= IDENTITY_VERSION && { identity },
-      };
-      serviceVersion = 0; // after a failure, the next report may reach an older instance
+      remote = new RemoteService(api, (warning) => log.warned(warning));
+    let relayer: Relayer;
+    const tell = async (state: OutboxState) => {
+      const report = { ...showOutbox(state), identity: state.identity };
       const answer = await api.call("PUT", `/v1/outboxes/${segment(state.name)}`, report);
-      serviceVersion = answer.sql_version ?? 0;
-      if (answer.store !== undefined) relayer = { store: answer.store, environment: answer.environment };
+      relayer = { store: answer.store, environment: answer.environment };
       log.well("service");
       return answer.service as string;
     };

@@ -32,7 +32,7 @@ export async function exportConfig(api: Api, sections: readonly SectionName[]): 
       }
       continue;
     }
-    // Without sources, the file stays one that an earlier release reads, and `--prune` deletes none that is added later.
+    // Without sources, the file has no such section, so `--prune` deletes none that is added later.
     const stored: Fields = section === "types" || section === "policies" ? {} : service[section] ?? {};
     if (section === "sources" && Object.keys(stored).length === 0 && sections.length > 1) continue;
     const content = section === "types"

@@ -20,18 +20,7 @@ import { sourceOptions } from "./sources.ts";
 const BATCH_BYTES = MAX_BODY_BYTES / 8;
 
 /** @throws Refused */
-export async function readService(api: Api): Promise<ConfigShown> {
-  try {
-    return await api.call("GET", "/v1/config");
-  } catch (error) {
-    if (!(error instanceof Refused) || error.code !== "route_not_found") throw error;
-    throw new Refused(
-      error.code,
-      "Cannot read the configuration: the service has no such route.",
-      "Check PYLOTA_URL, or upgrade the service to 0.12.0 or later.",
-    );
-  }
-}
+export const readService = (api: Api): Promise<ConfigShown> => api.call("GET", "/v1/config");
 
 /** Yields each entry with its result. @throws Refused that says where the failed request began */
 export async function* sendEntries(

@@ -31,9 +31,7 @@ export function* sourceFaults(
   for (const entry of declaredIn(file)) {
     const name = fullName(entry), path = pathOf(entry);
     const replaced = deleted.find((one) => one.name.split("@")[0] === name.split("@")[0]);
-    if (service.scope === "platform" && !service.sources) {
-      yield { path, message: "needs a service of 0.15.0 or later" };
-    } else if (seen.has(name)) yield { path, message: "is the same source as an earlier entry" };
+    if (seen.has(name)) yield { path, message: "is the same source as an earlier entry" };
     else if (replaced && !stored.has(name)) {
       const { tenant } = sourceAddress(replaced.name, null);
       yield {

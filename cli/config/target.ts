@@ -1,8 +1,7 @@
 /** What `config` and `types push` check before a file reaches a service. */
 import type { Line } from "../command.ts";
 import { confirm } from "../confirm.ts";
-import { announceService, identifyService } from "../service_target.ts";
-import { agreedConnection } from "../target_conflict.ts";
+import { announceService, supportedService } from "../service_target.ts";
 import type { ConfigFile } from "./read_config.ts";
 import { unsetFault } from "./variables.ts";
 
@@ -19,10 +18,10 @@ export async function checkTarget(line: Line, file: ConfigFile | undefined, writ
     path = "environment",
     stated = variables.expandText(file.environment, path).trim();
   file.refuse([...variables.faults, ...variables.unset.filter((one) => one.path === path).map(unsetFault)]);
-  const { url, environment } = announced ?? await identifyService(agreedConnection(line).prefix);
+  const { url, environment } = announced ?? await supportedService(line);
   if (environment?.toLowerCase() === stated.toLowerCase()) return;
   const problem = environment === null
-    ? `${url}/health names no environment: check PYLOTA_URL, and that release 0.13.0 or later runs there`
+    ? `${url}/health names no environment: check PYLOTA_URL, and that its proxy lets /health through`
     : `the service at ${url} is "${environment}": check PYLOTA_URL, or the service's PM_ENV_NAME`;
   file.refuse([{ path, message: `is "${stated}", but ${problem}` }]);
 }

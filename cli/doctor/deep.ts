@@ -103,14 +103,7 @@ function overApi(line: Line): ReadPage {
     const [since, until] = [request.since, request.until].map((at) =>
       at === undefined ? at : rfc3339(Math.max(0, at))
     );
-    try {
-      return (await api.call("POST", "/v1/platform/doctor", { deep: { ...request, since, until } })).deep;
-    } catch (error) {
-      if (!(error instanceof Refused && error.code === "invalid_request")) throw error;
-      const fix =
-        "--deep needs release 0.12.0 or later. Upgrade the service, or run the command without --api.";
-      throw new Refused(error.code, error.message, fix);
-    }
+    return (await api.call("POST", "/v1/platform/doctor", { deep: { ...request, since, until } })).deep;
   };
 }
 

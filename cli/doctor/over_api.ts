@@ -3,7 +3,7 @@ import * as z from "zod";
 import { failed, type Finding, findingSchema, ok } from "../../actors/doctor/finding.ts";
 import { refuseMisspeltNames } from "../../lib/settings/variable_names.ts";
 import { ConfigError } from "../../lib/settings/config_error.ts";
-import { type Api, openApi } from "../api.ts";
+import { openApi } from "../api.ts";
 import { type Line, Refused } from "../command.ts";
 import { EnvFileError } from "../env_file.ts";
 
@@ -28,11 +28,11 @@ export async function examineOverApi(
       return [failed("configuration", error.message, "Correct it on this machine.")];
     }
     if (!(error instanceof Refused)) throw error;
-    return [await findingOf(error, api)];
+    return [findingOf(error)];
   }
 }
 
-async function findingOf({ code, message, fix }: Refused, api: Api): Promise<Finding> {
+function findingOf({ code, message, fix }: Refused): Finding {
   if (["client_settings", "conflicting_targets"].includes(code)) return failed("configuration", message, fix);
   if (KEY_REFUSALS.includes(code)) {
     return failed(
@@ -42,16 +42,9 @@ async function findingOf({ code, message, fix }: Refused, api: Api): Promise<Fin
     );
   }
   if (code !== "route_not_found") return failed("service", message, fix);
-  const health = await api.call("GET", "/health").catch(() => null);
-  return typeof health?.version === "string"
-    ? failed(
-      "service",
-      `release ${health.version} cannot run the checks over the API`,
-      "Upgrade it, or run pylota-webhooks doctor without --api and with the service's PM_* variables.",
-    )
-    : failed(
-      "service",
-      "PYLOTA_URL has a path that the service does not know",
-      "Remove the path from PYLOTA_URL.",
-    );
+  return failed(
+    "service",
+    "PYLOTA_URL has a path that the service does not know",
+    "Remove the path from PYLOTA_URL.",
+  );
 }

@@ -119,7 +119,7 @@ function refusedBy(base: string, response: Response, text: string): Outcome {
     const error = new Refused(
       "unexpected_answer",
       `Cannot use the response of ${base}: status ${status}.`,
-      "Check the URL. The service must run release 0.11.0 or later.",
+      "Check the URL, and upgrade the service if it has no routes for a transfer.",
     );
     return { kind: status >= 500 || status === 429 ? "away" : "refused", error };
   }

@@ -91,7 +91,7 @@ export const typeCommands: Command[] = [
     async run(line) {
       const types = await listTypes(openApi(line), collection(line), line.has("archived"));
       const data = Array.from(types, ([name, { scope, description, archived, details }]) => (
-        { name, scope, description, archived, deprecated: details.deprecated ?? false }
+        { name, scope, description, archived, deprecated: details.deprecated }
       ));
       const lines = data.map(({ name, archived, deprecated }) =>
         name + (archived ? " (archived)" : deprecated ? " (deprecated)" : "")

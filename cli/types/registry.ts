@@ -21,7 +21,6 @@ interface Details {
 export interface RegisteredType extends Definition {
   scope: "tenant" | "partner" | "platform";
   archived: boolean;
-  /** Empty from a service before release 0.8.0. */
   details: Details;
 }
 
@@ -29,18 +28,13 @@ export type Registered = ReadonlyMap<string, RegisteredType>;
 
 /** Every type at `path`, by name. */
 export async function listTypes(api: Api, path: string, withArchived = false): Promise<Registered> {
-  const list = (query = {}) => api.list(path, query, Infinity, parseExact);
-  const rows = await (!withArchived ? list() : list({ include_archived: "true" }).catch((error) => {
-    // A service before release 0.8.0 refuses the name, and has no archived types.
-    if (error instanceof Refused && error.code === "invalid_request") return list();
-    throw error;
-  }));
+  const rows = await api.list(path, withArchived ? { include_archived: "true" } : {}, Infinity, parseExact);
   rows.sort((a, b) => a.name < b.name ? -1 : 1);
   return new Map(rows.map((row) => {
     const { name, scope, description, schema, example, archived, deprecated, group, feature_flags, schemas } =
       row;
-    const details = archived === undefined ? {} : { deprecated, group, feature_flags, schemas };
-    return [name, { scope, description, schema, example, archived: archived ?? false, details }];
+    const details = { deprecated, group, feature_flags, schemas };
+    return [name, { scope, description, schema, example, archived, details }];
   }));
 }
 

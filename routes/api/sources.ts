@@ -61,7 +61,7 @@ const sourceShown = z.object({
   secret_count: z.int().meta({ description: "With 0, every request gets 503." }),
   created_at: instantShown,
   updated_at: instantShown,
-  ...sourceStatusShown.partial().shape,
+  ...sourceStatusShown.shape,
 });
 export type SourceShown = z.infer<typeof sourceShown>;
 

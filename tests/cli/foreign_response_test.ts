@@ -45,7 +45,7 @@ Deno.test("command: a response without the service's Request-Id ends with 1, and
       }
       const doctor = await runLine(env, "doctor --api");
       assert.deepEqual([doctor.code, /Check the URL/.test(doctor.out)], [1, true], doctor.out);
-      const relayed = new RemoteService(openApi(lineWith(env), null), () => 0);
+      const relayed = new RemoteService(openApi(lineWith(env), null));
       await assert.rejects(relayed.send(["{}"], { after: null, issued: () => assert.fail("a receipt") }), {
         code: "unexpected_answer",
       });

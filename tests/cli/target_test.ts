@@ -1,6 +1,7 @@
 /** A command names what it changes, and refuses when the env file and the shell disagree on that. */
 import assert from "node:assert/strict";
 import { COMMANDS } from "../../cli/commands/all.ts";
+import { PREVIOUS_RELEASE } from "../../migrations/previous_release.ts";
 import { FIRST_KEY } from "../e2e/process/support/process.ts";
 import { inFolder } from "../support/folder.ts";
 import { hosted } from "../support/hosted.ts";
@@ -31,18 +32,33 @@ Deno.test("target: a change names URL and environment with any key, and a JSON e
   assert.equal((await runLine({ ...env, PYLOTA_KEY: FIRST_KEY }, "tenants list")).err, "");
 });
 
-Deno.test("target: an older service, or a proxy that hides /health, does not stop a change", async () => {
-  for (const health of [Response.json({ version: "0.12.0" }), new Response("<html>", { status: 403 })]) {
-    await using service = terminalFor(
-      ({ method }) => Promise.resolve(method === "GET" ? health : new Response(null, { status: 204 })),
-      FIRST_KEY.replace("test", "live"),
-    );
-    assert.deepEqual(await service.run("keys revoke k --yes"), {
-      code: 0,
-      out: "k is revoked\n",
-      err: `Service: ${service.url} (environment: unknown; the key is for PM_ENV=production)\n`,
-    });
+Deno.test("target: a proxy that hides /health does not stop a change", async () => {
+  await using service = terminalFor(
+    ({ method }) => Promise.resolve(new Response(null, { status: method === "GET" ? 403 : 204 })),
+    FIRST_KEY.replace("test", "live"),
+  );
+  assert.deepEqual(await service.run("keys revoke k --yes"), {
+    code: 0,
+    out: "k is revoked\n",
+    err: `Service: ${service.url} (environment: unknown; the key is for PM_ENV=production)\n`,
+  });
+});
+
+Deno.test("target: a service before the previous release is refused before any other request", async () => {
+  let version = "0.9.0";
+  const paths = new Set<string>();
+  await using service = terminalFor(({ url }) => {
+    paths.add(new URL(url).pathname);
+    return Promise.resolve(Response.json({ version, data: [], next_cursor: null }));
+  }, FIRST_KEY);
+  for (const line of ["tenants list", "status", "keys revoke k --yes", "doctor --api"]) {
+    const { code, out, err } = await service.run(line);
+    assert.equal(code, 1, line);
+    assert.match(out + err, /it runs release 0\.9\.0, .*Upgrade the service first/s, line);
   }
+  assert.deepEqual([...paths], ["/health"]);
+  version = PREVIOUS_RELEASE;
+  assert.equal((await service.run("tenants list")).code, 0);
 });
 
 Deno.test("target: different services in env file and shell are refused, even with --yes", () =>

@@ -21,7 +21,7 @@ export interface ConnectDeps {
   /** The id of the service that gets the events (`Outboxes.service`). */
   service: string;
   /** The service's store and environment (`Outboxes.storeId`). Without them, no copy of the database is recognised. */
-  relayer?(): Promise<Relayer | null>;
+  relayer?(): Promise<Relayer>;
   ports: ConnectionPorts & Pick<Ports, "clock" | "now">;
 }
 

@@ -2,7 +2,7 @@
 import type { Refusal } from "./events.ts";
 import type { Receipt } from "./session.ts";
 
-/** Asks for a receipt. A service of a release up to 0.11.0 issues none. */
+/** Asks for a receipt. */
 export interface ReceiptRequest {
   /** The receipt of the previous turn. Null starts a new chain. */
   after: string | null;
@@ -32,8 +32,8 @@ export interface RelayService {
    * @param emittedAt for each event, in Unix ms. With it an event has the same id each time that it is sent.
    */
   send(events: string[], receipt?: ReceiptRequest, emittedAt?: number[]): Promise<(Refusal | null)[]>;
-  /** Null: the service knows no receipts. */
-  check?(receipt: string, tenants: readonly string[]): Promise<ReceiptCheck | null>;
+  /** Without it, the relay asks for no receipts. */
+  check?(receipt: string, tenants: readonly string[]): Promise<ReceiptCheck>;
 }
 
 /** The store lacks events that it had accepted, or another relay has moved on. The turn must be repeated. */

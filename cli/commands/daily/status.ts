@@ -34,9 +34,6 @@ export const statusCommand: Command = {
     const read = (cursor?: string): Promise<StatusReport> =>
       api.call("GET", `/v1/status?${searchOf({ tenant_id, cursor })}`);
     const report = await read();
-    if (onlyService && report.service_state === undefined) {
-      throw new CommandLineError("--service needs a service of release 0.13.0 or later");
-    }
     while (line.json && report.next_cursor) {
       const { incidents, next_cursor } = await read(report.next_cursor);
       report.incidents.push(...incidents);
@@ -53,9 +50,8 @@ export const statusCommand: Command = {
 
 const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
-/** A service before 0.13.0 sends no `totals`. */
-const countIncidents = ({ totals, incidents }: StatusReport): number =>
-  totals ? Object.values(totals.incidents).reduce((sum, count) => sum + count) : incidents.length;
+const countIncidents = ({ totals }: StatusReport): number =>
+  Object.values(totals.incidents).reduce((sum, count) => sum + count);
 
 /** One line about the service, and one about its customers' receivers. */
 function faultLines({ totals, service_state, delivering, outages }: StatusReport): string[] {
@@ -110,7 +106,7 @@ function linesOf(report: StatusReport, tenant: string | undefined): string[] {
   const lines = [
     headline(report),
     `Backlog: ${pending} pending, ${retrying} retrying, ${failed} failed (counted at ${report.counted_at})`,
-    ...report.totals && report.state !== "ok" ? faultLines(report) : [],
+    ...report.state !== "ok" ? faultLines(report) : [],
     ...listed(incidents, countIncidents(report)),
     ...(report.source_warnings ?? []).slice(0, MAX_PRINTED_INCIDENTS)
       .flatMap((

@@ -121,9 +121,8 @@ export const listCommands: Command[] = [
         entry.subject,
         entry.key_id,
         entry.tenant_id,
-        // An older service sends neither.
-        entry.actor && actorText(entry.actor),
-        cleanLine((entry.changes ?? []).map(changeText).join(", "), MAX_CHANGES_CHARS),
+        actorText(entry.actor),
+        cleanLine(entry.changes.map(changeText).join(", "), MAX_CHANGES_CHARS),
       ]);
       line.answer({ data }, table(rows, ["TIME", "ACTION", "SUBJECT", "KEY", "TENANT", "ACTOR", "CHANGED"]));
     },

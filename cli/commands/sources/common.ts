@@ -29,15 +29,14 @@ export const sourceFields = async (
 
 export const tenantName = (source: SourceShown): string => source.tenant_external_id ?? source.tenant_id;
 
-/** They are labelled fields, so that scripts can read past them. A service before 0.15.0 sends none of them. */
+/** They are labelled fields, so that scripts can read past them. */
 function statusLines(source: SourceRead): ShownLine[] {
-  const { id, status, refusals = [], not_found = [], unforwarded_headers: headers = [], duplicates = [] } =
-    source;
+  const { id, status, refusals, not_found, unforwarded_headers: headers, duplicates = [] } = source;
   const each = (label: string, texts: string[]): ShownLine[] => texts.map((text) => [label, text]);
   const forwardable = headers.find(({ withheld }) => withheld === null)?.name;
   const list = forwardable && shellWord([...source.forward_headers ?? [], forwardable].join());
   return [
-    ["status", status && `${status} (${source.status_reason}): ${source.status_detail}`],
+    ["status", `${status} (${source.status_reason}): ${source.status_detail}`],
     ["last accepted", source.last_accepted_at],
     ...each(
       "not found",

@@ -53,8 +53,6 @@ function responseLines(
   if (token) return [`token request: ${resultLine(token.status, token.url)}`, ...quoted(token.body)];
   if (response) return response.body === "" ? ["The response has no body."] : quoted(response.body);
   if (response === undefined || http_status === null) return [];
-  // A service before 0.13.0 gives no reason.
-  if (missing === undefined) return ["The response is not stored."];
   return [missing.message + (missing.stored ? ` See attempt #${missing.stored.attempt}.` : "")];
 }
 

@@ -3,7 +3,6 @@ import { describeSpan } from "../../../lib/retries/schedule_text.ts";
 import type { Json } from "../../api.ts";
 import type { ShownLine } from "./option_group.ts";
 
-/** A service before 0.9.0 gives only `waiting` and `missed`. */
 export function backlogLines(backlog: Json | undefined): ShownLine[] {
   if (backlog === undefined) return [];
   if (backlog.counted_at === null) return [["waiting", "not counted yet"], ["missed", "not counted yet"]];
@@ -19,7 +18,7 @@ export function backlogLines(backlog: Json | undefined): ShownLine[] {
   ];
   return [
     ["waiting", backlog.waiting],
-    ...backlog.waiting > 0 && backlog.counted_at ? details : [],
+    ...backlog.waiting > 0 ? details : [],
     ["missed", backlog.missed],
     ["counted at", backlog.counted_at],
   ];

@@ -1,7 +1,7 @@
 /** `pylota-webhooks endpoints create`, `list`, `show`, `update`, `delete`, `rotate` and `secret`: endpoints and their settings. */
 import { MAX_OVERLAP_HOURS } from "../../../lib/limits.ts";
 import { previousSecretWords } from "../../../lib/text/rotation_words.ts";
-import { isoOf, type Json, nullIfRefused, openApi } from "../../api.ts";
+import { isoOf, type Json, openApi } from "../../api.ts";
 import { type Command, CommandLineError, type Line } from "../../command.ts";
 import { confirmLoss } from "../../service_target.ts";
 import { backlogLines } from "./backlog_lines.ts";
@@ -148,8 +148,7 @@ export const endpointCommands: Command[] = [
     ],
     async run(line) {
       const api = openApi(line), path = await endpointToRead(line), webhook = await api.call("GET", path);
-      // A service before 0.13.0 lacks this route.
-      Object.assign(webhook, await api.call("GET", `${path}/incident`).catch(nullIfRefused));
+      Object.assign(webhook, await api.call("GET", `${path}/incident`));
       line.warn(webhook.warnings);
       line.answer(webhook, describe(webhook));
     },

@@ -22,8 +22,7 @@ const STATUSES = [
   "disabled",
 ] satisfies EndpointStatus[];
 
-/** A service before 0.13.0 sends no `status`. */
-const statusOf = (endpoint: Json): string => endpoint.enabled && endpoint.status || stateOf(endpoint);
+const statusOf = (endpoint: Json): string => endpoint.enabled ? endpoint.status : stateOf(endpoint);
 
 /** @param leading the columns after the id */
 function endpointTable(endpoints: readonly Json[], leading: readonly Column[]): string {

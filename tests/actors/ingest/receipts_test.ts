@@ -12,15 +12,15 @@ import { restorePoint } from "./restore_point.ts";
 type Send = (after: string | null, first: number, count?: number) => Promise<string | null>;
 
 /** Sends numbered events of one owner as `pylota-webhooks relay` does, and returns their receipt. */
-async function relayTo(api: Api, pathOf: (path: string) => string = String): Promise<Send> {
+async function relayTo(api: Api): Promise<Send> {
   const { secret: key } = await api.key();
   await api.call("PUT", "/v1/event-types/order.paid", { key, body: { schema: true, example: 1 } });
   const call = async (method: string, path: string, text: unknown): Promise<Json> => {
-    const response = await api.call(method, pathOf(path), { key, body: JSON.parse(text as string) });
+    const response = await api.call(method, path, { key, body: JSON.parse(text as string) });
     if (response.status !== 200) throw refusal(response, response.text, "");
     return response.body;
   };
-  const remote = new RemoteService({ call }, () => 0);
+  const remote = new RemoteService({ call });
   return async (after, first, count = 1) => {
     const event = { tenant: "customer_42", owner: "order-1", type: "order.paid", data: {} };
     const texts = Array.from(
@@ -111,14 +111,5 @@ Deno.test(
     await send(second, 3);
     await assert.rejects(send(first, 2), StaleReceipt);
     assert.equal(await stored(api), 3);
-  }),
-);
-
-Deno.test(
-  "U1: a service without the relay's routes gets the events as a batch",
-  withApi(async (api) => {
-    const send = await relayTo(api, (path) => path.replace("/relay/", "/unknown/"));
-    assert.equal(await send(null, 1), null);
-    assert.equal(await stored(api), 1);
   }),
 );

@@ -235,7 +235,7 @@ Deno.test(
     // Four applications at once find nine routes missing, and five are missing in the environment.
     assert.ok(svix.requests.length <= 2 + 3 * count + 4 * 9 + 5, String(svix.requests.length));
     await assertSettled(scene);
-    assert.equal(scene.requests.length, 3 + 2 * count);
+    assert.equal(scene.requests.length, 4 + 2 * count);
   }),
 );
 

@@ -8,7 +8,7 @@ import { type Origin, type Relayer, whyCopy } from "./origin.ts";
 export interface OriginSource {
   /** Of the database, as the relay reaches it. */
   address: string;
-  /** Null: the service is a release up to 0.14.0, which does not say. @throws ServiceFailure */
+  /** Null: the relay does not know its service's store. @throws ServiceFailure */
   relayer(): Promise<Relayer | null>;
 }
 

@@ -17,10 +17,10 @@ export interface ReconcileDeps {
 /** @returns whether there is more to do at once @throws ServiceFailure, or what the database says */
 export async function reconcile(session: OutboxSession, d: ReconcileDeps): Promise<boolean> {
   const receipt = session.lastReceipt, { clock, timers } = d.ports, began = clock();
-  if (receipt === null) return false;
+  if (receipt === null || d.service.check === undefined) return false;
   const soon = <T>(work: Promise<T>): Promise<T> => answered(work, timers);
-  const check = (tenants: string[]): Promise<ReceiptCheck | null> =>
-    callService(() => d.service.check?.(receipt, tenants) ?? null, timers);
+  const check = (tenants: string[]): Promise<ReceiptCheck> =>
+    callService(() => d.service.check!(receipt, tenants), timers);
 
   /** Takes the turn, unless another relay has it or has moved on. */
   async function takeUnchanged(): Promise<boolean> {
@@ -37,7 +37,6 @@ export async function reconcile(session: OutboxSession, d: ReconcileDeps): Promi
     await expire(MAX_RETAINED_MS);
     throw error;
   });
-  if (found === null) return await expire(MAX_RETAINED_MS);
   // The age counts up to the check, however long ago that was.
   if (found.surviving.includes(receipt)) return await expire(RETAINED_MS + clock() - began);
 
@@ -47,7 +46,6 @@ export async function reconcile(session: OutboxSession, d: ReconcileDeps): Promi
   // An event names its tenant by the application's id, and would create a deleted tenant again.
   for (let i = 0; i < tenants.length; i += MAX_SENT_EVENTS) {
     const page = await check(tenants.slice(i, i + MAX_SENT_EVENTS));
-    if (page === null) return false;
     deleted.push(...page.deletedTenants);
   }
   if (!await takeUnchanged()) return false;

@@ -140,7 +140,7 @@ test("missing forms: both relays pass the warning on", async (s) => {
   const services = { ...s.site.services, log: { warn: (name, { field }) => logged.push([name, field]) } };
   assert.deepEqual(await makeRelayedEvents(services, limiterOf(services))(events), [null, null]);
   assert.deepEqual(logged, [["outbox_event_warning", WARNING.path]]);
-  await new RemoteService({ call: s.ok }, () => 0, (warning) => told.push(warning)).send(events);
+  await new RemoteService({ call: s.ok }, (warning) => told.push(warning)).send(events);
   assert.deepEqual(told, [WARNING, WARNING]);
 });
 
