@@ -46,8 +46,6 @@ export interface OutboxEvent {
   versions?: Readonly<Record<string, unknown>> | null;
   /** `"low"` lets other events go first, as for an import. Default: `"normal"`. */
   priority?: "low" | "normal" | null;
-  /** @deprecated The name of `eventId` up to release 0.3.0. */
-  id?: string;
 }
 
 /** An event that was put on an operation. It exists once the operation has committed. */
@@ -172,7 +170,8 @@ export function makeOutbox(kv: Deno.Kv, options: OutboxOptions = {}): Outbox {
   return {
     async append(operation, event) {
       try {
-        const { eventId = event.id } = event;
+        refuseUnknownFields(event);
+        const { eventId } = event;
         const { id, event_id, type, sequence, occurred_at, duplicate, warnings } = await rows.append(
           operation,
           {
@@ -197,6 +196,25 @@ export function makeOutbox(kv: Deno.Kv, options: OutboxOptions = {}): Outbox {
     },
     commit: rows.commit,
   };
+}
+
+const FIELDS: readonly string[] = [
+  "tenant",
+  "owner",
+  "type",
+  "data",
+  "eventId",
+  "channels",
+  "headers",
+  "versions",
+  "priority",
+] satisfies (keyof OutboxEvent)[];
+
+/** A misspelt `eventId` would otherwise let a repeat become a second event. */
+function refuseUnknownFields(event: OutboxEvent): void {
+  for (const [name, value] of Object.entries(event)) {
+    if (value !== undefined && !FIELDS.includes(name)) refuse(name, `is not one of ${FIELDS.join(", ")}`);
+  }
 }
 
 const tenantOf = (text: string) =>

@@ -188,7 +188,7 @@ Deno.test("outbox: what cannot be appended says why and puts nothing on the oper
   await onDenoKv(async (w) => {
     const tenant = await typed(w), outbox = makePublic(w.store), before = await rowsOf(w.store);
     const good = { tenant: tenant.id as string, owner: "o", type: "order.paid", data: { n: 1 } as unknown };
-    const cases: [Partial<typeof good> & { eventId?: string }, string, string | undefined][] = [
+    const cases: [Partial<typeof good> & { eventId?: string; id?: string }, string, string | undefined][] = [
       [{ type: "order.payed" }, "invalid_request", "type"],
       [{ type: "message.received" }, "invalid_request", "type"],
       [{ data: { n: "1" } }, "invalid_request", "data.n"],
@@ -197,6 +197,7 @@ Deno.test("outbox: what cannot be appended says why and puts nothing on the oper
       [{ tenant: "acme" }, "invalid_request", "tenant"],
       [{ eventId: "order\n1" }, "invalid_request", "eventId"],
       [{ eventId: "ö".repeat(129) }, "invalid_request", "eventId"],
+      [{ id: "paid-1" }, "invalid_request", "id"],
       [{ tenant: "ten_01K0000000000000000000000A" }, "tenant_not_found", undefined],
       [{ data: { n: 1, more: "x".repeat(600_000) } }, "invalid_request", "data"],
     ];
