@@ -4,7 +4,6 @@
  */
 import { readdir, readFile } from "node:fs/promises";
 import { setImmediate } from "node:timers/promises";
-import { toCommonJs } from "./commonjs.ts";
 import { type Files, tgz, tgzInSteps, wheel } from "./pack.ts";
 import type { ClientPackage } from "./packages.ts";
 import { about, versionModule } from "./python/about.ts";
@@ -23,14 +22,13 @@ export const buildPackage = (client: ClientPackage, version: string): Promise<By
 const BUILDERS: Record<ClientPackage["folder"], (version: string) => Promise<Bytes>> = {
   cli: async (version) => tgz(await npmFiles("cli", version)),
 
-  /** The ES modules, and in `cjs/` their CommonJS build. There its own `package.json` makes the same types CommonJS. */
+  /** The ES modules, and in `cjs/` their types again: with `module: node16`, TypeScript requires only CommonJS. */
   async js(version) {
     const files = { ...await npmFiles("js", version) };
     for (const [path, text] of Object.entries(files)) {
-      if (path.endsWith(".js")) files[`cjs/${path}`] = toCommonJs(text, path);
       if (path.endsWith(".d.ts")) files[`cjs/${path}`] = text;
     }
-    files["cjs/package.json"] = '{ "type": "commonjs", "sideEffects": false }\n';
+    files["cjs/package.json"] = '{ "type": "commonjs" }\n';
     return await tgzInSteps(files, setImmediate);
   },
 

@@ -66,7 +66,7 @@ export interface WheelAbout {
   version: string;
   /** One line. */
   summary: string;
-  /** Such as `>=3.9`. */
+  /** Such as `>=3.11`. */
   python: string;
   /** Optional dependencies: a requirement by the name of its extra. */
   extras?: Readonly<Record<string, string>>;

@@ -1,4 +1,4 @@
-/** Event types as a Python module (3.9 and later), for who sends events and who receives them. */
+/** Event types as a Python module (3.11 and later), for who sends events and who receives them. */
 import { PARSED } from "../../lib/json_schema/types/python.ts";
 import {
   docText,
@@ -7,18 +7,9 @@ import {
   unionOf,
   wordsOf,
 } from "../../lib/json_schema/types/python_syntax.ts";
-import { pythonAliases } from "./aliases.ts";
 import type { Definitions } from "./definition.ts";
 import { typedClients } from "./python_clients.ts";
-import { nameTypes, placeAliases } from "./python_names.ts";
-
-/** The base of each event's class. Python 3.9 has no other way to declare one optional key. */
-const MAYBE_TEST = `class _MaybeTest(TypedDict, total=False):
-    # Present in a test event, whose data is an example.
-    test: Literal[True]
-
-
-`;
+import { nameTypes } from "./python_names.ts";
 
 export interface PythonOptions {
   /** Numbers with a fraction are `Decimal`, not `float`. */
@@ -35,7 +26,7 @@ export function pythonModule(types: Definitions, { decimals, client }: PythonOpt
     const alias = schema.root.model !== undefined && data !== schema.name
       ? `${schema.name} = ${data}\n\n\n`
       : "";
-    return `${parsed.takeDefinitions()}${alias}class ${event}(_MaybeTest):
+    return `${parsed.takeDefinitions()}${alias}class ${event}(TypedDict):
     """${docText(description) || `An event of the type ${type}.`}"""
 
     id: str
@@ -46,18 +37,19 @@ export function pythonModule(types: Definitions, { decimals, client }: PythonOpt
     identity_id: Optional[str]
     owner: Optional[str]
     sequence: Optional[int]
+    # Present in a test event, whose data is an example.
+    test: NotRequired[Literal[True]]
     data: ${data}
 
 
 `;
   });
-  const main = `${MAYBE_TEST}${classes.join("")}${placeAliases(ordered, parsed)}EventType = Literal[
+  const code = `${classes.join("")}EventType = Literal[
 ${ordered.map(({ type }) => `    "${type}",\n`).join("")}]
 
 # The body of a webhook. Its \`type\` tells what \`data\` is.
 WebhookEvent = ${unionLines(ordered.map(({ event }) => event))}
 ${client ? `\n\n${typedClients(ordered, parsed.names, nameFor)}` : ""}`;
-  const code = main + pythonAliases(types, ordered, parsed, nameFor, main);
   const imports = (wordsOf(code).has("Decimal") ? "from decimal import Decimal\n" : "") + typingImport(code) +
     (client ? "\nimport pylota\nfrom pylota import inputs\n" : "");
   return `"""Event types. Made by \`pylota-webhooks types generate\`: change the schemas, not this file."""

@@ -4,7 +4,6 @@ import { shapesOf } from "../../lib/json_schema/types/shape.ts";
 import { comment, TypeScriptTypes } from "../../lib/json_schema/types/typescript.ts";
 import { type Namer, namer } from "../../lib/text/namer.ts";
 import { withDoubles } from "../files/exact_numbers.ts";
-import { typescriptAliases } from "./aliases.ts";
 import type { Definitions } from "./definition.ts";
 import { formName, identifierOf, inNamingOrder } from "./names.ts";
 
@@ -21,7 +20,7 @@ export function typescriptModule(types: Definitions): string {
   const entries = named.map(({ type, name }) => `  ${JSON.stringify(type)}: ${name};\n`);
   return `// Made by \`pylota-webhooks types generate\`. Change the schemas, not this file.
 
-${data.join("")}${typescriptAliases(types, named, declarations)}/** What each event type carries. */
+${data.join("")}/** What each event type carries. */
 export type EventData = {
 ${entries.join("")}};
 

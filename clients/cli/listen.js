@@ -80,7 +80,7 @@ export async function listen(
         last = number++ % KEPT + 1;
         shown.set(last, {
           digit: last,
-          type: request.type ?? typeOf(request.body),
+          type: request.type,
           request,
           reread: answer.reread,
         });
@@ -98,15 +98,6 @@ function duplicateNotice({ id, event_id, type }) {
     ? "The first event is erased or was not found."
     : `To replay it, run this command again with --replay ${id}`;
   return `The source dropped a repeat of ${event_id} (${type}) as a duplicate. ${advice}`;
-}
-
-/** A service before 0.8.0 names the type only in the envelope. */
-function typeOf(body) {
-  try {
-    return String(JSON.parse(body).type);
-  } catch {
-    return "?";
-  }
 }
 
 /** Reads single keys from a terminal. Elsewhere only signals end the command. */

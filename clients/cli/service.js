@@ -43,7 +43,7 @@ export async function* answersOf(
       began = Date.now(),
       answer = await read();
     if (answer.body !== undefined) {
-      // An earlier service would refuse the parameter, so it is sent only on request.
+      // The service is told the local URL only if a provider's signature covers it.
       if (answer.body.needs_target && target !== undefined && format.target === undefined) {
         format = { ...format, target: String(target) };
         continue;

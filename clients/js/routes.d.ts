@@ -40,10 +40,7 @@ export interface Routes {
   };
   readonly keys: {
     /** Create an API key with at most the calling key's scope and permissions. Its secret is shown once. */
-    create(
-      body: Omit<KeyCreate, "permissions"> & { permissions?: KeyCreate["permissions"] },
-      options?: CallOptions,
-    ): Promise<KeyCreateAnswer>;
+    create(body: KeyCreate, options?: CallOptions): Promise<KeyCreateAnswer>;
     /** List the API keys of the calling key's scope, or of a tenant or partner that it can access. */
     list(query?: {
       /** The page size. Default: 25. */
@@ -76,11 +73,7 @@ export interface Routes {
   };
   readonly webhooks: {
     /** Create an endpoint for one customer. It receives only this tenant's events. A key that lists `tenants:create` creates an unknown tenant. */
-    create<Url extends string | undefined = never>(
-      tenant: Id,
-      body: WebhookCreateBody<Url>,
-      options?: CallOptions,
-    ): Promise<WebhookCreateAnswer>;
+    create(tenant: Id, body: WebhookCreate, options?: CallOptions): Promise<WebhookCreateAnswer>;
     /** List a tenant's endpoints, newest first. */
     list(tenant: Id, query?: {
       /** The page size. Default: 25. */
@@ -99,10 +92,7 @@ export interface Routes {
       payload_version?: string;
     }): Pages<Webhook>;
     /** Create an endpoint that receives all events of the calling key's scope: of its own tenant with a tenant key, of all the partner's tenants with a partner key, and of every tenant with a platform key, future ones included. For one customer's URL with a wider key use `POST /v1/tenants/{tenant_id}/webhooks`. */
-    createForAll<Url extends string | undefined = never>(
-      body: WebhookCreateBody<Url>,
-      options?: CallOptions,
-    ): Promise<WebhookCreateAnswer>;
+    createForAll(body: WebhookCreate, options?: CallOptions): Promise<WebhookCreateAnswer>;
     /** List the endpoints of the calling key's own scope, newest first. With `include_tenants=true` it lists your customers' endpoints too. */
     listForAll(query?: {
       /** The page size. Default: 25. */
@@ -682,22 +672,6 @@ export interface Routes {
     };
   };
 }
-
-/** A string, which may be absent. It is `any` so that code which always sets it can read it without a check. */
-// deno-lint-ignore no-explicit-any
-export type OptionalText = any;
-
-/** Lists that may be absent. Code which always sets them can read them without a check. */
-export type OptionalLists<Lists> = {
-  // The compiler adds no `undefined` to an optional field whose type mentions `void`.
-  [Name in keyof Lists]: NonNullable<Lists[Name]> | (NonNullable<Lists[Name]> & void);
-};
-
-/** A new endpoint has a `url` or a `destination`. */
-export type WebhookCreateBody<Url> =
-  & Omit<WebhookCreate, "url">
-  & { url?: Url }
-  & ([Url] extends [never] ? { destination: object } : unknown);
 
 export type Tenant = {
   id: string;
@@ -1537,8 +1511,8 @@ export type Source = {
   secret_count: number;
   created_at: string;
   updated_at: string;
-  status?: "failing" | "pending" | "degraded" | "new" | "healthy";
-  status_reason?:
+  status: "failing" | "pending" | "degraded" | "new" | "healthy";
+  status_reason:
     | "secrets_undecryptable"
     | "unknown_provider"
     | "requests_refused"
@@ -1550,10 +1524,10 @@ export type Source = {
     | "no_request"
     | "no_incident";
   /** The reason in words for people. */
-  status_detail?: string;
-  last_accepted_at?: string | null;
+  status_detail: string;
+  last_accepted_at: string | null;
   /** The periods of refused requests in the last 30 days, newest first. The oldest of 5 includes all earlier ones. */
-  refusals?: Array<{
+  refusals: Array<{
     count: number;
     first_at: string;
     last_at: string;
@@ -1564,15 +1538,15 @@ export type Source = {
     cause: string;
   }>;
   /** What to do at the provider about refused requests. */
-  recovery?: string;
+  recovery: string;
   /** The id and the type of `custom` that no accepted request has had. */
-  not_found?: Array<{
+  not_found: Array<{
     field: "id" | "type";
     path: string;
     consequence: string;
   }>;
   /** Headers of accepted requests that the handler does not get. */
-  unforwarded_headers?: Array<{
+  unforwarded_headers: Array<{
     name: string;
     /** Why it is never forwarded. Null: `forward_headers` can name it. */
     withheld: string | null;
@@ -1759,41 +1733,38 @@ export type KeyCreateAnswer = {
   secret: string;
 };
 
-export type KeyCreate =
-  & {
-    name: string;
-    /** Whose data the key can access. */
-    level: "platform" | "partner" | "tenant" | "identity";
-    partner_id?: string;
-    /** The tenant's id (`ten_…`), or your own id of it. */
-    tenant_id?: string;
-    identity_id?: string;
-    /** Instead of `permissions`. Not for the level `identity`. */
-    role?: "viewer" | "support" | "admin";
-    /** When the key stops working. */
-    expires_at?: string | null;
-  }
-  & OptionalLists<{
-    /** What the key may do. Required, unless `role` is given. */
-    permissions?: Array<
-      | "webhooks:read"
-      | "webhooks:operate"
-      | "webhooks:manage"
-      | "events:read"
-      | "events:send"
-      | "events:write"
-      | "tenants:read"
-      | "tenants:create"
-      | "tenants:manage"
-      | "partners:read"
-      | "partners:manage"
-      | "keys:manage"
-      | "erasure:manage"
-      | "audit:read"
-      | "platform:read"
-      | "platform:ops"
-    >;
-  }>;
+export type KeyCreate = {
+  name: string;
+  /** Whose data the key can access. */
+  level: "platform" | "partner" | "tenant" | "identity";
+  partner_id?: string;
+  /** The tenant's id (`ten_…`), or your own id of it. */
+  tenant_id?: string;
+  identity_id?: string;
+  /** What the key may do. Required, unless `role` is given. */
+  permissions?: Array<
+    | "webhooks:read"
+    | "webhooks:operate"
+    | "webhooks:manage"
+    | "events:read"
+    | "events:send"
+    | "events:write"
+    | "tenants:read"
+    | "tenants:create"
+    | "tenants:manage"
+    | "partners:read"
+    | "partners:manage"
+    | "keys:manage"
+    | "erasure:manage"
+    | "audit:read"
+    | "platform:read"
+    | "platform:ops"
+  >;
+  /** Instead of `permissions`. Not for the level `identity`. */
+  role?: "viewer" | "support" | "admin";
+  /** When the key stops working. */
+  expires_at?: string | null;
+};
 
 export type WebhookCreateAnswer = {
   id: string;
@@ -2074,7 +2045,7 @@ export type WebhookCreateAnswer = {
 
 export type WebhookCreate = {
   /** Required, unless a `destination` is given. */
-  url?: OptionalText;
+  url?: string;
   /** In place of `url`: a queue, a topic, an event bus or a bucket. Its credentials are never shown. */
   destination?: {
     kind: "sqs";
@@ -2226,7 +2197,7 @@ export type WebhookCreate = {
     token_url: string;
     client_id: string;
     /** Never shown. Null: the client certificate of `tls` authenticates the client (RFC 8705). */
-    client_secret?: OptionalText;
+    client_secret?: string | null;
     /** A list, or one text with spaces between them. */
     scopes?: Array<string> | string | null;
     audience?: string | null;
@@ -2787,8 +2758,8 @@ export type SourceCreateAnswer = {
   secret_count: number;
   created_at: string;
   updated_at: string;
-  status?: "failing" | "pending" | "degraded" | "new" | "healthy";
-  status_reason?:
+  status: "failing" | "pending" | "degraded" | "new" | "healthy";
+  status_reason:
     | "secrets_undecryptable"
     | "unknown_provider"
     | "requests_refused"
@@ -2800,10 +2771,10 @@ export type SourceCreateAnswer = {
     | "no_request"
     | "no_incident";
   /** The reason in words for people. */
-  status_detail?: string;
-  last_accepted_at?: string | null;
+  status_detail: string;
+  last_accepted_at: string | null;
   /** The periods of refused requests in the last 30 days, newest first. The oldest of 5 includes all earlier ones. */
-  refusals?: Array<{
+  refusals: Array<{
     count: number;
     first_at: string;
     last_at: string;
@@ -2814,15 +2785,15 @@ export type SourceCreateAnswer = {
     cause: string;
   }>;
   /** What to do at the provider about refused requests. */
-  recovery?: string;
+  recovery: string;
   /** The id and the type of `custom` that no accepted request has had. */
-  not_found?: Array<{
+  not_found: Array<{
     field: "id" | "type";
     path: string;
     consequence: string;
   }>;
   /** Headers of accepted requests that the handler does not get. */
-  unforwarded_headers?: Array<{
+  unforwarded_headers: Array<{
     name: string;
     /** Why it is never forwarded. Null: `forward_headers` can name it. */
     withheld: string | null;
@@ -3512,7 +3483,7 @@ export type WebhookUpdate = {
     token_url?: string;
     client_id?: string;
     /** Never shown. Null: the client certificate of `tls` authenticates the client (RFC 8705). */
-    client_secret?: OptionalText;
+    client_secret?: string | null;
     /** A list, or one text with spaces between them. */
     scopes?: Array<string> | string | null;
     audience?: string | null;
@@ -5429,8 +5400,8 @@ export type SourceListForTenantItem = {
   secret_count: number;
   created_at: string;
   updated_at: string;
-  status?: "failing" | "pending" | "degraded" | "new" | "healthy";
-  status_reason?:
+  status: "failing" | "pending" | "degraded" | "new" | "healthy";
+  status_reason:
     | "secrets_undecryptable"
     | "unknown_provider"
     | "requests_refused"
@@ -5442,10 +5413,10 @@ export type SourceListForTenantItem = {
     | "no_request"
     | "no_incident";
   /** The reason in words for people. */
-  status_detail?: string;
-  last_accepted_at?: string | null;
+  status_detail: string;
+  last_accepted_at: string | null;
   /** The periods of refused requests in the last 30 days, newest first. The oldest of 5 includes all earlier ones. */
-  refusals?: Array<{
+  refusals: Array<{
     count: number;
     first_at: string;
     last_at: string;
@@ -5456,15 +5427,15 @@ export type SourceListForTenantItem = {
     cause: string;
   }>;
   /** What to do at the provider about refused requests. */
-  recovery?: string;
+  recovery: string;
   /** The id and the type of `custom` that no accepted request has had. */
-  not_found?: Array<{
+  not_found: Array<{
     field: "id" | "type";
     path: string;
     consequence: string;
   }>;
   /** Headers of accepted requests that the handler does not get. */
-  unforwarded_headers?: Array<{
+  unforwarded_headers: Array<{
     name: string;
     /** Why it is never forwarded. Null: `forward_headers` can name it. */
     withheld: string | null;

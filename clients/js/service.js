@@ -6,7 +6,6 @@
 import { parametersOf, pathOf, queryOf, refuseAmbiguousId, withTextIds } from "./internal/arguments.js";
 import { jsonOf } from "./internal/json.js";
 import { readFetch, readKey, readLimits, readUrl } from "./internal/options.js";
-import { brandClass, webCrypto } from "./internal/platform.js";
 import { uuidV7 } from "./internal/uuid.js";
 import { logEventWarnings, warnOnce } from "./internal/warnings.js";
 
@@ -28,7 +27,6 @@ export class PylotaError extends Error {
     Object.assign(this, { code, fix, status, requestId, details, retryable, retryAfter });
   }
 }
-brandClass(PylotaError, "PylotaError");
 
 export class Service {
   #base;
@@ -79,7 +77,7 @@ export class Service {
       (idempotencyKey !== null || path.at(-1) !== "portal-links")
     ) {
       refuseAmbiguousId("idempotencyKey", idempotencyKey);
-      headers.set("idempotency-key", idempotencyKey ?? uuidV7(await webCrypto()));
+      headers.set("idempotency-key", idempotencyKey ?? uuidV7());
     }
     const end = performance.now() + totalMs;
     for (let attempt = 0;; attempt++) {

@@ -3,7 +3,7 @@
 export const about = {
   name: "pylota",
   summary: "Sends events to a Pylota webhook service, and verifies the webhooks that it sends.",
-  python: ">=3.9",
+  python: ">=3.11",
   extras: { ed25519: "cryptography>=3.4" },
 };
 

@@ -9,7 +9,7 @@ const ABOUT = {
   name: "greeting",
   version: "1.2.3",
   summary: "Says hello.",
-  python: ">=3.9",
+  python: ">=3.11",
   readme: "# Hello\n",
 };
 

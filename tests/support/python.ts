@@ -41,7 +41,7 @@ export async function typeCheck(
   path: string,
   more: string[] = [],
 ): Promise<{ lines: number[]; text: string }> {
-  const options = ["--strict", "--python-version", "3.9", "--no-error-summary", "--cache-dir", "/dev/null"];
+  const options = ["--strict", "--python-version", "3.11", "--no-error-summary", "--cache-dir", "/dev/null"];
   const { code, stdout, stderr } = await python(["-m", "mypy", ...options, ...more, path]);
   assert.ok(code < 2, stdout + stderr);
   const lines = [...stdout.matchAll(/^[^:]+:(\d+): error/gm)].map((match) => Number(match[1]));

@@ -16,7 +16,7 @@ export type Toolchain = "python" | "go" | "java" | "old-node";
 const cached = (path: string): string => join(cacheFolder(), path);
 
 export const PINNED_PYTHON: string = cached("python/bin/python");
-/** Python 3.9, the oldest that the client supports, without packages. */
+/** Python 3.11, the oldest that the client supports, without packages. */
 export const OLDEST_PYTHON: string = cached("python/oldest/bin/python");
 /** Node 22, the oldest that the clients support. */
 export const OLD_NODE: string = cached("old-node/bin/node");

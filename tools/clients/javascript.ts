@@ -2,7 +2,6 @@
 import { ID_FIELDS, LIST_PARAMETERS } from "../../clients/js/internal/arguments.js";
 import { comment, typescriptOf } from "../../lib/json_schema/types/typescript.ts";
 import { type ClientCall, grouped, isFlag, type Parameter } from "./calls.ts";
-import { bodyType, HELPER_TYPES } from "./loosened_fields.ts";
 
 const MADE = "Every route of the API, by what it is about. Made by `deno task clients` from the route table.";
 
@@ -61,19 +60,17 @@ ${groups(true)}};
 import type { CallOptions, Id, Pages } from "./service.js";
 
 ${routes}
-${HELPER_TYPES}
 ${types.text()}`;
 }
 
 function signature(call: ClientCall, types: Types): string {
   const given = pathArguments(call.path).map((name) => `${name}: Id`);
-  const body = call.body && { ...call.body, ...types.bodyOf(call) };
-  if (body !== null) given.push(`body${body.required ? "" : "?"}: ${body.parameter}`);
+  if (call.body !== null) given.push(`body${call.body.required ? "" : "?"}: ${types.bodyOf(call)}`);
   if (call.query.length > 0) given.push(`query?: ${queryOf(call)}`);
   if (call.verb === "POST") given.push("options?: CallOptions");
   const answer = types.answerOf(call);
   const returned = call.item === null ? `Promise<${answer}>` : `Pages<${answer}>`;
-  return `${comment(call.summary)}${call.method}${body?.generics ?? ""}(${given.join(", ")}): ${returned};\n`;
+  return `${comment(call.summary)}${call.method}(${given.join(", ")}): ${returned};\n`;
 }
 
 const queryOf = ({ query }: ClientCall): string => `{\n${query.map(parameterOf).join("")}}`;
@@ -105,10 +102,8 @@ class Types {
     );
   }
 
-  bodyOf({ group, method, body }: ClientCall): { generics: string; parameter: string } {
-    const type = bodyType(group, method, typescriptOf(body!.schema));
-    const name = this.#name(group, type.named, `${singular(group)}${capital(method)}`);
-    return type.method ?? { generics: "", parameter: name };
+  bodyOf({ group, method, body }: ClientCall): string {
+    return this.#name(group, typescriptOf(body!.schema), `${singular(group)}${capital(method)}`);
   }
 
   #name(group: string, type: string, ...names: string[]): string {

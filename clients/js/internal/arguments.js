@@ -104,7 +104,7 @@ export function withTextIds(body) {
     if (name in fields) {
       fields[name] = isList(fields[name]) ? Array.from(fields[name], idOf) : idOf(fields[name]);
       // With U+FFFD in its place, two ids could become one.
-      if ([fields[name]].flat().some((id) => typeof id === "string" && /\p{Surrogate}/u.test(id))) {
+      if ([fields[name]].flat().some((id) => typeof id === "string" && !id.isWellFormed())) {
         throw new TypeError(
           `Cannot send ${name}: it has half of a surrogate pair. Cut text between characters.`,
         );

@@ -1,6 +1,5 @@
 /** The error of a batch that has rejected events. */
 import { PylotaError } from "../service.js";
-import { brandClass } from "./platform.js";
 
 export class BatchError extends PylotaError {
   name = "BatchError";
@@ -21,7 +20,6 @@ export class BatchError extends PylotaError {
     this.results = results;
   }
 }
-brandClass(BatchError, "BatchError");
 
 /**
  * @param {{ error?: any }[]} results

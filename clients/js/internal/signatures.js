@@ -2,7 +2,6 @@
  * The signature schemes of Standard Webhooks. The key's prefix selects one, and signatures of the others are
  * ignored: `whsec_` checks `v1` (HMAC-SHA256), `whpk_` checks Ed25519: `v2a` with an endpoint id, else `v1a`.
  */
-import { webCrypto } from "./platform.js";
 import { VerificationError } from "./verification_error.js";
 import { checkVerifyOptions } from "./verify_options.js";
 
@@ -71,7 +70,7 @@ function parsePublicKey(text) {
 }
 
 export async function hmac(bytes, content) {
-  const { subtle } = await webCrypto();
+  const { subtle } = crypto;
   const key = await subtle.importKey("raw", bytes, { name: "HMAC", hash: "SHA-256" }, false, ["sign"]);
   return new Uint8Array(await subtle.sign("HMAC", key, content));
 }
@@ -85,7 +84,7 @@ const hmacCheck = (bytes) => async (header, content) => {
 };
 
 async function ed25519Check(bytes, endpointId) {
-  const { subtle } = await webCrypto(), version = endpointId ? "v2a" : "v1a";
+  const { subtle } = crypto, version = endpointId ? "v2a" : "v1a";
   const key = await subtle.importKey("raw", bytes, "Ed25519", false, ["verify"]);
   return async (header, content) => {
     const texts = signaturesIn(header, `${version},`);

@@ -1,5 +1,3 @@
-import { brandClass } from "./platform.js";
-
 export class VerificationError extends Error {
   name = "VerificationError";
   /**
@@ -11,4 +9,3 @@ export class VerificationError extends Error {
     this.code = code;
   }
 }
-brandClass(VerificationError, "VerificationError");

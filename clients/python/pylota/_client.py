@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import Any, Iterable, List, Literal, Mapping, Optional, TypeVar, Union
+from typing import Any, Iterable, List, Literal, Mapping, Optional, Self, Union
 
 from ._core import Service
 from ._events import Accepted, NewEvent, call_route, send, send_batch
@@ -14,8 +14,7 @@ from ._steps import AsyncRunner, Runner
 from .inputs import Enum, Id, Items, Model, Text
 from .types import AnyFields, PortalLink
 
-Self = TypeVar("Self")
-PortalMode = Union[Literal["manage", "operate", "read"], str, Enum]
+PortalMode = Union[Literal["manage", "operate", "read"], Enum]
 Actor = Union[Id, Mapping[str, Any], Model, None]
 
 
@@ -95,7 +94,7 @@ class Pylota(Routes):
         """Closes the connections that are kept for the next call."""
         self._runner.connections.close()
 
-    def __enter__(self: Self) -> Self:
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -159,7 +158,7 @@ class AsyncPylota(AsyncRoutes):
 
     aclose = close
 
-    async def __aenter__(self: Self) -> Self:
+    async def __aenter__(self) -> Self:
         return self
 
     async def __aexit__(self, *_: object) -> None:

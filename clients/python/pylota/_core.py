@@ -10,7 +10,6 @@ import itertools
 import json
 import random
 import re
-import socket
 import ssl
 import time
 from typing import Any, Mapping, Optional, Sequence, Union
@@ -90,7 +89,7 @@ class Service:
 
     def _result(self, answer: Union[Answer, Exception]) -> Any:
         if isinstance(answer, Exception):
-            late = isinstance(answer, socket.timeout)
+            late = isinstance(answer, TimeoutError)
             why = "no response in time" if late else str(answer) or type(answer).__name__
             raise PylotaError(
                 "unreachable",

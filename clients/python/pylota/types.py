@@ -1,6 +1,6 @@
 """The API's results and request bodies. Made by `deno task clients` from the route table."""
 
-from typing import Any, Dict, List, Literal, Mapping, TypedDict, Union
+from typing import Any, Dict, List, Literal, Mapping, NotRequired, TypedDict, Union
 
 from . import inputs
 
@@ -49,7 +49,7 @@ class TenantStorage(TypedDict):
     full: bool
 
 
-class _Tenant(TypedDict):
+class Tenant(TypedDict):
     id: str
     # Your own id of the tenant.
     external_id: Union[str, None]
@@ -59,16 +59,13 @@ class _Tenant(TypedDict):
     name: str
     # Its id in the Svix that it was imported from.
     svix_id: Union[str, None]
+    # The Svix organization that its import named, if any.
+    svix_organization: NotRequired[str]
     metadata: Dict[str, str]
     policy: TenantPolicy
     storage: TenantStorage
     created_at: str
     updated_at: str
-
-
-class Tenant(_Tenant, total=False):
-    # The Svix organization that its import named, if any.
-    svix_organization: str
 
 
 class Partner(TypedDict):
@@ -90,7 +87,7 @@ class ActorLinkCreatedBy(TypedDict):
     level: Union[Literal["platform", "partner", "tenant", "identity"], None]
 
 
-class _Actor(TypedDict):
+class Actor(TypedDict):
     type: Literal["person", "key", "portal", "command", "outbox", "service"]
     # For `portal`: the application's own id of its user.
     id: Union[str, None]
@@ -99,11 +96,8 @@ class _Actor(TypedDict):
     email: Union[str, None]
     # Of a key.
     level: Union[Literal["platform", "partner", "tenant", "identity"], None]
-
-
-class Actor(_Actor, total=False):
     # For `portal`: who created the link.
-    link_created_by: ActorLinkCreatedBy
+    link_created_by: NotRequired[ActorLinkCreatedBy]
 
 
 class ApiKey(TypedDict):
@@ -186,20 +180,17 @@ class EndpointAuthBearer(TypedDict):
     type: Literal["bearer"]
 
 
-class _EndpointAuthOauth2(TypedDict):
+class EndpointAuthOauth2(TypedDict):
     type: Literal["oauth2"]
     # The values of its query are `***` for a key that may only read.
     token_url: str
     client_id: str
     scopes: List[str]
     audience: Union[str, None]
-
-
-class EndpointAuthOauth2(_EndpointAuthOauth2, total=False):
     # Present only if the client certificate takes the secret's place.
-    client_secret: None
+    client_secret: NotRequired[None]
     # Values are `***`, except that of `resource`. Absent: there are none.
-    extra_params: Dict[str, Union[str, List[str]]]
+    extra_params: NotRequired[Dict[str, Union[str, List[str]]]]
 
 
 class Certificate(TypedDict):
@@ -215,14 +206,11 @@ class EndpointTls(TypedDict):
     ca: Union[List[Certificate], None]
 
 
-class _FieldWarning(TypedDict):
+class FieldWarning(TypedDict):
     path: str
     message: str
-
-
-class FieldWarning(_FieldWarning, total=False):
     # The whole filter as it was probably meant.
-    suggestion: Dict[str, Any]
+    suggestion: NotRequired[Dict[str, Any]]
 
 
 class EndpointFailingType(TypedDict):
@@ -251,13 +239,15 @@ class EndpointBacklogLimitedBy(TypedDict):
     concurrency: int
 
 
-class _EndpointBacklog(TypedDict):
+class EndpointBacklog(TypedDict):
     # Events that are still to be delivered, retries included.
     waiting: int
     # Of those, the ones that wait for a scheduled retry.
     in_backoff: int
     # Of those, the ones that are being sent or wait only for the endpoint's rate. The rest is held, or waits for an earlier event of its owner.
     due: int
+    # Of those, the ones on which the transformation has failed. Absent when there is none.
+    waiting_for_code: NotRequired[int]
     # When the oldest waiting event occurred.
     oldest_waiting_at: Union[str, None]
     # When the next attempt is due; `counted_at` if one was due then. Null: nothing waits for a time, or the endpoint is paused or disabled.
@@ -266,6 +256,12 @@ class _EndpointBacklog(TypedDict):
     catching_up: bool
     # How long until nothing waits, at the endpoint's rate. Null while that is unknown: some wait in backoff with no catch-up, the last attempt failed, the endpoint is paused or throttled, or nothing was sent to it lately.
     catch_up_seconds: Union[int, None]
+    # They wait until then at least, because the receiver asked with `Retry-After`.
+    throttled_until: NotRequired[str]
+    # They wait, and use no attempt, because of the service's DNS, network or egress proxy. Present if the instance that responds has met the fault in the last two minutes.
+    own_fault: NotRequired[EndpointBacklogOwnFault]
+    # What keeps due deliveries from starting, such as `receiver_latency` or `max_per_second`, and the endpoint's concurrency limit. Both are those of the instance that responds. Absent while none waits there.
+    limited_by: NotRequired[EndpointBacklogLimitedBy]
     # Events that were not delivered because the endpoint was disabled.
     missed: int
     # When the oldest of them occurred.
@@ -274,18 +270,7 @@ class _EndpointBacklog(TypedDict):
     counted_at: Union[str, None]
 
 
-class EndpointBacklog(_EndpointBacklog, total=False):
-    # Of those, the ones on which the transformation has failed. Absent when there is none.
-    waiting_for_code: int
-    # They wait until then at least, because the receiver asked with `Retry-After`.
-    throttled_until: str
-    # They wait, and use no attempt, because of the service's DNS, network or egress proxy. Present if the instance that responds has met the fault in the last two minutes.
-    own_fault: EndpointBacklogOwnFault
-    # What keeps due deliveries from starting, such as `receiver_latency` or `max_per_second`, and the endpoint's concurrency limit. Both are those of the instance that responds. Absent while none waits there.
-    limited_by: EndpointBacklogLimitedBy
-
-
-class _Endpoint(TypedDict):
+class Endpoint(TypedDict):
     id: str
     scope: Literal["tenant", "partner", "platform"]
     tenant_id: Union[str, None]
@@ -338,6 +323,8 @@ class _Endpoint(TypedDict):
     keep_successful_responses: bool
     # Names only: every value is `***`.
     headers: Dict[str, str]
+    # Names that an earlier release stored and that are refused now. Absent when there is none.
+    headers_not_sent: NotRequired[List[str]]
     signature_versions: List[Literal["v1", "v1a", "v2a"]]
     # `whpk_…` verifies `v1a`, and with the endpoint's `id` `v2a`. Null without them.
     public_key: Union[str, None]
@@ -346,6 +333,12 @@ class _Endpoint(TypedDict):
     auth: Union[EndpointAuthBasic, EndpointAuthBearer, EndpointAuthOauth2, None]
     # The key is never shown.
     tls: Union[EndpointTls, None]
+    # One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version.
+    payload_version: NotRequired[str]
+    # The name of its source. Absent: it has none.
+    source: NotRequired[str]
+    # Certificates of `tls` that have expired, or do within 30 days. Absent when there is none.
+    warnings: NotRequired[List[FieldWarning]]
     # Its health, as the console and the portal show it.
     status: Literal["disabled", "paused", "failing", "degraded", "recovering", "new", "healthy"]
     # Why it has this `status`.
@@ -373,17 +366,6 @@ class _Endpoint(TypedDict):
     updated_at: str
 
 
-class Endpoint(_Endpoint, total=False):
-    # Names that an earlier release stored and that are refused now. Absent when there is none.
-    headers_not_sent: List[str]
-    # One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version.
-    payload_version: str
-    # The name of its source. Absent: it has none.
-    source: str
-    # Certificates of `tls` that have expired, or do within 30 days. Absent when there is none.
-    warnings: List[FieldWarning]
-
-
 class EventIds(TypedDict):
     # The event's id, which receivers get as `webhook-id`.
     id: str
@@ -391,26 +373,20 @@ class EventIds(TypedDict):
     event_id: Union[str, None]
 
 
-class _AttemptRequestFailedAddress(TypedDict):
+class AttemptRequestFailedAddress(TypedDict):
     address: str
     error: str
+    cause: NotRequired[str]
 
 
-class AttemptRequestFailedAddress(_AttemptRequestFailedAddress, total=False):
-    cause: str
-
-
-class _AttemptRequest(TypedDict):
+class AttemptRequest(TypedDict):
     url: str
     address: Union[str, None]
-    headers: Dict[str, str]
-
-
-class AttemptRequest(_AttemptRequest, total=False):
     # Other addresses of the host that this attempt dialled. Nothing was sent to them. Absent: none.
-    failed_addresses: List[AttemptRequestFailedAddress]
+    failed_addresses: NotRequired[List[AttemptRequestFailedAddress]]
+    headers: Dict[str, str]
     # `headers` has lower-case names. These are the names that are sent in another spelling, such as `X-Api-Key`. Absent: none.
-    header_spellings: List[str]
+    header_spellings: NotRequired[List[str]]
 
 
 class SharedBody(TypedDict):
@@ -422,18 +398,15 @@ class AttemptResponseSame(TypedDict):
     since: str
 
 
-class _AttemptResponse(TypedDict):
+class AttemptResponse(TypedDict):
     status: int
     headers: Dict[str, str]
     # The first 2 KB, as text.
     body: str
+    # Present when the response is stored with another attempt, which got the same status and body. `headers` then has only this attempt's own request ids, such as `x-request-id`, and `location`. `delivery_id` is the attempt that has all of its headers, or null if it is not known.
+    stored_with: NotRequired[SharedBody]
     # How many attempts got this response since the endpoint's last success. Null: a test, a success, or a failure past the response budget.
     same: Union[AttemptResponseSame, None]
-
-
-class AttemptResponse(_AttemptResponse, total=False):
-    # Present when the response is stored with another attempt, which got the same status and body. `headers` then has only this attempt's own request ids, such as `x-request-id`, and `location`. `delivery_id` is the attempt that has all of its headers, or null if it is not known.
-    stored_with: SharedBody
 
 
 class AttemptResponseMissingStored(TypedDict):
@@ -449,27 +422,21 @@ class AttemptResponseMissing(TypedDict):
     stored: Union[AttemptResponseMissingStored, None]
 
 
-class _AttemptTokenRequest(TypedDict):
+class AttemptTokenRequest(TypedDict):
     url: str
     status: Union[int, None]
     headers: Dict[str, str]
     body: str
-
-
-class AttemptTokenRequest(_AttemptTokenRequest, total=False):
     # Present when the response is stored with another attempt, which got the same status and body. `headers` then has only this attempt's own request ids, such as `x-request-id`, and `location`. `delivery_id` is the attempt that has all of its headers, or null if it is not known.
-    stored_with: SharedBody
+    stored_with: NotRequired[SharedBody]
 
 
-class _AttemptSentAs(TypedDict):
+class AttemptSentAs(TypedDict):
     # `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another.
     body: Literal["envelope", "data"]
     # Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another.
     svix_headers: bool
-
-
-class AttemptSentAs(_AttemptSentAs, total=False):
-    payload_version: str
+    payload_version: NotRequired[str]
 
 
 class AttemptMissingForm(TypedDict):
@@ -480,16 +447,13 @@ class AttemptMissingForm(TypedDict):
     explanation: str
 
 
-class _AttemptTransformed(TypedDict):
+class AttemptTransformed(TypedDict):
     # With `content-type`, unless that is `application/json`.
     headers: Dict[str, str]
+    # `headers` has lower-case names. These are the names that are sent in another spelling, such as `X-Api-Key`. Absent: none.
+    header_spellings: NotRequired[List[str]]
     body: str
     version: int
-
-
-class AttemptTransformed(_AttemptTransformed, total=False):
-    # `headers` has lower-case names. These are the names that are sent in another spelling, such as `X-Api-Key`. Absent: none.
-    header_spellings: List[str]
 
 
 class AttemptTiming(TypedDict):
@@ -499,7 +463,7 @@ class AttemptTiming(TypedDict):
     first_byte_ms: Union[int, None]
 
 
-class _Attempt(TypedDict):
+class Attempt(TypedDict):
     id: str
     webhook_id: str
     tenant_id: Union[str, None]
@@ -531,21 +495,18 @@ class _Attempt(TypedDict):
     request: Union[AttemptRequest, None]
     # The endpoint's response. Null: `response_missing` says why.
     response: Union[AttemptResponse, None]
+    # Present when `response` is null.
+    response_missing: NotRequired[AttemptResponseMissing]
+    # Present when the attempt failed for lack of an OAuth2 token: the token URL and its response. `request.address` and `timing` are then of that request.
+    token_request: NotRequired[AttemptTokenRequest]
     # The endpoint's `body` and `svix_headers` when this attempt was made, and its payload version when the event occurred.
     sent_as: AttemptSentAs
+    # Present when the sender left out the form of the endpoint's payload version, until the payload is erased.
+    missing_form: NotRequired[AttemptMissingForm]
     # The transformation's output, which was sent in place of the envelope. Null: the envelope was sent, its payload is gone, or the key may not read events, or is of one identity.
     transformed: Union[AttemptTransformed, None]
     # The duration of each step in milliseconds. Null: there was none, or it did not end.
     timing: Union[AttemptTiming, None]
-
-
-class Attempt(_Attempt, total=False):
-    # Present when `response` is null.
-    response_missing: AttemptResponseMissing
-    # Present when the attempt failed for lack of an OAuth2 token: the token URL and its response. `request.address` and `timing` are then of that request.
-    token_request: AttemptTokenRequest
-    # Present when the sender left out the form of the endpoint's payload version, until the payload is erased.
-    missing_form: AttemptMissingForm
 
 
 class Recovery(TypedDict):
@@ -594,22 +555,19 @@ class Transformation(TypedDict):
     versions: List[TransformationVersion]
 
 
-class _Event(TypedDict):
+class Event(TypedDict):
     id: str
     type: str
     api_version: str
     occurred_at: str
     tenant_id: Union[str, None]
     identity_id: Union[str, None]
-    sequence: Union[int, None]
-    data: Any
-
-
-class Event(_Event, total=False):
     # Whose events `sequence` counts. Absent: an earlier release stored the event.
-    owner: Union[str, None]
+    owner: NotRequired[Union[str, None]]
+    sequence: Union[int, None]
     # True in a test event, and otherwise absent.
-    test: bool
+    test: NotRequired[bool]
+    data: Any
 
 
 class EventType(TypedDict):
@@ -652,16 +610,13 @@ class PayloadVersionListWarningsItem(TypedDict):
     message: str
 
 
-class _PayloadVersionList(TypedDict):
+class PayloadVersionList(TypedDict):
     # The oldest first. A new endpoint gets the last.
     versions: List[str]
     # By version: how many of the endpoints that the key can access are on it.
     endpoints: Dict[str, int]
-
-
-class PayloadVersionList(_PayloadVersionList, total=False):
     # After a PUT: names in the `schemas` of the platform's types that the list lacks.
-    warnings: List[PayloadVersionListWarningsItem]
+    warnings: NotRequired[List[PayloadVersionListWarningsItem]]
 
 
 class SourceCustom(TypedDict):
@@ -707,7 +662,7 @@ class SourceDuplicate(TypedDict):
     reason: str
 
 
-class _Source(TypedDict):
+class Source(TypedDict):
     id: str
     tenant_id: str
     # Your own id of the tenant.
@@ -715,6 +670,10 @@ class _Source(TypedDict):
     name: str
     provider: Literal["stripe", "github", "shopify", "slack", "standard", "gitlab", "jira", "paddle", "postmark", "telegram", "typeform", "linear", "square", "woocommerce", "meta", "zoom", "notion", "zendesk", "hubspot", "twilio", "mailgun", "adyen", "sendgrid", "polar", "custom"]
     custom: Union[SourceCustom, None]
+    # Absent: only the provider's own headers are forwarded.
+    forward_headers: NotRequired[List[str]]
+    # A token to paste at the provider: Meta's verify token, or the verification token that Notion has sent. Notion's is shown until you set it as the secret. Needs `webhooks:manage`.
+    handshake_token: NotRequired[str]
     # The URL to give the provider. Keep it secret. It is a path until `PM_PUBLIC_URL` is set. Null: the key lacks `webhooks:manage`, or the master key does not decrypt it.
     url: Union[str, None]
     # When the last of the earlier URLs stops working. Null: only the current URL works.
@@ -723,13 +682,6 @@ class _Source(TypedDict):
     secret_count: int
     created_at: str
     updated_at: str
-
-
-class Source(_Source, total=False):
-    # Absent: only the provider's own headers are forwarded.
-    forward_headers: List[str]
-    # A token to paste at the provider: Meta's verify token, or the verification token that Notion has sent. Notion's is shown until you set it as the secret. Needs `webhooks:manage`.
-    handshake_token: str
     status: Literal["failing", "pending", "degraded", "new", "healthy"]
     status_reason: Literal["secrets_undecryptable", "unknown_provider", "requests_refused", "no_secret", "endpoint_failing", "endpoint_degraded", "no_endpoint", "field_not_found", "no_request", "no_incident"]
     # The reason in words for people.
@@ -744,7 +696,7 @@ class Source(_Source, total=False):
     # Headers of accepted requests that the handler does not get.
     unforwarded_headers: List[SourceUnforwardedHeader]
     # The last repeats of stored events, newest first. Needs `events:read`.
-    duplicates: List[SourceDuplicate]
+    duplicates: NotRequired[List[SourceDuplicate]]
 
 
 class PortalOptions(TypedDict):
@@ -801,7 +753,7 @@ class EndpointList(TypedDict):
     next_cursor: Union[str, None]
 
 
-class _ListEndpointsForAllItem(TypedDict):
+class ListEndpointsForAllItem(TypedDict):
     id: str
     scope: Literal["tenant", "partner", "platform"]
     tenant_id: Union[str, None]
@@ -854,6 +806,8 @@ class _ListEndpointsForAllItem(TypedDict):
     keep_successful_responses: bool
     # Names only: every value is `***`.
     headers: Dict[str, str]
+    # Names that an earlier release stored and that are refused now. Absent when there is none.
+    headers_not_sent: NotRequired[List[str]]
     signature_versions: List[Literal["v1", "v1a", "v2a"]]
     # `whpk_…` verifies `v1a`, and with the endpoint's `id` `v2a`. Null without them.
     public_key: Union[str, None]
@@ -862,6 +816,12 @@ class _ListEndpointsForAllItem(TypedDict):
     auth: Union[EndpointAuthBasic, EndpointAuthBearer, EndpointAuthOauth2, None]
     # The key is never shown.
     tls: Union[EndpointTls, None]
+    # One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version.
+    payload_version: NotRequired[str]
+    # The name of its source. Absent: it has none.
+    source: NotRequired[str]
+    # Certificates of `tls` that have expired, or do within 30 days. Absent when there is none.
+    warnings: NotRequired[List[FieldWarning]]
     # Its health, as the console and the portal show it.
     status: Literal["disabled", "paused", "failing", "degraded", "recovering", "new", "healthy"]
     # Why it has this `status`.
@@ -887,19 +847,8 @@ class _ListEndpointsForAllItem(TypedDict):
     backlog: EndpointBacklog
     created_at: str
     updated_at: str
-
-
-class ListEndpointsForAllItem(_ListEndpointsForAllItem, total=False):
-    # Names that an earlier release stored and that are refused now. Absent when there is none.
-    headers_not_sent: List[str]
-    # One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version.
-    payload_version: str
-    # The name of its source. Absent: it has none.
-    source: str
-    # Certificates of `tls` that have expired, or do within 30 days. Absent when there is none.
-    warnings: List[FieldWarning]
     # Your own id of its tenant. Present in a list with `include_tenants`.
-    tenant_external_id: Union[str, None]
+    tenant_external_id: NotRequired[Union[str, None]]
 
 
 class ListEndpointsForAllResult(TypedDict):
@@ -948,7 +897,7 @@ class StatusReportIncidentEndpoint(TypedDict):
     tenant_external_id: Union[str, None]
 
 
-class _StatusReportIncident(TypedDict):
+class StatusReportIncident(TypedDict):
     # Who has to act. `service`: its operator. `sender`: the application whose events are rejected or lack a form, or a source that refuses requests. `receiver`: the endpoint's owner.
     fault: Literal["service", "sender", "receiver"]
     # As on the dashboard, such as `failing`, `degraded` or `rejected`.
@@ -963,18 +912,15 @@ class _StatusReportIncident(TypedDict):
     # False: `events` is a lower bound.
     events_exact: bool
     since: Union[str, None]
+    # The change before the failures of one of its endpoints. Only the first 20 incidents of a page have this field.
+    change: NotRequired[Union[StatusReportIncidentChange, None]]
     next_retry_at: Union[str, None]
     # The name of the outbox that has the incident.
     outbox: Union[str, None]
+    # The source that has refused `events` requests since it last accepted one. Needs a platform key.
+    source: NotRequired[StatusReportIncidentSource]
     # Empty for rejected events, and for an incident of the service or an outbox.
     endpoints: List[StatusReportIncidentEndpoint]
-
-
-class StatusReportIncident(_StatusReportIncident, total=False):
-    # The change before the failures of one of its endpoints. Only the first 20 incidents of a page have this field.
-    change: Union[StatusReportIncidentChange, None]
-    # The source that has refused `events` requests since it last accepted one. Needs a platform key.
-    source: StatusReportIncidentSource
 
 
 class StatusReportTotalsIncidents(TypedDict):
@@ -1022,7 +968,7 @@ class StatusReportSourceWarning(TypedDict):
     message: str
 
 
-class _StatusReport(TypedDict):
+class StatusReport(TypedDict):
     # `incident`: a person must act. `warning`: single events have failed or are being retried, an endpoint is recovering, or the report is not `complete`.
     state: Literal["ok", "warning", "incident"]
     # `incident`: the service has a fault or is not `delivering`, or the outages are `widespread`. Single receivers that are down do not count. `unknown`: the key may not see a fault.
@@ -1037,14 +983,11 @@ class _StatusReport(TypedDict):
     totals: StatusReportTotals
     outages: StatusReportOutages
     backlog: StatusReportBacklog
+    # The sources whose configured id or type is never found. It needs a platform key, and does not change `state`.
+    source_warnings: NotRequired[List[StatusReportSourceWarning]]
     # False: a limit has made `backlog.failed` an estimate or has left out refusing sources, or the key may not see an incident. Rejected events need `events:read`, and dead letters and outboxes need `platform:read`.
     complete: bool
     counted_at: str
-
-
-class StatusReport(_StatusReport, total=False):
-    # The sources whose configured id or type is never found. It needs a platform key, and does not change `state`.
-    source_warnings: List[StatusReportSourceWarning]
 
 
 class EndpointIncidentChange(TypedDict):
@@ -1116,14 +1059,11 @@ class AttemptListWarningsItem(TypedDict):
     message: str
 
 
-class _AttemptList(TypedDict):
+class AttemptList(TypedDict):
     data: List[ListAttemptsItem]
     next_cursor: Union[str, None]
-
-
-class AttemptList(_AttemptList, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[AttemptListWarningsItem]
+    warnings: NotRequired[List[AttemptListWarningsItem]]
 
 
 class ResendProgress(TypedDict):
@@ -1241,19 +1181,16 @@ class SearchProgress(TypedDict):
     until: Union[str, None]
 
 
-class _EventSummaryList(TypedDict):
+class EventSummaryList(TypedDict):
     data: List[EventSummary]
     next_cursor: Union[str, None]
+    # Present when a part of the request selects nothing and is probably a mistake.
+    warnings: NotRequired[List[AttemptListWarningsItem]]
     # How far the search has looked.
     search: SearchProgress
 
 
-class EventSummaryList(_EventSummaryList, total=False):
-    # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[AttemptListWarningsItem]
-
-
-class _ListEventsItem(TypedDict):
+class ListEventsItem(TypedDict):
     # The event's id, which receivers get as `webhook-id`.
     id: str
     # The id that its producer gave it, for deduplication. Null: none.
@@ -1270,24 +1207,18 @@ class _ListEventsItem(TypedDict):
     occurred_at: str
     # The payload is gone; the event can no longer be read or replayed.
     erased: bool
-
-
-class ListEventsItem(_ListEventsItem, total=False):
     # What `q` matched. Null without `q`.
-    matched: Union[EventSummaryMatched, None]
-    delivery: EventDelivery
+    matched: NotRequired[Union[EventSummaryMatched, None]]
+    delivery: NotRequired[EventDelivery]
 
 
-class _ListEventsResult(TypedDict):
+class ListEventsResult(TypedDict):
     data: List[ListEventsItem]
     next_cursor: Union[str, None]
-
-
-class ListEventsResult(_ListEventsResult, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[AttemptListWarningsItem]
+    warnings: NotRequired[List[AttemptListWarningsItem]]
     # How far the search has looked.
-    search: SearchProgress
+    search: NotRequired[SearchProgress]
 
 
 class RejectedEvent(TypedDict):
@@ -1318,14 +1249,11 @@ class RejectedEvent(TypedDict):
     reason: str
 
 
-class _RejectedEventList(TypedDict):
+class RejectedEventList(TypedDict):
     data: List[RejectedEvent]
     next_cursor: Union[str, None]
-
-
-class RejectedEventList(_RejectedEventList, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[AttemptListWarningsItem]
+    warnings: NotRequired[List[AttemptListWarningsItem]]
 
 
 class DailyUsage(TypedDict):
@@ -1345,31 +1273,25 @@ class DailyUsage(TypedDict):
     complete: bool
 
 
-class _DailyUsageList(TypedDict):
+class DailyUsageList(TypedDict):
     data: List[DailyUsage]
     next_cursor: Union[str, None]
     # Usage before this time is unknown, not zero. Null: counting has not begun.
     counted_since: Union[str, None]
     # Later events may not be included yet.
     counted_until: str
-
-
-class DailyUsageList(_DailyUsageList, total=False):
     # Present when the range begins before `counted_since`.
-    warnings: List[AttemptListWarningsItem]
+    warnings: NotRequired[List[AttemptListWarningsItem]]
 
 
-class _ListenResultRequest(TypedDict):
+class ListenResultRequest(TypedDict):
     type: str
     headers: Dict[str, str]
     body: str
-
-
-class ListenResultRequest(_ListenResultRequest, total=False):
     # Replaces `body` if that is not UTF-8.
-    body_base64: str
+    body_base64: NotRequired[str]
     # A parameter to append to `target`, which the signature covers.
-    query: str
+    query: NotRequired[str]
 
 
 class ListenResultDuplicate(TypedDict):
@@ -1380,23 +1302,20 @@ class ListenResultDuplicate(TypedDict):
     type: str
 
 
-class _ListenResult(TypedDict):
+class ListenResult(TypedDict):
     requests: List[ListenResultRequest]
+    # Requests that a source has dropped as repeats. Absent: none.
+    duplicates: NotRequired[List[ListenResultDuplicate]]
+    # The source's provider signs the URL. Ask again with `target`.
+    needs_target: NotRequired[Literal[True]]
+    # The provider has a signature that is forwarded as it came. Only the provider's own secret verifies that one.
+    keeps_signature: NotRequired[Literal[True]]
     after: str
     # Verifies the requests: `whsec_…`.
     signing_secret: str
 
 
-class ListenResult(_ListenResult, total=False):
-    # Requests that a source has dropped as repeats. Absent: none.
-    duplicates: List[ListenResultDuplicate]
-    # The source's provider signs the URL. Ask again with `target`.
-    needs_target: Literal[True]
-    # The provider has a signature that is forwarded as it came. Only the provider's own secret verifies that one.
-    keeps_signature: Literal[True]
-
-
-class _TracedEvent(TypedDict):
+class TracedEvent(TypedDict):
     # The event's id, which receivers get as `webhook-id`.
     id: str
     # The id that its producer gave it, for deduplication. Null: none.
@@ -1410,13 +1329,10 @@ class _TracedEvent(TypedDict):
     priority: Literal["low", "normal"]
     occurred_at: str
     erased: bool
-
-
-class TracedEvent(_TracedEvent, total=False):
     # Absent: none, or erased.
-    headers: Dict[str, str]
+    headers: NotRequired[Dict[str, str]]
     # The payload versions of its older forms. Absent: none, or erased.
-    versions: List[str]
+    versions: NotRequired[List[str]]
 
 
 class EventTraceEndpointNext(TypedDict):
@@ -1443,12 +1359,14 @@ class EventTraceEndpointMissingForm(TypedDict):
     explanation: str
 
 
-class _EventTraceEndpoint(TypedDict):
+class EventTraceEndpoint(TypedDict):
     webhook_id: str
     scope: Literal["tenant", "partner", "platform"]
     matched: bool
     # The rule that excludes the event.
     rule: Union[Literal["deleted", "disabled", "test_events_are_never_fanned_out", "other_scope", "about_itself", "event_type", "identity_filter", "tenant_policy", "channels", "source", "filter", "created_after_event", "changed_since"], None]
+    # Of the rule `filter`: the JSON of the clause that failed.
+    clause: NotRequired[str]
     # The delivery's status, as in the list of events. `none`: it has no delivery here.
     status: Literal["failed", "missed", "retrying", "waiting", "succeeded", "cancelled", "skipped", "none"]
     # Why it has this `status`.
@@ -1462,21 +1380,16 @@ class _EventTraceEndpoint(TypedDict):
     # Later events of its owner wait until it has ended, or is skipped.
     holds_up: bool
     replayable_until: Union[str, None]
-
-
-class EventTraceEndpoint(_EventTraceEndpoint, total=False):
-    # Of the rule `filter`: the JSON of the clause that failed.
-    clause: str
     # It waits until then at least, because the receiver asked with `Retry-After`.
-    throttled_until: str
+    throttled_until: NotRequired[str]
     # The endpoint's `max_per_second`, while the delivery waits for that. `next.at` is then an estimate.
-    rate_limit: float
+    rate_limit: NotRequired[float]
     # The endpoint's when the event occurred.
-    payload_version: str
+    payload_version: NotRequired[str]
     # Present when the sender left out the form of the endpoint's payload version, until the payload is erased.
-    missing_form: EventTraceEndpointMissingForm
+    missing_form: NotRequired[EventTraceEndpointMissingForm]
     # Of `waiting_for_code`: how the transformation failed.
-    code_error: str
+    code_error: NotRequired[str]
 
 
 class EventTrace(TypedDict):
@@ -1516,7 +1429,7 @@ class OutboxRefused(TypedDict):
     events: List[OutboxRefusedEvent]
 
 
-class _Outbox(TypedDict):
+class Outbox(TypedDict):
     # The database's address without a password: `db.example.com:5432/shop`.
     name: str
     # Committed events that are still to be sent.
@@ -1525,12 +1438,9 @@ class _Outbox(TypedDict):
     refused: OutboxRefused
     # Why the outbox has stopped, such as `connection_refused` or `not_installed`.
     fault: Union[str, None]
-    told_at: str
-
-
-class Outbox(_Outbox, total=False):
     # The version of the outbox SQL in the database, if the relay knows it.
-    sql_version: int
+    sql_version: NotRequired[int]
+    told_at: str
 
 
 class OutboxList(TypedDict):
@@ -1538,22 +1448,19 @@ class OutboxList(TypedDict):
     next_cursor: Union[str, None]
 
 
-class _AuditEventChange(TypedDict):
+class AuditEventChange(TypedDict):
     # As the API names it, such as `url` or `auth.client_secret`.
     field: str
     # Null: it was not set.
     old: Any
     new: Any
-
-
-class AuditEventChange(_AuditEventChange, total=False):
     # The field has changed, but `***` hides all or part of its values. They may look equal.
-    redacted: Literal[True]
+    redacted: NotRequired[Literal[True]]
     # The values were too long. Lists lack the items that both had, and `…` marks a cut.
-    truncated: Literal[True]
+    truncated: NotRequired[Literal[True]]
 
 
-class _AuditEvent(TypedDict):
+class AuditEvent(TypedDict):
     id: str
     at: str
     action: str
@@ -1566,21 +1473,15 @@ class _AuditEvent(TypedDict):
     actor: Actor
     # Empty if no field changed, if the entry is from before release 0.12.0, or if its tenant is deleted.
     changes: List[AuditEventChange]
-
-
-class AuditEvent(_AuditEvent, total=False):
     # An endpoint or tenant was saved as it was.
-    unchanged: Literal[True]
+    unchanged: NotRequired[Literal[True]]
 
 
-class _AuditEventList(TypedDict):
+class AuditEventList(TypedDict):
     data: List[AuditEvent]
     next_cursor: Union[str, None]
-
-
-class AuditEventList(_AuditEventList, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[AttemptListWarningsItem]
+    warnings: NotRequired[List[AttemptListWarningsItem]]
 
 
 class ListEndpointHistoryResult(TypedDict):
@@ -1605,7 +1506,7 @@ class AlertRecipientList(TypedDict):
     email_enabled: bool
 
 
-class _ListSourcesForTenantItem(TypedDict):
+class ListSourcesForTenantItem(TypedDict):
     id: str
     tenant_id: str
     # Your own id of the tenant.
@@ -1613,6 +1514,10 @@ class _ListSourcesForTenantItem(TypedDict):
     name: str
     provider: Literal["stripe", "github", "shopify", "slack", "standard", "gitlab", "jira", "paddle", "postmark", "telegram", "typeform", "linear", "square", "woocommerce", "meta", "zoom", "notion", "zendesk", "hubspot", "twilio", "mailgun", "adyen", "sendgrid", "polar", "custom"]
     custom: Union[SourceCustom, None]
+    # Absent: only the provider's own headers are forwarded.
+    forward_headers: NotRequired[List[str]]
+    # A token to paste at the provider: Meta's verify token, or the verification token that Notion has sent. Notion's is shown until you set it as the secret. Needs `webhooks:manage`.
+    handshake_token: NotRequired[str]
     # The URL to give the provider. Keep it secret. It is a path until `PM_PUBLIC_URL` is set. Null: the key lacks `webhooks:manage`, or the master key does not decrypt it.
     url: Union[str, None]
     # When the last of the earlier URLs stops working. Null: only the current URL works.
@@ -1621,13 +1526,6 @@ class _ListSourcesForTenantItem(TypedDict):
     secret_count: int
     created_at: str
     updated_at: str
-
-
-class ListSourcesForTenantItem(_ListSourcesForTenantItem, total=False):
-    # Absent: only the provider's own headers are forwarded.
-    forward_headers: List[str]
-    # A token to paste at the provider: Meta's verify token, or the verification token that Notion has sent. Notion's is shown until you set it as the secret. Needs `webhooks:manage`.
-    handshake_token: str
     status: Literal["failing", "pending", "degraded", "new", "healthy"]
     status_reason: Literal["secrets_undecryptable", "unknown_provider", "requests_refused", "no_secret", "endpoint_failing", "endpoint_degraded", "no_endpoint", "field_not_found", "no_request", "no_incident"]
     # The reason in words for people.
@@ -1656,7 +1554,7 @@ class DeadLetterRow(TypedDict):
     advice: str
 
 
-class _DeadLetter(TypedDict):
+class DeadLetter(TypedDict):
     id: str
     kind: Literal["fanout", "deliver"]
     webhook_id: Union[str, None]
@@ -1664,11 +1562,8 @@ class _DeadLetter(TypedDict):
     events: int
     error: str
     created_at: str
-
-
-class DeadLetter(_DeadLetter, total=False):
     # The dead letter reports this damaged row, and covers no events.
-    row: DeadLetterRow
+    row: NotRequired[DeadLetterRow]
 
 
 class DeadLetterList(TypedDict):
@@ -1676,7 +1571,7 @@ class DeadLetterList(TypedDict):
     next_cursor: Union[str, None]
 
 
-class _CreateTenantResult(TypedDict):
+class CreateTenantResult(TypedDict):
     id: str
     # Your own id of the tenant.
     external_id: Union[str, None]
@@ -1686,18 +1581,15 @@ class _CreateTenantResult(TypedDict):
     name: str
     # Its id in the Svix that it was imported from.
     svix_id: Union[str, None]
+    # The Svix organization that its import named, if any.
+    svix_organization: NotRequired[str]
     metadata: Dict[str, str]
     policy: TenantPolicy
     storage: TenantStorage
     created_at: str
     updated_at: str
-
-
-class CreateTenantResult(_CreateTenantResult, total=False):
-    # The Svix organization that its import named, if any.
-    svix_organization: str
     # Present if the request sets a retention period that retries can outlast.
-    warnings: List[AttemptListWarningsItem]
+    warnings: NotRequired[List[AttemptListWarningsItem]]
 
 
 class EventReference(TypedDict):
@@ -1709,7 +1601,7 @@ class EventReference(TypedDict):
     sequence: None
 
 
-class _PutTenantResult(TypedDict):
+class PutTenantResult(TypedDict):
     id: str
     # Your own id of the tenant.
     external_id: Union[str, None]
@@ -1719,19 +1611,16 @@ class _PutTenantResult(TypedDict):
     name: str
     # Its id in the Svix that it was imported from.
     svix_id: Union[str, None]
+    # The Svix organization that its import named, if any.
+    svix_organization: NotRequired[str]
     metadata: Dict[str, str]
     policy: TenantPolicy
     storage: TenantStorage
     created_at: str
     updated_at: str
-    event: Union[EventReference, None]
-
-
-class PutTenantResult(_PutTenantResult, total=False):
-    # The Svix organization that its import named, if any.
-    svix_organization: str
     # Present if the request sets a retention period that retries can outlast.
-    warnings: List[AttemptListWarningsItem]
+    warnings: NotRequired[List[AttemptListWarningsItem]]
+    event: Union[EventReference, None]
 
 
 class CreateApiKeyResult(TypedDict):
@@ -1753,7 +1642,7 @@ class CreateApiKeyResult(TypedDict):
     secret: str
 
 
-class _CreateEndpointResult(TypedDict):
+class CreateEndpointResult(TypedDict):
     id: str
     scope: Literal["tenant", "partner", "platform"]
     tenant_id: Union[str, None]
@@ -1806,6 +1695,8 @@ class _CreateEndpointResult(TypedDict):
     keep_successful_responses: bool
     # Names only: every value is `***`.
     headers: Dict[str, str]
+    # Names that an earlier release stored and that are refused now. Absent when there is none.
+    headers_not_sent: NotRequired[List[str]]
     signature_versions: List[Literal["v1", "v1a", "v2a"]]
     # `whpk_…` verifies `v1a`, and with the endpoint's `id` `v2a`. Null without them.
     public_key: Union[str, None]
@@ -1814,6 +1705,12 @@ class _CreateEndpointResult(TypedDict):
     auth: Union[EndpointAuthBasic, EndpointAuthBearer, EndpointAuthOauth2, None]
     # The key is never shown.
     tls: Union[EndpointTls, None]
+    # One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version.
+    payload_version: NotRequired[str]
+    # The name of its source. Absent: it has none.
+    source: NotRequired[str]
+    # Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, and settings without effect or with a surprising one. All are saved as given. Also certificates of `tls` that expire. Absent when there is none.
+    warnings: NotRequired[List[FieldWarning]]
     # Its health, as the console and the portal show it.
     status: Literal["disabled", "paused", "failing", "degraded", "recovering", "new", "healthy"]
     # Why it has this `status`.
@@ -1841,21 +1738,10 @@ class _CreateEndpointResult(TypedDict):
     updated_at: str
     # `whsec_` and its bytes in base64. Shown once, unless the tenant's policy has `readable_secrets`.
     secret: str
-
-
-class CreateEndpointResult(_CreateEndpointResult, total=False):
-    # Names that an earlier release stored and that are refused now. Absent when there is none.
-    headers_not_sent: List[str]
-    # One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version.
-    payload_version: str
-    # The name of its source. Absent: it has none.
-    source: str
-    # Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, and settings without effect or with a surprising one. All are saved as given. Also certificates of `tls` that expire. Absent when there is none.
-    warnings: List[FieldWarning]
     # Present when the secret can be read again.
-    secret_readable: Literal[True]
+    secret_readable: NotRequired[Literal[True]]
     # Only of a rotation. `unchanged`: the given secret was already the current one.
-    rotation: Literal["rotated", "unchanged"]
+    rotation: NotRequired[Literal["rotated", "unchanged"]]
 
 
 class VerifyEndpointResult(TypedDict):
@@ -1869,30 +1755,24 @@ class RedeliverAttemptResult(TypedDict):
     queued: int
 
 
-class _ReplayEventsResult(TypedDict):
+class ReplayEventsResult(TypedDict):
     queued: int
-
-
-class ReplayEventsResult(_ReplayEventsResult, total=False):
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[AttemptListWarningsItem]
+    warnings: NotRequired[List[AttemptListWarningsItem]]
 
 
-class _CancelDeliveriesResult(TypedDict):
+class CancelDeliveriesResult(TypedDict):
     # Deliveries that were cancelled, or would be.
     count: int
     # Matching deliveries that are in flight. They are not cancelled.
     under_way: int
-
-
-class CancelDeliveriesResult(_CancelDeliveriesResult, total=False):
     # False: a dry run stopped at `count_limit`. Otherwise absent.
-    exact: bool
+    exact: NotRequired[bool]
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[AttemptListWarningsItem]
+    warnings: NotRequired[List[AttemptListWarningsItem]]
 
 
-class _TestEndpointResult(TypedDict):
+class TestEndpointResult(TypedDict):
     id: str
     webhook_id: str
     tenant_id: Union[str, None]
@@ -1922,11 +1802,8 @@ class _TestEndpointResult(TypedDict):
     url: Union[str, None]
     # The first 4 KB of the receiver's response, as text. Null: it did not respond. When there was no OAuth2 token: the token URL, its status and its response.
     answer: Union[str, None]
-
-
-class TestEndpointResult(_TestEndpointResult, total=False):
     # The test was sent, but events wait until then, because the receiver asked with `Retry-After`.
-    throttled_until: str
+    throttled_until: NotRequired[str]
 
 
 class ResendEventsResultByStatus(TypedDict):
@@ -1938,7 +1815,7 @@ class ResendEventsResultByStatus(TypedDict):
     other: int
 
 
-class _ResendEventsResult(TypedDict):
+class ResendEventsResult(TypedDict):
     # Events that are sent, or would be. Pending ones keep their place in the queue.
     count: int
     by_status: ResendEventsResultByStatus
@@ -1948,13 +1825,10 @@ class _ResendEventsResult(TypedDict):
     held: bool
     # The recovery that was started for some or all of the events. It can be paused and cancelled.
     recovery_id: Union[str, None]
-
-
-class ResendEventsResult(_ResendEventsResult, total=False):
     # Present with `track`.
-    resend_id: str
+    resend_id: NotRequired[str]
     # Present when a part of the request selects nothing and is probably a mistake.
-    warnings: List[AttemptListWarningsItem]
+    warnings: NotRequired[List[AttemptListWarningsItem]]
 
 
 class RetryEndpointNowResult(TypedDict):
@@ -1974,7 +1848,7 @@ class SkipEventResult(TypedDict):
     skipped: bool
 
 
-class _PutTransformationResult(TypedDict):
+class PutTransformationResult(TypedDict):
     version: int
     # Null: this change removed the code.
     code: Union[str, None]
@@ -1983,22 +1857,16 @@ class _PutTransformationResult(TypedDict):
     # Null: hidden from this key.
     key_name: Union[str, None]
     created_at: str
-
-
-class PutTransformationResult(_PutTransformationResult, total=False):
     # The code is saved, but returns extra fields, or is the template of another chat service.
-    warnings: List[AttemptListWarningsItem]
+    warnings: NotRequired[List[AttemptListWarningsItem]]
 
 
-class _TransformationTrialOutput(TypedDict):
+class TransformationTrialOutput(TypedDict):
     # With `content-type`, unless that is `application/json`.
     headers: Dict[str, str]
-    body: str
-
-
-class TransformationTrialOutput(_TransformationTrialOutput, total=False):
     # `headers` has lower-case names. These are the names that are sent in another spelling, such as `X-Api-Key`. Absent: none.
-    header_spellings: List[str]
+    header_spellings: NotRequired[List[str]]
+    body: str
 
 
 class TransformationTrial(TypedDict):
@@ -2031,26 +1899,20 @@ class SendEventResultEvent(TypedDict):
     sequence: Union[int, None]
 
 
-class _SendEventResult(TypedDict):
+class SendEventResult(TypedDict):
     tenant_id: str
     event: SendEventResultEvent
     duplicate: bool
-
-
-class SendEventResult(_SendEventResult, total=False):
     # The event is accepted, but a payload version's form is missing or was not checked. Absent: none.
-    warnings: List[AttemptListWarningsItem]
+    warnings: NotRequired[List[AttemptListWarningsItem]]
 
 
-class _BatchResultWithTenantId(TypedDict):
+class BatchResultWithTenantId(TypedDict):
     tenant_id: str
     event: SendEventResultEvent
     duplicate: bool
-
-
-class BatchResultWithTenantId(_BatchResultWithTenantId, total=False):
     # The event is accepted, but a payload version's form is missing or was not checked. Absent: none.
-    warnings: List[AttemptListWarningsItem]
+    warnings: NotRequired[List[AttemptListWarningsItem]]
 
 
 class ErrorDetail(TypedDict):
@@ -2069,7 +1931,7 @@ class SendEventsResult(TypedDict):
     data: List[Union[BatchResultWithTenantId, BatchResultWithError]]
 
 
-class _PutEventTypeResult(TypedDict):
+class PutEventTypeResult(TypedDict):
     name: str
     # The scope that the type belongs to.
     scope: Literal["tenant", "partner", "platform"]
@@ -2089,11 +1951,8 @@ class _PutEventTypeResult(TypedDict):
     schemas: Union[Dict[str, Any], None]
     created_at: str
     updated_at: str
-
-
-class PutEventTypeResult(_PutEventTypeResult, total=False):
     # What may be a mistake, such as an unknown keyword of the schema.
-    warnings: List[AttemptListWarningsItem]
+    warnings: NotRequired[List[AttemptListWarningsItem]]
 
 
 class Owner(TypedDict):
@@ -2111,25 +1970,19 @@ class SendOwnerEventResultEvent(TypedDict):
     sequence: int
 
 
-class _SendOwnerEventResult(TypedDict):
+class SendOwnerEventResult(TypedDict):
     owner: Owner
     event: SendOwnerEventResultEvent
     duplicate: bool
-
-
-class SendOwnerEventResult(_SendOwnerEventResult, total=False):
     # The event is accepted, but a payload version's form is missing or was not checked. Absent: none.
-    warnings: List[AttemptListWarningsItem]
+    warnings: NotRequired[List[AttemptListWarningsItem]]
 
 
-class _SendOwnerEventsResultData(TypedDict):
+class SendOwnerEventsResultData(TypedDict):
     event: SendOwnerEventResultEvent
     duplicate: bool
-
-
-class SendOwnerEventsResultData(_SendOwnerEventsResultData, total=False):
     # The event is accepted, but a payload version's form is missing or was not checked. Absent: none.
-    warnings: List[AttemptListWarningsItem]
+    warnings: NotRequired[List[AttemptListWarningsItem]]
 
 
 class SendOwnerEventsResult(TypedDict):
@@ -2162,7 +2015,7 @@ class PortalLink(TypedDict):
     expires_at: str
 
 
-class _CreateSourceResult(TypedDict):
+class CreateSourceResult(TypedDict):
     id: str
     tenant_id: str
     # Your own id of the tenant.
@@ -2170,6 +2023,10 @@ class _CreateSourceResult(TypedDict):
     name: str
     provider: Literal["stripe", "github", "shopify", "slack", "standard", "gitlab", "jira", "paddle", "postmark", "telegram", "typeform", "linear", "square", "woocommerce", "meta", "zoom", "notion", "zendesk", "hubspot", "twilio", "mailgun", "adyen", "sendgrid", "polar", "custom"]
     custom: Union[SourceCustom, None]
+    # Absent: only the provider's own headers are forwarded.
+    forward_headers: NotRequired[List[str]]
+    # A token to paste at the provider: Meta's verify token, or the verification token that Notion has sent. Notion's is shown until you set it as the secret. Needs `webhooks:manage`.
+    handshake_token: NotRequired[str]
     # The URL to give the provider. Keep it secret. It is a path until `PM_PUBLIC_URL` is set. Null: the key lacks `webhooks:manage`, or the master key does not decrypt it.
     url: Union[str, None]
     # When the last of the earlier URLs stops working. Null: only the current URL works.
@@ -2178,13 +2035,6 @@ class _CreateSourceResult(TypedDict):
     secret_count: int
     created_at: str
     updated_at: str
-
-
-class CreateSourceResult(_CreateSourceResult, total=False):
-    # Absent: only the provider's own headers are forwarded.
-    forward_headers: List[str]
-    # A token to paste at the provider: Meta's verify token, or the verification token that Notion has sent. Notion's is shown until you set it as the secret. Needs `webhooks:manage`.
-    handshake_token: str
     status: Literal["failing", "pending", "degraded", "new", "healthy"]
     status_reason: Literal["secrets_undecryptable", "unknown_provider", "requests_refused", "no_secret", "endpoint_failing", "endpoint_degraded", "no_endpoint", "field_not_found", "no_request", "no_incident"]
     # The reason in words for people.
@@ -2199,7 +2049,7 @@ class CreateSourceResult(_CreateSourceResult, total=False):
     # Headers of accepted requests that the handler does not get.
     unforwarded_headers: List[SourceUnforwardedHeader]
     # What was accepted, but is probably a mistake. Absent: nothing.
-    warnings: List[AttemptListWarningsItem]
+    warnings: NotRequired[List[AttemptListWarningsItem]]
 
 
 class DoctorReportFinding(TypedDict):
@@ -2233,13 +2083,10 @@ class DoctorReportDeep(TypedDict):
     next_cursor: Union[str, None]
 
 
-class _DoctorReport(TypedDict):
+class DoctorReport(TypedDict):
     version: str
     findings: List[DoctorReportFinding]
-
-
-class DoctorReport(_DoctorReport, total=False):
-    deep: DoctorReportDeep
+    deep: NotRequired[DoctorReportDeep]
 
 
 class IdentityAddress(TypedDict):
@@ -2624,231 +2471,210 @@ class CreateExportResult(TypedDict):
     event: Union[SendOwnerEventResultEvent, None]
 
 
-class PolicyInputRetention(TypedDict, total=False):
+class PolicyInputRetention(TypedDict):
     # How many days the tenant's events are retained. An event whose retry still waits stays until that ends.
-    events_days: int
+    events_days: NotRequired[int]
 
 
-class PolicyInputEndpointDefaults(TypedDict, total=False):
-    body: Union[Literal["envelope", "data"], inputs.Enum]
-    svix_headers: bool
+class PolicyInputEndpointDefaults(TypedDict):
+    body: NotRequired[Union[Literal["envelope", "data"], inputs.Enum]]
+    svix_headers: NotRequired[bool]
 
 
-class PolicyInput(TypedDict, total=False):
+class PolicyInput(TypedDict):
     # Where the text of a message is cut in mail events. Default: 16384.
-    webhook_text_bytes: int
-    retention: Union[PolicyInputRetention, inputs.Model]
+    webhook_text_bytes: NotRequired[int]
+    retention: NotRequired[Union[PolicyInputRetention, inputs.Model]]
     # A rate limit for its events. 0: no limit. Null: the service's default.
-    events_per_second: Union[int, None]
+    events_per_second: NotRequired[Union[int, None]]
     # A rate limit for its events. 0: no limit. Null: the service's default.
-    event_bytes_per_second: Union[int, None]
+    event_bytes_per_second: NotRequired[Union[int, None]]
     # The storage quota for the tenant's events and event types. 0: no limit. Null: the service's default.
-    storage_quota_bytes: Union[int, None]
+    storage_quota_bytes: NotRequired[Union[int, None]]
     # How many endpoints it may have. Null: the service's default. Lowering it deletes none.
-    max_endpoints: Union[int, None]
+    max_endpoints: NotRequired[Union[int, None]]
     # Whether failed attempts and tests store their request and response. Default: true.
-    keep_answers: bool
+    keep_answers: NotRequired[bool]
     # Whether the secrets and header values of its endpoints can be read back. Each read is audited.
-    readable_secrets: bool
+    readable_secrets: NotRequired[bool]
     # Whether its new endpoints and changed URLs must pass endpoint verification. Existing endpoints keep receiving until their URL changes. The hosts of Slack, Teams and Discord are exempt. An AWS destination must be on a public host of AWS or R2. Needs a platform or partner key.
-    require_verification: bool
+    require_verification: NotRequired[bool]
     # Whether its endpoints may use the hosts in `PM_INTERNAL_TARGETS`. Only a platform key can change it.
-    internal_targets: bool
+    internal_targets: NotRequired[bool]
     # Defaults for the tenant's new endpoints, except chats and AWS destinations.
-    endpoint_defaults: Union[PolicyInputEndpointDefaults, inputs.Model]
+    endpoint_defaults: NotRequired[Union[PolicyInputEndpointDefaults, inputs.Model]]
     # Whether its own endpoints get the service's events, such as `endpoint.failing`. False withholds `endpoint.*` and `tenant.policy_updated`, even from endpoints that name them and from resends, and hides them in the portal. Your application's events are never withheld. Default: true.
-    endpoint_events: bool
+    endpoint_events: NotRequired[bool]
     # The `max_per_second` of each of its endpoints that has none. An endpoint's own limit may be higher.
-    endpoint_max_per_second: Union[inputs.Number, None]
+    endpoint_max_per_second: NotRequired[Union[inputs.Number, None]]
     # `svix`: its endpoints' default timeout is 30 s, 410 is an ordinary failure, `Retry-After` delays only that event, and retries end when an endpoint no longer subscribes. Default: `standard`.
-    delivery_rules: Union[Literal["standard", "svix"], inputs.Enum]
+    delivery_rules: NotRequired[Union[Literal["standard", "svix"], inputs.Enum]]
     # What happens to an event whose type is not registered. Null: the service's default.
-    unknown_types: Union[Literal["refuse", "register"], inputs.Enum, None]
+    unknown_types: NotRequired[Union[Literal["refuse", "register"], inputs.Enum, None]]
 
 
-class _TenantCreate(TypedDict):
+class TenantCreate(TypedDict):
     # A short name of 1 to 63 lower-case letters, digits or inner hyphens. It is not an id.
     slug: inputs.Text
     name: inputs.Text
-
-
-class TenantCreate(_TenantCreate, total=False):
     # Your own id of the tenant. It works wherever the tenant's id does, and `/v1` never changes it. A new one must not start or end with white space, nor hold an invisible character.
-    external_id: inputs.Id
+    external_id: NotRequired[inputs.Id]
     # The partner that it belongs to. It cannot be changed. Default: the calling key's partner, if any. A platform key names a partner's tenant by its `ten_` id, not by `external_id`.
-    partner_id: inputs.Text
+    partner_id: NotRequired[inputs.Text]
     # Its id in the Svix that it is imported from. It names the tenant like `external_id`, and never changes.
-    svix_id: inputs.Text
+    svix_id: NotRequired[inputs.Text]
     # Set by `pylota-webhooks import svix`, so that the organization's tokens find the tenant. It is never shown.
-    svix_token_digest: inputs.Text
+    svix_token_digest: NotRequired[inputs.Text]
     # Accept its names although an application that was imported from Svix with another key has them.
-    separate: bool
-    metadata: Union[Mapping[Any, Union[inputs.Text, None]], inputs.Model, None]
-    policy: Union[PolicyInput, inputs.Model]
+    separate: NotRequired[bool]
+    metadata: NotRequired[Union[Mapping[Any, Union[inputs.Text, None]], inputs.Model, None]]
+    policy: NotRequired[Union[PolicyInput, inputs.Model]]
 
 
-class TenantPut(TypedDict, total=False):
-    name: inputs.Text
+class TenantPut(TypedDict):
+    name: NotRequired[inputs.Text]
     # Its id in the Svix that it is imported from. It names the tenant like `external_id`, and never changes.
-    svix_id: inputs.Text
+    svix_id: NotRequired[inputs.Text]
     # Set by `pylota-webhooks import svix`, so that the organization's tokens find the tenant. It is never shown.
-    svix_token_digest: inputs.Text
+    svix_token_digest: NotRequired[inputs.Text]
     # Accept its names although an application that was imported from Svix with another key has them.
-    separate: bool
-    metadata: Union[Mapping[Any, Union[inputs.Text, None]], inputs.Model, None]
-    policy: Union[PolicyInput, inputs.Model]
+    separate: NotRequired[bool]
+    metadata: NotRequired[Union[Mapping[Any, Union[inputs.Text, None]], inputs.Model, None]]
+    policy: NotRequired[Union[PolicyInput, inputs.Model]]
 
 
-class TenantUpdate(TypedDict, total=False):
-    name: inputs.Text
+class TenantUpdate(TypedDict):
+    name: NotRequired[inputs.Text]
     # Your own id of the tenant. It works wherever the tenant's id does, and `/v1` never changes it. A new one must not start or end with white space, nor hold an invisible character.
-    external_id: inputs.Id
+    external_id: NotRequired[inputs.Id]
     # Its id in the Svix that it is imported from. It names the tenant like `external_id`, and never changes.
-    svix_id: inputs.Text
+    svix_id: NotRequired[inputs.Text]
     # Set by `pylota-webhooks import svix`, so that the organization's tokens find the tenant. It is never shown.
-    svix_token_digest: inputs.Text
+    svix_token_digest: NotRequired[inputs.Text]
     # Accept its names although an application that was imported from Svix with another key has them.
-    separate: bool
-    metadata: Union[Mapping[Any, Union[inputs.Text, None]], inputs.Model, None]
-    policy: Union[PolicyInput, inputs.Model]
+    separate: NotRequired[bool]
+    metadata: NotRequired[Union[Mapping[Any, Union[inputs.Text, None]], inputs.Model, None]]
+    policy: NotRequired[Union[PolicyInput, inputs.Model]]
 
 
 class PartnerCreate(TypedDict):
     name: inputs.Text
 
 
-class PartnerUpdate(TypedDict, total=False):
-    name: inputs.Text
-    status: Union[Literal["active", "suspended"], inputs.Enum]
+class PartnerUpdate(TypedDict):
+    name: NotRequired[inputs.Text]
+    status: NotRequired[Union[Literal["active", "suspended"], inputs.Enum]]
 
 
-class _ApiKeyCreate(TypedDict):
+class ApiKeyCreate(TypedDict):
     name: inputs.Text
     # Whose data the key can access.
     level: Union[Literal["platform", "partner", "tenant", "identity"], inputs.Enum]
-
-
-class ApiKeyCreate(_ApiKeyCreate, total=False):
-    partner_id: inputs.Text
+    partner_id: NotRequired[inputs.Text]
     # The tenant's id (`ten_…`), or your own id of it.
-    tenant_id: inputs.Id
-    identity_id: inputs.Text
+    tenant_id: NotRequired[inputs.Id]
+    identity_id: NotRequired[inputs.Text]
     # What the key may do. Required, unless `role` is given.
-    permissions: inputs.Items[Union[Literal["webhooks:read", "webhooks:operate", "webhooks:manage", "events:read", "events:send", "events:write", "tenants:read", "tenants:create", "tenants:manage", "partners:read", "partners:manage", "keys:manage", "erasure:manage", "audit:read", "platform:read", "platform:ops"], inputs.Enum]]
+    permissions: NotRequired[inputs.Items[Union[Literal["webhooks:read", "webhooks:operate", "webhooks:manage", "events:read", "events:send", "events:write", "tenants:read", "tenants:create", "tenants:manage", "partners:read", "partners:manage", "keys:manage", "erasure:manage", "audit:read", "platform:read", "platform:ops"], inputs.Enum]]]
     # Instead of `permissions`. Not for the level `identity`.
-    role: Union[Literal["viewer", "support", "admin"], inputs.Enum]
+    role: NotRequired[Union[Literal["viewer", "support", "admin"], inputs.Enum]]
     # When the key stops working.
-    expires_at: Union[inputs.Time, None]
+    expires_at: NotRequired[Union[inputs.Time, None]]
 
 
-class RotateApiKeyRequest(TypedDict, total=False):
+class RotateApiKeyRequest(TypedDict):
     # How long the old key stays valid.
-    overlap_hours: int
+    overlap_hours: NotRequired[int]
 
 
-class _DestinationInputSqs(TypedDict):
+class DestinationInputSqs(TypedDict):
     kind: Union[Literal["sqs"], inputs.Enum]
     # The queue's URL. That of a FIFO queue ends in `.fifo`.
     queue_url: inputs.Text
+    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` outside AWS.
+    region: NotRequired[Union[inputs.Text, None]]
+    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
+    endpoint_url: NotRequired[Union[inputs.Text, None]]
     # The id of the access key.
     access_key_id: inputs.Text
     # The secret of the access key.
     secret_access_key: inputs.Text
-
-
-class DestinationInputSqs(_DestinationInputSqs, total=False):
-    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` outside AWS.
-    region: Union[inputs.Text, None]
-    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
-    endpoint_url: Union[inputs.Text, None]
     # Only for a temporary access key. Deliveries fail once it has expired.
-    session_token: Union[inputs.Text, None]
+    session_token: NotRequired[Union[inputs.Text, None]]
 
 
-class _DestinationInputSns(TypedDict):
+class DestinationInputSns(TypedDict):
     kind: Union[Literal["sns"], inputs.Enum]
     # The topic's ARN. That of a FIFO topic ends in `.fifo`.
     topic_arn: inputs.Text
+    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` outside AWS.
+    region: NotRequired[Union[inputs.Text, None]]
+    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
+    endpoint_url: NotRequired[Union[inputs.Text, None]]
     # The id of the access key.
     access_key_id: inputs.Text
     # The secret of the access key.
     secret_access_key: inputs.Text
-
-
-class DestinationInputSns(_DestinationInputSns, total=False):
-    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` outside AWS.
-    region: Union[inputs.Text, None]
-    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
-    endpoint_url: Union[inputs.Text, None]
     # Only for a temporary access key. Deliveries fail once it has expired.
-    session_token: Union[inputs.Text, None]
+    session_token: NotRequired[Union[inputs.Text, None]]
 
 
-class _DestinationInputEventbridge(TypedDict):
+class DestinationInputEventbridge(TypedDict):
     kind: Union[Literal["eventbridge"], inputs.Enum]
+    # The name or the ARN of the default bus or a classic bus. A Custom Event Bus (`event-busv2`) is not supported. Default: `default`.
+    event_bus_name: NotRequired[Union[inputs.Text, None]]
+    # The `source` that rules match. Default: `pylota.webhooks`.
+    source: NotRequired[Union[inputs.Text, None]]
+    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` outside AWS.
+    region: NotRequired[Union[inputs.Text, None]]
+    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
+    endpoint_url: NotRequired[Union[inputs.Text, None]]
     # The id of the access key.
     access_key_id: inputs.Text
     # The secret of the access key.
     secret_access_key: inputs.Text
-
-
-class DestinationInputEventbridge(_DestinationInputEventbridge, total=False):
-    # The name or the ARN of the default bus or a classic bus. A Custom Event Bus (`event-busv2`) is not supported. Default: `default`.
-    event_bus_name: Union[inputs.Text, None]
-    # The `source` that rules match. Default: `pylota.webhooks`.
-    source: Union[inputs.Text, None]
-    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` outside AWS.
-    region: Union[inputs.Text, None]
-    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
-    endpoint_url: Union[inputs.Text, None]
     # Only for a temporary access key. Deliveries fail once it has expired.
-    session_token: Union[inputs.Text, None]
+    session_token: NotRequired[Union[inputs.Text, None]]
 
 
-class _DestinationInputS3(TypedDict):
+class DestinationInputS3(TypedDict):
     kind: Union[Literal["s3"], inputs.Enum]
     # The bucket's name.
     bucket: inputs.Text
+    # The folder of the objects, such as `webhooks/`. Default: none.
+    prefix: NotRequired[Union[inputs.Text, None]]
+    # Whether the bucket is in the path instead of the host name. Default: with `endpoint_url`, or a dot in its name.
+    path_style: NotRequired[Union[bool, None]]
+    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` outside AWS.
+    region: NotRequired[Union[inputs.Text, None]]
+    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
+    endpoint_url: NotRequired[Union[inputs.Text, None]]
     # The id of the access key.
     access_key_id: inputs.Text
     # The secret of the access key.
     secret_access_key: inputs.Text
-
-
-class DestinationInputS3(_DestinationInputS3, total=False):
-    # The folder of the objects, such as `webhooks/`. Default: none.
-    prefix: Union[inputs.Text, None]
-    # Whether the bucket is in the path instead of the host name. Default: with `endpoint_url`, or a dot in its name.
-    path_style: Union[bool, None]
-    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` outside AWS.
-    region: Union[inputs.Text, None]
-    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
-    endpoint_url: Union[inputs.Text, None]
     # Only for a temporary access key. Deliveries fail once it has expired.
-    session_token: Union[inputs.Text, None]
+    session_token: NotRequired[Union[inputs.Text, None]]
 
 
-class EndpointCreateTransformation(TypedDict, total=False):
-    code: inputs.Text
+class EndpointCreateTransformation(TypedDict):
+    code: NotRequired[inputs.Text]
     # In place of `code`: a built-in template.
-    ready: Union[Literal["slack", "teams", "discord"], inputs.Enum]
+    ready: NotRequired[Union[Literal["slack", "teams", "discord"], inputs.Enum]]
 
 
-class _LegacySignatureInput(TypedDict):
+class LegacySignatureInput(TypedDict):
     # The header that has the signature.
     header: inputs.Text
     # Its value: `sha256={hex}`, `{base64}`, `t={timestamp},v1={hex}`.
     value: inputs.Text
+    # What the HMAC is of: `{body}` or `{timestamp}.{body}`.
+    signs: NotRequired[inputs.Text]
+    algorithm: NotRequired[Union[Literal["sha256", "sha1", "sha512"], inputs.Enum]]
+    # A header that has the timestamp alone, where the old system had one.
+    timestamp_header: NotRequired[Union[inputs.Text, None]]
     # The old secret as text. Never shown.
     secret: inputs.Text
-
-
-class LegacySignatureInput(_LegacySignatureInput, total=False):
-    # What the HMAC is of: `{body}` or `{timestamp}.{body}`.
-    signs: inputs.Text
-    algorithm: Union[Literal["sha256", "sha1", "sha512"], inputs.Enum]
-    # A header that has the timestamp alone, where the old system had one.
-    timestamp_header: Union[inputs.Text, None]
 
 
 class AuthInputBasic(TypedDict):
@@ -2864,359 +2690,329 @@ class AuthInputBearer(TypedDict):
     token: inputs.Text
 
 
-class _AuthInputOauth2(TypedDict):
+class AuthInputOauth2(TypedDict):
     type: Union[Literal["oauth2"], inputs.Enum]
     # Checked like the endpoint's URL.
     token_url: inputs.Text
     client_id: inputs.Text
-
-
-class AuthInputOauth2(_AuthInputOauth2, total=False):
     # Never shown. Null: the client certificate of `tls` authenticates the client (RFC 8705).
-    client_secret: Union[inputs.Text, None]
+    client_secret: NotRequired[Union[inputs.Text, None]]
     # A list, or one text with spaces between them.
-    scopes: Union[inputs.Items[inputs.Text], inputs.Text, None]
-    audience: Union[inputs.Text, None]
+    scopes: NotRequired[Union[inputs.Items[inputs.Text], inputs.Text, None]]
+    audience: NotRequired[Union[inputs.Text, None]]
     # Further form fields of the token request, such as `resource`. A list repeats its name. In a change they replace all stored ones, and the value `***` keeps one.
-    extra_params: Union[Mapping[Any, Union[inputs.Text, inputs.Items[inputs.Text]]], inputs.Model, None]
+    extra_params: NotRequired[Union[Mapping[Any, Union[inputs.Text, inputs.Items[inputs.Text]]], inputs.Model, None]]
 
 
-class TlsInput(TypedDict, total=False):
+class TlsInput(TypedDict):
     # PEM: the certificate and its intermediates, in any order. It may hold the key, too. Alone it renews the certificate of the stored key. Null removes both.
-    client_certificate: Union[inputs.Text, None]
+    client_certificate: NotRequired[Union[inputs.Text, None]]
     # PEM, without a passphrase. Never shown.
-    client_key: Union[inputs.Text, None]
+    client_key: NotRequired[Union[inputs.Text, None]]
     # PEM: the authorities to trust instead of the public ones, or the receiver's self-signed certificate.
-    ca: Union[inputs.Text, None]
+    ca: NotRequired[Union[inputs.Text, None]]
 
 
-class _EndpointCreate(TypedDict):
-    # `*`, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later. Its `*` does not take the events of sources, so name those, as in `stripe.*`. An entry that another one covers is left out.
-    events: inputs.Items[inputs.Text]
-
-
-class EndpointCreate(_EndpointCreate, total=False):
+class EndpointCreate(TypedDict):
     # Required, unless a `destination` is given.
-    url: inputs.Text
+    url: NotRequired[inputs.Text]
     # In place of `url`: a queue, a topic, an event bus or a bucket. Its credentials are never shown.
-    destination: Union[DestinationInputSqs, inputs.Model, DestinationInputSns, DestinationInputEventbridge, DestinationInputS3, None]
-    # Events become messages in this chat service. Its code and its rate limit are saved with the endpoint, unless `transformation` or `max_per_second` is given.
-    integration: Union[Literal["slack", "teams", "discord"], inputs.Enum, None]
-    # The endpoint's code from its first event on. It is never sent an envelope.
-    transformation: Union[EndpointCreateTransformation, inputs.Model, None]
-    # A secret that the receiver has already: `whsec_` and 24 to 75 bytes in base64. Without it one is generated.
-    secret: inputs.Text
-    # Your own id of the endpoint, unique among the endpoints of its scope. Null removes it.
-    external_id: Union[inputs.Id, None]
-    # Your own notes, never sent to the receiver.
-    metadata: Union[Mapping[Any, inputs.Text], inputs.Model, None]
-    # Its id in the Svix that it is imported from. It names the endpoint as `external_id` does, and never changes.
-    svix_id: Union[inputs.Text, None]
-    # False creates it disabled. Default: true.
-    enabled: bool
-    # The `version` that Svix's API shows. It has no effect.
-    svix_version: int
-    # Limits the endpoint to the events of these mailboxes.
-    identity_ids: Union[inputs.Items[inputs.Text], None]
-    # Only events with one of these channels are sent. Null: events with any channel or none.
-    channels: Union[inputs.Items[inputs.Id], None]
-    # Only events whose `data` passes it are sent: `{ "amount": { "$gte": 100 } }`. Null and `{}`: all.
-    filter: Union[Mapping[Any, Any], inputs.Model, None]
-    description: Union[inputs.Text, None]
-    # Requests a second, over all instances. It may be a fraction: 0.5 is 30 a minute.
-    max_per_second: Union[inputs.Number, None]
-    # `owner`: an owner's next event is sent when the previous one has ended. Other owners are not blocked.
-    ordering: Union[Literal["owner"], inputs.Enum, None]
-    # With `ordering`. `stop`: a dead or missed event stops its owner until it is sent again or skipped. Otherwise the next one is sent.
-    on_dead: Union[Literal["continue", "stop"], inputs.Enum, None]
-    # Seconds from each failed attempt to the next, at most 14 days in all. `[]`: one attempt. Null: the service's schedule. A change applies from each delivery's next failure on.
-    retry_schedule: Union[inputs.Items[int], None]
-    # How long the receiver has to respond. Null: 15, or 30 if the tenant's `delivery_rules` are `svix`.
-    timeout_seconds: Union[int, None]
-    # Statuses that count as delivered in addition to 2xx: any 3xx or 4xx except 401, 407, 408, 410 and 429. A redirect is never followed.
-    success_statuses: Union[inputs.Items[int], None]
-    # Whether waiting retries are sent early when the endpoint succeeds again after an outage. They use up no scheduled attempt. Default: true.
-    catch_up: bool
-    # `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another.
-    body: Union[Literal["envelope", "data"], inputs.Enum]
-    # Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another.
-    svix_headers: bool
-    # The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each change of the URL. The default is false, unless the tenant's policy has `require_verification`.
-    require_verification: bool
-    # Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false.
-    delivery_control: bool
-    # Whether the responses to successful attempts are stored too, like those to failed attempts. Default: false.
-    keep_successful_responses: bool
-    # Custom headers for every request, by name. Their values are encrypted. A platform key may set `Host` and `X-Forwarded-Proto` for an internal target.
-    headers: Union[Mapping[Any, inputs.Text], inputs.Model, None]
-    # `v1` (HMAC) is required and the default. `v2a` and `v1a` add an Ed25519 signature.
-    signature_versions: inputs.Items[Union[Literal["v1", "v1a", "v2a"], inputs.Enum]]
-    # A second signature, in your previous system's format, until all receivers verify `webhook-signature`.
-    legacy_signature: Union[LegacySignatureInput, inputs.Model, None]
-    # Credentials for the `Authorization` header. `user:password@` in `url` becomes `basic`.
-    auth: Union[AuthInputBasic, inputs.Model, AuthInputBearer, AuthInputOauth2, None]
-    # Mutual TLS and private authorities. A field that is left out stays, and null removes it, or all of them. When `url` moves to another origin, the key must be given again.
-    tls: Union[TlsInput, inputs.Model, None]
-    # One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version.
-    payload_version: inputs.Text
-    # The name or id of a source of the same tenant. The endpoint gets only its events, with the provider's bytes, headers and signature, and `events` defaults to `*`. Needs a platform key.
-    source: Union[inputs.Text, None]
-
-
-class _EndpointUpdateDestinationSqs(TypedDict):
-    kind: Union[Literal["sqs"], inputs.Enum]
-
-
-class EndpointUpdateDestinationSqs(_EndpointUpdateDestinationSqs, total=False):
-    # The queue's URL. That of a FIFO queue ends in `.fifo`.
-    queue_url: inputs.Text
-    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` outside AWS.
-    region: Union[inputs.Text, None]
-    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
-    endpoint_url: Union[inputs.Text, None]
-    # The id of the access key.
-    access_key_id: inputs.Text
-    # The secret of the access key.
-    secret_access_key: inputs.Text
-    # Only for a temporary access key. Deliveries fail once it has expired.
-    session_token: Union[inputs.Text, None]
-
-
-class _EndpointUpdateDestinationSns(TypedDict):
-    kind: Union[Literal["sns"], inputs.Enum]
-
-
-class EndpointUpdateDestinationSns(_EndpointUpdateDestinationSns, total=False):
-    # The topic's ARN. That of a FIFO topic ends in `.fifo`.
-    topic_arn: inputs.Text
-    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` outside AWS.
-    region: Union[inputs.Text, None]
-    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
-    endpoint_url: Union[inputs.Text, None]
-    # The id of the access key.
-    access_key_id: inputs.Text
-    # The secret of the access key.
-    secret_access_key: inputs.Text
-    # Only for a temporary access key. Deliveries fail once it has expired.
-    session_token: Union[inputs.Text, None]
-
-
-class _EndpointUpdateDestinationEventbridge(TypedDict):
-    kind: Union[Literal["eventbridge"], inputs.Enum]
-
-
-class EndpointUpdateDestinationEventbridge(_EndpointUpdateDestinationEventbridge, total=False):
-    # The name or the ARN of the default bus or a classic bus. A Custom Event Bus (`event-busv2`) is not supported. Default: `default`.
-    event_bus_name: Union[inputs.Text, None]
-    # The `source` that rules match. Default: `pylota.webhooks`.
-    source: Union[inputs.Text, None]
-    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` outside AWS.
-    region: Union[inputs.Text, None]
-    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
-    endpoint_url: Union[inputs.Text, None]
-    # The id of the access key.
-    access_key_id: inputs.Text
-    # The secret of the access key.
-    secret_access_key: inputs.Text
-    # Only for a temporary access key. Deliveries fail once it has expired.
-    session_token: Union[inputs.Text, None]
-
-
-class _EndpointUpdateDestinationS3(TypedDict):
-    kind: Union[Literal["s3"], inputs.Enum]
-
-
-class EndpointUpdateDestinationS3(_EndpointUpdateDestinationS3, total=False):
-    # The bucket's name.
-    bucket: inputs.Text
-    # The folder of the objects, such as `webhooks/`. Default: none.
-    prefix: Union[inputs.Text, None]
-    # Whether the bucket is in the path instead of the host name. Default: with `endpoint_url`, or a dot in its name.
-    path_style: Union[bool, None]
-    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` outside AWS.
-    region: Union[inputs.Text, None]
-    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
-    endpoint_url: Union[inputs.Text, None]
-    # The id of the access key.
-    access_key_id: inputs.Text
-    # The secret of the access key.
-    secret_access_key: inputs.Text
-    # Only for a temporary access key. Deliveries fail once it has expired.
-    session_token: Union[inputs.Text, None]
-
-
-class _EndpointUpdateAuthBasic(TypedDict):
-    type: Union[Literal["basic"], inputs.Enum]
-
-
-class EndpointUpdateAuthBasic(_EndpointUpdateAuthBasic, total=False):
-    username: inputs.Text
-    # Empty where the user name is an API key. Never shown.
-    password: inputs.Text
-
-
-class _EndpointUpdateAuthBearer(TypedDict):
-    type: Union[Literal["bearer"], inputs.Enum]
-
-
-class EndpointUpdateAuthBearer(_EndpointUpdateAuthBearer, total=False):
-    # Never shown.
-    token: inputs.Text
-
-
-class _EndpointUpdateAuthOauth2(TypedDict):
-    type: Union[Literal["oauth2"], inputs.Enum]
-
-
-class EndpointUpdateAuthOauth2(_EndpointUpdateAuthOauth2, total=False):
-    # Checked like the endpoint's URL.
-    token_url: inputs.Text
-    client_id: inputs.Text
-    # Never shown. Null: the client certificate of `tls` authenticates the client (RFC 8705).
-    client_secret: Union[inputs.Text, None]
-    # A list, or one text with spaces between them.
-    scopes: Union[inputs.Items[inputs.Text], inputs.Text, None]
-    audience: Union[inputs.Text, None]
-    # Further form fields of the token request, such as `resource`. A list repeats its name. In a change they replace all stored ones, and the value `***` keeps one.
-    extra_params: Union[Mapping[Any, Union[inputs.Text, inputs.Items[inputs.Text]]], inputs.Model, None]
-
-
-class EndpointUpdate(TypedDict, total=False):
-    url: inputs.Text
-    # With the same `kind`. A field that is left out stays, and null restores its default. The credentials are replaced together, and must be given again when the destination moves to another host, queue, topic, bus or bucket.
-    destination: Union[EndpointUpdateDestinationSqs, inputs.Model, EndpointUpdateDestinationSns, EndpointUpdateDestinationEventbridge, EndpointUpdateDestinationS3, None]
+    destination: NotRequired[Union[DestinationInputSqs, inputs.Model, DestinationInputSns, DestinationInputEventbridge, DestinationInputS3, None]]
     # `*`, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later. Its `*` does not take the events of sources, so name those, as in `stripe.*`. An entry that another one covers is left out.
     events: inputs.Items[inputs.Text]
-    # Your own id of the endpoint, unique among the endpoints of its scope. Null removes it.
-    external_id: Union[inputs.Id, None]
-    metadata: Union[Mapping[Any, Union[inputs.Text, None]], inputs.Model, None]
-    # The `version` that Svix's API shows. It has no effect.
-    svix_version: int
-    # Limits the endpoint to the events of these mailboxes.
-    identity_ids: Union[inputs.Items[inputs.Text], None]
-    # Only events with one of these channels are sent. Null: events with any channel or none.
-    channels: Union[inputs.Items[inputs.Id], None]
-    # Only events whose `data` passes it are sent: `{ "amount": { "$gte": 100 } }`. Null and `{}`: all.
-    filter: Union[Mapping[Any, Any], inputs.Model, None]
-    description: Union[inputs.Text, None]
-    # Requests a second, over all instances. It may be a fraction: 0.5 is 30 a minute.
-    max_per_second: Union[inputs.Number, None]
-    # `owner`: an owner's next event is sent when the previous one has ended. Other owners are not blocked.
-    ordering: Union[Literal["owner"], inputs.Enum, None]
-    # With `ordering`. `stop`: a dead or missed event stops its owner until it is sent again or skipped. Otherwise the next one is sent.
-    on_dead: Union[Literal["continue", "stop"], inputs.Enum, None]
-    # Seconds from each failed attempt to the next, at most 14 days in all. `[]`: one attempt. Null: the service's schedule. A change applies from each delivery's next failure on.
-    retry_schedule: Union[inputs.Items[int], None]
-    # How long the receiver has to respond. Null: 15, or 30 if the tenant's `delivery_rules` are `svix`.
-    timeout_seconds: Union[int, None]
-    # Statuses that count as delivered in addition to 2xx: any 3xx or 4xx except 401, 407, 408, 410 and 429. A redirect is never followed.
-    success_statuses: Union[inputs.Items[int], None]
-    # Whether waiting retries are sent early when the endpoint succeeds again after an outage. They use up no scheduled attempt. Default: true.
-    catch_up: bool
-    # `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another.
-    body: Union[Literal["envelope", "data"], inputs.Enum]
-    # Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another.
-    svix_headers: bool
-    # The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each change of the URL. The default is false, unless the tenant's policy has `require_verification`.
-    require_verification: bool
-    # Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false.
-    delivery_control: bool
-    # Whether the responses to successful attempts are stored too, like those to failed attempts. Default: false.
-    keep_successful_responses: bool
-    enabled: bool
-    # A paused endpoint gets nothing, loses nothing and uses up no attempts. `false` also ends the wait that its receiver asked for (`throttled_until`).
-    paused: bool
-    # A header that is left out or given as `***` stays. Null removes a header, or all of them. When the endpoint moves to another origin, queue, topic, bus or bucket, each header must be given again or removed.
-    headers: Union[Mapping[Any, Union[inputs.Text, None]], inputs.Model, None]
-    # `v1` (HMAC) is required and the default. `v2a` and `v1a` add an Ed25519 signature.
-    signature_versions: inputs.Items[Union[Literal["v1", "v1a", "v2a"], inputs.Enum]]
-    # A second signature, in your previous system's format, until all receivers verify `webhook-signature`.
-    legacy_signature: Union[LegacySignatureInput, inputs.Model, None]
-    # With the same `type`, a field that is left out stays. Null removes the credentials. When `url` or `token_url` moves to another origin, the secret must be given again.
-    auth: Union[EndpointUpdateAuthBasic, inputs.Model, EndpointUpdateAuthBearer, EndpointUpdateAuthOauth2, None]
-    # Mutual TLS and private authorities. A field that is left out stays, and null removes it, or all of them. When `url` moves to another origin, the key must be given again.
-    tls: Union[TlsInput, inputs.Model, None]
-    # One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version.
-    payload_version: inputs.Text
-    # The name or id of a source of the same tenant. The endpoint gets only its events, with the provider's bytes, headers and signature, and `events` defaults to `*`. Needs a platform key.
-    source: Union[inputs.Text, None]
-
-
-class RotateEndpointSecretRequest(TypedDict, total=False):
-    # How long requests are also signed with the replaced secret. Earlier ones keep their own expiry, but 0 ends them all.
-    overlap_hours: int
+    # Events become messages in this chat service. Its code and its rate limit are saved with the endpoint, unless `transformation` or `max_per_second` is given.
+    integration: NotRequired[Union[Literal["slack", "teams", "discord"], inputs.Enum, None]]
+    # The endpoint's code from its first event on. It is never sent an envelope.
+    transformation: NotRequired[Union[EndpointCreateTransformation, inputs.Model, None]]
     # A secret that the receiver has already: `whsec_` and 24 to 75 bytes in base64. Without it one is generated.
-    secret: inputs.Text
+    secret: NotRequired[inputs.Text]
+    # Your own id of the endpoint, unique among the endpoints of its scope. Null removes it.
+    external_id: NotRequired[Union[inputs.Id, None]]
+    # Your own notes, never sent to the receiver.
+    metadata: NotRequired[Union[Mapping[Any, inputs.Text], inputs.Model, None]]
+    # Its id in the Svix that it is imported from. It names the endpoint as `external_id` does, and never changes.
+    svix_id: NotRequired[Union[inputs.Text, None]]
+    # False creates it disabled. Default: true.
+    enabled: NotRequired[bool]
+    # The `version` that Svix's API shows. It has no effect.
+    svix_version: NotRequired[int]
+    # Limits the endpoint to the events of these mailboxes.
+    identity_ids: NotRequired[Union[inputs.Items[inputs.Text], None]]
+    # Only events with one of these channels are sent. Null: events with any channel or none.
+    channels: NotRequired[Union[inputs.Items[inputs.Id], None]]
+    # Only events whose `data` passes it are sent: `{ "amount": { "$gte": 100 } }`. Null and `{}`: all.
+    filter: NotRequired[Union[Mapping[Any, Any], inputs.Model, None]]
+    description: NotRequired[Union[inputs.Text, None]]
+    # Requests a second, over all instances. It may be a fraction: 0.5 is 30 a minute.
+    max_per_second: NotRequired[Union[inputs.Number, None]]
+    # `owner`: an owner's next event is sent when the previous one has ended. Other owners are not blocked.
+    ordering: NotRequired[Union[Literal["owner"], inputs.Enum, None]]
+    # With `ordering`. `stop`: a dead or missed event stops its owner until it is sent again or skipped. Otherwise the next one is sent.
+    on_dead: NotRequired[Union[Literal["continue", "stop"], inputs.Enum, None]]
+    # Seconds from each failed attempt to the next, at most 14 days in all. `[]`: one attempt. Null: the service's schedule. A change applies from each delivery's next failure on.
+    retry_schedule: NotRequired[Union[inputs.Items[int], None]]
+    # How long the receiver has to respond. Null: 15, or 30 if the tenant's `delivery_rules` are `svix`.
+    timeout_seconds: NotRequired[Union[int, None]]
+    # Statuses that count as delivered in addition to 2xx: any 3xx or 4xx except 401, 407, 408, 410 and 429. A redirect is never followed.
+    success_statuses: NotRequired[Union[inputs.Items[int], None]]
+    # Whether waiting retries are sent early when the endpoint succeeds again after an outage. They use up no scheduled attempt. Default: true.
+    catch_up: NotRequired[bool]
+    # `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another.
+    body: NotRequired[Union[Literal["envelope", "data"], inputs.Enum]]
+    # Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another.
+    svix_headers: NotRequired[bool]
+    # The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each change of the URL. The default is false, unless the tenant's policy has `require_verification`.
+    require_verification: NotRequired[bool]
+    # Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false.
+    delivery_control: NotRequired[bool]
+    # Whether the responses to successful attempts are stored too, like those to failed attempts. Default: false.
+    keep_successful_responses: NotRequired[bool]
+    # Custom headers for every request, by name. Their values are encrypted. A platform key may set `Host` and `X-Forwarded-Proto` for an internal target.
+    headers: NotRequired[Union[Mapping[Any, inputs.Text], inputs.Model, None]]
+    # `v1` (HMAC) is required and the default. `v2a` and `v1a` add an Ed25519 signature.
+    signature_versions: NotRequired[inputs.Items[Union[Literal["v1", "v1a", "v2a"], inputs.Enum]]]
+    # A second signature, in your previous system's format, until all receivers verify `webhook-signature`.
+    legacy_signature: NotRequired[Union[LegacySignatureInput, inputs.Model, None]]
+    # Credentials for the `Authorization` header. `user:password@` in `url` becomes `basic`.
+    auth: NotRequired[Union[AuthInputBasic, inputs.Model, AuthInputBearer, AuthInputOauth2, None]]
+    # Mutual TLS and private authorities. A field that is left out stays, and null removes it, or all of them. When `url` moves to another origin, the key must be given again.
+    tls: NotRequired[Union[TlsInput, inputs.Model, None]]
+    # One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version.
+    payload_version: NotRequired[inputs.Text]
+    # The name or id of a source of the same tenant. The endpoint gets only its events, with the provider's bytes, headers and signature, and `events` defaults to `*`. Needs a platform key.
+    source: NotRequired[Union[inputs.Text, None]]
+
+
+class EndpointUpdateDestinationSqs(TypedDict):
+    kind: Union[Literal["sqs"], inputs.Enum]
+    # The queue's URL. That of a FIFO queue ends in `.fifo`.
+    queue_url: NotRequired[inputs.Text]
+    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` outside AWS.
+    region: NotRequired[Union[inputs.Text, None]]
+    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
+    endpoint_url: NotRequired[Union[inputs.Text, None]]
+    # The id of the access key.
+    access_key_id: NotRequired[inputs.Text]
+    # The secret of the access key.
+    secret_access_key: NotRequired[inputs.Text]
+    # Only for a temporary access key. Deliveries fail once it has expired.
+    session_token: NotRequired[Union[inputs.Text, None]]
+
+
+class EndpointUpdateDestinationSns(TypedDict):
+    kind: Union[Literal["sns"], inputs.Enum]
+    # The topic's ARN. That of a FIFO topic ends in `.fifo`.
+    topic_arn: NotRequired[inputs.Text]
+    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` outside AWS.
+    region: NotRequired[Union[inputs.Text, None]]
+    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
+    endpoint_url: NotRequired[Union[inputs.Text, None]]
+    # The id of the access key.
+    access_key_id: NotRequired[inputs.Text]
+    # The secret of the access key.
+    secret_access_key: NotRequired[inputs.Text]
+    # Only for a temporary access key. Deliveries fail once it has expired.
+    session_token: NotRequired[Union[inputs.Text, None]]
+
+
+class EndpointUpdateDestinationEventbridge(TypedDict):
+    kind: Union[Literal["eventbridge"], inputs.Enum]
+    # The name or the ARN of the default bus or a classic bus. A Custom Event Bus (`event-busv2`) is not supported. Default: `default`.
+    event_bus_name: NotRequired[Union[inputs.Text, None]]
+    # The `source` that rules match. Default: `pylota.webhooks`.
+    source: NotRequired[Union[inputs.Text, None]]
+    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` outside AWS.
+    region: NotRequired[Union[inputs.Text, None]]
+    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
+    endpoint_url: NotRequired[Union[inputs.Text, None]]
+    # The id of the access key.
+    access_key_id: NotRequired[inputs.Text]
+    # The secret of the access key.
+    secret_access_key: NotRequired[inputs.Text]
+    # Only for a temporary access key. Deliveries fail once it has expired.
+    session_token: NotRequired[Union[inputs.Text, None]]
+
+
+class EndpointUpdateDestinationS3(TypedDict):
+    kind: Union[Literal["s3"], inputs.Enum]
+    # The bucket's name.
+    bucket: NotRequired[inputs.Text]
+    # The folder of the objects, such as `webhooks/`. Default: none.
+    prefix: NotRequired[Union[inputs.Text, None]]
+    # Whether the bucket is in the path instead of the host name. Default: with `endpoint_url`, or a dot in its name.
+    path_style: NotRequired[Union[bool, None]]
+    # Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` outside AWS.
+    region: NotRequired[Union[inputs.Text, None]]
+    # The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint.
+    endpoint_url: NotRequired[Union[inputs.Text, None]]
+    # The id of the access key.
+    access_key_id: NotRequired[inputs.Text]
+    # The secret of the access key.
+    secret_access_key: NotRequired[inputs.Text]
+    # Only for a temporary access key. Deliveries fail once it has expired.
+    session_token: NotRequired[Union[inputs.Text, None]]
+
+
+class EndpointUpdateAuthBasic(TypedDict):
+    type: Union[Literal["basic"], inputs.Enum]
+    username: NotRequired[inputs.Text]
+    # Empty where the user name is an API key. Never shown.
+    password: NotRequired[inputs.Text]
+
+
+class EndpointUpdateAuthBearer(TypedDict):
+    type: Union[Literal["bearer"], inputs.Enum]
+    # Never shown.
+    token: NotRequired[inputs.Text]
+
+
+class EndpointUpdateAuthOauth2(TypedDict):
+    type: Union[Literal["oauth2"], inputs.Enum]
+    # Checked like the endpoint's URL.
+    token_url: NotRequired[inputs.Text]
+    client_id: NotRequired[inputs.Text]
+    # Never shown. Null: the client certificate of `tls` authenticates the client (RFC 8705).
+    client_secret: NotRequired[Union[inputs.Text, None]]
+    # A list, or one text with spaces between them.
+    scopes: NotRequired[Union[inputs.Items[inputs.Text], inputs.Text, None]]
+    audience: NotRequired[Union[inputs.Text, None]]
+    # Further form fields of the token request, such as `resource`. A list repeats its name. In a change they replace all stored ones, and the value `***` keeps one.
+    extra_params: NotRequired[Union[Mapping[Any, Union[inputs.Text, inputs.Items[inputs.Text]]], inputs.Model, None]]
+
+
+class EndpointUpdate(TypedDict):
+    url: NotRequired[inputs.Text]
+    # With the same `kind`. A field that is left out stays, and null restores its default. The credentials are replaced together, and must be given again when the destination moves to another host, queue, topic, bus or bucket.
+    destination: NotRequired[Union[EndpointUpdateDestinationSqs, inputs.Model, EndpointUpdateDestinationSns, EndpointUpdateDestinationEventbridge, EndpointUpdateDestinationS3, None]]
+    # `*`, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later. Its `*` does not take the events of sources, so name those, as in `stripe.*`. An entry that another one covers is left out.
+    events: NotRequired[inputs.Items[inputs.Text]]
+    # Your own id of the endpoint, unique among the endpoints of its scope. Null removes it.
+    external_id: NotRequired[Union[inputs.Id, None]]
+    metadata: NotRequired[Union[Mapping[Any, Union[inputs.Text, None]], inputs.Model, None]]
+    # The `version` that Svix's API shows. It has no effect.
+    svix_version: NotRequired[int]
+    # Limits the endpoint to the events of these mailboxes.
+    identity_ids: NotRequired[Union[inputs.Items[inputs.Text], None]]
+    # Only events with one of these channels are sent. Null: events with any channel or none.
+    channels: NotRequired[Union[inputs.Items[inputs.Id], None]]
+    # Only events whose `data` passes it are sent: `{ "amount": { "$gte": 100 } }`. Null and `{}`: all.
+    filter: NotRequired[Union[Mapping[Any, Any], inputs.Model, None]]
+    description: NotRequired[Union[inputs.Text, None]]
+    # Requests a second, over all instances. It may be a fraction: 0.5 is 30 a minute.
+    max_per_second: NotRequired[Union[inputs.Number, None]]
+    # `owner`: an owner's next event is sent when the previous one has ended. Other owners are not blocked.
+    ordering: NotRequired[Union[Literal["owner"], inputs.Enum, None]]
+    # With `ordering`. `stop`: a dead or missed event stops its owner until it is sent again or skipped. Otherwise the next one is sent.
+    on_dead: NotRequired[Union[Literal["continue", "stop"], inputs.Enum, None]]
+    # Seconds from each failed attempt to the next, at most 14 days in all. `[]`: one attempt. Null: the service's schedule. A change applies from each delivery's next failure on.
+    retry_schedule: NotRequired[Union[inputs.Items[int], None]]
+    # How long the receiver has to respond. Null: 15, or 30 if the tenant's `delivery_rules` are `svix`.
+    timeout_seconds: NotRequired[Union[int, None]]
+    # Statuses that count as delivered in addition to 2xx: any 3xx or 4xx except 401, 407, 408, 410 and 429. A redirect is never followed.
+    success_statuses: NotRequired[Union[inputs.Items[int], None]]
+    # Whether waiting retries are sent early when the endpoint succeeds again after an outage. They use up no scheduled attempt. Default: true.
+    catch_up: NotRequired[bool]
+    # `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another.
+    body: NotRequired[Union[Literal["envelope", "data"], inputs.Enum]]
+    # Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another.
+    svix_headers: NotRequired[bool]
+    # The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each change of the URL. The default is false, unless the tenant's policy has `require_verification`.
+    require_verification: NotRequired[bool]
+    # Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false.
+    delivery_control: NotRequired[bool]
+    # Whether the responses to successful attempts are stored too, like those to failed attempts. Default: false.
+    keep_successful_responses: NotRequired[bool]
+    enabled: NotRequired[bool]
+    # A paused endpoint gets nothing, loses nothing and uses up no attempts. `false` also ends the wait that its receiver asked for (`throttled_until`).
+    paused: NotRequired[bool]
+    # A header that is left out or given as `***` stays. Null removes a header, or all of them. When the endpoint moves to another origin, queue, topic, bus or bucket, each header must be given again or removed.
+    headers: NotRequired[Union[Mapping[Any, Union[inputs.Text, None]], inputs.Model, None]]
+    # `v1` (HMAC) is required and the default. `v2a` and `v1a` add an Ed25519 signature.
+    signature_versions: NotRequired[inputs.Items[Union[Literal["v1", "v1a", "v2a"], inputs.Enum]]]
+    # A second signature, in your previous system's format, until all receivers verify `webhook-signature`.
+    legacy_signature: NotRequired[Union[LegacySignatureInput, inputs.Model, None]]
+    # With the same `type`, a field that is left out stays. Null removes the credentials. When `url` or `token_url` moves to another origin, the secret must be given again.
+    auth: NotRequired[Union[EndpointUpdateAuthBasic, inputs.Model, EndpointUpdateAuthBearer, EndpointUpdateAuthOauth2, None]]
+    # Mutual TLS and private authorities. A field that is left out stays, and null removes it, or all of them. When `url` moves to another origin, the key must be given again.
+    tls: NotRequired[Union[TlsInput, inputs.Model, None]]
+    # One of `GET /v1/payload-versions`; absent while there are none. A new endpoint has the last. A change applies to later events: retries and resends keep their version.
+    payload_version: NotRequired[inputs.Text]
+    # The name or id of a source of the same tenant. The endpoint gets only its events, with the provider's bytes, headers and signature, and `events` defaults to `*`. Needs a platform key.
+    source: NotRequired[Union[inputs.Text, None]]
+
+
+class RotateEndpointSecretRequest(TypedDict):
+    # How long requests are also signed with the replaced secret. Earlier ones keep their own expiry, but 0 ends them all.
+    overlap_hours: NotRequired[int]
+    # A secret that the receiver has already: `whsec_` and 24 to 75 bytes in base64. Without it one is generated.
+    secret: NotRequired[inputs.Text]
 
 
 class ReplayEventsRequestWithEventIds(TypedDict):
     event_ids: inputs.Items[inputs.Id]
 
 
-class _ReplayEventsRequestWithSince(TypedDict):
+class ReplayEventsRequestWithSince(TypedDict):
     # From this time on. A date alone means 00:00 UTC.
     since: inputs.Time
     # Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day.
     until: inputs.Time
+    status: NotRequired[Union[Literal["succeeded", "failed", "dead", "skipped"], inputs.Enum]]
 
 
-class ReplayEventsRequestWithSince(_ReplayEventsRequestWithSince, total=False):
-    status: Union[Literal["succeeded", "failed", "dead", "skipped"], inputs.Enum]
-
-
-class CancelDeliveriesRequest(TypedDict, total=False):
+class CancelDeliveriesRequest(TypedDict):
     # Names and wildcards. An unknown one is refused. Absent: all.
-    types: inputs.Items[inputs.Text]
+    types: NotRequired[inputs.Items[inputs.Text]]
     # From this time on. A date alone means 00:00 UTC.
-    since: inputs.Time
+    since: NotRequired[inputs.Time]
     # Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day.
-    until: inputs.Time
+    until: NotRequired[inputs.Time]
     # Only counts, and changes nothing.
-    dry_run: bool
+    dry_run: NotRequired[bool]
     # Only these events. Your own `event_id` selects that event of every owner. Absent: all.
-    event_ids: inputs.Items[inputs.Id]
+    event_ids: NotRequired[inputs.Items[inputs.Id]]
     # How many deliveries a dry run examines. Absent: all.
-    count_limit: int
+    count_limit: NotRequired[int]
 
 
-class TestEndpointRequest(TypedDict, total=False):
+class TestEndpointRequest(TypedDict):
     # Sends this type's registered example, or `{}` if it has none. Absent: a `webhook.test`.
-    type: inputs.Text
+    type: NotRequired[inputs.Text]
     # Replaces the example. It is sent exactly as written, even null, and is not checked against the type's schema. Needs `webhooks:manage`.
-    data: Any
+    data: NotRequired[Any]
     # Sends the example of this version, and leaves the endpoint's unchanged. Default: the endpoint's.
-    payload_version: inputs.Text
+    payload_version: NotRequired[inputs.Text]
 
 
-class ResendEventsRequest(TypedDict, total=False):
+class ResendEventsRequest(TypedDict):
     # Names and wildcards. An unknown one is refused. Absent: all.
-    types: inputs.Items[inputs.Text]
+    types: NotRequired[inputs.Items[inputs.Text]]
     # From this time on. A date alone means 00:00 UTC.
-    since: inputs.Time
+    since: NotRequired[inputs.Time]
     # Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day.
-    until: inputs.Time
+    until: NotRequired[inputs.Time]
     # Only counts, and changes nothing.
-    dry_run: bool
+    dry_run: NotRequired[bool]
     # Default: `undelivered` (pending, `retrying` and `failed`), or `all` with `event_ids`. `failed` is `dead` (no retry is left) and `missed` (the endpoint was disabled).
-    status: Union[Literal["undelivered", "retrying", "failed", "dead", "missed", "all", "delivered", "skipped", "cancelled"], inputs.Enum]
-    event_ids: inputs.Items[inputs.Id]
+    status: NotRequired[Union[Literal["undelivered", "retrying", "failed", "dead", "missed", "all", "delivered", "skipped", "cancelled"], inputs.Enum]]
+    event_ids: NotRequired[inputs.Items[inputs.Id]]
     # Return a `resend_id`, by which the result can be read for a day. A dry run has none.
-    track: bool
+    track: NotRequired[bool]
     # How many deliveries of each status are examined for the counts. It does not limit what is sent.
-    count_limit: int
+    count_limit: NotRequired[int]
 
 
-class RecoveryCreate(TypedDict, total=False):
+class RecoveryCreate(TypedDict):
     # `missed`: the endpoint was disabled. `dead`: the last attempt failed. `failing`: it waits for its next attempt, and is tried now. Default: all three.
-    what: inputs.Items[Union[Literal["missed", "dead", "failing"], inputs.Enum]]
+    what: NotRequired[inputs.Items[Union[Literal["missed", "dead", "failing"], inputs.Enum]]]
     # Names and wildcards. An unknown one is refused. Absent: all.
-    types: inputs.Items[inputs.Text]
+    types: NotRequired[inputs.Items[inputs.Text]]
     # From this time on. A date alone means 00:00 UTC.
-    since: inputs.Time
+    since: NotRequired[inputs.Time]
     # Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day. Absent: up to now.
-    until: inputs.Time
+    until: NotRequired[inputs.Time]
     # Responds with 200 and the count, and changes nothing.
-    dry_run: bool
+    dry_run: NotRequired[bool]
 
 
 class RecoveryUpdate(TypedDict):
@@ -3227,108 +3023,96 @@ class SkipEventRequest(TypedDict):
     event_id: inputs.Id
 
 
-class TransformationInput(TypedDict, total=False):
+class TransformationInput(TypedDict):
     # A JavaScript module, such as `export default (event) => ({ body, headers })`. Its result may also have `contentType`, and `cancel: true` to skip the event.
-    code: inputs.Text
+    code: NotRequired[inputs.Text]
     # In place of `code`: a built-in template.
-    ready: Union[Literal["slack", "teams", "discord"], inputs.Enum]
+    ready: NotRequired[Union[Literal["slack", "teams", "discord"], inputs.Enum]]
     # In place of `code`: that of this version.
-    version: int
+    version: NotRequired[int]
 
 
-class _EventCreate(TypedDict):
+class EventCreate(TypedDict):
     type: inputs.Text
     # What the type's schema accepts. Sent on exactly as written.
     data: Any
-
-
-class EventCreate(_EventCreate, total=False):
     # Your own id, for deduplication. If this owner has it already, nothing is appended and the first event is returned. Receivers do not see it.
-    event_id: inputs.Id
+    event_id: NotRequired[inputs.Id]
     # Names such as `project_7`. An endpoint with `channels` gets the event only if they have one in common. They are not part of the envelope.
-    channels: Union[inputs.Items[inputs.Id], None]
+    channels: NotRequired[Union[inputs.Items[inputs.Id], None]]
     # Headers for each request of this event, or attributes at a queue. They are not signed, and an endpoint's own header of the same name wins.
-    headers: Union[Mapping[Any, inputs.Text], inputs.Model, None]
+    headers: NotRequired[Union[Mapping[Any, inputs.Text], inputs.Model, None]]
     # Older forms of `data`, by payload version. An endpoint gets the form of its own version, else of the next later one here, else `data`.
-    versions: Union[Mapping[Any, Any], inputs.Model, None]
+    versions: NotRequired[Union[Mapping[Any, Any], inputs.Model, None]]
     # `low` is for imports and backfills: the event uses the capacity that other deliveries leave. At an ordered endpoint, its owner's order wins. Default: `normal`.
-    priority: Union[Literal["low", "normal"], inputs.Enum, None]
+    priority: NotRequired[Union[Literal["low", "normal"], inputs.Enum, None]]
     # The tenant: its id (`ten_…`) or your own id of it. An unknown one is created, if the key may create tenants and the id has no white space at an end and no invisible character. A tenant's own key can leave it out.
-    tenant: inputs.Id
+    tenant: NotRequired[inputs.Id]
     # What the event happened to, such as an order. Its events are numbered. Without it there is no order.
-    owner: inputs.Id
+    owner: NotRequired[inputs.Id]
 
 
-class _SendEventsRequest(TypedDict):
+class SendEventsRequest(TypedDict):
     events: inputs.Items[Union[EventCreate, inputs.Model]]
-
-
-class SendEventsRequest(_SendEventsRequest, total=False):
     # For an outbox: when each event was emitted, in Unix ms. Every event then needs an `event_id`. It keeps its `webhook-id` if the store loses it and you send it again with the same time and content.
-    emitted_at_ms: inputs.Items[int]
+    emitted_at_ms: NotRequired[inputs.Items[int]]
     # After a refused event, later ones of its owner are refused as `held_back`. So each owner's events are accepted only in their order.
-    in_order: bool
+    in_order: NotRequired[bool]
 
 
-class _EraseOwnerPayloadsRequest(TypedDict):
+class EraseOwnerPayloadsRequest(TypedDict):
     # The owner, exactly as its events name it.
     owner_id: inputs.Id
-
-
-class EraseOwnerPayloadsRequest(_EraseOwnerPayloadsRequest, total=False):
     # True: `owner_id` is the `owner_hash` in the audit entry of an erasure that is repeated.
-    hashed: bool
+    hashed: NotRequired[bool]
 
 
-class EventTypePut(TypedDict, total=False):
-    schema: Union[Mapping[Any, Any], inputs.Model, bool, None]
+class EventTypePut(TypedDict):
+    schema: NotRequired[Union[Mapping[Any, Any], inputs.Model, bool, None]]
     # Must satisfy the schema. Null: none.
-    example: Any
-    description: Union[inputs.Text, None]
+    example: NotRequired[Any]
+    description: NotRequired[Union[inputs.Text, None]]
     # Lists leave it out, and no endpoint newly subscribes to it. Its events are still accepted.
-    archived: bool
+    archived: NotRequired[bool]
     # The console and the portal mark it as deprecated. Nothing else changes.
-    deprecated: bool
+    deprecated: NotRequired[bool]
     # The name of a group of types, shown on its page.
-    group: Union[inputs.Text, None]
-    feature_flags: Union[inputs.Items[inputs.Text], None]
+    group: NotRequired[Union[inputs.Text, None]]
+    feature_flags: NotRequired[Union[inputs.Items[inputs.Text], None]]
     # JSON Schemas by version. A version that is left out stays. Null removes one, or all of them.
-    schemas: Union[Mapping[Any, Any], inputs.Model, None]
+    schemas: NotRequired[Union[Mapping[Any, Any], inputs.Model, None]]
 
 
-class EventTypeUpdate(TypedDict, total=False):
-    schema: Union[Mapping[Any, Any], inputs.Model, bool, None]
+class EventTypeUpdate(TypedDict):
+    schema: NotRequired[Union[Mapping[Any, Any], inputs.Model, bool, None]]
     # Must satisfy the schema. Null: none.
-    example: Any
-    description: Union[inputs.Text, None]
+    example: NotRequired[Any]
+    description: NotRequired[Union[inputs.Text, None]]
     # Lists leave it out, and no endpoint newly subscribes to it. Its events are still accepted.
-    archived: bool
+    archived: NotRequired[bool]
     # The console and the portal mark it as deprecated. Nothing else changes.
-    deprecated: bool
+    deprecated: NotRequired[bool]
     # The name of a group of types, shown on its page.
-    group: Union[inputs.Text, None]
-    feature_flags: Union[inputs.Items[inputs.Text], None]
+    group: NotRequired[Union[inputs.Text, None]]
+    feature_flags: NotRequired[Union[inputs.Items[inputs.Text], None]]
     # JSON Schemas by version. A version that is left out stays. Null removes one, or all of them.
-    schemas: Union[Mapping[Any, Any], inputs.Model, None]
+    schemas: NotRequired[Union[Mapping[Any, Any], inputs.Model, None]]
 
 
-class _OwnerEventCreate(TypedDict):
+class OwnerEventCreate(TypedDict):
     type: inputs.Text
     # What the type's schema accepts. Sent on exactly as written.
     data: Any
-
-
-class OwnerEventCreate(_OwnerEventCreate, total=False):
     # Your own id, for deduplication. If this owner has it already, nothing is appended and the first event is returned. Receivers do not see it.
-    event_id: inputs.Id
+    event_id: NotRequired[inputs.Id]
     # Names such as `project_7`. An endpoint with `channels` gets the event only if they have one in common. They are not part of the envelope.
-    channels: Union[inputs.Items[inputs.Id], None]
+    channels: NotRequired[Union[inputs.Items[inputs.Id], None]]
     # Headers for each request of this event, or attributes at a queue. They are not signed, and an endpoint's own header of the same name wins.
-    headers: Union[Mapping[Any, inputs.Text], inputs.Model, None]
+    headers: NotRequired[Union[Mapping[Any, inputs.Text], inputs.Model, None]]
     # Older forms of `data`, by payload version. An endpoint gets the form of its own version, else of the next later one here, else `data`.
-    versions: Union[Mapping[Any, Any], inputs.Model, None]
+    versions: NotRequired[Union[Mapping[Any, Any], inputs.Model, None]]
     # `low` is for imports and backfills: the event uses the capacity that other deliveries leave. At an ordered endpoint, its owner's order wins. Default: `normal`.
-    priority: Union[Literal["low", "normal"], inputs.Enum, None]
+    priority: NotRequired[Union[Literal["low", "normal"], inputs.Enum, None]]
 
 
 class SendOwnerEventsRequest(TypedDict):
@@ -3357,20 +3141,17 @@ class ReportOutboxRequestIdentity(TypedDict):
     instance: inputs.Text
 
 
-class _ReportOutboxRequest(TypedDict):
+class ReportOutboxRequest(TypedDict):
     # Committed events that are still to be sent.
     waiting: int
     oldest_at: Union[inputs.Time, None]
     refused: Union[ReportOutboxRequestRefused, inputs.Model]
     # Why the outbox has stopped, such as `connection_refused` or `not_installed`.
     fault: Union[inputs.Text, None]
-
-
-class ReportOutboxRequest(_ReportOutboxRequest, total=False):
     # The version of the outbox SQL in the database, if the relay knows it.
-    sql_version: int
+    sql_version: NotRequired[int]
     # Lets the service recognise the outbox at a new address, and forget the old one.
-    identity: Union[ReportOutboxRequestIdentity, inputs.Model]
+    identity: NotRequired[Union[ReportOutboxRequestIdentity, inputs.Model]]
 
 
 class SendPlatformEventRequestData(TypedDict):
@@ -3379,13 +3160,10 @@ class SendPlatformEventRequestData(TypedDict):
     role: inputs.Text
 
 
-class _SendPlatformEventRequestMemberInvited(TypedDict):
+class SendPlatformEventRequestMemberInvited(TypedDict):
     type: Union[Literal["member.invited"], inputs.Enum]
     data: Union[SendPlatformEventRequestData, inputs.Model]
-
-
-class SendPlatformEventRequestMemberInvited(_SendPlatformEventRequestMemberInvited, total=False):
-    event_id: inputs.Id
+    event_id: NotRequired[inputs.Id]
 
 
 class SendPlatformEventRequestMemberJoinedData(TypedDict):
@@ -3393,13 +3171,10 @@ class SendPlatformEventRequestMemberJoinedData(TypedDict):
     role: inputs.Text
 
 
-class _SendPlatformEventRequestMemberJoined(TypedDict):
+class SendPlatformEventRequestMemberJoined(TypedDict):
     type: Union[Literal["member.joined"], inputs.Enum]
     data: Union[SendPlatformEventRequestMemberJoinedData, inputs.Model]
-
-
-class SendPlatformEventRequestMemberJoined(_SendPlatformEventRequestMemberJoined, total=False):
-    event_id: inputs.Id
+    event_id: NotRequired[inputs.Id]
 
 
 _SendPlatformEventRequestMemberRoleChangedData = TypedDict("_SendPlatformEventRequestMemberRoleChangedData", {
@@ -3413,26 +3188,20 @@ class SendPlatformEventRequestMemberRoleChangedData(_SendPlatformEventRequestMem
     pass
 
 
-class _SendPlatformEventRequestMemberRoleChanged(TypedDict):
+class SendPlatformEventRequestMemberRoleChanged(TypedDict):
     type: Union[Literal["member.role_changed"], inputs.Enum]
     data: Union[SendPlatformEventRequestMemberRoleChangedData, inputs.Model]
-
-
-class SendPlatformEventRequestMemberRoleChanged(_SendPlatformEventRequestMemberRoleChanged, total=False):
-    event_id: inputs.Id
+    event_id: NotRequired[inputs.Id]
 
 
 class SendPlatformEventRequestMemberRemovedData(TypedDict):
     user_id: inputs.Text
 
 
-class _SendPlatformEventRequestMemberRemoved(TypedDict):
+class SendPlatformEventRequestMemberRemoved(TypedDict):
     type: Union[Literal["member.removed"], inputs.Enum]
     data: Union[SendPlatformEventRequestMemberRemovedData, inputs.Model]
-
-
-class SendPlatformEventRequestMemberRemoved(_SendPlatformEventRequestMemberRemoved, total=False):
-    event_id: inputs.Id
+    event_id: NotRequired[inputs.Id]
 
 
 class SendPlatformEventRequestBillingPlanChangedData(TypedDict):
@@ -3441,26 +3210,20 @@ class SendPlatformEventRequestBillingPlanChangedData(TypedDict):
     reason: inputs.Text
 
 
-class _SendPlatformEventRequestBillingPlanChanged(TypedDict):
+class SendPlatformEventRequestBillingPlanChanged(TypedDict):
     type: Union[Literal["billing.plan_changed"], inputs.Enum]
     data: Union[SendPlatformEventRequestBillingPlanChangedData, inputs.Model]
-
-
-class SendPlatformEventRequestBillingPlanChanged(_SendPlatformEventRequestBillingPlanChanged, total=False):
-    event_id: inputs.Id
+    event_id: NotRequired[inputs.Id]
 
 
 class SendPlatformEventRequestBillingPaymentFailedData(TypedDict):
     grace_until: inputs.Time
 
 
-class _SendPlatformEventRequestBillingPaymentFailed(TypedDict):
+class SendPlatformEventRequestBillingPaymentFailed(TypedDict):
     type: Union[Literal["billing.payment_failed"], inputs.Enum]
     data: Union[SendPlatformEventRequestBillingPaymentFailedData, inputs.Model]
-
-
-class SendPlatformEventRequestBillingPaymentFailed(_SendPlatformEventRequestBillingPaymentFailed, total=False):
-    event_id: inputs.Id
+    event_id: NotRequired[inputs.Id]
 
 
 class SendPlatformEventRequestBillingLimitReachedData(TypedDict):
@@ -3469,31 +3232,25 @@ class SendPlatformEventRequestBillingLimitReachedData(TypedDict):
     resets_at: Union[inputs.Time, None]
 
 
-class _SendPlatformEventRequestBillingLimitReached(TypedDict):
+class SendPlatformEventRequestBillingLimitReached(TypedDict):
     type: Union[Literal["billing.limit_reached"], inputs.Enum]
     data: Union[SendPlatformEventRequestBillingLimitReachedData, inputs.Model]
+    event_id: NotRequired[inputs.Id]
 
 
-class SendPlatformEventRequestBillingLimitReached(_SendPlatformEventRequestBillingLimitReached, total=False):
-    event_id: inputs.Id
+class PortalLinkCreateActor(TypedDict):
+    id: NotRequired[Union[inputs.Text, int, None]]
+    name: NotRequired[Union[inputs.Text, None]]
+    email: NotRequired[Union[inputs.Text, None]]
 
 
-class PortalLinkCreateActor(TypedDict, total=False):
-    id: Union[inputs.Text, int, None]
-    name: Union[inputs.Text, None]
-    email: Union[inputs.Text, None]
-
-
-class _PortalLinkCreate(TypedDict):
+class PortalLinkCreate(TypedDict):
     # `operate` resends, tests and pauses, but changes no setting.
     mode: Union[Literal["read", "operate", "manage"], inputs.Enum]
-
-
-class PortalLinkCreate(_PortalLinkCreate, total=False):
     # How long the link can be opened.
-    expires_in_minutes: int
+    expires_in_minutes: NotRequired[int]
     # Your user who opens the link, for the audit log: an id, an e-mail address, or an object.
-    actor: Union[inputs.Text, int, PortalLinkCreateActor, inputs.Model, None]
+    actor: NotRequired[Union[inputs.Text, int, PortalLinkCreateActor, inputs.Model, None]]
 
 
 class AlertRecipientCreate(TypedDict):
@@ -3501,202 +3258,175 @@ class AlertRecipientCreate(TypedDict):
     addresses: inputs.Items[inputs.Text]
 
 
-class BrandingPut(TypedDict, total=False):
+class BrandingPut(TypedDict):
     # Your application's name, as your customers know it.
-    name: inputs.Text
+    name: NotRequired[inputs.Text]
     # A PNG, WebP or SVG image as a data URL.
-    logo: Union[inputs.Text, None]
+    logo: NotRequired[Union[inputs.Text, None]]
     # The colour of buttons and links. It is darkened or lightened where contrast requires it.
-    color: Union[inputs.Text, None]
+    color: NotRequired[Union[inputs.Text, None]]
     # Where “Back to …” leads.
-    back_url: Union[inputs.Text, None]
+    back_url: NotRequired[Union[inputs.Text, None]]
     # Your support contact, shown to customers.
-    support: Union[inputs.Text, None]
+    support: NotRequired[Union[inputs.Text, None]]
     # The origins that may embed the portal in an iframe: `https://app.example.com`, or `https://*.example.com` for all subdomains.
-    embed_origins: Union[inputs.Items[inputs.Text], None]
+    embed_origins: NotRequired[Union[inputs.Items[inputs.Text], None]]
 
 
-class _PayloadVersionsPut(TypedDict):
+class PayloadVersionsPut(TypedDict):
     # The oldest first. An empty list turns versions off.
     versions: inputs.Items[inputs.Text]
-
-
-class PayloadVersionsPut(_PayloadVersionsPut, total=False):
     # Removes versions that are in use. Their endpoints move to the next later version.
-    force: bool
+    force: NotRequired[bool]
 
 
-class _CustomProviderInput(TypedDict):
+class CustomProviderInput(TypedDict):
     # The header that has the signature or the token.
     header: inputs.Text
     # An HMAC such as `sha256={hex}`, or a token such as `Bearer {secret}`.
     value: inputs.Text
-
-
-class CustomProviderInput(_CustomProviderInput, total=False):
     # What the HMAC is of: `{body}` or `{timestamp}.{body}`.
-    signs: inputs.Text
-    algorithm: Union[Literal["sha256", "sha1", "sha512"], inputs.Enum]
+    signs: NotRequired[inputs.Text]
+    algorithm: NotRequired[Union[Literal["sha256", "sha1", "sha512"], inputs.Enum]]
     # A header that has the Unix time alone.
-    timestamp_header: Union[inputs.Text, None]
+    timestamp_header: NotRequired[Union[inputs.Text, None]]
     # Has the sender's id of the event. Without an id, each repeat is a new event.
-    id_header: Union[inputs.Text, None]
+    id_header: NotRequired[Union[inputs.Text, None]]
     # The same as a field of the body. With both, their values are joined.
-    id_field: Union[inputs.Text, None]
+    id_field: NotRequired[Union[inputs.Text, None]]
     # Has the event's type.
-    type_header: Union[inputs.Text, None]
+    type_header: NotRequired[Union[inputs.Text, None]]
     # The same as a field of the body. With both, their values are joined.
-    type_field: Union[inputs.Text, None]
+    type_field: NotRequired[Union[inputs.Text, None]]
     # Like the source's own `forward_headers`, which every provider has.
-    forward_headers: inputs.Items[inputs.Text]
+    forward_headers: NotRequired[inputs.Items[inputs.Text]]
 
 
-class _SourceCreate(TypedDict):
+class SourceCreate(TypedDict):
     # Unique in the tenant. Its events have the type `{name}.{the provider's type}`, with the suffix `:source` if that is a built-in type.
     name: inputs.Text
     provider: Union[Literal["stripe", "github", "shopify", "slack", "standard", "gitlab", "jira", "paddle", "postmark", "telegram", "typeform", "linear", "square", "woocommerce", "meta", "zoom", "notion", "zendesk", "hubspot", "twilio", "mailgun", "adyen", "sendgrid", "polar", "custom"], inputs.Enum]
-
-
-class SourceCreate(_SourceCreate, total=False):
     # The provider's signing secret, or two during a rotation. The first signs what is forwarded. Without one, requests get 503. A secret in quotes is refused, unless `literal:` stands before them. Never shown.
-    secrets: inputs.Items[inputs.Text]
+    secrets: NotRequired[inputs.Items[inputs.Text]]
     # Required for the provider `custom`.
-    custom: Union[CustomProviderInput, inputs.Model]
+    custom: NotRequired[Union[CustomProviderInput, inputs.Model]]
     # Headers to store with each event and to forward, beside the provider's own. Each is a name, or a prefix such as `X-Acme-*`. The list replaces the stored one.
-    forward_headers: inputs.Items[inputs.Text]
+    forward_headers: NotRequired[inputs.Items[inputs.Text]]
 
 
-class CustomProviderUpdate(TypedDict, total=False):
+class CustomProviderUpdate(TypedDict):
     # The header that has the signature or the token.
-    header: inputs.Text
+    header: NotRequired[inputs.Text]
     # An HMAC such as `sha256={hex}`, or a token such as `Bearer {secret}`.
-    value: inputs.Text
+    value: NotRequired[inputs.Text]
     # What the HMAC is of: `{body}` or `{timestamp}.{body}`.
-    signs: inputs.Text
-    algorithm: Union[Literal["sha256", "sha1", "sha512"], inputs.Enum]
+    signs: NotRequired[inputs.Text]
+    algorithm: NotRequired[Union[Literal["sha256", "sha1", "sha512"], inputs.Enum]]
     # A header that has the Unix time alone.
-    timestamp_header: Union[inputs.Text, None]
+    timestamp_header: NotRequired[Union[inputs.Text, None]]
     # Has the sender's id of the event. Without an id, each repeat is a new event.
-    id_header: Union[inputs.Text, None]
+    id_header: NotRequired[Union[inputs.Text, None]]
     # The same as a field of the body. With both, their values are joined.
-    id_field: Union[inputs.Text, None]
+    id_field: NotRequired[Union[inputs.Text, None]]
     # Has the event's type.
-    type_header: Union[inputs.Text, None]
+    type_header: NotRequired[Union[inputs.Text, None]]
     # The same as a field of the body. With both, their values are joined.
-    type_field: Union[inputs.Text, None]
+    type_field: NotRequired[Union[inputs.Text, None]]
     # Like the source's own `forward_headers`, which every provider has.
-    forward_headers: inputs.Items[inputs.Text]
+    forward_headers: NotRequired[inputs.Items[inputs.Text]]
 
 
-class SourceUpdate(TypedDict, total=False):
+class SourceUpdate(TypedDict):
     # The provider's signing secret, or two during a rotation. The first signs what is forwarded. Without one, requests get 503. A secret in quotes is refused, unless `literal:` stands before them. Never shown.
-    secrets: inputs.Items[inputs.Text]
+    secrets: NotRequired[inputs.Items[inputs.Text]]
     # An omitted field keeps its value. Null removes an optional header or field.
-    custom: Union[CustomProviderUpdate, inputs.Model]
+    custom: NotRequired[Union[CustomProviderUpdate, inputs.Model]]
     # Headers to store with each event and to forward, beside the provider's own. Each is a name, or a prefix such as `X-Acme-*`. The list replaces the stored one.
-    forward_headers: inputs.Items[inputs.Text]
+    forward_headers: NotRequired[inputs.Items[inputs.Text]]
 
 
-class RotateSourceUrlRequest(TypedDict, total=False):
+class RotateSourceUrlRequest(TypedDict):
     # How long the current URL still works. Each earlier one works until its own expiry, and 0 ends them all.
-    overlap_hours: int
+    overlap_hours: NotRequired[int]
 
 
-class PortalOptionsPut(TypedDict, total=False):
+class PortalOptionsPut(TypedDict):
     # What customers cannot use or change. Endpoints keep their settings.
-    disabled_features: Union[inputs.Items[Union[Literal["resend", "export", "email_alerts", "filters", "transformations", "authentication", "headers", "delivery_settings", "request_format"], inputs.Enum]], None]
+    disabled_features: NotRequired[Union[inputs.Items[Union[Literal["resend", "export", "email_alerts", "filters", "transformations", "authentication", "headers", "delivery_settings", "request_format"], inputs.Enum]], None]]
     # The destination kinds that customers cannot add. Existing endpoints keep working.
-    disabled_kinds: Union[inputs.Items[Union[Literal["webhook", "slack", "teams", "discord", "sqs", "sns", "eventbridge", "s3"], inputs.Enum]], None]
+    disabled_kinds: NotRequired[Union[inputs.Items[Union[Literal["webhook", "slack", "teams", "discord", "sqs", "sns", "eventbridge", "s3"], inputs.Enum]], None]]
 
 
-class RunDoctorRequestDeep(TypedDict, total=False):
+class RunDoctorRequestDeep(TypedDict):
     # From this time on. A date alone means 00:00 UTC.
-    since: inputs.Time
+    since: NotRequired[inputs.Time]
     # Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day.
-    until: inputs.Time
-    cursor: inputs.Text
+    until: NotRequired[inputs.Time]
+    cursor: NotRequired[inputs.Text]
     # Count dropped deliveries, and repair nothing.
-    dry_run: bool
+    dry_run: NotRequired[bool]
 
 
-class RunDoctorRequest(TypedDict, total=False):
+class RunDoctorRequest(TypedDict):
     # Checks to leave out.
-    skip: inputs.Items[Union[Literal["dns", "endpoints", "smtp", "concurrency"], inputs.Enum]]
+    skip: NotRequired[inputs.Items[Union[Literal["dns", "endpoints", "smtp", "concurrency"], inputs.Enum]]]
     # In place of the other checks, find and repair the dropped deliveries of a page of events.
-    deep: Union[RunDoctorRequestDeep, inputs.Model]
+    deep: NotRequired[Union[RunDoctorRequestDeep, inputs.Model]]
 
 
-class _NotificationPreferencePut(TypedDict):
+class NotificationPreferencePut(TypedDict):
     kind: Union[Literal["new_mail"], inputs.Enum]
     mode: Union[Literal["off", "on"], inputs.Enum]
+    filter: NotRequired[Union[Literal["all", "needs_reply"], inputs.Enum]]
 
 
-class NotificationPreferencePut(_NotificationPreferencePut, total=False):
-    filter: Union[Literal["all", "needs_reply"], inputs.Enum]
-
-
-class _IdentityCreate(TypedDict):
+class IdentityCreate(TypedDict):
     display_name: inputs.Text
-
-
-class IdentityCreate(_IdentityCreate, total=False):
-    description: Union[inputs.Text, None]
-    external_id: Union[inputs.Id, None]
+    description: NotRequired[Union[inputs.Text, None]]
+    external_id: NotRequired[Union[inputs.Id, None]]
     # Its first address, active and primary from the start.
-    address: inputs.Text
+    address: NotRequired[inputs.Text]
 
 
-class IdentityUpdate(TypedDict, total=False):
-    display_name: inputs.Text
-    description: Union[inputs.Text, None]
-    external_id: Union[inputs.Id, None]
+class IdentityUpdate(TypedDict):
+    display_name: NotRequired[inputs.Text]
+    description: NotRequired[Union[inputs.Text, None]]
+    external_id: NotRequired[Union[inputs.Id, None]]
 
 
-class PauseIdentityRequest(TypedDict, total=False):
-    reason: Union[Literal["manual", "abuse_threshold", "tenant_suspended"], inputs.Enum]
-    metrics: Union[Mapping[Any, inputs.Number], inputs.Model]
+class PauseIdentityRequest(TypedDict):
+    reason: NotRequired[Union[Literal["manual", "abuse_threshold", "tenant_suspended"], inputs.Enum]]
+    metrics: NotRequired[Union[Mapping[Any, inputs.Number], inputs.Model]]
 
 
 class AddressCreate(TypedDict):
     address: inputs.Text
 
 
-class PromoteAddressRequest(TypedDict, total=False):
+class PromoteAddressRequest(TypedDict):
     # How long the previous primary address keeps receiving mail.
-    retire_after_days: int
+    retire_after_days: NotRequired[int]
 
 
-class _MessageCreateFrom(TypedDict):
+class MessageCreateFrom(TypedDict):
     address: inputs.Text
+    name: NotRequired[Union[inputs.Text, None]]
 
 
-class MessageCreateFrom(_MessageCreateFrom, total=False):
-    name: Union[inputs.Text, None]
-
-
-class _MessageCreateTo(TypedDict):
+class MessageCreateTo(TypedDict):
     address: inputs.Text
+    name: NotRequired[Union[inputs.Text, None]]
 
 
-class MessageCreateTo(_MessageCreateTo, total=False):
-    name: Union[inputs.Text, None]
-
-
-class _MessageCreateCc(TypedDict):
+class MessageCreateCc(TypedDict):
     address: inputs.Text
+    name: NotRequired[Union[inputs.Text, None]]
 
 
-class MessageCreateCc(_MessageCreateCc, total=False):
-    name: Union[inputs.Text, None]
-
-
-class _MessageCreateAttachment(TypedDict):
+class MessageCreateAttachment(TypedDict):
+    filename: NotRequired[Union[inputs.Text, None]]
     content_type: inputs.Text
     size: int
-
-
-class MessageCreateAttachment(_MessageCreateAttachment, total=False):
-    filename: Union[inputs.Text, None]
 
 
 class MessageCreateTrust(TypedDict):
@@ -3706,51 +3436,44 @@ class MessageCreateTrust(TypedDict):
     dmarc: Union[Literal["pass", "fail", "softfail", "neutral", "none", "temperror", "permerror"], inputs.Enum]
 
 
-class _MessageCreateVerification(TypedDict):
+class MessageCreateVerification(TypedDict):
     kind: Union[Literal["code", "link"], inputs.Enum]
-
-
-class MessageCreateVerification(_MessageCreateVerification, total=False):
-    sender_domain: inputs.Text
+    sender_domain: NotRequired[inputs.Text]
 
 
 _MessageCreate = TypedDict("_MessageCreate", {
+    "direction": NotRequired[Union[Literal["inbound", "outbound"], inputs.Enum]],
     "from": Union[MessageCreateFrom, inputs.Model],
+    "to": NotRequired[inputs.Items[Union[MessageCreateTo, inputs.Model]]],
+    "cc": NotRequired[inputs.Items[Union[MessageCreateCc, inputs.Model]]],
+    "bcc": NotRequired[inputs.Items[inputs.Text]],
+    "delivered_to": NotRequired[inputs.Text],
+    "subject": NotRequired[Union[inputs.Text, None]],
+    "text": NotRequired[inputs.Text],
+    "html": NotRequired[inputs.Text],
+    "sent_at": NotRequired[inputs.Time],
+    "message_id": NotRequired[Union[inputs.Text, None]],
+    "in_reply_to": NotRequired[Union[inputs.Text, None]],
+    "references": NotRequired[inputs.Items[inputs.Text]],
+    "thread_id": NotRequired[inputs.Text],
+    "kind": NotRequired[Union[Literal["mail", "auto_reply", "bulk", "bounce", "calendar"], inputs.Enum]],
+    "labels": NotRequired[inputs.Items[inputs.Text]],
+    "flags": NotRequired[inputs.Items[inputs.Text]],
+    "attachments": NotRequired[inputs.Items[Union[MessageCreateAttachment, inputs.Model]]],
+    "trust": NotRequired[Union[MessageCreateTrust, inputs.Model]],
+    "quarantine_reason": NotRequired[Union[Literal["spam", "malware", "dmarc_failed", "untrusted_sender", "policy", "trust_verdict"], inputs.Enum]],
+    "verification": NotRequired[Union[MessageCreateVerification, inputs.Model]],
 })
 
 
-_MessageCreate2 = TypedDict("_MessageCreate2", {
-    "direction": Union[Literal["inbound", "outbound"], inputs.Enum],
-    "to": inputs.Items[Union[MessageCreateTo, inputs.Model]],
-    "cc": inputs.Items[Union[MessageCreateCc, inputs.Model]],
-    "bcc": inputs.Items[inputs.Text],
-    "delivered_to": inputs.Text,
-    "subject": Union[inputs.Text, None],
-    "text": inputs.Text,
-    "html": inputs.Text,
-    "sent_at": inputs.Time,
-    "message_id": Union[inputs.Text, None],
-    "in_reply_to": Union[inputs.Text, None],
-    "references": inputs.Items[inputs.Text],
-    "thread_id": inputs.Text,
-    "kind": Union[Literal["mail", "auto_reply", "bulk", "bounce", "calendar"], inputs.Enum],
-    "labels": inputs.Items[inputs.Text],
-    "flags": inputs.Items[inputs.Text],
-    "attachments": inputs.Items[Union[MessageCreateAttachment, inputs.Model]],
-    "trust": Union[MessageCreateTrust, inputs.Model],
-    "quarantine_reason": Union[Literal["spam", "malware", "dmarc_failed", "untrusted_sender", "policy", "trust_verdict"], inputs.Enum],
-    "verification": Union[MessageCreateVerification, inputs.Model],
-}, total=False)
-
-
-class MessageCreate(_MessageCreate, _MessageCreate2):
+class MessageCreate(_MessageCreate):
     pass
 
 
-class ReleaseMessageRequest(TypedDict, total=False):
-    reason: Union[inputs.Text, None]
+class ReleaseMessageRequest(TypedDict):
+    reason: NotRequired[Union[inputs.Text, None]]
     # The user who released it; without one it is the calling key.
-    user_id: inputs.Text
+    user_id: NotRequired[inputs.Text]
 
 
 class TriageMessageRequest(TypedDict):
@@ -3759,44 +3482,32 @@ class TriageMessageRequest(TypedDict):
     category: Union[inputs.Text, None]
 
 
-class _AddMessageOutcomeRequestSent(TypedDict):
+class AddMessageOutcomeRequestSent(TypedDict):
     outcome: Union[Literal["sent"], inputs.Enum]
     provider: inputs.Text
+    provider_message_id: NotRequired[Union[inputs.Text, None]]
+    sent_via_fallback: NotRequired[bool]
 
 
-class AddMessageOutcomeRequestSent(_AddMessageOutcomeRequestSent, total=False):
-    provider_message_id: Union[inputs.Text, None]
-    sent_via_fallback: bool
-
-
-class _AddMessageOutcomeRequestDelivered(TypedDict):
+class AddMessageOutcomeRequestDelivered(TypedDict):
     outcome: Union[Literal["delivered"], inputs.Enum]
     recipient: inputs.Text
+    smtp_code: NotRequired[Union[int, None]]
 
 
-class AddMessageOutcomeRequestDelivered(_AddMessageOutcomeRequestDelivered, total=False):
-    smtp_code: Union[int, None]
-
-
-class _AddMessageOutcomeRequestDeferred(TypedDict):
+class AddMessageOutcomeRequestDeferred(TypedDict):
     outcome: Union[Literal["deferred"], inputs.Enum]
     recipient: inputs.Text
+    smtp_code: NotRequired[Union[int, None]]
+    smtp_response: NotRequired[Union[inputs.Text, None]]
 
 
-class AddMessageOutcomeRequestDeferred(_AddMessageOutcomeRequestDeferred, total=False):
-    smtp_code: Union[int, None]
-    smtp_response: Union[inputs.Text, None]
-
-
-class _AddMessageOutcomeRequestBounced(TypedDict):
+class AddMessageOutcomeRequestBounced(TypedDict):
     outcome: Union[Literal["bounced"], inputs.Enum]
     recipient: inputs.Text
     bounce_type: Union[Literal["hard", "soft"], inputs.Enum]
-
-
-class AddMessageOutcomeRequestBounced(_AddMessageOutcomeRequestBounced, total=False):
-    smtp_code: Union[int, None]
-    smtp_response: Union[inputs.Text, None]
+    smtp_code: NotRequired[Union[int, None]]
+    smtp_response: NotRequired[Union[inputs.Text, None]]
 
 
 class AddMessageOutcomeRequestComplained(TypedDict):
@@ -3804,13 +3515,10 @@ class AddMessageOutcomeRequestComplained(TypedDict):
     recipient: inputs.Text
 
 
-class _AddMessageOutcomeRequestRejected(TypedDict):
+class AddMessageOutcomeRequestRejected(TypedDict):
     outcome: Union[Literal["rejected"], inputs.Enum]
     reason: inputs.Text
-
-
-class AddMessageOutcomeRequestRejected(_AddMessageOutcomeRequestRejected, total=False):
-    detail: Union[inputs.Text, None]
+    detail: NotRequired[Union[inputs.Text, None]]
 
 
 class AddMessageOutcomeRequestFailed(TypedDict):
@@ -3818,13 +3526,10 @@ class AddMessageOutcomeRequestFailed(TypedDict):
     reason: inputs.Text
 
 
-class _AddMessageOutcomeRequestUncertain(TypedDict):
+class AddMessageOutcomeRequestUncertain(TypedDict):
     outcome: Union[Literal["uncertain"], inputs.Enum]
     reason: inputs.Text
-
-
-class AddMessageOutcomeRequestUncertain(_AddMessageOutcomeRequestUncertain, total=False):
-    fix: inputs.Text
+    fix: NotRequired[inputs.Text]
 
 
 class AddMessageOutcomeRequestReconciled(TypedDict):
@@ -3841,13 +3546,10 @@ class AddMessageOutcomeRequestCanceled(TypedDict):
     outcome: Union[Literal["canceled"], inputs.Enum]
 
 
-class _SuppressionCreate(TypedDict):
+class SuppressionCreate(TypedDict):
     address: inputs.Text
-
-
-class SuppressionCreate(_SuppressionCreate, total=False):
-    reason: Union[Literal["hard_bounce", "complaint", "manual"], inputs.Enum]
-    source_message_id: Union[inputs.Text, None]
+    reason: NotRequired[Union[Literal["hard_bounce", "complaint", "manual"], inputs.Enum]]
+    source_message_id: NotRequired[Union[inputs.Text, None]]
 
 
 class CreateIdentityEventRequestData(TypedDict):
@@ -3855,13 +3557,10 @@ class CreateIdentityEventRequestData(TypedDict):
     kid: inputs.Text
 
 
-class _CreateIdentityEventRequestIdentityKeyCreated(TypedDict):
+class CreateIdentityEventRequestIdentityKeyCreated(TypedDict):
     type: Union[Literal["identity.key_created"], inputs.Enum]
     data: Union[CreateIdentityEventRequestData, inputs.Model]
-
-
-class CreateIdentityEventRequestIdentityKeyCreated(_CreateIdentityEventRequestIdentityKeyCreated, total=False):
-    event_id: inputs.Id
+    event_id: NotRequired[inputs.Id]
 
 
 class CreateIdentityEventRequestIdentityKeyRotatedData(TypedDict):
@@ -3870,22 +3569,16 @@ class CreateIdentityEventRequestIdentityKeyRotatedData(TypedDict):
     previous_kid: Union[inputs.Text, None]
 
 
-class _CreateIdentityEventRequestIdentityKeyRotated(TypedDict):
+class CreateIdentityEventRequestIdentityKeyRotated(TypedDict):
     type: Union[Literal["identity.key_rotated"], inputs.Enum]
     data: Union[CreateIdentityEventRequestIdentityKeyRotatedData, inputs.Model]
+    event_id: NotRequired[inputs.Id]
 
 
-class CreateIdentityEventRequestIdentityKeyRotated(_CreateIdentityEventRequestIdentityKeyRotated, total=False):
-    event_id: inputs.Id
-
-
-class _CreateIdentityEventRequestIdentityKeyRevoked(TypedDict):
+class CreateIdentityEventRequestIdentityKeyRevoked(TypedDict):
     type: Union[Literal["identity.key_revoked"], inputs.Enum]
     data: Union[CreateIdentityEventRequestData, inputs.Model]
-
-
-class CreateIdentityEventRequestIdentityKeyRevoked(_CreateIdentityEventRequestIdentityKeyRevoked, total=False):
-    event_id: inputs.Id
+    event_id: NotRequired[inputs.Id]
 
 
 class CreateIdentityEventRequestQuotaWarningData(TypedDict):
@@ -3895,13 +3588,10 @@ class CreateIdentityEventRequestQuotaWarningData(TypedDict):
     scope: Union[Literal["tenant", "identity"], inputs.Enum]
 
 
-class _CreateIdentityEventRequestQuotaWarning(TypedDict):
+class CreateIdentityEventRequestQuotaWarning(TypedDict):
     type: Union[Literal["quota.warning"], inputs.Enum]
     data: Union[CreateIdentityEventRequestQuotaWarningData, inputs.Model]
-
-
-class CreateIdentityEventRequestQuotaWarning(_CreateIdentityEventRequestQuotaWarning, total=False):
-    event_id: inputs.Id
+    event_id: NotRequired[inputs.Id]
 
 
 class CreateIdentityEventRequestVerificationReceivedData(TypedDict):
@@ -3910,13 +3600,10 @@ class CreateIdentityEventRequestVerificationReceivedData(TypedDict):
     kind: Union[Literal["code", "link"], inputs.Enum]
 
 
-class _CreateIdentityEventRequestVerificationReceived(TypedDict):
+class CreateIdentityEventRequestVerificationReceived(TypedDict):
     type: Union[Literal["verification.received"], inputs.Enum]
     data: Union[CreateIdentityEventRequestVerificationReceivedData, inputs.Model]
-
-
-class CreateIdentityEventRequestVerificationReceived(_CreateIdentityEventRequestVerificationReceived, total=False):
-    event_id: inputs.Id
+    event_id: NotRequired[inputs.Id]
 
 
 class DomainCreate(TypedDict):
@@ -3929,32 +3616,23 @@ class CheckDomainRequestIssue(TypedDict):
     fix: inputs.Text
 
 
-class _CheckDomainRequest(TypedDict):
+class CheckDomainRequest(TypedDict):
     result: Union[Literal["unverified", "verifying", "healthy", "degraded", "failing", "nameservers_changed", "ownership_record_missing", "registration_changed", "zone_expired"], inputs.Enum]
+    issues: NotRequired[inputs.Items[Union[CheckDomainRequestIssue, inputs.Model]]]
+    fallback_active: NotRequired[bool]
 
 
-class CheckDomainRequest(_CheckDomainRequest, total=False):
-    issues: inputs.Items[Union[CheckDomainRequestIssue, inputs.Model]]
-    fallback_active: bool
-
-
-class _ErasureRequestCreate(TypedDict):
+class ErasureRequestCreate(TypedDict):
     # The tenant's id (`ten_…`), or your own id of it.
     tenant_id: inputs.Id
     scope: Union[Literal["message", "thread", "identity"], inputs.Enum]
+    identity_id: NotRequired[inputs.Text]
+    message_id: NotRequired[inputs.Text]
+    thread_id: NotRequired[inputs.Text]
     reason: inputs.Text
 
 
-class ErasureRequestCreate(_ErasureRequestCreate, total=False):
-    identity_id: inputs.Text
-    message_id: inputs.Text
-    thread_id: inputs.Text
-
-
-class _ExportCreate(TypedDict):
+class ExportCreate(TypedDict):
     # The tenant's id (`ten_…`), or your own id of it.
     tenant_id: inputs.Id
-
-
-class ExportCreate(_ExportCreate, total=False):
-    identity_id: inputs.Text
+    identity_id: NotRequired[inputs.Text]

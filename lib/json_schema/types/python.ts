@@ -1,5 +1,5 @@
 /**
- * Python types (3.9 and later) of what a JSON Schema takes: a `TypedDict` for each object. What a type cannot say is
+ * Python types (3.11 and later) of what a JSON Schema takes: a `TypedDict` for each object. What a type cannot say is
  * `Any`.
  */
 import type { Namer } from "../../text/namer.ts";
@@ -72,11 +72,6 @@ export class PythonTypes {
   /** The type as the members of a union, such as `["OrderPaid"]`. Defines what they refer to. */
   add(schema: NamedShapes, about = ""): string[] {
     return this.#membersOf(schema.root, { schema, wish: schema.name, field: "", about });
-  }
-
-  /** For a name that the module defines by other means, such as an alias. */
-  markDefined(name: string): void {
-    this.#states.set(name, "defined");
   }
 
   /** The definitions since the last call, in order, each with two empty lines behind it. */

@@ -1,4 +1,4 @@
-/** Writes Python's type syntax, as version 3.9 has it. */
+/** Writes Python's type syntax, as version 3.11 has it. */
 import type { Namer } from "../../text/namer.ts";
 import type { Field } from "./shape.ts";
 
@@ -10,9 +10,10 @@ const AWKWARD = new Set(
 );
 
 const TYPING =
-  "Any Dict Iterable List Literal Mapping NoReturn Optional TYPE_CHECKING TypedDict Union overload".split(
-    " ",
-  );
+  "Any Dict Iterable List Literal Mapping NoReturn NotRequired Optional TYPE_CHECKING TypedDict Union overload"
+    .split(
+      " ",
+    );
 /** No generated type may have one of these names. */
 export const RESERVED_NAMES: readonly string[] = ["False", "None", "True", "Decimal", ...TYPING];
 
@@ -29,31 +30,25 @@ export const wordsOf = (code: string): Set<string> =>
 
 type Typed = Field & { type: string };
 
-/** Python 3.9 has no `NotRequired`. So what may be missing is a class of its own, on top of what is always there. */
-export function typedDict(name: string, typed: readonly Typed[], about: string, nameFor: Namer): string[] {
-  const definitions: string[] = [];
+/** A class, after the base class that holds its fields if a class body cannot. */
+export function typedDict(name: string, fields: readonly Typed[], about: string, nameFor: Namer): string[] {
+  const typed = fields.map((field) =>
+    field.needed ? field : { ...field, type: `NotRequired[${field.type}]` }
+  );
   // In a class body, a field such as `str` would hide the type of that name.
   const types = new Set(
     typed.flatMap(({ type }) => type.replace(/Literal\[[^\]]*/g, "Literal").match(/\w+/g) ?? []),
   );
-  const needed = typed.filter((field) => field.needed), optional = typed.filter((field) => !field.needed);
   const text = about === "" ? "" : `    """${docText(about)}"""\n\n`;
   if (typed.every((field) => isPlain(field.name) && !types.has(field.name))) {
-    const base = needed.length > 0 && optional.length > 0 ? nameFor(`_${name}`) : null;
-    if (base !== null) definitions.push(`class ${base}(TypedDict):\n${needed.map(lineOf).join("")}`);
-    const parent = base ?? "TypedDict", total = optional.length > 0 ? ", total=False" : "";
-    const own = optional.length > 0 ? optional : needed;
-    definitions.push(`class ${name}(${parent}${total}):\n${text}${own.map(lineOf).join("")}`);
-    return definitions;
+    return [`class ${name}(TypedDict):\n${text}${typed.map(lineOf).join("")}`];
   }
-  const parts = [needed, optional].filter((part) => part.length > 0).map((part) => {
-    const base = nameFor(`_${name}`), total = part === optional ? ", total=False" : "";
-    const entries = part.map((field) => `    ${JSON.stringify(field.name)}: ${field.type},\n`).join("");
-    definitions.push(`${base} = TypedDict("${base}", {\n${entries}}${total})\n`);
-    return base;
-  });
-  definitions.push(`class ${name}(${parts.join(", ")}):\n${text || "    pass\n"}`);
-  return definitions;
+  const base = nameFor(`_${name}`);
+  const entries = typed.map((field) => `    ${JSON.stringify(field.name)}: ${field.type},\n`).join("");
+  return [
+    `${base} = TypedDict("${base}", {\n${entries}})\n`,
+    `class ${name}(${base}):\n${text || "    pass\n"}`,
+  ];
 }
 
 const lineOf = ({ name, type, description }: Typed): string =>

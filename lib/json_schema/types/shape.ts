@@ -50,12 +50,10 @@ const EVERY_NAME = /^\^?(\.\*|\(\.\*\))?$|^\^?(\.\*|\(\.\*\))\$$/;
 interface ShapeOptions {
   /** Recognizes models that are written in place, rather than in `$defs`. */
   modelOf?(node: Schema, shape: Shape): Model | undefined;
-  /** Without models and formats, so that equal structures are one member of a union. */
-  isPlain?: boolean;
 }
 
-export function shapesOf(schema: unknown, { modelOf, isPlain = false }: ShapeOptions = {}): Shapes {
-  const references = new References(schema), models = isPlain ? undefined : new Models(references);
+export function shapesOf(schema: unknown, { modelOf }: ShapeOptions = {}): Shapes {
+  const references = new References(schema), models = new Models(references);
   const indexes = new Map<unknown, number>(), pointers = new Map<unknown, string>();
   let nodes = 0, isRootRead = false;
 
@@ -77,13 +75,11 @@ export function shapesOf(schema: unknown, { modelOf, isPlain = false }: ShapeOpt
 
   /** @param inner reads a schema of the same value @param below reads one of a field or an item */
   function combined(node: Schema, inner: (schema: unknown) => Shape, below: typeof inner): Shape {
-    const parts = references.ignoresSiblings(node)
-      ? []
-      : [own(isPlain ? { ...node, format: null } : node, below)];
+    const parts = references.ignoresSiblings(node) ? [] : [own(node, below)];
     if (isText(node.$ref)) {
       const target = references.resolve(node, node.$ref);
       pointers.set(target, node.$ref);
-      parts.push(asModel(inner(target), models?.at(node.$ref, target)));
+      parts.push(asModel(inner(target), models.at(node.$ref, target)));
     }
     if (references.ignoresSiblings(node)) return parts[0]!;
     if (Array.isArray(node.allOf)) parts.push(...node.allOf.map(inner));
@@ -102,10 +98,10 @@ export function shapesOf(schema: unknown, { modelOf, isPlain = false }: ShapeOpt
   // The iterator also visits what is added meanwhile.
   for (const node of indexes.keys()) {
     const pointer = pointers.get(node) ?? "";
-    const shape = node === schema ? root : asModel(read(node, [], 0), models?.at(pointer, node));
+    const shape = node === schema ? root : asModel(read(node, [], 0), models.at(pointer, node));
     recursive.push({ name: pointer.split(/[/#]/).at(-1)!, shape: canonical(shape) === whole ? root : shape });
   }
-  return { root, recursive, titled: isObject(schema) ? models?.named(schema.title, schema) : undefined };
+  return { root, recursive, titled: isObject(schema) ? models.named(schema.title, schema) : undefined };
 }
 
 /** What a schema says without its combinations and references. */

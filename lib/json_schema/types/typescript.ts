@@ -50,12 +50,6 @@ export class TypeScriptTypes {
     }
     return text;
   }
-
-  /** Exports a part that contains itself under one more name. Null: another type has that name. */
-  alias(name: string, schema: NamedShapes, index: number): string | null {
-    if (!this.#declared.has(name)) return this.declare({ ...schema, name, root: { kind: "named", index } });
-    return this.#names.find(schema.recursive[index]!.shape) === name ? "" : null;
-  }
 }
 
 interface Names {

@@ -4,10 +4,9 @@ import { pythonModule } from "../../../cli/types/python.ts";
 import { typescriptModule } from "../../../cli/types/typescript.ts";
 import { object, PAYMENT_TYPES, ref, typesOf } from "./payment_types.ts";
 
-/** Without the aliases that name a model after its place. */
 const dataTypesIn = (code: string): string =>
   Array.from(
-    code.split("# The models again")[0]!.matchAll(/^(?:class |export type )?([A-Z]\w*)(?:\(| =)/gm),
+    code.matchAll(/^(?:class |export type )?([A-Z]\w*)(?:\(| =)/gm),
     (match) => match[1]!,
   )
     .filter((name) => !/Event|Anything|_/.test(name)).sort().join(" ");
@@ -50,7 +49,7 @@ for (const [language, generate] of [["Python", pythonModule], ["TypeScript", typ
 
 const [a, b] = ["a", "b"].map((kind) => object({ kind: { const: kind } }));
 
-Deno.test("types generate: Python names objects outside $defs as release 0.11 did", () => {
+Deno.test("types generate: Python names objects outside $defs after their places", () => {
   const code = pythonModule(typesOf({
     pay: { oneOf: [a, b] },
     order: { $defs: { A: a }, ...object({ paid: a, event: b, m: { oneOf: [ref("A"), b] } }) },
@@ -66,37 +65,14 @@ Deno.test("types generate: Python names objects outside $defs as release 0.11 di
   assert.doesNotMatch(code, /pylota(?!-webhooks)/, "a receiver needs no client");
 });
 
-Deno.test("types generate: an unnamed part of a shared model has a name for each place", () => {
+Deno.test("types generate: an unnamed part of a shared model is named after the model", () => {
   const $defs = {
     Card: object({ owner: a, tree: ref("__schema0") }),
     __schema0: object({ next: ref("__schema0") }),
   };
   const schema = { $defs, ...object({ m: ref("Card") }) }, types = typesOf({ pay: schema, refund: schema });
-  assert.match(pythonModule(types), /^PayMOwner = CardOwner$.*^RefundMOwner = CardOwner$/ms);
+  assert.deepEqual(pythonModule(types).match(/\w+Owner\b/g), ["CardOwner", "CardOwner"]);
   assert.match(typescriptModule(types), /type Pay_Schema0 =.*type Refund_Schema0 =/s);
-});
-
-Deno.test("types generate: a model is also named after each of its places", () => {
-  const $defs = { A: a, B: b, Node: object({ next: ref("Node") }) };
-  const types = typesOf({
-    pay: { $defs, ...object({ m: { oneOf: [ref("A"), ref("B")] }, tree: ref("Node") }) },
-  });
-  assert.match(pythonModule(types), /^PayM = A\nPayM2 = B\nPayTree = Node$/m);
-  assert.match(typescriptModule(types), /^export type Pay_Node = Node;$/m);
-  const code = pythonModule(typesOf({ mapping: { $defs, oneOf: [ref("A"), ref("B")] } }));
-  assert.match(code, /^Mapping = A$/m);
-  assert.doesNotMatch(code, /import .*Mapping/);
-});
-
-Deno.test("types generate: an alias never replaces another type, and a comment names the model", () => {
-  const code = pythonModule(typesOf({ pay: { $defs: { A: a, B: b }, oneOf: [ref("A"), ref("B")] } }));
-  assert.deepEqual(code.match(/^Pay\d? = .*/gm), ["Pay = Union[A, B]", "Pay2 = B"]);
-  assert.match(code, /^# .* named Pay is A\.$/m);
-  const $defs = { Schema0: object({ a: ref("Schema0") }), __schema0: object({ b: ref("__schema0") }) };
-  const module = typescriptModule(
-    typesOf({ pay: { $defs, ...object({ a: ref("Schema0"), b: ref("__schema0") }) } }),
-  );
-  assert.match(module, /named Pay_Schema0 is Pay_Schema0_\.\nexport type Pay_Schema0_ = Schema0;/);
 });
 
 Deno.test("types generate: a member of a recursive union keeps its fields wherever the recursion starts", () => {
@@ -105,5 +81,6 @@ Deno.test("types generate: a member of a recursive union keeps its fields wherev
     Box: object({ m: { anyOf: [ref("Part"), b] } }),
   };
   const code = pythonModule(typesOf({ add: { $defs, ...ref("Part") }, pay: { $defs, ...ref("Box") } }));
-  assert.match(code, /^class PayM2\(TypedDict\):\n +box: /m);
+  assert.match(code, /^class PartWithBox\(TypedDict\):\n +box: /m);
+  assert.match(code, /^class Box\(TypedDict\):\n +m: Union\["Part", BoxM\]$/m);
 });

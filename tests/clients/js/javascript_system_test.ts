@@ -83,16 +83,15 @@ Deno.test("javascript: the package of a running service, in an empty project", a
 
   const cases = v1aCases();
   env.CASES = JSON.stringify(cases);
-  await t.step("require() loads it without require(esm)", async () => {
-    assert.equal(await run("node", "--no-experimental-require-module", "commonjs.cjs"), `${cases.length}\n`);
+  await t.step("require() loads it", async () => {
+    assert.equal(await run("node", "commonjs.cjs"), `${cases.length}\n`);
   });
 
   await t.step({
-    ...needsToolchain("Node 20 sends with it, and verifies without a global crypto", "old-node"),
+    ...needsToolchain("Node 22 sends with it, and loads it with require()", "old-node"),
     async fn() {
       assert.equal(JSON.parse(await run(OLD_NODE, "send.js")).batch, 1_001);
-      const flags = ["--no-experimental-require-module", "--no-experimental-global-webcrypto"];
-      assert.equal(await run(OLD_NODE, ...flags, "commonjs.cjs"), `${cases.length}\n`);
+      assert.equal(await run(OLD_NODE, "commonjs.cjs"), `${cases.length}\n`);
     },
   });
 

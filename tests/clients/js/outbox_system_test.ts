@@ -115,10 +115,9 @@ test("parallel workers install it, and a newer version stays", async (db, connec
   assert.equal((await db.query("select from pg_proc where prosrc ~ 'int := 999'")).rowCount, 1);
 });
 
-test("the first release's outbox works, and install() upgrades it", async (db) => {
+test("install() upgrades an older outbox, and keeps its events", async (db) => {
   const outbox = new Outbox(db), event = { ...EVENT, event_id: "paid-1" };
   await db.query(await releasedSql());
-  await outbox.clear();
   await db.query("begin");
   await emit(db, event);
   await db.query("commit");

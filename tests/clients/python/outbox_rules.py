@@ -397,7 +397,7 @@ class Kit(OnPostgres):
             self.value("select count(*) from pg_proc where prosrc ~ 'outbox_version constant int := 9'"), 1
         )
 
-    def test_an_outbox_of_an_earlier_release_works_before_and_after_install(self):
+    def test_install_upgrades_an_older_outbox_and_keeps_its_events(self):
         files = sorted(Path(os.environ["RELEASED_OUTBOXES"]).glob("*.sql"))
         self.assertTrue(files)
         for file in files:
@@ -405,8 +405,6 @@ class Kit(OnPostgres):
                 self.uninstall()
                 self.admin.execute(file.read_text())
                 with in_psycopg() as db:
-                    emit(db, **EVENT)
-                    Outbox(db).clear()
                     emit(db, **EVENT, event_id=1)
                 self.assertEqual(self.outbox.events(), [{**EVENT, "event_id": "1"}])
                 self.outbox.install()

@@ -16,7 +16,7 @@ async function run(python: string, ...args: string[]): Promise<void> {
   assert.equal(code, 0, stdout + stderr);
 }
 
-Deno.test(needsToolchain("python: both clients work on a bare Python 3.9", "python"), async () => {
+Deno.test(needsToolchain("python: both clients work on a bare Python 3.11", "python"), async () => {
   await run(OLDEST_PYTHON, "-m", "unittest", "value_rules", "async_rules", "client_rules.Pickling");
 });
 

@@ -97,18 +97,21 @@ Deno.test("startService: ignores the developer's settings, and ends when the tes
   });
 });
 
-Deno.test(needsToolchain("pylota.testing: keeps the same rules on a bare Python 3.9", "python"), async () => {
-  await inFolder(async (folder) => {
-    const env = {
-      ...DEVELOPERS_OWN,
-      PATH: await pathWithCommand(folder),
-      PYTHONPATH: `${ROOT}clients/python`,
-    };
-    const { code, stderr } = await runTool(OLDEST_PYTHON, ["tests/e2e/test_kits/kit_rules.py"], {
-      cwd: ROOT,
-      env,
+Deno.test(
+  needsToolchain("pylota.testing: keeps the same rules on a bare Python 3.11", "python"),
+  async () => {
+    await inFolder(async (folder) => {
+      const env = {
+        ...DEVELOPERS_OWN,
+        PATH: await pathWithCommand(folder),
+        PYTHONPATH: `${ROOT}clients/python`,
+      };
+      const { code, stderr } = await runTool(OLDEST_PYTHON, ["tests/e2e/test_kits/kit_rules.py"], {
+        cwd: ROOT,
+        env,
+      });
+      assert.equal(code, 0, stderr);
+      assert.doesNotMatch(stderr, /ResourceWarning/);
     });
-    assert.equal(code, 0, stderr);
-    assert.doesNotMatch(stderr, /ResourceWarning/);
-  });
-});
+  },
+);

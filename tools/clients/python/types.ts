@@ -83,11 +83,10 @@ function modelOf(name: unknown, shape: Shape, isResult: boolean): Model | undefi
 const qualified = (type: string): string =>
   type.replace(/(?<![."\w])[A-Z]\w*/g, (name) => RESERVED_NAMES.includes(name) ? name : `types.${name}`);
 
-/** The members of the union that a query parameter accepts. Programs of 0.11.0 pass any choice as a `str`. */
+/** The members of the union that a query parameter accepts. */
 export function parameterType(parameter: Parameter): string[] {
-  if (isFlag(parameter)) return ["bool", "str"];
+  if (isFlag(parameter)) return ["bool", 'Literal["true", "false"]'];
   if (LIST_PARAMETERS.includes(parameter.name)) return ["inputs.Id", "inputs.Items[inputs.Id]"];
   const dialect = { ...REQUEST, string: (format?: string) => REQUEST.string(format, parameter.name) };
-  const members = new PythonTypes(namer([]), dialect).add({ ...shapesOf(parameter.schema), name: "" });
-  return members.some((member) => member.startsWith('Literal["')) ? [...members, "str"] : members;
+  return new PythonTypes(namer([]), dialect).add({ ...shapesOf(parameter.schema), name: "" });
 }

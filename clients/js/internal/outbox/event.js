@@ -17,13 +17,12 @@ export const TYPE = /^(?!\.\.?$)[\w.:/-]{1,256}$/;
 /** The service sends these itself, and no application can register them. */
 const RESERVED_TYPE = /^(webhook\.(test|disabled)|endpoint\.(failing|recovered|disabled|deliveries_dead))$/;
 const CHANNEL = /^[\w.:+-]{1,128}$/;
-const LONE_SURROGATE = /\p{Surrogate}/u;
 
 /** @param {string} text */
 export const bytesOf = (text) => new TextEncoder().encode(text).length;
 export const matches = (pattern, value) => typeof value === "string" && pattern.test(value);
 const isKey = (value) =>
-  typeof value === "string" && value !== "" && bytesOf(value) <= MAX_ID_BYTES && !LONE_SURROGATE.test(value);
+  typeof value === "string" && value !== "" && bytesOf(value) <= MAX_ID_BYTES && value.isWellFormed();
 const isId = (value) => isKey(value) && !/\p{Cc}/u.test(value);
 
 /** The fields that may be left out, each with its check and the way out. */
@@ -148,7 +147,7 @@ function checkStructure(value, depth, field = "its data") {
     throw invalid(`${field} is nested deeper than ${MAX_DATA_DEPTH} levels`, "Flatten it.");
   }
   for (const [name, member] of Object.entries(value)) {
-    if (LONE_SURROGATE.test(name)) {
+    if (!name.isWellFormed()) {
       throw invalid(`a key in ${field} has half of a surrogate pair`, "Use toWellFormed() on the key.");
     }
     checkStructure(member, depth + 1, field);

@@ -8,7 +8,7 @@ import { transientDelayMs } from "./backoff.js";
 /** @import { Tables } from "./tables.js" */
 
 const MAX_BATCH_EVENTS = 500;
-/** Each has up to two requests, or four to an older service, and the free plan allows an invocation 50. The next alarm continues. */
+/** Each has up to two requests, and the free plan allows an invocation 50. The next alarm continues. */
 const MAX_ROUNDS = 10;
 const MAX_ERROR_CHARS = 2_000;
 
@@ -104,19 +104,12 @@ export class Relay {
 
   /** @returns {Promise<(Refusal | null)[]>} null for an event that leaves the outbox */
   async #send(rows) {
-    const events = `"events":[${rows.map((row) => row.event).join(",")}]`;
-    const post = (members) =>
-      this.#service.call("POST", ["v1", "events", "batch"], {
-        body: `{"in_order":true,${members}}`,
-        isIdempotent: true,
-      });
-    // With its time, an event keeps its `webhook-id` if the store has lost it. A service up to 0.12.0 refuses the field.
-    const response = await post(`"emitted_at_ms":[${rows.map((row) => row.created_at)}],${events}`).catch(
-      (error) => {
-        if (error.code !== "invalid_request" || !error.message.includes("emitted_at_ms")) throw error;
-        return post(events);
-      },
-    );
+    // With its time, an event keeps its `webhook-id` if the store has lost it.
+    const times = rows.map((row) => row.created_at), events = rows.map((row) => row.event);
+    const response = await this.#service.call("POST", ["v1", "events", "batch"], {
+      body: `{"in_order":true,"emitted_at_ms":[${times}],"events":[${events}]}`,
+      isIdempotent: true,
+    });
     const results = response?.data;
     const isResult = (result) => typeof (result?.error?.code ?? result?.event?.id) === "string";
     if (!Array.isArray(results) || results.length !== rows.length || !results.every(isResult)) {

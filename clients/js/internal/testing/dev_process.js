@@ -30,12 +30,7 @@ export function within(promise, ms) {
 }
 
 /** Node's modules are loaded only for a service, so the rest of the kit also runs in browsers and workers. */
-export async function load(...names) {
-  const modules = names.map((name) => `node:${name}`);
-  return await Promise.all(
-    modules.map(async (name) => await import(/* webpackIgnore: true */ /* @vite-ignore */ name)),
-  );
-}
+export const nodeModule = (name) => globalThis.process.getBuiltinModule(`node:${name}`);
 
 /**
  * @param options the `ServiceOptions` of `testing.d.ts`
@@ -43,7 +38,7 @@ export async function load(...names) {
  * @returns {Promise<{ url: string, key: string, ended: Promise<unknown>, log(): string, stop(): Promise<void> }>}
  */
 export async function startDev({ types, ...options }, onWebhook) {
-  const [fs, os, path, url] = await load("fs", "os", "path", "url");
+  const [fs, os, path, url] = ["fs", "os", "path", "url"].map(nodeModule);
   const file = kindOf(types) === "URL" ? url.fileURLToPath(types.href) : types;
   if (file === undefined) return await run([], options, onWebhook);
   if (typeof file === "string") return await run(["--types", path.resolve(file)], options, onWebhook);
@@ -57,8 +52,8 @@ export async function startDev({ types, ...options }, onWebhook) {
 }
 
 async function run(args, { command, env, timeoutMs = 60_000 }, onWebhook) {
-  const [{ spawn }, { createInterface }] = await load("child_process", "readline");
-  const words = [command ?? await findCommand(), "dev", "--json", "--watch-stdin", args].flat();
+  const [{ spawn }, { createInterface }] = ["child_process", "readline"].map(nodeModule);
+  const words = [command ?? findCommand(), "dev", "--json", "--watch-stdin", args].flat();
   const inherited = Object.entries(globalThis.process.env).filter(([name]) => !NOT_INHERITED.test(name));
   const given = Object.entries(env ?? {}).filter(([, value]) => value !== undefined);
   const options = { env: { ...SETTINGS, ...Object.fromEntries([...inherited, ...given]) } };
@@ -94,8 +89,7 @@ async function run(args, { command, env, timeoutMs = 60_000 }, onWebhook) {
     { failure: `it was not ready within ${timeoutMs} ms` };
   if (failure !== undefined) {
     await stop();
-    const fix = log.includes("--watch-stdin") ? `\nInstall ${COMMAND} 0.12.0 or later.` : "";
-    throw new Error(`Cannot start the service: ${failure}.${log}${fix}`);
+    throw new Error(`Cannot start the service: ${failure}.${log}`);
   }
   for (const { path, message } of warnings) warnOnce(`startService(): ${path} ${message}.`);
   // A test that forgets `stop` still ends, and the closed pipe then ends the service.
@@ -111,8 +105,8 @@ function parsed(text) {
   }
 }
 
-async function findCommand() {
-  const [fs, path] = await load("fs", "path"), { process } = globalThis, folders = [];
+function findCommand() {
+  const [fs, path] = ["fs", "path"].map(nodeModule), { process } = globalThis, folders = [];
   for (
     let folder = process.cwd(), below;
     folder !== below;

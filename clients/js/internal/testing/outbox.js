@@ -11,9 +11,9 @@ const INSTALL = `do $kit$ begin perform pg_advisory_xact_lock(hashtext('pylota.i
     and proname = 'emit' and substring(prosrc from '${VERSION}')::int >= ${INSTALL_SQL.match(VERSION)[1]})
   then ${INSTALL_SQL} end if; end $kit$`;
 const EVENTS = "select row_to_json(o)::text as value from pylota.outbox o order by place";
-/** `truncate` would fail in a transaction that has emitted. An older outbox has no `relayed`. */
-const CLEAR = `do $$ begin delete from pylota.outbox; delete from pylota.commits;
-  if to_regclass('pylota.relayed') is not null then delete from pylota.relayed; end if; end $$`;
+/** `truncate` would fail in a transaction that has emitted. */
+const CLEAR =
+  "do $$ begin delete from pylota.outbox; delete from pylota.commits; delete from pylota.relayed; end $$";
 const FIXES = [
   [/permission denied|must be owner/, "Connect as the role that owns the database and its outbox."],
   [/pylota.* does not exist/, "The outbox is missing: run your migrations, or call install()."],

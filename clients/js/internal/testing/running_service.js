@@ -1,7 +1,7 @@
 /** A throwaway service for tests, and the webhooks that its receiver has verified. */
 import { Pylota } from "../../index.js";
 import { refuseSurplusArguments, refuseUnknownOptions } from "../call_checks.js";
-import { load, startDev, within } from "./dev_process.js";
+import { nodeModule, startDev, within } from "./dev_process.js";
 
 const WAIT_MS = 3_000;
 const DIAGNOSIS_MS = 1_000;
@@ -11,7 +11,7 @@ const AFTER_CLEAR = "\nThe service ignores a repeated event_id or idempotency ke
 export async function startService(options = {}) {
   refuseUnknownOptions("startService()", options, ["types", "env", "command", "timeoutMs"]);
   // Fake timers do not reach the clock of a new context.
-  const [vm] = await load("vm"), inbox = new Inbox(vm.runInNewContext("Date.now"));
+  const inbox = new Inbox(nodeModule("vm").runInNewContext("Date.now"));
   const dev = await startDev(options, ({ webhook, tenant }) => inbox.add({ ...webhook, tenant }));
   const { url, key, stop } = dev;
 
@@ -46,7 +46,7 @@ export async function startService(options = {}) {
     waitFor,
     clear: () => inbox.clear(),
     stop,
-    [Symbol.asyncDispose ?? Symbol.for("Symbol.asyncDispose")]: stop,
+    [Symbol.asyncDispose]: stop,
   };
 }
 

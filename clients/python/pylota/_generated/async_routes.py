@@ -115,7 +115,7 @@ class AsyncKeys(_Group):
         cursor: Optional[inputs.Text] = None,
         tenant_id: Optional[inputs.Id] = None,
         partner_id: Optional[inputs.Text] = None,
-        all_scopes: Union[bool, str, None] = None,
+        all_scopes: Union[Literal["true", "false"], bool, None] = None,
     ) -> AsyncPages[types.ApiKey, types.ApiKeyList]:
         """List the API keys of the calling key's scope, or of a tenant or partner that it can access."""
         return AsyncPages(
@@ -193,9 +193,9 @@ class AsyncWebhooks(_Group):
         limit: Optional[int] = None,
         cursor: Optional[inputs.Text] = None,
         external_id: Optional[inputs.Id] = None,
-        failing: Union[bool, str, None] = None,
-        incident: Union[bool, str, None] = None,
-        status: Union[Literal["disabled", "paused", "failing", "degraded", "recovering", "new", "healthy"], inputs.Enum, str, None] = None,
+        failing: Union[Literal["true", "false"], bool, None] = None,
+        incident: Union[Literal["true", "false"], bool, None] = None,
+        status: Union[Literal["disabled", "paused", "failing", "degraded", "recovering", "new", "healthy"], inputs.Enum, None] = None,
         payload_version: Optional[inputs.Text] = None,
     ) -> AsyncPages[types.Endpoint, types.EndpointList]:
         """List a tenant's endpoints, newest first."""
@@ -231,11 +231,11 @@ class AsyncWebhooks(_Group):
         limit: Optional[int] = None,
         cursor: Optional[inputs.Text] = None,
         external_id: Optional[inputs.Id] = None,
-        failing: Union[bool, str, None] = None,
-        incident: Union[bool, str, None] = None,
-        status: Union[Literal["disabled", "paused", "failing", "degraded", "recovering", "new", "healthy"], inputs.Enum, str, None] = None,
+        failing: Union[Literal["true", "false"], bool, None] = None,
+        incident: Union[Literal["true", "false"], bool, None] = None,
+        status: Union[Literal["disabled", "paused", "failing", "degraded", "recovering", "new", "healthy"], inputs.Enum, None] = None,
         payload_version: Optional[inputs.Text] = None,
-        include_tenants: Union[bool, str, None] = None,
+        include_tenants: Union[Literal["true", "false"], bool, None] = None,
     ) -> AsyncPages[types.ListEndpointsForAllItem, types.ListEndpointsForAllResult]:
         """List the endpoints of the calling key's own scope, newest first. With `include_tenants=true` it
         lists your customers' endpoints too."""
@@ -447,7 +447,7 @@ class AsyncDeliveries(_Group):
         *,
         limit: Optional[int] = None,
         cursor: Optional[inputs.Text] = None,
-        status: Union[Literal["succeeded", "failed", "dead", "skipped"], inputs.Enum, str, None] = None,
+        status: Union[Literal["succeeded", "failed", "dead", "skipped"], inputs.Enum, None] = None,
         event_type: Optional[inputs.Text] = None,
         event_id: Optional[inputs.Id] = None,
         after: Optional[inputs.Time] = None,
@@ -583,12 +583,12 @@ class AsyncEvents(_Group):
         limit: Optional[int] = None,
         cursor: Optional[inputs.Text] = None,
         q: Optional[inputs.Text] = None,
-        match: Union[Literal["auto", "id", "text"], inputs.Enum, str, None] = None,
+        match: Union[Literal["auto", "id", "text"], inputs.Enum, None] = None,
         type: Optional[inputs.Text] = None,
         identity_id: Optional[inputs.Text] = None,
         owner_id: Optional[inputs.Id] = None,
         channel: Optional[inputs.Id] = None,
-        delivery_status: Union[Literal["undelivered", "failed_or_missed", "failed", "missed", "retrying", "waiting", "succeeded", "cancelled", "skipped"], inputs.Enum, str, None] = None,
+        delivery_status: Union[Literal["undelivered", "failed_or_missed", "failed", "missed", "retrying", "waiting", "succeeded", "cancelled", "skipped"], inputs.Enum, None] = None,
         since: Optional[inputs.Time] = None,
         until: Optional[inputs.Time] = None,
         tenant_id: Optional[inputs.Id] = None,
@@ -642,12 +642,12 @@ class AsyncEvents(_Group):
         limit: Optional[int] = None,
         cursor: Optional[inputs.Text] = None,
         q: Optional[inputs.Text] = None,
-        match: Union[Literal["auto", "id", "text"], inputs.Enum, str, None] = None,
+        match: Union[Literal["auto", "id", "text"], inputs.Enum, None] = None,
         type: Optional[inputs.Text] = None,
         identity_id: Optional[inputs.Text] = None,
         owner_id: Optional[inputs.Id] = None,
         channel: Optional[inputs.Id] = None,
-        delivery_status: Union[Literal["undelivered", "failed_or_missed", "failed", "missed", "retrying", "waiting", "succeeded", "cancelled", "skipped"], inputs.Enum, str, None] = None,
+        delivery_status: Union[Literal["undelivered", "failed_or_missed", "failed", "missed", "retrying", "waiting", "succeeded", "cancelled", "skipped"], inputs.Enum, None] = None,
         since: Optional[inputs.Time] = None,
         until: Optional[inputs.Time] = None,
         event_id: Optional[inputs.Id] = None,
@@ -681,8 +681,8 @@ class AsyncEvents(_Group):
         after: Optional[inputs.Text] = None,
         events: Union[inputs.Id, inputs.Items[inputs.Id], None] = None,
         channels: Union[inputs.Id, inputs.Items[inputs.Id], None] = None,
-        body: Union[Literal["envelope", "data"], inputs.Enum, str, None] = None,
-        svix_headers: Union[bool, str, None] = None,
+        body: Union[Literal["envelope", "data"], inputs.Enum, None] = None,
+        svix_headers: Union[Literal["true", "false"], bool, None] = None,
         payload_version: Optional[inputs.Text] = None,
         source: Optional[inputs.Text] = None,
         target: Optional[inputs.Text] = None,
@@ -860,7 +860,7 @@ class AsyncEventTypes(_Group):
         *,
         limit: Optional[int] = None,
         cursor: Optional[inputs.Text] = None,
-        include_archived: Union[bool, str, None] = None,
+        include_archived: Union[Literal["true", "false"], bool, None] = None,
     ) -> AsyncPages[types.EventType, types.EventTypeList]:
         """List the event types that the calling key's scope sees, by name in descending order."""
         return AsyncPages(
@@ -902,7 +902,7 @@ class AsyncEventTypes(_Group):
         *,
         limit: Optional[int] = None,
         cursor: Optional[inputs.Text] = None,
-        include_archived: Union[bool, str, None] = None,
+        include_archived: Union[Literal["true", "false"], bool, None] = None,
     ) -> AsyncPages[types.EventType, types.EventTypeList]:
         """List the tenant's own event types, by name in descending order."""
         return AsyncPages(
@@ -961,7 +961,7 @@ class AsyncAuditEvents(_Group):
         tenant_id: Optional[inputs.Id] = None,
         partner_id: Optional[inputs.Text] = None,
         action: Optional[inputs.Text] = None,
-        portal_links: Union[Literal["include", "exclude"], inputs.Enum, str, None] = None,
+        portal_links: Union[Literal["include", "exclude"], inputs.Enum, None] = None,
         since: Optional[inputs.Time] = None,
         until: Optional[inputs.Time] = None,
         webhook_id: Optional[inputs.Text] = None,
@@ -1609,7 +1609,7 @@ class AsyncDomains(_Group):
         self,
         domain_id: inputs.Id,
         *,
-        reason: Union[Literal["requested", "evicted"], inputs.Enum, str, None] = None,
+        reason: Union[Literal["requested", "evicted"], inputs.Enum, None] = None,
     ) -> types.DeleteDomainResult:
         """Remove a domain and free its name. Only a platform key may say it was evicted."""
         return await self._call("DELETE", ("v1", "domains", domain_id), query={"reason": reason})

@@ -107,8 +107,8 @@ class _Reader(io.RawIOBase):
 
 
 def _left(deadline: float) -> float:
-    """Seconds until then. Raises socket.timeout when they are over."""
+    """Seconds until then. Raises TimeoutError when they are over."""
     left = deadline - time.monotonic()
     if left <= 0:
-        raise socket.timeout("timed out")
+        raise TimeoutError("timed out")
     return left

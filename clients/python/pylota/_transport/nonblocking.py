@@ -7,7 +7,6 @@ one client can meet many loops, also in several threads at once.
 from __future__ import annotations
 
 import asyncio
-import socket
 import ssl
 import time
 from typing import Any, AsyncGenerator, Optional, Tuple
@@ -66,11 +65,12 @@ class AsyncConnections:
         Raises OSError or http.client.HTTPException.
         """
         # Before Python 3.12, `wait_for` loses a cancellation that coincides with the result.
+        # Before 3.11.3, `asyncio.timeout` raises CancelledError in a task that cleans up after its cancellation.
         task = asyncio.ensure_future(self._exchange(request))
         try:
             await asyncio.wait([task], timeout=deadline - time.monotonic())
             if not task.done():
-                raise socket.timeout("timed out")
+                raise TimeoutError("timed out")
             return task.result()
         finally:
             task.cancel()

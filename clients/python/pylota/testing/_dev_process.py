@@ -86,8 +86,7 @@ class DevProcess:
             return
         self.stop()
         why = f"{words[0]} exited with {child.returncode}" if in_time else f"it was not ready within {timeout} s"
-        message = "\n".join([f"Cannot start the service: {why}.", *self.log])
-        raise RuntimeError(message + (f"\nInstall {COMMAND} 0.12.0 or later." if "--watch-stdin" in message else ""))
+        raise RuntimeError("\n".join([f"Cannot start the service: {why}.", *self.log]))
 
     def stop(self) -> None:
         assert self._child.stdin is not None

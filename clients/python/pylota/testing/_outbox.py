@@ -22,9 +22,8 @@ INSTALL = f"""do $install$ begin
       where substring(p.prosrc from '{VERSION_PATTERN}')::int >= {re.findall(VERSION_PATTERN, INSTALL_SQL)[0]}
   ) then {INSTALL_SQL} end if;
 end $install$"""
-# PostgreSQL refuses `truncate` in a transaction that has emitted. An older outbox has no `relayed`.
-CLEAR = """do $$ begin delete from pylota.outbox; delete from pylota.commits;
-  if to_regclass('pylota.relayed') is not null then delete from pylota.relayed; end if; end $$"""
+# PostgreSQL refuses `truncate` in a transaction that has emitted.
+CLEAR = "do $$ begin delete from pylota.outbox; delete from pylota.commits; delete from pylota.relayed; end $$"
 ARE_ALLOWED = """select has_schema_privilege(n.oid, 'usage') and has_table_privilege(c.oid, 'select')
     and (c.relname = 'service' or has_table_privilege(c.oid, :privilege))
   from pg_class c join pg_namespace n on n.oid = c.relnamespace and n.nspname = 'pylota'

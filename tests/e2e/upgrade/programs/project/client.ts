@@ -62,7 +62,6 @@ async function roundTrip(data: ParcelSent): Promise<void> {
     hooks.webhooks.get(id),
     (error) => error instanceof PylotaError && error.status === 404,
   );
-  // @ts-expect-error: an endpoint needs a URL
   await assert.rejects(hooks.webhooks.create(tenant, { events: ["*"] }), PylotaError);
   server.close().closeAllConnections();
 }

@@ -8,7 +8,7 @@ import types
 from collections import ChainMap
 from importlib import import_module
 from typing import Any, ForwardRef, Literal, NoReturn, TypeVar, Union, get_args, get_origin, is_protocol, is_typeddict
-from typing import get_protocol_members
+from typing import NotRequired, get_protocol_members
 
 MODE, *MODULES = sys.argv[1:]
 compared: dict[object, list[str]] = {}
@@ -22,7 +22,7 @@ def members_of(hint: Any, scope: str) -> list[Any]:
     if isinstance(hint, str):
         # An imported alias may quote a module that this one does not import.
         return members_of(eval(hint, {}, ChainMap(vars(sys.modules[scope]), sys.modules)), scope)
-    if get_origin(hint) in (Union, types.UnionType):
+    if get_origin(hint) in (Union, types.UnionType, NotRequired):
         return [member for part in get_args(hint) for member in members_of(part, scope)]
     if get_origin(hint) is Literal:
         return [Literal[value] for value in get_args(hint)]
