@@ -159,6 +159,32 @@ export const BREAKS: readonly Break[] = [
   ...after(
     "0.15.0",
     {
+      gain: "A type checker finds a wrong value.",
+      upgradeStep:
+        "Use `WebhookCreate`, check an optional field before you read it, and annotate a choice with `Literal`.",
+    },
+    types(/^exports \(ts\)/, /^(OptionalText|OptionalLists|WebhookCreateBody) is gone$/),
+    types(/^exports \(py\)/, /^(Async)?Pylota\.[\w.]+\(\w+\) no longer accepts str$/),
+    {
+      seenIn: "program",
+      call: /^basics\.ts$/,
+      what: /Unused '@ts-expect-error' directive/,
+      edit: { from: "  // @ts-expect-error: an endpoint needs a URL\n", to: "" },
+    },
+  ),
+  ...after(
+    "0.15.0",
+    { gain: "A misspelt id cannot let a repeat through.", upgradeStep: "Write `eventId`." },
+    types(/^mod\.ts$/, /\.id is gone$/),
+  ),
+  ...after(
+    "0.15.0",
+    { gain: "Each model has one name.", upgradeStep: "Import the model's own name, such as `Customer`." },
+    types(/^generated names/, /^\w+ is gone$/),
+  ),
+  ...after(
+    "0.15.0",
+    {
       gain: "An event that is emitted after the commit is not rolled back unseen.",
       upgradeStep: "Emit after your change and before its commit",
     },
