@@ -9,7 +9,6 @@ import { RateLimitWaiter } from "./rate_limit_waiter.ts";
 import { abortableBody } from "../lib/http/response/abortable_body.ts";
 import { announceService, supportedService } from "./service_target.ts";
 import { agreedConnection } from "./target_conflict.ts";
-import type { TextFetch, TextResponse } from "./text_fetch.ts";
 
 // deno-lint-ignore no-explicit-any
 export type Json = any;
@@ -62,18 +61,18 @@ export function openApi(
   async function send(method: string, path: string, body?: unknown, limitMs = Infinity): Promise<string> {
     const timeoutMs = Math.min(limitMs, MAX_ANSWER_MS);
     return await request(
-      { method, path, body, timeoutMs, fetch: line.context.fetch ?? fetch as TextFetch },
+      { method, path, body, timeoutMs },
       (response) => response.text(),
     );
   }
 
   /** @param read takes a successful response */
-  async function request<R extends TextResponse, T>(
-    sent: { method: string; path: string; body?: unknown; timeoutMs: number; fetch: TextFetch<R> },
-    read: (response: R) => Promise<T> | T,
+  async function request<T>(
+    sent: { method: string; path: string; body?: unknown; timeoutMs: number },
+    read: (response: Response) => Promise<T> | T,
     waitedMs = 0,
   ): Promise<T> {
-    const { method, path, body, fetch } = sent;
+    const { method, path, body } = sent;
     if (method !== "GET" && !READING_POSTS.includes(path) && !line.has("dry-run")) {
       await announceService(line);
     }
@@ -83,7 +82,7 @@ export function openApi(
     const key = credential?.current ?? connection.key;
     const headers: Record<string, string> = { authorization: `Bearer ${key}` };
     if (body !== undefined) headers["content-type"] = "application/json";
-    let response: R, text: string;
+    let response: Response, text: string;
     try {
       response = await fetch(prefix + path, {
         method,
@@ -142,7 +141,6 @@ export function openApi(
         method: "GET",
         path: `${path}?${searchOf(query)}`,
         timeoutMs: MAX_EXPORT_MS + MAX_ANSWER_MS,
-        fetch,
       };
       const body = await request(sent, (response) => abortableBody(response)!);
       try {
@@ -188,7 +186,7 @@ export const searchOf = (query: Record<string, string | undefined>): URLSearchPa
  * The error of a response that has failed, or that is not the service's.
  * @param source where the URL was given
  */
-export function refusal(response: TextResponse, text: string, origin: string, source = "the URL"): Refused {
+export function refusal(response: Response, text: string, origin: string, source = "the URL"): Refused {
   const error = isFromService(response) ? errorIn(text) : undefined;
   if (error === undefined) {
     return new Refused(

@@ -11,7 +11,6 @@ import type { ProcessHost } from "../service/host.ts";
 import type { Assignments } from "./env_file.ts";
 import { type Environment, lazyEnvironment, type VariableSources, variableSources } from "./env_sources.ts";
 import { withInvocation } from "./invocation.ts";
-import type { TextFetch } from "./text_fetch.ts";
 
 /** The command line is wrong: exit code 2. */
 export class CommandLineError extends Error {
@@ -81,8 +80,6 @@ export interface LineContext {
   assignments?: Assignments | undefined;
   /** Asks the person at the terminal a yes-or-no question. Undefined in a script. */
   ask?: ((question: string) => Promise<boolean>) | undefined;
-  /** Calls the API in place of the global `fetch`. */
-  fetch?: TextFetch | undefined;
   /** What the user types to start the command. Default: its name. */
   invocation?: string | undefined;
 }

@@ -64,7 +64,6 @@ export async function runCommand(typed: readonly string[], runtime: Runtime): Pr
     const context = {
       ask: runtime.ask,
       invocation,
-      fetch: needsHost ? undefined : runtime.fetch,
       assignments,
     };
     const host = needsHost ? await runtime.host(variables, command) : runtime.environment(variables);

@@ -11,7 +11,6 @@ import { PREVIOUS_RELEASE } from "../migrations/previous_release.ts";
 import { CommandLineError, type Line, Refused } from "./command.ts";
 import { confirm } from "./confirm.ts";
 import { agreedConnection, refuseOtherEnvironment } from "./target_conflict.ts";
-import type { TextFetch } from "./text_fetch.ts";
 
 const HEALTH_MS = 10 * SECOND_MS;
 
@@ -28,9 +27,9 @@ const targets = new WeakMap<Line, Promise<ServiceTarget>>();
 const announcements = new WeakMap<Line, Promise<ServiceTarget>>();
 
 /** Asks the public `/health`, so it needs no permission. It never fails: the command's own request reports a fault. */
-export async function identifyService(prefix: string, get: TextFetch = fetch): Promise<ServiceTarget> {
+export async function identifyService(prefix: string): Promise<ServiceTarget> {
   const { origin, pathname } = new URL(prefix), url = origin + pathname.replace(/\/$/, "");
-  const health = await get(`${url}/health`, { signal: AbortSignal.timeout(HEALTH_MS), redirect: "error" })
+  const health = await fetch(`${url}/health`, { signal: AbortSignal.timeout(HEALTH_MS), redirect: "error" })
     .then((response) => isFromService(response) ? response.text() : "null").then(JSON.parse).catch(() =>
       null
     );
@@ -40,7 +39,7 @@ export async function identifyService(prefix: string, get: TextFetch = fetch): P
 /** Asks once for each command. An older service lacks fields, so its responses would give wrong results. @throws Refused */
 export async function supportedService(line: Line): Promise<ServiceTarget> {
   if (!targets.has(line)) {
-    targets.set(line, identifyService(agreedConnection(line).prefix, line.context.fetch));
+    targets.set(line, identifyService(agreedConnection(line).prefix));
   }
   const target = await targets.get(line)!, { url, version } = target;
   if (version === null || compareNumerically(version, PREVIOUS_RELEASE) >= 0) return target;

@@ -7,7 +7,6 @@ import { runCommand } from "../../cli/run.ts";
 import { files } from "../shared/files.ts";
 import { endProcess } from "./end_process.ts";
 import { handleClosedPipes } from "./stdio.ts";
-import { directFetch } from "./direct_fetch.ts";
 
 const READ_AT_START =
   /^(NODE_(EXTRA_CA_CERTS|USE_SYSTEM_CA|USE_ENV_PROXY|(DISABLE_)?COMPILE_CACHE)$|SSL_CERT_)/;
@@ -33,7 +32,6 @@ await runCommand(process.argv.slice(2), {
     return await (await import("./start_host.ts")).startHost(serving);
   },
   end: endProcess,
-  fetch: directFetch,
   invocation: packageInvocation(process.argv[1]!, process.cwd),
   ask: terminalPrompt(),
 });
