@@ -58,7 +58,7 @@ const ROOMS: [name: string, files: RegExp][] = [
 const PURE = new RegExp(`${PURE_LIB.source}|^lib/http/ssrf/\\w+\\.ts$`);
 /** What pure code may import beside its own: no effect among it. */
 const PURE_IMPORTS =
-  /^(npm:\/?(zod|ulid|fastest-levenshtein|ipaddr\.js|postal-mime|re2js|@eslint-community\/regexpp|fflate|lru-cache)@|node:(crypto|buffer)$)/;
+  /^(npm:\/?(zod|ulid|date-fns|fastest-levenshtein|ipaddr\.js|postal-mime|re2js|@eslint-community\/regexpp|fflate|lru-cache)@|node:(crypto|buffer)$)/;
 
 interface Dependency {
   specifier: string;

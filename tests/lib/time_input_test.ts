@@ -17,26 +17,19 @@ const READ = [
   ["0001-01-01T00:00:00Z", "0001-01-01T00:00:00.000Z"],
 ] as const;
 
-const REFUSED = [
-  ["2026-02-30T00:00:00Z", /30 February, which does not exist: February 2026 has 28 days/],
-  ["2026-02-29", /29 February/],
-  ["2026-04-31", /31 April/],
-  ["2026-13-01", /month 13/],
-  ["2026-10-09T25:00:00Z", /hour 25/],
-  ["2026-10-09T24:01:00Z", /hour 24/],
-  ["2026-10-09T12:60Z", /minute 60/],
-  ["2026-10-09T12:00:61Z", /second 61/],
-  ["2026-10-09T12:00+25:00", /offset 25:00/],
-  ["2026-10-09T12:00:00", /no time zone/],
-  ["01/02/2024", /^must be written year-month-day: 2024-02-01 or 2024-01-02$/],
-  ["26.12.2026", /^must be written year-month-day: 2026-12-26$/],
-  ["12/26/2026 10:00", /: 2026-12-26$/],
-  ["5. 5. 2026", /: 2026-05-05$/],
-  ["26.12.26", /year-month-day, such as/],
-  ["31.02.2026", /year-month-day, such as/],
-  ["1790000000", /Unix time/],
-  ["yesterday", /RFC 3339/],
-] as const;
+const REFUSED: [cause: RegExp, texts: string[]][] = [
+  [/does not exist/, ["2026-02-30T00:00:00Z", "2026-02-29", "2026-04-31", "2026-13-01", "2026-10-00"]],
+  [
+    /does not exist/,
+    ["25:00:00Z", "24:01:00Z", "12:60Z", "12:00:61Z", "12:00+01:60"].map((time) => `2026-10-09T${time}`),
+  ],
+  [/no time zone/, ["2026-10-09T12:00:00"]],
+  [
+    /RFC 3339/,
+    ["12:00+25:00", "12:00+CET", "12:00 CET", "12:00.5Z", "12Z"].map((time) => `2026-10-09T${time}`),
+  ],
+  [/RFC 3339/, ["01/02/2024", "26.12.2026", "20", "2026", "1790000000", "yesterday"]],
+];
 
 Deno.test("a time is read in the forms that tools print", () => {
   for (const [text, meant] of READ) assert.deepEqual(parseTime(text), { ms: Date.parse(meant) }, text);
@@ -45,7 +38,9 @@ Deno.test("a time is read in the forms that tools print", () => {
 });
 
 Deno.test("a time that does not exist, or is in a local form, is refused with its cause", () => {
-  for (const [text, cause] of REFUSED) assert.match((parseTime(text) as { problem: string }).problem, cause);
+  for (const [cause, texts] of REFUSED) {
+    for (const text of texts) assert.match((parseTime(text) as { problem: string }).problem, cause, text);
+  }
 });
 
 Deno.test("every valid RFC 3339 time is read as Date.parse reads it", async () => {
@@ -56,12 +51,12 @@ Deno.test("every valid RFC 3339 time is read as Date.parse reads it", async () =
   }));
 });
 
-Deno.test("times: a command's flag takes a date, a local time or an age, and names 30 February", () => {
+Deno.test("times: a command's flag takes a date, a local time or an age, and refuses 30 February", () => {
   const since = (value: string) => new Line({ since: value }, [], null as never).time("since")!;
   assert.equal(since("2026-10-09"), Date.UTC(2026, 9, 9));
   assert.equal(since("2026-10-09 13:00+01"), Date.UTC(2026, 9, 9, 12));
   assert.equal(since("2026-10-09T12:00"), new Date(2026, 9, 9, 12).getTime());
   assert.equal(Math.round((since("1d") - since("7d")) / 864e5), 6);
-  assert.throws(() => since("2026-02-30"), /--since is 30 February/);
+  assert.throws(() => since("2026-02-30"), /--since is a day .* does not exist/);
   assert.throws(() => since("yesterday"), /--since must be a time .* or 2h/);
 });

@@ -12,8 +12,8 @@ Deno.test(
     const visitor = await signedIn(api, key), events = `/console/${tenant}/events`;
     const shown = [
       [`${page}/cancel?types=order.payed`, /the nearest is &quot;order.paid/],
-      [`${page}/resend?what=dead&since=2026-02-30T00:00`, /30 February/],
-      [`${page}/resend?since=2026-02-30T00:00&until=2026-10-09`, /30 February/],
+      [`${page}/resend?what=dead&since=2026-02-30T00:00`, /does not exist/],
+      [`${page}/resend?since=2026-02-30T00:00&until=2026-10-09`, /does not exist/],
       [`${events}?type=order.payed`, /the nearest is &quot;order.paid/],
       [`${events}?since=2026-10-09&until=2026-10-08`, /the window is empty/],
       [`${events}?since=2026-10-09`, /name="since"[^>]* value="2026-10-09T00:00"/],

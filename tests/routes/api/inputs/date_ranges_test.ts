@@ -76,7 +76,7 @@ Deno.test(
   "console: the same date at both ends selects that day",
   withApi(async (api) => {
     const { key, tenant, id } = await withHistory(api), visitor = await signedIn(api, key);
-    const forms = ["replay", "recover", "cancel", "deliveries"].map((page) => `endpoints/${id}/${page}`);
+    const forms = ["resend", "cancel", "deliveries"].map((page) => `endpoints/${id}/${page}`);
     for (const page of [...forms, `${tenant}/events`, `${tenant}/audit`]) {
       const range = page.endsWith("deliveries")
         ? `after=${TODAY}&before=${TODAY}`

@@ -104,7 +104,7 @@ Deno.test(
         until: "2026-10-09",
       });
       refused(answer, 400, "invalid_request", ["since"]);
-      assert.match(answer.body.error.message, /30 February/);
+      assert.match(answer.body.error.message, /does not exist/);
     }
     const reversed = [
       [`${events}?since=2026-10-09&until=2026-10-08`, "until"],
