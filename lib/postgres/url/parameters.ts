@@ -65,17 +65,6 @@ const UNSUPPORTED = new Map([
 
 const ABOUT_SECURITY = /ssl|tls|gss|cert|crl|binding|auth|scram|verif|encrypt|secur|trust|^require/i;
 
-/** Obeyed, but a connection without them is as safe and reaches the same server. */
-const COSMETIC = ["application_name", "fallback_application_name", "connect_timeout"];
-
-/** Whether losing the parameter could weaken security or lead to another server. */
-export function isCritical(written: string): boolean {
-  const name = ALIASES.get(written)?.[0] ?? written;
-  if (HARMLESS.includes(name)) return false;
-  const meant = meantBy(name);
-  return meant === undefined ? UNSUPPORTED.has(name) || ABOUT_SECURITY.test(name) : !COSMETIC.includes(meant);
-}
-
 export class Parameters {
   readonly #values = new Map<string, Buffer>();
   readonly #ignored = new Set<string>();

@@ -9,19 +9,15 @@
 import { Buffer } from "node:buffer";
 import { AddressError } from "./errors.ts";
 import type { Setting } from "./parameters.ts";
-import {
-  holdsParameter,
-  refuseEscapedAmpersand,
-  refuseSecondUrl,
-  runsOn,
-  wrongSeparator,
-} from "./separators.ts";
 
 const SCHEME = /^postgres(ql)?:\/\//i;
+const SECOND_URL = /(?<!=)postgres(ql)?:\/\//i;
 const HOST_AND_PORT = /^(?:\[([^\]]+)\]|([^:[\]\s]*))(?::(\d*))?$/;
 const PARAMETER_NAME = /^[\w.[\]-]{1,64}$/;
 /** Their values may hold an `@` in a URL without a user. Elsewhere it is the end of a password that was cut. */
 const MAY_HOLD_AT = /^(user|password|dbname|host|options|(fallback_)?application_name|ssl\w+)=/;
+/** The one value with a raw `=`, which libpq refuses. It is for Neon, and can hide no parameter. */
+const NEON_ENDPOINT = /^options=endpoint=[\w-]+$/;
 const SECRET = /^(ssl)?password=/;
 /** A URL up to a comma that belongs to it: among its hosts, or in a parameter that takes a list. */
 const OPEN_LIST = /:\/\/[^/?]*$|[?&](host|hostaddr|port|require_auth|options|(ssl)?password)=[^&]*$/;
@@ -45,7 +41,11 @@ export function splitUrls(list: string): string[] {
 export function settingsOf(url: string): Setting[] {
   if (!isPostgresUrl(url)) throw otherFormat(url);
   const text = url.replace(SCHEME, "").replace(/[\t\r\n]/g, "").trimEnd();
-  refuseSecondUrl(text);
+  if (SECOND_URL.test(text)) {
+    throw new AddressError(
+      "has a second URL in it. Only PM_OUTBOX takes several: separate its URLs with a comma",
+    );
+  }
   const at = endOfCredentials(text);
   const [, hosts = "", path = "", query = "", fragment = ""] = /^([^/?#]*)(?:\/([^?#]*))?(?:\?(.*)|(#.*))?/s
     .exec(
@@ -53,8 +53,7 @@ export function settingsOf(url: string): Setting[] {
     )!;
   // A "/" in a password ends the credentials early, and their "@" lands in the path or the fragment.
   if (at < 0 ? /^[^?]*(#.*)?@/.test(text) : /@.*[/:]/.test(path)) throw malformed();
-  if ([hosts, path].some(holdsParameter)) throw wrongSeparator();
-  refuseLostFragment(fragment);
+  if ([hosts, path, fragment].some((part) => part.includes("="))) throw strayEquals();
   const [user = "", password = ""] = splitAt(text.slice(0, Math.max(at, 0)), ":");
   const places = hosts.split(",").map((place) => HOST_AND_PORT.exec(place));
   if (places.includes(null)) throw malformed();
@@ -79,32 +78,31 @@ function endOfCredentials(text: string): number {
 }
 
 function* parametersOf(query: string, hasCredentials: boolean): Generator<[string, string]> {
-  refuseEscapedAmpersand(query);
   const parameters = query.split("&");
   for (const [i, whole] of parameters.entries()) {
     const [pair = "", fragment] = SECRET.test(whole) ? [whole] : splitAt(whole, "#");
     if (!hasCredentials && whole.includes("@") && !MAY_HOLD_AT.test(whole)) throw malformed();
     if (pair !== "") {
       const [encodedName = "", value] = splitAt(pair, "="), name = decode(encodedName).toString();
-      if (!PARAMETER_NAME.test(name)) throw /[?;,\s]/.test(name) ? wrongSeparator() : malformed();
-      if (runsOn(name, value ?? "")) throw wrongSeparator();
+      if (!PARAMETER_NAME.test(name)) throw /[?;,\s]/.test(name) ? strayEquals() : malformed();
+      if (value?.includes("=") && !NEON_ENDPOINT.test(pair)) throw strayEquals();
       if (value === undefined && name !== "pgbouncer") {
         throw new AddressError('has a parameter without "=". An "&" in a value is written as %26');
       }
       yield [name, value ?? ""];
     }
-    if (fragment !== undefined) {
-      return refuseLostFragment(["", fragment, ...parameters.slice(i + 1)].join("&"));
-    }
+    if (fragment === undefined) continue;
+    if ([fragment, ...parameters.slice(i + 1)].some((lost) => lost.includes("="))) throw strayEquals();
+    return;
   }
 }
 
-function refuseLostFragment(fragment: string): void {
-  if (!holdsParameter(fragment)) return;
-  throw new AddressError(
-    'has a parameter after a "#", where it would be lost. Write a "#" in a value as %23, and separate parameters with &',
+/** In `?schema=public?sslmode=require` the `sslmode` would be lost, and the connection would go without TLS. */
+const strayEquals = (): AddressError =>
+  new AddressError(
+    'has a parameter after a wrong separator, or an "=" in a value. Write one "?" before the first, and separate ' +
+      'parameters with &. In a value, write "=" as %3D and "#" as %23',
   );
-}
 
 function splitAt(text: string, separator: string): string[] {
   const at = text.indexOf(separator);

@@ -54,10 +54,8 @@ const QUERIES: [query: string, meaning: string][] = [
   ["gssencmode=prefer&sslcrl=&connect_timeout=3", "preferred full null sslcrl"],
   ["supa=x&pgbouncer&supa=y&connect_timeout=0", "preferred full null supa pgbouncer connect_timeout"],
   ["options=-c%20a%3Db&keepalives=1&sslsni=1", "preferred full null options keepalives sslsni"],
-  ["options=-c%20x=y%20-c%20application_name=z&sslmode=require", "required full null options"],
-  ["options=endpoint=ep-1&password=a+ssl/b+host==", "preferred full null options"],
-  ["application_name=a;env=prod&sslrootcert=/host=a/ca", "required full /host=a/ca"],
-  ["schema=a?connection_limit=1&application_name=%3Fsslmode%3Dx", "preferred full null schema"],
+  ["options=endpoint=ep-1&password=a+ssl/b+host%3D%3D", "preferred full null options"],
+  ["application_name=%3Fsslmode%3Dx&sslrootcert=/host%3Da/ca", "required full /host=a/ca"],
   ["schema=a&pool_timeout=1&constructor=1", "preferred full null schema pool_timeout constructor"],
 ];
 
@@ -102,6 +100,8 @@ const REFUSED: [url: string, words: RegExp][] = [
     "schema=a\nsslmode=require",
     "schema=a?sslmod=require",
     "schema=a;host=other",
+    "options=-c%20x=y",
+    "password=hunter2==",
     "options=endpoint=ep-1?ssl=true",
     "password=hunter2?schema=a",
     "sslmode=require?schema=a",
