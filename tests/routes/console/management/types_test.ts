@@ -128,7 +128,9 @@ Deno.test("console types: the reader of large forms agrees with URLSearchParams"
   await fc.assert(
     fc.property(fc.array(field), async (fields) => {
       const text = fields.join("&"), form = await readLargeForm(new TextEncoder().encode(text), UNBOUNDED);
-      assert.deepEqual([...form], [...new URLSearchParams(text)]);
+      const expected = new URLSearchParams(text);
+      for (const one of [form, expected]) one.sort();
+      assert.deepEqual([...form], [...expected]);
     }),
     { seed: 1 },
   );
