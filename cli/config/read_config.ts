@@ -5,9 +5,9 @@ import { isMapping } from "../../lib/json/exact_numbers.ts";
 import { nearestField } from "../../lib/json/meant_field.ts";
 import { type Entry, SECTION_NAMES, type SectionName } from "../../routes/api/config/protocol.ts";
 import { type Line, Refused } from "../command.ts";
-import { type ParsedFile, pitfallWarning } from "../files/read_documents.ts";
+import type { ParsedFile } from "../files/read_documents.ts";
 import { fileName } from "../files/read_file.ts";
-import type { Pitfall } from "../files/yaml_pitfalls.ts";
+import type { Loss } from "../files/yaml_losses.ts";
 import { ReferencedFiles } from "../types/referenced_files.ts";
 import {
   entriesOf,
@@ -62,15 +62,11 @@ export async function readConfig(
     if (entry.section !== "types") return entry;
     return { ...entry, settings: await files.bundleType(entry.settings, (field) => pathOf(entry, field)) };
   });
-  const pitfalls = parsed.pitfalls.filter((one) =>
-    sections.includes(one.keys[0] as SectionName) && depthOf(one) > 0
-  );
+  // `color: #0f766e` would remove the colour, and `phone: +4930123` would filter out every event.
+  const losses = parsed.losses.filter((one) => isInUse(one, sections));
   function refuse(faults: readonly FieldError[]): void {
     if (faults.length === 0) return;
-    // A pitfall at or below a fault is often its cause.
-    const causes = pitfalls.filter((one) => !isRefused(one)).map(faultOf)
-      .filter((one) => faults.some(({ path }) => `${one.path}.`.startsWith(`${path}.`)));
-    const lines = [...faults, ...causes].map(({ path, message }) =>
+    const lines = faults.map(({ path, message }) =>
       `\n  ${lineOf(path, places)}${path} ${message}${
         message === "must be a string" ? ": put it in quotes" : ""
       }`
@@ -90,7 +86,7 @@ export async function readConfig(
     ...written.flatMap((entry) =>
       isMapping(entry.settings) ? [] : { path: pathOf(entry), message: "must be an object" }
     ),
-    ...pitfalls.filter(isRefused).map(faultOf),
+    ...losses.map(({ keys, message }) => ({ path: keys.join("."), message })),
     ...findings.faults,
     ...variables.faults,
   ]);
@@ -100,25 +96,16 @@ export async function readConfig(
     skipped: present.filter((name) => !wanted.includes(name) && entriesIn(name).length > 0),
     environment: document.environment as string | undefined,
     variables,
-    warnings: [...pitfalls.map(pitfallWarning), ...findings.warnings],
+    warnings: findings.warnings,
     refuse,
   };
 }
 
-/** 1 for a field of an entry. */
-const depthOf = ({ keys }: Pitfall): number => keys.length - (isSingle(keys[0] as SectionName) ? 1 : 2);
-
-/**
- * `color: #0f766e` would remove the colour, and `zip: +49` would filter out every event. A description is only shown, and
- * an event that a misread schema does not admit is refused to its producer.
- */
-function isRefused(one: Pitfall): boolean {
-  if (one.keys[0] === "types") return one.isBlank && (one.isCompared || depthOf(one) === 1);
-  if (one.isJsonNumber) return false;
-  return one.isBlank || one.isCompared || one.keys.at(-1) !== "description";
+/** Whether the value is inside an entry of these sections, or under an `x-` key, from which an alias may take it. */
+function isInUse({ keys }: Loss, sections: readonly SectionName[]): boolean {
+  const section = keys[0] as SectionName;
+  return section.startsWith("x-") || sections.includes(section) && keys.length > (isSingle(section) ? 1 : 2);
 }
-
-const faultOf = ({ keys, message }: Pitfall): FieldError => ({ path: keys.join("."), message });
 
 function documentOf({ path, text, documents: [document, ...others] }: ParsedFile): Record<string, unknown> {
   const refused = (problem: string, fix: string): Refused =>

@@ -1,22 +1,23 @@
 /** Reads a user's JSON or YAML into values with exact numbers (`exact_numbers.ts`). */
 import type { FieldError } from "../../lib/errors.ts";
 import { jsonProblem } from "../../lib/json/diagnose.ts";
+import { positionIn } from "../../lib/text/text_position.ts";
 import { Refused } from "../command.ts";
 import { parseExact } from "./exact_numbers.ts";
 import { fileName, readText } from "./read_file.ts";
-import type { Pitfall } from "./yaml_pitfalls.ts";
+import type { Loss } from "./yaml_losses.ts";
 
 export interface ParsedFile {
   path: string;
   text: string;
   /** One in JSON, one or more in YAML. */
   documents: unknown[];
-  pitfalls: Pitfall[];
+  losses: Loss[];
 }
 
 /** @param code of the refusal @throws Refused */
 export async function readDocuments(path: string, code = "invalid_types"): Promise<ParsedFile> {
-  const text = await readText(path), pitfalls: Pitfall[][] = [];
+  const text = await readText(path), losses: Loss[][] = [];
   const refused = (problem: string) =>
     new Refused(code, `Cannot read ${fileName(path)}: it ${problem}.`, "Correct the file.");
   if (text.trim() === "") throw refused("is empty");
@@ -26,18 +27,18 @@ export async function readDocuments(path: string, code = "invalid_types"): Promi
     if (isYaml(path, text)) {
       // The YAML library is loaded only here, so no other command pays for it.
       const { parseYaml } = await import("../../actors/event_types/openapi/parse_yaml.ts");
-      const { findPitfalls } = await import("./yaml_pitfalls.ts");
-      documents = parseYaml(text, (root) => pitfalls.push(findPitfalls(root, text)));
+      const { findLosses } = await import("./yaml_losses.ts");
+      documents = parseYaml(text, (root) => losses.push(findLosses(root, text)));
     } else documents = [parseJsonFile(text)];
   } catch (error) {
     throw error instanceof SyntaxError ? refused(error.message) : error;
   }
   if (documents.length === 0) throw refused("is empty except for comments");
-  return { path, text, documents, pitfalls: pitfalls.flat() };
+  return { path, text, documents, losses: losses.flat() };
 }
 
-export const pitfallWarning = ({ keys, line, message }: Pitfall): FieldError => ({
-  path: `line ${line}: ${keys.join(".")}`,
+export const lossWarning = ({ keys, offset, message }: Loss, text: string): FieldError => ({
+  path: `${positionIn(text, offset)}: ${keys.join(".")}`,
   message,
 });
 

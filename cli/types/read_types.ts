@@ -12,7 +12,7 @@ import { isMapping } from "../../lib/json/exact_numbers.ts";
 import type { SectionName } from "../../routes/api/config/protocol.ts";
 import { type ConfigFile, readConfig } from "../config/read_config.ts";
 import { isConfiguration, typesOfConfig } from "../config/types_section.ts";
-import { type ParsedFile, pitfallWarning, readDocuments } from "../files/read_documents.ts";
+import { lossWarning, type ParsedFile, readDocuments } from "../files/read_documents.ts";
 import { fileName, STDIN } from "../files/read_file.ts";
 import { type Definitions, Findings, ofType } from "./definition.ts";
 import { Place } from "../../actors/event_types/openapi/place.ts";
@@ -91,10 +91,10 @@ export async function readTypes(
 
 const isOpenApi = (document: unknown): boolean => isMapping(document) && !isMapping(document.openapi ?? {});
 
-async function typesOf({ path, documents, pitfalls }: ParsedFile, body: BodyKind): Promise<TypesFile> {
+async function typesOf({ path, text, documents, losses }: ParsedFile, body: BodyKind): Promise<TypesFile> {
   const findings = new Findings(), unread = documents.some(isOpenApi) ? UNREAD_SECTIONS : [];
-  const suspects = pitfalls.filter(({ keys }) => keys.length > 1 && !unread.includes(keys[0]!)).map(
-    pitfallWarning,
+  const suspects = losses.filter(({ keys }) => keys.length > 1 && !unread.includes(keys[0]!)).map(
+    (loss) => lossWarning(loss, text),
   );
   for (const value of documents) {
     const document = new Place(value, path);
@@ -123,7 +123,7 @@ async function typesOf({ path, documents, pitfalls }: ParsedFile, body: BodyKind
   }
   const { faults: errors } = findings;
   if (errors.length === 0) return { types: findings.types, warnings: [...suspects, ...findings.warnings] };
-  // A pitfall is often the cause of a fault, as in `$ref: #/$defs/Card`.
+  // A value that YAML has cut off is often the cause of a fault, as in `$ref: #/$defs/Card`.
   const lines = [...errors, ...suspects].map(({ path, message }) => `\n  ${path} ${message}`);
   throw new Refused("invalid_types", `Cannot use these types:${lines.join("")}`, FIX, { errors });
 }

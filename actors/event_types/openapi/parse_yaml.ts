@@ -16,7 +16,7 @@ const MAX_ALIASED_CHARS = 10_000_000;
 /** Counted for each value beside its text, so that many empty ones are bounded too. */
 const CHARS_PER_VALUE = 20;
 const TOO_DEEP = `is nested deeper than ${MAX_JSON_DEPTH} levels`;
-export const STANDARD_TAG = "tag:yaml.org,2002:";
+const STANDARD_TAG = "tag:yaml.org,2002:";
 export const PROSE = ["description", "summary", "title"];
 const DECIMAL = /^([-+]?)(\d*)(?:\.(\d*))?(e[-+]?\d+)?$/i;
 

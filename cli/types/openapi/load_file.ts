@@ -9,12 +9,12 @@ import { type LoadFile, referenceFault } from "../../../actors/event_types/opena
 import type { FieldError } from "../../../lib/errors.ts";
 import { percentDecoded } from "../../../lib/text/text.ts";
 import { Refused } from "../../command.ts";
-import { pitfallWarning, readDocuments } from "../../files/read_documents.ts";
+import { lossWarning, readDocuments } from "../../files/read_documents.ts";
 import { SchemaIds } from "./schema_ids.ts";
 
 const URL_START = /^([a-z][a-z\d+.-]+:|\/\/)/i;
 
-/** @param warnings gets the YAML pitfalls of each file */
+/** @param warnings gets the values of each file that YAML cuts off */
 export function fileLoader(main: Place, warnings: FieldError[]): LoadFile {
   const files = new Map<string, Promise<Place>>(), ids = new SchemaIds();
   return async (from, { address, uri, ref }) => {
@@ -46,11 +46,13 @@ async function existingFile(path: string): Promise<string | null> {
 }
 
 async function load(path: string, ref: string, warnings: FieldError[]): Promise<Place> {
-  const { documents, pitfalls } = await readDocuments(path).catch((error) => {
+  const { documents, text, losses } = await readDocuments(path).catch((error) => {
     throw error instanceof Refused ? referenceFault(ref, `cannot be used. ${error.message}`) : error;
   });
   if (documents.length > 1) throw referenceFault(ref, "names a file with several YAML documents");
-  for (const one of pitfalls.map(pitfallWarning)) warnings.push({ ...one, path: `${path}, ${one.path}` });
+  for (const one of losses.map((loss) => lossWarning(loss, text))) {
+    warnings.push({ ...one, path: `${path}, ${one.path}` });
+  }
   return new Place(documents[0], path);
 }
 

@@ -1,4 +1,4 @@
-/** YAML that does not mean what was typed is refused, or gets a warning. */
+/** YAML that does not mean what was typed is refused in a configuration, and gets a warning in a file of types. */
 import assert from "node:assert/strict";
 import { URL_OK } from "../../routes/api/support.ts";
 import { read, refusalOf } from "../types/support.ts";
@@ -18,9 +18,9 @@ Deno.test(
       [endpoint("filter:\n  $or:\n    - a:\n        $in:\n          - #x"), /\$or.0.a.\$in.0 has no value/],
       [endpoint("filter: {state:paid}"), /state:paid has no value: write a colon and a space/],
       [endpoint("filter: {city: Paris, Texas}"), /Texas has no value.* comma/],
-      [endpoint("filter:\n  tag: &new"), /begins with & in quotes/],
-      [`x-f: &f\n  channel: #ops\n${endpoint("filter: *f")}`, /filter.channel has no value/],
-      [`x-f: &f\n  description: #1\n${endpoint("<<: [*f]")}`, /a.description has no value/],
+      [endpoint("filter:\n  tag: &new"), /anchor \(&\).* in quotes/],
+      [`x-f: &f\n  channel: #ops\n${endpoint("filter: *f")}`, /line 2: x-f.channel has no value/],
+      [`x-f: &f\n  description: #1\n${endpoint("<<: [*f]")}`, /x-f.description has no value/],
       [`types:\n${COLORS.replace(/^/gm, " ")}`, /enum.1 has no value/],
       ["types:\n a:\n  schema:\n   const: #fff", /const has no value/],
       [endpoint("auth:\n  type: bearer\n  token: #abc"), /token has no value/],
@@ -52,19 +52,17 @@ Deno.test(
 );
 
 Deno.test(
-  "config: a value that YAML cuts off or converts is refused, unless nothing is lost, and is never repeated",
+  "config: a value that YAML cuts off or converts is refused, and is never repeated",
   withOperator(async (o) => {
-    const cases: [file: string, message: RegExp, isWarning?: true][] = [
+    const cases: [file: string, message: RegExp][] = [
       [endpoint("headers:\n  X-Key: hidden #hidden"), /line 7: endpoints.a.headers.X-Key is cut off/],
-      [endpoint("description: The # of orders"), /is cut off/, true],
+      [endpoint("description: The # of orders"), /is cut off/],
       [endpoint("filter: {a: +4930123}"), /is read as a number/],
       [endpoint("filter: {a: 0x1F}"), /is read as a number/],
-      [endpoint("filter: {a: 1.10}"), /is read as a number/, true],
-      [endpoint("filter: {a: 12e4}"), /is read as a number/, true],
       [endpoint("filter: {a: Null}"), /is read as null/],
       [endpoint("filter: {a: ! hidden}"), /tag \(!\) that is ignored/],
       [endpoint("filter: {a: !!binary aGk=}"), /tag \(!\) that is ignored/],
-      [endpoint("description: &hidden more"), /anchor/, true],
+      [endpoint("description: &hidden more"), /anchor/],
       [endpoint("filter:\n  a: >5"), /is empty/],
       [endpoint("filter:\n  a:\n    - x\n      - y"), /align the items/],
       [
@@ -72,16 +70,15 @@ Deno.test(
         /hides the next line/,
       ],
       ["policies:\n a:\n  retention:\n   events_days:", /events_days has no value/],
-      ['types: {a: {schema: {pattern: "\\bx"}}}', /backspace/, true],
-      ["types: {a: {schema: {type: string, enum: [a, true]}}}", /index 1 .* never accepted/, true],
+      ['types: {a: {schema: {pattern: "\\bx"}}}', /backspace/],
       [
         `types: {a: {schema: {properties: {paid: {type: boolean}}}}}\n${endpoint("filter: {paid: yes}")}`,
         /filter.paid holds a boolean/,
       ],
     ];
-    for (const [file, message, isWarning] of cases) {
-      const { notices, text } = await o.expect(isWarning ? 3 : 1, "config diff", file);
-      assert.match(isWarning ? notices.join() : text, message);
+    for (const [file, message] of cases) {
+      const { notices, text } = await o.expect(1, "config diff", file);
+      assert.match(text, message);
       assert.doesNotMatch(notices + text, /hidden/);
     }
   }),
@@ -90,7 +87,7 @@ Deno.test(
 Deno.test(
   "config: what is written on purpose gets no warning",
   withOperator(async (o) => {
-    const file = "x-f: &f\n  a:\n" +
+    const file = "x-f: &f\n  a: 1\n" +
       endpoint(
         'description: CRM # ours\nfilter: { <<: *f, a: null, b: ~, c: "#ops", d: !!str 1.10, e: &e C#, f: *e }',
       );
@@ -111,7 +108,7 @@ Deno.test(
   withOperator(async (o) => {
     const { json } = await o.expect(0, "types push", `bare:\n---\n${COLORS}`);
     assert.deepEqual(json.warnings.map(({ path }: { path: string }) => path), [
-      "line 7: paint.schema.enum.1",
+      "line 7, column 9: paint.schema.enum.1",
     ]);
     assert.match(await refusalOf({ "t.yaml": "a:\n schema:\n  $ref: #/$defs/b" }), /# in quotes/);
     const { warnings } = await read({
@@ -119,16 +116,21 @@ Deno.test(
         "openapi: 3.1.0\ninfo:\n title:\nwebhooks: {a: {post: {requestBody: {content: {application/json: {schema: {$ref: 'b.yaml#/paint/schema'}}}}}}}",
       "b.yaml": COLORS,
     });
-    assert.match(warnings.map(({ path }) => path).join(" "), /^\S+b.yaml, line 5: paint.schema.enum.1$/);
+    assert.match(
+      warnings.map(({ path }) => path).join(" "),
+      /^\S+b.yaml, line 5, column 9: paint.schema.enum.1$/,
+    );
   }),
 );
 
 Deno.test(
-  "config: numbers get no warning where the same file declares a number",
+  "config: a value of an enum that its type never accepts gets a warning",
   withOperator(async (o) => {
-    const types =
-      "types: {a: {schema: {properties: {n: {type: number}, tax: {type: number, enum: [0.10]}}}}}\n";
-    const { json } = await o.expect(0, "config apply", types + endpoint("filter: {n: {$gte: 5}}"));
-    assert.deepEqual(json.warnings, []);
+    const { notices } = await o.expect(
+      3,
+      "config diff",
+      "types: {a: {schema: {type: string, enum: [a, true]}}}",
+    );
+    assert.match(notices.join(), /index 1 .* never accepted/);
   }),
 );
