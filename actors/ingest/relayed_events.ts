@@ -63,7 +63,7 @@ export function makeRelayedEvents(d: RelayedEventsDeps, limiter: RateLimiter): R
     const refused = new Map<number, ApiError>();
     const events = await Promise.all(texts.map(async (text, index) => {
       try {
-        return await readLargeJson(text, budget.run, () => budget.run, EVENT_DATA);
+        return await readLargeJson(text, budget.run, EVENT_DATA);
       } catch (error) {
         refused.set(index, refusal(error));
         // PostgreSQL accepts more as JSON than we do. The owner tells which later events are held back.

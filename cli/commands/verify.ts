@@ -5,8 +5,8 @@
 import { Buffer } from "node:buffer";
 import { realNow } from "../../lib/runtime/ports.ts";
 import { TOLERANCE_S, type Verdict, verifySigned } from "../../lib/signing/verify.ts";
+import { decodeUtf8 } from "../../lib/text/utf8.ts";
 import { type Command, CommandLineError, type Line } from "../command.ts";
-import { decodeText } from "../files/decode_text.ts";
 import { readBytes, readText } from "../files/read_file.ts";
 import { warnIneffective } from "../option_warnings.ts";
 
@@ -80,7 +80,7 @@ export const verifyCommand: Command = {
   ],
   async run(line) {
     const secrets = await secretsOf(line);
-    const headers = headersOf(headerText(await readBytes(line.need("headers"))));
+    const headers = headersOf(await readText(line.need("headers")));
     const body = await readBytes(line.need("body"));
     const nowS = Math.floor((line.time("at") ?? realNow()) / 1_000);
     const tolerance = line.whole("tolerance", 0, 999_999_999) ?? TOLERANCE_S;
@@ -115,18 +115,13 @@ function hintOf(
   }
   if (verdict.fault !== "signature_mismatch") return null;
   const holds = (text: string) => judge(Buffer.from(text), Infinity).ok;
-  const decoded = decodeText(body);
-  if (!("text" in decoded)) return `The body file is not as it was sent: ${decoded.problem}.`;
+  const decoded = decodeUtf8(body);
+  if (!("text" in decoded)) return `The body file ${decoded.problem}. Save the body byte for byte.`;
   if (holds(Buffer.from(body).toString().replace(/\r?\n$/, ""))) {
     return "It holds without the last newline of the body file, which whatever saved it may have added.";
   }
-  return holds(decoded.text) || holds(decoded.text.replace(/\n$/, ""))
-    ? "It holds for the body as plain UTF-8. Whatever saved the file added a byte order mark, UTF-16 or CRLF."
+  const plain = decoded.text.replace(/\r\n?/g, "\n");
+  return holds(plain) || holds(plain.replace(/\n$/, ""))
+    ? "It holds for the body as plain UTF-8. Whatever saved the file added a byte order mark or CRLF."
     : null;
-}
-
-/** HTTP allows Latin-1 in a header's value, and the headers that are signed are ASCII. */
-function headerText(bytes: Uint8Array): string {
-  const decoded = decodeText(bytes);
-  return "text" in decoded ? decoded.text : Buffer.from(bytes).toString("latin1");
 }

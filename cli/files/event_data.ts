@@ -1,13 +1,13 @@
 /** An event's data from the command line, a file or standard input. It stays text, so numbers keep their digits (O3). */
 import { existsSync } from "node:fs";
-import { jsonProblem } from "../../lib/json/diagnose.ts";
+import { jsonProblem } from "../../lib/json/json.ts";
 import { MAX_BODY_BYTES, MAX_ENVELOPE_BYTES } from "../../lib/limits.ts";
 import { CommandLineError, type Line, Refused } from "../command.ts";
 import { fileName, readText, type SizeLimit, STDIN } from "./read_file.ts";
 
-/** No request holds a larger file, even if it is UTF-16. The service judges the exact size. */
+/** No request holds a larger file. The service judges the exact size. */
 const DATA_LIMIT: SizeLimit = {
-  bytes: 2 * MAX_BODY_BYTES,
+  bytes: MAX_BODY_BYTES,
   reason: `an event holds at most ${MAX_ENVELOPE_BYTES / 1024} KiB`,
   fix: "Store the content elsewhere and send its URL, or split it into several events.",
 };
@@ -58,15 +58,15 @@ async function readValue(given: string, label: string, beforeFile: string): Prom
     throw new CommandLineError(`${label} names a file. To send its content, write ${beforeFile}${given}`);
   }
   throw new CommandLineError(
-    `${label} ${problem.message}. If your shell removes quotes, use ${beforeFile}FILE`,
+    `${label} ${problem}. If your shell removes quotes, use ${beforeFile}FILE`,
   );
 }
 
 async function readJsonFile(path: string): Promise<string> {
-  const text = await readText(path, DATA_LIMIT);
+  const text = await readText(path, { limit: DATA_LIMIT });
   const problem = text.trim() === ""
     ? "is empty"
-    : jsonProblem(text)?.message ?? (isEncodedTwice(text) ? ENCODED_TWICE : undefined);
+    : jsonProblem(text) ?? (isEncodedTwice(text) ? ENCODED_TWICE : undefined);
   if (problem === undefined) return text;
   throw new Refused(
     "invalid_json",

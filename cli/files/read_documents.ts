@@ -1,6 +1,6 @@
 /** Reads a user's JSON or YAML into values with exact numbers (`exact_numbers.ts`). */
 import type { FieldError } from "../../lib/errors.ts";
-import { jsonProblem } from "../../lib/json/diagnose.ts";
+import { jsonProblem } from "../../lib/json/json.ts";
 import { positionIn } from "../../lib/text/text_position.ts";
 import { Refused } from "../command.ts";
 import { parseExact } from "./exact_numbers.ts";
@@ -45,7 +45,7 @@ export const lossWarning = ({ keys, offset, message }: Loss, text: string): Fiel
 /** By the rules of a request's body, so a duplicate key is refused. @throws SyntaxError with line and column */
 function parseJsonFile(text: string): unknown {
   const problem = jsonProblem(text);
-  if (problem !== null) throw new SyntaxError(problem.message);
+  if (problem !== null) throw new SyntaxError(problem);
   return parseExact(text);
 }
 

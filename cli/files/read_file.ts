@@ -3,8 +3,8 @@ import { Buffer } from "node:buffer";
 import { createReadStream } from "node:fs";
 import { resolve } from "node:path";
 import process from "node:process";
+import { decodeUtf8 } from "../../lib/text/utf8.ts";
 import { Refused } from "../command.ts";
-import { decodeText } from "./decode_text.ts";
 
 export const STDIN = "-";
 
@@ -44,13 +44,16 @@ async function* chunksOf(path: string): AsyncGenerator<Uint8Array> {
   }
 }
 
-/** The text, as `decodeText` gives it. @throws Refused as `readBytes`, or `invalid_encoding` with line and column */
-export async function readText(path: string, limit?: SizeLimit): Promise<string> {
-  const decoded = decodeText(await readBytes(path, limit));
-  if ("text" in decoded) return decoded.text;
-  throw new Refused(
-    "invalid_encoding",
-    `Cannot read ${fileName(path)}: ${decoded.problem}.`,
-    "Save it as UTF-8.",
-  );
+/**
+ * The text, with `\n` as its line end.
+ * @param fix for a file that is not UTF-8
+ * @throws Refused as `readBytes`, or `invalid_encoding` with line and column
+ */
+export async function readText(
+  path: string,
+  { limit, fix = "Save it as UTF-8." }: { limit?: SizeLimit; fix?: string } = {},
+): Promise<string> {
+  const decoded = decodeUtf8(await readBytes(path, limit));
+  if ("text" in decoded) return decoded.text.replace(/\r\n?/g, "\n");
+  throw new Refused("invalid_encoding", `Cannot read ${fileName(path)}: it ${decoded.problem}.`, fix);
 }

@@ -3,7 +3,6 @@
  * (O3). Filters and schemas apply to the JSON that the string holds.
  */
 import { ApiError } from "../errors.ts";
-import { withoutBom } from "../json/encoding.ts";
 import { JsonText } from "../json/json.ts";
 import { read, type Run } from "../json/large.ts";
 
@@ -17,7 +16,7 @@ export async function rawJsonOf(
   run: Run,
 ): Promise<JsonText | null> {
   if (rawType === undefined || typeof data !== "string" || !JSON_MEDIA_TYPE.test(rawType)) return null;
-  const text = withoutBom(data).trim();
+  const text = data.trim(); // also of a byte order mark
   try {
     return new JsonText(text, await read(text, 1, run));
   } catch (error) {

@@ -1,5 +1,4 @@
 /** Finds characters that make an id look like another one. They come with copying from pages and spreadsheets. */
-import { characterName } from "./causes.ts";
 
 const BLANK = String.raw`[\p{White_Space}\p{Cc}\p{Default_Ignorable_Code_Point}\u2800]`;
 const AT_START = new RegExp(`^${BLANK}`, "u"), AT_END = new RegExp(`${BLANK}$`, "u");
@@ -27,4 +26,28 @@ export function invisibleProblem(id: string): string | null {
 /** The id as it was probably meant. */
 export function withoutInvisible(id: string): string {
   return invisibleProblem(id) === null ? id : id.replace(SPELLING_OR_INVISIBLE, "$1").trim();
+}
+
+const NAMES = new Map([
+  [0x00, "a NUL character"],
+  [0x09, "a tab"],
+  [0x0a, "a line break"],
+  [0x0d, "a carriage return"],
+  [0x20, "a space"],
+  [0xa0, "a no-break space"],
+  [0xad, "a soft hyphen"],
+  [0x200b, "a zero-width space"],
+  [0xfeff, "a byte order mark"],
+]);
+
+/** `a no-break space (U+00A0)`: names a character that cannot be seen. */
+export function characterName(codePoint: number): string {
+  const character = String.fromCodePoint(codePoint);
+  const kind = /\p{Z}/u.test(character)
+    ? "a space"
+    : /\p{Cc}/u.test(character)
+    ? "a control character"
+    : null;
+  const name = NAMES.get(codePoint) ?? kind ?? "an invisible character";
+  return codePoint === 0x20 ? name : `${name} (U+${codePoint.toString(16).toUpperCase().padStart(4, "0")})`;
 }

@@ -8,10 +8,9 @@
  * disagree.
  */
 import { invalidRequest, InvariantError } from "../errors.ts";
-import { jsonProblem } from "./diagnose.ts";
-import { withoutBom } from "./encoding.ts";
+import { withoutBom } from "../text/utf8.ts";
+import { JsonFault } from "./reader/fault.ts";
 import { keyAt } from "./reader/open_keys.ts";
-import { JsonFault } from "./reader/tokens.ts";
 import { type Cut, Validator } from "./reader/validator.ts";
 import { skipSpace, stringEnd, valueEnd } from "./scan.ts";
 
@@ -50,23 +49,21 @@ export const plainOf = (data: unknown): unknown => data instanceof JsonText ? da
  * @throws ApiError 400 at `path`, with line, column and cause.
  */
 export function readJson(sent: string, path = "body"): JsonText {
-  const text = withoutBom(sent);
-  try {
-    return new JsonText(text, readValue(text, 0, path));
-  } catch (error) {
-    const problem = jsonProblem(text);
-    throw problem === null ? error : malformed(problem.message, path);
-  }
+  const text = withoutBom(sent), problem = jsonProblem(text);
+  if (problem !== null) throw malformed(problem, path);
+  return new JsonText(text, JSON.parse(text));
 }
 
-/**
- * The value of a text that stands `depth` levels deep in another one. Refuses what `readJson` does, without a
- * position.
- */
-export function readValue(text: string, depth: number, path = "body"): unknown {
-  const validator = new Validator(text, depth);
-  while (validatePiece(validator, path) !== null);
-  return JSON.parse(text);
+/** What `readJson` refuses, to follow the text's name, or null. Read large untrusted texts with `large.ts` (L1). */
+export function jsonProblem(text: string): string | null {
+  const validator = new Validator(text, 0);
+  try {
+    while (validator.advance() !== null);
+    return null;
+  } catch (error) {
+    if (error instanceof JsonFault) return error.describe(text);
+    throw error;
+  }
 }
 
 /** `Validator.advance`. @throws ApiError 400 at `path` */
@@ -74,7 +71,7 @@ export function validatePiece(validator: Validator, path = "body"): Cut | null {
   try {
     return validator.advance();
   } catch (error) {
-    throw error instanceof JsonFault ? malformed(error.message, path) : error;
+    throw error instanceof JsonFault ? malformed(error.describe(validator.text), path) : error;
   }
 }
 

@@ -2,10 +2,9 @@
  * Reads a large JSON text piece by piece, so that the event loop can go round in between. It accepts and refuses
  * what `readJson` does.
  */
-import { ApiError, invariant } from "../errors.ts";
-import { JsonText, malformed, validatePiece, withDigits } from "./json.ts";
-import { diagnose, type DiagnoseOptions, type Diagnosis } from "./diagnose.ts";
-import { withoutBom } from "./encoding.ts";
+import { invariant } from "../errors.ts";
+import { JsonText, validatePiece, withDigits } from "./json.ts";
+import { withoutBom } from "../text/utf8.ts";
 import { Assembler } from "./reader/assembler.ts";
 import { PayloadFinder, type PayloadPlace, type UnparsedJson } from "./reader/payloads.ts";
 import { PIECE_CHARS, Validator } from "./reader/validator.ts";
@@ -26,53 +25,27 @@ export const readingMs = (chars: number): number => chars / CHARS_PER_MS;
 export const cuttingMs = (chars: number): number => chars / PASSED_PER_MS;
 
 /**
- * @param newRun for each further pass over a text that is refused
  * @param place of the payloads, which stay unparsed
  * @throws ApiError 400 at path `body`, with line, column and cause
  */
-export async function readLargeJson(
-  sent: string,
-  run: Run,
-  newRun = (): Run => run,
-  place?: PayloadPlace,
-): Promise<JsonText> {
-  const text = withoutBom(sent);
-  try {
-    return await readText(text, 0, run, place);
-  } catch (error) {
-    const problem = error instanceof ApiError ? (await diagnoseLarge(text, newRun())).problem : null;
-    throw problem === null ? error : malformed(problem.message);
-  }
-}
+export const readLargeJson = (sent: string, run: Run, place?: PayloadPlace): Promise<JsonText> =>
+  readText(withoutBom(sent), 0, run, place);
 
 /** `parseJson`, piece by piece. @throws ApiError 400 at `path` */
-export async function parseLargeJson(text: string, path: string, run: Run): Promise<unknown> {
-  try {
-    return await read(text, 0, run, withDigits);
-  } catch (error) {
-    const problem = error instanceof ApiError ? (await diagnoseLarge(text, run)).problem : null;
-    throw problem === null ? error : malformed(problem.message, path);
-  }
-}
+export const parseLargeJson = (text: string, path: string, run: Run): Promise<unknown> =>
+  read(text, 0, run, withDigits, path);
 
-/** `diagnose`, piece by piece. */
-export async function diagnoseLarge(text: string, run: Run, options?: DiagnoseOptions): Promise<Diagnosis> {
-  for (const steps = diagnose(text, options);;) {
-    const step = await run(QUICK_MS, () => steps.next());
-    if (step.done) return step.value;
-  }
-}
-
-/** The value of a text that stands `depth` levels deep. Refuses without a position. @param parse reads each piece */
+/** The value of a text that stands `depth` levels deep. @param parse reads each piece @throws ApiError 400 at `path` */
 export async function read(
   text: string,
   depth: number,
   run: Run,
   parse?: (text: string) => unknown,
+  path?: string,
 ): Promise<unknown> {
   const validator = new Validator(text, depth), assembler = new Assembler(text, parse);
   const readPiece = (): boolean => {
-    const cut = validatePiece(validator);
+    const cut = validatePiece(validator, path);
     assembler.add(cut);
     return cut !== null;
   };

@@ -4,7 +4,7 @@
  */
 import { ApiError } from "../errors.ts";
 import { QUICK_MS } from "../limits.ts";
-import { withoutBom } from "./encoding.ts";
+import { withoutBom } from "../text/utf8.ts";
 import { JsonText, validatePiece } from "./json.ts";
 import { readLargeJson, type Run } from "./large.ts";
 import type { PayloadPlace } from "./reader/payloads.ts";
@@ -34,17 +34,23 @@ export const grammarValidator = async (
   text: string,
   listener: MemberListener,
   run: Run,
+  maxDepth: number = MAX_OPAQUE_DEPTH,
 ): Promise<Validator> =>
-  new Validator(await withoutSurrogates(text, run), MAX_JSON_DEPTH - MAX_OPAQUE_DEPTH, listener, ANY_KEYS);
+  new Validator(await withoutSurrogates(text, run), MAX_JSON_DEPTH - maxDepth, listener, ANY_KEYS);
 
 /** `readLargeJson`, with a second pass over a refused text where the place allows an opaque payload. */
-export const readWithPayloads: typeof readLargeJson = (text, run, newRun = () => run, place) => {
-  const reading = readLargeJson(text, run, newRun, place);
+export function readWithPayloads(
+  text: string,
+  run: Run,
+  newRun: () => Run,
+  place?: PayloadPlace,
+): Promise<JsonText> {
+  const reading = readLargeJson(text, run, place);
   if (!place?.mayBeOpaque) return reading;
   return reading.catch(async (error) =>
     isMalformed(error) && await readWithOpaquePayload(text, newRun(), place) || Promise.reject(error)
   );
-};
+}
 
 const isMalformed = (error: unknown): boolean =>
   error instanceof ApiError && error.code === "invalid_request";

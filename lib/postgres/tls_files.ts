@@ -1,6 +1,7 @@
 /** Reads the files that a URL names for TLS, and hands them on as plain PEM. They are read for each connection. */
 import { Buffer } from "node:buffer";
 import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
+import { decodeUtf8 } from "../text/utf8.ts";
 import { TlsError } from "./address.ts";
 import type { Sockets, TlsOptions } from "./sockets.ts";
 import type { TlsSettings } from "./url/security.ts";
@@ -32,19 +33,18 @@ export async function readTlsFiles(
 
 async function certificatesIn(file: string, parameter: string, sockets: Sockets): Promise<X509Certificate[]> {
   const bytes = await read(file, parameter, sockets);
-  const blocks = [...textOf(bytes).matchAll(PEM_CERTIFICATE)].map(([, body]) => Buffer.from(body!, "base64"));
+  const blocks = [...pemOf(bytes).matchAll(PEM_CERTIFICATE)].map(([, body]) => Buffer.from(body!, "base64"));
   try {
     return (blocks.length > 0 ? blocks : [bytes]).map((der) => new X509Certificate(der));
   } catch (cause) {
-    throw new TlsError(`The file ${file} of the URL's ${parameter} holds no certificate, or a damaged one.`, {
-      cause,
-    });
+    const what = encodingProblem(bytes) ?? "holds no certificate, or a damaged one";
+    throw new TlsError(`The file ${file} of the URL's ${parameter} ${what}.`, { cause });
   }
 }
 
 async function keyIn(identity: NonNullable<TlsSettings["identity"]>, sockets: Sockets): Promise<KeyObject> {
   const { certificate, key: file, passphrase } = identity, bytes = await read(file, "sslkey", sockets);
-  const pem = PEM_KEY.exec(textOf(bytes))?.[0].replace(/[ \t\r]+\n/g, "\n");
+  const pem = PEM_KEY.exec(pemOf(bytes))?.[0].replace(/[ \t\r]+\n/g, "\n");
   if (pem === undefined && file === certificate) {
     throw new TlsError(
       "The URL has an sslcert, and no sslkey with its key. If the file is the server's authority, as in " +
@@ -61,7 +61,7 @@ async function keyIn(identity: NonNullable<TlsSettings["identity"]>, sockets: So
   } catch (cause) {
     const what = isEncrypted
       ? "cannot be decrypted with its sslpassword"
-      : "holds no private key in PEM format";
+      : encodingProblem(bytes) ?? "holds no private key in PEM format";
     throw new TlsError(`The file ${file} of the URL's sslkey ${what}.`, { cause });
   }
 }
@@ -74,6 +74,14 @@ async function read(file: string, parameter: string, sockets: Sockets): Promise<
   }
 }
 
-/** PEM is ASCII, so without its zero bytes a file that was saved as UTF-16 reads the same. */
-const textOf = (bytes: Buffer): string =>
-  bytes.toString("latin1").replaceAll("\0", "").replace(/\r\n?/g, "\n");
+/** Empty for a file that is no UTF-8 text, which can only be DER. */
+function pemOf(bytes: Buffer): string {
+  const decoded = decodeUtf8(bytes);
+  return "text" in decoded ? decoded.text.replace(/\r\n?/g, "\n") : "";
+}
+
+/** What is wrong with a file that is neither PEM nor DER. Null: its encoding is right. */
+function encodingProblem(bytes: Buffer): string | null {
+  const decoded = decodeUtf8(bytes);
+  return "text" in decoded ? null : `is no valid DER, and ${decoded.problem}. Save it as PEM in UTF-8`;
+}

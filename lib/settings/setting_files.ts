@@ -6,8 +6,8 @@
  * No message repeats a file's content, or a path that may be the secret itself.
  */
 import { resolve } from "node:path";
-import { decodeText } from "../json/encoding.ts";
 import type { Files } from "../store/storage.ts";
+import { decodeUtf8 } from "../text/utf8.ts";
 import { artifactIn, cleanValue, mayHoldSecret } from "./clean_text.ts";
 import type { Variables } from "./config_vars.ts";
 import { parseSecretsFile } from "./secrets_file.ts";
@@ -38,7 +38,6 @@ export const FILE_SETTINGS: readonly (keyof Variables)[] = [
 export const fileVariableOf = (name: string): string => `${name}_FILE`;
 
 const MAX_FILE_BYTES = 65_536;
-const CTRL_Z = "\x1A";
 const READ_FAULTS: Readonly<Record<string, string>> = {
   ENOENT: "does not exist",
   ENOTDIR: "does not exist",
@@ -96,12 +95,11 @@ export function readSettingFile(name: string, path: string, files: Files): Conte
     return { problem: READ_FAULTS[code] ?? `cannot be read (${code})` };
   }
   if (bytes.length > MAX_FILE_BYTES) return { problem: `has more than ${MAX_FILE_BYTES} bytes` };
-  const decoded = decodeText(bytes);
-  if ("problem" in decoded || decoded.text.includes("\0")) {
-    return { problem: "is not text in UTF-8 or UTF-16" };
-  }
+  const decoded = decodeUtf8(bytes);
+  if ("problem" in decoded) return { problem: `${decoded.problem}. Save it as UTF-8` };
+  if (/[^\P{Cc}\s]/u.test(decoded.text)) return { problem: "has a control character. Remove it" };
   const generated: Env | null = parseSecretsFile(decoded.text);
-  return valueIn(generated?.[name] ?? decoded.text.replaceAll(CTRL_Z, ""), name);
+  return valueIn(generated?.[name] ?? decoded.text, name);
 }
 
 function valueIn(text: string, name: string): Content {

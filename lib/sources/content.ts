@@ -9,11 +9,11 @@
 import { Buffer, isUtf8 } from "node:buffer";
 import { invariant } from "../errors.ts";
 import { bareBody } from "../events/bare_body.ts";
-import { withoutBom } from "../json/encoding.ts";
 import { JsonText } from "../json/json.ts";
 import type { Run } from "../json/large.ts";
 import { type Fields, findFields } from "../json/reader/find_fields.ts";
 import { MAX_LARGE_PAYLOAD_BYTES, MAX_SOURCE_BODY_BYTES } from "../limits.ts";
+import { withoutBom } from "../text/utf8.ts";
 import { FORM_TYPE, formFields, multipartFields } from "./form.ts";
 import type { Signed } from "./signature_scheme.ts";
 

@@ -38,7 +38,8 @@ const OTHER_BLOCKS: [label: RegExp, message: string][] = [
   [/CRL$/, "is a revocation list (CRL), not a certificate"],
 ];
 
-const CONVERT = "Convert a .p12 or .pfx file with: openssl pkcs12 -in FILE -nodes -out client.pem " +
+export const CONVERT_TO_PEM =
+  "Convert a .p12 or .pfx file with: openssl pkcs12 -in FILE -nodes -out client.pem " +
   "(add -legacy if OpenSSL calls its algorithm unsupported). " +
   "Convert DER with: openssl x509 -inform der -in FILE, or for a key: openssl pkey -inform der -in FILE";
 
@@ -69,10 +70,10 @@ export const toPem = (label: string, der: Uint8Array): string =>
     Buffer.from(der).toString("base64").replace(/.{1,64}/g, "$&\n")
   }-----END ${label}-----\n`;
 
-/** Without what JSON, a variable or UTF-16 read as UTF-8 leave in it. */
+/** Without what JSON, a variable or a web page leave in it. */
 function unescaped(given: string): string {
   const text = given.trimStart().startsWith(ENCODED_PEM) ? Buffer.from(given, "base64").toString() : given;
-  return text.replace(/\\{1,2}[rn]/g, "\n").replaceAll("\\/", "/").replace(/[\0\u200b]/g, "").replaceAll(
+  return text.replace(/\\{1,2}[rn]/g, "\n").replaceAll("\\/", "/").replaceAll("\u200b", "").replaceAll(
     "\u00a0",
     " ",
   );
@@ -97,10 +98,10 @@ function whyNotPem(given: string): string {
     return "has a damaged BEGIN line, which must have five plain hyphens on each side";
   }
   if (/[^\P{Cc}\s]|\ufffd/u.test(text.slice(0, 256))) {
-    return `is binary (DER or PKCS#12), not PEM. ${CONVERT}`;
+    return `is binary (DER or PKCS#12), or its encoding is UTF-16. Give PEM in UTF-8. ${CONVERT_TO_PEM}`;
   }
   if (/^M[A-Za-z0-9+/=\s]{60}/.test(text)) {
-    return `is base64 of DER or PKCS#12, without PEM's BEGIN and END lines. Decode it first. ${CONVERT}`;
+    return `is base64 of DER or PKCS#12, without PEM's BEGIN and END lines. Decode it first. ${CONVERT_TO_PEM}`;
   }
   return /\.(pem|crt|cer|key|p12|pfx)$/i.test(text.slice(-4))
     ? "looks like the name of a file: give the file's content"

@@ -6,13 +6,13 @@ import { ApiError, invalidRequest } from "../../lib/errors.ts";
 import { readWithPayloads } from "../../lib/json/opaque_payload.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { type JsonText, malformed } from "../../lib/json/json.ts";
-import { decodeText } from "../../lib/json/encoding.ts";
 import { type ItemList, readItems } from "../../lib/json/items.ts";
 import type { Run } from "../../lib/json/large.ts";
 import type { PayloadPlace } from "../../lib/json/reader/payloads.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import type { BodyRoom } from "../../lib/runtime/fair/body_memory.ts";
 import { MAX_BODY_BYTES } from "../../lib/limits.ts";
+import { decodeUtf8 } from "../../lib/text/utf8.ts";
 import type { PlainRequest } from "../../lib/listen/plain_messages.ts";
 
 /** A form that anybody may send: an API key or a link's token, and the page to go on to. */
@@ -40,7 +40,7 @@ export interface Reading {
   /** How long the client may take to send the body. */
   deadlineMs: number;
   budget: Budget;
-  /** For each pass that finds the faults of a large body, so that they are named and use up no one else's time. */
+  /** For each further pass over a body with a refused item or an opaque payload, which must not use up the first one's time. */
   newBudget?(): Budget;
   /** Bytes that are taken. */
   most?: number;
@@ -119,16 +119,14 @@ const SINGLE_BYTE = /^(us-ascii|ascii|iso-8859-15?|latin-?1|windows-1252|cp1252)
 
 /** Decodes a JSON body. A declared charset must agree with what the bytes are. */
 function textOf(bytes: Uint8Array, { headers }: PlainRequest): string {
-  const decoded = decodeText(bytes);
+  const decoded = decodeUtf8(bytes);
   const charset = /;\s*charset="?([^";\s]{0,40})/.exec(headers.get("content-type")?.toLowerCase() ?? "")?.[1];
   if (charset === undefined || /^utf-?8$/.test(charset)) {
     if ("problem" in decoded) throw malformed(decoded.problem);
     return decoded.text;
   }
-  if ("text" in decoded) {
-    const { text, encoding } = decoded;
-    if (encoding === "utf-16" && /^utf-?16([lb]e)?$/.test(charset)) return text;
-    if (text.length === bytes.length && SINGLE_BYTE.test(charset)) return text;
+  if ("text" in decoded && decoded.text.length === bytes.length && SINGLE_BYTE.test(charset)) {
+    return decoded.text;
   }
   throw new ApiError(
     "unsupported_media_type",

@@ -24,11 +24,11 @@ Deno.test("verify: a captured request is valid, or says why not and what nearly 
   const signed = sign(SECRET, { id: "evt_1", body: BODY, at: AT });
   const lines = Object.entries(signed).map(([name, value]) => `${name.toUpperCase()}: ${value}`).join("\r\n");
   const headers = await file("headers.txt", `POST /in HTTP/1.1\r\nhost: x\r\n${lines}\r\n\r\n`);
-  const object = await file("headers.json", `\uFEFF${JSON.stringify(signed)}`, "utf16le");
+  const object = await file("headers.json", `\uFEFF${JSON.stringify(signed)}`);
   const body = await file("body.json", BODY),
     saved = await file("saved.json", BODY + "\n"),
     other = await file("other.json", "{}");
-  const secret = await file("secret.txt", `\uFEFF${SECRET}\r\n`, "utf16le");
+  const secret = await file("secret.txt", `\uFEFF${SECRET}\r\n`);
   const redirected = await file("redirected.json", `\uFEFF${BODY}\r\n`, "utf16le");
   const at = ["--at", AT.toISOString()];
   const verify = (code: number, ...args: string[]) => json({}, ["verify", ...args], code);

@@ -5,7 +5,7 @@
 import { type FieldError, invalidRequest } from "../../../lib/errors.ts";
 import { parseJson } from "../../../lib/json/json.ts";
 import { isMapping } from "../../../lib/json/exact_numbers.ts";
-import { withoutBom } from "../../../lib/json/encoding.ts";
+import { withoutBom } from "../../../lib/text/utf8.ts";
 import { parseLargeJson, type Run } from "../../../lib/json/large.ts";
 import { PIECE_MS, SIDE_WORK_MS } from "../../../lib/limits.ts";
 import type { SideJob } from "../../../lib/runtime/workers/side_work.ts";
@@ -110,7 +110,7 @@ const IN_PARTS = "Import the document in several parts. Nothing was imported.";
 const refusal = (path: string, message: string) => invalidRequest([{ path, message }], FIX);
 
 function parseDocument(sent: string, path: string): unknown {
-  const text = sent.replace(/^\ufeff/, "");
+  const text = withoutBom(sent);
   if (text.trimStart().startsWith("```")) throw refusal(path, "begins with a Markdown code fence (```)");
   let documents: unknown[];
   try {

@@ -1,8 +1,7 @@
 /** How one feature of an endpoint appears in `pylota-webhooks endpoints create`, `update` and `show`. */
 import { onOneLine } from "../../../clients/cli/text.js";
-import { jsonProblem } from "../../../lib/json/diagnose.ts";
-import { withoutBom } from "../../../lib/json/encoding.ts";
-import { withDigits } from "../../../lib/json/json.ts";
+import { withoutBom } from "../../../lib/text/utf8.ts";
+import { jsonProblem, withDigits } from "../../../lib/json/json.ts";
 import type { Json } from "../../api.ts";
 import { CommandLineError, type Line, type Option } from "../../command.ts";
 
@@ -29,7 +28,7 @@ export function jsonOption(line: Line, name: string, example: string): unknown {
   if (line.text(name) === undefined) return undefined;
   const text = withoutBom(line.need(name)), problem = jsonProblem(text);
   if (problem === null) return withDigits(text);
-  throw new CommandLineError(`--${name} must be JSON, in single quotes: '${example}'. It ${problem.message}`);
+  throw new CommandLineError(`--${name} must be JSON, in single quotes: '${example}'. It ${problem}`);
 }
 
 /** True for `--on`, false for `--off`, undefined for neither. */

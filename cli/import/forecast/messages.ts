@@ -46,7 +46,7 @@ async function payloadDifferences({ row, payload }: SampledMessage, schema: unkn
     const request = await readWithPayloads(
       `{"payload":${payload}}`,
       UNBOUNDED.run,
-      undefined,
+      () => UNBOUNDED.run,
       MESSAGE_PAYLOAD,
     );
     isText = (await contentOf(request, null, UNBOUNDED)).raw_type !== undefined;

@@ -1,8 +1,8 @@
 /** Validates a JSON text piece by piece (L1), and picks a few fields from it without parsing the rest. */
 import { pieceMs, type Run } from "../large.ts";
 import { grammarValidator } from "../opaque_payload.ts";
+import { JsonFault } from "./fault.ts";
 import { keyAt } from "./open_keys.ts";
-import { JsonFault } from "./tokens.ts";
 import { IN_ARRAY, type MemberListener, Validator } from "./validator.ts";
 
 /** By path. A string is decoded, and a number keeps its digits. Other values are left out. */

@@ -5,7 +5,8 @@
  * escape in a key or two equal hashes gets a set of its decoded keys, which is exact whatever the input.
  */
 import { BACKSLASH, QUOTE } from "../scan.ts";
-import { afterString, JsonFault, SPACE } from "./tokens.ts";
+import { JsonFault } from "./fault.ts";
+import { afterString, SPACE } from "./tokens.ts";
 
 const MAX_HASHED_KEYS = 128;
 /** Keeps a hash a small integer, which the engine stores without an allocation. */
@@ -64,7 +65,7 @@ export class OpenKeys {
       this.#positions.slice(this.#firsts[this.#level], this.#count).map((at) => entryAt(at)),
     );
     if (set.size === set.add(entryAt(from, end)).size) {
-      throw new JsonFault("has an object with the same key twice");
+      throw new JsonFault("has an object with the same key twice", from);
     }
     return end;
   }

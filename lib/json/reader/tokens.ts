@@ -1,11 +1,6 @@
 /** Validates single tokens of a JSON text (RFC 8259). Each function returns the position after its token. */
 import { BACKSLASH, QUOTE } from "../scan.ts";
-
-/** A text breaks a rule. The message follows the text's name, and never quotes it (P1). */
-export class JsonFault extends Error {}
-
-export const syntaxFault = (): JsonFault => new JsonFault("is not valid JSON");
-export const surrogateFault = (): JsonFault => new JsonFault("holds a lone surrogate, which is not Unicode");
+import { surrogateFault, syntaxFault } from "./fault.ts";
 
 export const SPACE = 0x20;
 const PLUS = 0x2b, MINUS = 0x2d, POINT = 0x2e, ZERO = 0x30, NINE = 0x39;
@@ -33,7 +28,11 @@ function afterRestOfString(text: string, at: number): number {
   while (text.charCodeAt(at) !== QUOTE) {
     STRING_PARTS.lastIndex = at;
     if (!STRING_PARTS.test(text)) {
-      throw ESCAPED_SURROGATE.test(text.slice(at, at + 6)) ? surrogateFault() : syntaxFault();
+      if (ESCAPED_SURROGATE.test(text.slice(at, at + 6))) throw surrogateFault(at);
+      throw syntaxFault(
+        at,
+        text[at] === "\\" ? "an escape, such as \\\\ for a backslash" : "a closing quote",
+      );
     }
     at = STRING_PARTS.lastIndex;
   }
@@ -44,11 +43,11 @@ function afterRestOfString(text: string, at: number): number {
 export function afterLiteral(text: string, at: number, code: number): number {
   if (code > NINE) {
     const word = code === T ? "true" : code === F ? "false" : code === N ? "null" : null;
-    if (word === null || !text.startsWith(word, at)) throw syntaxFault();
+    if (word === null || !text.startsWith(word, at)) throw syntaxFault(at, "a value");
     return at + word.length;
   }
   if (code === MINUS) code = text.charCodeAt(++at);
-  at = code === ZERO ? at + 1 : afterDigits(text, at);
+  at = code === ZERO ? at + 1 : afterDigits(text, at, "a value");
   code = text.charCodeAt(at);
   if (code === POINT) code = text.charCodeAt(at = afterDigits(text, at + 1));
   if ((code | LOWER_CASE) !== E) return at;
@@ -56,12 +55,12 @@ export function afterLiteral(text: string, at: number, code: number): number {
   return afterDigits(text, code === PLUS || code === MINUS ? at + 1 : at);
 }
 
-function afterDigits(text: string, from: number): number {
+function afterDigits(text: string, from: number, expected: string = "a digit"): number {
   let at = from;
   for (; at < text.length; at++) {
     const code = text.charCodeAt(at);
     if (code < ZERO || code > NINE) break;
   }
-  if (at === from) throw syntaxFault();
+  if (at === from) throw syntaxFault(at, expected);
   return at;
 }

@@ -3,8 +3,9 @@
  * keys. It stops at a comma every few thousand characters, so that the event loop can run in between (L1).
  */
 import { CLOSE_ARRAY, CLOSE_OBJECT, COMMA, OPEN_ARRAY, OPEN_OBJECT, QUOTE, skipSpace } from "../scan.ts";
+import { JsonFault, surrogateFault, syntaxFault } from "./fault.ts";
 import { OpenKeys } from "./open_keys.ts";
-import { afterLiteral, afterString, JsonFault, SPACE, surrogateFault, syntaxFault } from "./tokens.ts";
+import { afterLiteral, afterString, SPACE } from "./tokens.ts";
 
 /** Nesting of a request's JSON: deep enough for people, shallow enough for recursive readers. */
 export const MAX_JSON_DEPTH = 64;
@@ -53,11 +54,12 @@ export class Validator {
    * @throws JsonFault
    */
   advance(): Cut | null {
-    if (this.#at === 0 && !this.text.isWellFormed()) throw surrogateFault();
+    if (this.#at === 0 && !this.text.isWellFormed()) throw surrogateFault(this.text.search(/\p{Surrogate}/u));
     const at = this.#validateUpTo(this.#at + PIECE_CHARS);
     this.#at = at + 1;
     if (this.#level > 0) return { at, path: this.#path.slice(0, this.#level) };
-    if (at < this.text.length && skipSpace(this.text, at) < this.text.length) throw syntaxFault();
+    const end = at < this.text.length ? skipSpace(this.text, at) : at;
+    if (end < this.text.length) throw syntaxFault(end, "nothing after the first value");
     return null;
   }
 
@@ -70,10 +72,10 @@ export class Validator {
       let code = text.charCodeAt(at);
       if (code <= SPACE) code = text.charCodeAt(at = skipSpace(text, at));
       if (inObject) {
-        if (code !== QUOTE) throw syntaxFault();
+        if (code !== QUOTE) throw syntaxFault(at, "a key in double quotes");
         at = keys.add(text, path[level - 1] = at);
         if (text.charCodeAt(at) !== COLON && text.charCodeAt(at = skipSpace(text, at)) !== COLON) {
-          throw syntaxFault();
+          throw syntaxFault(at, "a colon");
         }
         code = text.charCodeAt(++at);
         if (code <= SPACE) code = text.charCodeAt(at = skipSpace(text, at));
@@ -83,7 +85,7 @@ export class Validator {
       else if (code !== OPEN_OBJECT && code !== OPEN_ARRAY) at = afterLiteral(text, at, code);
       else {
         if (level + this.depth >= MAX_JSON_DEPTH) {
-          throw new JsonFault(`is nested deeper than ${MAX_JSON_DEPTH} levels`);
+          throw new JsonFault(`is nested deeper than ${MAX_JSON_DEPTH} levels`, at);
         }
         at = skipSpace(text, at + 1);
         if (text.charCodeAt(at) !== (code === OPEN_OBJECT ? CLOSE_OBJECT : CLOSE_ARRAY)) {
@@ -102,7 +104,9 @@ export class Validator {
         code = text.charCodeAt(at);
         if (code <= SPACE) code = text.charCodeAt(at = skipSpace(text, at));
         if (code === COMMA) break;
-        if (code !== (inObject ? CLOSE_OBJECT : CLOSE_ARRAY)) throw syntaxFault();
+        if (code !== (inObject ? CLOSE_OBJECT : CLOSE_ARRAY)) {
+          throw syntaxFault(at, inObject ? "a comma or }" : "a comma or ]");
+        }
         if (inObject) keys.close();
         inObject = --level > 0 && path[level - 1] !== IN_ARRAY;
       }

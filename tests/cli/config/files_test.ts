@@ -1,6 +1,5 @@
 /** The guide's file as editors and shells save it, and the YAML that an export writes. */
 import assert from "node:assert/strict";
-import { Buffer } from "node:buffer";
 import * as fc from "fast-check";
 import { parseYaml } from "../../../actors/event_types/openapi/parse_yaml.ts";
 import { writeYaml } from "../../../cli/files/write_yaml.ts";
@@ -17,7 +16,7 @@ Deno.test(
     o.env = { ...ENV, PYLOTA_CRM_HEADERS_AUTHORIZATION: "Bearer token" };
     await o.expect(0, "config apply", FILE);
     const windows = `\ufeff${FILE.replaceAll("\n", "\r\n")}`;
-    for (const file of [windows, Buffer.from(windows, "utf16le"), FILE.trimEnd()]) {
+    for (const file of [windows, FILE.trimEnd()]) {
       await o.expect(0, "config diff", file);
     }
     for (const line of blockOf("sh").trim().split("\n")) {

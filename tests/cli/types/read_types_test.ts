@@ -23,7 +23,7 @@ Deno.test("types file: JSON and YAML give the same types, however Windows saved 
     const [name, text] of [["t.json", JSON_TEXT], ["t.yml", YAML_TEXT], ["t", JSON_TEXT], ["t", YAML_TEXT]]
   ) {
     const windows = `\uFEFF${text!.replaceAll("\n", "\r\n")}`;
-    for (const saved of [text!, windows, Buffer.from(windows, "utf16le")]) {
+    for (const saved of [text!, windows]) {
       assert.deepEqual([...(await read({ [name!]: saved })).types], [["order.sent", SENT]]);
     }
   }
@@ -88,9 +88,10 @@ Deno.test("types file: a fault is refused with its cause and its place", async (
   const nested = (levels: number, value: string) => "[".repeat(levels) + value + "]".repeat(levels);
   const doubling = Array.from({ length: 30 }, (_, i) => `k${i + 1}: &k${i + 1} [*k${i}, *k${i}]\n`).join("");
   const faults: [string, string | Uint8Array, RegExp][] = [
-    ["t.json", Buffer.from(JSON_TEXT, "latin1"), /not valid UTF-8: line 3, column 22: .*Windows-1252/],
-    ["t.json", '{"a.dup": {},\n"a.dup": {}}', /twice: line 2, column 1: "a\.dup"/],
-    ["t.json", '{"a": {"example": [{"id": 1, "id": 2}]}}', /twice: line 1, column 30: "id"/],
+    ["t.json", Buffer.from(JSON_TEXT, "latin1"), /not UTF-8 text at line 3, column 22: .*Windows-1252/],
+    ["t.yaml", Buffer.from("a: {}", "utf16le"), /encoding may be UTF-16/],
+    ["t.json", '{"a.dup": {},\n"a.dup": {}}', /twice: line 2, column 1/],
+    ["t.json", '{"a": {"example": [{"id": 1, "id": 2}]}}', /twice: line 1, column 30/],
     ["t.json", '{"a": {},\n}', /line 2, column 1: .*trailing comma/],
     ["t.json", '// types\n{"a": {}}', /line 1, column 1: .*comment/],
     ["t.json", "{“a”: {}}", /line 1, column 2: .*quot/],

@@ -1,5 +1,6 @@
 /** A type's schema may be in files of its own, which refer to each other by path or by `$id`. */
 import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
 import { faultsOf } from "../../../cli/types/definition.ts";
 import { withOperator } from "../config/support.ts";
 import { type Files, read, refusalOf } from "./support.ts";
@@ -72,6 +73,11 @@ Deno.test("types: the nearest $id counts, and a reference that is missing or amb
   assert.match(await refusalOf(to(`${BASE}n`)), /a: schema has the \$ref .* is the \$id of both/);
   assert.match(await refusalOf(to("v3/a.json")), /a file that does not exist/);
   assert.match(await refusalOf(to(`${BASE}other`)), /is a URL, and none is fetched/);
+  const wide = Buffer.from(JSON.stringify(versions["v2/n.json"]), "utf16le");
+  assert.match(
+    await refusalOf({ ...to("v2/a.json"), "v2/n.json": wide }),
+    /n\.json, whose encoding is not UTF-8/,
+  );
   const outside = { "in/main.json": { a: { schema: { $ref: "../private.json" } } }, "private.json": {} };
   assert.match(await refusalOf(outside), /outside the document's folder/);
 });

@@ -2,7 +2,6 @@
  * Every place where a stranger's text comes in, and how it gets there. Fields of the API and forms of the console are read off their tables.
  * So a new field or form is a new door, and `corpus_test.ts` fails until the corpus has a text for it.
  */
-import { Buffer } from "node:buffer";
 import { CONFIGURATIONS } from "../../../lib/destinations/schemas.ts";
 import { consoleRows, openRows } from "../../../routes/console/rows.ts";
 import type { Route } from "../../../routes/server/table.ts";
@@ -18,7 +17,6 @@ import {
 import { goodRequest } from "../../routes/api/things.ts";
 import { svixRequest } from "../../routes/svix/support/requests.ts";
 import { collectionDoors, svixNamesOf } from "./svix_doors.ts";
-import { MAX_TEXT } from "./recipe.ts";
 import { type TextField, textFieldsOf, withValue } from "./texts.ts";
 import type { World } from "./world.ts";
 
@@ -32,11 +30,6 @@ export interface Door {
 const PARTICULAR: Record<string, Door["send"]> = {
   /** The text is a request's body. */
   body: (text, world) => ask(world, "POST", ownPath(world, "/owners/o/events"), text),
-  /** The same as UTF-16 with a byte order mark. */
-  "UTF-16 body"(text, world) {
-    const bytes = new Uint8Array(Buffer.from(`\ufeff${text.slice(0, MAX_TEXT / 2)}`, "utf16le"));
-    return ask(world, "POST", ownPath(world, "/owners/o/events"), bytes);
-  },
   /** The text is the JSON of one event, which a batch holds a thousand times. Its type may be `hostile.batch`. */
   async batch(text, world) {
     const schema = { items: { type: "string" } }, events = Array(1_000).fill(text.slice(0, 1_000));

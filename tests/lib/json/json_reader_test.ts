@@ -1,8 +1,6 @@
-/** The one-pass reader against `JSON.parse` and the diagnosis, with and without unparsed payloads. */
+/** The one-pass reader against `JSON.parse`, with and without unparsed payloads. */
 import assert from "node:assert/strict";
-import { ApiError } from "../../../lib/errors.ts";
-import { elementsOf, membersOf, readValue } from "../../../lib/json/json.ts";
-import { jsonProblem } from "../../../lib/json/diagnose.ts";
+import { elementsOf, jsonProblem, membersOf, readJson } from "../../../lib/json/json.ts";
 import { parseLargeJson, parsePayload, readLargeJson, type Run } from "../../../lib/json/large.ts";
 import { BATCH_DATA, EVENT_DATA, UnparsedJson } from "../../../lib/json/reader/payloads.ts";
 import { fc } from "../../support/runs.ts";
@@ -10,11 +8,21 @@ import { sized } from "../../support/sizes.ts";
 
 const run: Run = async (_worstMs, work) => work();
 
-function assertJudged(text: string): void {
-  if (text.isWellFormed() && jsonProblem(text) === null) {
-    assert.deepEqual(readValue(text, 0), JSON.parse(text));
-  } else assert.throws(() => readValue(text, 0), ApiError, text);
+/** Whether `JSON.parse` takes it, and it has no lone surrogate. No text here is deep, or has a key twice. */
+function isValid(text: string): boolean {
+  let isUnicode = text.isWellFormed();
+  try {
+    JSON.parse(text, (key, value) => {
+      isUnicode &&= key.isWellFormed() && (typeof value !== "string" || value.isWellFormed());
+      return value;
+    });
+    return isUnicode;
+  } catch {
+    return false;
+  }
 }
+
+const assertJudged = (text: string): void => assert.equal(jsonProblem(text) === null, isValid(text), text);
 
 function* sequences(parts: readonly string[], most: number): Generator<string> {
   yield "";
@@ -32,7 +40,7 @@ const spread = fc.tuple(fc.jsonValue({ depthSize: "large", maxDepth: 6 }), fc.it
     )
   );
 
-Deno.test("the validator agrees with the diagnosis on every short number, string and structure", () => {
+Deno.test("the validator agrees with JSON.parse on every short number, string and structure", () => {
   for (const number of sequences([..."-+01.eE"], 4)) assertJudged(`[${number}]`);
   for (const text of sequences([..."[]{},\f ", '"a":', "null", "tru"], 3)) {
     [text, `{"a":[${text}}`].forEach(assertJudged);
@@ -46,9 +54,9 @@ Deno.test("a duplicate key is found among many keys, escaped keys and keys with 
     const between = Array.from({ length: count }, (_, i) => `"${i}":{"Aa":1},`).join("");
     const ending = (key: string): string => `{"Aa":{"BB":1},${between}"${key}":1}`;
     for (const key of ["BB", "B\\u0042", "c"]) {
-      assert.deepEqual(readValue(ending(key), 0), JSON.parse(ending(key)));
+      assert.deepEqual(readJson(ending(key)).value, JSON.parse(ending(key)));
     }
-    for (const key of ["Aa", "A\\u0061"]) assert.throws(() => readValue(ending(key), 0), /same key twice/);
+    for (const key of ["Aa", "A\\u0061"]) assert.throws(() => readJson(ending(key)), /same key twice/);
   }
 });
 
@@ -70,7 +78,7 @@ Deno.test("O3: the payloads of a batch keep their text, and parse to their value
     fc.property(fc.array(spread, { maxLength: 3 }), async (some) => {
       const texts = [...some, JSON.stringify('"]}'.repeat(200)), "1".repeat(300), "[1]"];
       const events = texts.map((text, i) => `{"other":${text}, "data" : ${text} ,"n":${i}}`);
-      const batch = await readLargeJson(`{"events":[${events}],"z":1}`, run, undefined, BATCH_DATA);
+      const batch = await readLargeJson(`{"events":[${events}],"z":1}`, run, BATCH_DATA);
       const elements = elementsOf(membersOf(batch)!.get("events")!)!;
       assert.deepEqual(elements.map(({ text }) => text), events);
       for (const [i, text] of texts.entries()) {
@@ -92,7 +100,6 @@ Deno.test("L1: a payload is read once, in pieces, and parsed in pieces only on d
   const event = await readLargeJson(
     `{"data":{"a":[[${"1,".repeat(20_000)}1]]}}`,
     counted,
-    undefined,
     EVENT_DATA,
   );
   assert.deepEqual([event.value, event.parsedChars, pieces], [{ data: {} }, 9, 10]);

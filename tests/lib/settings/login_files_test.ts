@@ -1,6 +1,5 @@
 /** A refused login reads `NAME_FILE` again. `tests/lib/store/outages/` has PostgreSQL and KV, and `tests/lib/oidc/` the client secret. */
 import assert from "node:assert/strict";
-import { Buffer } from "node:buffer";
 import { once } from "node:events";
 import net from "node:net";
 import { inspect } from "node:util";
@@ -22,7 +21,6 @@ Deno.test("login files: a new login is read however the file was saved", () => {
       `${NEW}\n`,
       `\uFEFF${NEW}\r\n\r\n`,
       ` "${NEW}"`,
-      Buffer.from(`\uFEFF${NEW}\r\n`, "utf16le"),
     ]
   ) {
     using file = secretFile(OLD);

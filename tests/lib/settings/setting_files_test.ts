@@ -57,7 +57,6 @@ Deno.test("NAME_FILE: every secret and URL means the same from a file", async ()
 
 Deno.test("NAME_FILE: a file is read as editors and shells save it", async () => {
   await using place = await makePlace();
-  const utf16 = (): Buffer => Buffer.from(`\uFEFF${KEY}\r\n`, "utf16le");
   const generated = JSON.stringify(
     { PM_MASTER_KEY: KEY, PM_KEY_PEPPER: keyOf(1), PM_HASH_KEY: keyOf(2) },
     null,
@@ -67,9 +66,7 @@ Deno.test("NAME_FILE: a file is read as editors and shells save it", async () =>
     const content of [
       KEY,
       `\uFEFF${KEY}\r\n`,
-      `\n"${KEY}" \r\n\r\n\x1A`,
-      utf16(),
-      utf16().swap16(),
+      `\n"${KEY}" \r\n\r\n`,
       generated,
     ]
   ) {
@@ -88,7 +85,9 @@ Deno.test("NAME_FILE: a fault is named, without the secret and without advice to
     [fileWith(place, "\uFEFF\r\n"), /which is empty/],
     [fileWith(place, `${KEY}\n${KEY}`), /which has 2 lines/],
     [fileWith(place, `PM_MASTER_KEY=${KEY}`), /NAME=value.*--env-file/],
-    [fileWith(place, Buffer.from(KEY, "base64")), /is not text/],
+    [fileWith(place, Buffer.from(KEY, "base64")), /is not UTF-8 text/],
+    [fileWith(place, Buffer.from(KEY, "utf16le")), /encoding may be UTF-16.* Save it as UTF-8/],
+    [fileWith(place, `${KEY}\x1A`), /has a control character/],
     [fileWith(place, "a".repeat(70_000)), /has more than 65536 bytes/],
     [KEY, /The value itself belongs in PM_MASTER_KEY/],
   ];

@@ -1,9 +1,8 @@
 /** An endpoint's `tls` on the command line. The service reads the PEM, and says what is wrong with it. */
-import { Buffer } from "node:buffer";
+import { CONVERT_TO_PEM } from "../../../../lib/x509/pem.ts";
 import type { Json } from "../../../api.ts";
 import { CommandLineError, type Line } from "../../../command.ts";
-import { decodeText } from "../../../files/decode_text.ts";
-import { readBytes, STDIN } from "../../../files/read_file.ts";
+import { readText, STDIN } from "../../../files/read_file.ts";
 import type { OptionGroup, ShownLine } from "../option_group.ts";
 import { checkSecretFile, readSecret } from "../secret_option.ts";
 
@@ -67,7 +66,5 @@ async function readPemFile(line: Line, name: string): Promise<string | null | un
     throw new CommandLineError(`--${name} takes the name of a file, not its content`);
   }
   if (name === "client-key") await checkSecretFile(name, path);
-  const bytes = await readBytes(path), decoded = decodeText(bytes);
-  // PEM is ASCII, so the encoding of the text around it does not matter.
-  return "text" in decoded ? decoded.text : Buffer.from(bytes).toString("latin1");
+  return await readText(path, { fix: `Save it as PEM in UTF-8. ${CONVERT_TO_PEM}` });
 }

@@ -54,11 +54,11 @@ on(
   (_, event) => event.key === "Enter" && event.preventDefault(),
 );
 
-/** UTF-8, or UTF-16 with a byte order mark. Other bytes throw, except for PEM, whose problems the server names. */
-async function textOfFile(file, format) {
-  const bytes = new Uint8Array(await file.arrayBuffer());
-  const encoding = { 0xfffe: "utf-16le", 0xfeff: "utf-16be" }[bytes[0] << 8 | bytes[1]] ?? "utf-8";
-  return new TextDecoder(encoding, { fatal: format !== "pem" }).decode(bytes);
+/** It throws unless the file is UTF-8. UTF-16 without a byte order mark shows in its NUL characters. */
+async function textOfFile(file) {
+  const text = new TextDecoder("utf-8", { fatal: true }).decode(await file.arrayBuffer());
+  if (text.includes("\0")) throw new TypeError("The file has NUL characters.");
+  return text;
 }
 
 /** A data URL. It throws if the browser cannot draw the image. */
@@ -69,14 +69,14 @@ async function imageOfFile(file) {
   return reader.result;
 }
 
-// `data-file-for="id"`: a chosen file becomes the text of that field. It is an image unless it has `data-as-text`.
+// `data-file-for="id"`: a chosen file becomes the text of that field. It is an image unless `data-as-text` names its format.
 on("change", "[data-file-for]", async (input) => {
   const [file] = input.files, field = document.getElementById(input.dataset.fileFor);
   if (!file) return;
   const [read, problem] = "asText" in input.dataset
-    ? [textOfFile, "it is not UTF-8 text. Save it as UTF-8"]
+    ? [textOfFile, `it is binary, or its encoding is not UTF-8. Save it as ${input.dataset.asText} in UTF-8`]
     : [imageOfFile, "it cannot be shown as an image. Export it again as PNG, WebP, or SVG in UTF-8"];
-  const text = file.size === 0 ? "" : await read(file, input.dataset.asText).catch(() => null);
+  const text = file.size === 0 ? "" : await read(file).catch(() => null);
   input.parentElement.querySelector("[data-file-error]")?.remove();
   if (text?.trim()) {
     field.value = text;

@@ -88,7 +88,7 @@ export async function jsonField(
         accept=".json,application/json"
         aria-label={`Load the ${id} from a file`}
         data-file-for={id}
-        data-as-text
+        data-as-text="JSON"
         class="with-script"
       />
     </Field>

@@ -1,6 +1,5 @@
 /** The daily jobs of the command, with platform, partner and tenant keys. */
 import assert from "node:assert/strict";
-import { Buffer } from "node:buffer";
 import { checkBacklog } from "../../../../actors/doctor/backlog.ts";
 import { failed, ok } from "../../../../actors/doctor/finding.ts";
 import { condensed } from "../../../../cli/doctor/command.ts";
@@ -13,14 +12,14 @@ import { terminalFor, terminalIn } from "./support.ts";
 const idsOf = ({ data }: Json): string[] => data.map(({ id }: Json) => id);
 
 Deno.test(
-  "send: data keeps its digits from an argument and from a UTF-16 file, and an id is sent once",
+  "send: data keeps its digits from an argument and from a Windows file, and an id is sent once",
   withApi(async (api) => {
     const { platform, p, loneKey } = await accounts(api),
       data = '{"id":12345678901234567890,"sum":42.50,"to":"Zoë"}';
     await using cli = terminalFor(api.fetch, platform);
     await using stack = new AsyncDisposableStack();
     const file = stack.adopt(await Deno.makeTempFile(), Deno.remove);
-    await Deno.writeFile(file, Buffer.from(`\uFEFF${data}\r\n`, "utf16le"));
+    await Deno.writeTextFile(file, `\uFEFF${data}\r\n`);
     for (
       const [key, tenant, given] of [[platform, "acme", data], [p.key, "acme", `@${file}`], [
         p.tenantKey,

@@ -10,7 +10,7 @@ import { inBrowser } from "../../../routes/console/browser/support.ts";
 import { inDays, issue } from "./certificates.ts";
 
 inBrowser(
-  "tls in Chromium: a DER file is refused, a UTF-16 file is saved, and the page warns",
+  "tls in Chromium: a DER file is refused, a PEM file is saved, and the page warns",
   async (browser, served) => {
     const { cert, key } = issue("orders.example.com", {
       issuer: issue("Acme Issuing CA"),
@@ -23,20 +23,13 @@ inBrowser(
       null,
     );
     await withPage(browser, {}, async (page) => {
-      const save = async (buffer: Buffer): Promise<void> => {
-        const form = page.getByRole("form", { name: "Certificates settings" });
-        await form.getByLabel("Certificate", { exact: true }).clear();
-        await form.getByLabel("Certificate from a file").setInputFiles({
+      const form = page.getByRole("form", { name: "Certificates settings" });
+      const load = (buffer: Buffer): Promise<void> =>
+        form.getByLabel("Certificate from a file").setInputFiles({
           name: "client",
           mimeType: "text/plain",
           buffer,
         });
-        await eventually(
-          "the file is loaded",
-          () => page.evaluate("document.getElementById('client_certificate').value !== ''"),
-        );
-        await form.getByRole("button", { name: "Save" }).click();
-      };
       const call = makeApi(served.server.port, served.key);
       const link = await expecting(
         201,
@@ -46,10 +39,15 @@ inBrowser(
       await page.getByRole("button", { name: "Open" }).click();
       await page.waitForURL(/\/ten_/);
       await page.goto(`${served.origin}/console/endpoints/${row.id}/settings/certificates`);
-      await save(new X509Certificate(cert).raw);
-      await page.getByRole("link", { name: /is binary/ }).waitFor();
+      await load(new X509Certificate(cert).raw);
+      await form.getByRole("alert").getByText(/is binary.* Save it as PEM/).waitFor();
       assert.deepEqual(await faults(page, "tls refused", [["light", 390]]), []);
-      await save(Buffer.from(`\ufeff${key}${cert}`, "utf16le"));
+      await load(Buffer.from(`\ufeff${key}${cert}`));
+      await eventually(
+        "the file is loaded",
+        () => page.evaluate("document.getElementById('client_certificate').value !== ''"),
+      );
+      await form.getByRole("button", { name: "Save" }).click();
       await page.getByText(/expires in 12 days/).waitFor();
       assert.deepEqual(await faults(page, "tls saved", [["light", 1280], ["dark", 390]]), []);
     });

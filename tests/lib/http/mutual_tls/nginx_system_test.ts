@@ -1,6 +1,5 @@
 /** The service and its commands against a real nginx that demands client certificates, over TLS 1.2 and 1.3. */
 import assert from "node:assert/strict";
-import { Buffer } from "node:buffer";
 import { X509Certificate } from "node:crypto";
 import { expecting, makeApi, makeTenant, TYPE } from "../../../e2e/process/support/api.ts";
 import {
@@ -78,9 +77,9 @@ Deno.test("nginx takes deliveries with the client certificate, and each refusal 
   const file = `${place.folder}/client.pem`,
     update = ["endpoints", "update", ids[0]!, "--client-certificate", file];
   await Deno.writeFile(file, new X509Certificate(anna.cert).raw);
-  assert.match((await run("pylota-webhooks", env, update)).stderr, /is binary \(DER or PKCS#12\)/);
+  assert.match((await run("pylota-webhooks", env, update)).stderr, /is not UTF-8 text.* Convert DER with/s);
   const asNotepadSaves = `\ufeff${(anna.key + anna.cert + middle.cert).replaceAll("\n", "\r\n")}`;
-  await Deno.writeFile(file, Buffer.from(asNotepadSaves, "utf16le"));
+  await Deno.writeTextFile(file, asNotepadSaves);
   await run("pylota-webhooks", env, update);
   const shown = await run("pylota-webhooks", env, ["endpoints", "show", ids[0]!]);
   assert.match(shown.stdout, /client certificate +CN=anna\n +issuer +CN=middle\n/);

@@ -85,7 +85,11 @@ const ENCRYPTION: Case[] = [
   { url: `${APP}?sslrootcert=system`, gives: /not trusted/, since: 16 },
   { url: `${APP}?sslmode=verify-ca&sslrootcert=FILES/lookalike.crt`, gives: /not trusted/ },
   { url: `${APP}?sslmode=verify-ca&sslrootcert=FILES/request.crt`, gives: /holds no certificate/ },
-  { url: `${APP}?sslmode=verify-ca&sslrootcert=FILES/utf16.crt`, gives: "app tls", psql: null },
+  {
+    url: `${APP}?sslmode=verify-ca&sslrootcert=FILES/utf16.crt`,
+    gives: /encoding may be UTF-16/,
+    psql: null,
+  },
   { url: `${FULL}&host=db.example.com&hostaddr=127.0.0.1`, gives: /Give a host that it names/ },
   { url: `${FULL}&ssl_min_protocol_version=TLSv1.3`, gives: "app tls" },
   { url: `${CERTIFIED}&sslkey=FILES/client.key`, gives: "certified tls" },

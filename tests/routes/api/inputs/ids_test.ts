@@ -64,7 +64,7 @@ Deno.test(
 );
 
 Deno.test(
-  "bodies: a BOM, CRLF and UTF-16 give the event of a clean body, and other encodings are named",
+  "bodies: a BOM and CRLF give the event of a clean body, and other encodings are named",
   withApi(async (api) => {
     const { key, call } = await shop(api);
     const send = async (body: Buffer, type = "application/json") => {
@@ -74,9 +74,11 @@ Deno.test(
     };
     for (const data of ["Köln", "Köln".repeat(5_000)]) {
       const text = JSON.stringify(paid({ data }), null, 2).replaceAll("\n", "\r\n");
-      for (const body of [Buffer.from(`\ufeff${text}`), Buffer.from(`\ufeff${text}`, "utf16le")]) {
-        const read = await call("GET", `/v1/events/${(await send(body)).event.id}`);
-        assert.ok(read.text.endsWith(`"data":"${data}"}`) && !read.text.includes("\ufeff"));
+      const read = await call("GET", `/v1/events/${(await send(Buffer.from(`\ufeff${text}`))).event.id}`);
+      assert.ok(read.text.endsWith(`"data":"${data}"}`) && !read.text.includes("\ufeff"));
+      for (const wide of [`\ufeff${text}`, JSON.stringify(paid())]) {
+        const { message, fix } = (await send(Buffer.from(wide, "utf16le"))).error;
+        assert.match(`${message} ${fix}`, /encoding may be UTF-16.* Send .* UTF-8/);
       }
       assert.match(
         (await send(Buffer.from(text, "latin1"))).error.message,

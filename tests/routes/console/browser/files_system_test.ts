@@ -26,9 +26,8 @@ inBrowser(
       await signIn(page, served.origin, served.key);
       await page.goto(`${served.origin}/console/platform/event-types/new`);
       for (const text of [EXAMPLE, ""]) await load("example", Buffer.from(text, "latin1"), null);
-      for (const bytes of [Buffer.from(`\ufeff${EXAMPLE}`), utf16(EXAMPLE), utf16(EXAMPLE).swap16()]) {
-        await load("example", bytes, EXAMPLE);
-      }
+      for (const bytes of [utf16(EXAMPLE), Buffer.from("{}", "utf16le")]) await load("example", bytes, null);
+      await load("example", Buffer.from(`\ufeff${EXAMPLE}`), EXAMPLE);
       await page.goto(`${served.origin}/console/platform/portal`);
       await load("logo", Buffer.from(LOGO, "latin1"), null);
       await load("logo", utf16(LOGO), `data:image/svg+xml;base64,${utf16(LOGO).toString("base64")}`);

@@ -54,7 +54,7 @@ function TlsFields({ f }: { f: EndpointForm }): Html {
           class="with-script"
           aria-label={`${input.label} from a file`}
           data-file-for={input.name}
-          data-as-text="pem"
+          data-as-text="PEM"
         />
       </Input>
     );
