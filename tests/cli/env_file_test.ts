@@ -20,24 +20,17 @@ async function read(...files: (string | Uint8Array)[]) {
   return variables;
 }
 
-const URL = "postgres://pylota:pa#ss=wö@db.example.com/pylota?sslmode=require";
+const URL = "postgres://pylota:pa$s=wö@db.example.com/pylota?sslmode=require";
 const CLEAN = `PM_PORT=8080\nPM_STORE=${URL}\n`;
 
 Deno.test("env file: every way to save or type it gives the same variables", async () => {
-  const utf16 = () => Buffer.from(`\uFEFF${CLEAN.replaceAll("\n", "\r\n")}`, "utf16le");
   const forms: [string, string | Uint8Array][] = [
     ["clean", CLEAN],
     ["no last line end", CLEAN.trimEnd()],
     ["Windows line ends", CLEAN.replaceAll("\n", "\r\n")],
     ["carriage returns alone", CLEAN.replaceAll("\n", "\r")],
-    ["a final Ctrl-Z", `${CLEAN}\x1A`],
-    ["a Ctrl-Z that ends the last line", `${CLEAN.trimEnd()}\x1A\r\n`],
     ["a byte order mark", `\uFEFF${CLEAN}`],
-    ["UTF-16, as PowerShell writes it", utf16()],
-    ["UTF-16 without a mark", utf16().subarray(2)],
-    ["UTF-16, big-endian", utf16().swap16()],
-    ["a comment in Windows-1252", Buffer.concat([Buffer.from("# für uns\n", "latin1"), Buffer.from(CLEAN)])],
-    ["export, spaces and tabs", `export PM_PORT = 8080 \t\n\tPM_STORE=\t${URL} \n`],
+    ["export, spaces and tabs", `export\tPM_PORT =\u00a08080 \t\n\tPM_STORE=\t${URL} \n`],
     ["both kinds of quotes", `PM_PORT='8080'\nPM_STORE="${URL}"\n`],
     ["comments", `# ours\n\nPM_PORT=8080 # it's "free"\nPM_STORE="${URL}"# there\n`],
     ["empty values", `PM_HOST=\nPM_LOG= # later\nPM_ENV=""\n${CLEAN}`],
@@ -50,37 +43,49 @@ Deno.test("env file: every way to save or type it gives the same variables", asy
 
 Deno.test("env file: an application's own values pass, and quotes keep what they hold", async () => {
   const file =
-    'PEM="one\nPM_PORT=1\n"\nURL=${HOST}/x\nPM_STORE=\'${a} # b\'\nPM_HOST="C:\\new\\"x"\nPM_LOG=a$b\n';
+    'PEM="one\nPM_PORT=1\n"\nURL=${HOST}/x\nPM_STORE=\'${a} # b\'\nAPP=p#ss\nPM_ENV="p#ss"\nPM_HOST=C:\\new\nPM_LOG=a$b\n';
   assert.deepEqual(await read(file), {
     PEM: "one\nPM_PORT=1\n",
     URL: "${HOST}/x",
     PM_STORE: "${a} # b",
-    PM_HOST: 'C:\\new"x',
+    APP: "p#ss",
+    PM_ENV: "p#ss",
+    PM_HOST: "C:\\new",
     PM_LOG: "a$b",
   });
 });
 
 Deno.test("env file: what would be misread is refused with its line, and without its value", async () => {
   const faults: [string | Uint8Array, RegExp][] = [
-    ["PM_STORE: hunter2", /line 2: .* as in YAML/],
-    ["set PM_STORE=hunter2", /line 2: it begins with "set"/],
-    ['SET "PM_STORE=hunter2"', /line 2: it begins with "set"/],
-    ['$env:PM_STORE = "hunter2"', /line 2: .* PowerShell/],
-    ['"PM_STORE=hunter2" ', /line 2: the whole line is in quotes/],
-    ["declare -x PM_STORE=hunter2", /line 2: it has text before the name/],
-    ["\x1APM_STORE=hunter2", /line 2: it has a Ctrl-Z/],
-    [Buffer.from("PM_STORE=hunter2\r\n", "utf16le"), /line 2: .* appends UTF-16/],
-    ["hunter2", /line 2: it is neither NAME=value/],
-    ['PM_STORE="hunter2', /line 2: PM_STORE lacks its closing "/],
-    ['PM_STORE="hunter2\nPM_HOST="::"', /line 2: PM_STORE has text behind its closing ", or lacks it/],
+    ...[
+      "hunter2",
+      "=hunter2",
+      "PM_STORE: hunter2",
+      "set PM_STORE=hunter2",
+      '$env:PM_STORE = "hunter2"',
+      '"PM_STORE=hunter2" ',
+    ].map((line): [string, RegExp] => [line, /line 2: it is neither NAME=value/]),
+    ['A="one\ntwo"\r\n\rhunter2', /line 5: it is neither NAME=value/],
+    ["APP=hunter2\x1A", /line 2: it has a control character/],
+    [
+      Buffer.from("PM_STORE=hunter2\r\n", "utf16le"),
+      /at line 2, .* encoding may be UTF-16.* Save it as UTF-8/,
+    ],
+    ['APP="hunter2\nPM_HOST=::', /line 2: APP lacks its closing "/],
+    ['APP="hunter2\nPM_HOST="::"', /line 2: APP lacks its closing ", or has text behind it/],
     ["PM_STORE='hunter2\nPM_HOST=::'", /line 2: PM_STORE lacks its closing '/],
+    ...["hunter2#x", "#hunter2", '"C:\\new\\hunter2"', "`hunter2`"].map((value): [string, RegExp] => [
+      `PM_STORE=${value}`,
+      /line 2: PM_STORE would be cut off or changed/,
+    ]),
+    ['PM_STORE="hunter2\\"x"', /line 2: PM_STORE .* backslash.* single quotes/],
     ["PM_STORE=“hunter2”", /line 2: PM_STORE is in quotes of the wrong kind/],
     ["pm_store=hunter2", /line 2: pm_store must be written PM_STORE/],
     ["PM_STORE=~/hunter2", /line 2: PM_STORE begins with ~/],
     ["PM_STORE=${hunter2}", /line 2: PM_STORE holds a \$ substitution/],
     ['PM_STORE="$hunter2"', /line 2: PM_STORE holds a \$ substitution/],
     ["PM_MASTER_KEY=$(cat hunter2)", /line 2: PM_MASTER_KEY holds a \$ substitution/],
-    [Buffer.from("PM_STORE=hunter2ö", "latin1"), /line 2: PM_STORE is not UTF-8/],
+    [Buffer.from("PM_STORE=hunter2ö", "latin1"), /not UTF-8 text at line 2/],
   ];
   for (const [line, words] of faults) {
     await assert.rejects(
@@ -93,8 +98,6 @@ Deno.test("env file: what would be misread is refused with its line, and without
       },
     );
   }
-  const mixed = Buffer.concat([Buffer.from("\uFEFF# first\n", "utf16le"), Buffer.from(CLEAN)]);
-  await assert.rejects(read(mixed), /line 2: .* appended to a UTF-16 file/);
   assert.throws(() => readEnvFiles(["/no/such.env"]), /Cannot read \/no\/such\.env: there is no such file/);
   assert.throws(() => readEnvFiles(["/"]), /it is a folder/);
 });
@@ -119,7 +122,7 @@ Deno.test("env file: one that Node's own option has misread is refused with the 
   inFolder(async (folder) => {
     const path = `${folder}/.env`;
     const misread: [Uint8Array, RegExp][] = [
-      [Buffer.from(CLEAN, "utf16le"), /does not read UTF-16/],
+      [Buffer.from(CLEAN, "utf16le"), /encoding may be UTF-16/],
       [Buffer.from(`# ours\n${CLEAN}`.replaceAll("\n", "\r")), /end in CR alone/],
     ];
     for (const [bytes, cause] of misread) {

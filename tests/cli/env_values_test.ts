@@ -42,7 +42,8 @@ Deno.test("env file: a used secret that would be misread is refused with its lin
   const faults: [RegExp, string[]][] = [
     [/holds a \$ sub/, ["${HUNTER2}", "${HUNTER2:-a}", "$(cat hunter2)", '"$HUNTER2"', "a$hunter2"]],
     [/holds a \$ sub/, ["Bearer $HUNTER2", "${{ secrets.HUNTER2 }}", "%HUNTER2%", "$env:hunter2"]],
-    [/quotes of the wrong kind/, ["“hunter2”", "`cat hunter2`"]],
+    [/quotes of the wrong kind/, ["“hunter2”"]],
+    [/would be cut off or changed/, ["hunter2#b", "#hunter2", "`cat hunter2`", '"hunter2\\n"']],
     [/lacks its closing/, ['"hunter2\nOTHER=x"']],
   ];
   for (const [cause, values] of faults) {
@@ -75,9 +76,10 @@ Deno.test("env file: every use of a variable is checked, and an unused variable 
 
 Deno.test("env file: a secret keeps its $ and #, and a doubtful one is refused", async () => {
   const cases: [written: string, value: string, warning?: RegExp][] = [
-    ...["pa$$word", "a#b", "#ab", "$2b$10$N9qo", "x$(9k", "k${7", "~/a"].map((
+    ...["pa$$word", "$2b$10$N9qo", "x$(9k", "k${7", "~/a"].map((
       one,
     ): [string, string] => [one, one]),
+    ['"a#b"', "a#b"],
     ["'${A} #b'", "${A} #b"],
     ["a # a comment", "a"],
     [`"${PEM}"`, PEM],
@@ -89,7 +91,7 @@ Deno.test("env file: a secret keeps its $ and #, and a doubtful one is refused",
     assert.match(err, warning, written);
   }
   const doubtful: [written: string, fault: RegExp][] = [
-    ["$ecret", /would keep its \$/],
+    ["$ecret", /holds a \$ substitution/],
     ["' a '", /PYLOTA_T has quotes or white space around it/],
     [`'"a"'`, /PYLOTA_T has quotes or white space around it/],
     ['"a\\$b"', /would keep its backslash/],

@@ -105,7 +105,7 @@ Deno.test(
         `config apply ${o.folder}/file --env-file ${o.folder}/env`,
       );
       assert.equal(ran.code, code, ran.err);
-      assert.match(ran.err, /PYLOTA_A/);
+      assert.match(ran.err, typeof content === "string" ? /PYLOTA_A/ : /not UTF-8/);
       await o.expect(0, "config diff", file);
     }
   }),
