@@ -14,7 +14,7 @@ export interface OptionGroup {
   unset?: Readonly<Record<string, string>>;
   /** The fields of the request body. What the command line does not give is undefined. */
   fields(line: Line): Record<string, unknown> | Promise<Record<string, unknown>>;
-  /** @param webhook as the API returns it. An older service omits newer fields. */
+  /** @param webhook as the API returns it. */
   show(webhook: Json): ShownLine[];
 }
 

@@ -164,6 +164,7 @@ export const BREAKS: readonly Break[] = [
         "Use `WebhookCreate`, check an optional field before you read it, and annotate a choice with `Literal`.",
     },
     types(/^exports \(ts\)/, /^(OptionalText|OptionalLists|WebhookCreateBody) is gone$/),
+    types(/^exports \(ts\)/, /^KeyCreate\.permissions may now be undefined$/),
     types(/^exports \(py\)/, /^(Async)?Pylota\.[\w.]+\(\w+\) no longer accepts str$/),
     {
       seenIn: "program",
@@ -171,6 +172,14 @@ export const BREAKS: readonly Break[] = [
       what: /Unused '@ts-expect-error' directive/,
       edit: { from: "  // @ts-expect-error: an endpoint needs a URL\n", to: "" },
     },
+  ),
+  ...after(
+    "0.15.0",
+    {
+      gain: "A program reads a source's status without a check.",
+      upgradeStep: "Add the status fields to sources that typed tests build.",
+    },
+    types(/^exports/, /^\w*Source\w*\.\w+ (is now required|no longer accepts undefined)$/),
   ),
   ...after(
     "0.15.0",
