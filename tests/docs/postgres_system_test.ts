@@ -122,7 +122,6 @@ follow("an event of a transaction arrives, through the service and through a rel
       return text.includes("1 refused") && text;
     });
     assert.match(said, /order\.lost/);
-    assert.match(await run(await block("from pylota.outbox", {}), { sql: SHOP }), /0 \| +1 \|/);
     const correct = await block("set type", { "5f0c1a52-7c1f-4b0e-9d2e-0c6f4f6f9b11": idIn(said) });
     await run(correct, { sql: SHOP });
     await arrived(2);

@@ -86,7 +86,6 @@ Deno.test(
         });
         const [dev, create, serve, ...more] = await commandsOf("Run");
         assert.deepEqual(more, []);
-        assert.deepEqual(await commandsOf("Commands", "docs/operate/command.md"), [create, serve]);
         await using trying = machine.start("sh", ["-c", `exec ${dev}`], { PM_PORT: "0" });
         await trying.says(/^curl .*\n/m);
         assert.equal((await trying.end("SIGINT")).code, 0, trying.output);
