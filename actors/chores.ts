@@ -3,7 +3,7 @@
  * that fails or hangs holds up no other. Code that leaves work for a chore also wakes it at once, by its name.
  */
 import { ApiError } from "../lib/errors.ts";
-import type { Run, Task, TaskOptions, Work } from "../lib/runtime/background/task.ts";
+import type { Task, TaskOptions, Work } from "../lib/runtime/background/task.ts";
 import { discardAbandoned } from "../lib/store/events/payload/staging.ts";
 import { pacedScan } from "../lib/store/paced_scan.ts";
 import { purgeTenants } from "./accounts/deletion/purge.ts";
@@ -21,11 +21,7 @@ import type { Indexer } from "./search/index/indexer.ts";
 import { registerClockTask } from "./clock/task.ts";
 import { REPAIR_TASK, repairIndex } from "./incidents/index/repair.ts";
 
-/** The tasks of `migrations/`, by name. */
-export type Migrations = Readonly<Record<string, (d: Pipeline, run: Run) => Promise<void>>>;
-
 export interface ChoresDeps extends Pipeline {
-  migrations: Migrations;
   owners: Owners;
   storage: Storage;
   notifier: Notifier;
@@ -61,12 +57,10 @@ export function registerChores(d: ChoresDeps, { members, tender, repairer }: Ope
 
   const ofOwners = Object.values(OWNER_KINDS).flatMap((kind) => Object.entries(kind.chores))
     .map(([name, chore]): [string, Work<void>] => [name, (run) => chore({ ...d, stopping: run.checkpoint })]);
-  const migrations = Object.entries(d.migrations)
-    .map(([name, migrate]): [string, Work<void>] => [name, (run) => migrate(d, run)]);
   // Without deliveries, a restored copy loses no data until somebody repeats an erasure or a deletion on it.
   const mayDelete = (task: string): boolean => d.deliveries || background.wasRequested(task);
   const resumable = register({
-    ...Object.fromEntries([...ofOwners, ...migrations]),
+    ...Object.fromEntries(ofOwners),
     search_index: (run) => d.indexer.run(run.checkpoint),
     lines: (run) => tender.run(run.checkpoint),
     recoveries: () => recoveries.goOn(),
@@ -133,8 +127,6 @@ export function registerChores(d: ChoresDeps, { members, tender, repairer }: Ope
       isWarm = true;
       wakeClock(true);
       wakeAll([...resumable, ...ofWaiting, ...incidents]);
-      // The migration waits until the earlier release has stopped, and readers need the entries now.
-      if (d.schema?.isMigrated("troubles_indexed") === false) wakeAll(troubles);
     },
     async sweep() {
       wakeAll(resumable);

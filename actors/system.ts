@@ -9,7 +9,7 @@ import type { Committer } from "../lib/store/commit/committer.ts";
 import type { StoredEvent } from "../lib/store/events/event_store.ts";
 import { wireAccounts } from "./accounts/wire.ts";
 import { type EmailDeps, wireAlertSender } from "./alerts/wire.ts";
-import { type Chores, type Migrations, registerChores } from "./chores.ts";
+import { type Chores, registerChores } from "./chores.ts";
 import { type Core, wireCore } from "./core/wire.ts";
 import { TASKS_WITHOUT_DELIVERIES } from "./delivery/deliveries_off.ts";
 import { roomOf } from "./delivery/pipeline/hand_off.ts";
@@ -27,14 +27,12 @@ import { wireSearch } from "./search/wire.ts";
 export interface SystemDeps extends PipelineDeps {
   /** Absent: no e-mail alerts are sent. */
   email?: EmailDeps | undefined;
-  /** Absent where the store has no rows of an earlier release. */
-  migrations?: Migrations;
 }
 
 export type System = ReturnType<typeof makeSystem>;
 
 /** Joins the areas. Each gets what was built before it, and reaches a later one only through the hooks given here. */
-export function makeSystem({ migrations = {}, ...deps }: SystemDeps) {
+export function makeSystem(deps: SystemDeps) {
   const core: Core = wireCore(deps, {
     combine: (events) => pipeline.flow.combine(events as StoredEvent[]),
     roomOf: (event) => roomOf(event as StoredEvent),
@@ -67,7 +65,7 @@ export function makeSystem({ migrations = {}, ...deps }: SystemDeps) {
   const alerts = deps.email === undefined ? null : wireAlertSender(pipeline, deps.email);
   const operations = wireOperations(pipeline), delivery = operations.members;
   const { search, indexer } = wireSearch(pipeline);
-  const chores = registerChores({ ...pipeline, owners, storage, notifier, indexer, migrations }, operations);
+  const chores = registerChores({ ...pipeline, owners, storage, notifier, indexer }, operations);
   const accounts = wireAccounts(pipeline, owners, () => rejections.flush());
   const rejections: RejectionRecorder = new RejectionRecorder({
     ...core,

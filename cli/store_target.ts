@@ -2,13 +2,16 @@
 import { resolve } from "node:path";
 import { findSecrets, requireStoreSecrets } from "../actors/accounts/secrets/store_secrets.ts";
 import type { Ids } from "../lib/ids.ts";
-import { realIds, realNow, realRandom } from "../lib/runtime/ports.ts";
+import { realIds, realNow, realRandom, realTimers } from "../lib/runtime/ports.ts";
+import { makeSealer } from "../lib/runtime/seal.ts";
 import type { Config } from "../lib/settings/config.ts";
 import { type Committer, makeCommitter } from "../lib/store/commit/committer.ts";
 import { keyText } from "../lib/store/damage/damaged_row.ts";
 import { reportOnly } from "../lib/store/damage/row_guard.ts";
 import type { Kv } from "../lib/store/kv.ts";
 import { driverIn } from "../lib/store/open_store.ts";
+import { MIGRATIONS } from "../migrations/all.ts";
+import { runMigrations } from "../migrations/runner.ts";
 import { openSchema } from "../migrations/versions.ts";
 import type { Line } from "./command.ts";
 import { noteIgnoredParameters, openStore, settingsOf } from "./open_store.ts";
@@ -31,7 +34,7 @@ export interface Store {
   ids: Ids;
 }
 
-/** Opens the configured store for a change, and closes it after `work`. @throws WrongSecretsError */
+/** Opens and migrates the configured store for a change, and closes it after `work`. @throws WrongSecretsError */
 export async function withStore<T>(line: Line, work: (store: Store) => Promise<T>): Promise<T> {
   const parsed = settingsOf(line), { storage } = line.host;
   await announceStore(line, parsed.store);
@@ -42,11 +45,23 @@ export async function withStore<T>(line: Line, work: (store: Store) => Promise<T
     const d = { kv, now: realNow, random: realRandom, storage }, config = await findSecrets(d, parsed);
     await openSchema({ kv, now: realNow, jobShards: config.jobShards ?? can.jobShards });
     await requireStoreSecrets(d, config);
+    const { masterKey, masterKeyNext, hashKey } = config.secrets, ids = realIds();
+    await runMigrations(MIGRATIONS, {
+      ...d,
+      ids,
+      timers: realTimers,
+      checksPerCommit: checks,
+      sealer: makeSealer(masterKey.bytes, masterKeyNext?.bytes ?? null, realRandom),
+      hashKey: hashKey.bytes,
+      progressed({ name, rows, isDone }) {
+        if (isDone && !line.json) line.notice(`Migrated the store: ${name}, ${rows} rows.`);
+      },
+    });
     return await work({
       config,
       kv,
       committer: makeCommitter(kv, { maxInFlight: can.commitsInFlight, maxChecks: checks }),
-      ids: realIds(),
+      ids,
     });
   } finally {
     kv.close();

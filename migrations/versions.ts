@@ -3,11 +3,12 @@
  *
  * What older releases read past, such as a new field, needs no version. Anything else gets the next one here.
  * The code then asks `schema.version` before it writes the new form (`lib/store/versions/schema.ts` says why). It reads
- * the older form, too. Where older rows have to be converted or indexed, `all.ts` lists a migration.
+ * the older form, too, for as long as the previous release writes it. Then a migration in `all.ts` replaces the reader.
  */
 import { RELEASE } from "../lib/release.ts";
+import { realTimers, type Timers } from "../lib/runtime/ports.ts";
 import { Schema, type SchemaDeps, type StoreVersion } from "../lib/store/versions/schema.ts";
-import { pinDeliveryRules } from "./format_8/pin_delivery_rules.ts";
+import { raiseOldStore } from "./raise_old_store.ts";
 
 export const VERSIONS: readonly StoreVersion[] = [
   { version: 1, release: "0.1.0" },
@@ -32,7 +33,7 @@ export const VERSIONS: readonly StoreVersion[] = [
   // An endpoint may have `v2a`, verification, delivery control and a `destination`.
   // Chat URLs and stored responses about endpoints are sealed. A queued e-mail may be a digest.
   // A recovery may send delivered events.
-  { version: 8, release: "0.12.0", prepare: pinDeliveryRules },
+  { version: 8, release: "0.12.0" },
   // An event from an application's outbox has a computed id beside its producer's id.
   // An origin that may embed the portal may have a wildcard.
   // In a file, a row's expiry time may have an offset that keeps Deno KV from removing the row.
@@ -59,6 +60,17 @@ export const VERSIONS: readonly StoreVersion[] = [
   { version: 11, release: "0.16.0" },
 ];
 
-/** Opens a store with what this release knows. @throws SchemaTooNewError */
-export const openSchema = (deps: Omit<SchemaDeps, "release" | "versions">): Promise<Schema> =>
-  Schema.open({ ...deps, release: RELEASE, versions: VERSIONS });
+/**
+ * Opens a store with what this release knows, and raises an old one. The caller then runs the migrations.
+ * @param deps `timers` are for watching the heartbeat of an older release
+ * @throws OlderReleaseRunningError, and what `Schema.open` throws
+ */
+export const openSchema = (
+  { timers = realTimers, ...deps }: Pick<SchemaDeps, "kv" | "now" | "jobShards"> & { timers?: Timers },
+): Promise<Schema> =>
+  Schema.open({
+    ...deps,
+    release: RELEASE,
+    versions: VERSIONS,
+    raiseOld: (row) => raiseOldStore({ ...deps, timers }, row),
+  });

@@ -1,5 +1,5 @@
 /**
- * Builds the service from a host's capabilities: store → secrets → system → routes → HTTP server, and the graceful
+ * Builds the service from a host's capabilities: store → secrets → migrations → system → routes → HTTP server, and the graceful
  * stop. It only wires: the pipeline is in `actors/delivery/`, the routes are in `routes/`. While the store is in a
  * transfer, a standby runs in place of all that (`modes/`).
  */
@@ -24,6 +24,7 @@ import { firstDue } from "../lib/store/jobs/jobs.ts";
 import { openStoreIn } from "../lib/store/open_store.ts";
 import { reportOnly } from "../lib/store/damage/row_guard.ts";
 import { Schema, StoreInTransferError } from "../lib/store/versions/schema.ts";
+import type { Progress } from "../migrations/runner.ts";
 import { openSchema } from "../migrations/versions.ts";
 import { allRoutes, dialectRoutes } from "../routes/all.ts";
 import { createApp, limiterOf, refuseEarly } from "../routes/app.ts";
@@ -34,6 +35,7 @@ import type { Mode, OpenFoundation, Service } from "./modes/mode.ts";
 import { startStandby } from "./modes/standby.ts";
 import { Supervisor } from "./modes/supervisor.ts";
 import { requireMailer, wireAlerts } from "./wire_alerts.ts";
+import { migrateStore } from "./wire_migrations.ts";
 import { listenSettings, wireRelays, wireServices } from "./wire_routes.ts";
 import { checkSecrets, wirePepperProof } from "./wire_secrets.ts";
 import { wireSweep } from "./wire_sweep.ts";
@@ -49,6 +51,8 @@ export interface ServiceOptions {
   write?(line: string): void;
   /** For a host that keeps the counters from one service to the next. */
   metrics?: Metrics;
+  /** Called after each step of a migration. What it throws ends the start, and the next start resumes. */
+  onMigrationStep?(progress: Progress): void;
 }
 
 /**
@@ -61,7 +65,14 @@ export function createService(
   parsed: ParsedConfig,
   options: ServiceOptions = {},
 ): Promise<Service> {
-  return Supervisor.start(host, parsed, (host) => startMode(host, parsed, options));
+  return Supervisor.start(host, parsed, (host, stopped) =>
+    startMode(host, parsed, {
+      ...options,
+      onMigrationStep(progress) {
+        stopped.throwIfAborted();
+        options.onMigrationStep?.(progress);
+      },
+    }));
 }
 
 /** Opens the store, and starts what its state calls for. */
@@ -79,9 +90,15 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
   }
   const foundation: Foundation = { ...found, schema: found.schema };
   const { config, opened, schema, telemetry: { log } } = foundation;
-  opened.takeOverExpiry?.(opened.guardedClock, schema);
+  opened.takeOverExpiry?.(opened.guardedClock);
   const onDamage = wireQuarantine(foundation);
   const secretsRecord = await checkSecrets(foundation), { deliveries } = config.pipeline;
+  try {
+    await migrateStore(foundation, options.onMigrationStep);
+  } catch (error) {
+    if (error instanceof StoreInTransferError) return await startMode(host, parsed, options);
+    throw error;
+  }
   const proxyHealth = proxyHealthOf(host, config);
   const { system, writeProbe, stats, usageCounter, sampler, dialer, sandbox } = wireSystem(
     foundation,

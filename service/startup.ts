@@ -2,7 +2,7 @@
  * A start that retries, with exponential backoff, for as long as the store is away.
  *
  * - starting: the first attempt is under way, and nothing listens. Most starts go from here to running.
- * - waiting: an attempt found the store away, or is slow. The port is open and responds 503.
+ * - waiting: an attempt found the store away, is slow, or migrates the store. The port is open and responds 503.
  * - running: an attempt succeeded, and the service took over the open port with its connections.
  * - stopped: no further attempt is made, and one that is under way does not get the port.
  */
@@ -17,10 +17,11 @@ import { inTime, pause } from "../lib/runtime/waits.ts";
 import type { ParsedConfig } from "../lib/settings/config.ts";
 import { recordOutage } from "../lib/store/faults/outage.ts";
 import { driverIn } from "../lib/store/open_store.ts";
+import type { Progress } from "../migrations/runner.ts";
 import { createService, type Service } from "./create_service.ts";
 import type { Host } from "./host.ts";
 import { type Outage, outageOf, outageOfFault } from "./store_outage.ts";
-import { storeAway, waitingHandlers } from "./waiting_responses.ts";
+import { storeAway, storeMigrating, waitingHandlers } from "./waiting_responses.ts";
 import { type Handlers, listenSettings } from "./wire_routes.ts";
 
 /** An attempt that takes this long opens the port, so that probes get a response. */
@@ -39,6 +40,8 @@ export class Startup {
   /** When each reason was last logged, monotonic ms. */
   readonly #loggedAt = new Map<string, number>();
   #outage: Outage | null = null;
+  /** The last step of a migration in the current attempt. */
+  #migration: Progress | null = null;
   #gauge: Instrument | null = null;
   #handlers: Handlers;
   #server: Promise<Listening> | null = null;
@@ -54,7 +57,10 @@ export class Startup {
       settings: config,
       ids: realIds(now),
       log: this.#log,
-      cause: () => storeAway(this.#outage?.message ?? "The store is being opened."),
+      cause: () =>
+        this.#migration
+          ? storeMigrating(this.#migration)
+          : storeAway(this.#outage?.message ?? "The store is being opened."),
       publicMetrics: () => this.#gauge?.render() ?? null,
     });
   }
@@ -74,6 +80,7 @@ export class Startup {
       for (let delay = FIRST_RETRY_MS; !this.#stopped; delay = Math.min(2 * delay, MAX_RETRY_MS)) {
         const outage = await this.#attempt(wait);
         if (outage === null) return this.#service;
+        this.#migration = null;
         await wait();
         this.#report(outage);
         await pause(delay, this.host.timers);
@@ -96,22 +103,32 @@ export class Startup {
   /** @returns null when the service runs */
   async #attempt(wait: () => Promise<void>): Promise<Outage | null> {
     const { timers } = this.host;
-    const serve = async (handlers: Handlers): Promise<Listening> => {
+    const throwIfStopped = (): void => {
       if (this.#stopped) throw new Error("the process is stopping");
+    };
+    const onMigrationStep = (progress: Progress): void => {
+      throwIfStopped();
+      this.#migration = progress;
+    };
+    const serve = async (handlers: Handlers): Promise<Listening> => {
+      throwIfStopped();
       this.#handlers = handlers;
       return await this.#listen();
     };
-    const attempt = createService({ ...this.host, serve }, this.config).then((service) => {
-      this.#service = service;
-      if (this.#outage !== null) this.#setGauge(null); // an exporter repeats the last value
-      return null;
-    }, (error) => outageOf(error, this.config.store) ?? Promise.reject(error));
+    const attempt = createService({ ...this.host, serve }, this.config, { onMigrationStep }).then(
+      (service) => {
+        this.#service = service;
+        if (this.#outage !== null) this.#setGauge(null); // an exporter repeats the last value
+        return null;
+      },
+      (error) => outageOf(error, this.config.store) ?? Promise.reject(error),
+    );
     if (await inTime<unknown>(attempt, SLOW_MS, "slow", timers) === "slow") {
       await wait();
       const silent = await inTime<unknown>(attempt, SILENT_MS, "silent", timers) === "silent";
       // Deno KV waits for a locked file without a limit, and says nothing.
       const fault = driverIn(this.host.storage, this.config.store).can.file ? "locked" : "unanswered";
-      if (silent && this.#outage === null) this.#report(outageOfFault(fault));
+      if (silent && this.#outage === null && this.#migration === null) this.#report(outageOfFault(fault));
     }
     return await attempt;
   }

@@ -1,6 +1,6 @@
 /**
  * What the HTTP server responds while no pipeline runs, in the forms of the service's own routes: the start waits for
- * the store, or the store is in a transfer.
+ * the store or migrates it, or the store is in a transfer.
  */
 import { parseKey } from "../lib/api_key_text.ts";
 import { ApiError } from "../lib/errors.ts";
@@ -9,6 +9,7 @@ import { RELEASE } from "../lib/release.ts";
 import { PROMETHEUS_TEXT } from "../lib/runtime/instruments.ts";
 import type { Log } from "../lib/runtime/log.ts";
 import type { Settings } from "../lib/settings/config.ts";
+import type { Progress } from "../migrations/runner.ts";
 import { bearerOf } from "../routes/server/auth.ts";
 import { errorAnswer, faultOf } from "../routes/server/errors.ts";
 import { JSON_HEADERS } from "../routes/server/stages/render.ts";
@@ -43,6 +44,17 @@ export const storeAway = (problem: string): Cause => ({
   check: problem,
   ready: false,
 });
+
+export function storeMigrating({ name, rows }: Progress): Cause {
+  const note = `The service is migrating its store (${name}, ${rows} rows so far).`;
+  return {
+    message: "the service is migrating its store after an upgrade.",
+    fix: "Send the request again in a moment. Nothing was changed.",
+    note,
+    check: note,
+    ready: false,
+  };
+}
 
 /** `/health` is 200, because a restart does not help. Everything but `/ready` and a scrape is 503 with `Retry-After`. */
 export function waitingHandlers({ settings, ids, log, cause, publicMetrics }: WaitingDeps): Handlers {

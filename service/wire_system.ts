@@ -4,7 +4,6 @@ import { BacklogSampler } from "../actors/delivery/stats/charts/backlog_sampler.
 import { Stats } from "../actors/delivery/stats/stats.ts";
 import { RECORD_LINGER_MS } from "../actors/delivery/pipeline/record_linger.ts";
 import { makeSystem, type System, type SystemDeps } from "../actors/system.ts";
-import { MIGRATIONS } from "../migrations/all.ts";
 import { makeFetchDialer } from "../lib/http/dialer_fetch.ts";
 import { permits } from "../lib/http/guard/guarded_http.ts";
 import { ProxyHealth } from "../lib/http/proxy/health.ts";
@@ -91,7 +90,6 @@ export function wireSystem(
   const ownSandbox = new FairSandbox(runner, timers, (error) => observer.failed("sandbox", error));
   const sandbox = host.sandbox ?? ownSandbox;
   const system = makeSystem({
-    migrations: MIGRATIONS,
     kv,
     schema,
     guardedClock: opened.guardedClock,

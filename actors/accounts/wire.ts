@@ -41,7 +41,6 @@ export function wireAccounts(d: Pipeline, owners: Owners, flushRejections: () =>
       memoryBytes,
       eventsDays,
       defaultPolicy,
-      schema: d.schema,
     }),
     /** Deletes a tenant, and begins to remove its rows. */
     async deleteTenant(tenant: TenantId, by: By) {

@@ -7,7 +7,6 @@ import type { Budget } from "../../lib/runtime/budget.ts";
 import type { NewExtras } from "../../lib/store/events/payload/extras.ts";
 import type { VersionList } from "../../lib/store/events/version_list.ts";
 import type { ScopeName } from "../../lib/store/rows/tenants.ts";
-import { EXTRAS_VERSION, requireVersion, type StoreFormat } from "../../lib/store/versions/formats.ts";
 import { shortened } from "./custom_types.ts";
 import { checkForm } from "./check_form.ts";
 import type { TypeCache } from "./type_cache.ts";
@@ -28,15 +27,14 @@ export interface CheckedExtras {
 export interface ExtrasDeps {
   cache: TypeCache;
   versionList: VersionList;
-  schema?: StoreFormat;
 }
 
 /**
  * @param path prefix of the paths in errors
- * @throws ApiError 400; 409 while an older release may run on the store
+ * @throws ApiError 400
  */
 export async function checkExtras(
-  { cache, versionList, schema }: ExtrasDeps,
+  { cache, versionList }: ExtrasDeps,
   whose: ScopeName,
   { type, headers, versions }: SentExtras & { type: string },
   path: string,
@@ -61,7 +59,6 @@ export async function checkExtras(
       });
     }
   }
-  requireVersion(schema, EXTRAS_VERSION, "the headers of events");
   const extras = { headers, forms: forms.sort((a, b) => a.rank - b.rank) };
   return { extras, warnings: warnings.length > 0 ? warnings : undefined };
 }

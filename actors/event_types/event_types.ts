@@ -30,7 +30,6 @@ import { tooSlow, TypeCache } from "./type_cache.ts";
 import { type CheckedExtras, checkExtras, type SentExtras } from "./check_extras.ts";
 import { type AudienceDeps, checkMissingForms, type FormedEvent } from "./check_missing_forms.ts";
 import { VersionList } from "../../lib/store/events/version_list.ts";
-import type { StoreFormat } from "../../lib/store/versions/formats.ts";
 
 export interface TypeCheck {
   /**
@@ -106,7 +105,6 @@ export interface EventTypeDeps extends Omit<RegistryDeps, "cache">, ListDeps {
   versionList?: VersionList;
   /** Absent: no endpoint is known, so no form is missed. */
   audience?: AudienceDeps | undefined;
-  schema?: StoreFormat;
   /** Default: refuse. */
   unknownTypes?: "refuse" | "register";
   /** How the sender has unknown types registered. Default: by the service's setting. */

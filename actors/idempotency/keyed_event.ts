@@ -9,7 +9,6 @@ import type { Appended, Owners, Tx } from "../outbox/owner.ts";
 import type { TenantId } from "../../lib/ids.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
 import { KeyedMutex } from "../../lib/runtime/keyed_mutex.ts";
-import type { Key } from "../../lib/store/key.ts";
 import type { RequestRow } from "../../lib/store/rows/control.ts";
 import type { OwnerRef } from "../../lib/store/rows/owners.ts";
 import {
@@ -27,7 +26,7 @@ export class Repeated {
 }
 
 /** The key's row for an event. Null: the request will be refused, and the key stays free. */
-export type RowOf = (event: Appended, tenant: TenantId, location: Key<RequestRow>) => RequestRow | null;
+export type RowOf = (event: Appended, tenant: TenantId) => RequestRow | null;
 
 const READ_FIRST_MS = SECOND_MS;
 
@@ -70,7 +69,7 @@ export class KeyedEvent {
       return await d.owners.run(owner, async (tx) => {
         const { location, checks } = reread === undefined ? expected : await reread;
         const result = await command(tx), event = tx.lastAppended;
-        const row = event && this.rowOf(event, owner.tenant, location);
+        const row = event && this.rowOf(event, owner.tenant);
         if (row === null) return result;
         for (const check of checks) tx.check(check);
         tx.set(location, row, key.ttlMs);

@@ -1,13 +1,12 @@
 /**
- * Finds the row of an idempotency key, in any store format.
+ * Finds the row of an idempotency key.
  *
- * Up to format 7 a key of `/v1` is stored under its full text, and from format 8 under a digest. From format 10 a
- * UUIDv7 is stored under its time. While a row may be in several locations, the commit that takes a key checks them
- * all, and a live row stays where it is. So instances that disagree about the format still agree about each key (U1).
+ * A key of `/v1` is stored under a digest, and a UUIDv7 under its time. A store that had an earlier version may hold a
+ * UUIDv7 under its digest too, from which no migration can tell the time. While a row may be in both locations, the commit
+ * that takes a key checks both, and a live row stays where it is. So all instances agree about each key (U1).
  */
 import { ApiError } from "../../lib/errors.ts";
-import { HOUR_MS, MINUTE_MS } from "../../lib/limits.ts";
-import { Cache } from "../../lib/runtime/cache.ts";
+import { HOUR_MS } from "../../lib/limits.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import type { Committer } from "../../lib/store/commit/committer.ts";
 import { endOfRequest, IDEMPOTENCY_TTL_MS } from "../../lib/store/ends.ts";
@@ -18,7 +17,6 @@ import type { Key } from "../../lib/store/key.ts";
 import { type Check, getAll, type Kv } from "../../lib/store/kv.ts";
 import { controlKeys, type IdempotencyRow, type RequestRow } from "../../lib/store/rows/control.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
-import { allowsVersion, TIMED_KEYS_VERSION } from "../../lib/store/versions/formats.ts";
 import type { Schema } from "../../lib/store/versions/schema.ts";
 import type { Owners } from "../outbox/owner.ts";
 
@@ -28,7 +26,7 @@ export interface IdempotencyDeps {
   now(): number;
   horizon(): number;
   timers: Timers;
-  schema: Pick<Schema, "version" | "reachedAt"> | undefined;
+  schema: Pick<Schema, "reachedAt"> | undefined;
   owners: Owners;
   jobs: { instance: string };
 }
@@ -54,28 +52,18 @@ export interface KeyState {
   checks: Check[];
 }
 
+/** The store version from which a UUIDv7 is stored under its time. */
+export const TIMED_KEYS_VERSION = 10;
 /** So long after the store's version rose, no request that began under the earlier one is still running. */
 const SWITCH_MS = HOUR_MS;
-const OLD_ROWS_CACHE_MS = 10 * MINUTE_MS;
-const OLD_ROWS = new WeakMap<Owners, Cache<"any", boolean>>();
 
 /** `RequestKey.locations` for a key of `/v1`. */
 export async function locationsOf(d: IdempotencyDeps, id: RequestKey["id"]): Promise<Key<RequestRow>[]> {
-  const compact = await compactLocationsOf(d, id);
-  let cache = OLD_ROWS.get(d.owners);
-  if (cache === undefined) OLD_ROWS.set(d.owners, cache = new Cache(d.now, OLD_ROWS_CACHE_MS, 1));
-  return await cache.get("any", () => mayHaveOldRows(d))
-    ? [...compact, controlKeys.idempotency(...id)]
-    : compact;
-}
-
-async function compactLocationsOf(d: IdempotencyDeps, id: RequestKey["id"]): Promise<Key<RequestRow>[]> {
   const timed = controlKeys.timedRequest(...id);
   if (timed === null) return [controlKeys.request(...id)];
-  const isAllowed = allowsVersion(d.schema, TIMED_KEYS_VERSION), switchedAt = switchEnd(d);
-  if (isAllowed && d.horizon() >= switchedAt + IDEMPOTENCY_TTL_MS) return [timed];
+  const switchedAt = switchEnd(d);
+  if (d.horizon() >= switchedAt + IDEMPOTENCY_TTL_MS) return [timed];
   const untimed = controlKeys.request(...id);
-  if (!isAllowed) return [untimed, timed];
   // After the switch no such row is created any more, so a read can replace the check, which writes on PostgreSQL.
   // The time in the key cannot spare the read: a caller whose clock is ahead may have used the key before the upgrade.
   return d.now() < switchedAt || (await d.kv.get(untimed)).value !== null ? [timed, untimed] : [timed];
@@ -88,14 +76,6 @@ const switchEnd = ({ schema }: IdempotencyDeps): number =>
 /** Where the row of a dialect's key is. @param isEvent the row points to an event, and holds no response */
 export const dialectLocationOf = (id: RequestKey["id"], isEvent: boolean): Key<RequestRow> =>
   isEvent ? eventKeys.eventOfRequest(id[2]) : controlKeys.idempotency(...id);
-
-async function mayHaveOldRows(d: IdempotencyDeps): Promise<boolean> {
-  if (d.now() < switchEnd(d)) return true;
-  for (const range of controlKeys.idempotencyOutsideDialects()) {
-    if ((await Array.fromAsync(d.kv.list(range, { limit: 1 }))).length > 0) return true;
-  }
-  return false;
-}
 
 /** The state of a key that was never used. Its checks fail for any other. */
 export const unusedState = ({ locations }: RequestKey): KeyState => ({

@@ -11,7 +11,6 @@ import type { JsonText } from "../../lib/json/json.ts";
 import { cuttingMs } from "../../lib/json/large.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
-import { allowsVersion, EMITTED_ID_VERSION, type StoreFormat } from "../../lib/store/versions/formats.ts";
 import { partnerOf } from "../accounts/model/principal.ts";
 import { checkEvent, customOwner } from "../outbox/custom_owner.ts";
 import type { EventTypes, TypeCheck } from "../event_types/event_types.ts";
@@ -42,7 +41,6 @@ import { type SenderDeps, senderOf } from "./sender.ts";
 export interface IngestDeps extends TenantDeps, SenderDeps {
   owners: Owners;
   eventTypes: EventTypes;
-  schema: StoreFormat;
   config: { hashKey: Uint8Array };
 }
 
@@ -167,7 +165,7 @@ function ofTenant(
   emittedAt: number | undefined,
 ): SentEvent {
   const { type, data, event_id, channels, headers, versions, priority, owner } = event;
-  const emittedId = emittedAt !== undefined && allowsVersion(d.schema, EMITTED_ID_VERSION)
+  const emittedId = emittedAt !== undefined
     ? emittedEventId(d.config.hashKey, emittedAt, tenant, {
       owner,
       event_id: event_id!,

@@ -17,7 +17,6 @@ import { SECOND_MS } from "../../lib/limits.ts";
 import { invalidState, invariant, notFound } from "../../lib/errors.ts";
 import { readJson } from "../../lib/json/json.ts";
 import { RELEASE } from "../../lib/release.ts";
-import { isFormat3Name } from "../../lib/events/type_names.ts";
 import { writeAll } from "../../lib/store/commit/commit_batch.ts";
 import { makeCommitter } from "../../lib/store/commit/committer.ts";
 import { type Jobs, makeJobs } from "../../lib/store/jobs/jobs.ts";
@@ -26,7 +25,7 @@ import type { Catalogue } from "../event_types/catalogue.ts";
 import { appendCustom, type CustomEvent, customOwner } from "./custom_owner.ts";
 import { makeEventTypes } from "../event_types/event_types.ts";
 import type { Sender } from "../event_types/first_use.ts";
-import { storeKeys } from "../../lib/store/rows/store.ts";
+import { schemaOfRows, storeKeys } from "../../lib/store/rows/store.ts";
 import { writableVersion } from "../../lib/store/versions/schema.ts";
 import { indexWrites } from "../../lib/store/events/event_index.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
@@ -35,7 +34,7 @@ import { Turn } from "./turn.ts";
 import { Cache, isUnexpired } from "../../lib/runtime/cache.ts";
 import type { SentExtras } from "../event_types/check_extras.ts";
 import { requireRepeat } from "./repeats.ts";
-import { EXTRAS_VERSION, type StoreFormat } from "../../lib/store/versions/formats.ts";
+import { ALWAYS_WRITTEN, type StoreFormat } from "../../lib/store/versions/formats.ts";
 import type { AudienceDeps, Receivers } from "../event_types/check_missing_forms.ts";
 import { ENDPOINT_CACHE_MS } from "../../lib/store/rows/endpoints.ts";
 
@@ -75,8 +74,6 @@ export interface OutboxEvent extends SentExtras, Pick<CustomEvent, "priority"> {
 const WRITER = "outbox";
 /** Every service drains shard 0, whatever its shard count. */
 const SHARDS = 1;
-/** The store versions that brought free type names and channels. */
-const OPEN_TYPES_VERSION = 4, CHANNELS_VERSION = 6;
 
 /** What one atomic operation holds so far. */
 interface Carried {
@@ -157,12 +154,12 @@ export function makeOutbox(deps: OutboxDeps) {
         storeKeys.schema(),
       ]);
       if (row === null) throw notFound("tenant"); // else the error would be about the type
+      if (schema !== null) requireUpgraded(schemaOfRows(schema).version);
       // The library is no instance of the service, so it reads for itself which forms the store takes (U1).
       const format = schema === null ? undefined : { version: writableVersion(schema, now()) };
       const run = <T>(owner: OwnerRef, command: (tx: Tx) => Promise<T> | T) =>
         turnOnto(operation, carried, { owner, tenant: row, format }, command);
       const registers = (row.policy?.unknown_types ?? deps.unknownTypes) === "register";
-      if (format !== undefined) requireReadable(format.version, event, catalogue);
       const request = sender && registers ? eventTypes.sentBy(sender) : undefined,
         types = request ?? eventTypes;
       const made = await appendCustom({ owners: { run }, types }, customOwner(tenant, owner), {
@@ -261,24 +258,14 @@ export function makeOutbox(deps: OutboxDeps) {
 
 /**
  * A service raises an old store when it starts. The library cannot, so an old service may still be running there.
- * @throws ApiError 409 for an event that such a service would misread
+ * @throws ApiError 409 when such a service could misread the event
  */
-function requireReadable(
-  version: number,
-  { type, channels, headers }: OutboxEvent,
-  catalogue: Catalogue,
-): void {
-  const refuse = (what: string): never => {
-    throw invalidState(
-      `Cannot append ${what}: the store has version ${version}, and its service would misread the event.`,
-      `Upgrade the service to release ${RELEASE} first.`,
-    );
-  };
-  if (version < CHANNELS_VERSION && channels?.length) refuse("an event with channels");
-  if (version < EXTRAS_VERSION && headers) refuse("an event with headers");
-  if (version < OPEN_TYPES_VERSION && (catalogue.has(type) || !isFormat3Name(type))) {
-    refuse(`an event of the type "${type}"`);
-  }
+function requireUpgraded(version: number): void {
+  if (version >= ALWAYS_WRITTEN) return;
+  throw invalidState(
+    `Cannot append an event: the store has version ${version}, and its service could misread the event.`,
+    `Upgrade the service to release ${RELEASE} first.`,
+  );
 }
 
 function orThrow<T extends object>(result: T | Error): T {

@@ -59,8 +59,6 @@ export interface Resolved<Config> {
   isOrdered?: boolean;
   /** About a field that works, but probably not as it was meant. */
   warning?: FieldError | undefined;
-  /** What an earlier release would misread of the fields, and the store version that allows it (U1). */
-  since?: { version: number; feature: string } | undefined;
 }
 
 export interface Attempt<Config = unknown> {

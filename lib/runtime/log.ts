@@ -68,6 +68,7 @@ const FIELDS = {
   host: HOST,
   egress_proxy: /^[\w.:-]{1,253}$/,
   variable: CODE,
+  migration: CODE,
   parameters: NAMES,
   new_store_file: PATH,
   // counts and durations
@@ -76,6 +77,7 @@ const FIELDS = {
   attempts: NUMBER,
   count: NUMBER,
   events: NUMBER,
+  rows: NUMBER,
   rejected: NUMBER,
   jobs: NUMBER,
   throws: NUMBER,

@@ -73,8 +73,8 @@ export interface Handshake {
 
 export interface Provider {
   title: string;
-  /** The store version from which every running release knows this provider. */
-  since: number;
+  /** The store version from which every running release knows this provider. Absent: the previous release does. */
+  since?: number;
   /** A request needs one of these, and is forwarded with those that it passed. */
   signatures: readonly SignatureFormat[];
   /** Picks the requests whose signatures have the `variant` of their format. */

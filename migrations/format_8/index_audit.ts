@@ -6,16 +6,16 @@ import { getValues, type Kv, setRow, type Write } from "../../lib/store/kv.ts";
 import { listRows } from "../../lib/store/listing.ts";
 import { type AuditRow, controlKeys } from "../../lib/store/rows/control.ts";
 import { scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
-import { storeKeys } from "../../lib/store/rows/store.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { endpointOfEntry } from "../../actors/audit/write.ts";
+import { hasFlag } from "../background_flags.ts";
 import type { Migration } from "../runner.ts";
 
 const ROWS_PER_STEP = 200;
 
 export const indexAudit: Migration<string> = {
-  doneFlag: "audit_indexed",
-  cursorKey: storeKeys.auditBackfill(),
+  name: "audit_index",
+  isNeedless: (row) => hasFlag(row, "audit_indexed"),
   async step({ kv }, oldest) {
     const all = listRows(kv, controlKeys.auditOf({ level: "platform" }));
     const { rows } = await all({ to: oldest ?? undefined })(ROWS_PER_STEP);

@@ -6,17 +6,22 @@ import type { EndpointId, EventKey } from "../../lib/ids.ts";
 import { after } from "../../lib/store/key.ts";
 import { getAll, type KvEntryMaybe } from "../../lib/store/kv.ts";
 import { attemptKeys, type DeliveryState } from "../../lib/store/rows/attempts.ts";
-import { type BackfillCursor, failureKeys } from "../../lib/store/rows/failures.ts";
 import { failureWrites, indexKeysOf, stageWrites } from "../../actors/delivery/attempts/failure_index.ts";
-import type { Pipeline } from "../../actors/delivery/wire_pipeline.ts";
-import type { Migration } from "../runner.ts";
+import { hasFlag } from "../background_flags.ts";
+import type { Migration, MigrationDeps } from "../runner.ts";
+
+/** The last delivery that is indexed. */
+interface Cursor {
+  endpoint: EndpointId;
+  event: EventKey;
+}
 
 export const STATES_PER_STEP = 50;
 const WRITES_PER_COMMIT = 200;
 
-export const indexFailures: Migration<BackfillCursor> = {
-  doneFlag: "failures_indexed",
-  cursorKey: failureKeys.backfill(),
+export const indexFailures: Migration<Cursor> = {
+  name: "failure_index",
+  isNeedless: (row) => hasFlag(row, "failures_indexed"),
   async step(d, cursor) {
     const start = cursor && after(attemptKeys.deliveryState(cursor.endpoint, cursor.event));
     const range = { prefix: attemptKeys.deliveryStates(), ...start && { start } };
@@ -28,13 +33,13 @@ export const indexFailures: Migration<BackfillCursor> = {
   },
 };
 
-const deliveryOf = ({ key }: KvEntryMaybe<DeliveryState>): BackfillCursor => ({
+const deliveryOf = ({ key }: KvEntryMaybe<DeliveryState>): Cursor => ({
   endpoint: key[1] as EndpointId,
   event: key[2] as EventKey,
 });
 
 /** Each commit checks the state row, so a delivery that has succeeded or was deleted meanwhile gets no stale entry. */
-async function indexDelivery(d: Pipeline, entry: KvEntryMaybe<DeliveryState>): Promise<void> {
+async function indexDelivery(d: MigrationDeps, entry: KvEntryMaybe<DeliveryState>): Promise<void> {
   const { key, value: state, versionstamp } = entry, { endpoint, event } = deliveryOf(entry);
   if (state === null || indexKeysOf(endpoint, event, state).length === 0) return;
   const attempts = await getAll(d.kv, state.ids.map((id) => attemptKeys.attempt(endpoint, id)));

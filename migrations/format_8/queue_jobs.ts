@@ -1,18 +1,17 @@
 /**
  * Moves the Deliver jobs of store format 7 under their endpoints. Only keys change, and each
- * row moves in one checked commit (J2). What is left to move is the progress, so any instance resumes after a crash.
- * The pump takes jobs from both places meanwhile.
+ * row moves in one checked commit (J2).
  */
 import type { JobId } from "../../lib/ids.ts";
 import { queueOf } from "../../lib/store/jobs/job_queues.ts";
-import { dueOf } from "../../lib/store/jobs/jobs.ts";
+import { dueOf, makeJobs } from "../../lib/store/jobs/jobs.ts";
 import { type KvEntry, setRow, type Write } from "../../lib/store/kv.ts";
 import { isPartner, parkedHolders } from "../../lib/store/jobs/pending_jobs.ts";
 import { type DeliverJob, type Job, jobKeys } from "../../lib/store/rows/jobs.ts";
 import { replaceRows } from "../../actors/delivery/scheduling/pump/claims.ts";
-import type { Pipeline } from "../../actors/delivery/wire_pipeline.ts";
 import { after, type KvKey } from "../../lib/store/key.ts";
-import type { Migration } from "../runner.ts";
+import { hasFlag } from "../background_flags.ts";
+import type { Migration, MigrationDeps } from "../runner.ts";
 
 type Row = KvEntry<DeliverJob>;
 
@@ -21,10 +20,10 @@ const ROWS_PER_STEP = 1_000;
 
 /** The cursor is a key in the shards, and after those `parked`. A step whose commit conflicts is repeated. */
 export const queueJobs: Migration<KvKey | "parked"> = {
-  doneFlag: "jobs_queued",
+  name: "job_queues",
+  isNeedless: (row) => hasFlag(row, "jobs_queued"),
   async step(d, cursor) {
-    // Half of a commit's checks are left to events and results.
-    const limit = Math.ceil(d.checksPerCommit / 2);
+    const limit = d.checksPerCommit;
     if (cursor !== "parked") {
       const start = cursor ?? jobKeys.jobsOfShard(0);
       const old: Row[] = [];
@@ -41,26 +40,28 @@ export const queueJobs: Migration<KvKey | "parked"> = {
       if (!isPartner(holder)) break; // Partners sort before endpoints.
       const page = await Array.fromAsync(d.kv.list({ prefix: jobKeys.parkedOf(holder) }, { limit }));
       await move(d, page, toEndpoints(page));
-      return { next: cursor, rows: limit };
+      return { next: cursor, rows: page.length };
     }
     return null;
   },
 };
 
-async function move(d: Pipeline, rows: Row[], writes: Write[]): Promise<boolean> {
-  const { ok } = await replaceRows(d.committer, rows.map((row) => ({ row })), writes);
-  d.poke();
-  return ok;
-}
+const move = async (d: MigrationDeps, rows: Row[], writes: Write[]): Promise<boolean> =>
+  (await replaceRows(d.committer, rows.map((row) => ({ row })), writes)).ok;
 
 /** A job keeps its id, which tells when a retry of an early release failed. */
-const toQueues = (d: Pipeline, rows: Row[]): Write[] => [
-  ...rows.map(({ key, value }) => setRow(jobKeys.queued(queueOf(value), dueOf(key), key[3] as JobId), value)),
-  ...Array.from(
-    new Set(rows.map(({ value }) => value.endpoint)),
-    (endpoint) => d.jobs.wakeup(endpoint, d.now()),
-  ),
-];
+function toQueues({ now, ids: { ulid }, jobShards }: MigrationDeps, rows: Row[]): Write[] {
+  const jobs = makeJobs({ now, ulid, instance: ulid(), shards: jobShards, doorbell: false });
+  return [
+    ...rows.map(({ key, value }) =>
+      setRow(jobKeys.queued(queueOf(value), dueOf(key), key[3] as JobId), value)
+    ),
+    ...Array.from(
+      new Set(rows.map(({ value }) => value.endpoint)),
+      (endpoint) => jobs.wakeup(endpoint, now()),
+    ),
+  ];
+}
 
 const toEndpoints = (rows: Row[]): Write[] =>
   rows.map(({ key, value }) => setRow(jobKeys.parked(value.endpoint, key[2] as JobId), value));

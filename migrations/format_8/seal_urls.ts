@@ -8,11 +8,10 @@ import { type KvEntry, setRow, type Write } from "../../lib/store/kv.ts";
 import { joinResponse, splitResponse } from "../../lib/store/response_chunks.ts";
 import { controlKeys, type IdempotencyRow } from "../../lib/store/rows/control.ts";
 import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
-import { storeKeys } from "../../lib/store/rows/store.ts";
 import { isAboutEndpoint, sealResponse } from "../../actors/accounts/endpoints/chat/sealed_responses.ts";
 import { withSealedUrl } from "../../actors/accounts/endpoints/chat/sealed_url.ts";
-import type { Pipeline } from "../../actors/delivery/wire_pipeline.ts";
-import type { Migration } from "../runner.ts";
+import { hasFlag } from "../background_flags.ts";
+import type { Migration, MigrationDeps, Page } from "../runner.ts";
 
 export const ROWS_PER_STEP = 200;
 /** An endpoint's response has no more, and so many fit one commit when they are sealed. */
@@ -24,21 +23,21 @@ const FAMILIES = [
 ];
 
 export const sealUrls: Migration<{ family: number; from: KvKey | null }> = {
-  doneFlag: "urls_sealed",
-  cursorKey: storeKeys.urlBackfill(),
+  name: "chat_urls",
+  isNeedless: (row) => hasFlag(row, "urls_sealed"),
   async step(d, cursor) {
     const family = cursor?.family ?? 0;
     if (family === FAMILIES.length) return null;
-    const from = await FAMILIES[family]!(d, cursor?.from ?? null);
-    return { next: { family: from === null ? family + 1 : family, from }, rows: ROWS_PER_STEP };
+    const { next: from, rows } = await FAMILIES[family]!(d, cursor?.from ?? null);
+    return { next: { family: from === null ? family + 1 : family, from }, rows };
   },
 };
 
-/** A step that seals the page at `start`. It returns where the next page starts, or null after the last. */
+/** A step that seals the page at `start`. Its cursor is where the next page starts, or null after the last. */
 function stepOf<T>(
   prefix: Prefix<T>,
-  writesOf: (d: Pipeline, row: KvEntry<T>) => Promise<Write[]>,
-): (d: Pipeline, start: KvKey | null) => Promise<KvKey | null> {
+  writesOf: (d: MigrationDeps, row: KvEntry<T>) => Promise<Write[]>,
+): (d: MigrationDeps, start: KvKey | null) => Promise<Page<KvKey | null>> {
   return async (d, start) => {
     const rows = await Array.fromAsync(
       d.kv.list<T>(start ? { prefix, start } : { prefix }, { limit: ROWS_PER_STEP + 1 }),
@@ -51,18 +50,18 @@ function stepOf<T>(
         return { unit: writes.length === 0 ? null : { checks: [found], writes }, result: undefined };
       });
     }
-    return rows[ROWS_PER_STEP]?.key ?? null;
+    return { next: rows[ROWS_PER_STEP]?.key ?? null, rows: Math.min(rows.length, ROWS_PER_STEP) };
   };
 }
 
-async function endpointWrites(d: Pipeline, { key, value }: KvEntry<EndpointRow>): Promise<Write[]> {
+async function endpointWrites(d: MigrationDeps, { key, value }: KvEntry<EndpointRow>): Promise<Write[]> {
   const sealed = await withSealedUrl(d, value);
   return sealed === value
     ? []
     : [setRow(key, sealed), setRow(endpointKeys.endpointsRevision(), d.ids.ulid())];
 }
 
-async function responseWrites(d: Pipeline, { key, value }: KvEntry<IdempotencyRow>): Promise<Write[]> {
+async function responseWrites(d: MigrationDeps, { key, value }: KvEntry<IdempotencyRow>): Promise<Write[]> {
   if (!value.response || (value.response.chunks ?? 0) > MAX_CHUNKS) return [];
   const id = key.slice(1) as [string, string, string], body = await joinResponse(d.kv, id, value.response);
   if (body === null || !isAboutEndpoint(body)) return [];

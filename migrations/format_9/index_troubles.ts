@@ -9,13 +9,14 @@ import type { EndpointId } from "../../lib/ids.ts";
 import { after } from "../../lib/store/key.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { isCurrentEntry, troubleKeys } from "../../lib/store/rows/troubles.ts";
+import { hasFlag } from "../background_flags.ts";
 import type { Migration } from "../runner.ts";
 
 const ENDPOINTS_PER_STEP = 100;
 
 export const indexTroubles: Migration<EndpointId> = {
-  doneFlag: "troubles_indexed",
-  cursorKey: troubleKeys.backfill(),
+  name: "trouble_index",
+  isNeedless: (row) => hasFlag(row, "troubles_indexed"),
   async step({ kv, committer, now }, cursor) {
     const range = {
       prefix: endpointKeys.endpoints(),

@@ -34,6 +34,9 @@ import { TRANSFER_CAUSES } from "./standby.ts";
 const SWITCH_WAIT_MS = 20 * SECOND_MS;
 const RETRY_MS = 2 * SECOND_MS;
 
+/** @param host has the shared server. @param stopped a start that takes long ends when it is aborted. */
+type StartMode = (host: Host, stopped: AbortSignal) => Promise<Mode>;
+
 export class Supervisor implements Service {
   readonly #host: Host;
   readonly #basePath: string | undefined;
@@ -47,20 +50,20 @@ export class Supervisor implements Service {
   #log!: Log;
   #switching: Promise<void> | null = null;
   #stopping: Promise<void> | null = null;
-  #stopped = false;
+  readonly #stopped = new AbortController();
 
-  /** @param startMode gets the host with the shared server. @throws what the first mode's start throws */
+  /** @throws what the first mode's start throws */
   static async start(
     host: Host,
     config: ParsedConfig,
-    startMode: (host: Host) => Promise<Mode>,
+    startMode: StartMode,
   ): Promise<Service> {
     const supervisor = new Supervisor(host, config, startMode);
     supervisor.#adopt(await supervisor.#startMode());
     return supervisor;
   }
 
-  private constructor(host: Host, config: ParsedConfig, startMode: (host: Host) => Promise<Mode>) {
+  private constructor(host: Host, config: ParsedConfig, startMode: StartMode) {
     const ids = realIds(host.now);
     const log: TransferServices["log"] = {
       info: (event, fields) => this.#log?.info(event, fields),
@@ -82,7 +85,7 @@ export class Supervisor implements Service {
       intercept: (request, client) =>
         isTransferRequest(request) ? serveTransfer(request, client, transfers) : null,
     });
-    this.#startMode = () => startMode({ ...host, serve: this.#server.serve });
+    this.#startMode = () => startMode({ ...host, serve: this.#server.serve }, this.#stopped.signal);
   }
 
   get port(): number {
@@ -111,7 +114,7 @@ export class Supervisor implements Service {
   readonly stop = (): Promise<void> => this.#stopping ??= this.#stop();
 
   async #stop(): Promise<void> {
-    this.#stopped = true;
+    this.#stopped.abort();
     this.#stopRequested.resolve();
     this.#server.makeFinal();
     if (this.#switching !== null) await this.#switching;
@@ -132,7 +135,9 @@ export class Supervisor implements Service {
     void mode.outgrown?.then(this.#outgrown.resolve);
     void mode.outdated.then(async () => {
       if (this.#switching !== null) await this.#switching; // the one that started this mode
-      if (!this.#stopped) this.#switching = this.#switch(mode).finally(() => this.#switching = null);
+      if (!this.#stopped.signal.aborted) {
+        this.#switching = this.#switch(mode).finally(() => this.#switching = null);
+      }
     });
   }
 
@@ -152,7 +157,7 @@ export class Supervisor implements Service {
       await commit(old.store.opened.kv.atomic().set(key, beat));
     }
     await old.stop().catch(failed);
-    while (!this.#stopped) {
+    while (!this.#stopped.signal.aborted) {
       try {
         const next = await this.#startMode();
         if (old.pipeline !== null) await commit(next.store.opened.kv.atomic().delete(key));
@@ -161,7 +166,7 @@ export class Supervisor implements Service {
         if (error instanceof SchemaTooNewError || error instanceof WrongSecretsError) {
           return this.#outgrown.resolve(error);
         }
-        failed(error);
+        if (error !== this.#stopped.signal.reason) failed(error);
         await inTime(this.#stopRequested.promise, RETRY_MS, undefined, timers);
       }
     }

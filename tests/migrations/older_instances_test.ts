@@ -1,4 +1,4 @@
-/** U1: a start raises a store from before version 8, unless a release that does not know that version runs on it. */
+/** U1: a start raises a store from before version 10, unless a release that does not know that version runs on it. */
 import assert from "node:assert/strict";
 import { HOUR_MS, SECOND_MS } from "../../lib/limits.ts";
 import type { TimerId } from "../../lib/runtime/ports.ts";
@@ -26,8 +26,12 @@ async function startBeside(kv: Deno.Kv, found: Heartbeat, meanwhile?: () => Prom
   return { schema, waitedMs };
 }
 
-const TWO_STEPS = "0.11.0 and then to 0.12.0";
-const PATHS = [[undefined, TWO_STEPS], ["0.8.0", TWO_STEPS], ["0.9.0", "0.12.0"], ["0.11.0", "0.12.0"]];
+const PATHS = [
+  [undefined, "0.11.0 and then to 0.12.0 and then to 0.15.0"],
+  ["0.11.0", "0.12.0 and then to 0.15.0"],
+  ["0.12.0", "0.15.0"],
+  ["0.14.0", "0.15.0"],
+];
 
 for (const [release, path] of PATHS) {
   Deno.test(`U1: beside a running ${release ?? "0.2.0"} a start is refused, names the way and changes nothing`, async () => {
@@ -46,14 +50,14 @@ const HARMLESS: [why: string, found: Heartbeat, waitsMs: number][] = [
   ["an instance that crashed long ago", beat("0.8.0", START - HOUR_MS), 0],
   ["an instance that was killed two seconds ago", beat("0.8.0", START - 2 * SECOND_MS), 3_500],
   ["a killed instance whose clock was ahead", beat("0.8.0", START + HOUR_MS), 5_500],
-  ["a release that knows version 8", beat("0.12.0"), 0],
+  ["the previous release, which has not raised the store yet", beat("0.15.0"), 0],
 ];
 
 for (const [why, found, waitsMs] of HARMLESS) {
   Deno.test(`U1: the heartbeat of ${why} does not prevent a start`, async () => {
     using kv = await Deno.openKv(":memory:");
     const { schema, waitedMs } = await startBeside(kv, found);
-    assert.deepEqual([schema.version, waitedMs], [8, waitsMs]);
+    assert.deepEqual([schema.storedVersion, waitedMs], [10, waitsMs]);
     const older = { release: "0.8.0", versions: VERSIONS.slice(0, 6) };
     await assert.rejects(Schema.open({ kv, now: () => START, jobShards: 1, ...older }), SchemaTooNewError);
   });
@@ -62,7 +66,7 @@ for (const [why, found, waitsMs] of HARMLESS) {
 Deno.test("U1: a start goes on as soon as the older instance has stopped", async () => {
   using kv = await Deno.openKv(":memory:");
   const { schema, waitedMs } = await startBeside(kv, beat("0.8.0"), () => kv.delete(KEY));
-  assert.deepEqual([schema.version, waitedMs], [8, 500]);
+  assert.deepEqual([schema.storedVersion, waitedMs], [10, 500]);
 });
 
 Deno.test("U1: an application with an old mod.ts holds back neither the start nor the next version", async () => {
@@ -70,7 +74,7 @@ Deno.test("U1: an application with an old mod.ts holds back neither the start no
   const { schema } = await startBeside(kv, beat("0.4.0", 0));
   const version = async () => (await kv.get<SchemaRow>(storeKeys.schema())).value!.version;
   await schema.raise();
-  assert.equal(await version(), 8, "the start's raise has not settled");
+  assert.equal(await version(), 10, "the start's raise has not settled");
   await (await openSchema({ kv, now: () => START + HOUR_MS, jobShards: 1 })).raise();
-  assert.equal(await version(), 9);
+  assert.equal(await version(), 11);
 });

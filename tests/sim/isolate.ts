@@ -5,7 +5,6 @@
  */
 import { RECORD_LINGER_MS } from "../../actors/delivery/pipeline/record_linger.ts";
 import { makeSystem, type System } from "../../actors/system.ts";
-import { MIGRATIONS } from "../../migrations/all.ts";
 import { ApiError } from "../../lib/errors.ts";
 import type { DialResult, Timers } from "../../lib/runtime/ports.ts";
 import { overNetwork } from "../../lib/store/drivers/over_network.ts";
@@ -20,7 +19,7 @@ import { SimKv, StoreError } from "./kv.ts";
 import { isDead } from "./net.ts";
 import { anyServiceSchedule, STANDARD } from "./retry_rules.ts";
 import type { Rng } from "./rng.ts";
-import { upgradingSchema, writeJobsInFormat7 } from "./upgrade.ts";
+import { upgradingSchema } from "./upgrade.ts";
 import type { World } from "./world.ts";
 
 const HASH_KEY = new Uint8Array(32).fill(7);
@@ -71,7 +70,6 @@ export class Isolate {
     model.retries.services.add(retrySchedule);
     const { upgradeAt } = config;
     this.system = makeSystem({
-      migrations: MIGRATIONS,
       kv: this.port,
       schema: upgradeAt === undefined ? undefined : upgradingSchema(() => clock.mono + skew - upgradeAt, now),
       ports: {
@@ -123,7 +121,7 @@ export class Isolate {
         failed: (what, error) => this.#failed(what, error),
       },
     });
-    if (upgradeAt !== undefined) writeJobsInFormat7(this.system.jobs, () => clock.mono + skew < upgradeAt);
+
     this.#slowFilters(rng.fork("filters"));
     this.ingress = config.ingestion
       ? new Ingress(this, remote && ((kind) => remote.answers.silence(kind)))

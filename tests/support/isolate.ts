@@ -1,7 +1,6 @@
 /** One isolate of a world: a system with its own ids, committer, caches and timers, over the shared store. */
 import { makeObserver } from "../../actors/delivery/observe.ts";
 import { makeSystem, type System, type SystemDeps } from "../../actors/system.ts";
-import { MIGRATIONS } from "../../migrations/all.ts";
 import { makeLog } from "../../lib/runtime/log.ts";
 import { makeMetrics, type Metrics } from "../../lib/runtime/metrics.ts";
 import type { Ports, Random } from "../../lib/runtime/ports.ts";
@@ -59,6 +58,7 @@ export interface Isolate {
   frozen: boolean;
 }
 
+export const MASTER_KEY = new Uint8Array(32).fill(1);
 export const HASH_KEY = new Uint8Array(32).fill(7);
 const RULES: UrlRules = {
   apiHost: "api.pylota.example.com",
@@ -76,7 +76,7 @@ export function makeIsolate(w: World, name: string, options: IsolateOptions): Is
     bytes: (length) => Uint8Array.from({ length }, () => Math.floor(w.unit() * 256)),
     unit: w.unit,
   };
-  const sealer = makeSealer(new Uint8Array(32).fill(1), null, random);
+  const sealer = makeSealer(MASTER_KEY, null, random);
   const failures: Isolate["failures"] = [];
   const recorded: Isolate["recorded"] = [];
   const disabled: Isolate["disabled"] = [];
@@ -85,7 +85,6 @@ export function makeIsolate(w: World, name: string, options: IsolateOptions): Is
   const log = makeLog("info", w.now, (line) => void lines.push(JSON.parse(line)));
   const told = makeObserver({ metrics, log, now: w.now, spans: null, successesLogged });
   const system = makeSystem({
-    migrations: MIGRATIONS,
     kv,
     schema,
     email,

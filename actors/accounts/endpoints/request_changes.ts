@@ -4,7 +4,6 @@ import type { Kv, Write } from "../../../lib/store/kv.ts";
 import type { FieldChange } from "../../../lib/store/rows/audit.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { type ChangeKind, changeKind, type RequestChange } from "../../../lib/store/rows/request_changes.ts";
-import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { urlHashOf } from "../../delivery/attempts/called_urls.ts";
 import { probeWrites } from "../../delivery/catch_up/change_probe.ts";
 import { previousExpiries } from "../../delivery/endpoints/previous_keys.ts";
@@ -25,7 +24,7 @@ function kindsOf(old: EndpointRow, row: EndpointRow, fields: readonly FieldChang
 
 /** @param entry the change's entry in the audit log */
 export async function withRequestChange(
-  d: { kv: Kv; schema?: StoreFormat },
+  d: { kv: Kv },
   old: EndpointRow,
   row: EndpointRow,
   entry: { id: Id<"audit">; changes: readonly FieldChange[] },
@@ -50,6 +49,6 @@ export async function withRequestChange(
   const reachesRetries = kinds.some((kind) => kind !== "payload_version");
   return {
     row: { ...row, changes },
-    writes: reachesRetries ? probeWrites(d.schema, { ...row, changes }, health) : [],
+    writes: reachesRetries ? probeWrites({ ...row, changes }, health) : [],
   };
 }

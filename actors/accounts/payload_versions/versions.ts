@@ -6,16 +6,13 @@ import { NO_VERSIONS } from "../../../lib/store/events/version_list.ts";
 import { setRow } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { versionKeys, type VersionListRow } from "../../../lib/store/rows/payload_versions.ts";
-import { EXTRAS_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { changesOf } from "../../audit/changes.ts";
 import { type AuditedDeps, auditWrites } from "../../audit/write.ts";
 import { withNames } from "./ranks.ts";
 import { readRanks, type UsageDeps } from "./usage.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 
-export interface VersionDeps extends AuditedDeps, UsageDeps {
-  schema?: StoreFormat;
-}
+export type VersionDeps = AuditedDeps & UsageDeps;
 
 export interface NewVersions {
   /** The oldest first, each once. */
@@ -35,7 +32,6 @@ export async function checkedVersions(
   given: NewVersions,
 ): Promise<VersionListRow> {
   const { versions, force } = given, next = withNames(old, versions);
-  if (versions.length > 0) requireVersion(d.schema, EXTRAS_VERSION, "payload versions");
   if (old.versions.every(({ name }, i) => name === versions[i])) return next;
   const moved = new Map<string, number>();
   let lacksSuccessor = false;

@@ -10,12 +10,6 @@ import { type BrandingRow, consoleKeys } from "../../../lib/store/rows/console.t
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { type AuditedDeps, auditWrites } from "../../audit/write.ts";
 import { brandingChanges } from "../model/audit_fields.ts";
-import { hasWildcard } from "./embed_origins.ts";
-import {
-  requireVersion,
-  type StoreFormat,
-  WILDCARD_ORIGIN_VERSION,
-} from "../../../lib/store/versions/formats.ts";
 
 export interface Branding {
   row: BrandingRow;
@@ -32,9 +26,7 @@ export async function brandingOf(kv: Kv, partner: PartnerId | null): Promise<Bra
   return platform.value === null ? null : { row: platform.value, whose: "platform" };
 }
 
-export interface BrandingDeps extends AuditedDeps {
-  schema?: StoreFormat;
-}
+export type BrandingDeps = AuditedDeps;
 
 /** An absent field stays, and null removes it. */
 export type BrandingChange =
@@ -58,9 +50,6 @@ export async function setBranding(
   given: BrandingChange | null,
   by: KeyRow,
 ): Promise<void> {
-  if (given?.embed_origins?.some(hasWildcard)) {
-    requireVersion(d.schema, WILDCARD_ORIGIN_VERSION, "a wildcard in embed_origins");
-  }
   const key = consoleKeys.branding(partner ?? "platform");
   const action = given === null ? "branding.removed" : "branding.set";
   await change(d.committer, key.join(" "), async () => {

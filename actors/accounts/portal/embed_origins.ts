@@ -11,7 +11,7 @@ const MAX_ORIGIN_CHARS = 300;
 const MAX_LIST_CHARS = 2_600, SHORT_LIST = 20;
 const WILDCARD = "://*.";
 
-export const hasWildcard = (origin: string): boolean => origin.includes(WILDCARD);
+const hasWildcard = (origin: string): boolean => origin.includes(WILDCARD);
 
 /** Plain HTTP is only for pages of the developer's own machine. */
 export function isPageUrl(text: string): boolean {

@@ -10,18 +10,11 @@ import { setRow, type Write } from "../../../lib/store/kv.ts";
 import { activityKeys } from "../../../lib/store/rows/source_activity.ts";
 import { sourceKeys, type SourceRow, type SourceSecrets } from "../../../lib/store/rows/sources.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
-import {
-  requireVersion,
-  SOURCE_OPTIONS_VERSION,
-  SOURCES_VERSION,
-  type StoreFormat,
-} from "../../../lib/store/versions/formats.ts";
+import { requireVersion, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 import type { By } from "../../audit/actor.ts";
 import { changesOf } from "../../audit/changes.ts";
 import { type AuditedDeps, auditWrites } from "../../audit/write.ts";
 import { openSecrets, sealSecrets } from "../../delivery/endpoints/source_cache.ts";
-import type { Catalogue } from "../../event_types/catalogue.ts";
-import { checkSourceName } from "../../event_types/source_types.ts";
 import { clashingHeader } from "./endpoint_rules.ts";
 import { mergeCustom, type NewSource, type SourcePatch, sourceProblems } from "./input.ts";
 import { endpointsOfSource, readSource, sourceNames } from "./read.ts";
@@ -35,19 +28,15 @@ export interface SourceDeps extends AuditedDeps {
   random: Random;
   schema?: StoreFormat;
   sealer: Pick<Sealer, "seal" | "open">;
-  catalogue: Catalogue;
 }
 
 /** A source with its secrets in plain text. */
 type Unsealed = Omit<SourceRow, "secrets_enc" | "secret_count"> & SourceSecrets;
 
-/** @throws ApiError 409 while an earlier release, which would misread the source, may be running */
-function requireOptions(d: SourceDeps, source: ProviderChoice): void {
+/** @throws ApiError 409 while an earlier release, which does not know the provider, may be running */
+function requireKnownProvider(d: SourceDeps, source: ProviderChoice): void {
   const { since, title } = providerOf(source);
-  requireVersion(d.schema, since, since === SOURCES_VERSION ? "sources" : `sources for ${title}`);
-  if (source.forward_headers?.length || source.custom?.forward_headers.some((name) => name.endsWith("*"))) {
-    requireVersion(d.schema, SOURCE_OPTIONS_VERSION, "forward_headers");
-  }
+  if (since !== undefined) requireVersion(d.schema, since, `sources for ${title}`);
 }
 
 /** @throws ApiError 400, 409 */
@@ -57,7 +46,7 @@ async function sealed(
 ): Promise<SourceRow> {
   const errors = sourceProblems(row, secrets);
   if (errors.length > 0) throw invalidRequest(errors);
-  requireOptions(d, row);
+  requireKnownProvider(d, row);
   // An offered secret is shown, so it must go as soon as it verifies requests.
   const plain = {
     token,
@@ -98,9 +87,8 @@ function audit(
 
 /** What needs no tenant, so that a refused request creates none. @throws ApiError 400, 409 */
 export function checkNewSource(d: SourceDeps, given: NewSource): void {
-  requireOptions(d, given);
+  requireKnownProvider(d, given);
   const errors = sourceProblems(given, given.secrets ?? []);
-  checkSourceName(d, given.name);
   if (errors.length > 0) throw invalidRequest(errors);
 }
 

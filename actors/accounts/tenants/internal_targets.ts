@@ -1,20 +1,14 @@
 /** Who may change a tenant's `policy.internal_targets`. Every write of a policy passes this check. */
 import { ApiError } from "../../../lib/errors.ts";
 import type { Policy } from "../../../lib/store/rows/tenants.ts";
-import {
-  INTERNAL_TARGETS_VERSION,
-  requireVersion,
-  type StoreFormat,
-} from "../../../lib/store/versions/formats.ts";
 import type { By } from "../../audit/actor.ts";
 
 /**
  * Any caller may write the stored value back.
  * @param before undefined for a new tenant
- * @throws ApiError 403 without a platform key, 409 while a release that would drop the field may be running (U1)
+ * @throws ApiError 403 without a platform key
  */
 export function checkInternalTargets(
-  format: StoreFormat,
   before: Policy | undefined,
   after: Policy,
   by: By,
@@ -27,5 +21,4 @@ export function checkInternalTargets(
       "Use a platform key.",
     );
   }
-  if (after.internal_targets) requireVersion(format, INTERNAL_TARGETS_VERSION, "internal_targets");
 }

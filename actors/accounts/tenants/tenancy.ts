@@ -38,13 +38,11 @@ import {
   startingPolicy,
 } from "./policy.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { checkInternalTargets } from "./internal_targets.ts";
 
 export { DEFAULT_POLICY, type PolicyPatch };
 
 export interface TenancyDeps extends AuditedDeps {
-  schema?: StoreFormat;
   /** `retention.events_days` of a new tenant. Absent: that of `DEFAULT_POLICY`. */
   eventsDays?: number;
   /** `PM_DEFAULT_POLICY`. */
@@ -193,7 +191,7 @@ export async function createTenant(d: TenancyDeps, input: NewTenant, by: By): Pr
       created_at: now,
       updated_at: now,
     };
-    checkInternalTargets(d.schema, undefined, row.policy, input.policy?.internal_targets ? by : null);
+    checkInternalTargets(undefined, row.policy, input.policy?.internal_targets ? by : null);
     if (!input.separate) await refuseTwin(d.kv, row, null, input.idPath);
     const checks: Check[] = [{ key: slugKey, versionstamp: null }, ...names.checks];
     const writes: Write[] = [
@@ -251,7 +249,7 @@ export async function updateTenant(
       policy: patchedPolicy(old.policy, patch.policy),
       updated_at: d.now(),
     };
-    checkInternalTargets(d.schema, old.policy, row.policy, by);
+    checkInternalTargets(old.policy, row.policy, by);
     const isOperator = by === null || by.level === "platform" || by.level === "partner";
     if (!isOperator && row.policy.require_verification !== old.policy.require_verification) {
       throw new ApiError(

@@ -11,7 +11,6 @@ import type { PendingDeps } from "../../../lib/store/jobs/pending_jobs.ts";
 import { type Check, type KvEntry, setRow, type Write } from "../../../lib/store/kv.ts";
 import { catchUpKeys, type ProbeRow } from "../../../lib/store/rows/catch_up.ts";
 import { endpointKeys, type EndpointRow, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
-import { allowsVersion, PROBE_VERSION, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { readState } from "../attempts/delivery_state.ts";
 import { covers, withForward } from "../attempts/early_retries.ts";
 import { throttledUntil } from "../endpoints/throttle.ts";
@@ -28,9 +27,9 @@ const FIRST_LOOK_MS = 20;
 const IN_EFFECT_MS = SECOND_MS;
 
 /** For the commit of the endpoint's latest change. None if no retry can be waiting. */
-export function probeWrites(format: StoreFormat, row: EndpointRow, health: HealthRow | null): Write[] {
+export function probeWrites(row: EndpointRow, health: HealthRow | null): Write[] {
   if (health === null || isExpired(health, row.updated_at)) return [];
-  if (row.catch_up === false || !allowsVersion(format, PROBE_VERSION)) return [];
+  if (row.catch_up === false) return [];
   const new_url = (row.changes ?? []).some(({ number, kinds }) =>
     number > (health.tried?.failed ?? 0) && kinds.includes("url")
   );

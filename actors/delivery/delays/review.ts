@@ -18,14 +18,14 @@ import { incidentOf, withNotice } from "../endpoints/alert_notices.ts";
 import type { Directory } from "../endpoints/directory.ts";
 import { TELL_FAILING_EVERY_MS } from "../endpoints/notices.ts";
 import { allFail } from "../endpoints/outage.ts";
-import { resolvedDelayWrites, type ResolvedDeps } from "../endpoints/resolved_incidents.ts";
+import { resolvedDelayWrites } from "../endpoints/resolved_incidents.ts";
 import { DELAY_REASONS, endpointStatus } from "../endpoints/status.ts";
 import type { Target } from "../model/target.ts";
 import type { Backlog } from "../stats/backlog.ts";
 import { findLateness, lateKinds, type Observations, waitFactsOf } from "./lateness.ts";
 import { isStalled, judgeDelay, type Situation } from "./verdict.ts";
 
-export interface DelayReviewDeps extends AnnounceDeps, Observations, ResolvedDeps {
+export interface DelayReviewDeps extends AnnounceDeps, Observations {
   directory: Pick<Directory, "endpoint">;
   /** When this instance started, Unix ms. */
   startedAt: number;
@@ -150,7 +150,7 @@ async function end(
   // The end of an outage is listed as such, and a person's cure is no sign that the delay will return.
   const isOwn = was.cause !== "outage" && status !== "failing";
   const row = isOwn && !isCured ? { ...rest, on_time_since: at } : rest;
-  const writes = isOwn ? resolvedDelayWrites(d, target, was, now) : [];
+  const writes = isOwn ? resolvedDelayWrites(target, was, now) : [];
   if (!was.announced) return { ...ended, row, writes };
   // The other incident now owes the all-clear.
   if (row.degraded) {

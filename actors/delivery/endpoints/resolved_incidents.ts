@@ -18,7 +18,6 @@ import {
 } from "../../../lib/store/rows/resolved_incidents.ts";
 import { type Scope, scopeName } from "../../../lib/store/rows/tenants.ts";
 import type { Delay } from "../../../lib/store/rows/delays.ts";
-import { allowsVersion, DELAYS_VERSION, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 import type { Target } from "../model/target.ts";
 import type { Directory } from "./directory.ts";
 import { allFail } from "./outage.ts";
@@ -93,27 +92,20 @@ export const resolvedDegradedWrites = (
     types: types.map(({ type }) => type),
   });
 
-export interface ResolvedDeps {
-  schema?: StoreFormat;
-}
-
 /** For the commit that ends an endpoint's delay. */
 export const resolvedDelayWrites = (
-  { schema }: ResolvedDeps,
   target: Target,
   { since, cause, calm_since }: Delay,
   now: number,
 ): Write[] =>
-  allowsVersion(schema, DELAYS_VERSION)
-    ? resolvedWrites(target, {
-      status: "degraded",
-      since,
-      ended_at: calm_since ?? now,
-      failure: null,
-      types: [],
-      delay: cause,
-    })
-    : [];
+  resolvedWrites(target, {
+    status: "degraded",
+    since,
+    ended_at: calm_since ?? now,
+    failure: null,
+    types: [],
+    delay: cause,
+  });
 
 export function resolvedWrites(
   { row, partner }: Pick<Target, "row" | "partner">,

@@ -8,7 +8,6 @@ import { createHash } from "node:crypto";
 import * as z from "zod";
 import type { FieldError } from "../../errors.ts";
 import { rfc3339 } from "../../events/envelope.ts";
-import { S3_REQUEST_VERSION } from "../../store/versions/formats.ts";
 import { awsKind } from "../aws/kind.ts";
 import {
   locate,
@@ -153,9 +152,6 @@ export const s3: DestinationKind = awsKind({
       url: origin.replace("://", host) + folderOf(config),
       urlField: originField(location),
       warning: repeatedBucket(config) ?? literalPlaceholder(config),
-      since: basePathOf(config)
-        ? { version: S3_REQUEST_VERSION, feature: "a path in endpoint_url" }
-        : undefined,
     };
   },
   otherTitle: ({ endpoint_url }) =>

@@ -59,6 +59,8 @@ const secrets = object({
   pepper: object(),
   hash_key: object(),
 });
+/** The rows about the store that are in the family `retention`. */
+const STORE_ROWS: Record<string, Shape> = { secrets, migrations: object({ done: arrayOf(string) }) };
 const refusals = object({ count: number, first_at: number, last_at: number, cause: string });
 const ownerRef = object({ kind: string, id: string });
 
@@ -79,7 +81,7 @@ const REMOVED: Record<string, Shape> = {
   replay_run: object({ created_at: number }),
   retention: (value, key) =>
     key.length === 2
-      ? key[1] !== "secrets" || secrets(value, key)
+      ? STORE_ROWS[key[1] as string]?.(value, key) ?? true
       : (key.length === 1 ? retention : watermark)(value, key),
   repair: object({ cursor: string, due: number }),
   repair_recheck: arrayOf(string),
@@ -138,8 +140,7 @@ const REMOVED: Record<string, Shape> = {
   ev_id: string,
   ...Object.fromEntries([
     ...["backlog_sample", "ev_pending", "req", "idem", "ev_request", "sign_in", "portal_link"],
-    ...["notification", "last_import", "trouble_backfill"],
-    ...["failure_backfill", "url_backfill", "audit_backfill", "master_rotation", "witness", "probe"],
+    ...["notification", "last_import", "master_rotation", "witness", "probe"],
   ].map((family) => [family, any])),
 };
 

@@ -8,7 +8,6 @@ import type { Credential } from "../../runtime/credential.ts";
 import type { DiskRoom, Random, Timers } from "../../runtime/ports.ts";
 import type { CallKind, Kv } from "../kv.ts";
 import type { StoreFault } from "../faults/store_fault.ts";
-import type { StoreFormat } from "../versions/formats.ts";
 
 /** How often an instance gives a sign of life, and when one without is taken for dead, ms. */
 export interface Heartbeats {
@@ -66,7 +65,7 @@ export interface Opened {
   /** Starts the removal of expired rows. Absent where the store removes them by its own clock. */
   expireBy?(clock: ExpiryClock): void;
   /** Makes such a store go by this clock for the rows that are written from now on. Only a service calls it. */
-  takeOverExpiry?(clock: ExpiryClock, format: StoreFormat): void;
+  takeOverExpiry?(clock: ExpiryClock): void;
   /** How much it may still grow. Absent for a file, whose disk the host is asked about, and where there is no limit. */
   room?: () => Promise<DiskRoom>;
   /** Why the driver could not update its tables, and what to do. The store works all the same. Null: they are current. */

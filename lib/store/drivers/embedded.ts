@@ -5,7 +5,7 @@ type Description = Omit<StoreDriver, "open" | "explain">;
 
 /**
  * About 3,000 years. A service on Deno stores a row's expiry time this much later, so that only the service removes the
- * row. That needs store format 9, because earlier releases would never remove it.
+ * row.
  */
 export const EXPIRY_OFFSET_MS: number = 1e14;
 

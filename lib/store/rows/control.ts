@@ -11,8 +11,7 @@ import {
   type TenantId,
 } from "../../ids.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../limits.ts";
-import { after, type Bound, type Key, type KvKey, type Prefix } from "../key.ts";
-import type { KvListSelector } from "../kv.ts";
+import type { Bound, Key, KvKey, Prefix } from "../key.ts";
 import { actor, type AuditDetail } from "./audit.ts";
 import { id, ms } from "./columns.ts";
 import { type Scope, scopeName } from "./tenants.ts";
@@ -68,7 +67,7 @@ export const keyRow = z.object({
   email: z.string().optional(),
   /** The key that a rotation made in its place. */
   replaced_by: id<Id<"key">>().optional(),
-  /** Who created it, or rotated its predecessor. Absent up to release 0.11.0. */
+  /** Who created it, or rotated its predecessor. It may be absent. */
   created_by: actor.optional(),
   created_at: ms,
 });
@@ -83,7 +82,7 @@ export const idempotencyRow = z.object({
   ran: z.object({ result: z.unknown() }).optional(),
   /** Instead of `ran`: the result is a list of so many items, in `idem_part` rows. */
   ran_items: z.int().optional(),
-  /** A repeat may take the key over at once. Release 0.5.0 would report the repeat's events as refused. */
+  /** A repeat may take the key over at once. */
   resumable: z.literal(true).optional(),
   /** The instance that runs the request. The lease ends when that instance's heartbeat row is gone. */
   by: z.string().optional(),
@@ -162,14 +161,14 @@ export const controlKeys = {
   apiKeysById: (): Prefix<string> => ["key_id"],
   apiKeyOfScope: (scope: string, key: Id<"key">): Key<string> => ["key_of", scope, key],
   apiKeysOfScope: (scope: string): Prefix<string> => ["key_of", scope],
-  /** An `Idempotency-Key` of `/v1`, from format 8. Each event may have one, so the key is short. */
+  /** An `Idempotency-Key` of `/v1`. Each event may have one, so the key is short. */
   request: (key: string, scope: string, idempotencyKey: string): Key<IdempotencyRow | Uint8Array> => [
     "req",
     scopeTag(scope),
     requestDigest(key, scope, idempotencyKey),
   ],
   /**
-   * From format 10, an `Idempotency-Key` that is a UUIDv7 is stored by the time in it, so that new rows share index
+   * An `Idempotency-Key` that is a UUIDv7 is stored by the time in it, so that new rows share index
    * pages. The scope follows the hour, so that a tenant's deletion finds its rows with one seek for each hour.
    *
    *   ["req", hours since 1970, scope's tag, second of the hour in base 36 + digest]
@@ -197,11 +196,7 @@ export const controlKeys = {
   /** Without the rows of `timedRequest`. */
   requestsOf: (tenant: TenantId): Prefix<unknown> => ["req", scopeTag(tenant)],
   requests: (): Prefix<unknown> => ["req"],
-  /** The ranges of the `idem` rows that `/v1` wrote up to format 7. */
-  idempotencyOutsideDialects: (): KvListSelector[] => [
-    { prefix: ["idem"], start: after(["idem", DIALECT_CALLER]) },
-    { prefix: ["idem"], end: ["idem", DIALECT_CALLER] },
-  ],
+  /** An `Idempotency-Key` of a dialect. */
   idempotency: (
     key: string,
     scope: string,

@@ -5,7 +5,6 @@
  */
 import * as z from "zod";
 import type { PortalFeature } from "../../portal_features.ts";
-import { RESPONSES_VERSION } from "../versions/formats.ts";
 import type { ChangeKind } from "./request_changes.ts";
 
 /** The part of the form, of the endpoint's page and of the command's help in which a setting stands. */
@@ -96,7 +95,7 @@ export const FLAGS = {
   keep_successful_responses: flag({
     default: false,
     label: "Stored responses",
-    traits: { change: null, feature: "delivery_settings", kinds: "all", since: RESPONSES_VERSION },
+    traits: { change: null, feature: "delivery_settings", kinds: "all", since: null },
     help: "A response is stored encrypted, with its headers and the first 2 KB of its body.",
     api:
       "Whether the responses to successful attempts are stored too, like those to failed attempts. Default: false.",

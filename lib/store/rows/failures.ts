@@ -1,4 +1,4 @@
-/** The failure index, from store format 8 on. `actors/delivery/attempts/failure_index.ts` explains it. */
+/** The failure index. `actors/delivery/attempts/failure_index.ts` explains it. */
 import type { AttemptId, EndpointId, EventKey } from "../../ids.ts";
 import type { Key, Prefix } from "../key.ts";
 
@@ -7,12 +7,6 @@ export type FailureStatus = typeof FAILURE_STATUSES[number];
 
 /** `open`: a retry or a replay is to come. `ended`: none is, and the last attempt did not succeed. */
 export type UndeliveredStage = "open" | "ended";
-
-/** The last delivery state that the backfill has indexed. */
-export interface BackfillCursor {
-  endpoint: EndpointId;
-  event: EventKey;
-}
 
 export const failureKeys = {
   failure: (
@@ -34,5 +28,4 @@ export const failureKeys = {
   ): Prefix<true> => ["undelivered", endpoint, stage],
   undeliveredOf: (endpoint: EndpointId): Prefix<true> => ["undelivered", endpoint],
   allUndelivered: (): Prefix<true> => ["undelivered"],
-  backfill: (): Key<BackfillCursor> => ["failure_backfill"],
 };

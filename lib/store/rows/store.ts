@@ -5,23 +5,19 @@ import type { Bound, Key, KvKey, Prefix } from "../key.ts";
 import { id, ms } from "./columns.ts";
 import type { RetentionRow } from "./retention.ts";
 
-/** `schema.ts` explains it. Release 0.2.0 wrote the version alone. */
+/** `schema.ts` explains it. */
 export const storeSchema = z.object({
   version: z.int().positive(),
   /** How many parts the job rows are spread over. It never changes. */
   job_shards: z.int().positive().optional(),
-  /** The history from before format 8 is in the failure index. */
-  failures_indexed: z.literal(true).optional(),
   raised_at: ms.optional(),
   /** When the store reached each of its earlier versions. 0: it was created in that version. */
   reached_at: z.record(z.string(), ms).optional(),
-  /** The Deliver jobs from before format 8 have moved to their endpoints' queues. */
+  // Only `migrations/background_flags.ts` reads these. Every write of the row keeps them.
+  failures_indexed: z.literal(true).optional(),
   jobs_queued: z.literal(true).optional(),
-  /** The chat URLs from before format 8 are sealed. */
   urls_sealed: z.literal(true).optional(),
-  /** The audit rows from before format 8 are in their endpoints' indexes. */
   audit_indexed: z.literal(true).optional(),
-  /** The index of troubled endpoints has those from before format 9. */
   troubles_indexed: z.literal(true).optional(),
 });
 export type StoreSchema = z.infer<typeof storeSchema>;
@@ -106,6 +102,14 @@ export type SecretsRecord = z.infer<typeof secretsRecord>;
 export const masterRotationRow = z.object({ kid: z.string(), after: id<EndpointId>() });
 export type MasterRotationRow = z.infer<typeof masterRotationRow>;
 
+/** The progress of `migrations/runner.ts`. */
+export interface MigrationsRow {
+  /** The names of the migrations that have ended. */
+  done: string[];
+  /** Where the next one resumes, and how many rows it has read. */
+  current?: { name: string; cursor: unknown; rows: number };
+}
+
 export const storeKeys = {
   schema: (): Key<SchemaRow> => ["schema"],
   localSecrets: (): Key<LocalSecretsRow> => ["local_secrets"],
@@ -121,10 +125,8 @@ export const storeKeys = {
   secretsRecord: (): Key<SecretsRecord> => ["retention", "secrets"],
   /** Tells this store from another with the same secrets. A backup and a moved store keep it. In this family for the same reason. */
   id: (): Key<string> => ["retention", "store_id"],
-  /** Where `migrations/format_8/seal_urls.ts` resumes. */
-  urlBackfill: (): Key<{ family: number; from: KvKey | null }> => ["url_backfill"],
-  /** The oldest audit row that `migrations/format_8/index_audit.ts` has indexed. */
-  auditBackfill: (): Key<string> => ["audit_backfill"],
+  /** In this family for the same reason. It is no part of the schema row, from which a release drops what it does not know. */
+  migrations: (): Key<MigrationsRow> => ["retention", "migrations"],
   masterRotation: (): Key<MasterRotationRow> => ["master_rotation"],
   /** Number of the last commit that went through a slot of a process (`drivers/known_commits.ts`). */
   witness: (instance: string, slot: number): Key<number> => ["witness", instance, slot],

@@ -79,6 +79,4 @@ export const troubleKeys = {
   entry: (endpoint: EndpointId): Key<TroubleEntry> => ["trouble", endpoint],
   entries: (): Prefix<TroubleEntry> => ["trouble"],
   givenUp: (endpoint: EndpointId): Key<GivenUpRow> => ["given_up", endpoint],
-  /** The last endpoint that the migration has read. */
-  backfill: (): Key<EndpointId> => ["trouble_backfill"],
 };

@@ -2,10 +2,10 @@
  * The store's version: which forms of rows may be written. Two releases can run on one store at once (U1), so
  * a new form is written only once no instance of an older release lives.
  *
- *   ["schema"]   { version: 2, job_shards: 8 }
+ *   ["schema"]   { version: 11, job_shards: 8 }
  *
  * - A start reads this row, and nothing else. It refuses a version that it does not know.
- * - A start raises a store from before version 8 at once. It refuses to while a release that would misread it runs.
+ * - A start raises a store from before `ALWAYS_WRITTEN` at once. It refuses to while a release that would misread it runs.
  * - The minute's sweep raises the version by one when every sign of life is of a release that knows the next.
  * - Each sign of life checks that the row is still the same. So an instance that the sweep did not see, because
  *   it was starting or hung, learns of the raise within seconds. If its release is too old, it ends.
@@ -14,12 +14,10 @@
  */
 import { invariant, OperatorError } from "../../errors.ts";
 import { DAY_MS, GRACEFUL_STOP_MS, MINUTE_MS, SECOND_MS, STOP_EXTENSION_MS } from "../../limits.ts";
-import { KeyedMutex } from "../../runtime/keyed_mutex.ts";
-import { realTimers, type Timers } from "../../runtime/ports.ts";
 import { CONFLICT, retryOnConflict } from "../commit/change.ts";
 import type { Check, Kv } from "../kv.ts";
-import { FORMAT_8, MIGRATION_VERSIONS, type MigrationFlag } from "./formats.ts";
-import { findRunningRelease, heartbeatsBefore, isBefore } from "./older_instances.ts";
+import { ALWAYS_WRITTEN } from "./formats.ts";
+import { instanceHeartbeats } from "./live_instances.ts";
 import { schemaOfRows, type SchemaRow, schemaRow, storeKeys } from "../rows/store.ts";
 
 export interface StoreVersion {
@@ -27,29 +25,23 @@ export interface StoreVersion {
   version: number;
   /** The first release that knows it. */
   release: string;
-  /** Changes the rows whose meaning depends on this version, before a start raises the store to it. It may be repeated. */
-  prepare?(kv: Kv): Promise<void>;
 }
 
 export interface SchemaDeps {
   kv: Kv;
   now(): number;
-  /** For watching the heartbeat of an older release. Default: the real timers. */
-  timers?: Timers;
   /** This release: its signs of life name it. */
   release: string;
   versions: readonly StoreVersion[];
   /** How many job shards a new store gets. */
   jobShards: number;
+  /** Returns the row that a store from before `ALWAYS_WRITTEN` gets. Absent: the store keeps its version. */
+  raiseOld?(row: SchemaRow): Promise<SchemaRow>;
 }
 
 /** The longest pause between two signs of life of an instance. */
 export const MAX_HEARTBEAT_MS = 10 * SECOND_MS;
-/** Forms up to this version are written without asking: a start raises an older store to it. */
-const ALWAYS_WRITTEN = FORMAT_8;
-/** A rolling upgrade from a release before `before` has to pass through the release `via`. */
-const BRIDGE_RELEASES = [{ before: "0.9.0", via: "0.11.0" }, { before: "0.12.0", via: "0.12.0" }];
-/** Up to 0.2.0 the store did not say how many job shards it has. This was the default. */
+/** The job shards of a store whose schema row has no number. */
 export const JOB_SHARDS_BEFORE = 8;
 const SETTLED_AFTER_MS = MINUTE_MS;
 invariant(
@@ -64,19 +56,6 @@ export class SchemaTooNewError extends OperatorError {
     super(
       `Cannot run on this store: it has version ${found}, this release knows ${known}. ` +
         "Start the newer release, or restore the backup made before it.",
-    );
-  }
-}
-
-/** An instance runs on the store that would misread what this release writes. */
-export class OlderReleaseRunningError extends OperatorError {
-  override name = "OlderReleaseRunningError";
-  constructor(running: string, oldestAllowed: string) {
-    const path = BRIDGE_RELEASES.filter(({ before }) => isBefore(running, before)).map(({ via }) => via);
-    super(
-      `Cannot run on this store: release ${running} is running on it, and only ${oldestAllowed} or later can share ` +
-        `a store with this release. Stop every instance of ${running} and try again. ` +
-        `To upgrade without downtime, first upgrade to ${path.join(" and then to ")}.`,
     );
   }
 }
@@ -120,13 +99,30 @@ export function reachedAt(
   return Object.entries(earlier).find(([one]) => Number(one) >= version)?.[1] ?? latest;
 }
 
+/**
+ * Parses the value of the schema row. Null: the store has none.
+ * @param newest the newest version that this release knows
+ * @throws SchemaTooNewError
+ * @throws UnfinishedStoreError
+ * @throws StoreInTransferError
+ */
+export function usableRow(value: unknown, newest: number): SchemaRow | null {
+  if (value === null) return null;
+  const row = schemaRow.parse(value), { transfer } = row;
+  if (transfer?.state === "frozen" || transfer?.direct === false) {
+    throw new StoreInTransferError(transfer.state);
+  }
+  if (row.unfinished) throw new UnfinishedStoreError();
+  if (row.version > newest) throw new SchemaTooNewError(row.version, newest);
+  return row;
+}
+
 export class Schema {
   #row: SchemaRow;
   #versionstamp: string | null;
   readonly #outgrown = Promise.withResolvers<SchemaTooNewError>();
   readonly #transferBegun = Promise.withResolvers<void>();
   #inTransfer = false;
-  readonly #notes = new KeyedMutex();
   /** The reads of the row are numbered as they begin, because their responses may come in another order. */
   #lastReadBegun = 0;
   #lastReadApplied = 0;
@@ -138,36 +134,19 @@ export class Schema {
 
   /**
    * Reads the row. An empty store gets one with the newest version.
-   * @throws SchemaTooNewError
-   * @throws OlderReleaseRunningError
-   * @throws UnfinishedStoreError
-   * @throws StoreInTransferError
+   * @throws what `usableRow` and `raiseOld` throw
    */
   static async open(d: SchemaDeps): Promise<Schema> {
     const newest = d.versions.length;
     return await retryOnConflict(async () => {
       const { value, versionstamp } = await d.kv.get(storeKeys.schema());
-      const row = value === null ? null : schemaRow.parse(value);
-      const transfer = row?.transfer;
-      if (transfer?.state === "frozen" || transfer?.direct === false) {
-        throw new StoreInTransferError(transfer.state);
+      const row = usableRow(value, newest);
+      let made: SchemaRow = row ?? { version: newest, job_shards: d.jobShards };
+      if (made.job_shards === undefined) {
+        made = { ...made, job_shards: Math.max(d.jobShards, JOB_SHARDS_BEFORE) };
       }
-      if (row?.unfinished) throw new UnfinishedStoreError();
-      if (row !== null && row.version > newest) throw new SchemaTooNewError(row.version, newest);
-      if (row?.job_shards !== undefined && row.version >= ALWAYS_WRITTEN) {
-        return new Schema(d, row, versionstamp);
-      }
-      const made: SchemaRow = row === null
-        ? { version: newest, job_shards: d.jobShards }
-        : { ...row, job_shards: row.job_shards ?? Math.max(d.jobShards, JOB_SHARDS_BEFORE) };
-      if (row !== null && row.version < ALWAYS_WRITTEN) {
-        const always = d.versions[ALWAYS_WRITTEN - 1]!, { release, prepare } = always;
-        const running = await findRunningRelease({ timers: realTimers, ...d }, always);
-        if (running !== null) throw new OlderReleaseRunningError(running, release);
-        await prepare?.(d.kv);
-        made.version = ALWAYS_WRITTEN;
-        made.raised_at = d.now(); // Without it, the store would count as new, and no migration would run.
-      }
+      if (made.version < ALWAYS_WRITTEN && d.raiseOld) made = await d.raiseOld(made);
+      if (made === row) return new Schema(d, row, versionstamp);
       // Another process may be faster. What is there then is read.
       await d.kv.atomic().check({ key: storeKeys.schema(), versionstamp }).set(storeKeys.schema(), made)
         .commit();
@@ -180,23 +159,17 @@ export class Schema {
     return Math.max(ALWAYS_WRITTEN, writableVersion(this.#row, this.d.now()));
   }
 
-  /** The version that every instance writes by now, also one whose clock is behind or whose commit was slow. */
-  get versionEverywhere(): number {
-    return writableVersion(this.#row, this.d.now() - SETTLED_AFTER_MS);
+  /** The version in the row, whose forms may not be written yet. */
+  get storedVersion(): number {
+    return this.#row.version;
   }
 
   reachedAt(version: number): number {
     return reachedAt(this.#row, version);
   }
 
-  /** Whether the store has no row that the migration converts: it has ended, or the store never had an older version. */
-  isMigrated(flag: MigrationFlag): boolean {
-    const row = this.#row;
-    return row[flag] ?? (row.raised_at === undefined && row.version >= MIGRATION_VERSIONS[flag]);
-  }
-
-  noteMigrated(flag: MigrationFlag): Promise<void> {
-    return this.#note({ [flag]: true });
+  isMigrated(_flag: string): boolean {
+    return true;
   }
 
   get release(): string {
@@ -216,18 +189,12 @@ export class Schema {
     return this.#row.secrets_checked;
   }
 
-  noteSecretsChecked(digest: string): Promise<void> {
-    return this.#note({ secrets_checked: { digest, at: this.d.now() } });
-  }
-
-  /** Does nothing if the row has changed meanwhile. The notes of one instance take turns, so they never conflict. */
-  #note(fields: Partial<SchemaRow>): Promise<void> {
-    return this.#notes.run("schema", async () => {
-      if (this.#inTransfer) return;
-      const row: SchemaRow = { ...this.#row, ...fields };
-      await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), row).commit();
-      await this.refresh();
-    });
+  /** Does nothing if the row has changed meanwhile. */
+  async noteSecretsChecked(digest: string): Promise<void> {
+    if (this.#inTransfer) return;
+    const row: SchemaRow = { ...this.#row, secrets_checked: { digest, at: this.d.now() } };
+    await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), row).commit();
+    await this.refresh();
   }
 
   /** Resolves when a newer release has raised the version beyond this one. The process has to end then. */
@@ -267,13 +234,14 @@ export class Schema {
 
   /** Raises the version by one, if there is a next one and no instance lives that does not know it. */
   raise(): Promise<void> {
-    return retryOnConflict(() => this.#tryRaise()); // The migrations of the same sweep write the row too.
+    return retryOnConflict(() => this.#tryRaise());
   }
 
   async #tryRaise(): Promise<void | typeof CONFLICT> {
     const next = this.d.versions[this.#row.version];
     if (next === undefined || writableVersion(this.#row, this.d.now()) < this.#row.version) return;
-    if ((await heartbeatsBefore(this.d.kv, next)).length > 0) return;
+    const heartbeats = await instanceHeartbeats(this.d.kv);
+    if (heartbeats.some(({ value: { store_version = 0 } }) => store_version < next.version)) return;
     if (this.#inTransfer) return; // the row must keep saying so
     const { version, raised_at = 0, reached_at } = this.#row;
     const raised: SchemaRow = {
@@ -282,10 +250,6 @@ export class Schema {
       raised_at: this.d.now(),
       reached_at: { ...reached_at, [version]: raised_at },
     };
-    // With `raised_at`, only the flags tell which migrations the store never needed.
-    for (const flag of Object.keys(MIGRATION_VERSIONS) as MigrationFlag[]) {
-      if (this.isMigrated(flag)) raised[flag] = true;
-    }
     const { ok } = await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), raised).commit();
     await this.refresh();
     if (!ok) return CONFLICT;

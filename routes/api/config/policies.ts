@@ -57,7 +57,7 @@ export const policies: Section = {
       };
     }
     const patched = patchedPolicy(old.policy, policy);
-    checkInternalTargets(services.schema, old.policy, patched, key);
+    checkInternalTargets(old.policy, patched, key);
     const before = showPolicy(old.policy),
       after = showPolicy(patched);
     const warnings: FieldError[] = unstatedFields(defaultPolicy(entry), after, policy).map((path) => ({

@@ -7,7 +7,7 @@ import { tenantInReach } from "../../../actors/accounts/tenants/in_reach.ts";
 import { ApiError } from "../../../lib/errors.ts";
 import { type GivenId, idOfKey } from "../../../lib/ids.ts";
 import { decodePointer, encodePointer } from "../../../lib/store/events/event_pointer.ts";
-import { isCompactRequest, type MarkedChange, type RequestRow } from "../../../lib/store/rows/control.ts";
+import type { MarkedChange, RequestRow } from "../../../lib/store/rows/control.ts";
 import { storeFault } from "../../../lib/store/faults/store_fault.ts";
 import type { Services } from "../services.ts";
 import type { Call, Received } from "../stages/receive.ts";
@@ -67,25 +67,23 @@ async function inOneCommit(keyed: KeyedCall, d: Services): Promise<Reply<number>
   return await underLease(keyed, d);
 }
 
-const rowOfEvent =
-  ({ call: { row }, key, received }: KeyedCall, d: Services): RowOf => (event, tenant, location) => {
-    if (row.eventReply === undefined) return event.duplicate ? null : event.key;
-    if (isCompactRequest(location) && !event.duplicate && event.warnings === undefined) {
-      return encodePointer({
-        fingerprint: key.fingerprint,
-        event: event.key,
-        tenant: tenant === received.found.tenant ? null : tenant,
-        sequence: event.sequence,
-      });
-    }
-    // An earlier release replays only a whole response, and a duplicate may differ from the request's body.
-    // A pointer has no room for warnings.
-    const reply = row.eventReply({ ...event, tenant, sequence: event.sequence || null }, received.params);
-    return {
-      ...rowFor(key, d.now()),
-      response: { status: reply.status ?? row.status, body: bodyText(reply) },
-    };
+const rowOfEvent = ({ call: { row }, key, received }: KeyedCall, d: Services): RowOf => (event, tenant) => {
+  if (row.eventReply === undefined) return event.duplicate ? null : event.key;
+  if (!event.duplicate && event.warnings === undefined) {
+    return encodePointer({
+      fingerprint: key.fingerprint,
+      event: event.key,
+      tenant: tenant === received.found.tenant ? null : tenant,
+      sequence: event.sequence,
+    });
+  }
+  // A duplicate may differ from the request's body, and a pointer has no room for warnings.
+  const reply = row.eventReply({ ...event, tenant, sequence: event.sequence || null }, received.params);
+  return {
+    ...rowFor(key, d.now()),
+    response: { status: reply.status ?? row.status, body: bodyText(reply) },
   };
+};
 
 async function firstReply(
   { call: { row, request }, key, received }: Pick<KeyedCall, "call" | "key"> & Partial<KeyedCall>,

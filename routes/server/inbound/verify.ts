@@ -9,10 +9,9 @@ import { type Provider, signsUrl } from "../../../lib/sources/provider.ts";
 import { isLogin } from "../../../lib/sources/secrets.ts";
 import type { HeaderOf, Signed, Verdict } from "../../../lib/sources/signature_scheme.ts";
 import { fieldOf } from "../../../lib/sources/signed_text.ts";
-import { allowsVersion, SOURCE_OPTIONS_VERSION } from "../../../lib/store/versions/formats.ts";
 import { HASHED_BYTES_PER_MS } from "../pipeline.ts";
 import type { Services } from "../services.ts";
-import { demandKeys, notReady, signedUrls } from "./find_source.ts";
+import { demandKeys, signedUrls } from "./find_source.ts";
 
 export interface Unverified {
   request: PlainRequest;
@@ -62,12 +61,6 @@ export async function verify(
       ? { "www-authenticate": 'Basic realm="source"' }
       : undefined;
     throw unverified(verdict.cause, challenge);
-  }
-  if (verdict.signed.second_form && !allowsVersion(services.schema, SOURCE_OPTIONS_VERSION)) {
-    throw notReady(
-      "its key is the secret's text, which an earlier release on this store cannot sign with",
-      "Upgrade every instance, and send the request again.",
-    );
   }
   return verdict;
 }

@@ -10,11 +10,6 @@ import { EXPIRY_OFFSET_MS, versionstampOf } from "../../../lib/store/drivers/emb
 import { decodeKey } from "../../../lib/store/drivers/key_bytes.ts";
 import { Repeater } from "../../../lib/store/drivers/repeater.ts";
 import { type Check, MAX_CHECKS_PER_COMMIT, MAX_COMMIT_KEY_BYTES } from "../../../lib/store/kv.ts";
-import {
-  allowsVersion,
-  DEFERRED_EXPIRY_VERSION,
-  type StoreFormat,
-} from "../../../lib/store/versions/formats.ts";
 
 const DUE = `select k, version from kv where expiration_ms between ? and ? limit ${MAX_CHECKS_PER_COMMIT}`;
 
@@ -23,11 +18,10 @@ export function deferExpiry(
   kv: Deno.Kv,
   path: string,
   clock: ExpiryClock,
-  ports: StorePorts & { format: StoreFormat },
+  ports: StorePorts,
 ): void {
   const begin = kv.atomic.bind(kv), close = kv.close.bind(kv);
   kv.atomic = () => {
-    if (!allowsVersion(ports.format, DEFERRED_EXPIRY_VERSION)) return begin();
     const operation = begin(), set = operation.set.bind(operation);
     const offsetMs = EXPIRY_OFFSET_MS + clock.now() - ports.now();
     const setDeferred: typeof set = (key, value, options) =>

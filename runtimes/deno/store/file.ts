@@ -17,7 +17,7 @@ export const file: StoreDriver = {
     return {
       kv: markUndecodable(readApart(patient(kv, ports.timers), reader)),
       checks: MAX_CHECKS_PER_COMMIT,
-      takeOverExpiry: (clock, format) => deferExpiry(kv, path, clock, { ...ports, format }),
+      takeOverExpiry: (clock) => deferExpiry(kv, path, clock, ports),
     };
   },
   explain: (path, reason) =>

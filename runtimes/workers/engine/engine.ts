@@ -4,6 +4,7 @@
  *
  * - asleep: no service and no timer, so the platform evicts it and bills no time. The alarm is the first due job, or
  *   the next time for chores. A request or the alarm wakes it.
+ * - migrating: each wake converts a part of an older store, and the next alarm follows at once. Requests get 503.
  * - awake: the service runs with its own timers. The alarm is a few seconds away, which is how soon work resumes after
  *   a crash. It also runs the sweep of each minute, and lets an idle engine fall asleep.
  * - falling asleep: the service stops. A request waits for that, and then wakes a new one.
@@ -27,8 +28,8 @@ import {
 } from "../store/jurisdiction.ts";
 import { Table } from "../store/table.ts";
 import { Invocation } from "./invocation.ts";
-import { errorLog, forPlatform, startRefused } from "./messages.ts";
-import { type RunningService, startService } from "./running_service.ts";
+import { errorLog, forPlatform, startRefused, unavailable } from "./messages.ts";
+import { MigrationPausedError, type RunningService, startService } from "./running_service.ts";
 
 /** How far away the alarm is while the engine is awake. */
 const TICK_MS = 5 * SECOND_MS;
@@ -39,6 +40,9 @@ const CHORES_EVERY_MS = RETENTION_LOOK_MINUTES * MINUTE_MS;
 const EXPIRED_PER_STATEMENT = 1_000;
 /** Each event's idempotency key expires, so this is several times the events that an engine can accept in a minute. */
 const MAX_EXPIRED_PER_SWEEP = 500_000;
+
+const pausedOrNull = (error: unknown): MigrationPausedError | null =>
+  error instanceof MigrationPausedError ? error : null;
 
 export class Engine {
   readonly #storage: ObjectStorage;
@@ -70,8 +74,11 @@ export class Engine {
     this.#requests++;
     let isStreaming = false;
     try {
-      const service = await this.#wake().catch(() => null);
+      const service = await this.#wake().catch(pausedOrNull);
       if (service === null) return startRefused(this.#refusal!);
+      if (service instanceof MigrationPausedError) {
+        return unavailable(service.message, "Send the request again in a moment. Nothing was changed.");
+      }
       const response = await service.respond(request);
       if (isText(response)) return toResponse(response);
       if (!isStreamed(response) || response.body === null) return forPlatform(response);
@@ -89,8 +96,9 @@ export class Engine {
     this.#invocation.beginAlarm();
     if (this.#awake === null && !holdsStore(this.#storage)) return; // only a request creates a store
     await this.#storage.setAlarm(now() + TICK_MS);
-    const service = await this.#wake().catch(() => null);
+    const service = await this.#wake().catch(pausedOrNull);
     if (service === null) return await this.#storage.setAlarm(now() + MINUTE_MS);
+    if (service instanceof MigrationPausedError) return await this.#storage.setAlarm(now() + 1);
     try {
       await this.#sweep(service);
       const dueAt = await service.nextDueAt();
@@ -120,7 +128,7 @@ export class Engine {
       return service;
     }).catch((thrown) => {
       this.#awake = null;
-      this.#report(inWords(thrown));
+      if (!(thrown instanceof MigrationPausedError)) this.#report(inWords(thrown));
       throw thrown;
     });
   }

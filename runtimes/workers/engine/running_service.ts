@@ -1,4 +1,5 @@
 /** One life of the service inside the engine, from a wake to the next sleep. */
+import { OperatorError } from "../../../lib/errors.ts";
 import { withoutBasePath } from "../../../lib/listen/base_path.ts";
 import { BODY_DEADLINE_MS } from "../../../lib/listen/limits.ts";
 import type { ListenOptions } from "../../../lib/listen/listen.ts";
@@ -31,7 +32,18 @@ export interface RunningService extends Pick<Service, "sweep" | "busy" | "nextDu
 /** A body of this size is read in one call, which costs far less than a stream. Anybody may send as much. */
 const WHOLE_BODY_BYTES = MAX_OPEN_FORM_BYTES;
 
-/** @throws OperatorError when the settings or the store cannot be used */
+/** A start migrates for so many steps, which stays far below an invocation's limit of CPU time. */
+const MIGRATION_STEPS_PER_START = 50;
+
+/** A start has used its share of a long migration. The next start resumes it. */
+export class MigrationPausedError extends OperatorError {
+  override name = "MigrationPausedError";
+  constructor() {
+    super("Cannot accept requests now: the service is migrating its store after an upgrade.");
+  }
+}
+
+/** @throws OperatorError when the settings or the store cannot be used, or a migration has not ended */
 export async function startService(env: Env, table: Table, invocation: Invocation): Promise<RunningService> {
   let server: ListenOptions;
   const host = workersHost({
@@ -48,7 +60,11 @@ export async function startService(env: Env, table: Table, invocation: Invocatio
   const kv = new ObjectKv(table, host);
   await endEarlierInstances(kv);
   const saved = new SavedMetrics(table.storage.sql, host.now());
+  let steps = 0;
   const service = await createService(host, config, {
+    onMigrationStep() {
+      if (++steps % MIGRATION_STEPS_PER_START === 0) throw new MigrationPausedError();
+    },
     metrics: saved.metrics,
     write(line) {
       console.log(line);

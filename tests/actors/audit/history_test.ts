@@ -4,12 +4,11 @@ import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { controlKeys } from "../../../lib/store/rows/control.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
-import { openSchema } from "../../../migrations/versions.ts";
 import { complete, firstSite, siteOf } from "../accounts/deletion/support.ts";
 import { type Json, URL_OK } from "../../routes/api/support.ts";
 import { responding } from "../../lib/destinations/chat/support.ts";
 import { Visitor } from "../../routes/console/support.ts";
-import { migrateSteps } from "../../support/migrations.ts";
+import { migrateSteps, migrateStore } from "../../support/migrations.ts";
 import { World, world } from "../../support/world.ts";
 import { storedAudit } from "./support.ts";
 import { openMemoryStore } from "../../support/memory_store.ts";
@@ -48,16 +47,15 @@ Deno.test("a deleted tenant leaves no name, URL or user in the log, but who dele
     ]);
   }));
 
-Deno.test("U1: old rows are found by paging, and at once when they are indexed", async () => {
+Deno.test("migration: old audit rows are indexed, and those of a deleted tenant lose their details", async () => {
   using store = await openMemoryStore();
-  await store.set(storeKeys.schema(), { version: 7, job_shards: 1 });
-  const w = new World(store, 1), schema = await openSchema({ kv: store, now: w.now, jobShards: 1 });
-  const site = await siteOf(w, await w.isolate({ schema })), { system } = site.isolate;
+  const w = new World(store, 1);
+  const site = await siteOf(w, await w.isolate()), { system } = site.isolate;
   const { id } = await site.ok("POST", "/v1/webhooks", { url: URL_OK, events: ["*"] }),
     key = await site.key({ name: "Old" });
   // An earlier release deletes a tenant without its details.
   await store.delete(tenantKeys.tenant((await site.ok("PUT", "/v1/tenants/lindenhof", {})).id));
-  for (let i = 0; i < 2_100; i++) {
+  for (let i = 0; i < 500; i++) {
     const row = {
       id: system.ids.next("audit"),
       at: w.now(),
@@ -69,23 +67,12 @@ Deno.test("U1: old rows are found by paging, and at once when they are indexed",
     };
     await store.set(controlKeys.audit({ level: "platform" }, row.id), row);
   }
-  const path = `/v1/webhooks/${id}/history`, first = await site.ok("GET", path);
-  const second = await site.ok("GET", `${path}?cursor=${first.next_cursor}`);
-  assert.deepEqual([first.data, second.data.length, second.data[0].actor.name, second.data[0].changes], [
-    [],
-    2,
-    "Old",
-    [],
-  ]);
-
-  const backfill = (steps: number): Promise<void> => migrateSteps("audit_index", system, steps);
-  await backfill(99);
-  assert.ok(!schema.isMigrated("audit_indexed"), "an earlier release may still write");
-  await w.jump(2 * MINUTE_MS);
-  await backfill(2);
-  system.background.wake("audit_index");
-  await w.advance(SECOND_MS);
-  assert.deepEqual(await site.ok("GET", path), second);
+  await store.set(storeKeys.schema(), { version: 10, job_shards: 4, raised_at: 0 });
+  await store.set(["audit_backfill"], "the cursor of an earlier release");
+  await migrateSteps(store, "audit_index", 1);
+  await migrateStore(store);
+  const { data } = await site.ok("GET", `/v1/webhooks/${id}/history`);
+  assert.deepEqual([data.length, data[0].actor.name, data[0].changes], [2, "Old", []]);
   assert.doesNotMatch(await storedAudit(store), /lindenhof|audit_backfill/);
   await w.done(system.stop(0));
 });

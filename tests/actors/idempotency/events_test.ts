@@ -7,6 +7,8 @@ import { IDEMPOTENCY_TTL_MS } from "../../../lib/store/ends.ts";
 import { decodePointer, encodePointer } from "../../../lib/store/events/event_pointer.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { type Answer, type Api, refused, withApi } from "../../routes/api/support.ts";
+import { storeKeys } from "../../../lib/store/rows/store.ts";
+import { migrateStore } from "../../support/migrations.ts";
 
 const EVENT = { type: "order.paid", data: {} }, OF_ACME = { ...EVENT, tenant: "acme" };
 const WAYS: [path: string, body: object][] = [
@@ -163,25 +165,36 @@ test("two instances create one event for a key", async ({ one, two, send, rows }
 
 /** Sends an event under the key `k`, and rewrites the key's row as format 7 stored it. */
 async function sendInFormat7({ one, send, rows }: Pick<Scene, "one" | "send" | "rows">): Promise<Answer> {
-  one.services.schema = { version: 8, reachedAt: () => one.now };
   const first = await send(one, "k"), [row] = await rows("req"), [caller] = await rows("key_id");
   await one.kv.atomic().delete(row!.key).set(["idem", caller!.key[1]!, "platform", "k"], {
     fingerprint: decodePointer(row!.value as Uint8Array).fingerprint,
     response: { status: first.status, body: first.text },
     started_at: one.now,
     expires_at: one.now + IDEMPOTENCY_TTL_MS,
-  }).commit();
+  }).set(storeKeys.schema(), { version: 10, job_shards: 1 }).commit();
   return first;
 }
 
-test("U1: a key of format 7 is found long after the switch", async ({ one, two, send, rows }) => {
+test("migration: a key of format 7 moves, and is found until it ends", async ({ one, two, send, rows }) => {
   const first = await sendInFormat7({ one, send, rows });
+  await migrateStore(one.kv, { now: () => one.now });
+  assert.deepEqual(await rows("idem"), []);
   two.now += 29 * DAY_MS;
   assertReplays(await send(two, "k"), first);
 });
 
+test("migration: a key of format 7 that has ended does not replace its next use", async ({ one, send, rows }) => {
+  await sendInFormat7({ one, send, rows });
+  one.now += IDEMPOTENCY_TTL_MS;
+  const next = await send(one, "k");
+  await migrateStore(one.kv, { now: () => one.now });
+  assertReplays(await send(one, "k"), next);
+});
+
 test("U1: the lease of a release that died is taken over at once, and its committed event is reported", async ({ one, two, send, rows }) => {
-  const first = await sendInFormat7({ one, send, rows }), { key, value } = (await rows("idem"))[0]!;
+  const first = await sendInFormat7({ one, send, rows });
+  await migrateStore(one.kv, { now: () => one.now });
+  const { key, value } = (await rows("req"))[0]!;
   const lease = { ...value as object, response: null }, { tenant_id: tenant, event } = first.body;
   await one.kv.set(key, { ...lease, ran: { result: [{ tenant, ...event, duplicate: false }] } });
   assert.equal((await send(two, "k")).text, first.text);

@@ -9,8 +9,8 @@ import type { KvKey } from "../../../lib/store/key.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { controlKeys, type IdempotencyRow } from "../../../lib/store/rows/control.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
-import { TIMED_KEYS_VERSION } from "../../../lib/store/versions/formats.ts";
-import { type Schema, writableVersion } from "../../../lib/store/versions/schema.ts";
+import { TIMED_KEYS_VERSION } from "../../../actors/idempotency/lookup.ts";
+import type { Schema } from "../../../lib/store/versions/schema.ts";
 import { openSchema } from "../../../migrations/versions.ts";
 import { type Answer, type Api, refused, START, withApi } from "../../routes/api/support.ts";
 import { sized } from "../../support/sizes.ts";
@@ -75,13 +75,7 @@ function inScene(body: (scene: Scene) => Promise<void>): Promise<void> {
 
 /** Lets an instance see a store whose version is raised at `raisedAt`. */
 function upgrade(api: Api, raisedAt: number): void {
-  const row = { version: TIMED_KEYS_VERSION, raised_at: raisedAt };
-  api.services.schema = {
-    get version(): number {
-      return api.now < raisedAt ? TIMED_KEYS_VERSION - 1 : writableVersion(row, api.now);
-    },
-    reachedAt: () => api.now < raisedAt ? 0 : raisedAt,
-  } as Schema;
+  api.services.schema = { reachedAt: () => api.now < raisedAt ? 0 : raisedAt } as Schema;
 }
 
 Deno.test("timed keys: the client's UUID and the stored key agree with the example of RFC 9562", () => {
@@ -144,7 +138,7 @@ Deno.test("timed keys: the earlier location is checked for an hour after the upg
     assert.deepEqual(await costAt(START + HOUR_MS), [1, 1]);
     assert.deepEqual(await costAt(START + HOUR_MS + IDEMPOTENCY_TTL_MS), [0, 1]);
     const rows = await Array.fromAsync(one.kv.list({ prefix: ["req"] }));
-    assert.deepEqual(rows.map(({ key }) => key.length), [3, 4, 4, 4, 4], "one row is from the first minute");
+    assert.deepEqual(rows.map(({ key }) => key.length), [4, 4, 4, 4, 4]);
   }));
 
 Deno.test("timed keys: a later version of the store brings back neither the check nor the read", () =>
@@ -161,12 +155,17 @@ Deno.test("timed keys: a later version of the store brings back neither the chec
     }
   }));
 
-Deno.test("U1: instances that disagree about the format create one event for a timed key", () =>
-  inScene(async ({ apis, send }) => {
-    apis.forEach((api, i) => upgrade(api, START - i * MINUTE_MS));
-    for (const [i, order] of [apis, apis.toReversed()].entries()) {
-      const key = keyAt(START + i), first = await send(order[0]!, key), again = await send(order[1]!, key);
-      assert.deepEqual([first.status, again.text], [201, first.text]);
+Deno.test("U1: a timed key that is stored under its digest is found until it ends", () =>
+  inScene(async ({ apis: [one], send }) => {
+    const key = keyAt(START), first = await send(one, key);
+    const [caller] = await Array.fromAsync(one.kv.list({ prefix: controlKeys.apiKeysById() }));
+    const [row] = await Array.fromAsync(one.kv.list({ prefix: controlKeys.requests() }));
+    const untimed = controlKeys.request(caller.key[1], "platform", key);
+    await one.kv.atomic().delete(row.key).set(untimed, row.value).commit();
+    upgrade(one, START);
+    for (const laterMs of [1, 29 * DAY_MS]) {
+      one.now = START + laterMs;
+      assert.equal((await send(one, key)).text, first.text);
     }
   }));
 

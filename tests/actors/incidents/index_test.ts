@@ -5,7 +5,7 @@ import { REPAIR_TASK } from "../../../actors/incidents/index/repair.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { troubleKeys } from "../../../lib/store/rows/troubles.ts";
-import { openSchema } from "../../../migrations/versions.ts";
+import { migrateStore } from "../../support/migrations.ts";
 import { makeIsolate } from "../../support/isolate.ts";
 import { World, world } from "../../support/world.ts";
 import { DOWN, failingTenant, operatorOf, readsOf, rowsOf } from "./support.ts";
@@ -70,10 +70,9 @@ fullSizeTest(
   },
 );
 
-Deno.test("U1: failures without an entry are found beside the earlier release, and the migration indexes them", () =>
+Deno.test("migration: troubled endpoints without a current entry are indexed", () =>
   world(async (w) => {
-    await w.store.set(storeKeys.schema(), { version: 9, job_shards: 4, raised_at: w.now() - HOUR_MS });
-    const schema = await openSchema({ kv: w.store, now: w.now, jobShards: 4 });
+    await w.store.set(storeKeys.schema(), { version: 10, job_shards: 4, raised_at: w.now() - HOUR_MS });
     const waiting = await failingTenant(w), outdated = await w.store.get(troubleKeys.entry(waiting.id));
     const dead = await failingTenant(w, { status: 503, retry_schedule: [] });
     waiting.respond(503);
@@ -89,19 +88,10 @@ Deno.test("U1: failures without an entry are found beside the earlier release, a
       (await o.get("/v1/status")).incidents.map(({ http_status }) => http_status),
     ];
     const expected = [[dead.id, waiting.id], [disabled.id], [503]];
-    const reader = await operatorOf(w, await w.isolate({ schema, deliveries: false }));
-    assert.deepEqual(await look(reader), expected);
-
-    const migrator = makeIsolate(w, "migrator", { schema });
-    w.isolates.push(migrator);
-    void migrator.system.background.wake("trouble_index");
-    await w.advance(5_000);
+    await migrateStore(w.store, { now: w.now });
+    const reader = await operatorOf(w, await w.isolate({ deliveries: false }));
     const { result, families } = await readsOf(reader.isolate, () => look(reader));
-    assert.deepEqual([schema.isMigrated("troubles_indexed"), result, families.includes("attempt")], [
-      true,
-      expected,
-      false,
-    ]);
+    assert.deepEqual([result, families.includes("attempt")], [expected, false]);
   }));
 
 Deno.test("index: the entries of recovered and deleted endpoints are removed, but not one that is written meanwhile", () =>

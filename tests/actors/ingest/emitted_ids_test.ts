@@ -84,15 +84,6 @@ Deno.test(
 );
 
 Deno.test(
-  "U1: no id is computed while a release of format 8 may be running",
-  withApi(async (api) => {
-    const { send } = await ready(api);
-    Object.assign(api.services, { schema: { version: 8 } });
-    assert.equal(ulidTime((await send([{}])).data[0].event.id), api.now);
-  }),
-);
-
-Deno.test(
   "O4: a Durable Object's event keeps its id if the store loses it before the response",
   withRig(async (rig) => {
     rig.emit("order-1", {});

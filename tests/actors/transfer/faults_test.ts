@@ -159,5 +159,5 @@ Deno.test("U1: a copy leaves the version of an old store alone, and the target's
   const schemaOf = async (file: string) => (await rowsOf(file)).find(([key]) => key[0] === "schema")![1];
   await target.restart();
   assert.deepEqual(await schemaOf(file), { version: 3, job_shards: 3 });
-  assert.partialDeepStrictEqual(await schemaOf(target.file), { version: 8, job_shards: 3 });
+  assert.partialDeepStrictEqual(await schemaOf(target.file), { version: 10, job_shards: 3 });
 });

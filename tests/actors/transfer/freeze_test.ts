@@ -116,11 +116,11 @@ Deno.test("U1: a frozen store has a version that no release knows, and raising t
     assert.equal((await world.store("freeze", ["--store", file], {})).error, undefined);
     await schema.refresh();
     await schema.raise();
-    assert.deepEqual([schema.version, schema.jobShards], [8, 3]);
+    assert.deepEqual([schema.version, schema.jobShards], [10, 3]);
     assert.ok((await kv.get(storeKeys.schema())).value!.version > 1_000);
     await assert.rejects(Schema.open(deps), /it is frozen for a copy.*pylota-webhooks store thaw/);
     assert.equal((await world.store("thaw", ["--store", file], {})).result.state, "running");
-    assert.deepEqual((await kv.get(storeKeys.schema())).value, { version: 8, job_shards: 3 });
+    assert.deepEqual((await kv.get(storeKeys.schema())).value, { version: 10, job_shards: 3 });
   } finally {
     kv.close();
   }

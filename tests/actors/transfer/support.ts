@@ -142,7 +142,7 @@ export class World implements AsyncDisposable {
   }
 
   /** A stopped service's store with rows of an application, which take four pages. */
-  async filledFile(name: string, version = 8): Promise<string> {
+  async filledFile(name: string, version = 10): Promise<string> {
     using kv = await Deno.openKv(this.path(name));
     await kv.set(["schema"], { version, job_shards: 3 });
     for (let part = 0; part < 4; part++) {

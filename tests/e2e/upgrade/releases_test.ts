@@ -67,25 +67,16 @@ for (const end of ["stops", "is killed"]) {
     }));
 }
 
-Deno.test("U1: the version rises after a backfill has written the schema row, and only by one", () =>
+Deno.test("U1: the version rises after another instance has written the schema row, and only by one", () =>
   store(async (w) => {
     const open = () => Schema.open({ kv: w.store, now: w.now, jobShards: 1, ...NEW });
-    const backfill = await open(), stale = [await open(), await open()];
-    await backfill.noteMigrated("urls_sealed");
+    const other = await open(), stale = [await open(), await open()];
+    await other.noteSecretsChecked("digest");
     for (const schema of stale) {
       await schema.raise();
       assert.equal(await stored(w), BEFORE + 1);
-      assert.ok(schema.isMigrated("urls_sealed"));
+      assert.equal(schema.secretsChecked?.digest, "digest");
     }
-  }));
-
-Deno.test("U1: release 0.2.0, whose signs of life name none, is an older one", () =>
-  store(async (w, start) => {
-    const newer = await start(NEW);
-    const row = { at: w.now(), started_at: w.now() };
-    await w.store.set(jobKeys.heartbeat("0.2.0"), row);
-    await w.done(newer.system.sweep());
-    assert.equal(await stored(w), BEFORE);
   }));
 
 Deno.test("U1: an older instance that starts while the version rises, or was taken for dead, ends before new forms are written", () =>

@@ -170,14 +170,6 @@ test("s3: a request is signed for the region in endpoint_url", s3, {}, async ({ 
   }
 });
 
-test("U1: s3 gets no header or path that an earlier release would misread", s3, {}, async (site) => {
-  Object.assign(site.api.services, { schema: { version: 8 } });
-  for (const body of [{ headers: OPTIONS }, bucketAt("https://s3.example.com/v1/s3")]) {
-    assert.equal((await site.api.call("PATCH", site.path, { key: site.key, body })).status, 409);
-  }
-  await site.call("PATCH", site.path, { headers: { team: "a" } });
-});
-
 test("s3: an endpoint that is refused now is still sent to, edited and exported", s3, {}, async (site) => {
   const { call, path, w } = site, key = endpointKeys.endpoint(site.made.id);
   const destination = { ...(await call("PATCH", path, bucketAt(VPC))).destination, region: "us-east-1" };

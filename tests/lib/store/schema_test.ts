@@ -13,16 +13,27 @@ Deno.test("schema: versions are numbered 1, 2, 3 …", () => {
   assert.deepEqual(VERSIONS.map(({ version }) => version), VERSIONS.map((_, i) => i + 1));
 });
 
-const raised = (job_shards: number): SchemaRow => ({ version: 8, job_shards, raised_at: now() });
+const raised = (job_shards: number): SchemaRow => ({ version: 10, job_shards, raised_at: now() });
+const FLAGS_OF_8 = {
+  failures_indexed: true,
+  jobs_queued: true,
+  urls_sealed: true,
+  audit_indexed: true,
+} as const;
 const STORES: [found: SchemaRow | null, asked: number, becomes: SchemaRow, why: string][] = [
   [null, 1, { version: NEWEST, job_shards: 1 }, "a new store"],
-  [{ version: 1 }, 1, raised(8), "made by 0.1.0: this code writes version 8 at once"],
+  [{ version: 1 }, 1, raised(8), "made by 0.1.0: this code writes version 10 at once"],
   [{ version: 2 }, 1, raised(8), "made by 0.2.0, which had eight"],
   [{ version: 2 }, 16, raised(16), "made by 0.2.0, which was told to have more"],
   [{ version: 2, job_shards: 1 }, 8, raised(1), "a store keeps its number"],
-  [{ version: 6, job_shards: 1, raised_at: now() - 1 }, 1, raised(1), "raised a moment ago"],
-  [{ version: 7, job_shards: 1 }, 1, raised(1), "made by 0.11.0"],
-  [{ version: 8, job_shards: 1 }, 1, { version: 8, job_shards: 1 }, "made by 0.12.0, which may still run"],
+  [{ version: 9, job_shards: 1, raised_at: now() - 1 }, 1, raised(1), "raised a moment ago"],
+  [
+    { version: 8, job_shards: 1 },
+    1,
+    { ...raised(1), ...FLAGS_OF_8 },
+    "made by 0.12.0, so without older rows",
+  ],
+  [{ version: 10, job_shards: 1 }, 1, { version: 10, job_shards: 1 }, "made by 0.15.0, which may still run"],
 ];
 
 for (const [found, asked, becomes, why] of STORES) {
@@ -32,7 +43,6 @@ for (const [found, asked, becomes, why] of STORES) {
     const first = await openSchema({ kv: store, now, jobShards: asked });
     assert.deepEqual((await store.get(storeKeys.schema())).value, becomes);
     assert.deepEqual([first.version, first.jobShards], [becomes.version, becomes.job_shards]);
-    assert.equal(first.isMigrated("urls_sealed"), found === null || found.version === 8);
 
     const kv = watch(store);
     const next = await openSchema({ kv, now, jobShards: 99 });
@@ -65,37 +75,14 @@ Deno.test("schema: a read whose response comes late does not undo a newer one", 
   const stale = await store.get(storeKeys.schema()), response = Promise.withResolvers();
   Object.assign(kv, { get: () => (kv.get = get, response.promise) });
   const late = schema.refresh();
-  await schema.noteMigrated("failures_indexed");
+  await schema.noteSecretsChecked("digest");
   response.resolve(stale);
   await late;
-  assert.ok(schema.isMigrated("failures_indexed"));
+  assert.equal(schema.secretsChecked?.digest, "digest");
   assert.ok((await store.atomic().check(schema.check()).commit()).ok);
 });
 
-Deno.test("schema: a note is stored although its conflict is reported before the other note's success", async () => {
-  using store = await Deno.openKv(":memory:");
-  await store.set(storeKeys.schema(), { version: NEWEST, job_shards: 1, raised_at: 0 });
-  const kv = watch(store), schema = await openSchema({ kv, now, jobShards: 1 });
-  kv.afterCommit = async (ok) => {
-    for (let reads = 0; ok && reads < 20; reads++) await store.get(storeKeys.schema());
-  };
-  await Promise.all([schema.noteMigrated("audit_indexed"), schema.noteMigrated("failures_indexed")]);
-  assert.deepEqual([schema.isMigrated("audit_indexed"), schema.isMigrated("failures_indexed")], [true, true]);
-});
-
-Deno.test("schema: a store that was created in format 8 needs no backfill after its version rises", async () => {
-  using kv = await Deno.openKv(":memory:");
-  await kv.set(storeKeys.schema(), { version: 8, job_shards: 1 });
-  const schema = await openSchema({ kv, now, jobShards: 1 });
-  await schema.raise();
-  assert.equal(schema.reachedAt(9), now());
-  assert.ok(
-    schema.isMigrated("failures_indexed") && schema.isMigrated("jobs_queued") &&
-      schema.isMigrated("urls_sealed") && schema.isMigrated("audit_indexed"),
-  );
-});
-
-Deno.test("schema: the version rises to 8 only after every Svix application has its delivery rules", async () => {
+Deno.test("schema: the version rises past 7 only after every Svix application has its delivery rules", async () => {
   using store = await Deno.openKv(":memory:");
   const { delivery_rules: _, ...policy } = SVIX_POLICY, kv = watch(store);
   const put = (id: string) => store.set(["tenant", id], { id, policy });

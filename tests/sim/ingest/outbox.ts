@@ -81,12 +81,11 @@ export class SimOutbox {
 
   /** O4: an emitted event has one id, however often the store loses it, and no other event has had that id. */
   checkIds(): void {
-    const { model, tally, config } = this.world,
+    const { model, tally } = this.world,
       emitted = new Set(this.#emitted),
       ids = new Map<number, string>();
-    for (const { n, id, key, earlier } of model.eventsById.values()) {
-      // An instance that still writes an older format computes no ids.
-      if (!emitted.has(n!) || config.upgradeAt !== undefined && id.endsWith(key)) continue;
+    for (const { n, id, earlier } of model.eventsById.values()) {
+      if (!emitted.has(n!)) continue;
       if (ids.has(n!)) model.violated("O4", `emitted event ${n} was ${ids.get(n!)} and came again as ${id}`);
       ids.set(n!, id);
       if (earlier === undefined) continue;

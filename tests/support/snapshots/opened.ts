@@ -1,8 +1,8 @@
 /** The snapshots that tests open. Until this release has its files, its snapshot is made in memory. */
 import { RELEASE } from "../../../lib/release.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
-import { openSchema } from "../../../migrations/versions.ts";
 import { reply } from "../../lib/http/auth/support.ts";
+import { migrateStore } from "../migrations.ts";
 import type { World } from "../world.ts";
 import { load } from "./dump.ts";
 import type { Facts } from "./facts.ts";
@@ -34,7 +34,7 @@ export async function opened(
   using kv = await openMemoryStore();
   await load(kv, rows);
   // A minute later its heartbeat has expired, so the start does not watch it.
-  await openSchema({ kv, now: () => facts.now + MINUTE_MS, jobShards: 8 });
+  await migrateStore(kv, { now: () => facts.now + MINUTE_MS });
   await body(kv, facts);
 }
 

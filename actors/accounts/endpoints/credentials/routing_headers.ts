@@ -4,7 +4,6 @@ import { type FieldError, invalidRequest } from "../../../../lib/errors.ts";
 import { isRouting } from "../../../../lib/http/denied_headers.ts";
 import { RESERVED_FAULT, spelledName } from "../../../../lib/http/endpoint_headers.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
-import { requireVersion, ROUTING_HEADERS_VERSION } from "../../../../lib/store/versions/formats.ts";
 import type { Commit } from "../settings/setting.ts";
 import { mayUseInternalTargets } from "../settings/url.ts";
 import { openHeaders } from "./header_changes.ts";
@@ -43,5 +42,4 @@ export async function checkRoutingHeaders(row: EndpointRow, commit: Commit): Pro
     return message === null ? [] : [{ path: `headers.${spelledName(row, name)}`, message }];
   });
   if (errors.length > 0) throw invalidRequest(errors, isAllowed ? undefined : WHO);
-  requireVersion(d.schema, ROUTING_HEADERS_VERSION, "the headers Host and X-Forwarded-Proto");
 }

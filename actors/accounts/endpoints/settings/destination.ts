@@ -16,7 +16,6 @@ import {
 } from "../../../../lib/destinations/schemas.ts";
 import { type ApiError, type FieldError, invalidRequest, invalidState } from "../../../../lib/errors.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
-import { requireVersion, S3_REQUEST_VERSION } from "../../../../lib/store/versions/formats.ts";
 import { secretAad } from "../../../delivery/endpoints/secrets.ts";
 import { followingHeaders, openHeaders } from "../credentials/header_changes.ts";
 import { isSameOrigin } from "../credentials/url_credentials.ts";
@@ -158,7 +157,7 @@ export const destination = setting({
 
 /**
  * Checks the other settings against the row's destination. A fault that the endpoint already had blocks no edit.
- * @throws ApiError 400; 409 while a release runs that would send another request (U1)
+ * @throws ApiError 400
  */
 export async function checkFitsDestination(row: EndpointRow, { d, old }: Commit): Promise<void> {
   const errorsOf = async (one: EndpointRow): Promise<FieldError[]> =>
@@ -170,13 +169,4 @@ export async function checkFitsDestination(row: EndpointRow, { d, old }: Commit)
     ...(await errorsOf(row)).filter(({ path, message }) => !known.has(path + message)),
   ];
   if (faults.length > 0) throw invalidRequest(faults);
-
-  const { attributes, resolve } = kindOf(row).configuration!, resolved = resolve(row.destination!);
-  if ("since" in resolved && resolved.since) {
-    requireVersion(d.schema, resolved.since.version, resolved.since.feature);
-  }
-  const option = row.header_names?.find((name) =>
-    attributes.isOption?.(name) && !old?.header_names?.includes(name)
-  );
-  if (option !== undefined) requireVersion(d.schema, S3_REQUEST_VERSION, `the header ${option}`);
 }

@@ -4,7 +4,6 @@ import { versionName, versionNamed } from "../../../../lib/events/payload_versio
 import { DAY_MS, REPLAY_WINDOW_MS } from "../../../../lib/limits.ts";
 import { readVersions } from "../../../../lib/store/events/version_list.ts";
 import { type PayloadPin, PIN_LEAD_MS } from "../../../../lib/store/rows/payload_versions.ts";
-import { EXTRAS_VERSION } from "../../../../lib/store/versions/formats.ts";
 import { setting } from "./setting.ts";
 
 const MAX_PINS = 30;
@@ -28,7 +27,7 @@ const schema = versionName.optional().meta({
 
 export const payload_version = setting({
   label: "Payload version",
-  traits: { audit: "value", change: "payload_version", feature: null, kinds: "all", since: EXTRAS_VERSION },
+  traits: { audit: "value", change: "payload_version", feature: null, kinds: "all", since: null },
   given: schema,
   async apply(row, name, { d, old }) {
     if (old && name === undefined) return row;

@@ -2,7 +2,6 @@
 import * as z from "zod";
 import { invalidRequest } from "../../../../lib/errors.ts";
 import { setRow } from "../../../../lib/store/kv.ts";
-import { SOURCES_VERSION } from "../../../../lib/store/versions/formats.ts";
 import { clashingHeader, demandPlatformKey, foreignTypes } from "../../sources/endpoint_rules.ts";
 import { sourceNamed } from "../../sources/read.ts";
 import { setting, withColumn } from "./setting.ts";
@@ -11,7 +10,7 @@ export const sourceRef = z.string().min(1).max(40);
 
 export const source = setting({
   label: "Source",
-  traits: { audit: "value", change: "matching", feature: null, kinds: "all", since: SOURCES_VERSION },
+  traits: { audit: "value", change: "matching", feature: null, kinds: "all", since: null },
   given: sourceRef.nullish().meta({
     description:
       "The name or id of a source of the same tenant. The endpoint gets only its events, with the " +

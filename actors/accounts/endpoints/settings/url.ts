@@ -13,7 +13,6 @@ import type { EndpointPatch, NewEndpoint } from "./all.ts";
 import { resolveDestination } from "./destination.ts";
 import { type Edit, setting } from "./setting.ts";
 import type { FieldError } from "../../../../lib/errors.ts";
-import { INTERNAL_TARGETS_VERSION, requireVersion } from "../../../../lib/store/versions/formats.ts";
 import { policyOfScope } from "../../tenants/scope_policy.ts";
 
 /** A new endpoint's input with the URL that is to be stored. It runs before any setting. @throws ApiError 400 */
@@ -41,7 +40,6 @@ const isTrusted = (url: string, { by, old }: Edit): boolean =>
 export const mayUseInternalTargets = async ({ d, scope }: Pick<Edit, "d" | "scope">): Promise<boolean> =>
   scope.level === "platform" || (await policyOfScope(d.kv, scope))?.internal_targets === true;
 
-/** @throws ApiError 409 for an internal target, while a release that would refuse its attempts may be running (U1) */
 export async function checkUrl(
   { d, scope }: Pick<Edit, "d" | "scope">,
   url: string,
@@ -50,9 +48,6 @@ export async function checkUrl(
 ): Promise<FieldError[]> {
   const mayBeInternal = d.guard.hasInternalTargets && await mayUseInternalTargets({ d, scope });
   const verdict = await d.guard.check(url, trusted, mayBeInternal);
-  if (verdict.ok && verdict.internal) {
-    requireVersion(d.schema, INTERNAL_TARGETS_VERSION, "an internal target");
-  }
   if (verdict.ok) return [];
   const reason = `${verdict.message} (${verdict.rule})`;
   return [{ path, message: verdict.wayOut === "" ? reason : `${reason}. ${verdict.wayOut}` }];

@@ -1,16 +1,11 @@
 /**
- * How exchanges and request ids are sealed. The plaintext is JSON. From store format 9 on, that of a long exchange is
+ * How exchanges and request ids are sealed. The plaintext is JSON. That of a long exchange is
  * compressed: the JSON's length in four bytes, of which the first is 0, and then a Zstandard frame.
  */
 import { Buffer } from "node:buffer";
 import type { EndpointId, EventKey, ExchangeId } from "../../../../lib/ids.ts";
 import { sealAad, type Sealer, SealError } from "../../../../lib/runtime/seal.ts";
 import { compress, decompress } from "../../../../lib/store/events/payload/compression.ts";
-import {
-  allowsVersion,
-  RESPONSES_VERSION,
-  type StoreFormat,
-} from "../../../../lib/store/versions/formats.ts";
 import type { Kept } from "../../model/exchange.ts";
 
 const LENGTH_BYTES = 4;
@@ -24,15 +19,13 @@ export const idsAadOf = (endpoint: EndpointId, event: EventKey): string =>
   sealAad("attempts", "request_ids", `${endpoint}/${event}`);
 
 export function sealExchange(
-  { sealer, schema }: { sealer: Pick<Sealer, "seal">; schema?: StoreFormat },
+  { sealer }: { sealer: Pick<Sealer, "seal"> },
   endpoint: EndpointId,
   id: ExchangeId,
   kept: Kept,
 ): Promise<string> {
   const json = Buffer.from(JSON.stringify(kept)), aad = aadOf(endpoint, id);
-  if (json.length < MIN_COMPRESSED_BYTES || !allowsVersion(schema, RESPONSES_VERSION)) {
-    return sealer.seal(json, aad);
-  }
+  if (json.length < MIN_COMPRESSED_BYTES) return sealer.seal(json, aad);
   const frame = compress(json), plain = Buffer.allocUnsafe(LENGTH_BYTES + frame.length);
   plain.set(frame, plain.writeUInt32BE(json.length));
   return sealer.seal(plain, aad);

@@ -19,13 +19,11 @@ import { type Check, getAll, setRow, type Write } from "../../../../lib/store/kv
 import { attemptKeys, type ExchangeRow } from "../../../../lib/store/rows/attempts.ts";
 import { eventKeys } from "../../../../lib/store/rows/events.ts";
 import { tenantKeys } from "../../../../lib/store/rows/tenants.ts";
-import type { StoreFormat } from "../../../../lib/store/versions/formats.ts";
 import type { Kept } from "../../model/exchange.ts";
 import type { ResponseBudget } from "./budget.ts";
 import { sealExchange } from "./sealing.ts";
 
 export interface WriterDeps extends CommitDeps {
-  schema?: StoreFormat;
   checksPerCommit: number;
   recordLingerMs: number;
   timers: Timers;

@@ -14,7 +14,6 @@ import { nothingWritten } from "../../../../lib/store/faults/store_fault.ts";
 import { type Check, MAX_BLOCK_BYTES, setRow } from "../../../../lib/store/kv.ts";
 import { pacedScan } from "../../../../lib/store/paced_scan.ts";
 import { countKeys, type JournalEntry, WRITER_KEPT_MS } from "../../../../lib/store/rows/counts.ts";
-import { allowsVersion, COUNTS_VERSION, type StoreFormat } from "../../../../lib/store/versions/formats.ts";
 import type { OpenClaim, Result } from "../../model/delivery.ts";
 import { STATS_FLUSH_MS } from "../stats.ts";
 import { rollUp, type RollupDeps } from "./rollup.ts";
@@ -23,7 +22,6 @@ export interface CounterDeps extends RollupDeps {
   background: BackgroundRunner;
   ids: Ids;
   pacer?: Pacer;
-  schema?: StoreFormat;
 }
 
 /** A long rollup, or a store that takes no write, holds up a reader no longer. */
@@ -41,12 +39,12 @@ export class UsageCounter {
   #isInDoubt = false;
   #writer: Check | null = null;
   #flushing: Promise<void> = Promise.resolve();
-  #startedAt: number | null = null;
+  readonly #startedAt: number;
   readonly #journal: Task;
   readonly #rollup: Task;
 
   constructor(readonly d: CounterDeps) {
-    this.#noteStart();
+    this.#startedAt = d.now();
     this.#journal = d.background.task("usage_journal", () => this.flush(), { detached: true });
     this.#rollup = d.background.task("usage_rollup", async (run) => {
       const waitMs = await rollUp({ ...d, kv: pacedScan(d) }, run.checkpoint);
@@ -110,7 +108,6 @@ export class UsageCounter {
 
   async #write(): Promise<void> {
     const { committer, ids } = this.d;
-    this.#noteStart();
     while (this.#unwritten.length > 0) {
       const { key } = this.#writer ??= { key: countKeys.writer(ids.ulid()), versionstamp: null };
       const settled = await committer.commit({
@@ -128,10 +125,6 @@ export class UsageCounter {
       this.#isInDoubt = false;
       this.#writer = settled.ok ? { key, versionstamp: settled.versionstamp } : null;
     }
-  }
-
-  #noteStart(): void {
-    if (allowsVersion(this.d.schema, COUNTS_VERSION)) this.#startedAt ??= this.d.now();
   }
 
   #entry(tenant: TenantId | null, partner: PartnerId | null, type: string, event: EventKey): JournalEntry {

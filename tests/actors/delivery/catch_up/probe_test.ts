@@ -129,12 +129,11 @@ Deno.test("C2: a crash right after the change loses no probe", () =>
     assert.equal(await e.delivered(), 2);
   }));
 
-Deno.test("U1: no probe follows in store format 8, nor a change that leaves the request alone, nor with catch-up off", () =>
+Deno.test("no probe follows a change that leaves the request alone, nor one with catch-up off", () =>
   world(async (w) => {
     const e = await endpointOf(w, { headers: { a: "1" } });
     await e.fail(2);
     await edit(w, e, { url: URL, headers: { a: "1" }, description: "Billing" });
-    await edit(w, e, { headers: { a: "2" } }, { ...w.first.system, schema: { version: 8 } });
     await edit(w, e, { headers: { a: "3" }, catch_up: false });
     assert.equal(w.net.received.length, 2);
   }));

@@ -105,15 +105,15 @@ Deno.test(
 );
 
 Deno.test(
-  "U1: the library takes channels once the store's format allows them",
+  "U1: the library takes events, with channels, once no service before the previous release can run",
   withApi(async (api) => {
     const { tenant } = await ready(api), outbox = makeOutbox(api.kv), operation = api.kv.atomic();
     const append = (channels: string[]) =>
       outbox.append(operation, { ...EVENT, tenant, owner: "o", channels });
-    await api.kv.set(storeKeys.schema(), { version: 5 });
+    await api.kv.set(storeKeys.schema(), { version: 9 });
     await assert.rejects(append(["eu"]), { name: "OutboxError", code: "invalid_state" });
+    await api.kv.set(storeKeys.schema(), { version: 10 });
     await append([]);
-    await api.kv.set(storeKeys.schema(), { version: 6 });
     await assert.rejects(append(["eu", "a b"]), /Cannot append: channels.1 may only contain/);
     const { id, sequence } = await append(["eu"]);
     assert.ok((await outbox.commit(operation)).ok);

@@ -4,9 +4,6 @@ import * as fc from "fast-check";
 import { withNames } from "../../../../actors/accounts/payload_versions/ranks.ts";
 import { DAY_MS } from "../../../../lib/limits.ts";
 import { A, B, C, test, urlOf } from "./support.ts";
-import { Schema } from "../../../../lib/store/versions/schema.ts";
-import { VERSIONS } from "../../../../migrations/versions.ts";
-import { siteOf } from "../../accounts/deletion/support.ts";
 
 const LIST = "/v1/payload-versions";
 
@@ -92,23 +89,6 @@ test("O3: an endpoint forgets no version whose events can still be resent", asyn
   for (let i = 1; i <= 30; i++) assert.equal((await s.pin(path, i % 2 ? A : B)).status, i < 30 ? 200 : 409);
   await s.w.jump(31 * DAY_MS);
   assert.equal((await s.pin(path, B)).body.payload_version, B);
-});
-
-test("U1: versions and headers wait until no earlier release runs", async ({ w, event }) => {
-  const schema = await Schema.open({
-    kv: w.store,
-    now: w.now,
-    release: "0.12.0",
-    jobShards: 1,
-    versions: VERSIONS.slice(0, 8),
-  });
-  const site = await siteOf(w, await w.isolate({ schema }));
-  assert.equal((await site.ask("PUT", LIST, { versions: [A] })).status, 409);
-  assert.match(
-    (await site.ask("POST", "/v1/events", event({ headers: { a: "1" } }))).text,
-    /earlier release/,
-  );
-  await site.ok("POST", "/v1/events", event({ headers: {}, versions: {} }));
 });
 
 Deno.test("payload versions: ranks rise along any list, and a version that stays keeps its rank", async () =>

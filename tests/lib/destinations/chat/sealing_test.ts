@@ -6,15 +6,14 @@ import { withWholeUrl } from "../../../../actors/accounts/endpoints/chat/sealed_
 import type { System } from "../../../../actors/system.ts";
 import { setRow, type Write } from "../../../../lib/store/kv.ts";
 import { joinResponse, splitResponse } from "../../../../lib/store/response_chunks.ts";
-import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../../lib/limits.ts";
+import { HOUR_MS, SECOND_MS } from "../../../../lib/limits.ts";
 import { controlKeys } from "../../../../lib/store/rows/control.ts";
 import { endpointKeys, type EndpointRow, isTrustedUrl } from "../../../../lib/store/rows/endpoints.ts";
 import { storeKeys } from "../../../../lib/store/rows/store.ts";
-import { openSchema } from "../../../../migrations/versions.ts";
 import { dump, familyOf, mentioning, type Site, siteOf } from "../../../actors/accounts/deletion/support.ts";
 import type { Json } from "../../../routes/api/support.ts";
 import { HASH_KEY } from "../../../support/isolate.ts";
-import { migrateSteps } from "../../../support/migrations.ts";
+import { migrateSteps, migrateStore } from "../../../support/migrations.ts";
 import { World, world } from "../../../support/world.ts";
 import { DIALLED, responding, TOKEN, URLS } from "./support.ts";
 
@@ -104,19 +103,20 @@ async function toFormat7(system: System, names: string[]): Promise<void> {
   await committer.commit({ checks: [], writes });
 }
 
-Deno.test("U1: the URLs of format 7 are sealed once every instance has version 8", async () => {
+Deno.test("migration: the URLs of format 7 are sealed", async () => {
   using store = await Deno.openKv(":memory:");
-  await store.set(storeKeys.schema(), { version: 7, job_shards: 1 });
-  const w = new World(store, 1), schema = await openSchema({ kv: store, now: w.now, jobShards: 1 });
-  const site = await siteOf(w, await w.isolate({ schema })), { system } = site.isolate;
+  const w = new World(store, 1);
+  const site = await siteOf(w, await w.isolate()), { system } = site.isolate;
   const create = (key: string, more: Json = {}): Promise<Json> =>
     once(site, key, "/v1/webhooks", { url: URLS.slack, events: ["*"], body: "data", ...more });
   const large = { events: Array.from({ length: 100 }, (_, i) => `t${i}.`.padEnd(250, "x")) };
   for (const type of large.events) {
     await site.ok("PUT", `/v1/event-types/${type}`, { schema: true, example: 1 });
   }
-  const { id } = await create("small"), moved = await create("moved");
-  await site.ok("DELETE", `/v1/webhooks/${(await create("large", large)).id}`);
+  const repeats = async (): Promise<Json[]> => [await create("small"), await create("large", large)];
+  await repeats();
+  const before = await repeats(), { id } = before[0], moved = await create("moved");
+  await site.ok("DELETE", `/v1/webhooks/${before[1].id}`);
   await toFormat7(system, ["small", "moved", "large"]);
   await store.set(endpointKeys.endpoint(moved.id), {
     ...await rowOf(w, moved.id),
@@ -125,22 +125,13 @@ Deno.test("U1: the URLs of format 7 are sealed once every instance has version 8
   for (let i = 0; i < ROWS_PER_STEP; i++) {
     await store.set(controlKeys.idempotency("a", "", `${i}`), { response: null });
   }
-  const repeats = async (): Promise<Json[]> => [await create("small"), await create("large", large)];
-  const before = await repeats();
-  const backfill = (steps: number): Promise<void> => migrateSteps("chat_urls", system, steps);
+  assert.deepEqual(await leaks(w), ["endpoint", "idem", "idem_chunk"]);
 
-  await w.jump(MINUTE_MS);
-  await backfill(9);
-  assert.deepEqual([await leaks(w), (await rowOf(w, id)).url], [
-    ["endpoint", "idem", "idem_chunk"],
-    URLS.slack,
-  ]);
-  await w.jump(MINUTE_MS);
-  await backfill(2);
+  await store.set(storeKeys.schema(), { version: 10, job_shards: 4, raised_at: 0 });
+  await migrateSteps(store, "chat_urls", 2, { now: w.now });
   assert.deepEqual(await leaks(w), ["idem", "idem_chunk"]);
-  system.background.wake("chat_urls");
-  await w.settle();
-  assert.deepEqual([await leaks(w), schema.isMigrated("urls_sealed"), await repeats()], [[], true, before]);
+  await migrateStore(store, { now: w.now });
+  assert.deepEqual([await leaks(w), await repeats()], [[], before]);
   assert.equal(await dialledBy(w, site, id), URLS.slack);
   await w.done(system.stop(0));
 });

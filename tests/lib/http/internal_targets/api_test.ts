@@ -1,14 +1,11 @@
 /** Who may use PM_INTERNAL_TARGETS, when saving and in each attempt. The network is simulated. */
 import assert from "node:assert/strict";
-import { Schema } from "../../../../lib/store/versions/schema.ts";
-import { VERSIONS } from "../../../../migrations/versions.ts";
 import {
   type Answer,
   type Api,
   type ApiOptions,
   type Json,
   refused,
-  START,
   URL_OK,
   withApi,
   world,
@@ -159,16 +156,4 @@ test("internal targets: only a platform key changes the policy, and others may w
     (await api.call("GET", `/v1/audit-events?tenant_id=${id}`, { key: s.platform })).text,
     /policy\.internal_targets/,
   );
-});
-
-test("U1: internal targets wait until no earlier release runs", async (s) => {
-  const body = { policy: { internal_targets: true } };
-  assert.equal((await s.api.call("PUT", "/v1/tenants/new", { key: s.platform, body })).status, 409);
-  assert.equal((await s.allow(true)).status, 409);
-  for (const use of Object.values(USES)) {
-    assert.equal((await s.post("/v1/webhooks", { ...use, events: ["*"] })).status, 409);
-  }
-}, {
-  schema: (kv) =>
-    Schema.open({ kv, now: () => START, jobShards: 4, release: "0.12.0", versions: VERSIONS.slice(0, 8) }),
 });

@@ -2,15 +2,12 @@
 import assert from "node:assert/strict";
 import { withHeaders } from "../../../../actors/accounts/endpoints/seals.ts";
 import { endpointKeys, type EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
-import { Schema } from "../../../../lib/store/versions/schema.ts";
-import { VERSIONS } from "../../../../migrations/versions.ts";
 import {
   type Answer,
   type Api,
   type ApiOptions,
   type Json,
   refused,
-  START,
   URL_OK,
   withApi,
   world,
@@ -185,14 +182,6 @@ test("one that an early release stored is still not sent", async (s) => {
   assert.deepEqual((await patch({ description: "Old" })).body.headers_not_sent, Object.keys(MASKED));
   refused(await patch({ headers: { ...ROUTING, Host: "***" } }), 400, "invalid_request", PATHS);
   assert.deepEqual(await s.sent(id), [undefined, undefined]);
-});
-
-test("U1: they wait until no earlier release runs", async (s) => {
-  assert.equal((await s.create()).status, 409);
-  assert.equal((await s.create({ headers: null })).status, 201);
-}, {
-  schema: (kv) =>
-    Schema.open({ kv, now: () => START, jobShards: 4, release: "0.14.0", versions: VERSIONS.slice(0, 9) }),
 });
 
 const REDIRECTS: [location: string, namesHeaders: boolean][] = [

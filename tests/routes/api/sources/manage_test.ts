@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
 import { rotateMaster } from "../../../../actors/accounts/secrets/rotate_master.ts";
-import { checkNewSource } from "../../../../actors/accounts/sources/sources.ts";
 import { openSecrets, SOURCE_CACHE_MS } from "../../../../actors/delivery/endpoints/source_cache.ts";
 import { HOUR_MS } from "../../../../lib/limits.ts";
 import { realRandom } from "../../../../lib/runtime/ports.ts";
@@ -109,23 +108,6 @@ Deno.test(
       url: HANDLER,
     });
     await s.refused(400, /events: is required/, "POST", `${OURS}/webhooks`, { url: HANDLER });
-    for (
-      const [version, given] of [
-        [8, { provider: "stripe" }],
-        [9, { provider: "paddle" }],
-        [9, { provider: "stripe", forward_headers: ["X-Zone"] }],
-        [9, {
-          provider: "custom",
-          custom: {
-            id_header: null,
-            id_field: null,
-            type_header: null,
-            type_field: null,
-            forward_headers: ["X-Acme-*"],
-          },
-        }],
-      ]
-    ) assert.throws(() => checkNewSource({ schema: { version } }, given), /earlier release/);
   }),
 );
 

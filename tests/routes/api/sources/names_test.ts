@@ -1,10 +1,6 @@
 /** A source may have any name, and its events never have a built-in type. */
 import assert from "node:assert/strict";
 import { catalogue } from "../../../../actors/owner_kinds.ts";
-import { Schema } from "../../../../lib/store/versions/schema.ts";
-import { VERSIONS } from "../../../../migrations/versions.ts";
-import { world } from "../../../support/world.ts";
-import { siteOf } from "../../../actors/accounts/deletion/support.ts";
 import { OURS, type sceneOf, SECRET, withScene } from "./support.ts";
 
 type Scene = Awaited<ReturnType<typeof sceneOf>>;
@@ -54,15 +50,3 @@ Deno.test(
     assert.deepEqual([await typesAt(s, OWN), await typesAt(s, WATCHER)], [["plan_changed"], [type]]);
   }),
 );
-
-Deno.test("U1: such a name waits until no earlier release runs, and the refusal says what to do", async () => {
-  await world(async (w) => {
-    const versions = VERSIONS.slice(0, 9);
-    const schema = await Schema.open({ kv: w.store, now: w.now, release: "0.14.0", jobShards: 1, versions });
-    const site = await siteOf(w, await w.isolate({ schema }));
-    const create = (name: string) => site.ask("POST", `${OURS}/sources`, { name, provider: "stripe" });
-    const { status, body } = await create("billing");
-    assert.deepEqual([status, (await create("billing-in")).status], [409, 201]);
-    assert.match(body.error.fix, /"billing-in", or try again/);
-  });
-});

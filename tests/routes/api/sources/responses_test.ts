@@ -1,10 +1,6 @@
 /** What a provider reads in the response: acknowledgements, handshakes, and refusals of other methods. */
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
-import { Schema } from "../../../../lib/store/versions/schema.ts";
-import { VERSIONS } from "../../../../migrations/versions.ts";
-import { world } from "../../../support/world.ts";
-import { siteOf } from "../../../actors/accounts/deletion/support.ts";
 import { VECTORS } from "../../../lib/sources/vectors.ts";
 import { API, OURS, sourceOf, vectorOf, withScene } from "./support.ts";
 
@@ -157,21 +153,6 @@ Deno.test(
     await s.ok("DELETE", path);
   }),
 );
-
-Deno.test("U1: a standard key that is the secret's text waits until no earlier release runs", async () => {
-  await world(async (w) => {
-    const versions = VERSIONS.slice(0, 9);
-    const schema = await Schema.open({ kv: w.store, now: w.now, release: "0.14.0", jobShards: 1, versions });
-    const { ok, fetch } = await siteOf(w, await w.isolate({ schema })), statuses = [];
-    for (const nth of [0, 2]) {
-      const vector = { ...vectorOf("polar", nth), provider: "standard" };
-      const { url, sign } = await sourceOf({ ok, w }, vector, `s${nth}`);
-      const request = new Request(API + url, { method: "POST", body: "{}", headers: sign("{}") });
-      statuses.push((await fetch(request)).status);
-    }
-    assert.deepEqual(statuses, [503, 200]);
-  });
-});
 
 Deno.test(
   "sources: Twilio's signature covers the slash that a bare host gets, and Square's the URL as it was given",

@@ -130,8 +130,6 @@ Deno.test(
         [[...many, ...many.slice(30)], /2600 characters.*wildcard/],
       ] as const
     ) assert.match((await allowFrames(api, [...origins])).body.error.message, cause);
-    api.services.schema = { version: 8 };
-    assert.equal((await allowFrames(api, ["https://*.example.com"])).status, 409, "U1");
   }),
 );
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { rotateMaster } from "../../../../../actors/accounts/secrets/rotate_master.ts";
 import { makeExchanges } from "../../../../../actors/delivery/attempts/responses/exchange_store.ts";
-import { aadOf, sealExchange, unseal } from "../../../../../actors/delivery/attempts/responses/sealing.ts";
+import { aadOf, unseal } from "../../../../../actors/delivery/attempts/responses/sealing.ts";
 import { retain } from "../../../../../actors/delivery/retention/retain.ts";
 import { DAY_MS, MINUTE_MS } from "../../../../../lib/limits.ts";
 import { realRandom } from "../../../../../lib/runtime/ports.ts";
@@ -80,15 +80,6 @@ Deno.test(
     assert.deepEqual([answer.body.length, answer.headers], [1_999, { "x-request-id": "r3" }]);
   }),
 );
-
-Deno.test("U1: a response stays plain JSON while an earlier release may read it", async () => {
-  const sealer = makeSealer(OLD_KEY, null, realRandom), kept = { answer: { body: "down ".repeat(400) } };
-  const sealed = await sealExchange({ sealer, schema: { version: 8 } }, "whk_1", "E.1", kept);
-  assert.deepEqual(
-    JSON.parse(new TextDecoder().decode(await sealer.open(sealed, aadOf("whk_1", "E.1")))),
-    kept,
-  );
-});
 
 Deno.test("responses that linger for a shared commit are written after that time, and at a stop", () =>
   world(async (w) => {

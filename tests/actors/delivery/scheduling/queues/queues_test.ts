@@ -7,7 +7,9 @@ import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../../../lib/limits.ts";
 import { firstDue } from "../../../../../lib/store/jobs/jobs.ts";
 import { setRow } from "../../../../../lib/store/kv.ts";
 import { jobKeys } from "../../../../../lib/store/rows/jobs.ts";
-import { upgradingSchema, writeJobsInFormat7 } from "../../../../sim/upgrade.ts";
+import { storeKeys } from "../../../../../lib/store/rows/store.ts";
+import { migrateSteps, migrateStore } from "../../../../support/migrations.ts";
+import { watch } from "../../../../support/watched_kv.ts";
 import { meterRows } from "../../../../support/row_meter.ts";
 import { jobs } from "../../../../support/rows.ts";
 import { type World, world } from "../../../../support/world.ts";
@@ -140,57 +142,41 @@ Deno.test("J4: the sweep restores a lost wake-up within ten minutes", () =>
     assert.equal(w.net.received.length, 1);
   }));
 
-Deno.test("U1: the jobs of format 7 move in steps that survive a crash", () => {
-  let isUpgraded = false, workedMs = 0;
-  const schema = upgradingSchema(() => isUpgraded ? HOUR_MS : -1, Date.now),
-    options = { schema, checksPerCommit: 20, workedMs: () => workedMs };
-  return world(async (w) => {
+Deno.test("migration: the jobs of format 7 move to their queues in steps that survive a stop and a conflict", () =>
+  world(async (w) => {
     const { system, partner, tenant, id, items } = await setUp(w, 100);
-    writeJobsInFormat7(system.jobs, () => !isUpgraded);
     await enqueue(system, id, items, w.now() + HOUR_MS);
     await w.done(updatePartner(system, partner, { status: "suspended" }, null));
     await w.done(w.append(tenant, 5));
-    for (const { key, value } of await Array.fromAsync(w.store.list({ prefix: jobKeys.parkedOf(id) }))) {
-      await w.store.atomic().delete(key).set(key.with(1, partner), value).commit();
-    }
-    await w.done(system.sweep());
-    const before = await jobs(w), moved = async () => (await keysOf(w, jobKeys.queue(`${id}/first`))).length;
-    assert.deepEqual([await moved(), await keysOf(w, jobKeys.wakeups())], [0, []]);
-    assert.equal((await keysOf(w, jobKeys.parkedOf(partner))).length, 5);
-
-    isUpgraded = true;
-    w.first.kv.beforeCommit = () => void (workedMs += 10);
-    await w.done(system.sweep());
-    assert.deepEqual(
-      [await moved(), schema.isMigrated("jobs_queued")],
-      [10, false],
-      "it rests after a slice",
-    );
-    assert.equal((await system.backlog.read(id)).endpoints.get(id)!.waiting, 105);
-    assert.equal((await system.deliveries.previewCancel(id, {})).count, 105);
+    const expected = await jobs(w), queued = () => keysOf(w, jobKeys.queue(`${id}/first`));
     w.first.crash();
-    isUpgraded = false;
-    const { system: next, kv } = await w.isolate(options);
-    kv.beforeCommit = async (keys) => { // One commit of the move conflicts.
+    for (
+      const [prefix, holder] of [[jobKeys.queue(`${id}/first`), 0], [jobKeys.parkedOf(id), partner]] as const
+    ) {
+      for (const { key, value } of await Array.fromAsync(w.store.list({ prefix }))) {
+        await w.store.atomic().delete(key).set(key.with(1, holder), value).commit();
+      }
+    }
+    for (const key of await keysOf(w, jobKeys.wakeups())) await w.store.delete(key);
+    await w.store.set(storeKeys.schema(), { version: 7, job_shards: 4 });
+
+    const kv = watch(w.store), now = () => w.now() + MINUTE_MS;
+    await migrateSteps(kv, "job_queues", 1, { now });
+    assert.equal((await queued()).length, 8);
+    kv.beforeCommit = async (keys) => {
       const old = keys.find(([family, shard]) => family === "job" && typeof shard === "number");
       if (old === undefined) return;
       kv.beforeCommit = null;
       await w.store.set(old, (await w.store.get(old)).value);
     };
-    isUpgraded = true;
-    await w.done(next.sweep());
-    await w.advance(SECOND_MS);
-    assert.ok(schema.isMigrated("jobs_queued"));
-    assert.deepEqual(
-      await jobs(w),
-      before.map((row) => ({ ...row, key: row.key.with(1, row.key[0] === "job" ? `${id}/first` : id) })),
-    );
+    await migrateStore(kv, { now });
+    assert.deepEqual(await jobs(w), expected);
     assert.equal((await keysOf(w, jobKeys.parkedOf(id))).length, 5);
 
+    const { system: next } = await w.isolate();
     await w.done(updatePartner(next, partner, { status: "active" }, null));
     assert.equal(await w.done(next.deliveries.unpark(partner)), 5);
     await w.jump(HOUR_MS);
     await w.advance(SECOND_MS);
     assert.equal(w.net.received.length, 105);
-  }, options);
-});
+  }));
