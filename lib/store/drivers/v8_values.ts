@@ -1,7 +1,7 @@
 /**
  * V8's serialization format, in the one version that every runtime reads.
  *
- * A value begins with 0xff and the version. Deno KV writes 16, which Node 24 and 26 refuse. Version 16 only
+ * A value begins with 0xff and the version. Deno KV writes 16, which Node refuses. Version 16 only
  * widens the lengths of buffers over 4 GB, so a stored value is the same in both: it is written as 15, and read
  * as 15 if it says 16.
  *

@@ -131,7 +131,7 @@ Deno.test("cli: the printed npx command runs on npm 10, 11 and 12", { ignore: !h
 });
 
 Deno.test(
-  needsToolchain("cli: on Node 20, each event comes once, also over a kill of the service", "old-node"),
+  needsToolchain("cli: on Node 22, each event comes once, also over a kill of the service", "old-node"),
   async () => {
     await using place = await makePlace();
     const { origin, key, service: first, send } = await ready(place.env);

@@ -107,7 +107,7 @@ inBrowser(
     await page.goto(`${origin}/docs/api/tenants#post_tenants_by_tenant_id_webhooks`, { waitUntil: "commit" });
     await page.waitForURL("**/docs/api/webhooks#post_tenants_by_tenant_id_webhooks");
 
-    await page.goto(`${origin}/docs/guides/endpoints#retry-schedule`, { waitUntil: "commit" });
+    await page.goto(`${origin}/docs/reference/guarantees#retry-schedule`, { waitUntil: "commit" });
     await page.waitForURL("**/docs/guides/retries#retry-schedule");
 
     // That page has no link with the fragment.
