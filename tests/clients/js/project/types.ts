@@ -30,8 +30,8 @@ export async function send(): Promise<string | null> {
   for await (const { enabled, url } of hooks.webhooks.list("customer_42")) {
     if (enabled) console.log(url, secret);
   }
-  // @ts-expect-error: an endpoint needs a URL
-  await hooks.webhooks.create("customer_42", { events: ["*"] });
+  // @ts-expect-error: a URL is a string
+  await hooks.webhooks.create("customer_42", { url: 1, events: ["*"] });
   const key = { access_key_id: "id", secret_access_key: "secret" };
   await hooks.webhooks.create("customer_42", {
     events: ["*"],
