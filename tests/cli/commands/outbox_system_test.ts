@@ -6,6 +6,7 @@ import { ulidTime } from "../../../lib/ids.ts";
 import { Connection } from "../../../lib/postgres/connection.ts";
 import { OUTBOX_VERSION } from "../../../lib/postgres/outbox_version.ts";
 import { postgresPorts } from "../../../runtimes/deno/sockets.ts";
+import { releasedSql } from "../../actors/outbox/postgres/released_sql.ts";
 import { expecting, makeApi } from "../../e2e/process/support/api.ts";
 import { FIRST_KEY, makePlace, spawn, startService } from "../../e2e/process/support/process.ts";
 import { whyNoPostgres } from "../../support/postgres.ts";
@@ -228,6 +229,23 @@ Deno.test(
       assert.match((await pmail(env, "outbox", "status")).stdout, /set data = '\{…\}' where/);
       await json(env, ["outbox", "drop", refused.events[0].id, "--yes"]);
     });
+
+    await t.step(
+      "a relay that starts on an older outbox asks for the upgrade, and then goes on",
+      async () => {
+        await admin.run("create database older");
+        const PM_OUTBOX = server.url("older");
+        await psql(PM_OUTBOX, `${await releasedSql()} select pylota.emit('older', null, 'order.paid', '{}')`);
+        await using waiting = spawn("pmail", { ...env, PM_OUTBOX }, ["relay"]);
+        await waiting.says(/must be upgraded.*pylota-webhooks outbox install/);
+        await json({ PM_OUTBOX }, ["outbox", "install", "--yes"]);
+        await waiting.says(/the database responds again/);
+        await eventually(
+          "it is sent",
+          async () => (await api("GET", "/v1/tenants/older/events")).body.data?.length,
+        );
+      },
+    );
 
     await t.step("while the service is away events wait", async () => {
       await service.end("SIGTERM");

@@ -23,11 +23,11 @@ export class Rig {
     this.outbox = this.restart();
   }
 
-  /** A new instance on the same storage, as after an eviction. */
-  restart(timeoutMs?: number): Outbox {
+  /** A new instance on the same storage, as after an eviction. @param Class that of another release */
+  restart(timeoutMs?: number, Class: typeof Outbox = Outbox): Outbox {
     const fetch = (url: string, init: RequestInit) =>
       this.#fetch(new Request(url, init), init.body as string);
-    return this.outbox = new Outbox(this.storage, this.key, { url: URL, fetch: { fetch }, timeoutMs });
+    return this.outbox = new Class(this.storage, this.key, { url: URL, fetch: { fetch }, timeoutMs });
   }
 
   async #fetch(request: Request, body: string): Promise<Response> {
