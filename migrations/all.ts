@@ -7,6 +7,7 @@ import { sealUrls } from "./format_8/seal_urls.ts";
 import { indexTroubles } from "./format_9/index_troubles.ts";
 import { deleteBackgroundCursors } from "./background_flags.ts";
 import type { Migration } from "./runner.ts";
+import { rewriteTransformations } from "./transformations/migration.ts";
 
 export const MIGRATIONS: readonly Migration<unknown>[] = [
   queueJobs,
@@ -16,4 +17,5 @@ export const MIGRATIONS: readonly Migration<unknown>[] = [
   indexTroubles,
   deleteBackgroundCursors,
   moveRequestKeys,
+  rewriteTransformations,
 ];

@@ -111,9 +111,7 @@ export class CorrectedRules {
     if (!stored || stored.code === null || stored.created_at >= this.since) return [];
     const { code } = stored;
     if (isReadyCode(code)) return [];
-    const faults = (stored.strict ? await this.d.outlineOf(code, row) : []).flatMap((field) =>
-      slipOf(field) ?? []
-    );
+    const faults = (await this.d.outlineOf(code, row)).flatMap((field) => slipOf(field) ?? []);
     faults.push(...headerFaults(row, code));
     if (FORMATS_BY_LOCALE.test(code)) faults.push("An invalid locale, time zone or option fails.");
     if (faults.length === 0) return [];

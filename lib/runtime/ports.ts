@@ -152,8 +152,6 @@ export interface CodeOrder {
   event: string | null;
   /** Of the body. */
   maxBytes: number;
-  /** An earlier release stored the code, so what worked then must still work. */
-  lenient?: boolean;
   /** The code has failed once. Now `10.0` reads as `10`, as in any JavaScript. */
   fallback?: boolean;
   /** The code is not run. `rest` describes the fields that its text returns. */

@@ -13,7 +13,6 @@ import {
 } from "../../../lib/store/rows/transformations.ts";
 import { changesOf } from "../../audit/changes.ts";
 import { checkCode } from "../../delivery/transform/check_code.ts";
-import { isLenientCode } from "../../delivery/transform/lenient_code.ts";
 import { withChangeEvents } from "./change_events.ts";
 import { changed, type EndpointDeps, live } from "./endpoints.ts";
 import { eventsWaiting } from "../../delivery/transform/waiting_for_code.ts";
@@ -36,11 +35,10 @@ export async function setTransformation(
   { isFitChecked = false }: { isFitChecked?: boolean } = {},
 ): Promise<TransformationRow | null> {
   const key = endpointKeys.endpoint(id);
-  const lenient = code !== null && await isLenientCode(d.kv, id, code);
   if (code !== null) {
     const endpoint = live((await d.kv.get(key)).value);
     if (!isFitChecked) checkChatCode(endpoint, code, "code");
-    await checkCode(d.sandbox, { endpoint, code, lenient }, "code");
+    await checkCode(d.sandbox, { endpoint, code }, "code");
   }
   return await change(d.committer, id, async () => {
     const { value, versionstamp } = await d.kv.get(key);
@@ -53,7 +51,7 @@ export async function setTransformation(
       code,
       by: author,
       created_at: now,
-      ...!lenient && { strict: true },
+      strict: true,
     };
     const row = {
       ...old,

@@ -31,8 +31,6 @@ export interface Run {
   envelope: Uint8Array | null;
   /** The event's `raw_type`. */
   rawType?: string | undefined;
-  /** A release before 0.7.0 stored the code. */
-  lenient?: boolean;
   /** Gets what the code writes to `console`. Absent: that is dropped in the sandbox (P1). */
   onLogs?(lines: string[]): void;
   /** Gets sentences about what the run ignored. They may repeat the event. */
@@ -45,14 +43,13 @@ export async function runCode(
   run: Run,
   line: string = run.endpoint.id,
 ): Promise<Made | null> {
-  const { endpoint, code, envelope, lenient = false, onLogs } = run;
+  const { endpoint, code, envelope, onLogs } = run;
   const maxBytes = Math.min(MAX_ENVELOPE_BYTES, 2 * (envelope?.length ?? 0) + OUTPUT_MORE_BYTES);
   const event = envelope && new TextDecoder().decode(envelope);
   const order = {
     code,
     event,
     maxBytes,
-    lenient,
     bare: endpoint.body === "data",
     logs: onLogs !== undefined,
   };
@@ -99,15 +96,15 @@ function mayNeedFallback({ event }: CodeOrder, result: CodeResult): boolean {
 
 function judged(
   result: CodeResult & { kind: "made" },
-  { endpoint, envelope, rawType, lenient = false, onWarnings }: Run,
+  { endpoint, envelope, rawType, onWarnings }: Run,
   { event, maxBytes }: CodeOrder,
 ): Made {
   const fields = readFields(result.rest);
   if (fields === null) return { error: "The function must return a plain object." };
   if (fields.cancel) return { skipped: true };
   for (const field of fields.ignored) {
-    const error = slipOf(field), [name] = field;
-    if (error !== null && (name === "cancel" || !lenient)) return { error };
+    const error = slipOf(field);
+    if (error !== null) return { error };
   }
   if (result.body === "") return { error: missingBody(fields.ignored) };
   onWarnings?.(fieldWarnings(fields.ignored));
@@ -137,10 +134,9 @@ function judged(
   let encoded = isAsProduced
     ? { body: bareBody(envelope.slice(), rawType), contentType: named[0] ?? rawType ?? JSON_TYPE }
     : encodeBody(result.body, named[0] ?? null, fields.encoding);
-  // A `contentType` that does not fit is just another extra field: in an earlier release's code, if it is a value of
-  // the event, or if it asks for JSON anyway.
+  // A `contentType` that does not fit is just another extra field if it is a value of the event, or asks for JSON anyway.
   const isExtra = (type: string): boolean =>
-    lenient || type.startsWith(JSON_TYPE) && fields.encoding === undefined ||
+    type.startsWith(JSON_TYPE) && fields.encoding === undefined ||
     event!.includes(JSON.stringify(type));
   if ("error" in encoded && types.length === 0 && isExtra(named[0] ?? "")) {
     onWarnings?.([`The result's "contentType" is ignored. ${encoded.error}`]);

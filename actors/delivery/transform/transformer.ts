@@ -76,11 +76,11 @@ const historyOf = ({ earlier = [], ...latest }: OutputSent): OutputSent[] =>
   [...earlier, latest].slice(-MAX_EARLIER_OUTPUTS);
 
 export function makeTransformer(d: TransformerDeps): Transformer {
-  const codes = new Cache<string, Pick<Run, "code" | "lenient">>(d.now, HOUR_MS, fitted(CODES_CACHED, d));
+  const codes = new Cache<string, string>(d.now, HOUR_MS, fitted(CODES_CACHED, d));
 
   async function runOf(endpoint: EndpointRow, version: number, event: StoredEvent): Promise<Run> {
     // If a failover loses a version, its number is given to other code.
-    const stored = await codes.get(`${endpoint.id} ${version} ${endpoint.updated_at}`, async () => {
+    const code = await codes.get(`${endpoint.id} ${version} ${endpoint.updated_at}`, async () => {
       const { value } = await d.kv.get(transformationKeys.transformation(endpoint.id, version));
       if (typeof value?.code !== "string") {
         throw new ApiError(
@@ -89,9 +89,9 @@ export function makeTransformer(d: TransformerDeps): Transformer {
           "Try again. If that fails too, save the transformation again.",
         );
       }
-      return { code: value.code, lenient: !value.strict };
+      return value.code;
     });
-    return { endpoint, ...stored, envelope: event.body, rawType: event.raw_type };
+    return { endpoint, code, envelope: event.body, rawType: event.raw_type };
   }
 
   /** Whether the endpoint has had code without a break, from before this time until now. */

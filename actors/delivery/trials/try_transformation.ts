@@ -11,7 +11,6 @@ import { cleanText } from "../../../lib/text/text.ts";
 import type { Target } from "../model/target.ts";
 import { receivable, type ReplayDeps } from "../resend/replay/replay.ts";
 import { HELLO } from "./test_delivery.ts";
-import { isLenientCode } from "../transform/lenient_code.ts";
 import type { Made } from "../transform/made.ts";
 import { runCodeNow } from "../transform/output.ts";
 import { ownCodeRefused } from "../transform/own_code.ts";
@@ -46,7 +45,6 @@ export async function tryOut(
   const target = await d.directory.endpoint(id);
   if (target === null || target.row.deleted_at !== null) throw notFound("webhook");
   const endpoint = target.row, tried: Tried[] = [];
-  const lenient = await isLenientCode(d.kv, id, code);
   async function run(
     envelope: Uint8Array,
     rawType?: string,
@@ -58,7 +56,6 @@ export async function tryOut(
       code,
       envelope,
       rawType,
-      lenient,
       onLogs: (lines) => logs = lines,
       onWarnings: (found) => warnings.push(...found.map(cleanText)),
     });

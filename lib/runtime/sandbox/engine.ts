@@ -26,8 +26,8 @@ const CODE_MEMORY_BYTES = 32 * 2 ** 20;
 const PAGE_BYTES = 65_536;
 /** The build of QuickJS starts with no less. */
 const FIRST_MEMORY_BYTES = 16 * 2 ** 20;
-/** Of the time after which any run is ended. */
-const LENIENT_SHARE = 0.9;
+/** Locale methods cost calls of the host. Code that has them gets this share of the time after which any run is ended. */
+const LOCALE_SHARE = 0.9;
 const ZEROS = Buffer.alloc(PAGE_BYTES);
 
 /** Run before any stranger's code. WebAssembly is compiled when it is first used, and that time is ours (D4). */
@@ -108,10 +108,7 @@ function run(
   tookMs: () => number,
 ): CodeResult {
   const tooLong = ranTooLong(time);
-  // Locales and long numbers now cost calls of the host, which must not stop code that an earlier release ran in time.
-  const allowedMs = order.lenient || usesLocaleMethods(order.code)
-    ? time.clockMs * LENIENT_SHARE
-    : time.processorMs;
+  const allowedMs = usesLocaleMethods(order.code) ? time.clockMs * LOCALE_SHARE : time.processorMs;
   let ended = false, ownMs = 0;
   try {
     const work = () =>

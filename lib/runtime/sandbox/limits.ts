@@ -1,7 +1,7 @@
 /** The limits of an endpoint's own code. */
 import { PIECE_MS } from "../../limits.ts";
 
-export const MAX_CODE_CHARS = 20_000;
+export const MAX_CODE_CHARS = 23_000;
 export const CODE_VERSIONS_KEPT = 25;
 /** Code has failed once it has had `processorMs`. After `clockMs` and 10 more it is ended, however little it had. */
 export interface CodeTime {

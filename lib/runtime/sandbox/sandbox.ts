@@ -26,7 +26,7 @@ export const ranTooLong = ({ processorMs }: CodeTime): CodeResult => ({
   error: `The code runs for more than ${processorMs} ms.`,
 });
 
-/** Whether code calls a locale method that release 0.4.0 had, too. There it ignored its arguments, and cost no call of the host. */
+/** Whether code names a locale method. Each of its calls is a call of the host. */
 export const usesLocaleMethods = (code: string): boolean => /toLocale|localeCompare/.test(code);
 
 /** Is given one order at a time. It rejects for a fault of ours. */

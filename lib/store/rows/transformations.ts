@@ -12,7 +12,7 @@ export const transformationRow = z.object({
   code: z.string().nullable(),
   by: keyRow.pick({ id: true, name: true, level: true }).nullable(),
   created_at: ms,
-  /** The code keeps the spelling of numbers, and a likely slip in its result is an error. Absent: the code is from before release 0.7.0. */
+  /** Without it, the previous release runs the code by the rules that `migrations/transformations/` describes (U1). */
   strict: z.literal(true).optional(),
 });
 export type TransformationRow = z.infer<typeof transformationRow>;
@@ -62,6 +62,7 @@ export const transformationKeys = {
     endpoint: EndpointId,
     version: number,
   ): Key<TransformationRow> => ["transformation", endpoint, version],
+  transformations: (): Prefix<TransformationRow> => ["transformation"],
   transformationsOf: (endpoint: EndpointId): Prefix<TransformationRow> => ["transformation", endpoint],
   output: (o: OutputRef, version: number): Key<OutputRow> => [...outputsAt(o), version],
   /** A part of that output's body. */

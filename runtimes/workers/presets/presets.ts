@@ -6,20 +6,24 @@ import { readingMs } from "../../../lib/json/large.ts";
 import { Gate } from "../../../lib/runtime/budget.ts";
 import type { CodeOrder, CodeResult, Sandbox, Timers } from "../../../lib/runtime/ports.ts";
 import { Copies } from "../../../lib/runtime/sandbox/numbers/copies.ts";
+import { withoutDirective } from "../../../lib/runtime/sandbox/numbers/directive.ts";
 import { EventNumbers } from "../../../lib/runtime/sandbox/numbers/event_numbers.ts";
 import { numbersIn } from "../../../lib/runtime/sandbox/numbers/json_numbers.ts";
 import { isLong } from "../../../lib/runtime/sandbox/numbers/long_numbers.ts";
-import { COMPILED, COPIES } from "./compiled.js";
+import * as earlier from "../../../migrations/transformations/compiled.js";
+import * as current from "./compiled.js";
 import { digestOf, plainText } from "./digest.ts";
 import { runTemplate, type Template } from "./run.ts";
 
 /** Numbers of an event for a built-in template, if some have digits that a double does not keep. */
 const MAX_METERED_TEMPLATE_NUMBERS = 10_000;
-const TEMPLATES: ReadonlyMap<string, Template> = new Map(Object.entries(COMPILED));
+const TEMPLATES: ReadonlyMap<string, Template> = new Map(
+  Object.entries({ ...earlier.COMPILED, ...current.COMPILED }),
+);
 /** By their text, which spares each delivery a digest. */
 const known = new Map<string, Template>();
 const copiesOf: ReadonlyMap<Template, Copies> = new Map(
-  Object.entries(COPIES).map((
+  Object.entries({ ...earlier.COPIES, ...current.COPIES }).map((
     [digest, table],
   ) => [TEMPLATES.get(digest)!, Copies.fromTable(table)]),
 );
@@ -37,7 +41,8 @@ export function presetSandbox(timers: Timers): Sandbox {
   return {
     whyNoOwnCode: "Cloudflare Workers cannot load code at run time",
     async run(order, whose) {
-      const template = known.get(plainText(order.code)) ?? await templateOf(order.code);
+      const code = withoutDirective(order.code);
+      const template = known.get(plainText(code)) ?? await templateOf(code);
       if (template === undefined) return { kind: "refused" };
       const opened = gate.enter(whose);
       if (opened !== null) await opened;
@@ -57,9 +62,9 @@ async function templateOf(code: string): Promise<Template | undefined> {
 }
 
 function run(template: Template, order: CodeOrder): CodeResult {
-  const { code, event, lenient = false } = order;
+  const { code, event } = order;
   if (event !== null && hasTooManyNumbers(event)) return TOO_MANY_NUMBERS;
-  const digits = event === null ? null : EventNumbers.of(event, code, lenient);
+  const digits = event === null ? null : EventNumbers.of(event, code);
   if (digits !== null) digits.copies = copiesOf.get(template)!;
   return runTemplate(template, order, digits);
 }

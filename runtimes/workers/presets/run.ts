@@ -8,7 +8,7 @@ import installNumbers from "../../../lib/runtime/sandbox/guest/numbers.js";
 import { MAX_CODE_ERROR_CHARS } from "../../../lib/runtime/sandbox/limits.ts";
 import type { EventNumbers } from "../../../lib/runtime/sandbox/numbers/event_numbers.ts";
 
-/** A member of `presets_compiled.js`. `hooks` are those of `numbers/instrument.ts`. */
+/** A member of `compiled.js`. `hooks` are those of `numbers/instrument.ts`. */
 export type Template = (json: unknown, hooks: unknown) => (event: unknown) => unknown;
 
 const same = (value: unknown): unknown => value;
@@ -22,7 +22,7 @@ const NO_HOOKS = {
 
 /** @param digits of the order's event, with the template's `copies` */
 export function runTemplate(template: Template, order: CodeOrder, digits: EventNumbers | null): CodeResult {
-  const { maxBytes, lenient = false, bare = false } = order;
+  const { maxBytes, bare = false } = order;
   const defined = new Map<unknown, Record<string, unknown>>();
   const shared = {
     parse: JSON.parse,
@@ -35,7 +35,7 @@ export function runTemplate(template: Template, order: CodeOrder, digits: EventN
   installNumbers(shared);
   const caller = installCaller(shared, { maxErrorChars: MAX_CODE_ERROR_CHARS });
   try {
-    caller.prepare(JSON.stringify({ maxBytes, lenient, bare, spelled: digits?.values }));
+    caller.prepare(JSON.stringify({ maxBytes, bare, spelled: digits?.values }));
     const transform = template(defined.get(JSON) ?? JSON, defined.get(globalThis)?.__pylota ?? NO_HOOKS);
     caller.start({ default: transform }, digits?.event ?? order.event);
     const answer: string = caller.answer(), [headers = "", rest = "", body = ""] = answer.split("\n", 3);

@@ -15,7 +15,6 @@ import { endpointKeys, type EndpointRow } from "../../../../lib/store/rows/endpo
 import { withoutValues } from "../../../audit/changes.ts";
 import { checkChatCode } from "../chat/check_fit.ts";
 import { checkCode } from "../../../delivery/transform/check_code.ts";
-import { isLenientCode } from "../../../delivery/transform/lenient_code.ts";
 import { endpointChanges, hasChanged } from "../audit_fields.ts";
 import { hasSecret } from "../credentials/signing_secret.ts";
 import { type By, type EndpointDeps, updateEndpoint } from "../endpoints.ts";
@@ -63,9 +62,8 @@ export async function compareEndpoint(
   const code = withLineFeeds(whole.code), oldCode = await currentCode(d.kv, old);
   if (code !== oldCode) note("transformation", oldCode, code);
   if (code !== oldCode && code !== null) {
-    const lenient = await isLenientCode(d.kv, old.id, code);
     checkChatCode(row, code, "transformation");
-    await checkCode(d.sandbox, { endpoint: row, code, lenient }, "transformation.code");
+    await checkCode(d.sandbox, { endpoint: row, code }, "transformation.code");
   }
   const isRotated = given.secret !== undefined &&
     !await hasSecret(d, old, formatSecret(parseSecret(given.secret)!));

@@ -68,7 +68,7 @@ export default function install(shared, { maxErrorChars }) {
     event.endsWith(`,"data":${json}}`) || json === stringify(parse(event).data);
 
   /** @param given what the code got: `event`, parsed */
-  function describe(made, { maxBytes, lenient, bare }, event, given) {
+  function describe(made, { maxBytes, bare }, event, given) {
     if (typeof made !== "object" || made === null) {
       return "!The function must return { body } or { cancel: true }.";
     }
@@ -83,11 +83,11 @@ export default function install(shared, { maxErrorChars }) {
       }
     }
     if (made.cancel === true && fields[0][1] !== "copied") return `{}\n${stringify({ fields })}\n`;
-    if (!lenient) defineMissingJson();
+    defineMissingJson();
     let { body } = made, encoding;
     if (bare && body === given) body = given.data;
     if (body instanceof shared.URLSearchParams) [body, encoding] = [body.toString(), "form"];
-    else if (!lenient && (body instanceof ArrayBuffer || body instanceof Uint8Array)) {
+    else if (body instanceof ArrayBuffer || body instanceof Uint8Array) {
       [body, encoding] = [binaryOf(body), "bytes"];
     }
     const json = stringify(body) ?? "", headers = stringify(made.headers ?? { __proto__: null }) ?? "null";

@@ -66,15 +66,14 @@ export class Guest {
    * @returns the text that `guest/caller.js` describes, with the event's digits restored
    */
   run(
-    { code, event, maxBytes, lenient = false, fallback = false, bare = false, logs = false, outline }:
-      CodeOrder,
+    { code, event, maxBytes, fallback = false, bare = false, logs = false, outline }: CodeOrder,
     isOver: () => boolean,
     prepared = (): unknown => null,
   ): string {
     this.#host = makeHostCalls(null, code);
     if (outline) return `{}\n${JSON.stringify({ fields: outlineOf(code) })}\nnull`;
     const context = this.#context;
-    const digits = event === null ? null : EventNumbers.of(event, code, lenient || fallback);
+    const digits = event === null ? null : EventNumbers.of(event, code, fallback);
     if (digits !== null) {
       const marksOperators = digits.long.hasMoved || !digits.long.isEmpty && USES_BIGINT.test(code);
       const key = `${+marksOperators}${code}`;
@@ -89,7 +88,7 @@ export class Guest {
     let step = call(
       "prepare",
       context.newString(
-        JSON.stringify({ maxBytes, lenient, bare, logs, spelled: digits?.values }),
+        JSON.stringify({ maxBytes, bare, logs, spelled: digits?.values }),
       ),
     );
     if (!step.error) step = context.evalCode(code, "code.js", { type: "module" });

@@ -2,7 +2,7 @@
 export default function install(shared, methodsByClass) {
   const { host, define, stringify } = shared;
   function listOf(locales = []) {
-    // An earlier release took any value, so `null` and `en_US` must not hold events.
+    // Payloads often give a locale as `null` or `en_US`, which must not hold events.
     const list = typeof locales === "string" && locales ? [locales] : Array.from(locales || [], String);
     return list.map((locale) => locale.replaceAll("_", "-"));
   }

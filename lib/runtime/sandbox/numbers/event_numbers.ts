@@ -7,6 +7,7 @@
  */
 import { Copies } from "./copies.ts";
 import { valueKey } from "./decimal.ts";
+import { hasPlainNumbers } from "./directive.ts";
 import { limitGrowth } from "./growth.ts";
 import { numbersIn, type Position, replaceNumbers } from "./json_numbers.ts";
 import { isLong, LongNumbers } from "./long_numbers.ts";
@@ -35,25 +36,25 @@ export class EventNumbers {
 
   /**
    * Null when JavaScript prints every number as it is written, which is the common case.
-   * @param lenient the code is an earlier release's, whose receiver may rely on `10.0` arriving as `10`. Only values are restored.
+   * @param isFallback only values are restored, so `10.0` arrives as `10`. Code can also ask for that (`directive.ts`).
    */
-  static of(event: string, code: string, lenient: boolean): EventNumbers | null {
-    const texts = numbersIn(event);
-    const odd = texts.filter((text) => String(Number(text)) !== text && !(lenient && keepsValue(text)));
+  static of(event: string, code: string, isFallback = false): EventNumbers | null {
+    const texts = numbersIn(event), isPlain = isFallback || hasPlainNumbers(code);
+    const odd = texts.filter((text) => String(Number(text)) !== text && !(isPlain && keepsValue(text)));
     const withoutSeparators = code.replace(/(?<=\d)_(?=\d{3}(?!\d))/g, "");
     const long = new LongNumbers(texts.filter((text) => isLong(Number(text))), [
       event,
       code,
       withoutSeparators,
     ]);
-    return odd.length === 0 && long.isEmpty ? null : new EventNumbers(event, odd, long, lenient);
+    return odd.length === 0 && long.isEmpty ? null : new EventNumbers(event, odd, long, isPlain);
   }
 
   private constructor(
     event: string,
     odd: readonly string[],
     readonly long: LongNumbers,
-    readonly lenient: boolean,
+    readonly isPlain: boolean,
   ) {
     // A map has one key for 0 and -0, as the code's output has one text.
     for (const text of odd) if (!isLong(Number(text))) this.#occurrences.set(Number(text), []);
@@ -103,7 +104,7 @@ export class EventNumbers {
 
   #textAt(value: number, at: Position): string | null {
     const text = this.#spellingAt(value, at);
-    return this.lenient && text !== null && valueKey(text) === valueKey(String(value)) ? null : text;
+    return this.isPlain && text !== null && valueKey(text) === valueKey(String(value)) ? null : text;
   }
 
   #spellingAt(value: number, position: Position): string | null {

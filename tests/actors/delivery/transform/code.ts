@@ -14,7 +14,7 @@ export function madeBy(
   code: string,
   event: unknown = {},
   sandbox: Sandbox = patientSandbox,
-  how: Pick<Run, "lenient" | "onLogs"> = {},
+  how: Pick<Run, "onLogs"> = {},
 ): Promise<Made> {
   const endpoint = {
     id: "whk_1",

@@ -28,21 +28,19 @@ Deno.test("transformation: a harmless extra field is ignored, in stored and in n
     { order: 1, cancel: "tomorrow" },
     { file: "a.txt", contentType: "text/plain" },
   ];
-  for (const lenient of [false, true]) {
-    await check('{"n":2.0,"contentType":"image/png"}', [
-      ...extras.map((extra): Row => [`{ ${extra}, body: [1] }`, "[1]"]),
-      ["(event.body = [1], event)", "[1]"],
-      ["{ ...d, body: [d.contentType] }", '["image/png"]'],
-      ["{ body: (12).toLocaleString('en_US') }", "12"],
-      ["{ body: { 2: 'two' }[String(d.n)] }", "two"],
-      ["{ body: { 2: 'two' }[`${d.n}`].length }", "3"],
-    ], lenient);
-    for (const data of payloads) {
-      await check(JSON.stringify(data), [["{ ...d, body: [1] }", "[1]"], [
-        "{ ...d, body: [{ cancel: d.cancel, type: d.contentType }].length /* cancel */ }",
-        "1",
-      ]], lenient);
-    }
+  await check('{"n":2.0,"contentType":"image/png"}', [
+    ...extras.map((extra): Row => [`{ ${extra}, body: [1] }`, "[1]"]),
+    ["(event.body = [1], event)", "[1]"],
+    ["{ ...d, body: [d.contentType] }", '["image/png"]'],
+    ["{ body: (12).toLocaleString('en_US') }", "12"],
+    ["{ body: { 2: 'two' }[String(d.n)] }", "two"],
+    ["{ body: { 2: 'two' }[`${d.n}`].length }", "3"],
+  ]);
+  for (const data of payloads) {
+    await check(JSON.stringify(data), [["{ ...d, body: [1] }", "[1]"], [
+      "{ ...d, body: [{ cancel: d.cancel, type: d.contentType }].length /* cancel */ }",
+      "1",
+    ]]);
   }
 });
 

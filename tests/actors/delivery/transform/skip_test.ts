@@ -1,7 +1,6 @@
 /** Events that code skips, and outputs that an older release would misread. */
 import assert from "node:assert/strict";
 import { MINUTE_MS } from "../../../../lib/limits.ts";
-import { transformationKeys } from "../../../../lib/store/rows/transformations.ts";
 import { health } from "../../../support/rows.ts";
 import { returning, scene } from "./support.ts";
 
@@ -66,26 +65,5 @@ Deno.test(
     assert.equal((await call("POST", `${base}/test`, {})).status, "skipped");
     const { results: [{ output, skipped, error, logs }] } = await call("POST", `${path}/try`, { code });
     assert.deepEqual([output, skipped, error, logs, bodies()], [null, true, null, ["webhook.test"], []]);
-  }),
-);
-
-Deno.test(
-  "transformation: stored code keeps its likely slip, also when saved again; changed code does not",
-  scene(async ({ w, tenant, id, path, call, set, bodies }) => {
-    const code = returning("{ body: 1, header: {} }");
-    await set(code);
-    await w.store.set(transformationKeys.transformation(id, 1), {
-      version: 1,
-      code,
-      by: null,
-      created_at: 0,
-    });
-    for (const next of [code, `${code} // changed`]) {
-      await w.done(w.append(tenant));
-      await set(next);
-    }
-    await w.done(w.append(tenant));
-    assert.deepEqual(bodies(), ["1", "1"]);
-    assert.match((await call("GET", path)).error, /unknown field "header"/);
   }),
 );

@@ -32,7 +32,7 @@ test("sandbox: what code makes, and how its errors read", async () => {
   const engine = await openEngine({ processorMs: 20, clockMs: PATIENCE_MS }, currentHost().cpu);
   const strict: Sandbox = { run: async (order) => (await engine(order)).result };
   assert.match(textOf(await madeBy(returning("(() => { for (;;); })()"), {}, strict)), /runs for more than/);
-  assert.equal(textOf(await madeBy(returning("{ body: 1 }"), {}, strict, { lenient: true })), "1");
+  assert.equal(textOf(await madeBy(returning("{ body: 1 }"), {}, strict)), "1");
 });
 
 test("sandbox: nothing of a run is left for the next", async () => {

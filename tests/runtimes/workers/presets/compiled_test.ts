@@ -2,18 +2,18 @@
 import assert from "node:assert/strict";
 import { Copies } from "../../../../lib/runtime/sandbox/numbers/copies.ts";
 import { instrument } from "../../../../lib/runtime/sandbox/numbers/instrument.ts";
-import { compiledSource, templates } from "./generate.ts";
-
-const FILE = new URL("../../../../runtimes/workers/presets/compiled.js", import.meta.url);
+import { compiledSource, TEMPLATE_FILES, templates } from "./generate.ts";
 
 Deno.test("presets: the compiled templates are those of the texts", async () => {
-  const source = await compiledSource();
-  if (Deno.env.get("UPDATE_GOLDEN")) await Deno.writeTextFile(FILE, source);
-  assert.equal(
-    await Deno.readTextFile(FILE),
-    source,
-    "Put a released template's old text into earlier/, and run this test with UPDATE_GOLDEN=1.",
-  );
+  for (const [path, texts] of Object.entries(TEMPLATE_FILES)) {
+    const source = await compiledSource(texts), file = new URL(`../../../../${path}`, import.meta.url);
+    if (Deno.env.get("UPDATE_GOLDEN")) await Deno.writeTextFile(file, source);
+    assert.equal(
+      await Deno.readTextFile(file),
+      source,
+      "Add a released template's old text to EARLIER_TEMPLATES, and run this test with UPDATE_GOLDEN=1.",
+    );
+  }
 });
 
 Deno.test("presets: a template's table of copies answers as its syntax tree does, for every name", () => {

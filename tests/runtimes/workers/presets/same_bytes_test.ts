@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
 import { READY } from "../../../../actors/delivery/transform/ready.ts";
+import { PLAIN_NUMBERS } from "../../../../lib/runtime/sandbox/numbers/directive.ts";
 import { presetsOnly } from "../../../support/presets_only.ts";
 import { COSTLY_DATA } from "../../../e2e/hostile/costly_work.ts";
 import { patientSandbox } from "../../../support/sandbox.ts";
@@ -73,10 +74,9 @@ const EVENTS = [
 for (const [template, code] of templates()) {
   Deno.test(`presets: ${template} gives the bytes that it gives in QuickJS`, async () => {
     for (const [i, event] of EVENTS.entries()) {
-      // Only releases before 0.7.0 stored lenient code.
-      const how = { lenient: template.startsWith("0.") && i % 2 === 1 };
-      const expected = await madeBy(code, event, patientSandbox, how);
-      const made = await madeBy(code, event, presetsOnly, how);
+      const text = i % 2 === 1 ? `${PLAIN_NUMBERS}\n${code}` : code;
+      const expected = await madeBy(text, event, patientSandbox);
+      const made = await madeBy(text, event, presetsOnly);
       // Digits in a text may stand for two of the event's numbers. That fails in both, and QuickJS may add a line.
       if ("error" in expected) {
         assert.match(expected.error, /Cannot tell whether a computed number/, event);

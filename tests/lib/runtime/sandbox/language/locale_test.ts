@@ -68,11 +68,11 @@ test("code: a sort has the order of its locale and options", async () => {
   ]]);
 });
 
-test("code: an earlier release's code may pass no locale as null, or write one with an underscore", () =>
+test("code: no locale may be given as null, and a locale may have an underscore", () =>
   checkBodies(DATA, [[
     "[null, '', 'de_DE'].map((one) => d.amount.toLocaleString(one)).join(' ')",
     "1,234.5 1,234.5 1.234,5",
-  ]], true));
+  ]]));
 
 const checkCaught = (rows: Row[]) =>
   checkBodies(

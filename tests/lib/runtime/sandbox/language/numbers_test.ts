@@ -1,6 +1,7 @@
 /** Numbers that code passes on keep their digits, and stay numbers. */
 import { test } from "node:test";
 import * as fc from "fast-check";
+import { PLAIN_NUMBERS } from "../../../../../lib/runtime/sandbox/numbers/directive.ts";
 import { check, checkBodies } from "./table.ts";
 
 const ID = "1234567890123456789", NEXT = "1234567890123456790", PI = "3.14159265358979323846";
@@ -87,22 +88,20 @@ test("code: a long id equals its own digits in any form, and no other id's", asy
     `{ ${ID}: true }[d.X] ?? false`,
   ];
   const body = (name: string) => `[${comparisons.join().replaceAll("X", name)}]`;
-  for (const lenient of [false, true]) {
-    await checkBodies(IDS, [
-      [body("order"), `[${comparisons.map(() => true)}]`],
-      [body("line"), `[${comparisons.map(() => false)}]`],
-      [
-        "[d.text < '2', d.no == d.text, Number(), Number('x'), parseInt('ff', 16), (5).constructor === Number]",
-        "[true,false,0,null,255,true]",
-      ],
-    ], lenient);
-  }
+  await checkBodies(IDS, [
+    [body("order"), `[${comparisons.map(() => true)}]`],
+    [body("line"), `[${comparisons.map(() => false)}]`],
+    [
+      "[d.text < '2', d.no == d.text, Number(), Number('x'), parseInt('ff', 16), (5).constructor === Number]",
+      "[true,false,0,null,255,true]",
+    ],
+  ]);
   await checkBodies(`{"id":${ID}}`, [[`d.id == ${ID}n`, "true"]]);
 });
 
 test("code: JSON.parse keeps digits, in a deep clone and in an embedded text", async () => {
   const clone = "JSON.parse(JSON.stringify(d))";
-  for (const lenient of [false, true]) await checkBodies(IDS, [[clone, IDS]], lenient);
+  await checkBodies(IDS, [[clone, IDS]]);
   await checkBodies(DATA, [[`{ ...${clone} }`, DATA], ["JSON.parse('{')", /^SyntaxError/]]);
   await checkBodies(JSON.stringify({ meta: IDS }), [["JSON.parse(d.meta, (_, v) => v)", IDS]]);
 });
@@ -145,11 +144,11 @@ test("code: a BigInt that prints like an id's double keeps its own digits", () =
     ].map((body) => [body, "1234567890123456800"]),
   ));
 
-test("code: an earlier release's code spells numbers as it did, unless that changed their value", () =>
+test("code: with the directive, JavaScript spells the numbers, unless that changes their value", () =>
   checkBodies(DATA, [
     ["d", `{"id":${ID},"price":1.1,"total":10,"n":10,"pi":${PI},"list":[{"v":-${ID}},[1000,0,1e400,2,2]]}`],
     ["`${d.price} ${d.id} ` + JSON.stringify({ total: d.total })", `1.1 ${ID} {"total":10}`],
-  ], true));
+  ], PLAIN_NUMBERS));
 
 test("L1: a number with very many digits cannot be repeated without bound", () =>
   checkBodies(`[0.${"3".repeat(50_000)},${"7".repeat(50_000)}]`, [

@@ -28,18 +28,6 @@ test("code: a field does what it says, and a likely slip is an error that names 
     ["{ body: new Map([[{}, 1], [{}, 2]]) }", /a Map whose keys are equal as text/],
   ]));
 
-test("code: what an earlier release stored and ran rightly still runs; what it ran wrongly does not", async () => {
-  await check('{"n":2.0}', [
-    ["{ body: 1, note: 'x', method: 'post', cancel: 0 }", "1"],
-    ["{ body: 1, url: 'https://example.com/in', method: 'card' }", "1"],
-    ["{ body: { a: new Map() }, contentType: 'json' }", '{"a":{}}'],
-    ["{ body: { 2: 'two' }[String(d.n)] }", "two"],
-    ["{ body: 1, cancel: true }", "skipped"],
-    ["{ body: 1, cancel: 'yes' }", /"cancel" must be/],
-    ["{ body: 1, skip: true, header: {} }", "1"],
-  ], true);
-});
-
 test("code: content types and forms", () =>
   check("{}", [
     ["{ body: [1], headers: { 'Content-Type': 'application/json' } }", "[1]"],

@@ -6,11 +6,11 @@ import { madeBy, textOf } from "../../../../actors/delivery/transform/code.ts";
 /** `expected`: the body, `skipped`, or the error. A content type other than JSON's comes first, before a `|`. */
 export type Row = [result: string, expected: string | RegExp];
 
-/** @param data the event's data as JSON. The expressions see it as `d`. */
-export async function check(data: string, rows: Row[], lenient = false): Promise<void> {
+/** @param data the event's data as JSON. The expressions see it as `d`. @param head precedes the code */
+export async function check(data: string, rows: Row[], head = ""): Promise<void> {
   for (const [result, expected] of rows) {
-    const code = `export default (event) => { const d = event.data; return (${result}); }`;
-    const made = await madeBy(code, `{"data":${data}}`, patientSandbox, { lenient });
+    const code = `${head}export default (event) => { const d = event.data; return (${result}); }`;
+    const made = await madeBy(code, `{"data":${data}}`, patientSandbox);
     const type = "headers" in made ? made.headers["content-type"] : undefined;
     const text = (type === undefined ? "" : `${type}|`) + textOf(made);
     if (typeof expected === "string") assert.equal(text, expected, result);
@@ -19,5 +19,5 @@ export async function check(data: string, rows: Row[], lenient = false): Promise
 }
 
 /** The same for expressions that are the body. */
-export const checkBodies = (data: string, rows: Row[], lenient = false): Promise<void> =>
-  check(data, rows.map(([body, expected]) => [`{ body: ${body} }`, expected]), lenient);
+export const checkBodies = (data: string, rows: Row[], head?: string): Promise<void> =>
+  check(data, rows.map(([body, expected]) => [`{ body: ${body} }`, expected]), head);
