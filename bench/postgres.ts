@@ -1,9 +1,8 @@
 /**
- * `deno task bench postgres [--quick] [--rounds N] [--events N] [--only arrivals,instances,store,outbox]
+ * `deno task bench postgres [--quick] [--rounds N] [--events N] [--only instances,store,outbox]
  * [--runtimes deno,node] [--node PATH]`: what PostgreSQL costs at once, over time and between instances, on a server of
  * its own (fsync on). Two sides in turn, in each round. Exits 1 when a limit is broken.
  *
- * - arrivals: only if it is named. It runs `bench outbox --only steady` first
  * - instances: two instances on one database, and one, on each runtime. `--shared N` sets their events
  * - contention: of those, only the flood of 1,000 owners
  * - store: a database through which a million events went, and an empty one
@@ -18,7 +17,6 @@ import { inFolder } from "./folder.ts";
 import { share } from "./instances.ts";
 import { atLeast, atMost } from "./limits.ts";
 import { judge, type Measure, of, quotient, relative, type Round, slot } from "./measures.ts";
-import { runNamed } from "./named.ts";
 import { makeOurs } from "./ours.ts";
 import { quiet } from "./quiet.ts";
 import { report, say } from "./report.ts";
@@ -49,7 +47,7 @@ const { sizes, rounds, events, shared, only, runtimes } = orExit(() => {
     rounds: countOf("rounds", flags.rounds, sizes.rounds),
     events: countOf("events", flags.events, sizes.events),
     shared: countOf("shared", flags.shared, sizes.shared),
-    only: choiceOf("only", flags.only, ["arrivals", "instances", "contention", "store", "outbox"]),
+    only: choiceOf("only", flags.only, ["instances", "contention", "store", "outbox"]),
     runtimes: runtimesOf(flags),
   };
 });
@@ -92,13 +90,6 @@ const MEASURES: Measure[] = [
     cost(`outbox: ${phase}`, of(`${phase} old`, "perSecond"), of(`${phase} new`, "perSecond"))
   ),
 ];
-
-if (only?.includes("arrivals")) {
-  const args = ["--only", "steady", "--rounds", `${rounds}`, "--node", runtimes.node?.path ?? ""];
-  console.error('The phase "arrivals" is now "deno task bench outbox --only steady".');
-  Deno.exitCode = await runNamed("outbox", sizes === QUICK ? [...args, "--quick"] : args);
-  if (only.length === 1 || Deno.exitCode === 2) Deno.exit();
-}
 
 const missed = await inFolder(async (dir) => {
   const shares = TOGETHER.filter(({ part }) => wanted("instances") || wanted(part));
