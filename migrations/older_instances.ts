@@ -6,9 +6,8 @@ import type { Kv } from "../lib/store/kv.ts";
 import { deadAfterOf, type Heartbeat } from "../lib/store/rows/jobs.ts";
 import { instanceHeartbeats } from "../lib/store/versions/live_instances.ts";
 import { compareNumerically } from "../lib/text/numeric_order.ts";
+import { PREVIOUS_RELEASE } from "./previous_release.ts";
 
-/** The oldest release that can share a store with this one. */
-const PREVIOUS_RELEASE = "0.15.0";
 /** The last release whose heartbeats do not name it. */
 const UNNAMED_RELEASE = "0.2.0";
 /** A rolling upgrade from a release before `before` has to pass through the release `via`. */
