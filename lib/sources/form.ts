@@ -4,7 +4,11 @@ import { Buffer } from "node:buffer";
 export const FORM_TYPE = /^application\/x-www-form-urlencoded *(;|$)/i;
 /** A form with more is not read (L1). */
 const MAX_FORM_FIELDS = 1_000;
-const PLUS = 0x2b, SPACE = 0x20, PERCENT = 0x25;
+const PIECE_BYTES = 262_144;
+const AMPERSAND = 0x26, EQUALS = 0x3d, PLUS = 0x2b, SPACE = 0x20, PERCENT = 0x25;
+
+/** The values of each name, in their order. */
+type FormFields = Map<string, string[]>;
 
 /** The decoder of a content type's charset. UTF-8 stands in for one that is absent or unknown. */
 function decoderOf(contentType: string): TextDecoder {
@@ -18,32 +22,48 @@ function decoderOf(contentType: string): TextDecoder {
 const hexDigit = (byte: number = 0): number =>
   byte >= 0x30 && byte <= 0x39 ? byte - 0x30 : (byte |= 0x20) >= 0x61 && byte <= 0x66 ? byte - 0x57 : NaN;
 
-/** `URLSearchParams` knows only UTF-8, and on Node it is slow on many plus signs (L1). */
-function unescaped(text: string): Uint8Array {
-  const bytes = Buffer.from(text, "latin1");
-  let length = 0;
-  for (let i = 0; i < bytes.length; i++) {
-    const byte = bytes[i]!;
-    const escaped = byte === PERCENT ? 16 * hexDigit(bytes[i + 1]) + hexDigit(bytes[i + 2]) : NaN;
-    if (escaped >= 0) i += 2;
-    bytes[length++] = escaped >= 0 ? escaped : byte === PLUS ? SPACE : byte;
-  }
+/** Yields between the pieces of a long text. */
+function* unescaped(escapedBytes: Uint8Array): Generator<void, Uint8Array> {
+  const bytes = Buffer.from(escapedBytes);
+  let length = 0, at = 0;
+  const unescapePiece = (): void => {
+    for (const end = Math.min(bytes.length, at + PIECE_BYTES); at < end; at++) {
+      const byte = bytes[at]!;
+      const escaped = byte === PERCENT ? 16 * hexDigit(bytes[at + 1]) + hexDigit(bytes[at + 2]) : NaN;
+      if (escaped >= 0) at += 2;
+      bytes[length++] = escaped >= 0 ? escaped : byte === PLUS ? SPACE : byte;
+    }
+  };
+  for (unescapePiece(); at < bytes.length; unescapePiece()) yield;
   return bytes.subarray(0, length);
 }
 
-/** The values of each name, in their order. Null: the form has too many fields. */
-export function formFields(body: Uint8Array, contentType: string = ""): Map<string, string[]> | null {
-  const text = Buffer.from(body.buffer, body.byteOffset, body.length).toString("latin1");
-  const pairs = text.split("&", MAX_FORM_FIELDS + 1), decoder = decoderOf(contentType);
-  if (pairs.length > MAX_FORM_FIELDS) return null;
-  const fields = new Map<string, string[]>();
-  for (const pair of pairs.filter(Boolean)) {
-    const at = pair.includes("=") ? pair.indexOf("=") : pair.length;
-    const name = decoder.decode(unescaped(pair.slice(0, at)));
+/**
+ * Decodes a URL-encoded form, and yields after each field and piece (L1). `URLSearchParams` cannot pause, and knows only
+ * UTF-8. Null: the form has too many fields.
+ */
+export function* decodeForm(body: Uint8Array, contentType: string = ""): Generator<void, FormFields | null> {
+  const fields: FormFields = new Map(), decoder = decoderOf(contentType);
+  for (let from = 0, count = 0; from <= body.length; count++) {
+    if (count === MAX_FORM_FIELDS) return null;
+    const end = body.indexOf(AMPERSAND, from), field = body.subarray(from, end === -1 ? body.length : end);
+    from += field.length + 1;
+    if (field.length === 0) continue;
+    const equals = field.indexOf(EQUALS), split = equals === -1 ? field.length : equals;
+    const name = decoder.decode(yield* unescaped(field.subarray(0, split)));
     if (!fields.has(name)) fields.set(name, []);
-    fields.get(name)!.push(decoder.decode(unescaped(pair.slice(at + 1))));
+    fields.get(name)!.push(decoder.decode(yield* unescaped(field.subarray(split + 1))));
+    yield;
   }
   return fields;
+}
+
+/** `decodeForm` without its pauses. */
+export function formFields(body: Uint8Array, contentType?: string): FormFields | null {
+  for (const steps = decodeForm(body, contentType);;) {
+    const step = steps.next();
+    if (step.done) return step.value;
+  }
 }
 
 const BOUNDARY = /^multipart\/form-data *;.*\bboundary=(?:"([^"]{1,70})"|([^; ]{1,70}))/i;

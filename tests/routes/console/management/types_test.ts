@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
 import { MAX_SCHEMA_BYTES } from "../../../../actors/event_types/documented.ts";
-import { UNBOUNDED } from "../../../../lib/runtime/budget.ts";
+import { type Budget, UNBOUNDED } from "../../../../lib/runtime/budget.ts";
 import { readLargeForm } from "../../../../routes/console/forms/large_form.ts";
 import { URL_OK, withApi, world } from "../../api/support.ts";
 import { signedIn } from "../support.ts";
@@ -121,6 +121,14 @@ fullSizeTest(
     assert.ok(long.text.length < 500_000, "L1: only the JSON fields are shown again at any length");
   }),
 );
+
+Deno.test("L1: a large form is decoded in pieces, and no character is cut between them", async () => {
+  let pieces = 0;
+  const counting: Budget = { run: async (_, work) => (pieces++, work()) }, schema = "€ ".repeat(100_000);
+  const bytes = new TextEncoder().encode(String(new URLSearchParams({ schema })));
+  assert.ok((await readLargeForm(bytes, counting)).get("schema") === schema);
+  assert.equal(pieces, 4);
+});
 
 Deno.test("console types: the reader of large forms agrees with URLSearchParams", async () => {
   const part = fc.constantFrom("a", "=", "+", "%", "%4", "%41", "%zz", "%C3%A9", "%C3", "%EF%BB%BF", "%26");
