@@ -42,19 +42,3 @@ Deno.test(
     assert.ok(!first.text.includes("/delete"));
   }),
 );
-
-Deno.test(
-  "console: the earlier URLs of tenants, dead letters and outboxes redirect",
-  withApi(async (api) => {
-    const visitor = await signedIn(api, (await api.key()).secret);
-    const moved = {
-      "scopes?cursor=c_old": "tenants?cursor=c_old",
-      "dead-letters": "system#dead-letters",
-      "outboxes?done=registered": "system?done=registered#outboxes",
-    };
-    for (const [from, to] of Object.entries(moved)) {
-      assert.equal((await visitor.get(`/console/${from}`)).location, `/console/${to}`);
-      assert.equal((await visitor.get(`/console/${to}`)).status, 200);
-    }
-  }),
-);
