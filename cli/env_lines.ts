@@ -55,7 +55,7 @@ function readEntry(typed: string, line: number, names: ReadonlySet<string>): Env
   if (/[^\P{Cc}\s]/u.test(typed)) return { line, problem: "it has a control character. Remove it" };
   // Around a name, the parser takes only spaces for white space.
   const entry = typed.replace(/^[^=]*=\s*/, (head) => head.replace(/\s/g, " "));
-  const [name = "", value = ""] = Object.entries(parseEnv(entry))[0] ?? [];
+  const [name = "", parsed = ""] = Object.entries(parseEnv(entry))[0] ?? [];
   if (!NAME.test(name)) {
     const problem = "it is neither NAME=value nor a # comment. " +
       'Write no "set", "$env:" or quote before the name, and no ":" after it';
@@ -65,6 +65,7 @@ function readEntry(typed: string, line: number, names: ReadonlySet<string>): Env
   if (quote !== "" && !CLOSED.test(written)) {
     return { line, problem: `${name} lacks its closing ${quote}, or has text behind it` };
   }
+  const value = quote === "" ? parsed.trim() : parsed;
   const whole = quote + value + quote, at = written.indexOf(whole), rest = written.slice(at + whole.length);
   const isAsWritten = at !== -1 && written.slice(0, at).trim() === "" &&
     (quote === "" ? /^(\s+#|$)/ : /^\s*(#|$)/).test(rest);

@@ -32,7 +32,7 @@ Deno.test("env file: every way to save or type it gives the same variables", asy
     ["a byte order mark", `\uFEFF${CLEAN}`],
     ["export, spaces and tabs", `export\tPM_PORT =\u00a08080 \t\n\tPM_STORE=\t${URL} \n`],
     ["both kinds of quotes", `PM_PORT='8080'\nPM_STORE="${URL}"\n`],
-    ["comments", `# ours\n\nPM_PORT=8080 # it's "free"\nPM_STORE="${URL}"# there\n`],
+    ["comments", `# ours\n\nPM_PORT=8080\u00a0 # it's "free"\nPM_STORE="${URL}"# there\n`],
     ["empty values", `PM_HOST=\nPM_LOG= # later\nPM_ENV=""\n${CLEAN}`],
     ["the last of two", `PM_PORT=1\nPM_HOST=::\nPM_HOST=\n${CLEAN}`],
   ];

@@ -25,7 +25,10 @@ const FAULTS: Partial<Record<MailFaultReason, Words>> = {
     "the TLS handshake failed",
     "Use the host name in the server's certificate. For a private authority add ?ca=/path/ca.pem to PM_SMTP_URL.",
   ],
-  ca_file: ["the file of the option ca cannot be read, or has no certificate", "Name a PEM file."],
+  ca_file: [
+    "the file of the option ca cannot be read, is not in the encoding UTF-8, or has no certificate",
+    "Name a PEM file in UTF-8.",
+  ],
   auth: [
     "it refused the login, or needs one",
     "Check the user and password in PM_SMTP_URL. Write a % in them as %25.",

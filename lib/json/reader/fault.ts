@@ -26,12 +26,14 @@ export const surrogateFault = (at: number): JsonFault =>
 
 /** Names what a person would overlook at that position, or take for JSON. */
 function nameOfToken(text: string, at: number): string | null {
-  const next = text.slice(at, at + 2);
+  const next = text.slice(at, at + "Infinity".length);
   if (next === "") return "the end of the text";
   if (/^[\]}]/.test(next) && text[trimmedEnd(text, at) - 1] === ",") {
     return "a bracket after a trailing comma";
   }
   if (/^[\u2018-\u201f\u00ab\u00bb]/.test(next)) return "a smart (curly) quote";
+  if (/^(NaN|Infinity)/.test(next)) return "a number that JSON cannot hold";
+  if (next.startsWith("```")) return "a Markdown code fence";
   if (next.startsWith("'")) return "a single quote";
   if (/^(\/[/*]|#)/.test(next)) return "a comment";
   return /^[\p{C}\p{Z}]/u.test(next) ? characterName(next.codePointAt(0)!) : null;

@@ -19,6 +19,8 @@ const MISTAKES = [
   ['{"a": "one\ttwo"}', "line 1, column 11: expected a closing quote, but found a tab"],
   ['{"a": "C:\\hunter2"}', "line 1, column 10: expected an escape, such as \\\\ for a backslash"],
   ['{"a": hunter2}', "line 1, column 7: expected a value"],
+  ['{"a": NaN}', "line 1, column 7: expected a value, but found a number that JSON cannot hold"],
+  ["```json\n{}\n```", "line 1, column 1: expected a value, but found a Markdown code fence"],
   ['{"a": 1.}', "line 1, column 9: expected a digit"],
   ['{"hunter2" 1}', "line 1, column 12: expected a colon"],
   ['{"a": 1 "b": 2}', "line 1, column 9: expected a comma or }"],

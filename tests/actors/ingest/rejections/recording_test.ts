@@ -65,7 +65,7 @@ Deno.test(
     const ofSchema = [400, tenant, TYPE, "data.currency"];
     const cases: [path: string, key: string, body: unknown, expected: unknown[]][] = [
       ["/v1/events/batch", platform, { events: [{ ...GOOD, tenant }, bad] }, ofSchema],
-      ["/v1/events/batch", loneKey, `{"events":[{"type":"${TYPE}","data":NaN}]}`, [
+      ["/v1/events/batch", loneKey, `{"events":[{"type":"${TYPE}","data":{"a":1,"a":2}}]}`, [
         400,
         tenant,
         TYPE,
